@@ -94,7 +94,7 @@ func TestInvalidAnnotationClosesPath(t *testing.T) {
 	}
 }
 
-func TestForeignGuards(t *testing.T) {
+func TestGuardOfAnotherControllerWarnsAndLeavesThePathOpen(t *testing.T) {
 	in := manifest(t, map[string]string{"balance.weight": `{"group": {"member": 1}}`}, "h.com/a=web", "h.com/b=group")
 	in.Annotations["nginx.ingress.kubernetes.io/auth-url"] = "https://auth.example"
 	got := translate(in, &ingress.Cluster{Service: func(_, name string) (ingress.ServiceInfo, bool) {

@@ -102,7 +102,7 @@ func TestReadConditions(t *testing.T) {
 	}
 }
 
-func TestReadHostSuffix(t *testing.T) {
+func TestReadTurnsAHostSuffixIntoAWildcard(t *testing.T) {
 	for suffix, want := range map[string][]string{".foo.com": {"*.foo.com"}, "Foo.com": {"foo.com", "*.foo.com"}} {
 		data := file(rule(`req_host_suffix_in("` + suffix + `")`))
 		entries, problems := bfe.Read([]byte(data), nil)

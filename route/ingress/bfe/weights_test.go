@@ -36,7 +36,7 @@ func TestWeightsUnknownService(t *testing.T) {
 }
 
 // A default backend may be a group, and is one for every host of the Ingress.
-func TestWeightsOfDefaultBackend(t *testing.T) {
+func TestDefaultBackendCanBeAWeightedGroup(t *testing.T) {
 	in := manifest(t, map[string]string{"balance.weight": `{"rest": {"a": 1, "b": 3}}`}, "h.com/x=x", "i.com/y=y")
 	in.Default = &ingress.BackendRef{Service: "rest"}
 	got := translate(in, nil)

@@ -45,7 +45,7 @@ func inOrder(t *testing.T, entries []ingress.Entry) (order []int) {
 	return order
 }
 
-func TestWriteOrder(t *testing.T) {
+func TestFirstMatchingWrittenRuleIsTheEntryThatATableFinds(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	for range testsize.Of(t, 750, 3000) {
@@ -96,7 +96,7 @@ func TestWriteOrder(t *testing.T) {
 
 // Equal conditions count as one, and expressions are tried in the order in which
 // they stand.
-func TestOrderOfConditions(t *testing.T) {
+func TestRepeatedConditionsAndExpressionsKeepTheWrittenOrder(t *testing.T) {
 	with := func(e ingress.Entry, headers ...string) ingress.Entry {
 		for _, name := range headers {
 			e.When.Headers = append(e.When.Headers, route.Condition{Name: name, Value: "1"})
@@ -117,8 +117,9 @@ func TestOrderOfConditions(t *testing.T) {
 	}
 }
 
-// A wider alternative of the same rule does not hide the earlier rule.
-func TestOrderOfAlternatives(t *testing.T) {
+// The second rule's alternative /a/b is more specific than the first rule. That is reported although
+// its other alternative, /, is not.
+func TestAlternativeThatOvertakesAnEarlierRuleIsReported(t *testing.T) {
 	_, problems := bfe.Read([]byte(file(rule(`default_t()`), rule(`req_path_prefix_in("/|/a/b", false)`))), nil)
 	assert.Equal(t, []string{"warning bfe-order"}, codes(problems))
 }

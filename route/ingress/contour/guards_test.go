@@ -57,7 +57,7 @@ func TestGuardedRouteWithInvalidCondition(t *testing.T) {
 	}
 }
 
-func TestGuardsOfOtherControllers(t *testing.T) {
+func TestGuardOfAnotherControllerWarnsAndLeavesThePathOpen(t *testing.T) {
 	const key = "konghq.com/plugins"
 	var annotated contour.HTTPProxy
 	require.NoError(t, json.Unmarshal([]byte(`{"metadata": {"annotations": {"`+key+`": "auth", "number": 1}},
@@ -80,7 +80,7 @@ func TestGuardsOfOtherControllers(t *testing.T) {
 
 // The solver's own Ingress keeps its challenge on http, also beside expressions.
 // Contour exempts no path from another route's redirect.
-func TestCertManagerSolver(t *testing.T) {
+func TestCertManagerSolverKeepsItsChallengeOnHTTP(t *testing.T) {
 	const challenge = "/.well-known/acme-challenge/token"
 	solver := rewriteOne(made(challenge, "Exact", map[string]string{"nginx.ingress.kubernetes.io/whitelist-source-range": "0.0.0.0/0,::/0"}), nil)
 	assert.Empty(t, solver.Problems)

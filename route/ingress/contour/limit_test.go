@@ -1,6 +1,6 @@
 package contour_test
 
-// Objects that multiply, and whom that concerns.
+// Tests of includes that multiply routes, and of which roots the budget then cuts short.
 
 import (
 	"fmt"
@@ -18,7 +18,7 @@ import (
 func repeat(n int, item string) string { return strings.TrimSuffix(strings.Repeat(item+",", n), ",") }
 
 // What is wrong with an object is told once, however often it is included.
-func TestFaultsAreToldOnce(t *testing.T) {
+func TestFaultOfAnObjectIncludedManyTimesIsReportedOnce(t *testing.T) {
 	for name, route := range map[string]string{
 		"conditions":  `{"conditions": [` + repeat(1000, `{"prefix": "/"}`) + `], ` + service + `}`,
 		"two":         `{"conditions": [{"prefix": "/a"}, {"prefix": "/b"}], ` + service + `}`,
@@ -54,7 +54,7 @@ func TestManyPathConditions(t *testing.T) {
 	assert.Contains(t, got.Problems[0].Detail, "at most 64")
 }
 
-// A root that multiplies takes nothing from another, and says that it is cut.
+// A root whose includes exceed the budget gets an error, and takes nothing from another namespace.
 func TestRootsDoNotStarveOthers(t *testing.T) {
 	include := func(namespace string, n int) []*contour.HTTPProxy {
 		child := decode(t, "child", `{"routes": [`+repeat(150, `{`+service+`}`)+`]}`)
@@ -83,7 +83,7 @@ func TestRootsDoNotStarveOthers(t *testing.T) {
 	}
 	assert.Equal(t, 1+2*150+5000, good)
 
-	// The roots of one namespace share its budget. Each is cut, and said to be.
+	// The roots of one namespace share its budget. Each is cut short, with an error.
 	objects = include("evil", 400)
 	for i := range 19 {
 		root := *objects[0]

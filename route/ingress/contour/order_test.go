@@ -10,8 +10,8 @@ import (
 	"github.com/readdress/readdress/route/ingress/contour"
 )
 
-// In Compat expressions come before prefixes, the longest first, and behind Exact.
-func TestRegexFirst(t *testing.T) {
+// Among the expressions, Compat tries the longest first.
+func TestCompatTriesExpressionsBetweenExactPathsAndPrefixes(t *testing.T) {
 	p := decode(t, "root", `{"virtualhost": {"fqdn": "h", "tls": {"secretName": "s"}}, "routes": [
 		{"conditions": [{"prefix": "/a/long/prefix"}], "requestRedirectPolicy": {"path": "/prefix"}},
 		{"conditions": [{"regex": "/a/.*"}], "requestRedirectPolicy": {"path": "/short"}},
@@ -39,8 +39,8 @@ func TestRegexFirst(t *testing.T) {
 	}
 }
 
-// Over all Ingresses, but for default backends.
-func TestRegexFirstOfIngresses(t *testing.T) {
+// The expressions of all Ingresses are sorted together, and a default backend stays last.
+func TestCompatOrdersExpressionsAcrossIngresses(t *testing.T) {
 	list := []*ingress.Ingress{made("/a/b", "Prefix", nil), made("/a/.*", "", nil), made("/a/[a-z]+/c", "", nil)}
 	for i, in := range list {
 		in.Name = string(rune('a' + i))

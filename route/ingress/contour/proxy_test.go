@@ -81,8 +81,9 @@ func codes(problems []ingress.Problem) (list []ingress.Code) {
 	return list
 }
 
-// The replacement for the whole chain of prefixes wins over the one for any.
-func TestIncludes(t *testing.T) {
+// A replacePrefix that names the joined prefix of the include and the route, /v1/api, wins over one
+// that names no prefix.
+func TestIncludesPassOnTheirConditionsAndBrokenOnesAreReported(t *testing.T) {
 	objects := []*contour.HTTPProxy{
 		decode(t, "root", `{"virtualhost": {"fqdn": "h"}, "routes": [{`+service+`}], "includes": [
 			{"name": "child", "conditions": [{"prefix": "/v1/"}, {"header": {"name": "X-A", "exact": "1"}}]},
@@ -117,9 +118,9 @@ func TestIncludes(t *testing.T) {
 	}
 }
 
-// A route that is there twice, and an object that is included twice in the same
-// way, have a Source each; an include below too many others is refused.
-func TestIncludeDepthAndSources(t *testing.T) {
+// The root includes a chain of 39 objects twice. Each copy of a route has its own Source, and the
+// objects that are nested too deeply are left out.
+func TestIncludesStopAtTheDepthLimitAndHaveDistinctSources(t *testing.T) {
 	objects := []*contour.HTTPProxy{decode(t, "p0", `{"virtualhost": {"fqdn": "h"}, "includes": [{"name": "p1"}, {"name": "p1"}]}`)}
 	for i := 1; i < 40; i++ {
 		objects = append(objects, decode(t, fmt.Sprintf("p%d", i), fmt.Sprintf(`{"routes": [{`+service+`}], "includes": [{"name": "p%d", "conditions": [{"regex": ""}]}]}`, i+1)))
@@ -136,8 +137,8 @@ func TestIncludeDepthAndSources(t *testing.T) {
 	assert.Contains(t, got.Problems[0].Detail, "nested 32 deep")
 }
 
-// Includes that double at every level stop at a limit, and say so once.
-func TestIncludesMultiply(t *testing.T) {
+// Each of 30 objects includes the next one three times.
+func TestIncludesThatMultiplyStopAtTheBudgetWithOneError(t *testing.T) {
 	var objects []*contour.HTTPProxy
 	for i := range 30 {
 		next := fmt.Sprintf("p%d", i+1)
@@ -296,7 +297,7 @@ func TestRouteFaults(t *testing.T) {
 	assert.Equal(t, "http://h/", ask(t, got.Entries, "http://h/", nil))
 }
 
-func TestRoots(t *testing.T) {
+func TestOldestValidRootServesItsHost(t *testing.T) {
 	start := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	young, old := decode(t, "a", `{"virtualhost": {"fqdn": "H"}, "routes": [{`+service+`}]}`), decode(t, "b", `{"virtualhost": {"fqdn": "h"}, "routes": [{`+service+`}]}`)
 	young.Created, old.Created = start.Add(time.Hour), start

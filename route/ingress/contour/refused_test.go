@@ -12,9 +12,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/contour"
 )
 
-// An include that cannot be followed does not leave its requests to a shorter
-// prefix; one without conditions is for nothing that others are not for.
-func TestIncludeThatCannotBeFollowed(t *testing.T) {
+// An include that cannot be followed does not leave its requests to a shorter prefix. An include
+// without conditions closes nothing, because no requests are meant for it alone.
+func TestBrokenIncludeClosesOnlyItsOwnPrefix(t *testing.T) {
 	objects := []*contour.HTTPProxy{
 		decode(t, "root", `{"virtualhost": {"fqdn": "h", "tls": {"secretName": "s"}}, "routes": [{`+service+`, "permitInsecure": true}], "includes": [
 			{"name": "child", "conditions": [{"prefix": "/c"}]}, {"name": "far", "namespace": "gone", "conditions": [{"prefix": "/far"}, {"header": {"name": "X-A", "present": true}}]},
@@ -94,8 +94,8 @@ func TestRefusedRoutes(t *testing.T) {
 	assert.Equal(t, "http://h/x?a=1&A=2", ask(t, got.Entries, "http://h/x?a=1&A=2", headers{"X-A": "1"}))
 }
 
-// What an include asks for is seen, too.
-func TestContradictionOfAnInclude(t *testing.T) {
+// The include requires the header X-A to be 1, and its route requires it to be 2.
+func TestRouteThatContradictsItsIncludeIsLeftOut(t *testing.T) {
 	got := contour.Translate([]*contour.HTTPProxy{
 		decode(t, "root", `{"virtualhost": {"fqdn": "h"}, "includes": [{"name": "child", "conditions": [{"header": {"name": "X-A", "exact": "1"}}]}]}`),
 		decode(t, "child", `{"routes": [{"conditions": [{"header": {"name": "X-A", "exact": "2"}}], `+service+`}]}`),

@@ -51,7 +51,8 @@ func serve(t *testing.T, g *gateway.AttachedGateway, port int, host, path string
 	return find(t, g.Listeners[i].Entries, c, "http://"+host+path, request{method: "GET"})
 }
 
-// faultsIn lists the conditions that report a fault.
+// faultsIn lists the conditions that report a fault, each as type and reason, such as
+// "Accepted:NoMatchingParent".
 func faultsIn(conditions []gateway.Condition) string {
 	var list []string
 	for _, c := range conditions {
@@ -62,7 +63,7 @@ func faultsIn(conditions []gateway.Condition) string {
 	return strings.Join(list, " ")
 }
 
-func TestRouteStatus(t *testing.T) {
+func TestRouteStatusSaysWhyAListenerRejectsTheRoute(t *testing.T) {
 	const notAllowed, noParent = "Accepted:NotAllowedByListeners", "Accepted:NoMatchingParent"
 	selector := func(s string) string { return "namespaces: {from: Selector, selector: {" + s + "}}" }
 	for _, c := range []struct {
@@ -110,7 +111,7 @@ func TestRouteStatus(t *testing.T) {
 	}
 }
 
-func TestListenerStatus(t *testing.T) {
+func TestInvalidListenerReportsWhyAndServesNothing(t *testing.T) {
 	const secure, invalid = "{name: a, protocol: HTTPS, port: 443, tls: ", "Accepted:UnsupportedValue"
 	for _, c := range [][2]string{
 		{secure + "{certificateRefs: [{name: shared, namespace: certs}]}}", ""},
@@ -149,7 +150,7 @@ func TestClientCertificatesCloseHTTPS(t *testing.T) {
 	assert.False(t, serve(t, &a.Gateways[0], 443, "h", "/").Backends[0].Invalid)
 }
 
-func TestInferListeners(t *testing.T) {
+func TestInferredListenersFollowThePortSectionNameOrRedirect(t *testing.T) {
 	infer := &gateway.Options{InferListeners: true}
 	for _, c := range []struct{ ref, rule, want string }{
 		{"", toWeb, "http https"},
@@ -180,7 +181,7 @@ func TestInferListeners(t *testing.T) {
 
 // The reference follows the specification step by step: the most specific listener,
 // then among its routes the most specific hostname, the longest path, and the name.
-func TestAttachAgainstReference(t *testing.T) {
+func TestAttachChoosesTheSameRouteAsTheSpecification(t *testing.T) {
 	names := []string{"a.b.c", "*.b.c", "b.c", "*.c", ""} // the most specific first
 	matching := map[string][]int{"a.b.c": {0, 1, 3, 4}, "x.a.b.c": {1, 3, 4}, "b.c": {2, 3, 4}, "x.c": {3, 4}, "c": {4}}
 	best := func(host string, among []int) int {

@@ -191,7 +191,7 @@ func TestForwardFilters(t *testing.T) {
 }
 
 // Older routes first, then namespace and name, then the order of rules.
-func TestPrecedence(t *testing.T) {
+func TestRoutesAreOrderedByAgeThenNamespaceAndName(t *testing.T) {
 	spec := `{"rules": [{"backendRefs": [{"name": "%s", "port": 80}]}, {"backendRefs": [{"name": "second", "port": 80}]}]}`
 	made := func(name string, created time.Time) *gateway.HTTPRoute {
 		r := decode(t, name, spec)
@@ -218,7 +218,7 @@ func TestPrecedence(t *testing.T) {
 }
 
 // The order of the API between matches: method, headers, query parameters.
-func TestMatchPrecedence(t *testing.T) {
+func TestMethodOutranksHeadersWhichOutrankQueryParameters(t *testing.T) {
 	got := result(decode(t, "web", `{"rules": [
 		{"backendRefs": [{"name": "bare", "port": 80}]},
 		{"matches": [{"queryParams": [{"name": "a", "value": "1"}, {"name": "b", "value": "1"}]}], "backendRefs": [{"name": "query", "port": 80}]},

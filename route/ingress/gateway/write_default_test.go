@@ -12,7 +12,7 @@ import (
 )
 
 // The default backend of an Ingress is a rule for every path.
-func TestWriteDefaultBackend(t *testing.T) {
+func TestWriteTurnsADefaultBackendIntoARuleWithoutMatches(t *testing.T) {
 	for _, kind := range []route.PathType{route.Regex, route.RegexFirst} {
 		entries := []ingress.Entry{{
 			Source:   ingress.Source{Kind: "Ingress", Namespace: "a", Name: "b", Rule: -1, Path: -1},

@@ -16,7 +16,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
-func TestWriteGroups(t *testing.T) {
+func TestWriteMakesOneRouteForEachNamespaceAndHost(t *testing.T) {
 	other := entry(route.Pattern{Host: "a.example.com", Path: "/b"})
 	other.Source.Namespace = "other"
 	other.Backends[0].Service.Namespace = "other"
@@ -64,7 +64,7 @@ func cmpString(a, b string) int {
 
 // An entry for one scheme belongs to the listener of that scheme, and hides what
 // a table would hide.
-func TestWriteSchemes(t *testing.T) {
+func TestWriteAttachesAnEntryForOneSchemeToThatListener(t *testing.T) {
 	plain, canary, https := entry(route.Pattern{Host: "h", Path: "/"}), entry(route.Pattern{Host: "h", Path: "/"}), entry(route.Pattern{Host: "h", Path: "/"})
 	canary.When.Headers = []route.Condition{{Name: "X-Canary", Value: "always"}}
 	https.When.Scheme = "http"
@@ -82,8 +82,8 @@ func TestWriteSchemes(t *testing.T) {
 	assert.NotEqual(t, routes[0].Name, routes[1].Name)
 }
 
-// A table tries no second host, and the Gateway API does.
-func TestWriteFallThrough(t *testing.T) {
+// If no route of a host matches, a Gateway goes on to the wider hosts, and a table does not.
+func TestWriteWarnsIfRequestsWouldFallThroughToAWiderHost(t *testing.T) {
 	for _, wide := range []string{"", "*.example.com", "*.com"} {
 		_, problems := gateway.Write([]ingress.Entry{
 			entry(route.Pattern{Host: "a.example.com", Path: "/x"}), entry(route.Pattern{Host: wide, Path: "/"}),

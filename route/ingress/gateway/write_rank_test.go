@@ -16,7 +16,8 @@ import (
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
-// passed returns the paths of the entries that are warned of.
+// passed returns the paths of the entries with a warning that they overtake another entry: a Gateway
+// tries them first, and a table does not.
 func passed(problems []ingress.Problem, entries []ingress.Entry) (paths []string) {
 	for _, p := range problems {
 		if len(p.Related) > 0 {
@@ -30,7 +31,7 @@ func passed(problems []ingress.Problem, entries []ingress.Entry) (paths []string
 	return paths
 }
 
-func TestWriteRanks(t *testing.T) {
+func TestWriteWarnsAboutPathsThatAGatewayTriesEarlier(t *testing.T) {
 	type path struct {
 		text string
 		kind route.PathType
@@ -39,18 +40,42 @@ func TestWriteRanks(t *testing.T) {
 		paths []path
 		want  []string
 	}{
-		"below a prefix":        {[]path{{"/", route.Prefix}, {"/app(/|$)(.*)", route.Regex}}, []string{"/app(/|$)(.*)"}},
-		"the longer":            {[]path{{"/app(/|$)", route.Regex}, {"/app/v2(/|$)", route.Regex}}, []string{"/app/v2(/|$)"}},
-		"the longer first":      {[]path{{"/app/v2(/|$)", route.Regex}, {"/app(/|$)", route.Regex}}, nil},
-		"above a prefix":        {[]path{{"/app(/|$)", route.RegexFirst}, {"/app/v2/v3", route.Prefix}}, []string{"/app/v2/v3"}},
-		"tried first":           {[]path{{"/", route.Prefix}, {"/app(/|$)", route.RegexFirst}}, nil},
-		"an expression for all": {[]path{{"/", route.RegexFirst}, {"/app", route.Prefix}}, []string{"/app"}},
-		"the same":              {[]path{{"/app", route.Prefix}, {"/app(/|$)", route.Regex}}, nil},
-		"the same, before":      {[]path{{"/app(/|$)", route.Regex}, {"/app", route.Prefix}}, []string{"/app(/|$)"}},
-		"beside":                {[]path{{"/ap", route.Prefix}, {"/app(/|$)", route.Regex}, {"/app-2", route.Prefix}}, nil},
-		"between":               {[]path{{"/a", route.Prefix}, {"/a-b", route.Prefix}, {"/a/b(/|$)", route.Regex}}, []string{"/a/b(/|$)"}},
-		"exact":                 {[]path{{"/app(/|$)", route.RegexFirst}, {"/app/v2", route.Exact}}, nil},
-		"prefixes":              {[]path{{"/", route.Prefix}, {"/app", route.Prefix}, {"/app", route.Exact}}, nil},
+		"an expression below a prefix overtakes it": {
+			[]path{{"/", route.Prefix}, {"/app(/|$)(.*)", route.Regex}}, []string{"/app(/|$)(.*)"},
+		},
+		"a later, longer expression overtakes a shorter one": {
+			[]path{{"/app(/|$)", route.Regex}, {"/app/v2(/|$)", route.Regex}}, []string{"/app/v2(/|$)"},
+		},
+		"a longer expression that is already first overtakes nothing": {
+			[]path{{"/app/v2(/|$)", route.Regex}, {"/app(/|$)", route.Regex}}, nil,
+		},
+		"a longer prefix overtakes a RegexFirst": {
+			[]path{{"/app(/|$)", route.RegexFirst}, {"/app/v2/v3", route.Prefix}}, []string{"/app/v2/v3"},
+		},
+		"a RegexFirst below a prefix stays first": {
+			[]path{{"/", route.Prefix}, {"/app(/|$)", route.RegexFirst}}, nil,
+		},
+		"a prefix overtakes a RegexFirst for all paths": {
+			[]path{{"/", route.RegexFirst}, {"/app", route.Prefix}}, []string{"/app"},
+		},
+		"an expression after an equal prefix stays behind it": {
+			[]path{{"/app", route.Prefix}, {"/app(/|$)", route.Regex}}, nil,
+		},
+		"an expression before an equal prefix overtakes it": {
+			[]path{{"/app(/|$)", route.Regex}, {"/app", route.Prefix}}, []string{"/app(/|$)"},
+		},
+		"paths that do not overlap overtake nothing": {
+			[]path{{"/ap", route.Prefix}, {"/app(/|$)", route.Regex}, {"/app-2", route.Prefix}}, nil,
+		},
+		"an expression overtakes its parent prefix despite a path that sorts between them": {
+			[]path{{"/a", route.Prefix}, {"/a-b", route.Prefix}, {"/a/b(/|$)", route.Regex}}, []string{"/a/b(/|$)"},
+		},
+		"an exact path is first in both orders": {
+			[]path{{"/app(/|$)", route.RegexFirst}, {"/app/v2", route.Exact}}, nil,
+		},
+		"prefixes and exact paths keep their order": {
+			[]path{{"/", route.Prefix}, {"/app", route.Prefix}, {"/app", route.Exact}}, nil,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var entries []ingress.Entry
@@ -69,7 +94,7 @@ func TestWriteRanks(t *testing.T) {
 }
 
 // Ranks are compared in each listener.
-func TestWriteRanksByScheme(t *testing.T) {
+func TestWriteComparesTheOrderOnlyWithinAListener(t *testing.T) {
 	all, api := entry(route.Pattern{Host: "h", Path: "/"}), entry(route.Pattern{Host: "h", Path: "/api(/|$)", Type: route.Regex})
 	all.When.Scheme, api.Source.Path = "http", 1
 	opts := &gateway.WriteOptions{Sections: map[string]string{"http": "web", "https": "secure"}}
@@ -81,10 +106,9 @@ func TestWriteRanksByScheme(t *testing.T) {
 	assert.Empty(t, passed(problems, entries))
 }
 
-// Of two equal matches the API takes that of the first namespace, and a table
-// that of the first entry; and a request can leave a host for a wider one,
-// whatever their namespaces.
-func TestWriteNamespaces(t *testing.T) {
+// Of two equal matches, the API takes the one whose namespace sorts first, and a table the one that
+// is listed first. A request can also fall through to a wider host of another namespace.
+func TestWriteComparesOrderAndHostsAcrossNamespaces(t *testing.T) {
 	in := func(namespace string, e ingress.Entry) ingress.Entry {
 		e.Source.Namespace, e.Backends[0].Service.Namespace = namespace, namespace
 		return e
@@ -131,7 +155,7 @@ func TestWritePartNames(t *testing.T) {
 }
 
 // A table takes /a and /a/ for one prefix, and %61 for a.
-func TestWriteSchemesOfOnePrefix(t *testing.T) {
+func TestWriteLetsARedirectHideOtherSpellingsOfItsPrefix(t *testing.T) {
 	for _, path := range []string{"/a/", "/%61"} {
 		redirect, plain := entry(route.Pattern{Host: "h", Path: "/a"}), entry(route.Pattern{Host: "H", Path: path})
 		redirect.When.Scheme = "http"
@@ -143,16 +167,26 @@ func TestWriteSchemesOfOnePrefix(t *testing.T) {
 	}
 }
 
-func TestWritePriorities(t *testing.T) {
+func TestWriteWarnsOnlyAboutPrioritiesThatAGatewayWouldReverse(t *testing.T) {
 	for name, c := range map[string]struct {
 		low, high route.Pattern
 		warned    []string
 	}{
-		"longer prefix":     {route.Pattern{Path: "/a"}, route.Pattern{Path: "/a/b"}, nil},
-		"same path":         {route.Pattern{Path: "/a"}, route.Pattern{Path: "/a"}, nil},
-		"disjoint":          {route.Pattern{Path: "/a/b"}, route.Pattern{Path: "/b"}, nil},
-		"shorter prefix":    {route.Pattern{Path: "/a/b"}, route.Pattern{Path: "/a"}, []string{"/a/b"}},
-		"prefix over exact": {route.Pattern{Path: "/a", Type: route.Exact}, route.Pattern{Path: "/a"}, []string{"/a"}},
+		"a priority on the longer prefix changes nothing": {
+			route.Pattern{Path: "/a"}, route.Pattern{Path: "/a/b"}, nil,
+		},
+		"a priority among equal paths is kept": {
+			route.Pattern{Path: "/a"}, route.Pattern{Path: "/a"}, nil,
+		},
+		"a priority among disjoint paths changes nothing": {
+			route.Pattern{Path: "/a/b"}, route.Pattern{Path: "/b"}, nil,
+		},
+		"a priority on the shorter prefix is lost": {
+			route.Pattern{Path: "/a/b"}, route.Pattern{Path: "/a"}, []string{"/a/b"},
+		},
+		"a priority of a prefix over an exact path is lost": {
+			route.Pattern{Path: "/a", Type: route.Exact}, route.Pattern{Path: "/a"}, []string{"/a"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			entries := []ingress.Entry{entry(c.low), entry(c.high)}

@@ -59,8 +59,8 @@ func TestForceHTTPS(t *testing.T) {
 	}
 }
 
-// The aliases of a rule without a host are all the hosts that it has.
-func TestHostAliasesAlone(t *testing.T) {
+// With host-aliases, a rule without a host no longer serves all hosts, even if no alias is valid.
+func TestRuleWithoutAHostServesOnlyItsAliases(t *testing.T) {
 	for aliases, want := range map[string][]string{
 		"a.example,B.example": {"a.example", "b.example"}, "a.example,a_/b": {"a.example"}, "a_/b": nil, "": {""}, " , ": {""},
 	} {

@@ -53,9 +53,9 @@ func TestUnknownOnService(t *testing.T) {
 	}
 }
 
-// In Compat an Exact path is an expression with the priority of its Ingress, and
-// a priority that is none does not win.
-func TestPriority(t *testing.T) {
+// In Compat an Exact path is an expression with the regex-priority of its Ingress. A priority that is
+// out of range does not win.
+func TestCompatRanksAnExactPathByItsRegexPriority(t *testing.T) {
 	first := func(mode kong.Mode, exact, regex string) string {
 		a := made("/b", "Exact", map[string]string{"konghq.com/regex-priority": exact})
 		b := made("/~/b", "ImplementationSpecific", map[string]string{"konghq.com/regex-priority": regex})
@@ -74,9 +74,9 @@ func TestPriority(t *testing.T) {
 	assert.Equal(t, "exact", first(kong.Compat, "1", "99999999999999999999"))
 }
 
-// Of the path that a Prefix itself is, Kong makes an expression of the Ingress's
-// priority, and of what is below it a prefix with a final slash.
-func TestPrefixAmongExpressions(t *testing.T) {
+// Kong makes two paths of the Prefix /a: an expression for just /a, which has the regex-priority of
+// the Ingress, and the prefix /a/ for the paths below it.
+func TestCompatRanksThePathOfAPrefixItselfWithTheExpressions(t *testing.T) {
 	prefix := made("/a", "Prefix", map[string]string{"konghq.com/regex-priority": "1", "konghq.com/strip-path": "true", "konghq.com/path": "/base"})
 	text := made("/a", "ImplementationSpecific", nil)
 	regex := made("/~/a?", "ImplementationSpecific", nil)

@@ -187,7 +187,7 @@ func TestHandled(t *testing.T) {
 }
 
 // A default backend stays behind the expressions of its host.
-func TestDefaultBackend(t *testing.T) {
+func TestDefaultBackendComesAfterExpressions(t *testing.T) {
 	in := made("/~/a", "ImplementationSpecific", nil)
 	in.Default = &ingress.BackendRef{Service: "rest", Port: 80}
 	for _, mode := range []kong.Mode{kong.Strict, kong.Compat} {
@@ -206,7 +206,7 @@ func TestDefaultBackend(t *testing.T) {
 }
 
 // Each host alias is an entry with a Source of its own.
-func TestHostAliases(t *testing.T) {
+func TestEachDistinctHostAliasGetsAnEntryUpToTheLimit(t *testing.T) {
 	got := kong.New(nil).Rewrite([]*ingress.Ingress{made("/", "Prefix", map[string]string{"konghq.com/host-aliases": "b.example,H,b.example,*.c.example"})}, nil)
 	var hosts []string
 	seen := make(map[ingress.Source]bool)

@@ -11,7 +11,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/kong"
 )
 
-func TestGuardsOfOtherControllers(t *testing.T) {
+func TestGuardOfAnotherControllerWarnsAndLeavesThePathOpen(t *testing.T) {
 	for _, c := range []struct {
 		key, value string
 		warnings   int
@@ -31,18 +31,18 @@ func TestGuardsOfOtherControllers(t *testing.T) {
 	}
 }
 
-func TestBesideAnotherPath(t *testing.T) {
+func TestPriorityAndConditionsDecideBetweenOverlappingExpressions(t *testing.T) {
 	type annotations = map[string]string
 	for _, c := range []struct {
 		name, path  string
 		annotations annotations
 		want        string
 	}{
-		{"plugins and a lookahead", "/~/a/(?!x)", annotations{prefix + "plugins": "key-auth", prefix + "regex-priority": "2"}, "500"},
-		{"plugins and snis", "/~/a/", annotations{prefix + "plugins": "key-auth", prefix + "snis": "h", prefix + "regex-priority": "2"}, "500"},
-		{"an invalid rewrite", "/~/a/", annotations{prefix + "rewrite": "/$", prefix + "regex-priority": "2"}, "500"},
-		{"a lower priority", "/~/a/", nil, "backend other"},
-		{"the same path with a lower priority", "/~/a", nil, "backend other"},
+		{"a guarded path with an unsupported lookahead keeps its requests", "/~/a/(?!x)", annotations{prefix + "plugins": "key-auth", prefix + "regex-priority": "2"}, "500"},
+		{"a guarded path with snis keeps its requests", "/~/a/", annotations{prefix + "plugins": "key-auth", prefix + "snis": "h", prefix + "regex-priority": "2"}, "500"},
+		{"a path with an invalid rewrite keeps its requests", "/~/a/", annotations{prefix + "rewrite": "/$", prefix + "regex-priority": "2"}, "500"},
+		{"a longer expression with a lower priority loses", "/~/a/", nil, "backend other"},
+		{"an equal expression with a lower priority loses", "/~/a", nil, "backend other"},
 		{"a condition beats the priority", "/~/a", annotations{prefix + "methods": "GET"}, "backend web"},
 	} {
 		for _, mode := range []string{"strict", "compat"} {

@@ -68,7 +68,7 @@ func TestChainGoesOn(t *testing.T) {
 }
 
 // Middlewares are for the default backend too.
-func TestMiddlewaresOfTheDefault(t *testing.T) {
+func TestMiddlewaresApplyToTheDefaultBackend(t *testing.T) {
 	in := web("/", "Prefix", map[string]string{middlewares: "default-a@kubernetescrd,default-s@kubernetescrd", "traefik.ingress.kubernetes.io/app-root": "/x"})
 	in.Rules, in.Default = nil, service("default")
 	got := translate(in, world{"default/a": `{"addPrefix": {"prefix": "/a"}}`, "default/s": `{"redirectScheme": {"scheme": "https"}}`}.cluster())

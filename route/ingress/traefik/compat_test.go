@@ -30,8 +30,9 @@ var compatWorld = world{
 	"default/www":   `{"redirectRegex": {"regex": "^www\\.h/(.*)", "replacement": "https://h/$1"}}`,
 }
 
-// routerOf makes an Ingress from its path type, its path, and then the names of
-// middlewares and router annotations.
+// routerOf makes an Ingress from its path type, its path, and then the names of middlewares and
+// router annotations. For example, "Prefix /adm auth entrypoints=web" has the Prefix /adm, the
+// Middleware auth of compatWorld, and the annotation router.entrypoints.
 func routerOf(text string) *ingress.Ingress {
 	words, annotations := strings.Fields(text), make(map[string]string)
 	for _, word := range words[2:] {
@@ -44,7 +45,9 @@ func routerOf(text string) *ingress.Ingress {
 	return web(words[1], words[0], annotations)
 }
 
-// compatAnswer returns the status and Location, or the router's number and the URL.
+// compatAnswer answers a request such as "GET http://h/a". routers are texts for routerOf, separated by
+// semicolons and named r0, r1 and so on. The result is a status with any Location, followed by "cors"
+// if the response has headers, or else the router and the rewritten URL, as in "r0 h/v1".
 func compatAnswer(t *testing.T, routers, request string) string {
 	t.Helper()
 	var list []*ingress.Ingress

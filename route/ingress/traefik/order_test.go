@@ -1,4 +1,4 @@
-// Expressions beside paths, against the order that Traefik has.
+// Tests that expressions and literal paths are tried in Traefik's order.
 
 package traefik_test
 
@@ -21,8 +21,8 @@ import (
 
 const pathmatcher = "traefik.ingress.kubernetes.io/router.pathmatcher"
 
-// hostOf returns an Ingress with expressions and one with paths, of one host,
-// each with a Service of its own.
+// hostOf returns two Ingresses for the host h: "regex" with the expressions and "plain" with the
+// prefixes in paths. The Services are x0, x1, ... for the expressions and p0, p1, ... for the prefixes.
 func hostOf(expressions, paths []string) []*ingress.Ingress {
 	regex, plain := web("/", "", map[string]string{pathmatcher: "PathRegexp"}), web("/", "", nil)
 	regex.Name, plain.Name = "regex", "plain"
@@ -36,7 +36,7 @@ func hostOf(expressions, paths []string) []*ingress.Ingress {
 	return []*ingress.Ingress{regex, plain}
 }
 
-// wantService is Traefik: of the rules that match the longest.
+// wantService is a model of Traefik. It returns the Service of the longest rule that matches path.
 func wantService(expressions, paths []string, path string) string {
 	type rule struct {
 		text, service string
@@ -59,7 +59,7 @@ func wantService(expressions, paths []string, path string) string {
 	return ""
 }
 
-func TestOrder(t *testing.T) {
+func TestLongestMatchingRuleWins(t *testing.T) {
 	expressions := []string{"^/a.*", "^/a/[bc]+", "b", "^/(a|b)/c/d$", "/c", "^/ab", "(?i)^/A"}
 	paths := []string{"/", "/a", "/a/b", "/a/bb/c/d", "/ab/", "/abc", "/b/c/d/e", "/c/d-e.f", "/x"}
 	requests := []string{"/", "/a", "/a/b", "/a/bb/c/d", "/a/bb/c/d/e", "/ab", "/ab/c", "/abc", "/abcd", "/b/c/d", "/b/c/d/e", "/c/d-e.f", "/c/d-eXf", "/x", "/x/b", "/A", "/x/c"}
@@ -84,7 +84,7 @@ func TestOrder(t *testing.T) {
 }
 
 // A prefix overtakes a shorter expression whatever its length and characters.
-func TestOrderOfUnusualPrefixes(t *testing.T) {
+func TestLongOrEscapedPrefixBeatsAShorterExpression(t *testing.T) {
 	for _, path := range []string{"/a" + strings.Repeat("b", 400), "/abc%20def"} {
 		list := hostOf([]string{"^/a.*"}, []string{path})
 		assert.Empty(t, traefik.New(nil).Rewrite(list, nil).Problems)
@@ -92,9 +92,8 @@ func TestOrderOfUnusualPrefixes(t *testing.T) {
 	}
 }
 
-// A host without expressions, and a path that no expression may match, stay as
-// they are.
-func TestOrderLeavesAlone(t *testing.T) {
+// Only expressions become RegexFirst. The prefixes keep their type, on the same host and on another.
+func TestOrderingKeepsThePathTypesAndAllEntries(t *testing.T) {
 	list := append(hostOf([]string{"^/a.*"}, []string{"/bcdefgh", "/a"}), web("/a/b/c/d", "Prefix", nil))
 	list[2].Rules[0].Host = "other"
 	for _, e := range traefik.New(nil).Rewrite(list, nil).Entries {
@@ -122,7 +121,7 @@ func TestBadPathIsReportedOnce(t *testing.T) {
 	}
 }
 
-func TestPriority(t *testing.T) {
+func TestPriorityCompetesWithTheLengthOfOtherRules(t *testing.T) {
 	rule := len(`Host("h") && PathPrefix("/a/b")`)
 	for _, c := range []struct {
 		path      string
