@@ -202,7 +202,8 @@ func (t *Translation) excuseUnusedBackends() {
 				e := &t.Entries[j]
 				path := e.Source
 				path.Part = ""
-				forwards[path] = forwards[path] || e.Response == nil && (e.Redirect == nil || e.Redirect.Pattern != "" && len(e.Backends) > 0)
+				leavesRequests := e.Redirect == nil || e.Redirect.Pattern != "" && len(e.Backends) > 0
+				forwards[path] = forwards[path] || e.Response == nil && leavesRequests
 			}
 		}
 		if used, served := forwards[p.Source]; served && !used {

@@ -232,8 +232,19 @@ func (in *backendEntry) backend() Backend {
 }
 
 func (b *Backend) fields() backendJSONFields {
-	f := backendJSONFields{Upstream: b.Upstream, Scheme: b.Scheme, Protocol: b.Protocol, CASecret: b.CASecret, SNI: b.SNI, Verify: b.Verify, Rules: b.Rules}
-	f.SkipVerify, f.Balance, f.BackendDefaults, f.Addresses = b.SkipVerify, b.Balance, b.Defaults, b.Addresses
+	f := backendJSONFields{
+		Upstream:        b.Upstream,
+		Addresses:       b.Addresses,
+		Scheme:          b.Scheme,
+		Protocol:        b.Protocol,
+		CASecret:        b.CASecret,
+		SNI:             b.SNI,
+		Verify:          b.Verify,
+		SkipVerify:      b.SkipVerify,
+		Rules:           b.Rules,
+		Balance:         b.Balance,
+		BackendDefaults: b.Defaults,
+	}
 	if b.Fallback != nil {
 		fallback := *b.Fallback
 		fallback.Fallback = nil // it would be invalid, and could be a cycle
@@ -250,8 +261,19 @@ func (b *Backend) fields() backendJSONFields {
 }
 
 func (f *backendJSONFields) backend() Backend {
-	b := Backend{Upstream: f.Upstream, Scheme: f.Scheme, Protocol: f.Protocol, CASecret: f.CASecret, SNI: f.SNI, Verify: f.Verify, Rules: f.Rules}
-	b.SkipVerify, b.Balance, b.Defaults, b.Addresses = f.SkipVerify, f.Balance, f.BackendDefaults, f.Addresses
+	b := Backend{
+		Upstream:   f.Upstream,
+		Addresses:  f.Addresses,
+		Scheme:     f.Scheme,
+		Protocol:   f.Protocol,
+		CASecret:   f.CASecret,
+		SNI:        f.SNI,
+		Verify:     f.Verify,
+		SkipVerify: f.SkipVerify,
+		Rules:      f.Rules,
+		Balance:    f.Balance,
+		Defaults:   f.BackendDefaults,
+	}
 	b.nameAfterAddresses()
 	if f.Fallback != nil {
 		b.Fallback = new(f.Fallback.backend())

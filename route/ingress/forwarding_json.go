@@ -51,7 +51,13 @@ func (t *Timeouts) UnmarshalJSON(data []byte) error {
 	if err := jsonread.UnmarshalStrict(data, &in); err != nil {
 		return err
 	}
-	*t = Timeouts{time.Duration(in.Request), time.Duration(in.Attempt), time.Duration(in.Connect), time.Duration(in.Read), time.Duration(in.Write)}
+	*t = Timeouts{
+		Request: time.Duration(in.Request),
+		Attempt: time.Duration(in.Attempt),
+		Connect: time.Duration(in.Connect),
+		Read:    time.Duration(in.Read),
+		Write:   time.Duration(in.Write),
+	}
 	return nil
 }
 
@@ -95,7 +101,17 @@ type affinityJSON struct {
 
 // MarshalJSON writes the fields that are set, with durations as text.
 func (a Affinity) MarshalJSON() ([]byte, error) {
-	return json.Marshal(affinityJSON{a.Cookie, a.Path, a.Domain, duration(a.MaxAge), a.Secure, a.HTTPOnly, a.SameSite, duration(a.Expires), a.SecureOverTLS})
+	return json.Marshal(affinityJSON{
+		Cookie:        a.Cookie,
+		Path:          a.Path,
+		Domain:        a.Domain,
+		MaxAge:        duration(a.MaxAge),
+		Secure:        a.Secure,
+		HTTPOnly:      a.HTTPOnly,
+		SameSite:      a.SameSite,
+		Expires:       duration(a.Expires),
+		SecureOverTLS: a.SecureOverTLS,
+	})
 }
 
 // UnmarshalJSON reads the output of MarshalJSON. Unknown keys are errors.
@@ -104,6 +120,16 @@ func (a *Affinity) UnmarshalJSON(data []byte) error {
 	if err := jsonread.UnmarshalStrict(data, &in); err != nil {
 		return err
 	}
-	*a = Affinity{in.Cookie, in.Path, in.Domain, time.Duration(in.MaxAge), in.Secure, in.HTTPOnly, in.SameSite, time.Duration(in.Expires), in.SecureOverTLS}
+	*a = Affinity{
+		Cookie:        in.Cookie,
+		Path:          in.Path,
+		Domain:        in.Domain,
+		MaxAge:        time.Duration(in.MaxAge),
+		Secure:        in.Secure,
+		HTTPOnly:      in.HTTPOnly,
+		SameSite:      in.SameSite,
+		Expires:       time.Duration(in.Expires),
+		SecureOverTLS: in.SecureOverTLS,
+	}
 	return nil
 }

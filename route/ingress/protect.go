@@ -189,7 +189,8 @@ func groupByHost(entries []Entry) (hosts []*hostRoutes, byName map[string]*hostR
 		h := byName[name]
 		if h == nil {
 			h = &hostRoutes{name: name}
-			hosts, byName[name] = append(hosts, h), h
+			hosts = append(hosts, h)
+			byName[name] = h
 		}
 		h.list = append(h.list, newCandidate(&entries[i], h))
 	}

@@ -69,8 +69,7 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 		for to := range h.targets {
 			for _, host := range hosts {
 				for _, g := range p.guards[guardKey{host, to}] {
-					tried := g.home == h || h.sharesWith(g) && g.Source.Kind == "Ingress" // those come first
-					if tried && !g.isUnserved() && (g.When.Scheme == "" || !g.Policies.Guarded()) {
+					if h.triesFirst(g) {
 						continue
 					}
 					if g.home != h && p.isPastLimit(h, g.Source.Namespace) {
@@ -88,6 +87,15 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 			}
 		}
 	}
+}
+
+// triesFirst reports whether the requests for h meet g itself, so that they have no detour around it.
+// A guard for one scheme does not count, because the requests with the other scheme pass it by.
+func (h *hostRoutes) triesFirst(g *candidate) bool {
+	inEarlierTable := h.sharesWith(g) && g.Source.Kind == "Ingress" // Ingresses are asked first
+	isTried := (g.home == h || inEarlierTable) && !g.isUnserved()
+	guardsOneScheme := g.When.Scheme != "" && g.Policies.Guarded()
+	return isTried && !guardsOneScheme
 }
 
 // isPastLimit reports whether no more guards of a namespace are to be checked against h.
@@ -146,7 +154,9 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			standIns[key] = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
 			closed = append(closed, standIns[key])
 			p.detours[[2]string{h.name, g.Source.Namespace}]++
-			if (g.isUnserved() || !h.sharesWith(g)) && (g.home == h || !p.inherited[detour.Entry]) { // or its own host reports it
+			servedByOtherTable := h.sharesWith(g) && !g.isUnserved()
+			reportedForWiderHost := g.home != h && p.inherited[detour.Entry]
+			if !servedByOtherTable && !reportedForWiderHost {
 				p.report(g, detour)
 			}
 		}
@@ -156,8 +166,13 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 		}
 		for inner := range g.home.index().Near(g.Beginning()) {
 			h.work++
-			if g.home != h && inner.Exposes(g.Entry) && !detour.WeakerThan(inner.Entry) && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
-				open, opened[h.matchOf(inner)] = append(open, h.repeat(inner, *detour.Entry)), true
+			if g.home == h {
+				continue // the exceptions to g are routes of h already
+			}
+			isOpenToDetour := inner.Exposes(g.Entry) && !detour.WeakerThan(inner.Entry)
+			if isOpenToDetour && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
+				open = append(open, h.repeat(inner, *detour.Entry))
+				opened[h.matchOf(inner)] = true
 			}
 		}
 	}
@@ -168,7 +183,8 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 func (c *candidate) standIn(g, detour *candidate) {
 	for _, b := range g.Backends {
 		b.Service.Namespace = b.Target(g.Source).Namespace
-		c.Backends = append(c.Backends, Backend{Service: b.Service, Upstream: b.Upstream, Addresses: b.Addresses, Weight: 1, Invalid: true})
+		invalid := Backend{Service: b.Service, Upstream: b.Upstream, Addresses: b.Addresses, Weight: 1, Invalid: true}
+		c.Backends = append(c.Backends, invalid)
 	}
 	if !detour.WeakerThan(c.Entry) {
 		c.Policies = nil // they are not what the detour lacks
@@ -217,7 +233,8 @@ func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
 	h.copies++
 	m, scheme := h.matchOf(c), e.When.Scheme
 	e.Source, e.Pattern, e.When = c.Source, m.pattern, c.When
-	e.When.Scheme, e.Source.Part = scheme, strings.TrimSpace(e.Source.Part+" under "+cmp.Or(h.name, "*")+m.pattern.Path)
+	e.When.Scheme = scheme
+	e.Source.Part = strings.TrimSpace(e.Source.Part + " under " + cmp.Or(h.name, "*") + m.pattern.Path)
 	e.Role = NoRole
 	if c.Role == RoleRejected || c.Role == RoleOverBudget { // these say which requests c is for, not what it does
 		e.Role = c.Role
@@ -256,7 +273,12 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	}
 	var broader, equal, accident *candidate
 	for r := range h.index().Near(g.Beginning()) {
-		if covered[r.When.Scheme] || !r.Exposes(g.Entry) || standIn != nil && r.Exposes(standIn.Entry) || redirect != nil && redirect.surelyPrecedes(r) {
+		if covered[r.When.Scheme] || !r.Exposes(g.Entry) {
+			continue
+		}
+		isClosedAlready := standIn != nil && r.Exposes(standIn.Entry)
+		isBehindRedirect := redirect != nil && redirect.surelyPrecedes(r)
+		if isClosedAlready || isBehindRedirect {
 			continue
 		}
 		switch relation := g.Compare(&r.Path); {

@@ -95,8 +95,13 @@ func (g *candidate) outranks(r *candidate) bool {
 // surelyPrecedes reports whether the table obviously does not let r take requests of g.
 func (g *candidate) surelyPrecedes(r *candidate) bool {
 	a, b := &g.Pattern, &r.Pattern
-	return g.home != nil && (a.Priority > b.Priority ||
-		a.Priority == b.Priority && overlap.IsLiteral(a) && overlap.IsLiteral(b) && len(g.Beginning()) != len(r.Beginning()))
+	if g.home == nil {
+		return false
+	}
+	if a.Priority != b.Priority {
+		return a.Priority > b.Priority
+	}
+	return overlap.IsLiteral(a) && overlap.IsLiteral(b) && len(g.Beginning()) != len(r.Beginning())
 }
 
 // reorder sets the priorities of the entries of h and of those added to it, if the
@@ -120,7 +125,8 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 			}
 			rank()
 			if r.rank < g.rank {
-				r.yieldsTo, misordered = append(r.yieldsTo, g), true
+				r.yieldsTo = append(r.yieldsTo, g)
+				misordered = true
 			}
 		}
 	}
@@ -175,7 +181,8 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 				}
 			}
 			place(c.yieldsTo, true)
-			order, c.ordered = append(order, c), true
+			order = append(order, c)
+			c.ordered = true
 		}
 	}
 	place(all, false)
@@ -186,7 +193,8 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 // more specific, or one for the same path of its object, such as its redirect to https.
 func (r *candidate) movesWith(c *candidate) bool {
 	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() && !r.mayReplace(c) {
-		return r.rank < c.rank || r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
+		isOtherScheme := r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
+		return r.rank < c.rank || isOtherScheme
 	}
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
 	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart)
@@ -213,8 +221,12 @@ func (h *hostRoutes) wouldOvertakeGuard(r, c *candidate, index overlap.Index[*ca
 func setPriorities(order []*candidate) {
 	priority, previous := 0, 0
 	for i, c := range order {
-		if i > 0 && (c.rank != order[i-1].rank+1 || c.Pattern.Priority != previous || c.home == nil || order[i-1].home == nil) {
-			priority--
+		if i > 0 {
+			wereNeighbours := c.rank == order[i-1].rank+1 && c.Pattern.Priority == previous
+			eitherIsAdded := c.home == nil || order[i-1].home == nil
+			if !wereNeighbours || eitherIsAdded {
+				priority--
+			}
 		}
 		previous, c.Pattern.Priority = c.Pattern.Priority, priority
 	}
@@ -226,6 +238,7 @@ func (p *protector) closeHost(h *hostRoutes) {
 	isGuarded := func(to Target) bool {
 		return h.unchecked[to] || h.work > maxWork && p.guards[guardKey{everyHost, to}] != nil
 	}
+	leadsToGuard := func(b Backend) bool { return slices.ContainsFunc(b.partOf(), isGuarded) }
 	detail := "too many protected paths overlap the routes of this host to check them, so the path answers 500: use fewer paths, or more hosts"
 	var remedy *Remedy
 	if h.overBudget {
@@ -233,7 +246,7 @@ func (p *protector) closeHost(h *hostRoutes) {
 		detail = "the guards of its Service are repeated under too many hosts, so the path answers 500: guard fewer paths under wildcards, or " + remedy.String()
 	}
 	for _, r := range h.list {
-		if !r.IsClosed() && slices.ContainsFunc(r.Backends, func(b Backend) bool { return slices.ContainsFunc(b.partOf(), isGuarded) }) {
+		if !r.IsClosed() && slices.ContainsFunc(r.Backends, leadsToGuard) {
 			r.Close(CodeBypass)
 			p.problems = append(p.problems, Problem{Code: CodeBypass, Status: 500, Source: r.Source, Detail: detail, Remedy: remedy})
 		}

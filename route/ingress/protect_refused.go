@@ -26,7 +26,8 @@ func (e *Entry) isRefused() bool {
 // mayReplace reports whether r could get requests for the Service of g because g is refused. Even a
 // more specific route is then no exception, because g may stand for guards within its path.
 func (r *candidate) mayReplace(g *candidate) bool {
-	return g.isRefused() && r.home != nil && r.home.name != "" && r.Exposes(g.Entry) && g.Compare(&r.Path) != overlap.Apart
+	hasNamedHost := r.home != nil && r.home.name != ""
+	return g.isRefused() && hasNamedHost && r.Exposes(g.Entry) && g.Compare(&r.Path) != overlap.Apart
 }
 
 func findRefusedHosts(others []Entry) (list []refusedHost) {
@@ -41,7 +42,8 @@ func findRefusedHosts(others []Entry) (list []refusedHost) {
 			first[e.Source] = name
 		}
 		if key := [2]string{name, first[e.Source]}; !seen[key] {
-			list, seen[key] = append(list, refusedHost{name, e.Source, first[e.Source]}), true
+			list = append(list, refusedHost{name, e.Source, first[e.Source]})
+			seen[key] = true
 		}
 	}
 	return list
@@ -100,7 +102,8 @@ func (p *protector) occupyRefused(refused []refusedHost, byName map[string]*host
 				e := Entry{Source: r.source, Pattern: route.Pattern{Host: r.name, Path: "/"}}
 				e.Source.Part = "under " + r.name
 				e.Close(CodeBypass)
-				added, occupied[r.name] = append(added, e), true
+				added = append(added, e)
+				occupied[r.name] = true
 			}
 		}
 	}

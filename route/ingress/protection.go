@@ -65,7 +65,8 @@ func (e *Entry) forwards() bool { return len(e.Backends) > 0 && !e.IsClosed() }
 // closed only because it stands in for a guarded one counts as having just those guards.
 func (e *Entry) WeakerThan(protected *Entry) bool {
 	standsIn := (protected.Closed == CodeBypass || protected.isUnserved()) && protected.Policies.Guarded()
-	return e.forwards() && (!protected.forwards() && !standsIn || !e.Policies.Covers(protected.Policies))
+	admitsNobody := !protected.forwards() && !standsIn
+	return e.forwards() && (admitsNobody || !e.Policies.Covers(protected.Policies))
 }
 
 // Exposes reports whether e forwards to a Service of protected without all of its

@@ -213,7 +213,12 @@ func keepPrecedence(entries []ingress.Entry, routes []*HTTPRoute) (out []ingress
 	for _, e := range entries {
 		out = append(out, e)
 		scheme := redirected[e.Pattern.Canonical()]
-		if (scheme == "https" || scheme == "http" && !secure[e.Source.Object()]) && e.When.Scheme == "" && !own[dialect.Part(e.Source, controllers.PartUpgrade)] {
+		servesScheme := scheme == "https" || scheme == "http" && !secure[e.Source.Object()]
+		if !servesScheme || e.When.Scheme != "" {
+			continue
+		}
+		redirectsItself := own[dialect.Part(e.Source, controllers.PartUpgrade)]
+		if !redirectsItself {
 			e.Source, e.When.Scheme = dialect.Part(e.Source, scheme), scheme
 			out = append(out, e)
 		}

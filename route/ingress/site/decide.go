@@ -135,7 +135,8 @@ func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewri
 	d.buffer, d.site, d.port = buffer, s, r.Port
 	err := s.locate(d, r, scratch)
 	if err == nil {
-		if err = d.apply(r, scratch); d.Route.templates != nil {
+		err = d.apply(r, scratch)
+		if d.Route.templates != nil {
 			d.expand(r, client)
 		}
 	} else if d.Client.Path == "" && errors.Is(err, route.ErrNoRoute) {

@@ -43,10 +43,15 @@ func (p *protection) addParam(name string) {
 // protect corrects a decision whose route, which is in the table of from, would bypass
 // a protected one.
 func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scratch) error {
-	if err := s.overrule(d, r, from, scratch); err != nil || !d.Route.forwards {
+	err := s.overrule(d, r, from, scratch)
+	if err != nil || !d.Route.forwards {
 		return err
 	}
-	if s.disguises(d.located, r, d.Route) || d.located.Path != d.Client.Path && s.disguises(d.Client, r, d.Route) {
+	disguised := s.disguises(d.located, r, d.Route)
+	if !disguised && d.located.Path != d.Client.Path {
+		disguised = s.disguises(d.Client, r, d.Route)
+	}
+	if disguised {
 		d.Route = nil
 		return errDisguised
 	}
@@ -63,7 +68,8 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 			// An error other than a miss is a path too long for an expression.
 			u := d.Client
 			g, _, miss := part.table.Route(&u, r.Header, nil, nil)
-			if miss == nil && g.Entry.Redirect != nil && g.Entry.When.Scheme == "http" && g.hides(d.Route) {
+			redirectsHTTP := miss == nil && g.Entry.Redirect != nil && g.Entry.When.Scheme == "http"
+			if redirectsHTTP && g.hides(d.Route) {
 				u.Scheme = "https" // the guard is on the route to which g redirects
 				g, _, miss = part.table.Route(&u, r.Header, nil, nil)
 			}
@@ -91,9 +97,14 @@ func (g *Route) overrules(r *Route) bool {
 		if guards.Guarded() && g.hides(r) {
 			return true
 		}
-		return relation > overlap.Same || relation == overlap.Same && guards.Guarded() && guards.Covers(r.Entry.Policies)
+		if relation == overlap.Same {
+			return guards.Guarded() && guards.Covers(r.Entry.Policies)
+		}
+		return relation > overlap.Same
 	}
-	return relation == overlap.Narrower && (guards.Guarded() || g.Entry.Closed != "") && strings.EqualFold(g.Entry.Pattern.Host, r.Entry.Pattern.Host)
+	keepsClientsOut := guards.Guarded() || g.Entry.Closed != ""
+	sameHost := strings.EqualFold(g.Entry.Pattern.Host, r.Entry.Pattern.Host)
+	return relation == overlap.Narrower && keepsClientsOut && sameHost
 }
 
 // hides reports whether g belongs to an HTTPProxy, and r, which matches the same request, to a wider
