@@ -59,7 +59,11 @@ func (p *parser) appendTies(ties ErrorList, drafts []draft) ErrorList {
 		for i := range j {
 			a := &drafts[i]
 			keys := pair{a.keyword, b.keyword}
-			if a.keyword == b.keyword || a.unordered || b.unordered || reported[keys] || mutuallyExclusive(a.keyword.name, b.keyword.name) || commute(a, b) {
+			needsOrder := a.keyword != b.keyword && !a.unordered && !b.unordered
+			if !needsOrder || reported[keys] {
+				continue
+			}
+			if mutuallyExclusive(a.keyword.name, b.keyword.name) || commute(a, b) {
 				continue
 			}
 			if reported == nil {

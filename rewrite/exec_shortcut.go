@@ -264,9 +264,14 @@ func (c *shortcut) expand(path, query string, matches []int, s *Scratch) (newPat
 		buf = append(buf, path[end:]...)
 	}
 	pathEnd := len(buf)
-	if pathEnd <= c.lead || buf[c.lead] != '/' || pathEnd > 1 && (buf[1] == '/' || buf[1] == '\\') ||
-		c.scanForDots && (bytes.Contains(buf, []byte("/.")) || bytes.Contains(buf, []byte("/%2"))) {
-		return "", ""
+	if pathEnd <= c.lead || buf[c.lead] != '/' {
+		return "", "" // the template's output needs a leading slash
+	}
+	if pathEnd > 1 && (buf[1] == '/' || buf[1] == '\\') {
+		return "", "" // the leading slashes have to be reduced to one
+	}
+	if c.scanForDots && (bytes.Contains(buf, []byte("/.")) || bytes.Contains(buf, []byte("/%2"))) {
+		return "", "" // a segment begins with what may be a dot
 	}
 	if t.hasQuery {
 		buf = c.sub.appendExpansion(buf, t.query, inQuery, &draft{path: path}, matches, size)

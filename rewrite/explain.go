@@ -270,7 +270,9 @@ func (e *explainer) prefix(s *step) bool {
 	segment := s.bySegment()
 	for _, prefix := range s.match {
 		rest, ok := cutOctets(e.url.Path, prefix, s.fold)
-		if !ok || segment && rest != "" && rest[0] != '/' || s.slash == needsSlash && rest == "" {
+		endsMidSegment := rest != "" && rest[0] != '/'
+		lacksSlash := s.slash == needsSlash && rest == ""
+		if !ok || segment && endsMidSegment || lacksSlash {
 			continue
 		}
 		with := ""
@@ -321,7 +323,8 @@ func firstOctet(s string) string {
 
 func (e *explainer) substitute(s *step) (matched bool, err error) {
 	u, d := &e.url, e.draft()
-	if matched, err = s.sub.apply(&d, "", e.hook, &Scratch{lent: true}); !matched || err != nil {
+	matched, err = s.sub.apply(&d, "", e.hook, &Scratch{lent: true})
+	if !matched || err != nil {
 		return false, err
 	}
 	u.Host, u.Path, u.RawQuery, e.expanded = d.host, d.path, d.query.text, true

@@ -37,7 +37,10 @@ func reduceToPrefix(s *step, expr *regex.Expr, t template) bool {
 	with, groups, ok := t.textThenCaptures()
 	// Without ^, a match begins at the start of the path only if it needs no more than a slash.
 	anchored := shape.Anchored || len(shape.Prefix) <= 1 && shape.Rest > 0
-	if !ok || !anchored || !isLiteralPrefix(shape.Prefix) || with != "" && checkPath(with) != nil {
+	if !ok || !anchored || !isLiteralPrefix(shape.Prefix) {
+		return false
+	}
+	if with != "" && checkPath(with) != nil {
 		return false
 	}
 	if s.op == OpReplacePathRegex && !shape.End && (shape.Tail == regex.NoTail || shape.Tail == regex.BoundaryTail) {
@@ -110,7 +113,12 @@ func isLiteralPrefix(text string) bool {
 // template, which a long list can index. It reports whether it did.
 func reduceToLiteral(s *step, expr *regex.Expr, t template) bool {
 	shape, ok := expr.Shape()
-	if !ok || !shape.Anchored || !shape.End || shape.Tail != regex.NoTail || shape.Fold || expr.Groups() > 0 || shape.Prefix == "" || !isLiteralPrefix(shape.Prefix) {
+	if !ok {
+		return false
+	}
+	matchesOnePath := shape.Anchored && shape.End && shape.Tail == regex.NoTail && !shape.Fold
+	isPlainPath := shape.Prefix != "" && isLiteralPrefix(shape.Prefix)
+	if !matchesOnePath || !isPlainPath || expr.Groups() > 0 {
 		return false
 	}
 	s.sub = &substitution{from: &pathPattern{parts: templateParts{{text: canonical(shape.Prefix)}}}, template: t}

@@ -117,8 +117,12 @@ func checkStrict(path string) error {
 		}
 		var octets [utf8.UTFMax]byte
 		c, width := octetAt(path, i)
-		if c != path[i] && (c == '/' || c == '\\' || c < ' ' || c == 0x7F) {
-			return ErrPath
+		if isEscaped := c != path[i]; isEscaped {
+			isSeparator := c == '/' || c == '\\'
+			isControl := c < ' ' || c == 0x7F
+			if isSeparator || isControl {
+				return ErrPath
+			}
 		}
 		if c < utf8.RuneSelf {
 			i += width

@@ -111,8 +111,15 @@ func (t *tracer) follow(leg trailLeg) bool {
 			before = draft{m.authority.host, m.path(in), m.query}
 		}
 		outcome, err := m.step(in)
-		if err != nil || in == first && !m.rebased || m.rebased && !t.spliceTo(before.path, cut) {
+		firstMissed := in == first && !m.rebased
+		if err != nil || firstMissed {
 			return false
+		}
+		if m.rebased {
+			spliced := t.spliceTo(before.path, cut)
+			if !spliced {
+				return false
+			}
 		}
 		switch sub := leg.hook.substitutionOf(in, m.listStep); {
 		case !m.rebased || sub == nil: // LowerPath leaves the paths of a response as they are
@@ -145,7 +152,13 @@ func (hook *hookProgram) substitutionOf(in *inst, step int32) *substitution {
 // as far as the program of leg has produced them.
 func (t *tracer) machineAt(leg trailLeg) *machine {
 	u, _ := t.beforeHook(leg.hook)
-	m := &machine{hook: leg.hook, s: &Scratch{lent: true}, base: u.Path, authority: authority{u.Scheme, u.Host}, query: newQueryState(u.RawQuery)}
+	m := &machine{
+		hook:      leg.hook,
+		s:         &Scratch{lent: true},
+		base:      u.Path,
+		authority: authority{u.Scheme, u.Host},
+		query:     newQueryState(u.RawQuery),
+	}
 	for in := leg.hook.start; in != &leg.hook.code[leg.pc] && in.op != codeEnd && !m.rebased && strings.HasPrefix(u.Path, "/"); {
 		outcome, _ := m.step(in) // follow notices if this is not the way that the request took
 		in = &leg.hook.code[in.next[outcome]]
@@ -345,7 +358,9 @@ func (p *pathPattern) parameterEnd(i int, path string, start int) int {
 	}
 	for {
 		n, ok := escape.CutPrefix(path[end:], literal, false)
-		if ok && (isRest || end > start) && (len(after) > 0 || end+n == len(path)) {
+		hasValue := isRest || end > start // only the parameter for the rest may be empty
+		leavesNothingOver := len(after) > 0 || end+n == len(path)
+		if ok && hasValue && leavesNothingOver {
 			return end
 		}
 		if end == len(path) || path[end] == '/' {

@@ -209,7 +209,10 @@ func (k *keySet) find(pair string) (index, key int) {
 	mask := uint32(len(k.table) - 1)
 	for slot := h & mask; k.table[slot] != 0; slot = (slot + 1) & mask {
 		i := int(k.table[slot] - 1)
-		if k.hashes[i] == h && (plain && k.names[i] == pair[:key] || !plain && query.Equal(pair[:key], k.names[i])) {
+		if k.hashes[i] != h {
+			continue
+		}
+		if plain && k.names[i] == pair[:key] || !plain && query.Equal(pair[:key], k.names[i]) {
 			return i, key
 		}
 	}

@@ -73,7 +73,9 @@ func parseTemplate(s string, syntax placeholderSyntax, partial bool) (template, 
 // and literal text, which it escapes with appendEscaped. masked is s with its
 // placeholders overwritten by "x", so that the caller can validate the literal
 // text and report the original offsets.
-func parseParts(s string, base int, syntax placeholderSyntax, appendEscaped func([]byte, string) []byte) (parts templateParts, masked string, err error) {
+func parseParts(
+	s string, base int, syntax placeholderSyntax, appendEscaped func([]byte, string) []byte,
+) (parts templateParts, masked string, err error) {
 	var literal []byte
 	flush := func() {
 		if len(literal) > 0 {

@@ -113,7 +113,9 @@ func (b *builder) hostID(spelling string) uint32 {
 			return 0
 		}
 		var err error
-		if id, err = b.internHost(name); !b.check("Pattern.Host", err) {
+		id, err = b.internHost(name)
+		valid := b.check("Pattern.Host", err)
+		if !valid {
 			return 0
 		}
 		b.hostIDs[spelling] = id

@@ -25,7 +25,13 @@ func (c *checker) conditions(w *Conditions) conditions {
 	}
 	methods := append([]string(nil), w.Methods...)
 	slices.Sort(methods)
-	return conditions{w.Scheme, slices.Compact(methods), c.conditionList("Headers", w.Headers), c.conditionList("Cookies", w.Cookies), c.conditionList("Query", w.Query)}
+	return conditions{
+		scheme:  w.Scheme,
+		methods: slices.Compact(methods),
+		headers: c.conditionList("Headers", w.Headers),
+		cookies: c.conditionList("Cookies", w.Cookies),
+		query:   c.conditionList("Query", w.Query),
+	}
 }
 
 // conditionList compiles one of the lists: Headers, Cookies or Query.

@@ -144,7 +144,9 @@ func (x *Index) shadowMessages(r *record) []string {
 		clientsByWinner := make(map[Ref][]string)
 		for _, client := range slices.Compact(clients) {
 			winner, own := v.pick(client, x.hashName(client), false)
-			if r.scope.Allows(client) && winner != nil && winner != r && (!own || client == r.Namespace) {
+			getsAnother := winner != nil && winner != r
+			choseItsOwn := own && client != r.Namespace
+			if r.scope.Allows(client) && getsAnother && !choseItsOwn {
 				clientsByWinner[winner.Ref] = append(clientsByWinner[winner.Ref], client)
 			}
 		}

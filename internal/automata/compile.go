@@ -89,8 +89,10 @@ func (re *Regexp) translate(tree *syntax.Regexp, prog *syntax.Prog) {
 	if start.assertion == syntax.EmptyBeginText && start.save < 0 {
 		start = start.next // Regexp.anchored says the same
 	}
-	re.start, re.choices, re.hasOptional = start, int(t.count), slices.Contains(t.mandatory[1:], false)
-	if start.literal != "" && !start.fold && start.save < 0 && !re.anchored && !re.hasOptional {
+	re.start, re.choices = start, int(t.count)
+	re.hasOptional = slices.Contains(t.mandatory[1:], false)
+	beginsWithPlainText := start.literal != "" && !start.fold && start.save < 0
+	if beginsWithPlainText && !re.anchored && !re.hasOptional {
 		re.prefix, re.minLen = start.literal, start.minLen()
 	}
 }

@@ -93,7 +93,9 @@ func (re *Regexp) Match(text []byte) bool {
 func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
 	// Most expressions are anchored, so call match directly for them. On a short path, going
 	// through appendMatches, find and attempt would take a good part of the time.
-	if end := len(dst) + re.Offsets(); re.anchored && !re.hasOptional && re.start != nil && n != 0 && end <= cap(dst) {
+	end := len(dst) + re.Offsets()
+	needsOneAttempt := re.anchored && !re.hasOptional && re.start != nil
+	if needsOneAttempt && n != 0 && end <= cap(dst) {
 		var s search[string] // a composite literal would be copied
 		s.text, s.offsets, s.fuel = text, dst[len(dst):end], quickChoices
 		switch s.match(re.start, 0) {

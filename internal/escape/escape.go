@@ -17,11 +17,13 @@ const (
 var Class = func() (t [256]uint8) {
 	for c := range 256 {
 		b := byte(c)
-		switch {
-		case 'a' <= b && b <= 'z' || 'A' <= b && b <= 'Z' || '0' <= b && b <= '9':
+		isDigit := '0' <= b && b <= '9'
+		isLetter := 'a' <= b && b <= 'z' || 'A' <= b && b <= 'Z'
+		isHexLetter := 'a' <= b && b <= 'f' || 'A' <= b && b <= 'F'
+		if isDigit || isLetter {
 			t[c] = Unreserved | Path
 		}
-		if '0' <= b && b <= '9' || 'a' <= b && b <= 'f' || 'A' <= b && b <= 'F' {
+		if isDigit || isHexLetter {
 			t[c] |= Hex
 		}
 	}

@@ -145,7 +145,8 @@ func isIPv4(s string) bool {
 			v = v*10 + int(s[n]-'0')
 			n++
 		}
-		if n == 0 || n > 3 || v > 255 || n > 1 && s[0] == '0' {
+		hasLeadingZero := n > 1 && s[0] == '0'
+		if n == 0 || n > 3 || v > 255 || hasLeadingZero {
 			return false
 		}
 		s = s[n:]

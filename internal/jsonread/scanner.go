@@ -46,7 +46,11 @@ const defaultMaxDepth = 10000
 // Peek skips white space and returns the next byte, or 0 at the end of the text.
 func (s *Scanner) Peek() byte {
 	for ; s.Pos < len(s.Text); s.Pos++ {
-		if c := s.Text[s.Pos]; c > ' ' || c != ' ' && c != '\n' && c != '\t' && c != '\r' {
+		c := s.Text[s.Pos]
+		if c > ' ' { // the usual case takes one comparison
+			return c
+		}
+		if c != ' ' && c != '\n' && c != '\t' && c != '\r' {
 			return c
 		}
 	}

@@ -46,7 +46,12 @@ func commonClasses(s string) uint8 {
 // in other cases.
 func cutPath(u *url.URL, old, path string) bool {
 	prefix, ok := strings.CutSuffix(old, path)
-	if !ok || old == "" || u.Path == "" || commonClasses(prefix)&unescapedByte == 0 || u.RawPath != "" && u.RawPath != old {
+	if !ok || old == "" || u.Path == "" {
+		return false
+	}
+	prefixHasEscapes := commonClasses(prefix)&unescapedByte == 0
+	hasOtherRawPath := u.RawPath != "" && u.RawPath != old
+	if prefixHasEscapes || hasOtherRawPath {
 		return false
 	}
 	u.Path = u.Path[len(prefix):]
@@ -106,10 +111,15 @@ func decodesTo(escaped, path string) bool {
 		if n < 0 || n > len(path) || escaped[:n] != path[:n] {
 			return n < 0 && escaped == path
 		}
-		for escaped, path = escaped[n:], path[n:]; strings.HasPrefix(escaped, "%"); escaped, path = escaped[3:], path[1:] {
-			if len(escaped) < 3 || byteClass[escaped[1]]&byteClass[escaped[2]]&hex == 0 || path == "" || path[0] != unhex(escaped[1])<<4|unhex(escaped[2]) {
+		escaped, path = escaped[n:], path[n:]
+		for strings.HasPrefix(escaped, "%") {
+			if len(escaped) < 3 || byteClass[escaped[1]]&byteClass[escaped[2]]&hex == 0 {
+				return false // the escape is malformed
+			}
+			if path == "" || path[0] != unhex(escaped[1])<<4|unhex(escaped[2]) {
 				return false
 			}
+			escaped, path = escaped[3:], path[1:]
 		}
 	}
 }

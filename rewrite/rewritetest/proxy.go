@@ -95,7 +95,8 @@ type request struct{ host, target string }
 
 func newProxyCheck(proxyURL string, rules []rewrite.Rule, opts *ProxyOptions) (*proxyCheck, error) {
 	proxy, err := url.Parse(proxyURL)
-	if err != nil || defaultPorts[proxy.Scheme] == "" || proxy.Hostname() == "" || proxy.User != nil || proxy.RequestURI() != "/" {
+	isWebURL := err == nil && defaultPorts[proxy.Scheme] != "" && proxy.Hostname() != ""
+	if !isWebURL || proxy.User != nil || proxy.RequestURI() != "/" {
 		return nil, fmt.Errorf("rewritetest: invalid proxy URL %q: write http://host:port or https://host:port", proxyURL)
 	}
 	c := &proxyCheck{proxy: proxy}

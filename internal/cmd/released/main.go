@@ -140,7 +140,13 @@ func (echo) RoundTrip(r *http.Request) (*http.Response, error) {
 			text += fmt.Sprintf(" with %d bytes", n)
 		}
 	}
-	return &http.Response{StatusCode: http.StatusOK, Header: make(http.Header), Body: io.NopCloser(strings.NewReader(text)), ContentLength: int64(len(text)), Request: r}, nil
+	return &http.Response{
+		StatusCode:    http.StatusOK,
+		Header:        make(http.Header),
+		Body:          io.NopCloser(strings.NewReader(text)),
+		ContentLength: int64(len(text)),
+		Request:       r,
+	}, nil
 }
 
 // describe lists a header without the names that every message has.
