@@ -31,6 +31,3 @@
 //
 // [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/kong.md
 package kong
-
-// Each file needs only those before it: code, settings, conditions, service,
-// template, annotations, path, order, kong.

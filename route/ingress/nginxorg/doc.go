@@ -27,6 +27,3 @@
 //
 // [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/nginxorg.md
 package nginxorg
-
-// Each file needs only those before it: codes, object, headers, annotations, validate,
-// path, hosts, nginxorg.
