@@ -85,8 +85,9 @@ func (l *linter) add(s *step, arg, offset int, err error) {
 	l.found = append(l.found, e)
 }
 
-// checkArguments runs the checks of one step until one of them has a finding, because the later
-// ones would repeat it. A pattern in the wrong syntax usually has a replacement in the same.
+// checkArguments runs the checks of one step, and stops at the first that has a finding. The later
+// ones would report the same mistake again: someone who writes the pattern /users/:id, in the syntax
+// of another router, usually writes :id in the replacement too.
 func (l *linter) checkArguments(s *step) {
 	before := len(l.found)
 	for _, check := range []func(*linter, *step){(*linter).checkSpaces, (*linter).checkPatterns, (*linter).checkReplacement} {

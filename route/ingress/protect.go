@@ -9,8 +9,16 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file keeps broader routes from serving guarded and closed paths.
-// protect_hosts.go deals with other hosts, and protect_order.go with the same one.
+// This file keeps broader routes from serving guarded and closed paths, which are together called
+// protected. docs/architecture.md follows an example through it. For each host, Protect
+//
+//  1. closes the paths that are protected elsewhere, if a route of this host would take their
+//     requests to the same Service (protect_hosts.go), and
+//  2. puts the host's protected routes before its broader ones (protect_order.go).
+//
+// protect_refused.go first adds what both steps need to know about the hosts that are not served
+// for lack of budget. In all these files, g is a protected route, and r a route that may take the
+// requests of g.
 
 // Protect changes t, whose entries are valid and make up one table, so that no
 // request for a guarded or closed path reaches its Service through a broader route.
@@ -21,17 +29,20 @@ import (
 // where a broader route leads to its Service: an alias of its host, a host that its
 // wildcard covers, and the unknown hosts of a default backend.
 //
-// Up to a million pairs of routes are compared for one host, and up to 256 paths are closed
-// under a named host. Under all hosts together, a namespace has as many as Cluster.RouteBudget,
-// and four more for each of its entries. Past that, a host's routes to guarded Services answer 500.
+// The work is limited. For one host, up to a million pairs of routes are compared. Under one named
+// host, up to 256 paths of a namespace are closed. Under all hosts together, a namespace can have
+// as many closed copies as Cluster.RouteBudget, and four more for each of its entries. Past any of
+// these limits, all routes of the host that lead to a guarded Service answer 500.
 //
-// others are the entries of other tables, whose paths are protected after those of t and of
-// t.Outside. site.Join prefers another table's entry to its closed copy.
+// others are the entries of other tables, such as HTTPRoutes beside Ingresses. Their paths are
+// protected after those of t and of t.Outside. If site.Join combines the tables, a request goes to
+// the original entry in the other table rather than to its closed copy in t.
 //
 // A Dispatcher and the translators of this module do this already, unless
 // Cluster.DeferProtection is set. c may be nil.
 func (t *Translation) Protect(others []Entry, c *Cluster) {
-	// The order matters: an open path of another table must not undo what protects this one.
+	// The table's own paths are protected first. In a single pass, an exception to a guard of
+	// another table could be copied in front of a path that this table has to keep closed.
 	ledger := c.ledger()
 	t.protect(t.Outside, c.table(), ledger)
 	if len(others) > 0 {
@@ -40,6 +51,7 @@ func (t *Translation) Protect(others []Entry, c *Cluster) {
 	t.reportErrorPages(others)
 }
 
+// protect is one pass of Protect. It protects the paths of t and of others from the routes of t.
 func (t *Translation) protect(others []Entry, options *route.Options, ledger *budget.Ledger) {
 	if !hasProtected(t.Entries) && !hasProtected(others) {
 		return
@@ -72,8 +84,8 @@ func (t *Translation) protect(others []Entry, options *route.Options, ledger *bu
 	t.Add(Translation{Entries: added, Problems: p.problems})
 }
 
-// reportErrorPages warns of the error pages that a guarded Service serves. They are its
-// path /, and are sent to clients that its guard has not admitted.
+// reportErrorPages warns of error pages that come from a Service whose path / is guarded. An error
+// page is fetched from that path, and is also sent to clients that the guard has not admitted.
 func (t *Translation) reportErrorPages(others []Entry) {
 	if !slices.ContainsFunc(t.Entries, func(e Entry) bool { return len(e.ErrorPages) > 0 }) {
 		return
@@ -138,11 +150,11 @@ func hasProtected(entries []Entry) bool {
 type candidate struct {
 	*Entry
 	overlap.Path
-	home     *hostRoutes // nil if Protect has added the entry
-	rank     int         // its place in the table's order
-	yieldsTo []*candidate
-	placed   bool // sorted has come to it
-	ordered  bool // and has given it its place
+	home     *hostRoutes  // the routes of its host, or nil if Protect has added the entry
+	rank     int          // its place in the order in which a table would try the host's routes
+	yieldsTo []*candidate // the routes that have to be moved before it
+	placed   bool         // hostRoutes.sorted has begun to place it
+	ordered  bool         // hostRoutes.sorted has appended it to the new order
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {
@@ -151,16 +163,19 @@ func newCandidate(e *Entry, home *hostRoutes) *candidate {
 
 // hostRoutes are the entries of one host.
 type hostRoutes struct {
-	name       string
-	list       []*candidate
-	indexed    *overlap.Index[*candidate]
-	leadsTo    map[Target]bool // nil until it is needed
-	byPath     map[Source][]*candidate
-	aliasOf    []string
-	work       int             // pairs of routes that were compared
-	copies     int             // routes that were added
-	unchecked  map[Target]bool // those with guards whose namespace is past its limit
-	overBudget bool            // that limit was the one for all hosts
+	name    string // a host, a wildcard, or empty for the rules without a host
+	list    []*candidate
+	aliasOf []string // the hosts whose paths are repeated under this one
+
+	// These are filled when they are first needed.
+	indexed *overlap.Index[*candidate]
+	leadsTo map[Target]bool         // the targets of the valid backends
+	byPath  map[Source][]*candidate // by Source without its Part
+
+	work       int             // how many pairs of routes have been compared
+	copies     int             // how many routes have been added
+	unchecked  map[Target]bool // targets whose guards were skipped, because their namespace is past a limit
+	overBudget bool            // that limit was the route budget, and not maxDetours
 }
 
 func (h *hostRoutes) index() *overlap.Index[*candidate] {
@@ -201,11 +216,11 @@ func groupByHost(entries []Entry) (hosts []*hostRoutes, byName map[string]*hostR
 type protector struct {
 	options   *route.Options
 	guards    map[guardKey][]*candidate // the protected entries
-	guarded   map[string][]Target       // their targets, by host
+	guarded   map[string][]Target       // the targets of the protected entries, by host
 	inherited map[*Entry]bool           // see findAliases
-	spent     map[string]int64          // by namespace, less what its entries allow
-	limit     int64                     // of spent
-	detours   map[[2]string]int         // those that were closed, by host and namespace
+	spent     map[string]int64          // the work done for each namespace, less workPerEntry for each of its entries
+	limit     int64                     // the most that a namespace may have spent
+	detours   map[[2]string]int         // the number of stand-ins, by host and by the namespace of the guard
 	problems  []Problem
 }
 
@@ -216,6 +231,8 @@ type guardKey struct {
 
 const everyHost = "*"
 
+// indexGuards records the protected entries of the hosts. It leaves out stand-ins and inherited
+// entries, which are copies of a protected entry, and default backends, which have no path.
 func (p *protector) indexGuards(hosts []*hostRoutes) {
 	for _, h := range hosts {
 		for _, g := range h.list {
@@ -227,12 +244,15 @@ func (p *protector) indexGuards(hosts []*hostRoutes) {
 	}
 }
 
+// addGuard records g under each of its targets, both for its own host and for everyHost. If g is an
+// expression that matches further requests in a controller that decodes paths, those are recorded
+// too, as a path that no table serves.
 func (p *protector) addGuard(g *candidate) {
 	list := []*candidate{g}
 	if pattern, ok := overlap.Decoded(g.Pattern); ok {
 		decoded := *g.Entry
 		decoded.Pattern = pattern
-		decoded.Close(CodeDropped) // no table has this pattern
+		decoded.Close(CodeDropped)
 		list = append(list, newCandidate(&decoded, g.home))
 	}
 	for to := range g.targets {

@@ -13,11 +13,19 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-// This file closes the detours by which a request for a protected path would reach its
-// Service although the table does not try the protected route.
+// This file closes detours. A detour is a route by which the requests for a protected path would
+// reach its Service without ever meeting the protected route, because that route belongs to another
+// host, scheme or table, or is not served at all. For example, if /admin is guarded on
+// shop.example, then an open / on the alias www.shop.example is a detour.
+//
+// The remedy is a stand-in: a closed copy of the protected path under the host of the detour.
 
-// findAliases records the further hosts under which a dialect repeats a path. It returns the
-// entries that a host has only inherited from a wider one, and that say nothing new.
+// findAliases looks for Ingress paths that a dialect has repeated under further hosts. The first
+// host of a path is the one that it was written for.
+//
+// A copy under a narrower host, as from *.example to a.example, is inherited: the dialect has made it
+// because its controller falls back on the wider host. findAliases returns those copies. Any other
+// host with a copy is an alias, and the first host is added to its aliasOf.
 func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*Entry]bool) {
 	first, inherited := make(map[Source]string, len(entries)), make(map[*Entry]bool)
 	for i := range entries {
@@ -49,8 +57,12 @@ func wildcardsOf(host string) iter.Seq[string] {
 	}
 }
 
-// guardsNear iterates over the protected entries that the table does not try for h,
-// although a route of h leads to their Service and may get their requests.
+// guardsNear iterates over the protected entries for which h may have a detour. They lead to a
+// Service that a route of h leads to as well, and their host is related to h: it is h itself, a host
+// of which h is an alias, a wildcard over either, or no host. If h has the rules without a host, any
+// host is related.
+//
+// The work that the loop's body does is charged to the namespace of each entry.
 func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 	hosts := []string{everyHost}
 	if h.name != "" {
@@ -105,7 +117,8 @@ func (p *protector) isPastLimit(h *hostRoutes, namespace string) bool {
 
 func (h *hostRoutes) cost() int { return h.work + workPerCopy*h.copies }
 
-// skip has closeHost close the routes to a target.
+// skip records that the guards of a target have not been checked against h. closeHost then closes
+// the routes of h that lead to it.
 func (h *hostRoutes) skip(to Target) {
 	if h.unchecked == nil {
 		h.unchecked = make(map[Target]bool)
@@ -113,7 +126,8 @@ func (h *hostRoutes) skip(to Target) {
 	h.unchecked[to] = true
 }
 
-// sharesWith reports whether g has the same host in the table of another kind of object.
+// sharesWith reports whether g has the same host as h but is in another table, as an HTTPRoute is
+// beside an Ingress.
 func (h *hostRoutes) sharesWith(g *candidate) bool {
 	return g.home.name == h.name && g.Source.Kind != h.list[0].Source.Kind
 }
@@ -135,8 +149,9 @@ func (h *hostRoutes) targets(yield func(Target) bool) {
 	}
 }
 
-// closeDetours returns the entries to add to h: a closed one for each protected path
-// that has a detour there, preceded by the open paths within those.
+// closeDetours returns the entries to add to h: a stand-in for each protected path that has a detour
+// there. The exceptions to such a path, such as an open /admin/logo below a guarded /admin, have to
+// stay open. So each gets a copy of the detour, and these copies precede the stand-ins.
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	var open, closed []*candidate
 	opened, standIns := make(map[match]bool), make(map[match]*candidate)
@@ -162,7 +177,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 		}
 		standIns[key].standIn(g, detour)
 		if standIns[key].When.Scheme != scheme {
-			standIns[key].When.Scheme = ""
+			standIns[key].When.Scheme = "" // two guards of the path need it for different schemes
 		}
 		for inner := range g.home.index().Near(g.Beginning()) {
 			h.work++
@@ -179,15 +194,18 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	return append(open, closed...)
 }
 
-// standIn makes the closed entry c protect the Services of g from detour.
+// standIn makes the stand-in c protect the Services of g from detour. One stand-in serves all
+// protected entries that have the same path and conditions.
 func (c *candidate) standIn(g, detour *candidate) {
 	for _, b := range g.Backends {
 		b.Service.Namespace = b.Target(g.Source).Namespace
 		invalid := Backend{Service: b.Service, Upstream: b.Upstream, Addresses: b.Addresses, Weight: 1, Invalid: true}
 		c.Backends = append(c.Backends, invalid)
 	}
+	// c has the guards of the first entry that it stood in for. If the detour has those too, it
+	// would not count as weaker than c. Without guards, c counts as refusing every client.
 	if !detour.WeakerThan(c.Entry) {
-		c.Policies = nil // they are not what the detour lacks
+		c.Policies = nil
 	}
 }
 
@@ -207,15 +225,15 @@ func (p *protector) report(g, detour *candidate) {
 	})
 }
 
-// repeats reports whether e has a policy from each annotation or field that one of guards
-// comes from, as the copy of an object has.
+// repeats reports whether e has a policy from each annotation or field that one of guards comes
+// from. That is the case if the object of e is another version of the object with the guards.
 func (e *Entry) repeats(guards policy.List) bool {
 	return !slices.ContainsFunc(guards, func(g policy.Policy) bool {
 		return !slices.ContainsFunc(e.Policies, func(p policy.Policy) bool { return strings.HasSuffix(p.Origin, g.Origin) })
 	})
 }
 
-// A match is a pattern with conditions other than the scheme.
+// A match identifies the requests that a route matches, apart from their scheme.
 type match struct {
 	pattern route.Pattern
 	when    string
@@ -228,7 +246,8 @@ func (h *hostRoutes) matchOf(c *candidate) match {
 	return match{route.Pattern{Host: h.name, Path: c.Pattern.Path, Type: c.Pattern.Type}, when.Key()}
 }
 
-// repeat returns a route of h that matches as c does, and does what e does.
+// repeat returns a new route for h, which has the path and conditions of c and does what e does. It
+// keeps the condition that e has on the scheme.
 func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
 	h.copies++
 	m, scheme := h.matchOf(c), e.When.Scheme
@@ -244,12 +263,18 @@ func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
 
 var otherScheme = map[string]string{"http": "https", "https": "http"}
 
-// detour returns a route of h that takes requests for the path of g to its Service, and
-// that standIn, which may be nil, does not protect it from yet. If h has inherited g for one scheme,
-// it also returns the other.
+// detour returns a route of h that would take requests for the path of g to its Service, or nil. It
+// passes over the routes that standIn, which may be nil, already keeps from that path.
+//
+// A broader route is a detour, unless h has a route for the very path of g that its author meant to
+// be open. Such a route gets the requests first, and is left alone. If it has that path only by
+// accident, it is itself the detour.
+//
+// If h has inherited g for only one scheme, the second result is the other scheme, which is the only
+// one that needs a stand-in.
 func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string) {
 	covered := make(map[string]bool) // the schemes for which h protects the path itself
-	var redirect *candidate          // of all requests for the path, as a listener for http has
+	var redirect *candidate          // a route that redirects all requests for the path
 	for r := range h.index().Near(g.Beginning()) {
 		h.work++
 		if r.Pattern.Path == g.Pattern.Path && r.redirectsAll() && h.matchOf(r) == h.matchOf(g) {
@@ -269,7 +294,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		}
 	}
 	if standIn != nil && standIn.When.Scheme != "" {
-		standIn = nil // it may be for the wrong one
+		standIn = nil // it covers only one scheme, and g may need the other
 	}
 	var broader, equal, accident *candidate
 	for r := range h.index().Near(g.Beginning()) {
@@ -285,7 +310,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		case r.hasOwnPartsLike(g):
 		case relation > overlap.Same, r.mayReplace(g):
 			broader = cmp.Or(broader, r)
-		case relation < overlap.Same, r.isExceptionTo(g):
+		case relation < overlap.Same, r.isExceptionTo(g): // r is unrelated to g, or more specific
 		case h.isAccident(r, g):
 			accident = cmp.Or(accident, r)
 		default:
@@ -298,8 +323,9 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	return cmp.Or(accident, broader), scheme
 }
 
-// isPlainTwinOf reports whether r serves the path of g over http, and g only over https. The dialect
-// has then divided that path on purpose, because the guard belongs to the listener for TLS.
+// isPlainTwinOf reports whether r and g come from the same path of an object, and r serves it over
+// http and g over https. The dialect has then left http open on purpose, because the guard, such as a
+// check of client certificates, belongs to the TLS listener.
 func (r *candidate) isPlainTwinOf(g *candidate) bool {
 	path := g.Source
 	path.Part = ""
@@ -310,8 +336,13 @@ func (e *Entry) redirectsAll() bool {
 	return len(e.Backends) == 0 && e.Redirect != nil && e.When.Scheme == ""
 }
 
-// isAccident reports whether r has the path of g although nobody meant to open that.
-// Otherwise, whoever writes the same path under another host means the route to differ.
+// isAccident reports whether r, an open route of h with the same path as g, is there although nobody
+// meant to open that path. Somebody who writes an open /admin for internal.example beside a guarded
+// /admin for shop.example means it. These cases are accidents:
+//
+//   - g was dropped, and r gets its requests on the same host without being a version of its object.
+//   - r is on the host of g, in another table or for another scheme, and has only some of its guards.
+//   - r is the default backend for unknown hosts, or its host is an alias of the host of g.
 func (h *hostRoutes) isAccident(r, g *candidate) bool {
 	switch {
 	case g.Closed == CodeDropped && g.home.name == h.name:
@@ -322,11 +353,12 @@ func (h *hostRoutes) isAccident(r, g *candidate) bool {
 	return r.isDefaultBackend() && h.name == "" || slices.Contains(h.aliasOf, g.home.name)
 }
 
-// isCopyOf reports whether c protects the Services of g as well as g does, or is the
-// redirect that g has for its other scheme.
+// isCopyOf reports whether c, which has the path and conditions of g, already does what a stand-in
+// would. It does if it protects all Services of g as well as g does, or if it is the redirect that the
+// object of g has for one scheme.
 func (c *candidate) isCopyOf(g *candidate) bool {
 	if g.isRefused() && c.Source.Kind == "Ingress" {
-		return false // c may be the duplicate of an open route, or be inherited and follow one
+		return false // an open route may be tried before c, if c is its duplicate or is inherited
 	}
 	if len(c.Backends) == 0 {
 		return c.When.Scheme != "" && c.Source.Object() == g.Source.Object()

@@ -8,22 +8,23 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file puts the protected routes of a host before the broader ones. A table
-// does that by itself only for literal paths without priorities. Dialects that share
-// a host number their priorities independently, and most try expressions last.
+// This file puts the protected routes of a host before the broader ones, such as a guarded /admin
+// before an open /.*\.php. A table does that by itself only among literal paths without priorities.
+// But dialects that share a host number their priorities independently of each other, and a table
+// may try an expression before or after all prefixes, whatever it matches.
 
-// Routes are compared in pairs, and a wildcard's guards are repeated for each host.
-// These limits for one host keep a tenant from stalling every reload.
+// Routes are compared in pairs, and a wildcard's guards are repeated for each host. These limits
+// for one host keep a tenant from stalling every reload.
 const (
-	maxWork    = 1 << 20
-	maxDetours = 256 // for each namespace
+	maxWork    = 1 << 20 // pairs of routes that are compared
+	maxDetours = 256     // stand-ins for the guards of one namespace
 )
 
-// Under all other hosts together, the guards of one namespace may add as many routes as its budget
-// has, and cause workPerEntry more for each of its entries. A route counts as workPerCopy.
+// The work that the guards of a namespace cause under all other hosts together is limited too. It
+// is counted in comparisons, and its limit is what adding as many routes as the route budget costs.
 const (
-	workPerCopy  = 100
-	workPerEntry = 4 * workPerCopy
+	workPerCopy  = 100             // the cost of adding one route
+	workPerEntry = 4 * workPerCopy // by how much each entry of the namespace raises the limit
 )
 
 // isConditional reports whether e has a condition on more than the scheme.
@@ -37,8 +38,8 @@ func (c *candidate) within(outer *candidate) bool {
 	return relation == overlap.Narrower || relation == overlap.Same && c.isConditional() && !outer.isConditional()
 }
 
-// hasSibling reports whether r is one of several routes for a path of an Ingress, as a
-// canary or an if block makes them, and whether one of those fits.
+// hasSibling reports whether r is an additional route for a path of an Ingress, as a canary or an if
+// block adds them, and fits is true for any route of that path.
 func (r *candidate) hasSibling(fits func(*candidate) bool) bool {
 	if r.home == nil || r.Source.Kind != "Ingress" || r.Source.Part == "" {
 		return false
@@ -48,12 +49,15 @@ func (r *candidate) hasSibling(fits func(*candidate) bool) bool {
 	return slices.ContainsFunc(siblings, fits)
 }
 
+// isRejectedPart reports whether c closes those requests of an open path that an HAProxy snippet
+// could reject, such as /admin within the path /. See [RoleRejected].
 func (c *candidate) isRejectedPart() bool {
 	return c.Closed != "" && c.Role == RoleRejected
 }
 
-// hasOwnPartsLike reports whether g closes what a snippet can reject, and r has such entries itself. g
-// then need not take any requests from r, nor from the routes to other Services that precede r.
+// hasOwnPartsLike reports whether g is a rejected part, and the path of r has rejected parts too.
+// Those already close what the snippet could reject among the requests of r. g then need not move
+// before r, where it would also take requests from routes to other Services.
 func (r *candidate) hasOwnPartsLike(g *candidate) bool {
 	if !g.isRejectedPart() || r.home == nil {
 		return false
@@ -63,7 +67,9 @@ func (r *candidate) hasOwnPartsLike(g *candidate) bool {
 	return slices.ContainsFunc(siblings, (*candidate).isRejectedPart)
 }
 
-// isExceptionTo reports whether r was written to be more specific than g.
+// isExceptionTo reports whether r was written to be more specific than g, as an open /admin/logo is
+// beside a guarded /admin. A route that is specific only because a canary or an if block has split it
+// off an open path around g, such as /, is no exception.
 func (r *candidate) isExceptionTo(g *candidate) bool {
 	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.hasSibling(func(s *candidate) bool {
 		return s.WeakerThan(g.Entry) && g.Compare(&s.Path) >= overlap.Same && !s.within(g)
@@ -71,6 +77,10 @@ func (r *candidate) isExceptionTo(g *candidate) bool {
 }
 
 // outranks reports whether g, which is protected, has to be tried before r.
+//
+// If r leads to the Service of g, it has to unless r is more specific. With the same path, g comes
+// first only if it is a stand-in, or has all guards of r and more. If r leads to another Service, g
+// comes first only if its path lies within that of r.
 func (g *candidate) outranks(r *candidate) bool {
 	if !r.WeakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
 		return false
@@ -92,7 +102,8 @@ func (g *candidate) outranks(r *candidate) bool {
 	return true
 }
 
-// surelyPrecedes reports whether the table obviously does not let r take requests of g.
+// surelyPrecedes is a quick test for the pairs that a table orders correctly by itself: g has the
+// higher priority, or both are literal paths of different lengths, of which the longer one wins.
 func (g *candidate) surelyPrecedes(r *candidate) bool {
 	a, b := &g.Pattern, &r.Pattern
 	if g.home == nil {
@@ -104,8 +115,8 @@ func (g *candidate) surelyPrecedes(r *candidate) bool {
 	return overlap.IsLiteral(a) && overlap.IsLiteral(b) && len(g.Beginning()) != len(r.Beginning())
 }
 
-// reorder sets the priorities of the entries of h and of those added to it, if the
-// table's order would let a route take the requests of a protected one.
+// reorder gives the entries of h, and those that closeDetours has added, new priorities if any were
+// added, or if a table would try a route before a protected one that outranks it.
 func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	all := append(slices.Clip(h.list), added...)
 	if h.work <= maxWork && (len(all) == 1 || !slices.ContainsFunc(all, (*candidate).isProtected)) {
@@ -136,9 +147,9 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	}
 }
 
-// staysBehind reports whether g, which its host has only inherited from a wider one, leaves r its
-// requests. It does wherever the original of g would: if r leads to another Service, or if r is the
-// host's own route for the same path.
+// staysBehind reports whether g is inherited from a wider host, and so has to leave r its requests.
+// The controller tries the host's own routes first, and that opens nothing if r leads to another
+// Service, or if r was written for this host with the very path of g.
 func (p *protector) staysBehind(g, r *candidate) bool {
 	if !p.inherited[g.Entry] {
 		return false
@@ -146,7 +157,7 @@ func (p *protector) staysBehind(g, r *candidate) bool {
 	return !r.Exposes(g.Entry) || !p.inherited[r.Entry] && g.Compare(&r.Path) == overlap.Same
 }
 
-// rank numbers the entries of a host in the table's order, and then those added.
+// rank numbers the entries of list in the order in which a table tries them. The added ones come last.
 func (p *protector) rank(list, added []*candidate) {
 	routes := make([]route.Route[*candidate], len(list))
 	for i, c := range list {
@@ -163,7 +174,8 @@ func (p *protector) rank(list, added []*candidate) {
 	}
 }
 
-// sorted returns all by rank, except that each route follows those that it yields to.
+// sorted returns all in their new order. That is the order of their ranks, except that the routes in
+// the yieldsTo of a route are moved before it, along with the routes that move with those.
 func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (order []*candidate) {
 	var place func(list []*candidate, moved bool)
 	place = func(list []*candidate, moved bool) {
@@ -189,8 +201,9 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 	return order
 }
 
-// movesWith reports whether c takes r along when it moves ahead: an earlier route that is
-// more specific, or one for the same path of its object, such as its redirect to https.
+// movesWith reports whether r has to move along when c moves ahead, so that c does not take its
+// requests. That is so for an earlier route that is more specific than c or is a rejected part of its
+// path, and for a route of the same object with the same pattern, such as its redirect to https.
 func (r *candidate) movesWith(c *candidate) bool {
 	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() && !r.mayReplace(c) {
 		isOtherScheme := r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
@@ -216,8 +229,8 @@ func (h *hostRoutes) wouldOvertakeGuard(r, c *candidate, index overlap.Index[*ca
 	return false
 }
 
-// setPriorities makes a table follow order. Neighbours that it already tries in that
-// order share a priority.
+// setPriorities gives the routes falling priorities, so that a table tries them in the given order.
+// Neighbours that a table already tries in that order share a priority.
 func setPriorities(order []*candidate) {
 	priority, previous := 0, 0
 	for i, c := range order {
@@ -232,8 +245,8 @@ func setPriorities(order []*candidate) {
 	}
 }
 
-// closeHost closes the routes of a host that is past a limit, if they lead to a
-// Service with a protected path that has not been checked.
+// closeHost is for a host whose routes could not all be checked within the limits. To be safe, it
+// closes each route that leads to a Service with a protected path that has not been checked.
 func (p *protector) closeHost(h *hostRoutes) {
 	isGuarded := func(to Target) bool {
 		return h.unchecked[to] || h.work > maxWork && p.guards[guardKey{everyHost, to}] != nil

@@ -1,7 +1,12 @@
 package ingress
 
-// This file protects the paths of the hosts that the budget does not cover, such as aliases. Had
-// those been served, no wider host would get their requests. See [budget.Refused].
+// This file deals with refused hosts. A host is refused if the route budget does not cover its
+// routes, as happens to the aliases of an Ingress with too many paths. Its requests then fall to a
+// wider host, such as a wildcard, which would never have got them otherwise. If that host has an
+// open route to a guarded Service, exhausting the budget would become a way around the guard.
+//
+// The dialects list the protected paths of refused hosts in Translation.Outside, as entries with
+// RoleOverBudget.
 
 import (
 	"cmp"
@@ -11,20 +16,23 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// A refusedHost is such a host.
+// A refusedHost is a host that the route budget does not cover.
 type refusedHost struct {
 	name   string
 	source Source
-	like   string // the host that has its protected paths
+	// like is the host under which its protected paths are listed. To keep the list short, a dialect
+	// lists them in full only for the first of several aliases, and just one for each of the others.
+	like string
 }
 
-// isRefused reports whether e stands for a path of such a host.
+// isRefused reports whether e stands for a protected path of a refused host.
 func (e *Entry) isRefused() bool {
 	return e.Role == RoleOverBudget
 }
 
-// mayReplace reports whether r could get requests for the Service of g because g is refused. Even a
-// more specific route is then no exception, because g may stand for guards within its path.
+// mayReplace reports whether g is a path of a refused host, and r may now take its requests to the
+// same Service. Even a more specific r is then no exception to g, because the routes that were refused
+// may have had further guards below the path of g.
 func (r *candidate) mayReplace(g *candidate) bool {
 	hasNamedHost := r.home != nil && r.home.name != ""
 	return g.isRefused() && hasNamedHost && r.Exposes(g.Entry) && g.Compare(&r.Path) != overlap.Apart
@@ -49,7 +57,9 @@ func findRefusedHosts(others []Entry) (list []refusedHost) {
 	return list
 }
 
-// adoptRefused makes the hosts of the table aliases of the refused ones whose requests they share.
+// adoptRefused finds the hosts of the table that share requests with a refused host: the same name,
+// the names below it if it is a wildcard, and its wildcards if the table falls back on those. It
+// marks them as its aliases, so that closeDetours closes its protected paths there.
 func (p *protector) adoptRefused(refused []refusedHost, hosts []*hostRoutes, byName map[string]*hostRoutes) {
 	if len(refused) == 0 {
 		return
@@ -73,8 +83,9 @@ func (p *protector) adoptRefused(refused []refusedHost, hosts []*hostRoutes, byN
 	}
 }
 
-// occupyRefused returns a closed entry for each refused host that the table lacks, if the wider host
-// that would get its requests leads to one of its protected Services.
+// occupyRefused is for the refused hosts that have no route at all in the table. If the wider host
+// that would get their requests leads to one of their protected Services, it returns an entry that
+// closes the whole refused host. Past the limit on work, it has the wider host's routes closed instead.
 func (p *protector) occupyRefused(refused []refusedHost, byName map[string]*hostRoutes) (added []Entry) {
 	type pair struct {
 		wider *hostRoutes
@@ -110,7 +121,7 @@ func (p *protector) occupyRefused(refused []refusedHost, byName map[string]*host
 	return added
 }
 
-// widerHosts returns those that may get the requests for a host that the table lacks.
+// widerHosts returns the hosts of the table that may get the requests for a name that it lacks.
 func (p *protector) widerHosts(name string, byName map[string]*hostRoutes) (list []*hostRoutes) {
 	options := cmp.Or(p.options, new(route.Options))
 	for wildcard := range wildcardsOf(name) {

@@ -56,7 +56,7 @@ func TestProtectIsIdempotent(t *testing.T) {
 	assert.Equal(t, ingress.Translation{Entries: once.Entries}, twice)
 }
 
-func TestProtectClosesPastItsLimits(t *testing.T) {
+func TestProtectClosesAHostWithTooManyDetours(t *testing.T) {
 	all := ingress.Translation{Entries: beside(300, numbered("a.h", "/", route.Prefix), numbered("*.h", "/N", route.Prefix))}
 	all.Protect(nil, nil)
 	assert.Equal(t, ingress.CodeBypass, all.Entries[1].Closed)

@@ -5,16 +5,17 @@ import (
 	"slices"
 )
 
-// This file is the model of protection that Protect, package site, package analysis and the
-// conversions share. It is a few methods of Entry, since Protect is in this package and an
-// internal one could not be imported from both sides.
+// This file says when a route is protected, and when another route would expose it. Protect,
+// package site, package analysis and the conversions all use these definitions. They are methods
+// of Entry because an internal package could not both import Entry and be imported by Protect.
 //
-// All ports of a Service count as one. Another Service with the same pods is only a finding
-// of lint, because a public twin is often meant.
+// All ports of a Service count as the same destination. Another Service with the same pods does
+// not, and only lint reports it, because such a Service is often meant to be public.
 
 // A Protection says how firmly an entry keeps its requests from its Service. The levels are
-// ordered, and each gets all the safeguards of those below it. They differ because a broken
-// backend is nobody's wish to keep clients out, and so must take no other route's requests.
+// ordered, and each gets all the safeguards of those below it. The lower levels get fewer, because
+// a broken backend is a mistake and not a wish to keep clients out. It must therefore not take
+// requests away from other routes.
 type Protection int8
 
 const (
@@ -56,13 +57,15 @@ func (e *Entry) Protection() Protection {
 // isProtected reports whether the requests of e must not go to a broader route.
 func (e *Entry) isProtected() bool { return e.Protection() >= ClosedForCause }
 
-// isUnserved reports whether e is in no table.
+// isUnserved reports whether e is in no routing table, because its object was rejected or no
+// dialect has claimed it.
 func (e *Entry) isUnserved() bool { return e.Closed == CodeDropped || e.Closed == CodeUnmatched }
 
 func (e *Entry) forwards() bool { return len(e.Backends) > 0 && !e.IsClosed() }
 
-// WeakerThan reports whether e forwards requests that protected would not. An entry that is
-// closed only because it stands in for a guarded one counts as having just those guards.
+// WeakerThan reports whether e forwards requests that protected would refuse: protected is closed,
+// or it has a guard that e lacks. An entry that is closed only in place of a guarded one, with
+// [CodeBypass], [CodeDropped] or [CodeUnmatched], counts as having just that entry's guards.
 func (e *Entry) WeakerThan(protected *Entry) bool {
 	standsIn := (protected.Closed == CodeBypass || protected.isUnserved()) && protected.Policies.Guarded()
 	admitsNobody := !protected.forwards() && !standsIn
@@ -105,12 +108,13 @@ func (b *Backend) Targets(source Source) []Target {
 	return targets
 }
 
-// partOf returns the targets that b is part of.
+// partOf returns the targets that stand for b: its own, and the one for all Services of its
+// namespace.
 func (b *Backend) partOf() []Target {
 	return append(b.Targets(Source{}), Target{Namespace: b.Service.Namespace})
 }
 
-// isPartOf reports whether to is among those of partOf.
+// isPartOf reports whether to is among the results of partOf, without allocating them.
 func (b *Backend) isPartOf(to Target) bool {
 	return to == b.Target(Source{}) || to == Target{Namespace: b.Service.Namespace} ||
 		to.Namespace == "" && slices.Contains(b.Addresses, to.Name)

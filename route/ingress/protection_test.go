@@ -11,7 +11,7 @@ import (
 )
 
 // Only an entry that is meant to keep clients out closes its path under other hosts.
-func TestLevelsOfProtection(t *testing.T) {
+func TestOnlyGuardedAndClosedEntriesGetStandIns(t *testing.T) {
 	valid := ingress.Backend{Service: ingress.Service{Namespace: "shop", Name: "app", Port: 80}, Upstream: "app:80", Weight: 1}
 	otherPort, invalid := valid, valid
 	otherPort.Service.Port, invalid.Invalid = 8080, true

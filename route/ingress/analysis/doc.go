@@ -5,8 +5,8 @@
 //   - [Unreachable]: does every route get a request?
 //   - [Bypasses]: does a guarded path of a backend stay guarded on all routes?
 //
-// Each returns a [Report] with one of three verdicts. Every finding has a short request,
-// which was run through the real Site. To explain one request, see [site.Site.Explain].
+// Each returns a [Report] with one of three verdicts. Every difference and bypass has a short
+// request, which was run through the real Site. To explain one request, see [site.Site.Explain].
 //
 // # Method
 //
@@ -33,7 +33,6 @@
 // be Undecided for a capture in a loop, for HostFromPathPrefix, and for a rule that may match text
 // which an earlier rule has reordered or has moved between the path, the host and the query,
 // unless both sides have the same rules from that one on.
-// moved between the path, the host and the query.
 //
 // The functions are deterministic, do no I/O, and take no turn of a traffic split, so they
 // can run while the Sites serve requests.

@@ -12,18 +12,23 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/spelling"
 )
 
-// This file keeps requests for a guarded or closed path from reaching another route.
-// Within one table, ingress.Translation.Protect has seen to that for the usual spelling.
+// This file keeps requests for a guarded or closed path from reaching another route. Within one
+// table, ingress.Translation.Protect has already seen to that for paths as they are usually spelled.
+// Two cases can only be decided for each request, after a route has been found:
+//
+//   - A protected route in a later table matches too, and overrules the route that was found.
+//   - The request is disguised: a backend may read it as one for a protected path, as it may read
+//     //admin as /admin. It is refused.
 
 var errDisguised = fmt.Errorf("site: a backend may take this for another spelling of a guarded or closed path: %w", rewrite.ErrRefused)
 
 // protection summarizes the guarded and closed routes of a Site and its parts.
 type protection struct {
-	tables   int                     // how many tables have any
+	tables   int                     // how many tables have such routes
 	reserved string                  // the characters in their paths that a client could escape
 	params   []string                // the query parameters that they test
-	counts   bool                    // one of them has Route.counts
-	services map[ingress.Target]bool // of the Site's own table
+	counts   bool                    // one of them is an expression that counts characters; see spelling.Counts
+	services map[ingress.Target]bool // their targets, but only for the Site's own table
 }
 
 func (p *protection) addReserved(text string) {
@@ -40,8 +45,8 @@ func (p *protection) addParam(name string) {
 	}
 }
 
-// protect corrects a decision whose route, which is in the table of from, would bypass
-// a protected one.
+// protect checks the route that the table of from has found for a request. It replaces the route if a
+// protected one overrules it, and returns errDisguised if the request is disguised.
 func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scratch) error {
 	err := s.overrule(d, r, from, scratch)
 	if err != nil || !d.Route.forwards {
@@ -65,7 +70,8 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 			if part == from || part.protected.tables == 0 {
 				return true
 			}
-			// An error other than a miss is a path too long for an expression.
+			// Any error other than ErrNoRoute means that the path is too long for an expression. That
+			// route might have matched, so the lookup is repeated to refuse the request.
 			u := d.Client
 			g, _, miss := part.table.Route(&u, r.Header, nil, nil)
 			redirectsHTTP := miss == nil && g.Entry.Redirect != nil && g.Entry.When.Scheme == "http"
@@ -82,7 +88,8 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 	return err
 }
 
-// overrules reports whether g gets a request that r, of an earlier table, matches too.
+// overrules reports whether g is protected, and has to get a request that r, of an earlier table,
+// matches too. The rules resemble those by which ingress.Translation.Protect orders one table.
 func (g *Route) overrules(r *Route) bool {
 	switch {
 	case !g.protected:
@@ -115,8 +122,9 @@ func (g *Route) hides(r *Route) bool {
 	return isWider && g.Entry.Source.Kind == "HTTPProxy"
 }
 
-// guardsHostFrom reports whether g, a guarded route of s, hides r, which leads to a Service that s
-// protects. g itself may lead to another one, because Strict mode does not follow Contour's order.
+// guardsHostFrom reports whether g, a guarded route in the table of s, hides r, and r leads to a
+// Service that has a protected route in s. That need not be the Service of g: in Strict mode, the
+// table may find another guarded route for the request than Contour would.
 func (s *Site) guardsHostFrom(g, r *Route) bool {
 	if !g.hides(r) || !g.Entry.Policies.Guarded() || !r.Entry.WeakerThan(g.Entry) {
 		return false
@@ -124,8 +132,8 @@ func (s *Site) guardsHostFrom(g, r *Route) bool {
 	return slices.ContainsFunc(r.Entry.Backends, func(b ingress.Backend) bool { return s.protected.services[b.Target(r.Entry.Source)] })
 }
 
-// disguises reports whether a backend may take u for the URL of a route that is more
-// restricted than the chosen one.
+// disguises reports whether a backend may take u for the URL of a route that is more restricted than
+// the chosen one. It looks up each other way to read the path, and then the query.
 func (s *Site) disguises(u rewrite.URL, r *Request, chosen *Route) bool {
 	paths := spelling.Readings(u.Path, s.protected.reserved)
 	if paths != nil && s.restrictsAny(paths, u, r, chosen) {
@@ -148,7 +156,8 @@ func (s *Site) disguises(u rewrite.URL, r *Request, chosen *Route) bool {
 	return u.RawQuery != query && s.restrictsAny(append(paths, u.Path), u, r, chosen)
 }
 
-// restrictsAny reports whether u with one of the paths has such a route.
+// restrictsAny reports whether u, with any of the paths in place of its own, would get a route that
+// is more restricted than the chosen one.
 func (s *Site) restrictsAny(paths []string, u rewrite.URL, r *Request, chosen *Route) bool {
 	for _, u.Path = range paths {
 		switch g := s.match(&Request{u, r.Header, r.Port}); {

@@ -56,7 +56,7 @@ type Route struct {
 	templates *templates // nil if it has none
 	forwards  bool       // it has a valid backend
 	protected bool       // it is guarded or closed
-	counts    bool       // it is protected, and its expression counts characters
+	counts    bool       // it is protected, and its expression counts characters, as .{1,4} does
 	bare      bool       // it comes from OfProgram
 }
 

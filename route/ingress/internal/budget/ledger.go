@@ -166,7 +166,5 @@ func LedgerOf(c cluster, routes int) *Ledger {
 	return New(routes)
 }
 
-// Refused is the Source.Part of the entries in ingress.Translation.Outside that stand for protected
-// paths under a host which the budget does not cover, such as an alias. To keep their number linear,
-// only the first of several such hosts has all those paths. The others have the first path.
+// Refused is the Source.Part of the entries with ingress.RoleOverBudget.
 const Refused = "over budget"

@@ -19,7 +19,8 @@ type Aliases struct {
 
 // Refuse is for entries that are not copied to the aliases, because that would exceed the budget.
 // If such an entry is guarded or closed, Refuse keeps other routes from serving its path under the
-// aliases. See [budget.Refused].
+// aliases. To keep the number of entries linear, only the first alias gets one for each such path.
+// The other aliases get one for the first path, by which ingress.Translation.Protect finds the rest.
 func (a *Aliases) Refuse(out *ingress.Translation, entries []ingress.Entry) {
 	for _, e := range entries {
 		if len(a.Names) == 0 || e.Protection() < ingress.ClosedForCause {
@@ -37,7 +38,7 @@ func (a *Aliases) Refuse(out *ingress.Translation, entries []ingress.Entry) {
 }
 
 // Refused returns the entry for Outside that stands for the protected e under a host which the
-// budget does not cover.
+// budget does not cover. See [ingress.RoleOverBudget].
 func Refused(e ingress.Entry, host string) ingress.Entry {
 	backends := e.Backends
 	e.Close(ingress.CodeDropped)
