@@ -1,6 +1,6 @@
 package rewrite
 
-// The interpreter for hooks that the fast path in Apply cannot run.
+// The machine, which interprets the hooks that the walk and the shortcuts in Apply cannot run.
 
 import (
 	"math"

@@ -65,13 +65,16 @@ const maxShortcutOutput = chunkSize / 2
 // the machine searches again from the start, so the limit bounds the wasted work.
 const maxShortcutMatches = 8
 
-// findShortcut returns the first shortcut of a compiled hook, or nil if it has none.
-func findShortcut(hook *hookProgram) *shortcut {
-	c := wholeHookShortcut(hook)
-	if c != nil || slices.ContainsFunc(hook.steps, func(s step) bool { return s.touches() == QueryChanged }) {
-		return c
+// findShortcut returns the first shortcut of a compiled hook, or nil if it has none. It also returns
+// the constant scheme and host that Apply has to set when that shortcut has handled a request.
+func findShortcut(hook *hookProgram) (*shortcut, authority) {
+	if c, to := wholeHookShortcut(hook); c != nil {
+		return c, to
 	}
-	return shortcutChain(hook, hook.start)
+	if slices.ContainsFunc(hook.steps, func(s step) bool { return s.touches() == QueryChanged }) {
+		return nil, authority{}
+	}
+	return shortcutChain(hook, hook.start), authority{}
 }
 
 // shortcutChain returns a linked list of shortcuts for instruction in and those that run after
@@ -91,16 +94,16 @@ func shortcutChain(hook *hookProgram, in *inst) *shortcut {
 }
 
 // wholeHookShortcut returns the shortcut for a hook that has one pattern, and
-// otherwise only query actions and a constant scheme and host, which it stores in
-// hook.authority. It returns nil for any other hook.
-func wholeHookShortcut(hook *hookProgram) *shortcut {
+// otherwise only query actions and a constant scheme and host, which it returns too.
+// It returns nil for any other hook.
+func wholeHookShortcut(hook *hookProgram) (*shortcut, authority) {
 	var to authority
 	var pass *queryPass
 	patterns := 0
 	for i := range hook.steps {
 		switch s := &hook.steps[i]; {
 		case s.last && i < len(hook.steps)-1:
-			return nil
+			return nil, authority{}
 		case s.op == OpSetHost:
 			to.host = s.args[0]
 		case s.op == OpSetScheme:
@@ -110,15 +113,14 @@ func wholeHookShortcut(hook *hookProgram) *shortcut {
 		case s.touches() == QueryChanged && hook.hasOnePass() && !hook.patternsUseQuery:
 			pass = &hook.query[0].pass
 		default:
-			return nil
+			return nil, authority{}
 		}
 	}
 	if patterns != 1 {
-		return nil
+		return nil, authority{}
 	}
-	hook.authority = to
 	pc := slices.IndexFunc(hook.code, func(in inst) bool { return in.op == codeSubstitute })
-	return newShortcut(&hook.code[pc], pass, hook.maxLength)
+	return newShortcut(&hook.code[pc], pass, hook.maxLength), to
 }
 
 func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {

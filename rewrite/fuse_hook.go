@@ -48,7 +48,9 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 		return &forAsterisk[at], errTooComplex
 	}
 	hook.start, hook.asterisk = &hook.code[first], &hook.code[asterisk]
-	hook.shortcut = findShortcut(hook)
+	if hook.needsMachine { // otherwise it has no pattern, and hoistAuthority has set its authority
+		hook.shortcut, hook.authority = findShortcut(hook)
+	}
 	return nil, nil
 }
 

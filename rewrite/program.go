@@ -68,15 +68,30 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	if hook.touches == 0 {
 		return Result{}, nil
 	}
-	// All checks come before the first write, so that an error leaves u unchanged.
+
+	// Apply runs the instructions of a hook in one of three ways:
+	//
+	//   - The walk (exec_prefix.go) is for hooks whose path rules only trim and add prefixes. It
+	//     moves an offset through the path, and builds nothing.
+	//   - A shortcut (exec_shortcut.go) is for a regular expression or a template. It rewrites an
+	//     ordinary URL by itself, and declines one that might have to be refused or repaired.
+	//   - The machine (exec_machine.go) runs any instruction on any URL.
+	//
+	// The walk and the machine both stop at a final instruction and leave the new path in two
+	// pieces, so they share the phases that follow. All of this is one function, so that the
+	// simplest rewrites need no further call.
+
+	// Phase 1: run the instructions. They leave their results in these variables.
 	before := u.Path
 	text, base, off := "", before, 0 // the new path will be text + base[off:]
-	in, target := hook.start, &hook.authority
-	var m *machine
+	in := hook.start                 // the current instruction, and in the end the final one
+	target := &hook.authority        // the new scheme and host
+	var m *machine                   // nil unless the machine has run
 	if hook.needsMachine || before == "" || before[0] != '/' {
 		if s == nil && hook.hasPatterns {
 			return p.applyWithLentScratch(h, u)
 		}
+		// The shortcuts. One that handles the request has also written its path and query.
 		for c := hook.shortcut; c != nil; c = c.next {
 			changed, status := c.apply(u, s)
 			if status == declined {
@@ -94,12 +109,15 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 			}
 			return Result{changed: changed, via: c.via}, nil
 		}
+		// The machine, from the first instruction that no shortcut has run.
 		m = &machine{hook: hook, s: s, base: before}
 		if err := m.run(in, u); err != nil {
 			return Result{}, err
 		}
-		in, text, base, off, target = m.final, m.put, m.base, m.off, &m.authority
+		in, target = m.final, &m.authority
+		text, base, off = m.put, m.base, m.off
 	} else if in.op != codeEnd {
+		// The walk.
 		if in.prefix.mask != 0 && len(before) >= 8 && load64(before, 0)&in.prefix.mask == in.prefix.bits {
 			in, off = &hook.code[in.next[onSlash]], len(in.text) // a short prefix, matched without a call
 		}
@@ -108,6 +126,8 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		}
 	}
 
+	// Phase 2: check the new path, which is text + path, without joining the two. Nothing has been
+	// written yet, so an error leaves u unchanged.
 	var changed Changes
 	path, cut := "", 0
 	if text == "" {
@@ -132,6 +152,8 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 			changed = PathChanged
 		}
 	}
+
+	// Phase 3: rewrite the query. Its length is the last thing that can fail, so it is stored at once.
 	if hook.touches&QueryChanged != 0 {
 		query, ok := u.RawQuery, true
 		if m == nil {
@@ -148,6 +170,8 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 			u.RawQuery = query
 		}
 	}
+
+	// Phase 4: store the path, the scheme and the host.
 	if changed&PathChanged != 0 {
 		u.Path = s.concat(text, path)
 	}
@@ -184,7 +208,7 @@ func (u *URL) setAuthority(to *authority) (changed Changes) {
 type hookProgram struct {
 	program          *Program // the program that it belongs to
 	touches          Changes
-	needsMachine     bool      // the fast path in Apply cannot run it
+	needsMachine     bool      // the walk in Apply cannot run it
 	hasPatterns      bool      // it has an expression or a template, which need a Scratch
 	patternsUseQuery bool      // one of them reads or writes the query
 	maxLength        int       // the limit for a changed path or query

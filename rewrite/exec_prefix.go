@@ -1,6 +1,6 @@
 package rewrite
 
-// Running the instructions that consume a prefix of the path.
+// The walk, which runs the instructions that consume a prefix of the path.
 
 import "github.com/readdress/readdress/internal/escape"
 
