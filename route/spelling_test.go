@@ -93,3 +93,21 @@ func TestClassMatchesOneCaseOfAnEscape(t *testing.T) {
 		t.Errorf("got %s, %v", u.Path, err)
 	}
 }
+
+// These expressions would otherwise be compiled as a prefix or a template, which match both cases.
+func TestClassMatchesOneCaseInALiteralExpression(t *testing.T) {
+	for _, action := range []rewrite.Action{
+		rewrite.RewritePath(`^/%2F/a%2[F]b/c$`, "/hit/c"),
+		rewrite.RewritePath(`^/%2F/a%2[F]b/(.*)`, "/hit/$1"),
+		rewrite.RewritePath(`^/%2F/a%2[F]b(/.*)`, "/hit$1"),
+		rewrite.ReplacePathRegex(`^/%2F/a%2[F]b/`, "/hit/"),
+	} {
+		p := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil)
+		for path, want := range map[string]string{"/%2F/a%2Fb/c": "/hit/c", "/%2f/a%2Fb/c": "/hit/c", "/%2F/a%2fb/c": "/%2F/a%2fb/c"} {
+			u := rewrite.URL{Path: path}
+			if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != nil || u.Path != want {
+				t.Errorf("%v on %s: got %s, %v, want %s", action, path, u.Path, err, want)
+			}
+		}
+	}
+}

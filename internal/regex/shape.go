@@ -68,8 +68,27 @@ func (e *Expr) shape(setTail func(*Shape, []*syntax.Regexp) bool) (Shape, bool) 
 	}
 	if s.Fold {
 		s.Prefix = e.spelling(s.Prefix)
+	} else if e.fixesCaseOfEscape(s.Prefix) {
+		return Shape{}, false
 	}
 	return s, true
+}
+
+// fixesCaseOfEscape reports whether e matches an escape of its literal text in only one letter case,
+// whereas a prefix would match both. The parser makes the same literal of %2F and of %2[F], so only
+// the text of e tells them apart.
+func (e *Expr) fixesCaseOfEscape(literal string) bool {
+	for i := range len(literal) {
+		if _, isEscape := escape.Octet(literal, i); !isEscape {
+			continue
+		}
+		written := literal[i : i+3]
+		hasLetter := strings.ContainsFunc(written, unicode.IsLetter)
+		if hasLetter && strings.Count(e.text, written) < strings.Count(literal, written) {
+			return true
+		}
+	}
+	return false
 }
 
 // setTail sets the tail, or reports that parts are none.
