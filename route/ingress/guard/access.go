@@ -127,7 +127,9 @@ func (a *access) decide(r *http.Request, e *ingress.Entry) (v verdict) {
 	}
 	if a.basic != nil {
 		v = a.basic.check(r)
-		if a.external == nil || a.Any == (v.status == 0) {
+		// With Any, one part that admits the request is enough. Without it, one that refuses is.
+		settled := a.Any == (v.status == 0)
+		if a.external == nil || settled {
 			return v
 		}
 	}
@@ -136,7 +138,8 @@ func (a *access) decide(r *http.Request, e *ingress.Entry) (v verdict) {
 		maps.Copy(last.identity, v.identity)
 	} else if v.status == http.StatusUnauthorized && last.status/100 == 4 {
 		// A password would still get the client in.
-		last.status, last.response[challengeHeader] = v.status, append(v.response[challengeHeader], last.response[challengeHeader]...)
+		last.status = v.status
+		last.response[challengeHeader] = append(v.response[challengeHeader], last.response[challengeHeader]...)
 	}
 	return last
 }

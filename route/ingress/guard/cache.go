@@ -58,14 +58,23 @@ func (x *external) keyOf(vars *authurl.Request, e *ingress.Entry) digest {
 
 // lifetime returns how long an answer may be reused. Its headers can only shorten that.
 func (x *external) lifetime(answer *http.Response) time.Duration {
-	seconds, h, size := x.CacheSeconds[answer.StatusCode], answer.Header, 0
+	seconds := x.CacheSeconds[answer.StatusCode]
+	h := answer.Header
+	size := 0
 	for name, values := range h {
 		for _, value := range values {
 			size += len(name) + len(value)
 		}
 	}
-	if seconds == 0 || size > maxCachedHeader || len(only(h, "Set-Cookie", "Expires", "X-Accel-Expires")) > 0 ||
-		h["Vary"] != nil && !strings.EqualFold(strings.Join(h["Vary"], ","), "Accept-Encoding") {
+	if seconds == 0 || size > maxCachedHeader {
+		return 0
+	}
+	hasCookieOrExpiry := len(only(h, "Set-Cookie", "Expires", "X-Accel-Expires")) > 0
+	if hasCookieOrExpiry {
+		return 0
+	}
+	variesByRequest := h["Vary"] != nil && !strings.EqualFold(strings.Join(h["Vary"], ","), "Accept-Encoding")
+	if variesByRequest {
 		return 0
 	}
 	for directive := range strings.SplitSeq(strings.ToLower(strings.Join(h["Cache-Control"], ",")), ",") {

@@ -183,14 +183,20 @@ func (c *certificate) accepts(path []*x509.Certificate) bool {
 	for i := 0; i < len(path) && c.lists != nil; i++ {
 		// The last one is trusted, but may be an intermediate that its own issuer has revoked.
 		covered := i == len(path)-1
+		isThisCertificate := func(e x509.RevocationListEntry) bool {
+			return e.SerialNumber.Cmp(path[i].SerialNumber) == 0
+		}
 		for _, list := range c.lists {
 			if !bytes.Equal(list.RawIssuer, path[i].RawIssuer) {
 				continue
 			}
-			if slices.ContainsFunc(list.RevokedCertificateEntries, func(e x509.RevocationListEntry) bool { return e.SerialNumber.Cmp(path[i].SerialNumber) == 0 }) {
+			if slices.ContainsFunc(list.RevokedCertificateEntries, isThisCertificate) {
 				return false
 			}
-			covered = covered || (list.NextUpdate.IsZero() || time.Now().Before(list.NextUpdate)) && list.CheckSignatureFrom(path[i+1]) == nil
+			if !covered {
+				isCurrent := list.NextUpdate.IsZero() || time.Now().Before(list.NextUpdate)
+				covered = isCurrent && list.CheckSignatureFrom(path[i+1]) == nil
+			}
 		}
 		if !covered {
 			return false
@@ -218,12 +224,16 @@ func distinguishedName(der []byte) string {
 		separator := ","
 		for _, part := range slices.Backward(set) {
 			oid, value := part.Type.String(), fmt.Sprint(part.Value)
-			out, separator = append(out, separator+cmp.Or(attributeNames[oid], oid)+"="...), "+"
+			out = append(out, separator+cmp.Or(attributeNames[oid], oid)+"="...)
+			separator = "+"
 			for i, b := range []byte(value) {
+				isSpecial := strings.IndexByte(`,+"\<>;`, b) >= 0
+				isLeadingHash := i == 0 && b == '#'
+				isOuterSpace := b == ' ' && (i == 0 || i == len(value)-1)
 				switch {
 				case b < ' ' || b > '~':
 					out = fmt.Appendf(out, `\%02X`, b)
-				case strings.IndexByte(`,+"\<>;`, b) >= 0, i == 0 && b == '#', b == ' ' && (i == 0 || i == len(value)-1):
+				case isSpecial, isLeadingHash, isOuterSpace:
 					out = append(out, '\\', b)
 				default:
 					out = append(out, b)

@@ -86,7 +86,14 @@ func (h requestHeaders) User() string {
 
 func variables(r *http.Request) *authurl.Request {
 	c := sitehttp.ClientOf(r)
-	return &authurl.Request{Scheme: c.URL.Scheme, Host: c.URL.Host, Target: string(c.URL.AppendTarget(nil)), Method: r.Method, Address: c.Addr.String(), Header: requestHeaders{r}}
+	return &authurl.Request{
+		Scheme:  c.URL.Scheme,
+		Host:    c.URL.Host,
+		Target:  string(c.URL.AppendTarget(nil)),
+		Method:  r.Method,
+		Address: c.Addr.String(),
+		Header:  requestHeaders{r},
+	}
 }
 
 // check asks the service about a request to a route.
@@ -142,9 +149,17 @@ func (x *external) ask(r *http.Request, vars *authurl.Request, routeHost string)
 	case status/100 == 2 && x.Forward:
 		return verdict{identity: only(answer.Header, x.ResponseHeaders...)}, nil
 	case status/100 == 2:
-		return verdict{identity: only(answer.Header, x.ResponseHeaders...), response: only(answer.Header, "Set-Cookie"), lifetime: x.lifetime(answer)}, nil
+		return verdict{
+			identity: only(answer.Header, x.ResponseHeaders...),
+			response: only(answer.Header, "Set-Cookie"),
+			lifetime: x.lifetime(answer),
+		}, nil
 	case status == http.StatusUnauthorized, status == http.StatusForbidden:
-		return verdict{status: status, response: only(answer.Header, "Set-Cookie", challengeHeader), lifetime: x.lifetime(answer)}, nil
+		return verdict{
+			status:   status,
+			response: only(answer.Header, "Set-Cookie", challengeHeader),
+			lifetime: x.lifetime(answer),
+		}, nil
 	}
 	return v, fmt.Errorf("it answered %d, not 2xx, 401 or 403", answer.StatusCode)
 }

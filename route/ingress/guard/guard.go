@@ -59,7 +59,14 @@ type Guard struct {
 
 // New returns a Guard.
 func New(opts *Options) *Guard {
-	g := &Guard{*cmp.Or(opts, &Options{}), newVerifier(), newCounters(), newCache[verdict](), newCache[struct{}](), &secrets{seed: maphash.MakeSeed()}}
+	g := &Guard{
+		opts:      *cmp.Or(opts, &Options{}),
+		passwords: newVerifier(),
+		counters:  newCounters(),
+		answers:   newCache[verdict](),
+		chains:    newCache[struct{}](),
+		secrets:   &secrets{seed: maphash.MakeSeed()},
+	}
 	if g.opts.ParseHash == nil {
 		g.opts.ParseHash = parseHash
 	}

@@ -37,7 +37,10 @@ type parsed[T any] struct {
 
 // readSecret returns what parse makes of the data of a Secret, and adds its name to an error.
 // No error may quote the data, because more people can read a problem than a Secret.
-func readSecret[T any](g *Guard, s policy.Secret, c *ingress.Cluster, format any, parse func(data map[string][]byte) (T, error)) (*T, error) {
+func readSecret[T any](
+	g *Guard, s policy.Secret, c *ingress.Cluster,
+	format any, parse func(data map[string][]byte) (T, error),
+) (*T, error) {
 	content, read := g.findSecret(s, c)
 	p := parseOnce(g.secrets, secretKey{content, format}, func() (p parsed[T]) {
 		data, err := read()
