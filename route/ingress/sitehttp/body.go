@@ -181,7 +181,10 @@ func (x *exchange) endUpload() {
 	}
 	u.close()
 	x.rec.BytesIn = u.size.Load()
-	if !u.awaitsClient() || !x.client.unread() || http.NewResponseController(x.w).SetReadDeadline(time.Now()) != nil {
+	if !u.awaitsClient() || !x.client.unread() {
+		return
+	}
+	if err := http.NewResponseController(x.w).SetReadDeadline(time.Now()); err != nil {
 		return
 	}
 	select {

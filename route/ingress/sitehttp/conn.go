@@ -77,7 +77,8 @@ func (c *conn) send(ctx context.Context, request []byte, timeouts *ingress.Timeo
 		return c.write()
 	}
 	err := c.raw.Read(c.onReadable)
-	if c.err == nil && c.rang(err) {
+	if c.err == nil && c.isAlarm(err) {
+		c.watch()
 		err = nil // Read goes on waiting
 		if len(c.unsent) > 0 {
 			err = errStale // the alarm came before the connection was checked
@@ -130,7 +131,8 @@ func (c *conn) checkAndWrite(fd uintptr) (done bool) {
 func (c *conn) write() error {
 	n, err := c.Conn.Write(c.unsent)
 	c.unsent = c.unsent[n:]
-	if c.rang(err) {
+	if c.isAlarm(err) {
+		c.watch()
 		return c.write()
 	}
 	return err
@@ -162,20 +164,18 @@ func (c *conn) Read(p []byte) (int, error) {
 		src, c.ahead = c.ahead, nil
 	}
 	n, err := src.Read(p)
-	if n == 0 && c.rang(err) {
+	if n == 0 && c.isAlarm(err) {
+		c.watch()
 		return c.Read(p)
 	}
 	c.budget, c.err = c.budget-int64(n), err
 	return n, err
 }
 
-// rang reports whether err is only the alarm, and if so watches the exchange.
-func (c *conn) rang(err error) bool {
-	if c.unwatch != nil || c.ctx == nil || !errors.Is(err, os.ErrDeadlineExceeded) {
-		return false
-	}
-	c.watch()
-	return true
+// isAlarm reports whether err comes from the alarm (see alarmInterval) and not from a real
+// timeout. The caller must then call watch before it goes on.
+func (c *conn) isAlarm(err error) bool {
+	return c.unwatch == nil && c.ctx != nil && errors.Is(err, os.ErrDeadlineExceeded)
 }
 
 func (c *conn) watch() {
@@ -188,7 +188,10 @@ func (c *conn) watch() {
 // release ends the current request. Bytes beyond the response would reach the
 // next client, so a connection that has any is closed.
 func (c *conn) release(keep bool) {
-	open := c.unwatch == nil || c.unwatch()
+	open := true
+	if c.unwatch != nil {
+		open = c.unwatch()
+	}
 	if open && keep && c.err == nil && c.isDrained() {
 		c.reused, c.answered, c.ctx, c.timeouts, c.unsent, c.unwatch = true, false, nil, nil, nil, nil
 		if c.raw == nil {

@@ -87,8 +87,11 @@ func (x *exchange) refuse(status int, err error) {
 	if x.unanswered {
 		return
 	}
-	if err != errBusy && x.sendErrorPage(status, false) { // a page would be one more request in flight
-		return
+	if err != errBusy { // a page would be one more request in flight
+		sent := x.sendErrorPage(status, false)
+		if sent {
+			return
+		}
 	}
 	applyOps(x.w.Header(), slices.Values(x.decision.ResponseHeaders))
 	x.closeIfUnread()

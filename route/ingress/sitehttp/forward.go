@@ -52,7 +52,10 @@ func (x *exchange) forward() {
 	for {
 		var again bool
 		c, again = x.attempt(ctx, c)
-		if !again || !x.prepare(c) {
+		if !again {
+			return
+		}
+		if !x.prepare(c) {
 			return
 		}
 		if err := sleep(ctx, cmp.Or(x.route.Retry, &x.h.opts.Retry).Backoff); err != nil {
@@ -119,8 +122,11 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 	if x.wantsRetry(o) && request.Err() == nil {
 		x.failed = append(x.failed, failure{c.endpoint, o.unreachable})
 		next = x.choose(c.backend)
-		if next.endpoint != "" && x.upload.withdraw() {
-			return next, true
+		if next.endpoint != "" {
+			canResend := x.upload.withdraw()
+			if canResend {
+				return next, true
+			}
 		}
 	}
 	switch {
@@ -128,7 +134,11 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 		x.fail(o.err)
 	case o.res.StatusCode == http.StatusSwitchingProtocols:
 		x.tunnel(o.res)
-	case len(x.route.pages) > 0 && c.to != x.route.lastResort && x.intercept(o.res):
+	case len(x.route.pages) > 0 && c.to != x.route.lastResort:
+		replaced := x.intercept(o.res)
+		if !replaced {
+			x.deliver(ctx, seen, o)
+		}
 	default:
 		x.deliver(ctx, seen, o)
 	}
@@ -173,20 +183,30 @@ func (x *exchange) send(ctx context.Context) outcome {
 			return x.accept(o.res)
 		}
 		live := ctx.Err() == nil && !isTimeout(o.err)
-		refused := live && (o.refused || o.unwritten) && x.upload.withdraw()
+		refused := false
+		if live && (o.refused || o.unwritten) {
+			refused = x.upload.withdraw()
+		}
 		sent = sent || o.sent && !refused
 		if refused {
 			refusals++
 			o.unreachable = refusals == maxRefusals && o.refused
 		}
-		switch {
-		// Calls that were refused together should not all come back at once.
-		case refused && refusals < maxRefusals && sleep(ctx, rand.N(time.Millisecond<<refusals)) == nil:
-		case live && o.hungUp && x.repeat(o.idle):
-		default:
-			o.sent, o.err = sent, x.cause(ctx, o.err)
-			return o
+		if refused && refusals < maxRefusals {
+			// Calls that were refused together should not all come back at once.
+			if err := sleep(ctx, rand.N(time.Millisecond<<refusals)); err == nil {
+				continue
+			}
 		}
+		if live && o.hungUp {
+			again := x.repeat(o.idle)
+			if again {
+				continue
+			}
+		}
+		o.sent = sent
+		o.err = x.cause(ctx, o.err)
+		return o
 	}
 }
 

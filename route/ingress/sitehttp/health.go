@@ -153,7 +153,10 @@ func (x *exchange) blame(v view, o outcome) {
 	case x.clientLeft():
 	case isDialError(o.err) && (!isTimeout(o.err) || orNever(x.route.timeouts.Connect) >= x.h.opts.Timeouts.Connect):
 		x.h.health.failed(v.ofAll(), noConnection)
-	case x.client.isSlow() && (!o.unreachable || o.err == errTimeout), errors.Is(o.err, errBody), x.upload.failure() != nil:
+	case x.client.isSlow() && (!o.unreachable || o.err == errTimeout):
+		// The client may have used up the time.
+	case errors.Is(o.err, errBody), x.upload.failure() != nil:
+		// The request's body could not be read or kept.
 	case o.unreachable:
 		x.h.health.failed(v, noConnection)
 	case x.isDeclined(o.err):
@@ -168,5 +171,9 @@ func (x *exchange) blame(v view, o outcome) {
 // canceled the stream, as gRPC does when the client's deadline expires, or hung up on a large body.
 func (x *exchange) isDeclined(err error) bool {
 	reset, ok := errors.AsType[http2.StreamError](err)
-	return ok && reset.Code == http2.ErrCodeCancel || x.upload != nil && x.upload.size.Load() > int64(len(buffer{})) && !isTimeout(err)
+	if ok && reset.Code == http2.ErrCodeCancel {
+		return true
+	}
+	largeBody := x.upload != nil && x.upload.size.Load() > int64(len(buffer{}))
+	return largeBody && !isTimeout(err)
 }

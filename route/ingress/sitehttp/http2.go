@@ -48,8 +48,13 @@ func (x *exchange) sendHTTP2(ctx context.Context, first bool) outcome {
 	interrupted := context.Cause(t.ctx)
 	l.observe(err == nil, interrupted)
 	o := outcome{sent: err == nil || interrupted != nil || written.Load()}
-	// A connection with room has left out the request for a fault of the request.
-	o.refused = err != nil && isRefusal(err) || !o.sent && (l.conn.Err() != nil || l.conn.Available() == 0)
+	switch {
+	case err != nil && isRefusal(err):
+		o.refused = true
+	case !o.sent:
+		// If the connection works and has room, the request itself is why it was not sent.
+		o.refused = l.conn.Err() != nil || l.conn.Available() == 0
+	}
 	o.res, o.err = t.result(res, err)
 	return o
 }

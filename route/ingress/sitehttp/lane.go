@@ -83,12 +83,18 @@ func (p *lanes) reserve(t *trip, key laneKey, weight int64, first bool) (*lane, 
 			return nil, t.ctx.Err()
 		}
 		t.await(t.timeouts.Read)
-		if l.err == nil && !isNew && !t.waitFor(l.settled) {
-			l.observe(false, context.Cause(t.ctx))
-			return nil, t.ctx.Err()
-		}
-		if l.err != nil || l.conn.Reserve() == nil {
+		if l.err != nil {
 			return l, l.err
+		}
+		if !isNew {
+			settled := t.waitFor(l.settled)
+			if !settled {
+				l.observe(false, context.Cause(t.ctx))
+				return nil, t.ctx.Err()
+			}
+		}
+		if err := l.conn.Reserve(); err == nil {
+			return l, nil
 		}
 		t.leaveLane()
 		if isNew && l.conn.InFlight() == 0 { // otherwise others were quicker

@@ -141,7 +141,10 @@ func setReset(c net.Conn, reset bool) net.Conn {
 		seconds = 0
 	}
 	socket, ok := unwrap[resettable](c)
-	if !ok || socket.SetLinger(seconds) != nil {
+	if !ok {
+		return nil
+	}
+	if err := socket.SetLinger(seconds); err != nil {
 		return nil
 	}
 	return socket

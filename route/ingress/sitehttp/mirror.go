@@ -55,8 +55,12 @@ func (x *exchange) mirror() (finish func()) {
 	return func() {
 		x.r = original
 		body, complete := t.end()
+		if !complete {
+			x.rec.MirrorsSkipped += len(waiting)
+			return
+		}
 		for _, m := range waiting {
-			if !complete || !x.sendCopy(m, body) {
+			if !x.sendCopy(m, body) {
 				x.rec.MirrorsSkipped++
 			}
 		}
@@ -70,7 +74,10 @@ func (x *exchange) sendCopy(m *mirror, body []byte) bool {
 	if m.target != nil {
 		u = rewrite.URL{Scheme: u.Scheme, Host: u.Host}
 		u.Path, u.RawQuery, _ = strings.Cut(x.expand(m.target), "?")
-		if !strings.HasPrefix(u.Path, "/") || new(rewrite.Input).Clean(&u, nil) != nil {
+		if !strings.HasPrefix(u.Path, "/") {
+			return false
+		}
+		if err := new(rewrite.Input).Clean(&u, nil); err != nil {
 			return false
 		}
 	}
@@ -81,7 +88,11 @@ func (x *exchange) sendCopy(m *mirror, body []byte) bool {
 		}
 	}
 	copies, memory := &m.route.backends[0].balancer.copies, &x.h.copyMemory
-	if copies.Add(1) > maxCopies || !memory.take(int64(size)) {
+	hasRoom := copies.Add(1) <= maxCopies
+	if hasRoom {
+		hasRoom = memory.take(int64(size))
+	}
+	if !hasRoom {
 		copies.Add(-1)
 		return false
 	}
@@ -111,7 +122,10 @@ func (t *tee) Read(p []byte) (int, error) {
 	n, err := t.ReadCloser.Read(p)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.ended = t.ended || len(t.kept)+n > maxCopiedBody || !t.memory.take(int64(n))
+	t.ended = t.ended || len(t.kept)+n > maxCopiedBody
+	if !t.ended {
+		t.ended = !t.memory.take(int64(n))
+	}
 	if !t.ended {
 		t.kept = append(t.kept, p[:n]...)
 		t.complete = err == io.EOF || int64(len(t.kept)) == t.length

@@ -182,7 +182,10 @@ func (b *replyBody) done() bool { return b.remaining == 0 && b.next == bodyEnd }
 
 // Read returns all that has arrived, even if it is several chunks.
 func (b *replyBody) Read(p []byte) (n int, err error) {
-	for err == nil && !b.done() && n < len(p) && (n == 0 || b.arrived()) {
+	for err == nil && !b.done() && n < len(p) {
+		if n > 0 && !b.arrived() {
+			break // return what there is instead of waiting for more
+		}
 		if b.remaining == 0 {
 			err = b.readChunkLine()
 			continue
@@ -259,12 +262,25 @@ func (b *replyBody) readTrailer() error {
 }
 
 func (b *replyBody) Close() error {
-	b.conn.release(b.keep && b.done() && b.requestEnded())
+	reusable := b.keep && b.done()
+	if reusable {
+		reusable = b.requestEnded()
+	}
+	b.conn.release(reusable)
 	return nil
 }
 
 // requestEnded reports whether all of the request was written. A response can overtake
 // the return of the last write, so that write is made to return now.
 func (b *replyBody) requestEnded() bool {
-	return b.pump == nil || b.pump.ending.Load() && b.conn.SetWriteDeadline(longAgo) == nil && <-b.sent == nil
+	if b.pump == nil {
+		return true
+	}
+	if !b.pump.ending.Load() {
+		return false
+	}
+	if err := b.conn.SetWriteDeadline(longAgo); err != nil {
+		return false
+	}
+	return <-b.sent == nil
 }

@@ -18,8 +18,11 @@ var errInterim = errors.New("sitehttp: the upstream sent too many 1xx responses"
 
 // respond sends a route's fixed response.
 func (x *exchange) respond(r *ingress.Response) {
-	if r.Text == "" && x.sendErrorPage(r.Status, false) {
-		return
+	if r.Text == "" {
+		sent := x.sendErrorPage(r.Status, false)
+		if sent {
+			return
+		}
 	}
 	h := x.w.Header()
 	applyOps(h, slices.Values(x.decision.ResponseHeaders))

@@ -99,8 +99,16 @@ func (d destination) idleTime(response http.Header) time.Duration {
 // A PUT or DELETE has an effect, so it is repeated only if a timeout is plausible.
 func (x *exchange) repeat(idle time.Duration) bool {
 	retries := cmp.Or(cmp.Or(x.route.Retry, &x.h.opts.Retry).Attempts, x.h.opts.Retry.Attempts) > 1
-	permitted := x.isSafe() || retries && idle >= minKeepAlive && (x.r.Method == http.MethodPut || x.r.Method == http.MethodDelete)
-	if x.repeated || !permitted || !x.upload.withdraw() {
+	permitted := x.isSafe()
+	if !permitted && retries {
+		mayHaveTimedOut := idle >= minKeepAlive
+		permitted = mayHaveTimedOut && (x.r.Method == http.MethodPut || x.r.Method == http.MethodDelete)
+	}
+	if x.repeated || !permitted {
+		return false
+	}
+	canResend := x.upload.withdraw()
+	if !canResend {
 		return false
 	}
 	x.repeated = true

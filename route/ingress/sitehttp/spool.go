@@ -77,13 +77,20 @@ func (s *spool) hold(p []byte) []byte {
 	for len(p) > 0 && s.file == nil && s.full == nil {
 		i := s.inMemory / blockSize
 		if i == int64(len(s.blocks)) {
-			if i == maxBlocks || i > 0 && !s.memory.take(blockSize) {
+			if i == maxBlocks {
 				break
+			}
+			if i > 0 { // the first block does not count against the quota
+				granted := s.memory.take(blockSize)
+				if !granted {
+					break
+				}
 			}
 			s.blocks = append(s.blocks, buffers.Get().(*buffer))
 		}
 		n := copy(s.blocks[i][s.inMemory%blockSize:], p)
-		s.inMemory, p = s.inMemory+int64(n), p[n:]
+		s.inMemory += int64(n)
+		p = p[n:]
 	}
 	return p
 }

@@ -125,7 +125,10 @@ func (b *bridge) Write(p []byte) (int, error) {
 // copy copies one direction, and passes on its end.
 func (b *bridge) copy(dst io.Writer, src io.Reader) int64 {
 	n, err := io.Copy(dst, io.TeeReader(src, b))
-	if err != nil || closeWrite(dst) != nil {
+	if err == nil {
+		err = closeWrite(dst)
+	}
+	if err != nil {
 		b.hangUp()
 	}
 	b.mu.Lock()

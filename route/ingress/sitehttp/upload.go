@@ -62,9 +62,14 @@ func (u *upload) record(piece []byte, err error, sending bool) {
 	case u.closed:
 	case !sending:
 		u.kept.write(piece)
-	case !u.keep || len(u.kept.hold(piece)) > 0:
-		u.keep = false
+	case !u.keep:
 		u.kept.reset()
+	default:
+		rest := u.kept.hold(piece)
+		if len(rest) > 0 {
+			u.keep = false
+			u.kept.reset()
+		}
 	}
 }
 
