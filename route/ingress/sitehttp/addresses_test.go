@@ -29,9 +29,9 @@ func pools(lists ...[]string) ingress.Entry {
 }
 
 func TestAddresses(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		a, b, c := t.named("a"), t.named("b"), t.named("c")
-		busy := t.backend(replies(response(503, length(0)))).addr
+	bothPaths(t, func(rig *testRig) {
+		a, b, c := rig.named("a"), rig.named("b"), rig.named("c")
+		busy := rig.backend(replies(response(503, length(0)))).addr
 		retrying := sitehttp.Options{Retry: ingress.Retry{Attempts: 3, OnStatus: []int{503}}}
 		for name, tt := range map[string]struct {
 			opts  sitehttp.Options
@@ -42,11 +42,11 @@ func TestAddresses(t *testing.T) {
 			"pools that overlap":              {sitehttp.Options{}, pools([]string{a, b}, []string{a, c}), map[string]int{"a": 6, "b": 3, "c": 3}},
 			"a retry asks the next":           {retrying, pools([]string{busy, a}, []string{c}), map[string]int{"a": 6, "c": 6}},
 			"and not another backend":         {retrying, pools([]string{busy}, []string{c}), map[string]int{"503": 6, "c": 6}},
-			"unless all are down":             {retrying, pools([]string{t.down(), t.down()}, []string{c}), map[string]int{"c": 12}},
+			"unless all are down":             {retrying, pools([]string{rig.down(), rig.down()}, []string{c}), map[string]int{"c": 12}},
 			"Options.Endpoints alone decides": {sitehttp.Options{Endpoints: endpoints(c)}, pools([]string{a, b}), map[string]int{"c": 12}},
 			"also that there is none":         {sitehttp.Options{Endpoints: endpoints()}, pools([]string{a, b}), map[string]int{"503": 12}},
 		} {
-			assert.Equal(t, tt.want, t.proxy(tt.opts, tt.entry).tally(12, get()), name)
+			assert.Equal(rig, tt.want, rig.proxy(tt.opts, tt.entry).tally(12, get()), name)
 		}
 	})
 }

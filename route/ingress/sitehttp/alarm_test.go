@@ -31,20 +31,20 @@ type alarmTest struct {
 	expire      atomic.Bool // a read deadline of about an hour is due at once
 }
 
-func newAlarmTest(t *rig) *alarmTest {
+func newAlarmTest(rig *testRig) *alarmTest {
 	a := &alarmTest{wires: make(chan *wire, 4)}
-	a.upstream = t.backend(func(w *wire, r message) {
+	a.upstream = rig.backend(func(w *wire, r message) {
 		if r["method"] == "POST" {
 			echoes(w, r)
 		} else {
 			a.wires <- w
 		}
 	})
-	a.proxy = t.proxy(sitehttp.Options{
+	a.proxy = rig.proxy(sitehttp.Options{
 		Timeouts:   ingress.Timeouts{Read: time.Hour},
 		MaxConnAge: time.Hour,
 		DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
-			c, err := t.dialContext(ctx, network, addr)
+			c, err := rig.dialContext(ctx, network, addr)
 			if err != nil {
 				return nil, err
 			}
@@ -57,16 +57,16 @@ func newAlarmTest(t *rig) *alarmTest {
 
 // echo makes a quick exchange, and waits until its connection is idle.
 func (a *alarmTest) echo(body string) {
-	a.t.Helper()
-	a.t.expect(a.do(upload("POST", body)), message{"status": "200", "body": body})
-	assert.NoError(a.t, receive(a.t, a.records).Err)
+	a.rig.Helper()
+	a.rig.expect(a.do(upload("POST", body)), message{"status": "200", "body": body})
+	assert.NoError(a.rig, receive(a.rig, a.records).Err)
 }
 
 // begin sends a GET, which the test responds to in the backend's place.
 func (a *alarmTest) begin() (client, backend *wire) {
 	client = a.dial()
 	client.send(get())
-	return client, receive(a.t, a.wires)
+	return client, receive(a.rig, a.wires)
 }
 
 type alarmSocket struct {
@@ -110,65 +110,65 @@ func TestAlarmWhileReading(t *testing.T) {
 		"body":            {response(200, length(6)) + "one", "two"},
 		"stream":          {stream, chunk("two") + lastChunk},
 	} {
-		run := func(outcome string, test func(t *rig, a *alarmTest)) {
-			newRig(t).run(name+"/"+outcome, func(t *rig) { test(t, newAlarmTest(t)) })
+		run := func(outcome string, test func(rig *testRig, a *alarmTest)) {
+			newRig(t).run(name+"/"+outcome, func(rig *testRig) { test(rig, newAlarmTest(rig)) })
 		}
-		run("completes", func(t *rig, a *alarmTest) {
+		run("completes", func(rig *testRig, a *alarmTest) {
 			client, backend := a.begin()
 			backend.send(c.before)
-			t.eventually("the alarm rings", a.watched.Load)
+			rig.eventually("the alarm rings", a.watched.Load)
 			backend.send(c.after)
-			t.expect(client.read(), message{"status": "200", "body": "onetwo"})
-			assert.NoError(t, receive(t, a.records).Err)
+			rig.expect(client.read(), message{"status": "200", "body": "onetwo"})
+			assert.NoError(rig, receive(rig, a.records).Err)
 			a.echo("next")
-			assert.EqualValues(t, 3, a.upstream.requests.Load())
+			assert.EqualValues(rig, 3, a.upstream.requests.Load())
 		})
-		run("client leaves", func(t *rig, a *alarmTest) {
+		run("client leaves", func(rig *testRig, a *alarmTest) {
 			client, backend := a.begin()
 			backend.send(c.before)
 			client.Close()
-			assert.ErrorIs(t, receive(t, a.records).Err, context.Canceled)
-			t.eventually("the backend's connection is closed", func() bool { return a.upstream.open.Load() == 0 })
+			assert.ErrorIs(rig, receive(rig, a.records).Err, context.Canceled)
+			rig.eventually("the backend's connection is closed", func() bool { return a.upstream.open.Load() == 0 })
 			a.echo("next")
-			assert.EqualValues(t, 3, a.upstream.requests.Load())
+			assert.EqualValues(rig, 3, a.upstream.requests.Load())
 		})
 	}
 }
 
 func TestTimeoutAfterAlarm(t *testing.T) {
-	newRig(t).run("before the response", func(t *rig) {
-		a := newAlarmTest(t)
+	newRig(t).run("before the response", func(rig *testRig) {
+		a := newAlarmTest(rig)
 		a.expire.Store(true)
 		client, _ := a.begin()
-		t.expect(client.read(), message{"status": "504"})
-		t.eventually("the backend's connection is closed", func() bool { return a.upstream.open.Load() == 0 })
-		assert.EqualValues(t, 2, a.upstream.requests.Load())
+		rig.expect(client.read(), message{"status": "504"})
+		rig.eventually("the backend's connection is closed", func() bool { return a.upstream.open.Load() == 0 })
+		assert.EqualValues(rig, 2, a.upstream.requests.Load())
 	})
-	newRig(t).run("in a stream", func(t *rig) {
-		a := newAlarmTest(t)
+	newRig(t).run("in a stream", func(rig *testRig) {
+		a := newAlarmTest(rig)
 		client, backend := a.begin()
 		backend.send(response(200, chunked))
 		m := client.readHead()
-		t.eventually("the alarm rings", a.watched.Load)
+		rig.eventually("the alarm rings", a.watched.Load)
 		a.expire.Store(true)
 		backend.send(chunk("one")) // each read renews the deadline
-		t.expect(client.readBody(m), message{"status": "200", "end": "broken"})
-		assert.ErrorIs(t, receive(t, a.records).Err, os.ErrDeadlineExceeded)
+		rig.expect(client.readBody(m), message{"status": "200", "end": "broken"})
+		assert.ErrorIs(rig, receive(rig, a.records).Err, os.ErrDeadlineExceeded)
 	})
 }
 
 func TestAlarmWhileSending(t *testing.T) {
-	newRig(t).run("before the connection is checked", func(t *rig) {
-		a := newAlarmTest(t)
+	newRig(t).run("before the connection is checked", func(rig *testRig) {
+		a := newAlarmTest(rig)
 		a.ringAtOnce.Store(true)
 		a.echo("once")
-		assert.EqualValues(t, 2, a.upstream.requests.Load())
-		assert.EqualValues(t, 2, a.upstream.conns.Load())
+		assert.EqualValues(rig, 2, a.upstream.requests.Load())
+		assert.EqualValues(rig, 2, a.upstream.conns.Load())
 	})
-	newRig(t).run("in the request", func(t *rig) {
-		a := newAlarmTest(t)
+	newRig(t).run("in the request", func(rig *testRig) {
+		a := newAlarmTest(rig)
 		a.ringInWrite.Store(true)
 		a.echo(kilobytes(4))
-		assert.EqualValues(t, 2, a.upstream.requests.Load())
+		assert.EqualValues(rig, 2, a.upstream.requests.Load())
 	})
 }

@@ -35,9 +35,9 @@ func (c slowLink) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (t *rig) dialSlowly(held *sync.RWMutex) func(context.Context, string, string) (net.Conn, error) {
+func (rig *testRig) dialSlowly(held *sync.RWMutex) func(context.Context, string, string) (net.Conn, error) {
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		c, err := t.dialContext(ctx, network, addr)
+		c, err := rig.dialContext(ctx, network, addr)
 		return slowLink{c, held}, err
 	}
 }
@@ -62,8 +62,8 @@ func TestDrainWaitsForSlowHTTP2Client(t *testing.T) {
 }
 
 func TestDrainWithIdleHTTP2Client(t *testing.T) {
-	newRig(t).simulate("that ignores GOAWAY", func(t *rig) {
-		p := t.proxyTo(t.backend(replies(ok(kilobytes(3000)))).addr)
+	newRig(t).simulate("that ignores GOAWAY", func(rig *testRig) {
+		p := rig.proxyTo(rig.backend(replies(ok(kilobytes(3000)))).addr)
 		w := p.dial()
 		w.send(http2.ClientPreface)
 		frames, ended := http2.NewFramer(w, w.in), make(chan struct{})
@@ -81,14 +81,14 @@ func TestDrainWithIdleHTTP2Client(t *testing.T) {
 		frames.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: 1 << 30})
 		frames.WriteWindowUpdate(0, 1<<30)
 		frames.WriteHeaders(http2.HeadersFrameParam{StreamID: 1, BlockFragment: head.Bytes(), EndHeaders: true, EndStream: true})
-		receive(t, ended)
-		assert.NoError(t, receive(t, p.drain(8*time.Second)))
+		receive(rig, ended)
+		assert.NoError(rig, receive(rig, p.drain(8*time.Second)))
 	})
 }
 
 func TestDrainWaitsForBegunRequests(t *testing.T) {
-	newRig(t).simulate("that go on", func(t *rig) {
-		p := t.proxyTo(t.named("abc"))
+	newRig(t).simulate("that go on", func(rig *testRig) {
+		p := rig.proxyTo(rig.named("abc"))
 		fresh, kept, request := p.dial(), p.dial(), get()
 		kept.do(request)
 		drained := p.drain(time.Minute)
@@ -98,41 +98,41 @@ func TestDrainWaitsForBegunRequests(t *testing.T) {
 			time.Sleep(4 * time.Second)
 		}
 		for _, w := range []*wire{fresh, kept} {
-			t.expect(w.do(request[3:]), message{"body": "abc", "Connection": "close"})
+			rig.expect(w.do(request[3:]), message{"body": "abc", "Connection": "close"})
 		}
-		assert.NoError(t, receive(t, drained))
+		assert.NoError(rig, receive(rig, drained))
 	})
-	newRig(t).simulate("but not for one that has stopped", func(t *rig) {
-		p, start := t.proxyTo(t.named("abc")), time.Now()
+	newRig(t).simulate("but not for one that has stopped", func(rig *testRig) {
+		p, start := rig.proxyTo(rig.named("abc")), time.Now()
 		p.dial().send("GET /")
-		assert.NoError(t, receive(t, p.drain(time.Minute)))
-		assert.Less(t, time.Since(start), 8*time.Second)
+		assert.NoError(rig, receive(rig, p.drain(time.Minute)))
+		assert.Less(rig, time.Since(start), 8*time.Second)
 	})
-	newRig(t).simulate("and says if it could not", func(t *rig) {
-		p := t.proxyTo(t.named("abc"))
+	newRig(t).simulate("and says if it could not", func(rig *testRig) {
+		p := rig.proxyTo(rig.named("abc"))
 		w := p.dial()
 		w.do(get())
 		w.send("GET /")
-		assert.ErrorIs(t, receive(t, p.drain(3*time.Second)), context.DeadlineExceeded)
+		assert.ErrorIs(rig, receive(rig, p.drain(3*time.Second)), context.DeadlineExceeded)
 	})
 }
 
 // shutsDownAtOnce drains p while a client keeps sending a heartbeat, and checks that this
 // does not put off Shutdown beyond the second of notice.
-func (t *rig) shutsDownAtOnce(p *proxy, client *wire, heartbeat string) {
+func (rig *testRig) shutsDownAtOnce(p *proxy, client *wire, heartbeat string) {
 	go func() {
-		for t.Context().Err() == nil {
+		for rig.Context().Err() == nil {
 			client.send(heartbeat)
 			time.Sleep(200 * time.Millisecond)
 		}
 	}()
 	shutDown := make(chan bool, 2)
 	p.server.RegisterOnShutdown(func() { shutDown <- true })
-	p.drain(t.patience)
+	p.drain(rig.patience)
 	select {
 	case <-shutDown:
 	case <-time.After(4 * time.Second): // less than a pause in a request's head may take
-		t.Error("the server has not been shut down")
+		rig.Error("the server has not been shut down")
 	}
 }
 
@@ -153,71 +153,71 @@ func TestTalkingClientsDoNotPutOffShutdown(t *testing.T) {
 		}
 		w.rest()
 	}
-	start := func(t *rig, change func(*http.Server)) (*proxy, *wire) {
-		p, l := t.proxyTo(t.backend(silent).addr), t.listen()
+	start := func(rig *testRig, change func(*http.Server)) (*proxy, *wire) {
+		p, l := rig.proxyTo(rig.backend(silent).addr), rig.listen()
 		p.server.Close()
 		p.server = sitehttp.NewServer(p.Handler)
 		change(p.server)
 		go p.server.Serve(p.Listener(l))
-		w := t.dial(l.Addr().String())
-		t.eventually("the client is accepted", func() bool { return p.InUse()[1] == 1 })
+		w := rig.dial(l.Addr().String())
+		rig.eventually("the client is accepted", func() bool { return p.InUse()[1] == 1 })
 		return p, w
 	}
 	// The subtests only wait, so they run side by side whatever the number of processors.
 	var all sync.WaitGroup
 	defer all.Wait()
-	run := func(name string, test func(t *rig)) { all.Go(func() { newRig(t).run(name, test) }) }
+	run := func(name string, test func(rig *testRig)) { all.Go(func() { newRig(t).run(name, test) }) }
 
 	for client, tt := range clients {
 		for server, change := range servers {
-			run(client+" on "+server, func(t *rig) {
-				p, w := start(t, change)
+			run(client+" on "+server, func(rig *testRig) {
+				p, w := start(rig, change)
 				w.send(tt.request)
-				t.shutsDownAtOnce(p, w, tt.heartbeat)
+				rig.shutsDownAtOnce(p, w, tt.heartbeat)
 			})
 		}
-		run(client+" through a wrapper", func(t *rig) {
-			p, l := t.proxyTo(t.backend(silent).addr), t.listen()
+		run(client+" through a wrapper", func(rig *testRig) {
+			p, l := rig.proxyTo(rig.backend(silent).addr), rig.listen()
 			go p.server.Serve(opaqueListener{p.Listener(l)})
-			w := t.dial(l.Addr().String())
-			t.eventually("the client is accepted", func() bool { return p.InUse()[1] == 1 })
+			w := rig.dial(l.Addr().String())
+			rig.eventually("the client is accepted", func() bool { return p.InUse()[1] == 1 })
 			w.send(tt.request)
-			t.shutsDownAtOnce(p, w, tt.heartbeat)
+			rig.shutsDownAtOnce(p, w, tt.heartbeat)
 		})
-		run(client+" to another handler", func(t *rig) {
-			p, w := start(t, func(s *http.Server) {
+		run(client+" to another handler", func(rig *testRig) {
+			p, w := start(rig, func(s *http.Server) {
 				s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 					io.Copy(io.Discard, r.Body)
 					if c, _, err := http.NewResponseController(w).Hijack(); err == nil {
-						go io.Copy(io.Discard, t.adopt(c))
+						go io.Copy(io.Discard, rig.adopt(c))
 					}
 				})
 			})
 			w.send(tt.request)
-			t.shutsDownAtOnce(p, w, tt.heartbeat)
+			rig.shutsDownAtOnce(p, w, tt.heartbeat)
 		})
 	}
 
-	run("blank lines behind a request", func(t *rig) {
-		p := t.proxyTo(t.named("abc"))
+	run("blank lines behind a request", func(rig *testRig) {
+		p := rig.proxyTo(rig.named("abc"))
 		w := p.dial()
 		w.do(get())
 		w.send("\r\n")
-		t.shutsDownAtOnce(p, w, "")
+		rig.shutsDownAtOnce(p, w, "")
 	})
 
 	const settings, windowUpdate = "\x00\x00\x00\x04\x00\x00\x00\x00\x00", "\x00\x00\x04\x08\x00\x00\x00\x00\x00\x00\x00\x00\x01"
-	run("HTTP 2 before its first request", func(t *rig) {
-		p, w := start(t, servers["NewServer"])
+	run("HTTP 2 before its first request", func(rig *testRig) {
+		p, w := start(rig, servers["NewServer"])
 		w.send(http2.ClientPreface + settings)
-		t.shutsDownAtOnce(p, w, windowUpdate)
+		rig.shutsDownAtOnce(p, w, windowUpdate)
 	})
-	run("HTTP 2 over TLS before its first request", func(t *rig) {
-		certificate, trust := t.certificate()
+	run("HTTP 2 over TLS before its first request", func(rig *testRig) {
+		certificate, trust := rig.certificate()
 		trust.ServerName, trust.NextProtos = "example.com", []string{"h2"}
-		p := t.proxyTo(t.named("abc"))
-		w := newWire(tls.Client(t.dial(p.serveTLS(certificate)).Conn, trust))
+		p := rig.proxyTo(rig.named("abc"))
+		w := newWire(tls.Client(rig.dial(p.serveTLS(certificate)).Conn, trust))
 		w.send(http2.ClientPreface + settings)
-		t.shutsDownAtOnce(p, w, windowUpdate)
+		rig.shutsDownAtOnce(p, w, windowUpdate)
 	})
 }

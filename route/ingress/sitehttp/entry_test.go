@@ -199,19 +199,19 @@ func TestEntries(t *testing.T) {
 			upstream: message{}, client: message{"Access-Control-Allow-Origin": ""},
 		},
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, tt := range tests {
-			t.run(tt.name, func(t *rig) {
-				addr, seen := t.recorder(cmp.Or(tt.response, ok("")))
+			rig.run(tt.name, func(rig *testRig) {
+				addr, seen := rig.recorder(cmp.Or(tt.response, ok("")))
 				e := api(addr)
 				tt.edit(&e)
-				p := t.proxy(sitehttp.Options{}, e)
+				p := rig.proxy(sitehttp.Options{}, e)
 				for range 2 { // nothing may carry over from one request to the next
-					t.expect(p.do(cmp.Or(tt.request, get())), tt.client)
+					rig.expect(p.do(cmp.Or(tt.request, get())), tt.client)
 					if tt.upstream != nil {
-						t.expect(receive(t, seen), tt.upstream)
+						rig.expect(receive(rig, seen), tt.upstream)
 					}
-					assert.Empty(t, seen)
+					assert.Empty(rig, seen)
 				}
 			})
 		}
@@ -219,16 +219,16 @@ func TestEntries(t *testing.T) {
 }
 
 func TestSplits(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		e := api(t.named("a"), t.named("b"), t.named("unused"), t.named("invalid"))
+	bothPaths(t, func(rig *testRig) {
+		e := api(rig.named("a"), rig.named("b"), rig.named("unused"), rig.named("invalid"))
 		e.Backends[0].Weight, e.Backends[2].Weight, e.Backends[3].Invalid = 3, 0, true
 		e.Retry = &ingress.Retry{OnStatus: []int{500}}
-		assert.Equal(t, map[string]int{"a": 12, "b": 4, "500": 4}, t.proxy(sitehttp.Options{}, e).tally(20, get()))
+		assert.Equal(rig, map[string]int{"a": 12, "b": 4, "500": 4}, rig.proxy(sitehttp.Options{}, e).tally(20, get()))
 
 		// The share of a backend that is down goes only to valid ones with a weight.
-		e = api(t.down(), t.named("b"), t.named("unused"), t.named("invalid"))
+		e = api(rig.down(), rig.named("b"), rig.named("unused"), rig.named("invalid"))
 		e.Backends[0].Weight, e.Backends[2].Weight, e.Backends[3].Invalid = 3, 0, true
-		assert.Equal(t, map[string]int{"b": 16, "500": 4}, t.proxy(sitehttp.Options{}, e).tally(20, get()))
+		assert.Equal(rig, map[string]int{"b": 16, "500": 4}, rig.proxy(sitehttp.Options{}, e).tally(20, get()))
 	})
 }
 
@@ -247,14 +247,14 @@ func TestMaxBodySize(t *testing.T) {
 		{"default raised", 3, 4, upload("POST", "abcd"), "200"},
 		{"default lifted", 3, -1, upload("POST", "abcd"), "200"},
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, tt := range tests {
-			t.run(tt.name, func(t *rig) {
-				addr, seen := t.recorder(ok(""))
+			rig.run(tt.name, func(rig *testRig) {
+				addr, seen := rig.recorder(ok(""))
 				e := api(addr)
 				e.MaxBodySize = tt.entry
-				t.expect(t.proxy(sitehttp.Options{MaxBodySize: tt.option}, e).do(tt.request), message{"status": tt.status, "interim": ""})
-				assert.Equal(t, tt.status == "200", len(seen) == 1)
+				rig.expect(rig.proxy(sitehttp.Options{MaxBodySize: tt.option}, e).do(tt.request), message{"status": tt.status, "interim": ""})
+				assert.Equal(rig, tt.status == "200", len(seen) == 1)
 			})
 		}
 	})
@@ -272,72 +272,72 @@ func TestAffinity(t *testing.T) {
 		pair, _, _ := strings.Cut(got["Set-Cookie"], ";")
 		return got["body"], "Cookie: other=1; " + pair
 	}
-	bothPaths(t, func(t *rig) {
-		addrs := map[string]string{"a": t.named("a"), "b": t.named("b"), "c": t.named("c")}
+	bothPaths(t, func(rig *testRig) {
+		addrs := map[string]string{"a": rig.named("a"), "b": rig.named("b"), "c": rig.named("c")}
 		all := endpoints(addrs["a"], addrs["b"], addrs["c"])
 
-		t.run("attributes", func(t *rig) {
+		rig.run("attributes", func(rig *testRig) {
 			a := ingress.Affinity{Cookie: "id", Path: "/v2", Domain: "site.test", MaxAge: time.Hour, Secure: true, HTTPOnly: true, SameSite: "Lax"}
-			got, err := http.ParseSetCookie(t.proxy(sitehttp.Options{}, sticky(a, addrs["a"])).do(get())["Set-Cookie"])
-			require.NoError(t, err)
-			assert.NotContains(t, got.Value, "127.0.0.1")
+			got, err := http.ParseSetCookie(rig.proxy(sitehttp.Options{}, sticky(a, addrs["a"])).do(get())["Set-Cookie"])
+			require.NoError(rig, err)
+			assert.NotContains(rig, got.Value, "127.0.0.1")
 			got.Value = "x"
-			assert.Equal(t, "id=x; Path=/v2; Domain=site.test; Max-Age=3600; HttpOnly; Secure; SameSite=Lax", got.String())
+			assert.Equal(rig, "id=x; Path=/v2; Domain=site.test; Max-Age=3600; HttpOnly; Secure; SameSite=Lax", got.String())
 		})
-		t.run("among endpoints, on every replica", func(t *rig) {
+		rig.run("among endpoints, on every replica", func(rig *testRig) {
 			e := sticky(ingress.Affinity{}, addrs["a"])
-			p := t.proxy(sitehttp.Options{Endpoints: all}, e)
-			replica := t.proxy(sitehttp.Options{Endpoints: endpoints(addrs["c"], addrs["a"], addrs["b"])}, e)
+			p := rig.proxy(sitehttp.Options{Endpoints: all}, e)
+			replica := rig.proxy(sitehttp.Options{Endpoints: endpoints(addrs["c"], addrs["a"], addrs["b"])}, e)
 			used := map[string]bool{}
 			for i := 0; i < 100 && len(used) < 3; i++ {
 				name, cookie := visit(p)
 				used[name] = true
-				assert.Equal(t, map[string]int{name: 3}, p.tally(3, get(cookie)))
-				assert.Equal(t, map[string]int{name: 3}, replica.tally(3, get(cookie)))
+				assert.Equal(rig, map[string]int{name: 3}, p.tally(3, get(cookie)))
+				assert.Equal(rig, map[string]int{name: 3}, replica.tally(3, get(cookie)))
 			}
-			assert.Len(t, used, 3, "new clients are spread over the endpoints")
+			assert.Len(rig, used, 3, "new clients are spread over the endpoints")
 		})
-		t.run("among backends", func(t *rig) {
-			p := t.proxy(sitehttp.Options{}, sticky(ingress.Affinity{}, addrs["a"], addrs["b"]))
+		rig.run("among backends", func(rig *testRig) {
+			p := rig.proxy(sitehttp.Options{}, sticky(ingress.Affinity{}, addrs["a"], addrs["b"]))
 			name, cookie := visit(p)
-			assert.Equal(t, map[string]int{name: 6}, p.tally(6, get(cookie)))
+			assert.Equal(rig, map[string]int{name: 6}, p.tally(6, get(cookie)))
 		})
-		t.run("endpoints come and go", func(t *rig) {
+		rig.run("endpoints come and go", func(rig *testRig) {
 			var current atomic.Value
 			current.Store([]string{addrs["a"]})
-			p := t.proxy(sitehttp.Options{Endpoints: func(*ingress.Backend) []string { return current.Load().([]string) }}, sticky(ingress.Affinity{}, addrs["a"]))
+			p := rig.proxy(sitehttp.Options{Endpoints: func(*ingress.Backend) []string { return current.Load().([]string) }}, sticky(ingress.Affinity{}, addrs["a"]))
 			_, cookie := visit(p)
 			current.Store([]string{addrs["b"], addrs["c"], addrs["a"]})
-			assert.Equal(t, map[string]int{"a": 4}, p.tally(4, get(cookie)))
+			assert.Equal(rig, map[string]int{"a": 4}, p.tally(4, get(cookie)))
 
 			current.Store([]string{addrs["b"], addrs["c"]})
 			name, cookie := visit(p, cookie)
-			assert.Equal(t, map[string]int{name: 4}, p.tally(4, get(cookie)))
+			assert.Equal(rig, map[string]int{name: 4}, p.tally(4, get(cookie)))
 		})
-		t.run("a cookie cannot name an address", func(t *rig) {
-			p := t.proxy(sitehttp.Options{}, sticky(ingress.Affinity{Cookie: "id"}, addrs["a"]))
-			t.expect(p.do(get("Cookie: id="+addrs["b"])), message{"body": "a"})
+		rig.run("a cookie cannot name an address", func(rig *testRig) {
+			p := rig.proxy(sitehttp.Options{}, sticky(ingress.Affinity{Cookie: "id"}, addrs["a"]))
+			rig.expect(p.do(get("Cookie: id="+addrs["b"])), message{"body": "a"})
 		})
 	})
 }
 
 // annotated returns the entries of an ingress-nginx Ingress for site.test/api.
-func (t *rig) annotated(name, value string) []ingress.Entry {
+func (rig *testRig) annotated(name, value string) []ingress.Entry {
 	path := ingress.Path{Path: "/api", Type: "Prefix", Backend: &ingress.BackendRef{Service: "api", Port: 80}}
 	entries := nginx.New(nil).Rewrite([]*ingress.Ingress{{
 		Name:        "api",
 		Annotations: map[string]string{"nginx.ingress.kubernetes.io/" + name: value},
 		Rules:       []ingress.Rule{{Host: "site.test", Paths: []ingress.Path{path}}},
 	}}, nil).Entries
-	require.NotEmpty(t, entries)
+	require.NotEmpty(rig, entries)
 	return entries
 }
 
 func TestAnnotations(t *testing.T) {
 	t.Parallel()
-	bothPaths(t, func(t *rig) {
-		opts := sitehttp.Options{Endpoints: endpoints(t.backend(staysSilent).addr)}
-		t.expect(t.proxy(opts, t.annotated("proxy-body-size", "1k")...).do(upload("POST", kilobytes(2))), message{"status": "413"})
-		t.expect(t.proxy(opts, t.annotated("proxy-read-timeout", "1")...).do(post()), message{"status": "504"})
+	bothPaths(t, func(rig *testRig) {
+		opts := sitehttp.Options{Endpoints: endpoints(rig.backend(staysSilent).addr)}
+		rig.expect(rig.proxy(opts, rig.annotated("proxy-body-size", "1k")...).do(upload("POST", kilobytes(2))), message{"status": "413"})
+		rig.expect(rig.proxy(opts, rig.annotated("proxy-read-timeout", "1")...).do(post()), message{"status": "504"})
 	})
 }

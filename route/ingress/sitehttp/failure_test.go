@@ -63,9 +63,9 @@ func TestTimeouts(t *testing.T) {
 		{name: "entry overrides option", option: timeouts{Read: s}, entry: timeouts{Read: 90 * s}, backend: staysSilent, want: timedOut, after: 90 * s},
 		{name: "turned off", entry: timeouts{Read: ingress.NoTimeout}, backend: drips(time.Hour, ok("abc")), want: whole, after: time.Hour},
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, tt := range tests {
-			t.simulate(tt.name, func(t *rig) {
+			rig.simulate(tt.name, func(rig *testRig) {
 				opts := sitehttp.Options{Timeouts: tt.option, Retry: ingress.Retry{Attempts: 1}}
 				if tt.backend == nil {
 					opts.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
@@ -73,52 +73,52 @@ func TestTimeouts(t *testing.T) {
 						return nil, &net.OpError{Op: "dial", Err: ctx.Err()}
 					}
 				}
-				e := api(t.backend(tt.backend).addr)
+				e := api(rig.backend(tt.backend).addr)
 				e.Timeouts = tt.entry
 				start := time.Now()
-				t.expect(t.proxy(opts, e).do(cmp.Or(tt.request, get())), tt.want)
-				assert.Equal(t, tt.after, time.Since(start))
+				rig.expect(rig.proxy(opts, e).do(cmp.Or(tt.request, get())), tt.want)
+				assert.Equal(rig, tt.after, time.Since(start))
 			})
 		}
 
 		strict := sitehttp.Options{Timeouts: timeouts{Read: s, Write: s}}
-		t.simulate("a slow client is not a slow backend", func(t *rig) {
-			w := t.proxy(strict, api(t.backend(echoes).addr)).dial()
+		rig.simulate("a slow client is not a slow backend", func(rig *testRig) {
+			w := rig.proxy(strict, api(rig.backend(echoes).addr)).dial()
 			w.send(post(chunked) + chunk(kilobytes(256)))
 			time.Sleep(10 * s)
 			w.send(lastChunk)
 			time.Sleep(10 * s)
-			t.expect(w.read(), message{"body": kilobytes(256)})
+			rig.expect(w.read(), message{"body": kilobytes(256)})
 		})
-		t.simulate("timeouts end with their request", func(t *rig) {
-			b := t.backend(echoes)
-			w := t.proxy(strict, api(b.addr)).dial()
+		rig.simulate("timeouts end with their request", func(rig *testRig) {
+			b := rig.backend(echoes)
+			w := rig.proxy(strict, api(b.addr)).dial()
 			for range 2 {
-				t.expect(w.do(post(chunked)+lastChunk), message{"status": "200"})
+				rig.expect(w.do(post(chunked)+lastChunk), message{"status": "200"})
 				time.Sleep(2 * s)
 			}
-			assert.EqualValues(t, 1, b.conns.Load())
+			assert.EqualValues(rig, 1, b.conns.Load())
 		})
-		t.simulate("a WebSocket stays open while it is active", func(t *rig) {
-			e := api(t.backend(echoes).addr)
+		rig.simulate("a WebSocket stays open while it is active", func(rig *testRig) {
+			e := api(rig.backend(echoes).addr)
 			e.Timeouts = timeouts{Read: 55 * s, Request: s}
-			w := t.proxy(sitehttp.Options{}, e).dial()
+			w := rig.proxy(sitehttp.Options{}, e).dial()
 			w.do(get(webSocket))
 			for range 20 {
 				time.Sleep(50 * s)
 				w.send("ping")
-				t.arrives(w.in, "ping")
+				rig.arrives(w.in, "ping")
 			}
 			start := time.Now()
 			w.rest()
-			assert.Equal(t, 55*s, time.Since(start))
+			assert.Equal(rig, 55*s, time.Since(start))
 		})
-		t.simulate("a WebSocket may idle by default", func(t *rig) {
-			w := t.proxyTo(t.backend(echoes).addr).dial()
+		rig.simulate("a WebSocket may idle by default", func(rig *testRig) {
+			w := rig.proxyTo(rig.backend(echoes).addr).dial()
 			w.do(get(webSocket))
 			time.Sleep(time.Hour)
 			w.send("ping")
-			t.arrives(w.in, "ping")
+			rig.arrives(w.in, "ping")
 		})
 	})
 }
@@ -160,22 +160,22 @@ func TestRetries(t *testing.T) {
 		{"backoff beyond the request timeout", retry{OnStatus: on503, Backoff: 60 * s}, get(), always(busy), status("504"), 1, 35 * s},
 		{"the request timeout covers all attempts", retry{Attempts: 9, OnTimeout: true}, get(), always(staysSilent), status("504"), 4, 35 * s},
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, tt := range tests {
 			for _, place := range []string{"entry", "option"} {
-				t.simulate(tt.name+" in "+place, func(t *rig) {
-					b := t.backend(inTurn(tt.backend...))
+				rig.simulate(tt.name+" in "+place, func(rig *testRig) {
+					b := rig.backend(inTurn(tt.backend...))
 					e, opts := api(b.addr), sitehttp.Options{Timeouts: ingress.Timeouts{Attempt: 10 * s, Request: 35 * s}}
 					if place == "entry" {
 						e.Retry = &tt.retry
 					} else {
 						opts.Retry = tt.retry
 					}
-					p, start := t.proxy(opts, e), time.Now()
-					t.expect(p.do(tt.request), tt.want)
-					assert.Equal(t, tt.after, time.Since(start))
-					assert.EqualValues(t, tt.attempts, b.requests.Load())
-					assert.Equal(t, tt.attempts, receive(t, p.records).Attempts)
+					p, start := rig.proxy(opts, e), time.Now()
+					rig.expect(p.do(tt.request), tt.want)
+					assert.Equal(rig, tt.after, time.Since(start))
+					assert.EqualValues(rig, tt.attempts, b.requests.Load())
+					assert.Equal(rig, tt.attempts, receive(rig, p.records).Attempts)
 				})
 			}
 		}
@@ -199,27 +199,27 @@ func TestBackendHangsUp(t *testing.T) {
 		{"PUT", upload("PUT", "abc"), "502", 1},
 		{"DELETE", request("DELETE /api/x"), "502", 1},
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, tt := range tests {
-			t.run(tt.name+" on a new connection", func(t *rig) {
-				b := t.backend(inTurn(hangsUp, echoes))
-				t.expect(t.proxyTo(b.addr, b.addr).do(tt.request), message{"status": tt.status})
-				assert.EqualValues(t, tt.sent, b.requests.Load())
+			rig.run(tt.name+" on a new connection", func(rig *testRig) {
+				b := rig.backend(inTurn(hangsUp, echoes))
+				rig.expect(rig.proxyTo(b.addr, b.addr).do(tt.request), message{"status": tt.status})
+				assert.EqualValues(rig, tt.sent, b.requests.Load())
 			})
-			t.run(tt.name+" on a reused connection", func(t *rig) {
-				b := t.backend(inTurn(echoes, hangsUp, echoes))
-				w := t.proxyTo(b.addr, b.addr).dial()
+			rig.run(tt.name+" on a reused connection", func(rig *testRig) {
+				b := rig.backend(inTurn(echoes, hangsUp, echoes))
+				w := rig.proxyTo(b.addr, b.addr).dial()
 				w.do(tt.request)
-				t.expect(w.do(tt.request), message{"status": tt.status})
-				assert.EqualValues(t, 1+tt.sent, b.requests.Load())
+				rig.expect(w.do(tt.request), message{"status": tt.status})
+				assert.EqualValues(rig, 1+tt.sent, b.requests.Load())
 			})
 		}
 	})
 }
 
 func TestBackendDown(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		t.expect(t.proxyTo(t.down()).do(get()), message{"status": "502"})
+	bothPaths(t, func(rig *testRig) {
+		rig.expect(rig.proxyTo(rig.down()).do(get()), message{"status": "502"})
 
 		// No backend has seen the request, so any request can go to another.
 		for _, tt := range []struct{ name, request, body string }{
@@ -228,19 +228,19 @@ func TestBackendDown(t *testing.T) {
 			{"large POST", upload("POST", kilobytes(256)), kilobytes(256)},
 			{"chunks", post(chunked) + chunk("abc") + lastChunk, "abc"},
 		} {
-			t.run(tt.name, func(t *rig) {
-				down, up := t.down(), t.backend(echoes)
-				for _, p := range []*proxy{t.proxyTo(down, up.addr), t.proxy(sitehttp.Options{Endpoints: endpoints(down, up.addr)}, api(down))} {
+			rig.run(tt.name, func(rig *testRig) {
+				down, up := rig.down(), rig.backend(echoes)
+				for _, p := range []*proxy{rig.proxyTo(down, up.addr), rig.proxy(sitehttp.Options{Endpoints: endpoints(down, up.addr)}, api(down))} {
 					for range 4 {
-						t.expect(p.do(tt.request), message{"status": "200", "body": tt.body})
+						rig.expect(p.do(tt.request), message{"status": "200", "body": tt.body})
 					}
 				}
-				assert.EqualValues(t, 8, up.requests.Load())
+				assert.EqualValues(rig, 8, up.requests.Load())
 			})
 		}
-		t.run("each attempt starts from the client's request", func(t *rig) {
-			addr, seen := t.recorder(ok(""))
-			e := api(t.down(), addr)
+		rig.run("each attempt starts from the client's request", func(rig *testRig) {
+			addr, seen := rig.recorder(ok(""))
+			e := api(rig.down(), addr)
 			e.RequestHeaders = []ingress.HeaderOp{{Op: ingress.AddHeader, Name: "A", Value: "entry"}}
 			for i, name := range []string{"down", "up"} {
 				b := &e.Backends[i]
@@ -248,10 +248,10 @@ func TestBackendDown(t *testing.T) {
 				b.RequestHeaders = []ingress.HeaderOp{{Op: ingress.AddHeader, Name: "A", Value: name}}
 				b.ResponseHeaders = b.RequestHeaders
 			}
-			p := t.proxy(sitehttp.Options{}, e)
+			p := rig.proxy(sitehttp.Options{}, e)
 			for range 2 {
-				t.expect(p.do(get()), message{"A": "up"})
-				t.expect(receive(t, seen), message{"target": "/up/v2/x", "A": "entry | up", "X-Forwarded-For": "127.0.0.1"})
+				rig.expect(p.do(get()), message{"A": "up"})
+				rig.expect(receive(rig, seen), message{"target": "/up/v2/x", "A": "entry | up", "X-Forwarded-For": "127.0.0.1"})
 			}
 		})
 	})
@@ -259,86 +259,86 @@ func TestBackendDown(t *testing.T) {
 
 func TestDownTime(t *testing.T) {
 	// unreachable returns a dialer that refuses addr until up is set.
-	unreachable := func(t *rig, addr string, up *atomic.Bool) func(context.Context, string, string) (net.Conn, error) {
+	unreachable := func(rig *testRig, addr string, up *atomic.Bool) func(context.Context, string, string) (net.Conn, error) {
 		return func(ctx context.Context, network, to string) (net.Conn, error) {
 			if to == addr && !up.Load() {
 				return nil, errRefused
 			}
-			return t.dialContext(ctx, network, to)
+			return rig.dialContext(ctx, network, to)
 		}
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for option, downTime := range map[time.Duration]time.Duration{0: 10 * time.Second, time.Minute: time.Minute} {
-			t.simulate(downTime.String(), func(t *rig) {
+			rig.simulate(downTime.String(), func(rig *testRig) {
 				var up atomic.Bool
-				a, b := t.named("a"), t.named("b")
-				p := t.proxy(sitehttp.Options{DownTime: option, Endpoints: endpoints(a, b), DialContext: unreachable(t, a, &up)}, api(a))
-				assert.Equal(t, map[string]int{"b": 4}, p.tally(4, get()))
+				a, b := rig.named("a"), rig.named("b")
+				p := rig.proxy(sitehttp.Options{DownTime: option, Endpoints: endpoints(a, b), DialContext: unreachable(rig, a, &up)}, api(a))
+				assert.Equal(rig, map[string]int{"b": 4}, p.tally(4, get()))
 				up.Store(true)
-				p.Swap(t.site(api(a)))
+				p.Swap(rig.site(api(a)))
 				time.Sleep(downTime - time.Second)
-				assert.Equal(t, map[string]int{"b": 4}, p.tally(4, get()))
+				assert.Equal(rig, map[string]int{"b": 4}, p.tally(4, get()))
 				time.Sleep(2 * time.Second)
-				assert.Equal(t, map[string]int{"a": 2, "b": 2}, p.tally(4, get()))
+				assert.Equal(rig, map[string]int{"a": 2, "b": 2}, p.tally(4, get()))
 			})
 		}
-		t.simulate("turned off", func(t *rig) {
+		rig.simulate("turned off", func(rig *testRig) {
 			var up atomic.Bool
-			a, b := t.named("a"), t.named("b")
-			p := t.proxy(sitehttp.Options{DownTime: -1, DialContext: unreachable(t, a, &up)}, api(a, b))
-			assert.Equal(t, map[string]int{"b": 4}, p.tally(4, get()))
+			a, b := rig.named("a"), rig.named("b")
+			p := rig.proxy(sitehttp.Options{DownTime: -1, DialContext: unreachable(rig, a, &up)}, api(a, b))
+			assert.Equal(rig, map[string]int{"b": 4}, p.tally(4, get()))
 			up.Store(true)
-			assert.Equal(t, map[string]int{"a": 2, "b": 2}, p.tally(4, get()))
+			assert.Equal(rig, map[string]int{"a": 2, "b": 2}, p.tally(4, get()))
 		})
-		t.simulate("the only endpoint is always tried", func(t *rig) {
+		rig.simulate("the only endpoint is always tried", func(rig *testRig) {
 			var up atomic.Bool
-			a := t.named("a")
-			p := t.proxy(sitehttp.Options{DialContext: unreachable(t, a, &up)}, api(a))
-			t.expect(p.do(get()), message{"status": "502"})
-			assert.Zero(t, receive(t, p.records).Duration)
+			a := rig.named("a")
+			p := rig.proxy(sitehttp.Options{DialContext: unreachable(rig, a, &up)}, api(a))
+			rig.expect(p.do(get()), message{"status": "502"})
+			assert.Zero(rig, receive(rig, p.records).Duration)
 			up.Store(true)
-			t.expect(p.do(get()), message{"body": "a"})
+			rig.expect(p.do(get()), message{"body": "a"})
 		})
-		t.simulate("the others share the load evenly", func(t *rig) {
-			down := t.down()
-			p := t.proxy(sitehttp.Options{Endpoints: endpoints(down, t.named("a"), t.named("b"))}, api(down))
-			assert.InDelta(t, 30, p.tally(60, get())["a"], 2)
+		rig.simulate("the others share the load evenly", func(rig *testRig) {
+			down := rig.down()
+			p := rig.proxy(sitehttp.Options{Endpoints: endpoints(down, rig.named("a"), rig.named("b"))}, api(down))
+			assert.InDelta(rig, 30, p.tally(60, get())["a"], 2)
 		})
 	})
 }
 
 func TestAddressChanges(t *testing.T) {
 	// start returns a proxy to a name that has just moved from old to a new backend.
-	start := func(t *rig, maxConnAge time.Duration, old behavior) *proxy {
+	start := func(rig *testRig, maxConnAge time.Duration, old behavior) *proxy {
 		var address atomic.Value
-		address.Store(t.backend(old).addr)
-		p := t.proxy(sitehttp.Options{MaxConnAge: maxConnAge, DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
-			assert.Equal(t, "api.test:80", addr)
-			return t.dialContext(ctx, network, address.Load().(string))
+		address.Store(rig.backend(old).addr)
+		p := rig.proxy(sitehttp.Options{MaxConnAge: maxConnAge, DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			assert.Equal(rig, "api.test:80", addr)
+			return rig.dialContext(ctx, network, address.Load().(string))
 		}}, api("api.test:80"))
-		t.expect(p.do(get()), message{"body": "old"})
-		t.expect(p.do(post(chunked)+lastChunk), message{"body": "old"})
-		address.Store(t.named("new"))
+		rig.expect(p.do(get()), message{"body": "old"})
+		rig.expect(p.do(post(chunked)+lastChunk), message{"body": "old"})
+		address.Store(rig.named("new"))
 		return p
 	}
-	bothPaths(t, func(t *rig) {
-		p := start(t, 0, inTurn(replies(ok("old")), replies(ok("old")), hangsUp))
-		t.expect(p.do(get()), message{"body": "new"})
+	bothPaths(t, func(rig *testRig) {
+		p := start(rig, 0, inTurn(replies(ok("old")), replies(ok("old")), hangsUp))
+		rig.expect(p.do(get()), message{"body": "new"})
 	})
 	// The age of a caller's connections is up to its Transport.
 	for name, request := range map[string]string{"GET": get(), "chunks": post(chunked) + lastChunk} {
-		newRig(t).run(name, func(t *rig) {
-			w := start(t, 20*time.Millisecond, replies(ok("old"))).dial()
-			t.eventually("traffic moves", func() bool { return w.do(request)["body"] == "new" })
+		newRig(t).run(name, func(rig *testRig) {
+			w := start(rig, 20*time.Millisecond, replies(ok("old"))).dial()
+			rig.eventually("traffic moves", func() bool { return w.do(request)["body"] == "new" })
 		})
-		newRig(t).simulate(name+" within a minute by default", func(t *rig) {
-			p := start(t, 0, replies(ok("old")))
-			t.expect(p.do(request), message{"body": "old"})
+		newRig(t).simulate(name+" within a minute by default", func(rig *testRig) {
+			p := start(rig, 0, replies(ok("old")))
+			rig.expect(p.do(request), message{"body": "old"})
 			for range 59 {
 				time.Sleep(time.Second)
-				t.expect(p.do(request), message{"status": "200"})
+				rig.expect(p.do(request), message{"status": "200"})
 			}
-			t.expect(p.do(request), message{"body": "new"})
+			rig.expect(p.do(request), message{"body": "new"})
 		})
 	}
 }

@@ -21,7 +21,7 @@ import (
 
 // ask calls the Handler directly, for a connection from 192.0.2.1 to port 443.
 func (p *proxy) ask(url string, headers ...string) *httptest.ResponseRecorder {
-	ctx := context.WithValue(p.t.Context(), http.LocalAddrContextKey, &net.TCPAddr{Port: 443})
+	ctx := context.WithValue(p.rig.Context(), http.LocalAddrContextKey, &net.TCPAddr{Port: 443})
 	w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, "GET", url, nil)
 	for _, line := range headers {
 		name, value, _ := strings.Cut(line, ": ")
@@ -39,9 +39,9 @@ func TestForwarded(t *testing.T) {
 		"X-Forwarded-For: 198.51.100.1, 203.0.113.5", "X-Forwarded-Host: outer.test, other.test", "X-Forwarded-Proto: https",
 		"True-Client-Ip: 203.0.113.6", "Visitor: 203.0.113.7", "X-Original-Forwarded-For: forged", "Remote_User: boss",
 	}
-	bothPaths(t, func(t *rig) {
-		addr, seen := t.recorder(ok(""))
-		p := t.proxyTo(addr)
+	bothPaths(t, func(rig *testRig) {
+		addr, seen := rig.recorder(ok(""))
+		p := rig.proxyTo(addr)
 		for _, tt := range []struct {
 			rules
 			url, header string
@@ -66,42 +66,42 @@ func TestForwarded(t *testing.T) {
 		} {
 			p.SetForwarded(tt.rules)
 			p.ask(tt.url, append(claims, cmp.Or(tt.header, "A: 1"))...)
-			t.expect(receive(t, seen), tt.want)
+			rig.expect(receive(rig, seen), tt.want)
 		}
 
 		e := api(addr)
-		p = t.proxy(sitehttp.Options{Forwarded: rules{RequestID: true, TrustedProxies: peer, UseHost: true}}, e)
+		p = rig.proxy(sitehttp.Options{Forwarded: rules{RequestID: true, TrustedProxies: peer, UseHost: true}}, e)
 		p.ask(plain)
-		id := receive(t, p.records).RequestID
-		assert.Regexp(t, "^[0-9a-f]{32}$", id)
-		assert.Equal(t, id, receive(t, seen)["X-Request-Id"])
+		id := receive(rig, p.records).RequestID
+		assert.Regexp(rig, "^[0-9a-f]{32}$", id)
+		assert.Equal(rig, id, receive(rig, seen)["X-Request-Id"])
 		p.ask(plain)
-		assert.NotEqual(t, id, receive(t, p.records).RequestID)
+		assert.NotEqual(rig, id, receive(rig, p.records).RequestID)
 
-		receive(t, seen)
+		receive(rig, seen)
 		e.Rules = []rewrite.Rule{{Action: rewrite.SetHost("site.test")}}
-		p.Swap(t.site(e))
+		p.Swap(rig.site(e))
 		p.ask(plain, "X-Forwarded-Host: outer.test")
-		t.expect(receive(t, seen), message{"Host": "site.test"})
+		rig.expect(receive(rig, seen), message{"Host": "site.test"})
 
 		for location, want := range map[string]string{"https://site.test:8443/a": "https://outer.test:8443/a", "https://site.test.example/": "https://site.test.example/"} {
 			e.Redirect = &ingress.Redirect{Status: 308, Location: location}
-			p.Swap(t.site(e))
-			assert.Equal(t, want, p.ask(plain, "X-Forwarded-Host: outer.test:80").Header().Get("Location"))
+			p.Swap(rig.site(e))
+			assert.Equal(rig, want, p.ask(plain, "X-Forwarded-Host: outer.test:80").Header().Get("Location"))
 		}
 	})
 }
 
 func TestSecureResponses(t *testing.T) {
-	newRig(t).simulate("HSTS and cookies", func(t *rig) {
-		e := api(t.backend(replies(ok("", "Strict-Transport-Security: max-age=1"))).addr)
+	newRig(t).simulate("HSTS and cookies", func(rig *testRig) {
+		e := api(rig.backend(replies(ok("", "Strict-Transport-Security: max-age=1"))).addr)
 		e.HSTS, e.Affinity = "max-age=600", &ingress.Affinity{SecureOverTLS: true, Expires: time.Hour}
-		p := t.proxy(sitehttp.Options{}, e)
+		p := rig.proxy(sitehttp.Options{}, e)
 		for scheme, want := range map[string]string{"http": "max-age=1", "https": "max-age=600"} {
 			res := p.ask(scheme + "://site.test/api").Result()
-			assert.Equal(t, []string{want}, res.Header.Values("Strict-Transport-Security"))
-			assert.Equal(t, scheme == "https", res.Cookies()[0].Secure)
-			assert.Equal(t, time.Hour, time.Until(res.Cookies()[0].Expires))
+			assert.Equal(rig, []string{want}, res.Header.Values("Strict-Transport-Security"))
+			assert.Equal(rig, scheme == "https", res.Cookies()[0].Secure)
+			assert.Equal(rig, time.Hour, time.Until(res.Cookies()[0].Expires))
 		}
 	})
 }

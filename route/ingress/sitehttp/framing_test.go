@@ -156,13 +156,13 @@ func (s *shape) expected(hasTrailers bool) message {
 
 // shapeBackend starts a backend that answers with the shape whose index is in X-Shape. It has TLS if
 // there is a certificate.
-func (t *rig) shapeBackend(protocol ingress.Protocol, certificate []tls.Certificate) string {
-	l := t.listen()
+func (rig *testRig) shapeBackend(protocol ingress.Protocol, certificate []tls.Certificate) string {
+	l := rig.listen()
 	if protocol == ingress.HTTP1 {
 		if certificate != nil {
 			l = tls.NewListener(l, &tls.Config{Certificates: certificate})
 		}
-		return t.backendOn(l, func(w *wire, r message) {
+		return rig.backendOn(l, func(w *wire, r message) {
 			w.readBody(r)
 			shapeAt(r["X-Shape"]).sendHTTP1(w)
 		}).addr
@@ -170,7 +170,7 @@ func (t *rig) shapeBackend(protocol ingress.Protocol, certificate []tls.Certific
 	if certificate != nil {
 		l = tls.NewListener(l, &tls.Config{Certificates: certificate, NextProtos: []string{"h2"}})
 	}
-	addr, _ := t.scriptedOn(l, func(f *http2.Framer, stream uint32, head *http2.MetaHeadersFrame) {
+	addr, _ := rig.scriptedOn(l, func(f *http2.Framer, stream uint32, head *http2.MetaHeadersFrame) {
 		for _, field := range head.Fields {
 			if field.Name == "x-shape" {
 				shapeAt(field.Value).sendHTTP2(f, stream)
@@ -201,12 +201,12 @@ func messageOf(res *http.Response, err error) message {
 
 // An http10Client is a RoundTripper for HTTP/1.0.
 type http10Client struct {
-	t     *rig
+	rig   *testRig
 	trust *tls.Config
 }
 
 func (c http10Client) RoundTrip(r *http.Request) (*http.Response, error) {
-	var conn net.Conn = c.t.dial(r.URL.Host)
+	var conn net.Conn = c.rig.dial(r.URL.Host)
 	if r.URL.Scheme == "https" {
 		config := c.trust.Clone()
 		config.ServerName = r.URL.Hostname()
@@ -217,8 +217,8 @@ func (c http10Client) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // transportFor returns a client of one protocol, with or without TLS.
-func (t *rig) transportFor(protocol ingress.Protocol, trust *tls.Config) *http.Transport {
-	transport := t.newTransport()
+func (rig *testRig) transportFor(protocol ingress.Protocol, trust *tls.Config) *http.Transport {
+	transport := rig.newTransport()
 	transport.TLSClientConfig, transport.Protocols = trust.Clone(), new(http.Protocols)
 	transport.Protocols.SetHTTP1(protocol == ingress.HTTP1)
 	transport.Protocols.SetHTTP2(protocol == ingress.HTTP2)
@@ -228,7 +228,7 @@ func (t *rig) transportFor(protocol ingress.Protocol, trust *tls.Config) *http.T
 
 // serveTLS makes p serve TLS as well, and returns that address.
 func (p *proxy) serveTLS(certificate []tls.Certificate) string {
-	l := p.Listener(p.t.listen())
+	l := p.Listener(p.rig.listen())
 	go p.server.Serve(tls.NewListener(l, &tls.Config{Certificates: certificate, NextProtos: []string{"h2", "http/1.1"}}))
 	return l.Addr().String()
 }
@@ -236,44 +236,44 @@ func (p *proxy) serveTLS(certificate []tls.Certificate) string {
 func TestShapesOfResponses(t *testing.T) {
 	t.Parallel()
 	certificate, trust := newRig(t).certificate()
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, protocol := range []ingress.Protocol{ingress.HTTP1, ingress.HTTP2} {
 			for scheme, own := range map[string][]tls.Certificate{"http": nil, "https": certificate} {
-				t.run(fmt.Sprintf("from %s over %s", protocol, scheme), func(t *rig) {
-					e := api(t.shapeBackend(protocol, own))
+				rig.run(fmt.Sprintf("from %s over %s", protocol, scheme), func(rig *testRig) {
+					e := api(rig.shapeBackend(protocol, own))
 					e.Backends[0].Protocol, e.Backends[0].Scheme = protocol, scheme
 					opts := sitehttp.Options{TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil }}
-					if t.transport {
-						opts.Transport = t.transportFor(protocol, trust)
+					if rig.transport {
+						opts.Transport = rig.transportFor(protocol, trust)
 					}
-					p := t.proxy(opts, e)
-					t.askEveryClient(p, p.serveTLS(certificate), trust, protocol)
+					p := rig.proxy(opts, e)
+					rig.askEveryClient(p, p.serveTLS(certificate), trust, protocol)
 				})
 			}
 		}
 	})
 }
 
-func (t *rig) askEveryClient(p *proxy, tlsAddr string, trust *tls.Config, backend ingress.Protocol) {
+func (rig *testRig) askEveryClient(p *proxy, tlsAddr string, trust *tls.Config, backend ingress.Protocol) {
 	for scheme, addr := range map[string]string{"http": p.addr, "https": tlsAddr} {
 		for name, client := range map[string]http.RoundTripper{
-			"HTTP 1.0": http10Client{t, trust},
-			"HTTP 1.1": t.transportFor(ingress.HTTP1, trust),
-			"HTTP 2":   t.transportFor(ingress.HTTP2, trust),
+			"HTTP 1.0": http10Client{rig, trust},
+			"HTTP 1.1": rig.transportFor(ingress.HTTP1, trust),
+			"HTTP 2":   rig.transportFor(ingress.HTTP2, trust),
 		} {
 			for i, s := range shapes {
 				if s.http2 && backend != ingress.HTTP2 {
 					continue
 				}
-				t.run(fmt.Sprintf("to %s over %s/%s", name, scheme, s.name), func(t *rig) {
+				rig.run(fmt.Sprintf("to %s over %s/%s", name, scheme, s.name), func(rig *testRig) {
 					r := p.newRequest(cmp.Or(s.method, "GET"), nil)
 					r.URL.Scheme, r.URL.Host = scheme, addr
 					r.Header.Set("X-Shape", strconv.Itoa(i))
 					got := messageOf(client.RoundTrip(r))
-					require.NoError(t, r.Context().Err(), "the response has not ended")
-					t.expect(got, s.expected(name != "HTTP 1.0"))
-					rec := receive(t, p.records)
-					assert.Equal(t, s.faulty, rec.Err != nil, "the record has the error %v", rec.Err)
+					require.NoError(rig, r.Context().Err(), "the response has not ended")
+					rig.expect(got, s.expected(name != "HTTP 1.0"))
+					rec := receive(rig, p.records)
+					assert.Equal(rig, s.faulty, rec.Err != nil, "the record has the error %v", rec.Err)
 				})
 			}
 		}

@@ -20,11 +20,11 @@ import (
 )
 
 // twoPods starts a proxy whose route /api has the pods a and b, while /other has only a.
-func (t *rig) twoPods(a string, edit func(api, other *ingress.Entry)) *proxy {
-	b, e, other := t.server(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "b") }), api("both:80"), api("one:80")
+func (rig *testRig) twoPods(a string, edit func(api, other *ingress.Entry)) *proxy {
+	b, e, other := rig.server(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "b") }), api("both:80"), api("one:80")
 	other.Pattern.Path, other.Source.Name = "/other", "other"
 	edit(&e, &other)
-	return t.proxy(sitehttp.Options{
+	return rig.proxy(sitehttp.Options{
 		DownTime: time.Hour,
 		Endpoints: func(to *ingress.Backend) []string {
 			if to.Upstream == "one:80" {
@@ -35,7 +35,7 @@ func (t *rig) twoPods(a string, edit func(api, other *ingress.Entry)) *proxy {
 		DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 			select {
 			case <-time.After(10 * time.Millisecond):
-				return t.dialContext(ctx, network, addr)
+				return rig.dialContext(ctx, network, addr)
 			case <-ctx.Done():
 				return nil, &net.OpError{Op: "dial", Err: ctx.Err()}
 			}
@@ -67,52 +67,52 @@ func TestAnotherRouteEjectsNoPod(t *testing.T) {
 			e.RequestHeaders = []ingress.HeaderOp{{Op: ingress.SetHeader, Name: "X-Id", Value: "fatal"}}
 		},
 	} {
-		newRig(t).simulate(name, func(t *rig) {
-			p := t.twoPods(t.backend(healthy).addr, edit)
-			assert.Zero(t, p.tally(5, request("GET /other"))["a"])
-			assert.Equal(t, evenly, p.tally(6, post()))
+		newRig(t).simulate(name, func(rig *testRig) {
+			p := rig.twoPods(rig.backend(healthy).addr, edit)
+			assert.Zero(rig, p.tally(5, request("GET /other"))["a"])
+			assert.Equal(rig, evenly, p.tally(6, post()))
 		})
 	}
-	newRig(t).simulate("but all learn of a refused connection", func(t *rig) {
-		p := t.twoPods(t.down(), func(e, _ *ingress.Entry) { e.Retry = &ingress.Retry{Attempts: 1} })
+	newRig(t).simulate("but all learn of a refused connection", func(rig *testRig) {
+		p := rig.twoPods(rig.down(), func(e, _ *ingress.Entry) { e.Retry = &ingress.Retry{Attempts: 1} })
 		p.do(request("GET /other"))
-		assert.Equal(t, map[string]int{"b": 6}, p.tally(6, post()))
+		assert.Equal(rig, map[string]int{"b": 6}, p.tally(6, post()))
 	})
 }
 
 func TestAClientEjectsNoPod(t *testing.T) {
 	asItIs := func(_, _ *ingress.Entry) {}
-	newRig(t).simulate("by claiming gRPC", func(t *rig) {
-		p, client := t.twoPods(t.backend(healthy).addr, asItIs), t.http2Client()
+	newRig(t).simulate("by claiming gRPC", func(rig *testRig) {
+		p, client := rig.twoPods(rig.backend(healthy).addr, asItIs), rig.http2Client()
 		for range 10 {
 			r := p.newRequest("POST", nil)
 			r.Header.Set("Content-Type", "application/grpc")
-			t.readAll(t.roundTrip(client, r).Body)
+			rig.readAll(rig.roundTrip(client, r).Body)
 		}
-		assert.Equal(t, evenly, p.tally(6, post()))
+		assert.Equal(rig, evenly, p.tally(6, post()))
 	})
-	newRig(t).simulate("by asking for an upgrade", func(t *rig) {
+	newRig(t).simulate("by asking for an upgrade", func(rig *testRig) {
 		onlyHTTP2 := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "a") })}
-		onlyHTTP2.Protocols = t.http2Client().Protocols
-		p := t.twoPods(t.serve(onlyHTTP2), func(e, _ *ingress.Entry) {
+		onlyHTTP2.Protocols = rig.http2Client().Protocols
+		p := rig.twoPods(rig.serve(onlyHTTP2), func(e, _ *ingress.Entry) {
 			e.Backends[0].Protocol, e.Retry = ingress.HTTP2, &ingress.Retry{Attempts: 1}
 		})
-		assert.Equal(t, 3, p.tally(10, get(webSocket))["502"])
-		assert.Equal(t, evenly, p.tally(6, post()))
+		assert.Equal(rig, 3, p.tally(10, get(webSocket))["502"])
+		assert.Equal(rig, evenly, p.tally(6, post()))
 	})
-	newRig(t).simulate("by using up the time", func(t *rig) {
-		p := t.twoPods(t.backend(healthy).addr, func(e, _ *ingress.Entry) { e.Timeouts.Request = time.Second })
+	newRig(t).simulate("by using up the time", func(rig *testRig) {
+		p := rig.twoPods(rig.backend(healthy).addr, func(e, _ *ingress.Entry) { e.Timeouts.Request = time.Second })
 		for range 10 {
 			w := p.dial()
 			w.send(post(length(1)))
 			time.Sleep(995 * time.Millisecond)
 			w.do("a")
 		}
-		assert.Equal(t, evenly, p.tally(6, post()))
+		assert.Equal(rig, evenly, p.tally(6, post()))
 	})
-	newRig(t).run("by a short gRPC deadline", func(t *rig) {
+	newRig(t).run("by a short gRPC deadline", func(rig *testRig) {
 		var cancels atomic.Bool
-		pod, _ := t.scripted(func(f *http2.Framer, stream uint32, _ *http2.MetaHeadersFrame) {
+		pod, _ := rig.scripted(func(f *http2.Framer, stream uint32, _ *http2.MetaHeadersFrame) {
 			if cancels.Load() {
 				f.WriteRSTStream(stream, http2.ErrCodeCancel)
 			} else {
@@ -120,14 +120,14 @@ func TestAClientEjectsNoPod(t *testing.T) {
 				f.WriteData(stream, true, []byte("a"))
 			}
 		})
-		p := t.twoPods(pod, func(e, _ *ingress.Entry) { e.Backends[0].Protocol = ingress.GRPC })
+		p := rig.twoPods(pod, func(e, _ *ingress.Entry) { e.Backends[0].Protocol = ingress.GRPC })
 		cancels.Store(true)
-		assert.Equal(t, 5, p.tally(10, post())["502"])
+		assert.Equal(rig, 5, p.tally(10, post())["502"])
 		cancels.Store(false)
-		assert.Equal(t, evenly, p.tally(6, post()))
+		assert.Equal(rig, evenly, p.tally(6, post()))
 	})
-	newRig(t).simulate("by an upload that is too large", func(t *rig) {
-		p := t.twoPods(t.backend(func(w *wire, r message) {
+	newRig(t).simulate("by an upload that is too large", func(rig *testRig) {
+		p := rig.twoPods(rig.backend(func(w *wire, r message) {
 			if r["method"] != "PUT" {
 				healthy(w, r)
 				return
@@ -142,11 +142,11 @@ func TestAClientEjectsNoPod(t *testing.T) {
 			w.Close()
 			synctest.Wait()
 		}
-		assert.Equal(t, evenly, p.tally(6, post()))
+		assert.Equal(rig, evenly, p.tally(6, post()))
 	})
 	for name, request := range map[string]string{"by sending slowly": post(chunked, "X-Id: slow"), "by reading slowly": get("X-Id: slow")} {
-		newRig(t).simulate(name, func(t *rig) {
-			p := t.twoPods(t.backend(func(w *wire, r message) {
+		newRig(t).simulate(name, func(rig *testRig) {
+			p := rig.twoPods(rig.backend(func(w *wire, r message) {
 				if r["X-Id"] == "" {
 					healthy(w, r)
 					return
@@ -164,7 +164,7 @@ func TestAClientEjectsNoPod(t *testing.T) {
 				w.Close()
 				synctest.Wait()
 			}
-			assert.Equal(t, evenly, p.tally(6, post()))
+			assert.Equal(rig, evenly, p.tally(6, post()))
 		})
 	}
 }

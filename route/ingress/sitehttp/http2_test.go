@@ -28,19 +28,19 @@ import (
 
 // This file tests flow control and refused streams in HTTP/2.
 
-func (t *rig) http2Client() *http.Transport {
-	client := t.newH2CTransport()
-	client.DialContext = t.dialContext
+func (rig *testRig) http2Client() *http.Transport {
+	client := rig.newH2CTransport()
+	client.DialContext = rig.dialContext
 	return client
 }
 
-func (t *rig) grpcProxy(opts sitehttp.Options, addr string) *proxy {
-	if t.transport {
-		opts.Transport = t.http2Client()
+func (rig *testRig) grpcProxy(opts sitehttp.Options, addr string) *proxy {
+	if rig.transport {
+		opts.Transport = rig.http2Client()
 	}
 	e := api(addr)
 	e.Backends[0].Protocol, e.BufferRequest = ingress.GRPC, true // which gRPC must ignore
-	return t.proxy(opts, e)
+	return rig.proxy(opts, e)
 }
 
 // A counter is an endless body that counts what is read of it.
@@ -49,15 +49,15 @@ type counter struct{ atomic.Int64 }
 func (c *counter) Read(p []byte) (int, error) { c.Add(int64(len(p))); return len(p), nil }
 
 func TestStuckUploadsLeaveRoom(t *testing.T) {
-	newRig(t).simulate("on all other streams of a connection", func(t *rig) {
-		p := t.proxyTo(t.backend(func(w *wire, r message) {
+	newRig(t).simulate("on all other streams of a connection", func(rig *testRig) {
+		p := rig.proxyTo(rig.backend(func(w *wire, r message) {
 			if r["method"] == "PUT" {
-				<-t.Context().Done()
+				<-rig.Context().Done()
 			}
 			echoes(w, r)
 		}).addr)
-		conn, err := t.http2Client().NewClientConn(t.Context(), "http", p.addr)
-		require.NoError(t, err)
+		conn, err := rig.http2Client().NewClientConn(rig.Context(), "http", p.addr)
+		require.NoError(rig, err)
 		defer conn.Close()
 		synctest.Wait()
 		var sent counter
@@ -67,9 +67,9 @@ func TestStuckUploadsLeaveRoom(t *testing.T) {
 			synctest.Wait()
 		}
 		start := time.Now()
-		assert.Len(t, t.readAll(t.roundTrip(conn, p.newRequest("POST", noise(1<<20))).Body), 1<<20)
-		assert.Zero(t, time.Since(start))
-		assert.LessOrEqual(t, int(sent.Load())/stuck, 256<<10)
+		assert.Len(rig, rig.readAll(rig.roundTrip(conn, p.newRequest("POST", noise(1<<20))).Body), 1<<20)
+		assert.Zero(rig, time.Since(start))
+		assert.LessOrEqual(rig, int(sent.Load())/stuck, 256<<10)
 	})
 }
 
@@ -86,18 +86,18 @@ func TestStuckUploadsToHTTP2Backend(t *testing.T) {
 		"a gRPC stream":   {ingress.GRPC, -1, 1},
 		"many short ones": {ingress.HTTP2, 20 << 10, 80},
 	} {
-		newRig(t).simulate(name, func(t *rig) {
+		newRig(t).simulate(name, func(rig *testRig) {
 			var conns atomic.Int32
-			e := api(t.server(func(w http.ResponseWriter, r *http.Request) {
+			e := api(rig.server(func(w http.ResponseWriter, r *http.Request) {
 				if r.Method == "PUT" {
-					<-t.Context().Done()
+					<-rig.Context().Done()
 				}
 				io.Copy(io.Discard, r.Body)
 			}))
 			e.Backends[0].Protocol = stuck.protocol
-			p, start := t.proxy(sitehttp.Options{DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			p, start := rig.proxy(sitehttp.Options{DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 				conns.Add(1)
-				return t.dialContext(ctx, network, addr)
+				return rig.dialContext(ctx, network, addr)
 			}}, e), time.Now()
 			for range stuck.requests {
 				r := p.newRequest("PUT", new(counter))
@@ -105,20 +105,20 @@ func TestStuckUploadsToHTTP2Backend(t *testing.T) {
 				if stuck.length > 0 {
 					r.Body = io.NopCloser(noise(int(stuck.length)))
 				}
-				go t.http2Client().RoundTrip(r)
+				go rig.http2Client().RoundTrip(r)
 				synctest.Wait()
 			}
 			before := conns.Load()
-			assert.Equal(t, map[string]int{"": 5}, p.tally(5, upload("POST", kilobytes(100))))
-			assert.Zero(t, time.Since(start))
-			assert.LessOrEqual(t, conns.Load()-before, int32(1), "a connection takes bodies again once they have ended")
+			assert.Equal(rig, map[string]int{"": 5}, p.tally(5, upload("POST", kilobytes(100))))
+			assert.Zero(rig, time.Since(start))
+			assert.LessOrEqual(rig, conns.Load()-before, int32(1), "a connection takes bodies again once they have ended")
 		})
 	}
 }
 
 // With net/http's windows, each reader holds 4 MiB and 256 of them stop the connection.
 func TestStalledReadersOfHTTP2Backend(t *testing.T) {
-	newRig(t).simulate("hold little and stop nobody", func(t *rig) {
+	newRig(t).simulate("hold little and stop nobody", func(rig *testRig) {
 		var sent counter
 		backend := sitehttp.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			io.WriteString(w, "abc")
@@ -127,21 +127,21 @@ func TestStalledReadersOfHTTP2Backend(t *testing.T) {
 			}
 		}))
 		backend.HTTP2.MaxConcurrentStreams = 1000
-		p, start := t.grpcProxy(sitehttp.Options{}, t.serve(backend)), time.Now()
+		p, start := rig.grpcProxy(sitehttp.Options{}, rig.serve(backend)), time.Now()
 		for i := range scaled(300) {
 			p.dial().send(get())
 			synctest.Wait()
-			require.Less(t, int(sent.Load())/(i+1), 400<<10)
+			require.Less(rig, int(sent.Load())/(i+1), 400<<10)
 		}
-		t.expect(p.do(post()), message{"body": "abc"})
-		assert.Zero(t, time.Since(start))
+		rig.expect(p.do(post()), message{"body": "abc"})
+		assert.Zero(rig, time.Since(start))
 	})
 }
 
 // refuser starts an HTTP/2 backend that echoes, except that it calls refuse for the
 // first n requests once size bytes of their bodies have arrived.
-func (t *rig) refuser(n int32, size int, refuse func(*http2.Framer, uint32)) (addr string, requests *atomic.Int32) {
-	l, requests := t.listen(), new(atomic.Int32)
+func (rig *testRig) refuser(n int32, size int, refuse func(*http2.Framer, uint32)) (addr string, requests *atomic.Int32) {
+	l, requests := rig.listen(), new(atomic.Int32)
 	serve := func(w *wire) {
 		take(w.in, len(http2.ClientPreface))
 		frames, missing := http2.NewFramer(w, w.in), map[uint32]int{}
@@ -170,7 +170,7 @@ func (t *rig) refuser(n int32, size int, refuse func(*http2.Framer, uint32)) (ad
 	}
 	go func() {
 		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
-			go serve(t.adopt(c))
+			go serve(rig.adopt(c))
 		}
 	}()
 	return l.Addr().String(), requests
@@ -185,29 +185,29 @@ func TestRefusedStreams(t *testing.T) {
 	leaves := func(code http2.ErrCode) refusal {
 		return func(f *http2.Framer, _ uint32) { f.WriteGoAway(0, code, nil) }
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for name, refuse := range map[string]refusal{
 			"GOAWAY": leaves(http2.ErrCodeNo), "GOAWAY with an error": leaves(http2.ErrCodeEnhanceYourCalm), "REFUSED_STREAM": resets(http2.ErrCodeRefusedStream),
 		} {
 			for _, size := range []int{5, 200 << 10} {
-				text := t.readAll(noise(size))
+				text := rig.readAll(noise(size))
 				for framing, request := range map[string]string{"length": upload("POST", text), "chunks": post(chunked) + chunk(text) + lastChunk} {
-					t.run(fmt.Sprint(name, " ", framing, " ", size), func(t *rig) {
-						addr, requests := t.refuser(3, size/2, refuse)
-						t.expect(t.grpcProxy(sitehttp.Options{}, addr).do(request), message{"status": "200", "body": text})
-						assert.EqualValues(t, 4, requests.Load())
+					rig.run(fmt.Sprint(name, " ", framing, " ", size), func(rig *testRig) {
+						addr, requests := rig.refuser(3, size/2, refuse)
+						rig.expect(rig.grpcProxy(sitehttp.Options{}, addr).do(request), message{"status": "200", "body": text})
+						assert.EqualValues(rig, 4, requests.Load())
 					})
 				}
 			}
-			t.run(name+" while the client waits for an answer", func(t *rig) {
-				addr, _ := t.refuser(1, 3, refuse)
-				w := t.grpcProxy(sitehttp.Options{}, addr).dial()
+			rig.run(name+" while the client waits for an answer", func(rig *testRig) {
+				addr, _ := rig.refuser(1, 3, refuse)
+				w := rig.grpcProxy(sitehttp.Options{}, addr).dial()
 				w.send(post(chunked) + chunk("one"))
-				t.expect(w.readHead(), message{"status": "200"})
+				rig.expect(w.readHead(), message{"status": "200"})
 				body := w.chunks()
-				t.arrives(body, "one")
+				rig.arrives(body, "one")
 				w.send(chunk("two") + lastChunk)
-				assert.Equal(t, "two", t.readAll(body))
+				assert.Equal(rig, "two", rig.readAll(body))
 			})
 		}
 		for name, tt := range map[string]struct {
@@ -219,10 +219,10 @@ func TestRefusedStreams(t *testing.T) {
 			"perhaps processed": {http2.ErrCodeInternal, 5, 1},
 			"protocol error":    {http2.ErrCodeProtocol, 5, 1},
 		} {
-			t.run(name, func(t *rig) {
-				addr, requests := t.refuser(100, tt.size, resets(tt.code))
-				t.expect(t.grpcProxy(sitehttp.Options{}, addr).do(post(chunked)+chunk(strings.Repeat("a", tt.size))+lastChunk), message{"status": "502"})
-				assert.EqualValues(t, tt.sent, requests.Load())
+			rig.run(name, func(rig *testRig) {
+				addr, requests := rig.refuser(100, tt.size, resets(tt.code))
+				rig.expect(rig.grpcProxy(sitehttp.Options{}, addr).do(post(chunked)+chunk(strings.Repeat("a", tt.size))+lastChunk), message{"status": "502"})
+				assert.EqualValues(rig, tt.sent, requests.Load())
 			})
 		}
 	})
@@ -245,55 +245,55 @@ func (s *spoiler) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func TestRequestsThatATransportHasNotWritten(t *testing.T) {
-	newRig(t).run("are sent again, and are not the endpoint's fault", func(t *rig) {
-		via := &spoiler{RoundTripper: t.newTransport()}
-		p := t.proxy(sitehttp.Options{Transport: via, Endpoints: endpoints(t.backend(replies(ok("a"))).addr, t.backend(replies(ok("b"))).addr)}, api("both:80"))
+	newRig(t).run("are sent again, and are not the endpoint's fault", func(rig *testRig) {
+		via := &spoiler{RoundTripper: rig.newTransport()}
+		p := rig.proxy(sitehttp.Options{Transport: via, Endpoints: endpoints(rig.backend(replies(ok("a"))).addr, rig.backend(replies(ok("b"))).addr)}, api("both:80"))
 		via.left.Store(7)
-		t.expect(p.do(upload("POST", "text")), message{"status": "200"})
+		rig.expect(p.do(upload("POST", "text")), message{"status": "200"})
 		via.left.Store(8)
-		t.expect(p.do(upload("POST", "text")), message{"status": "502"})
-		assert.Equal(t, evenly, p.tally(6, post()))
+		rig.expect(p.do(upload("POST", "text")), message{"status": "502"})
+		assert.Equal(rig, evenly, p.tally(6, post()))
 	})
 }
 
 func TestSilentHTTP2Connection(t *testing.T) {
 	for name, read := range map[string]time.Duration{"the route's timeout": time.Second / 2, "the client's deadline": time.Hour} {
-		newRig(t).simulate("is left after "+name, func(t *rig) {
+		newRig(t).simulate("is left after "+name, func(rig *testRig) {
 			var dialed atomic.Bool
-			p := t.grpcProxy(sitehttp.Options{Timeouts: ingress.Timeouts{Read: read}, DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			p := rig.grpcProxy(sitehttp.Options{Timeouts: ingress.Timeouts{Read: read}, DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 				if dialed.Swap(true) {
-					return t.dialContext(ctx, network, addr)
+					return rig.dialContext(ctx, network, addr)
 				}
 				near, far := net.Pipe()
-				go t.adopt(far).rest()
+				go rig.adopt(far).rest()
 				return near, nil
-			}}, t.server(func(http.ResponseWriter, *http.Request) {}))
+			}}, rig.server(func(http.ResponseWriter, *http.Request) {}))
 			w := p.dial()
 			w.send(post())
 			time.Sleep(2 * time.Second)
 			w.Close()
-			assert.Error(t, receive(t, p.records).Err)
-			t.expect(p.do(post()), message{"status": "200"})
+			assert.Error(rig, receive(rig, p.records).Err)
+			rig.expect(p.do(post()), message{"status": "200"})
 		})
 	}
 }
 
 // scripted starts an HTTP/2 backend that calls answer for the head of each request.
-func (t *rig) scripted(answer script) (addr string, requests *atomic.Int32) {
-	return t.scriptedOn(t.listen(), answer)
+func (rig *testRig) scripted(answer script) (addr string, requests *atomic.Int32) {
+	return rig.scriptedOn(rig.listen(), answer)
 }
 
 // A script writes what an HTTP/2 backend answers to the head of a request.
 type script = func(f *http2.Framer, stream uint32, head *http2.MetaHeadersFrame)
 
-func (t *rig) scriptedOn(l net.Listener, answer script) (addr string, requests *atomic.Int32) {
+func (rig *testRig) scriptedOn(l net.Listener, answer script) (addr string, requests *atomic.Int32) {
 	requests = new(atomic.Int32)
 	go func() {
 		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
 			go func() {
 				defer c.Close()
-				defer context.AfterFunc(t.Context(), func() { c.Close() })()
-				c.SetDeadline(time.Now().Add(t.patience))
+				defer context.AfterFunc(rig.Context(), func() { c.Close() })()
+				c.SetDeadline(time.Now().Add(rig.patience))
 				w := newWire(c)
 				take(w.in, len(http2.ClientPreface))
 				frames := http2.NewFramer(w, w.in)
@@ -314,7 +314,7 @@ func (t *rig) scriptedOn(l net.Listener, answer script) (addr string, requests *
 
 // net/http would repeat these until the client leaves.
 func TestResetsOfRequestsWithoutBody(t *testing.T) {
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, protocol := range []ingress.Protocol{ingress.HTTP2, ""} {
 			for _, tt := range []struct {
 				code    http2.ErrCode
@@ -326,27 +326,27 @@ func TestResetsOfRequestsWithoutBody(t *testing.T) {
 				{http2.ErrCodeProtocol, get(), 2},
 				{http2.ErrCodeRefusedStream, post(), 8},
 			} {
-				if protocol == "" && (!t.transport || tt.code != http2.ErrCodeProtocol) {
+				if protocol == "" && (!rig.transport || tt.code != http2.ErrCodeProtocol) {
 					continue // only a Transport can speak HTTP/2 to it
 				}
-				addr, requests := t.scripted(func(f *http2.Framer, id uint32, _ *http2.MetaHeadersFrame) { f.WriteRSTStream(id, tt.code) })
+				addr, requests := rig.scripted(func(f *http2.Framer, id uint32, _ *http2.MetaHeadersFrame) { f.WriteRSTStream(id, tt.code) })
 				e, opts := api(addr), sitehttp.Options{Retry: ingress.Retry{Attempts: 1}}
 				e.Backends[0].Protocol = protocol
-				if t.transport {
-					opts.Transport = t.http2Client()
+				if rig.transport {
+					opts.Transport = rig.http2Client()
 				}
-				t.expect(t.proxy(opts, e).do(tt.request), message{"status": "502"})
-				assert.LessOrEqual(t, int(requests.Load()), tt.sent, "%s %v %q", protocol, tt.code, tt.request)
-				assert.GreaterOrEqual(t, int(requests.Load()), (tt.sent+1)/2)
+				rig.expect(rig.proxy(opts, e).do(tt.request), message{"status": "502"})
+				assert.LessOrEqual(rig, int(requests.Load()), tt.sent, "%s %v %q", protocol, tt.code, tt.request)
+				assert.GreaterOrEqual(rig, int(requests.Load()), (tt.sent+1)/2)
 			}
 		}
 	})
 }
 
 func TestInterimResponsesHoldUpOnlyTheirClient(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		t.simulate("stalled", func(t *rig) {
-			p, start := t.grpcProxy(sitehttp.Options{}, t.server(func(w http.ResponseWriter, _ *http.Request) {
+	bothPaths(t, func(rig *testRig) {
+		rig.simulate("stalled", func(rig *testRig) {
+			p, start := rig.grpcProxy(sitehttp.Options{}, rig.server(func(w http.ResponseWriter, _ *http.Request) {
 				w.WriteHeader(http.StatusEarlyHints)
 				w.WriteHeader(http.StatusEarlyHints)
 				io.WriteString(w, "abc")
@@ -354,9 +354,9 @@ func TestInterimResponsesHoldUpOnlyTheirClient(t *testing.T) {
 			stalled, want := p.dial(), message{"interim": "103 | 103", "body": "abc"}
 			stalled.send(get())
 			synctest.Wait()
-			t.expect(p.do(get()), want)
-			assert.Zero(t, time.Since(start))
-			t.expect(stalled.read(), want)
+			rig.expect(p.do(get()), want)
+			assert.Zero(rig, time.Since(start))
+			rig.expect(stalled.read(), want)
 		})
 	})
 }

@@ -34,32 +34,32 @@ func TestRefusalsReachClientsThatSendFirst(t *testing.T) {
 		},
 		"403": func(*sitehttp.Options, *ingress.Entry) {}, // the backend's
 	} {
-		newRig(t).run(status, func(t *rig) {
-			t.Parallel()
+		newRig(t).run(status, func(rig *testRig) {
+			rig.Parallel()
 			backend := staysSilent
 			if status == "403" {
 				backend = func(w *wire, _ message) { w.send(response(403, length(0))); w.rest() }
 			}
-			opts, e := sitehttp.Options{}, api(t.backend(backend).addr)
+			opts, e := sitehttp.Options{}, api(rig.backend(backend).addr)
 			change(&opts, &e)
-			p := t.proxy(opts, e)
+			p := rig.proxy(opts, e)
 			for _, request := range []string{upload("POST", body), upload("POST", body, "Connection: close"), inOneChunk(body)} {
 				w := p.dial()
 				w.Conn.(*net.TCPConn).SetWriteBuffer(64 << 10)
 				_, err := io.WriteString(w, request)
-				require.NoError(t, err)
-				t.expect(w.read(), message{"status": status})
+				require.NoError(rig, err)
+				rig.expect(w.read(), message{"status": status})
 				w.Close()
 			}
-			t.eventually("the connections are closed", func() bool { return p.InUse()[1] == 0 })
+			rig.eventually("the connections are closed", func() bool { return p.InUse()[1] == 0 })
 		})
 	}
 }
 
 // dialNarrowly returns a connection whose system takes little at a time, so that the end of a
 // response is still in the proxy's socket when the server closes that.
-func (t *rig) dialNarrowly(addr string) *wire {
-	w := t.dial(addr)
+func (rig *testRig) dialNarrowly(addr string) *wire {
+	w := rig.dial(addr)
 	w.Conn.(*net.TCPConn).SetReadBuffer(64 << 10)
 	return w
 }
@@ -75,51 +75,51 @@ func (l opaqueListener) Accept() (net.Conn, error) {
 func TestInputBehindARequestCutsNoResponse(t *testing.T) {
 	t.Parallel()
 	body := kilobytes(1 << 10)
-	start := func(t *rig) *proxy { return t.proxyTo(t.backend(replies(ok(body))).addr) }
+	start := func(rig *testRig) *proxy { return rig.proxyTo(rig.backend(replies(ok(body))).addr) }
 	for name, more := range map[string]string{"a blank line": "\r\n", "a request": get(), "an upload": upload("POST", kilobytes(40))} {
-		newRig(t).run(name+" during the response", func(t *rig) {
-			w := t.dialNarrowly(start(t).addr)
+		newRig(t).run(name+" during the response", func(rig *testRig) {
+			w := rig.dialNarrowly(start(rig).addr)
 			w.send(get("Connection: close"))
 			got := w.readHead()
 			w.send(more)
 			time.Sleep(50 * time.Millisecond)
-			t.expect(w.readBody(got), message{"body": body})
-			assert.Empty(t, w.rest())
+			rig.expect(w.readBody(got), message{"body": body})
+			assert.Empty(rig, w.rest())
 		})
-		newRig(t).run(name+" after the server has closed", func(t *rig) {
+		newRig(t).run(name+" after the server has closed", func(rig *testRig) {
 			if runtime.GOOS != "linux" {
-				t.Skip("only Linux says what a client has yet to receive")
+				rig.Skip("only Linux says what a client has yet to receive")
 			}
-			p := start(t)
-			w := t.dialNarrowly(p.addr)
+			p := start(rig)
+			w := rig.dialNarrowly(p.addr)
 			w.send(get("Connection: close"))
 			got := w.readHead()
 			first := take(w.in, len(body)/2)
 			time.Sleep(200 * time.Millisecond)
 			w.send(more)
-			assert.Len(t, first+w.rest(), len(body))
-			t.expect(got, message{"status": "200"})
+			assert.Len(rig, first+w.rest(), len(body))
+			rig.expect(got, message{"status": "200"})
 		})
 	}
-	newRig(t).run("a request during Drain", func(t *rig) {
-		p := start(t)
-		w := t.dialNarrowly(p.addr)
+	newRig(t).run("a request during Drain", func(rig *testRig) {
+		p := start(rig)
+		w := rig.dialNarrowly(p.addr)
 		w.send(get())
 		got := w.readHead()
-		drained := p.drain(t.patience)
+		drained := p.drain(rig.patience)
 		time.Sleep(1200 * time.Millisecond)
 		w.send(get())
-		t.expect(w.readBody(got), message{"body": body})
+		rig.expect(w.readBody(got), message{"body": body})
 		w.Close()
-		assert.NoError(t, receive(t, drained))
+		assert.NoError(rig, receive(rig, drained))
 	})
-	newRig(t).run("a connection that cannot be half closed ends without delay", func(t *rig) {
-		p, l := t.proxyTo(t.named("abc")), t.listen()
+	newRig(t).run("a connection that cannot be half closed ends without delay", func(rig *testRig) {
+		p, l := rig.proxyTo(rig.named("abc")), rig.listen()
 		go p.server.Serve(p.Listener(opaqueListener{l}))
-		w := t.dial(l.Addr().String())
-		t.expect(w.do(get("Connection: close")), message{"body": "abc"})
+		w := rig.dial(l.Addr().String())
+		rig.expect(w.do(get("Connection: close")), message{"body": "abc"})
 		w.SetDeadline(time.Now().Add(4 * time.Second)) // less than a connection may linger
-		assert.Empty(t, w.rest())
+		assert.Empty(rig, w.rest())
 	})
 }
 
@@ -127,20 +127,20 @@ func TestFailureTakesNothingThatWasSent(t *testing.T) {
 	t.Parallel()
 	body := kilobytes(1 << 10)
 	begun := response(200, length(2*len(body))) + body
-	newRig(t).run("of its own response", func(t *rig) {
-		p := t.proxyTo(t.backend(closesAfter(begun)).addr)
-		w := t.dialNarrowly(p.addr)
+	newRig(t).run("of its own response", func(rig *testRig) {
+		p := rig.proxyTo(rig.backend(closesAfter(begun)).addr)
+		w := rig.dialNarrowly(p.addr)
 		w.send(get())
 		time.Sleep(100 * time.Millisecond)
-		t.expect(w.read(), message{"body": body, "end": "broken"})
+		rig.expect(w.read(), message{"body": body, "end": "broken"})
 	})
-	newRig(t).run("of the response before it", func(t *rig) {
-		p := t.proxyTo(t.backend(inTurn(replies(ok(body)), closesAfter(response(200, chunked)))).addr)
-		w := t.dialNarrowly(p.addr)
+	newRig(t).run("of the response before it", func(rig *testRig) {
+		p := rig.proxyTo(rig.backend(inTurn(replies(ok(body)), closesAfter(response(200, chunked)))).addr)
+		w := rig.dialNarrowly(p.addr)
 		w.send(get() + get())
 		time.Sleep(100 * time.Millisecond)
-		t.expect(w.read(), message{"body": body})
-		t.expect(w.read(), message{"end": "broken"})
+		rig.expect(w.read(), message{"body": body})
+		rig.expect(w.read(), message{"end": "broken"})
 	})
 }
 
@@ -193,9 +193,9 @@ func TestIncompleteResponsesAreVisiblyCut(t *testing.T) {
 			if cause.stalls && way.secure {
 				continue // crypto/tls takes five seconds to close; see TestStalledHTTP10ClientOverTLS
 			}
-			newRig(t).run(cause.name+"/"+way.name, func(t *rig) {
-				p, l := t.proxy(cause.opts, api(t.backend(cause.backend).addr)), t.listen()
-				w := t.dial(l.Addr().String())
+			newRig(t).run(cause.name+"/"+way.name, func(rig *testRig) {
+				p, l := rig.proxy(cause.opts, api(rig.backend(cause.backend).addr)), rig.listen()
+				w := rig.dial(l.Addr().String())
 				if way.listener {
 					l = p.Listener(l)
 				}
@@ -208,18 +208,18 @@ func TestIncompleteResponsesAreVisiblyCut(t *testing.T) {
 				go p.server.Serve(l)
 				w.send(head("GET /api "+way.proto, "Host: site.test"))
 				got := w.readHead()
-				t.expect(got, message{"status": "200"})
+				rig.expect(got, message{"status": "200"})
 				if cause.drains {
-					assert.ErrorIs(t, receive(t, p.drain(time.Millisecond)), context.DeadlineExceeded)
+					assert.ErrorIs(rig, receive(rig, p.drain(time.Millisecond)), context.DeadlineExceeded)
 				}
-				receive(t, p.records)
+				receive(rig, p.records)
 				if way.proto == "HTTP/1.0" || cause.stalls {
 					_, err := io.Copy(io.Discard, w.in)
-					assert.ErrorIs(t, err, syscall.ECONNRESET)
+					assert.ErrorIs(rig, err, syscall.ECONNRESET)
 				} else {
-					t.expect(w.readBody(got), message{"body": "abc", "end": "broken"})
+					rig.expect(w.readBody(got), message{"body": "abc", "end": "broken"})
 				}
-				t.eventually("the connection is given back", func() bool { return p.InUse()[1] == 0 })
+				rig.eventually("the connection is given back", func() bool { return p.InUse()[1] == 0 })
 			})
 		}
 	}

@@ -76,7 +76,7 @@ func (p *proxy) checkEchoes(n, rounds int) (wait func()) {
 	return p.clients(n, func(i int, w *wire) {
 		for j := range rounds {
 			text := strings.Repeat(fmt.Sprintf("%d.%d,", i, j), 1+j%7*300)
-			if !p.t.expect(w.do(echoed(j, text)), message{"body": text}) {
+			if !p.rig.expect(w.do(echoed(j, text)), message{"body": text}) {
 				return
 			}
 		}
@@ -85,11 +85,11 @@ func (p *proxy) checkEchoes(n, rounds int) (wait func()) {
 
 func TestThousandClients(t *testing.T) {
 	n := scaled(1000)
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		// Each round needs all connections at once, and then leaves them all idle.
 		var arrived atomic.Int32
 		full := []chan bool{make(chan bool), make(chan bool), make(chan bool)}
-		b := t.backend(func(w *wire, r message) {
+		b := rig.backend(func(w *wire, r message) {
 			i := int(arrived.Add(1)) - 1
 			if i%n == n-1 {
 				close(full[i/n])
@@ -98,20 +98,20 @@ func TestThousandClients(t *testing.T) {
 			echoes(w, r)
 		})
 		opts := sitehttp.Options{MaxConnAge: time.Hour}
-		opts.Timeouts.Connect = t.patience
-		p := t.proxy(opts, api(b.addr))
+		opts.Timeouts.Connect = rig.patience
+		p := rig.proxy(opts, api(b.addr))
 		for range full {
 			p.clients(n, func(i int, w *wire) {
-				t.expect(w.do(get("X-Id: "+strconv.Itoa(i))), message{"body": strconv.Itoa(i)})
+				rig.expect(w.do(get("X-Id: "+strconv.Itoa(i))), message{"body": strconv.Itoa(i)})
 			})()
 		}
-		assert.InDelta(t, n, b.conns.Load(), float64(n/10), "connections to the backend")
+		assert.InDelta(rig, n, b.conns.Load(), float64(n/10), "connections to the backend")
 	})
 }
 
 func TestResponsesStayWithTheirClients(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		p, rounds := t.proxyTo(t.backend(echoes).addr), scaled(100)
+	bothPaths(t, func(rig *testRig) {
+		p, rounds := rig.proxyTo(rig.backend(echoes).addr), scaled(100)
 		stayers := p.checkEchoes(16, rounds)
 		for j := range rounds {
 			p.clients(8, func(i int, w *wire) {
@@ -124,47 +124,47 @@ func TestResponsesStayWithTheirClients(t *testing.T) {
 }
 
 func TestSwap(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		a := t.backend(replies(ok("a")))
-		e := api(a.addr, t.named("b"))
+	bothPaths(t, func(rig *testRig) {
+		a := rig.backend(replies(ok("a")))
+		e := api(a.addr, rig.named("b"))
 		e.Backends[0].Weight = 9
 
-		t.run("before every request", func(t *rig) {
-			p := t.proxy(sitehttp.Options{}, e)
+		rig.run("before every request", func(rig *testRig) {
+			p := rig.proxy(sitehttp.Options{}, e)
 			w, order := p.dial(), ""
 			for range 30 {
-				p.Swap(t.site(e))
+				p.Swap(rig.site(e))
 				order += w.do(get())["body"]
 			}
-			assert.Regexp(t, "^a*ba{9}ba{9}ba*$", order)
-			assert.Less(t, int(a.conns.Load()), 10, "connections survive a swap")
+			assert.Regexp(rig, "^a*ba{9}ba{9}ba*$", order)
+			assert.Less(rig, int(a.conns.Load()), 10, "connections survive a swap")
 		})
-		t.run("endpoints stay balanced", func(t *rig) {
-			p, order := t.proxy(sitehttp.Options{Endpoints: endpoints(a.addr, t.named("b"))}), ""
+		rig.run("endpoints stay balanced", func(rig *testRig) {
+			p, order := rig.proxy(sitehttp.Options{Endpoints: endpoints(a.addr, rig.named("b"))}), ""
 			for range 50 {
-				p.Swap(t.site(api(a.addr)))
+				p.Swap(rig.site(api(a.addr)))
 				order += p.do(get())["body"]
 			}
-			assert.Regexp(t, "ab|ba", order)
+			assert.Regexp(rig, "ab|ba", order)
 		})
-		t.run("under load", func(t *rig) {
-			p, rounds := t.proxy(sitehttp.Options{}, e), 20
+		rig.run("under load", func(rig *testRig) {
+			p, rounds := rig.proxy(sitehttp.Options{}, e), 20
 			a.requests.Store(0)
 			p.clients(64, func(i int, w *wire) {
-				for j := 0; j < rounds && t.expect(w.do(post()), message{"status": "200"}); j++ {
+				for j := 0; j < rounds && rig.expect(w.do(post()), message{"status": "200"}); j++ {
 					if i < 2 {
-						p.Swap(t.site(e))
+						p.Swap(rig.site(e))
 					}
 				}
 			})()
-			assert.EqualValues(t, 64*rounds*9/10, a.requests.Load())
+			assert.EqualValues(rig, 64*rounds*9/10, a.requests.Load())
 		})
-		t.run("a request outlives its route", func(t *rig) {
-			p, client, upstream := t.begin(get())
+		rig.run("a request outlives its route", func(rig *testRig) {
+			p, client, upstream := rig.begin(get())
 			p.Swap(nil)
-			t.expect(p.do(get()), message{"status": "404"})
+			rig.expect(p.do(get()), message{"status": "404"})
 			upstream.send(ok("", "Location: /v2/y"))
-			t.expect(client.read(), message{"Location": "/api/y"})
+			rig.expect(client.read(), message{"Location": "/api/y"})
 		})
 	})
 }
@@ -173,7 +173,7 @@ func TestSwap(t *testing.T) {
 func (p *proxy) drain(grace time.Duration) <-chan error {
 	result := make(chan error, 1)
 	go func() {
-		ctx, cancel := context.WithTimeout(p.t.Context(), grace)
+		ctx, cancel := context.WithTimeout(p.rig.Context(), grace)
 		defer cancel()
 		result <- p.Drain(ctx, p.server)
 	}()
@@ -182,85 +182,85 @@ func (p *proxy) drain(grace time.Duration) <-chan error {
 
 func TestDrain(t *testing.T) {
 	t.Parallel()
-	bothPaths(t, func(t *rig) {
-		t.run("64 kept connections and a WebSocket", func(t *rig) {
-			b := t.backend(echoes)
-			p := t.proxyTo(b.addr)
+	bothPaths(t, func(rig *testRig) {
+		rig.run("64 kept connections and a WebSocket", func(rig *testRig) {
+			b := rig.backend(echoes)
+			p := rig.proxyTo(b.addr)
 			socket := p.dial()
-			t.expect(socket.do(get(webSocket)), message{"status": "101"})
+			rig.expect(socket.do(get(webSocket)), message{"status": "101"})
 			wait := p.clients(64, func(i int, w *wire) {
 				for previous := time.Now(); ; {
 					sent := time.Now()
 					got := w.do(echoed(i, "abc"))
 					if got["status"] == "" && time.Since(previous) >= time.Second {
-						t.Log("the machine stalled a client for the whole second of notice")
+						rig.Log("the machine stalled a client for the whole second of notice")
 						return
 					}
 					previous = sent
-					if !t.expect(got, message{"body": "abc"}) || got["Connection"] == "close" {
+					if !rig.expect(got, message{"body": "abc"}) || got["Connection"] == "close" {
 						return
 					}
 				}
 			})
-			t.eventually("all are accepted and busy", func() bool { return b.requests.Load() > 256 && p.InUse()[1] == 65 })
+			rig.eventually("all are accepted and busy", func() bool { return b.requests.Load() > 256 && p.InUse()[1] == 65 })
 			shutDown := make(chan bool, 2)
 			p.server.RegisterOnShutdown(func() { shutDown <- true })
-			drained := p.drain(t.patience)
+			drained := p.drain(rig.patience)
 			wait()
 
-			receive(t, shutDown)
+			receive(rig, shutDown)
 			socket.send("ping")
-			t.arrives(socket.in, "ping")
-			require.Empty(t, drained)
+			rig.arrives(socket.in, "ping")
+			require.Empty(rig, drained)
 			socket.Close()
-			assert.NoError(t, receive(t, drained))
-			t.eventually("backend connections are closed", func() bool { return t.transport || b.open.Load() == 0 })
+			assert.NoError(rig, receive(rig, drained))
+			rig.eventually("backend connections are closed", func() bool { return rig.transport || b.open.Load() == 0 })
 		})
-		t.simulate("waits for a request", func(t *rig) {
-			p, client, upstream := t.begin(get())
+		rig.simulate("waits for a request", func(rig *testRig) {
+			p, client, upstream := rig.begin(get())
 			drained := p.drain(time.Minute)
 			time.Sleep(30 * time.Second)
-			require.Empty(t, drained)
-			_, err := t.dialContext(t.Context(), "tcp", p.addr)
-			assert.ErrorIs(t, err, errRefused)
+			require.Empty(rig, drained)
+			_, err := rig.dialContext(rig.Context(), "tcp", p.addr)
+			assert.ErrorIs(rig, err, errRefused)
 			upstream.send(ok("abc"))
-			t.expect(client.read(), message{"body": "abc", "Connection": "close"})
-			assert.NoError(t, receive(t, drained))
+			rig.expect(client.read(), message{"body": "abc", "Connection": "close"})
+			assert.NoError(rig, receive(rig, drained))
 		})
 		for _, tt := range []struct{ name, request, response string }{
 			{"WebSocket", get(webSocket), response(101, webSocket)},
 			{"stream", get(), response(200, chunked)},
 		} {
-			t.simulate("cuts a "+tt.name+" after the grace period", func(t *rig) {
-				p, client, upstream := t.begin(tt.request)
+			rig.simulate("cuts a "+tt.name+" after the grace period", func(rig *testRig) {
+				p, client, upstream := rig.begin(tt.request)
 				upstream.send(tt.response)
 				client.readHead()
 				drained, start := p.drain(20*time.Second), time.Now()
-				assert.Empty(t, client.rest())
-				assert.Equal(t, 20*time.Second, time.Since(start))
-				assert.Empty(t, upstream.rest())
-				assert.ErrorIs(t, receive(t, drained), context.DeadlineExceeded)
+				assert.Empty(rig, client.rest())
+				assert.Equal(rig, 20*time.Second, time.Since(start))
+				assert.Empty(rig, upstream.rest())
+				assert.ErrorIs(rig, receive(rig, drained), context.DeadlineExceeded)
 			})
 		}
-		t.simulate("still completes a WebSocket handshake", func(t *rig) {
-			p := t.proxyTo(t.backend(echoes).addr)
+		rig.simulate("still completes a WebSocket handshake", func(rig *testRig) {
+			p := rig.proxyTo(rig.backend(echoes).addr)
 			w := p.dial()
 			p.drain(time.Minute)
 			time.Sleep(time.Millisecond)
-			t.expect(w.do(get(webSocket)), message{"status": "101", "Connection": "Upgrade"})
+			rig.expect(w.do(get(webSocket)), message{"status": "101", "Connection": "Upgrade"})
 		})
 	})
 }
 
 func TestIdleBackendConnectionsAreClosed(t *testing.T) {
-	newRig(t).simulate("without further requests", func(t *rig) {
-		b := t.backend(echoes)
-		p := t.proxyTo(b.addr)
+	newRig(t).simulate("without further requests", func(rig *testRig) {
+		b := rig.backend(echoes)
+		p := rig.proxyTo(b.addr)
 		for form := range 3 {
-			t.expect(p.do(echoed(form, "abc")), message{"body": "abc"})
+			rig.expect(p.do(echoed(form, "abc")), message{"body": "abc"})
 		}
 		time.Sleep(2 * time.Minute)
-		assert.Zero(t, b.open.Load())
+		assert.Zero(rig, b.open.Load())
 	})
 }
 
@@ -286,24 +286,24 @@ func TestLargeBodies(t *testing.T) {
 		return hash.Sum32(), heap
 	}
 	want, _ := consume(noise(size))
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for name, contentLength := range map[string]int{"length": size, "chunks": -1} {
-			t.run(name, func(t *rig) {
+			rig.run(name, func(rig *testRig) {
 				before := liveHeap()
 				check := func(direction string, body io.Reader) {
 					sum, heap := consume(body)
-					assert.Equal(t, want, sum, direction)
-					assert.Less(t, heap-before, 2<<20, direction)
+					assert.Equal(rig, want, sum, direction)
+					assert.Less(rig, heap-before, 2<<20, direction)
 				}
-				p := t.proxyTo(t.server(func(w http.ResponseWriter, r *http.Request) {
-					assert.EqualValues(t, contentLength, r.ContentLength)
+				p := rig.proxyTo(rig.server(func(w http.ResponseWriter, r *http.Request) {
+					assert.EqualValues(rig, contentLength, r.ContentLength)
 					check("upload", r.Body)
 					w.Header()["Content-Length"] = r.Header["Content-Length"]
 					io.Copy(w, noise(size))
 				}))
 				r := p.newRequest("POST", noise(size))
 				r.ContentLength = int64(contentLength)
-				check("download", t.roundTrip(t.newTransport(), r).Body)
+				check("download", rig.roundTrip(rig.newTransport(), r).Body)
 			})
 		}
 	})
@@ -311,18 +311,18 @@ func TestLargeBodies(t *testing.T) {
 
 func TestMultipartUpload(t *testing.T) {
 	form := head("--b", `content-disposition: form-data;name=a;filename="a"`) + kilobytes(scaled(20<<10)) + "\r\n--b--\r\n"
-	bothPaths(t, func(t *rig) {
-		p := t.proxyTo(t.backend(echoes).addr)
-		t.expect(p.do(upload("POST", form, "Content-Type: multipart/form-data; boundary=b")), message{"body": form})
+	bothPaths(t, func(rig *testRig) {
+		p := rig.proxyTo(rig.backend(echoes).addr)
+		rig.expect(p.do(upload("POST", form, "Content-Type: multipart/form-data; boundary=b")), message{"body": form})
 	})
 }
 
 func TestSlowReaders(t *testing.T) {
 	const size = 100 << 20
 	piece, readers := make([]byte, 64<<10), scaled(20)
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		stalled := make(chan error, readers)
-		p := t.proxyTo(t.backend(func(w *wire, _ message) {
+		p := rig.proxyTo(rig.backend(func(w *wire, _ message) {
 			w.send(response(200, length(size)))
 			var err error
 			for sent := 0; sent < size && err == nil; sent += len(piece) {
@@ -336,8 +336,8 @@ func TestSlowReaders(t *testing.T) {
 			p.dial().send(get())
 		}
 		for range readers {
-			assert.ErrorIs(t, receive(t, stalled), os.ErrDeadlineExceeded, "the backend has to wait for the client")
+			assert.ErrorIs(rig, receive(rig, stalled), os.ErrDeadlineExceeded, "the backend has to wait for the client")
 		}
-		assert.Less(t, (liveHeap()-before)/readers, 256<<10, "bytes for each reader")
+		assert.Less(rig, (liveHeap()-before)/readers, 256<<10, "bytes for each reader")
 	})
 }

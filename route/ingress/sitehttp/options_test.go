@@ -41,26 +41,26 @@ func TestZeroValues(t *testing.T) {
 }
 
 func TestEndpoints(t *testing.T) {
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		var services sync.Map
-		p := t.proxy(sitehttp.Options{Endpoints: func(b *ingress.Backend) []string {
+		p := rig.proxy(sitehttp.Options{Endpoints: func(b *ingress.Backend) []string {
 			addrs, _ := services.LoadOrStore(b.Service.Name, []string{})
 			return addrs.([]string)
-		}}, api(t.down(), t.down()))
-		assert.Equal(t, map[string]int{"503": 2}, p.tally(2, get()))
+		}}, api(rig.down(), rig.down()))
+		assert.Equal(rig, map[string]int{"503": 2}, p.tally(2, get()))
 
-		services.Store("api-0", []string{t.named("a"), t.named("b")})
-		services.Store("api-1", []string{t.named("c"), t.named("d")})
-		assert.Equal(t, map[string]int{"a": 2, "b": 2, "c": 2, "d": 2}, p.tally(8, get()))
+		services.Store("api-0", []string{rig.named("a"), rig.named("b")})
+		services.Store("api-1", []string{rig.named("c"), rig.named("d")})
+		assert.Equal(rig, map[string]int{"a": 2, "b": 2, "c": 2, "d": 2}, p.tally(8, get()))
 	})
 }
 
 func TestBackendAddressesAreMappedBack(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		b := t.backend(func(w *wire, r message) { w.send(ok("", "Location: http://"+r["X-To"]+"/v2/y")) })
-		p := t.proxy(sitehttp.Options{Endpoints: endpoints(b.addr)}, api("api.test:8080"))
+	bothPaths(t, func(rig *testRig) {
+		b := rig.backend(func(w *wire, r message) { w.send(ok("", "Location: http://"+r["X-To"]+"/v2/y")) })
+		p := rig.proxy(sitehttp.Options{Endpoints: endpoints(b.addr)}, api("api.test:8080"))
 		for _, host := range []string{b.addr, "api.test:8080", "site.test"} {
-			t.expect(p.do(get("X-To: "+host)), message{"Location": "http://site.test/api/y"})
+			rig.expect(p.do(get("X-To: "+host)), message{"Location": "http://site.test/api/y"})
 		}
 	})
 }
@@ -125,85 +125,85 @@ func TestMiddleware(t *testing.T) {
 			return 0
 		}),
 	}
-	bothPaths(t, func(t *rig) {
-		t.run("refuses", func(t *rig) {
-			b := t.backend(echoes)
+	bothPaths(t, func(rig *testRig) {
+		rig.run("refuses", func(rig *testRig) {
+			b := rig.backend(echoes)
 			e := api(b.addr)
 			e.ResponseHeaders = []ingress.HeaderOp{{Op: ingress.AddHeader, Name: "A", Value: "1"}}
-			p := t.proxy(guard, e)
-			t.expect(p.do(get()), message{"status": "401", "A": "1"})
-			assert.Equal(t, 401, receive(t, p.records).Status)
-			assert.Zero(t, b.conns.Load())
-			t.expect(p.do(get("Authorization: a")), message{"status": "200", "A": "1"})
+			p := rig.proxy(guard, e)
+			rig.expect(p.do(get()), message{"status": "401", "A": "1"})
+			assert.Equal(rig, 401, receive(rig, p.records).Status)
+			assert.Zero(rig, b.conns.Load())
+			rig.expect(p.do(get("Authorization: a")), message{"status": "200", "A": "1"})
 		})
-		t.run("changes headers", func(t *rig) {
-			addr, seen := t.recorder(response(103) + ok("", "Set-Cookie: backend=1"))
-			got := t.proxy(guard, api(addr)).do(get("Authorization: a", "Connection: X-Forwarded-User", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: https"))
-			t.expect(got, message{"Set-Cookie": "guard=1; Path=/v2 | backend=1"})
-			t.expect(receive(t, seen), message{"Authorization": "", "X-Forwarded-User": "192.0.2.1 https://site.test/api/x"})
+		rig.run("changes headers", func(rig *testRig) {
+			addr, seen := rig.recorder(response(103) + ok("", "Set-Cookie: backend=1"))
+			got := rig.proxy(guard, api(addr)).do(get("Authorization: a", "Connection: X-Forwarded-User", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: https"))
+			rig.expect(got, message{"Set-Cookie": "guard=1; Path=/v2 | backend=1"})
+			rig.expect(receive(rig, seen), message{"Authorization": "", "X-Forwarded-User": "192.0.2.1 https://site.test/api/x"})
 		})
-		t.run("lets a WebSocket through", func(t *rig) {
-			w := t.proxy(guard, api(t.backend(echoes).addr)).dial()
-			t.expect(w.do(get("Authorization: a", webSocket)+"ping"), message{"status": "101", "Set-Cookie": "guard=1; Path=/v2"})
-			t.arrives(w.in, "ping")
+		rig.run("lets a WebSocket through", func(rig *testRig) {
+			w := rig.proxy(guard, api(rig.backend(echoes).addr)).dial()
+			rig.expect(w.do(get("Authorization: a", webSocket)+"ping"), message{"status": "101", "Set-Cookie": "guard=1; Path=/v2"})
+			rig.arrives(w.in, "ping")
 		})
-		t.run("comes after redirects and preflights", func(t *rig) {
-			redirect, cors := api(), api(t.down())
+		rig.run("comes after redirects and preflights", func(rig *testRig) {
+			redirect, cors := api(), api(rig.down())
 			redirect.Redirect = &ingress.Redirect{Location: "/new"}
 			cors.CORS = &ingress.CORS{AllowOrigins: []string{"*"}, AnyOptions: true, PreflightStatus: 204}
-			t.expect(t.proxy(guard, redirect).do(get()), message{"status": "302"})
-			t.expect(t.proxy(guard, cors).do(request("OPTIONS /api", "Origin: https://app.test")), message{"status": "204"})
+			rig.expect(rig.proxy(guard, redirect).do(get()), message{"status": "302"})
+			rig.expect(rig.proxy(guard, cors).do(request("OPTIONS /api", "Origin: https://app.test")), message{"status": "204"})
 		})
-		t.run("sees no forged headers", func(t *rig) {
-			p := t.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
-				assert.NotContains(t, fmt.Sprint(r.Header), "forged")
+		rig.run("sees no forged headers", func(rig *testRig) {
+			p := rig.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
+				assert.NotContains(rig, fmt.Sprint(r.Header), "forged")
 				return http.StatusForbidden
-			})}, api(t.down()))
-			t.expect(p.do(get("X-Real-IP: forged", "Connection: A", "A: forged")), message{"status": "403"})
+			})}, api(rig.down()))
+			rig.expect(p.do(get("X-Real-IP: forged", "Connection: A", "A: forged")), message{"status": "403"})
 		})
-		t.run("replaces the body", func(t *rig) {
-			p := t.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
+		rig.run("replaces the body", func(rig *testRig) {
+			p := rig.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
 				r.Body, r.ContentLength = io.NopCloser(strings.NewReader("longer")), 6
 				r.Header.Set("Content-Length", "6")
 				return 0
-			})}, api(t.backend(echoes).addr))
-			t.expect(p.do(upload("POST", "abc")), message{"body": "longer"})
+			})}, api(rig.backend(echoes).addr))
+			rig.expect(p.do(upload("POST", "abc")), message{"body": "longer"})
 		})
-		t.run("replaces the body but not its length", func(t *rig) {
-			b := t.backend(echoes)
-			p := t.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
+		rig.run("replaces the body but not its length", func(rig *testRig) {
+			b := rig.backend(echoes)
+			p := rig.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
 				r.Body = io.NopCloser(strings.NewReader("longer"))
 				return 0
 			})}, api(b.addr))
-			t.expect(p.do(upload("POST", "abc")), message{"status": "500"})
-			assert.ErrorContains(t, receive(t, p.records).Err, "ContentLength")
-			assert.Zero(t, b.conns.Load())
+			rig.expect(p.do(upload("POST", "abc")), message{"status": "500"})
+			assert.ErrorContains(rig, receive(rig, p.records).Err, "ContentLength")
+			assert.Zero(rig, b.conns.Load())
 		})
-		t.run("leaves the client's body unread", func(t *rig) {
-			w := t.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
+		rig.run("leaves the client's body unread", func(rig *testRig) {
+			w := rig.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
 				r.Body, r.ContentLength = io.NopCloser(io.LimitReader(r.Body, 4)), -1
 				return 0
-			})}, api(t.backend(echoes).addr)).dial()
-			t.expect(w.do(upload("POST", "abc")), message{"body": "abc", "Connection": ""})
-			t.expect(w.do(upload("POST", "abcdef")), message{"body": "abcd", "Connection": "close"})
+			})}, api(rig.backend(echoes).addr)).dial()
+			rig.expect(w.do(upload("POST", "abc")), message{"body": "abc", "Connection": ""})
+			rig.expect(w.do(upload("POST", "abcdef")), message{"body": "abcd", "Connection": "close"})
 		})
-		t.run("cannot split a request", func(t *rig) {
-			b := t.backend(echoes)
-			p := t.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
+		rig.run("cannot split a request", func(rig *testRig) {
+			b := rig.backend(echoes)
+			p := rig.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
 				r.Header.Set(r.FormValue("name"), r.FormValue("value"))
 				return 0
 			})}, api(b.addr))
 			for _, query := range []string{"name=a&value=1%0D%0AX-Id:+split", "name=a:1%0D%0AX-Id&value=split"} {
-				assert.NotEqual(t, "split", p.do(request("GET /api?" + query))["body"])
+				assert.NotEqual(rig, "split", p.do(request("GET /api?" + query))["body"])
 			}
 		})
-		t.run("returns before the handler that it wraps", func(t *rig) {
-			b := t.backend(staysSilent)
-			p := t.proxy(sitehttp.Options{Middleware: func(_ *site.Route, next http.Handler) http.Handler {
+		rig.run("returns before the handler that it wraps", func(rig *testRig) {
+			b := rig.backend(staysSilent)
+			p := rig.proxy(sitehttp.Options{Middleware: func(_ *site.Route, next http.Handler) http.Handler {
 				return http.TimeoutHandler(next, time.Millisecond, "")
 			}}, api(b.addr))
 			for range 20 {
-				assert.Regexp(t, "50[34]", p.do(get())["status"])
+				assert.Regexp(rig, "50[34]", p.do(get())["status"])
 			}
 		})
 	})
@@ -213,27 +213,27 @@ func TestMiddleware(t *testing.T) {
 			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { next.ServeHTTP(w, r.WithContext(t.Context())) })
 		},
 	} {
-		newRig(t).run(name, func(t *rig) {
-			t.expect(t.proxy(sitehttp.Options{Middleware: broken}, api(t.named("a"))).do(get()), message{"status": "500"})
+		newRig(t).run(name, func(rig *testRig) {
+			rig.expect(rig.proxy(sitehttp.Options{Middleware: broken}, api(rig.named("a"))).do(get()), message{"status": "500"})
 		})
 	}
-	newRig(t).run("is built once for each route", func(t *rig) {
+	newRig(t).run("is built once for each route", func(rig *testRig) {
 		var paths []string
-		e := api(t.named("a"))
-		p := t.proxy(sitehttp.Options{Middleware: func(r *site.Route, next http.Handler) http.Handler {
+		e := api(rig.named("a"))
+		p := rig.proxy(sitehttp.Options{Middleware: func(r *site.Route, next http.Handler) http.Handler {
 			paths = append(paths, r.Entry.Pattern.Path)
 			return next
 		}}, e)
 		e.Pattern.Path = "/"
-		p.Swap(t.site(e))
-		t.expect(p.do(get()), message{"body": "a"})
-		assert.Equal(t, []string{"/api", "/"}, paths)
+		p.Swap(rig.site(e))
+		rig.expect(p.do(get()), message{"body": "a"})
+		assert.Equal(rig, []string{"/api", "/"}, paths)
 	})
 }
 
 func TestErrorPage(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		slow, limited := api(t.backend(staysSilent).addr), api(t.down())
+	bothPaths(t, func(rig *testRig) {
+		slow, limited := api(rig.backend(staysSilent).addr), api(rig.down())
 		slow.Timeouts.Read, limited.MaxBodySize = time.Millisecond, 1
 		for _, tt := range []struct {
 			status, request string
@@ -244,54 +244,54 @@ func TestErrorPage(t *testing.T) {
 			{"404", request("GET /other"), api(), route.ErrNoRoute},
 			{"413", upload("POST", "abc"), limited, nil},
 			{"500", get(), api(), nil},
-			{"502", get(), api(t.down()), nil},
+			{"502", get(), api(rig.down()), nil},
 			{"504", get(), slow, nil},
 		} {
-			t.run(tt.status, func(t *rig) {
-				p := t.proxy(sitehttp.Options{ErrorPage: func(w http.ResponseWriter, _ *http.Request, status int, err error) {
-					if assert.Error(t, err) && tt.err != nil {
-						assert.ErrorIs(t, err, tt.err)
+			rig.run(tt.status, func(rig *testRig) {
+				p := rig.proxy(sitehttp.Options{ErrorPage: func(w http.ResponseWriter, _ *http.Request, status int, err error) {
+					if assert.Error(rig, err) && tt.err != nil {
+						assert.ErrorIs(rig, err, tt.err)
 					}
 					http.Error(w, "sorry", status)
 				}}, tt.entry)
-				t.expect(p.do(tt.request), message{"status": tt.status, "body": "sorry\n"})
-				assert.Error(t, receive(t, p.records).Err)
+				rig.expect(p.do(tt.request), message{"status": tt.status, "body": "sorry\n"})
+				assert.Error(rig, receive(rig, p.records).Err)
 
-				page := t.proxy(sitehttp.Options{}, tt.entry).do(tt.request)
-				t.expect(page, message{"status": tt.status})
-				assert.NotRegexp(t, `127\.0\.0\.1|shop`, page["body"], "the default page names nothing in the cluster")
+				page := rig.proxy(sitehttp.Options{}, tt.entry).do(tt.request)
+				rig.expect(page, message{"status": tt.status})
+				assert.NotRegexp(rig, `127\.0\.0\.1|shop`, page["body"], "the default page names nothing in the cluster")
 			})
 		}
-		t.run("has the route's headers", func(t *rig) {
-			e := api(t.down())
+		rig.run("has the route's headers", func(rig *testRig) {
+			e := api(rig.down())
 			e.ResponseHeaders = []ingress.HeaderOp{{Op: ingress.AddHeader, Name: "A", Value: "1"}}
-			t.expect(t.proxy(sitehttp.Options{}, e).do(get()), message{"status": "502", "A": "1"})
+			rig.expect(rig.proxy(sitehttp.Options{}, e).do(get()), message{"status": "502", "A": "1"})
 		})
 	})
 }
 
 func TestDone(t *testing.T) {
-	newRig(t).simulate("times", func(t *rig) {
-		slow := t.backend(func(w *wire, _ message) {
+	newRig(t).simulate("times", func(rig *testRig) {
+		slow := rig.backend(func(w *wire, _ message) {
 			time.Sleep(time.Second)
 			w.send(response(200, length(1)))
 			time.Sleep(2 * time.Second)
 			w.send("x")
 		})
-		p := t.proxy(sitehttp.Options{Endpoints: endpoints(t.backend(staysSilent).addr, slow.addr), Retry: ingress.Retry{OnTimeout: true}}, api("api:80"))
+		p := rig.proxy(sitehttp.Options{Endpoints: endpoints(rig.backend(staysSilent).addr, slow.addr), Retry: ingress.Retry{OnTimeout: true}}, api("api:80"))
 		p.do(get())
-		got := receive(t, p.records)
-		assert.Equal(t, []any{2, slow.addr, time.Second, 3 * time.Second, 63 * time.Second}, []any{got.Attempts, got.Endpoint, got.UpstreamHeader, got.UpstreamDuration, got.Duration})
+		got := receive(rig, p.records)
+		assert.Equal(rig, []any{2, slow.addr, time.Second, 3 * time.Second, 63 * time.Second}, []any{got.Attempts, got.Endpoint, got.UpstreamHeader, got.UpstreamDuration, got.Duration})
 	})
-	bothPaths(t, func(t *rig) {
-		e := api(t.named("hello"))
-		p, start := t.proxy(sitehttp.Options{}, e), time.Now()
+	bothPaths(t, func(rig *testRig) {
+		e := api(rig.named("hello"))
+		p, start := rig.proxy(sitehttp.Options{}, e), time.Now()
 		for _, request := range []string{upload("POST", "abc"), post(chunked) + chunk("abc") + lastChunk} {
 			p.do(request)
-			got := receive(t, p.records)
-			assert.Equal(t, e.Source, got.Route.Entry.Source)
-			assert.WithinRange(t, got.Start, start, time.Now().Add(-got.Duration))
-			assert.Equal(t, sitehttp.Record{
+			got := receive(rig, p.records)
+			assert.Equal(rig, e.Source, got.Route.Entry.Source)
+			assert.WithinRange(rig, got.Start, start, time.Now().Add(-got.Duration))
+			assert.Equal(rig, sitehttp.Record{
 				Client: sitehttp.Client{Addr: netip.MustParseAddr("127.0.0.1"), URL: rewrite.URL{Scheme: "http", Host: "site.test", Path: "/api/x"}},
 				Route:  got.Route, Backend: &e.Backends[0], Endpoint: e.Backends[0].Upstream,
 				Attempts: 1, Status: 200, BytesIn: 3, BytesOut: 5, Start: got.Start, Duration: got.Duration,
@@ -301,17 +301,17 @@ func TestDone(t *testing.T) {
 
 		// A record may be kept, and holds nothing of other requests.
 		page := p.do(request("GET /é"))["body"]
-		got := receive(t, p.records)
+		got := receive(rig, p.records)
 		p.do(request("GET /ü"))
-		assert.Equal(t, "/%C3%A9", got.Client.URL.Path)
-		assert.Equal(t, sitehttp.Record{
+		assert.Equal(rig, "/%C3%A9", got.Client.URL.Path)
+		assert.Equal(rig, sitehttp.Record{
 			Client: got.Client, Status: 404, Err: route.ErrNoRoute, BytesOut: int64(len(page)), Start: got.Start, Duration: got.Duration,
 		}, got)
 
-		t.simulate("duration", func(t *rig) {
-			p := t.proxyTo(t.backend(drips(time.Second, response(200, length(1)), "a")).addr)
+		rig.simulate("duration", func(rig *testRig) {
+			p := rig.proxyTo(rig.backend(drips(time.Second, response(200, length(1)), "a")).addr)
 			p.do(get())
-			assert.Equal(t, 2*time.Second, receive(t, p.records).Duration)
+			assert.Equal(rig, 2*time.Second, receive(rig, p.records).Duration)
 		})
 	})
 }
@@ -327,13 +327,13 @@ func TestStalledClients(t *testing.T) {
 		{"in a small body", post(length(3)) + "a", time.Hour, time.Hour, "^HTTP/1.1 400"},
 		{"in chunks", post(chunked) + chunk("a"), time.Hour, time.Hour, "^HTTP/1.1 400"},
 	} {
-		newRig(t).simulate(tt.name, func(t *rig) {
-			server := sitehttp.NewServer(t.proxyTo(t.backend(echoes).addr))
+		newRig(t).simulate(tt.name, func(rig *testRig) {
+			server := sitehttp.NewServer(rig.proxyTo(rig.backend(echoes).addr))
 			server.ReadTimeout = tt.readTimeout
-			w, start := t.dial(t.serve(server)), time.Now()
+			w, start := rig.dial(rig.serve(server)), time.Now()
 			w.send(tt.sent)
-			assert.Regexp(t, tt.response, w.rest())
-			assert.Equal(t, tt.after, time.Since(start))
+			assert.Regexp(rig, tt.response, w.rest())
+			assert.Equal(rig, tt.after, time.Since(start))
 		})
 	}
 }

@@ -26,7 +26,7 @@ import (
 
 // certificate returns httptest's certificate, which is valid for example.com and
 // 127.0.0.1, and a configuration that trusts it.
-func (t *rig) certificate() (certificate []tls.Certificate, trust *tls.Config) {
+func (rig *testRig) certificate() (certificate []tls.Certificate, trust *tls.Config) {
 	s := httptest.NewTLSServer(nil)
 	defer s.Close()
 	trust = &tls.Config{RootCAs: x509.NewCertPool()}
@@ -34,27 +34,27 @@ func (t *rig) certificate() (certificate []tls.Certificate, trust *tls.Config) {
 	return s.TLS.Certificates, trust
 }
 
-func (t *rig) tlsServer(s *http.Server) (addr string, trust *tls.Config) {
-	certificate, trust := t.certificate()
+func (rig *testRig) tlsServer(s *http.Server) (addr string, trust *tls.Config) {
+	certificate, trust := rig.certificate()
 	s.TLSConfig, s.ErrorLog = &tls.Config{Certificates: certificate}, log.New(io.Discard, "", 0)
-	l := t.listen()
+	l := rig.listen()
 	go s.ServeTLS(l, "", "")
-	t.Cleanup(func() { s.Close() })
+	rig.Cleanup(func() { s.Close() })
 	return l.Addr().String(), trust
 }
 
 func TestHTTP2Clients(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		addr, seen := t.recorder(response(200, chunked, "Connection: keep-alive") + chunk("hello") + head("0", "A: 1"))
-		p := t.proxyTo(addr)
-		tlsAddr, trust := t.tlsServer(sitehttp.NewServer(p))
-		secure := t.newTransport()
+	bothPaths(t, func(rig *testRig) {
+		addr, seen := rig.recorder(response(200, chunked, "Connection: keep-alive") + chunk("hello") + head("0", "A: 1"))
+		p := rig.proxyTo(addr)
+		tlsAddr, trust := rig.tlsServer(sitehttp.NewServer(p))
+		secure := rig.newTransport()
 		secure.TLSClientConfig, secure.ForceAttemptHTTP2 = trust, true
 
 		for _, via := range []struct {
 			scheme, addr, port string
 			client             *http.Transport
-		}{{"http", p.addr, "80", t.newH2CTransport()}, {"https", tlsAddr, "443", secure}} {
+		}{{"http", p.addr, "80", rig.newH2CTransport()}, {"https", tlsAddr, "443", secure}} {
 			for _, tt := range []struct {
 				method  string
 				body    io.Reader
@@ -69,14 +69,14 @@ func TestHTTP2Clients(t *testing.T) {
 				r := p.newRequest(tt.method, tt.body)
 				r.URL.Scheme, r.URL.Host, r.Trailer = via.scheme, via.addr, tt.trailer
 				r.Header.Set("Cookie", "a=1; b=2")
-				res := t.roundTrip(via.client, r)
-				assert.Equal(t, "HTTP/2.0", res.Proto)
-				assert.Equal(t, "hello", t.readAll(res.Body))
-				assert.Equal(t, "1", res.Trailer.Get("A"))
+				res := rig.roundTrip(via.client, r)
+				assert.Equal(rig, "HTTP/2.0", res.Proto)
+				assert.Equal(rig, "hello", rig.readAll(res.Body))
+				assert.Equal(rig, "1", res.Trailer.Get("A"))
 
-				got := receive(t, seen)
-				t.expect(got, tt.want)
-				t.expect(got, message{"target": "/v2/x", "Cookie": "a=1; b=2", "X-Forwarded-Proto": via.scheme, "X-Forwarded-Port": via.port})
+				got := receive(rig, seen)
+				rig.expect(got, tt.want)
+				rig.expect(got, message{"target": "/v2/x", "Cookie": "a=1; b=2", "X-Forwarded-Proto": via.scheme, "X-Forwarded-Port": via.port})
 			}
 		}
 	})
@@ -84,44 +84,44 @@ func TestHTTP2Clients(t *testing.T) {
 
 // The HTTP/2 server accepts text that would change the meaning of an HTTP/1 head.
 func TestRequestLineFromHTTP2(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		addr, seen := t.recorder(ok(""))
-		p := t.proxyTo(addr)
+	bothPaths(t, func(rig *testRig) {
+		addr, seen := rig.recorder(ok(""))
+		p := rig.proxyTo(addr)
 		r := httptest.NewRequest("GET", "http://site.test/api/x", nil)
 		r.Method, r.ProtoMajor, r.ProtoMinor = "GET /admin", 2, 0
 		w := httptest.NewRecorder()
 		p.ServeHTTP(w, r)
-		assert.Equal(t, 400, w.Code)
+		assert.Equal(rig, 400, w.Code)
 
 		r = p.newRequest("GET", nil)
 		r.URL.RawQuery = "a HTTP/1.0"
-		t.roundTrip(t.newH2CTransport(), r)
-		t.expect(receive(t, seen), message{"target": "/v2/x?a%20HTTP/1.0"})
+		rig.roundTrip(rig.newH2CTransport(), r)
+		rig.expect(receive(rig, seen), message{"target": "/v2/x?a%20HTTP/1.0"})
 	})
 }
 
 func TestH2CBackends(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		addr := t.server(func(w http.ResponseWriter, r *http.Request) {
+	bothPaths(t, func(rig *testRig) {
+		addr := rig.server(func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Trailer", "Grpc-Status")
-			fmt.Fprintln(w, r.Proto, r.Header.Get("Te"), t.readAll(r.Body))
+			fmt.Fprintln(w, r.Proto, r.Header.Get("Te"), rig.readAll(r.Body))
 			w.Header().Set("Grpc-Status", "0")
 		})
 		opts := sitehttp.Options{Endpoints: endpoints(addr)}
-		if t.transport {
-			opts.Transport = t.newH2CTransport()
+		if rig.transport {
+			opts.Transport = rig.newH2CTransport()
 		}
 		e := api(addr)
 		e.Backends[0].Protocol = ingress.HTTP2
 		const want = "HTTP/2.0 trailers abc\n"
-		for _, p := range []*proxy{t.proxy(opts, e), t.proxy(opts, t.annotated("backend-protocol", "GRPC")...)} {
-			t.expect(p.do(upload("POST", "abc", "TE: trailers")), message{"body": want, "trailer Grpc-Status": "0"})
+		for _, p := range []*proxy{rig.proxy(opts, e), rig.proxy(opts, rig.annotated("backend-protocol", "GRPC")...)} {
+			rig.expect(p.do(upload("POST", "abc", "TE: trailers")), message{"body": want, "trailer Grpc-Status": "0"})
 
 			r := p.newRequest("POST", strings.NewReader("abc"))
 			r.Header.Set("Te", "trailers")
-			res := t.roundTrip(t.newH2CTransport(), r)
-			assert.Equal(t, want, t.readAll(res.Body))
-			assert.Equal(t, "0", res.Trailer.Get("Grpc-Status"))
+			res := rig.roundTrip(rig.newH2CTransport(), r)
+			assert.Equal(rig, want, rig.readAll(res.Body))
+			assert.Equal(rig, "0", res.Trailer.Get("Grpc-Status"))
 		}
 	})
 }
@@ -214,23 +214,23 @@ func TestGuessedProtocolOverTLS(t *testing.T) {
 		"declared, but missing":   {[]string{"http/1.1"}, ingress.GRPC, message{"status": "502"}},
 		"declared, and second":    {[]string{"http/1.1", "h2"}, ingress.GRPC, message{"body": "HTTP/2.0"}},
 	} {
-		newRig(t).run(name, func(t *rig) {
-			certificate, trust := t.certificate()
-			l := t.listen()
+		newRig(t).run(name, func(rig *testRig) {
+			certificate, trust := rig.certificate()
+			l := rig.listen()
 			pod := &http.Server{
 				Handler:  http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.Proto) }),
 				ErrorLog: log.New(io.Discard, "", 0),
 			}
 			go pod.Serve(tls.NewListener(l, &tls.Config{Certificates: certificate, NextProtos: tt.known}))
-			t.Cleanup(func() { pod.Close() })
+			rig.Cleanup(func() { pod.Close() })
 
 			e := api(l.Addr().String())
 			e.Backends[0].Scheme, e.Backends[0].Protocol = "https", tt.declared
-			p := t.proxy(sitehttp.Options{TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil }}, e)
+			p := rig.proxy(sitehttp.Options{TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil }}, e)
 			for range 2 {
 				r := p.newRequest("POST", strings.NewReader("message"))
 				r.Header.Set("Content-Type", "application/grpc")
-				t.expect(messageOf(t.http2Client().RoundTrip(r)), tt.want)
+				rig.expect(messageOf(rig.http2Client().RoundTrip(r)), tt.want)
 			}
 		})
 	}

@@ -69,12 +69,12 @@ func TestForwardedRequests(t *testing.T) {
 		{"folded line", get("A: 1", " 2"), message{"A": "1 2"}},
 		{"bare LF line ends", "GET /api/x HTTP/1.1\nHost: site.test\nA: 1\n\n", message{"A": "1"}},
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, tt := range tests {
-			t.run(tt.name, func(t *rig) {
-				addr, seen := t.recorder(ok("hello"))
-				if t.expect(t.proxyTo(addr).do(tt.request), message{"status": "200", "body": "hello"}) {
-					t.expect(receive(t, seen), tt.want)
+			rig.run(tt.name, func(rig *testRig) {
+				addr, seen := rig.recorder(ok("hello"))
+				if rig.expect(rig.proxyTo(addr).do(tt.request), message{"status": "200", "body": "hello"}) {
+					rig.expect(receive(rig, seen), tt.want)
 				}
 			})
 		}
@@ -116,14 +116,14 @@ func TestRequestsThatAreNotForwarded(t *testing.T) {
 		{"gzip and chunked", post("Transfer-Encoding: gzip, chunked") + lastChunk, "501"},
 		{"xchunked", post("Transfer-Encoding: xchunked") + lastChunk, "501"},
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, tt := range tests {
-			t.run(tt.name, func(t *rig) {
-				addr, seen := t.recorder(ok("hello"))
-				w := t.proxyTo(addr).dial()
+			rig.run(tt.name, func(rig *testRig) {
+				addr, seen := rig.recorder(ok("hello"))
+				w := rig.proxyTo(addr).dial()
 				go w.send(tt.request)
-				t.expect(w.readHead(), message{"status": tt.status})
-				assert.Empty(t, seen)
+				rig.expect(w.readHead(), message{"status": tt.status})
+				assert.Empty(rig, seen)
 			})
 		}
 	})
@@ -149,16 +149,16 @@ func TestForwardingHeaders(t *testing.T) {
 		{"the last scheme counts", "127.0.0.0/8", get("X-Forwarded-Proto: https, http"), own},
 		{"invalid scheme", "127.0.0.0/8", get("X-Forwarded-Proto: gopher"), message{"X-Forwarded-Proto": "http"}},
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, tt := range tests {
-			t.run(tt.name, func(t *rig) {
+			rig.run(tt.name, func(rig *testRig) {
 				var opts sitehttp.Options
 				if tt.trusted != "" {
 					opts.TrustedProxies = []netip.Prefix{netip.MustParsePrefix(tt.trusted)}
 				}
-				addr, seen := t.recorder(ok(""))
-				if t.expect(t.proxy(opts, api(addr)).do(tt.request), message{"status": "200"}) {
-					t.expect(receive(t, seen), tt.want)
+				addr, seen := rig.recorder(ok(""))
+				if rig.expect(rig.proxy(opts, api(addr)).do(tt.request), message{"status": "200"}) {
+					rig.expect(receive(rig, seen), tt.want)
 				}
 			})
 		}
@@ -172,9 +172,9 @@ func TestForgedHeadersNeverPass(t *testing.T) {
 		X-Forwarded-Prefix X-Forwarded-Scheme X-Forwarded-Ssl X-Forwarded-Uri X-Forwarded-Client-Cert
 		X-Real-IP X-Original-URL X-Rewrite-URL Proxy x-forwarded-for X_Forwarded_For X-Forwarded_Host x_real_ip`)
 	forged := strings.Join(names, ": forged\r\n") + ": forged"
-	bothPaths(t, func(t *rig) {
-		addr, seen := t.recorder(ok(""))
-		p := t.proxyTo(addr)
+	bothPaths(t, func(rig *testRig) {
+		addr, seen := rig.recorder(ok(""))
+		p := rig.proxyTo(addr)
 		for _, request := range []string{
 			get(forged),
 			get(forged, webSocket),
@@ -183,8 +183,8 @@ func TestForgedHeadersNeverPass(t *testing.T) {
 			post(chunked, "Trailer: X-Sum") + chunk("abc") + head("0", forged),
 		} {
 			p.do(request)
-			for name, value := range receive(t, seen) {
-				assert.NotContains(t, value, "forged", name)
+			for name, value := range receive(rig, seen) {
+				assert.NotContains(rig, value, "forged", name)
 			}
 		}
 	})
@@ -192,65 +192,65 @@ func TestForgedHeadersNeverPass(t *testing.T) {
 
 func TestClientConnections(t *testing.T) {
 	hello := message{"status": "200", "body": "hello"}
-	bothPaths(t, func(t *rig) {
-		p := t.proxyTo(t.backend(replies(response(200, chunked) + chunk("hello") + lastChunk)).addr)
+	bothPaths(t, func(rig *testRig) {
+		p := rig.proxyTo(rig.backend(replies(response(200, chunked) + chunk("hello") + lastChunk)).addr)
 
-		t.run("Connection close", func(t *rig) {
+		rig.run("Connection close", func(rig *testRig) {
 			w := p.dial()
-			t.expect(w.do(get("Connection: close")), hello)
-			assert.Empty(t, w.rest())
+			rig.expect(w.do(get("Connection: close")), hello)
+			assert.Empty(rig, w.rest())
 		})
-		t.run("HTTP 1.0 gets no chunks", func(t *rig) {
+		rig.run("HTTP 1.0 gets no chunks", func(rig *testRig) {
 			w := p.dial()
-			t.expect(w.do(head("GET /api/x HTTP/1.0", "Host: site.test")), message{"body": "hello", "Transfer-Encoding": ""})
-			assert.Empty(t, w.rest())
+			rig.expect(w.do(head("GET /api/x HTTP/1.0", "Host: site.test")), message{"body": "hello", "Transfer-Encoding": ""})
+			assert.Empty(rig, w.rest())
 		})
-		t.run("byte by byte", func(t *rig) {
+		rig.run("byte by byte", func(rig *testRig) {
 			w := p.dial()
 			for _, c := range upload("POST", "abc") {
 				w.send(string(c))
 			}
-			t.expect(w.read(), hello)
+			rig.expect(w.read(), hello)
 		})
-		t.run("TLS on the plain port", func(t *rig) {
+		rig.run("TLS on the plain port", func(rig *testRig) {
 			err := tls.Client(p.dial(), &tls.Config{ServerName: "site.test"}).Handshake()
-			assert.ErrorAs(t, err, new(tls.RecordHeaderError))
+			assert.ErrorAs(rig, err, new(tls.RecordHeaderError))
 		})
-		t.run("an unread body is not a request", func(t *rig) {
+		rig.run("an unread body is not a request", func(rig *testRig) {
 			w := p.dial()
-			t.expect(w.do(request("POST /other", length(len(get())))+get()+request("GET /other", "Connection: close")), message{"status": "404"})
-			assert.NotContains(t, w.rest(), "hello")
+			rig.expect(w.do(request("POST /other", length(len(get())))+get()+request("GET /other", "Connection: close")), message{"status": "404"})
+			assert.NotContains(rig, w.rest(), "hello")
 		})
 		// net/http's server hides the header, so the body must not be taken for the
 		// next request (RFC 9112, section 6.1); see docs/differences.md.
 		for _, connection := range []string{"close", "keep-alive"} {
-			t.run("chunks in HTTP 1.0 with "+connection, func(t *rig) {
-				w := t.proxyTo(t.backend(echoes).addr).dial()
+			rig.run("chunks in HTTP 1.0 with "+connection, func(rig *testRig) {
+				w := rig.proxyTo(rig.backend(echoes).addr).dial()
 				got := w.do(head("POST /api/x HTTP/1.0", "Host: site.test", "Connection: "+connection, chunked) + chunk("abc") + lastChunk)
-				t.expect(got, message{"status": "200", "body": ""})
-				assert.Empty(t, w.rest())
+				rig.expect(got, message{"status": "200", "body": ""})
+				assert.Empty(rig, w.rest())
 			})
 		}
-		t.run("chunk extensions are dropped", func(t *rig) {
-			b := t.backend(func(w *wire, _ message) { w.send(ok(take(w.in, len(chunk("a")+lastChunk)))) })
-			t.expect(t.proxyTo(b.addr).do(post(chunked)+"1;x=y\r\na\r\n"+lastChunk), message{"body": chunk("a") + lastChunk})
+		rig.run("chunk extensions are dropped", func(rig *testRig) {
+			b := rig.backend(func(w *wire, _ message) { w.send(ok(take(w.in, len(chunk("a")+lastChunk)))) })
+			rig.expect(rig.proxyTo(b.addr).do(post(chunked)+"1;x=y\r\na\r\n"+lastChunk), message{"body": chunk("a") + lastChunk})
 		})
-		t.run("pipelining", func(t *rig) {
+		rig.run("pipelining", func(rig *testRig) {
 			arrived, release := make(chan bool), make(chan bool)
 			slow := func(w *wire, r message) { close(arrived); <-release; echoes(w, r) }
-			w := t.proxyTo(t.backend(inTurn(slow, echoes)).addr).dial()
+			w := rig.proxyTo(rig.backend(inTurn(slow, echoes)).addr).dial()
 			w.send(get("X-Id: 1") + upload("POST", "2"))
-			receive(t, arrived)
+			receive(rig, arrived)
 			w.send(get("X-Id: 3"))
 			close(release)
 			for _, id := range []string{"1", "2", "3"} {
-				t.expect(w.read(), message{"body": id})
+				rig.expect(w.read(), message{"body": id})
 			}
 		})
-		t.run("the header limit can be raised", func(t *rig) {
+		rig.run("the header limit can be raised", func(rig *testRig) {
 			server := sitehttp.NewServer(p)
 			server.MaxHeaderBytes = 1 << 20
-			t.expect(t.dial(t.serve(server)).do(get("A: "+kilobytes(900))), hello)
+			rig.expect(rig.dial(rig.serve(server)).do(get("A: "+kilobytes(900))), hello)
 		})
 	})
 }

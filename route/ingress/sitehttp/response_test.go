@@ -69,13 +69,13 @@ func TestResponses(t *testing.T) {
 		{"unrequested upgrade", get(), response(101, webSocket), badGateway},
 		{"upgrade to another protocol", get(webSocket), response(101, "Connection: Upgrade", "Upgrade: h2c"), badGateway},
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, tt := range tests {
-			t.run(tt.name, func(t *rig) {
-				w := t.proxyTo(t.backend(closesAfter(tt.response)).addr).dial()
-				if got := w.do(tt.request); t.expect(got, tt.want) && got["proto"] == "HTTP/1.1" {
+			rig.run(tt.name, func(rig *testRig) {
+				w := rig.proxyTo(rig.backend(closesAfter(tt.response)).addr).dial()
+				if got := w.do(tt.request); rig.expect(got, tt.want) && got["proto"] == "HTTP/1.1" {
 					// No byte may follow the response.
-					t.expect(w.do(request("GET /other")), message{"status": "404"})
+					rig.expect(w.do(request("GET /other")), message{"status": "404"})
 				}
 			})
 		}
@@ -98,7 +98,9 @@ func TestUnusualFraming(t *testing.T) {
 		"long trailer":              {response(200, chunked) + head("0", "A: "+kilobytes(5)), message{"trailer A": kilobytes(5)}},
 		"endless trailer":           {response(200, chunked) + head("0", "A: "+kilobytes(1100)), message{"end": "broken"}},
 	} {
-		newRig(t).run(name, func(t *rig) { t.expect(t.proxyTo(t.backend(closesAfter(tt.response)).addr).do(get()), tt.want) })
+		newRig(t).run(name, func(rig *testRig) {
+			rig.expect(rig.proxyTo(rig.backend(closesAfter(tt.response)).addr).do(get()), tt.want)
+		})
 	}
 	rig := newRig(t)
 	rig.transport = true
@@ -106,11 +108,11 @@ func TestUnusualFraming(t *testing.T) {
 }
 
 func TestCutResponseInHTTP10(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		p := t.proxyTo(t.backend(inTurn(closesAfter(response(200, chunked)+chunk("abc")), closesAfter(response(200)+"abc"))).addr)
+	bothPaths(t, func(rig *testRig) {
+		p := rig.proxyTo(rig.backend(inTurn(closesAfter(response(200, chunked)+chunk("abc")), closesAfter(response(200)+"abc"))).addr)
 		request := head("GET /api HTTP/1.0", "Host: site.test")
-		t.expect(p.do(request), message{"end": "broken"})
-		t.expect(p.do(request), message{"body": "abc"})
+		rig.expect(p.do(request), message{"end": "broken"})
+		rig.expect(p.do(request), message{"body": "abc"})
 	})
 }
 
@@ -122,13 +124,13 @@ func TestInterimResponsesRestartTheReadTimeout(t *testing.T) {
 			w.WriteHeader(http.StatusProcessing)
 		}
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, protocol := range []ingress.Protocol{ingress.HTTP1, ingress.HTTP2} {
-			t.simulate(string(protocol), func(t *rig) {
-				e := api(t.server(processing))
+			rig.simulate(string(protocol), func(rig *testRig) {
+				e := api(rig.server(processing))
 				e.Backends[0].Protocol, e.Timeouts.Read = protocol, 3*time.Second
 				for _, request := range []string{upload("POST", "abc"), inOneChunk("abc")} {
-					t.expect(t.proxy(sitehttp.Options{}, e).do(request), message{"status": "200", "interim": "102 | 102 | 102 | 102 | 102"})
+					rig.expect(rig.proxy(sitehttp.Options{}, e).do(request), message{"status": "200", "interim": "102 | 102 | 102 | 102 | 102"})
 				}
 			})
 		}
@@ -137,7 +139,7 @@ func TestInterimResponsesRestartTheReadTimeout(t *testing.T) {
 
 // A response that breaks off must not look complete, or gain the text of an error.
 func TestBrokenResponses(t *testing.T) {
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for name, text := range map[string]string{
 			"short body":      response(200, length(100)) + "aaa",
 			"short long body": response(200, length(1<<20)) + kilobytes(100),
@@ -145,67 +147,67 @@ func TestBrokenResponses(t *testing.T) {
 			"half a chunk":    response(200, chunked) + "9\r\naaa",
 			"bad chunk size":  response(200, chunked) + chunk("aaa") + "zz\r\n" + lastChunk,
 		} {
-			t.run(name, func(t *rig) {
-				b := t.backend(closesAfter(text))
-				p := t.proxyTo(b.addr)
+			rig.run(name, func(rig *testRig) {
+				b := rig.backend(closesAfter(text))
+				p := rig.proxyTo(b.addr)
 				got := p.do(get())
-				t.expect(got, message{"end": "broken"})
-				assert.Empty(t, strings.Trim(got["body"], "a"))
+				rig.expect(got, message{"end": "broken"})
+				assert.Empty(rig, strings.Trim(got["body"], "a"))
 
-				rec := receive(t, p.records)
-				assert.Error(t, rec.Err)
-				assert.Equal(t, "http://site.test/api/x", rec.Client.URL.String())
-				assert.Equal(t, b.addr, rec.Endpoint)
-				assert.EqualValues(t, 1, b.requests.Load())
+				rec := receive(rig, p.records)
+				assert.Error(rig, rec.Err)
+				assert.Equal(rig, "http://site.test/api/x", rec.Client.URL.String())
+				assert.Equal(rig, b.addr, rec.Endpoint)
+				assert.EqualValues(rig, 1, b.requests.Load())
 			})
 		}
 		for name, request := range map[string]string{"GET": get(), "upload": post(chunked) + lastChunk} {
-			t.run("reset of a response without a length to "+name, func(t *rig) {
-				_, client, upstream := t.begin(request)
+			rig.run("reset of a response without a length to "+name, func(rig *testRig) {
+				_, client, upstream := rig.begin(request)
 				_, body, _ := strings.Cut(request, "\r\n\r\n")
-				t.arrives(upstream.in, body)
+				rig.arrives(upstream.in, body)
 				upstream.send(response(200) + "aaa")
 				got := client.readHead()
 				upstream.Conn.(*net.TCPConn).SetLinger(0)
 				upstream.Close()
-				t.expect(client.readBody(got), message{"end": "broken"})
+				rig.expect(client.readBody(got), message{"end": "broken"})
 			})
 		}
 	})
 }
 
 func TestEndlessResponseHeads(t *testing.T) {
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, tt := range []struct{ name, first, repeated string }{
 			{"one line", "HTTP/1.1 200 OK\r\nA: ", kilobytes(4)},
 			{"many lines", "HTTP/1.1 200 OK\r\n", "A: " + kilobytes(4) + "\r\n"},
 			{"interim responses", "", response(103, "A: "+kilobytes(4))},
 		} {
-			t.run(tt.name, func(t *rig) {
-				b := t.backend(func(w *wire, _ message) {
+			rig.run(tt.name, func(rig *testRig) {
+				b := rig.backend(func(w *wire, _ message) {
 					w.send(tt.first)
 					for range 4096 { // more than http.Transport's default limit of 10 MB
 						w.send(tt.repeated)
 					}
 				})
-				t.expect(t.proxyTo(b.addr).do(get()), message{"status": "502"})
+				rig.expect(rig.proxyTo(b.addr).do(get()), message{"status": "502"})
 			})
 		}
 	})
 }
 
 func TestRangesAndConditions(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		w := t.proxyTo(t.server(func(w http.ResponseWriter, r *http.Request) {
+	bothPaths(t, func(rig *testRig) {
+		w := rig.proxyTo(rig.server(func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Etag", `"1"`)
 			http.ServeContent(w, r, "", time.Time{}, strings.NewReader("0123456789"))
 		})).dial()
-		t.expect(w.do(get(`If-None-Match: "1"`)), message{"status": "304", "Etag": `"1"`})
-		t.expect(w.do(get("Range: bytes=2-4")), message{"status": "206", "Content-Range": "bytes 2-4/10", "body": "234"})
+		rig.expect(w.do(get(`If-None-Match: "1"`)), message{"status": "304", "Etag": `"1"`})
+		rig.expect(w.do(get("Range: bytes=2-4")), message{"status": "206", "Content-Range": "bytes 2-4/10", "body": "234"})
 
 		got := w.do(get("Range: bytes=0-1,8-"))
-		t.expect(got, message{"status": "206"})
-		assert.Contains(t, got["Content-Type"], "multipart/byteranges")
-		assert.Regexp(t, `(?s)\r\n01\r\n.*\r\n89\r\n`, got["body"])
+		rig.expect(got, message{"status": "206"})
+		assert.Contains(rig, got["Content-Type"], "multipart/byteranges")
+		assert.Regexp(rig, `(?s)\r\n01\r\n.*\r\n89\r\n`, got["body"])
 	})
 }

@@ -86,14 +86,14 @@ func FuzzPaths(f *testing.F) {
 }
 
 // play sends each step's request from a new client, and returns the responses.
-func (t *rig) play(steps [][]byte) (responses []message) {
+func (rig *testRig) play(steps [][]byte) (responses []message) {
 	fill := func(text string, i int) string { return strings.ReplaceAll(text, "<id>", fmt.Sprintf("%04d", i)) }
 	quirkOf := func(i int) quirk { return quirks[int(steps[i][1])%len(quirks)] }
 	var busy sync.Mutex // held while the backend responds
 	var last *wire
-	b := t.backend(func(w *wire, r message) {
+	b := rig.backend(func(w *wire, r message) {
 		i, err := strconv.Atoi(r["X-Id"])
-		if !assert.NoError(t, err, "a body was taken for a request") {
+		if !assert.NoError(rig, err, "a body was taken for a request") {
 			return
 		}
 		busy.Lock()
@@ -115,18 +115,18 @@ func (t *rig) play(steps [][]byte) (responses []message) {
 		}
 	})
 	var opts sitehttp.Options
-	if t.transport {
+	if rig.transport {
 		// The reference never reuses a connection, so it cannot mix responses up.
 		opts.Transport = &http.Transport{DisableKeepAlives: true, DisableCompression: true, MaxResponseHeaderBytes: 1 << 20}
 	}
-	p := t.proxy(opts, api(b.addr))
+	p := rig.proxy(opts, api(b.addr))
 	for i, step := range steps {
 		got := p.dial().do(fill(requestForms[int(step[0])%len(requestForms)], i))
-		receive(t, p.records)
+		receive(rig, p.records)
 		if got["status"] != "502" {
-			require.Equal(t, fill("<id>", i), got["X-Id"], "step %d got %.100q", i, got)
+			require.Equal(rig, fill("<id>", i), got["X-Id"], "step %d got %.100q", i, got)
 		}
-		require.NotContains(t, got["body"], "stray")
+		require.NotContains(rig, got["body"], "stray")
 		busy.Lock()
 		last.send(quirkOf(i).idle)
 		if quirkOf(i).closes {
@@ -146,15 +146,15 @@ func (t *rig) play(steps [][]byte) (responses []message) {
 func TestStrayResponsesUnderLoad(t *testing.T) {
 	sloppy := func(w *wire, r message) { w.send(ok(r["X-Id"]+w.readBody(r)["body"]) + stray) }
 	for _, scheme := range []string{"http", "https"} {
-		newRig(t).run(scheme, func(t *rig) {
-			l := t.listen()
-			certificate, trust := t.certificate()
+		newRig(t).run(scheme, func(rig *testRig) {
+			l := rig.listen()
+			certificate, trust := rig.certificate()
 			if scheme == "https" {
 				l = tls.NewListener(l, &tls.Config{Certificates: certificate, DynamicRecordSizingDisabled: true})
 			}
-			e := api(t.backendOn(l, sloppy).addr)
-			e.Backends[0].Scheme, e.Timeouts.Connect = scheme, t.patience
-			p := t.proxy(sitehttp.Options{TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil }}, e)
+			e := api(rig.backendOn(l, sloppy).addr)
+			e.Backends[0].Scheme, e.Timeouts.Connect = scheme, rig.patience
+			p := rig.proxy(sitehttp.Options{TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil }}, e)
 			p.checkEchoes(16, scaled(40))()
 		})
 	}
@@ -162,17 +162,17 @@ func TestStrayResponsesUnderLoad(t *testing.T) {
 
 func TestConnectionsExpireUnderLoad(t *testing.T) {
 	for _, protocol := range []ingress.Protocol{ingress.HTTP1, ingress.HTTP2} {
-		newRig(t).run(string(protocol), func(t *rig) {
-			e := api(t.server(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Header.Get("X-Id"), t.readAll(r.Body)) }))
+		newRig(t).run(string(protocol), func(rig *testRig) {
+			e := api(rig.server(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Header.Get("X-Id"), rig.readAll(r.Body)) }))
 			e.Backends[0].Protocol = protocol
-			t.proxy(sitehttp.Options{MaxConnAge: 20 * time.Millisecond}, e).checkEchoes(16, scaled(100))()
+			rig.proxy(sitehttp.Options{MaxConnAge: 20 * time.Millisecond}, e).checkEchoes(16, scaled(100))()
 		})
 	}
 }
 
 func TestReusedConnections(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		t.run("a late response is dropped", func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
+		rig.run("a late response is dropped", func(rig *testRig) {
 			// The second request is answered only if a third arrives on its connection.
 			late := func(w *wire, r message) {
 				if r["X-Id"] == "2" {
@@ -180,43 +180,43 @@ func TestReusedConnections(t *testing.T) {
 				}
 				echoes(w, r)
 			}
-			e := api(t.backend(late).addr)
+			e := api(rig.backend(late).addr)
 			hasty := e
 			hasty.Pattern.Path, hasty.Source.Path, hasty.Timeouts.Read = "/hasty", 1, 20*time.Millisecond
-			w := t.proxy(sitehttp.Options{}, e, hasty).dial()
-			t.expect(w.do(get("X-Id: 1")), message{"body": "1"})
-			t.expect(w.do(request("GET /hasty", "X-Id: 2")), message{"status": "504"})
-			t.expect(w.do(get("X-Id: 3")), message{"body": "3"})
+			w := rig.proxy(sitehttp.Options{}, e, hasty).dial()
+			rig.expect(w.do(get("X-Id: 1")), message{"body": "1"})
+			rig.expect(w.do(request("GET /hasty", "X-Id: 2")), message{"status": "504"})
+			rig.expect(w.do(get("X-Id: 3")), message{"body": "3"})
 		})
 	})
 
 	// These cases depend on reuse, which http.Transport forgoes on a busy machine.
-	newRig(t).run("every kind of response frees its connection", func(t *rig) {
-		b := t.backend(inTurn(replies(sized), replies(inChunks), replies(response(204)), replies(response(103)+sized), replies(response(200, length(9)))))
-		w := t.proxyTo(b.addr).dial()
+	newRig(t).run("every kind of response frees its connection", func(rig *testRig) {
+		b := rig.backend(inTurn(replies(sized), replies(inChunks), replies(response(204)), replies(response(103)+sized), replies(response(200, length(9)))))
+		w := rig.proxyTo(b.addr).dial()
 		for _, request := range []string{get(), get(), post(), get(), request("HEAD /api"), request("HEAD /api")} {
-			assert.Regexp(t, "20[04]", w.do(request)["status"])
+			assert.Regexp(rig, "20[04]", w.do(request)["status"])
 		}
-		assert.EqualValues(t, 1, b.conns.Load())
+		assert.EqualValues(rig, 1, b.conns.Load())
 	})
-	newRig(t).run("the client leaves", func(t *rig) {
-		_, client, upstream := t.begin(get())
+	newRig(t).run("the client leaves", func(rig *testRig) {
+		_, client, upstream := rig.begin(get())
 		upstream.send(ok(""))
 		client.read()
 		client.send(get())
 		upstream.read()
 		client.Close()
-		assert.Empty(t, upstream.rest())
+		assert.Empty(rig, upstream.rest())
 	})
-	newRig(t).run("the backend exits as a GET arrives", func(t *rig) {
-		l := t.listen()
-		t.dial(l.Addr().String()) // keeps the port from other programs
+	newRig(t).run("the backend exits as a GET arrives", func(rig *testRig) {
+		l := rig.listen()
+		rig.dial(l.Addr().String()) // keeps the port from other programs
 		exits := func(w *wire, _ message) { l.Close(); w.Close() }
-		e := api(t.backendOn(l, inTurn(echoes, exits)).addr, t.named("b"))
+		e := api(rig.backendOn(l, inTurn(echoes, exits)).addr, rig.named("b"))
 		e.Retry = &ingress.Retry{Attempts: 2}
-		w := t.proxy(sitehttp.Options{}, e).dial()
+		w := rig.proxy(sitehttp.Options{}, e).dial()
 		for range 4 {
-			t.expect(w.do(get()), message{"status": "200"})
+			rig.expect(w.do(get()), message{"status": "200"})
 		}
 	})
 }

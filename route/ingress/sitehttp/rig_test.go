@@ -27,8 +27,8 @@ import (
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
-// A rig is a test with a network. What it starts ends with the test.
-type rig struct {
+// A testRig is a test with a network. What it starts ends with the test.
+type testRig struct {
 	*testing.T
 	transport bool          // whether proxies get Options.Transport
 	patience  time.Duration // how long to wait before the test fails
@@ -37,61 +37,61 @@ type rig struct {
 
 // newRig returns a rig on loopback sockets. It gives up before the proxy's default
 // timeouts expire, so that they cannot make a test pass.
-func newRig(t *testing.T) *rig { return &rig{T: t, patience: 45 * time.Second} }
+func newRig(t *testing.T) *testRig { return &testRig{T: t, patience: 45 * time.Second} }
 
 // bothPaths runs a test with the handler's own connections to backends, and again
 // with an http.Transport in their place.
-func bothPaths(t *testing.T, test func(t *rig)) {
+func bothPaths(t *testing.T, test func(rig *testRig)) {
 	for _, path := range []string{"default", "transport"} {
-		newRig(t).run(path, func(t *rig) {
-			t.transport = path == "transport"
-			test(t)
+		newRig(t).run(path, func(rig *testRig) {
+			rig.transport = path == "transport"
+			test(rig)
 		})
 	}
 }
 
-func (t *rig) run(name string, test func(t *rig)) {
-	t.Run(name, func(sub *testing.T) { test(&rig{T: sub, transport: t.transport, patience: t.patience}) })
+func (rig *testRig) run(name string, test func(rig *testRig)) {
+	rig.Run(name, func(sub *testing.T) { test(&testRig{T: sub, transport: rig.transport, patience: rig.patience}) })
 }
 
 // simulate runs a subtest with a fake clock and an in-memory network, in which
 // durations are exact and take no time. Its connections count as hidden sockets.
-func (t *rig) simulate(name string, test func(t *rig)) {
-	t.Run(name, func(sub *testing.T) {
+func (rig *testRig) simulate(name string, test func(rig *testRig)) {
+	rig.Run(name, func(sub *testing.T) {
 		synctest.Test(sub, func(sub *testing.T) {
 			sub.Cleanup(func() { time.Sleep(24 * time.Hour) }) // lets sleeping backends end
-			test(&rig{T: sub, transport: t.transport, patience: 24 * time.Hour, pipes: new(sync.Map)})
+			test(&testRig{T: sub, transport: rig.transport, patience: 24 * time.Hour, pipes: new(sync.Map)})
 		})
 	})
 }
 
 // expect checks the keys of got that want has, where "" stands for an absent key.
 // The message must be complete unless want says otherwise.
-func (t *rig) expect(got, want message) bool {
-	t.Helper()
+func (rig *testRig) expect(got, want message) bool {
+	rig.Helper()
 	matches := got["end"] == want["end"]
 	for key, value := range want {
 		matches = matches && got[key] == value
 	}
 	if !matches {
-		t.Errorf("\n got %.200q\nwant %.200q", got, want)
+		rig.Errorf("\n got %.200q\nwant %.200q", got, want)
 	}
 	return matches
 }
 
-func receive[T any](t *rig, c <-chan T) (v T) {
-	t.Helper()
+func receive[T any](rig *testRig, c <-chan T) (v T) {
+	rig.Helper()
 	select {
 	case v = <-c:
-	case <-time.After(t.patience):
-		t.Fatalf("timed out waiting for a %T", v)
+	case <-time.After(rig.patience):
+		rig.Fatalf("timed out waiting for a %T", v)
 	}
 	return v
 }
 
-func (t *rig) eventually(what string, holds func() bool) {
-	t.Helper()
-	require.Eventually(t, holds, t.patience, time.Millisecond, what)
+func (rig *testRig) eventually(what string, holds func() bool) {
+	rig.Helper()
+	require.Eventually(rig, holds, rig.patience, time.Millisecond, what)
 }
 
 // scaled returns n if the run is exhaustive, a tenth with -short, and otherwise half.
@@ -105,38 +105,38 @@ func scaled(n int) int {
 	return n / 2
 }
 
-func (t *rig) listen() net.Listener {
-	if t.pipes != nil {
+func (rig *testRig) listen() net.Listener {
+	if rig.pipes != nil {
 		l := &pipeListener{port: int(pipePorts.Add(1)%60000 + 1), conns: make(chan net.Conn)}
-		l.ctx, l.cancel = context.WithCancel(t.Context())
-		t.pipes.Store(l.Addr().String(), l)
+		l.ctx, l.cancel = context.WithCancel(rig.Context())
+		rig.pipes.Store(l.Addr().String(), l)
 		return l
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	t.Cleanup(func() { l.Close() })
+	require.NoError(rig, err)
+	rig.Cleanup(func() { l.Close() })
 	return l
 }
 
-func (t *rig) dialContext(ctx context.Context, network, addr string) (net.Conn, error) {
-	if t.pipes == nil {
+func (rig *testRig) dialContext(ctx context.Context, network, addr string) (net.Conn, error) {
+	if rig.pipes == nil {
 		return new(net.Dialer).DialContext(ctx, network, addr)
 	}
-	if l, ok := t.pipes.Load(addr); ok {
+	if l, ok := rig.pipes.Load(addr); ok {
 		return l.(*pipeListener).dial()
 	}
 	return nil, errRefused
 }
 
-func (t *rig) dial(addr string) *wire {
-	c, err := t.dialContext(t.Context(), "tcp", addr)
-	require.NoError(t, err)
-	return t.adopt(c)
+func (rig *testRig) dial(addr string) *wire {
+	c, err := rig.dialContext(rig.Context(), "tcp", addr)
+	require.NoError(rig, err)
+	return rig.adopt(c)
 }
 
-func (t *rig) adopt(c net.Conn) *wire {
-	c.SetDeadline(time.Now().Add(t.patience))
-	context.AfterFunc(t.Context(), func() {
+func (rig *testRig) adopt(c net.Conn) *wire {
+	c.SetDeadline(time.Now().Add(rig.patience))
+	context.AfterFunc(rig.Context(), func() {
 		if tcp, ok := c.(*net.TCPConn); ok {
 			tcp.SetLinger(0) // frees the port at once, or fuzzing would use them all
 		}
@@ -147,14 +147,14 @@ func (t *rig) adopt(c net.Conn) *wire {
 
 // down returns an address that refuses connections. One connection stays open, so
 // that no other program is given the port.
-func (t *rig) down() string {
-	l := t.listen()
+func (rig *testRig) down() string {
+	l := rig.listen()
 	defer l.Close()
-	if t.pipes == nil {
-		t.dial(l.Addr().String())
+	if rig.pipes == nil {
+		rig.dial(l.Addr().String())
 		c, err := l.Accept()
-		require.NoError(t, err)
-		t.adopt(c)
+		require.NoError(rig, err)
+		rig.adopt(c)
 	}
 	return l.Addr().String()
 }
@@ -203,9 +203,9 @@ type backend struct {
 // connection stays open unless the behavior closes it.
 type behavior func(w *wire, r message)
 
-func (t *rig) backend(behave behavior) *backend { return t.backendOn(t.listen(), behave) }
+func (rig *testRig) backend(behave behavior) *backend { return rig.backendOn(rig.listen(), behave) }
 
-func (t *rig) backendOn(l net.Listener, behave behavior) *backend {
+func (rig *testRig) backendOn(l net.Listener, behave behavior) *backend {
 	b := &backend{addr: l.Addr().String()}
 	go func() {
 		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
@@ -214,7 +214,7 @@ func (t *rig) backendOn(l net.Listener, behave behavior) *backend {
 			go func() {
 				defer b.open.Add(-1)
 				defer c.Close()
-				w := t.adopt(c)
+				w := rig.adopt(c)
 				w.SetDeadline(time.Time{})
 				for r := w.readHead(); r["end"] == ""; r = w.readHead() {
 					b.requests.Add(1)
@@ -254,12 +254,12 @@ func inTurn(behaviors ...behavior) behavior {
 }
 
 // named starts a backend that responds with its name, and returns its address.
-func (t *rig) named(name string) string { return t.backend(replies(ok(name))).addr }
+func (rig *testRig) named(name string) string { return rig.backend(replies(ok(name))).addr }
 
 // recorder starts a backend that reports the complete requests it gets.
-func (t *rig) recorder(reply string) (addr string, seen <-chan message) {
+func (rig *testRig) recorder(reply string) (addr string, seen <-chan message) {
 	requests := make(chan message, 16)
-	return t.backend(func(w *wire, r message) {
+	return rig.backend(func(w *wire, r message) {
 		if w.readBody(r)["end"] == "" {
 			requests <- r
 			w.send(reply)
@@ -268,17 +268,17 @@ func (t *rig) recorder(reply string) (addr string, seen <-chan message) {
 }
 
 // server starts a backend on net/http that speaks HTTP/1 and h2c.
-func (t *rig) server(h http.HandlerFunc) string {
+func (rig *testRig) server(h http.HandlerFunc) string {
 	s := &http.Server{Handler: h, Protocols: new(http.Protocols)}
 	s.Protocols.SetHTTP1(true)
 	s.Protocols.SetUnencryptedHTTP2(true)
-	return t.serve(s)
+	return rig.serve(s)
 }
 
-func (t *rig) serve(s *http.Server) string {
-	l := t.listen()
+func (rig *testRig) serve(s *http.Server) string {
+	l := rig.listen()
 	go s.Serve(l)
-	t.Cleanup(func() { s.Close() })
+	rig.Cleanup(func() { s.Close() })
 	return l.Addr().String()
 }
 
@@ -296,9 +296,9 @@ func api(upstreams ...string) ingress.Entry {
 	return e
 }
 
-func (t *rig) site(entries ...ingress.Entry) *site.Site {
+func (rig *testRig) site(entries ...ingress.Entry) *site.Site {
 	s, problems := site.New(entries, nil)
-	require.Empty(t, slices.DeleteFunc(problems, func(p ingress.Problem) bool {
+	require.Empty(rig, slices.DeleteFunc(problems, func(p ingress.Problem) bool {
 		return p.Code == ingress.CodeOneAddress // Options.Endpoints supplies the others
 	}))
 	return s
@@ -312,14 +312,14 @@ func endpoints(addrs ...string) func(*ingress.Backend) []string {
 // A proxy is a Handler that is being served.
 type proxy struct {
 	*sitehttp.Handler
-	t       *rig
+	rig     *testRig
 	server  *http.Server
 	addr    string
 	records chan sitehttp.Record // of the first requests, unless Options.Done is set
 }
 
-func (t *rig) proxy(opts sitehttp.Options, entries ...ingress.Entry) *proxy {
-	p := &proxy{t: t, records: make(chan sitehttp.Record, 16)}
+func (rig *testRig) proxy(opts sitehttp.Options, entries ...ingress.Entry) *proxy {
+	p := &proxy{rig: rig, records: make(chan sitehttp.Record, 16)}
 	if opts.Done == nil {
 		opts.Done = func(_ *http.Request, rec sitehttp.Record) {
 			select {
@@ -328,43 +328,43 @@ func (t *rig) proxy(opts sitehttp.Options, entries ...ingress.Entry) *proxy {
 			}
 		}
 	}
-	if opts.DialContext == nil && t.pipes != nil {
-		opts.DialContext = t.dialContext
+	if opts.DialContext == nil && rig.pipes != nil {
+		opts.DialContext = rig.dialContext
 	}
-	if opts.Transport == nil && t.transport {
-		transport := t.newTransport()
+	if opts.Transport == nil && rig.transport {
+		transport := rig.newTransport()
 		transport.DialContext = opts.DialContext
 		opts.Transport = transport
 	}
-	p.Handler = sitehttp.New(t.site(entries...), &opts)
+	p.Handler = sitehttp.New(rig.site(entries...), &opts)
 	p.server = sitehttp.NewServer(p.Handler)
-	l := p.Listener(t.listen())
+	l := p.Listener(rig.listen())
 	go p.server.Serve(l)
 	p.addr = l.Addr().String()
-	t.Cleanup(func() { p.server.Close() })
-	t.Cleanup(func() { p.Drain(t.Context(), p.server) })
+	rig.Cleanup(func() { p.server.Close() })
+	rig.Cleanup(func() { p.Drain(rig.Context(), p.server) })
 	return p
 }
 
 // proxyTo starts a proxy with default options for the api route.
-func (t *rig) proxyTo(upstreams ...string) *proxy {
-	return t.proxy(sitehttp.Options{}, api(upstreams...))
+func (rig *testRig) proxyTo(upstreams ...string) *proxy {
+	return rig.proxy(sitehttp.Options{}, api(upstreams...))
 }
 
-func (t *rig) newTransport() *http.Transport {
-	transport := &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: 1024, ExpectContinueTimeout: t.patience}
-	t.Cleanup(transport.CloseIdleConnections)
+func (rig *testRig) newTransport() *http.Transport {
+	transport := &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: 1024, ExpectContinueTimeout: rig.patience}
+	rig.Cleanup(transport.CloseIdleConnections)
 	return transport
 }
 
-func (t *rig) newH2CTransport() *http.Transport {
-	transport := t.newTransport()
+func (rig *testRig) newH2CTransport() *http.Transport {
+	transport := rig.newTransport()
 	transport.Protocols = new(http.Protocols)
 	transport.Protocols.SetUnencryptedHTTP2(true)
 	return transport
 }
 
-func (p *proxy) dial() *wire { return p.t.dial(p.addr) }
+func (p *proxy) dial() *wire { return p.rig.dial(p.addr) }
 
 // do sends a request on a new connection.
 func (p *proxy) do(request string) message {
@@ -377,7 +377,7 @@ func (p *proxy) do(request string) message {
 func (p *proxy) tally(n int, request string) map[string]int {
 	counts := map[string]int{}
 	for range n {
-		if m := p.do(request); assert.Empty(p.t, m["end"]) && m["status"] == "200" {
+		if m := p.do(request); assert.Empty(p.rig, m["end"]) && m["status"] == "200" {
 			counts[m["body"]]++
 		} else {
 			counts[m["status"]]++
@@ -388,25 +388,25 @@ func (p *proxy) tally(n int, request string) map[string]int {
 
 // newRequest returns a request for the api route, for a net/http client.
 func (p *proxy) newRequest(method string, body io.Reader) *http.Request {
-	ctx, cancel := context.WithTimeout(p.t.Context(), p.t.patience)
-	p.t.Cleanup(cancel)
+	ctx, cancel := context.WithTimeout(p.rig.Context(), p.rig.patience)
+	p.rig.Cleanup(cancel)
 	r, err := http.NewRequestWithContext(ctx, method, "http://"+p.addr+"/api/x", body)
-	require.NoError(p.t, err)
+	require.NoError(p.rig, err)
 	r.Host = "site.test"
 	return r
 }
 
-func (t *rig) roundTrip(transport http.RoundTripper, r *http.Request) *http.Response {
-	t.Helper()
+func (rig *testRig) roundTrip(transport http.RoundTripper, r *http.Request) *http.Response {
+	rig.Helper()
 	res, err := transport.RoundTrip(r)
-	require.NoError(t, err)
-	t.Cleanup(func() { res.Body.Close() })
+	require.NoError(rig, err)
+	rig.Cleanup(func() { res.Body.Close() })
 	return res
 }
 
-func (t *rig) readAll(r io.Reader) string {
-	t.Helper()
+func (rig *testRig) readAll(r io.Reader) string {
+	rig.Helper()
 	data, err := io.ReadAll(r)
-	assert.NoError(t, err)
+	assert.NoError(rig, err)
 	return string(data)
 }

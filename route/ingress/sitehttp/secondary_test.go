@@ -27,20 +27,20 @@ func unlessNoPods(b *ingress.Backend) []string {
 }
 
 func TestFallback(t *testing.T) {
-	bothPaths(t, func(t *rig) {
-		main := t.named("main")
+	bothPaths(t, func(rig *testRig) {
+		main := rig.named("main")
 		for _, tt := range []struct {
 			canary ingress.Backend
 			want   map[string]int
 		}{
 			{ingress.Backend{Upstream: noPods}, map[string]int{"main": 4}},
-			{ingress.Backend{Upstream: t.named("canary")}, map[string]int{"main": 2, "canary": 2}},
+			{ingress.Backend{Upstream: rig.named("canary")}, map[string]int{"main": 2, "canary": 2}},
 			{ingress.Backend{Invalid: true, InvalidStatus: 503}, map[string]int{"main": 2, "503": 2}},
 		} {
 			e := api(main)
 			tt.canary.Weight, tt.canary.Fallback = 1, &ingress.Backend{Upstream: main}
 			e.Backends = append(e.Backends, tt.canary)
-			assert.Equal(t, tt.want, t.proxy(sitehttp.Options{Endpoints: unlessNoPods}, e).tally(4, get()))
+			assert.Equal(rig, tt.want, rig.proxy(sitehttp.Options{Endpoints: unlessNoPods}, e).tally(4, get()))
 		}
 	})
 }
@@ -56,7 +56,7 @@ func TestErrorPages(t *testing.T) {
 			}
 		})
 	}
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for name, tt := range map[string]struct {
 			edit    func(*entry)
 			request string
@@ -68,9 +68,9 @@ func TestErrorPages(t *testing.T) {
 			}},
 			"not intercepted": {edit: func(e *entry) { e.ErrorPages[0].Intercept = false }},
 			"other status":    {edit: func(e *entry) { e.ErrorPages[0].Status = []int{404} }},
-			"page is down":    {edit: func(e *entry) { e.ErrorPages[0].Backend.Upstream = t.down() }},
+			"page is down":    {edit: func(e *entry) { e.ErrorPages[0].Backend.Upstream = rig.down() }},
 			"page is invalid": {edit: func(e *entry) { e.ErrorPages[0].Backend.Invalid = true }},
-			"backend is down": {edit: func(e *entry) { e.Backends[0].Upstream = t.down() }, asked: message{"X-Code": "502"}},
+			"backend is down": {edit: func(e *entry) { e.Backends[0].Upstream = rig.down() }, asked: message{"X-Code": "502"}},
 			"guard":           {request: upload("DELETE", "abc"), asked: message{"X-Code": "403", "method": "GET"}},
 			"too large":       {request: upload("POST", "too long"), asked: message{"X-Code": "413", "X-Forwarded-Proto": "http"}},
 			"fixed response":  {edit: func(e *entry) { e.Respond(403, "") }, asked: message{"X-Code": "403"}},
@@ -79,84 +79,84 @@ func TestErrorPages(t *testing.T) {
 				asked: message{"X-Code": "503", "method": "POST", "target": "/v2/x", "body": "abc"},
 			},
 		} {
-			t.run(name, func(t *rig) {
-				pages, seen := t.recorder(response(502, length(4)) + "page")
-				app := t.backend(replies(response(401, "WWW-Authenticate: Basic", length(3)) + "app"))
+			rig.run(name, func(rig *testRig) {
+				pages, seen := rig.recorder(response(502, length(4)) + "page")
+				app := rig.backend(replies(response(401, "WWW-Authenticate: Basic", length(3)) + "app"))
 				e := api(app.addr)
 				e.MaxBodySize, e.ResponseHeaders = 3, []ingress.HeaderOp{{Op: ingress.AddHeader, Name: "A", Value: "1"}}
 				e.ErrorPages = []ingress.ErrorPage{{Backend: ingress.Backend{Upstream: pages}, Status: []int{401, 403, 413, 502}, Intercept: true, NoEndpoints: true}}
 				if tt.edit != nil {
 					tt.edit(&e)
 				}
-				got := t.proxy(sitehttp.Options{Endpoints: unlessNoPods, Middleware: forbid}, e).do(cmp.Or(tt.request, get()))
+				got := rig.proxy(sitehttp.Options{Endpoints: unlessNoPods, Middleware: forbid}, e).do(cmp.Or(tt.request, get()))
 				if app.requests.Load() > 0 {
-					t.expect(got, message{"Www-Authenticate": "Basic"})
+					rig.expect(got, message{"Www-Authenticate": "Basic"})
 				}
 				if tt.asked == nil {
-					t.expect(got, message{"status": "401", "body": "app", "A": "1"})
-				} else if t.expect(got, message{"status": "502", "body": "page", "A": "1"}) {
-					t.expect(receive(t, seen), tt.asked)
+					rig.expect(got, message{"status": "401", "body": "app", "A": "1"})
+				} else if rig.expect(got, message{"status": "502", "body": "page", "A": "1"}) {
+					rig.expect(receive(rig, seen), tt.asked)
 				}
-				assert.Empty(t, seen)
+				assert.Empty(rig, seen)
 			})
 		}
 	})
 }
 
 func TestMirrors(t *testing.T) {
-	mirrored := func(t *rig, opts sitehttp.Options, addr string, m ingress.Mirror) *proxy {
-		e := api(t.backend(echoes).addr)
+	mirrored := func(rig *testRig, opts sitehttp.Options, addr string, m ingress.Mirror) *proxy {
+		e := api(rig.backend(echoes).addr)
 		m.Backend.Upstream = addr
 		e.Mirrors, e.RequestHeaders = []ingress.Mirror{m}, []ingress.HeaderOp{{Name: "A", Value: "1"}}
-		return t.proxy(opts, e)
+		return rig.proxy(opts, e)
 	}
 	all, large := ingress.Mirror{Percent: 100}, strings.Repeat("x", 1<<20)
-	bothPaths(t, func(t *rig) {
-		addr, seen := t.recorder(response(500, length(0)))
-		p := mirrored(t, sitehttp.Options{}, addr, all)
+	bothPaths(t, func(rig *testRig) {
+		addr, seen := rig.recorder(response(500, length(0)))
+		p := mirrored(rig, sitehttp.Options{}, addr, all)
 		for request, body := range map[string]string{post(): "", upload("POST", "abc"): "abc", upload("POST", large): large, post(chunked) + chunk("abc") + lastChunk: "abc"} {
-			t.expect(p.do(request), message{"status": "200", "body": body})
-			t.expect(receive(t, seen), message{"method": "POST", "target": "/v2/x", "Host": "site.test", "A": "1", "body": body})
-			assert.Zero(t, receive(t, p.records).MirrorsSkipped)
+			rig.expect(p.do(request), message{"status": "200", "body": body})
+			rig.expect(receive(rig, seen), message{"method": "POST", "target": "/v2/x", "Host": "site.test", "A": "1", "body": body})
+			assert.Zero(rig, receive(rig, p.records).MirrorsSkipped)
 		}
 		for _, request := range []string{upload("POST", large+"x"), post(chunked) + chunk(large) + chunk("x") + lastChunk, post(chunked) + chunk("abc") + "?\r\n"} {
 			p.do(request)
-			assert.Equal(t, 1, receive(t, p.records).MirrorsSkipped)
+			assert.Equal(rig, 1, receive(rig, p.records).MirrorsSkipped)
 		}
-		p = mirrored(t, sitehttp.Options{}, addr, ingress.Mirror{Percent: 100, Host: "copy.test", Target: "/copy$request_uri?by=$http_by", NoBody: true})
-		t.expect(p.do(upload("PUT", "abc", "By: me")), message{"body": "abc"})
-		t.expect(receive(t, seen), message{"method": "PUT", "target": "/copy/api/x?by=me", "Host": "copy.test", "body": ""})
-		t.expect(mirrored(t, sitehttp.Options{}, t.down(), all).do(get()), message{"status": "200"})
+		p = mirrored(rig, sitehttp.Options{}, addr, ingress.Mirror{Percent: 100, Host: "copy.test", Target: "/copy$request_uri?by=$http_by", NoBody: true})
+		rig.expect(p.do(upload("PUT", "abc", "By: me")), message{"body": "abc"})
+		rig.expect(receive(rig, seen), message{"method": "PUT", "target": "/copy/api/x?by=me", "Host": "copy.test", "body": ""})
+		rig.expect(mirrored(rig, sitehttp.Options{}, rig.down(), all).do(get()), message{"status": "200"})
 	})
-	newRig(t).simulate("percent", func(t *rig) {
+	newRig(t).simulate("percent", func(rig *testRig) {
 		for percent, tolerance := range map[float64]float64{0: 0, 25: 55} { // six standard deviations
-			copies := t.backend(replies(ok("")))
-			mirrored(t, sitehttp.Options{}, copies.addr, ingress.Mirror{Percent: percent}).tally(400, get())
+			copies := rig.backend(replies(ok("")))
+			mirrored(rig, sitehttp.Options{}, copies.addr, ingress.Mirror{Percent: percent}).tally(400, get())
 			synctest.Wait()
-			assert.InDelta(t, 4*percent, copies.requests.Load(), tolerance)
+			assert.InDelta(rig, 4*percent, copies.requests.Load(), tolerance)
 		}
 	})
-	newRig(t).simulate("a mirror that hangs", func(t *rig) {
+	newRig(t).simulate("a mirror that hangs", func(rig *testRig) {
 		var skipped atomic.Int64
-		copies := t.backend(staysSilent)
-		p := mirrored(t, sitehttp.Options{Done: func(_ *http.Request, r sitehttp.Record) { skipped.Add(int64(r.MirrorsSkipped)) }}, copies.addr, all)
+		copies := rig.backend(staysSilent)
+		p := mirrored(rig, sitehttp.Options{Done: func(_ *http.Request, r sitehttp.Record) { skipped.Add(int64(r.MirrorsSkipped)) }}, copies.addr, all)
 		for range 2 {
 			start := time.Now()
-			assert.Equal(t, map[string]int{"abc": 260}, p.tally(260, upload("POST", "abc")))
+			assert.Equal(rig, map[string]int{"abc": 260}, p.tally(260, upload("POST", "abc")))
 			synctest.Wait()
-			assert.Zero(t, time.Since(start))
-			assert.EqualValues(t, 4, skipped.Swap(0))
+			assert.Zero(rig, time.Since(start))
+			assert.EqualValues(rig, 4, skipped.Swap(0))
 			time.Sleep(61 * time.Second)
-			assert.Zero(t, copies.open.Load())
+			assert.Zero(rig, copies.open.Load())
 		}
 	})
 }
 
 func TestErrorPageForAStalledBody(t *testing.T) {
-	newRig(t).simulate("408", func(t *rig) {
-		e := api(t.backend(echoes).addr)
-		pages := t.backend(replies(response(408, length(4)) + "page"))
+	newRig(t).simulate("408", func(rig *testRig) {
+		e := api(rig.backend(echoes).addr)
+		pages := rig.backend(replies(response(408, length(4)) + "page"))
 		e.ErrorPages = []ingress.ErrorPage{{Status: []int{408}, Backend: ingress.Backend{Upstream: pages.addr}}}
-		t.expect(t.proxy(sitehttp.Options{}, e).do(post(length(9))+"a"), message{"status": "408", "body": "page", "Connection": "close"})
+		rig.expect(rig.proxy(sitehttp.Options{}, e).do(post(length(9))+"a"), message{"status": "408", "body": "page", "Connection": "close"})
 	})
 }

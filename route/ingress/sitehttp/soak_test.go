@@ -36,19 +36,19 @@ func TestSoak(t *testing.T) {
 	s := newSoak(newRig(t))
 	goroutines, files, heap := runtime.NumGoroutine(), openFiles(), liveHeap()
 
-	s.run("load", func(t *rig) {
+	s.run("load", func(rig *testRig) {
 		var actors sync.WaitGroup
 		repeat := func(act func(*rand.Rand), seed uint64) {
 			actors.Go(func() {
 				random := rand.New(rand.NewPCG(seed, 0))
-				for start := time.Now(); time.Since(start) < duration || s.echoed.Load() < 50 && time.Since(start) < t.patience; {
+				for start := time.Now(); time.Since(start) < duration || s.echoed.Load() < 50 && time.Since(start) < rig.patience; {
 					act(random)
 				}
 			})
 		}
 		repeat(s.reload, 0)
 		repeat(s.killBackend, 1)
-		for i, client := range []*http.Transport{t.newTransport(), t.http2Client()} {
+		for i, client := range []*http.Transport{rig.newTransport(), rig.http2Client()} {
 			for j := range 8 {
 				repeat(func(random *rand.Rand) { s.ask(client, random) }, uint64(2+8*i+j))
 			}
@@ -60,10 +60,10 @@ func TestSoak(t *testing.T) {
 	})
 	s.seen.Clear()
 	assert.GreaterOrEqual(t, int(s.echoed.Load()), 50)
-	assert.EventuallyWithT(t, func(t *assert.CollectT) {
-		assert.LessOrEqual(t, openFiles(), files, "descriptors") // before a collection can close any
-		assert.LessOrEqual(t, runtime.NumGoroutine()-1, goroutines, "goroutines besides this one")
-		assert.Zero(t, s.proxy.InUse(), "quotas")
+	assert.EventuallyWithT(t, func(collect *assert.CollectT) {
+		assert.LessOrEqual(collect, openFiles(), files, "descriptors") // before a collection can close any
+		assert.LessOrEqual(collect, runtime.NumGoroutine()-1, goroutines, "goroutines besides this one")
+		assert.Zero(collect, s.proxy.InUse(), "quotas")
 	}, s.patience, 100*time.Millisecond)
 	grown := liveHeap() - heap
 	assert.Less(t, grown, 1<<20, "heap")
@@ -100,7 +100,7 @@ func (s *soak) drain() {
 	for _, res := range responses {
 		assert.True(s, s.readAll(res.Body) == string(body), "a wrong response in %s", res.Proto)
 	}
-	assert.NoError(s, receive(s.rig, drained))
+	assert.NoError(s, receive(s.testRig, drained))
 	assert.Zero(s, s.proxy.InUse())
 }
 
@@ -111,7 +111,7 @@ func openFiles() int {
 }
 
 type soak struct {
-	*rig
+	*testRig
 	proxy       *proxy
 	certificate []tls.Certificate
 	pods        [4]atomic.Pointer[http.Server] // the last two have TLS
@@ -122,15 +122,15 @@ type soak struct {
 	requests, echoed, stalled, resets atomic.Int64
 }
 
-func newSoak(t *rig) *soak {
-	certificate, trust := t.certificate()
-	s := &soak{rig: t, certificate: certificate, data: []byte(t.readAll(noise(400 << 10)))}
+func newSoak(rig *testRig) *soak {
+	certificate, trust := rig.certificate()
+	s := &soak{testRig: rig, certificate: certificate, data: []byte(rig.readAll(noise(400 << 10)))}
 	for i := range s.pods {
 		s.startPod(i)
-		t.Cleanup(func() { s.pods[i].Load().Close() })
+		rig.Cleanup(func() { s.pods[i].Load().Close() })
 	}
 	codes := []http2.ErrCode{http2.ErrCodeProtocol, http2.ErrCodeInternal, http2.ErrCodeCancel}
-	resets, _ := t.scripted(func(f *http2.Framer, stream uint32, head *http2.MetaHeadersFrame) {
+	resets, _ := rig.scripted(func(f *http2.Framer, stream uint32, head *http2.MetaHeadersFrame) {
 		for _, field := range head.Fields {
 			if field.Name == "x-id" && head.PseudoValue("method") == "POST" {
 				s.notePOST(field.Value)
@@ -139,9 +139,9 @@ func newSoak(t *rig) *soak {
 		f.WriteRSTStream(stream, codes[int(s.resets.Add(1))%len(codes)])
 	})
 	const brief = 300 * time.Millisecond
-	s.proxy = t.proxy(sitehttp.Options{
+	s.proxy = rig.proxy(sitehttp.Options{
 		ClientTimeout: brief, MaxConnAge: brief, DownTime: brief, Timeouts: ingress.Timeouts{Read: time.Second},
-		Buffers:   sitehttp.Buffers{Memory: 256 << 10, Disk: 1 << 20, Dir: t.TempDir()},
+		Buffers:   sitehttp.Buffers{Memory: 256 << 10, Disk: 1 << 20, Dir: rig.TempDir()},
 		TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil },
 		Endpoints: func(b *ingress.Backend) []string {
 			pods := s.pods[:2]

@@ -49,46 +49,46 @@ func TestSplice(t *testing.T) {
 	body := newRig(t).readAll(noise(1 << 20))
 	whole := ok(body)
 	first, second := whole[:len(whole)/2], whole[len(whole)/2:]
-	start := func(t *rig, behave behavior) (*proxy, *backend, *wire) {
-		b := t.backend(behave)
+	start := func(rig *testRig, behave behavior) (*proxy, *backend, *wire) {
+		b := rig.backend(behave)
 		e := api(b.addr)
 		e.Timeouts.Read = time.Second
-		p, l := t.proxy(sitehttp.Options{}, e), &splicingListener{Listener: t.listen()}
+		p, l := rig.proxy(sitehttp.Options{}, e), &splicingListener{Listener: rig.listen()}
 		go p.server.Serve(p.Listener(l))
-		t.Cleanup(func() { assert.Greater(t, int(l.spliced.Load()), len(body)/4) })
-		return p, b, t.dial(l.Addr().String())
+		rig.Cleanup(func() { assert.Greater(rig, int(l.spliced.Load()), len(body)/4) })
+		return p, b, rig.dial(l.Addr().String())
 	}
-	newRig(t).run("keeps both connections", func(t *rig) {
-		p, b, w := start(t, inTurn(replies(whole), replies(whole+stray), replies(whole)))
+	newRig(t).run("keeps both connections", func(rig *testRig) {
+		p, b, w := start(rig, inTurn(replies(whole), replies(whole+stray), replies(whole)))
 		for _, conns := range []int{1, 1, 2} {
-			t.expect(w.do(get()), message{"body": body})
-			assert.EqualValues(t, len(body), receive(t, p.records).BytesOut)
-			assert.EqualValues(t, conns, b.conns.Load())
+			rig.expect(w.do(get()), message{"body": body})
+			assert.EqualValues(rig, len(body), receive(rig, p.records).BytesOut)
+			assert.EqualValues(rig, conns, b.conns.Load())
 		}
 	})
-	newRig(t).run("passes on what has come before a pause", func(t *rig) {
+	newRig(t).run("passes on what has come before a pause", func(rig *testRig) {
 		resume := make(chan bool)
-		_, _, w := start(t, func(w *wire, _ message) { w.send(first); <-resume; time.Sleep(300 * time.Millisecond); w.send(second) })
+		_, _, w := start(rig, func(w *wire, _ message) { w.send(first); <-resume; time.Sleep(300 * time.Millisecond); w.send(second) })
 		w.send(get())
 		w.readHead()
-		t.arrives(w.in, body[:len(body)-len(second)])
+		rig.arrives(w.in, body[:len(body)-len(second)])
 		close(resume)
-		t.arrives(w.in, second)
+		rig.arrives(w.in, second)
 	})
 	for name, behave := range map[string]behavior{"is cut": closesAfter(first), "times out": replies(first)} {
-		newRig(t).run(name, func(t *rig) {
-			p, _, w := start(t, behave)
-			t.expect(w.do(get()), message{"end": "broken"})
-			assert.Error(t, receive(t, p.records).Err)
+		newRig(t).run(name, func(rig *testRig) {
+			p, _, w := start(rig, behave)
+			rig.expect(w.do(get()), message{"end": "broken"})
+			assert.Error(rig, receive(rig, p.records).Err)
 		})
 	}
-	newRig(t).run("ends if the client leaves", func(t *rig) {
-		p, b, w := start(t, floods(response(200, length(1<<30))))
+	newRig(t).run("ends if the client leaves", func(rig *testRig) {
+		p, b, w := start(rig, floods(response(200, length(1<<30))))
 		w.send(get())
 		take(w.in, len(body))
 		w.Close()
-		assert.Error(t, receive(t, p.records).Err)
-		t.eventually("the backend's connection is closed", func() bool { return b.open.Load() == 0 })
+		assert.Error(rig, receive(rig, p.records).Err)
+		rig.eventually("the backend's connection is closed", func() bool { return b.open.Load() == 0 })
 	})
 }
 
@@ -122,40 +122,40 @@ func (c strictConn) Write(p []byte) (int, error) {
 func TestFailedWriteLeavesNoGap(t *testing.T) {
 	t.Parallel()
 	body := newRig(t).readAll(noise(16 << 20))
-	download := func(t *rig, p *proxy, l net.Listener) (received string) {
+	download := func(rig *testRig, p *proxy, l net.Listener) (received string) {
 		go p.server.Serve(p.Listener(l))
-		w := t.dial(l.Addr().String())
+		w := rig.dial(l.Addr().String())
 		w.send(get())
-		assert.Error(t, receive(t, p.records).Err)
+		assert.Error(rig, receive(rig, p.records).Err)
 		got := w.read()
-		assert.Equal(t, "broken", got["end"])
-		assert.True(t, strings.HasPrefix(body, got["body"]), "the body has a gap")
+		assert.Equal(rig, "broken", got["end"])
+		assert.True(rig, strings.HasPrefix(body, got["body"]), "the body has a gap")
 		return got["body"]
 	}
-	newRig(t).run("under a listener's limit", func(t *rig) {
-		l := &strictListener{Listener: t.listen()}
-		received := download(t, t.proxyTo(t.backend(replies(ok(body))).addr), l)
-		assert.Greater(t, int(l.written.Load()), len(received), "some bytes have gone past Write")
+	newRig(t).run("under a listener's limit", func(rig *testRig) {
+		l := &strictListener{Listener: rig.listen()}
+		received := download(rig, rig.proxyTo(rig.backend(replies(ok(body))).addr), l)
+		assert.Greater(rig, int(l.written.Load()), len(received), "some bytes have gone past Write")
 	})
-	newRig(t).run("under the server's WriteTimeout", func(t *rig) {
-		p := t.proxyTo(t.backend(replies(ok(body))).addr)
+	newRig(t).run("under the server's WriteTimeout", func(rig *testRig) {
+		p := rig.proxyTo(rig.backend(replies(ok(body))).addr)
 		p.server.Close()
 		p.server = sitehttp.NewServer(p)
 		p.server.WriteTimeout = 300 * time.Millisecond
-		download(t, p, t.listen())
+		download(rig, p, rig.listen())
 	})
 }
 
 func TestFailuresOfLargeDownloadsAreAttributed(t *testing.T) {
 	t.Parallel()
 	const size = 1 << 20
-	start := func(t *rig, first behavior) *proxy {
-		pods := endpoints(t.backend(first).addr, t.named("other"))
-		return t.proxy(sitehttp.Options{Endpoints: pods, DownTime: time.Hour}, api("pods:80"))
+	start := func(rig *testRig, first behavior) *proxy {
+		pods := endpoints(rig.backend(first).addr, rig.named("other"))
+		return rig.proxy(sitehttp.Options{Endpoints: pods, DownTime: time.Hour}, api("pods:80"))
 	}
-	newRig(t).run("to a backend that resets", func(t *rig) {
+	newRig(t).run("to a backend that resets", func(rig *testRig) {
 		received := make(chan bool)
-		p := start(t, func(w *wire, _ message) {
+		p := start(rig, func(w *wire, _ message) {
 			w.send(response(200, length(2*size)) + kilobytes(size>>10))
 			<-received
 			time.Sleep(100 * time.Millisecond) // this wait is not the client's doing
@@ -171,13 +171,13 @@ func TestFailuresOfLargeDownloadsAreAttributed(t *testing.T) {
 				received <- true
 				broken++
 			}
-			receive(t, p.records)
+			receive(rig, p.records)
 			w.Close()
 		}
-		assert.Equal(t, 3, broken, "downloads until the pod is left out")
+		assert.Equal(rig, 3, broken, "downloads until the pod is left out")
 	})
-	newRig(t).run("and not to one whose clients do", func(t *rig) {
-		p, begun := start(t, floods(response(200, length(1<<30)))), 0
+	newRig(t).run("and not to one whose clients do", func(rig *testRig) {
+		p, begun := start(rig, floods(response(200, length(1<<30)))), 0
 		for range 12 {
 			w := p.dial()
 			w.send(get())
@@ -187,8 +187,8 @@ func TestFailuresOfLargeDownloadsAreAttributed(t *testing.T) {
 			}
 			w.Conn.(*net.TCPConn).SetLinger(0)
 			w.Close()
-			receive(t, p.records)
+			receive(rig, p.records)
 		}
-		assert.Equal(t, 6, begun)
+		assert.Equal(rig, 6, begun)
 	})
 }

@@ -24,7 +24,7 @@ func floods(head string) behavior {
 
 func TestStalledBodies(t *testing.T) {
 	reads := before(func(_ http.ResponseWriter, r *http.Request) int { io.Copy(io.Discard, r.Body); return 403 })
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for form, request := range map[string]string{"short": post(length(9)) + "a", "long": post(length(1<<17)) + "a", "chunks": post(chunked) + chunk("a")} {
 			for _, tt := range []struct {
 				name   string
@@ -41,54 +41,54 @@ func TestStalledBodies(t *testing.T) {
 				{name: "redirect", entry: func(e *ingress.Entry) { e.Backends, e.Redirect = nil, &ingress.Redirect{Location: "/"} }, status: "302", after: 5 * time.Second},
 				{"request timeout", sitehttp.Options{ClientTimeout: -1}, func(e *ingress.Entry) { e.Timeouts.Request = time.Hour }, "504", time.Hour},
 			} {
-				t.simulate(form+" "+tt.name, func(t *rig) {
-					b := t.backend(echoes)
+				rig.simulate(form+" "+tt.name, func(rig *testRig) {
+					b := rig.backend(echoes)
 					e := api(b.addr)
 					if tt.entry != nil {
 						tt.entry(&e)
 					}
-					w, start := t.proxy(tt.opts, e).dial(), time.Now()
-					t.expect(w.do(request), message{"status": tt.status})
-					assert.Empty(t, w.rest())
-					assert.WithinRange(t, time.Now(), start.Add(tt.after), start.Add(tt.after+5*time.Second))
+					w, start := rig.proxy(tt.opts, e).dial(), time.Now()
+					rig.expect(w.do(request), message{"status": tt.status})
+					assert.Empty(rig, w.rest())
+					assert.WithinRange(rig, time.Now(), start.Add(tt.after), start.Add(tt.after+5*time.Second))
 					synctest.Wait()
-					assert.Zero(t, b.open.Load())
+					assert.Zero(rig, b.open.Load())
 				})
 			}
 		}
-		t.simulate("HTTP2", func(t *rig) {
+		rig.simulate("HTTP2", func(rig *testRig) {
 			body, _ := io.Pipe()
-			p, start := t.proxyTo(t.backend(echoes).addr), time.Now()
-			assert.Equal(t, 408, t.roundTrip(t.http2Client(), p.newRequest("POST", body)).StatusCode)
-			assert.Equal(t, time.Minute, time.Since(start))
+			p, start := rig.proxyTo(rig.backend(echoes).addr), time.Now()
+			assert.Equal(rig, 408, rig.roundTrip(rig.http2Client(), p.newRequest("POST", body)).StatusCode)
+			assert.Equal(rig, time.Minute, time.Since(start))
 		})
-		t.simulate("OPTIONS *", func(t *rig) {
-			w, start := t.proxyTo(t.down()).dial(), time.Now()
-			t.expect(w.do(request("OPTIONS *", length(9))+"a"), message{"status": "200"})
-			assert.Empty(t, w.rest())
-			assert.LessOrEqual(t, time.Since(start), 6*time.Second)
+		rig.simulate("OPTIONS *", func(rig *testRig) {
+			w, start := rig.proxyTo(rig.down()).dial(), time.Now()
+			rig.expect(w.do(request("OPTIONS *", length(9))+"a"), message{"status": "200"})
+			assert.Empty(rig, w.rest())
+			assert.LessOrEqual(rig, time.Since(start), 6*time.Second)
 		})
-		t.simulate("chunks to an HTTP2 backend are no stream", func(t *rig) {
-			e := api(t.server(func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) }))
+		rig.simulate("chunks to an HTTP2 backend are no stream", func(rig *testRig) {
+			e := api(rig.server(func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) }))
 			e.Backends[0].Protocol, e.Timeouts.Read = ingress.HTTP2, time.Hour
-			p := t.proxy(sitehttp.Options{}, e)
-			t.expect(p.do(post(chunked)+chunk("a")), message{"status": "408"})
-			assert.Equal(t, time.Minute, receive(t, p.records).Duration)
+			p := rig.proxy(sitehttp.Options{}, e)
+			rig.expect(p.do(post(chunked)+chunk("a")), message{"status": "408"})
+			assert.Equal(rig, time.Minute, receive(rig, p.records).Duration)
 		})
-		t.simulate("a slow body is not stalled", func(t *rig) {
-			w := t.proxyTo(t.backend(echoes).addr).dial()
+		rig.simulate("a slow body is not stalled", func(rig *testRig) {
+			w := rig.proxyTo(rig.backend(echoes).addr).dial()
 			w.send(post(length(9)))
 			for range 9 {
 				time.Sleep(59 * time.Second)
 				w.send("a")
 			}
-			t.expect(w.read(), message{"status": "200", "Connection": ""})
+			rig.expect(w.read(), message{"status": "200", "Connection": ""})
 		})
 	})
 }
 
 func TestStalledReaders(t *testing.T) {
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for limit, timeouts := range map[time.Duration]ingress.Timeouts{time.Minute: {}, 3 * time.Second: {Request: 3 * time.Second}, 2 * time.Second: {Attempt: 2 * time.Second}} {
 			for name, behave := range map[string]behavior{
 				"length": floods(response(200, length(1<<30))),
@@ -96,16 +96,16 @@ func TestStalledReaders(t *testing.T) {
 				"short":  closesAfter(ok("written after the handler has returned")),
 			} {
 				run := func(protocol string, stall func(p *proxy) (resume func() error)) {
-					t.simulate(protocol+" "+name+" "+limit.String(), func(t *rig) {
-						b := t.backend(behave)
-						p := t.proxy(sitehttp.Options{Timeouts: timeouts}, api(b.addr))
+					rig.simulate(protocol+" "+name+" "+limit.String(), func(rig *testRig) {
+						b := rig.backend(behave)
+						p := rig.proxy(sitehttp.Options{Timeouts: timeouts}, api(b.addr))
 						resume := stall(p)
 						time.Sleep(limit + time.Millisecond)
-						assert.Zero(t, b.open.Load())
-						assert.Error(t, resume())
-						if rec := receive(t, p.records); name != "short" {
-							assert.ErrorIs(t, rec.Err, os.ErrDeadlineExceeded)
-							assert.Equal(t, limit, rec.Duration)
+						assert.Zero(rig, b.open.Load())
+						assert.Error(rig, resume())
+						if rec := receive(rig, p.records); name != "short" {
+							assert.ErrorIs(rig, rec.Err, os.ErrDeadlineExceeded)
+							assert.Equal(rig, limit, rec.Duration)
 						}
 					})
 				}
@@ -115,32 +115,32 @@ func TestStalledReaders(t *testing.T) {
 					return func() error { _, err := w.in.ReadByte(); return err }
 				})
 				run("HTTP2", func(p *proxy) func() error {
-					client := p.t.http2Client()
+					client := p.rig.http2Client()
 					client.HTTP2 = &http.HTTP2Config{MaxReceiveBufferPerStream: 1}
-					res := p.t.roundTrip(client, p.newRequest("GET", nil))
+					res := p.rig.roundTrip(client, p.newRequest("GET", nil))
 					return func() error { _, err := io.CopyN(io.Discard, res.Body, 9); return err }
 				})
 			}
 		}
-		t.simulate("WebSocket", func(t *rig) {
-			p := t.proxyTo(t.backend(floods(response(101, webSocket))).addr)
+		rig.simulate("WebSocket", func(rig *testRig) {
+			p := rig.proxyTo(rig.backend(floods(response(101, webSocket))).addr)
 			p.dial().do(get(webSocket))
-			assert.Equal(t, time.Minute, receive(t, p.records).Duration)
+			assert.Equal(rig, time.Minute, receive(rig, p.records).Duration)
 		})
-		t.simulate("WebSocket whose backend does not read", func(t *rig) {
-			b := t.backend(func(w *wire, _ message) { w.send(response(101, webSocket)); <-t.Context().Done() })
-			p := t.proxy(sitehttp.Options{Timeouts: ingress.Timeouts{Write: time.Hour}}, api(b.addr))
+		rig.simulate("WebSocket whose backend does not read", func(rig *testRig) {
+			b := rig.backend(func(w *wire, _ message) { w.send(response(101, webSocket)); <-rig.Context().Done() })
+			p := rig.proxy(sitehttp.Options{Timeouts: ingress.Timeouts{Write: time.Hour}}, api(b.addr))
 			w := p.dial()
 			w.do(get(webSocket))
 			w.send("a")
-			assert.Equal(t, time.Hour, receive(t, p.records).Duration)
+			assert.Equal(rig, time.Hour, receive(rig, p.records).Duration)
 		})
-		t.simulate("a slow reader is not stalled", func(t *rig) {
-			w := t.proxyTo(t.backend(floods(response(200, length(1<<30)))).addr).dial()
+		rig.simulate("a slow reader is not stalled", func(rig *testRig) {
+			w := rig.proxyTo(rig.backend(floods(response(200, length(1<<30)))).addr).dial()
 			w.send(get())
 			for range 200 {
 				time.Sleep(time.Second)
-				require.Len(t, take(w.in, 4096), 4096)
+				require.Len(rig, take(w.in, 4096), 4096)
 			}
 		})
 	})
@@ -148,11 +148,11 @@ func TestStalledReaders(t *testing.T) {
 
 // A stream lives as long as either side sends, and ends when both are silent.
 func TestOneSidedStreams(t *testing.T) {
-	bothPaths(t, func(t *rig) {
+	bothPaths(t, func(rig *testRig) {
 		for _, sender := range []string{"client", "backend"} {
 			for name, framing := range map[string]string{"length": length(1 << 20), "chunks": chunked} {
-				t.simulate(sender+" "+name, func(t *rig) {
-					p, client, upstream := t.begin(post(framing))
+				rig.simulate(sender+" "+name, func(rig *testRig) {
+					p, client, upstream := rig.begin(post(framing))
 					go io.Copy(io.Discard, upstream.Conn)
 					go client.rest()
 					upstream.send(response(200, chunked))
@@ -160,54 +160,54 @@ func TestOneSidedStreams(t *testing.T) {
 						time.Sleep(30 * time.Second)
 						map[string]*wire{"client": client, "backend": upstream}[sender].send(chunk("a"))
 					}
-					assert.Equal(t, 6*time.Minute, receive(t, p.records).Duration.Round(time.Second))
+					assert.Equal(rig, 6*time.Minute, receive(rig, p.records).Duration.Round(time.Second))
 				})
 			}
 		}
-		t.simulate("gRPC may pause for the route's Read timeout", func(t *rig) {
+		rig.simulate("gRPC may pause for the route's Read timeout", func(rig *testRig) {
 			body, _ := io.Pipe()
-			addr := t.server(func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) })
-			p := t.grpcProxy(sitehttp.Options{Timeouts: ingress.Timeouts{Read: time.Hour}}, addr)
-			assert.Equal(t, 408, t.roundTrip(t.http2Client(), p.newRequest("POST", body)).StatusCode)
-			assert.Equal(t, time.Hour, receive(t, p.records).Duration)
+			addr := rig.server(func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) })
+			p := rig.grpcProxy(sitehttp.Options{Timeouts: ingress.Timeouts{Read: time.Hour}}, addr)
+			assert.Equal(rig, 408, rig.roundTrip(rig.http2Client(), p.newRequest("POST", body)).StatusCode)
+			assert.Equal(rig, time.Hour, receive(rig, p.records).Duration)
 		})
 	})
 }
 
 func TestMaxRequests(t *testing.T) {
-	newRig(t).simulate("a WebSocket counts", func(t *rig) {
-		p := t.proxy(sitehttp.Options{MaxRequests: 1}, api(t.backend(echoes).addr))
+	newRig(t).simulate("a WebSocket counts", func(rig *testRig) {
+		p := rig.proxy(sitehttp.Options{MaxRequests: 1}, api(rig.backend(echoes).addr))
 		socket := p.dial()
-		t.expect(socket.do(get(webSocket)), message{"status": "101"})
-		t.expect(p.do(get()), message{"status": "503", "body": "the proxy is at its capacity\n"})
-		assert.ErrorContains(t, receive(t, p.records).Err, "MaxRequests")
+		rig.expect(socket.do(get(webSocket)), message{"status": "101"})
+		rig.expect(p.do(get()), message{"status": "503", "body": "the proxy is at its capacity\n"})
+		assert.ErrorContains(rig, receive(rig, p.records).Err, "MaxRequests")
 		socket.Close()
 		synctest.Wait()
-		t.expect(p.do(get()), message{"status": "200"})
+		rig.expect(p.do(get()), message{"status": "200"})
 	})
 }
 
 func TestListener(t *testing.T) {
-	newRig(t).simulate("MaxConns", func(t *rig) {
-		p := t.proxy(sitehttp.Options{MaxConns: 1}, api(t.backend(echoes).addr))
+	newRig(t).simulate("MaxConns", func(rig *testRig) {
+		p := rig.proxy(sitehttp.Options{MaxConns: 1}, api(rig.backend(echoes).addr))
 		for _, request := range []string{get(), get(webSocket), get()} {
 			w := p.dial()
-			assert.Regexp(t, "200|101", w.do(request)["status"])
-			t.expect(p.do(get()), message{"end": "broken"})
+			assert.Regexp(rig, "200|101", w.do(request)["status"])
+			rig.expect(p.do(get()), message{"end": "broken"})
 			w.Close()
 			synctest.Wait()
 		}
 	})
-	newRig(t).simulate("Drain answers or refuses each connection", func(t *rig) {
-		p, served := t.proxyTo(t.backend(echoes).addr), make(chan error, 1)
-		go func() { served <- p.server.Serve(p.Listener(t.listen())) }()
+	newRig(t).simulate("Drain answers or refuses each connection", func(rig *testRig) {
+		p, served := rig.proxyTo(rig.backend(echoes).addr), make(chan error, 1)
+		go func() { served <- p.server.Serve(p.Listener(rig.listen())) }()
 		accepted := p.dial()
 		drained := p.drain(time.Minute)
 		time.Sleep(900 * time.Millisecond)
-		_, err := t.dialContext(t.Context(), "tcp", p.addr)
-		assert.ErrorIs(t, err, errRefused)
-		t.expect(accepted.do(upload("POST", "aaa")), message{"body": "aaa"})
-		assert.NoError(t, receive(t, drained))
-		assert.ErrorIs(t, receive(t, served), http.ErrServerClosed)
+		_, err := rig.dialContext(rig.Context(), "tcp", p.addr)
+		assert.ErrorIs(rig, err, errRefused)
+		rig.expect(accepted.do(upload("POST", "aaa")), message{"body": "aaa"})
+		assert.NoError(rig, receive(rig, drained))
+		assert.ErrorIs(rig, receive(rig, served), http.ErrServerClosed)
 	})
 }
