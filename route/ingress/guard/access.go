@@ -17,12 +17,12 @@ import (
 
 // This file applies an access policy to a request.
 
-// An access is an access policy with its Secret and its service.
+// An access is a policy.Access with the logins that it asks for, ready to check requests.
 type access struct {
 	*policy.Access
-	basic    *basic
-	external *external
-	withheld []string // the client's headers that the upstream does not get
+	basic    *basic    // nil without basic authentication
+	external *external // nil without external authentication
+	withheld []string  // the client's headers that the upstream does not get
 }
 
 func (g *Guard) access(spec *policy.Access, c *ingress.Cluster) (_ middleware, err error) {
@@ -51,17 +51,18 @@ func (g *Guard) access(spec *policy.Access, c *ingress.Cluster) (_ middleware, e
 	}, a.basic.warning()
 }
 
-// A verdict is the answer of one or more guards.
+// A verdict is what an access policy, or one of its parts, has decided about a request.
 type verdict struct {
 	status   int           // 0 admits the request
 	err      error         // why a guard could not decide
-	response http.Header   // for the client, whatever the status is
-	body     []byte        // replaces the text of the status, unless it is nil
-	identity http.Header   // for the upstream
-	lifetime time.Duration // in the cache
+	response http.Header   // headers for the client, whatever the status is
+	body     []byte        // the body of a refusal, or nil for the proxy's error page
+	identity http.Header   // headers for the upstream, such as the name of the user
+	lifetime time.Duration // how long the verdict may be cached
 }
 
-// admit answers a request and returns false, or prepares it for the upstream.
+// admit carries out a verdict. If v admits r, it prepares the headers of r for the upstream and
+// returns true. Otherwise it answers the request and returns false.
 func (a *access) admit(w http.ResponseWriter, r *http.Request, v verdict) bool {
 	for name, values := range v.response {
 		w.Header()[name] = append(w.Header()[name], values...)
@@ -94,7 +95,7 @@ func withhold(r *http.Request, names []string) {
 	}
 }
 
-// A cookieWriter adds cookies to a response unless that is an error.
+// A cookieWriter adds cookies to a response if its status is 2xx or 3xx.
 type cookieWriter struct {
 	http.ResponseWriter
 	cookies []string
@@ -109,15 +110,16 @@ func (w *cookieWriter) WriteHeader(status int) {
 	w.ResponseWriter.WriteHeader(status)
 }
 
-// sameHeader reports whether a backend might take two names for the same, as those
-// in the tradition of CGI do.
+// sameHeader reports whether a backend might read two names as the same header. One that turns
+// headers into variables, as CGI does, cannot tell X_User from X-User.
 func sameHeader(a, b string) bool {
 	return len(a) == len(b) && bytes.Equal(token.Fold(nil, a), token.Fold(nil, b))
 }
 
 const challengeHeader = "Www-Authenticate"
 
-// decide asks the parts of the policy in order until one settles the matter.
+// decide checks the client's address, then its password, and then asks the authentication
+// service. It stops as soon as one of them settles whether the request is admitted.
 func (a *access) decide(r *http.Request, e *ingress.Entry) (v verdict) {
 	switch a.byAddress(r) {
 	case policy.Admitted:
@@ -137,14 +139,15 @@ func (a *access) decide(r *http.Request, e *ingress.Entry) (v verdict) {
 	if last.status == 0 {
 		maps.Copy(last.identity, v.identity)
 	} else if v.status == http.StatusUnauthorized && last.status/100 == 4 {
-		// A password would still get the client in.
+		// With Any, a password would still get the client in, so ask for one.
 		last.status = v.status
 		last.response[challengeHeader] = append(v.response[challengeHeader], last.response[challengeHeader]...)
 	}
 	return last
 }
 
-// byAddress returns the strictest verdict for the addresses that may be the client's.
+// byAddress returns the strictest verdict among those for the client's address and for the
+// addresses that an untrusted peer lists in AddressHeader.
 func (a *access) byAddress(r *http.Request) policy.Verdict {
 	verdict := a.Decide(sitehttp.ClientOf(r).Addr)
 	if a.AddressHeader == "" || verdict == policy.Refused {

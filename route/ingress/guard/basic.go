@@ -19,10 +19,11 @@ import (
 
 // This file reads the users of basic authentication and checks their requests.
 
-// maxPassword is the longest password that is hashed, since the time of some hashes
-// is quadratic in it. htpasswd accepts no longer one.
+// maxPassword is the length of the longest password that is checked, since some hashes take
+// time that is quadratic in the length. htpasswd does not accept longer passwords either.
 const maxPassword = 256
 
+// A basic checks requests against the users of one policy for basic authentication.
 type basic struct {
 	*policy.BasicAuth
 	verifier *verifier
@@ -31,21 +32,25 @@ type basic struct {
 
 // users are the accounts in a Secret or an htpasswd file.
 type users struct {
-	byName   map[string]*account // nil for one who is locked out
-	decoy    *account            // makes an unknown name take as long as a known one
-	unusable error               // about the first line that was left out, or nil
+	// byName holds nil for a user who cannot log in because their line is unusable.
+	byName map[string]*account
+	// decoy stands in for unknown and locked-out users. It checks the password against a real
+	// user's hash and then refuses, so that an unknown name takes as long as that user's.
+	decoy *account
+	// unusable says what is wrong with the first unusable line, or is nil.
+	unusable error
 }
 
-// A userFormat says how to read them; see policy.BasicAuth.
+// A userFormat says how to read users. For key and lenient, see policy.BasicAuth.
 type userFormat struct {
 	key       string
 	lenient   bool
-	wholeFile bool // the users are not in a Secret
+	wholeFile bool // the users come from Options.Users, not from a Secret
 }
 
 // An account is the password hash of a user.
 type account struct {
-	id      [sha256.Size]byte // of the hash
+	id      [sha256.Size]byte // a digest of the password hash, so it changes with the password
 	matches func(password string) bool
 }
 

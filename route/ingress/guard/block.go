@@ -10,7 +10,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// blockHeader returns the middleware of a valid spec.
+// blockHeader returns middleware that refuses the requests that spec blocks. spec must be valid.
 func blockHeader(spec *policy.HeaderBlock) middleware {
 	values, patterns := make(map[string]bool), make([]*regexp.Regexp, len(spec.Patterns))
 	for _, value := range spec.Values {

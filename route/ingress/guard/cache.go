@@ -17,7 +17,7 @@ import (
 
 const (
 	maxCached       = 1 << 12
-	maxCachedHeader = 8 << 10 // bytes of one answer
+	maxCachedHeader = 8 << 10 // bytes in the headers of one answer
 )
 
 type digest = [sha256.Size]byte
@@ -50,13 +50,15 @@ func (c *cache[V]) put(key digest, value V, lifetime time.Duration) {
 	c.items.put(key, expiring[V]{value, time.Now().Add(lifetime)})
 }
 
-// keyOf returns the key of a request. An answer holds only for the same policy, route and host.
+// keyOf returns the cache key of a request. Besides the policy's CacheKey it covers the policy,
+// the route and the host, because all policies of a Guard share one cache.
 func (x *external) keyOf(vars *authurl.Request, e *ingress.Entry) digest {
 	scope := []string{x.id, e.Source.Namespace, e.Source.Name, e.Pattern.Host, e.Pattern.Path, vars.Host}
 	return sha256.Sum256(fmt.Appendf(x.key.Key(vars), "%q%d", scope, e.Pattern.Type))
 }
 
-// lifetime returns how long an answer may be reused. Its headers can only shorten that.
+// lifetime returns how long the service's answer may be cached, or 0. The policy sets a time for
+// each status, which the answer's headers can shorten but not extend.
 func (x *external) lifetime(answer *http.Response) time.Duration {
 	seconds := x.CacheSeconds[answer.StatusCode]
 	h := answer.Header

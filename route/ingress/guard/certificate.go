@@ -27,7 +27,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
-// recheck is how long a chain that was verified stays valid.
+// recheck is how long a verified chain is accepted before it is verified again.
 const recheck = 10 * time.Second
 
 var (
@@ -37,13 +37,14 @@ var (
 	errChain         = errors.New("the chain is too long, is revoked, or lacks a current revocation list")
 )
 
+// A certificate checks requests against one policy for client certificates.
 type certificate struct {
 	*policy.ClientCertificate
-	id          digest // of all that decides whether a chain is valid
+	id          digest // of the authorities and Depth; part of each key in checked
 	authorities []*authority
-	lists       []*x509.RevocationList // of all of them
+	lists       []*x509.RevocationList // the revocation lists of all the authorities
 	subject     *regexp.Regexp
-	checked     *cache[struct{}] // the valid chains
+	checked     *cache[struct{}] // the chains that were recently found valid
 }
 
 // An authority is the certificates and revocation lists in a Secret.
@@ -55,7 +56,9 @@ type authority struct {
 
 func (g *Guard) certificate(spec *policy.ClientCertificate, cluster *ingress.Cluster) (middleware, error) {
 	if !g.opts.ClientCertificates || !spec.Headers {
-		return nil, nil // other controllers describe the client in headers that it could then forge
+		// Of the dialects, only ingress-nginx sets Headers. Other controllers describe the
+		// certificate in headers that this package does not remove, so a client could forge them.
+		return nil, nil
 	}
 	c := &certificate{ClientCertificate: spec, subject: regexp.MustCompile(spec.Subject), checked: g.chains}
 	for _, name := range spec.CA {
@@ -98,7 +101,8 @@ func readAuthority(data map[string][]byte) (authority, error) {
 	return a, nil
 }
 
-// check returns the status that refuses r, or 0 after describing the client in its headers.
+// check returns the status with which to refuse r. If it admits r, it returns 0 and sets the
+// Ssl-Client-* headers of r, which describe the client's certificate to the upstream.
 func (c *certificate) check(r *http.Request, routeHost string) (status int, err error) {
 	var chain []*x509.Certificate
 	if r.TLS != nil {
@@ -136,7 +140,7 @@ func (c *certificate) check(r *http.Request, routeHost string) (status int, err 
 	return 0, nil
 }
 
-// verify reports why a chain, which is not empty, is invalid.
+// verify returns an error unless one of the authorities accepts chain, which must not be empty.
 func (c *certificate) verify(chain []*x509.Certificate) error {
 	hash := sha256.New()
 	hash.Write(c.id[:])
@@ -158,7 +162,9 @@ func (c *certificate) verify(chain []*x509.Certificate) error {
 		if found == nil && !slices.ContainsFunc(paths, c.accepts) {
 			found = errChain
 		}
-		if found == nil || isUnknownAuthority(err) { // any other failure says more
+		// A failure such as expiry says more than "unknown authority", so the failure of a
+		// later authority does not replace it.
+		if found == nil || isUnknownAuthority(err) {
 			err = found
 		}
 		if err == nil {
@@ -177,11 +183,14 @@ func isUnknownAuthority(err error) bool {
 	return ok
 }
 
-// accepts checks the length of a verified path and, if there are revocation lists, that
-// each issuer has a current one and no certificate is on any.
+// accepts reports whether a verified path, which leads from the client's certificate to a trusted
+// one, is within Depth. If there are revocation lists, each issuer in the path must also have
+// signed a current list, and no certificate of the path may be revoked.
 func (c *certificate) accepts(path []*x509.Certificate) bool {
 	for i := 0; i < len(path) && c.lists != nil; i++ {
-		// The last one is trusted, but may be an intermediate that its own issuer has revoked.
+		// covered says that a current list of the issuer was found. The last certificate is
+		// trusted and needs none. It is still looked up in the lists, because it may be an
+		// intermediate that its own issuer has revoked.
 		covered := i == len(path)-1
 		isThisCertificate := func(e x509.RevocationListEntry) bool {
 			return e.SerialNumber.Cmp(path[i].SerialNumber) == 0

@@ -23,37 +23,42 @@ import (
 
 const (
 	authTimeout = time.Minute // as in nginx
-	maxAnswer   = 1 << 20     // bytes of a response that are read
-	// bodyTimeout is how long a verdict waits for a body that it does not need, so that the
-	// connection can be reused.
+	maxAnswer   = 1 << 20     // the most bytes that are read of the body of an answer
+	// bodyTimeout is how long to go on reading an answer's body that is not needed. Reading it
+	// to the end lets the connection be reused, but must not hold up the client's request.
 	bodyTimeout = 10 * time.Millisecond
 
-	// The service's URL often leads back to this proxy. If its own path is guarded,
-	// the requests would never end, so they are counted in Via.
+	// The service's URL often leads back to this proxy. If that path has external authentication
+	// too, each request to the service would cause another. So each one adds via to the Via
+	// header, and a request that already has it maxHops times fails.
 	via     = "1.1 readdress-auth"
 	maxHops = 3
 )
 
+// An external asks the authentication service of one policy about requests.
 type external struct {
 	*policy.ExternalAuth
 	transport        http.RoundTripper
 	url              authurl.URL
 	signIn, returnTo authurl.Template
 	headers          map[string]authurl.Template
-	vouched          []string // the other headers that the proxy or the service sets
 
-	answers *cache[verdict] // nil if none are cached
+	// ownHeaders are the headers that the proxy or the service sets, apart from the proxy's
+	// X-Forwarded-* and X-Original-*. See isReserved.
+	ownHeaders []string
+
+	answers *cache[verdict] // nil if the policy asks for no cache
 	key     authurl.Template
-	id      string // of the policy
+	id      string // identifies the policy in the keys of answers
 }
 
-// newExternal prepares a valid spec.
+// newExternal parses the URL and the templates of spec, which must have been validated.
 func (g *Guard) newExternal(spec *policy.ExternalAuth) (*external, error) {
 	if g.opts.Transport == nil {
 		return nil, errors.New("external authentication is not enabled in this proxy: set Options.Transport")
 	}
 	x := &external{ExternalAuth: spec, transport: g.opts.Transport, headers: make(map[string]authurl.Template)}
-	x.vouched = slices.Concat([]string{"X-Real-IP", "X-Scheme", "X-Sent-From", "X-Auth-Request-Redirect"},
+	x.ownHeaders = slices.Concat([]string{"X-Real-IP", "X-Scheme", "X-Sent-From", "X-Auth-Request-Redirect"},
 		spec.ResponseHeaders, slices.Collect(maps.Keys(spec.SetHeaders)))
 	x.url, _ = authurl.Parse(spec.URL)
 	x.signIn, _ = authurl.ParseTemplate(spec.SignIn)
@@ -208,14 +213,15 @@ func (x *external) describe(r *http.Request, vars *authurl.Request) http.Header 
 	return h
 }
 
-// isReserved reports whether a client's header could pass for a statement of the proxy.
-// Services trust headers such as X-Forwarded-Uri to say what was requested, and some read
-// an underscore as a hyphen.
+// isReserved reports whether a client's header must be kept from the service, which could take
+// it for one that the proxy has set. Services trust headers such as X-Forwarded-Uri to say what
+// was requested. Some also read an underscore as a hyphen, so other spellings of ownHeaders,
+// such as X_Real_IP, are reserved too.
 func (x *external) isReserved(name string) bool {
 	folded := string(token.Fold(nil, name))
 	if token.IsFraming(folded) || strings.HasPrefix(folded, "x-forwarded-") || strings.HasPrefix(folded, "x-original-") {
 		return true
 	}
 	isAlias := func(own string) bool { return !strings.EqualFold(name, own) && sameHeader(name, own) }
-	return slices.ContainsFunc(x.vouched, isAlias)
+	return slices.ContainsFunc(x.ownHeaders, isAlias)
 }

@@ -15,7 +15,8 @@ import (
 )
 
 var (
-	// The cost is limited, because a tenant chooses it and the shared proxy pays it.
+	// bcrypt's cost is limited to 14, because whoever writes a Secret chooses it, and the
+	// hashing takes processor time from all routes of the proxy.
 	bcryptFormat = regexp.MustCompile(`^\$2[aby]\$(0[4-9]|1[0-4])\$[./\w]{53}$`)
 	md5Format    = regexp.MustCompile(`^(\$(?:apr)?1\$)([./\w]{1,8})\$([./\w]{22})$`)
 	sha1Format   = regexp.MustCompile(`^\{SHA\}[+/\w]{27}=$`)
@@ -42,8 +43,8 @@ func sha1Hash(password string) string {
 	return "{SHA}" + base64.StdEncoding.EncodeToString(sum[:])
 }
 
-// md5Crypt returns the last part of an MD5-crypt hash. It is the default of htpasswd,
-// and neither the standard library nor golang.org/x/crypto has it.
+// md5Crypt returns the part of an MD5-crypt hash that follows the salt. MD5-crypt is the default
+// of htpasswd, and neither the standard library nor golang.org/x/crypto has it.
 func md5Crypt(password, magic, salt string) string {
 	sum := md5.Sum([]byte(password + salt + password))
 	input := []byte(password + magic + salt)

@@ -20,8 +20,9 @@ const (
 	shardCount      = 16
 )
 
-// counters holds the state of all limits. A counter is known by a hash of its limit
-// and its client, so a reload finds it again, and a limit that is gone needs no cleanup.
+// counters holds the state of all limits. Its keys are hashes of a limit's settings and a
+// client's address. An unchanged limit therefore keeps its counts across a reload, and a limit
+// that is gone needs no cleanup.
 type counters struct {
 	seed   maphash.Seed
 	start  time.Time
@@ -31,13 +32,15 @@ type counters struct {
 type shard struct {
 	sync.Mutex
 	buckets recent[uint64, bucket]
-	active  map[uint64]int // has only clients with requests in progress
+	active  map[uint64]int // the number of requests in progress; a key is deleted at 0
 }
 
-// A bucket counts the requests that have not yet drained away. The zero bucket is empty.
+// A bucket is the state of a rate limit for one key. Each request raises its level by one, the
+// level falls at the limit's rate, and a request that would raise it above Burst is refused.
+// That is a token bucket which counts the used tokens, so the zero bucket allows a full burst.
 type bucket struct {
 	level float64
-	at    time.Duration // since counters.start
+	at    time.Duration // when level was computed, as the time since counters.start
 }
 
 func newCounters() *counters {
@@ -48,7 +51,7 @@ func newCounters() *counters {
 	return c
 }
 
-// A counter finds the state of one limit of a route.
+// A counter gives access to the state of one limit of a route, for all of its clients.
 type counter struct {
 	*counters
 	limit *policy.Limit
@@ -63,7 +66,8 @@ func (c *counters) of(spec policy.Spec, l *policy.Limit, route *site.Route) coun
 	return counter{c, l, maphash.Comparable(c.seed, name)}
 }
 
-// update calls f with the client's shard locked. It returns true if the client is exempt.
+// update calls f with the client's key and its locked shard, and returns the result of f.
+// If the client is exempt from the limit, it returns true without calling f.
 func (c counter) update(client netip.Addr, f func(s *shard, key uint64) bool) bool {
 	type name struct {
 		limit  uint64
@@ -84,18 +88,19 @@ func (c counter) update(client netip.Addr, f func(s *shard, key uint64) bool) bo
 
 func (c counter) status() int { return cmp.Or(c.limit.Status, http.StatusTooManyRequests) }
 
+// A rateLimiter is the handler that enforces one rate limit of a route.
 type rateLimiter struct {
 	counter
 	rate *policy.RateLimit
-	with *rateLimiter // has to admit a request too before that counts, or is nil
+	with *rateLimiter // a further limit, or nil; a request counts only if both admit it
 	next http.Handler
 }
 
 func (c *counters) limitRate(l *policy.RateLimit) middleware {
 	return func(route *site.Route, next http.Handler) http.Handler {
 		limiter := &rateLimiter{counter: c.of(l, &l.Limit, route), rate: l, next: next}
-		// nginx counts a request only if all of its limits admit it. Traefik's, which
-		// are PerRoute, each count on their own.
+		// nginx counts a request only if all of its limits admit it. Traefik's limits, which
+		// have PerRoute set, each count on their own.
 		if inner, ok := next.(*rateLimiter); ok && !l.PerRoute && !inner.rate.PerRoute {
 			limiter.with, limiter.next = inner, inner.next
 		}
@@ -126,7 +131,8 @@ func (l *rateLimiter) admit(client netip.Addr) (status int) {
 	return status
 }
 
-// add changes the client's bucket, unless that would overflow.
+// add adds n to the level of the client's bucket. If the level would exceed Burst, it changes
+// nothing and returns false.
 func (l *rateLimiter) add(client netip.Addr, n float64) bool {
 	return l.update(client, func(s *shard, key uint64) bool {
 		b, now := s.buckets.get(key), time.Since(l.start)

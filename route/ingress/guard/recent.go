@@ -2,6 +2,9 @@ package guard
 
 // A recent is a map of at most limit elements. It keeps a key as long as fewer than
 // limit/2 others are used between two uses of it.
+//
+// Keys that are used go into young. When young is full, it replaces old, and the keys that were
+// only in old are forgotten.
 type recent[K comparable, V any] struct {
 	limit      int
 	young, old map[K]V

@@ -17,26 +17,29 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-// secrets remembers the Secrets that some route still uses, so a reload finds them too.
+// secrets remembers each parsed Secret for as long as some route uses it, so that neither another
+// policy nor a reload has to parse it again.
 type secrets struct {
 	seed   maphash.Seed
-	parsed sync.Map // from secretKey to a weak pointer to a parsed
+	parsed sync.Map // from secretKey to weak.Pointer[parsed[T]]
 }
 
 type secretKey struct {
-	content uint64 // a hash, which keeps no password
-	format  any    // comparable, and with the content all that the result depends on
+	content uint64 // a hash of the Secret, so that the key holds no password
+	format  any    // a comparable value with all else that the result of parsing depends on
 }
 
-// A parsed is what a Secret holds. It is remembered as long as a pointer into it exists.
+// A parsed is the result of parsing a Secret. It stays in secrets as long as there is a pointer
+// to it or to its value.
 type parsed[T any] struct {
 	value   T
 	err     error
 	missing bool
 }
 
-// readSecret returns what parse makes of the data of a Secret, and adds its name to an error.
-// No error may quote the data, because more people can read a problem than a Secret.
+// readSecret returns what parse makes of the data of a Secret, and adds the Secret's name to any
+// error. For format, see secretKey. The errors of parse must not quote the data: each is reported
+// as an ingress.Problem, which more people can read than the Secret.
 func readSecret[T any](
 	g *Guard, s policy.Secret, c *ingress.Cluster,
 	format any, parse func(data map[string][]byte) (T, error),

@@ -20,8 +20,10 @@ const (
 
 var errBusy = errors.New("guard: too many passwords are waiting to be checked")
 
+// A verifier checks passwords. It limits how many are hashed at once, and remembers digests of
+// recent correct ones, so that they need not be hashed again.
 type verifier struct {
-	key     [32]byte      // keeps the digests useless outside this process
+	key     [32]byte      // random, so that the digests are useless outside this process
 	slots   chan struct{} // has an element for each hash in progress
 	waiting atomic.Int32
 
@@ -36,7 +38,8 @@ func newVerifier() *verifier {
 	return v
 }
 
-// verify reports whether password is that of a. The error says why it was not checked.
+// verify reports whether password is correct for the account a. It returns an error if it could
+// not check, because too many requests are waiting or ctx has ended.
 func (v *verifier) verify(ctx context.Context, a *account, password string) (bool, error) {
 	digest := sha256.Sum256(slices.Concat(v.key[:], a.id[:], []byte(password)))
 	if v.knows(digest) {
@@ -46,7 +49,8 @@ func (v *verifier) verify(ctx context.Context, a *account, password string) (boo
 		return false, err
 	}
 	defer func() { <-v.slots }()
-	// A browser sends many requests at once, and only the first needs the hash.
+	// A browser sends many requests at once, so another may have verified the password while
+	// this one waited.
 	if !v.knows(digest) && !a.matches(password) {
 		return false, nil
 	}
