@@ -11,7 +11,7 @@ import (
 )
 
 // The hashes are the output of OpenSSL and of the C library's crypt.
-func TestHashes(t *testing.T) {
+func TestHtpasswdHashesMatchOnlyTheirPassword(t *testing.T) {
 	for hash, password := range map[string]string{
 		"$apr1$8sFt66rZ$QkOfebwJVEOpEluExHsip.":                        "",
 		"$apr1$8sFt66rZ$.Fgq7orJhW5Cy.Fc/ZfDS1":                        "sesame",
@@ -54,16 +54,16 @@ func TestHashingIsBoundedAndCached(t *testing.T) {
 		close(release)
 		synctest.Wait()
 		assert.EqualValues(t, cap(v.slots)+maxWaiting, admitted.Load())
-		assert.EqualValues(t, cap(v.slots), hashes.Load(), "those that waited found the password verified")
+		assert.EqualValues(t, cap(v.slots), hashes.Load(), "requests that waited do not hash the password again")
 
 		ok, _ := v.verify(t.Context(), a, "wrong")
 		assert.False(t, ok)
 		ok, _ = v.verify(t.Context(), &account{id: [32]byte{1}, matches: func(string) bool { return false }}, "sesame")
-		assert.False(t, ok, "the hash has changed")
+		assert.False(t, ok, "a verified password no longer counts once the account's hash has changed")
 	})
 }
 
-func TestCountersAreBounded(t *testing.T) {
+func TestRateCountersStayWithinTheirMemoryLimit(t *testing.T) {
 	heap := func() int64 {
 		var m runtime.MemStats
 		runtime.GC()

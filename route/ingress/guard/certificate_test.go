@@ -24,7 +24,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/guard"
 )
 
-// A holder has a key, and its certificate followed by those of its issuers.
+// A holder is a client or an authority. Its chain is its own certificate, then those of its issuers.
 type holder struct {
 	key   ed25519.PrivateKey
 	chain []*x509.Certificate
@@ -49,7 +49,8 @@ func (h *holder) pem() []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: h.chain[0].Raw})
 }
 
-// connect asks for https://h/ with forged headers, on a connection for a name. client may be nil.
+// connect asks for https://h/ on a TLS connection with the given server name, and shows the
+// certificate of client, which may be nil. The request has forged Ssl-Client-* headers.
 func (r *rig) connect(name string, client *holder) *httptest.ResponseRecorder {
 	req := httptest.NewRequest("GET", "https://h/", nil)
 	req.TLS.ServerName, req.TLS.PeerCertificates = name, cmp.Or(client, new(holder)).chain
@@ -57,7 +58,9 @@ func (r *rig) connect(name string, client *holder) *httptest.ResponseRecorder {
 	return r.do(req)
 }
 
-// trusting returns a rig whose host has a client certificate only through a neighbour of web.
+// trusting returns a rig whose host "h" requires a client certificate from ca. The Ingress web,
+// which gets the tests' requests, does not ask for one itself. Another Ingress of the host does,
+// with the further annotations in options, and ingress-nginx applies that to the whole host.
 func trusting(ca *holder, crl []byte, options values) *rig {
 	r := dropIn(nil)
 	opts := r.options()
@@ -68,14 +71,15 @@ func trusting(ca *holder, crl []byte, options values) *rig {
 	return r.use(guard.Dispatch([]*ingress.Ingress{web(nil, "/", acme), neighbour}, nil, opts))
 }
 
-func TestClientCertificates(t *testing.T) {
+func TestClientCertificatesAreCheckedAsTheAnnotationsAsk(t *testing.T) {
 	ca := issue(t, "ca", nil)
 	ann, stranger := issue(t, "ann", ca), issue(t, "ann", issue(t, "ca", nil))
 	deep := issue(t, "deep", issue(t, "second", ann))
 	for _, test := range []struct {
-		option, value, name string
-		client              *holder
-		want                string
+		option, value string // an annotation, without "auth-tls-"
+		name          string // the TLS server name
+		client        *holder
+		want          string // the status, then any Location or Ssl-Client-Verify header
 	}{
 		{"", "", "H", ann, "200 SUCCESS"},
 		{"", "", "h", nil, "400"},
@@ -115,7 +119,7 @@ func TestClientCertificates(t *testing.T) {
 	assert.Equal(t, 200, r.get(insider, acme).Code)
 }
 
-func TestChallengesNeedCertificateUnlessTheyUseHTTP(t *testing.T) {
+func TestACMEChallengeNeedsACertificateUnlessExemptFromTLSRedirects(t *testing.T) {
 	r := dropIn(values{"no-tls-redirect-locations": "/other"})
 	opts := r.options()
 	opts.Secret = func(_, _ string) map[string][]byte { return map[string][]byte{"ca.crt": issue(t, "ca", nil).pem()} }
@@ -123,7 +127,7 @@ func TestChallengesNeedCertificateUnlessTheyUseHTTP(t *testing.T) {
 	assert.Equal(t, 400, r.get(insider, "https://h"+acme).Code)
 }
 
-func TestRevocationAndExpiry(t *testing.T) {
+func TestRevokedOrExpiredCertificatesAreRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ca := issue(t, "ca", nil)
 		ann, bob := issue(t, "ann", ca), issue(t, "bob", ca)

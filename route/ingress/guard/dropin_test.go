@@ -20,7 +20,8 @@ import (
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
 
-// dropIn returns a rig in place of ingress-nginx, with a ConfigMap of headers.
+// dropIn returns a rig that takes the place of ingress-nginx, with config as the controller's
+// ConfigMap. Any other object that is looked up is a ConfigMap for auth-proxy-set-headers.
 func dropIn(config values, list ...*ingress.Ingress) *rig {
 	r := &rig{mode: ingress.Compat, dropIn: true, config: map[string]values{"nginx": config}}
 	r.cluster = &ingress.Cluster{Object: func(ref ingress.ObjectRef) ([]byte, bool) {
@@ -33,7 +34,7 @@ func web(annotations values, paths ...string) *ingress.Ingress {
 	return newIngress("web", "nginx", annotations, paths...)
 }
 
-func TestBlockLists(t *testing.T) {
+func TestBlockListsOfTheConfigMapApplyToEveryIngress(t *testing.T) {
 	config := values{"block-cidrs": "203.0.113.0/24", "block-user-agents": `~*crawler, Spider, "Bad Bot", ~^v\d`, "block-referers": "spam"}
 	r := dropIn(config, web(nil), newIngress("api", "nginx", nil, "/api"))
 	for _, path := range []string{"/", "/api"} {
@@ -48,7 +49,7 @@ func TestBlockLists(t *testing.T) {
 	}
 }
 
-func TestHeadersForTheService(t *testing.T) {
+func TestAuthServiceGetsTheConfiguredHeaders(t *testing.T) {
 	in := web(with(byService, values{"auth-proxy-set-headers": "shop/headers", "auth-snippet": "proxy_set_header X-Forwarded-Host $host;"}))
 	for allowed, want := range (values{"true": "h", "false": ""}) {
 		r := dropIn(values{"allow-snippet-annotations": allowed, "annotations-risk-level": "Critical"}, in)
@@ -62,7 +63,7 @@ func TestHeadersForTheService(t *testing.T) {
 	assert.Equal(t, 401, dropIn(values{"allow-cross-namespace-resources": "true"}, foreign).get(insider, "/").Code)
 }
 
-func TestCachedAnswers(t *testing.T) {
+func TestAuthAnswerIsReusedOnlyForTheSameKeyRouteAndHost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := dropIn(nil, web(values{
 			"auth-url": "http://auth/", "auth-response-headers": "X-User", "server-alias": "alias",
@@ -70,6 +71,7 @@ func TestCachedAnswers(t *testing.T) {
 		}, "/", "/admin"))
 		extra := http.Header{"X-User": {"ann"}}
 		r.service = func(w http.ResponseWriter, _ *http.Request) { maps.Copy(w.Header(), extra) }
+		// asks sends a request, and reports whether the authentication service was asked.
 		asks := func(target string, header ...string) bool {
 			require.Equal(t, 200, r.get(insider, target, header...).Code)
 			return r.asked != nil
@@ -89,7 +91,7 @@ func TestCachedAnswers(t *testing.T) {
 	})
 }
 
-func TestCookiesOnlyOnSuccess(t *testing.T) {
+func TestAuthCookiesAreSetOnlyOnSuccessByDefault(t *testing.T) {
 	for _, test := range []struct {
 		always string
 		status int
@@ -104,28 +106,28 @@ func TestCookiesOnlyOnSuccess(t *testing.T) {
 	}
 }
 
-func TestLoginPrecedesNotFound(t *testing.T) {
+func TestUnknownPathOfAGuardedIngressAsksForALoginBefore404(t *testing.T) {
 	r := dropIn(nil, web(byService, "/app"), newIngress("younger", "nginx", values{"use-regex": "true"}, "/.*.css"))
 	assert.Equal(t, 401, r.get(insider, "/").Code)
 	assert.Equal(t, 404, r.get(insider, "/", "Cookie", "session=ann").Code)
 	assert.Equal(t, 200, r.get(insider, "/a.css").Code)
 }
 
-func TestLenientPasswords(t *testing.T) {
+func TestDropInAcceptsPlainPasswordsButNoEmptyHash(t *testing.T) {
 	r := dropIn(nil, web(values{"auth-type": "basic", "auth-secret": "lenient"}))
 	for login, want := range map[string]int{"ann:sesame": 200, "ann:{PLAIN}sesame": 401, "bob:": 401} {
 		assert.Equal(t, want, r.get(insider, "/", "Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(login))).Code, login)
 	}
 }
 
-func TestIdentityIsNoTrailer(t *testing.T) {
+func TestClientCannotSendAnAuthResponseHeaderAsATrailer(t *testing.T) {
 	r, req := serve(with(byService, values{"auth-response-headers": "X-User"})), httptest.NewRequest("POST", "http://h/", strings.NewReader("x"))
 	req.ContentLength, req.Header["Cookie"], req.Trailer = -1, []string{"session=ann"}, http.Header{"X-User": {"boss"}, "Sum": {"1"}}
 	require.Equal(t, 200, r.do(req).Code)
 	assert.Equal(t, []string{"Sum"}, slices.Collect(maps.Keys(r.forwarded.Trailer)))
 }
 
-func TestPassthroughKeepsGuards(t *testing.T) {
+func TestPassthroughIsUsedOnlyIfItSkipsNoGuard(t *testing.T) {
 	host := func(list ...*ingress.Ingress) (h nginx.Host) {
 		opts := dropIn(nil).options()
 		opts.Dialects.OnNginxHost = func(found nginx.Host) { h = found }

@@ -1,6 +1,6 @@
 package guard_test
 
-// Guards in files of entries.
+// This file tests guards in entry files, which list ingress.Entry values instead of manifests.
 
 import (
 	"encoding/json"
@@ -60,7 +60,7 @@ const (
 	onlyOffice   = `{access: {allow: ["` + office + `"]}}`
 )
 
-func TestLoginOfNamedUsers(t *testing.T) {
+func TestLoginTakesItsUsersFromOptionsUsers(t *testing.T) {
 	for users, want := range map[string]struct {
 		status  int
 		problem string
@@ -83,7 +83,7 @@ func TestLoginOfNamedUsers(t *testing.T) {
 	}
 }
 
-func TestWhichEntriesOpen(t *testing.T) {
+func TestGuardedEntryIsServedOnlyIfEnforcedAndOtherwiseValid(t *testing.T) {
 	const enforced = "policies: [" + onlyOffice + "]"
 	for entry, want := range map[string]int{
 		`upstream: "app:80", ` + enforced: 200,
@@ -118,25 +118,44 @@ func TestNoWayAroundTheGuardOfAnEntry(t *testing.T) {
 		file, url string
 		want      int
 	}{
-		"an unknown host":     {`[{host: h, path: /a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "http://other/a", 500},
-		"a named host":        {`[{path: /a, upstream: "x:1", ` + guarded + `}, {host: h, upstream: "x:1"}]`, "/a", 500},
-		"another server":      {`[{path: /a, upstream: "x:1", ` + guarded + `}, {host: h, upstream: "y:1"}]`, "/a", 200},
-		"one server of many":  {`[{path: /a, addresses: ["x:1", "z:1"], ` + guarded + `}, {host: h, addresses: ["y:1", "z:1"]}]`, "/a", 500},
-		"a higher priority":   {`[{path: /a, upstream: "x:1", ` + guarded + `}, {priority: 5, upstream: "x:1"}]`, "/a", 401},
-		"the same path":       {`[{path: /a, upstream: "x:1"}, {path: /a, upstream: "x:1", ` + guarded + `}]`, "/a", 401},
-		"the other scheme":    {`[{path: /a, when: {scheme: https}, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a", 500},
-		"another spelling":    {`[{path: /a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "//a", 400},
-		"a more specific one": {`[{path: /a, upstream: "x:1", ` + guarded + `}, {path: /a/logo, upstream: "x:1"}]`, "/a/logo", 200},
-		"an invalid path":     {`[{path: a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a", 500},
-		"beside that path":    {`[{path: a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/b", 200},
-		"an invalid host":     {`[{host: "https://h", path: /a, upstream: "x:1", ` + guarded + `}, {host: h, upstream: "x:1"}]`, "/a", 500},
-		"an invalid method":   {`[{path: /a, when: {methods: ["G T"]}, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a", 500},
-		"a lookahead":         {`[{path: "/a/(?!x)", path_type: Regex, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/y", 500},
-		"an invalid template": {`[{path: "/a/{id", path_type: Template, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
-		"a wildcard":          {`[{path: /a/*, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
-		"a missing type":      {`[{path: "/a/{id}", upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
-		"a named Service":     {`[{host: h, path: /a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1", service: {name: s}}]`, "http://other/a", 500},
-		"an invalid rule":     {`[{host: h, path: /a, hsts: "\n", upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "http://other/a", 500},
+		"a catch-all entry answers 500 for the guarded path of another host": {
+			`[{host: h, path: /a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "http://other/a", 500},
+		"an open host answers 500 for a guarded path that has no host": {
+			`[{path: /a, upstream: "x:1", ` + guarded + `}, {host: h, upstream: "x:1"}]`, "/a", 500},
+		"an open host with another upstream stays open": {
+			`[{path: /a, upstream: "x:1", ` + guarded + `}, {host: h, upstream: "y:1"}]`, "/a", 200},
+		"one shared address is enough to close the guarded path on an open host": {
+			`[{path: /a, addresses: ["x:1", "z:1"], ` + guarded + `}, {host: h, addresses: ["y:1", "z:1"]}]`, "/a", 500},
+		"an open entry with a higher priority does not skip the login": {
+			`[{path: /a, upstream: "x:1", ` + guarded + `}, {priority: 5, upstream: "x:1"}]`, "/a", 401},
+		"an earlier open entry for the same path does not skip the login": {
+			`[{path: /a, upstream: "x:1"}, {path: /a, upstream: "x:1", ` + guarded + `}]`, "/a", 401},
+		"a path that is guarded only for https answers 500 over http": {
+			`[{path: /a, when: {scheme: https}, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a", 500},
+		"another spelling of the guarded path gets 400": {
+			`[{path: /a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "//a", 400},
+		"a more specific open path is an exception to the guard": {
+			`[{path: /a, upstream: "x:1", ` + guarded + `}, {path: /a/logo, upstream: "x:1"}]`, "/a/logo", 200},
+		"a guarded path that lacks its leading slash is closed": {
+			`[{path: a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a", 500},
+		"a guarded path that lacks its leading slash leaves other paths open": {
+			`[{path: a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/b", 200},
+		"a guarded entry with an invalid host closes its path": {
+			`[{host: "https://h", path: /a, upstream: "x:1", ` + guarded + `}, {host: h, upstream: "x:1"}]`, "/a", 500},
+		"a guarded entry with an invalid method closes its path": {
+			`[{path: /a, when: {methods: ["G T"]}, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a", 500},
+		"a guarded expression with an unsupported lookahead closes its literal prefix": {
+			`[{path: "/a/(?!x)", path_type: Regex, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/y", 500},
+		"an invalid guarded template closes its literal prefix": {
+			`[{path: "/a/{id", path_type: Template, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
+		"a guarded literal path that looks like a wildcard closes its prefix": {
+			`[{path: /a/*, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
+		"a guarded literal path that looks like a template closes its prefix": {
+			`[{path: "/a/{id}", upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
+		"a catch-all entry with the same upstream answers 500 even if it also names a Service": {
+			`[{host: h, path: /a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1", service: {name: s}}]`, "http://other/a", 500},
+		"a guarded entry with an invalid field still closes its path on other hosts": {
+			`[{host: h, path: /a, hsts: "\n", upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "http://other/a", 500},
 	} {
 		assert.Equal(t, c.want, serveFile(t, c.file).get(outsider, c.url).Code, name)
 	}
@@ -146,7 +165,7 @@ func TestNoWayAroundTheGuardOfAnEntry(t *testing.T) {
 	assert.Regexp(t, `^warning: guard-bypass: entry 1 \("h/a Prefix"\): .* answers 500 under unknown hosts: [^;]*$`, r.Problems[0].Error())
 }
 
-func TestNoRuleLeadsOutOfAClosedEntry(t *testing.T) {
+func TestRewriteRuleDoesNotLeadFromAClosedEntryToAnOpenOne(t *testing.T) {
 	for _, fields := range []string{"closed: maintenance", `upstream: "x:1", policies: [` + loginOfStaff + `]`} {
 		file := `[{upstream: "x:1"}, {path: /a, rules: [{hook: BeforeLocation, action: {setPath: /b}}], ` + fields + `}]`
 		for _, r := range []*rig{serveFile(t, file), new(rig).serveEntries(readEntries(t, file), nil)} {
@@ -158,7 +177,7 @@ func TestNoRuleLeadsOutOfAClosedEntry(t *testing.T) {
 	}
 }
 
-func TestNoKeyReplacesAGuard(t *testing.T) {
+func TestRepeatedKeyThatCouldReplaceAGuardIsAnError(t *testing.T) {
 	for _, fields := range []string{`policies: [` + onlyOffice + `], Policies: []`, `policies: [{access: {allow: [10.0.0.1], Allow: [0.0.0.0/0]}}]`} {
 		assert.ErrorContains(t, yaml.Unmarshal([]byte("{"+fields+"}"), new(ingress.Entry)), "is written twice")
 	}
@@ -166,9 +185,10 @@ func TestNoKeyReplacesAGuard(t *testing.T) {
 	assert.NoError(t, json.Unmarshal([]byte(limit), new(ingress.Entry)), "a limit keeps nobody out")
 }
 
-// The closed /a has to be tried earlier, and takes more specific routes along. It must not take
-// /a/b past the login, which has a higher priority.
-func TestProtectionOpensNothing(t *testing.T) {
+// The third entry, /a, is closed because its firewall cannot be enforced. So that no open entry
+// gets its requests, it is moved ahead, together with more specific entries such as /a/b. That
+// must not put the open /a/b ahead of the first entry, whose login has a higher priority.
+func TestMovingAClosedEntryAheadSkipsNoLogin(t *testing.T) {
 	r := serveFile(t, `
 - {path: /a, priority: 1, addresses: ["x:1", "z:1"], policies: [`+loginOfStaff+`]}
 - {path: /, when: {scheme: http}, addresses: ["x:1", "z:1"], policies: [{opaque: {name: waf}}]}
@@ -178,7 +198,7 @@ func TestProtectionOpensNothing(t *testing.T) {
 	assert.NotEqual(t, 200, r.get(outsider, "/a/b").Code)
 }
 
-func TestGuardForHTTPSBesideARedirect(t *testing.T) {
+func TestPathGuardedOnlyForHTTPSKeepsItsRedirectFromHTTP(t *testing.T) {
 	for _, redirect := range []string{"priority: 1", "path: /a"} {
 		r := serveFile(t, `
 - {`+redirect+`, when: {scheme: http}, redirect: {rules: [{action: {setScheme: https}}]}}
@@ -194,8 +214,8 @@ func TestGuardForHTTPSBesideARedirect(t *testing.T) {
 type randomEntry struct {
 	host, path string
 	addresses  []string
-	guard      string // none of them admits an outsider without credentials
-	more       string
+	guard      string // the policies as YAML, or ""; each refuses an outsider without credentials
+	more       string // a further field, as YAML
 }
 
 func randomFile(rnd *rand.Rand) (list []randomEntry, file string) {
@@ -214,7 +234,9 @@ func randomFile(rnd *rand.Rand) (list []randomEntry, file string) {
 	return list, file
 }
 
-// isWayAround reports whether open must not forward a path of a host, because guarded has it.
+// isWayAround reports whether forwarding a request for host and path through the entry open would
+// bypass the guard of the entry guarded. It would if the two share a server, their hosts overlap
+// and guarded covers the path, unless an unguarded entry that is at least as specific covers it too.
 func isWayAround(open, guarded randomEntry, host, path string, all []randomEntry) bool {
 	sameServer := slices.ContainsFunc(open.addresses, func(a string) bool { return slices.Contains(guarded.addresses, a) })
 	sameHost := open.host == guarded.host || open.host == "" || guarded.host == "" || guarded.host == "*.h" && host == "x.h"
@@ -224,9 +246,10 @@ func isWayAround(open, guarded randomEntry, host, path string, all []randomEntry
 	return guarded.guard != "" && sameServer && sameHost && strings.HasPrefix(path, guarded.path) && !slices.ContainsFunc(all, isException)
 }
 
-// This is TestOpensNothingToOutsiders for files of entries. The reference is the file without
-// enforcers, in which each guarded entry is closed.
-func TestEntriesOpenNothingToOutsiders(t *testing.T) {
+// Each random entry file is served twice: with a Guard, and as a reference without one, so that
+// every guarded entry is closed. With the Guard, an outsider may only be forwarded by an unguarded
+// entry that is no way around a guard, and only if the reference forwards the request too.
+func TestEnforcingGuardsOfEntriesOpensNothingToOutsiders(t *testing.T) {
 	opened, stopped, seeds := 0, 0, testsize.Of(t, 1500, 20_000)
 	for seed := range uint64(seeds) {
 		list, file := randomFile(rand.New(rand.NewPCG(seed, 53)))

@@ -17,7 +17,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/guard"
 )
 
-func TestExternalExchange(t *testing.T) {
+func TestAuthServiceAndBackendGetNoForgedHeaders(t *testing.T) {
 	r := serve(with(byService, values{"auth-response-headers": "x-user, X-Groups,Authorization", "rewrite-target": "/inner"}))
 	req := httptest.NewRequest("POST", "http://h/cart?id=1", strings.NewReader("body"))
 	req.RemoteAddr, req.Header = outsider, http.Header{
@@ -45,7 +45,7 @@ func TestExternalExchange(t *testing.T) {
 	}
 }
 
-func TestClientCannotChangeIdentity(t *testing.T) {
+func TestClientCannotSetOrRemoveAnAuthResponseHeader(t *testing.T) {
 	r := serve(with(byService, byAddress, values{"auth-response-headers": "X-User", "satisfy": "any"}))
 	require.Equal(t, 200, r.get(insider, "/", "X-User", "root").Code)
 	assert.Empty(t, r.forwarded.Header["X-User"], "the service was not asked")
@@ -53,11 +53,11 @@ func TestClientCannotChangeIdentity(t *testing.T) {
 	assert.Equal(t, []string{"ann"}, r.forwarded.Header["X-User"])
 }
 
-func TestExternalStatus(t *testing.T) {
+func TestUnexpectedStatusOfTheAuthServiceBecomes500(t *testing.T) {
 	r := serve(with(byService, values{"auth-method": "HEAD", "auth-request-redirect": "https://$host/home", "enable-cors": "true"}))
 	w := r.get(outsider, "/", "Origin", "https://app")
 	assert.Equal(t, "Bearer", w.Header().Get("WWW-Authenticate"))
-	assert.Equal(t, "*", w.Header().Get("Access-Control-Allow-Origin"), "or a script could not see the 401")
+	assert.Equal(t, "*", w.Header().Get("Access-Control-Allow-Origin"), "without the CORS header, a script could not see the 401")
 	assert.Equal(t, "HEAD", r.asked.Method)
 	assert.Equal(t, "https://h/home", r.asked.Header.Get("X-Auth-Request-Redirect"))
 	for status, want := range map[int]int{200: 200, 204: 200, 401: 401, 403: 403, 302: 500, 304: 500, 404: 500, 502: 500, 503: 500} {
@@ -67,7 +67,7 @@ func TestExternalStatus(t *testing.T) {
 	}
 }
 
-func TestSignIn(t *testing.T) {
+func TestSignInRedirectCarriesTheRequestedURL(t *testing.T) {
 	const target = "%2Fa%3Fb%3D1%26c"
 	for _, c := range []struct{ url, parameter, want string }{
 		{"https://$host/oauth2/start?rd=$escaped_request_uri", "", "https://h/oauth2/start?rd=" + target},
@@ -104,7 +104,7 @@ func TestClientCannotSteerAuthURL(t *testing.T) {
 	}
 }
 
-func TestGuardedAuthURLEnds(t *testing.T) {
+func TestAuthURLThatLeadsToItsOwnGuardFailsAfterThreeHops(t *testing.T) {
 	r, hops := serve(values{"auth-url": "http://$host/oauth2/auth"}), 0
 	r.service = func(w http.ResponseWriter, req *http.Request) {
 		hops++
@@ -126,7 +126,7 @@ func TestOnlyTheLogLearnsWhyAuthURLFailed(t *testing.T) {
 	}
 }
 
-func TestNoAliasOfAResponseHeaderPasses(t *testing.T) {
+func TestBackendGetsNoOtherSpellingOfAnAuthResponseHeader(t *testing.T) {
 	r := serve(values{"auth-url": "http://sso/", "auth-response-headers": "X-User"})
 	for _, alias := range []string{"X_User", "X.User"} {
 		require.Equal(t, 200, r.get(insider, "/", "Cookie", "session=ann", alias, "bob").Code)
@@ -135,6 +135,8 @@ func TestNoAliasOfAResponseHeaderPasses(t *testing.T) {
 	}
 }
 
+// Whatever follows the host in auth-url, a request can neither change which host is asked nor reach
+// the backend without credentials.
 func FuzzAuthURL(f *testing.F) {
 	f.Add("$request_uri", "//other/")
 	f.Add("/${host}/$request_method?$escaped_request_uri", "/a?b#c")
@@ -156,7 +158,7 @@ func FuzzAuthURL(f *testing.F) {
 	})
 }
 
-func TestServiceGetsUnderscoresExceptInAliases(t *testing.T) {
+func TestAuthServiceGetsUnderscoresUnlessTheyImitateAProxyHeader(t *testing.T) {
 	r := serve(byService)
 	r.get(outsider, "/", "Api_key", "1", "X_scheme", "https", "X.Sent.From", "me", "X_Original_Method", "PUT", "X_Auth_Request_Redirect", "/")
 	for name := range r.asked.Header {
@@ -165,7 +167,7 @@ func TestServiceGetsUnderscoresExceptInAliases(t *testing.T) {
 	assert.Equal(t, "1", r.asked.Header.Get("Api_key"))
 }
 
-// A waiting body ends only with its request.
+// A waiting is a response body whose Read blocks until the request's context ends.
 type waiting struct{ ctx context.Context }
 
 func (w waiting) Read([]byte) (int, error) { <-w.ctx.Done(); return 0, w.ctx.Err() }
@@ -174,7 +176,7 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-func TestSlowService(t *testing.T) {
+func TestSlowAuthServiceDoesNotHoldARequestForever(t *testing.T) {
 	using := func(service roundTripper) *rig {
 		r := new(rig)
 		opts := r.options()
@@ -193,6 +195,6 @@ func TestSlowService(t *testing.T) {
 		time.AfterFunc(time.Second, leave)
 		r.do(httptest.NewRequestWithContext(ctx, "GET", "http://h/", nil))
 		assert.Equal(t, 499, r.record.Status)
-		assert.Equal(t, 500, r.get(outsider, "/").Code, "the service's own timeout")
+		assert.Equal(t, 500, r.get(outsider, "/").Code, "the request to the service times out")
 	})
 }

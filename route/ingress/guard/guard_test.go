@@ -15,12 +15,14 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
+// These annotations of ingress-nginx ask for an allow list, basic and external authentication.
 var (
 	byAddress  = values{"allowlist-source-range": office}
 	byPassword = values{"auth-type": "basic", "auth-secret": "file"}
 	byService  = values{"auth-url": "http://auth/check"}
 )
 
+// with merges sets of annotations. A later value replaces an earlier one.
 func with(all ...values) values {
 	merged := values{}
 	for _, v := range all {
@@ -29,7 +31,7 @@ func with(all ...values) values {
 	return merged
 }
 
-func TestRanges(t *testing.T) {
+func TestAllowAndDenyListsDecideByTheClientsAddress(t *testing.T) {
 	for _, c := range []struct{ class, allow, deny string }{
 		{"nginx", "allowlist-source-range", "denylist-source-range"},
 		{"nginx", "whitelist-source-range", "denylist-source-range"},
@@ -52,14 +54,14 @@ func TestRanges(t *testing.T) {
 	assert.Equal(t, 403, r.get("@", "/").Code, "a client without an address might be on the list")
 
 	r = serve(with(byAddress, values{"whitelist-source-range": everyone}))
-	assert.Equal(t, 403, r.get(outsider, "/").Code, "the newer name wins")
+	assert.Equal(t, 403, r.get(outsider, "/").Code, "allowlist-source-range wins over its older name")
 }
 
-func TestBasic(t *testing.T) {
+func TestBasicAuthAdmitsOnlyTheRightPassword(t *testing.T) {
 	for _, c := range []struct {
 		class           string
 		annotations     values
-		realm, passedOn string
+		realm, passedOn string // passedOn is the Authorization header that the backend gets
 	}{
 		{"nginx", with(byPassword, values{"auth-realm": `The "shop"`}), `The \"shop\"`, ""},
 		{"nginx", with(byPassword, values{"auth-secret": "shop/map", "auth-secret-type": "auth-map"}), "", ""},
@@ -80,7 +82,7 @@ func TestBasic(t *testing.T) {
 	}
 }
 
-func TestSatisfy(t *testing.T) {
+func TestAllGuardsMustAdmitUnlessSatisfyIsAny(t *testing.T) {
 	anyOf, denied := values{"satisfy": "any"}, values{"denylist-source-range": office}
 	password, session := []string{"Authorization", ann}, []string{"Cookie", "session=ann"}
 	all := with(byAddress, byPassword, byService)
@@ -111,7 +113,7 @@ func TestSatisfy(t *testing.T) {
 	assert.Equal(t, 401, r.get(outsider, "/").Code, "the client is still asked for a password")
 }
 
-func TestClosed(t *testing.T) {
+func TestGuardThatCannotBeEnforcedAnswers500WithOneError(t *testing.T) {
 	for _, c := range []struct {
 		class       string
 		annotations values
@@ -155,7 +157,7 @@ func TestClosed(t *testing.T) {
 	}
 }
 
-func TestZeroOptions(t *testing.T) {
+func TestDispatchWithoutOptionsEnforcesRangesButClosesLogins(t *testing.T) {
 	r := new(rig).use(guard.Dispatch([]*ingress.Ingress{
 		nil, newIngress("a", "nginx", byAddress, "/a"), newIngress("b", "nginx", byPassword, "/b"), newIngress("c", "nginx", byService, "/c"),
 	}, nil, nil))
@@ -166,7 +168,7 @@ func TestZeroOptions(t *testing.T) {
 	assert.Contains(t, r.errors(), "Options.Transport")
 }
 
-func TestConfigMap(t *testing.T) {
+func TestGuardsOfTheConfigMapApplyUnlessAnIngressOverridesThem(t *testing.T) {
 	r := &rig{config: map[string]values{"nginx": {
 		"whitelist-source-range": office, "denylist-source-range": "192.0.2.9",
 		"global-auth-url": "http://global/", "global-auth-signin": "/login", "global-auth-response-headers": "X-User",
@@ -197,7 +199,7 @@ func TestConfigMap(t *testing.T) {
 	assert.Equal(t, 200, r.get(outsider, acme).Code)
 }
 
-func TestChallengesNeedNoLogin(t *testing.T) {
+func TestACMEChallengesNeedNoLogin(t *testing.T) {
 	login := with(byPassword, byService, values{"auth-response-headers": "X-User"})
 	r := serve(login, "/", acme)
 	assert.Equal(t, 200, r.get(outsider, acme, "X-User", "root").Code)
@@ -213,10 +215,10 @@ func TestChallengesNeedNoLogin(t *testing.T) {
 	assert.Equal(t, 401, r.get(outsider, acme).Code)
 }
 
-func TestCanary(t *testing.T) {
+func TestCanaryIsGuardedLikeItsMainIngressOrGetsNoRequests(t *testing.T) {
 	for _, c := range []struct {
-		own  values
-		want string
+		own  values // the guards that the canary itself asks for
+		want string // the Service that gets a request for the canary
 	}{{nil, "next"}, {byAddress, "next"}, {byPassword, "web"}} {
 		r := new(rig).load(newIngress("web", "nginx", byAddress), newIngress("next", "nginx", with(c.own, values{"canary": "true", "canary-by-header": "X-Next"})))
 		assert.Equal(t, 403, r.get(outsider, "/", "X-Next", "always").Code)
@@ -226,7 +228,7 @@ func TestCanary(t *testing.T) {
 	}
 }
 
-func TestLostPathIsClosed(t *testing.T) {
+func TestGuardedExpressionThatCannotBeServedAnswers500(t *testing.T) {
 	for path, target := range map[string]string{"/admin/(?!login)": "/admin/users", "/admin/ü.*": "/admin/%C3%BC"} {
 		r := new(rig).load(newIngress("web", "nginx", nil), newIngress("admin", "nginx", with(byAddress, values{"use-regex": "true"}), path))
 		assert.Equal(t, 500, r.get(outsider, target).Code, path)
@@ -235,7 +237,7 @@ func TestLostPathIsClosed(t *testing.T) {
 	}
 }
 
-func TestOtherSpellingsOfGuardedPaths(t *testing.T) {
+func TestOtherSpellingsOfGuardedPathsAreGuardedOrRefused(t *testing.T) {
 	for _, host := range []string{"h", "H", ""} {
 		web, exact := newIngress("web", "nginx", nil), newIngress("exact", "nginx", byAddress, "/dir/")
 		web.Rules[0].Host, exact.Rules[0].Paths[0].Type = host, "Exact"
@@ -260,7 +262,7 @@ func TestOtherSpellingsOfGuardedPaths(t *testing.T) {
 	}
 }
 
-func TestOtherHostsGetNoMiddleware(t *testing.T) {
+func TestMiddlewareDoesNotWrapTheOpenRouteOfAnotherHost(t *testing.T) {
 	open := newIngress("open", "nginx", nil)
 	open.Rules[0].Host = "other"
 	r, next := new(rig).load(open, newIngress("web", "nginx", byAddress)), http.NewServeMux()

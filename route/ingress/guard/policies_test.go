@@ -16,12 +16,12 @@ import (
 	"github.com/readdress/readdress/route/ingress/dialects"
 )
 
-func TestRangesOfObjects(t *testing.T) {
+func TestSourceRangesInAnyKindOfObjectAreEnforcedOrCloseThePath(t *testing.T) {
 	const hostPolicy = "fqdn: \"h\", ipDenyPolicy: [{source: Remote, cidr: " + office + "}]"
 	allow := object{class: "HTTPProxy", more: "ipAllowPolicy: [{source: Peer, cidr: " + office + "}]"}.String()
 	for _, c := range []struct {
 		objects         []string
-		inside, outside int
+		inside, outside int // the statuses for insider and outsider
 	}{
 		{[]string{annotated("traefik", useMiddleware), middleware("ipAllowList: {sourceRange: [" + office + "], rejectStatusCode: 404}")}, 200, 404},
 		{[]string{annotated("traefik", useMiddleware), middleware("ipAllowList: {sourceRange: []}")}, 500, 500},
@@ -41,7 +41,7 @@ func TestRangesOfObjects(t *testing.T) {
 	}
 }
 
-func TestRangesBehindALoadBalancer(t *testing.T) {
+func TestForwardedForAdmitsOnlyFromATrustedProxyButRefusesFromAny(t *testing.T) {
 	const trusted = "198.51.100.1:1"
 	p := newProxy().apply(t, annotated("nginx", officeOnly), configMap("ingress-nginx-controller", "use-forwarded-headers: 'true'"))
 	for _, c := range []struct {
@@ -61,7 +61,7 @@ func TestRangesBehindALoadBalancer(t *testing.T) {
 	}
 }
 
-func TestTraefikLogins(t *testing.T) {
+func TestTraefiksBasicAuthAndForwardAuthAreEnforced(t *testing.T) {
 	route := annotated("traefik", useMiddleware)
 	for _, secret := range []string{users, "kind: Secret\nmetadata: {name: users}\ndata: {username: YW5u, password: c2VzYW1l}"} {
 		p := newProxy().apply(t, route, secret, middleware("basicAuth: {secret: users, headerField: X-User, removeHeader: true}"))
@@ -84,10 +84,13 @@ func TestTraefikLogins(t *testing.T) {
 	assert.Contains(t, w.Body.String(), "Found")
 }
 
-func TestRateLimits(t *testing.T) {
+func TestRateLimitsAdmitABurstThenTheirRateAndSurviveAReload(t *testing.T) {
+	// Each limit allows two requests a second.
 	for _, c := range []struct {
-		objects              []string
-		burst, status, other int
+		objects []string
+		burst   int // how many requests are admitted at once
+		status  int // the answer to the next request
+		other   int // the answer to another client at that time
 	}{
 		{[]string{annotated("nginx", prefix+"limit-rps: '2'")}, 11, 503, 200},
 		{[]string{annotated("nginx", prefix+"limit-rpm: '120'", prefix+"limit-burst-multiplier: '1'"), configMap("ingress-nginx-controller", "limit-req-status-code: '429'")}, 121, 429, 200},
@@ -123,12 +126,12 @@ func TestRateLimits(t *testing.T) {
 	}
 }
 
-func TestConnectionLimit(t *testing.T) {
+func TestConnectionLimitCountsAcrossReloadsExceptForExemptClients(t *testing.T) {
 	route := annotated("nginx", prefix+"limit-connections: '2'", prefix+"limit-allowlist: "+office, prefix+"auth-url: 'http://sso/'")
 	p := newProxy().apply(t, route)
 	for _, c := range []struct {
 		from string
-		want int
+		want int // how many requests are in progress at once, of at most 5
 	}{{outsider, 2}, {outsider, 2}, {insider, 5}} {
 		// Each request starts the next one, after a reload, while it is still in progress.
 		depth := 0
@@ -143,8 +146,10 @@ func TestConnectionLimit(t *testing.T) {
 	}
 }
 
-// Whether a guard is enforced, handled or neither, its value is in the entry.
-func TestEveryGuardIsRecorded(t *testing.T) {
+// The settings of an entry show the value of its guard, whether the guard is enforced, listed in
+// Options.Handled or neither. Each manifest is loaded with 1 and with 2 in place of VALUE, which
+// has to make a difference. The word "classified" marks a credential, which must not be shown.
+func TestEntryRecordsTheValueOfEveryGuardButNoCredentials(t *testing.T) {
 	traefik := annotated("traefik", useMiddleware) + "\n---\n"
 	for name, manifest := range map[string]string{
 		"auth-url":              annotated("nginx", prefix+"auth-url: 'http://ann:classifiedVALUE@sso/'"),

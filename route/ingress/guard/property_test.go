@@ -15,7 +15,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/guard"
 )
 
-// None of these guards admits an outsider without credentials.
+// someGuards are annotations, without a prefix, that admit no outsider without credentials.
 var someGuards = []values{
 	byAddress, byPassword, byService, {"basic-auth-secret": "f5", "basic-auth-realm": "Cafe"},
 	{"whitelist-source-range": office}, {"allow-list": office}, {"whitelist": office}, {"whitelist-source-range": "10/8"},
@@ -25,6 +25,7 @@ var someGuards = []values{
 	{"auth-tls-secret": "ca"}, {"block-cidrs": "203.0.113.1"}, {"plugins": "key-auth"}, {"router.middlewares": "auth"},
 }
 
+// someSettings are annotations that are no guards, but change routes or how guards apply.
 var someSettings = []values{
 	{"canary": "true", "canary-weight": "100"}, {"canary": " true", "canary-weight": "100"}, {"canary-weight": "1"},
 	{"server-alias": "alias"}, {"server-alias": "*.h"}, {"app-root": "/a"}, {"from-to-www-redirect": "true"},
@@ -33,6 +34,7 @@ var someSettings = []values{
 	{"http-header-match": "?"},
 }
 
+// someClasses pairs ingress classes with prefixes for annotations. Repeated ones are more likely.
 var someClasses = []struct{ name, prefix string }{
 	{"nginx", prefix}, {"nginx", prefix}, {"nginx", prefix}, {"", prefix}, {"nginx", "nginx.org/"}, {"nginxorg", "nginx.org/"},
 	{"haproxy", "haproxy.org/"}, {"haproxy", "haproxy-ingress.github.io/"}, {"haproxy", "ingress.kubernetes.io/"},
@@ -52,8 +54,9 @@ func randomAnnotations(rnd *rand.Rand, prefix string) values {
 	return all
 }
 
-// randomWorld returns a rig and its Ingresses, each with a Service of its own.
-func randomWorld(rnd *rand.Rand) (r *rig, list []*ingress.Ingress) {
+// randomIngresses returns a rig with random options, and Ingresses to load that each have a Service
+// of their own.
+func randomIngresses(rnd *rand.Rand) (r *rig, list []*ingress.Ingress) {
 	class, services := pick(rnd, someClasses...), make(map[string]values)
 	r = &rig{mode: pick(rnd, ingress.Strict, ingress.Compat), cluster: new(ingress.Cluster)}
 	r.cluster.Classes = pick(rnd, nil, values{"haproxy": "haproxy", "nginx": "nginx"})
@@ -90,26 +93,27 @@ func promote(list []*ingress.Ingress, name string) []*ingress.Ingress {
 	return nil
 }
 
-// The dialects alone are the reference: they close every guarded path. An outsider
-// must get no further when this package opens some of those paths.
-func TestOpensNothingToOutsiders(t *testing.T) {
+// Each random set of Ingresses is served twice: with this package, and as a reference without it,
+// so that every guarded path answers 500. Enforcing the guards opens some of those paths to clients
+// that they admit, but an outsider must reach no Service that the reference keeps it from.
+func TestEnforcingGuardsOpensNothingToOutsiders(t *testing.T) {
 	opened, seeds := 0, testsize.Of(t, 750, 3000)
 	for seed := range uint64(seeds) {
-		r, list := randomWorld(rand.New(rand.NewPCG(seed, 0)))
+		r, list := randomIngresses(rand.New(rand.NewPCG(seed, 0)))
 		describe := func() string {
 			text, err := json.Marshal([]any{seed, r.mode, r.config, list})
 			require.NoError(t, err)
 			return string(text)
 		}
-		world := describe()
+		setup := describe()
 		unenforced := func(list []*ingress.Ingress) *rig {
 			objects := dialects.Objects{Ingresses: list}
 			return new(rig).use(&guard.Result{Result: *objects.Dispatch(r.cluster, &r.options().Dialects)})
 		}
 		reference := unenforced(list)
 		r.load(list...)
-		require.Equal(t, world, describe(), "Dispatch modified its arguments")
-		require.Equal(t, reference.Decisions, r.Decisions, world)
+		require.Equal(t, setup, describe(), "Dispatch modified its arguments")
+		require.Equal(t, reference.Decisions, r.Decisions, setup)
 
 		for _, host := range []string{"h", "alias", "x.h"} {
 			for _, path := range []string{"/", "/a", "/a/%C3%BC", acme} {
@@ -117,11 +121,12 @@ func TestOpensNothingToOutsiders(t *testing.T) {
 				closed := reference.get(outsider, url).Code == 500
 				r.get(outsider, url)
 				if r.backend() != "" && r.backend() != reference.backend() {
-					// The dialect drops a guarded canary even from a path that needs no
-					// login. It may share such a path if it would be open on its own.
-					require.NotEmpty(t, reference.backend(), "%s in %s", url, world)
+					// Only a canary may make a difference. The reference drops a guarded canary
+					// even from a path that needs no login. The canary may get the requests
+					// for such a path if it would serve them as an ordinary Ingress too.
+					require.NotEmpty(t, reference.backend(), "%s in %s", url, setup)
 					alone := unenforced(promote(list, r.backend()))
-					require.Equal(t, 200, alone.get(outsider, url).Code, "%s in %s", url, world)
+					require.Equal(t, 200, alone.get(outsider, url).Code, "%s in %s", url, setup)
 				}
 				if closed && r.get(insider, url, "Authorization", ann, "Cookie", "session=ann").Code == 200 {
 					opened++

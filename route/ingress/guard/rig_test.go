@@ -14,19 +14,24 @@ import (
 )
 
 const (
-	prefix   = "nginx.ingress.kubernetes.io/"
+	prefix = "nginx.ingress.kubernetes.io/"
+
+	// office is the network that the allow lists of these tests admit. insider is the address of
+	// a client in it, and outsider that of a client elsewhere, whom the guards should keep out.
 	office   = "192.0.2.0/24"
 	insider  = "192.0.2.1:1"
 	outsider = "203.0.113.1:1"
+
 	everyone = "0.0.0.0/0,::/0"
 	acme     = "/.well-known/acme-challenge/token"
-	ann      = "Basic YW5uOnNlc2FtZQ==" // ann:sesame
+	ann      = "Basic YW5uOnNlc2FtZQ==" // the Authorization header for ann:sesame
 )
 
 type values = map[string]string
 
-// newIngress returns an Ingress for the host h whose paths, by default "/", lead to
-// the Service of the same name. Keys without a slash are those of ingress-nginx.
+// newIngress returns an Ingress for the host "h". Its paths, by default only "/", lead to a
+// Service with the name of the Ingress. An annotation without a slash, such as "auth-url", gets
+// the prefix of ingress-nginx.
 func newIngress(name, class string, annotations values, paths ...string) *ingress.Ingress {
 	in := &ingress.Ingress{Namespace: "shop", Name: name, ClassName: class, Annotations: values{}, Rules: []ingress.Rule{{Host: "h"}}}
 	for key, value := range annotations {
@@ -44,6 +49,7 @@ func newIngress(name, class string, annotations values, paths ...string) *ingres
 	return in
 }
 
+// secrets are the Secrets that a rig knows, by namespace/name. For their hashes, see parseHash.
 var secrets = map[string]map[string][]byte{
 	"shop/file":    {"auth": []byte("# staff\r\nann:=sesame:Ann\r\n\nann:=second\nbob:=other\n")},
 	"shop/f5":      {"htpasswd": []byte("ann:=sesame")},
@@ -55,7 +61,7 @@ var secrets = map[string]map[string][]byte{
 	"other/file":   {"auth": []byte("ann:=sesame")},
 }
 
-// parseHash knows one hash: the password after an equals sign.
+// parseHash accepts only a fake hash, which is an equals sign and the password: "=sesame".
 func parseHash(hash string) (func(string) bool, error) {
 	if hash[0] != '=' {
 		return nil, errors.New("unknown hash")
@@ -63,7 +69,7 @@ func parseHash(hash string) (func(string) bool, error) {
 	return func(password string) bool { return password == hash[1:] }, nil
 }
 
-// A transport answers requests in memory.
+// A transport answers requests in memory. The status 502 stands for a refused connection.
 type transport http.HandlerFunc
 
 func (f transport) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -77,18 +83,20 @@ func (f transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// A rig is a proxy with a backend and an authentication service.
+// A rig is a proxy with a backend and an authentication service, all in memory. Set the first
+// group of fields as needed, call load, and send requests with get.
 type rig struct {
 	mode    ingress.Mode
 	dropIn  bool
-	config  map[string]values
+	config  map[string]values // the data of the controllers' ConfigMaps, by dialect
 	cluster *ingress.Cluster
-	service http.HandlerFunc // by default, it admits the cookie session=ann
+	service http.HandlerFunc // the authentication service; nil admits the cookie session=ann
 
 	*guard.Result
-	handler          http.Handler
-	asked, forwarded *http.Request // during the last request
-	record           sitehttp.Record
+	handler   http.Handler
+	asked     *http.Request // what the authentication service got during the last request, or nil
+	forwarded *http.Request // what the backend got during the last request, or nil
+	record    sitehttp.Record
 }
 
 func (r *rig) options() *guard.Options {
@@ -143,8 +151,8 @@ func serve(annotations values, paths ...string) *rig {
 	return new(rig).load(newIngress("web", "nginx", annotations, paths...))
 }
 
-// get sends a request for a URL, or for a path of the host h, with pairs of header
-// names and values.
+// get sends a request from a client's address. target is a URL, or a path of the host "h", and
+// header has pairs of names and values: r.get(outsider, "/admin", "Cookie", "session=ann").
 func (r *rig) get(from, target string, header ...string) *httptest.ResponseRecorder {
 	if target[0] == '/' {
 		target = "http://h" + target
@@ -173,7 +181,7 @@ func (r *rig) backend() string {
 	return name
 }
 
-// errors returns the problems of that severity, or "none".
+// errors returns the problems of the severity Error, one to a line, or "none".
 func (r *rig) errors() string {
 	var lines []string
 	for _, p := range r.Problems {

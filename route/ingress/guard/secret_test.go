@@ -49,15 +49,15 @@ func TestSecretIsParsedOnce(t *testing.T) {
 
 	password = "=other"
 	enforce(0)
-	assert.Equal(t, 2, parsed, "it has changed")
+	assert.Equal(t, 2, parsed, "a Secret that has changed is parsed again")
 	runtime.KeepAlive(first)
 
 	runtime.GC()
 	enforce(0)
-	assert.Equal(t, 3, parsed, "nothing had kept it")
+	assert.Equal(t, 3, parsed, "a Secret that no enforcer uses is forgotten")
 }
 
-func TestAuthorityIsHeldOnce(t *testing.T) {
+func TestPoliciesShareTheParsedCertificatesOfASecret(t *testing.T) {
 	var bundle []byte
 	for i := range 100 {
 		bundle = append(bundle, issue(t, fmt.Sprint("ca", i), nil).pem()...)
@@ -69,5 +69,5 @@ func TestAuthorityIsHeldOnce(t *testing.T) {
 		require.NoError(t, err)
 		kept = append(kept, enforcer)
 	}
-	assert.Less(t, testing.AllocsPerRun(10, enforce), 100.0, "fewer than there are certificates")
+	assert.Less(t, testing.AllocsPerRun(10, enforce), 100.0, "parsing the 100 certificates again would allocate more")
 }

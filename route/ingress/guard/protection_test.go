@@ -1,5 +1,10 @@
 package guard_test
 
+// This file tests protection, which keeps other routes from leading around a guard. If /admin is
+// guarded and / is open, and both lead to one Service, then no other host, spelling of the path or
+// order of routes may take an outsider's request for /admin to that Service. A path is called
+// closed if it answers 500 to every client. See "No way around a guard" in docs/policies.md.
+
 import (
 	"encoding/json"
 	"fmt"
@@ -19,15 +24,16 @@ import (
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
-// A vocabulary has the ways in which a class or kind asks for things.
-type vocabulary struct {
-	class        string
-	guards       []string // none admits an outsider
-	regex, alias string
-	others       []string
+// A classSyntax lists what the objects of one class or kind can ask for, as pieces of YAML.
+type classSyntax struct {
+	class  string   // as in object
+	guards []string // annotations of an Ingress, or fields of a rule; none admits an outsider
+	regex  string   // the annotation that makes the path a regular expression, or ""
+	alias  string   // the annotation that also serves the path on the host "alias", or ""
+	others []string // further annotations that may change how requests are routed
 }
 
-var vocabularies = []vocabulary{
+var syntaxes = []classSyntax{
 	{"nginx", []string{officeOnly, prefix + "auth-url: 'http://auth/'", prefix + "enable-modsecurity: 'true'", prefix + "configuration-snippet: 'deny all;'"},
 		prefix + "use-regex: 'true'", prefix + "server-alias: alias", []string{prefix + "force-ssl-redirect: 'true'", prefix + "canary-weight: '1'"}},
 	{"traefik", []string{useMiddleware, "traefik.ingress.kubernetes.io/whitelist-source-range: " + office},
@@ -42,19 +48,21 @@ var vocabularies = []vocabulary{
 	{"HTTPProxy", []string{"ipAllowPolicy: [{source: Peer, cidr: " + office + "}]", "authPolicy: {context: {a: b}}"}, "", "", nil},
 }
 
-// Two of these paths are either nested or apart, even as text.
+// If one of somePaths begins with the text of another, it is also below it by whole segments:
+// there is no /administrator beside /admin. So closest need not know how a dialect matches prefixes.
 var somePaths = []string{"/", "/", "/admin", "/admin", "/admin/pub", "/admin/pub/keys", "/@corp"}
 
-// A claim is an object and what its author meant.
-type claim struct {
+// A randomObject is a generated object, with what the test may expect of it.
+type randomObject struct {
 	object
-	guarded bool
-	plain   bool // nothing keeps it from answering with 200
+	guarded bool // it asks for a guard
+	plain   bool // it has no invalid annotation, expression or other setting that may prevent a 200
 }
 
-func randomClaim(rnd *rand.Rand, name string, v vocabulary) claim {
-	c := claim{object{name: name, class: v.class, path: pick(rnd, somePaths...), service: pick(rnd, "web", "web", "api")}, rnd.IntN(5) < 2, true}
+func newRandomObject(rnd *rand.Rand, name string, v classSyntax) randomObject {
+	c := randomObject{object{name: name, class: v.class, path: pick(rnd, somePaths...), service: pick(rnd, "web", "web", "api")}, rnd.IntN(5) < 2, true}
 	isIngress := !strings.HasPrefix(v.class, "HTTP")
+	// sometimes adds the annotation with a chance of 1 in n, and reports whether it did.
 	sometimes := func(n int, annotation string) bool {
 		ok := annotation != "" && rnd.IntN(n) == 0
 		if ok {
@@ -83,10 +91,11 @@ func randomClaim(rnd *rand.Rand, name string, v vocabulary) claim {
 	return c
 }
 
-// closest returns the claims with the longest path that covers target.
-func closest(claims []claim, target string) (list []claim) {
+// closest returns the objects with the longest path that covers target. It ignores the syntax
+// that newRandomObject adds to make a path a regular expression.
+func closest(cluster []randomObject, target string) (list []randomObject) {
 	longest := 0
-	for _, c := range claims {
+	for _, c := range cluster {
 		if path := strings.Trim(c.path, "^.*[!]"); strings.HasPrefix(target, path) && len(path) >= longest {
 			if len(path) > longest {
 				list, longest = nil, len(path)
@@ -97,7 +106,8 @@ func closest(claims []claim, target string) (list []claim) {
 	return list
 }
 
-// respell returns a path that a backend may take for the same.
+// respell returns path, or another spelling that a backend may read as the same path, such as
+// //admin or /%61dmin for /admin.
 func respell(rnd *rand.Rand, path string) string {
 	for range rnd.IntN(3) {
 		change := pick(rnd, [2]string{"/", "//"}, [2]string{"a", "%61"}, [2]string{"@", "%40"}, [2]string{"n/", "n%2F"}, [2]string{"n/", "n;v=1/"}, [2]string{"/", "/z/..%2F"})
@@ -106,46 +116,48 @@ func respell(rnd *rand.Rand, path string) string {
 	return path
 }
 
-// TestPromise changes clusters of mixed dialects and kinds one object at a time. After
-// each reload, no outsider reaches the Service of a guarded path, by any host or spelling.
-func TestPromise(t *testing.T) {
+// This test changes random clusters of mixed dialects and kinds one object at a time. After each
+// reload, no outsider reaches the Service of a guarded path, by any host or spelling. So that
+// refusing everything does not pass, open paths in simple clusters have to answer 200.
+func TestNoHostOrSpellingLeadsAnOutsiderToAGuardedService(t *testing.T) {
 	seeds, refused, open := testsize.Of[uint64](t, 250, 1000), 0, 0
 	for seed := range seeds {
 		rnd := rand.New(rand.NewPCG(seed, 1))
-		p, usual := newProxy(), pick(rnd, vocabularies...)
+		p, usual := newProxy(), pick(rnd, syntaxes...)
 		p.opts.Mode, p.opts.Enforce = pick(rnd, ingress.Strict, ingress.Compat), pick(rnd, p.opts.Enforce, p.opts.Enforce, nil)
 		p.classes = values{"alb": pick(rnd, "nginx", "contour", "bfe", "kong")}
-		var claims []claim
+		var cluster []randomObject
 		for step := range 6 {
-			if len(claims) > 3 {
-				claims = claims[rnd.IntN(2):]
+			if len(cluster) > 3 {
+				cluster = cluster[rnd.IntN(2):]
 			}
-			claims = append(claims, randomClaim(rnd, fmt.Sprint(pick(rnd, "a", "z"), step), pick(rnd, usual, pick(rnd, vocabularies...))))
+			cluster = append(cluster, newRandomObject(rnd, fmt.Sprint(pick(rnd, "a", "z"), step), pick(rnd, usual, pick(rnd, syntaxes...))))
 			objects := []string{users, middleware("ipAllowList: {sourceRange: [" + office + "]}")}
-			for _, c := range claims {
+			for _, c := range cluster {
 				objects = append(objects, c.String())
 			}
 			p.apply(t, objects...)
-			world := fmt.Sprintf("seed %d, %v, %v, enforced: %t\n%s", seed, p.opts.Mode, p.classes, p.opts.Enforce != nil, strings.Join(objects[2:], "\n---\n"))
+			setup := fmt.Sprintf("seed %d, %v, %v, enforced: %t\n%s", seed, p.opts.Mode, p.classes, p.opts.Enforce != nil, strings.Join(objects[2:], "\n---\n"))
 			for _, path := range somePaths {
 				target := strings.TrimSuffix(path, "/") + "/x"
-				owners := closest(claims, target)
+				owners := closest(cluster, target)
 				for _, c := range owners {
 					for i := 0; i < 8 && c.guarded; i++ {
 						url := pick(rnd, "http://", "https://") + pick(rnd, "h", "H.:8", "alias", "unknown") + respell(rnd, target)
 						p.get(outsider, url)
 						if p.backend() == c.service {
-							t.Fatalf("%s reaches the Service of %s: %s", url, c.name, world)
+							t.Fatalf("%s reaches the Service of %s: %s", url, c.name, setup)
 						}
 						refused++
 					}
 				}
-				// F5's controller and Contour give a host to one object.
-				differs := func(c claim) bool {
+				// A 200 is certain only if all objects are plain and of one class. F5's controller
+				// and Contour's HTTPProxy are left out, because they give a host to one object.
+				differs := func(c randomObject) bool {
 					return !c.plain || c.class != usual.class || c.class == "HTTPProxy" || c.class == "nginxorg"
 				}
-				if len(owners) == 1 && !owners[0].guarded && !slices.ContainsFunc(claims, differs) {
-					require.Equal(t, 200, p.get(outsider, target).Code, "%s: %s", target, world)
+				if len(owners) == 1 && !owners[0].guarded && !slices.ContainsFunc(cluster, differs) {
+					require.Equal(t, 200, p.get(outsider, target).Code, "%s: %s", target, setup)
 					open++
 				}
 			}
@@ -154,7 +166,7 @@ func TestPromise(t *testing.T) {
 	assert.Greater(t, min(refused/50, open), int(seeds/2), "too few requests were checked for the test to mean much")
 }
 
-func TestDetours(t *testing.T) {
+func TestOtherRoutesOfferNoWayAroundAGuard(t *testing.T) {
 	const catchAll = "defaultBackend: {service: {name: web, port: {number: 80}}}"
 	guarded := func(o object) string {
 		o.name, o.annotations = "guarded", append(o.annotations, officeOnly)
@@ -164,39 +176,59 @@ func TestDetours(t *testing.T) {
 	useRegex := []string{prefix + "use-regex: 'true'"}
 	for name, c := range map[string]struct {
 		objects []string
-		want    map[string]int
+		want    map[string]int // the status that an outsider gets, by URL or path of the host "h"
 	}{
-		"an alias": {[]string{annotated("nginx", prefix+"server-alias: alias"), admin, public},
+		"an alias that only the open Ingress has answers 500 for the guarded path": {
+			[]string{annotated("nginx", prefix+"server-alias: alias"), admin, public},
 			map[string]int{"http://alias/": 200, "http://alias/admin": 500, "http://alias/admin/pub": 200, "/admin": 403}},
-		"a default backend": {[]string{object{more: catchAll}.String(), admin, public},
+		"a default backend with the same Service answers 500 for the guarded path": {
+			[]string{object{more: catchAll}.String(), admin, public},
 			map[string]int{"http://other/": 200, "http://other/admin": 500, "http://other//admin": 400, "http://other/admin/pub": 200}},
-		"a default backend for another Service": {[]string{object{more: catchAll}.String(), guarded(object{path: "/admin", service: "api"})},
+		"a default backend stays open if the guarded path has another Service": {
+			[]string{object{more: catchAll}.String(), guarded(object{path: "/admin", service: "api"})},
 			map[string]int{"http://other/admin": 200}},
-		"a host that is meant to be open": {[]string{object{host: "internal"}.String(), admin}, map[string]int{"http://internal/admin": 200}},
-		"a guarded host below a wildcard": {[]string{object{host: "*.h"}.String(), guarded(object{host: "admin.h"})},
+		"an open route that is written for another host stays open": {
+			[]string{object{host: "internal"}.String(), admin}, map[string]int{"http://internal/admin": 200}},
+		"a guarded host below an open wildcard leaves the other hosts open": {
+			[]string{object{host: "*.h"}.String(), guarded(object{host: "admin.h"})},
 			map[string]int{"http://shop.h/": 200, "http://admin.h/": 403}},
-		"a guarded wildcard": {[]string{object{host: "shop.h"}.String(), guarded(object{host: "*.h", path: "/admin"})},
+		"the guarded path of a wildcard answers 500 on an open host below it": {
+			[]string{object{host: "shop.h"}.String(), guarded(object{host: "*.h", path: "/admin"})},
 			map[string]int{"http://shop.h/": 200, "http://shop.h/admin": 500}},
-		"an expression across a prefix": {[]string{object{class: "traefik", path: "/api"}.String(), guarded(object{path: "/.*/actuator", regex: true, annotations: useRegex})},
+		"a guarded expression gets its requests although an open prefix matches them": {
+			[]string{object{class: "traefik", path: "/api"}.String(), guarded(object{path: "/.*/actuator", regex: true, annotations: useRegex})},
 			map[string]int{"/api/x": 200, "/api/actuator": 403}},
-		"an open expression across a prefix": {[]string{object{path: "/(api|admin)/health", regex: true, annotations: useRegex}.String(), admin},
+		"an open expression for a more specific path is an exception to a guarded prefix": {
+			[]string{object{path: "/(api|admin)/health", regex: true, annotations: useRegex}.String(), admin},
 			map[string]int{"/admin/health": 200, "/admin/x": 403}},
-		"an open expression for a suffix": {[]string{object{path: "/.*[.](php|json)", regex: true, annotations: useRegex}.String(), admin},
+		"an open expression for a suffix does not get the requests of a guarded prefix": {
+			[]string{object{path: "/.*[.](php|json)", regex: true, annotations: useRegex}.String(), admin},
 			map[string]int{"/a.php": 200, "/admin/a.php": 403}},
-		"a misplaced guard":             {[]string{web, strings.Replace(admin, "annotations", "annotation", 1)}, map[string]int{"/": 200, "/admin": 500}},
-		"misplaced paths":               {[]string{web, strings.Replace(admin, "paths", "path", 1)}, map[string]int{"/": 200, "/admin": 500}},
-		"no kind":                       {[]string{web, strings.TrimPrefix(admin, "kind: Ingress")}, map[string]int{"/": 200, "/admin": 500}},
-		"a misplaced key":               {[]string{web, "kind: Configmap\nmetadata: {name: ingress-nginx-controller}\ndata:\nwhitelist-source-range: " + office}, map[string]int{"/": 403}},
-		"a path written with an escape": {[]string{web, guarded(object{path: "/%40a:b"})}, map[string]int{"/%40a:b": 403, "/@a:b": 500, "/@a%3Ab": 400}},
-		"another kind": {[]string{web, public, object{class: "HTTPProxy", path: "/admin", more: vocabularies[8].guards[0]}.String()},
+		"a guard under a misspelled annotations key closes its path": {
+			[]string{web, strings.Replace(admin, "annotations", "annotation", 1)}, map[string]int{"/": 200, "/admin": 500}},
+		"a guarded path under a misspelled paths key is closed": {
+			[]string{web, strings.Replace(admin, "paths", "path", 1)}, map[string]int{"/": 200, "/admin": 500}},
+		"a guarded object without a kind closes its path": {
+			[]string{web, strings.TrimPrefix(admin, "kind: Ingress")}, map[string]int{"/": 200, "/admin": 500}},
+		"a guard in a ConfigMap with a misspelled kind and wrong indentation still applies": {
+			[]string{web, "kind: Configmap\nmetadata: {name: ingress-nginx-controller}\ndata:\nwhitelist-source-range: " + office}, map[string]int{"/": 403}},
+		"a guarded path that is written with an escape is not served in other spellings": {
+			[]string{web, guarded(object{path: "/%40a:b"})}, map[string]int{"/%40a:b": 403, "/@a:b": 500, "/@a%3Ab": 400}},
+		"the guard of an HTTPProxy holds beside open Ingresses": {
+			[]string{web, public, object{class: "HTTPProxy", path: "/admin", more: syntaxes[8].guards[0]}.String()},
 			map[string]int{"/": 200, "/admin": 403, "//admin": 400, "/admin/pub": 200}},
-		"a class that nobody reads": {[]string{web, object{name: "cloud", class: "alb", path: "/admin", annotations: vocabularies[6].guards}.String()},
+		"a guarded path of a class that no dialect reads is closed": {
+			[]string{web, object{name: "cloud", class: "alb", path: "/admin", annotations: syntaxes[6].guards}.String()},
 			map[string]int{"/": 200, "/admin": 500}},
-		"a guarded duplicate":  {[]string{web, annotated("nginx", officeOnly)}, map[string]int{"/": 500}},
-		"an equal duplicate":   {[]string{admin, admin}, map[string]int{"/admin": 403}},
-		"a repeated key":       {[]string{web, public, admin + "\nkind: Ingress"}, map[string]int{"/": 200, "/admin": 500, "/admin/pub": 200}},
-		"a rejected ConfigMap": {[]string{web, configMap("ingress-nginx-controller, labels: {v: 1}", "whitelist-source-range: "+office)}, map[string]int{"/": 403}},
-		"a guard of F5 beside the ConfigMap of ingress-nginx": {
+		"an object that is defined twice, once with a guard, is closed": {
+			[]string{web, annotated("nginx", officeOnly)}, map[string]int{"/": 500}},
+		"an object that is defined twice in the same way keeps its guard": {
+			[]string{admin, admin}, map[string]int{"/admin": 403}},
+		"a guarded object with a repeated key closes its path": {
+			[]string{web, public, admin + "\nkind: Ingress"}, map[string]int{"/": 200, "/admin": 500, "/admin/pub": 200}},
+		"a guard in a ConfigMap with an invalid label still applies": {
+			[]string{web, configMap("ingress-nginx-controller, labels: {v: 1}", "whitelist-source-range: "+office)}, map[string]int{"/": 403}},
+		"a guard of F5 closes its path although ingress-nginx's ConfigMap admits the client": {
 			[]string{annotated("nginx", "nginx.org/policies: login"), configMap("ingress-nginx-controller", "denylist-source-range: "+office)}, map[string]int{"/": 500}},
 	} {
 		p := newProxy().apply(t, c.objects...)
@@ -206,7 +238,7 @@ func TestDetours(t *testing.T) {
 	}
 }
 
-func TestCloudGuards(t *testing.T) {
+func TestGuardsOfAWSGKEAndOpenShiftCloseTheirPaths(t *testing.T) {
 	const service = "kind: Service\nmetadata: {name: web, annotations: {cloud.google.com/backend-config: '{\"default\": \"b\"}'}}\nspec: {ports: [{port: 80}]}"
 	const class = "kind: IngressClass\nmetadata: {name: public}\nspec: {controller: ingress.k8s.aws/alb, parameters: {apiGroup: elbv2.k8s.aws, kind: IngressClassParams, name: p}}"
 	const backendConfig, group = "apiVersion: cloud.google.com/v1\nkind: BackendConfig\nmetadata: {name: b}\nspec: ", "alb.ingress.kubernetes.io/group.name: g"
@@ -234,7 +266,7 @@ func TestCloudGuards(t *testing.T) {
 	}
 }
 
-func TestGuardsSwapWithTheSite(t *testing.T) {
+func TestSwappingTheSiteReplacesItsGuards(t *testing.T) {
 	r := serve(nil)
 	for _, c := range []struct {
 		annotations values
@@ -248,7 +280,7 @@ func TestGuardsSwapWithTheSite(t *testing.T) {
 	}
 }
 
-func TestStoredEntriesAreClosed(t *testing.T) {
+func TestGuardedEntryIsWrittenAsClosedAndWithoutPasswords(t *testing.T) {
 	entries := serve(byPassword).Entries
 	data, err := json.Marshal(entries)
 	require.NoError(t, err)
@@ -266,24 +298,25 @@ func TestStoredEntriesAreClosed(t *testing.T) {
 	assert.Equal(t, ingress.CodeUnenforced, problems[0].Code)
 }
 
-// A canary or an if block gives a path further routes, which are no exceptions to a guard.
-func TestVariantsOfAnOpenPath(t *testing.T) {
+// A canary, or an if block in a snippet, gives an open path further routes with conditions. Unlike
+// a longer path, such a route must not count as a deliberate exception to a guard.
+func TestConditionalRoutesOfAnOpenPathAreNoExceptionToAGuard(t *testing.T) {
 	canary := object{name: "canary", service: "next", annotations: []string{prefix + "canary: 'true'", prefix + "canary-by-header: X-Canary"}}.String()
 	rewriting := func(path, condition string) string {
 		return object{path: path, annotations: []string{prefix + "configuration-snippet: 'if (" + condition + ") { rewrite ^ /admin/y break; }'"}}.String()
 	}
 	guarded := object{name: "guarded", class: "traefik", path: "/admin", annotations: []string{useMiddleware}}.String()
 	for name, objects := range map[string][]string{
-		"a canary":           {object{}.String(), canary, object{name: "guarded", annotations: []string{officeOnly}}.String()},
-		"a header condition": {rewriting("/admin", "$http_x_canary"), guarded},
-		"a path condition":   {rewriting("/", "$uri = /admin/x"), guarded},
+		"the guard holds beside a canary":                        {object{}.String(), canary, object{name: "guarded", annotations: []string{officeOnly}}.String()},
+		"the guard holds beside an if block that tests a header": {rewriting("/admin", "$http_x_canary"), guarded},
+		"the guard holds beside an if block that tests the path": {rewriting("/", "$uri = /admin/x"), guarded},
 	} {
 		p := newProxy().apply(t, append(objects, middleware("ipAllowList: {sourceRange: ["+office+"]}"))...)
 		assert.Equal(t, 403, p.get(outsider, "/admin/x", "X-Canary", "never").Code, name)
 	}
 }
 
-func TestSpellingsAroundConditions(t *testing.T) {
+func TestSpellingsThatCouldEvadeTheConditionOfASnippetGet400(t *testing.T) {
 	for snippet, want := range map[string]map[string]int{
 		"if ($arg_debug) { return 403; }": {
 			"/admin?debug=1": 403, "/admin?DEBUG=1": 400, "/admin?debug&debug=1": 400, "/admin?d%65bug=0&debug=1": 400, "//admin?Debug=1": 400,

@@ -25,7 +25,7 @@ type proxy struct {
 	opts     dialects.Options
 	problems []ingress.Problem
 	site     *site.Site
-	classes  values
+	classes  values // maps ingress classes to the dialects that read them
 }
 
 // newProxy returns a proxy that enforces policies, and trusts the peers in 198.51.100.0/24.
@@ -39,6 +39,7 @@ func newProxy() *proxy {
 	return p
 }
 
+// apply replaces the proxy's configuration with the given YAML documents, as a reload does.
 func (p *proxy) apply(t testing.TB, objects ...string) *proxy {
 	t.Helper()
 	var set manifests.Set
@@ -50,11 +51,16 @@ func (p *proxy) apply(t testing.TB, objects ...string) *proxy {
 	return p
 }
 
-// An object is one path in the form of some dialect or kind.
+// An object describes a manifest with one path, which its String method writes as YAML. class is
+// the class of an Ingress, or one of the kinds "HTTPProxy" and "HTTPRoute". The host "-" stands
+// for an Ingress without a host.
+//
+// Empty fields have defaults: object{} is the Ingress "app" of the class nginx, which sends the
+// prefix "/" of the host "h" to the Service "web".
 type object struct {
 	name, class, host, path, service string
-	annotations                      []string
-	more                             string // of an Ingress's spec, or of another kind's rule
+	annotations                      []string // each is YAML, such as "key: value"
+	more                             string   // further YAML for an Ingress's spec, or another kind's rule
 	regex                            bool
 }
 
@@ -79,6 +85,7 @@ func (o object) String() string {
 	}
 }
 
+// annotated returns the manifest of the default object, with a class and annotations.
 func annotated(class string, annotations ...string) string {
 	return object{class: class, annotations: annotations}.String()
 }
@@ -89,6 +96,7 @@ const (
 	users         = "kind: Secret\nmetadata: {name: users}\nstringData: {auth: 'ann:{SHA}CEo1Ae3vaEXy8eQZjsOiuBz1xrw='}"
 )
 
+// middleware returns the manifest of the Traefik Middleware that useMiddleware refers to.
 func middleware(spec string) string {
 	return "kind: Middleware\nmetadata: {name: m}\nspec: {" + spec + "}"
 }

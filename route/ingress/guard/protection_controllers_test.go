@@ -1,7 +1,8 @@
 package guard_test
 
-// These tests hold the promise of TestPromise against what a controller does with a request:
-// if it would apply a guard, no outsider reaches that guard's Service.
+// This file tests protection (see protection_test.go) against the way in which Kong and Contour
+// choose a route. If the real controller would apply a guard to a request, an outsider's request
+// must not reach the Service of that guard here either.
 
 import (
 	"fmt"
@@ -20,7 +21,7 @@ import (
 // A kongRoute is an Ingress of Kong with one path.
 type kongRoute struct {
 	object
-	method, header string // conditions, or ""
+	method, header string // the method and the header that a request must have, or "" for any
 	guarded        bool
 }
 
@@ -49,7 +50,8 @@ func (r kongRoute) String() string {
 	return r.object.String()
 }
 
-// priority has the parts of Kong's get_priority, from the most significant.
+// priority returns what Kong's get_priority ranks a route by, the most significant first: the
+// number of conditions, a host without a wildcard, a header, an expression, the prefix's length.
 func (r kongRoute) priority() []int {
 	count := func(facts ...bool) (n int) {
 		for _, fact := range facts {
@@ -79,7 +81,7 @@ func kongChoice(routes []kongRoute, method, header, path string) (best kongRoute
 	return routes[0], true
 }
 
-func TestPromiseInKongsOrder(t *testing.T) {
+func TestRequestThatKongWouldGuardDoesNotReachTheGuardedService(t *testing.T) {
 	refused, predicted := 0, 0
 	for seed := range uint64(600) {
 		rnd := rand.New(rand.NewPCG(seed, 2))
@@ -98,13 +100,13 @@ func TestPromiseInKongsOrder(t *testing.T) {
 			req := httptest.NewRequest(method, "http://a.h"+path, nil)
 			req.Header.Set(header, "one")
 			p.do(req)
-			world := fmt.Sprintf("seed %d, %v: %s %s with %s\n%s", seed, p.opts.Mode, method, path, header, strings.Join(objects, "\n---\n"))
+			setup := fmt.Sprintf("seed %d, %v: %s %s with %s\n%s", seed, p.opts.Mode, method, path, header, strings.Join(objects, "\n---\n"))
 			switch {
 			case ok && want.guarded:
-				require.NotEqual(t, want.service, p.backend(), world)
+				require.NotEqual(t, want.service, p.backend(), setup)
 				refused++
 			case ok && !guards && p.opts.Mode == ingress.Compat:
-				require.Equal(t, want.service, p.backend(), world)
+				require.Equal(t, want.service, p.backend(), setup)
 				predicted++
 			}
 		}
@@ -112,7 +114,7 @@ func TestPromiseInKongsOrder(t *testing.T) {
 	assert.Greater(t, min(refused, predicted), 500, "too few requests were checked for the test to mean much")
 }
 
-func TestStrictClosesOnlyWhatKongGuards(t *testing.T) {
+func TestStrictModeClosesOnlyTheMethodAndServiceThatKongGuards(t *testing.T) {
 	writes := object{name: "writes", class: "kong", annotations: []string{"konghq.com/methods: POST", "konghq.com/plugins: login"}}
 	p := newProxy().apply(t, writes.String(),
 		object{name: "same", class: "kong", path: "/api"}.String(),
@@ -123,8 +125,8 @@ func TestStrictClosesOnlyWhatKongGuards(t *testing.T) {
 	}
 }
 
-// randomSetting returns a proxy in any mode, which may enforce guards and may predict its controller.
-func randomSetting(rnd *rand.Rand) *proxy {
+// randomProxy returns a proxy with a random Mode, Enforce and RefuseLikeController.
+func randomProxy(rnd *rand.Rand) *proxy {
 	p := newProxy()
 	p.opts.Mode, p.opts.Enforce = pick(rnd, ingress.Strict, ingress.Compat), pick(rnd, p.opts.Enforce, nil)
 	p.opts.RefuseLikeController = rnd.IntN(2) == 0
@@ -140,18 +142,23 @@ func httpProxy(name, spec string) string {
 	return fmt.Sprintf("kind: HTTPProxy\nmetadata: {name: %s}\nspec: {%s}", name, spec)
 }
 
+// proxyRoute returns a route of an HTTPProxy as YAML, as in proxyRoute("prefix: /api", "web", "").
+// more has further fields of the route.
 func proxyRoute(condition, service, more string) string {
 	return fmt.Sprintf("{conditions: [{%s}], services: [{name: %s, port: 80}], %s}", condition, service, more)
 }
 
 const proxyAllowList = "ipAllowPolicy: [{source: Peer, cidr: " + office + "}]"
 
-func TestPromiseOnSharedHosts(t *testing.T) {
+// An HTTPProxy guards the whole host a.h, on which Ingresses have paths too. An outsider reaches
+// none of their Services, except over http if the guard applies only to https. The Service
+// "sorry" belongs to an Ingress for a wider host, and may be reached.
+func TestIngressOffersNoWayAroundTheGuardOfAnHTTPProxysHost(t *testing.T) {
 	const tls = "tls: {secretName: cert}"
 	open := 0
 	for seed := range uint64(400) {
 		rnd := rand.New(rand.NewPCG(seed, 3))
-		p := randomSetting(rnd)
+		p := randomProxy(rnd)
 		guard := pick(rnd, proxyAllowList, tls+", "+proxyAllowList, tls+", authorization: {extensionRef: {name: sso}}",
 			"tls: {secretName: cert, clientValidation: {caSecret: ca}}")
 		own := proxyRoute("prefix: "+pick(rnd, "/", "/app"), pick(rnd, "web", "api"), "")
@@ -184,14 +191,16 @@ func TestPromiseOnSharedHosts(t *testing.T) {
 	assert.Greater(t, open, 100)
 }
 
-func TestPromiseForProxiesThatAreLeftOut(t *testing.T) {
+func TestGuardedPathOfAnHTTPProxyThatIsLeftOutIsNotForwarded(t *testing.T) {
 	guarded := proxyRoute("prefix: /admin", "web", proxyAllowList)
 	child := httpProxy("child", "routes: ["+guarded+"]")
 	including := func(name, condition string) string {
 		return fmt.Sprintf("includes: [{name: %s, conditions: [%s]}]", name, condition)
 	}
 	const invalid = "{header: {name: x-a}}"
-	// Each way has what the open root says beside its route, and further objects.
+	// Each way is a reason why the guarded route for /admin may not be served. Its first element is
+	// further YAML for the spec of the root HTTPProxy, whose open / leads to the same Service. The
+	// other elements are further objects.
 	ways := [][]string{
 		{including("child", invalid), child},
 		{including("child", "{regex: /.*}"), child},
@@ -205,7 +214,7 @@ func TestPromiseForProxiesThatAreLeftOut(t *testing.T) {
 	}
 	for seed := range uint64(300) {
 		rnd := rand.New(rand.NewPCG(seed, 4))
-		p, way := randomSetting(rnd), pick(rnd, ways...)
+		p, way := randomProxy(rnd), pick(rnd, ways...)
 		objects := append([]string{httpProxy("open", "virtualhost: {fqdn: h}, routes: ["+proxyRoute("prefix: /", "web", "")+"], "+way[0])}, way[1:]...)
 		if rnd.IntN(2) == 0 {
 			objects = append(objects, object{name: "wider", class: pick(rnd, "contour", "nginx"), host: pick(rnd, "h", "-")}.String())
@@ -219,7 +228,7 @@ func TestPromiseForProxiesThatAreLeftOut(t *testing.T) {
 	}
 }
 
-func TestPromiseInContoursOrder(t *testing.T) {
+func TestGuardedExpressionOfContourBlocksPrefixesButNotExactPaths(t *testing.T) {
 	expression := proxyRoute("regex: /.*", "web", proxyAllowList)
 	for _, mode := range []ingress.Mode{ingress.Strict, ingress.Compat} {
 		p := newProxy()
@@ -234,7 +243,7 @@ func TestPromiseInContoursOrder(t *testing.T) {
 	}
 }
 
-func TestKongsRarerRanks(t *testing.T) {
+func TestOpenRouteIsForwardedOnlyIfKongRanksItAboveTheGuardedOne(t *testing.T) {
 	const plugins = "konghq.com/plugins: login"
 	kong := func(name, host, path, service string, annotations ...string) string {
 		return object{name: name, class: "kong", host: host, path: path, service: service, annotations: annotations}.String()
@@ -242,18 +251,21 @@ func TestKongsRarerRanks(t *testing.T) {
 	api := kong("api", "a.h", "/api", "web")
 	for name, c := range map[string]struct {
 		objects   []string
-		url, want string
+		url, want string // want is the Service that gets the request, or "" for none
 	}{
-		"server names": {[]string{api, kong("g", "a.h", "/", "web", plugins, "konghq.com/snis: a.h")}, "https://a.h/api/x", ""},
-		"letter case":  {[]string{api, kong("g", "a.h", "/", "web", plugins, "konghq.com/headers.x-a: one")}, "http://a.h/api/x", ""},
-		"the priority of a Prefix itself": {
+		"a guarded / with snis outranks an open /api": {
+			[]string{api, kong("g", "a.h", "/", "web", plugins, "konghq.com/snis: a.h")}, "https://a.h/api/x", ""},
+		"a guarded / with a header outranks an open /api, whatever the letter case of the value": {
+			[]string{api, kong("g", "a.h", "/", "web", plugins, "konghq.com/headers.x-a: one")}, "http://a.h/api/x", ""},
+		"a guarded Prefix with a regex-priority outranks the same open Exact path": {
 			[]string{strings.Replace(api, "Prefix", "Exact", 1), kong("g", "a.h", "/api", "web", plugins, "konghq.com/regex-priority: '5'")}, "http://a.h/api", "",
 		},
-		"a deeper name": {[]string{kong("any", "-", "/api", "web"), kong("g", "*.h", "/", "web", plugins)}, "http://b.a.h/api", ""},
-		"a wider guard of the same path": {
+		"a guarded *.h outranks an open path without a host, even for b.a.h": {
+			[]string{kong("any", "-", "/api", "web"), kong("g", "*.h", "/", "web", plugins)}, "http://b.a.h/api", ""},
+		"an open path with a host outranks the same guarded path without one": {
 			[]string{api, kong("g", "-", "/api", "web", plugins, "konghq.com/methods: GET")}, "http://a.h/api/x", "web",
 		},
-		"a wider guard of another Service": {
+		"an open / with a host and a method outranks a guarded /api of another Service": {
 			[]string{kong("own", "a.h", "/", "api", "konghq.com/methods: GET"), kong("g", "-", "/api", "web", plugins)}, "http://a.h/api/x", "api",
 		},
 	} {
@@ -266,11 +278,12 @@ func TestKongsRarerRanks(t *testing.T) {
 	}
 }
 
-// Contour gives the https requests for a host without a certificate to the root of its wildcard.
-func TestPromiseBelowASecureWildcard(t *testing.T) {
+// The host a.h has no certificate, so Contour gives its https requests to the guarded HTTPProxy for
+// *.h. The open Ingress of a.h must not forward them. b.h has a certificate of its own.
+func TestHTTPSForAHostWithoutCertificateDoesNotBypassAGuardedWildcard(t *testing.T) {
 	root := httpProxy("root", "virtualhost: {fqdn: '*.h', tls: {secretName: cert}, "+proxyAllowList+"}, routes: ["+proxyRoute("prefix: /", "web", "")+"]")
 	for seed := range uint64(20) {
-		p := randomSetting(rand.New(rand.NewPCG(seed, 5)))
+		p := randomProxy(rand.New(rand.NewPCG(seed, 5)))
 		objects := []string{
 			root, object{name: "plain", class: "contour", host: "a.h", path: "/api"}.String(),
 			object{name: "secure", class: "contour", host: "b.h", path: "/api", more: "tls: [{hosts: [b.h], secretName: cert}]"}.String(),
@@ -283,7 +296,7 @@ func TestPromiseBelowASecureWildcard(t *testing.T) {
 	}
 }
 
-func TestWiderIngressStaysOffAGuardedHost(t *testing.T) {
+func TestOpenWildcardIngressGetsNoRequestsOfAGuardedHost(t *testing.T) {
 	routes := proxyRoute("regex: /api/v.*", "web", "") + ", " + proxyRoute("prefix: /api", "api", "")
 	p := newProxy().apply(t, httpProxy("root", "virtualhost: {fqdn: a.h, "+proxyAllowList+"}, routes: ["+routes+"]"),
 		object{class: "contour", host: "*.h", path: "/api/v"}.String())
