@@ -38,7 +38,8 @@ func (x *exchange) sendHTTP2(ctx context.Context, first bool) outcome {
 	key := laneKey{destination: x.destination(), connect: t.timeouts.Connect, guessed: x.backend.Protocol == ""}
 	l, err := x.h.lanes.reserve(t, key, x.weight(), first)
 	if err != nil {
-		if _, err = t.result(nil, err); err == errNoHTTP2 {
+		_, err = t.result(nil, err)
+		if err == errNoHTTP2 {
 			return x.sendHTTP1(ctx)
 		}
 		return outcome{err: err, refused: err == errUnusable, unreachable: err != errUnusable}

@@ -174,7 +174,8 @@ func (p *pump) run(dst io.WriteCloser) error {
 			}
 		}
 		if err == io.EOF {
-			if err = dst.Close(); errors.Is(err, errBody) {
+			err = dst.Close()
+			if errors.Is(err, errBody) {
 				t.cancel(err)
 			}
 			return err
