@@ -90,7 +90,7 @@ func (s *settings) readRewrites(dialect.Value) {
 	s.parsed = true
 	plan, err := annotation.Parse(s.in.Annotations, &annotation.Options{TableOrder: s.opts.TableOrder, Rewrite: judge.Options(s.c)})
 	if faults, ok := errors.AsType[annotation.ErrorList](err); ok {
-		s.Outcome = class.Rewrite.Outcome()
+		s.Close(CodeRewrite)
 		s.reportRewrites(ingress.Error, faults)
 		return
 	}

@@ -85,6 +85,7 @@ func TestInvalidAnnotationClosesPath(t *testing.T) {
 	for _, name := range []string{"rewrite-url.path", "Rewrite-URL.path", "redirect.url-set", "redirect.response-status", "balance.weight"} {
 		got := translate(manifest(t, map[string]string{name: "x", "router.header": "A: 1"}, "h.com/a=web"), nil)
 		require.Len(t, got.Entries, 1, name)
+		assert.Equal(t, got.Problems[0].Code, got.Entries[0].Closed, "%s: the entry names the problem that closes it", name)
 		assert.Empty(t, served(got), name)
 		assert.Equal(t, route.Pattern{Host: "h.com", Path: "/a"}, got.Entries[0].Pattern)
 		assert.Equal(t, []route.Condition{{Name: "A", Value: "1"}}, got.Entries[0].When.Headers)
