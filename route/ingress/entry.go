@@ -20,8 +20,8 @@ import (
 // fixed Response, or is rewritten and forwarded to one of the Backends. If none has a
 // positive weight, respond with 500.
 type Entry struct {
-	// No tag names a key, because encoders that do not call MarshalJSON would obey it.
-	// The keys are in entryJSON.
+	// The fields have no tags, because encoders that do not call MarshalJSON would obey
+	// them. Their keys are in entryJSON.
 
 	Source  Source
 	Pattern route.Pattern
@@ -91,7 +91,7 @@ type Entry struct {
 	Defaults []string
 
 	// Role says why a dialect has added the entry. It is zero for most.
-	Role Role `json:",omitzero"`
+	Role Role
 }
 
 // Verbatim selects the parts of a response for which no reverse mapping is derived.
