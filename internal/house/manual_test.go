@@ -30,7 +30,7 @@ var codeBlock = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```")
 func TestManualBlocks(t *testing.T) {
 	var sources strings.Builder
 	for _, name := range []string{
-		"internal/house/guide_test.go", "route/ingress/sitehttp/example_test.go",
+		"internal/house/guide_test.go", "internal/house/architecture_test.go", "route/ingress/sitehttp/example_test.go",
 		"examples/proxy/main.go", "examples/redirects/main.go", "examples/compose/main_test.go",
 	} {
 		sources.WriteString(read(t, name))
@@ -38,7 +38,7 @@ func TestManualBlocks(t *testing.T) {
 	indent := regexp.MustCompile(`(?m)^\t+`)
 	tested := indent.ReplaceAllString(sources.String(), "")
 
-	for _, name := range []string{"README.md", "docs/embedding.md", "docs/gateway.md"} {
+	for _, name := range []string{"README.md", "docs/embedding.md", "docs/gateway.md", "docs/architecture.md"} {
 		blocks := codeBlock.FindAllStringSubmatch(read(t, name), -1)
 		require.NotEmpty(t, blocks, name)
 		for i := 0; i < len(blocks); i++ {

@@ -1,0 +1,79 @@
+package house_test
+
+// The examples of docs/architecture.md.
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/guard"
+	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+func Example_fusion() {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.RewritePath(`^/api/(.*)`, "/v2/$1")},
+		{Action: rewrite.AddPathPrefix("/eu")},
+	}, nil)
+	fmt.Print(program)
+	// Output:
+	// AfterLocation: path
+	// >  0  trim "/api" no:1 empty:1 slash:2
+	//    1  end "/eu" + rest
+	//    2  end "/eu/v2" + rest
+}
+
+func TestArchitectureRewritesAsItSays(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.RewritePath(`^/api/(.*)\.json$`, "/v2/$1")},
+		{Action: rewrite.AddPathPrefix("/eu")},
+	}, nil)
+	u := rewrite.URL{Path: "/api/users.json"}
+	_, err := program.Apply(rewrite.AfterLocation, &u, nil)
+	require.NoError(t, err)
+	assert.Equal(t, "/eu/v2/users", u.Path)
+
+	u = rewrite.URL{Path: "/api/...json"}
+	_, err = program.Apply(rewrite.AfterLocation, &u, nil)
+	assert.ErrorIs(t, err, rewrite.ErrDotSegment)
+	assert.Equal(t, "/api/...json", u.Path)
+}
+
+// alwaysOK is a backend that answers every request with 200.
+type alwaysOK struct{}
+
+func (alwaysOK) RoundTrip(*http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: http.StatusOK, Header: make(http.Header), Body: io.NopCloser(strings.NewReader(""))}, nil
+}
+
+func TestArchitectureAnswersAsItsTableSays(t *testing.T) {
+	const object = `{kind: Ingress, metadata: {name: %s, annotations: {nginx.ingress.kubernetes.io/%s}}, spec: {rules: [
+  {host: shop.example, http: {paths: [{path: %s, pathType: Prefix, backend: {service: {name: shop, port: {number: 80}}}}]}}]}}`
+	web := fmt.Sprintf(object, "web", "server-alias: www.shop.example", "/")
+	admin := fmt.Sprintf(object, "admin", "allowlist-source-range: 10.0.0.0/8", "/admin")
+	var set manifests.Set
+	require.NoError(t, set.Read("shop.yaml", strings.NewReader("---\n"+web+"\n---\n"+admin)))
+	s, _ := dialects.Load(&set, nil, &dialects.Options{Enforce: guard.New(nil).Enforce})
+	proxy := sitehttp.New(s, &sitehttp.Options{Transport: alwaysOK{}})
+
+	row := regexp.MustCompile("(?m)^\\| `(\\S+)` \\| (\\d{3}) \\|")
+	rows := row.FindAllStringSubmatch(read(t, "docs/architecture.md"), -1)
+	require.Len(t, rows, 4)
+	for _, row := range rows {
+		w := httptest.NewRecorder()
+		proxy.ServeHTTP(w, httptest.NewRequest("GET", "http://"+row[1], nil))
+		assert.Equal(t, row[2], strconv.Itoa(w.Code), row[1])
+	}
+}
