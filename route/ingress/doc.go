@@ -1,5 +1,39 @@
-// Package ingress translates Kubernetes Ingresses into controller-independent
-// route entries, and builds a route table from them.
+// Package ingress defines the [Entry], which describes one route of a gateway as plain
+// data: the requests that it matches, how they are rewritten, and where they go. It also
+// translates Kubernetes Ingresses into entries.
+//
+// Most callers read entries from a YAML or JSON file, and serve them with packages site
+// and sitehttp. That needs no Kubernetes:
+//
+//	var entries []ingress.Entry
+//	err := json.Unmarshal([]byte(`[
+//		{"host": "shop.example", "path": "/api", "strip_prefix": "/api", "upstream": "127.0.0.1:9001"},
+//		{"host": "shop.example", "upstream": "127.0.0.1:9000"}
+//	]`), &entries)
+//	…
+//	s, problems := site.New(entries, nil)
+//	…
+//	handler := sitehttp.New(s, nil)
+//
+// The guide lists [the keys of an entry file]. To serve Kubernetes manifests instead, read
+// them with package manifests and pass them to dialects.Load, which returns a Site too.
+//
+// # Problems
+//
+// A mistake in one entry or object does not stop the others. Each is reported as a [Problem],
+// with its location, a stable code and a suggested fix. Check its Severity, because some are
+// only notes. A path whose rules do not compile answers 500, so that no broader route gets
+// its requests.
+//
+// # Reloading
+//
+// The [Source] of an entry that a dialect has made is unique within its [Result]. Use it as
+// the key for state that should survive a reload, such as a picker.
+//
+// # Translating Ingresses yourself
+//
+// A program that needs only some dialects, or has a proxy of its own, can take the steps
+// one by one:
 //
 //	d, err := ingress.NewDispatcher(
 //		ingress.Registration{Rewriter: nginx.New(nil)},
@@ -11,14 +45,18 @@
 // Decode an [Ingress] with encoding/json, or read files with package manifests.
 // A [Rewriter] translates one controller's annotations, called a dialect. A
 // [Dispatcher] chooses the rewriter by the Ingress's class or, failing that,
-// its annotations. The result is an [Entry] per route, which is plain data that
-// can be printed, compared and stored. [Build] compiles the entries into a
-// [route.Table] of values that the caller supplies.
+// its annotations. [Build] compiles the entries into a [route.Table] of values
+// that the caller supplies.
 //
 // These functions are meant for configuration time. They allocate and take
 // linear time, and their results are safe for concurrent use.
 //
-// # Handling a request
+// Packages gateway and contour translate HTTPRoutes and HTTPProxies. HTTPRoutes
+// need a separate table, because they match hosts with different
+// [route.Options]. Try the tables in turn; [route.ErrNoRoute] leaves the URL
+// unchanged.
+//
+// # Handling a request without package site
 //
 // The value that newSite returns usually holds the entry's [Compiled] and a
 // picker for its backends. Given the client's clean URL:
@@ -36,19 +74,6 @@
 // size limit and header operations of the [Entry], and then those of the
 // [Backend].
 //
-// # Problems
-//
-// An invalid Ingress does not stop the others. Dispatch and Build report each
-// [Problem] with its location, a stable code and a suggested fix. A path whose
-// rules do not compile answers 500, so that no broader route gets its requests.
-//
-// # Other objects
-//
-// Packages gateway and contour translate HTTPRoutes and HTTPProxies. HTTPRoutes
-// need a separate table, because they match hosts with different
-// [route.Options]. Try the tables in turn; [route.ErrNoRoute] leaves the URL
-// unchanged.
-//
 // # Writing a rewriter
 //
 // Implement [Rewriter], or use [Each] if Ingresses do not affect one another.
@@ -56,8 +81,22 @@
 // steps, and package ingresstest checks conformance. An external rewriter
 // replaces the built-in one of the same name.
 //
-// # Reloading
+// The interface and the basic keys of an entry follow those of dekube, a tool that
+// converts Kubernetes manifests to Docker Compose, so its entries can be read as they are.
 //
-// An entry's [Source] is unique within a [Result]. Use it as the key for state
-// that should survive a reload, such as a picker.
+// # Plumbing
+//
+// The following names are exported so that the other packages of this module can share
+// them. They stay compatible like all others, but a program should rarely need them:
+//
+//   - For keeping requests from going around a guard: [Protection], [Entry.Protection],
+//     [Entry.WeakerThan], [Entry.Exposes], [Target], [Backend.Target], [Backend.Targets],
+//     [Translation.Protect], [Translation].Outside and [Cluster].DeferProtection. A Dispatcher
+//     and package dialects apply this protection by themselves.
+//   - For recognising what dialects add: [Role], [Entry].Role and [KindController].
+//   - For opening a stored entry once its guards are enforced: [Backend].AwaitsEnforcers.
+//   - For comparing and converting entries: [Setting.Affects], [Entry].Defaults,
+//     [Backend].Defaults and [CORS.Cut].
+//
+// [the keys of an entry file]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#the-keys-of-an-entry-file
 package ingress

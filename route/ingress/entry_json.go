@@ -141,11 +141,10 @@ type conditionJSON struct {
 	Value string   `json:"value,omitempty"`
 }
 
-// MarshalJSON uses dekube's keys where they suffice: host, path, upstream,
-// scheme, server_ca_secret, server_sni, strip_prefix, response_headers,
-// max_body_size and extra_directives. Everything else, such as weighted
-// backends and general rules, has additional keys. An empty Scheme is written
-// as http, and rule Origins are omitted.
+// MarshalJSON writes e as an item of a file of entries. It uses the short keys where they
+// suffice, such as upstream for a lone backend and strip_prefix for a lone rule that trims a
+// prefix. Those are the keys that dekube has too; see the package's overview. An empty Scheme
+// is written as http, and rule Origins are omitted.
 //
 // An enforcer cannot be stored, so an entry with a guard that is not handled is
 // written as a closed entry, which no enforcer opens again.

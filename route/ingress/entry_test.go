@@ -50,7 +50,7 @@ func TestStripPrefix(t *testing.T) {
 	}
 }
 
-// TestDekubeEntry decodes an entry of seed 003.
+// TestDekubeEntry decodes an entry in the format of dekube.
 func TestDekubeEntry(t *testing.T) {
 	var e ingress.Entry
 	require.NoError(t, json.Unmarshal([]byte(`{

@@ -11,8 +11,8 @@ import (
 	"github.com/readdress/readdress/split"
 )
 
-// minimal is the nginx-style rewriter of seed 003: it claims what nginx would,
-// and makes an entry of each path of each host.
+// minimal is the smallest useful rewriter: it claims what nginx would, and makes
+// an entry of each path of each host.
 type minimal struct{}
 
 func (minimal) Name() string { return "nginx" }

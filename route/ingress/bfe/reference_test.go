@@ -330,7 +330,7 @@ func FuzzCond(f *testing.F) {
 	for _, term := range someTerms {
 		f.Add(term)
 	}
-	f.Add(`req_host_in("foo.com") && req_path_prefix_in("/whoami", false)`) // seed 000
+	f.Add(`req_host_in("foo.com") && req_path_prefix_in("/whoami", false)`) // from the design of ingress-bfe
 	f.Add("!(" + someTerms[1] + " || !" + someTerms[5] + ")")
 	f.Add(`req_host_in("a`)
 	f.Add(strings.Repeat("(", 100))

@@ -122,7 +122,7 @@ func TestRoundTrip(t *testing.T) {
 }
 
 func FuzzRoundTrip(f *testing.F) {
-	f.Add("foo.com", "/whoami", 0, "bar.com", "/service", "name", "alice") // seed 000
+	f.Add("foo.com", "/whoami", 0, "bar.com", "/service", "name", "alice") // from the design of ingress-bfe
 	f.Add("*.foo.com", "/foo/bar", 1, "a:1", "/foo", "a b", "")
 	f.Add("", "/", 2, "[::1]", "/a%2Fb%41", "%", "\x00")
 	f.Add("*.foo.com", "/", 3, "a", "/foo", "a", "b") // a default backend

@@ -31,7 +31,7 @@ func entry(host, path string, t route.PathType, actions ...rewrite.Action) ingre
 	return e
 }
 
-// The conversion of the design of ingress-bfe, seed 000: its Ingress, with the
+// The conversion of the design of ingress-bfe: its Ingress, with the
 // missing comma, and its file.
 func TestWriteSeed(t *testing.T) {
 	data, err := os.ReadFile("testdata/seed-ingress.json")
