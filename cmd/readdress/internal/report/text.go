@@ -160,7 +160,7 @@ func (t *text) route(x *engine.Explanation) {
 	if len(some) == 0 && x.Status == http.StatusNotFound {
 		none := "none: no route matches this host"
 		if len(x.Lookups) == 0 {
-			none = "none: there are no routes in the manifests"
+			none = "none: the manifests have no routes for this scheme, port and host"
 		}
 		t.line("route", term.Span{Text: none, Style: term.Yellow})
 	}
