@@ -102,9 +102,15 @@ func (g *candidate) outranks(r *candidate) bool {
 	return true
 }
 
-// surelyPrecedes is a quick test for the pairs that a table orders correctly by itself: g has the
-// higher priority, or both are literal paths of different lengths, of which the longer one wins.
+// surelyPrecedes reports whether a table tries g before r, as far as a quick test can tell: g has the
+// higher priority, or both are literal paths of the same priority and that of g is longer.
 func (g *candidate) surelyPrecedes(r *candidate) bool {
+	return g.needsNoReordering(r) && (g.Pattern.Priority > r.Pattern.Priority || len(g.Beginning()) > len(r.Beginning()))
+}
+
+// needsNoReordering is a quick test for the pairs that a table orders correctly by itself: g has the
+// higher priority, or both are literal paths of different lengths, of which the longer one should win.
+func (g *candidate) needsNoReordering(r *candidate) bool {
 	a, b := &g.Pattern, &r.Pattern
 	if g.home == nil {
 		return false
@@ -131,7 +137,7 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 		}
 		for r := range index().Near(g.Beginning()) {
 			h.work++
-			if r == g || g.surelyPrecedes(r) || !g.outranks(r) || p.staysBehind(g, r) {
+			if r == g || g.needsNoReordering(r) || !g.outranks(r) || p.staysBehind(g, r) {
 				continue
 			}
 			rank()

@@ -63,3 +63,27 @@ func TestProtectClosesAHostWithTooManyDetours(t *testing.T) {
 	assert.Contains(t, codes(all.Problems), "error guard-bypass")
 	assert.False(t, all.Entries[0].IsClosed(), "other hosts are not affected")
 }
+
+// A redirect keeps the requests for a path from a broader route, but not from a longer path.
+func TestRedirectHidesOnlyTheRoutesThatItPrecedes(t *testing.T) {
+	toWeb := func(name, path string) ingress.Entry {
+		return ingress.Entry{
+			Source:   ingress.Source{Kind: "Ingress", Name: name},
+			Pattern:  route.Pattern{Host: "h", Path: path},
+			Backends: []ingress.Backend{{Service: ingress.Service{Name: "web"}, Upstream: "web:80", Weight: 1}},
+		}
+	}
+	refused := toWeb("refused", "/admin")
+	refused.Role = ingress.RoleOverBudget
+	refused.Close(ingress.CodeExpansion)
+
+	redirect := toWeb("redirect", "/admin")
+	redirect.Backends, redirect.Redirect = nil, &ingress.Redirect{Location: "https://login.example/"}
+
+	for open, want := range map[string]bool{"/": false, "/admin/pages": true} {
+		all := ingress.Translation{Entries: []ingress.Entry{redirect, toWeb("open", open)}, Outside: []ingress.Entry{refused}}
+		all.Protect(nil, nil)
+		hasStandIn := slices.ContainsFunc(all.Entries, func(e ingress.Entry) bool { return e.Closed == ingress.CodeBypass })
+		assert.Equal(t, want, hasStandIn, "beside the open path %s", open)
+	}
+}
