@@ -14,6 +14,7 @@ const rewording = "route/ingress/remedy.go"
 
 // A Detail is for people, and its wording may change. Code may print it, copy it and add to it.
 func TestNothingReadsDetail(t *testing.T) {
+	inRoot(t)
 	var files []goFile
 	for _, p := range packages(t) {
 		files = append(files, p.files...)

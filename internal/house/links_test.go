@@ -17,6 +17,7 @@ import (
 // TestMarkdownLinks follows every relative link and anchor in the Markdown
 // files, and every web address stays unvisited.
 func TestMarkdownLinks(t *testing.T) {
+	inRoot(t)
 	root := os.DirFS(".")
 	docs := make(map[string]document)
 	for _, name := range markdownFiles(t) {
@@ -193,6 +194,7 @@ func TestParseMarkdown(t *testing.T) {
 }
 
 func TestCheckLink(t *testing.T) {
+	inRoot(t)
 	root := os.DirFS(".")
 	docs := map[string]document{"docs/a.md": {anchors: map[string]bool{"here": true}}, "b.md": {}}
 	for target, good := range map[string]bool{

@@ -16,6 +16,7 @@ import (
 
 func read(t *testing.T, name string) string {
 	t.Helper()
+	inRoot(t)
 	text, err := os.ReadFile(name)
 	require.NoError(t, err)
 	return string(text)
@@ -28,6 +29,7 @@ var codeBlock = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```")
 // block has to print it. internal/livetest runs the one that is a server.
 // A fragment has to be part of tested code, and a text block the output of an Example.
 func TestManualBlocks(t *testing.T) {
+	inRoot(t)
 	var sources strings.Builder
 	for _, name := range []string{
 		"internal/house/guide_test.go", "internal/house/architecture_test.go", "route/ingress/sitehttp/example_test.go",

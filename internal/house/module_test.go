@@ -17,6 +17,7 @@ import (
 // TestGoMod keeps the module small: what stands here, every user of the
 // library has in its module graph, and go install refuses a replace.
 func TestGoMod(t *testing.T) {
+	inRoot(t)
 	out, err := exec.Command("go", "mod", "edit", "-json").Output()
 	if err != nil {
 		t.Fatal(withStderr(err))
@@ -56,6 +57,7 @@ func TestGoMod(t *testing.T) {
 // of its own and with an empty module cache, and checks what it links and
 // downloads.
 func TestConsumer(t *testing.T) {
+	inRoot(t)
 	if testing.Short() {
 		t.Skip("-short: it fills an empty module cache")
 	}

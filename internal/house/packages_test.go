@@ -7,7 +7,6 @@ import (
 	"go/parser"
 	"go/token"
 	"io"
-	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -18,13 +17,11 @@ import (
 
 const modulePath = "github.com/readdress/readdress"
 
-// TestMain runs the tests in the root of the repository.
-func TestMain(m *testing.M) {
-	if err := os.Chdir("../.."); err != nil {
-		log.Fatal(err)
-	}
-	m.Run()
-}
+var repository, _ = filepath.Abs("../..")
+
+// inRoot runs the rest of a test in the root of the repository. TestMain cannot do that for all
+// tests: the go command would not notice, and would keep a cached result after a page has changed.
+func inRoot(t *testing.T) { t.Chdir(repository) }
 
 // A goPackage is a package of this module with all its files, whatever their
 // build constraints.
@@ -47,6 +44,7 @@ type goFile struct {
 // packages returns the packages of the module.
 func packages(t *testing.T) []goPackage {
 	t.Helper()
+	inRoot(t)
 	pkgs, err := loadPackages()
 	if err != nil {
 		t.Fatal(err)
