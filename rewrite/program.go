@@ -15,8 +15,12 @@ import (
 // A nil *Program and the zero Program have no rules: Apply does nothing.
 type Program struct {
 	hooks     [numHooks]hookProgram
-	maxLength int    // Options.MaxLength in effect
-	spliced   *trail // for the Results of prefix replacements; nil if their Locations need no check
+	maxLength int // Options.MaxLength in effect
+
+	// spliced goes into each Result that replaces only a prefix. It leads an Inverse back to this
+	// program, so that it can check where a mapped Location would arrive. It is nil if the rules are
+	// so simple that no such check is needed.
+	spliced *trail
 }
 
 // MaxLength returns the maximum length in bytes of a rewritten path or query.
@@ -72,7 +76,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	// Apply runs the instructions of a hook in one of three ways:
 	//
 	//   - The walk (exec_prefix.go) is for hooks whose path rules only trim and add prefixes. It
-	//     moves an offset through the path, and builds nothing.
+	//     moves an offset through the path, and leaves it to phase 4 to build the new one.
 	//   - A shortcut (exec_shortcut.go) is for a regular expression or a template. It rewrites an
 	//     ordinary URL by itself, and declines one that might have to be refused or repaired.
 	//   - The machine (exec_machine.go) runs any instruction on any URL.
@@ -117,9 +121,10 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		in, target = m.final, &m.authority
 		text, base, off = m.put, m.base, m.off
 	} else if in.op != codeEnd {
-		// The walk.
+		// The walk. The commonest case, a short prefix and a slash after it, is tested by comparing
+		// the first eight bytes of the path as one word, which needs no call.
 		if in.prefix.mask != 0 && len(before) >= 8 && load64(before, 0)&in.prefix.mask == in.prefix.bits {
-			in, off = &hook.code[in.next[onSlash]], len(in.text) // a short prefix, matched without a call
+			in, off = &hook.code[in.next[onSlash]], len(in.text)
 		}
 		if in.op != codeEnd {
 			in, off = in.walk(hook.code, before, off)
@@ -129,11 +134,12 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	// Phase 2: check the new path, which is text + path, without joining the two. Nothing has been
 	// written yet, so an error leaves u unchanged.
 	var changed Changes
-	path, cut := "", 0
+	path, cut := "", 0 // cut is how many bytes of base the new text replaces
 	if text == "" {
 		text = in.text
 	}
-	if off != 0 || text != "" || in.end.source != fromRequest { // the path was touched
+	// The path was touched if a prefix was trimmed or added, or if another action has built it anew.
+	if off != 0 || text != "" || in.end.source != fromRequest {
 		if in.rest != noRest {
 			path = base[off:]
 		}
@@ -238,11 +244,14 @@ type hookProgram struct {
 //
 // An argument is limited to 64 KiB, and a template of RewriteURL to 32 query parameters. Each
 // hook is limited to 8,192 instructions, 8 MiB of constants, 64 regular expressions and 64
-// templates, not counting those that are prefix rewrites. Of the templates in a list, only as many
-// count as one request may be compared with in vain. Among those that begin with the same text,
-// that is one for each way to place the parameters, and all that differ in nothing literal.
-// A hook can have 64 actions each of DefaultQuery, DeleteQueryPrefix and
-// LowerPath, and query actions can alternate with Last rules 64 times.
+// templates, not counting those that are prefix rewrites. A hook can have 64 actions each of
+// DefaultQuery, DeleteQueryPrefix and LowerPath, and query actions can alternate with Last rules
+// 64 times.
+//
+// Of the templates in a list, only those count that one request may have to be compared with.
+// Templates that begin with the same text and have their parameters in the same places count as one
+// if their literal parts tell them apart, as with /shop/{id}/cart and /shop/{id}/orders. Those that
+// differ in nothing literal, such as /shop?a={v} and /shop?b={v}, count one each.
 //
 // The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {

@@ -15,8 +15,9 @@
 //	…
 //	handler := sitehttp.New(s, nil)
 //
-// The guide lists [the keys of an entry file]. To serve Kubernetes manifests instead, read
-// them with package manifests and pass them to dialects.Load, which returns a Site too.
+// For YAML, use the Unmarshal function of go.yaml.in/yaml/v3 in the same way. The guide lists
+// [the keys of an entry file]. To serve Kubernetes manifests instead, read them with package
+// manifests and pass them to dialects.Load, which returns a Site too.
 //
 // # Problems
 //

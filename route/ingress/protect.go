@@ -30,9 +30,10 @@ import (
 // wildcard covers, and the unknown hosts of a default backend.
 //
 // The work is limited. For one host, up to a million pairs of routes are compared. Under one named
-// host, up to 256 paths of a namespace are closed. Under all hosts together, a namespace can have
-// as many closed copies as Cluster.RouteBudget, and four more for each of its entries. Past any of
-// these limits, all routes of the host that lead to a guarded Service answer 500.
+// host, a namespace's guards are checked until more than 256 of its paths are closed. Under all hosts
+// together, a namespace can have as many closed copies as Cluster.RouteBudget, and four more for each
+// of its entries. If any of these limits leaves a guard unchecked, all routes of the host that lead
+// to its Service answer 500.
 //
 // others are the entries of other tables, such as HTTPRoutes beside Ingresses. Their paths are
 // protected after those of t and of t.Outside. If site.Join combines the tables, a request goes to
@@ -41,8 +42,9 @@ import (
 // A Dispatcher and the translators of this module do this already, unless
 // Cluster.DeferProtection is set. c may be nil.
 func (t *Translation) Protect(others []Entry, c *Cluster) {
-	// The table's own paths are protected first. In a single pass, an exception to a guard of
-	// another table could be copied in front of a path that this table has to keep closed.
+	// The table's own paths are protected first. Suppose that it has to close /admin/logo, and that
+	// another table guards /admin but leaves /admin/logo open. In a single pass, that exception
+	// could be copied in front of the closed path, and would open it.
 	ledger := c.ledger()
 	t.protect(t.Outside, c.table(), ledger)
 	if len(others) > 0 {
@@ -212,7 +214,7 @@ func groupByHost(entries []Entry) (hosts []*hostRoutes, byName map[string]*hostR
 	return hosts, byName
 }
 
-// A protector is the state of one call of Protect.
+// A protector is the state of one pass of Protect.
 type protector struct {
 	options   *route.Options
 	guards    map[guardKey][]*candidate // the protected entries

@@ -202,8 +202,9 @@ func (c *candidate) standIn(g, detour *candidate) {
 		invalid := Backend{Service: b.Service, Upstream: b.Upstream, Addresses: b.Addresses, Weight: 1, Invalid: true}
 		c.Backends = append(c.Backends, invalid)
 	}
-	// c has the guards of the first entry that it stood in for. If the detour has those too, it
-	// would not count as weaker than c. Without guards, c counts as refusing every client.
+	// A stand-in is put only before the routes that lack one of its guards, and c has those of the
+	// first entry that it stood in for. If this detour has them all, it would stay in front. So c
+	// drops them: a closed entry without guards is put before every route to its Service.
 	if !detour.WeakerThan(c.Entry) {
 		c.Policies = nil
 	}
@@ -308,9 +309,9 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		}
 		switch relation := g.Compare(&r.Path); {
 		case r.hasOwnPartsLike(g):
-		case relation > overlap.Same, r.mayReplace(g):
+		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g):
 			broader = cmp.Or(broader, r)
-		case relation < overlap.Same, r.isExceptionTo(g): // r is unrelated to g, or more specific
+		case relation == overlap.Apart, relation == overlap.Wider, r.isExceptionTo(g): // r is unrelated to g, or more specific
 		case h.isAccident(r, g):
 			accident = cmp.Or(accident, r)
 		default:
@@ -358,7 +359,9 @@ func (h *hostRoutes) isAccident(r, g *candidate) bool {
 // object of g has for one scheme.
 func (c *candidate) isCopyOf(g *candidate) bool {
 	if g.isRefused() && c.Source.Kind == "Ingress" {
-		return false // an open route may be tried before c, if c is its duplicate or is inherited
+		// An Ingress's route can lose to an open one for the same path, which is older or belongs to a
+		// narrower host. Only a stand-in is sure to be put in front of that.
+		return false
 	}
 	if len(c.Backends) == 0 {
 		return c.When.Scheme != "" && c.Source.Object() == g.Source.Object()

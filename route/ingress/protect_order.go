@@ -56,8 +56,9 @@ func (c *candidate) isRejectedPart() bool {
 }
 
 // hasOwnPartsLike reports whether g is a rejected part, and the path of r has rejected parts too.
-// Those already close what the snippet could reject among the requests of r. g then need not move
-// before r, where it would also take requests from routes to other Services.
+// For example, if a snippet rejects /admin for a Service, each path that leads to that Service gets
+// its own closed /admin. The one of r already closes what the snippet could reject among the requests
+// of r. So g need not move before r, where it would also take requests from routes to other Services.
 func (r *candidate) hasOwnPartsLike(g *candidate) bool {
 	if !g.isRejectedPart() || r.home == nil {
 		return false
@@ -78,9 +79,10 @@ func (r *candidate) isExceptionTo(g *candidate) bool {
 
 // outranks reports whether g, which is protected, has to be tried before r.
 //
-// If r leads to the Service of g, it has to unless r is more specific. With the same path, g comes
-// first only if it is a stand-in, or has all guards of r and more. If r leads to another Service, g
-// comes first only if its path lies within that of r.
+// If r leads to the Service of g, then g comes first unless r is more specific, though a path of a
+// refused host precedes even such a route. With the same path, g comes first only if it is a stand-in,
+// or has all guards of r and more. If r leads to another Service, g comes first only if its path lies
+// within that of r.
 func (g *candidate) outranks(r *candidate) bool {
 	if !r.WeakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
 		return false

@@ -8,8 +8,9 @@ import (
 	"github.com/readdress/readdress/internal/controllers"
 )
 
-// A Role says why a dialect has added an entry. Only the entries that other code of this module
-// has to recognise have one. A proxy serves them like any other, and entries of your own need none.
+// A Role says why a dialect has added an entry, as [RoleAppRoot] does for the redirect of an app-root
+// annotation. Only the entries that other code of this module has to recognise have one. A proxy
+// serves them like any other, and entries of your own need none.
 type Role int8
 
 const (

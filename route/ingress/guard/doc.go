@@ -4,14 +4,14 @@
 // Without this package, a path with a guard answers 500, and limits are not applied.
 //
 // Create one [Guard] for the life of the proxy, and pass it in whenever you load routes.
-// For entries, such as those of a file:
+// For entries, such as one with "policies": [{"access": {"allow": ["10.0.0.0/8"]}}] in a file:
 //
 //	g := guard.New(nil)
 //	s, problems := site.New(entries, &site.Options{Guard: g})
 //	…
 //	handler := sitehttp.New(s, nil)
 //
-// For Kubernetes manifests, whose annotations package dialects turns into policies:
+// For Kubernetes objects in a manifests.Set, whose annotations package dialects turns into policies:
 //
 //	s, problems := dialects.Load(set, nil, &dialects.Options{Enforce: g.Enforce})
 //

@@ -107,7 +107,7 @@ func (g *Route) overrules(r *Route) bool {
 		if relation == overlap.Same {
 			return guards.Guarded() && guards.Covers(r.Entry.Policies)
 		}
-		return relation > overlap.Same
+		return relation == overlap.Narrower || relation == overlap.Crossing
 	}
 	keepsClientsOut := guards.Guarded() || g.Entry.Closed != ""
 	sameHost := strings.EqualFold(g.Entry.Pattern.Host, r.Entry.Pattern.Host)
@@ -123,8 +123,9 @@ func (g *Route) hides(r *Route) bool {
 }
 
 // guardsHostFrom reports whether g, a guarded route in the table of s, hides r, and r leads to a
-// Service that has a protected route in s. That need not be the Service of g: in Strict mode, the
-// table may find another guarded route for the request than Contour would.
+// Service that has a protected route in s. That need not be the Service of g. If several guarded
+// routes of an HTTPProxy match a request, Strict mode may choose another one as g than Contour would,
+// and the Service of Contour's choice has to be protected as well.
 func (s *Site) guardsHostFrom(g, r *Route) bool {
 	if !g.hides(r) || !g.Entry.Policies.Guarded() || !r.Entry.WeakerThan(g.Entry) {
 		return false

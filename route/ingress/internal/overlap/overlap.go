@@ -110,7 +110,8 @@ func (p *Path) isContentOf(q *Path) bool {
 // A Relation says how one path relates to another.
 type Relation int8
 
-// The relations.
+// The relations of p to q, in p.Compare(q). They are ordered: from Same on, q matches requests
+// of p without being more specific.
 const (
 	Apart    Relation = iota // no request matches both
 	Wider                    // the other is more specific
