@@ -48,11 +48,11 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0 # the nested modules require an earlier commit of the library
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
           check-latest: true
       - run: go install golang.org/x/vuln/cmd/govulncheck@v1.10.0
-      - run: govulncheck ./...
-        working-directory: ${{ matrix.module }}
+      - run: .ci/unpublished govulncheck -C ${{ matrix.module }} ./...
