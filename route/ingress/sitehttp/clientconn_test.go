@@ -103,3 +103,51 @@ func TestLingeringIsBounded(t *testing.T) {
 		})
 	}
 }
+
+func TestLingeringFollowsDelivery(t *testing.T) {
+	var (
+		arrived   = delivery{}
+		receiving = delivery{endPending: true}
+		vanished  = delivery{endPending: true, retries: maxRetries}
+	)
+	// Each state of the socket lasts for the given number of seconds, and the last one for ever.
+	type phase struct {
+		delivery
+		seconds float64
+	}
+	for name, tt := range map[string]struct {
+		http2            bool
+		phases           []phase
+		earliest, latest float64
+	}{
+		"a vanished client":                   {false, []phase{{vanished, 0}}, 0, 0.1},
+		"a vanished one in HTTP/2":            {true, []phase{{vanished, 0}}, 5, 5},
+		"a paused one":                        {false, []phase{{receiving, 25}, {arrived, 0}}, 25, 26},
+		"a slow one in HTTP/2":                {true, []phase{{receiving, 20}, {arrived, 0}}, 24, 25},
+		"one that loses its network a while":  {true, []phase{{receiving, 8}, {vanished, 3}, {receiving, 9}, {arrived, 0}}, 24, 25},
+		"one that vanishes while it receives": {true, []phase{{receiving, 8}, {vanished, 0}}, 12, 13},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				near, _ := net.Pipe()
+				c, start, polls := &clientConn{Conn: near}, time.Now(), 0
+				c.http2.Store(tt.http2)
+				c.discardInput(func(net.Conn) delivery {
+					polls++
+					left := time.Since(start).Seconds()
+					for _, p := range tt.phases {
+						if left < p.seconds {
+							return p.delivery
+						}
+						left -= p.seconds
+					}
+					return tt.phases[len(tt.phases)-1].delivery
+				})
+				took := time.Since(start).Seconds()
+				assert.GreaterOrEqual(t, took, tt.earliest)
+				assert.LessOrEqual(t, took, tt.latest)
+				assert.LessOrEqual(t, polls, 6+int(took), "after the first few, there is one poll a second")
+			})
+		})
+	}
+}

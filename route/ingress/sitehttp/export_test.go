@@ -4,3 +4,6 @@ package sitehttp
 func (h *Handler) InUse() [4]int64 {
 	return [...]int64{h.requests.used.Load(), h.conns.used.Load(), h.storage.memory.used.Load(), h.storage.disk.used.Load()}
 }
+
+// Lingering returns the number of connections that were closed, but wait for their clients.
+func (h *Handler) Lingering() int64 { return h.lingering.Load() }

@@ -22,15 +22,19 @@ const (
 	lingerTimeout = 5 * time.Second
 	// An HTTP/2 client acknowledges what it reads, so it is sending for as long as it downloads.
 	http2LingerTime = 5 * time.Minute
-	// deliveryInterval is how often the system is asked whether a client has got everything.
-	deliveryInterval = 20 * time.Millisecond
+	// The system is asked whether a client has got everything at intervals that double, so that one
+	// which has paused costs next to nothing.
+	minDeliveryInterval = 20 * time.Millisecond
+	maxDeliveryInterval = time.Second
+	// A client that has not answered maxRetries repetitions of a packet may have left the network.
+	maxRetries = 3
 )
 
 // A delivery is what the system knows about the output of a socket.
 type delivery struct {
 	inFlight   bool // some of it was sent, and is not yet acknowledged
 	endPending bool // the socket is half closed, and the peer has yet to receive all that came before
-	unanswered bool // the same bytes were sent several times in vain, so the peer may be gone
+	retries    int  // how often in a row it was sent again, or room for it was asked for, without an answer
 }
 
 // Close does not wait for the client. The last batches are still sent.
@@ -80,8 +84,7 @@ func (c *clientConn) release() error {
 	return c.Conn.Close()
 }
 
-// linger tells the client that the connection has ended, and discards what it sends until it has the
-// response. Only a client that is known to be sending is waited for beyond that.
+// linger tells the client that the connection has ended, and discards what it sends for a limited time.
 func (c *clientConn) linger() {
 	c.awaitBatches()
 	limit := lingerTime
@@ -94,29 +97,44 @@ func (c *clientConn) linger() {
 		}
 		limit = time.Millisecond // the client may be waiting for the end, so only what has arrived is discarded
 	}
+	defer time.AfterFunc(limit, c.hangUp).Stop()
+	c.discardInput(deliveryOf)
+}
+
+// discardInput reads until the client closes the connection, has received everything or has vanished.
+// A client that may be sending is given lingerTimeout after its last sign of life in any case.
+func (c *clientConn) discardInput(poll func(net.Conn) delivery) {
 	buf := newCopyBuffer(false)
 	defer buf.free()
-	defer time.AfterFunc(limit, c.hangUp).Stop()
 	c.reading.Lock() // the server's last read has returned
 	defer c.reading.Unlock()
 
-	isSending := c.http2.Load() || c.unread.Load()
-	for {
-		pause := deliveryInterval
-		if isSending {
-			pause = lingerTimeout
+	var patience time.Duration
+	if c.http2.Load() || c.unread.Load() {
+		patience = lingerTimeout
+	}
+	lastAlive := time.Now()
+	for interval := minDeliveryInterval; ; interval = min(2*interval, maxDeliveryInterval) {
+		pause := interval
+		if left := patience - time.Since(lastAlive); left > 0 {
+			pause = min(pause, left)
 		}
 		c.Conn.SetReadDeadline(deadline(pause))
 		_, err := c.Conn.Read(buf)
 		if err == nil {
-			isSending = true
+			lastAlive, patience = time.Now(), lingerTimeout
 			continue
 		}
 		if !isTimeout(err) {
 			return
 		}
+		d := poll(c.Conn)
+		if d.endPending && d.retries == 0 { // it is still receiving, or has paused
+			lastAlive = time.Now()
+		}
 		// Many idle clients have vanished without a word, and each would hold up Drain.
-		if d := deliveryOf(c.Conn); !d.endPending || d.unanswered && !isSending {
+		isOver := !d.endPending || d.retries >= maxRetries
+		if isOver && time.Since(lastAlive) >= patience {
 			return
 		}
 	}

@@ -30,9 +30,9 @@ func deliveryOf(c net.Conn) delivery {
 	}
 	var head [4]byte
 	binary.NativeEndian.PutUint32(head[:], info.Data[0])
-	state, retransmits, unacked := head[0], head[2], info.Data[6]
-	const finWait1, maxRetransmits = 4, 3
-	return delivery{inFlight: unacked > 0, endPending: state == finWait1, unanswered: retransmits >= maxRetransmits}
+	state, retransmits, probes, unacked := head[0], head[2], head[3], info.Data[6]
+	const finWait1 = 4
+	return delivery{inFlight: unacked > 0, endPending: state == finWait1, retries: int(max(retransmits, probes))}
 }
 
 // uncopied only tells the kernel how far to count. With MSG_TRUNC, TCP writes nothing to it.
