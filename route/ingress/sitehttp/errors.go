@@ -51,6 +51,14 @@ func isTimeout(err error) bool {
 	return ok && e.Timeout()
 }
 
+// isHangUp reports whether a write has failed because its connection has ended.
+func isHangUp(err error) bool {
+	if op, ok := errors.AsType[*net.OpError](err); ok {
+		return !op.Timeout()
+	}
+	return err.Error() == "client disconnected" // the HTTP/2 server does not export this error
+}
+
 // fail answers a request that could not be forwarded.
 func (x *exchange) fail(err error) {
 	left := x.clientLeft()
@@ -101,7 +109,9 @@ func (x *exchange) refuse(status int, err error) {
 // abort breaks off a response that has begun.
 func (x *exchange) abort(err error) {
 	x.rec.Err = fmt.Errorf("sitehttp: the response broke off: %w", err)
-	if x.clientLeft() {
+	// A failed splice does not cancel the request, and the HTTP/2 server does so only after the write has failed.
+	writeFoundClientGone := !x.brokeOff && isHangUp(err)
+	if writeFoundClientGone || x.clientLeft() {
 		x.rec.Err = errClientLeft
 	}
 	// A client that has received nothing at all might send the request again.

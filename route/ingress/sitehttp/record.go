@@ -30,7 +30,8 @@ type Record struct {
 	Start             time.Time
 	Duration          time.Duration
 	// Err says why the request was refused or failed. If a response broke off, Err
-	// is set and Status is still the backend's.
+	// is set and Status is still the backend's. It matches [context.Canceled] if the client
+	// has left before or during the response.
 	Err error
 
 	// RequestID is the X-Request-ID, if Forwarded.RequestID is set. The client may have
