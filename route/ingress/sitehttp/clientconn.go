@@ -80,6 +80,7 @@ func noteConnState(conn net.Conn, state http.ConnState) {
 	case http.StateIdle:
 		c.awaitedUntil.Store(0)
 		c.active.Store(false)
+		c.unread.Store(false) // the server has discarded the rest
 	case http.StateHijacked:
 		c.awaitedUntil.Store(0)
 	}
@@ -133,14 +134,12 @@ func (c *clientConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// ReadFrom is used only with HTTP/1, and so without batches. So is CloseWrite.
+// ReadFrom is used only with HTTP/1, and so without batches.
 func (c *clientConn) ReadFrom(r io.Reader) (int64, error) {
 	buf := newCopyBuffer(true)
 	defer buf.free()
 	return io.CopyBuffer(c.Conn, r, buf)
 }
-
-func (c *clientConn) CloseWrite() error { return closeWrite(c.Conn) }
 
 // NetConn returns the connection that was accepted.
 func (c *clientConn) NetConn() net.Conn { return c.Conn }

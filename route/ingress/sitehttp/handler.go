@@ -34,7 +34,8 @@ type Handler struct {
 
 	storage   *storage
 	requests  quota // in flight, including upgraded connections
-	conns     quota
+	conns     quota // the slots of open connections
+	queue     slotQueue
 	lingering atomic.Int64 // connections that were closed, but wait for their clients
 	clients   sync.Map     // the open *clientConns, by their LocalAddr
 	unframed  sync.Map     // the keys are the *downstreams of running HTTP/1.0 requests whose socket is known
@@ -90,6 +91,7 @@ func New(s *site.Site, opts *Options) *Handler {
 	h.pool.opts, h.lanes.opts, h.lanes.byKey = &h.opts, &h.opts, make(map[laneKey][]*lane)
 	h.storage = newStorage(h.opts.Buffers)
 	h.requests.limit, h.conns.limit = orUnlimited(h.opts.MaxRequests), orUnlimited(h.opts.MaxConns)
+	h.queue.places.limit, h.queue.turn = h.conns.limit, make(chan struct{}, 1)
 	h.drained, h.endGrace = context.WithCancel(context.Background())
 	h.config.Store(new(config))
 	h.health.downTime, h.health.seed, h.copyMemory.limit = h.opts.DownTime, maphash.MakeSeed(), maxCopyMemory

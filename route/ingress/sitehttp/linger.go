@@ -66,21 +66,35 @@ func (c *clientConn) Close() error {
 		}
 		end = c.awaitArrival
 	}
-	c.h.lingering.Add(1)
+	c.h.lingering.Add(1) // first, so that the connection is counted at all times
+	c.freeSlot()
 	go func() {
 		defer c.h.lingering.Add(-1)
-		defer c.release()
+		defer c.hangUp()
 		defer context.AfterFunc(c.h.drained, c.hangUp)()
 		end()
 	}()
 	return nil
 }
 
+// CloseWrite is used only with HTTP/1, and so without batches. A server calls it when it has refused a large
+// body, and then sleeps for half a second in place of lingering. The connection needs no slot for that.
+func (c *clientConn) CloseWrite() error {
+	if c.unread.Load() && !c.handled.Load() {
+		return c.Close()
+	}
+	return closeWrite(c.Conn)
+}
+
 func (c *clientConn) hangUp() { c.Conn.Close() }
 
-func (c *clientConn) release() error {
+func (c *clientConn) freeSlot() {
 	c.h.clients.Delete(&c.local)
 	c.h.conns.give(1)
+}
+
+func (c *clientConn) release() error {
+	c.freeSlot()
 	return c.Conn.Close()
 }
 

@@ -64,7 +64,9 @@ type Options struct {
 	// 503. The default is no limit.
 	MaxRequests int
 	// MaxConns limits the connections that are accepted through [Handler.Listener].
-	// Further ones are closed at once. The default is no limit.
+	// Further ones are closed. Up to MaxConns of them first wait 200 ms for a slot, because a client
+	// can connect again before the server has closed its last connection. Another MaxConns
+	// connections may linger, and only those beyond that number take up slots. The default is no limit.
 	MaxConns int
 	// Buffers limits the memory and disk space for request bodies.
 	Buffers Buffers

@@ -55,7 +55,7 @@ func NewServer(h http.Handler) *http.Server {
 // which a request is just arriving. On a [Handler.Listener], Drain also waits for
 // requests whose head has begun to arrive, unless it pauses for five seconds. It then shuts
 // the servers down and waits for all requests, including WebSockets, and for the
-// connections that linger. One whose HTTP/2 client ignores GOAWAY, or has left the network, does so
+// connections that linger. One whose idle HTTP/2 client ignores GOAWAY, or has left the network, does so
 // for five seconds. One whose client is still receiving or has paused takes longer; see [Handler.Listener].
 // A client gets the whole response that is under way, but has to send again any request that it
 // began before the end of that response.
