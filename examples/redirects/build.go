@@ -5,7 +5,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"log"
 	"strings"
 
 	"github.com/readdress/readdress/route"
@@ -13,7 +12,7 @@ import (
 
 var tableOptions = &route.Options{TryNextHost: true} // a row without a host is for all hosts
 
-// build takes the results of read. Its error has those faults and its own.
+// build takes the results of newRoutes. Its error has those faults and its own.
 func build(routes []route.Route[redirect], faults []error) (*route.Table[redirect], error) {
 	report := func(index int, format string, args ...any) {
 		faults = append(faults, fmt.Errorf("line %d: %s", routes[index].Value.line, fmt.Sprintf(format, args...)))
@@ -25,7 +24,7 @@ func build(routes []route.Route[redirect], faults []error) (*route.Table[redirec
 	}
 	for _, e := range table.Lint() {
 		if r := routes[e.Index]; mayBeLiteral(r.Pattern) {
-			log.Printf("line %d: the old address looks like a pattern, but is matched as it is written", r.Value.line)
+			logPattern(r.Value.line)
 		} else {
 			report(e.Index, "the old address looks like a pattern: list each address that it stands for")
 		}

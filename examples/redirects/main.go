@@ -4,12 +4,12 @@
 //
 // Each row has an old and a new address, and each of those is a path or an http or https URL.
 // An old address matches its exact path, and its host and query parameters if it has any. Its
-// scheme and port are ignored, and a ":" or "*" in it is literal text.
+// scheme and port are ignored, and a ":", "*" or "{slug}" in it is literal text.
 //
-// Commas, semicolons or tabs separate the cells. A header such as "from,to" or "New URL;Old URL" says
-// which column is which. Without one that is recognised, the old address comes first. A column
-// "status" may say 301, which is the default, 302, 307, 308, or 410 for a page that is gone and has no
-// new address. Titles above the header, empty rows and further columns are skipped.
+// Commas, semicolons or tabs separate the cells. The old address comes first, unless the names of both
+// columns say otherwise, as in "to,from" or "New URL;URL". A column "status" may say 301, which is the
+// default, 302, 307, 308, or 410 for a page that is gone and has no new address. Titles above the
+// header, empty rows, comments that begin with "#" and further columns are skipped.
 package main
 
 import (
@@ -19,6 +19,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/readdress/readdress/examples/redirects/internal/sheet"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/routehttp"
@@ -50,11 +51,12 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	table, err := build(read(data))
+	list, faults := sheet.Read(data)
+	table, err := build(newRoutes(list, faults))
 	if err != nil { // browsers would remember a wrong redirect
 		log.Fatalf("%s has errors:\n%v", *file, err)
 	}
-	log.Print("listening on ", *address)
+	log.Printf("listening on %s to redirect from %s to %s", *address, list.From, list.To)
 	server := http.Server{Addr: *address, Handler: handler(table), ReadHeaderTimeout: 10 * time.Second}
 	log.Fatal(server.ListenAndServe())
 }

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/examples/redirects/internal/sheet"
 	"github.com/readdress/readdress/route"
 )
 
@@ -24,22 +25,14 @@ type redirect struct {
 	location string   // to, as it is sent
 }
 
-func read(data []byte) (routes []route.Route[redirect], faults []error) {
-	rows, faults := readRows(data)
-	for _, r := range rows {
-		if r.hidesRow {
-			log.Printf("line %d: a quoted cell goes on in the lines below, which are not read as rows: if they are rows, remove the quotes", r.line)
-		}
-	}
-	header, list := cutHeader(rows)
-	c, err := sheet{header, list}.columns()
-	if err != nil {
-		return nil, append(faults, err)
-	}
-	for _, r := range list {
-		logInvisible(r, c)
-		if next, err := newRoute(r, c); err != nil {
-			faults = append(faults, fmt.Errorf("line %d: %w", r.line, err))
+// newRoutes takes the results of sheet.Read. It adds the faults of the rows to those.
+func newRoutes(list sheet.List, faults []error) ([]route.Route[redirect], []error) {
+	var routes []route.Route[redirect]
+	for _, r := range list.Rows {
+		logInvisible(r)
+		logParameter(r)
+		if next, err := newRoute(r); err != nil {
+			faults = append(faults, fmt.Errorf("line %d: %w", r.Line, err))
 		} else {
 			routes = append(routes, next)
 		}
@@ -55,63 +48,67 @@ var invisible = regexp.MustCompile(`[^\P{Cf}\x{200C}\x{200D}]`)
 
 // logInvisible warns of such a character in an address. It is not removed, because broken links
 // have them too, and a row may be there to mend one.
-func logInvisible(r row, c columns) {
-	found := invisible.FindString(r.cell(c.from) + r.cell(c.to))
+func logInvisible(r sheet.Row) {
+	found := invisible.FindString(r.From + r.To)
 	if found != "" {
-		log.Printf("line %d: an address has the invisible character %+q: remove it, or write %s if it is meant", r.line, found, url.PathEscape(found))
+		log.Printf("line %d: an address has the invisible character %+q: remove it, or write %s if it is meant", r.Line, found, url.PathEscape(found))
 	}
 }
 
-func newRedirect(r row, c columns) (redirect, error) {
-	from, err := parse(r.cell(c.from))
+// parameter matches one of a path template, such as {slug}.
+var parameter = regexp.MustCompile(`\{[\pL_][\pL\d_-]*(?:\.\.\.)?\}`)
+
+// logParameter warns of one in the old address. The table cannot, because it gets the braces escaped.
+func logParameter(r sheet.Row) {
+	if parameter.MatchString(r.From) {
+		logPattern(r.Line)
+	}
+}
+
+func logPattern(line int) {
+	log.Printf("line %d: the old address looks like a pattern, but is matched as it is written", line)
+}
+
+func newRedirect(r sheet.Row) (redirect, error) {
+	from, err := parse(r.From)
 	if err != nil {
 		return redirect{}, err
 	}
-	if isCut(r, c) {
+	if r.Cut {
 		return redirect{}, errors.New("wrong number of fields: put an address that contains the separator in quotes, or name each column in a header")
 	}
-	code, err := parseStatus(r.cell(c.status))
+	code, err := parseStatus(r.Status)
 	if err != nil {
 		return redirect{}, err
 	}
 	if code == http.StatusGone {
-		if isAddress(r.cell(c.to)) {
-			log.Printf("line %d: the status is 410, so the new address is not used", r.line)
+		if sheet.IsAddress(r.To) {
+			log.Printf("line %d: the status is 410, so the new address is not used", r.Line)
 		}
-		return redirect{line: r.line, status: code, from: from}, nil
+		return redirect{line: r.Line, status: code, from: from}, nil
 	}
-	if r.cell(c.to) == "" {
+	if r.To == "" {
 		return redirect{}, errors.New(`"" is not an address: write the new one, or the status 410 if the page is gone`)
 	}
-	to, err := parse(r.cell(c.to))
+	to, err := parse(r.To)
 	if err != nil {
 		return redirect{}, err
 	}
-	return redirect{r.line, code, from, to, to.String()}, nil
-}
-
-// isCut reports whether r has more cells than the other rows, and one may be the end of an address.
-func isCut(r row, c columns) bool {
-	if c.width == 0 || len(r.cells) <= c.width || !slices.ContainsFunc(r.cells[c.width:], isFilled) {
-		return false
-	}
-	next := max(c.from, c.to) + 1
-	return next != c.status && r.cell(next) != "" && !strings.Contains(r.cell(next), " ")
+	return redirect{r.Line, code, from, to, to.String()}, nil
 }
 
 func parseStatus(cell string) (int, error) {
 	if cell == "" {
 		return http.StatusMovedPermanently, nil
 	}
-	match := statusText.FindStringSubmatch(cell)
-	if match == nil || !slices.Contains([]string{"301", "302", "307", "308", "410"}, match[1]) {
+	if !slices.Contains([]string{"301", "302", "307", "308", "410"}, cell) {
 		return 0, fmt.Errorf("%q is not a status: write 301, 302, 307, 308 or 410, or give the column another name", cell)
 	}
-	return strconv.Atoi(match[1])
+	return strconv.Atoi(cell)
 }
 
-func newRoute(source row, c columns) (r route.Route[redirect], err error) {
-	r.Value, err = newRedirect(source, c)
+func newRoute(source sheet.Row) (r route.Route[redirect], err error) {
+	r.Value, err = newRedirect(source)
 	if err != nil {
 		return r, err
 	}

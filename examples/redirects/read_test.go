@@ -11,7 +11,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/examples/redirects/internal/sheet"
+	"github.com/readdress/readdress/route"
 )
+
+func read(data []byte) ([]route.Route[redirect], []error) { return newRoutes(sheet.Read(data)) }
 
 // load returns a function that gives the answer to a request, and what was logged.
 func load(t *testing.T, file string) (ask func(target string) string, logged string) {
@@ -49,6 +54,44 @@ func TestUnknownHeadersKeepTheOrder(t *testing.T) {
 		ask, logged := load(t, header+"\n/old,/new")
 		assert.Equal(t, "301 /new", ask("/old"), header)
 		assert.Contains(t, logged, "line 1: the header is not recognised", header)
+	}
+}
+
+func TestOneNameDoesNotTurnTheColumns(t *testing.T) {
+	for _, header := range []string{
+		"Short link,Original URL", "short_url,original_url", "Target URL,Redirect URL", "alias,source", "path,origin", "to,x",
+		"target,destination", "from,from", "source,original",
+	} {
+		for _, file := range []string{header + "\n/old,/new", "id," + header + ",status\n7,/old,/new,301"} {
+			ask, logged := load(t, file)
+			assert.Equal(t, "301 /new", ask("/old"), file)
+			assert.Equal(t, "404", ask("/new"), file)
+			assert.Contains(t, logged, "line 1: the header is not followed", file)
+		}
+	}
+}
+
+func TestComments(t *testing.T) {
+	for _, file := range []string{
+		"from,to\n# Old shop\n/x,/y\n  # Spring, summer\n/old,/new\n#", "# see shop.example/a\n/old,/new", "/x;/y\n# a, b;;\n/old;/new",
+		"#/new,/old,301\n/old,/new\n# /new,/x", "/old,/new\n# the \"old\" shop", "to,from\n# new pages, old shop\n/new,/old",
+		"# to,from\n/new,/old", "#,to,from\n1,/new,/old", "#12,/old,/new", "ticket,from,to\n#a7,/old,/new",
+	} {
+		ask, logged := load(t, file)
+		assert.Equal(t, "301 /new", ask("/old"), file)
+		assert.Equal(t, "404", ask("/new"), file)
+		assert.Empty(t, logged, file)
+	}
+}
+
+func TestTheColumnsAreDescribed(t *testing.T) {
+	for file, want := range map[string][2]string{
+		"New URL,URL\n/new,/old": {`column 2 ("URL")`, `column 1 ("New URL")`},
+		"/old,/new":              {"column 1", "column 2"},
+		"from,status\n/old,410":  {`column 1 ("from")`, "no column"},
+	} {
+		list, _ := sheet.Read([]byte(file))
+		assert.Equal(t, want, [2]string{list.From, list.To}, file)
 	}
 }
 
@@ -135,6 +178,7 @@ func TestWarnings(t *testing.T) {
 		"from,to,hits\n/a,/b,410":   {"301 /b", `line 1: the column "hits" is not read`},
 		"from,to,status\n/a,/b,410": {"410", "line 2: the status is 410, so the new address is not used"},
 		"/blog/*,/b\n/u/:id,/b":     {"404", "line 2: the old address looks like a pattern, but is matched as it is written"},
+		"/x,/y\n/blog/{slug},/b":    {"404", "line 2: the old address looks like a pattern, but is matched as it is written"},
 
 		"from,to,note\n/x,/y,\"5 inch\n/a,/b,6\"": {"404", "line 2: a quoted cell goes on"},
 		"1;/x;/y;\"\n2;/a;/b;\"":                  {"404", "line 1: a quoted cell goes on"},
@@ -149,10 +193,11 @@ func TestWarnings(t *testing.T) {
 
 func TestFaultyFiles(t *testing.T) {
 	for file, want := range map[string]string{
-		"from,from\n/a,/b":                      `line 1: the columns "from" and "from" both name the old address`,
-		"Title\nnew;Target\n/a;/b":              `line 2: the columns "new" and "Target" both name the new address`,
+		"from,from,to\n/a,/b,/c":                `line 1: the columns "from" and "from" both name the old address`,
+		"Title\nold;new;Target\n/a;/b;/c":       `line 2: the columns "new" and "Target" both name the new address`,
+		"#1,/a,/b\n#2,/c,/d\"e":                 "line 2, column 9",
+		"/a,/b\n# one,\"two\n/c,/d":             "put the whole cell in quotes",
 		"old,new,source\n/a,/b,/c":              "both name the old address",
-		"to,to":                                 "both name the new address",
 		"from,to,status,Status\n/a,/b,301,302":  "both name the status",
 		"from,to,status\n/a,/b,404":             `line 2: "404" is not a status`,
 		"from,to,status\n/a,/b,done":            `line 2: "done" is not a status`,

@@ -1,8 +1,9 @@
-package main
+package sheet
 
 // This file decides which columns have the addresses and the status.
 
 import (
+	"cmp"
 	"fmt"
 	"log"
 	"regexp"
@@ -29,27 +30,12 @@ type sheet struct {
 	list   []row
 }
 
-// columns follows the header as far as it is understood. Otherwise the old address comes first.
+// columns follows the header as far as it is understood.
 func (s sheet) columns() (c columns, err error) {
-	c.from, err = s.named(oldAddress, isAddress)
+	var isRecognised bool
+	c.from, c.to, isRecognised, err = s.addressColumns()
 	if err != nil {
 		return c, err
-	}
-	c.to, err = s.named(newAddress, isAddress)
-	if err != nil {
-		return c, err
-	}
-	isRecognised := c.from != none || c.to != none
-	switch {
-	case !isRecognised:
-		c.from, c.to = s.inOrder()
-		if s.header.line != 0 {
-			log.Printf("line %d: the header is not recognised, so the old address is taken to come first: write from and to", s.header.line)
-		}
-	case c.from == none:
-		c.from = s.likeliest(oldAddress, s.addressesBeside(c.to))
-	case c.to == none:
-		c.to = s.likeliest(newAddress, s.addressesBeside(c.from))
 	}
 	further := s.addressesBeside(c.from, c.to)
 	if s.isInDoubt(c.from, oldAddress, further) || s.isInDoubt(c.to, newAddress, further) {
@@ -66,6 +52,46 @@ func (s sheet) columns() (c columns, err error) {
 	}
 	s.logPermanence(c)
 	return c, nil
+}
+
+// addressColumns returns the columns of the old and the new address, and whether the header names one.
+// The old address comes first unless both names say otherwise. One word is not enough, because the
+// "Original URL" beside a "Short link" is where that link leads.
+func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
+	from, fromErr := s.named(oldAddress, IsAddress)
+	to, toErr := s.named(newAddress, IsAddress)
+	err = cmp.Or(fromErr, toErr)
+	withAddresses := s.addressesBeside()
+	switch {
+	case err != nil && len(withAddresses) > 2:
+		return none, none, true, err
+	case err != nil:
+		s.logOrder("is not followed, because two columns have names for the same address")
+		from, to = s.inOrder()
+		return from, to, true, nil
+	case from == none && to == none:
+		s.logOrder("is not recognised")
+		from, to = s.inOrder()
+		return from, to, false, nil
+	case from == none:
+		from = s.likeliest(oldAddress, s.addressesBeside(to))
+	case to == none:
+		to = s.likeliest(newAddress, s.addressesBeside(from))
+	}
+	isTurned := from > to && slices.Contains(withAddresses, from) && slices.Contains(withAddresses, to)
+	namesAgree := pointsTo(s.header.cell(from), oldAddress) && pointsTo(s.header.cell(to), newAddress)
+	if isTurned && !namesAgree {
+		s.logOrder("is not followed, because only one of its names puts the new address first")
+		from, to = to, from
+	}
+	return from, to, true, nil
+}
+
+// logOrder says why the header, if there is one, does not decide on the order of the columns.
+func (s sheet) logOrder(why string) {
+	if s.header.line != 0 {
+		log.Printf("line %d: the header %s, so the old address is taken to come first: write from and to", s.header.line, why)
+	}
 }
 
 // named returns the column whose name has a meaning. Of several, only those count that have a
@@ -116,8 +142,8 @@ func (s sheet) inOrder() (from, to int) {
 	if i < 0 {
 		return 0, 1
 	}
-	from = slices.IndexFunc(s.list[i].cells, isAddress)
-	if s.count(isStatus)[from+1] > s.count(isAddress)[from+1] {
+	from = slices.IndexFunc(s.list[i].cells, IsAddress)
+	if s.count(isStatus)[from+1] > s.count(IsAddress)[from+1] {
 		return from, from + 2
 	}
 	return from, from + 1
@@ -125,7 +151,7 @@ func (s sheet) inOrder() (from, to int) {
 
 // addressesBeside returns the other columns with addresses.
 func (s sheet) addressesBeside(taken ...int) (others []int) {
-	addresses := s.count(isAddress)
+	addresses := s.count(IsAddress)
 	for column := range len(addresses) {
 		if addresses[column] > 0 && !slices.Contains(taken, column) {
 			others = append(others, column)
@@ -166,6 +192,9 @@ func (s sheet) isInDoubt(column int, m meaning, further []int) bool {
 
 // describe returns the number of a column, and its name if it has one.
 func (s sheet) describe(column int) string {
+	if column == none {
+		return "no column"
+	}
 	name := s.header.cell(column)
 	if name == "" {
 		return fmt.Sprintf("column %d", column+1)

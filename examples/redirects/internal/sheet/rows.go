@@ -1,4 +1,4 @@
-package main
+package sheet
 
 // This file splits the text into rows and cells.
 
@@ -42,14 +42,23 @@ func (r row) count(test func(cell string) bool) (n int) {
 
 // isComplete reports whether r has all that a row of the list needs.
 func (r row) isComplete() bool {
-	addresses := r.count(isAddress)
+	addresses := r.count(IsAddress)
 	return addresses >= 2 || addresses == 1 && slices.ContainsFunc(r.cells, isStatus)
+}
+
+// isComment reports whether r begins with "#", other than in a column of its own that numbers or labels
+// the rows, as in "#,from,to" and "#12,/old,/new".
+func (r row) isComment() bool {
+	first := r.cells[0]
+	isNumbering := first == "#" && r.count(isFilled) > 2
+	isLabel := r.isComplete() && !strings.Contains(first, "/")
+	return strings.HasPrefix(first, "#") && !isNumbering && !isLabel
 }
 
 func isFilled(cell string) bool { return cell != "" }
 
-// isAddress reports whether a cell begins as an address does.
-func isAddress(cell string) bool {
+// IsAddress reports whether a cell begins as an address does.
+func IsAddress(cell string) bool {
 	scheme, _, isURL := strings.Cut(cell, "://")
 	return strings.HasPrefix(cell, "/") || isURL && (strings.EqualFold(scheme, "http") || strings.EqualFold(scheme, "https"))
 }
@@ -81,7 +90,7 @@ func readRows(data []byte) (rows []row, faults []error) {
 func isPairs(rows []row) bool {
 	for i, r := range rows {
 		mayBeHeader := i == 0 && len(rows) > 1
-		if len(r.cells) != 2 || r.count(isAddress) != 2 && !mayBeHeader {
+		if len(r.cells) != 2 || r.count(IsAddress) != 2 && !mayBeHeader {
 			return false
 		}
 	}
@@ -104,16 +113,25 @@ func usable(rows []row) (n int) {
 // addressBelow matches a later line of a cell that looks like a row of the list.
 var addressBelow = regexp.MustCompile(`(?i)\n(?:.*[,;\t])? *(?:/|https?://)`)
 
+// labelled matches a line such as "#12,/old,/new", whose faults count although it begins as a comment.
+var labelled = regexp.MustCompile(`(?i)^#[^/]*[,;\t] *"?(?:/|https?://)`)
+
 func split(data []byte, separator rune) (rows []row, faults []error) {
 	reader := csv.NewReader(bytes.NewReader(data))
 	reader.Comma, reader.FieldsPerRecord = separator, -1
 	reader.TrimLeadingSpace = separator != '\t' // it would skip empty cells
 	for {
+		start := reader.InputOffset()
 		cells, err := reader.Read()
 		if err == io.EOF {
-			return rows, faults
+			return withoutComments(rows), faults
 		} else if err != nil {
-			faults = append(faults, fmt.Errorf("%w: put the whole cell in quotes, and double each quote within it", err))
+			text := bytes.TrimSpace(data[start:reader.InputOffset()])
+			isOneLine := !bytes.Contains(text, []byte("\n"))
+			isComment := isOneLine && bytes.HasPrefix(text, []byte("#")) && !labelled.Match(text)
+			if !isComment {
+				faults = append(faults, fmt.Errorf("%w: put the whole cell in quotes, and double each quote within it", err))
+			}
 			continue
 		}
 		hidesRow := slices.ContainsFunc(cells, addressBelow.MatchString)

@@ -1,4 +1,4 @@
-package main
+package sheet
 
 // This file finds the header, and reads the names of the columns.
 
@@ -76,17 +76,20 @@ func meaningOf(name string) meaning {
 	return unknown
 }
 
-// suggestedBy returns what a name such as "URL" or "Redirect URL" usually means. That is too weak to
-// overrule the order of two columns, but chooses among more.
+// suggestedBy returns what a name such as "URL" or "Redirect URL" usually means. By itself that is too
+// weak to overrule the order of two columns, but it chooses among more.
 func suggestedBy(name string) meaning {
 	switch strings.Join(splitWords(name), " ") {
-	case "url", "uri", "path", "address", "page", "link":
+	case "url", "uri", "path", "address", "page", "link", "url to redirect":
 		return oldAddress
 	case "redirect", "redirect url", "redirect uri", "redirect path":
 		return newAddress
 	}
 	return unknown
 }
+
+// pointsTo reports whether a name means or suggests m.
+func pointsTo(name string, m meaning) bool { return meaningOf(name) == m || suggestedBy(name) == m }
 
 func meaningOfWord(word string) meaning {
 	for m, list := range meanings {
@@ -99,7 +102,7 @@ func meaningOfWord(word string) meaning {
 
 // mayBeAddress reports whether a cell may be an address, even one that lacks its beginning.
 func mayBeAddress(cell string) bool {
-	return isAddress(cell) || strings.ContainsAny(cell, "/.") && !strings.Contains(cell, " ")
+	return IsAddress(cell) || strings.ContainsAny(cell, "/.") && !strings.Contains(cell, " ")
 }
 
 // preamble returns the rows before the first complete one.
@@ -115,11 +118,22 @@ func preamble(rows []row) []row {
 func namedHeader(rows []row) int {
 	namesAddress := func(cell string) bool { return meaningOf(cell) == oldAddress || meaningOf(cell) == newAddress }
 	for i, r := range slices.Backward(preamble(rows)) {
-		if r.count(isFilled) >= 2 && r.count(isAddress) == 0 && r.count(namesAddress) > 0 {
+		if r.count(isFilled) >= 2 && r.count(IsAddress) == 0 && r.count(namesAddress) > 0 {
 			return i
 		}
 	}
 	return -1
+}
+
+// withoutComments removes the comments from rows, except one such as "# from,to" that is their only header.
+func withoutComments(rows []row) []row {
+	kept := slices.DeleteFunc(slices.Clone(rows), row.isComment)
+	i := namedHeader(rows)
+	if i < 0 || namedHeader(kept) >= 0 || !rows[i].isComment() {
+		return kept
+	}
+	header := rows[i]
+	return append([]row{header}, slices.DeleteFunc(rows[i:], row.isComment)...)
 }
 
 // cutHeader returns the header, which may be zero, and the rows below it and the titles. Unless a
