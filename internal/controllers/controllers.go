@@ -41,6 +41,10 @@ const (
 	PartOtherPort = "redirect other ports"
 )
 
+// PartUnder and the name of a host end the Source.Part of a route that this host has inherited from
+// a wider one.
+const PartUnder = "under "
+
 // The Helm chart of this project's own controller is recognised by the label
 // app.kubernetes.io/name of its objects, and by a pattern for its spec.controller.
 const (

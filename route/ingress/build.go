@@ -114,11 +114,10 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 	reachable, firstHost, inherited := make(map[Source]int), make(map[Source]string), make(map[*Entry]bool)
 	for _, e := range entries {
 		reachable[pathOf(e)]++
-		path := e.Source
-		path.Part = ""
+		path, mayBeRepeated := e.writtenPath()
 		if first, known := firstHost[path]; !known {
 			firstHost[path] = e.host()
-		} else if e.Source.Kind == "Ingress" && e.Source.Part != "" {
+		} else if mayBeRepeated && e.Source.Part != "" {
 			inherited[e] = hostname.IsWider(first, e.host())
 		}
 	}

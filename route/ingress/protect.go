@@ -67,8 +67,12 @@ func (t *Translation) protect(others []Entry, options *route.Options, ledger *bu
 	}
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
 	own, byName := groupByHost(t.Entries)
-	foreign, _ := groupByHost(others)
+	foreign, foreignByName := groupByHost(others)
 	p.inherited = findAliases(t.Entries, byName)
+	for e := range findAliases(others, foreignByName) {
+		// What looks like an inherited Ingress path among others may be an alias that is not served.
+		p.inherited[e] = e.Source.Kind == "HTTPProxy"
+	}
 	p.indexGuards(slices.Concat(own, foreign))
 	refused := findRefusedHosts(others)
 	p.adoptRefused(refused, own, byName)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
@@ -20,8 +21,8 @@ import (
 //
 // The remedy is a stand-in: a closed copy of the protected path under the host of the detour.
 
-// findAliases looks for Ingress paths that a dialect has repeated under further hosts. The first
-// host of a path is the one that it was written for.
+// findAliases looks for the paths of Ingresses and HTTPProxies that a dialect has repeated under
+// further hosts. The first host of a path is the one that it was written for.
 //
 // A copy under a narrower host, as from *.example to a.example, is inherited: the dialect has made it
 // because its controller falls back on the wider host. findAliases returns those copies. Any other
@@ -30,11 +31,11 @@ func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*
 	first, inherited := make(map[Source]string, len(entries)), make(map[*Entry]bool)
 	for i := range entries {
 		e := &entries[i]
-		if e.Source.Kind != "Ingress" || len(e.Backends) == 0 || e.Closed == CodeBypass {
+		path, mayBeRepeated := e.writtenPath()
+		if !mayBeRepeated || len(e.Backends) == 0 || e.Closed == CodeBypass {
 			continue
 		}
-		path, h := e.Source, hosts[e.host()]
-		path.Part = ""
+		h := hosts[e.host()]
 		switch main, ok := first[path]; {
 		case !ok:
 			first[path] = h.name
@@ -45,6 +46,22 @@ func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*
 		}
 	}
 	return inherited
+}
+
+// writtenPath returns the Source that e has in common with its copies under other hosts, or false
+// if no dialect makes such copies. The route of an HTTPProxy keeps the Part that names its root,
+// because a route that two roots include belongs to both, and neither has it from the other.
+func (e *Entry) writtenPath() (path Source, ok bool) {
+	path = e.Source
+	switch path.Kind {
+	case "Ingress":
+		path.Part = ""
+	case "HTTPProxy":
+		path.Part = strings.TrimSuffix(path.Part, " "+controllers.PartUnder+e.host())
+	default:
+		return path, false
+	}
+	return path, true
 }
 
 // wildcardsOf iterates over the wildcards that can cover a host, from the closest one.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -135,7 +136,7 @@ func (h *Hosts) Inherit(host, from string, takes func(*ingress.Entry) bool) {
 		if !mayComeFirst && !own.leave(&e) {
 			continue
 		}
-		e.Source = Part(e.Source, "under "+host)
+		e.Source = Part(e.Source, controllers.PartUnder+host)
 		e.Pattern.Priority += lowest - highest - 1
 		if IsDefault(&e) && e.Pattern.Type != route.Regex {
 			e.Pattern.Priority = 0 // ingress.DefaultsLast places it
