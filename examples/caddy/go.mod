@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20261226230832-fdf1df48103f
+	github.com/readdress/readdress v0.0.0-20261228034310-814deeff0e2e
 	github.com/stretchr/testify v1.12.1
 )
 
