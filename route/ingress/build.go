@@ -114,10 +114,11 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 	reachable, firstHost, inherited := make(map[Source]int), make(map[Source]string), make(map[*Entry]bool)
 	for _, e := range entries {
 		reachable[pathOf(e)]++
-		path, mayBeRepeated := e.writtenPath()
+		path := e.Source
+		path.Part = ""
 		if first, known := firstHost[path]; !known {
 			firstHost[path] = e.host()
-		} else if mayBeRepeated && e.Source.Part != "" {
+		} else if e.Source.Kind == "Ingress" && e.Source.Part != "" {
 			inherited[e] = hostname.IsWider(first, e.host())
 		}
 	}
@@ -132,7 +133,7 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 		switch {
 		case loser.Closed == CodeBypass && winner.Closed == CodeBypass: // the user has written neither
 			continue
-		case inherited[loser]:
+		case inherited[loser], loser.isInheritedFromRoot():
 			continue
 		case s.Equal && winner.Pattern.Priority == loser.Pattern.Priority:
 			p.Detail = "an earlier entry" + which + " has the same host, path and conditions and gets all requests"

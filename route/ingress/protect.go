@@ -67,12 +67,8 @@ func (t *Translation) protect(others []Entry, options *route.Options, ledger *bu
 	}
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
 	own, byName := groupByHost(t.Entries)
-	foreign, foreignByName := groupByHost(others)
+	foreign, _ := groupByHost(others)
 	p.inherited = findAliases(t.Entries, byName)
-	for e := range findAliases(others, foreignByName) {
-		// What looks like an inherited Ingress path among others may be an alias that is not served.
-		p.inherited[e] = e.Source.Kind == "HTTPProxy"
-	}
 	p.indexGuards(slices.Concat(own, foreign))
 	refused := findRefusedHosts(others)
 	p.adoptRefused(refused, own, byName)
@@ -243,7 +239,7 @@ func (p *protector) indexGuards(hosts []*hostRoutes) {
 	for _, h := range hosts {
 		for _, g := range h.list {
 			p.spent[g.Source.Namespace] -= workPerEntry
-			if g.isProtected() && g.Closed != CodeBypass && !g.isDefaultBackend() && !p.inherited[g.Entry] {
+			if g.isProtected() && g.Closed != CodeBypass && !g.isDefaultBackend() && !p.isInherited(g) {
 				p.addGuard(g)
 			}
 		}

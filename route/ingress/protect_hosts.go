@@ -21,8 +21,8 @@ import (
 //
 // The remedy is a stand-in: a closed copy of the protected path under the host of the detour.
 
-// findAliases looks for the paths of Ingresses and HTTPProxies that a dialect has repeated under
-// further hosts. The first host of a path is the one that it was written for.
+// findAliases looks for Ingress paths that a dialect has repeated under further hosts. The first
+// host of a path is the one that it was written for.
 //
 // A copy under a narrower host, as from *.example to a.example, is inherited: the dialect has made it
 // because its controller falls back on the wider host. findAliases returns those copies. Any other
@@ -31,11 +31,11 @@ func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*
 	first, inherited := make(map[Source]string, len(entries)), make(map[*Entry]bool)
 	for i := range entries {
 		e := &entries[i]
-		path, mayBeRepeated := e.writtenPath()
-		if !mayBeRepeated || len(e.Backends) == 0 || e.Closed == CodeBypass {
+		if e.Source.Kind != "Ingress" || len(e.Backends) == 0 || e.Closed == CodeBypass {
 			continue
 		}
-		h := hosts[e.host()]
+		path, h := e.Source, hosts[e.host()]
+		path.Part = ""
 		switch main, ok := first[path]; {
 		case !ok:
 			first[path] = h.name
@@ -48,20 +48,20 @@ func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*
 	return inherited
 }
 
-// writtenPath returns the Source that e has in common with its copies under other hosts, or false
-// if no dialect makes such copies. The route of an HTTPProxy keeps the Part that names its root,
-// because a route that two roots include belongs to both, and neither has it from the other.
-func (e *Entry) writtenPath() (path Source, ok bool) {
-	path = e.Source
-	switch path.Kind {
-	case "Ingress":
-		path.Part = ""
-	case "HTTPProxy":
-		path.Part = strings.TrimSuffix(path.Part, " "+controllers.PartUnder+e.host())
-	default:
-		return path, false
+// isInherited reports whether a dialect has copied c from a wider host.
+func (p *protector) isInherited(c *candidate) bool {
+	return p.inherited[c.Entry] || c.isInheritedFromRoot()
+}
+
+// isInheritedFromRoot reports whether e is a copy of a route that the root HTTPProxy of a wildcard
+// has. Finding the same route under both hosts would not show that, because two roots can include
+// it. Only the Part does: it begins with the host of the root, and that of a copy ends with its own.
+func (e *Entry) isInheritedFromRoot() bool {
+	if e.Source.Kind != "HTTPProxy" {
+		return false
 	}
-	return path, true
+	part, host := e.Source.Part, e.Pattern.Host
+	return !strings.HasPrefix(part, host) && strings.HasSuffix(part, " "+controllers.PartUnder+host)
 }
 
 // wildcardsOf iterates over the wildcards that can cover a host, from the closest one.
@@ -187,7 +187,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			closed = append(closed, standIns[key])
 			p.detours[[2]string{h.name, g.Source.Namespace}]++
 			servedByOtherTable := h.sharesWith(g) && !g.isUnserved()
-			reportedForWiderHost := g.home != h && p.inherited[detour.Entry]
+			reportedForWiderHost := g.home != h && p.isInherited(detour)
 			if !servedByOtherTable && !reportedForWiderHost {
 				p.report(g, detour)
 			}
@@ -306,7 +306,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 			if covered[""] || len(covered) > 1 {
 				return nil, ""
 			}
-			if p.inherited[r.Entry] {
+			if p.isInherited(r) {
 				scheme = otherScheme[r.When.Scheme]
 			}
 		}

@@ -159,10 +159,10 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 // The controller tries the host's own routes first, and that opens nothing if r leads to another
 // Service, or if r was written for this host with the very path of g.
 func (p *protector) staysBehind(g, r *candidate) bool {
-	if !p.inherited[g.Entry] {
+	if !p.isInherited(g) {
 		return false
 	}
-	return !r.Exposes(g.Entry) || !p.inherited[r.Entry] && g.Compare(&r.Path) == overlap.Same
+	return !r.Exposes(g.Entry) || !p.isInherited(r) && g.Compare(&r.Path) == overlap.Same
 }
 
 // rank numbers the entries of list in the order in which a table tries them. The added ones come last.
