@@ -50,7 +50,7 @@ func TestHeaders(t *testing.T) {
 }
 
 func TestUnknownHeadersKeepTheOrder(t *testing.T) {
-	for _, header := range []string{"a,b", "von,nach", "url,redirect", "location,redirect", "URL to redirect,where", "status,url", "new owner,old title", "old target,new source"} {
+	for _, header := range []string{"a,b", "von,nach", "url,redirect", "location,redirect", "URL to redirect,where", "status,url", "status,HTTP status", "new owner,old title", "old target,new source"} {
 		ask, logged := load(t, header+"\n/old,/new")
 		assert.Equal(t, "301 /new", ask("/old"), header)
 		assert.Contains(t, logged, "line 1: the header is not recognised", header)

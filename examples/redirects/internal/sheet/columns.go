@@ -43,11 +43,11 @@ func (s sheet) columns() (c columns, err error) {
 			s.describe(further[0]), s.describe(c.from), s.describe(c.to))
 	}
 	c.width = s.width()
-	c.status, err = s.named(status, isStatus)
+	c.status, err = s.named(status, isStatus, c.from, c.to)
 	if err != nil {
 		return c, err
 	}
-	if c.status == none || c.status == c.from || c.status == c.to {
+	if c.status == none {
 		c.status = s.guessStatus(isRecognised)
 	}
 	s.logPermanence(c)
@@ -94,12 +94,12 @@ func (s sheet) logOrder(why string) {
 	}
 }
 
-// named returns the column whose name has a meaning. Of several, only those count that have a
-// fitting cell, because a column "source" may also say who has reported a row.
-func (s sheet) named(m meaning, fits func(cell string) bool) (int, error) {
+// named returns the column whose name has a meaning, and that is not taken. Of several, only those
+// count that have a fitting cell, because a column "source" may also say who has reported a row.
+func (s sheet) named(m meaning, fits func(cell string) bool, taken ...int) (int, error) {
 	var all []int
 	for column, name := range s.header.cells {
-		if meaningOf(name) == m {
+		if meaningOf(name) == m && !slices.Contains(taken, column) {
 			all = append(all, column)
 		}
 	}
