@@ -122,8 +122,11 @@ func (x *index) matches(r *record, path string) (bool, error) {
 	if e.matchesAll {
 		return true, nil
 	}
-	if !e.withinBudget(path) { // skipping the record would let a client choose its route
-		return false, rewrite.ErrBudget
+	if !e.withinBudget(path) {
+		if e.openings.Find(path) != nil { // skipping the record would let a client choose its route
+			return false, rewrite.ErrBudget
+		}
+		return false, nil
 	}
 	if !hasEscapedUnreserved(path) {
 		return e.re.MatchString(path), nil

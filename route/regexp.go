@@ -29,6 +29,8 @@ type expression struct {
 	lengthLimit int  // texts of this length or more exceed the budget
 	matchesAll  bool // it matches every path, and re is nil
 
+	openings *regex.Openings // of the expression of a path, unless matchesAll is set
+
 	// Shadows uses these for the expression of a path.
 	span      span
 	openEnded bool // appending to a path that it matches gives another match
@@ -56,7 +58,7 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		// "/.*$" fails on a newline, which a path that was not cleaned can have.
 		e.matchesAll = parsed.MatchesAll() && !parsed.EndAnchored()
 		if !e.matchesAll {
-			e.source = parsed.String()
+			e.source, e.openings = parsed.String(), parsed.Openings(true)
 			e.re, err = automata.Compile("^" + regex.Enclose(e.source))
 		}
 	}

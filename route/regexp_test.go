@@ -87,7 +87,7 @@ func TestRegexFirst(t *testing.T) {
 // A RegexFirst that a path is too long for ends the lookup before every prefix,
 // and not before an Exact.
 func TestRegexFirstBudget(t *testing.T) {
-	long := "/" + strings.Repeat("a", 1000)
+	long := "/v" + strings.Repeat("a", 1000)
 	patterns := []route.Pattern{{Path: "/"}, {Path: "/v[0-9]", Type: route.RegexFirst}, {Path: long, Type: route.Exact}}
 	for _, more := range []int{0, 200} {
 		for i := range more {
@@ -100,6 +100,38 @@ func TestRegexFirstBudget(t *testing.T) {
 		wantLookup(t, table, "", long+"a", "")
 		if _, _, err := table.Route(&rewrite.URL{Path: long + "a"}, nil, nil, nil); err != rewrite.ErrBudget {
 			t.Errorf("error %v", err)
+		}
+	}
+}
+
+// Padding gains a client nothing: a long path is refused in every spelling that the expression
+// could match, and goes on only if the miss is certain.
+func TestBudgetOfCertainMiss(t *testing.T) {
+	padding := strings.Repeat("a", 3000)
+	for _, c := range []struct {
+		expr            string
+		refused, missed []string
+	}{
+		{`/t/([a-z0-9-]{1,63})/(.*)$`, []string{"/t/", "/%74/", "/t/!"}, []string{"/download/", "/T/", "/t%2F", "/t"}},
+		{`/(?i)kiosk/[a-z]{1,63}/`, []string{"/KIOSK/", "/%4bio%73k/", "/\u212Aio\u017Fk/"}, []string{"/kiosks/", "/%4Cio"}},
+		{`/a%2Fb/[a-z]{1,63}/`, []string{"/a%2Fb/", "/%61%2fb/"}, []string{"/a/b/", "/A%2Fb/"}},
+		{`/a/[a-z]{1,63}/|/b/`, []string{"/a/", "/b/"}, []string{"/c/"}},
+		{`/a/[a-z]{1,63}/|.*\.php`, []string{"/a/", "/c/"}, nil},
+	} {
+		for _, more := range []int{0, 20} { // with more, the expressions have an index
+			patterns := []route.Pattern{{Path: "/"}, {Path: c.expr, Type: route.RegexFirst}}
+			for i := range more {
+				patterns = append(patterns, route.Pattern{Path: fmt.Sprintf(`/more%d/[a-z]{1,63}/`, i), Type: route.RegexFirst})
+			}
+			table := newTable(t, nil, patterns...)
+			for _, path := range c.refused {
+				if _, _, err := table.Route(&rewrite.URL{Path: path + padding}, nil, nil, nil); err != rewrite.ErrBudget {
+					t.Errorf("%s and %d more on a padded %s: error %v", c.expr, more, path, err)
+				}
+			}
+			for _, path := range c.missed {
+				wantLookup(t, table, "", path+padding, "/ Prefix")
+			}
 		}
 	}
 }

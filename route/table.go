@@ -42,11 +42,13 @@ type Options struct {
 //
 // One pass over the path selects the regular expressions of a host that are worth
 // running. Only if that pass finds more than 64, or has to follow more than 64
-// different beginnings at once, are all of them tried.
+// different beginnings at once, or if the path is too long for one of them, are all
+// of them tried.
 //
 // If a regular expression could exceed Options.Regexp.Budget, the lookup finds
 // nothing. Falling through would let a client choose its route by padding the
-// path.
+// path. The lookup does go on if the path lacks the literal text that every
+// alternative of the expression begins with, because the miss is then certain.
 type Table[T any] struct {
 	index  index
 	values []T

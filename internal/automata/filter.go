@@ -82,6 +82,9 @@ func (f *Filter) StringCandidates(buf *Buffer, text string) []uint32 {
 //go:noinline
 func (f *Filter) Candidates(buf *Buffer, text []byte) []uint32 { return candidates(f, buf, text) }
 
+// All returns the index of every expression. The caller must not modify them.
+func (f *Filter) All() []uint32 { return f.all }
+
 func candidates[T input](f *Filter, found *Buffer, text T) []uint32 {
 	found.n, found.overflow = 0, false
 	active, next := new(Buffer), new(Buffer)
