@@ -156,3 +156,11 @@ func lower(c byte) byte {
 	}
 	return c
 }
+
+// lower64 is lower for eight bytes at once. Bytes outside ASCII keep their top bit.
+func lower64(word uint64) uint64 {
+	const ones, tops = 0x0101010101010101, 0x8080808080808080
+	low := word &^ tops
+	isUpper := (low + (0x80-'A')*ones) &^ (low + (0x7f-'Z')*ones) & tops
+	return word | isUpper>>2
+}

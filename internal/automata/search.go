@@ -294,6 +294,9 @@ func (s *search[T]) capture(in *inst, pos int) result {
 // text has it at pos in any case. Otherwise it returns -1.
 func (s *search[T]) skipFolded(literal string, pos int) int {
 	text := s.text
+	for len(literal) >= 8 && pos+8 <= len(text) && lower64(load64(text, pos)) == load64(literal, 0) {
+		literal, pos = literal[8:], pos+8
+	}
 	for i := range len(literal) {
 		switch {
 		case pos >= len(text):
