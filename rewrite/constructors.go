@@ -196,8 +196,8 @@ func SetScheme(scheme string) Action { return newAction(OpSetScheme, scheme) }
 
 // Last runs a and, if a matches, ends the hook. None of the hook's later rules
 // run, not even those for the host or query; other hooks are not affected. In a
-// list of such rules the first match wins. Long lists of prefixes and templates are
-// indexed, so their length hardly matters; [Compile] gives the limits.
+// list of such rules the first match wins. Long lists of prefixes, templates and regular
+// expressions are indexed, so their length hardly matters; [Compile] gives the limits.
 //
 // A match counts even if it changes nothing. Actions without a condition, such
 // as [SetPath], always match. Last of a query action does not compile.

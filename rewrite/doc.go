@@ -84,7 +84,7 @@
 // rules. A request among 100,000 old addresses then runs no more code than among ten,
 // although cache misses can make it several times as slow. A regular
 // expression that is equivalent to a prefix rewrite, such as ^/api(/|$)(.*) with /$2
-// or ^/old/(.*)$ with /new/$1, is compiled as one, and one for a few literal paths,
+// or ^/old/(.*?)$ with /new/$1, is compiled as one, and one for a few literal paths,
 // such as ^/old/?$, compares those. Other expressions are subject to [RegexpLimits].
 // [Program.String] prints the compiled instructions.
 //

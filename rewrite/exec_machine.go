@@ -83,6 +83,9 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 		}
 		return onMatch, nil
 	case codeSubstitute:
+		if most := in.pattern.longestPath; most > 0 && m.pathLen(in) > most {
+			return onMiss, nil // thousands of fixed addresses must not each copy a long path
+		}
 		if in.sub.usesQuery() {
 			m.runStages(in.pattern.stages)
 		}
@@ -113,6 +116,14 @@ func (m *machine) path(in *inst) string {
 		return in.text
 	}
 	return m.s.concat(in.text, m.base[m.off:])
+}
+
+// pathLen returns len(m.path(in)) without building the path.
+func (m *machine) pathLen(in *inst) int {
+	if in.rest == noRest {
+		return len(in.text)
+	}
+	return len(in.text) + len(m.base) - m.off
 }
 
 // substitute matches sub against d, the URL that instruction in finds. If it matches, the

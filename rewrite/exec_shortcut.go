@@ -136,10 +136,8 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 		c.offsets = 2 * (int(sub.from.groups) + 1)
 	case sub.regex.literals != nil:
 		c.offsets = 2 + len(sub.regex.literals[0].Captures)
-	case sub.regex.re != nil:
-		c.offsets, c.maxPath = sub.regex.re.Offsets(), sub.regex.allowance-1
 	default:
-		return nil // Validate has not compiled the expression
+		c.offsets, c.maxPath = sub.regex.re.Offsets(), sub.regex.allowance-1
 	}
 	last := &c.head
 	c.addLiteral(last, in.pattern.lead)
@@ -191,7 +189,7 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 	switch {
 	case c.sub.from != nil:
 		matches = c.sub.from.appendMatch(matches, path)
-	case c.sub.regex.re != nil:
+	case c.sub.regex.engine != nil:
 		matches = c.sub.regex.re.AppendStringMatches(matches, path, c.searches)
 	default:
 		matches = c.sub.regex.appendLiteralMatch(matches, path)

@@ -57,7 +57,6 @@ type pathForm struct {
 const (
 	maxCode      = 1 << 13 // instructions
 	maxText      = 8 << 20 // bytes of constant paths, and separately of added query parameters
-	maxRegexps   = 64      // each can use the whole budget on one request
 	maxTemplates = 64      // each can copy the whole path of one request
 	maxOfAKind   = 64      // of DefaultQuery, DeleteQueryPrefix and LowerPath; each reads the whole query or path
 	maxPasses    = 64      // groups of query actions that follow a Last; each can copy the whole query
@@ -285,7 +284,7 @@ func (f *fuser) hostFromPath(p position) (pc int32, next position) {
 // constant is empty and the rest is the whole string that it has built.
 func (f *fuser) substitute(s *step, p position) int32 {
 	in := inst{op: codeSubstitute, text: p.form.text, rest: p.form.rest, sub: s.sub}
-	in.pattern = patternOperands{source: s.action.args[0], stages: f.stagesBefore(p.step)}
+	in.pattern = patternOperands{source: s.action.args[0], stages: f.stagesBefore(p.step), longestPath: s.sub.longestPath()}
 	matched := f.matched(p, p.form.rebased(s.sub.to != nil))
 	if matched.form.source == fromIrreversible {
 		in.pattern.lead, matched = f.takeAddedPrefixes(matched)
@@ -357,9 +356,12 @@ func (f *fuser) end(at pathForm) inst {
 	return in
 }
 
+func tooManyRegexps(most int) error {
+	return fmt.Errorf("more than %d regular expressions at this hook that one request may be compared with: "+
+		"make them consecutive Last rules that begin with ^ and different literal text, or raise Options.MaxRegexps", most)
+}
+
 var (
-	errTooManyRegexps = fmt.Errorf("more than %d regular expressions at this hook: "+
-		"use prefixes, combine expressions with |, or make those for literal paths, such as ^/old/?$, consecutive Last rules", maxRegexps)
 	errTooManyTemplates = fmt.Errorf("more than %d path templates at this hook that one request may be compared with: "+
 		"make them consecutive Last rules that differ in their literal segments, or use routes to choose among them", maxTemplates)
 	errTooManyPasses  = fmt.Errorf("query actions and Last rules alternate more than %d times at this hook: put the query actions together", maxPasses)

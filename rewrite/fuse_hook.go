@@ -11,14 +11,7 @@ import (
 
 // compile compiles hook.steps. If they exceed a limit, it returns the step at
 // which that happened.
-func (hook *hookProgram) compile() (offender *step, err error) {
-	offender, err = hook.index((*step).canBeListed)
-	if err != nil {
-		// A hook at the limits of its lists can still run a few expressions one by one.
-		if _, second := hook.index((*step).isListedPrefixOrTemplate); second != nil {
-			return offender, err
-		}
-	}
+func (hook *hookProgram) compile(p *preparer) (offender *step, err error) {
 	for i := range hook.steps {
 		s := &hook.steps[i]
 		hook.touches |= s.touches()
@@ -30,6 +23,54 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 	if hook.touches == 0 {
 		return nil, nil
 	}
+	offender, err = hook.buildWithinLimits(p.opts.maxRegexps())
+	if err != nil || p.validateOnly {
+		return offender, err
+	}
+	offender, err = compileExpressions(hook.steps)
+	if err == nil && hook.needsMachine { // otherwise it has no pattern, and hoistAuthority has set its authority
+		hook.shortcut, hook.authority = findShortcut(hook)
+		hook.listShortcut = findListShortcut(hook)
+	}
+	return offender, err
+}
+
+// buildWithinLimits builds a hook with as many steps in its lists as possible. A hook at the limits
+// of its lists can still run a few expressions one by one, so it tries ever narrower choices of
+// steps. If none fits, the error is that of the widest.
+func (hook *hookProgram) buildWithinLimits(maxRegexps int) (offender *step, err error) {
+	for _, listable := range []func(*step) bool{(*step).canBeListed, (*step).isListedByExactText, (*step).isListedPrefixOrTemplate} {
+		at, failure := hook.index(listable, maxRegexps)
+		if failure == nil {
+			at, failure = hook.buildCode()
+		}
+		if failure == nil {
+			return nil, nil
+		}
+		if err == nil {
+			offender, err = at, failure
+		}
+		if hook.lists == nil && failure != errListsTooLong {
+			break // a narrower choice would change nothing
+		}
+	}
+	return offender, err
+}
+
+// index makes lists of the steps that listable accepts, and checks the limits.
+func (hook *hookProgram) index(listable func(*step) bool, maxRegexps int) (offender *step, err error) {
+	for i := range hook.steps {
+		hook.steps[i].listed = false
+	}
+	hook.lists, offender, err = findLists(hook.steps, listable)
+	if err != nil {
+		return offender, err
+	}
+	return checkLimits(hook.steps, hook.lists, maxRegexps)
+}
+
+// buildCode compiles the query actions and the instructions of a hook whose lists are known.
+func (hook *hookProgram) buildCode() (offender *step, err error) {
 	hook.query = compileQuery(hook.steps)
 	hook.code = make([]inst, 0, 5) // enough for one prefix
 	steps := slices.Clone(hook.steps)
@@ -48,26 +89,11 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 		return &forAsterisk[at], errTooComplex
 	}
 	hook.start, hook.asterisk = &hook.code[first], &hook.code[asterisk]
-	if hook.needsMachine { // otherwise it has no pattern, and hoistAuthority has set its authority
-		hook.shortcut, hook.authority = findShortcut(hook)
-	}
 	return nil, nil
 }
 
-// index makes lists of the steps that listable accepts, and checks the limits.
-func (hook *hookProgram) index(listable func(*step) bool) (offender *step, err error) {
-	for i := range hook.steps {
-		hook.steps[i].listed = false
-	}
-	hook.lists, offender, err = findLists(hook.steps, listable)
-	if err != nil {
-		return offender, err
-	}
-	return checkLimits(hook.steps, hook.lists)
-}
-
 // checkLimits checks the limits that do not depend on fusion.
-func checkLimits(steps []step, lists map[int]*ruleList) (offender *step, err error) {
+func checkLimits(steps []step, lists map[int]*ruleList, maxRegexps int) (offender *step, err error) {
 	var regexps, templates, added, passes int
 	afterLast, ofKind := false, [numOps]int{}
 	for i := range steps {
@@ -79,11 +105,14 @@ func checkLimits(steps []step, lists map[int]*ruleList) (offender *step, err err
 				return s, errTooManyPasses
 			}
 		}
+		crowdedRegexp, crowdedTemplate := s, s
 		switch {
 		case s.listed:
 			if l := lists[i]; l != nil {
-				templates, s = templates+l.mostTests, &steps[max(l.crowded, i)]
+				regexps, crowdedRegexp = regexps+l.regexps.tests, &steps[max(l.regexps.step, i)]
+				templates, crowdedTemplate = templates+l.templates.tests, &steps[max(l.templates.step, i)]
 			}
+		case s.isCheapFixedAddress():
 		case s.sub != nil && (s.op == OpRewritePath || s.op == OpReplacePathRegex):
 			regexps++
 		case s.sub != nil:
@@ -98,9 +127,9 @@ func checkLimits(steps []step, lists map[int]*ruleList) (offender *step, err err
 		}
 		switch {
 		case regexps > maxRegexps:
-			return s, errTooManyRegexps
+			return crowdedRegexp, tooManyRegexps(maxRegexps)
 		case templates > maxTemplates:
-			return s, errTooManyTemplates
+			return crowdedTemplate, errTooManyTemplates
 		case ofKind[s.op] > maxOfAKind:
 			return s, errTooManyOfAKind
 		case added > maxText:
@@ -108,6 +137,13 @@ func checkLimits(steps []step, lists map[int]*ruleList) (offender *step, err err
 		}
 	}
 	return nil, nil
+}
+
+// isCheapFixedAddress reports whether s is a pattern for a few fixed paths whose cost does not grow
+// with the request. One that uses the query may read or copy all of it, which is harmless only if
+// it happens once, when the rule ends the hook.
+func (s *step) isCheapFixedAddress() bool {
+	return s.sub != nil && s.sub.longestPath() > 0 && !s.sub.url.hasConditions() && (s.last || !s.sub.usesQuery())
 }
 
 // hoistAuthority reports whether the steps can run without a machine. If so, it

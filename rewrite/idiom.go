@@ -58,7 +58,7 @@ func reduceToPrefix(s *step, expr *regex.Expr, t template) bool {
 	}
 	prefix := strings.TrimSuffix(shape.Prefix, "/")
 	if shape.Fold {
-		prefix = strings.ToLower(prefix)
+		prefix = regex.Folded(prefix)
 	}
 	if with == "/" || slash == needsSlash {
 		with = strings.TrimSuffix(with, "/")

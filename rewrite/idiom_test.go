@@ -30,6 +30,8 @@ var idioms = []struct{ regex, template, instruction string }{
 	{"^/P(/|$)(.*)", "/b$1$2", "trim"},
 	{"^/P(/.*)?$", "/b$1", "trim"},
 	{"^/P(/.*)", "/b$1", "trim"},
+	{"^/P/(.*?)$", "/b/$1", "trim"},
+	{"^/P(/.*?)??$", "/b$1", "trim"},
 }
 
 // idiomPrefixes are one and two segments, with sub-delimiters and dots.
@@ -100,6 +102,13 @@ func TestIdiomsInOtherSpellings(t *testing.T) {
 		{`^/a(?:/|$)(.*)`, "/$1", "trim", false},
 		{`^(/a)(/|$)(.*)`, "/$3", "trim", false},
 		{`^/a:@(.*)$`, "/$1", "text", false},
+		{`^/a(.*?)$`, "/$1", "text", false},
+		{`^/a/?(.*?)$`, "/$1", "text", false},
+		{`(?U)^/a/(.*)$`, "/$1", "trim", false},
+		{`^/a(/|$)(.*?)$`, "/$2", "trim", false},
+		{`^/a(/.*?)$`, "/b$1", "trim", false},
+		{`^/a(/.*?)?$`, "/b$1", "trim", false},
+		{`(?i)^/a(/.*)??$`, "$1", "trim", true},
 	} {
 		t.Run(c.regex, func(t *testing.T) {
 			s := rewritePathStep(c.regex, c.template)
@@ -121,9 +130,9 @@ func TestIdiomsNearMisses(t *testing.T) {
 		"dot takes newlines":        {`(?s)^/a(.*)$`, "/$1"},
 		"ungreedy flag":             {`(?U)^/a(.*)`, "/$1"},
 		"lazy rest":                 {`^/a(.*?)`, "/$1"},
-		"lazy rest to the end":      {`^/a/(.*?)$`, "/$1"},
+		"lazy slash before the end": {`^/a/??(.*?)$`, "/$1"},
 		"lazy slash":                {`^/a/??(.*)`, "/$1"},
-		"lazy group":                {`^/a(/.*)??$`, "$1"},
+		"lazy group":                {`^/a(/.*)??`, "$1"},
 		"not empty":                 {`^/a/(.+)$`, "/$1"},
 		"rest of a class":           {`^/a/([^.]*)$`, "/$1"},
 		"end before the rest":       {`^/a($|/)(.*)`, "/$2"},
@@ -142,6 +151,7 @@ func TestIdiomsNearMisses(t *testing.T) {
 		"some letters fold":         {`^/a(?i:b)(.*)$`, "/$1"},
 		"some letters fold, class":  {`^/a[bB](.*)$`, "/$1"},
 		"not ASCII":                 {`^/ä(.*)$`, "/$1"},
+		"lower case is ASCII":       {`(?i)^/\x{130}/(.*)$`, "/$1"},
 		"word boundary":             {`^/a\b(.*)$`, "/$1"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/query"
@@ -57,7 +58,12 @@ func (s *step) lower(h *hookProgram) inspect.Step {
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		for _, prefix := range s.match {
 			expr, with := s.lowerPrefix(prefix)
-			replace(expr, with, s.prefixOutlines(prefix)...)
+			if s.fold {
+				replace(expr, with, inspect.AnyRest)
+				out.Paths[len(out.Paths)-1].Caseless = s.prefixOutlines(strings.ToLower(prefix))
+			} else {
+				replace(expr, with, s.prefixOutlines(prefix)...)
+			}
 		}
 	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate, OpRewriteURL:
 		s.lowerSubstitution(&out, h)
@@ -75,6 +81,9 @@ func (s *step) lowerSubstitution(out *inspect.Step, h *hookProgram) {
 		Expr: sub.expression(), Template: t.path.lower(), All: sub.replacesAll(),
 		Outlines: s.outlines(), BySlashes: sub.from != nil && (sub.url == nil || !sub.url.choosesHost()),
 	}}
+	if e := s.engine(); e != nil {
+		out.Paths[0].Caseless = caselessOutlines(e.openings)
+	}
 	out.Pass.DropsOthers, out.Prepend, out.Reverse = t.dropsQuery, t.query.lower(), inspect.Irreversible
 	if sub.to != nil {
 		out.Reverse, out.Lenient = inspect.ByTemplate, t.ofURL
@@ -123,8 +132,6 @@ func (parts templateParts) lowerHost() (labels []inspect.Part, port string) {
 // prefixOutlines returns the outlines of the paths that begin with one prefix of s.
 func (s *step) prefixOutlines(prefix string) []string {
 	switch {
-	case s.fold:
-		return []string{inspect.AnyRest}
 	case s.slash == needsSlash:
 		return []string{prefix + "/" + inspect.AnyRest}
 	case s.bySegment():
@@ -161,6 +168,29 @@ func (s *step) outlines() (outlines []string) {
 		beginning, _, _ = strings.Cut(expr.Prefix(), "%") // an expression may end within an escape
 	}
 	return []string{beginning + inspect.AnyRest}
+}
+
+// caselessOutlines returns an outline in lower case for each opening of an expression.
+func caselessOutlines(openings *regex.Openings) (outlines []string) {
+	for _, opening := range openings.List {
+		outline := strings.ToLower(wholeOctets(opening.Text))
+		if !opening.Whole || len(outline) < len(opening.Text) {
+			outline += inspect.AnyRest
+		}
+		outlines = append(outlines, outline)
+	}
+	return outlines
+}
+
+// wholeOctets returns text up to its first incomplete escape, or the first byte that no path has.
+func wholeOctets(text string) string {
+	for i := 0; i < len(text); i++ {
+		_, isEscape := escape.Octet(text, i)
+		if c := text[i]; c <= ' ' || c > '~' || c == '%' && !isEscape {
+			return text[:i]
+		}
+	}
+	return text
 }
 
 // lowerPrefix returns an expression that captures what follows prefix, and the text that

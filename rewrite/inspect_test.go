@@ -34,8 +34,12 @@ func runLowered(steps []inspect.Step, path string) (string, bool) {
 			if !matched {
 				continue
 			}
-			if !slices.ContainsFunc(sub.Outlines, func(outline string) bool { return fitsOutline(path, outline) }) {
+			if !slices.ContainsFunc(sub.Outlines, func(outline string) bool { return fitsOutline("", path, outline) }) {
 				return "outside " + strings.Join(sub.Outlines, " and "), true
+			}
+			fitsCaseless := func(outline string) bool { return fitsOutline("(?i)", path, outline) }
+			if sub.Caseless != nil && !slices.ContainsFunc(sub.Caseless, fitsCaseless) {
+				return "outside " + strings.Join(sub.Caseless, " and "), true
 			}
 			if sub.All {
 				path = supplied(re.ReplaceAllString(path, template))
@@ -51,9 +55,9 @@ func runLowered(steps []inspect.Step, path string) (string, bool) {
 	return path, true
 }
 
-func fitsOutline(path, outline string) bool {
+func fitsOutline(flags, path, outline string) bool {
 	expr := strings.NewReplacer(inspect.AnySegment, "[^/]+", inspect.AnyRest, ".*").Replace(regexp.QuoteMeta(outline))
-	return regexp.MustCompile("^" + expr + "$").Match(escape.AppendNormal(nil, path, true))
+	return regexp.MustCompile(flags + "^" + expr + "$").Match(escape.AppendNormal(nil, path, true))
 }
 
 func TestLoweredStepsAgreeWithApply(t *testing.T) {

@@ -84,10 +84,11 @@ type inst struct {
 
 // patternOperands say what surrounds a pattern at one place in the code.
 type patternOperands struct {
-	source string // as configured, for Program.String
-	lead   string // the prefix that the following rules add, which saves a second copy
-	trail  *trail // for the Result, if this is the first reversible template to match
-	stages int    // the number of query stages before it
+	longestPath int    // that can match, or 0 if there is no such bound
+	source      string // as configured, for Program.String
+	lead        string // the prefix that the following rules add, which saves a second copy
+	trail       *trail // for the Result, if this is the first reversible template to match
+	stages      int    // the number of query stages before it
 }
 
 // prefixOperands say how a prefix is compared.

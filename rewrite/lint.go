@@ -22,6 +22,8 @@ import (
 //   - prefixes and templates whose URLs are all taken by one earlier prefix of the same action
 //     or by the prefix or template of an earlier [Last] rule, such as /api/v1 after /api,
 //     old.example/a after old.example/, and /a?page=news&id=5 after /a?page=news;
+//   - rules behind a Last expression that takes all paths with their beginning, as ^/blog/(.*)$
+//     does, and fixed addresses that an earlier Last expression matches;
 //   - rules after a Last rule that always matches;
 //   - upper-case letters in a prefix or template that follows [LowerPath];
 //   - a host in RewriteURL that looks like the first segment of a path, as in users/{id};
@@ -31,8 +33,8 @@ import (
 // :slug, {id} in place of ${id}, and $1 in an action without captures. Finally it reports $10,
 // which means ${1}0, and a whole URL in place of a path.
 //
-// It does not find a rule that several earlier ones cover only together, or that an arbitrary
-// regular expression or an action such as StripPathSegments covers. It takes time about linear in the rules.
+// It does not find a rule that several earlier ones cover only together, or that a regular
+// expression covers in another way, or an action such as StripPathSegments. It takes time about linear in the rules.
 //
 // The list is empty if there are no findings, or if p is nil.
 func (p *Program) Lint() RuleErrors { return p.LintFor(BeforeLocation, AfterLocation, Forward) }

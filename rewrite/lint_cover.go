@@ -1,6 +1,6 @@
 package rewrite
 
-// Deciding whether one prefix or template matches every URL that another one matches.
+// Deciding whether one prefix, template or expression matches every URL that another one matches.
 //
 // The later one is represented by a few sample URLs, and the earlier one is run on them by the
 // code that matches requests. The samples are chosen so that a prefix or template that matches
@@ -38,9 +38,11 @@ func (s *step) pathTests(position int) (tests []pathTest) {
 func (t pathTest) text() string { return t.step.action.args[t.arg] }
 
 // isRegex reports whether t is a regular expression that is not equivalent to anything simpler.
-func (t pathTest) isRegex() bool {
-	sub := t.step.sub
-	return sub != nil && sub.regex != nil && sub.literals() == nil
+func (t pathTest) isRegex() bool { return t.step.engine() != nil }
+
+// ignoresCase reports whether the samples of t stand for their other spellings too.
+func (t pathTest) ignoresCase() bool {
+	return t.step.fold || t.isRegex() && t.step.engine().openings.Fold
 }
 
 // url returns what t asks of the host and query, or nil.
@@ -76,20 +78,49 @@ func (t pathTest) needsUpperCase() bool {
 	return !slices.ContainsFunc(t.samples(), func(d draft) bool { return !hasUpperCase(d.path) })
 }
 
+// covers reports whether t matches every URL that later matches. samples are those of later.
+func (t pathTest) covers(later pathTest, samples []draft) bool {
+	if t.step.sub == nil || t.step.sub.regex == nil {
+		return t.matchesAll(samples)
+	}
+	// Two samples stand for all letter cases, or for all labels. An expression may list just those two.
+	hasLabels := later.url() != nil && later.url().choosesHost() && later.step.sub.from.groups > 0
+	mayDeceive := hasLabels || later.ignoresCase() && !t.ignoresCase()
+	if !t.isRegex() {
+		return !mayDeceive && t.matchesAll(samples)
+	}
+	if later.isRegex() && later.text() == t.text() {
+		return true
+	}
+	openings := t.step.engine().openings
+	first := openings.Find(samples[0].path)
+	for _, d := range samples {
+		opening := openings.Find(d.path)
+		if opening == nil || mayDeceive && opening != first {
+			return false
+		}
+		isOnePath := !hasLabels && !later.ignoresCase() && !strings.ContainsAny(d.path, anyText+"%") // an escape has two spellings
+		if !opening.Sure && !(isOnePath && t.matches(d)) {
+			return false
+		}
+	}
+	return true
+}
+
 // matchesAll reports whether t is a prefix or template that matches all samples.
 func (t pathTest) matchesAll(samples []draft) bool {
 	return !t.isRegex() && !slices.ContainsFunc(samples, func(d draft) bool { return !t.matches(d) })
 }
 
-// matches reports whether t, a prefix or template, matches d.
+// matches reports whether t matches d.
 func (t pathTest) matches(d draft) bool {
 	s := t.step
 	if s.sub != nil {
-		match, _ := s.sub.find(&d, new(Scratch)) // a sample is never too long
-		return len(match) > 0
+		match, err := s.sub.find(&d, new(Scratch))
+		return len(match) > 0 && err == nil
 	}
-	n, ok := escape.CutPrefix(d.path, s.match[t.arg], s.fold)
-	return ok && (!s.bySegment() || pathForm{text: d.path[n:]}.onBoundary(s.slash == needsSlash))
+	_, ok := s.cutPrefix(d.path, t.arg)
+	return ok
 }
 
 // anyText stands for arbitrary text in the path of a sample. It equals no literal, because
@@ -105,14 +136,11 @@ func startingWith(d draft) []draft {
 }
 
 // samples returns the URLs that represent all that t matches. Those of a regular expression
-// represent more, because only its literal beginning is taken into account.
+// represent more, because only its openings are taken into account.
 func (t pathTest) samples() []draft {
 	switch s := t.step; {
 	case t.isRegex():
-		if expr := s.expression(); expr.Anchored() {
-			return startingWith(draft{path: expr.Prefix()})
-		}
-		return everyURL
+		return samplesOfOpenings(s.engine().openings)
 	case s.sub != nil && s.sub.regex != nil:
 		var samples []draft
 		for _, l := range s.sub.literals() {
@@ -129,6 +157,30 @@ func (t pathTest) samples() []draft {
 		return append(s.prefixSamples(strings.ToLower(prefix)), s.prefixSamples(strings.ToUpper(prefix))...)
 	}
 	return t.step.prefixSamples(t.step.match[t.arg])
+}
+
+// samplesOfOpenings returns the samples of the paths that have one of the openings.
+func samplesOfOpenings(openings *regex.Openings) (samples []draft) {
+	for _, opening := range openings.List {
+		if !strings.HasPrefix(opening.Text, "/") {
+			continue // no path has it, unless it is empty and so the only one
+		}
+		spellings := []string{opening.Text}
+		if openings.Fold {
+			spellings = append(spellings, strings.ToUpper(opening.Text))
+		}
+		for _, path := range spellings {
+			if opening.Whole {
+				samples = append(samples, draft{path: path})
+			} else {
+				samples = append(samples, startingWith(draft{path: path})...)
+			}
+		}
+	}
+	if samples == nil {
+		return everyURL
+	}
+	return samples
 }
 
 // prefixSamples returns the samples for one prefix of s.

@@ -5,7 +5,8 @@ package rewrite
 import (
 	"cmp"
 	"slices"
-	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // failedTests has the tests that a URL must have failed to get to the current step. The zero
@@ -16,7 +17,7 @@ import (
 // Few tests share a node, because Compile limits how many a request may be compared with.
 type failedTests struct {
 	nodes map[node][]pathTest // with an empty list for a node that only leads to others
-	folds bool                // a test ignores case
+	folds bool                // a test is filed under caseFolded
 
 	// The positions of the last steps that may have made a failed test match.
 	hostSetAt int
@@ -71,8 +72,15 @@ func (f *failedTests) add(t pathTest) {
 	}
 	switch s := t.step; {
 	case t.isRegex():
-		n := expressions.then(t.text())
-		f.nodes[n] = append(f.nodes[n], t)
+		f.folds = true
+		for _, opening := range s.engine().openings.List {
+			end := anyRest
+			if opening.Whole {
+				end = endOfPath
+			}
+			f.addAt(f.grow(caseFolded.then(regex.Folded(opening.Text)), end), t)
+		}
+		f.addAt(expressions.then(t.text()), t)
 	case s.sub != nil && s.sub.regex != nil:
 		for _, l := range s.sub.literals() {
 			f.addAt(f.grow(caseSensitive.then(l.Path), endOfPath), t)
@@ -81,7 +89,7 @@ func (f *failedTests) add(t pathTest) {
 		f.addAt(f.growTemplate(s.sub.from), t)
 	case s.fold:
 		f.folds = true
-		f.addPrefix(caseFolded.then(strings.ToLower(s.match[t.arg])), t)
+		f.addPrefix(caseFolded.then(regex.Folded(s.match[t.arg])), t)
 	default:
 		f.addPrefix(caseSensitive.then(s.match[t.arg]), t)
 	}
@@ -179,15 +187,14 @@ func (f *failedTests) covering(t pathTest) (first pathTest, ok bool) {
 	search := testSearch{failed: f, fields: t.url().literalFields()}
 	search.followPath(caseSensitive, path)
 	if f.folds {
-		search.followPath(caseFolded, strings.ToLower(path))
+		search.followPath(caseFolded, regex.Folded(path))
 	}
 	if t.isRegex() {
 		search.found = append(search.found, f.nodes[expressions.then(t.text())]...)
 	}
 	slices.SortFunc(search.found, func(a, b pathTest) int { return cmp.Or(a.position-b.position, a.arg-b.arg) })
 	for _, earlier := range search.found {
-		sameRegex := earlier.isRegex() && t.isRegex() && earlier.text() == t.text()
-		if sameRegex || f.stillFails(earlier) && earlier.matchesAll(samples) {
+		if f.stillFails(earlier) && earlier.covers(t, samples) {
 			return earlier, true
 		}
 	}

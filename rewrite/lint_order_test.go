@@ -46,6 +46,8 @@ func lintSource(r *rand.Rand) rewrite.Action {
 		return rewrite.TrimPathText(prefix)
 	case 2:
 		return rewrite.RewritePath(pick("(?i)^/a/(.*)", "^/a/(.*)", "^/(a)/?$", "^/(ab?)$", "^/(a|ab)/b$"), "/$1")
+	case 3:
+		return rewrite.RewritePath(pick("(?i)^/a/(.*)", "^/a/(.*)$", "^/(a|ab)/", "^/a(/|$)", "^/a(b.*?)$"), "/new?v=$1")
 	}
 	from := pick("/a", "/a", "/ab", "/{x}") + pick("", "", "/", "/{$}", "/b", "/{y}", "/{y...}")
 	if r.IntN(5) == 0 {
@@ -157,6 +159,8 @@ func TestLintNamesTheEndOfAPath(t *testing.T) {
 var longLists = map[string]func(i string) rewrite.Action{
 	"paths":            func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/"+i, "/new") },
 	"deep paths":       func(i string) rewrite.Action { return rewrite.TrimPathPrefix(strings.Repeat("/a", 40) + "/" + i) },
+	"expressions":      formatted(`^/item-N/(\d+)$`, "/new/$1"),
+	"in any case":      formatted(`(?i)^/page-N/?$`, "/new"),
 	"text prefixes":    func(i string) rewrite.Action { return rewrite.TrimPathText("/old-" + i + "-") },
 	"hosts":            func(i string) rewrite.Action { return rewrite.RewriteURL("shop"+i+".example/", "/new") },
 	"values":           func(i string) rewrite.Action { return rewrite.RewriteURL("/index.php?page=news&id="+i, "/new") },

@@ -15,56 +15,65 @@ import (
 const (
 	minList     = 8        // a shorter one is faster without an index
 	maxLists    = 128      // each can copy the whole path of one request; further ones are not indexed
-	maxListed   = 250_000  // prefixes and templates
+	maxListed   = 250_000  // prefixes, templates and expressions
 	maxListText = 32 << 20 // bytes of their arguments
-	partCost    = 8        // what each parameter or piece of text in a template adds to those bytes
+	partCost    = 8        // what each piece of a template, or instruction of an expression, adds to those bytes
 )
 
-var errListsTooLong = fmt.Errorf("the lists of Last rules at this hook have more than %d prefixes and templates, or %d bytes: "+
+var errListsTooLong = fmt.Errorf("the lists of Last rules at this hook have more than %d prefixes, templates and expressions, or %d bytes: "+
 	"divide them among routes", maxListed, maxListText)
 
-// A ruleList is a run of consecutive Last rules with prefixes, templates or expressions for a few
-// paths. Each is filed under the canonical text that a path must be equal to, or begin with. Where
-// many templates share that text, a sieve tells them apart by their other literal parts.
+// A ruleList is a run of consecutive Last rules with prefixes, templates or expressions. Each is
+// filed under the text that a path must be equal to, or begin with. Where many templates share that
+// text, a sieve tells them apart by their other literal parts.
 type ruleList struct {
-	end       int  // the step after the list
-	size      int  // its prefixes and templates
-	usesQuery bool // one of its templates does
-	mostTests int  // how many templates one request may be compared with in vain
-	crowded   int  // a step among those
+	start, end int  // its first step, and the one after the list
+	size       int  // its prefixes, templates and expressions
+	usesQuery  bool // one of its templates does
 
-	whole      pathIndex
-	afterFirst pathIndex // of what follows the first segment, for templates such as /{lang}/old
-	uncertain  []templateEntry
-	sieves     map[int32]*sieve.Sieve // for the buckets with more than sieve.Few uncertain entries, by from
+	templates, regexps crowd
+
+	whole         pathIndex
+	afterFirst    pathIndex // of what follows the first segment, for templates such as /{lang}/old
+	folded        pathIndex // see list_folded.go
+	longestFolded int       // the length of its longest key
+	uncertain     []candidate
+	sieves        map[int32]*sieve.Sieve // for the buckets with more than sieve.Few uncertain templates, by from
 }
 
-// A listEntry is a prefix or template of a rule.
+// A crowd is the largest group of patterns that one request may have to be compared with.
+type crowd struct {
+	tests int
+	step  int // one of them
+}
+
+// A listEntry is a prefix, template or expression of a rule.
 type listEntry struct {
 	rank      int32 // the lowest that matches wins
 	step, arg int32
 	outcome   uint8     // of the instruction, if the entry matches
 	slash     slashMode // of a prefix
 	surplus   uint8     // 1 if the key is the prefix and a slash
+	counts    bool      // it counts towards Options.MaxRegexps
 }
 
-// A templateEntry is an entry that has to be compared with the URL. It saves reading its step.
-type templateEntry struct {
+// A candidate is an entry that has to be compared with the URL. It saves reading its step.
+type candidate struct {
 	listEntry
-	sub *substitution
+	sub *substitution // nil for a prefix
 }
 
 // canBeListed reports whether s can be part of a ruleList.
 func (s *step) canBeListed() bool {
-	return s.isListedPrefixOrTemplate() || s.last && s.sub != nil && s.sub.literals() != nil
+	return s.last && (s.sub != nil || s.touches() == PathChanged && s.match != nil)
 }
 
-// isListedPrefixOrTemplate is like canBeListed, but false for an expression for a few paths.
+// isListedByExactText is like canBeListed, but false for the steps that need folded keys.
+func (s *step) isListedByExactText() bool { return s.canBeListed() && !s.needsFoldedKeys() }
+
+// isListedPrefixOrTemplate is like isListedByExactText, but false for an expression for a few paths.
 func (s *step) isListedPrefixOrTemplate() bool {
-	if s.sub != nil {
-		return s.last && s.sub.from != nil
-	}
-	return s.last && !s.fold && s.touches() == PathChanged && s.match != nil
+	return s.isListedByExactText() && (s.sub == nil || s.sub.from != nil)
 }
 
 // findLists returns the lists of a hook by their first step, and marks their steps.
@@ -109,12 +118,18 @@ func (s *step) listedBytes() (n int) {
 	if s.sub.from != nil {
 		n += partCost * len(s.sub.from.parts)
 	}
+	if e := s.engine(); e != nil {
+		n += partCost * e.instructions
+		for _, opening := range e.openings.List {
+			n += len(opening.Text)
+		}
+	}
 	return n + partCost*(len(s.sub.template.path)+len(s.sub.template.query))
 }
 
 func newRuleList(steps []step, start, end int) *ruleList {
-	l := &ruleList{end: end, sieves: map[int32]*sieve.Sieve{}}
-	whole, afterFirst := filing{}, filing{}
+	l := &ruleList{start: start, end: end, sieves: map[int32]*sieve.Sieve{}}
+	whole, afterFirst, folded := filing{}, filing{}, filing{}
 	for i := start; i < end; i++ {
 		s := &steps[i]
 		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix, slash: s.slash}
@@ -124,6 +139,8 @@ func newRuleList(steps []step, start, end int) *ruleList {
 				e.outcome = onIrreversible
 			}
 			switch {
+			case s.engine() != nil:
+				folded.addExpression(sub.regex.openings, e)
 			case sub.from == nil:
 				for _, literal := range sub.literals() {
 					whole.add(pathKey{text: literal.Path}, e)
@@ -136,20 +153,27 @@ func newRuleList(steps []step, start, end int) *ruleList {
 			l.size++
 			l.usesQuery = l.usesQuery || sub.usesQuery()
 		}
+		addPrefix := whole.add
+		if s.fold {
+			addPrefix = folded.addFolded
+		}
 		for arg, prefix := range s.match {
 			e.rank, e.arg, e.surplus, l.size = int32(l.size), int32(arg), 0, l.size+1
 			if s.bySegment() {
 				if s.slash != needsSlash {
-					whole.add(pathKey{text: prefix}, e)
+					addPrefix(pathKey{text: prefix}, e)
 				}
 				prefix, e.surplus = prefix+"/", 1
 			}
-			whole.add(pathKey{text: prefix, below: true}, e)
+			addPrefix(pathKey{text: prefix, below: true}, e)
 		}
 	}
-	l.whole, l.afterFirst = l.newIndex(whole, steps), l.newIndex(afterFirst, steps)
+	l.whole = newIndex(whole, steps, l.newBucket)
+	l.afterFirst = newIndex(afterFirst, steps, l.newBucket) // its entries are all certain
+	l.folded = newIndex(folded, steps, l.newCandidateBucket)
 	l.uncertain = slices.Clone(l.uncertain) // without spare capacity
-	l.countTests()
+	l.templates = l.largestCrowd(&l.whole, l.templateTests)
+	l.regexps = l.largestCrowd(&l.folded, l.expressionTests)
 	return l
 }
 
@@ -172,22 +196,27 @@ func newSieve(entries []listEntry, steps []step) *sieve.Sieve {
 	return best
 }
 
-// countTests sets l.mostTests and l.crowded. In sorted order, the keys that a key begins with
-// form a stack. The entries of l.afterFirst need no tests.
-func (l *ruleList) countTests() {
+// templateTests returns how many templates of a bucket a request may be compared with in vain.
+func (l *ruleList) templateTests(b bucket) int {
+	if b.to-b.from > sieve.Few {
+		return l.sieves[b.from].MostTests()
+	}
+	return int(b.to - b.from)
+}
+
+// largestCrowd adds up the tests of all the buckets of x that one path can find. In sorted order,
+// the keys that a key begins with form a stack.
+func (l *ruleList) largestCrowd(x *pathIndex, testsOf func(bucket) int) (largest crowd) {
 	type tested struct {
 		key   string
 		exact int // 1 sorts it after the key for the paths below
-		tests int
-		step  int32
+		crowd
 	}
 	var all, stack []tested
-	for exact, buckets := range []map[string]bucket{l.whole.below, l.whole.exact} {
+	for exact, buckets := range []map[string]bucket{x.below, x.exact} {
 		for key, b := range buckets {
-			if s := l.sieves[b.from]; b.to-b.from > sieve.Few {
-				all = append(all, tested{key, exact, s.MostTests(), l.uncertain[b.to-1].step})
-			} else if b.to > b.from {
-				all = append(all, tested{key, exact, int(b.to - b.from), l.uncertain[b.to-1].step})
+			if tests := testsOf(b); tests > 0 {
+				all = append(all, tested{key, exact, crowd{tests, int(l.uncertain[b.to-1].step)}})
 			}
 		}
 	}
@@ -199,13 +228,14 @@ func (l *ruleList) countTests() {
 		if len(stack) > 0 {
 			t.tests += stack[len(stack)-1].tests
 		}
-		if t.tests > l.mostTests {
-			l.mostTests, l.crowded = t.tests, int(t.step)
+		if t.tests > largest.tests {
+			largest = t.crowd
 		}
 		if t.exact == 0 {
 			stack = append(stack, t)
 		}
 	}
+	return largest
 }
 
 // hasConditions reports whether u, which may be nil, can keep a matching path from matching.

@@ -57,26 +57,36 @@ type listSearch struct {
 	text       string
 	start, end int
 
-	// The template of best and its match, if that was the last template to be compared.
+	// The pattern of best and its match, if that was the last pattern to be compared.
 	sub   *substitution
 	match []int
 }
 
 // find sets q.best.
 func (q *listSearch) find() {
+	q.best.rank = sieve.None
+	if l := q.list; !l.whole.isEmpty() || !l.afterFirst.isEmpty() {
+		q.lookUpCanonical()
+	}
+	if !q.list.folded.isEmpty() {
+		q.list.visitFolded(q.url.path, q.tryCandidates)
+	}
+}
+
+// lookUpCanonical updates q.best with the entries that are filed under canonical text.
+func (q *listSearch) lookUpCanonical() {
 	l, path := q.list, q.url.path
 	if strings.IndexByte(path, '%') >= 0 {
 		if normal := escape.AppendNormal(q.s.temp(len(path)), path, true); string(normal) != path {
 			path, q.respelled = q.s.String(normal), true
 		}
 	}
-	q.canonical, q.best.rank = path, sieve.None
+	q.canonical = path
 	q.lookUp(&l.whole, 0)
-	if l.afterFirst.isEmpty() {
-		return
-	}
-	if end := segmentEnd(path, 1); end > 1 { // a parameter is never empty
-		q.lookUp(&l.afterFirst, end)
+	if !l.afterFirst.isEmpty() {
+		if end := segmentEnd(path, 1); end > 1 { // a parameter is never empty
+			q.lookUp(&l.afterFirst, end)
+		}
 	}
 }
 
@@ -166,7 +176,7 @@ func (q *listSearch) storedResult() string {
 	return w.end()
 }
 
-// matches compares the URL with a template. An error counts as a match, so that running the
+// matches compares the URL with a pattern. An error counts as a match, so that running the
 // rule reports it.
 func (q *listSearch) matches(sub *substitution) bool {
 	match, err := sub.find(&q.url, q.s)

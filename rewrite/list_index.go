@@ -38,7 +38,18 @@ type keyLength struct {
 type endFilter []uint64
 
 func (f endFilter) bit(key string) (word *uint64, mask uint64) {
-	h := (lastBytes(key, max(len(key)-8, 0)) + uint64(len(key))) * 0x9e3779b97f4a7c15
+	return f.bitOfEnd(key, len(key))
+}
+
+// mayHave reports false if key is not in f. It converts so few bytes that they stay on the stack.
+func (f endFilter) mayHave(key []byte) bool {
+	word, mask := f.bitOfEnd(string(key[max(len(key)-8, 0):]), len(key))
+	return *word&mask != 0
+}
+
+// bitOfEnd is bit for a key of n bytes. end has at least the last eight.
+func (f endFilter) bitOfEnd(end string, n int) (word *uint64, mask uint64) {
+	h := (lastBytes(end, max(len(end)-8, 0)) + uint64(n)) * 0x9e3779b97f4a7c15
 	i, rest := bits.Mul64(h, uint64(len(f)))
 	return &f[i], 1 << (rest >> 58)
 }
@@ -53,7 +64,7 @@ type pathKey struct {
 
 func (f filing) add(key pathKey, e listEntry) { f[key] = append(f[key], e) }
 
-func (l *ruleList) newIndex(filed filing, steps []step) pathIndex {
+func newIndex(filed filing, steps []step, newBucket func(string, []listEntry, []step) bucket) pathIndex {
 	prefixes := 0
 	for key := range filed {
 		if key.below {
@@ -66,7 +77,7 @@ func (l *ruleList) newIndex(filed filing, steps []step) pathIndex {
 		if key.below {
 			buckets = x.below
 		}
-		buckets[key.text] = l.newBucket(key.text, entries, steps)
+		buckets[key.text] = newBucket(key.text, entries, steps)
 	}
 	x.describeKeys()
 	return x
@@ -74,23 +85,34 @@ func (l *ruleList) newIndex(filed filing, steps []step) pathIndex {
 
 // newBucket returns the bucket for a key, and adds its uncertain entries to l.
 func (l *ruleList) newBucket(key string, entries []listEntry, steps []step) bucket {
-	b := bucket{from: int32(len(l.uncertain)), certain: listEntry{rank: sieve.None}}
-	if i := slices.IndexFunc(entries, func(e listEntry) bool { return steps[e.step].isCertain() }); i >= 0 {
-		b.certain, entries = entries[i], entries[:i]
-		if s := &steps[b.certain.step]; s.sub == nil {
-			b.text = s.with()
-		} else {
-			b.text = s.sub.storedResult(key)
-		}
+	certain := slices.IndexFunc(entries, func(e listEntry) bool { return steps[e.step].isCertain() })
+	uncertain := entries
+	if certain >= 0 {
+		uncertain = entries[:certain]
 	}
-	if len(entries) > sieve.Few {
-		l.sieves[b.from] = newSieve(entries, steps)
+	b := l.addUncertain(uncertain, steps)
+	if len(uncertain) > sieve.Few {
+		l.sieves[b.from] = newSieve(uncertain, steps)
 	}
-	for _, e := range entries {
-		l.uncertain = append(l.uncertain, templateEntry{e, steps[e.step].sub})
+	if certain < 0 {
+		return b
 	}
-	b.to = int32(len(l.uncertain))
+	b.certain = entries[certain]
+	if s := &steps[b.certain.step]; s.sub == nil {
+		b.text = s.with()
+	} else {
+		b.text = s.sub.storedResult(key)
+	}
 	return b
+}
+
+// addUncertain adds entries to l.uncertain, and returns a bucket that has only them.
+func (l *ruleList) addUncertain(entries []listEntry, steps []step) bucket {
+	from := len(l.uncertain)
+	for _, e := range entries {
+		l.uncertain = append(l.uncertain, candidate{e, steps[e.step].sub})
+	}
+	return bucket{from: int32(from), to: int32(len(l.uncertain)), certain: listEntry{rank: sieve.None}}
 }
 
 // describeKeys sets x.lengths and x.ends.

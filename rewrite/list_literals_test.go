@@ -70,12 +70,13 @@ func TestLiteralsAgainstTheAutomaton(t *testing.T) {
 	}
 }
 
-func TestWhichExpressionsJoinAList(t *testing.T) {
+// Any number of rules for the same fixed addresses compile, because no request is compared with them in vain.
+func TestWhichExpressionsAreFixedAddresses(t *testing.T) {
 	for expr, want := range map[string]bool{
 		`^/old/?$`: true, `^/?old/?$`: true, `^/(en|de|fr)/old(\.html|/)?$`: true, `^/a$|^/b$`: true, `^/[Oo]ld$`: true, `^/v[1-9]$`: true,
-		`^/caf%c3%a9-%C3%A9%C3%A9/?$`: true,
-		`^/old/?`:                     false, `/old/?$`: false, `(?i)^/about/?$`: false, `^/old.html$`: false, `^/old/*$`: false, `^/[a-z]$`: false,
-		`^/café/?$`: false, `^/a%2[f]/?$`: false, `(?m)^/old/?$`: false,
+		`^/caf%c3%a9-%C3%A9%C3%A9/?$`: true, `(?i)^/about/?$`: true, `^/café/?$`: true,
+		`^/old/?`: false, `/old/?$`: false, `^/old.html$`: false, `^/old/*$`: false, `^/[a-z]$`: false,
+		`^/a%2[f]/?$`: false, `(?m)^/old/?$`: false,
 	} {
 		err := rewrite.Validate(rulesOf(lastList(100, func(string) rewrite.Action { return rewrite.RewritePath(expr, "/new") })...), nil)
 		if (err == nil) != want {

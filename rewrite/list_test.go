@@ -34,6 +34,11 @@ var listKinds = map[string]func(i string) rewrite.Action{
 	},
 	"query": func(i string) rewrite.Action { return rewrite.RewriteURL("/?view=post&p="+i, "/new/"+i) },
 	"host":  func(i string) rewrite.Action { return rewrite.RewriteURL("h"+i+".example/", "/new/"+i) },
+
+	"word":               formatted(`^/old/N/(\w+)\.html$`, "/new/N/$1"),
+	"any case":           formatted(`(?i)^/old/N/([a-z]+)\.html$`, "/new/N/$1"),
+	"fixed in any case":  formatted(`(?i)^/old/N/a\.html/?$`, "/new/N"),
+	"prefix in any case": formatted(`(?i)^/old/N/(.*?)$`, "/new/N/$1"),
 }
 
 func oldAddress(i int) rewrite.URL {
@@ -158,24 +163,27 @@ func TestListWork(t *testing.T) {
 	}
 }
 
+func liveHeap() int64 {
+	var m runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
+}
+
 func TestMemoryOfLists(t *testing.T) {
-	heap := func() int64 {
-		var m runtime.MemStats
-		runtime.GC()
-		runtime.ReadMemStats(&m)
-		return int64(m.HeapAlloc)
-	}
 	n := testsize.Of(t, 100_000/16, 100_000) // Go maps are then equally full
 	for name, action := range listKinds {
-		before := heap()
+		before := liveHeap()
 		p := program(lastList(n, action)...)
-		each := (heap() - before) / int64(n)
+		each := (liveHeap() - before) / int64(n)
 		most := int64(64 * mebibyte / 100_000)
 		switch name {
 		case "optional slash", "language", "in between":
 			most = 730 // each has a second path, or a stored result
 		case "capture":
 			most = 840 // each has two of both
+		case "word", "any case", "fixed in any case":
+			most = 2700 // each has a compiled expression
 		}
 		t.Logf("%s: %d bytes a rule", name, each)
 		if each > most {
@@ -207,12 +215,13 @@ func TestLimitsOfLists(t *testing.T) {
 	}{
 		{prefixes(250_000), ""},
 		{append(prefixes(250_000), rewrite.Last(rewrite.RewritePath("^/old/?$", "/new"))), ""},
-		{prefixes(250_001), "more than 250000 prefixes and templates"},
+		{prefixes(250_001), "more than 250000 prefixes, templates and expressions"},
 		{lastList(600, long), "or 33554432 bytes"},
 		{lastList(64, vague), ""},
 		{lastList(1000, manyShapes), ""},
 		{lastList(65, vague), "rule 64: RewritePathTemplate: more than 64 path templates"},
-		{numbered(65, listKinds["template"]), "make them consecutive Last rules"},
+		{numbered(65, listKinds["template"]), ""},
+		{numbered(65, vague), "make them consecutive Last rules"},
 		{slices.Repeat(append(lastList(8, listKinds["prefix"]), rewrite.TrimPathPrefix("/x")), 200), ""},
 		{append(numbered(64, defaults), numbered(64, deletes)...), ""},
 		{append(numbered(64, literal), numbered(64, vague)...), ""},

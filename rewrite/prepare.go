@@ -54,6 +54,12 @@ func (s *step) segments() int {
 // bySegment reports whether the prefixes of s match only whole segments.
 func (s *step) bySegment() bool { return s.op == OpTrimPathPrefix || s.op == OpReplacePathPrefix }
 
+// cutPrefix reports whether prefix number arg of s matches path, and how many bytes it takes.
+func (s *step) cutPrefix(path string, arg int) (n int, ok bool) {
+	n, ok = escape.CutPrefix(path, s.match[arg], s.fold)
+	return n, ok && (!s.bySegment() || pathForm{text: path[n:]}.onBoundary(s.slash == needsSlash))
+}
+
 // ruleError attributes err to the whole rule.
 func (s *step) ruleError(err error) *RuleError {
 	return &RuleError{Index: s.rule, Origin: s.origin, Op: s.action.op, Offset: -1, Err: err}
@@ -79,6 +85,11 @@ type preparer struct {
 	allowedHosts *hostname.AllowList
 	errs         RuleErrors
 	validateOnly bool // do not compile regular expressions
+
+	// Whether expressions such as ^/a/(.*?)$ must not become prefixes, and whether one has.
+	keepLazy, reducedLazy bool
+
+	engines [numHooks]struct{ count, bytes int } // see countEngine
 
 	// The rule that errors are attributed to. index is -1 for the options.
 	index  int

@@ -77,8 +77,9 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	//
 	//   - The walk (exec_prefix.go) is for hooks whose path rules only trim and add prefixes. It
 	//     moves an offset through the path, and leaves it to phase 4 to build the new one.
-	//   - A shortcut (exec_shortcut.go) is for a regular expression or a template. It rewrites an
-	//     ordinary URL by itself, and declines one that might have to be refused or repaired.
+	//   - A shortcut (exec_shortcut.go) is for a regular expression or a template, or for a list of
+	//     expressions (list_shortcut.go). It rewrites an ordinary URL by itself, and declines one that
+	//     might have to be refused or repaired.
 	//   - The machine (exec_machine.go) runs any instruction on any URL.
 	//
 	// The walk and the machine both stop at a final instruction and leave the new path in two
@@ -96,6 +97,15 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 			return p.applyWithLentScratch(h, u)
 		}
 		// The shortcuts. One that handles the request has also written its path and query.
+		if c := hook.listShortcut; c != nil {
+			result, status := c.apply(u, s)
+			if status == replaced || status == missed && c.onMiss == nil {
+				return result, nil
+			}
+			if status == missed {
+				in = c.onMiss
+			}
+		}
 		for c := hook.shortcut; c != nil; c = c.next {
 			changed, status := c.apply(u, s)
 			if status == declined {
@@ -214,14 +224,15 @@ func (u *URL) setAuthority(to *authority) (changed Changes) {
 type hookProgram struct {
 	program          *Program // the program that it belongs to
 	touches          Changes
-	needsMachine     bool      // the walk in Apply cannot run it
-	hasPatterns      bool      // it has an expression or a template, which need a Scratch
-	patternsUseQuery bool      // one of them reads or writes the query
-	maxLength        int       // the limit for a changed path or query
-	start            *inst     // the entry point into code
-	asterisk         *inst     // the entry point for the path "*", which skips path rules
-	authority        authority // the constant scheme and host, where no machine runs
-	shortcut         *shortcut // tried before the machine, if it is not nil
+	needsMachine     bool          // the walk in Apply cannot run it
+	hasPatterns      bool          // it has an expression or a template, which need a Scratch
+	patternsUseQuery bool          // one of them reads or writes the query
+	maxLength        int           // the limit for a changed path or query
+	start            *inst         // the entry point into code
+	asterisk         *inst         // the entry point for the path "*", which skips path rules
+	authority        authority     // the constant scheme and host, where no machine runs
+	shortcut         *shortcut     // tried before the machine, if it is not nil
+	listShortcut     *listShortcut // the same for a hook that begins with a list
 	code             []inst
 	lists            map[int]*ruleList   // by their first step
 	query            []queryStage        // at most one plain pass, unless needsMachine is set
@@ -233,25 +244,32 @@ type hookProgram struct {
 // rules run by Rule.Order and then in slice order. The arguments are not
 // retained, and a nil opts uses safe defaults.
 //
-// Consecutive [Last] rules with eight or more prefixes and templates form a list, which is
-// indexed by their literal segments, and by the literal host and query values of [RewriteURL].
-// A regular expression can be part of it if it is a case-sensitive prefix rewrite, or if it is
-// anchored at both ends and matches at most 16 literal paths, as ^/(en|de)/old/?$ does; any other
-// rule ends the list. A hook can have 128 lists, with 250,000 prefixes, templates and expressions
-// and 32 MiB of arguments in all, where each piece of a template counts 8 bytes more, and each path
-// of an expression counts too. A list keeps 330 to 750 bytes for an ordinary rule, and up to 170
-// more for each further path of an expression.
+// Consecutive [Last] rules with eight or more prefixes, templates and regular expressions form a
+// list; any other rule ends it. A list is indexed by the literal text of its paths, and by the literal
+// host and query values of [RewriteURL]. A hook can have 128 lists, with 250,000 prefixes, templates and
+// expressions and 32 MiB of arguments in all. The literal paths and beginnings of an expression count
+// as arguments too, and each of its instructions and each piece of a template as 8 bytes. A list keeps
+// 330 to 750 bytes for a prefix, a template or an expression for one path, up to 170 more for each
+// further path, and about 2,000 for an ordinary expression that has to be run.
 //
 // An argument is limited to 64 KiB, and a template of RewriteURL to 32 query parameters. Each
-// hook is limited to 8,192 instructions, 8 MiB of constants, 64 regular expressions and 64
-// templates, not counting those that are prefix rewrites. A hook can have 64 actions each of
+// hook is limited to 8,192 instructions and 8 MiB of constants. It can have 64 actions each of
 // DefaultQuery, DeleteQueryPrefix and LowerPath, and query actions can alternate with Last rules
 // 64 times.
 //
-// Of the templates in a list, only those count that one request may have to be compared with.
-// Templates that begin with the same text and have their parameters in the same places count as one
-// if their literal parts tell them apart, as with /shop/{id}/cart and /shop/{id}/orders. Those that
-// differ in nothing literal, such as /shop?a={v} and /shop?b={v}, count one each.
+// In each hook, one request may be compared with at most 64 templates, and with at most
+// Options.MaxRegexps regular expressions. Outside a list each of them counts, and in a list only
+// those that the index cannot tell apart:
+//
+//   - An expression is indexed by the literal text after its ^, in any letter case and up to 256
+//     bytes. With a few alternatives, as in ^/(en|de)/item/, it is indexed by each. ^/a/(\d+) and
+//     ^/b/(\d+) count as one, but ^/a/(\d+) and ^/a/b/(\d+) as two, and one without ^ always counts.
+//   - Templates that begin with the same text and have their parameters in the same places count as
+//     one if their literal parts tell them apart, as with /shop/{id}/cart and /shop/{id}/orders. Those
+//     that differ in nothing literal, such as /shop?a={v} and /shop?b={v}, count one each.
+//
+// A pattern that is a prefix rewrite never counts. Nor does one for up to 16 fixed paths, such as
+// (?i)^/old/?$, unless it is not a Last rule and uses the query.
 //
 // The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {
@@ -259,10 +277,29 @@ func Compile(rules []Rule, opts *Options) (*Program, error) {
 	return p.compile(rules)
 }
 
+// compile builds a program. Many prefixes that depend on each other can exceed the limits of fusion
+// where the lazy expressions that they were made of do not, so those get a second chance.
 func (p *preparer) compile(rules []Rule) (*Program, error) {
+	second := *p
+	second.errs, second.keepLazy = slices.Clone(p.errs), true
+	prog, err := p.build(rules)
+	if err == nil || !p.reducedLazy {
+		return prog, err
+	}
+	if unreduced, failure := second.build(rules); failure == nil {
+		return unreduced, nil
+	}
+	return nil, err
+}
+
+func (p *preparer) build(rules []Rule) (*Program, error) {
 	steps := make([]step, 0, len(rules))
 	for i := range rules {
 		steps = append(steps, p.prepare(i, &rules[i]))
+		if p.countEngine(&steps[i], rules[i].Hook) > maxListText {
+			p.errs = append(p.errs, steps[i].ruleError(errListsTooLong))
+			break
+		}
 	}
 	if err := p.errs.err(); err != nil {
 		return nil, err
@@ -288,7 +325,8 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 	}
 	for i := range prog.hooks {
 		hook := &prog.hooks[i]
-		if offender, err := hook.compile(); err != nil {
+		offender, err := hook.compile(p)
+		if err != nil {
 			p.errs = append(p.errs, offender.ruleError(err))
 		}
 	}
@@ -296,6 +334,21 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 		return nil, err
 	}
 	return prog, nil
+}
+
+// countEngine adds a Last expression to the size of its hook's lists, and returns that size. It lets
+// Compile refuse far too many expressions without parsing them all. As many as may stand outside
+// the lists are left out.
+func (p *preparer) countEngine(s *step, h Hook) int {
+	if !s.last || s.engine() == nil || !h.Valid() {
+		return 0
+	}
+	total := &p.engines[h.index()]
+	total.count++
+	if total.count > defaultMaxRegexps {
+		total.bytes += s.listedBytes()
+	}
+	return total.bytes
 }
 
 // MustCompile is like [Compile] but panics on error.

@@ -13,12 +13,19 @@ import (
 
 // A pathRegex is a regular expression that is matched against escaped paths.
 type pathRegex struct {
-	re        *automata.Regexp // nil if literals takes its place
-	literals  []regex.Literal  // the few paths that it matches, which a list can index
-	source    string           // the expression, changed to match escapes in either case
-	all       bool             // find every match, for ReplacePathRegex
-	nested    bool             // a group contains another, so captures can overlap
-	allowance int              // the budget, in searches × (bytes of the path + 1)
+	*engine                  // nil if literals takes its place
+	literals []regex.Literal // the few paths that it matches, which a list can index
+	source   string          // the expression, changed to match escapes in either case
+	all      bool            // find every match, for ReplacePathRegex
+	nested   bool            // a group contains another, so captures can overlap
+}
+
+// An engine is what it takes to run an expression that is not simply compared with a few paths.
+type engine struct {
+	re           *automata.Regexp // nil until the hook has passed its limits, and for Validate
+	openings     *regex.Openings
+	allowance    int // the budget, in searches × (bytes of the path + 1)
+	instructions int
 }
 
 // prepareRegex prepares RewritePath and ReplacePathRegex.
@@ -33,19 +40,42 @@ func (p *preparer) prepareRegex(s *step) {
 	if expr == nil || !ok || reduceToPrefix(s, expr, t) || reduceToLiteral(s, expr, t) {
 		return
 	}
+	if greedy := expr.WithGreedyEnd(); greedy != expr && !p.keepLazy && reduceToPrefix(s, greedy, t) {
+		p.reducedLazy = true
+		return
+	}
 	either, _ := expr.EitherCase() // an escape that never matches is for Lint to report
 	s.sub = &substitution{
-		regex:    &pathRegex{source: either.String(), all: all, nested: expr.HasNestedGroups(), allowance: allowance},
+		regex:    &pathRegex{source: either.String(), all: all, nested: expr.HasNestedGroups()},
 		template: t,
 	}
 	s.sub.back, s.sub.to = prefixPatterns(expr, t)
-	if s.sub.regex.reduceToLiterals(either) || p.validateOnly {
-		return
+	if !s.sub.regex.reduceToLiterals(either) {
+		s.sub.regex.engine = &engine{openings: either.Openings(false), allowance: allowance, instructions: expr.Instructions()}
 	}
-	var err error
-	if s.sub.regex.re, err = automata.Compile(s.sub.regex.source); err != nil {
-		p.failf("regex", "%s: %w", quote(expr.String()), err)
+}
+
+// engine returns the engine of s, or nil if s has no expression that needs one.
+func (s *step) engine() *engine {
+	if s.sub == nil || s.sub.regex == nil {
+		return nil
 	}
+	return s.sub.regex.engine
+}
+
+// compileExpressions compiles the expressions of steps. That takes most of the time and memory of
+// Compile, so it comes after the limits have been checked.
+func compileExpressions(steps []step) (offender *step, err error) {
+	for i := range steps {
+		s := &steps[i]
+		if e := s.engine(); e != nil {
+			e.re, err = automata.Compile(s.sub.regex.source)
+			if err != nil {
+				return s, err
+			}
+		}
+	}
+	return nil, nil
 }
 
 // maxLiterals is the most paths that an expression may match and still be indexed.
@@ -107,7 +137,10 @@ func (r *pathRegex) appendMatches(dst []int, path string, s *Scratch) ([]int, er
 		return r.appendLiteralMatch(dst, path), nil
 	}
 	if len(path) >= r.allowance {
-		return dst, ErrBudget
+		if r.openings.Find(path) != nil { // a miss would let a client skip the rule by padding the path
+			return dst, ErrBudget
+		}
+		return dst, nil
 	}
 	allowed, wanted := 1, 1
 	if r.all {

@@ -46,14 +46,32 @@ type Options struct {
 	// the limit is 2 MiB. Intermediate results of regular expressions may reach the
 	// larger of MaxLength and 2 MiB.
 	MaxLength int
+	// MaxRegexps limits the regular expressions of one hook that a single request may be compared
+	// with (see [Compile]). Each of them can use the whole of Regexp.Budget. If it is not positive,
+	// the limit is 64.
+	MaxRegexps int
 }
 
 // RegexpLimits bounds the cost of regular expressions, which is proportional to
 // instructions × input bytes. A field that is not positive uses its default.
+//
+// A path that exceeds the budget is refused with [ErrBudget], unless the expression certainly
+// does not match it: each alternative begins with ^ and with literal text that the path lacks.
 type RegexpLimits struct {
 	PatternBytes int // pattern length; default 512
 	Instructions int // size of the compiled pattern; default 200
 	Budget       int // instructions × (path length + 1) × searches; default 262,144
 }
 
-const defaultMaxLength = 2 << 20
+const (
+	defaultMaxLength  = 2 << 20
+	defaultMaxRegexps = 64
+)
+
+// maxRegexps returns MaxRegexps or its default.
+func (o *Options) maxRegexps() int {
+	if o.MaxRegexps <= 0 {
+		return defaultMaxRegexps
+	}
+	return o.MaxRegexps
+}

@@ -15,7 +15,7 @@ import "sync"
 // costs one allocation, as does each result of SetHostname, SetPort,
 // ReplaceHostSuffix or a template, however many components the template changes.
 // SetHostname followed by a SetPort other than 80 or 443 costs none. An indexed list of
-// rules costs one more for a path with an escape such as %c3 or %61, whether or not a rule
+// prefixes or templates costs one more for a path with an escape such as %c3 or %61, whether or not a rule
 // matches, because it looks up the normal spelling.
 //
 // Even with a Scratch, a regular expression allocates if package regexp has to take over,

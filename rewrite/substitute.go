@@ -34,6 +34,25 @@ func (sub *substitution) literals() []regex.Literal {
 	return sub.regex.literals
 }
 
+// longestPath returns the most bytes that a matching path can have, if the pattern is for a few
+// fixed paths. Otherwise it returns 0.
+func (sub *substitution) longestPath() (n int) {
+	switch {
+	case sub.from != nil && sub.from.groups == 0:
+		n = len(sub.from.parts[0].text)
+	case sub.from != nil:
+	case sub.regex.engine == nil:
+		for _, literal := range sub.literals() {
+			n = max(n, len(literal.Path))
+		}
+	case sub.regex.openings.AreFixed():
+		for _, opening := range sub.regex.openings.List {
+			n = max(n, len(opening.Text))
+		}
+	}
+	return n * len("%61") // a client may escape every byte
+}
+
 // usesQuery reports whether sub reads or writes the query.
 func (sub *substitution) usesQuery() bool {
 	return sub.template.hasQuery || sub.url != nil && sub.url.pairs != nil

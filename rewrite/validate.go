@@ -6,7 +6,7 @@ package rewrite
 func Validate(rules []Rule, opts *Options) error {
 	p := newPreparer(opts)
 	p.validateOnly = true
-	if mayBeTooLarge(rules) {
+	if len(rules) > p.opts.maxRegexps() || mayBeTooLarge(rules) {
 		_, err := p.compile(rules)
 		return err
 	}
@@ -20,7 +20,7 @@ func Validate(rules []Rule, opts *Options) error {
 // assumes the worst: that every parameter of a path action adds three branches,
 // that no two branches share code, and that every byte is escaped.
 func mayBeTooLarge(rules []Rule) bool {
-	if len(rules) > min(maxOfAKind, maxRegexps, maxTemplates, maxPasses) {
+	if len(rules) > min(maxOfAKind, maxTemplates, maxPasses) {
 		return true
 	}
 	var branches, length, text int64 = 1, 1, 1

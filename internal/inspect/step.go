@@ -27,6 +27,9 @@ type Substitution struct {
 	// at least the paths that Expr matches. Only a path template has the mark AnySegment, once for
 	// each of its first groups.
 	Outlines []string
+	// Caseless has outlines in lower case, which stand for their paths in any letter case. It is set
+	// where they can say more than Outlines: for a regular expression, and a prefix that ignores case.
+	Caseless []string
 	// BySlashes is set if, apart from the text of its outlines, Expr only tells slashes from other bytes.
 	BySlashes bool
 }

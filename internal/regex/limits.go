@@ -39,8 +39,8 @@ func (l Limits) OrDefaults() Limits {
 // fold is set. A syntax error wraps a *syntax.Error.
 func (l Limits) Parse(text string, fold bool) (*Expr, error) {
 	if most := l.OrDefaults().PatternBytes; len(text) > most {
-		return nil, cause.Unsupportedf("%s is %d bytes long: at most %d; write a shorter expression%s",
-			quote(text), len(text), most, setBy("PatternBytes", most != defaults.PatternBytes))
+		return nil, cause.Unsupportedf("%s is %d bytes long: at most %d; write a shorter expression, or raise Options.Regexp.PatternBytes",
+			quote(text), len(text), most)
 	}
 	flags := syntax.Perl
 	if fold {
@@ -60,22 +60,18 @@ func (l Limits) Parse(text string, fold bool) (*Expr, error) {
 // for e with so many anchors around it, or an error if e is too complex.
 func (l Limits) Allowance(e *Expr, anchors int) (int, error) {
 	l = l.OrDefaults()
-	n, _ := instructions(e.tree.Simplify())
-	n += anchors + 2 // every program has one instruction to fail and one to match
+	n := e.Instructions() + anchors
 	if n > l.Instructions {
 		return 0, cause.Unsupportedf("%s compiles to %d instructions: at most %d, because each costs time for every byte; "+
-			"write a simpler expression or smaller repeats%s", quote(e.text), n, l.Instructions, setBy("Instructions", l.Instructions != defaults.Instructions))
+			"write a simpler expression or smaller repeats, or raise Options.Regexp.Instructions", quote(e.text), n, l.Instructions)
 	}
 	return l.Budget / n, nil
 }
 
-// setBy names the option behind a limit that the program has changed. Whoever meets
-// a default is more likely the author of a manifest, who has no such option.
-func setBy(field string, changed bool) string {
-	if !changed {
-		return ""
-	}
-	return " (Options.Regexp." + field + ")"
+// Instructions returns the size of the program that package regexp compiles e to.
+func (e *Expr) Instructions() int {
+	n, _ := instructions(e.tree.Simplify())
+	return n + 2 // every program has one instruction to fail and one to match
 }
 
 // instructions counts what syntax.Compile would make of a simplified node, and

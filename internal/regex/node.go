@@ -38,7 +38,19 @@ func isAssertion(re *syntax.Regexp) bool {
 }
 
 func isGreedy(re *syntax.Regexp, op syntax.Op) bool {
-	return re.Op == op && re.Flags&syntax.NonGreedy == 0
+	return re.Op == op && !isLazy(re)
+}
+
+func isLazy(re *syntax.Regexp) bool { return re.Flags&syntax.NonGreedy != 0 }
+
+// greedyCopy returns a copy of re without lazy repeats.
+func greedyCopy(re *syntax.Regexp) *syntax.Regexp {
+	greedy := *re
+	greedy.Flags, greedy.Sub = re.Flags&^syntax.NonGreedy, nil
+	for _, sub := range re.Sub {
+		greedy.Sub = append(greedy.Sub, greedyCopy(sub))
+	}
+	return &greedy
 }
 
 func isSlash(re *syntax.Regexp) bool {

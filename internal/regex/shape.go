@@ -38,6 +38,23 @@ const (
 // Shape returns the shape of e, if it has one.
 func (e *Expr) Shape() (Shape, bool) { return e.shape((*Shape).setTail) }
 
+// WithGreedyEnd returns e with a greedy tail in place of a lazy one before the final $, as in
+// ^/a/(.*?)$ or ^/a(/.*?)??$. Both have to take the whole rest of the path, so they capture the same.
+func (e *Expr) WithGreedyEnd() *Expr {
+	last := len(e.parts) - 2
+	if last < 0 || !e.EndAnchored() || find(e.parts[last], isLazy) == nil {
+		return e
+	}
+	tail := greedyCopy(e.parts[last])
+	if !isAny(tail) && !isSubpath(tail) && !isSlashAndAny(tail) {
+		return e
+	}
+	greedy := *e
+	greedy.parts = slices.Clone(e.parts)
+	greedy.parts[last] = tail
+	return &greedy
+}
+
 // BeforeSubpath is like Shape for text that is followed by (/.*). The Tail is NoTail, and
 // Rest captures the slash too.
 func (e *Expr) BeforeSubpath() (Shape, bool) {
@@ -125,7 +142,7 @@ func (e *Expr) spelling(prefix string) string {
 			return text
 		}
 	}
-	return strings.ToLower(prefix)
+	return Folded(prefix)
 }
 
 // Rest returns the number of the group (.*) that e ends with, or 0, and whether

@@ -102,9 +102,9 @@ func (m merger) markLater() bool {
 		for i := range hook {
 			s := &hook[i]
 			if s.isChanged() {
-				paths.add(outlinesOf(s.Step))
+				paths.add(caselessOutlinesOf(s.Step))
 			}
-			if !paths.overlaps(outlinesOf(s.Step)) {
+			if !paths.overlaps(caselessOutlinesOf(s.Step)) {
 				continue
 			}
 			s.needed = true
@@ -135,7 +135,7 @@ func (m merger) markEarlier() bool {
 			}
 			if s.isChanged() || ahead.overlaps(resultsOf(s.Step)) {
 				s.needed = true
-				paths.add(outlinesOf(s.Step))
+				paths.add(caselessOutlinesOf(s.Step))
 			}
 			if len(paths) > maxStepByStep {
 				return false
@@ -169,7 +169,7 @@ func (m merger) firstChange() string {
 		if hook[i].Paths == nil {
 			break
 		}
-		return "; the first change is to a rule for " + fillOutline(hook[i].Paths[0].Outlines[0], "*", "*")
+		return "; the first change is to a rule for " + fillOutline(exampleOutline(hook[i].Paths[0]), "*", "*")
 	}
 	return ""
 }

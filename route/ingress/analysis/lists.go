@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/readdress/readdress/internal/inspect"
 )
@@ -202,7 +203,7 @@ func (c *listComparison) followIntoList(d doubt, before, list, after versions) d
 		var results footprint
 		for _, s := range slices.Concat(slices.Concat(c.earlier[side]...), before[side]) {
 			for _, sub := range s.Paths {
-				results.outlines = append(results.outlines, outlineOfResult(sub))
+				results.outlines = append(results.outlines, strings.ToLower(outlineOfResult(sub)))
 			}
 		}
 		c.budget.Spend(len(list[side]) * len(results.outlines))
@@ -211,8 +212,9 @@ func (c *listComparison) followIntoList(d doubt, before, list, after versions) d
 		}
 		var rules []*listRule
 		for i := range list[side] {
-			if s := &list[side][i]; results.overlaps(&footprint{outlines: outlinesOf(s)}) {
-				rules = append(rules, &listRule{step: s, footprint: footprint{outlines: outlinesOf(s)}, places: [2]int{i, i}})
+			s := &list[side][i]
+			if f := (footprint{outlines: caselessOutlinesOf(s)}); results.overlaps(&f) {
+				rules = append(rules, &listRule{step: s, footprint: f, places: [2]int{i, i}})
 			}
 		}
 		taking[side], isComplete = stepsOf(mostGeneral(rules), side), isComplete && len(rules) <= maxRivals

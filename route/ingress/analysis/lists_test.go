@@ -28,6 +28,10 @@ var listKinds = map[string]func(i int, to string) rewrite.Action{
 	},
 	"prefixes":    func(i int, to string) rewrite.Action { return rewrite.ReplacePathPrefix(fmt.Sprintf("/old/%d", i), to) },
 	"expressions": func(i int, to string) rewrite.Action { return rewrite.RewritePath(fmt.Sprintf("^/old/%d/?$", i), to) },
+	"mixed expressions": func(i int, to string) rewrite.Action {
+		forms := []string{`(?i)^/shop-%d/([a-z]+)\.aspx$`, `^/item-%d/(\d+)$`, `(?i)^/caf%%C3%%A9-%d/?$`, `(?i)^/old-%d/(.*?)$`}
+		return rewrite.RewritePath(fmt.Sprintf(forms[i%4], i), to+[]string{"/$1", "/$1", "", "/$1"}[i%4])
+	},
 	"languages beside pages": func(i int, to string) rewrite.Action {
 		return rewrite.RewriteURL(fmt.Sprintf([]string{"/{lang}/old/%d", "/page-%d"}[i%2], i), to)
 	},
@@ -91,6 +95,15 @@ func TestOneChangeInALongListIsDecided(t *testing.T) {
 	}
 }
 
+func TestRulesThatDifferInCaseAreRivals(t *testing.T) {
+	anyCase := rewrite.Rule{Action: rewrite.Last(rewrite.RewritePath(`(?i)^/about/(\d+)$`, "/any/$1"))}
+	for _, other := range []rewrite.Rule{lastURL("/ABOUT/1", "/one"), {Action: rewrite.Last(rewrite.ReplacePathPrefix("/About", "/one"))}} {
+		list := listOf(400, listKinds["mixed expressions"])
+		report := compareRules(slices.Concat(list, []rewrite.Rule{anyCase, other}), slices.Concat(list, []rewrite.Rule{other, anyCase}))
+		assert.Equal(t, analysis.Refuted, report.Verdict, "%v", other)
+	}
+}
+
 func TestGapNamesTheChangedRule(t *testing.T) {
 	list := listOf(400, listKinds["queries"])
 	moved := slices.Clone(list)
@@ -142,7 +155,7 @@ func nested(n int) []entry {
 
 func TestListsTakeLinearWork(t *testing.T) {
 	c := cost.NewCounter(t)
-	for _, name := range []string{"whole hosts", "queries", "languages beside pages"} {
+	for _, name := range []string{"whole hosts", "queries", "languages beside pages", "mixed expressions"} {
 		c.Linear(name, 310, func(n int) func() {
 			list := listOf(n, listKinds[name])
 			a, b := rewrite.MustCompile(list, nil), rewrite.MustCompile(reversed(list), nil)

@@ -26,6 +26,33 @@ func outlinesOf(s *inspect.Step) (outlines []string) {
 	return outlines
 }
 
+// caselessOutlinesOf is like outlinesOf, but the outlines are in lower case and stand for their
+// paths in any letter case. They can be compared only with others in lower case.
+func caselessOutlinesOf(s *inspect.Step) (outlines []string) {
+	if s.Paths == nil {
+		return []string{inspect.AnyRest}
+	}
+	for _, sub := range s.Paths {
+		outlines = append(outlines, sub.Caseless...)
+		if sub.Caseless != nil {
+			continue
+		}
+		for _, outline := range sub.Outlines {
+			outlines = append(outlines, strings.ToLower(outline))
+		}
+	}
+	return outlines
+}
+
+// exampleOutline returns an outline of some paths that a substitution matches, with as much
+// literal text as is known.
+func exampleOutline(sub inspect.Substitution) string {
+	if sub.Caseless != nil && strings.TrimPrefix(sub.Outlines[0], "/") == inspect.AnyRest {
+		return sub.Caseless[0]
+	}
+	return sub.Outlines[0]
+}
+
 func hasMarks(outline string) bool {
 	return strings.ContainsAny(outline, inspect.AnySegment+inspect.AnyRest)
 }

@@ -300,6 +300,7 @@ func TestPlantedFaultsInURLsAreNoticed(t *testing.T) {
 		"the analysis believes that no rules overlap": {longLists, func(s *inspect.Step) {
 			for i := range s.Paths {
 				s.Paths[i].Outlines = []string{fmt.Sprintf("/%x", fmt.Sprint(s.Paths[i].Expr, s.URL))}
+				s.Paths[i].Caseless = nil
 			}
 		}},
 	} {

@@ -50,7 +50,7 @@ func newListRules(list versions) (rules []*listRule) {
 			r := byText[text]
 			if r == nil || !reflect.DeepEqual(r.step, &steps[i]) {
 				r = &listRule{step: &steps[i], places: [2]int{missing, missing}}
-				r.footprint = footprint{len(rules), outlinesOf(r.step), literalsOf(r.step)}
+				r.footprint = footprint{len(rules), caselessOutlinesOf(r.step), literalsOf(r.step)}
 				byText[text], rules = r, append(rules, r)
 			}
 			r.places[side] = min(r.places[side], i)

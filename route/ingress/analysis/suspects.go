@@ -122,7 +122,7 @@ func samples(r Request, s *inspect.Step) (list []Request) {
 			}
 			r = r.withParam(pair.Name, pair.Value)
 		}
-		return []Request{r.withPath(fillOutline(s.Paths[0].Outlines[0], "y", "z"))}
+		return []Request{r.withPath(fillOutline(exampleOutline(s.Paths[0]), "y", "z"))}
 	}
 	return list
 }
