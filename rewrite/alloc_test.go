@@ -52,6 +52,8 @@ var allocCases = []allocCase{
 	{rewrite.RewritePath(unrecognised, unrecognisedTemplate), usual, 1, rewrite.PathChanged},
 	{rewrite.RewritePath(unrecognised, unrecognisedTemplate), withPath("/orders"), 0, 0},
 	{rewrite.ReplacePathRegex(`[0-9]+`, "n"), usual, 1, rewrite.PathChanged},
+	{rewrite.ReplacePathRegex(`[0-9]+`, "n?id=$0"), usual, 1, rewrite.PathChanged | rewrite.QueryChanged},
+	{rewrite.ReplacePathRegex(`s/`, "/?in=$0"), withPath("/as/bs/cs/"), 1, rewrite.PathChanged | rewrite.QueryChanged},
 	{rewrite.RewritePathTemplate("/api/{v}/users/{id}/{rest...}", "/u/{id}/{v}/{rest}"), usual, 1, rewrite.PathChanged},
 	{rewrite.RewritePathTemplate("/api/{rest...}", "/{rest}"), usual, 0, rewrite.PathChanged},
 	{rewrite.RewritePathTemplate("/api/{v}", "/{v}"), usual, 0, 0},

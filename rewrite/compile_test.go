@@ -93,9 +93,11 @@ var compileFaults = []struct {
 	{rewrite.RewritePath(strings.Repeat("(", 250)+strings.Repeat(")", 250), "/"), "regex", "at most 200"},
 	{rewrite.RewritePath("["+strings.Repeat("a", 511)+"]", "/"), "regex", "at most 512"},
 	{rewrite.RewritePath("a", "/$"), "template", "write $$"},
-	{rewrite.RewritePath("a", "/$x"), "template", "$1 to $9"},
-	{rewrite.RewritePath("(a)", "/$0"), "template", "write $1"},
-	{rewrite.RewritePath("(a)", "/${0}"), "template", "write $1"},
+	{rewrite.RewritePath("a", "/$-"), "template", "$0 to $9"},
+	{rewrite.RewritePath("(a)", "/$0x"), "template", "write ${0} for the whole match"},
+	{rewrite.RewritePath("(a)", "/$id"), "template", "names no group"},
+	{rewrite.RewritePath("(?P<id>a)", "/$id_x"), "template", "write ${id}_x"},
+	{rewrite.RewritePath("(a)", "/${00}"), "template", "names no group"},
 	{rewrite.RewritePath("(a)", "/$5"), "template", "capture 5"},
 	{rewrite.RewritePath("(a)", "/${10}"), "template", "capture 10"},
 	{rewrite.RewritePath("(?P<name>a)", "/${other}"), "template", "write ${1}"},
@@ -138,8 +140,7 @@ var compileFaults = []struct {
 	{rewrite.RewriteURL("/{a}", "/?k{a}=1"), "to", "no fixed name"},
 	{rewrite.RewriteURL("/{a}", "/../{a}"), "to", "dot-segment"},
 	{rewrite.ReplacePathRegex("[", "/"), "regex", "missing closing ]"},
-	{rewrite.ReplacePathRegex("a", "/?b"), "template", "at offset 1: write %3F"},
-	{rewrite.ReplacePathRegex("a", "?%"), "template", "at offset 0: write %3F"},
+	{rewrite.ReplacePathRegex("a", "?%"), "template", "at offset 1: write %25"},
 
 	{rewrite.AddQuery("", "1"), "name", "name of a query parameter"},
 	{rewrite.AddQuery("a", "\xff"), "value", "UTF-8"},
@@ -403,8 +404,9 @@ func TestTouches(t *testing.T) {
 		rewrite.OpRewriteURL: host | path | query, rewrite.OpLowerPath: path, rewrite.OpDeleteQueryPrefix: query, rewrite.OpDefaultQuery: query,
 	}
 	for _, c := range allocCases {
-		if got := program(c.action).Touches(rewrite.AfterLocation); got != touches[c.action.Op()] {
-			t.Errorf("%v touches %v, want %v", c.action, got, touches[c.action.Op()])
+		want := touches[c.action.Op()] | c.changed&query // a template can have a query part
+		if got := program(c.action).Touches(rewrite.AfterLocation); got != want {
+			t.Errorf("%v touches %v, want %v", c.action, got, want)
 		}
 	}
 	p := rewrite.MustCompile([]rewrite.Rule{

@@ -139,18 +139,26 @@ func RewriteURL(from, to string) Action { return newAction(OpRewriteURL, from, t
 // RewritePath replaces the whole path with template if regex matches anywhere
 // in it. The expression has the syntax of package regexp and sees the escaped
 // path with only unreserved characters decoded. As in a prefix, a literal escape
-// such as %2F matches in either case, but a class must list both. In the template, $1 to $9 and
-// ${n} insert the captured bytes as the client wrote them, ${name} does so for
-// the group (?P<name>...), and $$ is a dollar sign. A leading slash is added to
+// such as %2F matches in either case, but a class must list both. A leading slash is added to
 // the result if needed.
+//
+// The template is that of [regexp.Regexp.Expand]. $1 to $9 and ${n} insert a capture as the
+// client wrote it, $0 the whole match, and $name or ${name} the group (?P<name>...). $$ is a
+// dollar sign. Unlike there, a number without braces has one digit, so $1x is ${1}x and $10
+// is ${1}0. A group that does not exist is an error, and so is a lone $.
 //
 // Text after a "?" in the template is prepended to the query, with captures
 // decoded once and escaped as query values. If the template ends in "?", the
 // request's query is dropped.
 func RewritePath(regex, template string) Action { return newAction(OpRewritePath, regex, template) }
 
-// ReplacePathRegex replaces every match of regex in the path with template. The
-// syntax is that of [RewritePath], without a query part.
+// ReplacePathRegex replaces every match of regex in the path with template, as
+// [regexp.Regexp.ReplaceAllString] does. The syntax is that of [RewritePath].
+//
+// Only the text before a "?" in the template replaces a match, and it may be empty. What precedes
+// and follows the match stays in the path. Each match adds the text after the "?" to the query, in
+// order and before the request's own pairs. So `/tag-([a-z]+)` and "?tag=$1" turn
+// /tag-a/posts/tag-b?p=1 into /posts?tag=a&tag=b&p=1.
 //
 // To an expression, the hexadecimal digits of an escape are ordinary text, in the case that the
 // client chose. Replacing "a" with "b" therefore changes %c3%a9 but not %C3%A9. Set
@@ -198,6 +206,7 @@ func SetScheme(scheme string) Action { return newAction(OpSetScheme, scheme) }
 // run, not even those for the host or query; other hooks are not affected. In a
 // list of such rules the first match wins. Long lists of prefixes, templates and regular
 // expressions are indexed, so their length hardly matters; [Compile] gives the limits.
+// [Program.ApplyIndex] reports which rule has matched.
 //
 // A match counts even if it changes nothing. Actions without a condition, such
 // as [SetPath], always match. Last of a query action does not compile.

@@ -26,6 +26,10 @@ type machine struct {
 	trail     *trail     // for Result.via
 	entry     entryPoint // for Result.entry
 
+	// For ApplyIndex: whether the Last rule that has matched is needed, and which it is.
+	wantsRule bool
+	endedBy   lastRule
+
 	// For retrace: whether rebase was called, and its step.
 	rebased  bool
 	listStep int32
@@ -34,8 +38,9 @@ type machine struct {
 // run runs the hook on u from instruction in on. It does not change u.
 func (m *machine) run(in *inst, u *URL) error {
 	hook := m.hook
+	m.endedBy = hook.endedAtStart
 	if u.Path == "*" {
-		in, m.asterisk = hook.asterisk, true
+		in, m.asterisk, m.endedBy = hook.asterisk, true, hook.endedAtAsterisk
 	} else if hook.touches&PathChanged != 0 && (u.Path == "" || u.Path[0] != '/') {
 		return ErrPath
 	}
@@ -50,6 +55,7 @@ func (m *machine) run(in *inst, u *URL) error {
 		if err != nil {
 			return err
 		}
+		m.endedBy = max(m.endedBy, in.endedBy[outcome]) // only one rule can end the hook
 		in = &hook.code[in.next[outcome]]
 	}
 	m.final = in

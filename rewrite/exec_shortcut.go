@@ -231,7 +231,7 @@ func (c *shortcut) expand(path, query string, matches []int, s *Scratch) (newPat
 	if len(matches) > c.offsets {
 		n := len(matches) / c.offsets
 		size += (n - 1) * c.literalLen
-		if n == c.searches || size > c.maxOutput {
+		if n == c.searches || size > c.maxOutput || t.hasQuery {
 			return "", ""
 		}
 	} else if t.hasQuery {

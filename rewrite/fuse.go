@@ -67,7 +67,7 @@ type fuser struct {
 	hook  *hookProgram
 	steps []step
 
-	memo      map[position]int32
+	memo      map[position]edge
 	codeLimit int // for len(hook.code); each entry point may add maxCode
 	textBytes int // the size of all constants so far
 	overflow  int // the step at which a bound was exceeded; otherwise -1
@@ -79,7 +79,21 @@ type position struct {
 	step       int // the next step
 	arg        int // the next of its prefixes to try
 	form       pathForm
-	skipStages int32 // how many groups of query actions a Last rule has cut off
+	skipStages int32    // how many groups of query actions a Last rule has cut off
+	endedBy    lastRule // the rule that has led to the end of the chain
+}
+
+// A lastRule names the Last rule that has ended a hook. It is one more than the rule's index, so that
+// the zero value is no rule.
+type lastRule int32
+
+func (s *step) asLastRule() lastRule { return lastRule(s.rule + 1) }
+
+// An edge leads to an instruction. It, and not the final instruction, says which Last rule has matched
+// on the way, because many rules can share one final instruction.
+type edge struct {
+	pc      int32
+	endedBy lastRule
 }
 
 // emit appends an instruction for a step and returns its index.
@@ -98,31 +112,34 @@ func (f *fuser) overflowAt(step int) {
 	}
 }
 
-// compileFrom compiles the chain from p on and returns the index of its first
+// compileFrom compiles the chain from p on and returns the edge to its first
 // instruction. It loops over steps that need no code, because recursion over
 // them would be unbounded.
-func (f *fuser) compileFrom(p position) int32 {
+func (f *fuser) compileFrom(p position) edge {
 	passed := make([]position, 0, 4) // the steps between them need no code, so they share it
 	for {
-		pc, known := f.memo[p]
-		if !known {
+		to, known := f.memo[p]
+		if p.endedBy != 0 {
+			to.endedBy, p.endedBy = p.endedBy, 0
+			to.pc = f.compileFrom(p).pc
+		} else if !known {
 			f.textBytes += len(p.form.text)
 			if f.textBytes > maxText {
 				f.overflowAt(p.step)
 			}
 			if f.overflow >= 0 {
-				return 0
+				return edge{}
 			}
 			passed = append(passed, p)
-			pc, p = f.compileStep(p)
-			if pc == noCode {
+			to.pc, p = f.compileStep(p)
+			if to.pc == noCode {
 				continue
 			}
 		}
 		for _, p := range passed {
-			f.memo[p] = pc
+			f.memo[p] = to
 		}
-		return pc
+		return to
 	}
 }
 
@@ -171,7 +188,8 @@ func (f *fuser) matched(p position, form pathForm) position {
 	if !f.steps[p.step].last {
 		return position{step: p.step + 1, form: form}
 	}
-	return position{step: len(f.steps), form: form, skipStages: int32(len(f.hook.query) - f.stagesBefore(p.step))}
+	skipStages := int32(len(f.hook.query) - f.stagesBefore(p.step))
+	return position{step: len(f.steps), form: form, skipStages: skipStages, endedBy: f.steps[p.step].asLastRule()}
 }
 
 // stagesBefore returns the number of query stages that come before a step.
@@ -197,7 +215,7 @@ func (f *fuser) branch(in inst, step int, to [numOutcomes]position) int32 {
 		if f.overflow >= 0 {
 			return 0
 		}
-		f.hook.code[pc].next[i] = at
+		f.hook.code[pc].next[i], f.hook.code[pc].endedBy[i] = at.pc, at.endedBy
 	}
 	return pc
 }

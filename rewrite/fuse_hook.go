@@ -88,7 +88,8 @@ func (hook *hookProgram) buildCode() (offender *step, err error) {
 	if at >= 0 {
 		return &forAsterisk[at], errTooComplex
 	}
-	hook.start, hook.asterisk = &hook.code[first], &hook.code[asterisk]
+	hook.start, hook.asterisk = &hook.code[first.pc], &hook.code[asterisk.pc]
+	hook.endedAtStart, hook.endedAtAsterisk = first.endedBy, asterisk.endedBy
 	return nil, nil
 }
 
@@ -177,10 +178,10 @@ func (hook *hookProgram) hoistAuthority(steps []step) bool {
 	return true
 }
 
-// fuse compiles steps and returns the index of their first instruction. over is
+// fuse compiles steps and returns the edge to their first instruction. over is
 // the index of the step that exceeded a limit, or -1.
-func (hook *hookProgram) fuse(steps []step) (pc int32, over int) {
-	f := fuser{hook: hook, steps: steps, memo: map[position]int32{}, codeLimit: len(hook.code) + maxCode, overflow: -1}
+func (hook *hookProgram) fuse(steps []step) (first edge, over int) {
+	f := fuser{hook: hook, steps: steps, memo: map[position]edge{}, codeLimit: len(hook.code) + maxCode, overflow: -1}
 	return f.compileFrom(position{form: pathForm{rest: slashRest}}), f.overflow
 }
 

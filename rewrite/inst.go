@@ -80,6 +80,9 @@ type inst struct {
 	sub       *substitution   // codeSubstitute
 	list      *ruleList       // codeList
 	pattern   patternOperands // the instructions that can build a new base
+
+	// For each outcome, the Last rule that then ends the hook. A list finds out its own rule as it runs.
+	endedBy [numOutcomes]lastRule
 }
 
 // patternOperands say what surrounds a pattern at one place in the code.

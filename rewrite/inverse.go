@@ -203,6 +203,8 @@ func (v Inverse) Prefix() string {
 //     replaced with the original one. The fragment is kept, and so is the query
 //     unless [RewriteURL] has moved its values. See [NewInverse] for templates, and
 //     for a mapped URL that the rules would lead elsewhere.
+//   - The prefix consists of whole segments. After AddPathPrefix("/site"),
+//     "/site;jsessionid=1" is unchanged, because no URL of a client leads there.
 //   - Relative references, "?query", "#fragment", "" and URLs of other schemes
 //     are unchanged.
 //

@@ -79,12 +79,31 @@ type tracer struct {
 
 // spliceTo records that replacing the first cut bytes of t.path gave path.
 func (t *tracer) spliceTo(path string, cut int) bool {
+	cut -= t.dropExtraSlashes(cut)
 	removed, inserted, ok := splicedPrefixes(t.path, path, cut)
 	if removed != "" || inserted != "" {
 		t.changes = append(t.changes, pathChange{removed: removed, inserted: inserted, before: t.path, after: path})
 	}
 	t.path = path
 	return ok
+}
+
+// dropExtraSlashes reduces the leading slashes that the last template has written to one, if the
+// next cut bytes include them, and returns how many it has dropped. They come from an empty
+// remainder in this request, so they are no prefix that other paths have lost too.
+func (t *tracer) dropExtraSlashes(cut int) int {
+	extra := len(t.path) - len(strings.TrimLeft(t.path, "/")) - 1
+	if extra <= 0 || extra > cut || len(t.changes) == 0 || doubleSlash(t.client.Path) {
+		return 0
+	}
+	t.path = t.path[extra:]
+	last := &t.changes[len(t.changes)-1]
+	if last.url != nil {
+		last.url.after.path = t.path
+	} else {
+		last.after = t.path
+	}
+	return extra
 }
 
 // follow runs one leg and records the changes up to its last matching template.
@@ -319,9 +338,30 @@ func (v *templateInverse) strict() *templateInverse {
 // appendMatch, it allows parameters to repeat and to share a segment with other
 // text. It never backtracks.
 func (p *pathPattern) solve(path string) []int {
-	match := slices.Repeat([]int{-1}, 2*(int(p.groups)+1))
+	match := p.solveFrom(0, path, p.unknownMatch())
+	if match != nil || !p.beginsWithRest() {
+		return match
+	}
+	// An empty remainder leaves two slashes at the beginning, which Apply reduces to one.
+	match = p.unknownMatch()
+	match[2*p.rest], match[2*p.rest+1] = 0, 0
+	return p.solveFrom(2, path, match)
+}
+
+func (p *pathPattern) unknownMatch() []int { return slices.Repeat([]int{-1}, 2*(int(p.groups)+1)) }
+
+// beginsWithRest reports whether the remainder is all of the first segment, as in /{rest}/index.html.
+func (p *pathPattern) beginsWithRest() bool {
+	isFirst := len(p.parts) > 2 && p.parts[0].text == "/" && p.rest > 0 && p.parts[1].group == int(p.rest)
+	return isFirst && strings.HasPrefix(p.parts[2].text, "/")
+}
+
+// solveFrom is solve for the parts from first on. It completes match, which has -1 for the parameters
+// that are not known yet.
+func (p *pathPattern) solveFrom(first int, path string, match []int) []int {
 	at := 0
-	for i, part := range p.parts {
+	for i := first; i < len(p.parts); i++ {
+		part := p.parts[i]
 		if part.group == 0 || match[2*part.group] >= 0 {
 			n, ok := escape.CutPrefix(path[at:], canonical(part.value(path, match)), false)
 			if !ok {

@@ -91,6 +91,42 @@ func TestInverseOfAChainOfTemplates(t *testing.T) {
 	}
 }
 
+// What a Location is mapped to does not depend on whether the request's remainder was empty, although
+// an empty one at the beginning of the new path leaves a slash that Apply drops.
+func TestInverseAfterAnEmptyRemainder(t *testing.T) {
+	remainders := []string{"", "en", "en/a"}
+	for _, from := range []string{"/", "/docs/"} {
+		for _, to := range []string{"/{rest}/index.html", "/{rest}/index.html?v=1", "/site/{rest}/index.html", "/{rest}.html"} {
+			for _, action := range actions(rewrite.RewritePathTemplate(from+"{rest...}", to), rewrite.RewriteURL(from+"{rest...}", to)) {
+				for _, later := range [][]rewrite.Action{nil, {rewrite.AddPathPrefix("/v1")}} {
+					for _, asked := range remainders {
+						_, v := inverseAfter(from+asked, "/base", actions(action), later)
+						for _, goal := range remainders {
+							location, _ := inverseAfter(from+goal, "/base", actions(action), later)
+							if _, query, ok := strings.Cut(to, "?"); ok && action.Op() == rewrite.OpRewriteURL {
+								location += "?" + query // this action is mapped back with its query
+							}
+							if got, _ := v.Location(location); got != from+goal {
+								t.Errorf("%v and %v after %s: %s became %s, want %s", action, later, from+asked, location, got, from+goal)
+							}
+						}
+					}
+				}
+			}
+		}
+	}
+}
+
+// No URL of a client arrives at this path, because the rule writes a slash after its prefix.
+func TestPrefixWithAPathParameterIsNotMapped(t *testing.T) {
+	_, v := inverseAfter("/a", "", actions(rewrite.AddPathPrefix("/site")))
+	for location, want := range map[string]string{"/site;jsessionid=1": "/site;jsessionid=1", "/site/;jsessionid=1": "/;jsessionid=1"} {
+		if got, _ := v.Location(location); got != want {
+			t.Errorf("%s became %s, want %s", location, got, want)
+		}
+	}
+}
+
 // The upstream's own path maps back to the client's.
 func TestInverseOfRandomTemplates(t *testing.T) {
 	r := rand.New(rand.NewPCG(6, 6))

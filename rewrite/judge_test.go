@@ -25,6 +25,9 @@ func judge(t testing.TB, p *rewrite.Program, h rewrite.Hook, in rewrite.URL) (re
 	if err := explained(p, h, in, out, result, err); err != nil {
 		t.Errorf("%v\n%v", err, p)
 	}
+	if err := indexed(p, h, in, out, result, err); err != nil {
+		t.Errorf("%v\n%v", err, p)
+	}
 	reused := new(rewrite.Scratch)
 	for _, s := range []*rewrite.Scratch{new(rewrite.Scratch), reused, reused} {
 		reused.Reuse()
@@ -60,6 +63,24 @@ func explained(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL, result r
 	}
 	if at != out || refusal != err {
 		return fmt.Errorf("of %#v\nApply made   %#v, %v\nthe steps to %#v, %v", in, out, err, at, refusal)
+	}
+	return nil
+}
+
+// indexed reports where ApplyIndex disagrees with Apply, or names another rule than Explain does.
+func indexed(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL, result rewrite.Result, err error) error {
+	want := -1
+	steps, _, _ := p.Explain(h, in)
+	for _, step := range steps {
+		matched := step.Code == rewrite.StepChanged || step.Code == rewrite.StepUnchanged
+		if matched && step.Action.Op() == rewrite.OpLast && err == nil {
+			want = step.Rule
+		}
+	}
+	again := in
+	result2, index, err2 := p.ApplyIndex(h, &again, nil)
+	if again != out || result2 != result || err2 != err || index != want {
+		return fmt.Errorf("ApplyIndex makes %#v, %v, %d, %v of %#v, want %#v, %v, %d, %v", again, result2, index, err2, in, out, result, want, err)
 	}
 	return nil
 }

@@ -73,6 +73,8 @@ func captureAdvice(expr *regex.Expr, group string) string {
 	switch {
 	case slices.Contains(expr.Names(), group):
 		return "write ${" + group + "} for the capture"
+	case group == "0":
+		return "write $0 for the whole match"
 	case err == nil && 0 < n && n <= expr.Groups():
 		return "write $" + group + " for the capture"
 	case expr.Groups() > 0:

@@ -288,7 +288,9 @@ func (f *fuser) list(l *ruleList, p position) int32 {
 	})
 	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source, skipStages: reversible.skipStages}
 	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 {
-		f.hook.code[pc].next[onListedPrefix] = at
+		list := &f.hook.code[pc]
+		list.next[onListedPrefix] = at
+		list.endedBy = [numOutcomes]lastRule{onMiss: list.endedBy[onMiss]}
 	}
 	return pc
 }

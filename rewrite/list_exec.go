@@ -19,9 +19,14 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 	q.list, q.steps, q.s = in.list, m.hook.steps, m.s
 	q.url.host, q.url.path, q.url.query = m.authority.host, m.path(in), m.query
 	q.find()
-	switch e := q.best; {
-	case e.rank == sieve.None:
+	e := q.best
+	if e.rank == sieve.None {
 		return onMiss, nil
+	}
+	if m.wantsRule { // in a long list, reading the step is a cache miss
+		m.endedBy = m.hook.steps[e.step].asLastRule()
+	}
+	switch {
 	case e.outcome == onListedPrefix:
 		n := q.end
 		m.put = m.s.concat(e.slash.join(q.text, pathForm{text: q.url.path[n:]}), in.text[min(n, len(in.text)):])

@@ -12,9 +12,12 @@ import (
 // Like that shortcut, it leaves a request to the machine if anything may have to be refused or repaired.
 type listShortcut struct {
 	list   *ruleList
+	steps  []step
 	rules  []*shortcut // one for each step of the list
 	trail  *trail      // for the Result of a reversible rule
 	onMiss *inst       // nil if a miss leaves the URL unchanged
+
+	endedOnMiss lastRule // a later rule that matches every URL
 }
 
 // findListShortcut returns the listShortcut of a compiled hook, or nil if it has none. A list with
@@ -25,7 +28,7 @@ func findListShortcut(hook *hookProgram) *listShortcut {
 		return nil
 	}
 	l := in.list
-	c := &listShortcut{list: l, trail: in.pattern.trail}
+	c := &listShortcut{list: l, steps: hook.steps, trail: in.pattern.trail, endedOnMiss: in.endedBy[onMiss]}
 	for i := l.start; i < l.end; i++ {
 		s := &hook.steps[i]
 		if s.engine() == nil {
@@ -39,8 +42,8 @@ func findListShortcut(hook *hookProgram) *listShortcut {
 	return c
 }
 
-// apply rewrites the path and query of u. s must not be nil.
-func (c *listShortcut) apply(u *URL, s *Scratch) (Result, shortcutStatus) {
+// apply rewrites the path and query of u. s must not be nil. last is as for Program.apply.
+func (c *listShortcut) apply(u *URL, s *Scratch, last *lastRule) (Result, shortcutStatus) {
 	path := u.Path
 	if path == "" || path[0] != '/' || len(path) > maxShortcutOutput {
 		return Result{}, declined
@@ -50,6 +53,9 @@ func (c *listShortcut) apply(u *URL, s *Scratch) (Result, shortcutStatus) {
 	}
 	best, matches := c.find(path, s)
 	if best == nil {
+		if last != nil {
+			*last = c.endedOnMiss
+		}
 		return Result{}, missed
 	}
 	if len(matches) == 0 {
@@ -58,6 +64,9 @@ func (c *listShortcut) apply(u *URL, s *Scratch) (Result, shortcutStatus) {
 	path, query := c.rule(best).expand(path, u.RawQuery, matches, s)
 	if path == "" {
 		return Result{}, declined
+	}
+	if last != nil {
+		*last = c.steps[best.step].asLastRule()
 	}
 	result := Result{via: irreversible}
 	if best.outcome == onMatch {

@@ -219,7 +219,7 @@ func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 		}
 		return compiledMapping{}
 	}
-	parts, _, err := parseParts(to, 0, dollarSyntax(parsed), func(dst []byte, s string) []byte { return append(dst, s...) })
+	parts, _, err := parseParts(to, 0, mappingSyntax(parsed), func(dst []byte, s string) []byte { return append(dst, s...) })
 	if err != nil {
 		c.fail("to", fmt.Errorf("%s %w", quote(to), err))
 		return compiledMapping{}

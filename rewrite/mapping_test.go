@@ -139,6 +139,7 @@ func TestCompileMappingsFaults(t *testing.T) {
 		{"expression, too long", rewrite.Mapping{From: "~" + strings.Repeat("a", 513), To: "/"}, "from", -1, "at most 512"},
 		{"expression, too costly", rewrite.Mapping{From: "~(a{100}){9}", To: "/"}, "from", -1, "instructions"},
 		{"capture that is not there", rewrite.Mapping{From: "~^/(a)", To: "/$1/$2"}, "to", 4, "capture 2"},
+		{"whole match", rewrite.Mapping{From: "~^/a", To: "/b${0}"}, "to", 2, "parentheses"},
 		{"named capture", rewrite.Mapping{From: "~^/(?P<x>a)", To: "/$x"}, "to", 1, "$1"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -85,6 +85,7 @@ type preparer struct {
 	allowedHosts *hostname.AllowList
 	errs         RuleErrors
 	validateOnly bool // do not compile regular expressions
+	checksOnly   bool // the steps are thrown away, so only the errors matter
 
 	// Whether expressions such as ^/a/(.*?)$ must not become prefixes, and whether one has.
 	keepLazy, reducedLazy bool

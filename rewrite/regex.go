@@ -34,7 +34,7 @@ func (p *preparer) prepareRegex(s *step) {
 	expr, allowance := p.regexArg(false)
 	var t template
 	ok := p.parseArg(1, func(text string) (err error) {
-		t, err = parseTemplate(text, dollarSyntax(expr), all)
+		t, expr, err = parseRegexTemplate(text, expr, all)
 		return err
 	})
 	if expr == nil || !ok || reduceToPrefix(s, expr, t) || reduceToLiteral(s, expr, t) {
@@ -42,6 +42,9 @@ func (p *preparer) prepareRegex(s *step) {
 	}
 	if greedy := expr.WithGreedyEnd(); greedy != expr && !p.keepLazy && reduceToPrefix(s, greedy, t) {
 		p.reducedLazy = true
+		return
+	}
+	if p.checksOnly {
 		return
 	}
 	either, _ := expr.EitherCase() // an escape that never matches is for Lint to report
@@ -120,11 +123,13 @@ func (p *preparer) regexArg(fold bool) (expr *regex.Expr, allowance int) {
 	}
 	limits := regex.Limits(p.opts.Regexp)
 	expr, err := limits.Parse(text, fold)
-	if err == nil {
-		allowance, err = limits.Allowance(expr, 0)
-	}
 	if err != nil {
 		p.fail("regex", err)
+		return nil, 0
+	}
+	allowance, err = limits.Allowance(expr, 0)
+	if err != nil {
+		p.fail("regex", limits.NamingOption(err))
 		return nil, 0
 	}
 	return expr, allowance

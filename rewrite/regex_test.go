@@ -45,7 +45,7 @@ func TestNamedCaptures(t *testing.T) {
 			t.Errorf("%v on %s: got %s, %v, want %s", c.action, c.path, got, err, c.want)
 		}
 	}
-	for template, want := range map[string]string{"/${}": "names no group", "/${ID}": "names no group", "/${n}": "several groups", "/$id": "${name}"} {
+	for template, want := range map[string]string{"/${}": "names no group", "/${ID}": "names no group", "/${n}": "several groups", "/$ids": "write ${id}s"} {
 		err := rewrite.Validate(rulesOf(rewrite.RewritePath(`(?P<id>a)(?P<n>b)|(?P<n>c)(d)`, template)), nil)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want an error with %q", template, err, want)

@@ -2,7 +2,11 @@ package rewrite
 
 // Replacing the matches of a pattern with a template.
 
-import "github.com/readdress/readdress/internal/regex"
+import (
+	"slices"
+
+	"github.com/readdress/readdress/internal/regex"
+)
 
 // A substitution is a pattern with the template that replaces its matches.
 //
@@ -70,6 +74,8 @@ func (sub *substitution) apply(d *draft, lead string, hook *hookProgram, s *Scra
 // replace is the second half of apply, for the matches that find has returned.
 func (sub *substitution) replace(d *draft, matches []int, lead string, hook *hookProgram, s *Scratch) (err error) {
 	switch limit := intermediateLimit(hook.maxLength); {
+	case sub.replacesAll() && sub.template.hasQuery:
+		err = sub.replaceAllWithQuery(d, matches, lead, limit, s)
 	case sub.replacesAll():
 		d.path, err = sub.replaceAll(d.path, matches, lead, limit, s)
 	case sub.url != nil || sub.template.hasQuery:
@@ -137,6 +143,47 @@ func (sub *substitution) replaceAll(path string, matches []int, lead string, lim
 	}
 	w.write(path[end:])
 	return w.end(), nil
+}
+
+// replaceAllWithQuery is replaceAll for a template with a query part, which each match adds to the
+// query. The new path and query are parts of one string, as in replaceURL.
+func (sub *substitution) replaceAllWithQuery(d *draft, matches []int, lead string, limit int, s *Scratch) error {
+	t, stride, others := &sub.template, sub.regex.re.Offsets(), d.query
+	if t.dropsQuery {
+		others = queryState{noPairs: true}
+	}
+	size := int64(len(lead) + len("/") + len(d.path) + len(others.text))
+	for m := matches; len(m) > 0; m = m[stride:] {
+		size += t.path.size(m) + 3*t.query.size(m) + int64(len("&")) // if every byte is escaped
+	}
+	buf, end := append(s.temp(int(min(size, maxKept))), lead...), 0
+	for m := matches; len(m) > 0 && len(buf) <= limit; m = m[stride:] {
+		buf = append(buf, d.path[end:m[0]]...)
+		buf, end = sub.appendExpansion(buf, t.path, inPath, d, m, limit), m[1]
+	}
+	buf = append(buf, d.path[end:]...)
+	if len(buf) == len(lead) || buf[len(lead)] != '/' {
+		buf = slices.Insert(buf, len(lead), '/')
+	}
+	queryStart := len(buf)
+	for m := matches; len(m) > 0 && len(buf) <= queryStart+limit; m = m[stride:] {
+		if len(buf) > queryStart && t.query.size(m) > 0 {
+			buf = append(buf, '&')
+		}
+		buf = sub.appendExpansion(buf, t.query, inQuery, d, m, queryStart+limit)
+	}
+	if queryStart > limit || len(buf)-queryStart > limit {
+		return ErrTooLong
+	}
+	buf, noPairs := sub.appendOtherPairs(buf, queryStart, others)
+	all := s.String(buf)
+	d.path, d.query = all[:queryStart], others.replacedBy(all[queryStart:], noPairs, limit)
+	return nil
+}
+
+// replacedBy returns the state of a query that a template has made of q.
+func (q queryState) replacedBy(text string, noPairs bool, limit int) queryState {
+	return queryState{text, noPairs, q.tooLong || len(text) > max(limit, len(q.text))}
 }
 
 // beginPath prepares w for a path with the given size and first byte. It writes the
@@ -250,7 +297,7 @@ func (sub *substitution) replaceURL(d *draft, match []int, lead string, hook *ho
 	}
 	d.path = all[pathStart:queryStart]
 	if sub.usesQuery() {
-		d.query = queryState{all[queryStart:], noPairs, others.tooLong || len(all)-queryStart > max(limit, len(others.text))}
+		d.query = others.replacedBy(all[queryStart:], noPairs, limit)
 	}
 	return nil
 }

@@ -3,13 +3,10 @@ package rewrite
 // Parsing the templates that replace the matches of a pattern.
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/regex"
 )
 
 // A template is a parsed replacement for a path, with an optional query part.
@@ -40,13 +37,10 @@ func (parts templateParts) has(group int) bool {
 }
 
 // parseTemplate parses s. A partial template replaces only a piece of a path, so
-// it has no query and its segments cannot be checked in advance.
+// its segments cannot be checked in advance.
 func parseTemplate(s string, syntax placeholderSyntax, partial bool) (template, error) {
 	path, query, hasQuery := strings.Cut(s, "?")
 	t := template{hasQuery: hasQuery}
-	if hasQuery && partial {
-		return t, &textError{"a question mark", len(path), "%3F for a literal one, or use RewritePath to set a query"}
-	}
 	parts, masked, err := parseParts(path, 0, syntax, escape.AppendPath)
 	if err != nil {
 		return t, err
@@ -123,54 +117,6 @@ func sharing(s string, text []byte) string {
 		return s[:len(text)]
 	}
 	return string(text)
-}
-
-// dollarSyntax reads $1, ${1}, ${name} and $$. If the expression is invalid, expr
-// is nil and any group is accepted, so that other mistakes are still reported.
-func dollarSyntax(expr *regex.Expr) placeholderSyntax {
-	return func(s string) (part templatePart, width int, err *textError) {
-		switch {
-		case s[0] != '$':
-		case strings.HasPrefix(s, "$$"):
-			part.text, width = "$", 2
-		case len(s) > 1 && '0' <= s[1] && s[1] <= '9':
-			part.group, err = findGroup(expr, s[1:2])
-			width = 2
-		case strings.HasPrefix(s, "${"):
-			width = strings.IndexByte(s, '}') + 1
-			if width == 0 {
-				return part, 0, &textError{found: "${ without }", remedy: "${1}"}
-			}
-			part.group, err = findGroup(expr, s[2:width-1])
-		default:
-			err = &textError{found: "a lone $", remedy: "$$ for a dollar sign, or $1 to $9 or ${name} for a capture"}
-		}
-		return part, width, err
-	}
-}
-
-// findGroup returns the group of expr that has the given number or name.
-func findGroup(expr *regex.Expr, ref string) (int, *textError) {
-	n, err := strconv.ParseUint(ref, 10, 31)
-	switch isNumber := err == nil; {
-	case isNumber && n == 0:
-		return 0, &textError{found: "$0, which is not supported,", remedy: "$1, and put the whole regular expression in parentheses"}
-	case expr == nil:
-		return 1, nil
-	case isNumber && int(n) > expr.Groups():
-		return 0, &textError{found: fmt.Sprintf("capture %d of a regular expression with %d groups", n, expr.Groups()), remedy: "the number of a group"}
-	case isNumber:
-		return int(n), nil
-	}
-	names := expr.Names()
-	switch group := slices.Index(names, ref); {
-	case group <= 0:
-		return 0, &textError{found: "capture " + quote(ref) + ", which names no group,", remedy: "${1} for the first group, or name a group with (?P<name>...)"}
-	case slices.Contains(names[group+1:], ref):
-		return 0, &textError{found: "capture " + quote(ref) + ", which names several groups,", remedy: "their numbers, or give them different names"}
-	default:
-		return group, nil
-	}
 }
 
 // appendQueryLiteral escapes the bytes that are illegal in a query. It keeps "&"

@@ -10,6 +10,7 @@ func Validate(rules []Rule, opts *Options) error {
 		_, err := p.compile(rules)
 		return err
 	}
+	p.checksOnly = true
 	for i := range rules {
 		p.prepare(i, &rules[i])
 	}

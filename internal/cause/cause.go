@@ -62,6 +62,16 @@ type Missing struct {
 func (e *Missing) Error() string { return e.Err.Error() }
 func (e *Missing) Unwrap() error { return e.Err }
 
+// Raisable is an error about a limit that a Go program can raise. The author of a manifest
+// cannot, and is told only Err.
+type Raisable struct {
+	Err    error
+	Option string
+}
+
+func (e *Raisable) Error() string { return e.Err.Error() + ", or raise " + e.Option }
+func (e *Raisable) Unwrap() error { return e.Err }
+
 // Partial is an error after which the rest still works, and so only worth a warning.
 type Partial struct{ Err error }
 

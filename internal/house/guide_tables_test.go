@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"net/http/httptest"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ import (
 
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/site"
@@ -126,4 +128,33 @@ func TestGuideEntryKeys(t *testing.T) {
 	_, valid, found := strings.Cut(err.Error(), "write one of ")
 	require.True(t, found, err)
 	assert.ElementsMatch(t, strings.Split(valid, ", "), slices.Collect(maps.Keys(keys)))
+}
+
+// withRegexp and withReaddress run a rule as the two examples of the guide's section do.
+func withRegexp(expr, template, target string) string {
+	r := httptest.NewRequest(http.MethodGet, target, nil)
+	r.URL.Path = regexp.MustCompile(expr).ReplaceAllString(r.URL.Path, template)
+	return r.URL.RequestURI()
+}
+
+func withReaddress(expr, template, target string) string {
+	program, err := rewrite.Compile([]rewrite.Rule{{Action: rewrite.ReplacePathRegex(expr, template)}}, nil)
+	if err != nil {
+		return "error"
+	}
+	r := httptest.NewRequest(http.MethodGet, target, nil)
+	if _, err := rewritehttp.Rewrite(program, rewrite.AfterLocation, nil, r); err != nil {
+		return "400"
+	}
+	return r.URL.RequestURI()
+}
+
+func TestGuideComparesWithPackageRegexp(t *testing.T) {
+	rows := guideRows(t, "Coming from package regexp or StripPrefix")
+	require.Len(t, rows, 11)
+	for _, row := range rows {
+		expr, template, target := row[0][0], row[1][0], row[2][0]
+		assert.Equal(t, row[3][0], withRegexp(expr, template, target), "%s with package regexp", expr)
+		assert.Equal(t, row[4][0], withReaddress(expr, template, target), "%s with readdress", expr)
+	}
 }

@@ -15,7 +15,7 @@ type Step struct {
 
 	// If the step matches, these apply to the query in order.
 	Pass    QueryPass
-	Prepend []Part
+	Prepend []Part // once for each match that is replaced
 }
 
 // A Substitution replaces the path, or all matches in it. A missing first slash is added.

@@ -39,8 +39,8 @@ func (l Limits) OrDefaults() Limits {
 // fold is set. A syntax error wraps a *syntax.Error.
 func (l Limits) Parse(text string, fold bool) (*Expr, error) {
 	if most := l.OrDefaults().PatternBytes; len(text) > most {
-		return nil, cause.Unsupportedf("%s is %d bytes long: at most %d; write a shorter expression, or raise Options.Regexp.PatternBytes",
-			quote(text), len(text), most)
+		return nil, cause.Unsupportedf("%s is %d bytes long: at most %d; write a shorter expression%s",
+			quote(text), len(text), most, setBy("PatternBytes", most != defaults.PatternBytes))
 	}
 	flags := syntax.Perl
 	if fold {
@@ -63,7 +63,7 @@ func (l Limits) Allowance(e *Expr, anchors int) (int, error) {
 	n := e.Instructions() + anchors
 	if n > l.Instructions {
 		return 0, cause.Unsupportedf("%s compiles to %d instructions: at most %d, because each costs time for every byte; "+
-			"write a simpler expression or smaller repeats, or raise Options.Regexp.Instructions", quote(e.text), n, l.Instructions)
+			"write a simpler expression or smaller repeats%s", quote(e.text), n, l.Instructions, setBy("Instructions", l.Instructions != defaults.Instructions))
 	}
 	return l.Budget / n, nil
 }
@@ -72,6 +72,24 @@ func (l Limits) Allowance(e *Expr, anchors int) (int, error) {
 func (e *Expr) Instructions() int {
 	n, _ := instructions(e.tree.Simplify())
 	return n + 2 // every program has one instruction to fail and one to match
+}
+
+// NamingOption returns an error of Allowance with the option that raises the limit, unless it names
+// that already.
+func (l Limits) NamingOption(err error) error {
+	if l.OrDefaults().Instructions != defaults.Instructions {
+		return err
+	}
+	return &cause.Raisable{Err: err, Option: "Options.Regexp.Instructions"}
+}
+
+// setBy names the option behind a limit that the program has changed. Whoever meets
+// a default is more likely the author of a manifest, who has no such option.
+func setBy(field string, changed bool) string {
+	if !changed {
+		return ""
+	}
+	return " (Options.Regexp." + field + ")"
 }
 
 // instructions counts what syntax.Compile would make of a simplified node, and

@@ -108,7 +108,7 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 }
 
 // placeholder matches a capture or a parameter in a replacement, and an escaped dollar sign.
-var placeholder = regexp.MustCompile(`\$[$0-9]|\$?\{[^}]*\}`)
+var placeholder = regexp.MustCompile(`\$[$0-9]|\$[A-Za-z_]\w*|\$?\{[^}]*\}`)
 
 // addWrittenNames adds the names in the query part of a replacement. A capture in a name
 // becomes "a", which the generated paths often have.

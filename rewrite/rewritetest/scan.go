@@ -132,7 +132,7 @@ type written struct {
 	emptyPairs    int
 }
 
-var capture = regexp.MustCompile(`\$\d|\$?\{[^}&]+\}`)
+var capture = regexp.MustCompile(`\$\d|\$[A-Za-z_]\w*|\$?\{[^}&]+\}`)
 
 func writtenByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL) written {
 	var w written
@@ -148,15 +148,22 @@ func writtenByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL) writte
 			w.values = append(w.values, "="+escapeText(args[1]))
 		case rewrite.OpRenameQuery:
 			w.keys = append(w.keys, escapeText(args[1]))
-		case rewrite.OpRewritePath, rewrite.OpRewritePathTemplate, rewrite.OpRewriteURL:
+		case rewrite.OpRewritePath, rewrite.OpReplacePathRegex, rewrite.OpRewritePathTemplate, rewrite.OpRewriteURL:
 			_, query, found := strings.Cut(args[1], "?")
+			if !found && action.Op() == rewrite.OpReplacePathRegex {
+				continue
+			}
 			if action.Op() == rewrite.OpRewriteURL { // each parameter can copy a value of the query
 				w.questionMarks += strings.Count(query, "{") * strings.Count(step.Before.RawQuery, "?")
 			}
 			w.template = w.template || found
-			w.questionMarks += strings.Count(query, "?")
+			mostMatches := 1
+			if action.Op() == rewrite.OpReplacePathRegex { // each match adds the query part
+				mostMatches += len(step.Before.Path)
+			}
+			w.questionMarks += mostMatches * strings.Count(query, "?")
 			query = capture.ReplaceAllString(strings.TrimSuffix(query, "?"), "")
-			w.emptyPairs += emptyPairs(strings.Split(query, "&"))
+			w.emptyPairs += mostMatches * emptyPairs(strings.Split(query, "&"))
 		}
 	}
 	return w

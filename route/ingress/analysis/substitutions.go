@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/internal/automata/regular"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // This file follows the steps that replace the path.
@@ -104,7 +105,7 @@ func (r *runner) proceed(b branch, sub inspect.Substitution, steps []inspect.Ste
 // replace returns the branch of m after a substitution that matches all its paths. It reports false
 // if the result cannot be worked out.
 func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitution) (b branch, ok bool) {
-	if m.unsure {
+	if m.unsure || s.Prepend != nil && mayMatchAgain(sub) { // each match adds to the query
 		return b, false
 	}
 	b, x := m.branch, expansion{runner: r, candidateMatch: m, expr: sub.Expr}
@@ -131,6 +132,15 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 		b.mixedCase = b.mixedCase || b.frozen || slices.ContainsFunc(filled.Template, r.isFromQuery)
 	}
 	return b, followed && !x.failed && b.path != nil
+}
+
+// mayMatchAgain reports whether sub can replace more than one match in a path.
+func mayMatchAgain(sub inspect.Substitution) bool {
+	if !sub.All {
+		return false
+	}
+	expr, err := regex.Parse(sub.Expr)
+	return err != nil || !expr.MatchesOnce()
 }
 
 func (r *runner) isFromQuery(part inspect.Part) bool {

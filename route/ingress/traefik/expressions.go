@@ -41,10 +41,9 @@ func percentEncode(bytes ...byte) string {
 // reference matches what a dollar sign begins in a template of Regexp.Expand.
 var reference = regexp.MustCompile(`\$(?:\$|[\pL\p{Nd}_]+|\{[\pL\p{Nd}_]+\})?`)
 
-// renumber converts a template of Regexp.Expand to the syntax of package rewrite,
-// adding shift to each group's number. It also returns whether the template uses
-// the whole match, and its first reference to a group that x lacks.
-func renumber(x *regex.Expr, template string, shift int) (text string, whole bool, missing string) {
+// renumber converts a template of Regexp.Expand to the syntax of package rewrite, which
+// reads $1x and $10 otherwise. It also returns the first reference to a group that x lacks.
+func renumber(x *regex.Expr, template string) (text, missing string) {
 	names := x.Names()
 	text = reference.ReplaceAllStringFunc(template, func(ref string) string {
 		name := strings.Trim(ref, "${}")
@@ -59,10 +58,9 @@ func renumber(x *regex.Expr, template string, shift int) (text string, whole boo
 			missing = cmp.Or(missing, "$"+name)
 			return ""
 		}
-		whole = whole || n == 0
-		return "${" + strconv.Itoa(n+shift) + "}"
+		return "${" + strconv.Itoa(n) + "}"
 	})
-	return text, whole, missing
+	return text, missing
 }
 
 const noGroup = "%.64s is empty, because the expression has no such group: correct it, and write ${1} where a letter follows"

@@ -105,7 +105,7 @@ func (s step) redirectByURL(expression, with string, withAt rewrite.Origin, perm
 	if x.Anchored() && !matchesSomeURL(expression) {
 		s.warn(CodeNeverMatches, "%.64q never matches, because it is compared with the whole URL: begin it with ^https?://[^/]+/, or with ^https?://, the host and a slash", expression)
 	}
-	if text, _, missing := renumber(x, with, 0); missing != "" {
+	if text, missing := renumber(x, with); missing != "" {
 		s.Warn(CodeNoGroup, withAt, noGroup, missing)
 		with = text
 	}

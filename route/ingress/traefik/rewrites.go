@@ -169,13 +169,12 @@ func replacePathRegex(s step) {
 		return
 	}
 	checkMatches(&s.Report, s.at, x, x.Anchored())
-	template, whole, missing := renumber(x, with, 0)
+	template, missing := renumber(x, with)
 	if missing != "" {
 		s.warn(CodeNoGroup, noGroup, missing)
 	}
-	if whole { // package rewrite has no $0
-		template, _, _ = renumber(x, with, 1)
-		s.add(rewrite.ReplacePathRegex("("+x.String()+")", template), nil)
+	if strings.Contains(template, "?") { // package rewrite would begin a query there
+		s.fail(CodeValue, "replacement has a question mark, but Traefik replaces only the path: write %%3F for a literal one")
 		return
 	}
 	// With an anchor, package rewrite can run the expression as a prefix.

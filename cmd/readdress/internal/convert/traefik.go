@@ -221,6 +221,9 @@ func asReplacement(a rewrite.Action) (expression, template string) {
 		}
 		return "^(?:" + strings.Join(args, "|") + ")(/|$)(.*)", "/${2}"
 	case rewrite.OpReplacePathRegex:
+		if strings.Contains(args[1], "?") { // Traefik would escape it
+			return "", ""
+		}
 		expression, template = args[0], args[1]
 	case rewrite.OpRewritePath:
 		x, err := regex.Parse(args[0])

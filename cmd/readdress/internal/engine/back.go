@@ -3,7 +3,9 @@ package engine
 // Back: what a header of the backend's response is to the client, step by step.
 
 import (
+	"net/http"
 	"net/textproto"
+	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/site"
@@ -91,7 +93,25 @@ func (a *Answer) back(i int, f Header) Back {
 	} else if !b.Changed {
 		b.Steps = append(b.Steps, "the value does not refer to a rewritten URL and is unchanged")
 	}
+	if path := narrowedPath(f.Value, becomes); cookie && path != "" {
+		b.Steps = append(b.Steps, "scripts of pages outside "+path+" can no longer read this cookie; to keep its Path, "+
+			"set verbatim: {cookie_path: true} in the entry, or serve the route in Compat mode or with Options.Verbatim")
+	}
 	return b
+}
+
+// narrowedPath returns the new Path of a cookie that scripts can read, if the cookie has lost some of
+// the paths that it covered because the new one lies below the old. Otherwise it returns "".
+func narrowedPath(before, after string) string {
+	old, oldErr := http.ParseSetCookie(before)
+	mapped, mappedErr := http.ParseSetCookie(after)
+	if oldErr != nil || mappedErr != nil || old.HttpOnly || old.Path == mapped.Path {
+		return ""
+	}
+	if !strings.HasPrefix(mapped.Path, strings.TrimSuffix(old.Path, "/")+"/") {
+		return ""
+	}
+	return mapped.Path
 }
 
 // noRoutes keeps an Inverse from preferring the upstream's own path to the mapped one.

@@ -6,6 +6,7 @@ package judge
 import (
 	"errors"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -47,7 +48,14 @@ func Action(a rewrite.Action, c *ingress.Cluster) *rewrite.RuleError {
 
 // Rules returns the faults of rules, or nil.
 func Rules(rules []rewrite.Rule, c *ingress.Cluster) error {
-	return rewrite.Validate(rules, Options(c))
+	err := rewrite.Validate(rules, Options(c))
+	faults, _ := errors.AsType[rewrite.RuleErrors](err)
+	for _, fault := range faults {
+		if limit, ok := fault.Err.(*cause.Raisable); ok {
+			fault.Err = limit.Err
+		}
+	}
+	return err
 }
 
 // Redirect returns the faults of a redirect, or nil.
