@@ -374,9 +374,14 @@ func (f *fuser) end(at pathForm) inst {
 	return in
 }
 
-func tooManyRegexps(most int) error {
-	return fmt.Errorf("more than %d regular expressions at this hook that one request may be compared with: "+
-		"make them consecutive Last rules that begin with ^ and different literal text, or raise Options.MaxRegexps", most)
+// tooManyRegexps returns the error for s, the expression with which a hook exceeds the limit.
+func tooManyRegexps(most int, s *step, crowded bool) error {
+	remedy := "put them in few lists of consecutive Last rules, and begin each with ^ and its own literal text"
+	if e := s.engine(); crowded && e != nil && len(e.openings.List[0].Text) > 1 {
+		remedy = fmt.Sprintf(`the literal text of this one ends after %s, which others have too, so write \. for a dot, `+
+			"or a path template for a variable segment", quote(e.openings.List[0].Text))
+	}
+	return fmt.Errorf("more than %d regular expressions at this hook that one request may be compared with: %s, or raise Options.MaxRegexps", most, remedy)
 }
 
 var (
@@ -388,4 +393,4 @@ var (
 )
 
 var errTooComplex = fmt.Errorf("the path actions of this hook become more than %d instructions or %d bytes: "+
-	"write fewer or shorter prefixes, or fewer actions that depend on each other", maxCode, maxText)
+	"write fewer or shorter prefixes, or fewer actions that depend on each other, or put Last rules together in at most %d lists", maxCode, maxText, maxLists)

@@ -128,7 +128,7 @@ func checkLimits(steps []step, lists map[int]*ruleList, maxRegexps int) (offende
 		}
 		switch {
 		case regexps > maxRegexps:
-			return crowdedRegexp, tooManyRegexps(maxRegexps)
+			return crowdedRegexp, tooManyRegexps(maxRegexps, crowdedRegexp, s.listed && lists[i].regexps.tests > 1)
 		case templates > maxTemplates:
 			return crowdedTemplate, errTooManyTemplates
 		case ofKind[s.op] > maxOfAKind:

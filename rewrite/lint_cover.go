@@ -99,12 +99,21 @@ func (t pathTest) covers(later pathTest, samples []draft) bool {
 		if opening == nil || mayDeceive && opening != first {
 			return false
 		}
-		isOnePath := !hasLabels && !later.ignoresCase() && !strings.ContainsAny(d.path, anyText+"%") // an escape has two spellings
-		if !opening.Sure && !(isOnePath && t.matches(d)) {
+		if !opening.Sure && (hasLabels || !t.matchesAddress(d, later.ignoresCase())) {
 			return false
 		}
 	}
 	return true
+}
+
+// matchesAddress reports whether the sample d is a fixed address that t, an expression, matches in
+// every spelling. With anyCase, that includes the case of its letters.
+func (t pathTest) matchesAddress(d draft, anyCase bool) bool {
+	if strings.Contains(d.path, anyText) || !t.matches(d) {
+		return false
+	}
+	hasSpellings := anyCase || strings.Contains(d.path, "%")
+	return !hasSpellings || t.step.expression().IgnoresCase()
 }
 
 // matchesAll reports whether t is a prefix or template that matches all samples.

@@ -136,6 +136,8 @@ func TestLintOrder(t *testing.T) {
 		{actions(last(rewrite.RewritePath(`(?i)^/blog/(.*)$`, "/b/$1")), expr(`(?i)^/Blog/hello/?$`)), true},
 		{actions(expr(`^/(blog|news)/`), template("/news/{id}")), true},
 		{actions(expr(`^/blog/([a-z]+)/?$`), expr(`^/blog/hello/?$`)), true},
+		{actions(expr(`(?i)^/a/([a-z]+)/?$`), expr(`(?i)^/a/hello/?$`)), true},
+		{actions(expr(`(?i)^/a/(?-i:[a-z]+|[A-Z]+)$`), expr(`(?i)^/a/hello$`)), false},
 		{actions(expr(`\.php$`), template("/index.php")), true},
 		{actions(expr(`^/blog/([a-z]+)$`), expr(`^/blog/hello/?$`), template("/blog/{id}"), expr(`^/blog/x`), trim("/blog/a")), false},
 		{actions(expr(`^/(about|ABOUT)$`), expr(`(?i)^/about$`), expr(`^/(news|NEWS)/`), expr(`(?i)^/news/\d`)), false},

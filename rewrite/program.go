@@ -275,8 +275,9 @@ type hookProgram struct {
 // host and query values of [RewriteURL]. A hook can have 128 lists, with 250,000 prefixes, templates and
 // expressions and 32 MiB of arguments in all. The literal paths and beginnings of an expression count
 // as arguments too, and each of its instructions and each piece of a template as 8 bytes. A list keeps
-// 330 to 750 bytes for a prefix, a template or an expression for one path, up to 170 more for each
-// further path, and about 2,000 for an ordinary expression that has to be run.
+// 330 to 750 bytes for a prefix, a template or an expression for one path, and up to 170 more for each
+// further path or spelling. An expression that has to be run keeps about 2,000 bytes, and a large one
+// about 150 for each instruction.
 //
 // An argument is limited to 64 KiB, and a template of RewriteURL to 32 query parameters. Each
 // hook is limited to 8,192 instructions and 8 MiB of constants. It can have 64 actions each of
@@ -288,7 +289,8 @@ type hookProgram struct {
 // those that the index cannot tell apart:
 //
 //   - An expression is indexed by the literal text after its ^, in any letter case and up to 256
-//     bytes. With a few alternatives, as in ^/(en|de)/item/, it is indexed by each. ^/a/(\d+) and
+//     bytes. It is indexed by each of up to 16 alternatives, as in ^/(en|de)/item/ and ^/v\d/item/,
+//     but the text ends at a dot, a repeat or a class of more than ten characters. ^/a/(\d+) and
 //     ^/b/(\d+) count as one, but ^/a/(\d+) and ^/a/b/(\d+) as two, and one without ^ always counts.
 //   - Templates that begin with the same text and have their parameters in the same places count as
 //     one if their literal parts tell them apart, as with /shop/{id}/cart and /shop/{id}/orders. Those

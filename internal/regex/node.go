@@ -5,6 +5,7 @@ package regex
 import (
 	"regexp/syntax"
 	"slices"
+	"unicode"
 )
 
 // find returns the first node in re for which is returns true, or nil.
@@ -29,6 +30,19 @@ func inside(re *syntax.Regexp) *syntax.Regexp {
 }
 
 func folds(re *syntax.Regexp) bool { return re.Flags&syntax.FoldCase != 0 }
+
+// heedsCase reports whether re itself tells an ASCII letter from its other case.
+func heedsCase(re *syntax.Regexp) bool {
+	if re.Op == syntax.OpLiteral {
+		return !folds(re) && slices.ContainsFunc(re.Rune, unicode.IsLetter)
+	}
+	for r := 'a'; r <= 'z' && re.Op == syntax.OpCharClass; r++ {
+		if inClass(re.Rune, r) != inClass(re.Rune, unicode.ToUpper(r)) {
+			return true
+		}
+	}
+	return false
+}
 
 func isEnd(re *syntax.Regexp) bool { return re.Op == syntax.OpEndText }
 

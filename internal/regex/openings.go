@@ -15,7 +15,7 @@ import (
 const (
 	MaxOpeningBytes = 256 // of one text
 	maxOpenings     = 16
-	maxClassSize    = 4 // each member of a class makes a text of its own
+	maxClassSize    = 10 // each member of a class makes a text of its own
 )
 
 // Openings describes the paths that an expression can match: each begins with one of the texts.

@@ -80,6 +80,9 @@ func (e *Expr) Anchored() bool {
 // EndAnchored reports whether e ends with a $ that applies to all of it.
 func (e *Expr) EndAnchored() bool { return len(e.parts) > 0 && isEnd(e.parts[len(e.parts)-1]) }
 
+// IgnoresCase reports whether e plainly matches a path in all letter cases if it matches it in one.
+func (e *Expr) IgnoresCase() bool { return find(e.tree, heedsCase) == nil }
+
 // Literal returns the text that e matches if e has no operators or anchors.
 func (e *Expr) Literal() (text string, ok bool) {
 	if e.tree.Op != syntax.OpLiteral || folds(e.tree) {

@@ -15,11 +15,16 @@ import (
 // CleanURLFor is like [CleanURL], but three URLs in four are built to match or
 // nearly match the given rules, using their prefixes, path patterns, hosts, host
 // suffixes and the query names that they read or write. One in five of those has an escaped letter. If
-// rules is empty or does not compile, it is the same as CleanURL.
+// rules is empty or does not compile, it is the same as CleanURL. Of a long list it reads a
+// random stretch, so its time does not grow with the list.
 func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	plain := CleanURL(r)
 	if oneIn(r, 4) || plain.Path == "*" {
 		return plain
+	}
+	if len(rules) > mostRulesRead {
+		start := r.IntN(len(rules)+mostRulesRead-1) - mostRulesRead + 1 // the first and last rules get their share too
+		rules = rules[max(start, 0):min(start+mostRulesRead, len(rules))]
 	}
 	w := wordsOf(r, rules)
 	u := plain
@@ -55,6 +60,9 @@ func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	}
 	return u
 }
+
+// mostRulesRead is how many rules CleanURLFor reads for one URL.
+const mostRulesRead = 64
 
 // words is what rules look for, in the order of the rules.
 type words struct {

@@ -1,0 +1,50 @@
+package rewritetest_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritetest"
+)
+
+func expressionList(n int) []rewrite.Rule {
+	rules := make([]rewrite.Rule, n)
+	for i := range rules {
+		rules[i].Action = rewrite.Last(rewrite.RewritePath(fmt.Sprintf(`(?i)^/item-%d/(\d+)$`, i), "/items/$1"))
+	}
+	return rules
+}
+
+func TestURLsReachEveryRuleOfALongList(t *testing.T) {
+	r, rules, reached := rand.New(rand.NewPCG(67, 3)), expressionList(100), map[int]bool{}
+	p := rewrite.MustCompile(rules, nil)
+	for range 4000 {
+		u := rewritetest.CleanURLFor(r, rules)
+		if _, index, _ := p.ApplyIndex(rewrite.AfterLocation, &u, nil); index >= 0 {
+			reached[index] = true
+		}
+	}
+	if len(reached) < len(rules) {
+		t.Errorf("%d of %d rules were reached", len(reached), len(rules))
+	}
+}
+
+func TestWorkOnALongList(t *testing.T) {
+	cost.NewCounter(t).Growth("generating and checking", 500, 5000, 2, func(n int) func() {
+		r, rules := rand.New(rand.NewPCG(67, 4)), expressionList(n)
+		p := rewrite.MustCompile(rules, nil)
+		return func() {
+			for range 50 {
+				in := rewritetest.CleanURLFor(r, rules)
+				out := in
+				result, err := p.Apply(rewrite.AfterLocation, &out, nil)
+				if err := rewritetest.Check(p, rewrite.AfterLocation, in, out, result, err); err != nil {
+					t.Error(err)
+				}
+			}
+		}
+	})
+}
