@@ -97,7 +97,8 @@ func TestOpeningsAgreeWithRegexp(t *testing.T) {
 		for range 200 {
 			path := join("/", texts, 3)
 			matched, found := re.Match(escape.AppendNormal(nil, path, false)), openings.Find(path)
-			if matched && found == nil || !matched && found != nil && found.Sure {
+			isSure := found != nil && found.Sure
+			if matched && found == nil || isSure && !matched {
 				t.Fatalf("%s has the openings %q; on %q: matched %v, found %v", text, describeOpenings(openings), path, matched, found)
 			}
 			if matched {
