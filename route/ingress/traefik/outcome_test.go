@@ -84,6 +84,8 @@ func TestMiddlewareOutcomes(t *testing.T) {
 		`{"redirectRegex": {"regex": "/a", "replacement": "/b"}}`:            "served",
 		`{"compress": {}}`:                     "served",
 		`{"replacePathRegex": {"regex": "("}}`: "500, error traefik-regexp",
+
+		`{"replacePathRegex": {"regex": "a", "replacement": "?b"}}`: "500, error traefik-value",
 	} {
 		in := web("/", "Prefix", map[string]string{middlewares: "default-m@kubernetescrd"})
 		assert.Equal(t, want, outcome(translate(in, world{"default/m": spec}.cluster())), spec)
