@@ -26,10 +26,6 @@ type machine struct {
 	trail     *trail     // for Result.via
 	entry     entryPoint // for Result.entry
 
-	// For ApplyIndex: whether the Last rule that has matched is needed, and which it is.
-	wantsRule bool
-	endedBy   lastRule
-
 	// For retrace: whether rebase was called, and its step.
 	rebased  bool
 	listStep int32
@@ -38,9 +34,9 @@ type machine struct {
 // run runs the hook on u from instruction in on. It does not change u.
 func (m *machine) run(in *inst, u *URL) error {
 	hook := m.hook
-	m.endedBy = hook.endedAtStart
+	endedBy := hook.endedAtStart
 	if u.Path == "*" {
-		in, m.asterisk, m.endedBy = hook.asterisk, true, hook.endedAtAsterisk
+		in, m.asterisk, endedBy = hook.asterisk, true, hook.endedAtAsterisk
 	} else if hook.touches&PathChanged != 0 && (u.Path == "" || u.Path[0] != '/') {
 		return ErrPath
 	}
@@ -55,12 +51,18 @@ func (m *machine) run(in *inst, u *URL) error {
 		if err != nil {
 			return err
 		}
-		m.endedBy = max(m.endedBy, in.endedBy[outcome]) // only one rule can end the hook
+		endedBy = max(endedBy, in.endedBy[outcome]) // only one rule can end the hook
 		in = &hook.code[in.next[outcome]]
 	}
 	m.final = in
+	if m.wantsRule() {
+		m.s.endedBy = max(m.s.endedBy, endedBy) // a list may have set it
+	}
 	return nil
 }
+
+// wantsRule reports whether ApplyIndex is waiting for the Last rule that matches.
+func (m *machine) wantsRule() bool { return m.s != nil && m.s.wantsRule }
 
 // step executes one instruction.
 func (m *machine) step(in *inst) (outcome int, err error) {

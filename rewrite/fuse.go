@@ -83,12 +83,6 @@ type position struct {
 	endedBy    lastRule // the rule that has led to the end of the chain
 }
 
-// A lastRule names the Last rule that has ended a hook. It is one more than the rule's index, so that
-// the zero value is no rule.
-type lastRule int32
-
-func (s *step) asLastRule() lastRule { return lastRule(s.rule + 1) }
-
 // An edge leads to an instruction. It, and not the final instruction, says which Last rule has matched
 // on the way, because many rules can share one final instruction.
 type edge struct {

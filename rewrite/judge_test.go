@@ -77,10 +77,12 @@ func indexed(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL, result rew
 			want = step.Rule
 		}
 	}
-	again := in
-	result2, index, err2 := p.ApplyIndex(h, &again, nil)
-	if again != out || result2 != result || err2 != err || index != want {
-		return fmt.Errorf("ApplyIndex makes %#v, %v, %d, %v of %#v, want %#v, %v, %d, %v", again, result2, index, err2, in, out, result, want, err)
+	for _, s := range []*rewrite.Scratch{nil, new(rewrite.Scratch)} {
+		again := in
+		result2, index, err2 := p.ApplyIndex(h, &again, s)
+		if again != out || result2 != result || err2 != err || index != want {
+			return fmt.Errorf("ApplyIndex makes %#v, %v, %d, %v of %#v, want %#v, %v, %d, %v", again, result2, index, err2, in, out, result, want, err)
+		}
 	}
 	return nil
 }

@@ -23,8 +23,8 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 	if e.rank == sieve.None {
 		return onMiss, nil
 	}
-	if m.wantsRule { // in a long list, reading the step is a cache miss
-		m.endedBy = m.hook.steps[e.step].asLastRule()
+	if m.wantsRule() { // in a long list, reading the step is a cache miss
+		m.s.endedBy = m.hook.steps[e.step].asLastRule()
 	}
 	switch {
 	case e.outcome == onListedPrefix:

@@ -42,8 +42,8 @@ func findListShortcut(hook *hookProgram) *listShortcut {
 	return c
 }
 
-// apply rewrites the path and query of u. s must not be nil. last is as for Program.apply.
-func (c *listShortcut) apply(u *URL, s *Scratch, last *lastRule) (Result, shortcutStatus) {
+// apply rewrites the path and query of u. s must not be nil.
+func (c *listShortcut) apply(u *URL, s *Scratch) (Result, shortcutStatus) {
 	path := u.Path
 	if path == "" || path[0] != '/' || len(path) > maxShortcutOutput {
 		return Result{}, declined
@@ -53,9 +53,7 @@ func (c *listShortcut) apply(u *URL, s *Scratch, last *lastRule) (Result, shortc
 	}
 	best, matches := c.find(path, s)
 	if best == nil {
-		if last != nil {
-			*last = c.endedOnMiss
-		}
+		s.endedBy = c.endedOnMiss
 		return Result{}, missed
 	}
 	if len(matches) == 0 {
@@ -65,8 +63,8 @@ func (c *listShortcut) apply(u *URL, s *Scratch, last *lastRule) (Result, shortc
 	if path == "" {
 		return Result{}, declined
 	}
-	if last != nil {
-		*last = c.steps[best.step].asLastRule()
+	if s.wantsRule {
+		s.endedBy = c.steps[best.step].asLastRule()
 	}
 	result := Result{via: irreversible}
 	if best.outcome == onMatch {

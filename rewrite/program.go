@@ -65,26 +65,6 @@ func (p *Program) Touches(h Hook) Changes {
 // backtrack heavily in a very long path. Apply does nothing if p or u is nil, or if h is
 // unknown or has no rules.
 func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
-	return p.apply(h, u, s, nil)
-}
-
-// ApplyIndex is like [Program.Apply], and also returns the index of the [Last] rule that has ended the
-// hook, in the slice that was compiled. A rule counts even if it has left the URL as it was. The index
-// is -1 if no Last rule has matched, and on error.
-//
-// It lets a proxy choose a backend, or a redirect service a status, without matching the URL again.
-// It allocates as Apply does and searches a list as fast, but outside a list it takes somewhat longer.
-func (p *Program) ApplyIndex(h Hook, u *URL, s *Scratch) (r Result, index int, err error) {
-	var last lastRule
-	r, err = p.apply(h, u, s, &last)
-	if err != nil {
-		return r, -1, err
-	}
-	return r, int(last) - 1, nil
-}
-
-// apply is Apply, which also stores the Last rule that matches in last, unless that is nil.
-func (p *Program) apply(h Hook, u *URL, s *Scratch, last *lastRule) (Result, error) {
 	if p == nil || u == nil || h.index() >= numHooks {
 		return Result{}, nil
 	}
@@ -104,8 +84,7 @@ func (p *Program) apply(h Hook, u *URL, s *Scratch, last *lastRule) (Result, err
 	//
 	// The walk and the machine both stop at a final instruction and leave the new path in two
 	// pieces, so they share the phases that follow. All of this is one function, so that the
-	// simplest rewrites need no further call. Only the machine and the shortcut of a list keep track
-	// of Last rules, so that the others lose no time on it.
+	// simplest rewrites need no further call.
 
 	// Phase 1: run the instructions. They leave their results in these variables.
 	before := u.Path
@@ -113,13 +92,13 @@ func (p *Program) apply(h Hook, u *URL, s *Scratch, last *lastRule) (Result, err
 	in := hook.start                 // the current instruction, and in the end the final one
 	target := &hook.authority        // the new scheme and host
 	var m *machine                   // nil unless the machine has run
-	if hook.needsMachine || before == "" || before[0] != '/' || last != nil {
+	if hook.needsMachine || before == "" || before[0] != '/' {
 		if s == nil && hook.hasPatterns {
-			return p.applyWithLentScratch(h, u, last)
+			return p.applyWithLentScratch(h, u)
 		}
 		// The shortcuts. One that handles the request has also written its path and query.
 		if c := hook.listShortcut; c != nil {
-			result, status := c.apply(u, s, last)
+			result, status := c.apply(u, s)
 			if status == replaced || status == missed && c.onMiss == nil {
 				return result, nil
 			}
@@ -127,7 +106,7 @@ func (p *Program) apply(h Hook, u *URL, s *Scratch, last *lastRule) (Result, err
 				in = c.onMiss
 			}
 		}
-		for c := hook.shortcut; c != nil && last == nil; c = c.next {
+		for c := hook.shortcut; c != nil && !s.wantsRule; c = c.next {
 			changed, status := c.apply(u, s)
 			if status == declined {
 				break
@@ -145,15 +124,12 @@ func (p *Program) apply(h Hook, u *URL, s *Scratch, last *lastRule) (Result, err
 			return Result{changed: changed, via: c.via}, nil
 		}
 		// The machine, from the first instruction that no shortcut has run.
-		m = &machine{hook: hook, s: s, base: before, wantsRule: last != nil}
+		m = &machine{hook: hook, s: s, base: before}
 		if err := m.run(in, u); err != nil {
 			return Result{}, err
 		}
 		in, target = m.final, &m.authority
 		text, base, off = m.put, m.base, m.off
-		if last != nil {
-			*last = max(*last, m.endedBy) // the shortcut of a list may have set it
-		}
 	} else if in.op != codeEnd {
 		// The walk. The commonest case, a short prefix and a slash after it, is tested by comparing
 		// the first eight bytes of the path as one word, which needs no call.
@@ -221,9 +197,9 @@ func (p *Program) apply(h Hook, u *URL, s *Scratch, last *lastRule) (Result, err
 	return p.result(changed, in.end.source, m, cut, len(text)), nil
 }
 
-func (p *Program) applyWithLentScratch(h Hook, u *URL, last *lastRule) (Result, error) {
+func (p *Program) applyWithLentScratch(h Hook, u *URL) (Result, error) {
 	s := lentScratches.Get().(*Scratch)
-	result, err := p.apply(h, u, s, last)
+	result, err := p.Apply(h, u, s)
 	lentScratches.Put(s)
 	return result, err
 }

@@ -30,6 +30,11 @@ type Scratch struct {
 	// Working memory, which no result refers to.
 	work    []byte // for temp
 	offsets []int  // for the matches of a pattern; always empty
+
+	// ApplyIndex asks for the Last rule that matches, and Apply answers. A parameter for that would
+	// slow down the simplest rewrites.
+	wantsRule bool
+	endedBy   lastRule
 }
 
 // lentScratches provides working memory for the callers that have no Scratch. The strings
