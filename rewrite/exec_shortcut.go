@@ -39,6 +39,8 @@ type shortcut struct {
 	// its shortcut if it has one.
 	onMiss *inst
 	next   *shortcut
+
+	endedOnMatch, endedOnMiss lastRule // for ApplyIndex
 }
 
 // A shortcutStatus says what a shortcut did with a request.
@@ -120,7 +122,11 @@ func wholeHookShortcut(hook *hookProgram) (*shortcut, authority) {
 		return nil, authority{}
 	}
 	pc := slices.IndexFunc(hook.code, func(in inst) bool { return in.op == codeSubstitute })
-	return newShortcut(&hook.code[pc], pass, hook.maxLength), to
+	c := newShortcut(&hook.code[pc], pass, hook.maxLength)
+	if final := &hook.steps[len(hook.steps)-1]; c != nil && final.last && final.sub == nil {
+		c.endedOnMatch, c.endedOnMiss = final.asLastRule(), final.asLastRule() // it sets a constant, so it always matches
+	}
+	return c, to
 }
 
 func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
@@ -128,6 +134,7 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	c := &shortcut{
 		sub: sub, all: sub.replacesAll(), lead: len(in.pattern.lead), pass: pass, via: cmp.Or(in.pattern.trail, irreversible),
 		growth: 1, maxPath: maxLength, maxQuery: maxLength, searches: 1,
+		endedOnMatch: in.endedBy[onMatch], endedOnMiss: in.endedBy[onMiss],
 	}
 	switch {
 	case sub.url != nil:
@@ -196,13 +203,13 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 	}
 	s.keepOffsets(matches)
 	query := u.RawQuery
-	status = missed
+	status, endedBy := missed, c.endedOnMiss
 	if len(matches) > 0 {
 		path, query = c.expand(path, query, matches, s)
 		if path == "" {
 			return 0, declined
 		}
-		status = replaced
+		status, endedBy = replaced, c.endedOnMatch
 	}
 	if c.pass != nil || c.sub.template.hasQuery {
 		ok := true
@@ -219,6 +226,7 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 	if status == replaced && path != u.Path {
 		changed, u.Path = changed|PathChanged, path
 	}
+	s.endedBy = endedBy
 	return changed, status
 }
 

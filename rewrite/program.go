@@ -106,7 +106,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 				in = c.onMiss
 			}
 		}
-		for c := hook.shortcut; c != nil && !s.wantsRule; c = c.next {
+		for c := hook.shortcut; c != nil; c = c.next {
 			changed, status := c.apply(u, s)
 			if status == declined {
 				break

@@ -41,7 +41,7 @@ func handlerWithReaddress(rules []configuredRule, next http.Handler) (http.Handl
 	for _, rule := range rules {
 		list = append(list, rewrite.Rule{Action: rewrite.Last(rewrite.ReplacePathRegex(rule.expr, rule.template))})
 	}
-	program, err := rewrite.Compile(list, nil)
+	program, err := rewrite.Compile(list, &rewrite.Options{MaxRegexps: len(list)})
 	if err != nil {
 		return nil, err
 	}
@@ -64,4 +64,44 @@ func Example_fromPackageRegexp() {
 	// "/other" "/other"
 	// "s" "/apis"
 	// "404 page not found\n" "/home"
+}
+
+func handlerWithBackends(program *rewrite.Program, backends []http.Handler) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		index := -1
+		u, err := rewritehttp.URL(r)
+		if err == nil {
+			err = new(rewrite.Input).Clean(&u, nil)
+		}
+		if err == nil {
+			_, index, err = program.ApplyIndex(rewrite.AfterLocation, &u, nil)
+		}
+		switch {
+		case err != nil:
+			http.Error(w, "invalid URL", http.StatusBadRequest)
+		case index < 0:
+			http.NotFound(w, r)
+		default:
+			backends[index].ServeHTTP(w, rewritehttp.With(r, u))
+		}
+	}
+}
+
+func Example_backendByRule() {
+	var rules []rewrite.Rule
+	var backends []http.Handler
+	for i, rule := range configured {
+		rules = append(rules, rewrite.Rule{Action: rewrite.Last(rewrite.ReplacePathRegex(rule.expr, rule.template))})
+		backends = append(backends, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprintln(w, i, r.URL.Path, r.RequestURI) }))
+	}
+	handler := handlerWithBackends(rewrite.MustCompile(rules, nil), backends)
+	for _, target := range []string{"/old/a", "/other", "/old/../a"} {
+		w := httptest.NewRecorder()
+		handler(w, httptest.NewRequest(http.MethodGet, target, nil))
+		fmt.Print(w.Body)
+	}
+	// Output:
+	// 1 /new/a /old/a
+	// 404 page not found
+	// invalid URL
 }

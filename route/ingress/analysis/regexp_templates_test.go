@@ -26,9 +26,11 @@ func TestTemplatesOfPackageRegexpAreCompared(t *testing.T) {
 		{replace(`(a)b`, "$0"), replace(`(a)b`, "$1")},
 		{replace(`/u/(\d+)$`, "/p?id=$1"), whole(`/u/(\d+)$`, "/p?id=$1")},
 		{replace(`\.json$`, "?format=json"), replace(`\.json$`, "?format=xml")},
+
+		// These differ only in paths with two matches.
+		{replace(`q7z`, "$0?k=1"), replace(`^(.*?q7z)`, "$0?k=1")},
+		{replace(`/tag-([a-z]+)`, "?tag=$1"), replace(`^(.*?)/tag-([a-z]+)`, "$1?tag=$2")},
 	} {
 		assert.Equal(t, analysis.Refuted, verdict(pair[0], pair[1]), "%v", pair)
 	}
-	// Both leave the path alone, and they differ only in how often they add the pair.
-	assert.NotEqual(t, analysis.Proved, verdict(replace(`a`, "a?k=1"), replace(`a.*`, "$0?k=1")))
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -122,7 +123,23 @@ func samples(r Request, s *inspect.Step) (list []Request) {
 			}
 			r = r.withParam(pair.Name, pair.Value)
 		}
-		return []Request{r.withPath(fillOutline(exampleOutline(s.Paths[0]), "y", "z"))}
+		list = []Request{r.withPath(fillOutline(exampleOutline(s.Paths[0]), "y", "z"))}
+		if mayMatchAgain(s.Paths[0]) {
+			list = append(list, withTwoMatches(r, s.Paths[0].Expr)...)
+		}
+	}
+	return list
+}
+
+// withTwoMatches returns r with paths in which an expression probably matches twice.
+func withTwoMatches(r Request, expression string) (list []Request) {
+	expr, err := regex.Parse(expression)
+	if err != nil {
+		return nil
+	}
+	for _, text := range expr.Samples() {
+		segment := "/" + strings.TrimPrefix(text, "/")
+		list = append(list, r.withPath(segment+segment))
 	}
 	return list
 }

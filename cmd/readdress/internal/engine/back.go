@@ -80,7 +80,7 @@ func (a *Answer) back(i int, f Header) Back {
 		b.Steps = append(b.Steps, text+": no match")
 	}
 	if v := forward.Verbatim(); !cookie && v.Location || cookie && v.CookiePath {
-		b.Steps = append(b.Steps, "the path is not mapped back, because of Compat mode, an annotation that is off, or X-Forwarded-Prefix")
+		b.Steps = append(b.Steps, "the path is not mapped back, because of Compat mode, verbatim, an annotation that is off, or X-Forwarded-Prefix")
 		return b
 	}
 	names := "name " + target.Scheme + "://" + target.Host
@@ -95,7 +95,7 @@ func (a *Answer) back(i int, f Header) Back {
 	}
 	if path := narrowedPath(f.Value, becomes); cookie && path != "" {
 		b.Steps = append(b.Steps, "scripts of pages outside "+path+" can no longer read this cookie; to keep its Path, "+
-			"set verbatim: {cookie_path: true} in the entry, or serve the route in Compat mode or with Options.Verbatim")
+			"give an entry verbatim: {cookie_path: true}, load manifests in Compat mode, or in Go use Inverse.Without")
 	}
 	return b
 }
