@@ -89,11 +89,15 @@ func TestApplyIndexWork(t *testing.T) {
 	c := cost.NewCounter(t)
 	for _, name := range []string{"prefix", "any case"} {
 		c.Growth(name, 10, testsize.Of(t, 2_000, 100_000), 3, func(n int) func() {
-			p := program(lastList(n, listKinds[name])...)
+			p, in := program(lastList(n, listKinds[name])...), oldAddress(n-1)
 			return func() {
-				u := oldAddress(n - 1)
-				if _, index, _ := p.ApplyIndex(rewrite.AfterLocation, &u, nil); index != n-1 {
-					t.Errorf("%s: rule %d of %d", name, index, n)
+				s := new(rewrite.Scratch)
+				for range 1_000 { // enough to outweigh the variation of Compile
+					s.Reuse()
+					u := in
+					if _, index, _ := p.ApplyIndex(rewrite.AfterLocation, &u, s); index != n-1 {
+						t.Fatalf("%s: rule %d of %d", name, index, n)
+					}
 				}
 			}
 		})

@@ -87,7 +87,7 @@ func TestRegexFirst(t *testing.T) {
 // A RegexFirst that a path is too long for ends the lookup before every prefix,
 // and not before an Exact.
 func TestRegexFirstBudget(t *testing.T) {
-	long := "/v" + strings.Repeat("a", 1000)
+	long := "/v1" + strings.Repeat("a", 1000)
 	patterns := []route.Pattern{{Path: "/"}, {Path: "/v[0-9]", Type: route.RegexFirst}, {Path: long, Type: route.Exact}}
 	for _, more := range []int{0, 200} {
 		for i := range more {
