@@ -273,3 +273,13 @@ func TestExpressionsKeepLessMemoryThanPackageRegexp(t *testing.T) {
 		runtime.KeepAlive([]any{list, p, loop})
 	}
 }
+
+func TestMemoryOfLargeExpressions(t *testing.T) {
+	const n, instructions = 300, 140
+	list, before := lastList(n, formatted(`^/i-N/([a-z0-9-]{1,63})$`, "/$1")), liveHeap()
+	p := program(list...)
+	if each := (liveHeap() - before) / n / instructions; each > 170 {
+		t.Errorf("%d bytes for each instruction, but Compile says about 150", each)
+	}
+	runtime.KeepAlive([]any{list, p})
+}

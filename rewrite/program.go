@@ -273,7 +273,7 @@ type hookProgram struct {
 //     that differ in nothing literal, such as /shop?a={v} and /shop?b={v}, count one each.
 //
 // A pattern that is a prefix rewrite never counts. Nor does one for up to 16 fixed paths, such as
-// (?i)^/old/?$, unless it is not a Last rule and uses the query.
+// (?i)^/old/?$, unless it asks for a host or a query, or writes the query and is not a Last rule.
 //
 // The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {
