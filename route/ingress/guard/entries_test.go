@@ -280,3 +280,17 @@ func TestEnforcingGuardsOfEntriesOpensNothingToOutsiders(t *testing.T) {
 	assert.Greater(t, opened, seeds, "too few guards were enforced for the test to mean much")
 	assert.Greater(t, stopped, seeds/3, "too few files had a way around a guard")
 }
+
+func TestPaddingDoesNotHideAnotherSpellingOfAGuardedPath(t *testing.T) {
+	padding := strings.Repeat("a", 30_000)
+	for name, entries := range map[string]string{
+		"a guarded expression": `{path: "/admin/[a-z]+.*x?", path_type: Regex, upstream: "x:1", policies: [` + onlyOffice + `]}`,
+		"an open expression before the guard": `{path: /admin, upstream: "x:1", policies: [` + onlyOffice + `]},
+			{path: "/admin/[a-z]+/.*[.]png", path_type: RegexFirst, upstream: "y:1"}`,
+	} {
+		r := serveFile(t, `[{upstream: "x:1"}, `+entries+`]`)
+		assert.Equal(t, 400, r.get(outsider, "/admin/"+padding).Code, name)
+		assert.Equal(t, 400, r.get(outsider, "//admin/"+padding).Code, name)
+		assert.Equal(t, 200, r.get(outsider, "//cart/"+padding).Code, name)
+	}
+}

@@ -9,7 +9,6 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
-	"github.com/readdress/readdress/route/ingress/internal/spelling"
 )
 
 // This file keeps requests for a guarded or closed path from reaching another route. Within one
@@ -24,25 +23,9 @@ var errDisguised = fmt.Errorf("site: a backend may take this for another spellin
 
 // protection summarizes the guarded and closed routes of a Site and its parts.
 type protection struct {
+	spellings
 	tables   int                     // how many tables have such routes
-	reserved string                  // the characters in their paths that a client could escape
-	params   []string                // the query parameters that they test
-	counts   bool                    // one of them is an expression that counts characters; see spelling.Counts
 	services map[ingress.Target]bool // their targets, but only for the Site's own table
-}
-
-func (p *protection) addReserved(text string) {
-	for _, c := range spelling.Reserved {
-		if strings.ContainsRune(text, c) && !strings.ContainsRune(p.reserved, c) {
-			p.reserved += string(c)
-		}
-	}
-}
-
-func (p *protection) addParam(name string) {
-	if i, found := slices.BinarySearch(p.params, name); !found {
-		p.params = slices.Insert(p.params, i, name)
-	}
 }
 
 // protect checks the route that the table of from has found for a request. It replaces the route if a
@@ -52,15 +35,11 @@ func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scr
 	if err != nil || !d.Route.forwards {
 		return err
 	}
-	disguised := s.disguises(d.located, r, d.Route)
-	if !disguised && d.located.Path != d.Client.Path {
-		disguised = s.disguises(d.Client, r, d.Route)
-	}
-	if disguised {
+	err = s.checkReadings(d, r)
+	if err != nil {
 		d.Route = nil
-		return errDisguised
 	}
-	return nil
+	return err
 }
 
 // overrule gives the request to a protected route of another table, if there is one.
@@ -133,43 +112,24 @@ func (s *Site) guardsHostFrom(g, r *Route) bool {
 	return slices.ContainsFunc(r.Entry.Backends, func(b ingress.Backend) bool { return s.protected.services[b.Target(r.Entry.Source)] })
 }
 
-// disguises reports whether a backend may take u for the URL of a route that is more restricted than
-// the chosen one. It looks up each other way to read the path, and then the query.
-func (s *Site) disguises(u rewrite.URL, r *Request, chosen *Route) bool {
-	paths := spelling.Readings(u.Path, s.protected.reserved)
-	if paths != nil && s.restrictsAny(paths, u, r, chosen) {
-		return true
-	}
-	if s.protected.counts && strings.Contains(u.Path, "%") {
-		counted := Request{u, r.Header, r.Port}
-		for _, path := range append(paths, u.Path) {
-			counted.URL.Path = spelling.Counted(path)
-			if g := s.match(&counted); g != nil && g.counts && chosen.Entry.WeakerThan(g.Entry) {
-				return true
-			}
-		}
-	}
-	if s.protected.params == nil {
-		return false
-	}
-	query := u.RawQuery
-	u.RawQuery = spelling.Query(query, s.protected.params)
-	return u.RawQuery != query && s.restrictsAny(append(paths, u.Path), u, r, chosen)
-}
-
-// restrictsAny reports whether u, with any of the paths in place of its own, would get a route that
-// is more restricted than the chosen one.
-func (s *Site) restrictsAny(paths []string, u rewrite.URL, r *Request, chosen *Route) bool {
-	for _, u.Path = range paths {
-		switch g := s.match(&Request{u, r.Header, r.Port}); {
+// checkReadings returns an error if a backend may take the request for one of a route that is more
+// restricted than the chosen one.
+func (s *Site) checkReadings(d *Decision, r *Request) error {
+	chosen := d.Route
+	for _, read := range s.protected.readings(d) {
+		g, err := s.match(read, r)
+		switch {
+		case err != nil:
+			return err
 		case g == nil, g == chosen:
 		case g.protected && chosen.Entry.WeakerThan(g.Entry):
-			return true
-		case !g.protected && g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r):
-			return true // g, such as a redirect to https, may stand in front of a protected route
+			return errDisguised
+		case g.protected, read.counted:
+		case g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r):
+			return errDisguised // g, such as a redirect to https, may stand in front of a protected route
 		}
 	}
-	return false
+	return nil
 }
 
 // reaches reports whether g forwards to every Service of r.
@@ -188,14 +148,10 @@ func (r *Route) targets() (all []ingress.Target) {
 
 // addProtected records a protected route of the table of s.
 func (s *Site) addProtected(r *Route) {
-	e := r.Entry
 	if s.protected.tables == 0 {
 		s.protected.tables, s.protected.services = 1, make(map[ingress.Target]bool)
 	}
-	s.protected.addReserved(e.Pattern.Path)
-	for _, c := range e.When.Query {
-		s.protected.addParam(c.Name)
-	}
+	s.protected.addRoute(r)
 	for _, to := range r.targets() {
 		s.protected.services[to] = true
 	}
@@ -210,15 +166,4 @@ func (s *Site) protectsServiceOf(chosen *Route, r *Request) bool {
 	return !s.eachTable(r, func(part *Site) bool {
 		return !slices.ContainsFunc(targets, func(to ingress.Target) bool { return part.protected.services[to] })
 	})
-}
-
-// match returns the route for a clean request, or nil. It runs no rules.
-func (s *Site) match(r *Request) (best *Route) {
-	s.eachTable(r, func(part *Site) bool {
-		if g, ok := part.table.Match(&r.URL, r.Header); ok && (best == nil || g.overrules(best)) {
-			best = g
-		}
-		return true
-	})
-	return best
 }

@@ -142,7 +142,6 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.Protection() >= ingress.AllInvalid
 	if r.protected {
 		r.counts = !overlap.IsLiteral(&e.Pattern) && spelling.Counts(e.Pattern.Path)
-		s.protected.counts = s.protected.counts || r.counts
 		s.addProtected(r)
 	}
 	s.routes = append(s.routes, r)
@@ -177,11 +176,7 @@ func Switch(choose func(Request) int, sites ...*Site) *Site {
 	for _, part := range sites {
 		if part != nil {
 			s.protected.tables += part.protected.tables
-			s.protected.counts = s.protected.counts || part.protected.counts
-			s.protected.addReserved(part.protected.reserved)
-			for _, name := range part.protected.params {
-				s.protected.addParam(name)
-			}
+			s.protected.addAll(&part.protected.spellings)
 		}
 	}
 	return s

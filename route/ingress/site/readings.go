@@ -1,0 +1,117 @@
+package site
+
+// This file finds the routes that a backend may take a request to be for, as it may read //admin
+// as /admin. Guards and limits both depend on them.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/spelling"
+)
+
+// spellings says which of the rarer ways to spell a URL matter to a set of routes.
+type spellings struct {
+	reserved string   // the characters in their paths that a client could escape
+	params   []string // the query parameters that they test
+	counts   bool     // one of them is an expression that counts characters; see spelling.Counts
+}
+
+func (p *spellings) addRoute(r *Route) {
+	p.counts = p.counts || r.counts
+	p.addReserved(r.Entry.Pattern.Path)
+	for _, c := range r.Entry.When.Query {
+		p.addParam(c.Name)
+	}
+}
+
+func (p *spellings) addAll(other *spellings) {
+	p.counts = p.counts || other.counts
+	p.addReserved(other.reserved)
+	for _, name := range other.params {
+		p.addParam(name)
+	}
+}
+
+func (p *spellings) addReserved(text string) {
+	for _, c := range spelling.Reserved {
+		if strings.ContainsRune(text, c) && !strings.ContainsRune(p.reserved, c) {
+			p.reserved += string(c)
+		}
+	}
+}
+
+func (p *spellings) addParam(name string) {
+	if i, found := slices.BinarySearch(p.params, name); !found {
+		p.params = slices.Insert(p.params, i, name)
+	}
+}
+
+// A reading is a URL that a backend may take that of a request for.
+type reading struct {
+	url     rewrite.URL
+	counted bool // its path comes from spelling.Counted, and means something only to a route that counts
+}
+
+// readings returns the other ways to read the request of d, before and after its BeforeLocation
+// rules. For an ordinary request it returns nil without allocating.
+func (p *spellings) readings(d *Decision) []reading {
+	list := p.appendReadings(nil, &d.located)
+	if d.located.Path != d.Client.Path {
+		list = p.appendReadings(list, &d.Client)
+	}
+	return list
+}
+
+func (p *spellings) appendReadings(list []reading, u *rewrite.URL) []reading {
+	add := func(path, query string, counted bool) {
+		other := *u
+		other.Path, other.RawQuery = path, query
+		list = append(list, reading{other, counted})
+	}
+	paths := spelling.Readings(u.Path, p.reserved)
+	for _, path := range paths {
+		add(path, u.RawQuery, false)
+	}
+	if p.counts && strings.Contains(u.Path, "%") {
+		for _, path := range append(paths, u.Path) {
+			add(spelling.Counted(path), u.RawQuery, true)
+		}
+	}
+	if p.params == nil {
+		return list
+	}
+	if query := spelling.Query(u.RawQuery, p.params); query != u.RawQuery {
+		for _, path := range append(paths, u.Path) {
+			add(path, query, false)
+		}
+	}
+	return list
+}
+
+// match returns the route that r would get if its URL were as it is read, or nil. It runs no rules.
+//
+// The error says that the reading is too long for an expression. The request then has to be refused,
+// as its plain spelling would be, or a client could pad a path to hide the route that it is for.
+func (s *Site) match(read reading, r *Request) (best *Route, err error) {
+	s.eachTable(&Request{read.url, r.Header, r.Port}, func(part *Site) bool {
+		if best != nil && part.protected.tables == 0 {
+			return true
+		}
+		g, _, miss := part.table.Route(&read.url, r.Header, nil, nil)
+		switch {
+		case miss == route.ErrNoRoute:
+		case miss != nil:
+			err = miss
+		case best == nil || g.overrules(best):
+			best = g
+		}
+		return err == nil
+	})
+	if err != nil || best == nil || read.counted && !best.counts {
+		return nil, err
+	}
+	return best, nil
+}
