@@ -134,6 +134,8 @@ func TestNoWayAroundTheGuardOfAnEntry(t *testing.T) {
 			`[{path: /a, when: {scheme: https}, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a", 500},
 		"another spelling of the guarded path gets 400": {
 			`[{path: /a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "//a", 400},
+		"an escaped slash in a parameter does not hide another spelling": {
+			`[{path: "/p/{id}/a", path_type: Template, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "//p/x%2Fy/a", 400},
 		"a more specific open path is an exception to the guard": {
 			`[{path: /a, upstream: "x:1", ` + guarded + `}, {path: /a/logo, upstream: "x:1"}]`, "/a/logo", 200},
 		"a guarded path that lacks its leading slash is closed": {

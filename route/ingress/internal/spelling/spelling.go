@@ -73,9 +73,13 @@ func Readings(p, reserved string) (list []string) {
 		return nil
 	}
 	// Java's servers drop path parameters, and those of Windows accept backslashes.
-	for _, p := range slices.Compact([]string{p, backslashes.Replace(parameters.ReplaceAllString(p, ""))}) {
+	for _, form := range slices.Compact([]string{p, backslashes.Replace(parameters.ReplaceAllString(p, ""))}) {
+		// A backend that routes before it decodes keeps a%2Fb as one segment.
+		if merged := mergeSlashes(form); merged != p {
+			list = append(list, merged)
+		}
 		// A backend may or may not resolve the dot-segments that decoding reveals.
-		decoded := Decode(p)
+		decoded := Decode(form)
 		list = append(list, mergeSlashes(decoded), resolve(decoded))
 		if n := len(decoded) - len("%0A"); n > 0 && escapeAt(decoded, n) == '\n' {
 			list = append(list, resolve(decoded[:n])) // "$" matches before it in PCRE and Python
