@@ -160,7 +160,7 @@ var importRules = []importRule{
 	{
 		pkg: "route/ingress/site",
 		module: []string{
-			"internal/cause", "internal/inspect", "internal/regex", "internal/token", "internal/variable",
+			"internal/cause", "internal/hostname", "internal/inspect", "internal/networks", "internal/regex", "internal/token", "internal/variable",
 			"rewrite", "route", "route/ingress", "route/ingress/policy", "split",
 			"route/ingress/internal/advice", "route/ingress/internal/browser", "route/ingress/internal/enforcers", "route/ingress/internal/judge",
 			"route/ingress/internal/overlap", "route/ingress/internal/spelling",
@@ -169,8 +169,11 @@ var importRules = []importRule{
 		fix:  "site only decides: put I/O in route/ingress/sitehttp, and let the caller choose the dialects",
 	},
 	{
-		pkg:      "route/ingress/sitehttp",
-		module:   []string{"internal/...", "rewrite", "rewrite/rewritehttp", "route/ingress", "route/ingress/internal/overlap", "route/ingress/site", "split"},
+		pkg: "route/ingress/sitehttp",
+		module: []string{
+			"internal/...", "rewrite", "rewrite/rewritehttp", "route/ingress", "route/ingress/policy", "route/ingress/site", "split",
+			"route/ingress/internal/enforcers", "route/ingress/internal/overlap",
+		},
 		external: []string{"golang.org/x/net/http/httpguts", "golang.org/x/net/http2"},
 		deny:     []string{"log/..."},
 		fix:      "sitehttp serves any Site and logs nothing: let the caller choose the dialects, and report through Options.Done",

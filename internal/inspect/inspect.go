@@ -117,6 +117,7 @@ type Layout[Site, Route, Request, Listener, Input any] struct {
 	Listeners []Listener
 	Opaque    bool // a part is chosen by a function that has not declared its listeners
 	Protected bool // it refuses other spellings of some paths
+	Limited   bool // it counts other spellings of some paths against their limits
 	// Locate returns the route for a request, even if its spelling would be refused.
 	Locate func(Request) *Route
 }

@@ -24,6 +24,9 @@ func Compare(a, b *site.Site, opts *Options) Report[Difference] {
 	if c.layouts[0].Protected || c.layouts[1].Protected {
 		c.assume(assumeSpelling)
 	}
+	if c.layouts[0].Limited || c.layouts[1].Limited {
+		c.assume(assumeCounted)
+	}
 	for _, h := range c.hosts() {
 		c.explore(h, c.visit)
 	}

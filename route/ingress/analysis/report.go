@@ -134,6 +134,7 @@ const (
 	assumePorts    = "they arrive on port 80, 443 or that of a listener"
 	assumeHostPort = "their Host header names no port but the one on which they arrive"
 	assumeSpelling = "they do not disguise a guarded or closed path, as //admin and /admin%2Fx do, which the proxy has to refuse"
+	assumeCounted  = "they do not disguise a path that has a limit, as //login does, which the proxy has to count"
 	assumeCookies  = "cookies are sent as browsers write them, and no name twice"
 	assumeBrowser  = "cross-origin requests come from browsers"
 	assumeOptions  = "OPTIONS requests to routes with CORS are preflights, since only one side answers the others"

@@ -61,6 +61,8 @@
 // not counted against the others. Limits with PerRoute set are the exception, and each
 // counts on its own.
 //
+// Other spellings of a path count against its limits, as [site.Decision.OtherLimits] describes.
+//
 // # External authentication
 //
 // With external authentication, another service decides on each request, as

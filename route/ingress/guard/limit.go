@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/readdress/readdress/route/ingress/internal/enforcers"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -58,12 +59,9 @@ type counter struct {
 	id    uint64
 }
 
-func (c *counters) of(spec policy.Spec, l *policy.Limit, route *site.Route) counter {
-	name := [4]string{spec.String(), l.Scope}
-	if l.PerRoute {
-		name[2], name[3] = route.Entry.Pattern.Host, route.Entry.Pattern.Path
-	}
-	return counter{c, l, maphash.Comparable(c.seed, name)}
+func (c *counters) of(spec policy.Spec, route *site.Route) counter {
+	name := enforcers.CounterOf(spec, route.Entry.Pattern)
+	return counter{c, enforcers.LimitOf(spec), maphash.Comparable(c.seed, name)}
 }
 
 // update calls f with the client's key and its locked shard, and returns the result of f.
@@ -98,7 +96,7 @@ type rateLimiter struct {
 
 func (c *counters) limitRate(l *policy.RateLimit) middleware {
 	return func(route *site.Route, next http.Handler) http.Handler {
-		limiter := &rateLimiter{counter: c.of(l, &l.Limit, route), rate: l, next: next}
+		limiter := &rateLimiter{counter: c.of(l, route), rate: l, next: next}
 		// nginx counts a request only if all of its limits admit it. Traefik's limits, which
 		// have PerRoute set, each count on their own.
 		if inner, ok := next.(*rateLimiter); ok && !l.PerRoute && !inner.rate.PerRoute {
@@ -161,7 +159,7 @@ func (c *counters) limitConnections(l *policy.ConnectionLimit) middleware {
 		return true
 	}
 	return func(route *site.Route, next http.Handler) http.Handler {
-		c := c.of(l, &l.Limit, route)
+		c := c.of(l, route)
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			client := sitehttp.ClientOf(r).Addr
 			if !c.update(client, enter) {

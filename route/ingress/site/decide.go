@@ -92,6 +92,8 @@ type Decision struct {
 	result  rewrite.Result     // from Client to Rewritten
 	picker  *split.Picker      // nil unless the route has several backends
 	buffer  []ingress.HeaderOp // reused for CORS; never aliases an entry's headers
+
+	otherLimits []Limit
 }
 
 // Located returns the URL by which the route was found, after the BeforeLocation rules.
@@ -118,7 +120,8 @@ func (d *Decision) Response() *ingress.Response {
 // would take them for it. So is /%40corp for /@corp. Checking such a path allocates.
 //
 // Decide does not apply the route's policies. A route with a guard is closed unless the
-// caller has given it an enforcer or handles it, and then the caller must apply it.
+// caller has given it an enforcer or handles it, and then the caller must apply it. The same
+// holds for [Decision.OtherLimits].
 func (s *Site) Decide(d *Decision, r Request, scratch *rewrite.Scratch) {
 	s.decide(netip.Addr{}, d, &r, scratch)
 }
@@ -152,11 +155,17 @@ func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewri
 	}
 }
 
-// locate finds the route, and sees to it that no protected one is bypassed.
+// locate finds the route, and sees to it that no protected one and no limit is bypassed.
 func (s *Site) locate(d *Decision, r *Request, scratch *rewrite.Scratch) error {
 	from, err := s.find(d, r, scratch)
 	if err == nil && s.protected.tables > 0 {
 		err = s.protect(d, r, from, scratch)
+	}
+	if err == nil && s.limited != nil && d.Route.forwards {
+		err = s.findOtherLimits(d, r)
+	}
+	if err != nil {
+		d.Route = nil
 	}
 	return err
 }

@@ -14,6 +14,7 @@
 // The caller applies the header changes and the reverse mapping of the [Forward].
 // It also enforces the settings that need a connection or a clock: the entry's
 // Policies, MaxBodySize, Timeouts, Retry and Affinity, and the backend's protocol and TLS.
+// A caller that enforces limits also applies [Decision.OtherLimits].
 //
 // # Performance
 //

@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/advice"
+	"github.com/readdress/readdress/route/ingress/internal/enforcers"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -147,7 +148,7 @@ func (f *effects) checkLimits(e *ingress.Entry, index int) {
 		if !p.Applied() {
 			f.noteUnenforced(p, policyAt{index, i}, ingress.Problem{Code: ingress.CodeLimitUnenforced, Nature: ingress.NoEffect}, "is served without it")
 		}
-		if l := limitOf(p.Spec); l == nil || l.Scope != "" || l.PerRoute || p.Handled {
+		if l := enforcers.LimitOf(p.Spec); l == nil || l.Scope != "" || l.PerRoute || p.Handled {
 			continue
 		}
 		text := p.String()
@@ -162,17 +163,6 @@ func (f *effects) checkLimits(e *ingress.Entry, index int) {
 			})
 		}
 	}
-}
-
-// limitOf returns nil if spec is not a limit with counters.
-func limitOf(spec policy.Spec) *policy.Limit {
-	switch spec := spec.(type) {
-	case *policy.RateLimit:
-		return &spec.Limit
-	case *policy.ConnectionLimit:
-		return &spec.Limit
-	}
-	return nil
 }
 
 // checkAddresses notes the settings that have nothing to choose among. A Service has endpoints

@@ -220,6 +220,9 @@ func (x *Explanation) String() string {
 			add("setting", "%s: %s", s.Name, s.Text)
 		}
 	}
+	for _, l := range d.OtherLimits() {
+		add("limit", "%v, because a backend may read the request as one for %s", l.Policy, l.Route.label())
+	}
 	for i, steps := range x.ForwardSteps {
 		add("backend", "weight %d: %s", d.Route.Entry.Backends[i].Weight, d.describeForward(i))
 		addSteps("  rule", steps)

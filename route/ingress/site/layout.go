@@ -36,6 +36,7 @@ func (s *Site) layout() (l inspect.Layout[Site, Route, Request, Listener, rewrit
 		l.Listeners = append(l.Listeners, part.listeners...)
 		l.Opaque = l.Opaque || part.choose != nil && part.listeners == nil
 		l.Protected = l.Protected || part.protected.tables > 0
+		l.Limited = l.Limited || part.limited != nil
 	}
 	l.Locate = func(r Request) *Route {
 		var d Decision

@@ -35,11 +35,7 @@ func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scr
 	if err != nil || !d.Route.forwards {
 		return err
 	}
-	err = s.checkReadings(d, r)
-	if err != nil {
-		d.Route = nil
-	}
-	return err
+	return s.checkReadings(d, r)
 }
 
 // overrule gives the request to a protected route of another table, if there is one.
@@ -53,8 +49,7 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 			// route might have matched, so the lookup is repeated to refuse the request.
 			u := d.Client
 			g, _, miss := part.table.Route(&u, r.Header, nil, nil)
-			redirectsHTTP := miss == nil && g.Entry.Redirect != nil && g.Entry.When.Scheme == "http"
-			if redirectsHTTP && g.hides(d.Route) {
+			if miss == nil && g.redirectsHTTP() && g.hides(d.Route) {
 				u.Scheme = "https" // the guard is on the route to which g redirects
 				g, _, miss = part.table.Route(&u, r.Header, nil, nil)
 			}

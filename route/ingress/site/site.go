@@ -3,6 +3,7 @@ package site
 // This file builds and combines Sites.
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
@@ -31,6 +32,7 @@ type Options struct {
 // apart from the position of its traffic splits. A nil or zero Site has no routes.
 type Site struct {
 	protected protection
+	limited   *spellings // of the routes with limits, or nil if there are none
 
 	// These are set by New.
 	input  rewrite.Input
@@ -54,13 +56,16 @@ type Route struct {
 	upstreams []string // of each backend, so that Inverse need not allocate
 	path      *overlap.Path
 	templates *templates // nil if it has none
-	forwards  bool       // it has a valid backend
-	protected bool       // it is guarded or closed
-	counts    bool       // it is protected, and its expression counts characters, as .{1,4} does
-	bare      bool       // it comes from OfProgram
+	limits    []appliedLimit
+	forwards  bool // it has a valid backend
+	protected bool // it is guarded or closed
+	counts    bool // it is protected or limited, and its expression counts characters, as .{1,4} does
+	bare      bool // it comes from OfProgram
 }
 
 func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
+
+func (r *Route) redirectsHTTP() bool { return r.Entry.Redirect != nil && r.Entry.When.Scheme == "http" }
 
 // New compiles entries into a Site, which is never nil. It retains the entries, so
 // the caller must not modify them afterwards.
@@ -140,9 +145,16 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 		r.templates = &templates{parseTemplates(e.RequestTemplates, claims(e.Policies)), parseTemplates(e.ResponseTemplates, nil)}
 	}
 	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.Protection() >= ingress.AllInvalid
-	if r.protected {
+	r.limits = appliedLimits(r)
+	if r.protected || len(r.limits) > 0 {
 		r.counts = !overlap.IsLiteral(&e.Pattern) && spelling.Counts(e.Pattern.Path)
+	}
+	if r.protected {
 		s.addProtected(r)
+	}
+	if len(r.limits) > 0 {
+		s.limited = cmp.Or(s.limited, new(spellings))
+		s.limited.addRoute(r)
 	}
 	s.routes = append(s.routes, r)
 	return r, nil
@@ -174,9 +186,14 @@ func Select(choose func(port int, host string) int, sites ...*Site) *Site {
 func Switch(choose func(Request) int, sites ...*Site) *Site {
 	s := &Site{parts: slices.Clone(sites), choose: choose}
 	for _, part := range sites {
-		if part != nil {
-			s.protected.tables += part.protected.tables
-			s.protected.addAll(&part.protected.spellings)
+		if part == nil {
+			continue
+		}
+		s.protected.tables += part.protected.tables
+		s.protected.addAll(&part.protected.spellings)
+		if part.limited != nil {
+			s.limited = cmp.Or(s.limited, new(spellings))
+			s.limited.addAll(part.limited)
 		}
 	}
 	return s

@@ -16,9 +16,17 @@ import (
 type Enforcer struct {
 	// Wrap is called by New and Swap for each route with the policy. It follows the
 	// rules of Options.Middleware.
+	//
+	// For a rate or connection limit it is called up to three times with the same route. The
+	// further handlers get the requests of [site.Decision.OtherLimits], after the policies and
+	// the middleware of their own route, and should use the same counters.
 	Wrap func(route *site.Route, next http.Handler) http.Handler
 	// AfterMiddleware lets Options.Middleware see a request before the policy does.
 	AfterMiddleware bool
+}
+
+func (e *Enforcer) wrap(r *site.Route, next http.Handler) http.Handler {
+	return orFail(e.Wrap(r, next), "Enforcer.Wrap")
 }
 
 // enforce puts those of a route's policies in front of next that run after the
@@ -31,7 +39,7 @@ func enforce(r *site.Route, next http.Handler, afterMiddleware bool) http.Handle
 		switch e, _ := p.Enforcer.(*Enforcer); {
 		case e != nil && e.Wrap != nil:
 			if e.AfterMiddleware == afterMiddleware {
-				next = orFail(e.Wrap(r, next), "Enforcer.Wrap")
+				next = e.wrap(r, next)
 			}
 		case p.Required() && !p.Handled:
 			next = failWith(fmt.Errorf("sitehttp: nothing enforces the policy %q: load the routes with package guard", p))

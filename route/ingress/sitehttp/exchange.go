@@ -108,9 +108,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		out.WriteHeader(d.Status)
 	case x.route.maxBodySize > 0 && r.ContentLength > x.route.maxBodySize:
 		x.fail(&http.MaxBytesError{Limit: x.route.maxBodySize})
-	case x.route.middleware != nil:
+	case x.route.middleware != nil || len(d.OtherLimits()) > 0:
 		x.prepareHeader()
-		x.callMiddleware(out)
+		x.callMiddleware(out, c.checksFor(d.OtherLimits()))
 	default:
 		x.prepareHeader()
 		x.forward()

@@ -65,6 +65,7 @@ type route struct {
 	maxBodySize int64
 	backends    []backend
 	middleware  http.Handler // nil if there is none
+	limits      limitChecks  // for the requests of other routes
 	cookieDepth int          // how many segments the path of the affinity cookie has by default
 
 	mirrors    []mirror
@@ -133,6 +134,7 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 		maxBodySize: cmp.Or(e.MaxBodySize, h.opts.MaxBodySize),
 		backends:    make([]backend, len(e.Backends)),
 		middleware:  h.middleware(from),
+		limits:      h.newLimitChecks(from),
 	}
 	if e.Affinity != nil {
 		r.cookieDepth = overlap.LiteralSegments(&e.Pattern)

@@ -20,6 +20,7 @@ type call struct {
 	h        *Handler
 	decision site.Decision
 	route    *route
+	limits   []http.Handler // of other routes
 	peer     peer
 	received received
 	before   Record
@@ -101,8 +102,8 @@ func (h *Handler) middleware(r *site.Route) http.Handler {
 	return next
 }
 
-func (x *exchange) callMiddleware(out *recorder) {
-	c := &call{h: x.h, decision: x.decision, route: x.route, peer: x.peer, received: x.received, client: x.client, before: x.rec}
+func (x *exchange) callMiddleware(out *recorder, limits []http.Handler) {
+	c := &call{h: x.h, decision: x.decision, route: x.route, limits: limits, peer: x.peer, received: x.received, client: x.client, before: x.rec}
 	if x.peer.client == x.peer.addr {
 		c.claims = x.r.Header
 	}
@@ -113,7 +114,11 @@ func (x *exchange) callMiddleware(out *recorder) {
 	r := x.r.WithContext(context.WithValue(x.r.Context(), callKey{}, c))
 	r.Header = x.header.Clone()
 	r.Body = x.limitedBody()
-	x.route.middleware.ServeHTTP(out, r)
+	if x.route.middleware != nil {
+		x.route.middleware.ServeHTTP(out, r)
+	} else {
+		c.pass(limits, out, r)
+	}
 	out.begin()
 }
 
@@ -126,6 +131,10 @@ func (f forwarder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		f.h.opts.ErrorPage(w, r, http.StatusInternalServerError, errContextLost)
 		return
 	}
+	c.pass(c.limits, w, r)
+}
+
+func (c *call) forward(w http.ResponseWriter, r *http.Request) {
 	c.passed.Store(true)
 	x := c.resume(w, r)
 	defer func() {

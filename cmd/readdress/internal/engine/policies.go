@@ -9,6 +9,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // This file explains the policies of a route.
@@ -25,6 +26,9 @@ type Policy struct {
 	// admitted, refused or "needs login".
 	Verdict string    `json:"verdict,omitempty"`
 	At      *Position `json:"at,omitempty"`
+	// Route is set for a limit of another route, which applies because a backend may read the
+	// request as one for that route.
+	Route *Place `json:"route,omitempty"`
 }
 
 // assumeEnforced accepts the policies that package guard supports. It assumes that their
@@ -49,18 +53,7 @@ func (c *Config) explainPolicies(x *Explanation, e *ingress.Entry, client netip.
 		x.Closed = string(e.Closed)
 	}
 	for _, p := range e.Policies {
-		out := Policy{
-			Kind:     p.Spec.Kind(),
-			Text:     p.String(),
-			State:    "unenforced",
-			Required: p.Required(),
-			At:       c.locate(e.Source, rewrite.Origin{Key: p.Origin}),
-		}
-		if p.Handled {
-			out.State = "handled"
-		} else if p.Applied() {
-			out.State = "enforced"
-		}
+		out := c.policyOf(e, &p)
 		if a, ok := p.Spec.(*policy.Access); ok && client.IsValid() && a.Required() {
 			verdict := a.Decide(client)
 			out.Verdict = string(verdict)
@@ -73,8 +66,37 @@ func (c *Config) explainPolicies(x *Explanation, e *ingress.Entry, client netip.
 	}
 }
 
+// explainOtherLimits lists the limits of other routes that count the request.
+func (c *Config) explainOtherLimits(x *Explanation, d *site.Decision) {
+	for _, l := range d.OtherLimits() {
+		e := l.Route.Entry
+		out := c.policyOf(e, l.Policy)
+		out.Route = new(c.place(e.Pattern, e.Source))
+		x.Policies = append(x.Policies, out)
+	}
+}
+
+func (c *Config) policyOf(e *ingress.Entry, p *policy.Policy) Policy {
+	out := Policy{
+		Kind:     p.Spec.Kind(),
+		Text:     p.String(),
+		State:    "unenforced",
+		Required: p.Required(),
+		At:       c.locate(e.Source, rewrite.Origin{Key: p.Origin}),
+	}
+	if p.Handled {
+		out.State = "handled"
+	} else if p.Applied() {
+		out.State = "enforced"
+	}
+	return out
+}
+
 func (p *Policy) describe() string {
 	text := p.Text + " (" + p.State + ")"
+	if p.Route != nil {
+		text += ", because a backend may read the request as one for " + p.Route.Pattern
+	}
 	if p.Verdict != "" {
 		text += ": " + p.Verdict
 	}

@@ -1,4 +1,5 @@
-// Package enforcers lets the routes of one configuration share the enforcers of their guards.
+// Package enforcers says what the routes of one configuration share: the enforcers of their guards,
+// and the counters of their limits.
 package enforcers
 
 import (

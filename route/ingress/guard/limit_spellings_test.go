@@ -1,0 +1,132 @@
+package guard_test
+
+// This file tests that another spelling of a path does not avoid its limits.
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+func perHour(n int) string {
+	return fmt.Sprintf("{rate_limit: {requests: 1, seconds: 3600, burst: %d}}", n)
+}
+
+// withLogin returns a file with the policies of / and of /login.
+func withLogin(root, login string) string {
+	return `[{upstream: "x:1", policies: [` + root + `]}, {path: /login, upstream: "x:1", policies: [` + login + `]}]`
+}
+
+// statuses sends a request of the outsider for each target.
+func (r *rig) statuses(targets ...string) (list []int) {
+	for _, target := range targets {
+		list = append(list, r.get(outsider, target).Code)
+	}
+	return list
+}
+
+func TestOtherSpellingsCountAgainstALimit(t *testing.T) {
+	for _, c := range []struct{ entry, plain, other string }{
+		{`path: /login`, "/login", "//login"},
+		{`path: /login`, "/login", "/login;x"},
+		{`path: /login`, "/login", "/login%2Fx"},
+		{`path: /login`, "/login", "/login%5Cx"},
+		{`path: /login`, "/login", "//login/a;x%2Fb"},
+		{`path: /login, path_type: Exact`, "/login", "/login%0A"},
+		{`path: /@me`, "/@me", "/%40me"},
+		{`path: "/p/{id}/login", path_type: Template`, "/p/a/login", "//p/a%2Fb/login"},
+		{`path: "/.{1,2}/login", path_type: RegexFirst`, "/a/login", "/%20/login"},
+		{`when: {query: [{name: do, value: login}]}`, "/?do=login", "/?DO=login"},
+	} {
+		r := serveFile(t, `[{upstream: "open.x:1"}, {`+c.entry+`, upstream: "limited.x:1", policies: [`+perHour(3)+`]}]`)
+		assert.Equal(t, []int{200, 200, 200}, r.statuses(c.other, c.plain, c.other), c.other)
+		assert.Equal(t, "open", r.backend(), c.other)
+		assert.Equal(t, c.other, r.forwarded.URL.RequestURI())
+		assert.Equal(t, []int{429, 429, 200, 200}, r.statuses(c.other, c.plain, "/", "//cart"), c.other)
+		assert.Equal(t, 200, r.get(insider, c.other).Code, "each client has its own count")
+	}
+}
+
+func TestAnotherSpellingPassesEachCounterOnce(t *testing.T) {
+	const perRoute = "{rate_limit: {requests: 1, seconds: 3600, burst: 2, per_route: true}}"
+	for _, c := range []struct {
+		root, login string
+		want        []int // for //login three times, and then for /login and /
+	}{
+		{perHour(3), perHour(3), []int{200, 200, 200, 429, 429}},
+		{perHour(4), perHour(4) + "," + perHour(3), []int{200, 200, 200, 429, 200}},
+		{perHour(1), perHour(2), []int{200, 429, 429, 200, 429}},
+		{perRoute, perRoute, []int{200, 200, 429, 429, 429}},
+		{"", "{connection_limit: {max: 1}, handled: true}," + perHour(1), []int{200, 429, 429, 429, 200}},
+	} {
+		r := serveFile(t, withLogin(c.root, c.login))
+		assert.Equal(t, c.want, r.statuses("//login", "//login", "//login", "/login", "/"), c)
+	}
+}
+
+func TestRequestWithTwoReadingsPassesTheLimitsOfBoth(t *testing.T) {
+	r := serveFile(t, `[{upstream: "x:1"},
+		{path: /a, upstream: "x:1", policies: [`+perHour(2)+`]}, {path: /a/b, upstream: "x:1", policies: [`+perHour(1)+`]}]`)
+	assert.Equal(t, []int{200, 429, 200, 429}, r.statuses("//a/b;x", "/a/b", "/a", "/a"))
+}
+
+func TestRefusedSpellingsDoNotUseUpALimit(t *testing.T) {
+	r := serveFile(t, withLogin(onlyOffice, onlyOffice+", {rate_limit: {requests: 1, seconds: 3600, burst: 1, shared: true}}"))
+	assert.Equal(t, 403, r.get(outsider, "//login").Code)
+	assert.Equal(t, 200, r.get(insider, "/login").Code)
+
+	synctest.Test(t, func(t *testing.T) {
+		r := serveFile(t, withLogin("", perHour(2)+", {rate_limit: {requests: 1, seconds: 1, burst: 1}}"))
+		assert.Equal(t, []int{200, 429, 429}, r.statuses("//login", "//login", "//login"))
+		time.Sleep(time.Second)
+		assert.Equal(t, 200, r.get(outsider, "//login").Code)
+	})
+}
+
+func TestAnotherSpellingHoldsAConnection(t *testing.T) {
+	r := new(rig)
+	s, _ := site.New(readEntries(t, withLogin("", "{connection_limit: {max: 1}}")), &site.Options{Guard: r.newGuard()})
+	var meanwhile []int
+	r.handler = sitehttp.New(s, &sitehttp.Options{Transport: transport(func(_ http.ResponseWriter, req *http.Request) {
+		if req.URL.Path == "/login;slow" {
+			meanwhile = r.statuses("/login", "//login", "/")
+		}
+	})})
+	assert.Equal(t, []int{200, 200}, r.statuses("/login;slow", "//login"))
+	assert.Equal(t, []int{429, 429, 200}, meanwhile)
+}
+
+func TestPaddingDoesNotHideAnotherSpellingOfALimitedPath(t *testing.T) {
+	r := serveFile(t, `[{upstream: "x:1"}, {path: "/login/[a-z]+.*x?", path_type: RegexFirst, upstream: "x:1", policies: [`+perHour(1)+`]}]`)
+	padding := strings.Repeat("a", 30_000)
+	assert.Equal(t, []int{400, 400, 200}, r.statuses("/login/"+padding, "//login/"+padding, "//cart/"+padding))
+}
+
+func TestOtherSpellingsCountAgainstTheLimitsOfManifests(t *testing.T) {
+	limit := []string{prefix + "limit-rpm: '1'", prefix + "limit-burst-multiplier: '1'"}
+	const onlyHTTPS = prefix + "force-ssl-redirect: 'true'"
+	for _, c := range []struct {
+		mode              ingress.Mode
+		class, annotation string // of the open object, and of the limited Ingress
+	}{
+		{ingress.Strict, "nginx", ""}, {ingress.Strict, "HTTPRoute", ""}, {ingress.Strict, "HTTPProxy", ""}, {ingress.Compat, "nginx", ""},
+		{ingress.Strict, "nginx", onlyHTTPS}, {ingress.Compat, "nginx", onlyHTTPS},
+	} {
+		open, login := object{class: c.class}, object{name: "login", path: "/login", annotations: append(limit, c.annotation)}
+		p := newProxy()
+		p.opts.Mode = c.mode
+		p.apply(t, open.String(), login.String())
+		assert.Equal(t, []int{200, 200}, p.statuses("https://h/login", "/login;x"), c)
+		p.apply(t, open.String(), login.String())
+		assert.Equal(t, []int{503, 200}, p.statuses("//login", "/"), c)
+	}
+}
