@@ -16,9 +16,9 @@ import (
 // An ErrorPage has another backend answer in place of an error.
 //
 // That backend gets a GET or HEAD for / with the request's headers, and its response
-// is passed on with its own status. As in ingress-nginx, the error is described in
-// X-Code, X-Format, X-Original-URI, X-Namespace, X-Ingress-Name, X-Service-Name and
-// X-Service-Port.
+// is passed on with its own status, unless KeepStatus is set. As in ingress-nginx, the
+// error is described in X-Code, X-Format, X-Original-URI, X-Namespace, X-Ingress-Name,
+// X-Service-Name and X-Service-Port.
 type ErrorPage struct {
 	// Backend must have neither Rules nor a Fallback. Its Weight is ignored.
 	Backend Backend `json:"-"`
@@ -29,6 +29,10 @@ type ErrorPage struct {
 	// NoEndpoints sends Backend the requests whose own backend has no endpoints,
 	// with their method, URL and body.
 	NoEndpoints bool `json:"no_endpoints,omitempty"`
+	// KeepStatus sends the page with the status of the error, which is 503 for NoEndpoints. Set it
+	// for a server of static files, or clients would get its 200. The page is sent with
+	// Cache-Control: no-store. Status must then list only errors, from 400 on.
+	KeepStatus bool `json:"keep_status,omitempty"`
 }
 
 func (e ErrorPage) describe() string {
@@ -36,6 +40,7 @@ func (e ErrorPage) describe() string {
 	p.addIf(len(e.Status) > 0, fmt.Sprint("for ", slices.Compact(slices.Sorted(slices.Values(e.Status)))))
 	p.addIf(e.Intercept, "also the backend's")
 	p.addIf(e.NoEndpoints, "if there are no endpoints")
+	p.addIf(e.KeepStatus, "with the error's status")
 	return strings.Join(p, "; ")
 }
 
@@ -106,6 +111,10 @@ func (c *compiler) checkErrorPages(pages []ErrorPage) {
 		for _, status := range pages[i].Status {
 			if status < 300 || status > 599 {
 				c.fault(key+".status", "%d cannot be replaced: write 300 to 599", status)
+				break
+			}
+			if status < 400 && pages[i].KeepStatus {
+				c.fault(key+".keep_status", "a page cannot have the status %d, which is no error: list that in an item without keep_status", status)
 				break
 			}
 		}

@@ -21,7 +21,7 @@ func entryWithSecondaries() ingress.Entry {
 	b.Balance = &ingress.Balance{Key: "$uri", Subset: 2, LeastRequest: true}
 	return ingress.Entry{
 		Backends:    []ingress.Backend{b},
-		ErrorPages:  []ingress.ErrorPage{{Backend: to("pages"), Status: []int{404}, Intercept: true, NoEndpoints: true}},
+		ErrorPages:  []ingress.ErrorPage{{Backend: to("pages"), Status: []int{404}, Intercept: true, NoEndpoints: true, KeepStatus: true}},
 		Mirrors:     []ingress.Mirror{{Backend: to("copy"), Percent: 0.5, Host: "copy", Target: "$request_uri", NoBody: true}},
 		Compression: []ingress.Compression{{Encoding: "gzip", Level: 1, MinLength: 2, Types: []string{"text/css"}, SkipAgents: "Old"}},
 		Affinity:    &ingress.Affinity{Expires: time.Hour, SecureOverTLS: true},
@@ -58,6 +58,7 @@ func TestSecondaryFaults(t *testing.T) {
 		"server_verify: ":                 func(e *entry) { e.Backends[0].Verify = new(ingress.Verification) },
 		"invalid_status: ":                func(e *entry) { e.Backends[0].InvalidStatus = 200 },
 		"error_pages[0].backend.upstream": func(e *entry) { e.ErrorPages[0].Backend.Upstream = "" },
+		"error_pages[0].keep_status":      func(e *entry) { e.ErrorPages[0].Status[0] = 304 },
 		"error_pages[0].status":           func(e *entry) { e.ErrorPages[0].Status[0] = 200 },
 		"mirrors: there are 17":           func(e *entry) { e.Mirrors = make([]ingress.Mirror, 17) },
 		"mirrors[0].percent":              func(e *entry) { e.Mirrors[0].Percent = math.NaN() },

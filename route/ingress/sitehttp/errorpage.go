@@ -22,6 +22,27 @@ type errorPage struct {
 	route *route
 }
 
+// kept returns the status that the page has for an error, or 0 if that is up to its backend.
+func (p *errorPage) kept(status int) int {
+	if p.KeepStatus {
+		return status
+	}
+	return 0
+}
+
+// asError gives the response with a page the status of the error. What a file server says about
+// caching and ranges concerns its file, and would make a cache keep the error for the client's URL.
+func asError(res *http.Response, status int) {
+	res.StatusCode = status
+	if res.Header == nil { // Options.Transport may leave it so
+		res.Header = make(http.Header)
+	}
+	res.Header.Set("Cache-Control", "no-store")
+	for _, name := range [...]string{"Expires", "Etag", "Last-Modified", "Accept-Ranges"} {
+		delete(res.Header, name)
+	}
+}
+
 // aside returns an exchange for a request of the Handler's own, to a secondary route.
 // It has no body, and shares nothing with x that is recycled.
 func (x *exchange) aside(ctx context.Context, w http.ResponseWriter, to *route, method string, u rewrite.URL) *exchange {
@@ -63,6 +84,7 @@ func (x *exchange) sendErrorPage(status int, fromBackend bool) bool {
 	}
 	y := x.aside(ctx, x.w, x.route.pages[i].route, method, u)
 	defer y.release()
+	y.keptStatus = x.route.pages[i].kept(status)
 	y.decision.ResponseHeaders = x.decision.ResponseHeaders
 	// The first two concern the resource that was asked for, and would cut the page short.
 	maps.DeleteFunc(y.header, func(name string, _ []string) bool {

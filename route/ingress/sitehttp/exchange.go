@@ -41,6 +41,7 @@ type exchange struct {
 	brokeOff bool // a read of the response's body has failed
 
 	unanswered bool // a secondary route has failed, and nothing was written
+	keptStatus int  // of the error, if the response is a page with KeepStatus
 
 	// These serve HTTP/1 backends.
 	wire      []byte // the encoded request, and then the head of the response

@@ -134,7 +134,10 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 		x.fail(o.err)
 	case o.res.StatusCode == http.StatusSwitchingProtocols:
 		x.tunnel(o.res)
-	case len(x.route.pages) > 0 && c.to != x.route.lastResort:
+	case c.to == x.route.lastResort:
+		x.keptStatus = x.route.lastStatus
+		x.deliver(ctx, seen, o)
+	case len(x.route.pages) > 0:
 		replaced := x.intercept(o.res)
 		if !replaced {
 			x.deliver(ctx, seen, o)
@@ -149,6 +152,9 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 func (x *exchange) deliver(ctx context.Context, seen view, o outcome) {
 	if end, ok := ctx.Deadline(); ok {
 		x.client.endBy(end)
+	}
+	if x.keptStatus != 0 {
+		asError(o.res, x.keptStatus)
 	}
 	err := x.relay(o.res, o.framing)
 	if err != nil {

@@ -71,6 +71,7 @@ type route struct {
 	mirrors    []mirror
 	pages      []errorPage
 	lastResort *backend // of the page for backends without endpoints, or nil
+	lastStatus int      // that this page has, or 0 for that of its backend
 	secondary  bool     // it leads to a mirror or an error page, and is not in the Site
 }
 
@@ -152,7 +153,7 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 		p := errorPage{&e.ErrorPages[i], secondary(&e.ErrorPages[i].Backend)}
 		r.pages = append(r.pages, p)
 		if p.NoEndpoints && r.lastResort == nil {
-			r.lastResort = &p.route.backends[0]
+			r.lastResort, r.lastStatus = &p.route.backends[0], p.kept(http.StatusServiceUnavailable)
 		}
 	}
 	for i := range e.Mirrors {

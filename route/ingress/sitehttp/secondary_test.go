@@ -160,3 +160,30 @@ func TestErrorPageForAStalledBody(t *testing.T) {
 		rig.expect(rig.proxy(sitehttp.Options{}, e).do(post(length(9))+"a"), message{"status": "408", "body": "page", "Connection": "close"})
 	})
 }
+
+func TestErrorPageKeepsTheStatus(t *testing.T) {
+	file := response(200, `ETag: "1"`, "Cache-Control: max-age=3600", "Content-Type: text/html", length(4)) + "page"
+	bothPaths(t, func(rig *testRig) {
+		for name, tt := range map[string]struct {
+			upstream, page string
+			keep           bool
+			want           message
+		}{
+			"outage":       {rig.down(), file, true, message{"status": "502", "body": "page", "Content-Type": "text/html", "Etag": "", "Cache-Control": "no-store"}},
+			"by default":   {rig.down(), file, false, message{"status": "200", "body": "page", "Etag": `"1"`}},
+			"empty page":   {rig.down(), response(204), true, message{"status": "502", "body": ""}},
+			"no endpoints": {noPods, file, true, message{"status": "503", "body": "page"}},
+			"intercepted":  {rig.backend(replies(response(404, length(0)))).addr, file, true, message{"status": "404", "body": "page"}},
+			"no error":     {rig.backend(replies(response(201, length(0)))).addr, file, true, message{"status": "201", "body": ""}},
+		} {
+			rig.run(name, func(rig *testRig) {
+				e := api(tt.upstream)
+				e.ErrorPages = []ingress.ErrorPage{{
+					Backend: ingress.Backend{Upstream: rig.backend(replies(tt.page)).addr},
+					Status:  []int{404, 502}, Intercept: true, NoEndpoints: true, KeepStatus: tt.keep,
+				}}
+				rig.expect(rig.proxy(sitehttp.Options{Endpoints: unlessNoPods}, e).do(upload("POST", "abc")), tt.want)
+			})
+		}
+	})
+}
