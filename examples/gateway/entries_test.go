@@ -33,7 +33,7 @@ func TestCheckOfEntries(t *testing.T) {
 		{login, "-enforce -htpasswd staff", 2, `write name=file`},
 		{login, "-htpasswd staff=" + users, 2, `no effect without -enforce`},
 		{`[{"upstream": "a:80", "retry": {}}]`, "", 0, `note: retry: one-address`},
-		{"- path: /a\n- upstrem: a:80", "", 1, `^\S+: entry: line 2: upstrem: unknown field "upstrem": write one of [^;]*$`},
+		{"- path: /a\n- upstrem: a:80", "", 1, `^\S+: entry: line 2: upstrem: unknown field "upstrem": did you mean upstream\?\n$`},
 		{"- upstream: a:80\n- basic", "", 1, `line 2: write an object`},
 		{"- upstream: a:80\n---\n- upstream: b:80", "", 1, `second document`},
 		{`[{upstream: "a:80", policies: [{access: {allow: [10.0.0.1]}, handled: true}]}]`, "", 1, `(?s)remove handled.*answers 500`},

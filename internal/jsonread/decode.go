@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/readdress/readdress/internal/names"
 )
 
 // ErrNull is the cause of the error for a null in place of a struct with an
@@ -233,8 +235,8 @@ func (d *decoder) fields(out reflect.Value) bool {
 		if f == nil {
 			if d.strict {
 				key.Offset += d.base
-				known := strings.Join(FieldNames(out.Type()), ", ")
-				return d.check(key, fmt.Errorf("%w %.64q: write one of %s", ErrUnknownField, name.name, known))
+				advice := names.Advice(name.name, FieldNames(out.Type()))
+				return d.check(key, fmt.Errorf("%w %.64q: %s", ErrUnknownField, name.name, advice))
 			}
 			if d.next().Kind() != Null {
 				d.noteUnread(name)

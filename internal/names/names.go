@@ -3,6 +3,7 @@ package names
 
 import (
 	"math"
+	"slices"
 	"strings"
 )
 
@@ -21,6 +22,35 @@ func Nearest(name string, candidates []string) string {
 		}
 		return Edits(name, c), limit
 	})
+}
+
+// Advice says what to write in place of an unknown key, among keys in lower case. It names
+// the one that was probably meant, or else lists them all.
+func Advice(key string, keys []string) string {
+	key = strings.ToLower(key)
+	meant := swapped(key, keys)
+	if near := Nearest(key, keys); meant == "" && 2*Edits(near, key) < len(key) { // port is not a misspelt host
+		meant = near
+	}
+	if meant != "" {
+		return "did you mean " + meant + "?"
+	}
+	return "write one of " + strings.Join(keys, ", ")
+}
+
+// swapped returns the candidate that name becomes if two neighbouring bytes change places, or "".
+// That takes two edits, so that hots would be nearer to hsts than to host.
+func swapped(name string, candidates []string) string {
+	if len(name) > longest {
+		return ""
+	}
+	for i := 1; i < len(name); i++ {
+		other := name[:i-1] + name[i:i+1] + name[i-1:i] + name[i+1:]
+		if slices.Contains(candidates, other) {
+			return other
+		}
+	}
+	return ""
 }
 
 // Guess is like Nearest, for a handful of candidates of which one must have been

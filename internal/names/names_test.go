@@ -40,3 +40,15 @@ func TestEdits(t *testing.T) {
 	near := strings.Repeat("x", 64)
 	assert.Zero(t, testing.AllocsPerRun(100, func() { names.Edits(near, "rewrite-target") }))
 }
+
+func TestAdvice(t *testing.T) {
+	keys := []string{"host", "hsts", "upstream", "strip_prefix"}
+	for key, want := range map[string]string{
+		"upstrem":     "did you mean upstream?",
+		"hots":        "did you mean host?",
+		"StripPrefix": "did you mean strip_prefix?",
+		"port":        "write one of host, hsts, upstream, strip_prefix",
+	} {
+		assert.Equal(t, want, names.Advice(key, keys), key)
+	}
+}

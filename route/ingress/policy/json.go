@@ -8,9 +8,9 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/names"
 )
 
 // MarshalJSON writes an object whose key for the Spec is its kind, such as
@@ -60,7 +60,7 @@ func (p *Policy) readMember(m jsonread.Member) error {
 	case m.Name == "handled":
 		return within(m, jsonread.Decode(m.Value, &p.Handled))
 	case !isKind:
-		return m.Key.Errorf("%.64q is not a kind of policy: write one of %s", m.Name, strings.Join(slices.Sorted(maps.Keys(specReaders)), ", "))
+		return m.Key.Errorf("%.64q is not a kind of policy: %s", m.Name, names.Advice(m.Name, slices.Sorted(maps.Keys(specReaders))))
 	case p.Spec != nil:
 		return m.Key.Errorf("the policy has both %s and %s: write one policy for each", p.Spec.Kind(), m.Name)
 	}
