@@ -28,7 +28,9 @@ import (
 
 // guideRows returns the rows of the tables in a section of the guide. A row has the
 // code spans of each cell. Rows whose first cell has none, such as headings, are left out.
+// Two spans that are joined by "with" count as one, of two lines.
 func guideRows(t *testing.T, heading string) (rows [][][]string) {
+	const together = "<with>"
 	_, section, found := strings.Cut(read(t, "docs/embedding.md"), "\n## "+heading+"\n")
 	require.True(t, found, heading)
 	section, _, _ = strings.Cut(section, "\n## ")
@@ -39,8 +41,9 @@ func guideRows(t *testing.T, heading string) (rows [][][]string) {
 		var row [][]string
 		for _, cell := range strings.Split(line, "|")[1:] {
 			var spans []string
+			cell = strings.ReplaceAll(cell, "` with `", together)
 			for _, span := range codeSpan.FindAllString(cell, -1) {
-				spans = append(spans, strings.Trim(span, "`"))
+				spans = append(spans, strings.ReplaceAll(strings.Trim(span, "`"), together, "\n"))
 			}
 			row = append(row, spans)
 		}
@@ -119,7 +122,11 @@ func TestGuideEntryKeys(t *testing.T) {
 		var e ingress.Entry
 		if assert.NoError(t, yaml.Unmarshal([]byte(example), &e), example) {
 			_, problems := site.New([]ingress.Entry{e}, &site.Options{Guard: g})
-			assert.Empty(t, problems, example)
+			if onlyAdds := len(e.RequestTemplates) > len(e.RequestHeaders); !onlyAdds {
+				assert.Empty(t, problems, example)
+			} else if assert.Len(t, problems, 1, example) {
+				assert.Equal(t, ingress.CodeTemplateAdds, problems[0].Code)
+			}
 		}
 	}
 

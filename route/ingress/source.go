@@ -174,6 +174,19 @@ const (
 	// scheme://host/path?query. Fix: widen the pattern, narrow the entry, or give it an upstream or a
 	// response for the other requests.
 	CodeRedirectMisses Code = "redirect-misses"
+	// CodePlainHTTP: an entry answers over http, although another redirects such requests to https.
+	// A host with entries of its own uses no others, and a longer path wins unless the redirect has a
+	// higher priority. Fix: repeat the redirect for each host, with the highest priority. An entry
+	// without a login that is meant for http can say so, with when: {scheme: http}.
+	CodePlainHTTP Code = "plain-http"
+	// CodeLiteralVariable: a fixed location or header has a variable of nginx or Caddy, such as
+	// $request_uri or {uri}, which is sent as it is written. Fix: redirect with rules, and write
+	// headers with nginx's variables in request_templates or response_templates.
+	CodeLiteralVariable Code = "literal-variable"
+	// CodeTemplateAdds: a request template adds a value to its header, so the backend also gets the
+	// one that a client has sent, and gets it first. Fix: remove the header in request_headers,
+	// unless it is a list to which clients may add.
+	CodeTemplateAdds Code = "template-adds"
 	// CodeShadowed: a route is unreachable because another gets all its requests.
 	// Fix: remove one, or change its host, path or conditions.
 	CodeShadowed Code = "shadowed" // traits: NoEffect, Rivalry
@@ -206,8 +219,8 @@ const (
 	// CodeClosed: an entry is marked as closed, or all of its backends are invalid, so it answers 500.
 	// Fix: none is needed if that is intended.
 	CodeClosed Code = "closed-entry"
-	// CodeNoEffect: a setting of an entry applies to no request. Fix: complete it as the message
-	// says, or remove it.
+	// CodeNoEffect: a setting of an entry applies to no request, or has a value that does nothing.
+	// Fix: change it as the message says, or remove it.
 	CodeNoEffect Code = "no-effect"
 	// CodeRawDirectives: an entry has ExtraDirectives, which are passed on but not
 	// interpreted. Fix: use the entry's header, body size or rule fields.

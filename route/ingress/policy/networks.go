@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/internal/networks"
 )
 
 // Networks is a set of client addresses.
@@ -46,20 +48,7 @@ func (n Networks) Contains(addr netip.Addr) bool {
 
 // String lists the fewest networks that have the same addresses, in ascending order.
 func (n Networks) String() string {
-	var merged Networks
-	for _, p := range slices.SortedFunc(slices.Values(n), netip.Prefix.Compare) {
-		if last := len(merged) - 1; last >= 0 && merged[last].Contains(p.Addr()) {
-			continue
-		}
-		for p = p.Masked(); len(merged) > 0 && p.Bits() > 0; merged = merged[:len(merged)-1] {
-			both := netip.PrefixFrom(p.Addr(), p.Bits()-1).Masked()
-			if merged[len(merged)-1] != netip.PrefixFrom(both.Addr(), p.Bits()) {
-				break
-			}
-			p = both
-		}
-		merged = append(merged, p)
-	}
+	merged := networks.Merge(n)
 	texts := make([]string, len(merged))
 	for i, p := range merged {
 		texts[i] = p.String()

@@ -75,10 +75,6 @@ func (f *effects) checkForwarding(e *ingress.Entry, index int) {
 	f.checkSecondaries(e, index)
 }
 
-func (f *effects) noteNoEffect(index int, key, detail string) {
-	f.note(index, ingress.Problem{Code: ingress.CodeNoEffect, Nature: ingress.NoEffect, Origin: rewrite.Origin{Key: key}, Detail: detail})
-}
-
 // answersItself reports whether e has a redirect or a response for each of its requests.
 func answersItself(e *ingress.Entry) bool {
 	return e.Response != nil || e.Redirect != nil && e.Redirect.Pattern == ""

@@ -54,6 +54,7 @@ func (v *review) checkRedirects(s *Site, indexes []int) {
 			c.checkWithQuery(r, query)
 		}
 	}
+	c.checkHTTPS(s.routes[:len(indexes)], indexes)
 }
 
 func (c *redirectCheck) noteRedirect(r *Route, p ingress.Problem) {

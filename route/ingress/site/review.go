@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/advice"
 )
 
 // A review has the problems of one call of New.
@@ -25,6 +27,7 @@ type policyAt struct{ entry, policy int }
 // A noteKey is the same for the entries that a dialect makes of one path.
 type noteKey struct {
 	path   ingress.Source
+	field  string // only for an entry that no dialect has made
 	detail string
 }
 
@@ -42,6 +45,7 @@ func (v *review) checkRoutes(s *Site, indexes []int) {
 		}
 		l.check(r, indexes[i])
 		effects.check(r, indexes[i])
+		v.checkValues(r.Entry, indexes[i])
 	}
 	v.checkRedirects(s, indexes[:given])
 }
@@ -73,9 +77,16 @@ func (v *review) report(index int, p ingress.Problem) {
 func (v *review) note(index int, p ingress.Problem) {
 	p = v.about(index, p)
 	p.Severity = ingress.Note
-	key := noteKey{p.Source, p.Detail}
+	key := noteKey{path: p.Source, detail: p.Detail}
 	key.path.Part = ""
+	if !advice.FromManifest(&v.given[index]) {
+		key.field = p.Origin.Key
+	}
 	if !v.noted[key] {
 		v.noted[key], v.problems = true, append(v.problems, p)
 	}
+}
+
+func (v *review) noteNoEffect(index int, key, detail string) {
+	v.note(index, ingress.Problem{Code: ingress.CodeNoEffect, Nature: ingress.NoEffect, Origin: rewrite.Origin{Key: key}, Detail: detail})
 }

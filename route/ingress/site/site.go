@@ -80,7 +80,8 @@ func (r *Route) redirectsHTTP() bool { return r.Entry.Redirect != nil && r.Entry
 // can miss a loop that only an unusual request enters.
 //
 // Entries that no dialect has made also get a note if they always answer 500, with that
-// Status, or if a policy, a retry or a balance does not have the effect that it seems to have. A
+// Status, if they answer requests that a redirect to https is meant for ([ingress.CodePlainHTTP]),
+// or if a setting does not have the effect that it seems to have, as with "hsts: true". A
 // program that reloads a file should refuse one with an error, or with a note of
 // [ingress.CodeUnenforced], [ingress.CodeNoBackend] or [ingress.CodeNoWeight].
 func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {

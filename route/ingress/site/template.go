@@ -25,19 +25,22 @@ type template struct {
 // Authorization is no mere claim, and a template is how nginx's users pass it on.
 func claims(policies policy.List) map[string]bool {
 	names := make(map[string]bool)
-	for _, p := range policies {
-		var headers []string
-		if a, ok := p.Spec.(*policy.Access); ok && a != nil {
-			user, vouched := cmp.Or(a.Basic, new(policy.BasicAuth)).UserHeader, cmp.Or(a.External, new(policy.ExternalAuth)).ResponseHeaders
-			headers = slices.Concat(a.Withhold, vouched, []string{user})
-		} else if c, ok := p.Spec.(*policy.ClientCertificate); ok && c != nil {
-			headers = c.HeaderNames()
-		}
-		for _, header := range headers {
-			names["http_"+strings.ReplaceAll(strings.ToLower(header), "-", "_")] = true
-		}
+	for _, header := range withheldHeaders(policies) {
+		names["http_"+strings.ReplaceAll(strings.ToLower(header), "-", "_")] = true
 	}
 	delete(names, "http_authorization")
+	return names
+}
+
+// withheldHeaders returns the headers that the policies remove from a client's request.
+func withheldHeaders(policies policy.List) (names []string) {
+	for _, p := range policies {
+		if a, ok := p.Spec.(*policy.Access); ok && a != nil {
+			names = append(names, a.HeaderNames()...)
+		} else if c, ok := p.Spec.(*policy.ClientCertificate); ok && c != nil {
+			names = append(names, c.HeaderNames()...)
+		}
+	}
 	return names
 }
 

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -147,15 +149,39 @@ func (f *EntryFile) reopened() *Config {
 	return f.compile(entries)
 }
 
-// locate returns the position of an entry, or of the key or rule that origin names.
+// locate returns the position of an entry, or of the key, rule or header that origin names.
 func (f *EntryFile) locate(source ingress.Source, origin rewrite.Origin) manifests.Position {
 	i, ok := f.index(source)
 	if !ok {
 		return manifests.Position{}
 	}
-	path := fmt.Sprintf("%s[%d]", origin.Key, origin.Index)
-	if f.list.items[i].Get("forward_rules") != nil && origin.Key == "backends[0].forward_rules" {
-		path = fmt.Sprintf("forward_rules[%d]", origin.Index) // of a lone upstream
+	path, item := origin.Key, f.list.items[i]
+	if item.Get("forward_rules") != nil && path == "backends[0].forward_rules" {
+		path = "forward_rules" // of a lone upstream
+	}
+	switch {
+	case strings.HasSuffix(path, "rules"):
+		path += fmt.Sprintf("[%d]", origin.Index)
+	case strings.HasSuffix(path, "_headers"):
+		_, headers, _ := document.Follow(path, item)
+		path += headerStep(headers, origin.Index)
 	}
 	return f.list.locate(i, path)
+}
+
+// headerStep returns the path to one of the header changes in a list, or in a mapping of names to values.
+func headerStep(headers *document.Node, index int) string {
+	if headers.Kind() == document.List {
+		return fmt.Sprintf("[%d].value", index)
+	}
+	for name, value := range headers.Members() {
+		if value.IsNull() { // it is no change
+			continue
+		}
+		if index == 0 {
+			return fmt.Sprintf("[%q]", name.Text())
+		}
+		index--
+	}
+	return ""
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -25,15 +26,23 @@ func OnRedirect(e *ingress.Entry) *slip.Finding {
 	case to == nil || FromManifest(e):
 		return nil
 	case to.Location != "":
-		return onLocation(to.Location)
+		return onLocation(to.Location, e.Pattern.Type == route.Exact)
 	case to.Template != "":
 		return onTemplate(to)
 	}
 	return nil
 }
 
-func onLocation(location string) *slip.Finding {
+// dollarDigit matches a last segment such as that of /RegExp/$1.
+var dollarDigit = regexp.MustCompile(`/\$[0-9][^/\\{]*$`)
+
+// onLocation checks a fixed location. For an Exact path there is nothing that $1 could be meant to
+// insert, so a page of that name is taken for a real address.
+func onLocation(location string, isExact bool) *slip.Finding {
 	const problem, remedy = "the location has %.64s as literal text", "use a pattern and a template"
+	if isExact && strings.Contains(location, "$") {
+		location = dollarDigit.ReplaceAllString(location, "/")
+	}
 	if found, _ := (slip.Backslash | slip.Dollar).Find(location); found != "" {
 		return &slip.Finding{Problem: fmt.Sprintf(problem, found), Remedy: "nothing is captured here, so " + remedy}
 	}

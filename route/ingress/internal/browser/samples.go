@@ -67,7 +67,7 @@ func withOthers(own, others []route.Condition) []route.Condition {
 }
 
 // Samples iterates over a bounded number of requests that probably match e, the plainest first.
-// The entry must have a redirect that compiles.
+// If the entry has a redirect, that must compile.
 func (t Tested) Samples(e *ingress.Entry) iter.Seq[Request] {
 	return func(yield func(Request) bool) {
 		urls := sampleURLs(e)
@@ -120,15 +120,16 @@ func sampleURLs(e *ingress.Entry) []rewrite.URL {
 	p := e.Pattern.Canonical()
 	base := rewrite.URL{Host: cmp.Or(strings.Replace(p.Host, "*", anyLabel, 1), anyHost), RawQuery: sampleQuery(e.When.Query)}
 	paths := samplePaths(p)
-	if strings.HasPrefix(e.Redirect.Location, "/") || strings.Contains(e.Redirect.Location, "://") {
+	to := cmp.Or(e.Redirect, new(ingress.Redirect))
+	if strings.HasPrefix(to.Location, "/") || strings.Contains(to.Location, "://") {
 		paths = paths[:min(len(paths), 1)] // all of them lead to the same place
 	}
 	urls := make([]rewrite.URL, 0, len(paths))
 	for _, base.Path = range paths {
 		urls = append(urls, base)
 	}
-	if e.Redirect.Pattern != "" {
-		urls = append(urls, forPattern(e.Redirect.Pattern, base, p.Host == base.Host)...)
+	if to.Pattern != "" {
+		urls = append(urls, forPattern(to.Pattern, base, p.Host == base.Host)...)
 		for _, u := range urls {
 			u.RawQuery = joinQuery(u.RawQuery, tracking)
 			urls = append(urls, u)

@@ -1,0 +1,56 @@
+package variable
+
+// This file recognises the variables of nginx and Caddy in text that does not expand them. It knows
+// them by name, because real addresses have such text too: /RegExp/$1, ?$filter=a and /users/{id}.
+
+import (
+	"regexp"
+	"strings"
+	"sync"
+)
+
+// unsupported matches the common variables of nginx that Any lacks.
+var unsupported = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(?:hostname|https|msec|nginx_version|binary_remote_addr|connection_upgrade|content_(?:length|type)|` +
+		`document_(?:root|uri)|proxy_(?:host|port|protocol_\w+)|remote_(?:port|user)|request_(?:body|filename|length|time)|` +
+		`server_(?:addr|name|protocol)|time_(?:iso8601|local)|(?:geoip|realip|sent_http|ssl|upstream)_\w+)$`)
+})
+
+// placeholder matches the shorthands of a Caddyfile, and the namespaces of Caddy's longer names.
+var placeholder = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`\{(?:(?:orig_)?[%?]?(?:dir|file|method|path|query|uri)|` +
+		`client_ip|host|hostport|port|remote|remote_host|remote_port|scheme|tls_\w+|upstream_hostport|uuid|` +
+		`(?:cookie|env|err|file|header|http|labels|path|query|re|resp|rp|system|time|vars)\.\w[\w.-]*)\}`)
+})
+
+// FindNginx returns the first known variable of nginx in text, such as $request_uri, or "".
+func FindNginx(text string) string {
+	if !strings.Contains(text, "$") {
+		return ""
+	}
+	for _, found := range reference.FindAllString(text, -1) {
+		name := strings.ToLower(strings.Trim(found, "${}"))
+		if Any(name) != nil || unsupported().MatchString(name) {
+			return found
+		}
+	}
+	return ""
+}
+
+// FindCaddy returns the first known placeholder of Caddy in text, such as {uri}, or "".
+func FindCaddy(text string) string {
+	if !strings.Contains(text, "{") {
+		return ""
+	}
+	for _, at := range placeholder().FindAllStringIndex(text, -1) {
+		if !strings.HasSuffix(text[:at[0]], "$") { // ${uri} is a variable or a capture
+			return text[at[0]:at[1]]
+		}
+	}
+	return ""
+}
+
+// IsSupported reports whether found, a result of FindNginx or FindCaddy, is a variable that Any has.
+func IsSupported(found string) bool {
+	return strings.HasPrefix(found, "$") && Any(strings.Trim(found, "${}")) != nil
+}
