@@ -55,6 +55,9 @@ func (c *Config) explain(r *Request, v *Coverage) (*Explanation, error) {
 		c.explainRedirect(x, a, client)
 		x.ResponseHeaders = headerOps(a.ResponseHeaders)
 		x.explainForwarding(&a)
+		if a.decision.Status == 0 && e.Closed == "" {
+			x.met = e.Policies
+		}
 	}
 	c.explainBackends(x, a, trace)
 	if a.Site != nil {

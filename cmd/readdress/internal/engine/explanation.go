@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // An Explanation traces how a request is routed and rewritten. Empty fields are
@@ -65,7 +66,11 @@ type Explanation struct {
 	coverage *Coverage         // that counts the request, or nil
 	routed   rewrite.URL
 	entry    *ingress.Entry
+	met      policy.List
 }
+
+// PoliciesMet returns the policies of the route, unless the request is answered before they apply.
+func (x *Explanation) PoliciesMet() policy.List { return x.met }
 
 // Routed returns the cleaned URL, which is zero if it was refused, and the entry of its
 // route, or nil.

@@ -239,11 +239,32 @@ func (c *Case) compare(x *engine.Explanation) []Difference {
 		}
 		expect("redirect", c.Redirect, got, c.Redirect == got)
 	}
-	if c.Status != 0 {
-		expect("status", strconv.Itoa(c.Status), outcome, c.Status == x.Status)
+	return append(list, c.compareOwnAnswer(x)...)
+}
+
+// compareOwnAnswer checks status and error. They may describe what an admitted request gets, as the
+// other expectations do, or the refusal of a guard.
+func (c *Case) compareOwnAnswer(x *engine.Explanation) []Difference {
+	admitted := c.compareStatus(x.Status, x.Error, Outcome(x))
+	if len(admitted) == 0 {
+		return nil
 	}
-	if c.Error != "" {
-		expect("error", c.Error, outcome, strings.Contains(x.Error, c.Error))
+	switch r := refusalOf(x.PoliciesMet(), c.request()); {
+	case r.status != 0:
+		return c.compareStatus(r.status, r.reason, fmt.Sprintf("%d: %s", r.status, r.reason))
+	case r.reason != "":
+		return c.compareStatus(x.Status, x.Error, Outcome(x)+", if it is admitted; "+r.reason)
+	}
+	return admitted
+}
+
+// compareStatus checks one answer, which got describes.
+func (c *Case) compareStatus(status int, reason, got string) (list []Difference) {
+	if c.Status != 0 && c.Status != status {
+		list = append(list, Difference{"status", strconv.Itoa(c.Status), got})
+	}
+	if !strings.Contains(reason, c.Error) {
+		list = append(list, Difference{"error", c.Error, got})
 	}
 	return list
 }
