@@ -56,10 +56,12 @@ func (in *inputs) registerBudget(fs *flag.FlagSet) {
 	fs.IntVar(&in.budget, "route-budget", 0, "let the objects of a namespace multiply their paths to this many `ROUTES` (default 25000; -1: no limit)")
 }
 
+const enforceUsage = "assume that the proxy enforces source ranges, logins and limits, as package guard does"
+
 // registerEnforce is for the commands that say what a proxy does with the manifests.
 func (in *inputs) registerEnforce(fs *flag.FlagSet) {
 	in.wording = engine.Flags
-	fs.BoolVar(&in.enforce, "enforce", false, "assume that the proxy enforces source ranges, logins and limits, as package guard does")
+	fs.BoolVar(&in.enforce, "enforce", false, enforceUsage)
 	fs.BoolVar(&in.dropIn, "drop-in", false, "assume that the proxy replaces ingress-nginx, with its defaults and ConfigMap; implies -enforce and -mode compat")
 }
 

@@ -32,6 +32,7 @@ const playPort = 7323
 func runPlay(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	var in inputs
 	in.register(fs)
+	fs.BoolVar(&in.enforce, "enforce", false, enforceUsage)
 	port := fs.Int("port", playPort, "listen on this `PORT` of 127.0.0.1; a free one is used for 0, or if the default is taken")
 	rest, err := parse(fs, args)
 	if err != nil {
@@ -44,10 +45,14 @@ func runPlay(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	handler, err := web.NewHandler(play.Source{Files: files, Options: play.Options{
+	opts := play.Options{
 		Mode: cmp.Or(in.mode, "strict"), Classes: in.classes.String(), ConfigMaps: in.configs.String(),
 		Handled: in.handled.String(), AllowHosts: in.hosts.String(),
-	}})
+	}
+	if in.enforce {
+		opts.Enforce = "on"
+	}
+	handler, err := web.NewHandler(play.Source{Files: files, Options: opts})
 	if err != nil {
 		return 0, err
 	}

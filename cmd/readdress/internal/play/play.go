@@ -93,6 +93,9 @@ func (s *Session) answer(query []byte, reply *Reply) error {
 	if err := json.Unmarshal(query, &q); err != nil {
 		return fmt.Errorf("reading the query: %w", err)
 	}
+	if q.View == "migrate" {
+		q.Enforce = "" // as for convert: nothing enforces a guard in the HTTPRoutes, so its path has to stay closed
+	}
 	if s.last == nil || s.last.Options != q.Options || !slices.Equal(s.last.Files, q.Files) {
 		s.last = compile(q.Source)
 	}

@@ -182,3 +182,20 @@ func FuzzAnswer(f *testing.F) {
 		assert.Equal(t, reply.Error == nil, reply.Trace != nil || reply.Rewrite != nil)
 	})
 }
+
+func TestEnforcement(t *testing.T) {
+	s := new(Session)
+	entries := File{"entries.yaml", `- {upstream: "app:80", policies: [{access: {basic: {users: staff}}}]}`}
+	for _, file := range []File{entries, example(t, "guard.yaml")} {
+		q := query("https://shop.example/admin", file)
+		assert.Equal(t, 500, ask(t, s, q).Trace.Status, file.Name)
+		q.Enforce = "on"
+		reply := ask(t, s, q)
+		assert.Zero(t, reply.Trace.Status, file.Name)
+		assert.Empty(t, reply.Diagnostics, file.Name)
+	}
+
+	q := query("https://shop.example/admin", example(t, "guard.yaml"))
+	q.View, q.Enforce = "migrate", "on"
+	assert.Equal(t, 500, ask(t, s, q).Migrated.Status, "the HTTPRoutes have no guard")
+}

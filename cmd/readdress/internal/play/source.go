@@ -35,6 +35,7 @@ type File struct {
 // Options mirror the tool's flags. Lists are separated by commas or white space.
 type Options struct {
 	Mode       string `json:"mode,omitempty"`
+	Enforce    string `json:"enforce,omitempty"` // "on" or empty, since a link holds only text
 	Classes    string `json:"classes,omitempty"`
 	ConfigMaps string `json:"configMaps,omitempty"`
 	Handled    string `json:"handled,omitempty"`
@@ -43,7 +44,7 @@ type Options struct {
 }
 
 func (o *Options) parse() (*engine.Options, error) {
-	q := batch.Question{Mode: o.Mode, Handled: items(o.Handled), AllowedHosts: items(o.AllowHosts)}
+	q := batch.Question{Mode: o.Mode, Enforce: o.Enforce == "on", Handled: items(o.Handled), AllowedHosts: items(o.AllowHosts)}
 	var err error
 	if q.Classes, err = pairs("-class", o.Classes, "NAME=DIALECT"); err != nil {
 		return nil, err
@@ -96,7 +97,7 @@ func (c *compiled) load() (err error) {
 	if c.options, err = c.Options.parse(); err != nil {
 		return err
 	}
-	c.options.Wording = engine.Flags.Without(ingress.OptionEnforce, ingress.OptionGuard, ingress.OptionDropIn, ingress.OptionRouteBudget)
+	c.options.Wording = engine.Flags.Without(ingress.OptionDropIn, ingress.OptionRouteBudget)
 	var files []File
 	for _, f := range c.Files {
 		f.Text = strings.TrimPrefix(f.Text, "\ufeff") // pasted text can have a byte order mark

@@ -44,7 +44,7 @@ async function assertRules(page, { files, url }) {
 async function assertManifests(page, { files: [file, mesh], url, mode = 'strict', method = 'GET', headers, clientNamespace = '' }) {
   const input = ['-json', '-mode', mode, '-f', file.name, '-visibility', mesh?.name ?? ''];
   const problems = JSON.parse(tool(['lint', ...input]).stdout);
-  const details = problems.map((d) => d.detail.replace('enforce it with -enforce, or ', '')); // the page has no such option
+  const details = problems.map((d) => d.detail);
   assert.deepEqual((await texts(page, '#problems .detail')).sort(), details.sort());
   assert.deepEqual((await texts(page, '#problems .place')).sort(), problems.map(place).sort());
 
@@ -177,6 +177,19 @@ for (const [form, serve] of Object.entries(FORMS)) {
       for (const part of ['#lines', '#problems', '#result']) assert.ok((await page.textContent(part)).includes(markup), part);
       assert.equal(await page.locator('b').count(), 0);
       await assert.rejects(page.evaluate(() => new DOMParser().parseFromString('', 'text/html')), /TrustedHTML/);
+    });
+
+    test('enforces guards on request, also through a link', async () => {
+      await choose(page, 'An allow list that nobody enforces');
+      assert.match(await page.textContent('.outcome'), /500/);
+      await page.click('#toggle-options');
+      await page.selectOption('[name=enforce]', 'on');
+      await page.waitForURL(await copyLink(page));
+      await page.reload();
+      await settled(page);
+      assert.ok(await page.isVisible('[name=enforce]'));
+      assert.doesNotMatch(await page.textContent('.outcome'), /500/);
+      assert.match(await page.textContent('#result'), /\(enforced\)/);
     });
 
     test('shares its state without credentials', async () => {

@@ -1,5 +1,5 @@
 # The path stays closed until the proxy declares that it enforces
-# the list. Enter whitelist-source-range as -handled under Options.
+# the list. Turn on -enforce under Options.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

@@ -76,7 +76,8 @@ function load(state) {
   const example = setup.examples.findIndex((e) => e.state.files[0].text === state.files[0]?.text);
   menu.value = example < 0 ? '' : String(example);
   // Options that affect the result should not be out of sight.
-  showOptions(state.mode === 'compat' || [...byId('options').querySelectorAll('input')].some(({ value }) => value));
+  const hasText = [...byId('options').querySelectorAll('input')].some(({ value }) => value);
+  showOptions(state.mode === 'compat' || state.enforce === 'on' || hasText);
   selectView(Math.max(0, VIEWS.indexOf(state.view ?? '')));
 }
 
