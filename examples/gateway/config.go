@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -51,6 +52,30 @@ var optionFlags = map[ingress.Option]string{
 	ingress.OptionRouteBudget:   "with -route-budget",
 }
 
+// maxFileSize is the limit of package manifests. Parsing takes several times as much memory.
+const maxFileSize = 256 << 20
+
+// readFile is like os.ReadFile, but refuses a file above maxFileSize.
+func readFile(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return nil, err
+	}
+	var data []byte
+	if info.Size() <= maxFileSize {
+		data, err = io.ReadAll(io.LimitReader(f, maxFileSize+1)) // a pipe has no size
+	}
+	if info.Size() > maxFileSize || len(data) > maxFileSize {
+		return nil, fmt.Errorf("%s: the file is larger than %d MiB: shorten it, or divide it among several gateways", name, maxFileSize>>20)
+	}
+	return data, err
+}
+
 // load compiles a manifest or a file of entries. Objects with faults are listed in the problems
 // and do not keep others from being served; the error says why nothing can be read.
 func (l *loader) load(file string, data []byte) (*config, error) {
@@ -71,7 +96,7 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 func (l *loader) readUsers() error {
 	l.users = make(map[string][]byte)
 	for name, file := range l.userFiles {
-		lines, err := os.ReadFile(file)
+		lines, err := readFile(file)
 		if err != nil {
 			return fmt.Errorf("-htpasswd %s: %w", name, err)
 		}

@@ -5,6 +5,7 @@ package main
 import (
 	"bytes"
 	"log"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -49,22 +50,33 @@ func TestCheckOfEntries(t *testing.T) {
 	}
 }
 
-func TestReloadOfTheCertificate(t *testing.T) {
-	s := &settings{manifest: filepath.Join(t.TempDir(), "entries.yaml"), loader: newLoader()}
-	write(t, s.manifest, "- upstream: a:80")
-	s.cert, s.key, _ = certificate(t)
-	pair, err := s.certificate()
+func TestFileAboveTheLimitIsNotParsed(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "entries.yaml")
+	write(t, file, "- upstream: a:80")
+	require.NoError(t, os.Truncate(file, maxFileSize+1))
+	stderr, err := program("-once", "-manifest", file).CombinedOutput()
+	assert.Error(t, err)
+	assert.Contains(t, string(stderr), "entries.yaml: the file is larger than 256 MiB: shorten it")
+}
+
+func TestAccessLogNamesTheEntry(t *testing.T) {
+	s := &settings{loader: newLoader(), accessLog: true}
+	c, err := s.loader.load("entries.yaml", []byte(`
+- {response: {status: 204}}
+- {host: h, path: /a, when: {scheme: http, query: [{name: key, value: secret}]}, response: {status: 204}}
+- {path: /b, source: {kind: File, name: shop, rule: -1}, response: {status: 204}}`))
 	require.NoError(t, err)
-	var stderr bytes.Buffer
-	reload := func() { s.reload(sitehttp.New(nil, nil), pair, log.New(&stderr, "", 0)) }
+	for url, want := range map[string]string{"/": "entry / Prefix", "http://h/a?key=secret": "entry h/a Prefix (http, key)", "/b": "File shop"} {
+		var out bytes.Buffer
+		sitehttp.New(c.site, s.options(log.New(&out, "", 0), &out)).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", url, nil))
+		assert.Contains(t, out.String(), `"route":"`+want+`"`)
+	}
+}
 
-	first := pair.current.Load()
-	reload()
-	second := pair.current.Load()
-	assert.NotSame(t, first, second)
-
-	require.NoError(t, os.Remove(s.key))
-	reload()
-	assert.Same(t, second, pair.current.Load())
-	assert.Contains(t, stderr.String(), "the old certificate stays\nreloaded\n")
+func TestEntriesOfTheGuideHaveNoFinding(t *testing.T) {
+	users := filepath.Join(t.TempDir(), "users")
+	write(t, users, "ann:{SHA}CEo1Ae3vaEXy8eQZjsOiuBz1xrw=")
+	stderr, err := program("-once", "-manifest", "entries.yaml", "-enforce", "-htpasswd", "staff="+users).CombinedOutput()
+	assert.NoError(t, err)
+	assert.Empty(t, string(stderr))
 }

@@ -25,7 +25,8 @@ type settings struct {
 	manifest  string // empty: demo.yaml
 	once      bool
 	listenTLS string
-	cert, key string // PEM files; without them there is no https
+	certs     []string // PEM files; without them there is no https
+	keys      []string
 	accessLog bool
 	trusted   []netip.Prefix
 	forwarded ingress.Forwarded
@@ -43,8 +44,8 @@ func parseFlags() *settings {
 	s := &settings{loader: loader{upstreams: make(map[string][]string), userFiles: make(map[string]string)}}
 	flag.StringVar(&s.listen, "listen", "", "listen on `address`; port 0 picks a free port\n(default 127.0.0.1:8080, or a free port if that is in use)")
 	flag.StringVar(&s.manifest, "manifest", "", "serve the manifests or the entries in this YAML `file`\n(default: a demo with echo backends)")
-	flag.StringVar(&s.cert, "cert", "", "PEM `file` with a certificate for all hosts; with -key, it turns https on")
-	flag.StringVar(&s.key, "key", "", "PEM `file` with the certificate's private key")
+	flag.Func("cert", "PEM `file` with a certificate; with -key, it turns https on\n(repeatable: chosen by the name that a client asks for, or else the last)", appendTo(&s.certs))
+	flag.Func("key", "PEM `file` with a certificate's private key (one for each -cert, in the same order)", appendTo(&s.keys))
 	flag.StringVar(&s.listenTLS, "listen-tls", "", "`address` to serve https on (default 127.0.0.1:8443)")
 	flag.BoolVar(&s.once, "once", false, "exit after the demo or, with -manifest, after validating the file")
 	flag.BoolVar(&s.accessLog, "access-log", false, "write a line of JSON for each request to standard output")
@@ -119,4 +120,12 @@ func parseFlags() *settings {
 		s.loader.enforcePolicies()
 	}
 	return s
+}
+
+// appendTo returns the function of a repeatable flag.
+func appendTo(list *[]string) func(string) error {
+	return func(v string) error {
+		*list = append(*list, v)
+		return nil
+	}
 }

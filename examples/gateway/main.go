@@ -8,13 +8,14 @@
 // sitehttp does the proxying; this program adds flags, listeners, logs and signals.
 //
 // An invalid object or entry is reported and the others are served. SIGHUP reloads the file,
-// the certificate and the htpasswd files. The old routes stay if no Ingress, HTTPRoute or
+// the certificates and the htpasswd files. The old routes stay if no Ingress, HTTPRoute or
 // HTTPProxy can be read from a manifest, or if a file of entries has an error. SIGTERM gives
 // requests and WebSockets ten seconds to finish.
 //
 // An Ingress with TLS usually redirects to https, which needs -cert and -key, or
 // -trusted-proxy behind a load balancer that terminates TLS. For a Gateway, http
-// counts as port 80 and https as 443.
+// counts as port 80 and https as 443. Repeat -cert and -key for several hosts: a client gets
+// the certificate for the name that it asks for, or else the last.
 //
 // A path with an allow list or a login answers 500 unless you pass -enforce, which
 // also applies rate limits. The Secrets of basic authentication go in the manifest,
@@ -72,13 +73,16 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 	if err != nil {
 		return err
 	}
-	cert, err := s.certificate()
+	certs, err := s.certificates(logger)
 	if err != nil {
 		return err
 	}
 	if s.once && !demo {
 		if c.faulty {
 			return errors.New("not all of the manifest can be served")
+		}
+		if certs != nil && certs.faulty {
+			return errors.New("not all of the certificates can be served")
 		}
 		return nil
 	}
@@ -103,18 +107,18 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 		return server.Shutdown(ctx)
 	}
 	fmt.Fprintf(stdout, "listening on http://%s\n", listener.Addr())
-	if cert != nil {
+	if certs != nil {
 		secure, err := net.Listen("tcp", cmp.Or(s.listenTLS, "127.0.0.1:8443"))
 		if err != nil {
 			return err
 		}
-		go func() { served <- server.Serve(tls.NewListener(handler.Listener(secure), cert.tlsConfig())) }()
+		go func() { served <- server.Serve(tls.NewListener(handler.Listener(secure), certs.tlsConfig())) }()
 		fmt.Fprintf(stdout, "listening on https://%s\n", secure.Addr())
 	}
 	for {
 		select {
 		case <-reload:
-			s.reload(handler, cert, logger)
+			s.reload(handler, certs, logger)
 		case err := <-served:
 			return err
 		case <-ctx.Done():
@@ -161,8 +165,8 @@ func (s *settings) open(log *log.Logger) (net.Listener, error) {
 }
 
 // reload reads the files again. What cannot be used leaves its predecessor in place.
-func (s *settings) reload(handler *sitehttp.Handler, cert *keyPair, logger *log.Logger) {
-	if err := cert.read(); err != nil {
+func (s *settings) reload(handler *sitehttp.Handler, certs *certificates, logger *log.Logger) {
+	if err := certs.read(); err != nil {
 		logger.Printf("%v\nthe old certificate stays", err)
 	}
 	c, err := s.load(logger)
@@ -181,7 +185,7 @@ func (s *settings) reload(handler *sitehttp.Handler, cert *keyPair, logger *log.
 func (s *settings) load(logger *log.Logger) (c *config, err error) {
 	manifest := demoManifest
 	if s.manifest != "" {
-		if manifest, err = os.ReadFile(s.manifest); err != nil {
+		if manifest, err = readFile(s.manifest); err != nil {
 			return nil, err
 		}
 	}
