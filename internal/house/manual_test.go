@@ -47,7 +47,7 @@ func TestManualBlocks(t *testing.T) {
 		for i := 0; i < len(blocks); i++ {
 			language, text := blocks[i][1], blocks[i][2]
 			switch {
-			case strings.HasPrefix(text, "package main\n") && strings.Contains(text, "ListenAndServe"):
+			case strings.HasPrefix(text, "package main\n") && strings.Contains(text, "sitehttp.NewServer"):
 			case strings.HasPrefix(text, "package main\n"):
 				i++
 				assert.Equal(t, blocks[i][2], runProgram(t, text), name)

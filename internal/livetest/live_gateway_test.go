@@ -36,9 +36,18 @@ type gateway struct {
 func newGateway(t *testing.T) *gateway {
 	g := &gateway{T: t, section: guideSection(t, "A complete gateway"), dir: t.TempDir(), plain: freeAddr(t), secure: freeAddr(t)}
 	_, securePort, _ := strings.Cut(g.secure, ":")
-	pairs := []string{"localhost:8080", g.plain, "localhost:8443", g.secure, "8443", securePort}
-	for port := 9001; port <= 9005; port++ {
-		backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, port, " ", r.URL) }))
+	pairs := []string{"localhost:8080", g.plain, "localhost:8443", g.secure, "8443", securePort, "host: localhost", "host: 127.0.0.1"}
+	for port := 9001; port <= 9006; port++ {
+		backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch r.URL.Path {
+			case "/broken":
+				panic(http.ErrAbortHandler)
+			case "/slow":
+				http.NewResponseController(w).Flush()
+				time.Sleep(1200 * time.Millisecond) // Drain shuts the servers down after a second
+			}
+			fmt.Fprint(w, port, " ", r.URL)
+		}))
 		t.Cleanup(backend.Close)
 		pairs = append(pairs, fmt.Sprint("127.0.0.1:", port), backend.Listener.Addr().String())
 	}
@@ -114,7 +123,7 @@ func (g *gateway) check(s *server) {
 	assert.Equal(g, map[string]int{"9001": 1, "9002": 1}, g.tally(2, nil, "ann:sesame@", "/admin"))
 	assert.Equal(g, "400", g.get(nil, "https://"+g.secure+"//admin"))
 
-	const added = "- {path: /new, response: {status: 200, text: %s}}\n"
+	const added = "- {<<: *site, path: /new, response: {status: 200, text: %s}}\n"
 	g.write("staff.htpasswd", "bob:"+hashOfSesame)
 	g.write("entries.yaml", g.block("yaml")+fmt.Sprintf(added, "good"))
 	require.NoError(g, s.process.Signal(syscall.SIGHUP))
@@ -127,6 +136,24 @@ func (g *gateway) check(s *server) {
 	require.NoError(g, s.process.Signal(syscall.SIGHUP))
 	isReloaded := func() bool { return g.get(nil, "https://"+g.secure+"/new") != "good" }
 	assert.Never(g, isReloaded, 200*time.Millisecond, 10*time.Millisecond, "an entry without a backend is refused")
+
+	g.checkResponse("/files/broken", http.StatusBadGateway, "9006 /", func() {})
+	g.checkResponse("/files/slow", http.StatusOK, "9005 /slow", func() { require.NoError(g, s.process.Signal(syscall.SIGTERM)) })
+	hasEnded := func() bool { return s.process.Signal(syscall.Signal(0)) != nil }
+	assert.Eventually(g, hasEnded, patience, 10*time.Millisecond)
+}
+
+// checkResponse asks for a path, and calls meanwhile between the head and the body of the response.
+func (g *gateway) checkResponse(path string, status int, body string, meanwhile func()) {
+	res, err := (&http.Client{Transport: g.transport}).Get("https://" + g.secure + path)
+	require.NoError(g, err)
+	defer res.Body.Close()
+	meanwhile()
+	got, err := io.ReadAll(res.Body)
+	require.NoError(g, err)
+	assert.Equal(g, status, res.StatusCode)
+	assert.Equal(g, body, string(got))
+	assert.Equal(g, "max-age=60", res.Header.Get("Strict-Transport-Security"))
 }
 
 func TestGuideGatewayAsACommand(t *testing.T) {
