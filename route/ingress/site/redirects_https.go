@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route"
@@ -75,7 +76,9 @@ func findUpgrades(routes []*Route) (upgrades []route.Route[*Route], sharedPaths 
 			if !r.upgrades(request) {
 				continue
 			}
-			upgrades = append(upgrades, route.Route[*Route]{Pattern: e.Pattern, When: e.When, Value: r})
+			when := e.When
+			when.Methods = nil // it is the other methods that send forms
+			upgrades = append(upgrades, route.Route[*Route]{Pattern: e.Pattern, When: when, Value: r})
 			isShared := e.Pattern.Host == "" || e.Pattern.Host[0] == '*'
 			if isShared && len(sharedPaths) < maxSharedPaths && !slices.Contains(sharedPaths, request.URL.Path) {
 				sharedPaths = append(sharedPaths, request.URL.Path)
@@ -89,7 +92,7 @@ func findUpgrades(routes []*Route) (upgrades []route.Route[*Route], sharedPaths 
 // plainSamples iterates over some requests of r that use http.
 func plainSamples(r *Route) iter.Seq[browser.Request] {
 	return func(yield func(browser.Request) bool) {
-		for request := range (browser.Tested{Scheme: true}).Samples(r.Entry) {
+		for request := range (browser.Tested{Scheme: true, Method: true}).Samples(r.Entry) {
 			if request.URL.Scheme == "http" && !yield(request) {
 				return
 			}
@@ -99,6 +102,9 @@ func plainSamples(r *Route) iter.Seq[browser.Request] {
 
 // upgrades reports whether r redirects a request because it uses http, and not because a page has moved.
 func (r *Route) upgrades(request browser.Request) bool {
+	if location := r.Entry.Redirect.Location; location != "" { // with a variable, it could not be followed
+		return r.redirectsHTTP() && strings.HasPrefix(strings.ToLower(location), "https://")
+	}
 	status, location, _ := r.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: request.URL, Method: request.Method()})
 	next, ok := request.Follow(status, location)
 	if !ok || next.URL.Scheme != "https" {
@@ -145,13 +151,27 @@ func (h *httpsCheck) try(request browser.Request) {
 
 // describe returns the message for a request that e takes from the upgrade with the given index.
 func (h *httpsCheck) describe(request browser.Request, e *ingress.Entry, upgrade int) string {
-	danger := ""
+	danger, exception := "", "; if this entry is meant for http alone, give it when: {scheme: http}"
 	if slices.ContainsFunc(e.Policies, hasLogin) {
-		danger = ", so its login takes passwords and sessions in the clear"
+		danger, exception = ", so its login takes passwords and sessions in the clear", ""
 	}
-	cause := "this entry is tried first, so give the redirect a higher priority than any other entry of its host"
-	if host := e.Pattern.Canonical().Host; host != h.given[upgrade].Pattern.Canonical().Host {
-		cause = fmt.Sprintf("a host with entries of its own uses no others, so repeat the redirect with host: %q and the highest priority", host)
+	return fmt.Sprintf("%v is answered over http%s, although %s redirects to https: %s%s",
+		request, danger, h.name(upgrade), httpsRemedy(request, e, &h.given[upgrade]), exception)
+}
+
+func httpsRemedy(request browser.Request, e, upgrade *ingress.Entry) string {
+	host, methods := e.Pattern.Canonical().Host, upgrade.When.Methods
+	rank := "a higher priority than any other entry of its host"
+	if upgrade.When.Scheme == "" { // or it would take the requests over https too
+		rank = "when: {scheme: http} and " + rank
 	}
-	return fmt.Sprintf("%v is answered over http%s, although %s redirects to https: %s", request, danger, h.name(upgrade), cause)
+	switch {
+	case host != upgrade.Pattern.Canonical().Host:
+		return fmt.Sprintf("a host with entries of its own uses no others, so repeat the redirect with host: %q, and with %s", host, rank)
+	case len(methods) > 0 && !slices.Contains(methods, request.Method()):
+		return "remove methods from the redirect, and give it the status 308, which keeps the method"
+	case upgrade.When.Scheme == "":
+		return "this entry is tried first, so repeat the redirect with " + rank
+	}
+	return "this entry is tried first, so give the redirect " + rank
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/networks"
+	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/internal/variable"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -67,7 +68,7 @@ func (c valueCheck) checkRedirect() {
 	}
 	if found := findVariable(to.Location); found != "" {
 		c.noteVariable(rewrite.Origin{Key: "redirect.location"}, "the location", found,
-			"to keep parts of the request's URL, write rules such as [{action: {setHost: shop.example}}] in its place, or a pattern and a template")
+			"to keep parts of the request's URL, write rules such as [{action: {setScheme: https}}, {action: {setHost: shop.example}}] in its place")
 	}
 	if found := variable.FindCaddy(to.Template); found != "" {
 		c.noteVariable(rewrite.Origin{Key: "redirect.template"}, "the template", found, "capture that part in the pattern, and write ${1}")
@@ -78,19 +79,28 @@ func (c valueCheck) checkRedirect() {
 func (c valueCheck) checkHeaders(parent string, request, response []ingress.HeaderOp) {
 	check := func(side string, ops []ingress.HeaderOp) {
 		for i, op := range ops {
-			found := findVariable(op.Value)
-			if found == "" {
-				continue
+			if found := findVariable(op.Value); found != "" {
+				c.noteVariable(rewrite.Origin{Key: parent + side + "_headers", Index: i}, "the header "+op.Name, found, headerRemedy(side, op, found))
 			}
-			remedy := fmt.Sprintf("write the header in the entry's %s_templates", side)
-			if !variable.IsSupported(found) {
-				remedy += ", with a variable that those have, such as $host, $request_uri or $remote_addr"
-			}
-			c.noteVariable(rewrite.Origin{Key: parent + side + "_headers", Index: i}, "the header "+op.Name, found, remedy)
 		}
 	}
 	check("request", request)
 	check("response", response)
+}
+
+// headerRemedy says what to write in place of op, which has a variable. side is request or response.
+func headerRemedy(side string, op ingress.HeaderOp, found string) string {
+	if token.IsFraming(op.Name) {
+		return "leave it out, because the proxy sets it itself"
+	}
+	remedy := fmt.Sprintf("write the header in the entry's %s_templates", side)
+	if op.Op == ingress.SetHeader {
+		remedy = fmt.Sprintf("remove it here with [{op: remove, name: %.64s}], and %s", op.Name, remedy)
+	}
+	if !variable.IsSupported(found) {
+		remedy += ", with a variable that those have, such as $host, $request_uri or $remote_addr"
+	}
+	return remedy
 }
 
 func (c valueCheck) checkTemplates(key string, list []ingress.HeaderTemplate) {
