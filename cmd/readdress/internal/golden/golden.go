@@ -246,10 +246,11 @@ func (c *Case) compare(x *engine.Explanation) []Difference {
 // other expectations do, or the refusal of a guard.
 func (c *Case) compareOwnAnswer(x *engine.Explanation) []Difference {
 	admitted := c.compareStatus(x.Status, x.Error, Outcome(x))
-	if len(admitted) == 0 {
-		return nil
+	_, entry := x.Routed()
+	if len(admitted) == 0 || entry == nil {
+		return admitted
 	}
-	switch r := refusalOf(x.PoliciesMet(), c.request()); {
+	switch r := refusalOf(x.PoliciesMet(), c.request()).seenThrough(entry.ErrorPages); {
 	case r.status != 0:
 		return c.compareStatus(r.status, r.reason, fmt.Sprintf("%d: %s", r.status, r.reason))
 	case r.reason != "":

@@ -4,10 +4,14 @@ package golden
 
 import (
 	"net/http"
+	"net/netip"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/blocklist"
+	"github.com/readdress/readdress/internal/networks"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -18,7 +22,7 @@ type refusal struct {
 }
 
 // refusalOf returns the first refusal of a request among the policies that it meets. The client
-// is taken to get as far as that guard: its address is not refused, its password and its certificate
+// is taken to get as far as that guard: its address settles nothing, its password and its certificate
 // are valid, and it is within the limits. Nothing is predicted behind a guard that others decide.
 func refusalOf(policies policy.List, r *engine.Request) (last refusal) {
 	sent := &http.Request{Header: make(http.Header)}
@@ -49,6 +53,17 @@ func refusalOf(policies policy.List, r *engine.Request) (last refusal) {
 	return last
 }
 
+// seenThrough returns r, unless one of the error pages answers with a status of its own instead.
+func (r refusal) seenThrough(pages []ingress.ErrorPage) refusal {
+	i := slices.IndexFunc(pages, func(p ingress.ErrorPage) bool { return slices.Contains(p.Status, r.status) })
+	if i >= 0 && !pages[i].KeepStatus {
+		return refusal{reason: "a refusal gets the status of an error page, which test does not fetch"}
+	}
+	return r
+}
+
+var allOfIPv4 = netip.PrefixFrom(netip.IPv4Unspecified(), 0)
+
 func refusalByAccess(a *policy.Access, sent *http.Request) refusal {
 	_, _, hasPassword := sent.BasicAuth()
 	serviceHasASay := a.External != nil && (a.Basic == nil || hasPassword || a.Any || a.External.SignIn != "")
@@ -57,6 +72,8 @@ func refusalByAccess(a *policy.Access, sent *http.Request) refusal {
 		return refusal{reason: "test asks no authentication service"}
 	case a.Basic == nil:
 		return refusal{reason: "a case has no client address: use readdress explain -client"}
+	case a.Any && networks.Merge(a.Allow).Covers(allOfIPv4):
+		return refusal{reason: "with any: true, allow admits every client without a password"}
 	case hasPassword:
 		return refusal{reason: "test checks no password"}
 	}
