@@ -58,20 +58,20 @@ func (l *loader) compileGateways(attached []gateway.AttachedGateway) (gateways [
 	}
 	c, reported := l.gatewayCluster(), make(map[finding]bool)
 	for _, g := range attached {
-		sites := make([]*site.Site, len(g.Listeners))
+		compiled := CompiledGateway{g, make([]*site.Site, len(g.Listeners))}
 		for i := range g.Listeners {
 			listener := &g.Listeners[i]
 			t := l.finish(listener.Entries, listener.Outside, c)
 			var found []ingress.Problem
-			sites[i], found = site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.input()})
+			compiled.Sites[i], found = site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.input()})
 			listener.Entries = t.Entries
-			for _, p := range append(t.Problems, found...) {
+			for _, p := range slices.Concat(t.Problems, found, compiled.httpsLoops(i)) {
 				if key := (finding{p.Code, p.Source, cmp.Or(p.Related...)}); !reported[key] { // a route can have several listeners
 					problems, reported[key] = append(problems, p), true
 				}
 			}
 		}
-		gateways = append(gateways, CompiledGateway{g, sites})
+		gateways = append(gateways, compiled)
 	}
 	return gateways, problems
 }

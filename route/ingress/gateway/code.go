@@ -28,7 +28,7 @@ const (
 	// the Gateway's implementation reads it differently. Fix: follow the message.
 	CodeMatch ingress.Code = "gateway-match" // traits: Misdirects
 	// CodeFilter: a filter is invalid or unsupported. The Gateway API forbids skipping
-	// it, so its rule or backend answers 500. Fix: use a filter that package gateway
+	// it, so its rule, backend or listener answers 500. Fix: use a filter that package gateway
 	// supports, or implement an extension in the proxy and list it in Options.Handled.
 	CodeFilter ingress.Code = "gateway-filter"
 	// CodeLiteral: an Exact or PathPrefix path has a wildcard, which is matched as text.

@@ -40,9 +40,12 @@ func (r *HTTPRoute) HasTwin(rule int) bool {
 	return len(next.Filters)+len(next.BackendRefs)+len(next.Unread) == 0 && reflect.DeepEqual(next.Matches, r.Rules[rule].Matches)
 }
 
-// handles reports whether the caller implements f, which it lists by type or by kind.
-func (t *translator) handles(f *Filter) bool {
-	return f.mayGuard() && (slices.Contains(t.Handled, f.Type) || slices.Contains(t.Handled, f.kind()))
+// handles reports whether the caller implements f.
+func (t *translator) handles(f *Filter) bool { return f.mayGuard() && f.isAmong(t.Handled) }
+
+// isAmong reports whether a list has the type or the kind of f.
+func (f *Filter) isAmong(list []string) bool {
+	return slices.Contains(list, f.Type) || slices.Contains(list, f.kind())
 }
 
 // kind returns the kind of an extension, and the type of any other filter.

@@ -20,7 +20,8 @@ type Gateway struct {
 	Listeners       []Listener
 	Unread          []string // names of further fields of spec, such as addresses
 
-	clientTLS, backendTLS string // spec.tls.frontend and spec.tls.backend, as JSON
+	clientTLS, backendTLS string            // spec.tls.frontend and spec.tls.backend, as JSON
+	filters               map[string]string // of the listeners that have any, by name, as JSON
 }
 
 // A Listener accepts the requests for a port, a protocol and a set of hosts.
@@ -107,7 +108,7 @@ func (g *Gateway) UnmarshalJSON(data []byte) error {
 	tls := specOf(data).Get("tls")
 	*g = Gateway{
 		m.Metadata.Namespace, m.Metadata.Name, m.Spec.ClassName, m.Spec.Listeners, m.Spec.Unread,
-		dialect.CanonicalJSON(tls.Get("frontend")), dialect.CanonicalJSON(tls.Get("backend")),
+		dialect.CanonicalJSON(tls.Get("frontend")), dialect.CanonicalJSON(tls.Get("backend")), listenerFiltersIn(data),
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/policy"
@@ -35,8 +36,9 @@ type AttachedListener struct {
 	// that the certificates exist and are valid, and adds Programmed.
 	Conditions []Condition
 
-	down   bool        // the listener is not accepted or cannot use its certificates
-	guards policy.List // the Gateway's check of client certificates; unless handled, all routes answer 500
+	down   bool         // the listener is not accepted or cannot use its certificates
+	guards policy.List  // the Gateway's check of client certificates, and the listener's filters
+	closed ingress.Code // why all routes answer 500, if one of those is not handled
 }
 
 // Match returns the index of the listener for a request that arrived on a port:
@@ -88,10 +90,13 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 			isHandled := slices.Contains(handled, at.key)
 			guards.Record(at.origin(), clientTLS, g.clientTLS, isHandled)
 			if !isHandled {
+				guards.Close(CodeGuard)
 				at.Error(CodeGuard, at.origin(), "validation of client certificates is unsupported, so HTTPS listeners answer 500: %v", dialect.Handle(at.key)).Status = 500
 			}
 		default:
-			if name != "tls.backend" || !slices.Contains(handled, at.key) {
+			isHandled := name == "tls.backend" && slices.Contains(handled, at.key)
+			isReadBelow := g.filters != nil && filtersOfListener.MatchString(name)
+			if !isHandled && !isReadBelow {
 				spec.unread([]string{name}, "tls.backend", "defaultScope")
 			}
 		}
@@ -100,15 +105,16 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 	if len(g.Listeners) == 0 {
 		at.Error(CodeListener, at.origin(), "the Gateway has no listeners: add one")
 	}
-	for _, l := range bounded(at, g.Listeners, maxListeners) {
+	for i, l := range bounded(at, g.Listeners, maxListeners) {
 		if host, err := parseHostname(l.Hostname); err == nil {
 			l.Hostname = host
 		}
-		attached := AttachedListener{Listener: l}
+		own := at.item(i).part()
 		if l.Protocol == "HTTPS" {
-			attached.guards = guards.Policies
+			own.Include(&guards)
 		}
-		out.Listeners = append(out.Listeners, attached)
+		listenerFilters{handled, c}.read(own.in(".filters"), jsonread.Value{Raw: g.filters[l.Name]})
+		out.Listeners = append(out.Listeners, AttachedListener{Listener: l, guards: own.Policies, closed: own.Reason})
 	}
 	for i := range out.Listeners {
 		out.Listeners[i].check(at.item(i), out.Listeners, c)
@@ -213,9 +219,9 @@ func (l *AttachedListener) add(entries []ingress.Entry, hosts []string) {
 			continue
 		}
 		e.Policies = slices.Concat(l.guards, e.Policies)
-		if l.guards != nil && !l.guards[0].Handled {
+		if l.closed != "" {
 			e.Backends = nil
-			e.Close(CodeGuard)
+			e.Close(l.closed)
 		}
 		l.Entries = append(l.Entries, e)
 	}
