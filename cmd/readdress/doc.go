@@ -117,7 +117,9 @@
 // -harmless exempts a kind, as Kind or Kind.group, or an annotation, and the proof lists it among
 // its assumptions. It refuses the kinds and annotations that readdress reads, and guards. It has no
 // effect on a controller's installation, on what writes the Secret of a guard, or on the
-// annotations, source ranges and routes inside an object, such as in the values of a chart.
+// annotations, source ranges and whole routes inside an object. Nor does it exempt the object's values
+// below a key that speaks of an ingress, a route or a gateway, unless they are below image or in a
+// NetworkPolicy. A chart can make routes in other ways too, so render it to compare those.
 //
 // A route that both sides close, that is unread or hidden, or whose expressions overlap in too
 // many ways prevents a proof if it changes, or if a change can meet its requests: one to an

@@ -123,3 +123,51 @@ func TestRoutesFromElsewhereMayNameAnyMiddlewareOrService(t *testing.T) {
 		}
 	}
 }
+
+func TestDiffDoesNotPredictWhatKustomizeMakesOfAField(t *testing.T) {
+	workload := func(name, image string) string {
+		return manifest("apps/v1", "Deployment", name,
+			"spec: {template: {metadata: {labels: {app: "+name+"}}, spec: {containers: [{image: "+image+", args: [--labelselector=shard]}]}}}")
+	}
+	folder := func(fields, pods string) string {
+		dir := t.TempDir()
+		writeLines(t, dir, "all.yaml", hostedIngress("shop", "nginx", "shop.example", "/", ""), workload("edge", "traefik"), workload(pods, "app"),
+			manifest("v1", "Service", "shop", "spec: {selector: {app: shop}, ports: [{port: 80}]}"))
+		writeLines(t, dir, "kustomization.yaml", "resources: [all.yaml]\n"+fields)
+		return dir
+	}
+	expect := func(want int, fields, pods string) {
+		exit, output := runInProcess("diff -mode compat -require-proof " + folder(alternative(fields, 0), pods) + " " + folder(alternative(fields, 1), pods))
+		assert.Equal(t, want, exit, "%s\n%s", fields, output)
+		assert.Equal(t, want == 1, strings.Contains(output, "compare the output of kubectl kustomize"), "%s\n%s", fields, output)
+	}
+	builtin := func(kind, fields string) string {
+		return "transformers: ['{apiVersion: builtin, kind: " + kind + ", metadata: {name: t}, " + fields + "}']"
+	}
+	for _, fields := range []string{
+		"«generatorOptions: {disableNameSuffixHash: true}¦»",
+		"secretGenerator: [{name: app«, options: {disableNameSuffixHash: true}¦»}]",
+		"commonAnnotations: {config.kubernetes.io/local-config: '«false¦true»'}",
+		"labels: [{pairs: {istio-injection: «enabled¦disabled»}}]",
+		"replicas: [{name: edge«, count: 2¦»}]",
+		"patches: [{patch: '{kind: Service, metadata: {name: shop, annotations: {example.com/a: «b¦c»}}}'}]",
+		builtin("LabelTransformer", "labels: {shard: «a¦b»}, fieldSpecs: [{path: metadata/labels}]"),
+		builtin("LabelTransformer", "labels: {app: «a¦b»}, fieldSpecs: [{kind: Service, path: spec/selector}]"),
+		builtin("ImageTagTransformer", "imageTag: {name: traefik, newTag: «v2¦v3»}"),
+		builtin("ReplicaCountTransformer", "replica: {name: edge, count: «1¦0»}"),
+	} {
+		expect(1, fields, "shop")
+	}
+	for _, fields := range []string{
+		"generatorOptions: {disableNameSuffixHash: true}",
+		"configMapGenerator: [{name: app, options: {immutable: true}, literals: [a=«1¦2»]}]",
+		"commonAnnotations: {example.com/owner: «a¦b»}",
+		builtin("ImageTagTransformer", "imageTag: {name: app, newTag: «v2¦v3»}"),
+	} {
+		expect(0, fields, "shop")
+	}
+	for _, fields := range []string{"commonLabels: {team: «a¦b»}", "labels: [{pairs: {team: a}, includeSelectors: «false¦true»}]"} {
+		expect(0, fields, "shop")
+		expect(1, fields, "other") // the Service's pods come from elsewhere, and lack the label
+	}
+}

@@ -96,8 +96,10 @@ type Unknown struct {
 
 // These are the kinds of a Target that is no object.
 const (
-	Image = "image" // its name is that of a container image
-	Label = "label" // its name is the key of a label that all objects get
+	Image      = "image"      // its name is that of a container image
+	Label      = "label"      // its name is the key of a label that objects get
+	Annotation = "annotation" // likewise
+	Selector   = "selector"   // it has no name, and stands for the selectors of all Services and the labels of their pods
 )
 
 func (e *Unknown) Error() string { return "the effect of " + e.Field + " is not known" }

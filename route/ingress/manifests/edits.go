@@ -63,6 +63,11 @@ func (e edit) changesService() bool {
 	return e.kind == "Service" && !isLabel && !e.isBelow("metadata", "annotations")
 }
 
+// setsSelector reports whether e may set the selector of a Service.
+func (e edit) setsSelector() bool {
+	return (e.kind == "Service" || e.kind == "") && slices.Equal(e.path, []string{"spec", "selector"})
+}
+
 func effectOfAnnotation(key string) effect {
 	switch {
 	case isControllerAnnotation(key):

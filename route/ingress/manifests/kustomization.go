@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/yamlread"
 )
 
 // kustomizationNames are the names of the file that kustomize looks for in a directory.
@@ -86,18 +87,19 @@ func wordAt(lines []string, at document.Position) string {
 // readField records what one field of k does. Like kustomize, it ignores the case of names.
 func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	switch strings.ToLower(at.field) {
-	case "apiversion", "kind", "metadata", "buildmetadata", "sortoptions", "generatoroptions", "validators":
+	case "apiversion", "kind", "metadata", "buildmetadata", "sortoptions", "validators":
+	case "generatoroptions":
+		k.addOptions(at, "", value)
 	case "commonlabels":
-		k.addLabels(at, value)
+		k.addPairs(at, cause.Label, value)
+		k.addSelectors(at, value)
 	case "images", "imagetags":
 		for item := range value.Items() {
-			k.addTargeted(at, item, target{cause.Image, field(item, "name").Text()})
+			k.addImage(at, item)
 		}
 	case "replicas":
 		for item := range value.Items() {
-			if field(item, "count").Text() == "0" {
-				k.addTargeted(at, item, target{name: field(item, "name").Text()})
-			}
+			k.addReplicas(at, item)
 		}
 	case "namespace":
 		k.namespace = value.Text()
@@ -116,10 +118,14 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 		}
 	case "commonannotations":
 		k.addAnnotations(value)
+		k.addPairs(at, cause.Annotation, value)
 	case "labels":
 		for item := range value.Items() {
 			k.addEdits(at, item, editsOfPairs(field(item, "fields"), field(item, "pairs")))
-			k.addLabels(at, field(item, "pairs"))
+			k.addPairs(at, cause.Label, field(item, "pairs"))
+			if on, _ := yamlread.ParseBool(field(item, "includeSelectors").Text()); on {
+				k.addSelectors(at, field(item, "pairs"))
+			}
 		}
 	case "patches", "patchesstrategicmerge", "patchesjson6902":
 		for item := range value.Items() {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
 )
 
@@ -154,7 +155,13 @@ func (f *folder) readBuiltin(k *kustomization, at place, o *Object) {
 		}
 	case "LabelTransformer":
 		k.addEdits(at, config, editsOfPairs(specs, field(config, "labels")))
+		k.addPairs(at, cause.Label, field(config, "labels"))
+		if slices.ContainsFunc(editsOfSpecs(specs), edit.setsSelector) {
+			k.addCompared(at, config, "") // the pods need not get the same labels
+		}
 	case "ImageTagTransformer", "ReplicaCountTransformer":
+		k.addImage(at, field(config, "imageTag"))
+		k.addReplicas(at, field(config, "replica"))
 		k.addEdits(at, config, slices.DeleteFunc(editsOfSpecs(specs), func(e edit) bool { return e.effect() == unknownEffect }))
 	case "NamespaceTransformer", "PrefixTransformer", "SuffixTransformer", "PrefixSuffixTransformer":
 		edits := editsOfSpecs(specs)

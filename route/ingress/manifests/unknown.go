@@ -6,13 +6,12 @@ package manifests
 import (
 	"cmp"
 	"fmt"
-	"path"
-	"regexp"
 	"strings"
 	"sync"
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/mention"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -41,6 +40,7 @@ func (k *kustomization) addUnknown(at place, value *document.Node) {
 func (k *kustomization) addGenerated(fieldName, kind string, list *document.Node) {
 	for item := range list.Items() {
 		u := unknownField{place: place{fieldName, item}, value: item, dir: k.dir, generates: field(item, "name").Text()}
+		k.addOptions(u.place, u.generates, field(item, "options"))
 		if kind == "ConfigMap" && dialectOfName(u.generates) != "" {
 			u.generates = ""
 			if generatesGuard(item) {
@@ -138,22 +138,21 @@ func copiedValues(d *digester, source *document.Node, objects map[target][]*Obje
 	return digest
 }
 
-// referenceKey matches the fields and annotations that can name a Secret or a ConfigMap.
-var referenceKey = regexp.MustCompile(`(?i)secret|configmap|certificateRefs`)
-
 // usedNames returns the words that may name a Secret or a ConfigMap in the objects that are read.
 func (s *Set) usedNames() map[string]bool {
 	used := make(map[string]bool)
 	var visit func(n *document.Node, refers bool)
 	visit = func(n *document.Node, refers bool) {
 		if refers {
-			used[path.Base(n.Text())] = true // without its namespace
+			for name, form := range mention.In(n.Text()) {
+				used[name] = used[name] || form == mention.Word
+			}
 		}
 		for item := range n.Items() {
 			visit(item, refers)
 		}
 		for key, value := range n.Members() {
-			visit(value, refers || referenceKey.MatchString(key.Text()) || isControllerAnnotation(key.Text()))
+			visit(value, refers || mention.MayNameData(key.Text()) || isControllerAnnotation(key.Text()))
 		}
 	}
 	for _, o := range s.objects {

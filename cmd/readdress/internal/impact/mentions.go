@@ -1,7 +1,6 @@
 package impact
 
-// This file finds the objects that the text of another may name, whatever its kind. Every word
-// counts as a name, so it takes too many.
+// This file turns the names that package mention finds in an object into references.
 
 import (
 	"maps"
@@ -10,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/mention"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -50,13 +50,8 @@ func spellingsOf(o *manifests.Object, moved bool) []reference {
 	return []reference{anything, {"", name, to}, {namespace, name, to}, {"", id, toTraefikID}}
 }
 
-var (
-	word = regexp.MustCompile(`[\pL\pN][\pL\pN_.-]*@?`)
-	// upstreamName matches how Traefik's objects and nginx's snippets refer to such a name.
-	upstreamName = regexp.MustCompile(`@kubernetes(ingress|gateway)?\b|proxy_upstream_name|_pass\s+\w+://[-.\w]+-\d+\b`)
-	// dataField matches the fields below which a route can name a Secret or a ConfigMap.
-	dataField = regexp.MustCompile(`(?i)^annotations$|secret|credential|certificate|tls|configmap|ref$`)
-)
+// upstreamName matches how Traefik's objects and nginx's snippets refer to a name that a controller makes up.
+var upstreamName = regexp.MustCompile(`@kubernetes(ingress|gateway)?\b|proxy_upstream_name|_pass\s+\w+://[-.\w]+-\d+\b`)
 
 // The mentions of an object are the names in its text.
 type mentions struct {
@@ -76,23 +71,21 @@ func mentionsIn(root map[string]any, mayBeData bool) *mentions {
 		}
 	}
 	eachText(root, mayBeData, func(text string, mayBeData bool) {
-		m.hasPlaceholder = m.hasPlaceholder || strings.Contains(text, "${") || strings.Contains(text, "{{")
+		m.hasPlaceholder = m.hasPlaceholder || mention.HasPlaceholder(text)
 		m.namesUpstream = m.namesUpstream || upstreamName.MatchString(text)
-		for _, w := range word.FindAllString(strings.ToLower(text), -1) {
-			name, isID := strings.CutSuffix(w, "@")
-			if isID {
-				for _, id := range endsOf(controllers.TraefikID(name)) {
+		for name, form := range mention.In(text) {
+			if form == mention.TraefikID {
+				for _, id := range endsOf(name) {
 					add(id, toTraefikID)
 				}
+				continue
 			}
-			if mayBeData {
+			m.labels[name] = true
+			if form != mention.Label {
+				add(name, toOther)
+			}
+			if form == mention.Word && mayBeData {
 				add(name, toData)
-			}
-			labels := strings.Split(name, ".")
-			add(name, toOther)
-			add(labels[0], toOther) // as in the host of a Service
-			for _, label := range labels {
-				m.labels[label] = true
 			}
 		}
 	})
@@ -117,7 +110,7 @@ func (m *mentions) from(o *manifests.Object, moved bool, namespaces map[string]b
 	}
 	leaves := moved
 	for label := range m.labels {
-		leaves = leaves || label != "" && label != o.Ref.Namespace && namespaces[label]
+		leaves = leaves || label != o.Ref.Namespace && namespaces[label]
 	}
 	if leaves {
 		return m.references
@@ -147,7 +140,7 @@ func eachText(v any, mayBeData bool, f func(text string, mayBeData bool)) {
 			if metadata, ok := value.(map[string]any); ok && key == "metadata" {
 				key, value = "annotations", metadata["annotations"]
 			}
-			eachText(value, mayBeData || dataField.MatchString(key), f)
+			eachText(value, mayBeData || strings.EqualFold(key, "annotations") || mention.MayNameData(key), f)
 		}
 	}
 }

@@ -19,27 +19,29 @@ import (
 // A census has all objects of one side, including those that the loader does not use.
 type census struct {
 	*Index
-	list            []*object
-	copies          map[ingress.ObjectRef][]*object // by identity; a repository has one for each cluster
-	counted         map[ingress.ObjectRef]bool      // those that have to be the same as a whole
-	targets         map[cause.Ref]bool              // the same, by kind and name and by each alone
-	rejected        map[ingress.Source]ingress.Severity
-	served          map[ingress.Source]bool       // the objects that have routes, and their Services
-	addresses       map[string]bool               // of those
-	namespaces      map[string]bool               // that have objects
-	words           map[string]bool               // in the objects that count
-	patched         map[string]bool               // the words in the patches among those
-	namers          map[ingress.ObjectRef]*object // of the objects that count only because they are named
-	selected        map[selection]bool
-	hosts           func() map[string]bool // see hostsOfRoutes
-	hasUnseenRoutes bool                   // which may name any Service, Middleware or plugin
-	routeWords      func() map[string]mention
+	list             []*object
+	copies           map[ingress.ObjectRef][]*object // by identity; a repository has one for each cluster
+	counted          map[ingress.ObjectRef]bool      // those that have to be the same as a whole
+	targets          map[cause.Ref]bool              // the same, by kind and name and by each alone
+	rejected         map[ingress.Source]ingress.Severity
+	served           map[ingress.Source]bool       // the objects that have routes, and their Services
+	addresses        map[string]bool               // of those
+	namespaces       map[string]bool               // that have objects
+	words            map[string]bool               // in the objects that count
+	patched          map[string]bool               // the words in the patches among those
+	namers           map[ingress.ObjectRef]*object // of the objects that count only because they are named
+	selected         map[selection]bool
+	hosts            func() map[string]bool // see hostsOfRoutes
+	hasUnseenRoutes  bool                   // which may name any Service, Middleware or plugin
+	selectsOtherPods func() bool            // see findOtherPods
+	routeWords       func() map[string]referent
 }
 
 func newCensus(config *engine.Config, harmless Harmless) *census {
 	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), words: make(map[string]bool)}
 	c.namers = make(map[ingress.ObjectRef]*object)
 	c.hosts, c.hasUnseenRoutes = sync.OnceValue(c.hostsOfRoutes), takesFromElsewhere(config.Set)
+	c.selectsOtherPods = sync.OnceValue(c.findOtherPods)
 	c.routeWords, c.list = sync.OnceValue(c.wordsOfRoutes), slices.Clone(c.all)
 	for _, unused := range inspect.Unused(config.Set).([]*manifests.Object) {
 		o := &object{Object: unused, unused: true}

@@ -11,11 +11,11 @@ import (
 	"github.com/readdress/readdress/internal/controllers"
 )
 
-// A mention is what a word in a route or a guard may name. Each is also all that come before it.
-type mention int8
+// A referent is what a word in a route or a guard may name. Each is also all that come before it.
+type referent int8
 
 const (
-	unmentioned mention = iota
+	unmentioned referent = iota
 	anyObject
 	anySecret
 	guardsSecret
@@ -24,8 +24,8 @@ const (
 // placeholder stands among those words for any variable that a tool such as Flux fills in.
 const placeholder = "${"
 
-// mentionIn returns what the words in a field or an annotation of a route may name.
-func mentionIn(path string) mention {
+// referentIn returns what the words in a field or an annotation of a route may name.
+func referentIn(path string) referent {
 	switch {
 	case strings.HasSuffix(path, ".secretName"), strings.Contains(path, ".certificateRefs"):
 		return anySecret
@@ -40,9 +40,9 @@ var credentialField = regexp.MustCompile(`(?i)auth|credential|secret|oidc|jwt|cl
 
 // wordsOfRoutes returns the words in routes, Gateways and Middlewares, and those by which policies
 // and the annotations in a chart's values may name a Secret.
-func (c *census) wordsOfRoutes() map[string]mention {
-	words := make(map[string]mention)
-	add := func(v value, m mention) {
+func (c *census) wordsOfRoutes() map[string]referent {
+	words := make(map[string]referent)
+	add := func(v value, m referent) {
 		for _, w := range wordsIn(v.text) {
 			words[w] = max(words[w], m)
 		}
@@ -52,7 +52,7 @@ func (c *census) wordsOfRoutes() map[string]mention {
 		case o.isOfHarmlessKind(), slices.Contains(passiveKinds, o.Ref.Kind):
 		case o.isRead():
 			for _, v := range c.textsOf(o) {
-				add(v, mentionIn(v.path))
+				add(v, referentIn(v.path))
 				if strings.Contains(v.text, placeholder) {
 					words[placeholder] = anyObject
 				}
@@ -60,7 +60,7 @@ func (c *census) wordsOfRoutes() map[string]mention {
 		default:
 			for _, v := range o.values() {
 				isOfProxy := matches(proxyGroups, o.Ref.Group) || mentionsReserved(v.path)
-				if isOfProxy && credentialField.MatchString(v.path) && mentionIn(v.path) != anySecret {
+				if isOfProxy && credentialField.MatchString(v.path) && referentIn(v.path) != anySecret {
 					add(v, guardsSecret)
 				}
 			}

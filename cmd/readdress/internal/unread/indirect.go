@@ -4,6 +4,7 @@ package unread
 
 import (
 	"errors"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/mention"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -82,7 +84,7 @@ func (c *census) isAddressed(service *object) bool {
 func (c *census) definesMiddleware(o *object) bool {
 	isNamed := func(w string) bool { return c.routeWords()[controllers.TraefikID(w)+"@"] != unmentioned }
 	return slices.ContainsFunc(c.textsOf(o), func(v value) bool {
-		words := strings.FieldsFunc(v.text, func(r rune) bool { return strings.ContainsRune(" \t\r\n.,:\"'[]{}", r) })
+		words := slices.Collect(maps.Keys(maps.Collect(mention.In(v.text))))
 		return slices.Contains(words, "middlewares") && slices.ContainsFunc(words, isNamed)
 	})
 }

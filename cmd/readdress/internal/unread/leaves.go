@@ -3,10 +3,8 @@ package unread
 // This file takes an object apart into its values.
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"regexp"
@@ -71,10 +69,7 @@ func (s *splitter) split() {
 			s.keep(leaf{path: "label " + key, key: "label " + key, value: s.Labels[key]})
 		}
 	}
-	var root map[string]any
-	decoder := json.NewDecoder(bytes.NewReader(s.JSON))
-	decoder.UseNumber()
-	_ = decoder.Decode(&root) // the Set has only valid objects
+	root, _ := treeOf(s.JSON).(map[string]any)
 	spec, _ := root["spec"].(map[string]any)
 	switch s.Ref.Kind {
 	case "Ingress":
@@ -160,19 +155,26 @@ func (s *splitter) addRoute() {
 // Parents begins the names of the fields that attach an HTTPRoute to a listener.
 const Parents = "spec.parentRefs"
 
-// prepareService gives each port its target. The name of a port counts only if endpoints that
-// were written by hand can refer to it.
+// prepareService gives each port its target. The name of a port counts if endpoints that were
+// written by hand or a policy can refer to it. Otherwise only the protocol that it selects does.
 func (s *splitter) prepareService(spec map[string]any) {
 	if spec["clusterIP"] == "None" {
 		s.keep(leaf{path: "spec.clusterIP", key: "headless"})
 	}
 	ports, _ := spec["ports"].([]any)
 	for _, item := range ports {
-		if port, ok := item.(map[string]any); ok {
-			port["targetPort"] = cmp.Or(port["targetPort"], port["port"])
-			if spec["selector"] != nil {
-				delete(port, "name")
-			}
+		port, ok := item.(map[string]any)
+		if !ok {
+			continue
+		}
+		port["targetPort"] = cmp.Or(port["targetPort"], port["port"])
+		name, _ := port["name"].(string)
+		if spec["selector"] == nil || s.isNamedSection(s.object, name) {
+			continue
+		}
+		delete(port, "name")
+		if protocol := protocolOf(name); protocol != "" {
+			port["name"] = protocol + "-*"
 		}
 	}
 }
@@ -190,6 +192,11 @@ func prepareSecret(root map[string]any) {
 
 // value adds the leaves of v, which is at the place that at describes.
 func (s *splitter) value(at leaf, v any) {
+	if name, ok := v.(string); ok && at.plain == sectionFields[s.Ref.Kind] && s.isNamedSection(s.object, name) {
+		at.value = name
+		s.keep(at)
+		return
+	}
 	if within(harmlessFields[""], at.plain) || within(harmlessFields[s.Ref.Kind], at.plain) {
 		return
 	}

@@ -1,7 +1,6 @@
 package unread
 
-// This file finds the names in objects whose fields are not understood. It takes every word for
-// one, so that it does not matter how a flag or a chart spells a reference.
+// This file finds the objects behind the names that package mention finds in others.
 
 import (
 	"bytes"
@@ -12,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/mention"
 )
 
 // anywhere stands for all namespaces. An object that mentions more than maxNamespaces is taken to
@@ -21,19 +21,14 @@ const (
 	maxNamespaces = 8
 )
 
-var word = regexp.MustCompile(`[[:alnum:]][-\w.]*@?`)
-
-// wordsIn returns the words of a text, and the first two labels of those that may be the host of a
-// Service. Traefik's reference to a Middleware ends in "@".
+// wordsIn returns the names in a text. Traefik's ID of an object ends in "@".
 func wordsIn(text string) (words []string) {
-	for _, w := range word.FindAllString(text, -1) {
-		if strings.HasSuffix(w, "@") {
-			words = append(words, controllers.TraefikID(w)+"@")
-			continue
-		}
-		words = append(words, w)
-		if labels := strings.SplitN(w, ".", 3); len(labels) > 1 {
-			words = append(words, labels[:2]...)
+	for name, form := range mention.In(text) {
+		switch form {
+		case mention.Word, mention.Host:
+			words = append(words, name)
+		case mention.TraefikID:
+			words = append(words, name+"@")
 		}
 	}
 	return words

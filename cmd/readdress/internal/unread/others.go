@@ -122,11 +122,15 @@ func (s Others) HasBackends() bool {
 
 // Counts reports whether a part of a kustomization may affect a request through its target.
 func (s Others) Counts(target cause.Ref) bool {
-	if target.Kind == cause.Image {
+	switch target.Kind {
+	case cause.Image:
 		return isControllersImage(target.Name)
-	}
-	if target.Kind == cause.Label {
-		return s.a.selects(target.Name) || s.b.selects(target.Name)
+	case cause.Label:
+		return s.a.selects(target.Name) || s.b.selects(target.Name) || isActiveLabel(target.Name)
+	case cause.Annotation:
+		return !s.b.isHarmless(new(object), target.Name)
+	case cause.Selector:
+		return s.a.selectsOtherPods() || s.b.selectsOtherPods()
 	}
 	if isReleaseName(target.Name) && target.Kind != "ConfigMap" { // the installation may be remote
 		return true

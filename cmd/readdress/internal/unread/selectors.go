@@ -4,6 +4,7 @@ package unread
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -91,13 +92,35 @@ func (c *census) selects(key string) bool {
 	return c.selected[selection{key, amongObjects}] || c.selected[selection{key, amongNamespaces}] || c.selected[selection{key, amongPods}]
 }
 
+const podLabels = "spec.template.metadata.labels."
+
 // selectedPodLabels returns the labels of the pods of a workload by which a policy may apply to them.
 func (c *census) selectedPodLabels(o *object) (fields []Field) {
 	for _, v := range o.values() {
-		key, isLabel := strings.CutPrefix(v.path, "spec.template.metadata.labels.")
+		key, isLabel := strings.CutPrefix(v.path, podLabels)
 		if isLabel && c.selected[selection{key, amongPods}] {
 			fields = append(fields, Field{Of: o.source(), Name: v.path, key: v.key, value: v.text})
 		}
 	}
 	return fields
+}
+
+// findOtherPods reports whether the Service of a route asks for a label that no workload in the files
+// has. Its pods, such as those of a chart, would not get a label that kustomize adds to its selector.
+func (c *census) findOtherPods() bool {
+	has, wanted := make(map[[3]string]bool), [][3]string(nil)
+	for _, o := range c.list {
+		isBackend := o.is("Service") && c.served[o.source()]
+		if !isBackend && !slices.Contains(workloadKinds, o.Ref.Kind) {
+			continue
+		}
+		for _, v := range o.values() {
+			if key, ok := strings.CutPrefix(v.path, podLabels); ok {
+				has[[3]string{o.Ref.Namespace, key, v.text}] = true
+			} else if key, ok := strings.CutPrefix(v.path, "spec.selector."); ok && isBackend {
+				wanted = append(wanted, [3]string{o.Ref.Namespace, key, v.text})
+			}
+		}
+	}
+	return slices.ContainsFunc(wanted, func(label [3]string) bool { return !has[label] })
 }

@@ -69,6 +69,7 @@ type Index struct {
 	global      []*object // those that concern every route
 	routes      map[routeKey]*Route
 	classless   map[ingress.Source]bool
+	sections    map[section]bool
 	hasReleases bool              // a controller has several ConfigMaps
 	limited     map[string]string // a digest of the paths that count towards each limit
 }
@@ -110,12 +111,18 @@ func New(c *engine.Config, harmless Harmless) *Index {
 	}
 	x.routes = make(map[routeKey]*Route)
 	x.markProblems()
+	x.indexSections()
 	x.indexLimits()
 	return x
 }
 
 // Has reports whether the configuration has an object.
 func (x *Index) Has(object ingress.Source) bool { return x.objects[object] != nil }
+
+// HasSame reports whether both configurations have an object, and with the same content.
+func (x *Index) HasSame(other *Index, object ingress.Source) bool {
+	return x.Has(object) && other.Has(object) && isSame(x.objects[object], other.objects[object])
+}
 
 // A Route is the unread input of some routes: that of their object, and of the objects that it
 // names and that are not [Index.Shared].

@@ -23,10 +23,7 @@ type value struct {
 
 // values returns all fields of o but its metadata and status. Unlike leaves, they assume nothing about the kind.
 func (o *object) values() (list []value) {
-	var root map[string]any
-	decoder := json.NewDecoder(bytes.NewReader(o.JSON))
-	decoder.UseNumber()
-	_ = decoder.Decode(&root) // objects have valid JSON
+	root, _ := treeOf(o.JSON).(map[string]any)
 	if o.is("Secret") {
 		prepareSecret(root)
 	}
@@ -37,6 +34,14 @@ func (o *object) values() (list []value) {
 		}
 	}
 	return list
+}
+
+// treeOf decodes valid JSON, and keeps its numbers as they are written.
+func treeOf(data []byte) (root any) {
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.UseNumber()
+	_ = decoder.Decode(&root)
+	return root
 }
 
 func appendValues(list []value, path, key string, v any) []value {
@@ -78,7 +83,7 @@ func (o *object) isUsual(v value) bool {
 }
 
 // fieldsOf returns the fields of o that have to be the same on both sides. Unless whole is set, those
-// are only the labels that a selector may ask for, and the guards in an object that is exempt.
+// are only the labels that a selector may ask for, and the guards and routes in an object that is exempt.
 func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
 	for _, key := range slices.Sorted(maps.Keys(o.Labels)) {
 		if c.isSelected(o, key) || whole && labelCounts(o, key) {
@@ -108,18 +113,29 @@ func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
 			add(v.path, v.key, v.text, ofGuards[v.key])
 		}
 	}
+	if o.exemptible && !strings.HasSuffix(o.Ref.Kind, "NetworkPolicy") { // whose ingress is a direction, and no route
+		for _, v := range valuesOfRoutes(values) {
+			add(v.path, v.key, v.text, true)
+		}
+	}
 	return fields
 }
 
 // activeLabels mean something to Kubernetes or Istio by themselves.
 var activeLabels = []string{"kubernetes.io/service-name", "service.kubernetes.io/service-proxy-name", "istio-injection"}
 
+// isActiveLabel reports whether a label is one of those, or belongs to a proxy.
+func isActiveLabel(key string) bool {
+	domain, _, _ := strings.Cut(key, "/")
+	return matches(proxyGroups, domain) || domain == "konghq.com" || slices.Contains(activeLabels, key)
+}
+
 // labelCounts reports whether a label may mean something even if no selector in the files asks for it.
 func labelCounts(o *object, key string) bool {
-	domain, _, _ := strings.Cut(key, "/")
-	if matches(proxyGroups, domain) || domain == "konghq.com" || slices.Contains(activeLabels, key) {
+	if isActiveLabel(key) {
 		return true
 	}
+	domain, _, _ := strings.Cut(key, "/")
 	if domain == "app.kubernetes.io" || domain == "kubernetes.io" || controllers.IsHarmless(key) && key != globalLabel {
 		return false
 	}

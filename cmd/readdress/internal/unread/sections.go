@@ -1,0 +1,84 @@
+package unread
+
+// This file finds the names of listeners, rules and ports that mean something to others. The
+// remaining ones can change without effect.
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/mention"
+)
+
+// A section is a listener, a rule or a port, as a reference names it. An empty field stands for any.
+type section struct{ kind, object, name string }
+
+// sectionFields has, by kind, the field that a sectionName refers to. For ports, see prepareService.
+var sectionFields = map[string]string{"Gateway": "spec.listeners.name", "HTTPRoute": "spec.rules.name"}
+
+// indexSections records the sections that objects name.
+func (x *Index) indexSections() {
+	if takesFromElsewhere(x.config.Set) { // the routes there may name any listener
+		put(&x.sections, section{kind: "Gateway"})
+	}
+	for _, o := range x.all {
+		isIdle := o.isOfHarmlessKind() || o.Ref.Kind == "CustomResourceDefinition" || x.isExempt(o) && matches(proxyGroups, o.Ref.Group)
+		if !isIdle && bytes.Contains(o.JSON, []byte(sectionName)) {
+			x.addSections(o)
+		}
+	}
+}
+
+const sectionName = "sectionName"
+
+func (x *Index) addSections(o *object) {
+	values, known := o.values(), make(map[string]string)
+	for _, v := range values {
+		if !mention.HasPlaceholder(v.text) {
+			known[v.path] = v.text
+		}
+	}
+	for _, v := range values {
+		parent, field := cutLastField(v.path)
+		named := section{known[parent+".kind"], known[parent+".name"], known[v.path]}
+		showsInRoutes := o.is("HTTPRoute") && cmp.Or(named.kind, "Gateway") == "Gateway"
+		switch {
+		case field == sectionName && !showsInRoutes:
+			put(&x.sections, named)
+		case strings.Contains(v.text, sectionName): // values or a patch as text, or the name of a parameter
+			for name := range mention.In(v.text + " " + known[parent+".value"]) {
+				put(&x.sections, section{name: name})
+			}
+		}
+	}
+}
+
+// isNamedSection reports whether another object may name a section of o.
+func (x *Index) isNamedSection(o *object, name string) bool {
+	for _, kind := range []string{o.Ref.Kind, ""} {
+		for _, object := range []string{o.Ref.Name, ""} {
+			if x.sections[section{kind, object, name}] || x.sections[section{kind, object, ""}] {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// portProtocols are those that Istio takes from the name of a port, as in grpc-orders.
+var portProtocols = strings.Fields("grpc http http2 https mongo mysql redis tcp tls udp")
+
+// protocolOf returns the protocol that the name of a port selects, or "". It counts in all
+// configurations, because their files need not show that the cluster has a mesh.
+func protocolOf(port string) string {
+	port = strings.ToLower(port)
+	if strings.HasPrefix(port, "grpc-web") {
+		return "grpc-web"
+	}
+	if prefix, _, _ := strings.Cut(port, "-"); slices.Contains(portProtocols, prefix) {
+		return prefix
+	}
+	return ""
+}
