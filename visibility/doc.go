@@ -49,6 +49,9 @@
 // Kubernetes Services are always Public. The caller must omit namespaces that
 // discoverySelectors exclude.
 //
+// Sidecar objects are not taken into account. Their egress.hosts can keep a host from a
+// workload's sidecar although this package calls it visible.
+//
 // # Lookups
 //
 // Among the entries for a host that it may see, a client gets the one in its

@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 // The result of diff, as text and as JSON.
@@ -23,6 +24,8 @@ func (c *comparison) verdict() string {
 	switch {
 	case c.Different > 0:
 		return "different"
+	case c.Reformatted:
+		return "undecided"
 	case c.Requests <= c.Unrouted && !(c.Unchanged && c.Proved()):
 		return ""
 	case c.Proved():
@@ -98,6 +101,8 @@ type unreached struct {
 	Side    string `json:"side"`
 	Source  string `json:"source"`
 	Pattern string `json:"pattern"`
+
+	unchanged bool // its object is the same on both sides
 }
 
 // reach returns the number of routes on both sides, and those that were not reached.
@@ -108,14 +113,15 @@ func (c *comparison) reach() (routes int, missed []unreached) {
 			if v := d.Rules[i]; v != nil {
 				routes += v.Len()
 				for _, rule := range v.Missed() {
-					missed = append(missed, unreached{c.names[i], rule.Of, rule.What})
+					missed = append(missed, unreached{c.names[i], rule.Of, rule.What, false})
 				}
 				continue
 			}
 			routes += len(side.Sites)
 			for _, s := range side.Sites {
 				if !d.Reached(s) {
-					missed = append(missed, unreached{c.names[i], s.Entry.Source.String(), s.Entry.Pattern.String()})
+					unchanged := s.Entry.Source.Kind == ingress.KindController || d.HasSameText(s.Entry.Source)
+					missed = append(missed, unreached{c.names[i], s.Entry.Source.String(), s.Entry.Pattern.String(), unchanged})
 				}
 			}
 		}
@@ -191,7 +197,7 @@ func nameRules(w io.Writer, ours, theirs *engine.Explanation) {
 // writeEqual writes the verdict if no request differs.
 func (c *comparison) writeEqual(p *term.Printer) error {
 	requests := count(c.Requests, "request", "requests")
-	if c.n > 0 && !c.Proved() {
+	if c.n > 0 && !c.Proved() || c.Reformatted {
 		text := ": equal for " + requests + ", but others may differ"
 		if !c.requireProof {
 			text += "; -require-proof makes this exit with 1"
@@ -223,13 +229,7 @@ func (c *comparison) notes() []string {
 // writeSample says what the verdict does not cover.
 func (c *comparison) writeSample(w io.Writer) {
 	routes, missed := c.reach()
-	shown := first(missed, c.most)
-	for _, m := range shown {
-		say(w, "not reached in %s: %s  %s", m.Side, m.Pattern, m.Source)
-	}
-	if more := len(missed) - len(shown); more > 0 {
-		say(w, "not reached: %d more, which diff -max 0 lists", more)
-	}
+	c.writeUnreached(w, missed)
 	if c.Refused > 0 {
 		say(w, "not compared: %s refused by both sides with 400", count(c.Refused, "request", "requests"))
 	}
@@ -246,6 +246,21 @@ func (c *comparison) writeSample(w io.Writer) {
 		text += fmt.Sprintf("; %s no route on either side", count(c.Unrouted, "request has", "requests have"))
 	}
 	say(w, "%s", text)
+}
+
+// writeUnreached lists routes, but only counts those of unchanged objects unless all are asked for.
+func (c *comparison) writeUnreached(w io.Writer, missed []unreached) {
+	listed := slices.DeleteFunc(slices.Clone(missed), func(m unreached) bool { return m.unchanged && c.most > 0 })
+	shown := first(listed, c.most)
+	for _, m := range shown {
+		say(w, "not reached in %s: %s  %s", m.Side, m.Pattern, m.Source)
+	}
+	if more := len(listed) - len(shown); more > 0 {
+		say(w, "not reached: %d more, which diff -max 0 lists", more)
+	}
+	if n := len(missed) - len(listed); n > 0 {
+		say(w, "not reached: %s of unchanged objects, which diff -max 0 lists", count(n, "route", "routes"))
+	}
 }
 
 // A gap is a part of the configurations that was at most sampled.

@@ -83,6 +83,7 @@ func run(args []string, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
+	m.noteSidecars(stderr)
 	switch command {
 	case "diff":
 		return diff(m, &opts, args[1], args[2], stdout, stderr)

@@ -50,6 +50,7 @@ func TestManifests(t *testing.T) {
 	}{
 		{"nothing", "", "services", "NAMESPACE"},
 		{"no configuration", entry, "explain x.net c", "x.net from c: ServiceEntry a/x, by x.net (canonical; PUBLIC by default)"},
+		{"a Sidecar", "kind: Sidecar\nmetadata: {name: s, namespace: c}\n" + entry, "explain x.net c", "Sidecar c/s is not taken into account"},
 		{"sidecars", entry, "-data-plane envoy explain x.net c", "absent, so the query is forwarded upstream (export-to)"},
 		{"ConfigMap", "kind: ConfigMap\nmetadata: {name: istio}\ndata:\n  mesh: |\n    serviceEntryVisibility: {defaultVisibility: NONE}\n" + entry,
 			"explain x.net a", "hidden-none"},

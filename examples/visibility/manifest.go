@@ -25,6 +25,7 @@ type manifest struct {
 	namespaces map[string]map[string]string
 	entries    []visibility.Entry
 	places     []manifests.Position // of the entries
+	sidecars   []*manifests.Object
 }
 
 // read reads a file, or the demonstration.
@@ -69,6 +70,9 @@ func (m *manifest) add(o *manifests.Object) error {
 	case "/", "/ConfigMap", "/Namespace", "/Service":
 	case "/IstioOperator", "install.istio.io/IstioOperator", "operator.istio.io/IstioOperator":
 	case "/ServiceEntry", "networking.istio.io/ServiceEntry":
+	case "/Sidecar", "networking.istio.io/Sidecar":
+		m.sidecars = append(m.sidecars, o)
+		return nil
 	default:
 		return nil
 	}
@@ -139,6 +143,13 @@ func (m *manifest) label(name string, labels map[string]string) {
 	}
 	for key, value := range labels {
 		all[key] = value
+	}
+}
+
+// noteSidecars tells of the objects that can hide more than the answers say.
+func (m *manifest) noteSidecars(stderr io.Writer) {
+	for _, o := range m.sidecars {
+		fmt.Fprintf(stderr, "%v: note: %v is not taken into account, and can hide further hosts from sidecars\n", o.Position(), o.Source())
 	}
 }
 

@@ -71,6 +71,7 @@ func (c *conversion) newDiff(reference, output *engine.Config) *diff.Diff {
 			return true
 		},
 	}
+	c.doubtGuessedPorts(d)
 	return d
 }
 

@@ -32,6 +32,7 @@ var anyImplementation = []concession{
 }
 
 func (c *conversion) concede(e *ingress.Entry) {
+	c.omitGuessedPort(e)
 	if c.form != "httproute" {
 		return
 	}

@@ -43,6 +43,8 @@ type conversion struct {
 	read   engine.Options
 	opts   Options
 
+	guessedPorts map[ingress.Source]bool
+
 	source  *engine.Config
 	sites   []*engine.Site                // those of source that are written
 	guards  map[*engine.Site]*engine.Site // see guardsOf
@@ -65,6 +67,7 @@ func Run(form string, source *engine.Config, read *engine.Options, opts *Options
 		r.Output = appendDocuments(r.Output, c.data)
 	}
 	r.Findings, r.Features = lint.Sorted(r.Findings), distinct(r.Features)
+	r.remarkGuesses()
 	r.Remark()
 	return r, nil
 }
@@ -72,7 +75,7 @@ func Run(form string, source *engine.Config, read *engine.Options, opts *Options
 // newResult divides source into its parts.
 func newResult(form string, source *engine.Config, read *engine.Options, opts *Options) *Result {
 	r := &Result{source: source}
-	whole := conversion{result: r, form: form, set: source.Set, read: *read, opts: *opts}
+	whole := conversion{result: r, form: form, set: source.Set, read: *read, opts: *opts, guessedPorts: guessedPorts(source)}
 	whole.read.Enforce = read.Enforce || opts.Target != ""
 	whole.read.AlwaysHTTPS = true // no manifest has asked for routes that are limited to http
 	r.parts = whole.byClass(source)

@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/unread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A Diff compares two configurations. It keeps one request of each way in which
@@ -26,15 +27,17 @@ type Diff struct {
 	Harmless unread.Harmless
 	Result
 
-	change  *impact.Change             // nil if every route counts as changed
-	others  func() unread.Others       // shared with change; nil for a conversion
-	changed map[ingress.Source]*change // by [Diff.CompareInput]
-	byWay   map[Way]*Group
-	reached map[*engine.Site]bool
-	closed  map[*engine.Site]bool // the sites of A that are closed on both sides
-	pairs   [][2]*engine.Site     // that have shared a request
-	paired  map[[2]*engine.Site]bool
-	replay  func(analysis.Request) analysis.Difference
+	change   *impact.Change             // nil if every route counts as changed
+	others   func() unread.Others       // shared with change; nil for a conversion
+	changed  map[ingress.Source]*change // by [Diff.CompareInput]
+	inputs   [2]*unread.Index           // likewise
+	snippets snippets
+	byWay    map[Way]*Group
+	reached  map[*engine.Site]bool
+	closed   map[*engine.Site]bool // the sites of A that are closed on both sides
+	pairs    [][2]*engine.Site     // that have shared a request
+	paired   map[[2]*engine.Site]bool
+	replay   func(analysis.Request) analysis.Difference
 }
 
 // A Result is what a comparison has found so far.
@@ -49,7 +52,9 @@ type Result struct {
 	Assumptions []string // of the proof
 	// Unchanged is set if something that cannot be compared is beyond the reach of every change.
 	Unchanged bool
-	proved    bool
+	// Reformatted is set if a snippet differs only in comments or white space.
+	Reformatted bool
+	proved      bool
 
 	groups   []*Group
 	defaults map[string]bool // see Defaults
@@ -74,6 +79,7 @@ type Group struct {
 func New(a, b *engine.Config) *Diff {
 	d := &Diff{A: a, B: b, byWay: make(map[Way]*Group), reached: make(map[*engine.Site]bool)}
 	d.closed, d.paired, d.defaults = make(map[*engine.Site]bool), make(map[[2]*engine.Site]bool), make(map[string]bool)
+	d.snippets = snippets{essences: make(map[*policy.Opaque]string), reported: make(map[string]bool)}
 	d.replay = analysis.Replayer(a.Served(), b.Served(), d.options(0))
 	for i, side := range []*engine.Config{a, b} {
 		if side.Rules != nil {

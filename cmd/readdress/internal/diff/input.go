@@ -25,6 +25,7 @@ func (d *Diff) CompareInput(port int) {
 		return
 	}
 	a, b := unread.New(d.A, d.Harmless), unread.New(d.B, d.Harmless)
+	d.inputs = [2]*unread.Index{a, b}
 	changes := changes{byObject: make(map[ingress.Source]*change)}
 	compare := func(was, now []unread.Field, shared bool) []*change {
 		lost, gained := unread.Missing(was, now), unread.Missing(now, was)
@@ -49,15 +50,27 @@ func (d *Diff) CompareInput(port int) {
 	compare(a.Shared(reachedA), b.Shared(reachedB), true)
 	d.addMoves()
 	d.compareUnprotected(port)
+	d.Gaps, d.Reformatted = slices.Concat(d.snippets.gaps, d.Gaps), len(d.snippets.gaps) > 0
 	for _, c := range changes.list {
-		d.Gaps = append(d.Gaps, c.gap(c.sites != nil || a.Has(c.object) && b.Has(c.object)))
+		c.sameText = d.HasSameText(c.object)
+		// A route that changes its backend has shown that as a difference.
+		if !c.sameText || c.object.Kind != "Service" || d.Different == 0 {
+			d.Gaps = append(d.Gaps, c.gap(c.sites != nil || a.Has(c.object) && b.Has(c.object)))
+		}
 	}
 	d.changed = changes.byObject
+}
+
+// HasSameText reports whether both sides have the object of a source with the same content. It
+// knows that once [Diff.CompareInput] has run.
+func (d *Diff) HasSameText(s ingress.Source) bool {
+	return d.inputs[0] != nil && d.inputs[0].HasSame(d.inputs[1], s.Object())
 }
 
 // A change is the fields of an object that only one side has.
 type change struct {
 	object     ingress.Source
+	sameText   bool // so only what depends on the fields has changed
 	fields     []string
 	sites      []*engine.Site // that depend on them; none if that is not known
 	named      map[string]bool
@@ -73,6 +86,9 @@ func (c *change) gap(onBothSides bool) Gap {
 			names += fmt.Sprintf(" and %d more", len(c.fields)-maxFields)
 		}
 		reason = fmt.Sprintf("%v differs in %.512s", c.object, names)
+		if c.sameText {
+			reason = fmt.Sprintf("%v is unchanged, but the sides do not depend alike on %.512s", c.object, names)
+		}
 	}
 	reason += ", which readdress does not read exactly: check the effect on your controller"
 	if !c.exemptions[""] {

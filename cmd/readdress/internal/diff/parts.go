@@ -84,6 +84,7 @@ func (p Parts) Total() *Result {
 		total.Closed += d.Closed
 		total.proved = total.proved && d.proved
 		total.Unchanged = total.Unchanged || d.Unchanged
+		total.Reformatted = total.Reformatted || d.Reformatted
 		total.Gaps, total.groups = append(total.Gaps, d.Gaps...), append(total.groups, d.groups...)
 		maps.Copy(total.defaults, d.defaults)
 		for _, text := range d.Assumptions {

@@ -115,6 +115,11 @@ func (d *Diff) prove(port int) (report analysis.Report[analysis.Difference]) {
 	} else {
 		d.Assumptions = append(d.Assumptions, "each class and Gateway serves its routes as readdress reads them, and the objects that are not in the files stay as they are")
 	}
+	for _, g := range slices.Concat(d.A.Guesses(), d.B.Guesses()) {
+		if !g.Settled {
+			d.Assumptions = append(d.Assumptions, "Ingresses without a class belong to the controller of the dialect "+g.Dialect+", which is a guess")
+		}
+	}
 	for _, g := range report.Gaps {
 		d.doubt(d.gapOf(g))
 	}
@@ -190,13 +195,15 @@ func (d *Diff) addUncompared(port int) {
 	}
 }
 
-// ignore excuses the settings that no manifest is to blame for.
+// ignore excuses the settings that no manifest is to blame for, and the layout of snippets.
 func (d *Diff) ignore(s ingress.Setting, of, other *site.Route) bool {
 	ours, theirs := d.dialectOf(of), d.dialectOf(other)
 	switch {
 	case s.Default && (ours != theirs || s.Name == ingress.SettingVerbatim): // the mode decides the latter
 		d.defaults[s.Name+" of "+ours] = true
 		return true
+	case s.Name == ingress.SettingPolicy && d.Converted == nil:
+		return d.snippets.excuse(s, of, other)
 	case s.Name == ingress.SettingTimeouts && ours == "nginx" && theirs == ours:
 		return withNginxDefaults(of.Entry.Timeouts) == withNginxDefaults(other.Entry.Timeouts)
 	case s.Name == ingress.SettingBodyLimit && ours == "nginx" && theirs == ours:

@@ -107,6 +107,14 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 // DialectOf returns the dialect that has read an Ingress, or "".
 func (c *Config) DialectOf(object ingress.Source) string { return c.dialects[object] }
 
+// Object returns the usable object that a source belongs to, or nil.
+func (c *Config) Object(s ingress.Source) *manifests.Object {
+	if c.Set == nil {
+		return nil
+	}
+	return c.Set.Find(ingress.ObjectRef{Kind: s.Kind, Namespace: s.Namespace, Name: s.Name})
+}
+
 // Handled returns [Options.Handled].
 func (c *Config) Handled() []string { return c.opts.Handled }
 

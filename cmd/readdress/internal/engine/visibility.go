@@ -27,6 +27,8 @@ type Visibility struct {
 	Reason  string `json:"reason"`           // visibility.Reason
 
 	DataPlane string `json:"dataPlane,omitempty"` // the kind of proxy assumed: ambient, sidecar or gateway
+	// Sidecars are the Sidecar objects among the inputs, which were not taken into account.
+	Sidecars []string `json:"sidecars,omitempty"`
 }
 
 // A Mesh is a visibility configuration, and the entries it is about.
@@ -34,6 +36,7 @@ type Mesh struct {
 	Resolver *visibility.Resolver
 	index    *visibility.Index
 	plane    string
+	sidecars []string
 }
 
 // DataPlanes returns the name of each [visibility.DataPlane], indexed by its value.
@@ -81,6 +84,9 @@ func NewMesh(config []byte, set *manifests.Set, plane visibility.DataPlane) (*Me
 		if e, ok := m.entry(set, o); ok {
 			entries, objects = append(entries, e), append(objects, o)
 		}
+	}
+	for _, o := range set.OfKind("networking.istio.io", "Sidecar") {
+		m.sidecars = append(m.sidecars, o.Source().String())
 	}
 	m.index, err = visibility.NewIndex(m.Resolver, namespaces, entries, &visibility.IndexOptions{DataPlane: plane})
 	if faults, ok := errors.AsType[visibility.Errors](err); ok {
@@ -214,7 +220,7 @@ func (m *Mesh) Explain(x *Explanation, host string, addresses []string, client s
 		seen[h] = true
 		if addr, err := netip.ParseAddr(h); err == nil {
 			ref, ok := m.index.LookupAddr(addr, client)
-			v := Visibility{Host: h, Client: client, DataPlane: m.plane, Visible: ok, Reason: string(visibility.Absent)}
+			v := Visibility{Host: h, Client: client, DataPlane: m.plane, Sidecars: m.sidecars, Visible: ok, Reason: string(visibility.Absent)}
 			if ok {
 				v.Entry, v.Reason = ref.String(), "address"
 			}
@@ -222,7 +228,7 @@ func (m *Mesh) Explain(x *Explanation, host string, addresses []string, client s
 			continue
 		}
 		e := m.index.Explain(h, client)
-		v := Visibility{Host: h, Client: client, DataPlane: m.plane, Visible: e.Found, Reason: string(e.Reason)}
+		v := Visibility{Host: h, Client: client, DataPlane: m.plane, Sidecars: m.sidecars, Visible: e.Found, Reason: string(e.Reason)}
 		if e.Ref != (visibility.Ref{}) {
 			v.Entry, v.Level, v.Policy = e.Ref.String(), e.Level.String(), describePolicy(e)
 		}

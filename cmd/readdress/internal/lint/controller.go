@@ -26,7 +26,7 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 	for _, d := range c.Decisions {
 		misspelled := len(d.Class) > 3 && names.Nearest(d.Class, dialects) != "" // gce is no typo of bfe
 		// haproxy is also the last resort for an Ingress that points to no dialect.
-		foreign[d.Ingress] = d.Rewriter == "" && !misspelled || d.Rewriter == "haproxy" && isAssumed(c.Set, d)
+		foreign[d.Ingress] = d.Rewriter == "" && !misspelled || d.Rewriter == "haproxy" && c.IsGuessed(d)
 	}
 	unplaced, onGKE := withoutNamespace(c.Set), servedByGKE(c)
 	hasMiddlewares := c.Set.OfKind("traefik.io", "Middleware") != nil
@@ -44,9 +44,9 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 			d.Level, d.Detail = ingress.Note, "this holds only if objects without a namespace go to default: "+d.Detail
 		}
 	}
-	hasServices := c.Set.Cluster().Service != nil
+	hasServices, written := c.Set.Cluster().Service != nil, writtenAuthorities(c, unplaced)
 	return slices.DeleteFunc(append(list, strayGuards(c)...), func(d Diagnostic) bool {
-		return d.unsupported() || d.Code == string(ingress.CodeUnresolvedPort) && !hasServices
+		return d.unsupported() || written.explains(&d) || d.Code == string(ingress.CodeUnresolvedPort) && !hasServices
 	})
 }
 

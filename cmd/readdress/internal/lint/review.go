@@ -6,13 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // CodeNoClass: an Ingress has no class, so its dialect is assumed. Fix: none is needed
@@ -52,33 +50,12 @@ func Review(c *engine.Config, list []Diagnostic) []Diagnostic {
 // Assumptions returns a note for each dialect that has read Ingresses which have
 // neither a class nor annotations that name it.
 func Assumptions(c *engine.Config) (list []Diagnostic) {
-	byDialect := make(map[string][]ingress.Source)
-	for _, d := range c.Decisions {
-		if isAssumed(c.Set, d) {
-			byDialect[d.Rewriter] = append(byDialect[d.Rewriter], d.Ingress)
+	for _, g := range c.Guesses() {
+		detail := "it has no class, so the dialect " + g.Dialect + " is assumed"
+		if len(g.Ingresses) > 1 {
+			detail += fmt.Sprintf(", as for %d more", len(g.Ingresses)-1)
 		}
-	}
-	for dialect, sources := range byDialect {
-		detail := "it has no class, so the dialect " + dialect + " is assumed"
-		if len(sources) > 1 {
-			detail += fmt.Sprintf(", as for %d more", len(sources)-1)
-		}
-		list = append(list, FromProblem(c, ingress.Problem{Severity: ingress.Note, Code: CodeNoClass, Source: sources[0], Detail: detail}))
+		list = append(list, FromProblem(c, ingress.Problem{Severity: ingress.Note, Code: CodeNoClass, Source: g.Ingresses[0], Detail: detail}))
 	}
 	return Sorted(list)
-}
-
-// isAssumed reports whether neither a class nor an annotation names the dialect of d.
-func isAssumed(set *manifests.Set, d ingress.Decision) bool {
-	if d.Class != "" || d.Rewriter == "" {
-		return false
-	}
-	if o := set.Find(ingress.ObjectRef{Kind: d.Ingress.Kind, Namespace: d.Ingress.Namespace, Name: d.Ingress.Name}); o != nil {
-		for key := range o.Annotations {
-			if strings.Contains(key, strings.TrimSuffix(d.Rewriter, "org")) {
-				return false
-			}
-		}
-	}
-	return true
 }

@@ -157,6 +157,9 @@ func visible(b *strings.Builder, x *engine.Explanation) {
 	table(b, "Visibility", []string{"host", "client", "visible", "reason", "entry", "decided by"}, rows)
 	if len(rows) > 0 {
 		b.WriteString("\nThis " + assumption(x.Visibility[0].DataPlane) + ".\n")
+		if sidecars := x.Visibility[0].Sidecars; len(sidecars) > 0 {
+			b.WriteString("It " + plain(ignoring(sidecars)) + ".\n")
+		}
 	}
 }
 

@@ -61,6 +61,9 @@ func write(p *term.Printer, x *engine.Explanation) error {
 	}
 	if len(x.Visibility) > 0 {
 		t.below(term.Span{Text: assumption(x.Visibility[0].DataPlane)})
+		if sidecars := x.Visibility[0].Sidecars; len(sidecars) > 0 {
+			t.below(term.Span{Text: ignoring(sidecars), Style: term.Yellow})
+		}
 	}
 	return t.err
 }
@@ -377,6 +380,15 @@ func assumption(plane string) string {
 		return "assumes -data-plane ambient, which ignores exportTo"
 	}
 	return "assumes -data-plane " + plane + ", which obeys exportTo"
+}
+
+// ignoring says which Sidecar objects visibility was decided without.
+func ignoring(sidecars []string) string {
+	names := sidecars[0]
+	if len(sidecars) > 1 {
+		names += fmt.Sprintf(" and %d more", len(sidecars)-1)
+	}
+	return "does not take into account " + names + ", whose egress.hosts can hide further hosts from sidecars"
 }
 
 func (t *text) visibility(v engine.Visibility) {

@@ -100,6 +100,7 @@ interface Visibility {
   entry?: string;
   level?: string;
   policy?: string;
+  sidecars?: string[];
 }
 
 interface Migration {
