@@ -71,6 +71,25 @@ func TestFiltersOfAListener(t *testing.T) {
 	}
 }
 
+func TestFiltersOfAListenerSet(t *testing.T) {
+	const text = `apiVersion: gateway.networking.k8s.io/v1
+kind: ListenerSet
+metadata: {name: more}
+spec: {listeners: [{name: a}, {name: b, filters: {requests: [{type: ExternalAuth}]}}]}
+---
+kind: HTTPRoute
+metadata: {name: r}
+spec: {parentRefs: [{kind: ListenerSet, name: more, %s}], rules: [%s]}`
+	for parent, want := range map[string]int{"": 500, "sectionName: a": 0, "sectionName: b": 500} {
+		var set manifests.Set
+		require.NoError(t, set.Read("f", strings.NewReader(fmt.Sprintf(text, parent, forwardingRule))))
+		s, _ := dialects.Load(&set, nil, nil)
+		var d site.Decision
+		s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: "h.example", Path: "/"}}, nil)
+		assert.Equal(t, want, d.Outcome(0).Status, parent)
+	}
+}
+
 func TestRedirectToHTTPSOnAnHTTPSListener(t *testing.T) {
 	secure := func(fields string) string {
 		return "{" + fields + ", protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}, "

@@ -36,14 +36,15 @@ type Attachment struct {
 // skipped, and c and opts may be nil. The result shares memory with gateways.
 func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *Options) Attachment {
 	a := attacher{
-		c:         c,
-		opts:      cmp.Or(opts, new(Options)),
-		index:     make(map[ingress.Source]int),
-		classes:   make(map[ingress.Source]gatewayClass),
-		refused:   make(map[int][]ingress.Entry),
-		withheld:  make(map[withheld]ingress.Source),
-		labels:    make(map[string]map[string]string),
-		expansion: expansion{ledger: dialect.Ledger(c), refused: make(map[*HTTPRoute]bool)},
+		c:            c,
+		opts:         cmp.Or(opts, new(Options)),
+		index:        make(map[ingress.Source]int),
+		classes:      make(map[ingress.Source]gatewayClass),
+		refused:      make(map[int][]ingress.Entry),
+		withheld:     make(map[withheld]ingress.Source),
+		labels:       make(map[string]map[string]string),
+		listenerSets: make(map[ingress.ObjectRef][]filteredListener),
+		expansion:    expansion{ledger: dialect.Ledger(c), refused: make(map[*HTTPRoute]bool)},
 	}
 	a.expansion.attaches = a.attaches
 	for _, g := range gateways {
@@ -85,18 +86,19 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 }
 
 type attacher struct {
-	c         *ingress.Cluster
-	opts      *Options
-	gateways  []AttachedGateway
-	index     map[ingress.Source]int          // into gateways
-	classes   map[ingress.Source]gatewayClass // by Gateway
-	inferred  []AttachedListener
-	routes    []RouteStatus
-	refused   map[int][]ingress.Entry      // by index of a Gateway, the guarded paths of routes that it rejects
-	withheld  map[withheld]ingress.Source  // the rejected route because of which each Service is withheld
-	labels    map[string]map[string]string // by namespace
-	expansion expansion
-	log       ingress.Translation // collects Problems and Outside, but no entries
+	c            *ingress.Cluster
+	opts         *Options
+	gateways     []AttachedGateway
+	index        map[ingress.Source]int          // into gateways
+	classes      map[ingress.Source]gatewayClass // by Gateway
+	inferred     []AttachedListener
+	routes       []RouteStatus
+	refused      map[int][]ingress.Entry      // by index of a Gateway, the guarded paths of routes that it rejects
+	withheld     map[withheld]ingress.Source  // the rejected route because of which each Service is withheld
+	labels       map[string]map[string]string // by namespace
+	listenerSets map[ingress.ObjectRef][]filteredListener
+	expansion    expansion
+	log          ingress.Translation // collects Problems and Outside, but no entries
 }
 
 // A gatewayClass is the name and the controllerName of a GatewayClass. controller is empty if the
@@ -169,6 +171,7 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 	status := RouteStatus{Source: r.source()}
 	listeners := make(map[*AttachedListener]bool)
 	named, refusing := make(map[int]bool), make(map[int]bool) // by index of the Gateway
+	var filtered dialect.Report                               // by the parents whose listeners are inferred
 	parents := bounded(at, r.Parents, maxParents)
 	inferAll := a.opts.InferListeners && len(a.gateways) == 0
 	if len(parents) == 0 && inferAll {
@@ -195,6 +198,7 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 		case inferAll, a.opts.InferListeners && parent.Kind != gatewayKind:
 			named[len(a.gateways)] = true
 			a.infer(listeners, at, r, p)
+			a.filtersOfParent(&filtered, p, r.namespace())
 		default:
 			missing := ingress.ObjectRef{
 				Group:     cmp.Or(p.Group, apiGroup),
@@ -219,7 +223,7 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 		a.refuse(r, refusing, dialect.Dropped(t.Entries...))
 	}
 	for l := range listeners {
-		l.add(t.Entries, hosts)
+		l.add(t.Entries, hosts, cmp.Or(l.guards, &filtered))
 		if conditions[0].holds() {
 			l.AttachedRoutes++
 		}

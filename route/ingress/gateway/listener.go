@@ -10,7 +10,6 @@ import (
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
-	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // An AttachedGateway is a Gateway with the routes of its listeners.
@@ -36,9 +35,10 @@ type AttachedListener struct {
 	// that the certificates exist and are valid, and adds Programmed.
 	Conditions []Condition
 
-	down   bool         // the listener is not accepted or cannot use its certificates
-	guards policy.List  // the Gateway's check of client certificates, and the listener's filters
-	closed ingress.Code // why all routes answer 500, if one of those is not handled
+	down bool // the listener is not accepted or cannot use its certificates
+	// guards has the Gateway's check of client certificates and the listener's filters. Unless they
+	// are handled, all routes answer 500. It is nil for an inferred listener.
+	guards *dialect.Report
 }
 
 // Match returns the index of the listener for a request that arrived on a port:
@@ -114,7 +114,7 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 			own.Include(&guards)
 		}
 		listenerFilters{handled, c}.read(own.in(".filters"), jsonread.Value{Raw: g.filters[l.Name]})
-		out.Listeners = append(out.Listeners, AttachedListener{Listener: l, guards: own.Policies, closed: own.Reason})
+		out.Listeners = append(out.Listeners, AttachedListener{Listener: l, guards: &dialect.Report{Policies: own.Policies, Reason: own.Reason}})
 	}
 	for i := range out.Listeners {
 		out.Listeners[i].check(at.item(i), out.Listeners, c)
@@ -207,7 +207,7 @@ func (l *AttachedListener) conflict(all []AttachedListener) Condition {
 // route's hostnames. If several of them cover the listener's hostname, as *.example and
 // *.shop.example cover a.shop.example, only the most specific is used, because narrow would give
 // them all the same host.
-func (l *AttachedListener) add(entries []ingress.Entry, hosts []string) {
+func (l *AttachedListener) add(entries []ingress.Entry, hosts []string, guards *dialect.Report) {
 	covering := ""
 	for _, host := range hosts {
 		if covers(host, l.Hostname) && covers(covering, host) {
@@ -218,10 +218,10 @@ func (l *AttachedListener) add(entries []ingress.Entry, hosts []string) {
 		if l.down || e.Pattern.Host != covering && !covers(l.Hostname, e.Pattern.Host) {
 			continue
 		}
-		e.Policies = slices.Concat(l.guards, e.Policies)
-		if l.closed != "" {
+		e.Policies = slices.Concat(guards.Policies, e.Policies)
+		if guards.Reason != "" {
 			e.Backends = nil
-			e.Close(l.closed)
+			e.Close(guards.Reason)
 		}
 		l.Entries = append(l.Entries, e)
 	}

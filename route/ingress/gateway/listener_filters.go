@@ -45,10 +45,13 @@ type listenerFilters struct {
 	c       *ingress.Cluster
 }
 
+// maxFilterLists leaves room for one beside requests. Each entry of a listener repeats its guards.
+const maxFilterLists = 2
+
 // read takes each member for a list of filters, although the API has only requests so far.
 func (l listenerFilters) read(at field, filters jsonread.Value) {
 	members := filters.Members()
-	if filters.Kind() != jsonread.Object || len(members) > maxItems {
+	if filters.Kind() != jsonread.Object || len(members) > maxFilterLists {
 		l.readList(at, filters)
 		return
 	}
@@ -93,4 +96,38 @@ func (listenerFilters) refuse(at field, v jsonread.Value) {
 	at.Record(at.origin(), "filters", v.Raw, false)
 	at.badFilter("this is not understood and may restrict access to all routes of the listener: "+
 		"write up to %d filters of type ExternalAuth or ExtensionRef under filters.requests", maxItems)
+}
+
+// filtersOfParent adds to r what the filters of a ListenerSet demand of a route that names it. Its
+// listeners are only inferred, but their guards must not get lost with them.
+func (a *attacher) filtersOfParent(r *dialect.Report, p ParentRef, namespace string) {
+	if p.Kind != "ListenerSet" {
+		return
+	}
+	ref := ingress.ObjectRef{Group: cmp.Or(p.Group, apiGroup), Kind: p.Kind, Namespace: cmp.Or(p.Namespace, namespace), Name: p.Name}
+	if _, known := a.listenerSets[ref]; !known {
+		a.listenerSets[ref] = a.readListenerSet(ref)
+	}
+	for _, l := range a.listenerSets[ref] {
+		if cmp.Or(p.SectionName, l.name) == l.name && !r.Closed() {
+			r.Include(l.outcome)
+		}
+	}
+}
+
+// A filteredListener is one of a ListenerSet, with the outcome of its filters.
+type filteredListener struct {
+	name    string
+	outcome *dialect.Report
+}
+
+func (a *attacher) readListenerSet(ref ingress.ObjectRef) (list []filteredListener) {
+	at := a.spec(ingress.Source{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}.Object()).in(".listeners")
+	listeners := lookup[struct{ Spec jsonread.Value }](a.c, ref).Spec.Get("listeners").Items()
+	for i, l := range bounded(at, listeners, maxListeners) {
+		own := at.item(i).part()
+		listenerFilters{a.opts.Handled, a.c}.read(own.in(".filters"), jsonread.Value{Raw: dialect.CanonicalJSON(l.Get("filters"))})
+		list = append(list, filteredListener{l.Get("name").Text(), own.Report})
+	}
+	return list
 }

@@ -167,7 +167,7 @@ func (d *draft) reportSettings() {
 		case ingress.SettingHSTS:
 			what, where = "send HSTS over https alone", "a ResponseHeaderModifier on the routes of the https listener"
 		case ingress.SettingRetries:
-			what, where = "configure retries", "the field retry, which is experimental until Gateway API 1.6 and standard from 1.7"
+			what, where = "configure retries", "the field retry, which was experimental until Gateway API 1.7"
 		case ingress.SettingAffinity:
 			what, where = "keep a client on one endpoint", "the experimental field sessionPersistence"
 		}

@@ -36,8 +36,10 @@ func (s *Set) LocateKey(source ingress.Source, origin rewrite.Origin) Position {
 
 // resolve finds the annotation or field with a name, or the nearest node around it.
 func (s *Set) resolve(source ingress.Source, name string) (o *Object, key, value *document.Node, exact bool) {
-	o = s.byRef[ingress.ObjectRef{Kind: source.Kind, Namespace: source.Namespace, Name: source.Name}]
-	o = cmp.Or(o, s.salvaged[source.Object()])
+	ref := ingress.ObjectRef{Kind: source.Kind, Namespace: source.Namespace, Name: source.Name}
+	unread := ref // a kind that is not read keeps its group, and only a ListenerSet gets problems from a dialect
+	unread.Group = "gateway.networking.k8s.io"
+	o = cmp.Or(s.byRef[ref], s.salvaged[source.Object()], s.byRef[unread])
 	if o == nil {
 		return nil, nil, nil, false
 	}

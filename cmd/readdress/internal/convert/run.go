@@ -88,7 +88,7 @@ func (c *conversion) run() (err error) {
 	if c.source, err = engine.Load(c.set, &read); err != nil {
 		return err
 	}
-	c.sites = sitesToWrite(c.source)
+	c.sites = withoutOpenTwins(sitesToWrite(c.source))
 	if err := c.writeSafely(); err != nil {
 		return err
 	}
@@ -130,6 +130,27 @@ func sitesToWrite(c *engine.Config) []*engine.Site {
 		widerHosts := slices.Collect(hostname.Wider(hostOf(s)))[1:]
 		hasRoutes := func(host string) bool { return byHost[host] != nil }
 		return !slices.ContainsFunc(widerHosts, hasRoutes)
+	})
+}
+
+// withoutOpenTwins leaves out the open form of a rule that the guard of another listener closes for the
+// same scheme. The output has both on one listener, where the open one could win. It modifies sites.
+func withoutOpenTwins(sites []*engine.Site) []*engine.Site {
+	type rule struct {
+		ingress.Source
+		host string
+	}
+	closed := make(map[rule][]string) // the schemes, where "" is both
+	for _, s := range sites {
+		if e := s.Entry; e.Source.Kind == "HTTPRoute" && e.IsClosed() && e.Policies.Guarded() {
+			key := rule{e.Source, e.Pattern.Host}
+			closed[key] = append(closed[key], e.When.Scheme)
+		}
+	}
+	return slices.DeleteFunc(sites, func(s *engine.Site) bool {
+		e := s.Entry
+		overlaps := func(scheme string) bool { return scheme == e.When.Scheme || scheme == "" || e.When.Scheme == "" }
+		return !e.IsClosed() && slices.ContainsFunc(closed[rule{e.Source, e.Pattern.Host}], overlaps)
 	})
 }
 
