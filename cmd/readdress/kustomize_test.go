@@ -149,6 +149,7 @@ func TestDiffDoesNotPredictWhatKustomizeMakesOfAField(t *testing.T) {
 		"secretGenerator: [{name: app«, options: {disableNameSuffixHash: true}¦»}]",
 		"commonAnnotations: {config.kubernetes.io/local-config: '«false¦true»'}",
 		"labels: [{pairs: {istio-injection: «enabled¦disabled»}}]",
+		"labels: [{pairs: {team: «a¦b»}, fields: [{kind: Service, path: spec/selector}]}]",
 		"replicas: [{name: edge«, count: 2¦»}]",
 		"patches: [{patch: '{kind: Service, metadata: {name: shop, annotations: {example.com/a: «b¦c»}}}'}]",
 		builtin("LabelTransformer", "labels: {shard: «a¦b»}, fieldSpecs: [{path: metadata/labels}]"),

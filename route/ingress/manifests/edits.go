@@ -144,6 +144,9 @@ func (k *kustomization) addEdits(at place, source *document.Node, edits []edit) 
 			k.addPatch(e.name, sketch{matters: true})
 		}
 	}
+	if slices.ContainsFunc(edits, edit.setsSelector) {
+		k.addCompared(at, source, "") // the pods need not get the same labels
+	}
 	if !known {
 		k.addUnknown(at, source)
 	} else {

@@ -156,9 +156,6 @@ func (f *folder) readBuiltin(k *kustomization, at place, o *Object) {
 	case "LabelTransformer":
 		k.addEdits(at, config, editsOfPairs(specs, field(config, "labels")))
 		k.addPairs(at, cause.Label, field(config, "labels"))
-		if slices.ContainsFunc(editsOfSpecs(specs), edit.setsSelector) {
-			k.addCompared(at, config, "") // the pods need not get the same labels
-		}
 	case "ImageTagTransformer", "ReplicaCountTransformer":
 		k.addImage(at, field(config, "imageTag"))
 		k.addReplicas(at, field(config, "replica"))

@@ -103,7 +103,10 @@ func (h *Handler) middleware(r *site.Route) http.Handler {
 }
 
 func (x *exchange) callMiddleware(out *recorder, limits []http.Handler) {
-	c := &call{h: x.h, decision: x.decision, route: x.route, limits: limits, peer: x.peer, received: x.received, client: x.client, before: x.rec}
+	c := &call{
+		h: x.h, decision: x.decision, route: x.route, limits: limits,
+		peer: x.peer, received: x.received, client: x.client, before: x.rec,
+	}
 	if x.peer.client == x.peer.addr {
 		c.claims = x.r.Header
 	}

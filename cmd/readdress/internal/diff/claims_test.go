@@ -34,6 +34,7 @@ func TestRenamedSections(t *testing.T) {
 	for other, proved := range map[string]bool{
 		"":                                 true,
 		policy("Gateway", "edge", "other"): true,
+		policy("Gateway", "edge", ""):      true,
 		policy("Gateway", "inner", "old"):  true,
 		policy("HTTPRoute", "edge", "old"): true,
 
@@ -49,6 +50,17 @@ func TestRenamedSections(t *testing.T) {
 	} {
 		expectProof(t, proved, objects+other, "HelmRelease")
 	}
+	named := policy("Gateway", "edge", "old")
+	assert.Contains(t, verdictOf(t, objects+named), "may have that name in sectionName")
+
+	in := func(namespace, text string) string {
+		return strings.ReplaceAll(text, "metadata: {", "metadata: {namespace: "+namespace+", ")
+	}
+	placed := in("a", objects) + objectText("v1", "Service", "web", "spec: {ports: [{port: 80}]}")
+	expectProof(t, true, placed+in("b", named))
+	expectProof(t, false, placed+in("a", named))
+	expectProof(t, false, placed+named)
+	expectProof(t, false, objects+in("b", named))
 }
 
 func TestRenamedPorts(t *testing.T) {
@@ -72,7 +84,7 @@ func TestRoutesInTheValuesOfAnExemptKind(t *testing.T) {
 		"parameters: [{name: ingress.enabled, value: '«true¦false»'}]",
 		`patches: [{patch: '[{"op": "add", "path": "/spec/values/route", "value": {"a": «1¦2»}}]'}]`,
 	} {
-		expectProof(t, false, release("wiki", spec), "HelmRelease")
+		assert.Regexp(t, "^undecided: .*render the chart", verdictOf(t, release("wiki", spec), "HelmRelease"), spec)
 		assert.NotContains(t, verdictOf(t, release("wiki", spec)), "-harmless", "the flag would not help")
 	}
 	for _, spec := range []string{

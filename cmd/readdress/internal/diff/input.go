@@ -72,6 +72,7 @@ type change struct {
 	object     ingress.Source
 	sameText   bool // so only what depends on the fields has changed
 	fields     []string
+	why        string         // of the first field that says
 	sites      []*engine.Site // that depend on them; none if that is not known
 	named      map[string]bool
 	exemptions map[string]bool // of the fields; "" stands for those that have none
@@ -90,7 +91,7 @@ func (c *change) gap(onBothSides bool) Gap {
 			reason = fmt.Sprintf("%v is unchanged, but the sides do not depend alike on %.512s", c.object, names)
 		}
 	}
-	reason += ", which readdress does not read exactly: check the effect on your controller"
+	reason += ", which readdress does not read exactly: " + cmp.Or(c.why, "check the effect on your controller")
 	if !c.exemptions[""] {
 		flags := strings.Join(slices.Sorted(maps.Keys(c.exemptions)), " -harmless ")
 		reason += fmt.Sprintf(", and add -harmless %.512s if there can be none", flags)
@@ -115,6 +116,7 @@ func (all *changes) add(fields []unread.Field) (list []*change) {
 			c.fields, c.named[f.Name] = append(c.fields, f.Name), true
 		}
 		c.exemptions[f.Exemption] = true
+		c.why = cmp.Or(c.why, f.Why)
 		list = append(list, c)
 	}
 	return slices.Compact(list)

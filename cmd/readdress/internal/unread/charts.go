@@ -15,6 +15,8 @@ var (
 	keyInText = regexp.MustCompile(`:(\s|$)|":`)
 )
 
+const whyRoutes = "such values may make routes and cannot be exempt, so render the chart on both sides and compare that"
+
 // isAboutRoutes reports whether a path has a key that speaks of routes, and is not that of an image.
 func isAboutRoutes(path string) bool {
 	return routeWord.MatchString(path) && !imageKey.MatchString(path)

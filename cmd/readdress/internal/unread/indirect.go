@@ -32,10 +32,13 @@ func (c *census) isReachedIndirectly(o *object) bool {
 }
 
 // takesFromElsewhere reports whether a kustomization has a Helm chart, or other resources than those in its folder.
-func takesFromElsewhere(set *manifests.Set) bool {
+func takesFromElsewhere(set *manifests.Set) bool { return hasDeparture(set, "resources", "helmcharts") }
+
+// hasDeparture reports whether a kustomization departs from its folder by one of the fields, which are in lower case.
+func hasDeparture(set *manifests.Set, fields ...string) bool {
 	return slices.ContainsFunc(slices.Concat(set.Problems, inspect.Departures(set).([]manifests.Problem)), func(p manifests.Problem) bool {
 		part, ok := errors.AsType[*cause.Unknown](p.Err)
-		return ok && part.Target == cause.Ref{} && (part.Field == "resources" || strings.EqualFold(part.Field, "helmCharts"))
+		return ok && part.Target == cause.Ref{} && slices.Contains(fields, strings.ToLower(part.Field))
 	})
 }
 

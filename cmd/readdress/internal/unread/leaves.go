@@ -23,6 +23,7 @@ type leaf struct {
 	plain string // path without indexes
 	key   string // path without the indexes that only depend on how the object is written
 	value string
+	why   string // see Field.Why
 	exact bool
 	port  int       // of a Service, if it belongs to one
 	names []*object // that it refers to
@@ -193,7 +194,7 @@ func prepareSecret(root map[string]any) {
 // value adds the leaves of v, which is at the place that at describes.
 func (s *splitter) value(at leaf, v any) {
 	if name, ok := v.(string); ok && at.plain == sectionFields[s.Ref.Kind] && s.isNamedSection(s.object, name) {
-		at.value = name
+		at.value, at.why = name, whySection
 		s.keep(at)
 		return
 	}
@@ -221,6 +222,9 @@ func (s *splitter) value(at leaf, v any) {
 		at.value = fmt.Sprint(v)
 		if usual, ok := usualValues[s.Ref.Kind+" "+at.plain]; ok && usual == at.value {
 			return
+		}
+		if s.Ref.Kind == "Service" && at.plain == "spec.ports.name" {
+			at.why = whyPort
 		}
 		at.exact, at.names = s.readsField(s.object, at.path, at.plain), append(at.names, s.namedBy(s.object, at.plain, at.value)...)
 		s.keep(at)

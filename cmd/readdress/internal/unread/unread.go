@@ -27,6 +27,8 @@ type Field struct {
 	Steps [2]string
 	// Exemption is the item of [Harmless] that would exempt the field, or "" if none can.
 	Exemption string
+	// Why, unless it is empty, says how the field can matter and what to do.
+	Why string
 
 	// key identifies the field in another configuration. It names the object only if routes do.
 	key, value string
@@ -263,7 +265,7 @@ func (w *walker) visit(o *object, rule string, whole bool) {
 			continue
 		}
 		if !l.exact || whole {
-			f := Field{Of: o.source(), Name: l.path, key: o.Ref.Kind + " " + l.key, value: l.value, exact: l.exact}
+			f := Field{Of: o.source(), Name: l.path, Why: l.why, key: o.Ref.Kind + " " + l.key, value: l.value, exact: l.exact}
 			f.Exemption = w.exemptionOf(o, l.path)
 			w.fields = append(w.fields, f)
 		}

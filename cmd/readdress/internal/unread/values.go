@@ -115,7 +115,7 @@ func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
 	}
 	if o.exemptible && !strings.HasSuffix(o.Ref.Kind, "NetworkPolicy") { // whose ingress is a direction, and no route
 		for _, v := range valuesOfRoutes(values) {
-			add(v.path, v.key, v.text, true)
+			fields = append(fields, Field{Of: o.source(), Name: v.path, Why: whyRoutes, key: v.key, value: v.text, ofGuard: true})
 		}
 	}
 	return fields
