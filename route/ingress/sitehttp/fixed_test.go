@@ -15,10 +15,14 @@ import (
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
-func recordEntry(t *testing.T, e ingress.Entry) *httptest.ResponseRecorder {
+// recordEntry serves one request with e, which must have just the given notes.
+func recordEntry(t *testing.T, e ingress.Entry, notes ...ingress.Code) *httptest.ResponseRecorder {
 	t.Helper()
 	s, problems := site.New([]ingress.Entry{e}, nil)
-	require.Empty(t, problems)
+	require.Len(t, problems, len(notes))
+	for i, code := range notes {
+		require.Equal(t, code, problems[i].Code)
+	}
 	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/a", nil)
 	r.Header.Set("X-Peer", "claimed")
 	sitehttp.New(s, nil).ServeHTTP(w, r)
@@ -44,7 +48,7 @@ func TestHeaderTemplates(t *testing.T) {
 		Backends:         []ingress.Backend{{Upstream: echo.Listener.Addr().String(), Weight: 1}},
 		RequestTemplates: []ingress.HeaderTemplate{{Name: "X-Peer", Value: "$remote_addr"}},
 	}
-	assert.Equal(t, "claimed,192.0.2.1", recordEntry(t, e).Body.String())
+	assert.Equal(t, "claimed,192.0.2.1", recordEntry(t, e, ingress.CodeTemplateAdds).Body.String())
 	e.RequestHeaders = []ingress.HeaderOp{{Op: ingress.RemoveHeader, Name: "X-Peer"}}
 	assert.Equal(t, "192.0.2.1", recordEntry(t, e).Body.String())
 	e.ResponseTemplates = e.RequestTemplates
