@@ -61,6 +61,9 @@ func TestApplyIndex(t *testing.T) {
 }
 
 func TestAllocsOfApplyIndex(t *testing.T) {
+	if testsize.Race() {
+		t.Skip("-race: a sync.Pool drops items at random")
+	}
 	check := func(name string, p *rewrite.Program, in rewrite.URL) {
 		for _, s := range []*rewrite.Scratch{nil, new(rewrite.Scratch)} {
 			u := new(rewrite.URL)
