@@ -229,15 +229,21 @@ func wantAllocs(t *testing.T, what string, want int, f cost.Setup) {
 	loop := f()
 	got := testing.AllocsPerRun(100, func() { loop(1) })
 	if got > float64(want) && testsize.Race() {
-		// The race detector makes sync.Pool drop a quarter of what it is given, which
-		// raises the average at random. The cheapest run is one that lost nothing.
-		for range 100 {
-			got = min(got, testing.AllocsPerRun(1, func() { loop(1) }))
-		}
+		got = min(got, fewestAllocs(func() { loop(1) }))
 	}
 	if got != float64(want) {
 		t.Errorf("%s: %v allocations, want %d", what, got, want)
 	}
+}
+
+// fewestAllocs counts under the race detector, which makes sync.Pool drop a quarter of what it is
+// given. That raises the average at random, but the cheapest run is one that lost nothing.
+func fewestAllocs(run func()) float64 {
+	fewest := testing.AllocsPerRun(1, run)
+	for range 100 {
+		fewest = min(fewest, testing.AllocsPerRun(1, run))
+	}
+	return fewest
 }
 
 // tagged reports whether this test was built with the tag.

@@ -61,18 +61,19 @@ func TestApplyIndex(t *testing.T) {
 }
 
 func TestAllocsOfApplyIndex(t *testing.T) {
-	if testsize.Race() {
-		t.Skip("-race: a sync.Pool drops items at random")
-	}
 	check := func(name string, p *rewrite.Program, in rewrite.URL) {
 		for _, s := range []*rewrite.Scratch{nil, new(rewrite.Scratch)} {
 			u := new(rewrite.URL)
 			allocs := func(run func()) float64 {
-				return testing.AllocsPerRun(100, func() {
+				once := func() {
 					*u = in
 					s.Reuse()
 					run()
-				})
+				}
+				if testsize.Race() {
+					return fewestAllocs(once)
+				}
+				return testing.AllocsPerRun(100, once)
 			}
 			want := allocs(func() { p.Apply(rewrite.AfterLocation, u, s) })
 			if got := allocs(func() { p.ApplyIndex(rewrite.AfterLocation, u, s) }); got != want {

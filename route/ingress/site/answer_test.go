@@ -31,11 +31,27 @@ func ExampleSite_DecideFor() {
 // stored builds a Site from entries that have been through JSON.
 func stored(t *testing.T, entries ...ingress.Entry) *site.Site {
 	t.Helper()
+	return build(t, throughJSON(t, entries...)...)
+}
+
+func throughJSON(t *testing.T, entries ...ingress.Entry) []ingress.Entry {
+	t.Helper()
 	text, err := json.Marshal(entries)
 	require.NoError(t, err)
 	var read []ingress.Entry
 	require.NoError(t, json.Unmarshal(text, &read))
-	return build(t, read...)
+	return read
+}
+
+// buildWithNotes builds a Site that must have just the given notes.
+func buildWithNotes(t *testing.T, notes []ingress.Code, entries ...ingress.Entry) *site.Site {
+	t.Helper()
+	s, problems := site.New(entries, nil)
+	require.Len(t, problems, len(notes))
+	for i, code := range notes {
+		require.Equal(t, code, problems[i].Code)
+	}
+	return s
 }
 
 func TestFixedResponse(t *testing.T) {
@@ -87,10 +103,11 @@ func TestTemplates(t *testing.T) {
 	} {
 		list := []ingress.HeaderTemplate{{Name: "X", Value: text}}
 		ops := []ingress.HeaderOp{literal}
-		s := stored(t, ingress.Entry{
+		notes := []ingress.Code{ingress.CodeLiteralVariable, ingress.CodeLiteralVariable, ingress.CodeTemplateAdds}
+		s := buildWithNotes(t, notes, throughJSON(t, ingress.Entry{
 			Backends: to("web"), Rules: rule(rewrite.AfterLocation, rewrite.AddPathPrefix("/v2")),
 			RequestHeaders: ops, ResponseHeaders: ops, RequestTemplates: list, ResponseTemplates: list,
-		})
+		})...)
 		if want != "" {
 			ops = append(ops, ingress.HeaderOp{Op: ingress.AddHeader, Name: "X", Value: want})
 		}
@@ -121,7 +138,7 @@ func TestInvalidResponsesAndTemplates(t *testing.T) {
 
 func TestTemplatesPassNoClaimedIdentity(t *testing.T) {
 	access := &policy.Access{Withhold: []string{"X-Role", "Authorization"}, External: &policy.ExternalAuth{URL: "http://auth/", ResponseHeaders: []string{"X-User"}}}
-	s := build(t, ingress.Entry{
+	s := buildWithNotes(t, []ingress.Code{ingress.CodeTemplateAdds}, ingress.Entry{
 		Backends: to("web"), Policies: policy.List{{Spec: access, Handled: true}},
 		RequestTemplates: []ingress.HeaderTemplate{{Name: "X", Value: "$http_X_User $http_x_role $http_authorization"}},
 	})

@@ -73,15 +73,10 @@ func shop() []ingress.Entry {
 
 func isNoteOf500(p ingress.Problem) bool { return p.Severity == ingress.Note && p.Status == 500 }
 
-// isIntended reports whether p is about something that the entries of these tests do on purpose.
-func isIntended(p ingress.Problem) bool {
-	return isNoteOf500(p) || p.Code == ingress.CodeLiteralVariable || p.Code == ingress.CodeTemplateAdds
-}
-
 func build(t testing.TB, entries ...ingress.Entry) *site.Site {
 	t.Helper()
 	s, problems := site.New(entries, &site.Options{Cluster: cluster})
-	require.Empty(t, slices.DeleteFunc(problems, isIntended))
+	require.Empty(t, slices.DeleteFunc(problems, isNoteOf500))
 	return s
 }
 
