@@ -8,22 +8,9 @@ var (
 	// Matched returns the []rewrite.Step of Explain for a hook and a rewrite.URL, without the rules
 	// that do not match or are not reached. It does not take longer for a long list of Last rules.
 	Matched func(program any, hook int8, url any) any
-	// Departures returns, as a []manifests.Problem with a *cause.Unknown each, how the kustomizations
-	// of a *manifests.Set depart from their folders.
-	Departures func(set any) any
 	// ExactAnnotation reports whether entries show all that an annotation of an Ingress among
 	// *dialects.Objects means. hasSay is false if its dialect neither applies it nor calls it exact.
 	ExactAnnotation func(objects any, a Annotation) (exact, hasSay bool)
-	// Documents returns a Document[manifests.Object] for each object that a *manifests.Set with
-	// Survey has met, whether or not it is usable.
-	Documents func(set any) any
-	// Unused returns, as a []*manifests.Object, the rejected, repeated and encrypted objects of a
-	// *manifests.Set with Survey. One that has no JSON gets a digest of its values as such.
-	Unused func(set any) any
-	// ConfiguresKustomize reports whether a *manifests.Object is for kustomize, and not for a cluster.
-	ConfiguresKustomize func(object any) bool
-	// KnownKinds has the kinds that package manifests reads, each with its API groups beside "".
-	KnownKinds map[string][]string
 	// ExplainBriefly is ExplainFor of a *site.Site without candidates, and with the steps of Matched.
 	// It takes about as long as a decision.
 	ExplainBriefly func(site, client, request any) any
@@ -54,18 +41,6 @@ type Annotation struct {
 	All      map[string]string // the annotations of the Ingress
 	// Skipped reports whether the caller handles an annotation, or a problem says that it is not applied.
 	Skipped func(key string) bool
-}
-
-// A Document is an object as its file has it.
-type Document[Object any] struct {
-	Object *Object
-	// Text stands in for the JSON of an object that has none. It is empty if the object may
-	// depend on other text.
-	Text   string
-	Listed bool // by a kustomization
-	// Moved is set if the object may get another namespace before it reaches a cluster, and
-	// Renamed if it may get another name.
-	Moved, Renamed bool
 }
 
 // An UnknownHeader is the route.Request of a request that has not been made yet. The headers of

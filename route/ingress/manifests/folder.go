@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -222,6 +224,7 @@ func (f *folder) review(file string, problems []Problem) {
 		} else if !o.hasNamespace { // Flux and Argo CD set one from outside
 			o.movedBy = &k.gap
 		}
+		o.document.Listed, o.document.Moved = true, o.movedBy != nil
 		f.set.addName(o.Ref.Kind, o.Ref.Name, o.movedBy)
 		f.addNewNames(k, o.Ref.Kind, o.Ref.Name, make(map[renaming]bool))
 	}
@@ -243,7 +246,7 @@ func (f *folder) addNewNames(k *kustomization, kind, name string, seen map[renam
 	}
 	seen[renaming{k, name}] = true
 	if renamed := k.prefix + cmp.Or(k.newNames[[2]string{kind, name}], name) + k.suffix; renamed != name {
-		put(&f.set.renamed, [2]string{kind, name}, true)
+		put(&survey.Of(f.set).Renamed, cause.Ref{Kind: kind, Name: name}, true)
 		name = renamed
 		f.set.addName(kind, name, &k.gap)
 	}

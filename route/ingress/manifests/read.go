@@ -51,9 +51,7 @@ func (s *Set) Read(name string, r io.Reader) error {
 		if !s.Survey || s.examine(o) {
 			s.add(o)
 		}
-		if s.Survey && len(s.objects) == usable {
-			s.unused = append(s.unused, o)
-		}
+		s.recordUse(o, len(s.objects) > usable)
 		o.release()
 	}
 	return nil

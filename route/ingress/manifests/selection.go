@@ -11,11 +11,9 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/survey"
 )
-
-func init() { inspect.Departures = func(set any) any { return set.(*Set).departures } }
 
 // owner returns the kustomization of the closest directory above a file or directory, or nil.
 func (f *folder) owner(name string) *kustomization {
@@ -72,6 +70,11 @@ func (f *folder) recordDepartures(all []*kustomization, files []string) {
 func (f *folder) addDeparture(k *kustomization, field, value string) {
 	if value != "" {
 		part := &cause.Unknown{Dir: k.dir, Field: field, Digest: hashOf(value)}
-		f.set.departures = append(f.set.departures, Problem{k.Position, ingress.Problem{Err: part}})
+		f.set.recordDeparture(k.Position, part)
 	}
+}
+
+func (s *Set) recordDeparture(at Position, part *cause.Unknown) {
+	record := survey.Of(s)
+	record.Departures = append(record.Departures, survey.Departure{Unknown: part, Position: document.Position(at)})
 }

@@ -40,7 +40,7 @@ type Set struct {
 	// Never serve such a Set, because what was skipped may hold a guard.
 	Survey bool
 
-	survey
+	surveyState
 	objects    []*Object                     // that are usable
 	byRef      map[ingress.ObjectRef]*Object // by identity, including rejected ones
 	paths      map[string]bool               // real paths of the files that ReadPath has added
@@ -167,7 +167,7 @@ func (s *Set) checkStrings(o *Object) bool {
 // decode sets the typed value of o, if its kind has one, and reports success.
 func (s *Set) decode(o *Object) bool {
 	err := o.err
-	if newValue := kinds[o.Ref.Kind].newValue; newValue != nil && isKnown(o.Ref) {
+	if newValue := newValues[o.Ref.Kind]; newValue != nil && isKnown(o.Ref) {
 		o.value = newValue()
 		err = s.decodeValue(o)
 	}

@@ -15,23 +15,25 @@ import (
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
-// A survey is what a Set remembers if its field Survey is set.
-type survey struct {
-	departures     []Problem              // see selection.go
-	documents      []*surveyed            // including encrypted objects; see documents.go
-	unused         []*Object              // see unused.go
+// A surveyState is what a Set remembers if its field Survey is set.
+type surveyState struct {
+	keeper // of what the tool needs
+
 	byFile         map[string][]*surveyed // including rejected objects, in order
 	gaps           map[Position]*gap      // those in Set.Problems
 	names          map[[2]string]*gap     // by kind and name, what hides or moves an object; often nil
-	renamed        map[[2]string]bool     // by kind and name, the objects to which a kustomization gives another name
 	installsCharts bool                   // the cluster gets objects that are in no file
 }
+
+// keeper has this name so that embedding it exports no field.
+type keeper = survey.Keeper[Object]
 
 // A gap is a chart, a kustomization or a file that the Set does not have in its final form.
 type gap struct {
@@ -60,7 +62,7 @@ func (s *Set) addGap(g *gap) {
 	}
 }
 
-func (s *survey) addName(kind, name string, g *gap) {
+func (s *surveyState) addName(kind, name string, g *gap) {
 	for _, name := range cause.Spellings(kind, name) {
 		if key := [2]string{kind, name}; s.names[key] == nil && kind != "Ingress" {
 			put(&s.names, key, g)
@@ -79,6 +81,7 @@ func put[K comparable, V any](m *map[K]V, key K, value V) {
 // A surveyed is an object with what may still change it.
 type surveyed struct {
 	*Object
+	document                     survey.Document[Object]
 	start                        Position
 	hasNamespace                 bool
 	listedBy, movedBy, patchedBy *gap         // kustomizations
@@ -101,7 +104,8 @@ func (o *surveyed) isData() bool {
 func (s *Set) examine(object *Object) bool {
 	root := object.root()
 	o := &surveyed{Object: object, start: object.Position(), hasNamespace: root.Get("metadata", "namespace") != nil}
-	s.documents = append(s.documents, o)
+	o.document = survey.Document[Object]{Object: object, Moved: !o.hasNamespace}
+	survey.Of(s).Add(&o.document, o.file, document.Position(o.start))
 	if k, encrypted := o.sketchEncrypted(); encrypted {
 		g := newGap(o.start, "the object is encrypted and is not read: check the output of sops --decrypt "+shellWord(o.start.File))
 		k.findings = findings{} // any host may be behind the ciphertext
@@ -178,7 +182,7 @@ func (s *Set) addPlaceholder(o *surveyed, at Position, text string) {
 }
 
 // objectAt returns the object around a position, or nil.
-func (s *survey) objectAt(at Position) *surveyed {
+func (s *surveyState) objectAt(at Position) *surveyed {
 	list := s.byFile[at.File]
 	if i := sort.Search(len(list), func(i int) bool { return list[i].start.Compare(at) > 0 }); i > 0 {
 		return list[i-1]
@@ -259,7 +263,7 @@ func isAboutStandIn(p Problem) bool {
 
 // hides returns the gap because of which an object is not found. movedBy is that of the
 // object which refers to it.
-func (s *survey) hides(kind, name string, movedBy *gap) *gap {
+func (s *surveyState) hides(kind, name string, movedBy *gap) *gap {
 	for candidate := range cause.Names(kind, name) {
 		if g, exists := s.names[[2]string{kind, candidate}]; exists {
 			return cmp.Or(movedBy, g)

@@ -92,6 +92,6 @@ func (s *Set) addTargeted(k *kustomization, t targetedField, digest string) {
 	}
 	for _, to := range t.targets {
 		part := &cause.Unknown{Dir: k.dir, Field: t.field, Digest: digest, Target: cause.Ref{Kind: to.kind, Name: to.name}}
-		s.departures = append(s.departures, Problem{at, ingress.Problem{Err: part}})
+		s.recordDeparture(at, part)
 	}
 }

@@ -4,28 +4,30 @@ package manifests
 
 import (
 	"fmt"
-	"slices"
 
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/survey"
 )
 
-func init() {
-	inspect.Unused = func(set any) any { return set.(*Set).unusedObjects() }
-	inspect.ConfiguresKustomize = func(object any) bool { return object.(*Object).configuresKustomize() }
-	for name, k := range kinds {
-		put(&inspect.KnownKinds, name, k.groups)
+// recordUse notes o if it is not for a cluster, or if the Set does not use it.
+func (s *Set) recordUse(o *Object, used bool) {
+	record := survey.Of(s)
+	switch {
+	case o.configuresKustomize():
+		put(&record.ForKustomize, o, true)
+	case s.Survey && !used:
+		record.Unused = append(record.Unused, o.withJSON)
 	}
 }
 
-func (s *Set) unusedObjects() []*Object {
-	list := slices.Clone(s.unused)
-	for i, o := range list {
-		if o.JSON == nil {
-			list[i] = new(*o)
-			list[i].JSON, list[i].err = fmt.Appendf(nil, `{"contents": %q}`, new(digester).value("", o.root())), nil
-		}
+// withJSON returns o or, if that has no JSON, a copy that has a digest of its values as such.
+func (o *Object) withJSON() *Object {
+	if o.JSON != nil {
+		return o
 	}
-	return list
+	standIn := *o
+	standIn.JSON = fmt.Appendf(nil, `{"contents": %q}`, new(digester).value("", o.root()))
+	standIn.err = nil
+	return &standIn
 }
 
 // configuresKustomize reports whether o is a kustomization or one of kustomize's own transformers.

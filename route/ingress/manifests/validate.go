@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -29,7 +30,7 @@ func (s *Set) reportUnread(o *Object) {
 	case !kindName.MatchString(o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, o.root().Get("kind"), "there is no kind %.64q, so the object is not read: write it in ASCII letters and digits%s", o.Ref.Kind, document.Hint(o.Ref.Kind))
 	case slices.Contains(routeKinds, o.Ref.Kind):
-		s.report(ingress.Warning, CodeKind, o, o.root().Get("apiVersion"), "objects of kind %.128s are not read: check that the group should not be %s", name, kinds[o.Ref.Kind].groups[0])
+		s.report(ingress.Warning, CodeKind, o, o.root().Get("apiVersion"), "objects of kind %.128s are not read: check that the group should not be %s", name, survey.GroupOf(o.Ref.Kind))
 	case slices.Contains(trafficKinds, o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, nil, "objects of kind %.128s route traffic but are not read: check their requests by hand, or write them as an Ingress or HTTPRoute", name).Nature = ingress.Unsupported
 	case o.mayGuard():
@@ -78,7 +79,7 @@ func (s *Set) reportBareLists(f *document.File) {
 	}
 }
 
-var kindNames = slices.Sorted(maps.Keys(kinds))
+var kindNames = survey.Kinds()
 
 // meantKind returns the kind in the group of ref that its kind is a typo of, or "".
 func meantKind(ref ingress.ObjectRef) string {

@@ -4,14 +4,13 @@ package diff
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/unread"
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -33,14 +32,13 @@ func compareSources(a, b *engine.Config, counts func(target cause.Ref) bool) (ga
 	byName := make(map[[2]string]*unknownField)
 	for side, c := range []*engine.Config{a, b} {
 		set := cmp.Or(c.Set, new(manifests.Set))
-		for _, p := range slices.Concat(set.Problems, inspect.Departures(set).([]manifests.Problem)) {
-			part, ok := errors.AsType[*cause.Unknown](p.Err)
-			if !ok || !counts(part.Target) {
+		for _, part := range unread.Departures(set) {
+			if !counts(part.Target) {
 				continue
 			}
 			key := [2]string{part.Dir, strings.ToLower(part.Field)}
 			if byName[key] == nil {
-				byName[key] = &unknownField{name: part.Field, at: p.Position}
+				byName[key] = &unknownField{name: part.Field, at: manifests.Position(part.Position)}
 				fields = append(fields, byName[key])
 			}
 			byName[key].digests[side] = append(byName[key].digests[side], part.Digest)

@@ -13,7 +13,8 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/unread"
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -43,14 +44,14 @@ func (m *member) hasChanged() bool {
 // A side is one of the two configurations.
 type side struct {
 	set        *manifests.Set
-	documents  []inspect.Document[manifests.Object]
+	documents  []*survey.Document[manifests.Object]
 	roles      *unread.Roles
 	namespaces map[string]bool
 }
 
 func newSide(c *engine.Config, roles *unread.Roles) *side {
 	s := &side{set: c.Set, roles: roles, namespaces: make(map[string]bool)}
-	s.documents = inspect.Documents(c.Set).([]inspect.Document[manifests.Object])
+	s.documents = survey.Of(c.Set).Documents
 	for _, doc := range s.documents {
 		s.namespaces[doc.Object.Ref.Namespace] = true
 	}
@@ -70,7 +71,7 @@ func membersOf(a, b *side) (all []*member) {
 				all = append(all, byName[name])
 			}
 			m, root := byName[name], essenceOf(o, s.roles)
-			v := version{digest: digestOf(root, doc.Text), role: s.roles.Of(o), usable: s.set.Find(o.Ref) == o, listed: doc.Listed}
+			v := version{digest: digestOf(root, doc), role: s.roles.Of(o), usable: s.set.Find(o.Ref) == o, listed: doc.Listed}
 			if len(m.versions[0]) == 0 || m.versions[0][0] != v {
 				s.describe(m, doc, root)
 			}
@@ -104,25 +105,29 @@ func essenceOf(o *manifests.Object, roles *unread.Roles) (root map[string]any) {
 	return root
 }
 
-func digestOf(root map[string]any, text string) (digest [sha256.Size]byte) {
-	switch {
-	case root != nil:
+func digestOf(root map[string]any, doc *survey.Document[manifests.Object]) (digest [sha256.Size]byte) {
+	if root != nil {
 		data, _ := json.Marshal(root) // it was JSON before, and now its keys are sorted
 		return sha256.Sum256(data)
-	case text != "":
+	}
+	if doc.Object.JSON != nil { // but not that of an object
+		return digest
+	}
+	if text := doc.Text(); text != "" {
 		return sha256.Sum256([]byte(text))
 	}
 	return digest
 }
 
 // describe adds what one object has a say in to its member.
-func (s *side) describe(m *member, doc inspect.Document[manifests.Object], root map[string]any) {
+func (s *side) describe(m *member, doc *survey.Document[manifests.Object], root map[string]any) {
 	o, role := doc.Object, s.roles.Of(doc.Object)
 	needsName, targets := role == unread.Named || isIncluded(o, root), targetsOf(o, root, s.set)
+	renamed := survey.Of(s.set).Renamed[cause.Ref{Kind: o.Ref.Kind, Name: o.Ref.Name}]
 	switch {
 	case root == nil: // with a duplicate key, even its kind may be another
 		m.hosts, m.names = append(m.hosts, ""), append(m.names, anything)
-	case needsName && !doc.Renamed:
+	case needsName && !renamed:
 		mentioned := mentionsIn(root, true)
 		if mentioned.namesUpstream && o.Ref.Kind == "TraefikService" {
 			m.hosts = append(m.hosts, "")

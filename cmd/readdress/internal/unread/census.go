@@ -11,9 +11,8 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // A census has all objects of one side, including those that the loader does not use.
@@ -43,12 +42,12 @@ func newCensus(config *engine.Config, harmless Harmless) *census {
 	c.hosts, c.hasUnseenRoutes = sync.OnceValue(c.hostsOfRoutes), takesFromElsewhere(config.Set)
 	c.selectsOtherPods = sync.OnceValue(c.findOtherPods)
 	c.routeWords, c.list = sync.OnceValue(c.wordsOfRoutes), slices.Clone(c.all)
-	for _, unused := range inspect.Unused(config.Set).([]*manifests.Object) {
-		o := &object{Object: unused, unused: true}
+	for _, unused := range survey.Of(config.Set).Unused {
+		o := &object{Object: unused(), unused: true}
 		c.classify(o)
 		c.list = append(c.list, o)
 	}
-	c.list = slices.DeleteFunc(c.list, isForTool)
+	c.list = slices.DeleteFunc(c.list, c.isForTool)
 	for _, o := range c.list {
 		c.copies[o.identity()] = append(c.copies[o.identity()], o)
 		put(&c.namespaces, o.Ref.Namespace)
@@ -62,9 +61,9 @@ func newCensus(config *engine.Config, harmless Harmless) *census {
 }
 
 // isForTool reports whether o is no object for a cluster. The configuration of a tool can have a kind too.
-func isForTool(o *object) bool {
+func (x *Index) isForTool(o *object) bool {
 	isBare := o.Ref.Name == "" && o.isForeign() && !bytes.Contains(o.JSON, []byte(`"spec"`))
-	return isBare || o.Ref.Kind == "" || inspect.ConfiguresKustomize(o.Object)
+	return isBare || o.Ref.Kind == "" || survey.Of(x.config.Set).ForKustomize[o.Object]
 }
 
 // identity is the same for an object on both sides.

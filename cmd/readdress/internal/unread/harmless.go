@@ -5,13 +5,12 @@ package unread
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/controllers"
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/survey"
 )
 
 // Harmless lists kinds, as Kind or Kind.group, and annotations whose changes affect no request.
@@ -46,7 +45,7 @@ func reservedKindIn(item string) string {
 	if hasGroup && !strings.HasSuffix(group, "*") && !isReservedKind(group, name) {
 		return "" // a namesake
 	}
-	for _, kind := range slices.Concat(slices.Sorted(maps.Keys(inspect.KnownKinds)), reservedKinds) {
+	for _, kind := range slices.Concat(survey.Kinds(), reservedKinds) {
 		if covers(name, kind) {
 			return "the kind " + kind
 		}

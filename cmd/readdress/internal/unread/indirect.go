@@ -11,8 +11,9 @@ import (
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/controllers"
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/mention"
+	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -36,10 +37,19 @@ func takesFromElsewhere(set *manifests.Set) bool { return hasDeparture(set, "res
 
 // hasDeparture reports whether a kustomization departs from its folder by one of the fields, which are in lower case.
 func hasDeparture(set *manifests.Set, fields ...string) bool {
-	return slices.ContainsFunc(slices.Concat(set.Problems, inspect.Departures(set).([]manifests.Problem)), func(p manifests.Problem) bool {
-		part, ok := errors.AsType[*cause.Unknown](p.Err)
-		return ok && part.Target == cause.Ref{} && slices.Contains(fields, strings.ToLower(part.Field))
+	return slices.ContainsFunc(Departures(set), func(d survey.Departure) bool {
+		return d.Target == cause.Ref{} && slices.Contains(fields, strings.ToLower(d.Field))
 	})
+}
+
+// Departures returns the fields of kustomizations that are not applied, whether or not a problem reports them.
+func Departures(set *manifests.Set) (list []survey.Departure) {
+	for _, p := range set.Problems {
+		if part, ok := errors.AsType[*cause.Unknown](p.Err); ok {
+			list = append(list, survey.Departure{Unknown: part, Position: document.Position(p.Position)})
+		}
+	}
+	return append(list, survey.Of(set).Departures...)
 }
 
 var urlHost = regexp.MustCompile(`//(?:\[([:.\w]+)\]|([-.\w]+))`)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/survey"
 )
 
 // workloadKinds run the pods of a backend, or of a controller.
@@ -52,15 +52,9 @@ func isHarmlessKind(group, kind string) bool {
 	return false
 }
 
-// isReadKind reports whether the loader reads a kind, and not only a namesake in another API.
-func isReadKind(group, kind string) bool {
-	groups, ok := inspect.KnownKinds[kind]
-	return ok && (group == "" || slices.Contains(groups, group))
-}
-
 // isReservedKind reports whether nobody may call a kind harmless.
 func isReservedKind(group, kind string) bool {
-	if isReadKind(group, kind) {
+	if survey.IsRead(group, kind) {
 		return true
 	}
 	return slices.Contains(reservedKinds, kind) && (group == "" || group == "discovery.k8s.io" || matches(proxyGroups, group))
@@ -73,7 +67,7 @@ func isPassiveKind(group, kind string) bool {
 
 var passiveKinds = []string{"ConfigMap", "Secret", "Service", "IngressClass"}
 
-func (o *object) isRead() bool           { return isReadKind(o.Ref.Group, o.Ref.Kind) }
+func (o *object) isRead() bool           { return survey.IsRead(o.Ref.Group, o.Ref.Kind) }
 func (o *object) isPassive() bool        { return isPassiveKind(o.Ref.Group, o.Ref.Kind) }
 func (o *object) isOfHarmlessKind() bool { return isHarmlessKind(o.Ref.Group, o.Ref.Kind) }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -154,6 +155,6 @@ func (c *census) counts(target cause.Ref) bool {
 	case isPassiveKind("", target.Kind): // the kustomization may generate it
 		return c.words[target.Name] && target.Name != ""
 	}
-	isKnown := target.Kind == "" || isHarmlessKind("", target.Kind) || isReadKind("", target.Kind)
+	isKnown := target.Kind == "" || isHarmlessKind("", target.Kind) || survey.IsRead("", target.Kind)
 	return !isKnown && !c.harmless.hasKindInAnyGroup(target.Kind)
 }

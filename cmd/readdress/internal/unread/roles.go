@@ -54,7 +54,7 @@ func (r *Roles) Of(of *manifests.Object) Role {
 		return Global
 	case r.census.isExempt(o) && matches(proxyGroups, o.Ref.Group):
 		return Named
-	case r.census.isExempt(o), o.isOfHarmlessKind(), isForTool(o):
+	case r.census.isExempt(o), o.isOfHarmlessKind(), r.census.isForTool(o):
 		return Inert
 	case o.is("Namespace"): // [Others] finds each change of one that matters
 		return Inert
