@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/internal/sieve"
 )
@@ -45,13 +44,6 @@ type Step struct {
 // than Apply.
 func (p *Program) Explain(h Hook, u URL) ([]Step, Result, error) {
 	return p.explain(h, u, false)
-}
-
-func init() {
-	inspect.Matched = func(program any, hook int8, url any) any {
-		steps, _, _ := program.(*Program).explain(Hook(hook), url.(URL), true)
-		return slices.DeleteFunc(steps, func(s Step) bool { return s.Code == StepNoMatch || s.Code == StepSkipped })
-	}
 }
 
 func (p *Program) explain(h Hook, u URL, brief bool) ([]Step, Result, error) {

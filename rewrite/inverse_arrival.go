@@ -30,13 +30,6 @@ func (v Inverse) WithRouter(r Router) Inverse {
 // A follower is what package site knows about a request beyond one Program. It is zero for others.
 type follower = inspect.Follower[URL]
 
-func init() {
-	inspect.WithFollower = func(v Inverse, f follower) Inverse {
-		v.follower = f
-		return v
-	}
-}
-
 // mayMisleadLocations reports whether a mapped URL could fail to arrive where the upstream's own
 // would. That cannot happen in the commonest programs, whose only rule for the path replaces one
 // prefix and leaves the slash after it alone.
@@ -92,7 +85,7 @@ func (v *Inverse) prefersOwnURL(own reference, mapped *urlPieces) bool {
 		return false
 	}
 	scheme := mapped[pieceScheme]
-	if v.follower.Follow != nil {
+	if v.follower.Site != nil {
 		ok = !v.siteLeads(next, goal, scheme) && v.siteLeads(goal, goal, scheme)
 	} else {
 		ok = rulesAreKnown && rulesLead(goal)
@@ -132,7 +125,7 @@ func (v *Inverse) siteLeads(u, goal URL, scheme string) bool {
 	if request.Scheme != v.client.scheme {
 		f.Port = 0
 	}
-	sent, ok := f.Follow(f, request)
+	sent, ok := f.Site.Follow(f, request)
 	goal.Host = v.upstream.host
 	return ok && arrives(sent, goal)
 }

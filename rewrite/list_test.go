@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -99,7 +99,7 @@ func checkMatched(t *testing.T, p *rewrite.Program, u rewrite.URL) {
 	want := slices.DeleteFunc(steps, func(s rewrite.Step) bool {
 		return s.Code == rewrite.StepNoMatch || s.Code == rewrite.StepSkipped || s.Code == rewrite.StepNotReached
 	})
-	got := inspect.Matched(p, int8(rewrite.AfterLocation), u).([]rewrite.Step)
+	got := inrewrite.Matched(p, rewrite.AfterLocation, u)
 	if fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Fatalf("%v: the steps %v matched, but Explain has %v\n%v", u, got, want, p)
 	}

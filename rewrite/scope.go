@@ -1,7 +1,7 @@
 package rewrite
 
-// Rules that work, but match more or less than their authors are likely to think. These are no
-// findings of Lint, whose callers treat those as warnings. Package site and the tool make notes of them.
+// Rules that work, but match more or less than their authors are likely to think. Package site and
+// the tool make notes of them.
 
 import (
 	"fmt"
@@ -9,10 +9,6 @@ import (
 
 	"github.com/readdress/readdress/internal/inspect"
 )
-
-func init() {
-	inspect.Scopes = func(program any) inspect.Scope { return program.(*Program).scope() }
-}
 
 // scope describes the sources of the RewriteURL rules of p, which may be nil.
 func (p *Program) scope() (scope inspect.Scope) {

@@ -5,7 +5,6 @@ package route
 import (
 	"iter"
 
-	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -169,31 +168,4 @@ func (t *Table[T]) All() iter.Seq2[Pattern, T] {
 			}
 		}
 	}
-}
-
-func (t *Table[T]) triesNextHost() bool { return t.index.tryNext }
-
-// sameRoute implements inspect.SameRoute.
-func (t *Table[T]) sameRoute(rules any, a, b rewrite.URL) bool {
-	before, _ := rules.(func(T) *rewrite.Program)
-	header := new(inspect.UnknownHeader)
-	find := func(u rewrite.URL) int32 {
-		if _, _, err := t.Route(&u, header, before, nil); err != nil {
-			return -1
-		}
-		i, _ := t.index.find(u.Host, u.Path, &request{u.Scheme, u.RawQuery, header}) // Route has left the URL that matched
-		return i
-	}
-	first := find(a)
-	return first >= 0 && first == find(b) && !header.Asked
-}
-
-func init() {
-	inspect.SameRoute = func(table, rules, a, b any) bool {
-		t := table.(interface {
-			sameRoute(rules any, a, b rewrite.URL) bool
-		})
-		return t.sameRoute(rules, a.(rewrite.URL), b.(rewrite.URL))
-	}
-	inspect.TriesNextHost = func(table any) bool { return table.(interface{ triesNextHost() bool }).triesNextHost() }
 }

@@ -64,6 +64,23 @@ var importRules = []importRule{
 		fix:      "this package only parses bytes: open files and interpret objects in route/ingress/manifests",
 	},
 	{
+		pkg:    "internal/httpcopy",
+		module: []string{"rewrite"},
+		deny:   []string{"log/...", "os/..."},
+		fix:    "this package only copies requests: leave the rest to rewritehttp and routehttp",
+	},
+	{
+		pkg:  "internal/inspect",
+		deny: effects,
+		fix:  "rewrite imports this package: name public types in the packages below it",
+	},
+	{
+		pkg:    "internal/inspect/...",
+		module: []string{"internal/inspect", "rewrite", "route", "route/ingress/dialects", "route/ingress/site"},
+		deny:   effects,
+		fix:    "these packages only give types to an inspector: put the code into its owner",
+	},
+	{
 		pkg:      "internal/...",
 		module:   []string{"internal/..."},
 		external: []string{"golang.org/x/net/idna"},
@@ -78,7 +95,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "rewrite/rewritehttp",
-		module: []string{"internal/inspect", "rewrite"},
+		module: []string{"internal/httpcopy", "rewrite"},
 		fix:    "the net/http adapter knows rewrite and the standard library only",
 	},
 	{
@@ -107,7 +124,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/routehttp",
-		module: []string{"internal/inspect", "rewrite", "rewrite/rewritehttp", "route"},
+		module: []string{"internal/httpcopy", "internal/inspect", "internal/inspect/inroute", "rewrite", "rewrite/rewritehttp", "route"},
 		deny:   []string{"log/...", "os/..."},
 		fix:    "routehttp only finds and rewrites a request: leave picking, proxying and logging to the caller",
 	},
@@ -160,7 +177,8 @@ var importRules = []importRule{
 	{
 		pkg: "route/ingress/site",
 		module: []string{
-			"internal/cause", "internal/hostname", "internal/inspect", "internal/networks", "internal/regex", "internal/token", "internal/variable",
+			"internal/cause", "internal/hostname", "internal/inspect", "internal/inspect/inrewrite",
+			"internal/networks", "internal/regex", "internal/token", "internal/variable",
 			"rewrite", "route", "route/ingress", "route/ingress/policy", "split",
 			"route/ingress/internal/advice", "route/ingress/internal/browser", "route/ingress/internal/enforcers", "route/ingress/internal/judge",
 			"route/ingress/internal/overlap", "route/ingress/internal/spelling",

@@ -1,6 +1,6 @@
 package inspect
 
-// This file describes the rules of a program for package analysis.
+// This file describes the rules of a program for package analysis and for lint.
 
 // A Step is a rule in a form that is the same for all ways of writing it.
 type Step struct {
@@ -86,3 +86,16 @@ const (
 	ByTemplate
 	Irreversible
 )
+
+// A Scope has the rules of a program that may match more or less than was meant. Each error is a
+// *rewrite.RuleError that says so.
+type Scope struct {
+	AnyPath []error     // rules such as /?p={id}, which match every path
+	Hosts   []HostScope // for each host with parameters, the first rule that has it
+}
+
+// A HostScope is a source host with parameters.
+type HostScope struct {
+	Labels []string // with "*" for a parameter
+	Skips  error    // to report for a route that matches deeper names
+}

@@ -6,6 +6,8 @@ import (
 	"net/http/httputil"
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/internal/httpcopy"
 )
 
 const (
@@ -39,15 +41,15 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 			delete(header, name)
 		}
 	}
-	w := inverseContextOf(pr.Out)
+	w := httpcopy.RecordOf(pr.Out)
 	if w == nil {
 		return
 	}
 	if prefix := Inverse(pr.Out).Prefix(); prefix != "" {
 		header.Set(forwardedPrefix, prefix)
 	}
-	if w.host != "" && !strings.Contains(w.host, ",") {
-		header.Set(forwardedHost, w.host)
+	if host := w.Client().Host; host != "" && !strings.Contains(host, ",") {
+		header.Set(forwardedHost, host)
 	}
 }
 

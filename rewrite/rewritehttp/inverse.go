@@ -3,10 +3,10 @@ package rewritehttp
 // Reverse-mapping the headers of a response.
 
 import (
-	"context"
 	"net/http"
 	"slices"
 
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -23,60 +23,9 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 	return (&Change{client, u, result}).copyOf(r, "")
 }
 
-// copyOf is WithInverse. It may modify c. oldPath is as for setURL.
+// copyOf is WithInverse. It may modify c. oldPath is as for httpcopy.SetURL.
 func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
-	return c.copyInto(new(inverseContext), r.Context(), r, oldPath)
-}
-
-// copyInto is copyOf with the memory for the copy, and the context that the new one derives from.
-func (c *Change) copyInto(w *inverseContext, parent context.Context, r *http.Request, oldPath string) *http.Request {
-	if before := inverseContextOf(r); before != nil {
-		if _, _, ok := c.Result.Splice(); !ok || c.Before.Path == escapedPath(&before.url, "") {
-			c.Result = before.result.Then(c.Result)
-		} else {
-			c.Result = before.result
-		}
-		c.Before = before.client()
-	}
-	w.Context = parent
-	w.url = *r.URL
-	w.scheme, w.host, w.path, w.query = c.Before.Scheme, c.Before.Host, c.Before.Path, c.Before.RawQuery
-	w.result = c.Result
-	w.request = *r.WithContext(w) // inlined, so this copy stays on the stack
-	r = &w.request
-	r.URL = &w.url
-	setURL(r, &c.After, oldPath)
-	return r
-}
-
-// An inverseContext is the context of a request made by WithInverse. Allocating is most of
-// what Middleware costs, so it holds the request itself, and only as much of the client's URL as
-// an inverse needs, which fits into the allocator's size class of 576 bytes.
-type inverseContext struct {
-	copyContext
-	request                   http.Request
-	scheme, host, path, query string
-	result                    rewrite.Result
-}
-
-func (w *inverseContext) client() rewrite.URL {
-	return rewrite.URL{Scheme: w.scheme, Host: w.host, Path: w.path, RawQuery: w.query}
-}
-
-type inverseKey struct{}
-
-func (w *inverseContext) Value(key any) any {
-	if key == (inverseKey{}) {
-		return w
-	}
-	return w.copyContext.Value(key)
-}
-
-// inverseContextOf returns the context from the latest WithInverse that r went
-// through, or nil.
-func inverseContextOf(r *http.Request) *inverseContext {
-	w, _ := r.Context().Value(inverseKey{}).(*inverseContext)
-	return w
+	return new(httpcopy.Record).Copy(r.Context(), r, (*httpcopy.Change)(c), oldPath)
 }
 
 // Inverse returns the inverse of the rewrites applied to the outgoing request
@@ -94,16 +43,16 @@ func inverseContextOf(r *http.Request) *inverseContext {
 //
 //	to, ok := rewritehttp.Inverse(pr.Out).Destination(pr.Out.Header.Get("Destination"))
 func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
-	w := inverseContextOf(r)
+	w := httpcopy.RecordOf(r)
 	if w == nil {
 		return rewrite.Inverse{}
 	}
-	upstream := rewrite.URL{Scheme: r.URL.Scheme, Host: host(r), Path: escapedPath(r.URL, "")}
+	upstream := rewrite.URL{Scheme: r.URL.Scheme, Host: httpcopy.Host(r), Path: httpcopy.EscapedPath(r.URL, "")}
 	if r.URL.Host != "" && r.URL.Host != upstream.Host {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
-	router, _ := r.Context().Value(routerKey{}).(rewrite.Router)
-	return rewrite.NewInverse(w.client(), upstream, w.result, aliases...).WithRouter(router)
+	router, _ := r.Context().Value(httpcopy.RouterKey{}).(rewrite.Router)
+	return rewrite.NewInverse(w.Client(), upstream, w.Result, aliases...).WithRouter(router)
 }
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -48,7 +49,7 @@ func Rewrite(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, r *http.Requ
 	if err != nil {
 		return Change{}, err
 	}
-	setURL(r, &c.After, oldPath)
+	httpcopy.SetURL(r, &c.After, oldPath)
 	return c, nil
 }
 
@@ -65,7 +66,7 @@ func (c Change) Inverse() rewrite.Inverse {
 	return rewrite.NewInverse(c.Before, c.After, c.Result)
 }
 
-// compute fills in c without modifying r. It returns the escaped path of r, for setURL.
+// compute fills in c without modifying r. It returns the escaped path of r, for httpcopy.SetURL.
 func (c *Change) compute(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, r *http.Request) (oldPath string, err error) {
 	if err := readURL(r, &c.Before); err != nil {
 		return "", err

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -24,7 +25,7 @@ import (
 // prefix with a rule.
 func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	out := pr.Out.URL
-	if d := copyContextOf(pr.In); d != nil && d == copyContextOf(pr.Out) {
+	if httpcopy.FromSameCopy(pr.In, pr.Out) {
 		out.RawQuery = pr.In.URL.RawQuery
 	}
 	if target.RawQuery != "" && out.RawQuery != "" {
@@ -32,7 +33,7 @@ func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	} else {
 		out.RawQuery += target.RawQuery
 	}
-	setPath(out, joinPaths(escapedPath(target, ""), escapedPath(out, "")))
+	httpcopy.SetPath(out, joinPaths(httpcopy.EscapedPath(target, ""), httpcopy.EscapedPath(out, "")))
 	out.Scheme, out.Host = target.Scheme, target.Host
 }
 
@@ -90,7 +91,7 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 		return nil, err
 	}
-	if inverseContextOf(r) != nil {
+	if httpcopy.RecordOf(r) != nil {
 		return t.next.RoundTrip(WithInverse(r, before, u, result))
 	}
 	return t.next.RoundTrip(With(r, u))

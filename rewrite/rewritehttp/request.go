@@ -1,12 +1,10 @@
 package rewritehttp
 
 import (
-	"context"
-	"fmt"
 	"net/http"
-	"net/url"
 	"strings"
 
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -47,17 +45,9 @@ func readURL(r *http.Request, u *rewrite.URL) error {
 	default:
 		u.Scheme = "http"
 	}
-	u.Host, u.Path = host(r), escapedPath(r.URL, r.RequestURI)
+	u.Host, u.Path = httpcopy.Host(r), httpcopy.EscapedPath(r.URL, r.RequestURI)
 	u.RawQuery, u.ForceQuery = r.URL.RawQuery, r.URL.ForceQuery
 	return nil
-}
-
-// host returns the host that net/http would send for r.
-func host(r *http.Request) string {
-	if r.Host == "" {
-		return r.URL.Host
-	}
-	return r.Host
 }
 
 // With returns a shallow copy of r with the URL u, which must be clean. Like
@@ -68,11 +58,7 @@ func host(r *http.Request) string {
 // returns u.Path. If the query changes, a parsed Form is discarded. u.Scheme is
 // ignored, and URL.Scheme, URL.Host and URL.User are unchanged.
 func With(r *http.Request, u rewrite.URL) *http.Request {
-	d := &copyContext{Context: r.Context(), url: *r.URL}
-	r = r.WithContext(d)
-	r.URL = &d.url
-	setURL(r, &u, "")
-	return r
+	return httpcopy.With(r, &u)
 }
 
 // Apply runs the rules of p for hook h on r in place, setting the same fields
@@ -98,56 +84,12 @@ func Apply(p *rewrite.Program, h rewrite.Hook, r *http.Request) (rewrite.Result,
 	if err != nil {
 		return rewrite.Result{}, err
 	}
-	if d := copyContextOf(r); d != nil && &d.url != r.URL && touched&rewrite.QueryChanged != 0 {
+	if httpcopy.IsCopyOfCopy(r) && touched&rewrite.QueryChanged != 0 {
 		// r is somebody's copy of a request that With made, such as Out. From
 		// now on its query is its own, and SetUpstream must be able to tell.
 		*r = *With(r, u)
 	} else if res.Changed() != 0 {
-		setURL(r, &u, "")
+		httpcopy.SetURL(r, &u, "")
 	}
 	return res, nil
-}
-
-// setURL sets the Host header, path and query of r. It does not change the
-// address to which r is sent. oldPath is empty, or the escaped path of r if u is known
-// to be clean.
-func setURL(r *http.Request, u *rewrite.URL, oldPath string) {
-	if u.Host != host(r) {
-		r.Host = u.Host
-	}
-	if !cutPath(r.URL, oldPath, u.Path) {
-		setPath(r.URL, u.Path)
-	}
-	if r.URL.RawQuery != u.RawQuery {
-		r.URL.RawQuery = u.RawQuery
-		r.Form = nil
-	}
-	r.URL.ForceQuery = u.ForceQuery
-}
-
-// A copyContext is the context of a request made by With. SetUpstream uses it to
-// recognize the request and its copies. It holds the request's URL to save an
-// allocation.
-type copyContext struct {
-	context.Context
-	url url.URL
-}
-
-// String keeps a handler that logs its context from logging the request and its headers.
-func (d *copyContext) String() string { return fmt.Sprint(d.Context) + ".WithValue(rewritehttp)" }
-
-type copyKey struct{}
-
-func (d *copyContext) Value(key any) any {
-	if key == (copyKey{}) {
-		return d
-	}
-	return d.Context.Value(key)
-}
-
-// copyContextOf returns the context from the latest With that r went through, or
-// nil.
-func copyContextOf(r *http.Request) *copyContext {
-	d, _ := r.Context().Value(copyKey{}).(*copyContext)
-	return d
 }

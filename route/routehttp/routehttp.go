@@ -11,7 +11,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route"
@@ -79,10 +79,8 @@ func RouteWithPattern[T any](
 		}
 		result = result.Then(after)
 	}
-	return value, withRoutes(r, client, u, result, t, rules), nil
+	return value, withRouter(r, &httpcopy.Change{Before: client, After: u, Result: result}, t, rules), nil
 }
-
-var withRoutes = inspect.WithRoutes.(func(r *http.Request, client, u rewrite.URL, result rewrite.Result, table, rules any) *http.Request)
 
 // setPattern records in r that p has matched a clean path.
 func setPattern(r *http.Request, p route.Pattern, path string) {

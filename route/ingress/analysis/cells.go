@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/automata/regular"
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
@@ -43,19 +43,21 @@ type cell struct {
 // names, such as "a.example.com".
 type host struct{ pattern, example string }
 
-type layout = inspect.Layout[site.Site, site.Route, site.Request, site.Listener, rewrite.Input]
+// layoutOf is a variable so that tests can plant faults in its result.
+var layoutOf = insite.LayoutOf
 
 // An explorer visits the cells of one or two Sites.
 type explorer struct {
 	*prover
 	otherPorts bool // also try the requests of routes that have ingress.RoleOtherPort
 
-	layouts      []layout
-	input        rewrite.Input
-	inputsDiffer bool
-	method       variable
-	listeners    []site.Listener        // with an empty Host; the first two are the defaults
-	byHost       map[string][]candidate // by host pattern; listeners' hosts are keys too
+	layouts       []insite.Layout
+	input         rewrite.Input
+	inputsDiffer  bool
+	method        variable
+	listeners     []site.Listener        // with an empty Host; the first two are the defaults
+	byHost        map[string][]candidate // by host pattern; listeners' hosts are keys too
+	triesNextHost map[*route.Table[*site.Route]]bool
 }
 
 // A candidate is a route that may get requests for a host, with its table and a regular expression
@@ -73,13 +75,17 @@ func newCandidate(r *site.Route, table *route.Table[*site.Route], canonical rout
 func (p *prover) explorer(sites ...*site.Site) *explorer {
 	x := &explorer{prover: p, method: methods(sites), byHost: map[string][]candidate{"": nil}}
 	x.listeners = []site.Listener{{Scheme: "http", Port: 80}, {Scheme: "https", Port: 443}}
+	x.triesNextHost = make(map[*route.Table[*site.Route]]bool)
 	var inputs []rewrite.Input
 	for _, s := range sites {
-		l := inspect.Site(s).(layout)
-		x.layouts, inputs = append(x.layouts, l), append(inputs, l.Inputs...)
+		l := layoutOf(s)
+		x.layouts = append(x.layouts, l)
+		for _, part := range l.Tables {
+			inputs = append(inputs, part.Input)
+		}
 		x.index(l)
 	}
-	if slices.ContainsFunc(x.layouts, func(l layout) bool { return l.Opaque }) {
+	if slices.ContainsFunc(x.layouts, func(l insite.Layout) bool { return l.Opaque }) {
 		x.giveUp("", "a function chooses among the parts of a Site: call Site.Declare", nil)
 	}
 	inputs = slices.Compact(inputs)
@@ -99,10 +105,12 @@ func (p *prover) explorer(sites ...*site.Site) *explorer {
 }
 
 // index adds the routes and the listeners of a Site to x.
-func (x *explorer) index(l layout) {
+func (x *explorer) index(l insite.Layout) {
 	for _, part := range l.Tables {
-		for pattern, r := range part.Table().All() {
-			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], newCandidate(r, part.Table(), pattern))
+		table := part.Site.Table()
+		x.triesNextHost[table] = part.TryNextHost
+		for pattern, r := range table.All() {
+			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], newCandidate(r, table, pattern))
 		}
 	}
 	for _, listener := range l.Listeners {
@@ -176,7 +184,7 @@ func (x *explorer) hosts() (list []host) {
 func (x *explorer) candidates(h host) []candidate {
 	list, hiding := slices.Clip(x.byHost[h.example]), make(map[*route.Table[*site.Route]]bool)
 	for _, c := range list {
-		hiding[c.table] = !inspect.TriesNextHost(c.table)
+		hiding[c.table] = !x.triesNextHost[c.table]
 	}
 	for rest, more := h.example, true; more; {
 		pattern := ""

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -27,9 +28,12 @@ const (
 	opReplaced
 )
 
+// stepsOfHook is a variable so that tests can plant faults in its result.
+var stepsOfHook = inrewrite.Steps
+
 func (c chain) then(p *rewrite.Program, hooks ...rewrite.Hook) chain {
 	for _, h := range hooks {
-		c = c.thenSteps(inspect.Hook(p, int8(h)))
+		c = c.thenSteps(stepsOfHook(p, h))
 	}
 	return c
 }

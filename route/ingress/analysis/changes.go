@@ -32,7 +32,7 @@ type merger [][]mergedStep
 
 func mergePrograms(programs [2]*rewrite.Program) (m merger) {
 	for _, h := range rewrite.Hooks() {
-		m = append(m, mergeSteps(inspect.Hook(programs[0], int8(h)), inspect.Hook(programs[1], int8(h))))
+		m = append(m, mergeSteps(stepsOfHook(programs[0], h), stepsOfHook(programs[1], h)))
 	}
 	return m
 }

@@ -3,7 +3,10 @@ package analysis
 import (
 	"testing"
 
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // TakeAllForLists makes the analysis treat the routes of every host as a long list, and so divide
@@ -23,4 +26,28 @@ func CompareChanges(a, b *rewrite.Program, opts *Options) Report[Difference] {
 		c.gaps = []Gap{{Reason: c.reason}}
 	}
 	return newReport(c.prover, c.found)
+}
+
+// SpoilSteps passes each step that the analysis reads through spoil, until the test ends.
+func SpoilSteps(t *testing.T, spoil func(*inspect.Step)) {
+	before := stepsOfHook
+	stepsOfHook = func(p *rewrite.Program, h rewrite.Hook) []inspect.Step {
+		steps := before(p, h)
+		for i := range steps {
+			spoil(&steps[i])
+		}
+		return steps
+	}
+	t.Cleanup(func() { stepsOfHook = before })
+}
+
+// SpoilLayouts is like SpoilSteps for the layouts of Sites.
+func SpoilLayouts(t *testing.T, spoil func(*insite.Layout)) {
+	before := layoutOf
+	layoutOf = func(s *site.Site) insite.Layout {
+		l := before(s)
+		spoil(&l)
+		return l
+	}
+	t.Cleanup(func() { layoutOf = before })
 }

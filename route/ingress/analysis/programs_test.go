@@ -284,8 +284,6 @@ func TestLowerPathChangesAValueMovedFromTheQuery(t *testing.T) {
 // TestPlantedFaultsInURLsAreNoticed is like TestPlantedFaultsAreNoticed for hosts, queries and
 // lists.
 func TestPlantedFaultsInURLsAreNoticed(t *testing.T) {
-	hook := inspect.Hook
-	defer func() { inspect.Hook = hook }()
 	for name, c := range map[string]struct {
 		check
 		spoil func(*inspect.Step)
@@ -304,14 +302,8 @@ func TestPlantedFaultsInURLsAreNoticed(t *testing.T) {
 			}
 		}},
 	} {
-		inspect.Hook = func(program any, h int8) []inspect.Step {
-			steps := hook(program, h)
-			for i := range steps {
-				c.spoil(&steps[i])
-			}
-			return steps
-		}
 		t.Run(name, func(t *testing.T) {
+			analysis.SpoilSteps(t, c.spoil)
 			var err error
 			for seed := uint64(0); seed < c.seeds && err == nil; seed++ {
 				_, err = c.run(seed)

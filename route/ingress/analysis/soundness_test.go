@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/analysis"
@@ -274,15 +275,13 @@ func FuzzProofs(f *testing.F) {
 
 // TestPlantedFaultsAreNoticed misleads the analysis, and expects the checks to notice a false proof.
 func TestPlantedFaultsAreNoticed(t *testing.T) {
-	hook, layoutOf := inspect.Hook, inspect.Site
-	expectFailure := func(name string, c check) {
-		defer func() { inspect.Hook, inspect.Site = hook, layoutOf }()
+	expectFailure := func(t *testing.T, c check) {
 		for seed := range c.tried(t) {
 			if _, err := c.run(seed); err != nil {
 				return
 			}
 		}
-		t.Errorf("the fault %q went unnoticed", name)
+		t.Error("the fault went unnoticed")
 	}
 	for name, spoil := range map[string]func(*inspect.Step){
 		"Last is ignored":                           func(s *inspect.Step) { s.Last = false },
@@ -295,16 +294,12 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 			}
 		},
 	} {
-		inspect.Hook = func(program any, h int8) []inspect.Step {
-			steps := hook(program, h)
-			for i := range steps {
-				spoil(&steps[i])
-			}
-			return steps
-		}
-		expectFailure(name, programs)
+		t.Run(name, func(t *testing.T) {
+			analysis.SpoilSteps(t, spoil)
+			expectFailure(t, programs)
+		})
 	}
-	type layout = inspect.Layout[site.Site, site.Route, site.Request, site.Listener, rewrite.Input]
+	type layout = insite.Layout
 	for name, spoil := range map[string]func(*layout){
 		"the listeners are overlooked":            func(l *layout) { l.Listeners = nil },
 		"all tables but the first are overlooked": func(l *layout) { l.Tables = l.Tables[:1] },
@@ -313,11 +308,9 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 			l.Locate = func(r site.Request) *site.Route { r.Header = nil; return locate(r) }
 		},
 	} {
-		inspect.Site = func(s any) any {
-			l := layoutOf(s).(layout)
-			spoil(&l)
-			return l
-		}
-		expectFailure(name, sites)
+		t.Run(name, func(t *testing.T) {
+			analysis.SpoilLayouts(t, spoil)
+			expectFailure(t, sites)
+		})
 	}
 }

@@ -3,7 +3,6 @@ package dialects
 import (
 	"cmp"
 
-	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
@@ -87,10 +86,8 @@ type Options struct {
 	DefaultBackend ingress.Service
 	OnNginxHost    func(nginx.Host)
 
-	unprotected bool
+	unprotected bool // see indialects.Unprotect
 }
-
-func init() { inspect.Unprotect = func(o any) { o.(*Options).unprotected = true } }
 
 // All returns the rewriters of all Ingress dialects, for [ingress.NewDispatcher].
 func All(opts *Options) []ingress.Registration {

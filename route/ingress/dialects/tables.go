@@ -20,10 +20,6 @@ var tables = func() map[string]dialect.Facts {
 	return all
 }()
 
-func init() {
-	inspect.ExactAnnotation = func(objects any, a inspect.Annotation) (exact, hasSay bool) { return objects.(*Objects).isExact(a) }
-}
-
 // isExact asks each table of the rewriter, with each ConfigMap that may apply, because it is not
 // known here which of them the Ingress has. All that have a say must agree.
 func (o *Objects) isExact(a inspect.Annotation) (exact, hasSay bool) {

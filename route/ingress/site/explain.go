@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -59,14 +59,10 @@ func (s *Site) ExplainFor(client netip.Addr, r Request) *Explanation {
 	return s.explain(client, r, false)
 }
 
-func init() {
-	inspect.ExplainBriefly = func(s, client, r any) any { return s.(*Site).explain(client.(netip.Addr), r.(Request), true) }
-}
-
 // An explainer fills in an Explanation.
 type explainer struct {
 	*Explanation
-	brief bool // see inspect.ExplainBriefly
+	brief bool // see insite.ExplainBriefly
 }
 
 func (s *Site) explain(client netip.Addr, r Request, brief bool) *Explanation {
@@ -91,7 +87,7 @@ func (s *Site) explain(client netip.Addr, r Request, brief bool) *Explanation {
 // trace returns the steps of a hook. If the rules refuse u, the last step has the error.
 func (x explainer) trace(p *rewrite.Program, hook rewrite.Hook, u rewrite.URL) []rewrite.Step {
 	if x.brief {
-		return inspect.Matched(p, int8(hook), u).([]rewrite.Step)
+		return inrewrite.Matched(p, hook, u)
 	}
 	steps, _, _ := p.Explain(hook, u)
 	return steps

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -51,6 +51,6 @@ func TestBriefExplanationHasAllThatMatched(t *testing.T) {
 	}
 	for _, path := range []string{"/a/3", "/a/7", "/a/x", "/a/dots", "/b/0", "/b/7", "/b/dots.", "/c/9", "//b/7", "/x", "/%zz"} {
 		r := site.Request{URL: rewrite.URL{Scheme: "http", Host: "h", Path: path}}
-		require.Equal(t, summary(s.Explain(r)), summary(inspect.ExplainBriefly(s, netip.Addr{}, r).(*site.Explanation)), path)
+		require.Equal(t, summary(s.Explain(r)), summary(insite.ExplainBriefly(s, netip.Addr{}, r)), path)
 	}
 }

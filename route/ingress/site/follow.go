@@ -9,11 +9,11 @@ import (
 
 type follower = inspect.Follower[rewrite.URL]
 
-var withFollower = inspect.WithFollower.(func(rewrite.Inverse, follower) rewrite.Inverse)
+// A followedSite is a Site with the method that a follower needs, which Site itself must not export.
+type followedSite Site
 
-// follow is the Follow function of a follower.
-func follow(r follower, u rewrite.URL) (sent rewrite.URL, ok bool) {
-	s, _ := r.Site.(*Site)
+func (site *followedSite) Follow(r follower, u rewrite.URL) (sent rewrite.URL, ok bool) {
+	s := (*Site)(site)
 	header := new(inspect.UnknownHeader)
 	request := Request{URL: u, Header: header, Port: r.Port}
 	var d Decision

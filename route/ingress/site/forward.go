@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/split"
@@ -133,7 +134,7 @@ func (f *Forward) Inverse(aliases ...string) rewrite.Inverse {
 	r := f.decision.Route
 	names := append(slices.Clip(r.upstreams[f.index:f.index+1]), aliases...)
 	v := rewrite.NewInverse(f.decision.Client, f.URL, f.Result, names...).With(r.Compiled.Back)
-	v = withFollower(v, follower{Follow: follow, Site: f.decision.site, Route: r, Backend: f.index, Port: f.decision.port})
+	v = inrewrite.WithFollower(v, follower{Site: (*followedSite)(f.decision.site), Route: r, Backend: f.index, Port: f.decision.port})
 	verbatim := f.Verbatim()
 	if verbatim.Location {
 		v = v.Without(rewrite.MapLocation)

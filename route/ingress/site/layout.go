@@ -26,12 +26,12 @@ func (s *Site) Declare(listeners ...Listener) *Site {
 	return &declared
 }
 
-func init() { inspect.Site = func(s any) any { return s.(*Site).layout() } }
+type layout = inspect.Layout[Site, Route, Request, Listener, rewrite.Input]
 
-func (s *Site) layout() (l inspect.Layout[Site, Route, Request, Listener, rewrite.Input]) {
+func (s *Site) layout() (l layout) {
 	for part := range s.walk {
 		if part.table != nil {
-			l.Tables, l.Inputs = append(l.Tables, part), append(l.Inputs, part.input)
+			l.Tables = append(l.Tables, inspect.Table[Site, rewrite.Input]{Site: part, Input: part.input, TryNextHost: part.tryNextHost})
 		}
 		l.Listeners = append(l.Listeners, part.listeners...)
 		l.Opaque = l.Opaque || part.choose != nil && part.listeners == nil

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -111,7 +112,7 @@ func mayHaveFinding(r rewrite.Rule) bool {
 func (l *linter) findingsOf(program *rewrite.Program) programFindings {
 	findings, known := l.findings[program]
 	if !known && program != nil {
-		findings = programFindings{program.Lint(), inspect.Scopes(program)}
+		findings = programFindings{program.Lint(), inrewrite.Scope(program)}
 		l.findings[program] = findings
 	}
 	return findings

@@ -35,10 +35,11 @@ type Site struct {
 	limited   *spellings // of the routes with limits, or nil if there are none
 
 	// These are set by New.
-	input  rewrite.Input
-	table  *route.Table[*Route]
-	routes []*Route
-	splits []trafficSplit
+	input       rewrite.Input
+	table       *route.Table[*Route]
+	tryNextHost bool // an option of the table
+	routes      []*Route
+	splits      []trafficSplit
 
 	// These are set by Join, Select and Switch.
 	parts  []*Site
@@ -96,6 +97,9 @@ func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 	s := &Site{routes: make([]*Route, 0, len(entries))}
 	if opts.Input != nil {
 		s.input = *opts.Input
+	}
+	if opts.Cluster != nil && opts.Cluster.Table != nil {
+		s.tryNextHost = opts.Cluster.Table.TryNextHost
 	}
 	var problems []ingress.Problem
 	indexes, next := make([]int, 0, len(entries)), 0 // of each route's entry

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -114,7 +114,7 @@ func (v *Coverage) HasMet(rule int) bool {
 }
 
 func matched(p *rewrite.Program, hook rewrite.Hook, u rewrite.URL) []rewrite.Step {
-	return inspect.Matched(p, int8(hook), u).([]rewrite.Step)
+	return inrewrite.Matched(p, hook, u)
 }
 
 // meet counts a route, and the steps that have matched in one part of its entry.

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -35,7 +35,7 @@ func (c *Config) explain(r *Request, v *Coverage) (*Explanation, error) {
 	if v == nil {
 		trace = c.site.ExplainFor(r.Client, request)
 	} else {
-		trace = inspect.ExplainBriefly(c.site, r.Client, request).(*site.Explanation)
+		trace = insite.ExplainBriefly(c.site, r.Client, request)
 	}
 	a := c.answer(&trace.Decision, request, r.Key)
 	client := x.show(&a, u)

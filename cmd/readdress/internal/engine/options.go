@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/indialects"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
@@ -51,7 +51,7 @@ func (o *Options) dialects() *dialects.Options {
 		out.Mode = ingress.Compat
 	}
 	if o.unprotected {
-		inspect.Unprotect(out)
+		indialects.Unprotect(out)
 	}
 	return out
 }

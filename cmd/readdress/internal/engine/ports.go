@@ -6,8 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
@@ -38,7 +37,7 @@ func (c *Config) ByPort(order func([]ingress.Entry) []ingress.Entry) *Config {
 		}
 		return -1
 	}
-	layout := inspect.Site(c.site).(inspect.Layout[site.Site, site.Route, site.Request, site.Listener, rewrite.Input])
+	layout := insite.LayoutOf(c.site)
 	own.site = site.Switch(choose, tables...).Declare(layout.Listeners...)
 	return &own
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -133,7 +133,7 @@ func (f *RuleFile) NeverMatching() (list []*manifests.Error) {
 
 // MatchingAnyPath describes the rules such as /?p={id}, which match their query on every path.
 func (f *RuleFile) MatchingAnyPath() (list []*manifests.Error) {
-	for _, e := range inspect.Scopes(f.Program).AnyPath {
+	for _, e := range inrewrite.Scope(f.Program).AnyPath {
 		list = append(list, f.locateError(*e.(*rewrite.RuleError)))
 	}
 	return list

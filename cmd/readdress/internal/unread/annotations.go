@@ -6,6 +6,7 @@ import (
 	"path"
 
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/indialects"
 )
 
 // readsAnnotation reports whether routes show the whole effect of an annotation of o. That takes
@@ -17,7 +18,7 @@ func (x *Index) readsAnnotation(o *object, key string) bool {
 		return false
 	}
 	a := inspect.Annotation{Rewriter: rewriter, Key: key, All: o.Annotations, Skipped: skipped}
-	if exact, hasSay := inspect.ExactAnnotation(x.config.Objects, a); hasSay {
+	if exact, hasSay := indialects.IsExact(x.config.Objects, a); hasSay {
 		return exact
 	}
 	return o.idle[key]

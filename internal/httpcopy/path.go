@@ -1,4 +1,4 @@
-package rewritehttp
+package httpcopy
 
 import (
 	"net/url"
@@ -7,12 +7,12 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// escapedPath returns the escaped path of u. target is that of the request line,
+// EscapedPath returns the escaped path of u. target is that of the request line,
 // which saves an allocation if u still agrees with it.
 //
 // URL.EscapedPath alone is not enough. A single byte that it would have escaped,
 // such as "|", makes it discard RawPath and thus decode every %2F.
-func escapedPath(u *url.URL, target string) string {
+func EscapedPath(u *url.URL, target string) string {
 	switch {
 	case u.RawPath != "" && decodesTo(u.RawPath, u.Path):
 		return u.RawPath
@@ -41,7 +41,7 @@ func commonClasses(s string) uint8 {
 	return classes
 }
 
-// cutPath is a faster setPath for the usual case, in which a clean path is what remains of old,
+// cutPath is a faster SetPath for the usual case, in which a clean path is what remains of old,
 // the escaped path of u, after a prefix that needs no escapes. It reports false, and does nothing,
 // in other cases.
 func cutPath(u *url.URL, old, path string) bool {
@@ -61,10 +61,10 @@ func cutPath(u *url.URL, old, path string) bool {
 	return true
 }
 
-// setPath makes u.EscapedPath return escaped. It first escapes any illegal
+// SetPath makes u.EscapedPath return escaped. It first escapes any illegal
 // bytes, which would make net/url ignore RawPath. A "%" that starts no escape is
 // data. RawPath is set only if it differs from the default escaping of Path.
-func setPath(u *url.URL, escaped string) {
+func SetPath(u *url.URL, escaped string) {
 	classes, raw := commonClasses(escaped), ""
 	switch {
 	case classes&unescapedByte != 0:

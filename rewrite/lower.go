@@ -16,15 +16,6 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-func init() {
-	inspect.Hook = func(program any, hook int8) []inspect.Step {
-		if p := program.(*Program); p != nil {
-			return p.hooks[Hook(hook).index()].lower()
-		}
-		return nil
-	}
-}
-
 func (h *hookProgram) lower() (steps []inspect.Step) {
 	steps = slices.Grow(steps, len(h.steps))
 	stages := h.query

@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -71,7 +72,7 @@ func TestLoweredStepsAgreeWithApply(t *testing.T) {
 		for range 8 {
 			u := rewritetest.CleanURLFor(r, rules)
 			in := u.Path
-			got, ok := runLowered(inspect.Hook(p, int8(rewrite.AfterLocation)), in)
+			got, ok := runLowered(inrewrite.Steps(p, rewrite.AfterLocation), in)
 			if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != nil || !ok || in == "*" {
 				continue
 			}

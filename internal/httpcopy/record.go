@@ -1,0 +1,72 @@
+package httpcopy
+
+// Copies that remember their rewrite, so that the response can be mapped back.
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/readdress/readdress/rewrite"
+)
+
+// A Change has the fields of rewritehttp.Change.
+type Change struct {
+	Before, After rewrite.URL
+	Result        rewrite.Result
+}
+
+// A Record is the context of a copy that remembers its rewrite. Allocating is most of what a
+// middleware costs, so it holds the request itself, and only as much of the client's URL as
+// an inverse needs, which fits into the allocator's size class of 576 bytes.
+type Record struct {
+	copyContext
+	request                   http.Request
+	scheme, host, path, query string
+	Result                    rewrite.Result
+}
+
+// Copy implements rewritehttp.WithInverse in the memory of w, which becomes the context of the
+// copy and derives from parent. It may modify c. oldPath is as for [SetURL].
+func (w *Record) Copy(parent context.Context, r *http.Request, c *Change, oldPath string) *http.Request {
+	if before := RecordOf(r); before != nil {
+		if _, _, ok := c.Result.Splice(); !ok || c.Before.Path == EscapedPath(&before.url, "") {
+			c.Result = before.Result.Then(c.Result)
+		} else {
+			c.Result = before.Result
+		}
+		c.Before = before.Client()
+	}
+	w.Context = parent
+	w.url = *r.URL
+	w.scheme, w.host, w.path, w.query = c.Before.Scheme, c.Before.Host, c.Before.Path, c.Before.RawQuery
+	w.Result = c.Result
+	w.request = *r.WithContext(w) // inlined, so this copy stays on the stack
+	r = &w.request
+	r.URL = &w.url
+	SetURL(r, &c.After, oldPath)
+	return r
+}
+
+// Client returns the URL before the first rewrite.
+func (w *Record) Client() rewrite.URL {
+	return rewrite.URL{Scheme: w.scheme, Host: w.host, Path: w.path, RawQuery: w.query}
+}
+
+type recordKey struct{}
+
+// Value implements context.Context.
+func (w *Record) Value(key any) any {
+	if key == (recordKey{}) {
+		return w
+	}
+	return w.copyContext.Value(key)
+}
+
+// RecordOf returns the latest Record that r went through, or nil.
+func RecordOf(r *http.Request) *Record {
+	w, _ := r.Context().Value(recordKey{}).(*Record)
+	return w
+}
+
+// RouterKey is the key under which a context has the rewrite.Router of its request.
+type RouterKey struct{}

@@ -1,0 +1,24 @@
+// Package indialects is the way into package dialects that package inspect describes.
+package indialects
+
+import (
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/route/ingress/dialects"
+)
+
+var inspector = inspect.Find[interface {
+	IsExact(*dialects.Objects, inspect.Annotation) (exact, hasSay bool)
+	Unprotect(*dialects.Options)
+}]()
+
+// IsExact reports whether entries show all that an annotation of an Ingress among o means. hasSay
+// is false if its dialect neither applies it nor calls it exact. The answer depends on the
+// ConfigMaps that the loader has chosen, which o keeps to itself.
+func IsExact(o *dialects.Objects, a inspect.Annotation) (exact, hasSay bool) {
+	return inspector.IsExact(o, a)
+}
+
+// Unprotect makes o leave the routes in their controller's order, although a broader one may then
+// take the requests of a guard. The tool predicts the real controllers with it. It is no public
+// option, because such a Site must never be served.
+func Unprotect(o *dialects.Options) { inspector.Unprotect(o) }

@@ -1,0 +1,34 @@
+// Package inrewrite is the way into package rewrite that package inspect describes.
+package inrewrite
+
+import (
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/rewrite"
+)
+
+var inspector = inspect.Find[interface {
+	Steps(*rewrite.Program, rewrite.Hook) []inspect.Step
+	Matched(*rewrite.Program, rewrite.Hook, rewrite.URL) []rewrite.Step
+	Scope(*rewrite.Program) inspect.Scope
+	WithFollower(rewrite.Inverse, inspect.Follower[rewrite.URL]) rewrite.Inverse
+}]()
+
+// Steps returns the rules of a hook as they were compiled. p may be nil. A proof has to be about
+// what a program runs, and a second reading of its rules could differ from that.
+func Steps(p *rewrite.Program, h rewrite.Hook) []inspect.Step { return inspector.Steps(p, h) }
+
+// Matched returns the steps of Explain without the rules that do not match or are not reached.
+// Unlike Explain it uses the index of a list, so tracing a request for each rule takes linear time.
+func Matched(p *rewrite.Program, h rewrite.Hook, u rewrite.URL) []rewrite.Step {
+	return inspector.Matched(p, h, u)
+}
+
+// Scope returns the rules that may match more or less than was meant. p may be nil. They are only
+// worth a note, whereas callers treat the findings of Lint as warnings.
+func Scope(p *rewrite.Program) inspect.Scope { return inspector.Scope(p) }
+
+// WithFollower returns v with a Follower to ask where a Location leads. A rewrite.Router cannot
+// say what the backend would be sent, and would cost an allocation for each response.
+func WithFollower(v rewrite.Inverse, f inspect.Follower[rewrite.URL]) rewrite.Inverse {
+	return inspector.WithFollower(v, f)
+}

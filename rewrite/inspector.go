@@ -1,0 +1,31 @@
+package rewrite
+
+import (
+	"slices"
+
+	"github.com/readdress/readdress/internal/inspect"
+)
+
+// An inspector implements the functions of internal/inspect/inrewrite, which documents them.
+type inspector struct{}
+
+func init() { inspect.Register(inspector{}) }
+
+func (inspector) Steps(p *Program, h Hook) []inspect.Step {
+	if p == nil {
+		return nil
+	}
+	return p.hooks[h.index()].lower()
+}
+
+func (inspector) Matched(p *Program, h Hook, u URL) []Step {
+	steps, _, _ := p.explain(h, u, true)
+	return slices.DeleteFunc(steps, func(s Step) bool { return s.Code == StepNoMatch || s.Code == StepSkipped })
+}
+
+func (inspector) Scope(p *Program) inspect.Scope { return p.scope() }
+
+func (inspector) WithFollower(v Inverse, f follower) Inverse {
+	v.follower = f
+	return v
+}

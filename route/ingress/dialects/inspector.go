@@ -1,0 +1,14 @@
+package dialects
+
+import (
+	"github.com/readdress/readdress/internal/inspect"
+)
+
+// An inspector implements the functions of internal/inspect/indialects, which documents them.
+type inspector struct{}
+
+func init() { inspect.Register(inspector{}) }
+
+func (inspector) IsExact(o *Objects, a inspect.Annotation) (exact, hasSay bool) { return o.isExact(a) }
+
+func (inspector) Unprotect(o *Options) { o.unprotected = true }

@@ -1,0 +1,28 @@
+package route
+
+import (
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// An inspector implements the functions of internal/inspect/inroute, which documents them.
+type inspector struct{}
+
+func init() { inspect.Register(inspector{}) }
+
+// An anyTable is a *Table[T] of any T, which a method cannot have as a type parameter.
+type anyTable interface {
+	matchIndex(rewrite.URL, Request) int
+}
+
+func (inspector) MatchIndex(table any, u rewrite.URL, r Request) int {
+	return table.(anyTable).matchIndex(u, r)
+}
+
+func (t *Table[T]) matchIndex(u rewrite.URL, r Request) int {
+	if t.empty() {
+		return -1
+	}
+	i, _ := t.index.find(u.Host, u.Path, &request{u.Scheme, u.RawQuery, r})
+	return int(i)
+}

@@ -1,0 +1,58 @@
+package routehttp
+
+// Remembering the table that routed a request, so that its Inverse can ask where a Location leads.
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inroute"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+)
+
+// withRouter is like rewritehttp.WithInverse, and gives the request's Inverse a Router in the same allocation.
+func withRouter[T any](r *http.Request, c *httpcopy.Change, t *route.Table[T], rules func(T) *rewrite.Program) *http.Request {
+	both := &struct {
+		record httpcopy.Record
+		router router[T]
+	}{router: router[T]{r.Context(), t, rules, c.Before}}
+	return both.record.Copy(&both.router, r, c, "")
+}
+
+// A router is the rewrite.Router of a request, and the context that carries it.
+type router[T any] struct {
+	context.Context
+	table  *route.Table[T]
+	rules  func(T) *rewrite.Program
+	routed rewrite.URL
+}
+
+func (c *router[T]) Value(key any) any {
+	if key == (httpcopy.RouterKey{}) {
+		return c
+	}
+	return c.Context.Value(key)
+}
+
+// String keeps a handler that logs its context from logging the table.
+func (c *router[T]) String() string { return fmt.Sprint(c.Context) }
+
+// SameRoute implements rewrite.Router.
+func (c *router[T]) SameRoute(u rewrite.URL) bool {
+	header := new(inspect.UnknownHeader)
+	own := c.find(c.routed, header)
+	return own >= 0 && own == c.find(u, header) && !header.Asked
+}
+
+// find returns the index of the route for a request, or -1.
+func (c *router[T]) find(u rewrite.URL, header route.Request) int {
+	_, _, err := c.table.Route(&u, header, c.rules, nil)
+	if err != nil {
+		return -1
+	}
+	return inroute.MatchIndex(c.table, u, header) // Route has left the URL that matched
+}
