@@ -35,6 +35,9 @@ func (c Changes) String() string {
 }
 
 // A Result describes what Apply did to a URL. The zero Result means no change.
+//
+// A Result may refer to its Program. To compare those of two Programs, compare what
+// [Result.Changed] and [Result.Splice] return.
 type Result struct {
 	changed Changes
 	// If via is nil or has no legs, the only change to the path was

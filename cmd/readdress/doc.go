@@ -103,24 +103,6 @@
 // verdict and the exit status are those of Strict mode. If Compat mode has another verdict, a
 // note says so, or the field compatVerdict with -json.
 //
-// For a proof, these have to be the same on both sides: ignored annotations, snippets, most
-// keys of a controller's ConfigMap, the targets of Services, Secrets, the other fields of
-// Middlewares, Gateways and policies, and the controller's own installation. Exempt are
-// status, most labels, and annotations without a prefix or of tools such as Helm.
-//
-// Every other object has to be the same too, unless it is a backend's workload, a Job, an
-// autoscaler, a disruption budget, RBAC, a volume or for monitoring. A ConfigMap, a Secret, a
-// Middleware or a Service without an outside address counts if a route or an object that counts
-// names it. Nothing of a controller's installation is exempt, but for a number of pods other than 0.
-// A changed object that Kubernetes would reject is never proved.
-//
-// -harmless exempts a kind, as Kind or Kind.group, or an annotation, and the proof lists it among
-// its assumptions. It refuses the kinds and annotations that readdress reads, and guards. It has no
-// effect on a controller's installation, on what writes the Secret of a guard, or on the
-// annotations, source ranges and whole routes inside an object. Nor does it exempt the object's values
-// below a key that speaks of an ingress, a route or a gateway, unless they are below image or in a
-// NetworkPolicy. A chart can make routes in other ways too, so render it to compare those.
-//
 // A route that both sides close, that is unread or hidden, or whose expressions overlap in too
 // many ways prevents a proof if it changes, or if a change can meet its requests: one to an
 // object for an overlapping host, to what such an object names, or to a setting for all hosts.
@@ -134,6 +116,58 @@
 // asks for them. Lists and logs may be UTF-8 or UTF-16, and their blank lines, comments and
 // fragments are ignored. A side may be BFE's rewrite.data, of which only the forwarded URL
 // is compared.
+//
+// # Which objects count
+//
+// A changed, added or removed object prevents a proof by diff, unless readdress reads it exactly or
+// it cannot affect a request. Of the kinds that it reads, these parts have to be the same on both
+// sides: ignored annotations, snippets, most keys of a controller's ConfigMap, the targets of
+// Services, and the fields of Middlewares, Gateways and policies that no route shows. Status never
+// counts. The rest counts as follows:
+//
+//   - Workloads, Jobs, autoscalers, disruption budgets, RBAC, volumes, quotas and monitoring kinds
+//     count if they belong to a controller's installation. Those of a backend may change, even so
+//     that a Service gets other pods or none. A workload of another kind, such as a Rollout,
+//     needs -harmless.
+//   - A ConfigMap, Secret, Middleware or Service counts if a route or an object that counts names
+//     it, as a controller's flag or valuesFrom does. A Service with an outside address and no route
+//     always counts, and so does any Middleware or Service beside a kustomization that takes routes
+//     from elsewhere.
+//   - A Namespace counts by its annotations, by the labels that a selector asks for, and if it is
+//     removed while objects remain in it.
+//   - Any other kind always counts, and so does a kustomize patch for it. Examples are HelmRelease,
+//     Application, a Flux Kustomization, Certificate, SealedSecret and NetworkPolicy.
+//   - An object that Kubernetes would reject counts if it changes. diff finds what lint does, and
+//     invalid names and labels, but it is no substitute for kubectl apply --dry-run=server.
+//   - The name of a listener, a rule, or a Service port that a route uses counts if another object
+//     has it in sectionName. That of a port also counts by the protocol that Istio takes from its
+//     beginning, as in grpc-orders.
+//   - The labels of a route or of a workload's pods count if the selector of a policy or a
+//     controller's flag may ask for them, also where a kustomization sets them.
+//
+// A controller's installation is recognised by its names, namespace, labels, chart, image and
+// flags, and includes what selects, scales, limits or authorizes its pods. All of it counts, even a
+// nodePort, apart from a number of pods other than 0. That holds for the controllers that have a
+// dialect, and for Envoy Gateway, NGINX Gateway Fabric, Istio, Cilium, Emissary, APISIX, kgateway,
+// Gloo, AWS's Load Balancer Controller, MetalLB and cloudflared. Any other proxy passes for a backend.
+//
+// # Exemptions
+//
+// The flag -harmless of diff takes an annotation, a kind, or a kind of one API group, such as
+// Service.serving.knative.dev. It refuses guards, the kinds that readdress reads, and all annotations
+// of ingress controllers and load balancers. These still count although their kind is exempt:
+//
+//   - a controller's installation, such as its own HelmRelease, and what its flags name;
+//   - an object that writes the Secret of a guard, and a policy that lint reports as a guard;
+//   - a controller's annotations, source ranges, and whole routes and Middlewares inside an
+//     object, and what they name;
+//   - the object's values below a key that has ingress, route or gateway in its name, unless they
+//     are below image or in a NetworkPolicy;
+//   - the postBuild of a Flux Kustomization, if a route has a variable.
+//
+// Some annotations need no flag: readdress/ignore, those without a prefix, and those of kubectl,
+// Helm, Argo, Flux, Rancher and Prometheus, with their subdomains. The exceptions decide whether
+// an object is deployed, as helm.sh/hook does.
 //
 // # Convert
 //

@@ -42,6 +42,16 @@
 //
 // The guards of a root also cover the Ingress paths of its host. If there are both kinds of
 // objects, use package dialects, which calls [Options.TranslateWith] and [Options.Merge].
+// An address list of the virtual host thus applies to the Ingress of a cert-manager HTTP-01
+// challenge, so put it on each route instead. authorization and clientValidation cover only https.
+//
+// # Hosts below a guarded wildcard
+//
+// If a root for *.apps.example has tls and a guard, and www.apps.example has no tls, Contour gives
+// the https requests of that host to the wildcard. In every mode they therefore get the guard or
+// 500 if they would reach a guarded Service, and a guard that is not enforced covers all Services
+// of its namespace. Give such a host tls of its own. Over http it keeps its routes, apart from
+// longer guarded paths of the wildcard.
 //
 // # Order
 //

@@ -64,7 +64,21 @@
 // Aliases, snippets and the like repeat the paths of an object, and each namespace has a budget for
 // the routes that result. The manual [explains the budget] and what an object loses when it does
 // not fit. [ingress.CodeExpansion] says what is counted, and Options.RouteBudget sets the size.
-// The following cases are rarer.
+// These rarer repetitions are charged too:
+//
+//   - Hosts that an Ingress names, but for which no Ingress has paths. Those beyond the budget
+//     are ignored.
+//   - The blocks of a server-snippet, for each host. If they do not fit, the paths of that Ingress
+//     answer 500, and so do the hosts beyond the budget.
+//   - Those blocks for each alias. If they do not fit, no path of the host is served under the aliases.
+//   - An HTTPProxy that is included more than once. The includes beyond the budget answer 500.
+//   - In Compat mode for HAProxy and F5, the paths of wildcard hosts and of rules without a host,
+//     which are copied to each host that falls back on them. Hosts beyond the budget do not fall back.
+//
+// Traefik's Middlewares and TraefikServices are read again for each reference to them, so their size
+// counts each time. The first 8 KiB of each reference are free. Beyond those, a namespace may read
+// 1 KiB for each route of its budget, which is about 24 MiB by default. The paths that do not fit
+// answer 500.
 //
 // Exceeding the budget never opens a guarded path. If a path that does not fit has a guard, or
 // may have one, no other route of its hosts forwards its requests to the same Service. That
@@ -80,6 +94,18 @@
 // to both namespaces, each of which has a second budget for this purpose. One pair of namespaces
 // may use half of it. A namespace can therefore use up neither what another needs for its own
 // hosts, nor all that the other has for sharing hosts with a third.
+//
+// # Guards under other hosts
+//
+// To leave no way around a guard, a guarded path is repeated as a closed route under other hosts.
+// For example, 10 guarded paths of *.example make 1,000 closed routes if 100 hosts below that
+// wildcard have an open / to the same Service.
+//
+// A namespace can have about 256 such closed routes under one named host. Under all hosts together,
+// it can have as many as its budget allows for ordinary routes, and another four for each route that
+// it has. Past either limit, the remaining hosts are not checked path by path: all their routes to
+// the guarded Services answer 500, with the error guard-bypass. Guard fewer paths under wildcards
+// or, for the second limit, raise the budget.
 //
 // # The options of this module's programs
 //

@@ -24,6 +24,7 @@ type Result struct {
 //
 // Unlike a [Guard], it enforces no limits, its guards run after the proxy's other
 // middleware, and basic authentication needs both Options.Secret and Options.ParseHash.
+// JSON cannot hold what enforces a guard, so a guarded entry is written as a closed one.
 //
 // Deprecated: pass [Guard.Enforce] to the loader in package dialects, as Options.Enforce.
 func Dispatch(list []*ingress.Ingress, c *ingress.Cluster, opts *Options) *Result {
