@@ -36,7 +36,13 @@ import (
 // It does not find a rule that several earlier ones cover only together, or that a regular
 // expression covers in another way, or an action such as StripPathSegments. It takes time about linear in the rules.
 //
-// The list is empty if there are no findings, or if p is nil.
+// The list is empty if there are no findings, or if p is nil. Test its length, because an error
+// that holds an empty RuleErrors is not nil:
+//
+//	if findings := p.Lint(); len(findings) > 0 {
+//		return findings
+//	}
+//	return nil
 func (p *Program) Lint() RuleErrors { return p.LintFor(BeforeLocation, AfterLocation, Forward) }
 
 // LintFor is like [Program.Lint] for a proxy that runs only the given hooks. It also reports

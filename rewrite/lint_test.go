@@ -19,6 +19,23 @@ func ExampleProgram_Lint() {
 	// rule 0: RewritePath: regex: "^/café/(.*)" can never match, because it sees the escaped path: write %C3%A9 for 'é'
 }
 
+// To fail on a finding, test the length of the list. Returning it directly would always give an error.
+func ExampleProgram_Lint_asError() {
+	check := func(p *rewrite.Program) error {
+		if findings := p.Lint(); len(findings) > 0 {
+			return findings
+		}
+		return nil
+	}
+	for _, prefix := range []string{"/api", "/api/*"} {
+		program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(prefix)}}, nil)
+		fmt.Println(prefix, "fails:", check(program) != nil)
+	}
+	// Output:
+	// /api fails: false
+	// /api/* fails: true
+}
+
 func ExampleProgram_LintFor() {
 	program := rewrite.MustCompile([]rewrite.Rule{
 		{Action: rewrite.TrimPathPrefix("/api")},

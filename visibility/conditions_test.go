@@ -52,7 +52,7 @@ func TestVectorsConditions(t *testing.T) {
 			assert.Equal(t, v.Bound, x.BindWaypoint(e.Ref, waypoint(v.Waypoint).Namespace) == nil)
 			refused := !v.Bound
 			waypoints := []visibility.Waypoint{waypoint(v.Waypoint)}
-			if v.CanaryWaypoint != "" { // which Istio does not check
+			if v.CanaryWaypoint != "" {
 				assert.ErrorIs(t, x.BindWaypoint(e.Ref, waypoint(v.CanaryWaypoint).Namespace), visibility.ErrCrossNamespaceWaypoint)
 				waypoints = append(waypoints, waypoint(v.CanaryWaypoint))
 				refused = true

@@ -73,6 +73,26 @@ func TestPathValuesComeFromThePathThatMatched(t *testing.T) {
 	assert.Empty(t, r.Pattern+r.PathValue("id"), "Route records nothing")
 }
 
+func TestPathValuesOfAnOuterServeMuxAreKept(t *testing.T) {
+	behindOuterMux := func() *http.Request {
+		r, outer := httptest.NewRequest("GET", "/acme/users/7", nil), http.NewServeMux()
+		outer.Handle("/{tenant}/{id}/", http.NotFoundHandler())
+		outer.ServeHTTP(httptest.NewRecorder(), r)
+		return r
+	}
+	values := func(r *http.Request) []string { return []string{r.PathValue("tenant"), r.PathValue("id")} }
+	inner := route.Pattern{Path: "/acme/users/{id}", Type: route.Template}
+
+	_, r, err := routehttp.RouteWithPattern(patternTable(t, inner), nil, itself, nil, behindOuterMux())
+	require.NoError(t, err)
+	assert.Equal(t, []string{"acme", "7"}, values(r))
+
+	r, nested := behindOuterMux(), http.NewServeMux()
+	nested.Handle(inner.Path, http.NotFoundHandler())
+	nested.ServeHTTP(httptest.NewRecorder(), r)
+	assert.Equal(t, []string{"", "7"}, values(r))
+}
+
 func TestAllocsOfPatterns(t *testing.T) {
 	table := patternTable(t, route.Pattern{Path: "/api"}, route.Pattern{Path: "/users/{id}", Type: route.Template}, route.Pattern{Host: "a.example"})
 	for target, want := range map[string]float64{"/api/a": 1, "http://a.example/": 2, "/users/7": 3} {

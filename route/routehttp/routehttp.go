@@ -51,6 +51,9 @@ func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite
 // OpenTelemetry's reads the pattern from the request that it has passed on. It does so as soon as
 // it has found the route, even if the route's rules then refuse the URL.
 //
+// Unlike a nested ServeMux, it keeps the path values that an outer ServeMux has set, and replaces
+// only those with the same name. PathValue can therefore return a value that the route lacks.
+//
 // A pattern with a host costs one more allocation. The parameters cost two for their map, and one
 // for each value with an escape.
 func RouteWithPattern[T any](
