@@ -97,7 +97,7 @@ func (v *Coverage) Count(r *Request) {
 		return
 	}
 	for _, hook := range rewrite.Hooks() {
-		steps := matched(v.c.Rules.Program, hook, u)
+		steps := inrewrite.Matched(v.c.Rules.Program, hook, u)
 		v.meet(v.c.Sites[0], partRules, steps)
 		for _, step := range steps {
 			if step.Err != nil {
@@ -111,10 +111,6 @@ func (v *Coverage) Count(r *Request) {
 // HasMet reports whether a request has matched a rule of a rule file.
 func (v *Coverage) HasMet(rule int) bool {
 	return v.units[v.index[unitKey{v.c.Sites[0], partRules, rule}]].Hit
-}
-
-func matched(p *rewrite.Program, hook rewrite.Hook, u rewrite.URL) []rewrite.Step {
-	return inrewrite.Matched(p, hook, u)
 }
 
 // meet counts a route, and the steps that have matched in one part of its entry.

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -235,7 +236,7 @@ func (c *Config) explainRedirect(x *Explanation, a Answer, client rewrite.URL) {
 		}
 		var steps []rewrite.Step
 		if x.coverage != nil {
-			steps = matched(x.coverage.redirectProgram(r), rewrite.AfterLocation, client)
+			steps = inrewrite.Matched(x.coverage.redirectProgram(r), rewrite.AfterLocation, client)
 		} else {
 			steps, _, _ = c.redirectProgram(r).Explain(rewrite.AfterLocation, client)
 		}
