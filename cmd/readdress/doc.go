@@ -145,6 +145,11 @@
 //   - The labels of a route or of a workload's pods count if the selector of a policy or a
 //     controller's flag may ask for them, also where a kustomization sets them.
 //
+// A kustomization counts if the sides differ in a field whose effect is unknown, in namespace,
+// namePrefix, nameSuffix, generatorOptions or a generator's options, or in what resources leaves out
+// or takes from elsewhere. The labels and annotations that it adds count as they do on an object.
+// Labels that it adds to the selector of a Service count if that Service's pods are not in the files.
+//
 // A controller's installation is recognised by its names, namespace, labels, chart, image and
 // flags, and includes what selects, scales, limits or authorizes its pods. All of it counts, even a
 // nodePort, apart from a number of pods other than 0. That holds for the controllers that have a
@@ -159,15 +164,15 @@
 //
 //   - a controller's installation, such as its own HelmRelease, and what its flags name;
 //   - an object that writes the Secret of a guard, and a policy that lint reports as a guard;
-//   - a controller's annotations, source ranges, and whole routes and Middlewares inside an
-//     object, and what they name;
+//   - a controller's annotations, source ranges, and whole manifests of routes or Middlewares that
+//     are embedded in the object, as well as the objects that they name;
 //   - the object's values below a key that has ingress, route or gateway in its name, unless they
 //     are below image or in a NetworkPolicy;
 //   - the postBuild of a Flux Kustomization, if a route has a variable.
 //
 // Some annotations need no flag: readdress/ignore, those without a prefix, and those of kubectl,
-// Helm, Argo, Flux, Rancher and Prometheus, with their subdomains. The exceptions decide whether
-// an object is deployed, as helm.sh/hook does.
+// Helm, Argo, Flux, Rancher and Prometheus, with their subdomains. Among those, the ones that
+// decide whether an object is deployed still count, such as helm.sh/hook.
 //
 // # Convert
 //

@@ -43,7 +43,8 @@
 // The guards of a root also cover the Ingress paths of its host. If there are both kinds of
 // objects, use package dialects, which calls [Options.TranslateWith] and [Options.Merge].
 // An address list of the virtual host thus applies to the Ingress of a cert-manager HTTP-01
-// challenge, so put it on each route instead. authorization and clientValidation cover only https.
+// challenge, so put it on every route instead, including those of included HTTPProxies.
+// authorization and clientValidation cover only https.
 //
 // # Hosts below a guarded wildcard
 //

@@ -35,6 +35,9 @@
 // line is searched for anywhere in the path, and its replacement, with \0 to \9,
 // becomes the whole path. A default backend is not rewritten or redirected.
 //
+// An Ingress's allow-list adds to that of the ConfigMap instead of replacing it, so a client has
+// to pass both.
+//
 // [Strict] differs from the controller as [CodeScope], [CodeSlash], [CodeStatus] and [CodePort]
 // describe, and an invalid ssl-redirect does not turn the redirect off. Compat adds:
 //

@@ -22,7 +22,8 @@
 // headers, and buffering for requests. A stripped prefix is sent as
 // X-Forwarded-Prefix, though one that varies among the requests of a path can be lost if
 // another rewrite follows. X-Replaced-Path is not set. An Ingress can have one
-// redirectScheme, followed by one redirectRegex that no rewrite precedes.
+// redirectScheme, followed by one redirectRegex that no rewrite precedes. If two
+// middlewares set the same response header, the client gets the value of the first.
 //
 // A middleware that is missing, is invalid or may restrict access makes the paths
 // answer 500, so that no broader route serves them. Other unsupported kinds are
