@@ -426,3 +426,19 @@ func TestEveryFieldIsCompared(t *testing.T) {
 	}
 	check("", reflect.ValueOf(&e).Elem())
 }
+
+func TestCompareFollowsARequestToTheNextHost(t *testing.T) {
+	// The host h reaches the route /b of all hosts only in the table that tries the next host.
+	backends := []ingress.Backend{backend("s", 1)}
+	entries := []entry{
+		{Pattern: route.Pattern{Host: "h", Path: "/a"}, Backends: backends},
+		{Pattern: route.Pattern{Path: "/b"}, Backends: backends},
+	}
+	fallsBack, problems := site.New(entries, &site.Options{Cluster: &ingress.Cluster{Table: &route.Options{TryNextHost: true}}})
+	require.Empty(t, problems)
+
+	report := analysis.Compare(siteOf(t, entries...), fallsBack, nil)
+	require.Len(t, report.Found, 1)
+	u := report.Found[0].Request.URL
+	assert.Equal(t, "h/b", u.Host+u.Path)
+}
