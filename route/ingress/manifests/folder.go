@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -246,7 +245,7 @@ func (f *folder) addNewNames(k *kustomization, kind, name string, seen map[renam
 	}
 	seen[renaming{k, name}] = true
 	if renamed := k.prefix + cmp.Or(k.newNames[[2]string{kind, name}], name) + k.suffix; renamed != name {
-		put(&survey.Of(f.set).Renamed, cause.Ref{Kind: kind, Name: name}, true)
+		put(&f.set.forTool().Renamed, cause.Ref{Kind: kind, Name: name}, true)
 		name = renamed
 		f.set.addName(kind, name, &k.gap)
 	}

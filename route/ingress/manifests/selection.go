@@ -75,6 +75,6 @@ func (f *folder) addDeparture(k *kustomization, field, value string) {
 }
 
 func (s *Set) recordDeparture(at Position, part *cause.Unknown) {
-	record := survey.Of(s)
+	record := s.forTool()
 	record.Departures = append(record.Departures, survey.Departure{Unknown: part, Position: document.Position(at)})
 }

@@ -35,6 +35,8 @@ type surveyState struct {
 // keeper has this name so that embedding it exports no field.
 type keeper = survey.Keeper[Object]
 
+func (s *surveyState) forTool() *survey.Record[Object] { return survey.Of(&s.keeper) }
+
 // A gap is a chart, a kustomization or a file that the Set does not have in its final form.
 type gap struct {
 	Problem
@@ -105,7 +107,7 @@ func (s *Set) examine(object *Object) bool {
 	root := object.root()
 	o := &surveyed{Object: object, start: object.Position(), hasNamespace: root.Get("metadata", "namespace") != nil}
 	o.document = survey.Document[Object]{Object: object, Moved: !o.hasNamespace}
-	survey.Of(s).Add(&o.document, o.file, document.Position(o.start))
+	s.forTool().Add(&o.document, o.file, document.Position(o.start))
 	if k, encrypted := o.sketchEncrypted(); encrypted {
 		g := newGap(o.start, "the object is encrypted and is not read: check the output of sops --decrypt "+shellWord(o.start.File))
 		k.findings = findings{} // any host may be behind the ciphertext

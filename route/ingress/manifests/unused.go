@@ -4,13 +4,11 @@ package manifests
 
 import (
 	"fmt"
-
-	"github.com/readdress/readdress/internal/survey"
 )
 
 // recordUse notes o if it is not for a cluster, or if the Set does not use it.
 func (s *Set) recordUse(o *Object, used bool) {
-	record := survey.Of(s)
+	record := s.forTool()
 	switch {
 	case o.configuresKustomize():
 		put(&record.ForKustomize, o, true)
