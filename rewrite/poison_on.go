@@ -8,9 +8,10 @@ package rewrite
 const poisons = true
 
 // poison overwrites memory that may still be visible through a string that
-// outlived a call of Reuse.
+// outlived a call of Reuse. It copies, because the detector checks a range much
+// faster than each of its bytes.
 func poison(b []byte) {
-	for i := range b {
-		b[i] = '!'
+	for done := copy(b, "!"); done < len(b); done *= 2 {
+		copy(b[done:], b[:done])
 	}
 }
