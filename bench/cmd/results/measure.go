@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 )
@@ -31,11 +32,13 @@ var packages = []string{
 	"proxying", "proxying/caddy",
 }
 
-// peers are the modules whose versions are reported.
-var peers = []string{
-	"github.com/caddyserver/caddy/v2", "github.com/cilium/cilium", "github.com/dgryski/go-rendezvous",
-	"github.com/go-chi/chi/v5", "github.com/go-kratos/kratos/v2",
-	"github.com/gorilla/mux", "github.com/julienschmidt/httprouter", "google.golang.org/grpc", "k8s.io/apimachinery",
+// peers are the modules whose versions are reported, by the folder of the module that requires them.
+var peers = map[string][]string{
+	".": {
+		"github.com/caddyserver/caddy/v2", "github.com/go-chi/chi/v5", "github.com/go-kratos/kratos/v2",
+		"github.com/gorilla/mux", "github.com/julienschmidt/httprouter", "google.golang.org/grpc", "k8s.io/apimachinery",
+	},
+	"picking/sticky": {"github.com/cilium/cilium", "github.com/dgryski/go-rendezvous"},
 }
 
 // measure runs all packages in turn, round by round, so that noise falls on all
@@ -55,7 +58,7 @@ func measure(ctx context.Context, set settings) ([]byte, error) {
 	binary := func(pkg string) string { return filepath.Join(dir, strings.ReplaceAll(pkg, "/", "-")+".test") }
 	for _, pkg := range packages {
 		log.Printf("building %s", pkg)
-		if _, err := output(ctx, "go", "test", "-c", "-o", binary(pkg), "./"+pkg); err != nil {
+		if _, err := output(ctx, "go", "-C", pkg, "test", "-c", "-o", binary(pkg)); err != nil {
 			return nil, err
 		}
 	}
@@ -75,11 +78,16 @@ func measure(ctx context.Context, set settings) ([]byte, error) {
 
 // about writes what was measured, and how.
 func about(ctx context.Context, raw *bytes.Buffer, set settings) error {
-	modules, err := output(ctx, "go", append([]string{"list", "-m", "-f", "{{.Path}} {{.Version}}"}, peers...)...)
-	if err != nil {
-		return err
+	var versions []string
+	for folder, modules := range peers {
+		lines, err := output(ctx, "go", append([]string{"-C", folder, "list", "-m", "-f", "{{.Path}} {{.Version}}"}, modules...)...)
+		if err != nil {
+			return err
+		}
+		versions = append(versions, strings.Split(strings.TrimSpace(string(lines)), "\n")...)
 	}
-	list := strings.ReplaceAll(strings.TrimSpace(string(modules)), "\n", ", ")
+	slices.Sort(versions)
+	list := strings.Join(versions, ", ")
 	fmt.Fprintf(raw, "go: %s\ncores: %d\nrounds: %d\nbenchtime: %s\nmeasured: %s\npeers: %s\n",
 		runtime.Version(), runtime.GOMAXPROCS(0), set.rounds, set.benchtime, time.Now().UTC().Format(time.DateOnly), list)
 	return nil
