@@ -42,7 +42,7 @@ func units(path string) (list []string) {
 func normalForm(path string) string {
 	out := ""
 	for i := 0; i < len(path); i++ {
-		if u := units(path[i:])[0]; path[i] == '%' && len(u) == 1 && u != "%" {
+		if u := units(path[i:min(i+3, len(path))])[0]; path[i] == '%' && len(u) == 1 && u != "%" {
 			out += u
 			i += 2
 		} else {
@@ -113,10 +113,12 @@ func refPathMatches(p route.Pattern, path string) bool {
 		(len(have) == len(want) || have[len(want)] == "/")
 }
 
+var refEscape = regexp.MustCompile("%[0-9A-Fa-f]{2}")
+
 // refExpression is a regular expression without classes, in which the case of
 // the digits of an escape does not matter.
 func refExpression(expr string) string {
-	return regexp.MustCompile("%[0-9A-Fa-f]{2}").ReplaceAllStringFunc(expr, func(s string) string { return "(?i:" + s + ")" })
+	return refEscape.ReplaceAllStringFunc(expr, func(s string) string { return "(?i:" + s + ")" })
 }
 
 // refHost is a host in lower case, without port and one final dot, and an IPv6

@@ -94,7 +94,7 @@ func TestWrittenRoutesAgree(t *testing.T) {
 
 func agree(t *testing.T, entries []ingress.Entry, routes []*gateway.HTTPRoute) {
 	t.Helper()
-	ours := services(t, entries, nil)
+	ours, written := services(t, entries, nil), jsonOf(t, routes)
 	for _, scheme := range []string{"http", "https"} {
 		theirs := listener(t, routes, bothListeners.Sections[scheme])
 		for _, host := range []string{"h.x", "y.x", "z"} {
@@ -104,7 +104,7 @@ func agree(t *testing.T, entries []ingress.Entry, routes []*gateway.HTTPRoute) {
 						u := rewrite.URL{Scheme: scheme, Host: host, Path: path, RawQuery: query}
 						a, _ := ours.Match(&u, q)
 						b, _ := theirs.Match(&u, q)
-						require.Equal(t, a, b, "%v %v of %+v, written as %s", q, u, entries, jsonOf(t, routes))
+						require.Equal(t, a, b, "%v %v of %+v, written as %s", q, u, entries, written)
 					}
 				}
 			}
