@@ -101,7 +101,7 @@ func TestFaultLimit(t *testing.T) {
 }
 
 // Whatever fills 256 KiB is read or refused in 100 statements a byte and 4 MiB.
-func TestBombs(t *testing.T) {
+func TestWorkOfBombs(t *testing.T) {
 	c := cost.NewCounter(t)
 	quarter := valueLimit - 256 // so that four, with their keys, are within the total
 	pairs := func(format string) string {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -59,7 +60,8 @@ func compileOne(t *testing.T, a rewrite.Action) (*rewrite.Program, error) {
 var parameterUnits = []string{"a", "/a", ".", "%41", "(", "a?", "é", "$1", "$$", "a&", "\x00", "\xff"}
 
 // Of 1 MiB no parameter compiles. Of the 64 KiB that are looked at some do.
-func TestLongParameters(t *testing.T) {
+func TestHeavyLongParameters(t *testing.T) {
+	optin.Heavy.Require(t)
 	testsize.SkipRace(t)
 	for _, unit := range parameterUnits {
 		for _, n := range []int{64<<10 - len("/?"), mebibyte} {
@@ -289,7 +291,8 @@ func TestAsterisk(t *testing.T) {
 }
 
 // Long paths and queries, up to the limit and one byte above it.
-func TestLongURLs(t *testing.T) {
+func TestHeavyLongURLs(t *testing.T) {
+	optin.Heavy.Require(t)
 	const most = 2 * mebibyte
 	programs := everyProgram()
 	for _, tt := range []struct {
@@ -332,7 +335,8 @@ func TestLongURLs(t *testing.T) {
 }
 
 // Apply judges the length of what it changed, and of that alone.
-func TestApplyAtMaxLength(t *testing.T) {
+func TestHeavyApplyAtMaxLength(t *testing.T) {
+	optin.Heavy.Require(t)
 	testsize.SkipRace(t)
 	const most = 2 * mebibyte
 	text := func(n int) string { return strings.Repeat("a", n) }

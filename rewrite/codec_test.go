@@ -17,6 +17,7 @@ import (
 	"github.com/leanovate/gopter/prop"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest/rewritegen"
 )
@@ -101,6 +102,7 @@ func readBack(a rewrite.Action) error {
 
 // Whatever the parameters are, reading undoes writing.
 func TestFormsOfAnyAction(t *testing.T) {
+	testsize.SkipRace(t)
 	parameters := gopter.DefaultTestParametersWithSeed(1)
 	parameters.MinSuccessfulTests = 2000
 	properties := gopter.NewProperties(parameters)
@@ -366,6 +368,7 @@ func TestFaultsOfActionText(t *testing.T) {
 
 // Nesting takes neither stack nor time, and is no form of anything.
 func TestDeeplyNestedJSON(t *testing.T) {
+	testsize.SkipRace(t)
 	const depth = 1 << 20
 	for _, open := range []string{"[", `{"action":`, `{"setPath":`} {
 		var r rewrite.Rule

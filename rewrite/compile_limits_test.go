@@ -188,7 +188,7 @@ func TestStackOfManyRules(t *testing.T) {
 
 // What prefixes put before the result of a regular expression is bounded before
 // it is made.
-func TestBoundBehindARegexp(t *testing.T) {
+func TestWorkIsBoundedBehindARegexp(t *testing.T) {
 	list := actions(rewrite.RewritePath("x(.)", "/$1"))
 	for range 12_000 {
 		list = append(list, rewrite.AddPathPrefix("/"+strings.Repeat("a", 1000)))

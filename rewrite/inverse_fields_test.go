@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -89,7 +90,7 @@ func checkText(t *testing.T, text string) (changes int) {
 	return changes
 }
 
-func TestInverseKeepsFields(t *testing.T) {
+func TestHeavyInverseKeepsFields(t *testing.T) {
 	var texts []string
 	for c := range 256 {
 		b := string([]byte{byte(c)})
@@ -97,7 +98,7 @@ func TestInverseKeepsFields(t *testing.T) {
 	}
 	r := rand.New(rand.NewPCG(14, 5))
 	words := []string{"a", "/", ",", ";", " ", "'", `"`, "<", ">", "=", "url", "URL=", "%2C", "%3B", "$1", `\`}
-	for range 1_000 {
+	for range optin.Sample(t, 1_000) {
 		text := ""
 		for range 1 + r.IntN(4) {
 			text += words[r.IntN(len(words))]

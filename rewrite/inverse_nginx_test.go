@@ -21,9 +21,9 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// TestMappingsAgainstNginx holds the claims of the cases about nginx to nginx: what
+// TestLiveNginxAgreesWithMappings holds the claims of the cases about nginx to nginx: what
 // it makes of a header is what we make of it, or what the case says.
-func TestMappingsAgainstNginx(t *testing.T) {
+func TestLiveNginxAgreesWithMappings(t *testing.T) {
 	nginx := live.Find(t, "nginx", "nginx-light")
 	var cases []wayBack
 	var locations strings.Builder

@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 )
@@ -40,10 +41,10 @@ func randomPath(r *rand.Rand, clean bool) string {
 	return path
 }
 
-func TestListsOfExpressionsAgainstRegexp(t *testing.T) {
+func TestHeavyListsOfExpressionsAgainstRegexp(t *testing.T) {
 	r, matched, missed := rand.New(rand.NewPCG(67, 1)), 0, 0
 	normal := func(path string) string { return string(escape.AppendNormal(nil, path, false)) }
-	for run := range 300 {
+	for run := range optin.Sample(t, 300) {
 		clean := run%2 == 0
 		var list []rewrite.Action
 		var loop []*regexp.Regexp
@@ -74,17 +75,17 @@ func TestListsOfExpressionsAgainstRegexp(t *testing.T) {
 			}
 		}
 	}
-	if matched < 10_000 || missed < 10_000 {
+	if min(matched, missed) < optin.Sample(t, 10_000) {
 		t.Errorf("%d paths matched, and %d did not", matched, missed)
 	}
 }
 
 // A list that has only expressions takes a shortcut. It must give what the rules give one by one.
-func TestShortcutOfAList(t *testing.T) {
+func TestHeavyShortcutOfAList(t *testing.T) {
 	r := rand.New(rand.NewPCG(67, 2))
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	breaker := rewrite.Last(rewrite.ReplaceHostSuffix("no.such", "x"))
-	for range 300 {
+	for range optin.Sample(t, 300) {
 		var list, unlisted []rewrite.Action
 		for range 8 {
 			expr := pick("^/", "(?i)^/", "/") + pick("a", "b", "a/", "k") + pick(`/(.+)$`, `([a-z.]+)`, `(/?)\b`, `(.)`)
@@ -117,6 +118,7 @@ func formatted(expr, template string) func(i string) rewrite.Action {
 }
 
 func TestWhichExpressionsCount(t *testing.T) {
+	testsize.SkipRace(t)
 	item, anywhere, vague := formatted(`^/item-N/(\d+)$`, "/$1"), formatted(`/N\.php$`, "/x"), formatted(`^/item-1/(\d+)-N$`, "/$1")
 	fixed := []func(string) rewrite.Action{
 		formatted(`^/page-N$`, "/x"), formatted(`^/page-N/?$`, "/x"), formatted(`(?i)^/page-N/?$`, "/x"),
@@ -185,6 +187,7 @@ func TestLazyExpressionsThatAreTooComplexAsPrefixes(t *testing.T) {
 }
 
 func TestTooManyExpressionsAreRefusedEarly(t *testing.T) {
+	testsize.SkipRace(t)
 	opts := &rewrite.Options{Regexp: rewrite.RegexpLimits{Instructions: 100_000}}
 	large := formatted(`^/N/`+strings.Repeat(`\d{1000}`, 50), "/")
 	list := append(lastList(200, large), rewrite.Last(rewrite.RewritePath("(", "/")))
@@ -238,7 +241,7 @@ func TestBudgetOfCertainMiss(t *testing.T) {
 	}
 }
 
-func TestFixedAddressesDoNotReadALongPath(t *testing.T) {
+func TestWorkOfFixedAddressesOnALongPath(t *testing.T) {
 	in := withPath("/" + strings.Repeat("%61", 30_000))
 	cost.NewCounter(t).Growth("fixed addresses", 10, 100, 2, func(n int) func() {
 		return applying(in, slices.Concat(actions(rewrite.AddPathPrefix("/a")), numbered(n, formatted(`(?i)^/page-N/?$`, "/x")), actions(rewrite.LowerPath()))...)

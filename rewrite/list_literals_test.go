@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -33,9 +34,9 @@ func shortPath(r *rand.Rand) string {
 
 // An alternative that matches no path keeps an expression from being taken apart, and so leaves
 // it to the automaton.
-func TestLiteralsAgainstTheAutomaton(t *testing.T) {
+func TestHeavyLiteralsAgainstTheAutomaton(t *testing.T) {
 	r, listed, matched := rand.New(rand.NewPCG(52, 1)), 0, 0
-	for range 1500 {
+	for range optin.Sample(t, 1500) {
 		expr := fewPaths(r)
 		target := "/new"
 		for group := range regexp.MustCompile(expr).NumSubexp() {
@@ -65,7 +66,7 @@ func TestLiteralsAgainstTheAutomaton(t *testing.T) {
 			}
 		}
 	}
-	if listed < 400 || matched < 3000 {
+	if listed < optin.Sample(t, 400) || matched < optin.Sample(t, 3000) {
 		t.Errorf("only %d expressions were indexed, and %d paths matched", listed, matched)
 	}
 }
@@ -97,10 +98,10 @@ func TestReplacePathRegexKeepsItsMeaningInAList(t *testing.T) {
 }
 
 // judge compares the index with Explain, which runs the rules one by one.
-func TestTemplatesThatBeginWithAParameter(t *testing.T) {
+func TestHeavyTemplatesThatBeginWithAParameter(t *testing.T) {
 	r, matched := rand.New(rand.NewPCG(52, 2)), 0
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
-	for range 150 {
+	for range optin.Sample(t, 150) {
 		var list []rewrite.Action
 		for i := range 20 + r.IntN(44) {
 			start := pick("", "", "", "h.example") + pick("/{lang}", "/{lang}", "/{lang}", "/a/{lang}")
@@ -124,7 +125,7 @@ func TestTemplatesThatBeginWithAParameter(t *testing.T) {
 			}
 		}
 	}
-	if matched < 1000 {
+	if matched < optin.Sample(t, 1000) {
 		t.Errorf("only %d requests matched", matched)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -51,10 +52,11 @@ func lastList(n int, action func(i string) rewrite.Action) []rewrite.Action {
 
 // Explain runs the rules one by one, so judge compares the index with that. The same rules
 // without the index must also report the same splice, and map responses in the same way.
-func TestListsOfRandomRules(t *testing.T) {
+func TestHeavyListsOfRandomRules(t *testing.T) {
 	r, listed := rand.New(rand.NewPCG(11, 11)), 0
 	breaker := rewrite.Last(rewrite.ReplaceHostSuffix("no.such", "x"))
-	for range randomRuns() / 4 {
+	lists := optin.Sample(t, randomRuns()/4)
+	for range lists {
 		var rules, plain []rewrite.Rule
 		for range r.IntN(3) {
 			rules = append(rules, rewrite.Rule{Hook: rewrite.Hook(-r.IntN(2)), Action: rewritetest.Action(r)})
@@ -88,7 +90,7 @@ func TestListsOfRandomRules(t *testing.T) {
 			}
 		}
 	}
-	if listed < randomRuns()/8 {
+	if listed < lists/2 {
 		t.Errorf("only %d programs had a list", listed)
 	}
 }
@@ -193,7 +195,8 @@ func TestMemoryOfLists(t *testing.T) {
 	}
 }
 
-func TestLimitsOfLists(t *testing.T) {
+func TestHeavyLimitsOfLists(t *testing.T) {
+	optin.Heavy.Require(t)
 	prefixes := func(n int) []rewrite.Action {
 		return actions(rewrite.Last(rewrite.TrimPathText(slices.Repeat([]string{"/a"}, n)...)))
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -117,7 +118,8 @@ func collidingNames(n int) (collide, others []string) {
 	return collide, others
 }
 
-func TestNamesThatCollide(t *testing.T) {
+func TestHeavyNamesThatCollide(t *testing.T) {
+	optin.Heavy.Require(t)
 	const n = 2_000
 	collide, others := collidingNames(n)
 	p := program(rewrite.DeleteQuery(collide[:n-1]...))

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -46,7 +47,7 @@ func TestTemplatesOfPackageRegexp(t *testing.T) {
 	}
 }
 
-func TestReplacePathRegexAgainstReplaceAllString(t *testing.T) {
+func TestHeavyReplacePathRegexAgainstReplaceAllString(t *testing.T) {
 	r, changed := rand.New(rand.NewPCG(68, 1)), 0
 	join := func(most int, pieces ...string) (text string) {
 		for range r.IntN(most + 1) {
@@ -54,7 +55,7 @@ func TestReplacePathRegexAgainstReplaceAllString(t *testing.T) {
 		}
 		return text
 	}
-	for range 1500 {
+	for range optin.Sample(t, 1500) {
 		expr := join(1, "^", "^/", "(?i)") + join(2, "a", "/", "b*", "[ab]") + "(?P<id>" + join(2, "a", "b+", ".", "a|/", ".*") + ")" +
 			join(2, "(b)?", "/", "(.*)") + join(1, "$", "|b$")
 		re := regexp.MustCompile(expr)
@@ -83,7 +84,7 @@ func TestReplacePathRegexAgainstReplaceAllString(t *testing.T) {
 			}
 		}
 	}
-	if changed < 5000 {
+	if changed < optin.Sample(t, 5000) {
 		t.Errorf("only %d paths changed", changed)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -106,7 +107,7 @@ func TestResultZero(t *testing.T) {
 }
 
 // Then says of two runs what Splice says of one, whatever the programs.
-func TestResultThen(t *testing.T) {
+func TestHeavyResultThen(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 5))
 	compile := func() *rewrite.Program {
 		rules := rewritetest.Rules(r, 1+r.IntN(3))
@@ -116,7 +117,7 @@ func TestResultThen(t *testing.T) {
 		return rewrite.MustCompile(rules, anyHost)
 	}
 	spliced := 0
-	for range 20_000 {
+	for range optin.Sample(t, 20_000) {
 		var results [3]rewrite.Result
 		before := rewritetest.CleanURL(r)
 		after, refused := before, false
@@ -152,7 +153,7 @@ func TestResultThen(t *testing.T) {
 			}
 		}
 	}
-	if spliced < 2000 {
+	if spliced < optin.Sample(t, 2000) {
 		t.Errorf("only %d paths were spliced", spliced)
 	}
 }

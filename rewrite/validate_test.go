@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -22,6 +23,7 @@ func ExampleValidateMappings() {
 }
 
 func TestValidateAgreesWithCompile(t *testing.T) {
+	testsize.SkipRace(t)
 	agree := func(rules []rewrite.Rule) error {
 		_, want := rewrite.Compile(rules, nil)
 		if got := rewrite.Validate(rules, nil); fmt.Sprint(got) != fmt.Sprint(want) {

@@ -8,13 +8,15 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
 
 // Many routes share a few paths, and most have Equals conditions on a few names.
-func TestIndexedConditionsAgainstReference(t *testing.T) {
+func TestHeavyIndexedConditionsAgainstReference(t *testing.T) {
+	testsize.SkipRace(t)
 	r := rand.New(rand.NewPCG(3, 8))
 	equals := func(names ...string) (list []route.Condition) {
 		if r.IntN(2) == 0 {
@@ -26,7 +28,7 @@ func TestIndexedConditionsAgainstReference(t *testing.T) {
 		{Path: "/"}, {Path: "/a"}, {Path: "/", Type: route.TextPrefix}, {Path: "/{x}/", Type: route.Template},
 		{Path: "/.*", Type: route.Regex}, {Path: "/[ab]", Type: route.RegexFirst}, {Path: "/a", Type: route.Exact},
 	}
-	for range 150 {
+	for range optin.Sample(t, 150) {
 		routes, priorities := make([]route.Route[int], 8+r.IntN(120)), pick(r, []int{1, 3, 1000})
 		r.Shuffle(len(patterns), func(i, j int) { patterns[i], patterns[j] = patterns[j], patterns[i] })
 		used := patterns[:1+r.IntN(3)]

@@ -154,6 +154,7 @@ func heap() uint64 {
 
 // What a table holds beside its text and its values, in bytes a route.
 func TestMemoryPerRoute(t *testing.T) {
+	testsize.SkipRace(t)
 	const n, most = 100_000, 64
 	shapes := append(slices.Clone(shapes), shape{"a host for each", hostEach})
 	for _, s := range shapes {

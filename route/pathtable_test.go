@@ -55,6 +55,7 @@ func TestNested(t *testing.T) {
 // Of nested prefixes each is tried, from the longest on: the conditions say in
 // which order they were asked.
 func TestNestedOrder(t *testing.T) {
+	testsize.SkipRace(t)
 	const n = 1000
 	for _, segment := range []string{"/a", "/%61", "/%2F"} {
 		var routes []route.Route[int]

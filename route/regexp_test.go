@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/internal/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -191,6 +192,7 @@ func TestEveryPath(t *testing.T) {
 // What is found without a budget, package regexp finds: every expression of a
 // few symbols.
 func TestEveryPathIsRegexp(t *testing.T) {
+	testsize.SkipRace(t)
 	every, others := 0, 0
 	for _, expr := range texts.UpTo("", []string{"/", "a", ".", "*", "?", "+", "(", ")", "|", "$", `\b`, "^", "{0}", "{2}"}, 4) {
 		expr = "/" + expr

@@ -102,7 +102,7 @@ func TestShadowedConditions(t *testing.T) {
 	}
 }
 
-func TestCostOfShadowsAndPriorities(t *testing.T) {
+func TestWorkOfShadowsAndPriorities(t *testing.T) {
 	c := cost.NewCounter(t)
 	c.Linear("Shadows", 100, func(n int) func() {
 		var routes []route.Route[int]

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -64,6 +65,7 @@ func register(mux *http.ServeMux, pattern string, h http.HandlerFunc) (ok bool) 
 }
 
 func TestTemplatesAgainstServeMux(t *testing.T) {
+	testsize.SkipRace(t)
 	literals, hits := []string{"a", "b", "ab", "a-rather-long-literal-segment", "a-rather-l%6Fng-literal-segment", "%61", "a%2Fb", "a%2fb", "%C3%A9"}, 0
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 3))

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -91,7 +92,8 @@ var fleetUpdates = map[string]func(f *fleet, rng *rand.Rand, k int){
 }
 
 // However long the list is, and wherever in a plan the updates fall, errors do not add up.
-func TestWithDoesNotDrift(t *testing.T) {
+func TestHeavyWithDoesNotDrift(t *testing.T) {
+	optin.Heavy.Require(t)
 	t.Parallel()
 	type scenario struct {
 		n                int

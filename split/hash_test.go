@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -58,7 +59,8 @@ func hashes(n int) []uint64 {
 	return list
 }
 
-func TestPickHashShares(t *testing.T) {
+func TestHeavyPickHashShares(t *testing.T) {
+	optin.Heavy.Require(t)
 	testsize.SkipRace(t)
 	t.Parallel()
 	const keys = 1_000_000

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -166,7 +167,8 @@ func TestWithLeaversExhaustive(t *testing.T) {
 // Against one who sees all lags and chooses who leaves, (n-1)/2 is the best
 // that any rule can do, and With does it. Waiting until a cycle has begun makes
 // a little more.
-func TestWithLeaversWorst(t *testing.T) {
+func TestHeavyWithLeaversWorst(t *testing.T) {
+	optin.Heavy.Require(t)
 	testsize.SkipRace(t)
 	t.Parallel()
 	const updates = 800

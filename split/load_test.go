@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
 
@@ -113,6 +114,7 @@ func TestSimulationWithASlowBackend(t *testing.T) {
 }
 
 func TestSimulationWithAHotKey(t *testing.T) {
+	testsize.SkipRace(t)
 	picker := pickerOf(t, slices.Repeat([]uint32{1}, 20)...)
 	run := func(name string, pick func(p *pool, turn int, h uint64) int) (p99, atHome float64) {
 		r := rand.New(rand.NewPCG(3, 4))

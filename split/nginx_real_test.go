@@ -148,7 +148,7 @@ func (b nginxBinary) serve(t *testing.T, splits []rows) func(key string) []strin
 }
 
 // 2,000 keys in ten splits, each row as nginx has it.
-func TestNginxBuckets(t *testing.T) {
+func TestLiveNginxBuckets(t *testing.T) {
 	nginx := findNginx(t)
 	v := readVectors(t)
 	var all []*split.Buckets
@@ -180,7 +180,7 @@ func TestNginxBuckets(t *testing.T) {
 }
 
 // nginx refuses what NewBuckets refuses.
-func TestNginxRejects(t *testing.T) {
+func TestLiveNginxRejects(t *testing.T) {
 	nginx := findNginx(t)
 	for _, r := range readVectors(t).Rejected {
 		config := "    split_clients $arg_k $v {\n"
@@ -194,7 +194,7 @@ func TestNginxRejects(t *testing.T) {
 }
 
 // nginx accepts 200 configurations with blocks for random weights and names.
-func TestNginxAccepts(t *testing.T) {
+func TestLiveNginxAccepts(t *testing.T) {
 	nginx := findNginx(t)
 	rng := rand.New(rand.NewPCG(13, 14))
 	names := []string{"a", "my.route", "9c", "A-b", "long-name-of-a-route-as-some-tools-generate-it.v1", "x_y"}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
 
@@ -146,6 +147,7 @@ func TestAppendNginxErrors(t *testing.T) {
 // Injective names are variables to nginx, and no two rules share one, even if
 // case is ignored.
 func TestInjectiveNames(t *testing.T) {
+	testsize.SkipRace(t)
 	rng := rand.New(rand.NewPCG(7, 8))
 	legal := regexp.MustCompile(`^\$[a-z][a-z0-9_]*$`)
 	parts := []string{"a", "b", "A", "-", "_", ".", "__", "_route_", "_rule_", "2d", "2e", "é", "0", "\x00", "r"}

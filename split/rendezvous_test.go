@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/internal/golden"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
 
@@ -57,6 +58,7 @@ func TestKeysStayOnTheirBackends(t *testing.T) {
 }
 
 func TestRendezvousAgainstReference(t *testing.T) {
+	testsize.SkipRace(t)
 	r := rand.New(rand.NewPCG(52, 3))
 	for _, w := range weighings {
 		for _, n := range []int{2, 3, 16, 256, 2000} {

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -80,11 +81,10 @@ func TestTreeDeviation(t *testing.T) {
 }
 
 // The longest cycle of sixteen backends is exact.
-func TestTreeLongest(t *testing.T) {
+func TestHeavyTreeLongest(t *testing.T) {
+	optin.Heavy.Require(t)
+	testsize.SkipRace(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes a second")
-	}
 	weights := huge()
 	p := newPicker(t, nil, weights...)
 	total, _ := sum(weights)
@@ -95,6 +95,7 @@ func TestTreeLongest(t *testing.T) {
 
 // More backends than a table has slots.
 func TestManyBackends(t *testing.T) {
+	testsize.SkipRace(t)
 	for name, weight := range map[string]func(i int) uint32{
 		"equal": func(int) uint32 { return 5 },
 		"tree":  func(i int) uint32 { return uint32(i%3 + 1) },

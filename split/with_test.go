@@ -6,18 +6,19 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
 
 // Whatever the updates among the same names, none of weight 0, the joined run
 // stays within 2 of the shares for n ≤ 8.
-func TestWithDeviation(t *testing.T) {
+func TestHeavyWithDeviation(t *testing.T) {
 	t.Parallel()
 	bounds := map[int]float64{2: 2, 3: 2, 4: 2, 5: 2, 6: 2, 8: 2, 16: 2.1, 64: 2.4}
 	// This one reaches more with 16, where Σ 1/k, from 2 to 16, is what nobody can better.
 	const mostOfOrders = 2.38
-	updates := testsize.Of(t, 150, 1500)
+	updates := optin.Sample(t, testsize.Of(t, 150, 1500))
 	for name, adversary := range adversaries {
 		t.Run(name, func(t *testing.T) {
 			for _, n := range []int{2, 3, 4, 5, 6, 8, 16, 64} {
@@ -198,6 +199,7 @@ func TestWithServedBefore(t *testing.T) {
 
 // When the heavy one goes, the two that are left take turns at once.
 func TestWithHeavyLeaves(t *testing.T) {
+	testsize.SkipRace(t)
 	for _, weights := range [][]uint32{{5, 1, 1}, {80, 10, 10}, {100, 1, 1}, {1_000, 1, 1}, {999_999, 7, 7}} {
 		for after := 0; after < 2_100; after += 1 + after/64 {
 			for _, gone := range []bool{false, true} {

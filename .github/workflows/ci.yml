@@ -17,12 +17,30 @@ concurrency:
 
 jobs:
   test:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: test # without steps, .ci/run runs all that a change has to pass
+          - name: all-releases
+            steps: all-releases
+          - name: newest-go
+            steps: newest-go
+          - name: bench
+            steps: bench benchmarks proxies
+          - name: poison
+            steps: poison
     # .ci/run installs Debian's servers and browser, for which it has to be root on Debian.
     container:
       image: golang:1.26-bookworm
       options: --init --shm-size 1g
+    env:
+      GOCACHE: /cache/build
+      GOMODCACHE: /cache/modules
+      STATICCHECK_CACHE: /cache/staticcheck
     steps:
       - uses: actions/checkout@v5
         with:
@@ -30,13 +48,22 @@ jobs:
           persist-credentials: false
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory '*'
+      - name: Find the version of Go, since another one cannot use the cached builds
+        id: go
+        run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
+      # Most of the compiled code is that of dependencies, so a cache lasts until they change.
+      - uses: actions/cache@v4
+        with:
+          path: /cache
+          key: ${{ matrix.name }}-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum', '.ci/run') }}
+          restore-keys: ${{ matrix.name }}-${{ steps.go.outputs.version }}-
       - uses: actions/setup-node@v5
         with:
           node-version: 20
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.steps }}
 
   vulnerabilities:
     runs-on: ubuntu-latest

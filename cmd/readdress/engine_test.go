@@ -5,15 +5,16 @@ package main
 
 import (
 	"bytes"
-	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/convert"
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -32,8 +33,10 @@ func eachExample(t *testing.T, f func(t *testing.T, c *engine.Config, opts *engi
 		}
 		files = append(files, found...)
 	}
-	// The example of contour-limit alone would take as long as all others.
-	loaded, most := 0, testsize.Of(t, 1_000, math.MaxInt)
+	if !testsize.Exhaustive() { // this example alone would take as long as all others
+		files = slices.DeleteFunc(files, func(file string) bool { return filepath.Base(file) == "contour-limit.yaml" })
+	}
+	loaded := 0
 	for _, file := range files {
 		data, err := os.ReadFile(file)
 		if err != nil {
@@ -42,7 +45,7 @@ func eachExample(t *testing.T, f func(t *testing.T, c *engine.Config, opts *engi
 		for mode, compat := range map[string]bool{"strict": false, "compat": true} {
 			opts := &engine.Options{Compat: compat}
 			c, err := load(data, opts)
-			if err != nil || len(c.Sites) == 0 || len(c.Sites) > most {
+			if err != nil || len(c.Sites) == 0 {
 				continue
 			}
 			loaded++
@@ -131,7 +134,7 @@ func compareExplanation(t *testing.T, r *engine.Request, a *engine.Answer, x *en
 	}
 }
 
-func TestConvertedIsEqual(t *testing.T) {
+func TestHeavyConvertedIsEqual(t *testing.T) {
 	for form, least := range map[string]int{"httproute": 40, "annotations": 40} {
 		t.Run(form, func(t *testing.T) {
 			converted := 0
@@ -154,7 +157,7 @@ func TestConvertedIsEqual(t *testing.T) {
 				converted++
 				compared := diff.New(c, d)
 				g := diff.NewGenerator(c, d, 1)
-				for range 100 {
+				for range optin.Sample(t, 100) {
 					r := g.Next()
 					if err := compared.Compare(&r); err != nil {
 						t.Fatal(err)

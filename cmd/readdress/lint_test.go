@@ -78,7 +78,7 @@ func BenchmarkLint(b *testing.B) {
 	}
 }
 
-func TestLintIsLinear(t *testing.T) {
+func TestLintWorkIsLinear(t *testing.T) {
 	counter := cost.NewCounter(t)
 	for _, format := range []string{"text", "sarif"} {
 		counter.Linear(format, testsize.Of(t, 50, 200), func(n int) func() {

@@ -34,14 +34,26 @@ func inShell(t *testing.T, shell string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-func TestHelpExamples(t *testing.T) {
+// exampleIn returns the command line that a help text gives as its example.
+func exampleIn(help string) string {
+	_, example, _ := strings.Cut(help, "Example:\n")
+	example, _, _ = strings.Cut(example, "\n")
+	return example
+}
+
+func TestHelpOfEachCommandHasAnExample(t *testing.T) {
 	for _, c := range commands() {
 		_, help, _ := inProcess("help", c.name)
 		_, same, _ := inProcess(c.name, "-h")
 		assert.Equal(t, help, same)
-		_, example, _ := strings.Cut(help, "Example:\n")
-		example, _, _ = strings.Cut(example, "\n")
-		require.Contains(t, example, "readdress "+c.name)
+		assert.Contains(t, exampleIn(help), "readdress "+c.name)
+	}
+}
+
+func TestLiveHelpExamples(t *testing.T) {
+	for _, c := range commands() {
+		_, help, _ := inProcess("help", c.name)
+		example := exampleIn(help)
 		if c.name == "play" {
 			servesUntilInterrupted(t, inShell(t, "bash", "-c", "exec "+example))
 			continue
@@ -62,9 +74,9 @@ func servesUntilInterrupted(t *testing.T, cmd *exec.Cmd) {
 	assert.NoError(t, cmd.Wait())
 }
 
-// TestCompletion types into real shells, where a function in place of the tool
+// TestLiveCompletion types into real shells, where a function in place of the tool
 // prints the completed arguments.
-func TestCompletion(t *testing.T) {
+func TestLiveCompletion(t *testing.T) {
 	const echo = `printf '\n%s %s\n' got`
 	for shell, c := range map[string]struct{ flag, setup string }{
 		"bash": {"--norc", `eval "$(readdress completion bash)"; readdress() { ` + echo + ` "$*"; }`},

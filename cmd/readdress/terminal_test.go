@@ -23,6 +23,7 @@ import (
 	"github.com/creack/pty"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 )
 
@@ -108,11 +109,9 @@ func TestTerminalHostile(t *testing.T) {
 	}
 }
 
-// TestTerminalProgress wants the progress of long work, and nothing left of it.
-func TestTerminalProgress(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: it reads an access log for seconds")
-	}
+// TestHeavyTerminalProgress wants the progress of long work, and nothing left of it.
+func TestHeavyTerminalProgress(t *testing.T) {
+	optin.Heavy.Require(t)
 	log := filepath.Join(t.TempDir(), "access.log")
 	args := []string{"diff", "-n", "0", "-log", log, "-host", "shop.example", "shop-gateway.yaml", "shop-gateway.yaml"}
 	// Progress appears after a delay, so a faster machine needs a longer log.
@@ -169,9 +168,10 @@ func writeLog(t *testing.T, name string, lines int) {
 	}
 }
 
-// TestMemory wants the memory of diff not to grow with a log whose lines all differ.
+// TestHeavyMemory wants the memory of diff not to grow with a log whose lines all differ.
 // Keeping 100 bytes of each would fail it.
-func TestMemory(t *testing.T) {
+func TestHeavyMemory(t *testing.T) {
+	optin.Heavy.Require(t)
 	peak := func(lines int) int64 {
 		log := filepath.Join(t.TempDir(), "access.log")
 		writeLog(t, log, lines)

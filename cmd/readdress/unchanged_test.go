@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/optin"
 )
 
 var shorthand = strings.NewReplacer("N@", "nginx.ingress.kubernetes.io/", "T@", "traefik.ingress.kubernetes.io/")
@@ -208,7 +210,8 @@ func TestWhatMeetsAnUnchangedRoute(t *testing.T) {
 	}
 }
 
-func TestExpressionsThatOverlapInTooManyWays(t *testing.T) {
+func TestHeavyExpressionsThatOverlapInTooManyWays(t *testing.T) {
+	optin.Heavy.Require(t)
 	shop := hostedIngress("shop", "nginx", "shop.example", "/", "")
 	hard := hostedIngress("hard", "nginx", "HOST", `/(a|b)*a(a|b){24}$`, "N@use-regex: 'true'") +
 		hostedIngress("office", "nginx", "HOST", "/a/b", "N@allowlist-source-range: 10.0.0.0/8")
@@ -276,7 +279,7 @@ func TestKustomizationsBesideAnUnchangedRoute(t *testing.T) {
 }
 
 // The reference knows which hosts each object was made for, and tries them with example names.
-func TestOnlyChangesElsewhereAreProved(t *testing.T) {
+func TestHeavyOnlyChangesElsewhereAreProved(t *testing.T) {
 	hosts := []string{"a.example", "b.example", "c.example", "x.a.example", "*.a.example", "*.example", "a.test", "b.test", "c.test", ""}
 	matches := func(pattern, name string) bool {
 		return pattern == name || pattern == "" || pattern[0] == '*' && strings.HasSuffix(name, pattern[1:])
@@ -288,7 +291,8 @@ func TestOnlyChangesElsewhereAreProved(t *testing.T) {
 		})
 	}
 	kinds, proved := slices.Sorted(maps.Keys(obstacles)), 0
-	for seed := range uint64(120) {
+	seeds := optin.Sample(t, uint64(120))
+	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		var objects, hostOf []string
 		for i := range 5 { // the first two are obstacles
@@ -318,7 +322,7 @@ func TestOnlyChangesElsewhereAreProved(t *testing.T) {
 			proved++
 		}
 	}
-	assert.Greater(t, proved, 15)
+	assert.Greater(t, proved, int(seeds/8))
 }
 
 func TestHarmlessChangesMeetNoRoute(t *testing.T) {

@@ -13,14 +13,14 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/optin"
 )
 
-// TestExplain checks that readdress explain predicts the gateway byte for byte.
-func TestExplain(t *testing.T) {
+// TestLinkedToolPredictsTheGateway checks that readdress explain predicts the gateway byte for byte.
+func TestLinkedToolPredictsTheGateway(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("-short: this test builds the tool")
-	}
+	optin.Linked.Require(t)
 	tool := filepath.Join(t.TempDir(), "readdress.exe")
 	out, err := exec.Command("go", "build", "-ldflags=-w", "-o", tool, "../../cmd/readdress").CombinedOutput()
 	require.NoError(t, err, "%s", out)

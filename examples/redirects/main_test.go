@@ -4,21 +4,26 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/optin"
 )
 
-func TestRedirects(t *testing.T) {
+func TestHeavyRedirects(t *testing.T) {
 	sample, err := os.ReadFile("redirects.csv")
 	require.NoError(t, err)
 	var file strings.Builder
 	file.WriteString("\uFEFF" + string(sample) + "/größe, /user guide.pdf?a=b c\r\n/old/about,/about\n")
 	file.WriteString("/w?a=1,/one\n/w?a=1&b=2,/two\n/dir/,/page\n/moved,https://new.example/moved\n/chain,/old/about\n")
 	file.WriteString(",\n/wiki/Köln_(Stadt),/é%2Fb?q=é\n/l'été[1]|!,/summer\n/wiki/Talk:A,/talk\n/s?x=1;y=2,/semicolon\nhttp://köln.example/a,/city\n/star/%2A,/literal\n")
-	for i := range 50_000 {
+	rows := optin.Sample(t, 50_000)
+	last := strconv.Itoa(rows - 1)
+	for i := range rows {
 		fmt.Fprintf(&file, "/p/%d,/posts/%d\n/show?id=%d,/items/%d\n", i, i, i, i)
 	}
 	table, err := build(read([]byte(file.String())))
@@ -40,8 +45,8 @@ func TestRedirects(t *testing.T) {
 		"/w?a=1":                        "301 /one",
 		"/w?b=2&a=1":                    "301 /two",
 		"/moved":                        "301 https://new.example/moved",
-		"/p/49999":                      "301 /posts/49999",
-		"/show?id=49999":                "301 /items/49999",
+		"/p/" + last:                    "301 /posts/" + last,
+		"/show?id=" + last:              "301 /items/" + last,
 		"http://blog.example/unlisted":  "404 ",
 		"/dir/child":                    "404 ",
 		"/old/about/":                   "404 ",

@@ -200,7 +200,7 @@ func TestStackStaysSmall(t *testing.T) {
 	}
 }
 
-func TestLinearTime(t *testing.T) {
+func TestLinearWork(t *testing.T) {
 	counter := cost.NewCounter(t)
 	for i, expr := range []string{`^(a+)+b`, `a.*a.*a.*b`, `(a|aa)*b`, `a.*?a.*?b`, `aa*b`} {
 		counter.Linear(fmt.Sprint(i), 300, func(n int) func() {

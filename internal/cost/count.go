@@ -11,11 +11,15 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/readdress/readdress/internal/optin"
 )
+
+const module = "github.com/readdress/readdress/..."
 
 // counted lists the packages whose statements are counted: this module, and the
 // libraries to which it hands its loops.
-const counted = "github.com/readdress/readdress/...,bytes,maps,regexp/...,slices,sort,strings,unicode/utf8,golang.org/x/net/idna"
+const counted = module + ",bytes,maps,regexp/...,slices,sort,strings,unicode/utf8,golang.org/x/net/idna"
 
 // operationVar tells the instrumented test binary which operation to run.
 const operationVar = "READDRESS_COUNT_OPERATION"
@@ -34,12 +38,10 @@ type Counter struct {
 }
 
 // NewCounter returns a Counter that runs subtests of t, which must not be
-// parallel. With -short it skips t.
+// parallel. It makes t one of [optin.Work].
 func NewCounter(t *testing.T) *Counter {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("-short: counting statements needs a second build")
-	}
+	optin.Work.Require(t)
 	c := &Counter{t: t}
 	if os.Getenv(operationVar) != "" {
 		return c
@@ -64,7 +66,9 @@ var instrumented = sync.OnceValues(func() ([]byte, error) {
 	}
 	defer os.RemoveAll(dir)
 	file := filepath.Join(dir, "counting.exe")
-	build := exec.Command("go", "test", "-c", "-vet=off", "-race=false", "-ldflags=-s -w", "-covermode=count", "-coverpkg="+counted, "-o", file)
+	// Inlining and debug information change no count, and take nearly half of the compiler's time.
+	build := exec.Command("go", "test", "-c", "-vet=off", "-race=false", "-gcflags="+module+"=-l -dwarf=false", "-ldflags=-s -w",
+		"-covermode=count", "-coverpkg="+counted, "-o", file)
 	if out, err := build.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("%v: %w\n%s", build, err, out)
 	}

@@ -6,7 +6,20 @@ import (
 	"testing"
 )
 
-func TestCounterTellsLinearFromQuadratic(t *testing.T) {
+func TestWithinBoundsStatementsAndBytes(t *testing.T) {
+	base := Work{Statements: 100, Bytes: 1 << 20}
+	for w, want := range map[Work]bool{
+		{Statements: 300, Bytes: 7 << 20}:   true,
+		{Statements: 301}:                   false,
+		{Statements: 100, Bytes: 7<<20 + 1}: false,
+	} {
+		if got := w.within(3, base); got != want {
+			t.Errorf("%v is within three times %v: got %t, want %t", w, base, got, want)
+		}
+	}
+}
+
+func TestCounterTellsLinearFromQuadraticWork(t *testing.T) {
 	c := NewCounter(t)
 	for _, tt := range []struct {
 		name   string

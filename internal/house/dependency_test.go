@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/optin"
 )
 
 func TestReadmeNamesEveryRequirement(t *testing.T) {
@@ -29,11 +31,9 @@ func TestReadmeNamesEveryRequirement(t *testing.T) {
 	}
 }
 
-func TestReadmeStatesTheGrowthOfABinary(t *testing.T) {
+func TestLinkedProgramGrowsAsTheReadmeStates(t *testing.T) {
 	inRoot(t)
-	if testing.Short() {
-		t.Skip("-short: it links two programs")
-	}
+	optin.Linked.Require(t)
 	claim := regexp.MustCompile(`grows by about ([0-9.]+) MB`).FindStringSubmatch(read(t, "README.md"))
 	require.NotNil(t, claim)
 	megabytes, err := strconv.ParseFloat(claim[1], 64)

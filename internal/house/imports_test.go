@@ -37,12 +37,19 @@ var importRules = []importRule{
 		external: []string{"..."},
 	},
 	{
-		pkg: "internal/cost",
-		fix: "a test helper uses the standard library only: pass in what it needs",
+		pkg:    "internal/cost",
+		module: []string{"internal/optin"},
+		fix:    "a test helper uses the standard library only: pass in what it needs",
 	},
 	{
-		pkg: "internal/live",
-		fix: "a test helper uses the standard library only: pass in what it needs",
+		pkg:    "internal/live",
+		module: []string{"internal/optin"},
+		fix:    "a test helper uses the standard library only: pass in what it needs",
+	},
+	{
+		pkg:    "internal/optin",
+		module: []string{"internal/testsize"},
+		fix:    "a test helper uses the standard library only: pass in what it needs",
 	},
 	{
 		pkg: "internal/testsize",

@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/optin"
 )
 
 func read(t *testing.T, name string) string {
@@ -25,9 +27,44 @@ func read(t *testing.T, name string) string {
 // codeBlock matches a fenced block, with its language and its text.
 var codeBlock = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```")
 
-// TestManualBlocks checks the go and text blocks. A whole program that is followed by a text
-// block has to print it. internal/livetest runs the one that is a server.
-// A fragment has to be part of tested code, and a text block the output of an Example.
+// A block is a fenced block of a page.
+type block struct {
+	page, language, text string
+	output               string // what it prints, if it is a whole program
+}
+
+// manualBlocks returns the blocks of the pages that show code. The block after a whole program
+// is that program's output. The program that is a server is left to internal/livetest.
+func manualBlocks(t *testing.T) (programs, others []block) {
+	for _, page := range []string{"README.md", "docs/embedding.md", "docs/gateway.md", "docs/architecture.md"} {
+		found := codeBlock.FindAllStringSubmatch(read(t, page), -1)
+		require.NotEmpty(t, found, page)
+		for i := 0; i < len(found); i++ {
+			b := block{page: page, language: found[i][1], text: found[i][2]}
+			switch {
+			case !strings.HasPrefix(b.text, "package main\n"):
+				others = append(others, b)
+			case !strings.Contains(b.text, "sitehttp.NewServer"):
+				i++
+				b.output = found[i][2]
+				programs = append(programs, b)
+			}
+		}
+	}
+	return programs, others
+}
+
+func TestLinkedProgramsOfTheManualPrintTheirOutput(t *testing.T) {
+	optin.Linked.Require(t)
+	programs, _ := manualBlocks(t)
+	require.NotEmpty(t, programs)
+	for _, b := range programs {
+		assert.Equal(t, b.output, runProgram(t, b.text), b.page)
+	}
+}
+
+// TestManualBlocks checks that a fragment of Go is part of tested code, and that a text block is
+// the output of an Example.
 func TestManualBlocks(t *testing.T) {
 	inRoot(t)
 	var sources strings.Builder
@@ -41,22 +78,14 @@ func TestManualBlocks(t *testing.T) {
 	indent := regexp.MustCompile(`(?m)^\t+`)
 	tested := indent.ReplaceAllString(sources.String(), "")
 
-	for _, name := range []string{"README.md", "docs/embedding.md", "docs/gateway.md", "docs/architecture.md"} {
-		blocks := codeBlock.FindAllStringSubmatch(read(t, name), -1)
-		require.NotEmpty(t, blocks, name)
-		for i := 0; i < len(blocks); i++ {
-			language, text := blocks[i][1], blocks[i][2]
-			switch {
-			case strings.HasPrefix(text, "package main\n") && strings.Contains(text, "sitehttp.NewServer"):
-			case strings.HasPrefix(text, "package main\n"):
-				i++
-				assert.Equal(t, blocks[i][2], runProgram(t, text), name)
-			case language == "go":
-				assert.True(t, strings.Contains(tested, "\n"+indent.ReplaceAllString(text, "")), "%s has code that no test has:\n%s", name, text)
-			case language == "text":
-				output := "// Output:\n// " + strings.ReplaceAll(strings.TrimSuffix(text, "\n"), "\n", "\n// ") + "\n}"
-				assert.True(t, strings.Contains(tested, output), "%s has output that no Example has:\n%s", name, text)
-			}
+	_, blocks := manualBlocks(t)
+	for _, b := range blocks {
+		switch b.language {
+		case "go":
+			assert.True(t, strings.Contains(tested, "\n"+indent.ReplaceAllString(b.text, "")), "%s has code that no test has:\n%s", b.page, b.text)
+		case "text":
+			output := "// Output:\n// " + strings.ReplaceAll(strings.TrimSuffix(b.text, "\n"), "\n", "\n// ") + "\n}"
+			assert.True(t, strings.Contains(tested, output), "%s has output that no Example has:\n%s", b.page, b.text)
 		}
 	}
 	for _, name := range []string{"examples/proxy/routes.yaml", "examples/gateway/entries.yaml", "examples/redirects/redirects.csv"} {

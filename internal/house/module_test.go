@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/readdress/readdress/internal/optin"
 )
 
 // TestGoMod keeps the module small: what stands here, every user of the
@@ -53,14 +55,12 @@ func TestGoMod(t *testing.T) {
 	}
 }
 
-// TestConsumer builds a program that imports the five core packages, in a module
+// TestLinkedConsumer builds a program that imports the five core packages, in a module
 // of its own and with an empty module cache, and checks what it links and
 // downloads.
-func TestConsumer(t *testing.T) {
+func TestLinkedConsumer(t *testing.T) {
 	inRoot(t)
-	if testing.Short() {
-		t.Skip("-short: it fills an empty module cache")
-	}
+	optin.Linked.Require(t)
 	root, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)

@@ -2,14 +2,14 @@
 package live
 
 import (
-	"os"
 	"os/exec"
 	"testing"
+
+	"github.com/readdress/readdress/internal/optin"
 )
 
-// Find returns the path of a program. If it is not installed, Find names its
-// Debian package and skips the test. With READDRESS_LIVE=1, as in CI, the test
-// fails instead.
+// Find returns the path of a program, and makes the test one of [optin.Live]. If the
+// program is not installed, the test fails with the name of its Debian package.
 func Find(t testing.TB, program, debianPackage string) string {
 	t.Helper()
 	return find(t, program, "Debian: apt-get install "+debianPackage)
@@ -23,18 +23,12 @@ func FindConda(t testing.TB, program, packages string) string {
 
 func find(t testing.TB, program, install string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("-short: this test starts " + program)
-	}
+	optin.Live.Require(t)
 	for _, name := range []string{program, "/usr/sbin/" + program} {
 		if path, err := exec.LookPath(name); err == nil {
 			return path
 		}
 	}
-	stop := t.Skipf
-	if os.Getenv("READDRESS_LIVE") == "1" {
-		stop = t.Fatalf
-	}
-	stop("this test needs %s (%s)", program, install)
+	t.Fatalf("this test needs %s (%s)", program, install)
 	return ""
 }

@@ -41,7 +41,7 @@ var apacheRules = [][3]string{
 	{"add", `^/api/([a-z]+)(.*)$`, `/$1$2?k=1`},
 }
 
-func TestApacheRewrite(t *testing.T) {
+func TestLiveApacheRewrite(t *testing.T) {
 	addr, upstream := freeAddr(t), echo(t)
 	var config strings.Builder
 	var rules []rule

@@ -95,7 +95,7 @@ func (r *reflector) compare(t *testing.T, s *server, prefix string, rules []rule
 	})
 }
 
-func TestNginxRedirect(t *testing.T) {
+func TestLiveNginxRedirect(t *testing.T) {
 	addr, upstream := freeAddr(t), newReflector(t)
 	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{
 		{Kind: rewrite.MapLocation, From: "http://" + upstream.addr + "/", To: "/app/"},
@@ -115,7 +115,7 @@ func TestNginxRedirect(t *testing.T) {
 	}, rewrite.Inverse{}.With(mappings), d)
 }
 
-func TestApacheReverse(t *testing.T) {
+func TestLiveApacheReverse(t *testing.T) {
 	addr, upstream := freeAddr(t), newReflector(t)
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/app")}}, nil)
 	from := rewrite.URL{Scheme: "http", Host: client, Path: "/app/x"}

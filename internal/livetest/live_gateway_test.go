@@ -22,6 +22,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/optin"
 )
 
 // A gateway has the files and the servers of the guide's section.
@@ -34,6 +36,7 @@ type gateway struct {
 }
 
 func newGateway(t *testing.T) *gateway {
+	optin.Linked.Require(t)
 	g := &gateway{T: t, section: guideSection(t, "A complete gateway"), dir: t.TempDir(), plain: freeAddr(t), secure: freeAddr(t)}
 	_, securePort, _ := strings.Cut(g.secure, ":")
 	pairs := []string{"localhost:8080", g.plain, "localhost:8443", g.secure, "8443", securePort, "host: localhost", "host: 127.0.0.1"}
@@ -156,7 +159,7 @@ func (g *gateway) checkResponse(path string, status int, body string, meanwhile 
 	assert.Equal(g, "max-age=60", res.Header.Get("Strict-Transport-Security"))
 }
 
-func TestGuideGatewayAsACommand(t *testing.T) {
+func TestLinkedGuideGatewayAsACommand(t *testing.T) {
 	g := newGateway(t)
 	_, command, found := strings.Cut(g.section, "\ngo run ./examples/gateway ")
 	require.True(t, found)
@@ -164,7 +167,7 @@ func TestGuideGatewayAsACommand(t *testing.T) {
 	g.check(g.start("../../examples/gateway", append(strings.Fields(command), "-listen", g.plain, "-listen-tls", g.secure)...))
 }
 
-func TestGuideGatewayEmbedded(t *testing.T) {
+func TestLinkedGuideGatewayEmbedded(t *testing.T) {
 	g := newGateway(t)
 	g.write("main.go", g.block("go"))
 	g.check(g.start(filepath.Join(g.dir, "main.go")))

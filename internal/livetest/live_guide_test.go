@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/live"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -35,7 +36,8 @@ func firstBlock(t *testing.T, section, language string) string {
 	return block
 }
 
-func TestGuideProxyOnEntries(t *testing.T) {
+func TestLinkedGuideProxyOnEntries(t *testing.T) {
+	optin.Linked.Require(t)
 	section, dir, addr := guideSection(t, "The shorter way"), t.TempDir(), freeAddr(t)
 	// The canary is dead, which has to cost no request.
 	addresses := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t), "127.0.0.1:9002", freeAddr(t))
@@ -102,7 +104,7 @@ func TestGuideActions(t *testing.T) {
 	}
 }
 
-func TestGuideActionsInNginx(t *testing.T) {
+func TestLiveGuideActionsInNginx(t *testing.T) {
 	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, nginxColumn)
 	config := "proxy_set_header Host $http_host;\n"
 	for _, c := range cases {
@@ -111,7 +113,7 @@ func TestGuideActionsInNginx(t *testing.T) {
 	startNginx(t, addr, config).checkActions(cases)
 }
 
-func TestGuideActionsInApache(t *testing.T) {
+func TestLiveGuideActionsInApache(t *testing.T) {
 	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, apacheColumn)
 	config := ""
 	for _, c := range cases {
@@ -121,7 +123,7 @@ func TestGuideActionsInApache(t *testing.T) {
 	startApache(t, addr, config).checkActions(cases)
 }
 
-func TestGuideActionsInCaddy(t *testing.T) {
+func TestLiveGuideActionsInCaddy(t *testing.T) {
 	caddy, dir := live.FindConda(t, "caddy", "caddy"), t.TempDir()
 	t.Setenv("XDG_DATA_HOME", dir)
 	t.Setenv("XDG_CONFIG_HOME", dir)

@@ -33,7 +33,7 @@ var haproxyRules = []haproxyRule{
 	{"host", `set-header Host other.example:8080`, "", "", []rewrite.Action{rewrite.SetHost("other.example:8080")}},
 }
 
-func TestHAProxy(t *testing.T) {
+func TestLiveHAProxy(t *testing.T) {
 	path := live.Find(t, "haproxy", "haproxy")
 	addr, upstream := freeAddr(t), echo(t)
 	var config strings.Builder

@@ -205,7 +205,7 @@ var communityKinds = []kind{
 	}},
 }
 
-func TestHAProxyCommunity(t *testing.T) {
+func TestLiveHAProxyCommunity(t *testing.T) {
 	path := live.Find(t, "haproxy", "haproxy")
 	rng := rand.New(rand.NewPCG(33, 34))
 	h, dir, addr := communityIngresses(rng), t.TempDir(), freeAddr(t)

@@ -53,7 +53,7 @@ var widerSnippets = []string{
 	"http-request set-header Host other.example\nhttp-request deny if { hdr(host) other.example }",
 }
 
-func TestHAProxySnippetConditions(t *testing.T) {
+func TestLiveHAProxySnippetConditions(t *testing.T) {
 	path := live.Find(t, "haproxy", "haproxy")
 	addr, upstream := freeAddr(t), echo(t)
 	frontend, backends := haproxyDefaults+"frontend all\n  bind "+addr+"\n", ""

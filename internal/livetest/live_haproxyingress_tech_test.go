@@ -132,7 +132,7 @@ func techConfig(t *testing.T, h *ingressHosts, dir, addr, upstream string) strin
 		"  use_backend %[var(txn.path_match),field(1,.)]\n  default_backend none\nbackend none\n  http-request return status 404\n" + backends.String()
 }
 
-func TestHAProxyTech(t *testing.T) {
+func TestLiveHAProxyTech(t *testing.T) {
 	path := live.Find(t, "haproxy", "haproxy")
 	rng := rand.New(rand.NewPCG(31, 32))
 	h, dir, addr := techIngresses(rng), t.TempDir(), freeAddr(t)

@@ -132,8 +132,8 @@ func loose(answer string) string {
 	return before + " " + scheme + " " + strings.Replace(strings.TrimPrefix(rest, "/"), "e.org/", "e.org", 1)
 }
 
-// TestNginxIngress sends requests to random hosts.
-func TestNginxIngress(t *testing.T) {
+// TestLiveNginxIngress sends requests to random hosts.
+func TestLiveNginxIngress(t *testing.T) {
 	const perWorld = 5 // requests
 	addr, n := freeAddr(t), requests(t)
 	d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(&nginx.Options{Mode: nginx.Compat, SkipValidation: true})})

@@ -34,7 +34,7 @@ var locations = []struct {
 	{`~* ^/Image\.(png|gif)$`, route.Pattern{Path: `/(?i)Image\.(png|gif)$`, Type: route.Regex}},
 }
 
-func TestNginxLocations(t *testing.T) {
+func TestLiveNginxLocations(t *testing.T) {
 	addr := freeAddr(t)
 	var config strings.Builder
 	fmt.Fprintf(&config, "server {\nlisten %s;\nlocation / {\nreturn 200 none;\n}\n", addr)

@@ -61,7 +61,7 @@ func snippetWorld(rng *rand.Rand, host string) *world {
 	return w
 }
 
-func TestNginxSnippetBlocks(t *testing.T) {
+func TestLiveNginxSnippetBlocks(t *testing.T) {
 	addr, n, rng := freeAddr(t), requests(t), rand.New(rand.NewPCG(35, 36))
 	d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(&nginx.Options{Mode: nginx.Compat})})
 	if err != nil {

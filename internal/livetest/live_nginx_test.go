@@ -38,7 +38,7 @@ var nginxRules = [][3]string{
 	{"add", `^/api/([a-z]+)(.*)$`, `/$1$2?k=1&v=$1`},
 }
 
-func TestNginxRewrite(t *testing.T) {
+func TestLiveNginxRewrite(t *testing.T) {
 	addr, upstream := freeAddr(t), echo(t)
 	var servers strings.Builder
 	var rules []rule

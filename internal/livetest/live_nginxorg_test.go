@@ -161,7 +161,7 @@ func f5Ours(s site, u rewrite.URL, answer string) string {
 	return s.entry.Backends[0].Service.Name + string(u.AppendTarget(nil)) + f5Headers(added)
 }
 
-func TestNginxOrg(t *testing.T) {
+func TestLiveNginxOrg(t *testing.T) {
 	addr, upstream, n := freeAddr(t), echo(t), requests(t)
 	rng := rand.New(rand.NewPCG(35, 36))
 	hosts := make([]*f5Host, 1+n/5)

@@ -71,7 +71,7 @@ func testInputs(t *testing.T, name string) []string {
 }
 
 // A host that a rule can have is the host that a browser sees.
-func TestNodeHosts(t *testing.T) {
+func TestLiveNodeHosts(t *testing.T) {
 	hosts := append(testInputs(t, "toascii.json"), testInputs(t, "IdnaTestV2.json")...)
 	for _, input := range testInputs(t, "urltestdata.json") {
 		if rest, ok := strings.CutPrefix(input, "http://"); ok {
@@ -131,7 +131,7 @@ func hostOfRule(t *testing.T, host string) string {
 var dotted = regexp.MustCompile(`/\.{1,2}[^./]`)
 
 // A path is resolved as browsers do, and refused where they would change it.
-func TestNodeDotSegments(t *testing.T) {
+func TestLiveNodeDotSegments(t *testing.T) {
 	var targets []string
 	for _, input := range testInputs(t, "urltestdata.json") {
 		if rest, ok := strings.CutPrefix(input, "http://"); ok {

@@ -1,5 +1,5 @@
-// Package livetest compares the library with real servers on loopback, where
-// they are installed: nginx, HAProxy, Apache, and node as a judge of URLs.
+// Package livetest compares the library with real servers on loopback: nginx, HAProxy,
+// Apache, and node as a judge of URLs. It also builds and runs the guide's servers.
 package livetest
 
 import (

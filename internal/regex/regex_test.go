@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/texts"
 )
@@ -140,10 +141,10 @@ func allows(f regex.First, match string) bool {
 	return f.Other && (f.Dot || match[0] != '.')
 }
 
-func TestRandomExpressions(t *testing.T) {
+func TestHeavyRandomExpressions(t *testing.T) {
 	pieces := strings.Fields(`/ / /a a b . \. ( ) (?: (?i) | * + ? {2} {0,2} ^ $ \b [^/] [ab] (.*) .* (/|$) (/.*)? (a|) (a) \Q \E`)
 	r := rand.New(rand.NewPCG(1, 2))
-	for range 1500 {
+	for range optin.Sample(t, 1500) {
 		text := ""
 		for range r.IntN(7) {
 			text += pieces[r.IntN(len(pieces))]

@@ -25,7 +25,7 @@ func TestAllocationsPerIngress(t *testing.T) {
 	}
 }
 
-func TestLoadIsLinear(t *testing.T) {
+func TestLoadWorkIsLinear(t *testing.T) {
 	c, small := cost.NewCounter(t), testsize.Of(t, 24, 120)
 	c.Linear("many hosts", small, func(n int) func() { return loader(t, ownHost, n, workloads...) })
 	c.Linear("one host", small, func(n int) func() { return loader(t, "example.com", n, workloads...) })

@@ -37,7 +37,7 @@ func numbered(host, path string, kind route.PathType) func(int) route.Pattern {
 	}
 }
 
-func TestProtectIsLinear(t *testing.T) {
+func TestProtectWorkIsLinear(t *testing.T) {
 	c := cost.NewCounter(t)
 	for _, host := range []string{"h", "hN"} {
 		c.Linear(host, 100, func(n int) func() {

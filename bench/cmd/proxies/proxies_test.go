@@ -10,8 +10,8 @@ import (
 	"github.com/readdress/readdress/internal/live"
 )
 
-// TestSmoke checks that every proxy starts and rewrites without errors under load.
-func TestSmoke(t *testing.T) {
+// TestLiveProxies checks that every proxy starts and rewrites without errors under load.
+func TestLiveProxies(t *testing.T) {
 	live.Find(t, "h2load", "nghttp2-client")
 	live.Find(t, "nginx", "nginx-light")
 	live.Find(t, "haproxy", "haproxy")

@@ -175,7 +175,7 @@ func damageGuards(t *testing.T, cluster *testcluster.Cluster, proxy client, othe
 
 // convert runs the tool, and moves the listeners to the ports of Traefik's entry points.
 func convert(t *testing.T, source string, addrs []string) (output, summary string) {
-	const args = "run github.com/readdress/readdress/cmd/readdress convert -to httproute -mode compat -verify " +
+	const args = "run -race=false github.com/readdress/readdress/cmd/readdress convert -to httproute -mode compat -verify " +
 		"-target traefik -gateway edge -gateway-class main -default-certificate tls -f -"
 	var stderr strings.Builder
 	cmd := exec.CommandContext(t.Context(), "go", strings.Fields(args)...)

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/optin"
 )
 
 func plenty() *Budget { return new(Budget(1 << 30)) }
@@ -117,8 +119,8 @@ func FuzzReplace(f *testing.F) {
 	f.Fuzz(checkReplace)
 }
 
-func TestReplaceAgreesWithRegexp(t *testing.T) {
-	for seed := range uint64(1500) {
+func TestHeavyReplaceAgreesWithRegexp(t *testing.T) {
+	for seed := range optin.Sample(t, uint64(1500)) {
 		checkReplace(t, seed)
 	}
 }
@@ -137,7 +139,8 @@ func checkReplace(t *testing.T, seed uint64) {
 	}
 }
 
-func TestPairsAgreeWithRegexp(t *testing.T) {
+func TestHeavyPairsAgreeWithRegexp(t *testing.T) {
+	optin.Heavy.Require(t)
 	domain, _ := mustCompile(t, `^[ab/]*$`).Split(All(), plenty())
 	texts, proofs := shortTexts(), 0
 	for seed := range uint64(1000) {

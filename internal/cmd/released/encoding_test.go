@@ -42,6 +42,9 @@ func TestEncodings(t *testing.T) {
 
 	t.Run("catches the breaks of 84c8ca6", func(t *testing.T) {
 		was, broken := byRelease["6ad1c0e"], byRelease["84c8ca6"]
+		if was == nil || broken == nil {
+			t.Skip("it compiles two older releases: run .ci/run all-releases")
+		}
 		faults := strings.Join(compare("6ad1c0e", was, broken, listed), "")
 		assert.Contains(t, faults, `route/ingress.Entry.Pattern: json:"-"`)
 		assert.Contains(t, faults, `route/ingress.Entry.SendPrefix: json:"send_prefix,omitempty"`)

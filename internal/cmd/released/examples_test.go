@@ -35,7 +35,6 @@ func TestExamples(t *testing.T) {
 		release := fmt.Sprintf("%.7s", commit)
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
-			recorded(t, release) // TestReplay would not miss it
 			tree := checkOut(t, commit)
 			packages := findExamples(t, tree)
 			program := build(t, packages)

@@ -17,6 +17,9 @@ import (
 const changedLint = "testdata/changed-lint.yaml"
 
 func TestLint(t *testing.T) {
+	if *releases == "" {
+		t.Skip("it links the tool: run .ci/run released")
+	}
 	tool := filepath.Join(t.TempDir(), "readdress.exe")
 	output(t, "go", "build", "-o", tool, "./cmd/readdress")
 	listed, now := readDifferences(t, changedLint), make(results)

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/readdress/readdress/internal/optin"
 )
 
 func TestParseList(t *testing.T) {
@@ -49,10 +51,8 @@ func TestReport(t *testing.T) {
 }
 
 // Of a workspace, one target holds and that of the other module fails.
-func TestSoak(t *testing.T) {
-	if testing.Short() {
-		t.Skip("fuzzes for seconds")
-	}
+func TestSoakOfLinkedTargets(t *testing.T) {
+	optin.Linked.Require(t)
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"go.work":     "go 1.26\n\nuse (\n\t.\n\t./n\n)\n",

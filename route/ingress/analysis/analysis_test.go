@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -315,7 +316,8 @@ func TestTooComplexHostLeavesOnlyItselfUndecided(t *testing.T) {
 	require.Len(t, report.Gaps[0].Routes, 60)
 }
 
-func TestManyTooComplexHostsCostLittleMoreThanAFew(t *testing.T) {
+func TestHeavyManyTooComplexHostsCostLittleMoreThanAFew(t *testing.T) {
+	optin.Heavy.Require(t)
 	allocations := func(hosts int) float64 {
 		entries := []entry{{Pattern: route.Pattern{Host: "plain"}, Rules: rulesOf(rewrite.TrimPathPrefix("/a"))}}
 		for i := range 16 * hosts {

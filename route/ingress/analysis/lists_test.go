@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -54,7 +55,8 @@ func compareRules(a, b []rewrite.Rule) analysis.Report[analysis.Difference] {
 	return analysis.ComparePrograms(rewrite.MustCompile(a, nil), rewrite.MustCompile(b, nil), nil)
 }
 
-func TestOneChangeInALongListIsDecided(t *testing.T) {
+func TestHeavyOneChangeInALongListIsDecided(t *testing.T) {
+	optin.Heavy.Require(t)
 	const n, middle = 1000, 500
 	for name, kind := range listKinds {
 		list, changed := listOf(n, kind), rewrite.Rule{Action: rewrite.Last(kind(middle, "/changed"))}
@@ -219,10 +221,10 @@ func BenchmarkCompareLists(b *testing.B) {
 
 // Dividing the paths by regions, as for long lists of routes, must give the same verdicts as
 // dividing them with one automaton, as for short lists.
-func TestRegionsAgreeWithOneAutomaton(t *testing.T) {
+func TestHeavyRegionsAgreeWithOneAutomaton(t *testing.T) {
 	for _, c := range []check{sites, {"lint", checkLint, 300}} {
 		var want []analysis.Verdict
-		for seed := range c.tried(t) {
+		for seed := range optin.Sample(t, c.tried(t)) {
 			verdict, _ := c.run(seed)
 			want = append(want, verdict)
 		}

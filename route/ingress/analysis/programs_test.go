@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/analysis"
 )
@@ -264,7 +265,8 @@ var (
 	movedRules    = check{"moved rules", checkPairBy(analysis.CompareChanges, movedRulePair), 1500}
 )
 
-func TestMostProgramsAreDecided(t *testing.T) {
+func TestHeavyMostProgramsAreDecided(t *testing.T) {
+	optin.Heavy.Require(t)
 	for _, c := range []check{mixedPrograms, shortLists, longLists, movedRules} {
 		t.Run(c.name, func(t *testing.T) {
 			verdicts := c.verdicts(t)

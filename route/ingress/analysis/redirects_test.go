@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/urlparts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -17,7 +18,8 @@ import (
 // A redirect whose template replaces whole parts of the URL is proved equal to the redirect by the
 // corresponding rules, and to no other. There is no proof if the template can leave a URL
 // unchanged, because such a URL is not redirected. A few replayed requests check each proof.
-func TestTemplatesEqualRules(t *testing.T) {
+func TestHeavyTemplatesEqualRules(t *testing.T) {
+	optin.Heavy.Require(t)
 	type form struct {
 		parts urlparts.Parts
 		rules []rewrite.Rule

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 )
@@ -55,7 +56,8 @@ func TestManyPathConditions(t *testing.T) {
 }
 
 // A root whose includes exceed the budget gets an error, and takes nothing from another namespace.
-func TestRootsDoNotStarveOthers(t *testing.T) {
+func TestHeavyRootsDoNotStarveOthers(t *testing.T) {
+	optin.Heavy.Require(t)
 	include := func(namespace string, n int) []*contour.HTTPProxy {
 		child := decode(t, "child", `{"routes": [`+repeat(150, `{`+service+`}`)+`]}`)
 		root := decode(t, "root", `{"virtualhost": {"fqdn": "`+namespace+`"}, "routes": [{"conditions": [{"prefix": "/own"}], `+service+`}], "includes": [`+

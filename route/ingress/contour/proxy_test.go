@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -138,7 +139,8 @@ func TestIncludesStopAtTheDepthLimitAndHaveDistinctSources(t *testing.T) {
 }
 
 // Each of 30 objects includes the next one three times.
-func TestIncludesThatMultiplyStopAtTheBudgetWithOneError(t *testing.T) {
+func TestHeavyIncludesThatMultiplyStopAtTheBudgetWithOneError(t *testing.T) {
+	optin.Heavy.Require(t)
 	var objects []*contour.HTTPProxy
 	for i := range 30 {
 		next := fmt.Sprintf("p%d", i+1)

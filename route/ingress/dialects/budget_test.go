@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
@@ -113,7 +114,8 @@ func overBudget(problems []ingress.Problem) (objects []ingress.Source) {
 }
 
 // The translation takes dialects and kinds in a fixed order, which must not decide.
-func TestOldestObjectOfANamespaceComesFirst(t *testing.T) {
+func TestHeavyOldestObjectOfANamespaceComesFirst(t *testing.T) {
+	optin.Heavy.Require(t)
 	testsize.SkipRace(t)
 	for _, older := range multipliers {
 		for _, newer := range multipliers {
@@ -174,7 +176,8 @@ func routesOf(s *site.Site, namespace string) (list []string) {
 	return list
 }
 
-func TestOtherNamespacesDoNotDependOnTheBudget(t *testing.T) {
+func TestHeavyOtherNamespacesDoNotDependOnTheBudget(t *testing.T) {
+	optin.Heavy.Require(t)
 	testsize.SkipRace(t)
 	load := func(flood int, victim multiplier) []string {
 		var h history
@@ -329,7 +332,8 @@ func (m multiplier) flood(t *testing.T, objects int) func() *site.Site {
 }
 
 // Five objects fill the budget. If all were served, fifty would keep ten times as much.
-func TestTenTimesTheObjectsKeepLittleMore(t *testing.T) {
+func TestHeavyTenTimesTheObjectsKeepLittleMore(t *testing.T) {
+	optin.Heavy.Require(t)
 	testsize.SkipRace(t)
 	kept := func(load func() *site.Site) int64 {
 		var before, after runtime.MemStats
@@ -359,7 +363,8 @@ func TestTenTimesTheObjectsTakeLittleMoreWork(t *testing.T) {
 }
 
 // These need the default budget, and nothing else of their namespace draws on it.
-func TestWhatReleasesServedStillFits(t *testing.T) {
+func TestHeavyWhatReleasesServedStillFits(t *testing.T) {
+	optin.Heavy.Require(t)
 	testsize.SkipRace(t)
 	redirects := func(n int) string {
 		return "configuration-snippet=" + times(n, "rewrite ^/old#$ /new permanent;", "\n")

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
@@ -38,12 +39,13 @@ func blamed(problems []ingress.Problem, code ingress.Code) (names []string) {
 	return names
 }
 
-func TestProductsOfNginxAreBounded(t *testing.T)  { checkProducts(t, nginxProducts) }
-func TestProductsOfOthersAreBounded(t *testing.T) { checkProducts(t, otherProducts) }
-func TestProductsOfCRDsAreBounded(t *testing.T)   { checkProducts(t, crdProducts) }
+func TestHeavyProductsOfNginxAreBounded(t *testing.T)  { checkProducts(t, nginxProducts) }
+func TestHeavyProductsOfOthersAreBounded(t *testing.T) { checkProducts(t, otherProducts) }
+func TestHeavyProductsOfCRDsAreBounded(t *testing.T)   { checkProducts(t, crdProducts) }
 
 // checkProducts holds routes and memory to a constant, plus a multiple of the input.
 func checkProducts(t *testing.T, products []product) {
+	optin.Heavy.Require(t)
 	random := rand.New(rand.NewPCG(43, 1))
 	for _, p := range products {
 		n := 800 + random.IntN(testsize.Of(t, 200, 3000))

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
@@ -158,9 +159,9 @@ func reached(s *site.Site, method, url string) string {
 
 // No request that the condition matches reaches the Service, whichever routes lead there. Other
 // Services keep their requests, and few of its own are lost.
-func TestNoRejectedRequestReachesTheService(t *testing.T) {
+func TestHeavyNoRejectedRequestReachesTheService(t *testing.T) {
 	var matched, spared, lost int
-	for seed := range testsize.Of[uint64](t, 600, 10_000) {
+	for seed := range optin.Sample(t, testsize.Of[uint64](t, 600, 10_000)) {
 		when, opts := conditions[seed%uint64(len(conditions))], profiles[seed%uint64(len(profiles))]
 		opts.Enforce = admitAll
 		c := randomHAProxy(rand.New(rand.NewPCG(seed, 50)), "http-request deny if "+when.text)

@@ -243,7 +243,7 @@ func attaching(t testing.TB, n int) func() {
 	return func() { require.Empty(t, gateway.Attach(gateways, routes, nil, nil).Problems) }
 }
 
-func TestAttachIsLinear(t *testing.T) {
+func TestAttachWorkIsLinear(t *testing.T) {
 	cost.NewCounter(t).Linear("Attach", 300, func(n int) func() { return attaching(t, n) })
 }
 

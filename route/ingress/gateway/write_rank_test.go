@@ -203,7 +203,7 @@ func TestWriteWarnsOnlyAboutPrioritiesThatAGatewayWouldReverse(t *testing.T) {
 }
 
 // All entries are on one host, each in its own namespace, and below one prefix.
-func TestWriteIsLinear(t *testing.T) {
+func TestWriteWorkIsLinear(t *testing.T) {
 	cost.NewCounter(t).Linear("Write", 100, func(n int) func() {
 		entries := []ingress.Entry{entry(route.Pattern{Host: "h", Path: "/a", Priority: 1})}
 		for i := range n {

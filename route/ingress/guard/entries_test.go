@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/guard"
@@ -251,8 +252,8 @@ func isWayAround(open, guarded randomEntry, host, path string, all []randomEntry
 // Each random entry file is served twice: with a Guard, and as a reference without one, so that
 // every guarded entry is closed. With the Guard, an outsider may only be forwarded by an unguarded
 // entry that is no way around a guard, and only if the reference forwards the request too.
-func TestEnforcingGuardsOfEntriesOpensNothingToOutsiders(t *testing.T) {
-	opened, stopped, seeds := 0, 0, testsize.Of(t, 1500, 20_000)
+func TestHeavyEnforcingGuardsOfEntriesOpensNothingToOutsiders(t *testing.T) {
+	opened, stopped, seeds := 0, 0, optin.Sample(t, testsize.Of(t, 1500, 20_000))
 	for seed := range uint64(seeds) {
 		list, file := randomFile(rand.New(rand.NewPCG(seed, 53)))
 		r, reference := serveFile(t, file), new(rig).serveEntries(readEntries(t, file), nil)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
@@ -96,8 +97,8 @@ func promote(list []*ingress.Ingress, name string) []*ingress.Ingress {
 // Each random set of Ingresses is served twice: with this package, and as a reference without it,
 // so that every guarded path answers 500. Enforcing the guards opens some of those paths to clients
 // that they admit, but an outsider must reach no Service that the reference keeps it from.
-func TestEnforcingGuardsOpensNothingToOutsiders(t *testing.T) {
-	opened, seeds := 0, testsize.Of(t, 750, 3000)
+func TestHeavyEnforcingGuardsOpensNothingToOutsiders(t *testing.T) {
+	opened, seeds := 0, optin.Sample(t, testsize.Of(t, 750, 3000))
 	for seed := range uint64(seeds) {
 		r, list := randomIngresses(rand.New(rand.NewPCG(seed, 0)))
 		describe := func() string {

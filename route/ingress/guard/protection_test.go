@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -119,8 +120,8 @@ func respell(rnd *rand.Rand, path string) string {
 // This test changes random clusters of mixed dialects and kinds one object at a time. After each
 // reload, no outsider reaches the Service of a guarded path, by any host or spelling. So that
 // refusing everything does not pass, open paths in simple clusters have to answer 200.
-func TestNoHostOrSpellingLeadsAnOutsiderToAGuardedService(t *testing.T) {
-	seeds, refused, open := testsize.Of[uint64](t, 250, 1000), 0, 0
+func TestHeavyNoHostOrSpellingLeadsAnOutsiderToAGuardedService(t *testing.T) {
+	seeds, refused, open := optin.Sample(t, testsize.Of[uint64](t, 250, 1000)), 0, 0
 	for seed := range seeds {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		p, usual := newProxy(), pick(rnd, syntaxes...)

@@ -254,7 +254,7 @@ func routing(t *testing.T, text string) string {
 	return fmt.Sprint(parts)
 }
 
-func TestVerdictsAgreeWithKustomize(t *testing.T) {
+func TestLiveKustomizeAgreesWithVerdicts(t *testing.T) {
 	kustomize := live.FindConda(t, "kustomize", "kustomize")
 	before := routing(t, kustomized)
 	for want, named := range kustomizeCases() {
@@ -286,7 +286,7 @@ func TestLinksGiveAKustomizationEndlessNames(t *testing.T) {
 	assert.Equal(t, isUnknown, verdictOn(t, dir))
 }
 
-func TestTransformersAreLinear(t *testing.T) {
+func TestWorkIsLinearInTransformers(t *testing.T) {
 	cost.NewCounter(t).Linear("transformers", 10, func(n int) func() {
 		files := fstest.MapFS{"all.yaml": {Data: []byte(kustomized)}}
 		var names []string

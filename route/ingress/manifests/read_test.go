@@ -185,7 +185,7 @@ func dump(n int) string {
       - ip: 192.0.2.1`) + "\nkind: List\n"
 }
 
-func TestLinear(t *testing.T) {
+func TestReadWorkIsLinear(t *testing.T) {
 	c := cost.NewCounter(t)
 	c.Linear("dump", 50, func(n int) func() {
 		text := dump(n)

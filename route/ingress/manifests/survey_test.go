@@ -120,7 +120,7 @@ func TestKustomizationWithGuardIsNotServed(t *testing.T) {
 	}
 }
 
-func TestSurveyIsLinear(t *testing.T) {
+func TestSurveyWorkIsLinear(t *testing.T) {
 	cost.NewCounter(t).Linear("overlays", 40, func(n int) func() {
 		files := fstest.MapFS{"top/kustomization.yaml": {Data: []byte("namespace: a\nresources: [../0]")}}
 		for i := range n {

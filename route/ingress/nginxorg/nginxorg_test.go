@@ -328,7 +328,7 @@ func minions(n int) list {
 	return all
 }
 
-func TestGrowth(t *testing.T) {
+func TestWorkIsLinearInMinions(t *testing.T) {
 	cost.NewCounter(t).Linear("minions", 200, func(n int) func() {
 		all := minions(n)
 		return func() { nginxorg.New(nil).Rewrite(all, nil) }

@@ -16,6 +16,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -235,11 +236,11 @@ func neverEnds(s *site.Site, at *url.URL, hosts []string) bool {
 	return true
 }
 
-func TestLoopsAgainstBruteForce(t *testing.T) {
+func TestHeavyLoopsAgainstBruteForce(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 4))
 	pick := func(choices ...string) string { return choices[random.IntN(len(choices))] }
 	paths, looping := []string{"/a", "/b", "/c", "/a/b", "/b/c"}, 0
-	const rounds = 2000
+	rounds := optin.Sample(t, 2000)
 	for range rounds {
 		var entries []ingress.Entry
 		var hosts []string
@@ -275,7 +276,7 @@ func TestLoopsAgainstBruteForce(t *testing.T) {
 			looping++
 		}
 	}
-	assert.InDelta(t, rounds/2, looping, rounds*0.4)
+	assert.InDelta(t, rounds/2, looping, 0.4*float64(rounds))
 }
 
 func must[T any](value T, err error) T {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -99,7 +100,8 @@ func (s alarmSocket) Write(p []byte) (int, error) {
 	return n, os.ErrDeadlineExceeded
 }
 
-func TestAlarmWhileReading(t *testing.T) {
+func TestHeavyAlarmWhileReading(t *testing.T) {
+	optin.Heavy.Require(t)
 	stream := response(200, chunked) + chunk("one")
 	for name, c := range map[string]struct {
 		before, after string // the alarm

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
@@ -45,7 +46,8 @@ func (rig *testRig) dialSlowly(held *sync.RWMutex) func(context.Context, string,
 // closeAfterDrain covers Drain's second of notice, and the second after a server's GOAWAY.
 const closeAfterDrain = 2300 * time.Millisecond
 
-func TestDrainWaitsForSlowHTTP2Client(t *testing.T) {
+func TestHeavyDrainWaitsForSlowHTTP2Client(t *testing.T) {
+	optin.Heavy.Require(t)
 	t.Parallel()
 	rig, body := newRig(t), kilobytes(300)
 	p, client := rig.proxyTo(rig.backend(replies(ok(body))).addr), rig.http2Client()

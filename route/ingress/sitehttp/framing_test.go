@@ -21,6 +21,7 @@ import (
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -233,7 +234,8 @@ func (p *proxy) serveTLS(certificate []tls.Certificate) string {
 	return l.Addr().String()
 }
 
-func TestShapesOfResponses(t *testing.T) {
+func TestHeavyShapesOfResponses(t *testing.T) {
+	optin.Heavy.Require(t)
 	t.Parallel()
 	certificate, trust := newRig(t).certificate()
 	bothPaths(t, func(rig *testRig) {

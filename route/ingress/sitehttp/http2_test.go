@@ -117,7 +117,7 @@ func TestStuckUploadsToHTTP2Backend(t *testing.T) {
 }
 
 // With net/http's windows, each reader holds 4 MiB and 256 of them stop the connection.
-func TestStalledReadersOfHTTP2Backend(t *testing.T) {
+func TestHeavyStalledReadersOfHTTP2Backend(t *testing.T) {
 	newRig(t).simulate("hold little and stop nobody", func(rig *testRig) {
 		var sent counter
 		backend := sitehttp.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -128,7 +128,7 @@ func TestStalledReadersOfHTTP2Backend(t *testing.T) {
 		}))
 		backend.HTTP2.MaxConcurrentStreams = 1000
 		p, start := rig.grpcProxy(sitehttp.Options{}, rig.serve(backend)), time.Now()
-		for i := range scaled(300) {
+		for i := range scaled(t, 300) {
 			p.dial().send(get())
 			synctest.Wait()
 			require.Less(rig, int(sent.Load())/(i+1), 400<<10)

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -30,7 +31,8 @@ func (rig *testRig) vanish(c net.Conn) {
 	}))
 }
 
-func TestVanishedClientsAreGivenUp(t *testing.T) {
+func TestHeavyVanishedClientsAreGivenUp(t *testing.T) {
+	optin.Heavy.Require(t)
 	t.Parallel()
 	// The subtests only wait, so they run side by side whatever the number of processors.
 	var all sync.WaitGroup

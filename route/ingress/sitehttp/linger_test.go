@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -72,7 +73,8 @@ func (l opaqueListener) Accept() (net.Conn, error) {
 	return struct{ net.Conn }{c}, err
 }
 
-func TestInputBehindARequestCutsNoResponse(t *testing.T) {
+func TestHeavyInputBehindARequestCutsNoResponse(t *testing.T) {
+	optin.Heavy.Require(t)
 	t.Parallel()
 	body := kilobytes(1 << 10)
 	start := func(rig *testRig) *proxy { return rig.proxyTo(rig.backend(replies(ok(body))).addr) }

@@ -83,8 +83,8 @@ func (p *proxy) checkEchoes(n, rounds int) (wait func()) {
 	})
 }
 
-func TestThousandClients(t *testing.T) {
-	n := scaled(1000)
+func TestHeavyThousandClients(t *testing.T) {
+	n := scaled(t, 1000)
 	bothPaths(t, func(rig *testRig) {
 		// Each round needs all connections at once, and then leaves them all idle.
 		var arrived atomic.Int32
@@ -109,9 +109,9 @@ func TestThousandClients(t *testing.T) {
 	})
 }
 
-func TestResponsesStayWithTheirClients(t *testing.T) {
+func TestHeavyResponsesStayWithTheirClients(t *testing.T) {
 	bothPaths(t, func(rig *testRig) {
-		p, rounds := rig.proxyTo(rig.backend(echoes).addr), scaled(100)
+		p, rounds := rig.proxyTo(rig.backend(echoes).addr), scaled(t, 100)
 		stayers := p.checkEchoes(16, rounds)
 		for j := range rounds {
 			p.clients(8, func(i int, w *wire) {
@@ -275,8 +275,8 @@ func liveHeap() int {
 
 func noise(size int) io.Reader { return io.LimitReader(rand.NewChaCha8([32]byte{}), int64(size)) }
 
-func TestLargeBodies(t *testing.T) {
-	size := scaled(100 << 20)
+func TestHeavyLargeBodies(t *testing.T) {
+	size := scaled(t, 100<<20)
 	// consume returns the checksum of a body, and the live heap shortly before its end.
 	consume := func(body io.Reader) (sum uint32, heap int) {
 		hash := crc32.NewIEEE()
@@ -309,17 +309,17 @@ func TestLargeBodies(t *testing.T) {
 	})
 }
 
-func TestMultipartUpload(t *testing.T) {
-	form := head("--b", `content-disposition: form-data;name=a;filename="a"`) + kilobytes(scaled(20<<10)) + "\r\n--b--\r\n"
+func TestHeavyMultipartUpload(t *testing.T) {
+	form := head("--b", `content-disposition: form-data;name=a;filename="a"`) + kilobytes(scaled(t, 20<<10)) + "\r\n--b--\r\n"
 	bothPaths(t, func(rig *testRig) {
 		p := rig.proxyTo(rig.backend(echoes).addr)
 		rig.expect(p.do(upload("POST", form, "Content-Type: multipart/form-data; boundary=b")), message{"body": form})
 	})
 }
 
-func TestSlowReaders(t *testing.T) {
+func TestHeavySlowReaders(t *testing.T) {
 	const size = 100 << 20
-	piece, readers := make([]byte, 64<<10), scaled(20)
+	piece, readers := make([]byte, 64<<10), scaled(t, 20)
 	bothPaths(t, func(rig *testRig) {
 		stalled := make(chan error, readers)
 		p := rig.proxyTo(rig.backend(func(w *wire, _ message) {

@@ -143,7 +143,7 @@ func (rig *testRig) play(steps [][]byte) (responses []message) {
 
 // Under load a connection is wanted the moment it is free, before http.Transport
 // would notice what is left on it.
-func TestStrayResponsesUnderLoad(t *testing.T) {
+func TestHeavyStrayResponsesUnderLoad(t *testing.T) {
 	sloppy := func(w *wire, r message) { w.send(ok(r["X-Id"]+w.readBody(r)["body"]) + stray) }
 	for _, scheme := range []string{"http", "https"} {
 		newRig(t).run(scheme, func(rig *testRig) {
@@ -155,17 +155,17 @@ func TestStrayResponsesUnderLoad(t *testing.T) {
 			e := api(rig.backendOn(l, sloppy).addr)
 			e.Backends[0].Scheme, e.Timeouts.Connect = scheme, rig.patience
 			p := rig.proxy(sitehttp.Options{TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil }}, e)
-			p.checkEchoes(16, scaled(40))()
+			p.checkEchoes(16, scaled(t, 40))()
 		})
 	}
 }
 
-func TestConnectionsExpireUnderLoad(t *testing.T) {
+func TestHeavyConnectionsExpireUnderLoad(t *testing.T) {
 	for _, protocol := range []ingress.Protocol{ingress.HTTP1, ingress.HTTP2} {
 		newRig(t).run(string(protocol), func(rig *testRig) {
 			e := api(rig.server(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Header.Get("X-Id"), rig.readAll(r.Body)) }))
 			e.Backends[0].Protocol = protocol
-			rig.proxy(sitehttp.Options{MaxConnAge: 20 * time.Millisecond}, e).checkEchoes(16, scaled(100))()
+			rig.proxy(sitehttp.Options{MaxConnAge: 20 * time.Millisecond}, e).checkEchoes(16, scaled(t, 100))()
 		})
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -94,15 +95,17 @@ func (rig *testRig) eventually(what string, holds func() bool) {
 	require.Eventually(rig, holds, rig.patience, time.Millisecond, what)
 }
 
-// scaled returns n if the run is exhaustive, a tenth with -short, and otherwise half.
-func scaled(n int) int {
+// scaled returns n if the run is exhaustive, half of it for [optin.Heavy], and otherwise a tenth.
+// With -short, which is for the race detector, it is a tenth in either case.
+func scaled(t testing.TB, n int) int {
+	t.Helper()
 	switch {
 	case testsize.Exhaustive():
 		return n
 	case testing.Short():
 		return n / 10
 	}
-	return n / 2
+	return optin.Sample(t, n/2)
 }
 
 func (rig *testRig) listen() net.Listener {

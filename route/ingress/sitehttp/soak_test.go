@@ -21,17 +21,20 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/net/http2"
 
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
-// TestSoak disturbs a proxy in every way at once. Afterwards the proxy, which is still
+// TestHeavySoak disturbs a proxy in every way at once. Afterwards the proxy, which is still
 // running, must hold no more than before, and then drain without cutting off a slow client.
 // READDRESS_SOAK=1 makes it last a minute.
-func TestSoak(t *testing.T) {
-	duration := time.Duration(scaled(6000)) * time.Millisecond
+func TestHeavySoak(t *testing.T) {
+	duration := time.Duration(scaled(t, 6000)) * time.Millisecond
 	if os.Getenv("READDRESS_SOAK") == "1" {
 		duration = time.Minute
+	} else {
+		optin.Heavy.Require(t)
 	}
 	s := newSoak(newRig(t))
 	goroutines, files, heap := runtime.NumGoroutine(), openFiles(), liveHeap()

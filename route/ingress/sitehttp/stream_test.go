@@ -93,7 +93,7 @@ func TestStreams(t *testing.T) {
 	})
 }
 
-func TestEarlyResponses(t *testing.T) {
+func TestHeavyEarlyResponses(t *testing.T) {
 	expecting := post(length(3), "Expect: 100-continue")
 	bothPaths(t, func(rig *testRig) {
 		rig.run("100-continue accepted", func(rig *testRig) {
@@ -134,7 +134,7 @@ func TestEarlyResponses(t *testing.T) {
 			w.send(response(401, length(2), "Connection: close") + "no")
 			w.Close()
 		}).addr)
-		assert.Equal(rig, map[string]int{"401": scaled(50)}, p.tally(scaled(50), upload("POST", kilobytes(10<<10))))
+		assert.Equal(rig, map[string]int{"401": scaled(t, 50)}, p.tally(scaled(t, 50), upload("POST", kilobytes(10<<10))))
 	})
 	newRig(t).simulate("100-continue ignored", func(rig *testRig) {
 		w := rig.proxyTo(rig.backend(echoes).addr).dial()

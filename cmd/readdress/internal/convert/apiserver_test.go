@@ -36,8 +36,8 @@ var collections = map[string]string{
 	"Ingress":        "/apis/networking.k8s.io/v1/namespaces/%s/ingresses",
 }
 
-// TestAPIServerAcceptsOutput sends converted manifests to a real kube-apiserver.
-func TestAPIServerAcceptsOutput(t *testing.T) {
+// TestLiveAPIServerAcceptsOutput sends converted manifests to a real kube-apiserver.
+func TestLiveAPIServerAcceptsOutput(t *testing.T) {
 	s := startAPIServer(t)
 	s.installCRDs()
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -35,9 +36,10 @@ func mustLoad(t testing.TB, text string, read *engine.Options) *engine.Config {
 	return c
 }
 
-// TestConvertAndDiffAgree compares source and output with other requests than Run
+// TestHeavyConvertAndDiffAgree compares source and output with other requests than Run
 // has used. Whatever differs must be named, and must not get past a guard.
-func TestConvertAndDiffAgree(t *testing.T) {
+func TestHeavyConvertAndDiffAgree(t *testing.T) {
+	optin.Heavy.Require(t)
 	seeds := testsize.Of[uint64](t, 10, 16)
 	for _, name := range append(engine.Dialects(), "HTTPRoute", "HTTPProxy") {
 		require.Contains(t, vocabularies, name)

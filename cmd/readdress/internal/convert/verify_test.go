@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -107,7 +108,7 @@ func TestClassesAreKeptApart(t *testing.T) {
 	assert.Equal(t, []string{"edge admin"}, attachments(Options{MergeClasses: true}))
 }
 
-func TestBypasses(t *testing.T) {
+func TestHeavyBypasses(t *testing.T) {
 	actuator := nginxIngress("guarded", "/.*/actuator", office)
 	tangle := ""
 	for c := 'a'; c < 'q'; c++ {
@@ -130,6 +131,9 @@ func TestBypasses(t *testing.T) {
 		"a known order":   {actuator + nginxIngress("api", "/orders/v1", ""), "traefik", "/orders/v1", "/orders/v1/actuator"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "undecided" { // it uses up the budget of the analysis
+				optin.Heavy.Require(t)
+			}
 			r := mustRun(t, c.text, engine.Options{}, Options{Target: c.target})
 			for i, paths := range []string{c.closed, c.open} {
 				for path := range strings.FieldsSeq(paths) {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -221,7 +222,8 @@ var harmlessEdits = [][2]string{
 	{"[{name: cert}]", "[{name: cert, kind: Secret, group: ''}]"}, {"{name: api, port: 80}", "{name: api, port: 80, kind: Service, weight: 1}"},
 }
 
-func TestEveryLeafCounts(t *testing.T) {
+func TestHeavyEveryLeafCounts(t *testing.T) {
+	optin.Heavy.Require(t)
 	for _, name := range slices.Sorted(maps.Keys(clusters)) {
 		t.Run(name, func(t *testing.T) { checkEveryLeaf(t, name) })
 	}
