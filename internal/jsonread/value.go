@@ -43,25 +43,36 @@ func Parse(text string) (Value, *Error) {
 	if v, ok := s.Value(); ok && s.AtEnd() {
 		return v, nil
 	}
-	// Callers of the public packages may test for a *json.SyntaxError, and only
-	// encoding/json can make one.
-	err := json.Unmarshal([]byte(text), new(json.RawMessage))
-	syntax, ok := errors.AsType[*json.SyntaxError](err)
-	if !ok {
-		return Value{}, &Error{Offset: s.Pos, Err: errors.New("invalid JSON")}
+	offset := s.firstInvalidByte()
+	// Callers of the public packages may test for a *json.SyntaxError, and only encoding/json
+	// can make one. Its offsets depend on the release of Go, so they are not used.
+	invalid := text
+	if offset == len(text) {
+		invalid = strings.Repeat(" ", offset) // for a text like "tru", it would blame a space that is not there
 	}
-	// It tests for the end of the text by feeding its scanner a space.
-	if strings.HasPrefix(err.Error(), "invalid character ' '") && text[syntax.Offset-1] != ' ' {
-		return Value{}, &Error{Offset: len(text), Err: json.Unmarshal(nil, new(json.RawMessage))}
+	err := json.Unmarshal([]byte(invalid), new(json.RawMessage))
+	if err == nil {
+		err = errors.New("invalid JSON")
 	}
-	if strings.HasPrefix(err.Error(), "unexpected end") {
-		return Value{}, &Error{Offset: len(text), Err: err}
-	}
-	offset := int(syntax.Offset) - 1
-	if strings.HasPrefix(text[offset:], "\u00A0") { // encoding/json names only its first byte
+	if strings.HasPrefix(text[offset:], "\u00A0") { // it looks like an ordinary one
 		err = fmt.Errorf("%w; there is a no-break space (U+00A0): replace it with an ordinary space", err)
 	}
 	return Value{}, &Error{Offset: offset, Err: err}
+}
+
+// firstInvalidByte returns the offset of the byte that cannot continue the text, after s has
+// stopped. That is Pos, unless s has stopped before a word that begins like a literal.
+func (s *Scanner) firstInvalidByte() int {
+	if s.Fault != NoValue {
+		return s.Pos
+	}
+	word, valid := s.Word(), 0
+	for _, literal := range []string{"true", "false", "null"} {
+		for valid < len(word) && strings.HasPrefix(literal, word[:valid+1]) {
+			valid++
+		}
+	}
+	return s.Pos + valid
 }
 
 // A Kind is the type of a Value.
