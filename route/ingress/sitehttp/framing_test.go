@@ -39,6 +39,9 @@ type shape struct {
 	// want has the keys of a message that may differ from the above. A client of HTTP/1.0 gets no trailers.
 	want   message
 	faulty bool // the Record has an error
+	// Since Go 1.27, net/http removes an invalid length from an HTTP/2 response, whose stream tells
+	// where the body ends. The proxy then sees a sound response without a length.
+	invalidLength bool
 }
 
 var shapes = []shape{
@@ -87,8 +90,8 @@ var shapes = []shape{
 	{name: "short body", headers: []string{length(9)}, body: "abc", want: message{"end": "broken"}, faulty: true},
 	{name: "missing body", headers: []string{length(9)}, want: message{"end": "broken"}, faulty: true},
 	{name: "short body with a repeated length", headers: []string{length(9), length(9)}, body: "abc", want: message{"end": "broken"}, faulty: true},
-	{name: "unequal lengths", headers: []string{length(3), length(2)}, body: "abc", want: message{"status": "502"}, faulty: true},
-	{name: "length that is no number", headers: []string{"Content-Length: x"}, body: "abc", want: message{"status": "502"}, faulty: true},
+	{name: "unequal lengths", headers: []string{length(3), length(2)}, body: "abc", want: message{"status": "502"}, faulty: true, invalidLength: true},
+	{name: "length that is no number", headers: []string{"Content-Length: x"}, body: "abc", want: message{"status": "502"}, faulty: true, invalidLength: true},
 	{name: "status of four digits", status: 1000, want: message{"status": "502"}, faulty: true},
 }
 
@@ -266,6 +269,9 @@ func (rig *testRig) askEveryClient(p *proxy, tlsAddr string, trust *tls.Config, 
 			for i, s := range shapes {
 				if s.http2 && backend != ingress.HTTP2 {
 					continue
+				}
+				if s.invalidLength && backend == ingress.HTTP2 && sinceGo127 {
+					s.want, s.faulty = nil, false
 				}
 				rig.run(fmt.Sprintf("to %s over %s/%s", name, scheme, s.name), func(rig *testRig) {
 					r := p.newRequest(cmp.Or(s.method, "GET"), nil)

@@ -317,6 +317,10 @@ func TestDone(t *testing.T) {
 }
 
 func TestStalledClients(t *testing.T) {
+	var linger time.Duration // how long net/http waits before it closes a connection whose request is incomplete
+	if sinceGo127 {
+		linger = 500 * time.Millisecond
+	}
 	for _, tt := range []struct {
 		name, sent         string
 		readTimeout, after time.Duration
@@ -324,8 +328,8 @@ func TestStalledClients(t *testing.T) {
 	}{
 		{"in the head", "GET /api/x HTTP/1.1\r\n", 0, time.Minute, "^$"},
 		{"between requests", get(), 0, 2 * time.Minute, "^HTTP/1.1 200"},
-		{"in a small body", post(length(3)) + "a", time.Hour, time.Hour, "^HTTP/1.1 400"},
-		{"in chunks", post(chunked) + chunk("a"), time.Hour, time.Hour, "^HTTP/1.1 400"},
+		{"in a small body", post(length(3)) + "a", time.Hour, time.Hour + linger, "^HTTP/1.1 400"},
+		{"in chunks", post(chunked) + chunk("a"), time.Hour, time.Hour + linger, "^HTTP/1.1 400"},
 	} {
 		newRig(t).simulate(tt.name, func(rig *testRig) {
 			server := sitehttp.NewServer(rig.proxyTo(rig.backend(echoes).addr))

@@ -5,6 +5,7 @@ package sitehttp_test
 import (
 	"context"
 	"fmt"
+	"go/build"
 	"io"
 	"net"
 	"net/http"
@@ -94,6 +95,9 @@ func (rig *testRig) eventually(what string, holds func() bool) {
 	rig.Helper()
 	require.Eventually(rig, holds, rig.patience, time.Millisecond, what)
 }
+
+// sinceGo127 is for the tests that show how net/http has changed in that release.
+var sinceGo127 = slices.Contains(build.Default.ReleaseTags, "go1.27")
 
 // scaled returns n if the run is exhaustive, half of it for [optin.Heavy], and otherwise a tenth.
 // With -short, which is for the race detector, it is a tenth in either case.
