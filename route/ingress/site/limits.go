@@ -18,7 +18,8 @@ type Limit struct {
 
 // OtherLimits returns the limits of other routes that the request has to pass, after the policies of
 // its own. If /login has a limit, then //login and /login;x go to a broader route, but count against
-// that limit too, because many backends would take them for /login.
+// that limit too, because many backends would take them for /login. An escaped slash in a
+// parameter of /api/projects/{id} does not count against /api if that is open and has another backend.
 //
 // The list has only limits that are handled or have an enforcer, and none whose counters the request
 // passes anyway. Those of one route stand together, in their order. It is empty for an ordinary path
@@ -59,7 +60,8 @@ func (s *Site) findOtherLimits(d *Decision, r *Request) error {
 		if err != nil {
 			return err
 		}
-		if g != nil && g != d.Route && len(g.limits) > 0 && !slices.Contains(limited, g) {
+		hasFurtherLimits := g != nil && g != d.Route && len(g.limits) > 0 && !slices.Contains(limited, g)
+		if hasFurtherLimits && !s.isHarmless(read, g, d) {
 			limited = append(limited, g)
 		}
 	}

@@ -24,8 +24,8 @@ var errDisguised = fmt.Errorf("site: a backend may take this for another spellin
 // protection summarizes the guarded and closed routes of a Site and its parts.
 type protection struct {
 	spellings
-	tables   int                     // how many tables have such routes
-	services map[ingress.Target]bool // their targets, but only for the Site's own table
+	tables   int                                // how many tables have such routes
+	services map[ingress.Target]*protectedPaths // by target, but only for the Site's own table
 }
 
 // protect checks the route that the table of from has found for a request. It replaces the route if a
@@ -104,7 +104,7 @@ func (s *Site) guardsHostFrom(g, r *Route) bool {
 	if !g.hides(r) || !g.Entry.Policies.Guarded() || !r.Entry.WeakerThan(g.Entry) {
 		return false
 	}
-	return slices.ContainsFunc(r.Entry.Backends, func(b ingress.Backend) bool { return s.protected.services[b.Target(r.Entry.Source)] })
+	return slices.ContainsFunc(r.Entry.Backends, func(b ingress.Backend) bool { return s.protected.services[b.Target(r.Entry.Source)] != nil })
 }
 
 // checkReadings returns an error if a backend may take the request for one of a route that is more
@@ -120,7 +120,7 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 		case g.protected && chosen.Entry.WeakerThan(g.Entry):
 			return errDisguised
 		case g.protected, read.counted:
-		case g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r):
+		case g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r) && !s.isHarmless(read, g, d):
 			return errDisguised // g, such as a redirect to https, may stand in front of a protected route
 		}
 	}
@@ -141,24 +141,35 @@ func (r *Route) targets() (all []ingress.Target) {
 	return all
 }
 
+// exposedTargets adds to the route's targets those that stand for all Services of their namespaces.
+func (r *Route) exposedTargets() []ingress.Target {
+	all := r.targets()
+	for i := range r.Entry.Backends {
+		all = append(all, ingress.Target{Namespace: r.Entry.Backends[i].Service.Namespace})
+	}
+	return all
+}
+
 // addProtected records a protected route of the table of s.
 func (s *Site) addProtected(r *Route) {
 	if s.protected.tables == 0 {
-		s.protected.tables, s.protected.services = 1, make(map[ingress.Target]bool)
+		s.protected.tables, s.protected.services = 1, make(map[ingress.Target]*protectedPaths)
 	}
 	s.protected.addRoute(r)
 	for _, to := range r.targets() {
-		s.protected.services[to] = true
+		paths := s.protected.services[to]
+		if paths == nil {
+			paths = new(protectedPaths)
+			s.protected.services[to] = paths
+		}
+		paths.routes = append(paths.routes, r)
 	}
 }
 
 // protectsServiceOf reports whether a Service of chosen has a protected route.
 func (s *Site) protectsServiceOf(chosen *Route, r *Request) bool {
-	targets := chosen.targets()
-	for i := range chosen.Entry.Backends {
-		targets = append(targets, ingress.Target{Namespace: chosen.Entry.Backends[i].Service.Namespace})
-	}
+	targets := chosen.exposedTargets()
 	return !s.eachTable(r, func(part *Site) bool {
-		return !slices.ContainsFunc(targets, func(to ingress.Target) bool { return part.protected.services[to] })
+		return !slices.ContainsFunc(targets, func(to ingress.Target) bool { return part.protected.services[to] != nil })
 	})
 }

@@ -63,10 +63,12 @@ func (p *Path) Beginning() string {
 }
 
 // LiteralSegments returns how many whole segments all paths of p begin with.
-func LiteralSegments(p *route.Pattern) int {
-	path := Path{Of: p}
-	beginning := path.Beginning()
-	isWhole := p.Type == route.Prefix || p.Type == route.Exact || p.Type == route.Template && !strings.Contains(p.Path, "{")
+func LiteralSegments(p *route.Pattern) int { return (&Path{Of: p}).LiteralSegments() }
+
+// LiteralSegments is like the function of that name, but analyses the pattern only once.
+func (p *Path) LiteralSegments() int {
+	beginning, kind := p.Beginning(), p.Of.Type
+	isWhole := kind == route.Prefix || kind == route.Exact || kind == route.Template && !strings.Contains(p.Of.Path, "{")
 	if isWhole {
 		return strings.Count(strings.TrimSuffix(beginning, "/"), "/")
 	}

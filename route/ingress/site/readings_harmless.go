@@ -1,0 +1,135 @@
+package site
+
+// This file says which readings of a request neither guards nor limits need to look at.
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/spelling"
+)
+
+// isHarmless reports whether a reading, which gets the route g, can be ignored.
+//
+// A request for /api/projects/team%2Fapp matches /api/projects/{id}, and has no other spelling. Its
+// reading /api/projects/team/app falls back to /api. That means nothing if /api is open and has
+// another backend, which never sees the request, and if the request's own Service has nothing to
+// protect at that path.
+func (s *Site) isHarmless(read reading, g *Route, d *Decision) bool {
+	own := d.Route
+	depth := own.path.LiteralSegments()
+	fallsBack := depth > g.path.LiteralSegments() && leadingSegments(read.url.Path, depth) == leadingSegments(d.located.Path, depth)
+	if !fallsBack || g.protected || !g.forwards || g.sharesPortWith(own) {
+		return false
+	}
+	return !s.protectsPath(own, read.url.Path) && !s.protectsRewritten(d)
+}
+
+// leadingSegments returns the first n segments of path, or all if it has no more.
+func leadingSegments(path string, n int) string {
+	end := 0
+	for range n {
+		length := strings.IndexByte(path[end+1:], '/')
+		if length < 0 {
+			return path
+		}
+		end += 1 + length
+	}
+	return path[:end]
+}
+
+// sharesPortWith reports whether both routes lead to one port of a Service, or to one address.
+func (g *Route) sharesPortWith(r *Route) bool {
+	own := g.addresses()
+	for address := range r.addresses() {
+		if own[address] {
+			return true
+		}
+	}
+	return false
+}
+
+// An address is a port of a Service, or else a host with its port.
+type address struct {
+	service  ingress.Service
+	hostPort string
+}
+
+// addresses returns all the names under which the backends of r are known.
+func (r *Route) addresses() map[address]bool {
+	all := make(map[address]bool)
+	for _, b := range r.Entry.Backends {
+		b.Service.PortName = "" // another route may give the same port by its number
+		all[address{service: b.Service}] = true
+		all[address{hostPort: b.Upstream}] = true
+		for _, hostPort := range b.Addresses {
+			all[address{hostPort: hostPort}] = true
+		}
+	}
+	delete(all, address{})
+	return all
+}
+
+// protectsPath reports whether a protected route of a Service of own matches path, under any host.
+func (s *Site) protectsPath(own *Route, path string) bool {
+	targets := own.exposedTargets()
+	for part := range s.walk {
+		for _, to := range targets {
+			paths := part.protected.services[to]
+			if paths.mayMatch(path) || part.protected.counts && paths.mayMatch(spelling.Counted(path)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// protectsRewritten is protectsPath for the readings of what the route's rules make of the path.
+// If they strip /packages, then /packages/admin%2Fkeys reaches the Service as /admin%2Fkeys.
+func (s *Site) protectsRewritten(d *Decision) bool {
+	isProtected := func(path string) bool { return s.protectsPath(d.Route, path) }
+	rewritten := d.located
+	_, err := d.Route.program().Apply(rewrite.AfterLocation, &rewritten, nil)
+	if err != nil {
+		return false // the request will be refused
+	}
+	for _, program := range d.Route.Compiled.Forward {
+		sent := rewritten
+		_, err := program.Apply(rewrite.Forward, &sent, nil)
+		isChanged := err == nil && sent.Path != d.located.Path
+		if isChanged && slices.ContainsFunc(spelling.Readings(sent.Path, s.protected.reserved), isProtected) {
+			return true
+		}
+	}
+	return false
+}
+
+// protectedPaths has the paths of the protected routes of one Service, without hosts and conditions.
+// Few Sites ever ask for them, so their table is built on first use.
+type protectedPaths struct {
+	routes []*Route
+
+	build sync.Once
+	table *route.Table[bool]
+	err   error
+}
+
+// mayMatch reports whether one of the paths matches, or whether that cannot be decided. p may be nil.
+func (p *protectedPaths) mayMatch(path string) bool {
+	if p == nil {
+		return false
+	}
+	p.build.Do(func() {
+		routes := make([]route.Route[bool], len(p.routes))
+		for i, r := range p.routes {
+			routes[i].Pattern = route.Pattern{Path: r.Entry.Pattern.Path, Type: r.Entry.Pattern.Type}
+		}
+		p.table, p.err = route.NewTable(routes, nil)
+	})
+	_, _, err := p.table.Route(&rewrite.URL{Path: path}, nil, nil, nil)
+	return p.err != nil || err != route.ErrNoRoute
+}
