@@ -90,43 +90,49 @@ func (c counter) status() int { return cmp.Or(c.limit.Status, http.StatusTooMany
 type rateLimiter struct {
 	counter
 	rate *policy.RateLimit
-	with *rateLimiter // a further limit, or nil; a request counts only if both admit it
 	next http.Handler
 }
 
 func (c *counters) limitRate(l *policy.RateLimit) middleware {
 	return func(route *site.Route, next http.Handler) http.Handler {
-		limiter := &rateLimiter{counter: c.of(l, route), rate: l, next: next}
-		// nginx counts a request only if all of its limits admit it. Traefik's limits, which
-		// have PerRoute set, each count on their own.
-		if inner, ok := next.(*rateLimiter); ok && !l.PerRoute && !inner.rate.PerRoute {
-			limiter.with, limiter.next = inner, inner.next
-		}
-		return limiter
+		return &rateLimiter{counter: c.of(l, route), rate: l, next: next}
 	}
 }
 
 func (l *rateLimiter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if status := l.admit(sitehttp.ClientOf(r).Addr); status != 0 {
+	next, status := l.admit(r, sitehttp.ClientOf(r).Addr)
+	if status != 0 {
 		refuse(w, r, status)
-	} else {
-		l.next.ServeHTTP(w, r)
+		return
 	}
+	next.ServeHTTP(w, r)
 }
 
-// admit counts a request, or returns the status that refuses it. l may be nil.
-func (l *rateLimiter) admit(client netip.Addr) (status int) {
-	if l == nil {
-		return 0
-	}
+// A junction is the handler that package sitehttp puts behind a limit. It only passes requests on.
+type junction interface {
+	Next(*http.Request) http.Handler
+}
+
+// admit counts a request and returns the handler that gets it, or else the status that refuses it.
+func (l *rateLimiter) admit(r *http.Request, client netip.Addr) (next http.Handler, status int) {
 	if !l.add(client, 1) {
-		return l.status()
+		return nil, l.status()
 	}
-	status = l.with.admit(client)
+	next = l.next
+	if j, ok := next.(junction); ok {
+		next = j.Next(r)
+	}
+	// nginx counts a request only if all of its limits admit it. Traefik's limits, which
+	// have PerRoute set, each count on their own.
+	further, ok := next.(*rateLimiter)
+	if !ok || l.rate.PerRoute || further.rate.PerRoute {
+		return next, 0
+	}
+	next, status = further.admit(r, client)
 	if status != 0 {
 		l.add(client, -1)
 	}
-	return status
+	return next, status
 }
 
 // add adds n to the level of the client's bucket. If the level would exceed Burst, it changes

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -128,5 +129,44 @@ func TestOtherSpellingsCountAgainstTheLimitsOfManifests(t *testing.T) {
 		assert.Equal(t, []int{200, 200}, p.statuses("https://h/login", "/login;x"), c)
 		p.apply(t, open.String(), login.String())
 		assert.Equal(t, []int{503, 200}, p.statuses("//login", "/"), c)
+	}
+}
+
+// A countingGuard enforces limits itself, and records what its handlers see.
+type countingGuard struct{ wrapped, seen []string }
+
+func (g *countingGuard) Enforce(spec policy.Spec, _ *ingress.Cluster) (any, error) {
+	burst := spec.(*policy.RateLimit).Burst
+	return &sitehttp.Enforcer{AfterMiddleware: burst == 3, Wrap: func(r *site.Route, next http.Handler) http.Handler {
+		name := fmt.Sprint(r.Entry.Pattern.Path, burst)
+		g.wrapped = append(g.wrapped, name)
+		return g.record(name, next)
+	}}, nil
+}
+
+func (g *countingGuard) record(name string, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		g.seen = append(g.seen, name)
+		next.ServeHTTP(w, r)
+	})
+}
+
+func TestALimitIsWrappedOnceAndServesOtherRoutesToo(t *testing.T) {
+	g, r := new(countingGuard), new(rig)
+	s, _ := site.New(readEntries(t, withLogin(perHour(2), perHour(1)+","+perHour(2)+","+perHour(3))), &site.Options{Guard: g})
+	r.handler = sitehttp.New(s, &sitehttp.Options{
+		Transport: transport(func(http.ResponseWriter, *http.Request) {}),
+		Middleware: func(route *site.Route, next http.Handler) http.Handler {
+			return g.record("middleware"+route.Entry.Pattern.Path, next)
+		},
+	})
+	assert.ElementsMatch(t, []string{"2", "/login1", "/login2", "/login3"}, g.wrapped)
+	for target, want := range map[string][]string{
+		"/login":  {"/login1", "/login2", "middleware/login", "/login3"},
+		"//login": {"2", "middleware", "/login1", "/login3"},
+	} {
+		g.seen = nil
+		assert.Equal(t, 200, r.get(outsider, target).Code, target)
+		assert.Equal(t, want, g.seen, target)
 	}
 }

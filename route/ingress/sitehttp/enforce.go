@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/readdress/readdress/route/ingress/internal/enforcers"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -14,32 +16,51 @@ import (
 //
 // A route answers 500 if one of its guards has no Enforcer and is not handled.
 type Enforcer struct {
-	// Wrap is called by New and Swap for each route with the policy. It follows the
+	// Wrap is called by New and Swap, once for each route with the policy. It follows the
 	// rules of Options.Middleware.
 	//
-	// For a rate or connection limit it is called up to three times with the same route. The
-	// further handlers get the requests of [site.Decision.OtherLimits], after the policies and
-	// the middleware of their own route, and should use the same counters.
+	// The handler of a rate or connection limit also gets the requests of
+	// [site.Decision.OtherLimits], after the policies and the middleware of their own route.
+	// next takes each request on its own way.
 	Wrap func(route *site.Route, next http.Handler) http.Handler
 	// AfterMiddleware lets Options.Middleware see a request before the policy does.
 	AfterMiddleware bool
 }
 
-func (e *Enforcer) wrap(r *site.Route, next http.Handler) http.Handler {
-	return orFail(e.Wrap(r, next), "Enforcer.Wrap")
+// A chain builds the handlers of one route's policies.
+type chain struct {
+	h      *Handler
+	route  *site.Route
+	limits map[*policy.Policy]*junction // nil if none is enforced
+}
+
+// wrap puts the policy p, whose enforcer is e, in front of next.
+func (c *chain) wrap(p *policy.Policy, e *Enforcer, next http.Handler) http.Handler {
+	const source = "Enforcer.Wrap"
+	if enforcers.LimitOf(p.Spec) == nil {
+		return orFail(e.Wrap(c.route, next), source)
+	}
+	j := &junction{h: c.h, route: c.route, next: next}
+	j.limit = orFail(e.Wrap(c.route, j), source)
+	if c.limits == nil {
+		c.limits = make(map[*policy.Policy]*junction)
+	}
+	c.limits[p] = j
+	return j.limit
 }
 
 // enforce puts those of a route's policies in front of next that run after the
 // caller's middleware, or those that run before it.
-func enforce(r *site.Route, next http.Handler, afterMiddleware bool) http.Handler {
-	if r.Entry.Closed != "" {
+func (c *chain) enforce(next http.Handler, afterMiddleware bool) http.Handler {
+	entry := c.route.Entry
+	if entry.Closed != "" {
 		return next
 	}
-	for _, p := range slices.Backward(r.Entry.Policies) {
+	for i, p := range slices.Backward(entry.Policies) {
 		switch e, _ := p.Enforcer.(*Enforcer); {
 		case e != nil && e.Wrap != nil:
 			if e.AfterMiddleware == afterMiddleware {
-				next = e.wrap(r, next)
+				next = c.wrap(&entry.Policies[i], e, next)
 			}
 		case p.Required() && !p.Handled:
 			next = failWith(fmt.Errorf("sitehttp: nothing enforces the policy %q: load the routes with package guard", p))

@@ -111,7 +111,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		x.fail(&http.MaxBytesError{Limit: x.route.maxBodySize})
 	case x.route.middleware != nil || len(d.OtherLimits()) > 0:
 		x.prepareHeader()
-		x.callMiddleware(out, c.checksFor(d.OtherLimits()))
+		x.callMiddleware(out, c.junctionsOf(d.OtherLimits()))
 	default:
 		x.prepareHeader()
 		x.forward()

@@ -15,6 +15,7 @@ import (
 	"github.com/readdress/readdress/internal/variable"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -64,9 +65,9 @@ type route struct {
 	timeouts    ingress.Timeouts
 	maxBodySize int64
 	backends    []backend
-	middleware  http.Handler // nil if there is none
-	limits      limitChecks  // for the requests of other routes
-	cookieDepth int          // how many segments the path of the affinity cookie has by default
+	middleware  http.Handler                 // nil if there is none
+	limits      map[*policy.Policy]*junction // for the requests of other routes
+	cookieDepth int                          // how many segments the path of the affinity cookie has by default
 
 	mirrors    []mirror
 	pages      []errorPage
@@ -134,9 +135,8 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 		timeouts:    mergeTimeouts(e.Timeouts, h.opts.Timeouts),
 		maxBodySize: cmp.Or(e.MaxBodySize, h.opts.MaxBodySize),
 		backends:    make([]backend, len(e.Backends)),
-		middleware:  h.middleware(from),
-		limits:      h.newLimitChecks(from),
 	}
+	r.middleware, r.limits = h.middleware(from)
 	if e.Affinity != nil {
 		r.cookieDepth = overlap.LiteralSegments(&e.Pattern)
 	}

@@ -1,87 +1,54 @@
 package sitehttp
 
 // This file applies the limits of one route to a request that another has got; see
-// site.Decision.OtherLimits.
+// site.Decision.OtherLimits. A limit has one handler, which serves both kinds of request.
 
 import (
-	"context"
 	"net/http"
 	"slices"
 
-	"github.com/readdress/readdress/route/ingress/internal/enforcers"
-	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// limitChecks are the enforced limits of a route, as handlers that end in proceed.
-type limitChecks struct {
-	// all is one chain, in which an enforcer can give back what a later limit refuses.
-	all http.Handler
-	// each serves a request whose own route shares some of the counters.
-	each map[*policy.Policy]http.Handler
+// A junction gets the requests that a limit admits. Those of the limit's route go on to its next
+// policy or middleware, and those of another route to their next limit or their backend.
+type junction struct {
+	h     *Handler
+	route *site.Route
+	limit http.Handler // which leads to this junction
+	next  http.Handler // for the requests of route
 }
 
-func (h *Handler) newLimitChecks(r *site.Route) (checks limitChecks) {
-	if r.Entry.IsClosed() {
-		return checks
+// Next returns the handler to which r goes on. Package guard uses it to see that two limits follow
+// each other, so that the first can give back what the second refuses.
+func (j *junction) Next(r *http.Request) http.Handler {
+	c, ok := r.Context().Value(callKey{}).(*call)
+	switch {
+	case !ok:
+		return forwarder{j.h} // it reports the lost context
+	case c.decision.Route == j.route:
+		return j.next
 	}
-	for i, p := range slices.Backward(r.Entry.Policies) {
-		e, _ := p.Enforcer.(*Enforcer)
-		if e == nil || e.Wrap == nil || enforcers.LimitOf(p.Spec) == nil {
-			continue
-		}
-		alone := e.wrap(r, http.HandlerFunc(h.proceed))
-		if checks.all == nil {
-			checks = limitChecks{all: alone, each: make(map[*policy.Policy]http.Handler)}
-		} else {
-			checks.all = e.wrap(r, checks.all)
-		}
-		checks.each[&r.Entry.Policies[i]] = alone
-	}
-	return checks
+	return c.passing(c.limits[slices.Index(c.limits, j)+1:])
 }
 
-// checksFor returns the handlers that enforce limits, in order.
-func (c *config) checksFor(limits []site.Limit) (list []http.Handler) {
-	for len(limits) > 0 {
-		owner, first := limits[0].Route, len(list)
-		checks := c.routes[owner].limits
-		for ; len(limits) > 0 && limits[0].Route == owner; limits = limits[1:] {
-			if check := checks.each[limits[0].Policy]; check != nil { // or the caller handles it
-				list = append(list, check)
-			}
-		}
-		if n := len(list) - first; n > 1 && n == len(checks.each) {
-			list = append(list[:first], checks.all)
+func (j *junction) ServeHTTP(w http.ResponseWriter, r *http.Request) { j.Next(r).ServeHTTP(w, r) }
+
+// passing returns the handler that takes a request through the remaining limits of other routes,
+// and then forwards it.
+func (c *call) passing(remaining []*junction) http.Handler {
+	if len(remaining) == 0 {
+		return c
+	}
+	return remaining[0].limit
+}
+
+// junctionsOf returns the junctions of those limits that are enforced. The caller handles the others.
+func (c *config) junctionsOf(limits []site.Limit) (list []*junction) {
+	for _, l := range limits {
+		if j := c.routes[l.Route].limits[l.Policy]; j != nil {
+			list = append(list, j)
 		}
 	}
 	return list
-}
-
-// A remainder is what a request has before it once the current check admits it.
-type remainder struct {
-	call   *call
-	checks []http.Handler
-}
-
-type remainderKey struct{}
-
-// pass takes a request through the checks, and forwards it if all of them admit it.
-func (c *call) pass(checks []http.Handler, w http.ResponseWriter, r *http.Request) {
-	if len(checks) == 0 {
-		c.forward(w, r)
-		return
-	}
-	ctx := context.WithValue(r.Context(), remainderKey{}, remainder{c, checks[1:]})
-	checks[0].ServeHTTP(w, r.WithContext(ctx))
-}
-
-// proceed gets the requests that a check admits.
-func (h *Handler) proceed(w http.ResponseWriter, r *http.Request) {
-	rest, ok := r.Context().Value(remainderKey{}).(remainder)
-	if !ok {
-		h.opts.ErrorPage(w, r, http.StatusInternalServerError, errContextLost)
-		return
-	}
-	rest.call.pass(rest.checks, w, r)
 }

@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"sync/atomic"
 
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -20,7 +21,7 @@ type call struct {
 	h        *Handler
 	decision site.Decision
 	route    *route
-	limits   []http.Handler // of other routes
+	limits   []*junction // of other routes
 	peer     peer
 	received received
 	before   Record
@@ -89,20 +90,21 @@ func Error(w http.ResponseWriter, r *http.Request, status int, err error) {
 }
 
 // middleware returns the handler with a route's policies and the caller's middleware,
-// or nil if they add nothing.
-func (h *Handler) middleware(r *site.Route) http.Handler {
-	next := enforce(r, forwarder{h}, true)
+// or nil if they add nothing. It also returns the limits within that handler.
+func (h *Handler) middleware(r *site.Route) (http.Handler, map[*policy.Policy]*junction) {
+	policies := chain{h: h, route: r}
+	next := policies.enforce(forwarder{h}, true)
 	if h.opts.Middleware != nil {
 		next = orFail(h.opts.Middleware(r, next), "Options.Middleware")
 	}
-	next = enforce(r, next, false)
+	next = policies.enforce(next, false)
 	if next == (forwarder{h}) {
-		return nil
+		return nil, nil
 	}
-	return next
+	return next, policies.limits
 }
 
-func (x *exchange) callMiddleware(out *recorder, limits []http.Handler) {
+func (x *exchange) callMiddleware(out *recorder, limits []*junction) {
 	c := &call{
 		h: x.h, decision: x.decision, route: x.route, limits: limits,
 		peer: x.peer, received: x.received, client: x.client, before: x.rec,
@@ -120,7 +122,7 @@ func (x *exchange) callMiddleware(out *recorder, limits []http.Handler) {
 	if x.route.middleware != nil {
 		x.route.middleware.ServeHTTP(out, r)
 	} else {
-		c.pass(limits, out, r)
+		c.passing(limits).ServeHTTP(out, r)
 	}
 	out.begin()
 }
@@ -134,10 +136,11 @@ func (f forwarder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		f.h.opts.ErrorPage(w, r, http.StatusInternalServerError, errContextLost)
 		return
 	}
-	c.pass(c.limits, w, r)
+	c.passing(c.limits).ServeHTTP(w, r)
 }
 
-func (c *call) forward(w http.ResponseWriter, r *http.Request) {
+// ServeHTTP forwards a request that has passed all policies and middleware.
+func (c *call) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.passed.Store(true)
 	x := c.resume(w, r)
 	defer func() {
