@@ -135,6 +135,10 @@ func newRoute(source sheet.Row) (r route.Route[redirect], err error) {
 var unescaped = regexp.MustCompile(`[^\w.~:/?#[\]@!$&'()*+,;=%-]`)
 
 func parse(address string) (*url.URL, error) {
+	const remedy = "begin it with /, http:// or https://"
+	if address != "" && !sheet.IsAddress(address) && !strings.Contains(address, "://") {
+		return nil, fmt.Errorf("%q is not an address: it has no leading slash, so %s", address, remedy)
+	}
 	u, err := url.Parse(unescaped.ReplaceAllStringFunc(address, url.PathEscape))
 	if err != nil {
 		return nil, err
@@ -142,7 +146,7 @@ func parse(address string) (*url.URL, error) {
 	isPath := u.Scheme == "" && u.Host == "" && strings.HasPrefix(u.Path, "/")
 	isURL := (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""
 	if !isPath && !isURL {
-		return nil, fmt.Errorf("%q is not an address: begin it with /, http:// or https://", address)
+		return nil, fmt.Errorf("%q is not an address: %s", address, remedy)
 	}
 	return u, nil
 }

@@ -71,16 +71,72 @@ func TestOneNameDoesNotTurnTheColumns(t *testing.T) {
 	}
 }
 
+func TestOneNameTurnsTheColumnsIfTheCellsAgree(t *testing.T) {
+	for file, want := range map[string]string{
+		"Destination URL,Short link\nhttps://a.example/new,/old":                       "301 https://a.example/new",
+		"Landing page,Old URL,status\nhttps://a.example/new,/old,\n-,/x,410":           "301 https://a.example/new",
+		"Short link,Original URL\n/old,https://a.example/new":                          "301 https://a.example/new",
+		"Destination URL,Short link\nhttps://a.example/x,/y\n/old,/new":                "301 /new",
+		"Target,Slug\nhttp://example.com/old,/new\nhttp://a.example/,http://b.example": "301 /new",
+	} {
+		ask, _ := load(t, file)
+		assert.Equal(t, want, ask("/old"), file)
+	}
+}
+
 func TestComments(t *testing.T) {
-	for _, file := range []string{
-		"from,to\n# Old shop\n/x,/y\n  # Spring, summer\n/old,/new\n#", "# see shop.example/a\n/old,/new", "/x;/y\n# a, b;;\n/old;/new",
-		"#/new,/old,301\n/old,/new\n# /new,/x", "/old,/new\n# the \"old\" shop", "to,from\n# new pages, old shop\n/new,/old",
-		"# to,from\n/new,/old", "#,to,from\n1,/new,/old", "#12,/old,/new", "ticket,from,to\n#a7,/old,/new",
+	for file, comments := range map[string]int{
+		"from,to\n# Old shop\n/x,/y\n  # Spring, summer\n/old,/new\n#": 3,
+
+		"# see shop.example/a\n/old,/new":           1,
+		"/x;/y\n# a, b;;\n/old;/new":                1,
+		"#/new,/old,301\n/old,/new\n# /new,/x":      2,
+		"/old,/new\n# the \"old\" shop":             1,
+		"to,from\n# new pages, old shop\n/new,/old": 1,
+		"to,from,status\n#/x,/new,410\n/new,/old":   1,
+		"status,from,to\n#301,/new,/x\n,/old,/new":  1,
+		"/old,/new\n# and/or,/new,/x":               1,
+		"id,from,to\n#N/A,/new,\n1,/old,/new":       1,
+
+		"# to,from\n/new,/old":                    0,
+		"#,to,from\n1,/new,/old":                  0,
+		"#12,/old,/new":                           0,
+		"ticket,from,to\n#a7,/old,/new":           0,
+		"clicks,from,to\n7,/x,/y\n#N/A,/old,/new": 0,
+		"#DIV/0!,/old,/new\n7,/x,/y":              0,
+		"#2026/17;/old;/new":                      0,
+		"ticket,URL,Target\n#2026/17,/old,/new":   0,
 	} {
 		ask, logged := load(t, file)
 		assert.Equal(t, "301 /new", ask("/old"), file)
 		assert.Equal(t, "404", ask("/new"), file)
-		assert.Empty(t, logged, file)
+		if comments == 0 {
+			assert.Empty(t, logged, file)
+		} else {
+			assert.Contains(t, logged, fmt.Sprintf("skipped %d line", comments), file)
+		}
+	}
+	for _, file := range []string{"clicks,from,to,status\n7,/x,/y,\n#N/A,/old,,410", "7,/x,/y\n#N/A,/old,,410"} {
+		ask, _ := load(t, file)
+		assert.Equal(t, "410", ask("/old"), file)
+	}
+}
+
+func TestAddressesWithoutTheirSlashAreQuoted(t *testing.T) {
+	for file, want := range map[string]string{
+		"old_path_or_query,new_path\nabout us,team":     `line 2: "about us"`,
+		"id,old_path_or_query,new_path\n1,a.php?b,/c":   `line 2: "a.php?b"`,
+		"Old URL,Leads\n/a,100%.html":                   `line 2: "100%.html"`,
+		"old-path-1,new-path-1\nold-path-2,new-path-2":  `line 2: "old-path-2"`,
+		"from,to\nold,new":                              `line 2: "old"`,
+		"old_path_or_query,new_path\nold-page,new-page": `line 2: "old-page"`,
+	} {
+		_, err := build(read([]byte(file)))
+		assert.ErrorContains(t, err, want+" is not an address: it has no leading slash", file)
+	}
+	for _, file := range []string{"old-page,new-page", "from,to\nold-page,new-page\n/a,/b"} {
+		_, logged := load(t, file)
+		assert.Contains(t, logged, `if "old-page" is an address, it lacks its leading slash`, file)
 	}
 }
 

@@ -19,10 +19,16 @@ type columns struct {
 	width            int // the number of cells that a row should have
 }
 
+func (c columns) isRead(column int) bool {
+	return column == c.from || column == c.to || column == c.status
+}
+
 // statusText matches a status as 301, 301.0 or "301 Moved Permanently".
 var statusText = regexp.MustCompile(`^([34]\d\d)(?:[.,]0+| [\pL ()-]+)?$`)
 
 func isStatus(cell string) bool { return statusText.MatchString(cell) }
+
+func isGone(cell string) bool { return isStatus(cell) && strings.HasPrefix(cell, "410") }
 
 // A sheet is the list with its header, which may be zero.
 type sheet struct {
@@ -50,13 +56,18 @@ func (s sheet) columns() (c columns, err error) {
 	if c.status == none {
 		c.status = s.guessStatus(isRecognised)
 	}
+	if c.from == none {
+		c.from = s.faultyAddresses(c)
+	} else if c.to == none {
+		c.to = s.faultyAddresses(c)
+	}
 	s.logPermanence(c)
 	return c, nil
 }
 
 // addressColumns returns the columns of the old and the new address, and whether the header names one.
-// The old address comes first unless both names say otherwise. One word is not enough, because the
-// "Original URL" beside a "Short link" is where that link leads.
+// The old address comes first unless both names say otherwise, or one name and the cells. One word
+// alone is not enough, because the "Original URL" beside a "Short link" is where that link leads.
 func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	from, fromErr := s.named(oldAddress, IsAddress)
 	to, toErr := s.named(newAddress, IsAddress)
@@ -80,11 +91,35 @@ func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	}
 	isTurned := from > to && slices.Contains(withAddresses, from) && slices.Contains(withAddresses, to)
 	namesAgree := pointsTo(s.header.cell(from), oldAddress) && pointsTo(s.header.cell(to), newAddress)
-	if isTurned && !namesAgree {
+	if isTurned && !namesAgree && !s.leadsFromPathsToURLs(from, to) {
 		s.logOrder("is not followed, because only one of its names puts the new address first")
 		from, to = to, from
 	}
 	return from, to, true, nil
+}
+
+// leadsFromPathsToURLs reports whether all addresses in the column from are paths, and all in the
+// column to are full URLs.
+func (s sheet) leadsFromPathsToURLs(from, to int) bool {
+	return s.count(isURL)[from] == 0 && s.count(isPath)[to] == 0
+}
+
+// faultyAddresses returns the column that was probably meant to have the addresses that c lacks, so
+// that the errors can quote its cells. It returns none if no row needs such an address.
+func (s sheet) faultyAddresses(c columns) int {
+	for _, fits := range []func(cell string) bool{mayBeAddress, isText} {
+		for _, r := range s.list {
+			if c.from != none && isGone(r.cell(c.status)) {
+				continue
+			}
+			for column, cell := range r.cells {
+				if !c.isRead(column) && fits(cell) && !strings.HasPrefix(cell, "#") {
+					return column
+				}
+			}
+		}
+	}
+	return none
 }
 
 // logOrder says why the header, if there is one, does not decide on the order of the columns.
@@ -228,8 +263,7 @@ var permanence = regexp.MustCompile(`(?i)^(?:is.?)?(?:permanent|temporary)(?:.?r
 // logPermanence warns of such a column. It is not followed, because its "false" may mean 302 or 307.
 func (s sheet) logPermanence(c columns) {
 	for column, name := range s.header.cells {
-		isRead := slices.Contains([]int{c.from, c.to, c.status}, column)
-		if !isRead && permanence.MatchString(name) {
+		if !c.isRead(column) && permanence.MatchString(name) {
 			log.Printf("line %d: the column %q is not read: for a temporary redirect, write 302 or 307 in a column status", s.header.line, name)
 		}
 	}

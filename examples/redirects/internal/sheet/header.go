@@ -3,6 +3,7 @@ package sheet
 // This file finds the header, and reads the names of the columns.
 
 import (
+	"log"
 	"regexp"
 	"slices"
 	"strings"
@@ -113,27 +114,47 @@ func preamble(rows []row) []row {
 	return rows
 }
 
-// namedHeader returns the index of the row that names the old or the new address, or -1. If a title
-// does too, the later row counts.
-func namedHeader(rows []row) int {
-	namesAddress := func(cell string) bool { return meaningOf(cell) == oldAddress || meaningOf(cell) == newAddress }
-	for i, r := range slices.Backward(preamble(rows)) {
-		if r.count(isFilled) >= 2 && r.count(IsAddress) == 0 && r.count(namesAddress) > 0 {
-			return i
-		}
-	}
-	return -1
+func namesAddress(cell string) bool {
+	return meaningOf(cell) == oldAddress || meaningOf(cell) == newAddress
 }
 
-// withoutComments removes the comments from rows, except one such as "# from,to" that is their only header.
-func withoutComments(rows []row) []row {
-	kept := slices.DeleteFunc(slices.Clone(rows), row.isComment)
-	i := namedHeader(rows)
-	if i < 0 || namedHeader(kept) >= 0 || !rows[i].isComment() {
-		return kept
+// isNamed reports whether r can be a header that names the old or the new address.
+func (r row) isNamed() bool {
+	return r.count(isFilled) >= 2 && r.count(IsAddress) == 0 && r.count(namesAddress) > 0
+}
+
+// isSlug reports whether a cell is like "old-page" or "page2", which may be a name or a path.
+func isSlug(cell string) bool {
+	return strings.ContainsAny(cell, "-0123456789") && !strings.Contains(cell, " ")
+}
+
+// namedHeader returns the index of the row that names the old or the new address, or -1. If a title
+// does too, the later row counts. But if no row is complete, the later ones may be paths without
+// their slashes, such as "old-page,new-page", so they have to be the better header.
+func namedHeader(rows []row) int {
+	above, found := preamble(rows), -1
+	for i, r := range above {
+		switch {
+		case !r.isNamed():
+		case found < 0, len(above) < len(rows):
+			found = i
+		case r.count(isSlug) == 0 && r.count(namesAddress) > rows[found].count(namesAddress):
+			found = i
+		}
 	}
-	header := rows[i]
-	return append([]row{header}, slices.DeleteFunc(rows[i:], row.isComment)...)
+	return found
+}
+
+// logDoubtfulHeader warns if the header, which is one of rows, may be a redirect without its slashes.
+func logDoubtfulHeader(header row, rows []row) {
+	if header.count(isSlug) < 2 {
+		return
+	}
+	cell := header.cells[slices.IndexFunc(header.cells, isSlug)]
+	hasRival := slices.ContainsFunc(preamble(rows), func(r row) bool { return r.line != header.line && r.isNamed() })
+	if hasRival || strings.ContainsAny(cell, "0123456789") || !slices.ContainsFunc(rows, row.isComplete) {
+		log.Printf("line %d: this is taken for the header: if %q is an address, it lacks its leading slash", header.line, cell)
+	}
 }
 
 // cutHeader returns the header, which may be zero, and the rows below it and the titles. Unless a

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -46,28 +47,32 @@ func (r row) isComplete() bool {
 	return addresses >= 2 || addresses == 1 && slices.ContainsFunc(r.cells, isStatus)
 }
 
-// isComment reports whether r begins with "#", other than in a column of its own that numbers or labels
-// the rows, as in "#,from,to" and "#12,/old,/new".
-func (r row) isComment() bool {
-	first := r.cells[0]
-	isNumbering := first == "#" && r.count(isFilled) > 2
-	isLabel := r.isComplete() && !strings.Contains(first, "/")
-	return strings.HasPrefix(first, "#") && !isNumbering && !isLabel
-}
-
 func isFilled(cell string) bool { return cell != "" }
 
+func isText(cell string) bool { return strings.ContainsFunc(cell, unicode.IsLetter) }
+
 // IsAddress reports whether a cell begins as an address does.
-func IsAddress(cell string) bool {
-	scheme, _, isURL := strings.Cut(cell, "://")
-	return strings.HasPrefix(cell, "/") || isURL && (strings.EqualFold(scheme, "http") || strings.EqualFold(scheme, "https"))
+func IsAddress(cell string) bool { return isPath(cell) || isURL(cell) }
+
+func isPath(cell string) bool { return strings.HasPrefix(cell, "/") }
+
+func isURL(cell string) bool {
+	scheme, _, found := strings.Cut(cell, "://")
+	return found && (strings.EqualFold(scheme, "http") || strings.EqualFold(scheme, "https"))
 }
 
-// readRows splits data at the separator that makes sense of the most rows. An address can contain
+// A file is a text that has been split at one separator.
+type file struct {
+	rows     []row
+	comments []row // as far as that is known before the columns are; a faulty one has no cells
+	faults   []error
+}
+
+// readFile splits data at the separator that makes sense of the most rows. An address can contain
 // any of them, so the comma wins a tie, and wherever it leaves pairs of addresses.
-func readRows(data []byte) (rows []row, faults []error) {
+func readFile(data []byte) (f file) {
 	if !utf8.Valid(data) {
-		return nil, []error{errors.New("the text is not UTF-8: save it as CSV UTF-8")}
+		return file{faults: []error{errors.New("the text is not UTF-8: save it as CSV UTF-8")}}
 	}
 	data = bytes.TrimPrefix(data, []byte("\uFEFF")) // spreadsheets write that mark
 	if !bytes.Contains(data, []byte("\n")) {
@@ -75,15 +80,15 @@ func readRows(data []byte) (rows []row, faults []error) {
 	}
 	best := -1
 	for _, separator := range ",;\t" {
-		tried, triedFaults := split(data, separator)
-		if separator == ',' && isPairs(tried) {
-			return tried, triedFaults
+		tried := split(data, separator)
+		if separator == ',' && isPairs(tried.rows) {
+			return tried
 		}
-		if score := usable(tried); score > best {
-			rows, faults, best = tried, triedFaults, score
+		if score := usable(tried.rows); score > best {
+			f, best = tried, score
 		}
 	}
-	return rows, faults
+	return f
 }
 
 // isPairs reports whether there are two columns, with nothing but addresses below the first row.
@@ -116,7 +121,7 @@ var addressBelow = regexp.MustCompile(`(?i)\n(?:.*[,;\t])? *(?:/|https?://)`)
 // labelled matches a line such as "#12,/old,/new", whose faults count although it begins as a comment.
 var labelled = regexp.MustCompile(`(?i)^#[^/]*[,;\t] *"?(?:/|https?://)`)
 
-func split(data []byte, separator rune) (rows []row, faults []error) {
+func split(data []byte, separator rune) (f file) {
 	reader := csv.NewReader(bytes.NewReader(data))
 	reader.Comma, reader.FieldsPerRecord = separator, -1
 	reader.TrimLeadingSpace = separator != '\t' // it would skip empty cells
@@ -124,13 +129,17 @@ func split(data []byte, separator rune) (rows []row, faults []error) {
 		start := reader.InputOffset()
 		cells, err := reader.Read()
 		if err == io.EOF {
-			return withoutComments(rows), faults
-		} else if err != nil {
+			f.setCommentsAside()
+			return f
+		}
+		if fault, ok := errors.AsType[*csv.ParseError](err); ok {
 			text := bytes.TrimSpace(data[start:reader.InputOffset()])
 			isOneLine := !bytes.Contains(text, []byte("\n"))
 			isComment := isOneLine && bytes.HasPrefix(text, []byte("#")) && !labelled.Match(text)
-			if !isComment {
-				faults = append(faults, fmt.Errorf("%w: put the whole cell in quotes, and double each quote within it", err))
+			if isComment {
+				f.comments = append(f.comments, row{line: fault.StartLine})
+			} else {
+				f.faults = append(f.faults, fmt.Errorf("%w: put the whole cell in quotes, and double each quote within it", err))
 			}
 			continue
 		}
@@ -140,7 +149,7 @@ func split(data []byte, separator rune) (rows []row, faults []error) {
 		}
 		if slices.ContainsFunc(cells, isFilled) {
 			line, _ := reader.FieldPos(0)
-			rows = append(rows, row{line, cells, hidesRow})
+			f.rows = append(f.rows, row{line, cells, hidesRow})
 		}
 	}
 }

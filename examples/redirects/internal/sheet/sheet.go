@@ -24,24 +24,25 @@ type Row struct {
 
 // Read returns the rows that it can read, and the faults of the others.
 func Read(data []byte) (list List, faults []error) {
-	rows, faults := readRows(data)
-	for _, r := range rows {
+	f := readFile(data)
+	for _, r := range slices.Concat(f.rows, f.comments) {
 		if r.hidesRow {
 			log.Printf("line %d: a quoted cell goes on in the lines below, which are not read as rows: if they are rows, remove the quotes", r.line)
 		}
 	}
 	var s sheet
-	s.header, s.list = cutHeader(rows)
+	s.header, s.list = cutHeader(f.rows)
+	logDoubtfulHeader(s.header, f.rows)
 	c, err := s.columns()
 	if err != nil {
-		return List{}, append(faults, err)
+		return List{}, append(f.faults, err)
 	}
 	list.From, list.To = s.describe(c.from), s.describe(c.to)
-	for _, r := range s.list {
+	for _, r := range s.settleComments(f.comments, c) {
 		status := statusText.ReplaceAllString(r.cell(c.status), "$1")
 		list.Rows = append(list.Rows, Row{r.line, r.cell(c.from), r.cell(c.to), status, isCut(r, c)})
 	}
-	return list, faults
+	return list, f.faults
 }
 
 func isCut(r row, c columns) bool {
