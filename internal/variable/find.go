@@ -54,3 +54,17 @@ func FindCaddy(text string) string {
 func IsSupported(found string) bool {
 	return strings.HasPrefix(found, "$") && Any(strings.Trim(found, "${}")) != nil
 }
+
+// FindClaim returns the first variable in text that copies a header, a cookie or a query parameter
+// as the client has sent it, or "". The Host header is no mere claim, because it chooses the route.
+func FindClaim(text string) string {
+	for _, found := range reference.FindAllString(text, -1) {
+		name := strings.ToLower(strings.Trim(found, "${}"))
+		family, _, _ := strings.Cut(name, "_")
+		isHeader := family == "http" && name != "http_host" || name == "proxy_add_x_forwarded_for"
+		if isHeader || family == "cookie" || family == "arg" {
+			return found
+		}
+	}
+	return ""
+}

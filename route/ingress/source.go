@@ -181,11 +181,13 @@ const (
 	CodePlainHTTP Code = "plain-http"
 	// CodeLiteralVariable: a fixed location or header has a variable of nginx or Caddy, such as
 	// $request_uri or {uri}, which is sent as it is written. Fix: redirect with rules, and write
-	// headers with nginx's variables in request_templates or response_templates.
+	// headers with nginx's variables in request_templates or response_templates. Leave out those that
+	// the proxy sets itself, such as X-Forwarded-For and X-Real-IP.
 	CodeLiteralVariable Code = "literal-variable"
-	// CodeTemplateAdds: a request template adds a value to its header, so the backend also gets the
-	// one that a client has sent, and gets it first. Fix: remove the header in request_headers,
-	// unless it is a list to which clients may add.
+	// CodeTemplateAdds: a request template lets a client's own value reach the backend, because it only
+	// adds to its header, or because it copies that value into a forwarding header such as
+	// X-Forwarded-For. Fix: remove the header in request_headers, unless it is a list to which
+	// clients may add. Leave a forwarding header to the proxy.
 	CodeTemplateAdds Code = "template-adds"
 	// CodeShadowed: a route is unreachable because another gets all its requests.
 	// Fix: remove one, or change its host, path or conditions.

@@ -88,10 +88,37 @@ func (c valueCheck) checkHeaders(parent string, request, response []ingress.Head
 	check("response", response)
 }
 
+const (
+	leaveToProxy   = "leave it out, because the proxy sets it itself"
+	leaveToTrusted = "leave it out, because the proxy passes it on from trusted proxies"
+)
+
+// isSetByProxy reports whether package sitehttp gives every request this forwarding header.
+func isSetByProxy(header string) bool {
+	switch strings.ToLower(header) {
+	case "x-forwarded-for", "x-forwarded-host", "x-forwarded-port", "x-forwarded-proto", "x-real-ip":
+		return true
+	}
+	return false
+}
+
+// findForgery returns the variable by which a template would let a client write a forwarding
+// header, or "".
+func findForgery(header, template string) string {
+	if !token.IsForwarding(token.Fold(nil, header)) {
+		return ""
+	}
+	return variable.FindClaim(template)
+}
+
 // headerRemedy says what to write in place of op, which has a variable. side is request or response.
 func headerRemedy(side string, op ingress.HeaderOp, found string) string {
-	if token.IsFraming(op.Name) {
-		return "leave it out, because the proxy sets it itself"
+	isRequest := side == "request"
+	switch {
+	case token.IsFraming(op.Name), isRequest && isSetByProxy(op.Name):
+		return leaveToProxy
+	case isRequest && findForgery(op.Name, op.Value) != "":
+		return leaveToTrusted
 	}
 	remedy := fmt.Sprintf("write the header in the entry's %s_templates", side)
 	if op.Op == ingress.SetHeader {
@@ -112,7 +139,7 @@ func (c valueCheck) checkTemplates(key string, list []ingress.HeaderTemplate) {
 	}
 }
 
-// checkAddedHeaders notes the request templates before whose value a client can put its own.
+// checkAddedHeaders notes the request templates that let a client's own value into their header.
 func (c valueCheck) checkAddedHeaders() {
 	e := c.entry
 	if len(e.RequestTemplates) == 0 || answersItself(e) {
@@ -120,13 +147,23 @@ func (c valueCheck) checkAddedHeaders() {
 	}
 	cleared := clearedHeaders(e)
 	for i, t := range e.RequestTemplates {
-		if cleared[strings.ToLower(t.Name)] {
+		var detail string
+		switch claim := findForgery(t.Name, t.Value); {
+		case claim != "":
+			remedy := leaveToTrusted
+			if isSetByProxy(t.Name) {
+				remedy = leaveToProxy
+			}
+			detail = fmt.Sprintf("%.64s copies what the client has sent, so any client can forge the header %.64s: "+
+				"%s, and do not remove it in request_headers", claim, t.Name, remedy)
+		case !cleared[strings.ToLower(t.Name)]:
+			detail = fmt.Sprintf("a template only adds a value, so the backend first gets any %.64s that the client or a proxy has set: "+
+				"to replace it, also write request_headers: [{op: remove, name: %.64s}]", t.Name, t.Name)
+		default:
 			continue
 		}
 		c.note(c.index, ingress.Problem{
-			Code: ingress.CodeTemplateAdds, Origin: rewrite.Origin{Key: fmt.Sprintf("request_templates[%d]", i)},
-			Detail: fmt.Sprintf("a template only adds a value, so the backend first gets any %.64s that the client or a proxy has set: "+
-				"to replace it, also write request_headers: [{op: remove, name: %.64s}]", t.Name, t.Name),
+			Code: ingress.CodeTemplateAdds, Origin: rewrite.Origin{Key: fmt.Sprintf("request_templates[%d]", i)}, Detail: detail,
 		})
 	}
 }

@@ -7,6 +7,11 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // expectNote checks whether an entry has a note, with the given code and key, and that it has no other.
@@ -110,5 +115,38 @@ func TestNotesOnTemplatesThatOnlyAdd(t *testing.T) {
 		`policies: [{access: {withhold: [X-Site]}}]`:           false,
 	} {
 		expectNote(t, pool+`, request_templates: [{name: X-Site, value: $host}], `+more, noted, "template-adds request_templates[0]")
+	}
+}
+
+func TestNoAdviceLetsAClientForgeAForwardingHeader(t *testing.T) {
+	const (
+		fixed    = `request_headers: {%s: "%s"}`
+		template = `request_headers: [{op: remove, name: %s}], request_templates: [{name: %[1]s, value: "%s"}]`
+	)
+	for _, c := range []struct{ form, header, value, want string }{
+		{fixed, "X-Forwarded-For", "$proxy_add_x_forwarded_for", "leave it out, because the proxy sets"},
+		{fixed, "x-real-ip", "{remote_host}", "leave it out, because the proxy sets"},
+		{fixed, "X-Forwarded-Proto", "$scheme", "leave it out, because the proxy sets"},
+		{fixed, "Forwarded", "host=$host, $http_forwarded", "leave it out, because the proxy passes"},
+		{fixed, "X-Original-URI", "$request_uri", "request_templates"},
+		{`response_headers: {%s: "%s"}`, "X-Real-IP", "$remote_addr", "response_templates"},
+
+		{template, "X-Forwarded-For", "$proxy_add_x_forwarded_for", "forge the header X-Forwarded-For: leave it out"},
+		{template, "X-Real-IP", "${http_cf_connecting_ip}", "forge the header X-Real-IP: leave it out"},
+		{template, "X_Forwarded_Proto", "$arg_proto", "forge"},
+		{template, "X-Real-IP", "$remote_addr", "^$"},
+		{template, "X-Forwarded-Host", "$http_host", "^$"},
+		{template, "X-Agent", "$http_user_agent", "^$"},
+	} {
+		file := "[{" + pool + ", " + fmt.Sprintf(c.form, c.header, c.value) + "}]"
+		var entries []ingress.Entry
+		require.NoError(t, yaml.Unmarshal([]byte(file), &entries), file)
+		_, problems := site.New(entries, nil)
+		details := ""
+		for _, p := range problems {
+			assert.Equal(t, ingress.Note, p.Severity, file)
+			details += p.Detail
+		}
+		assert.Regexp(t, c.want, details, file)
 	}
 }

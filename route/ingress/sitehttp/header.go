@@ -1,7 +1,6 @@
 package sitehttp
 
 import (
-	"bytes"
 	"iter"
 	"maps"
 	"net/http"
@@ -105,21 +104,10 @@ func passes(name string, trusted bool) bool {
 	case "content-length", "transfer-encoding": // each attempt frames the body anew
 		return false
 	}
-	if isForwarding(folded) {
+	if token.IsForwarding(folded) {
 		return trusted && strings.EqualFold(name, string(folded))
 	}
 	return !isHopByHop(name)
-}
-
-// isForwarding reports whether backends take a header for a proxy's statement
-// about the client.
-func isForwarding(folded []byte) bool {
-	switch string(folded) {
-	case "forwarded", "x-real-ip", "x-client-ip", "client-ip", "true-client-ip", "x-cluster-client-ip", "cf-connecting-ip",
-		"x-scheme", "x-url-scheme", "front-end-https", "x-original-uri", "x-original-host", "x-original-method", "x-replaced-path":
-		return true
-	}
-	return bytes.HasPrefix(folded, []byte("x-forwarded")) || bytes.HasPrefix(folded, []byte("x-original-forwarded"))
 }
 
 // copyEndToEnd moves a response's headers to dst, except the hop-by-hop ones.
