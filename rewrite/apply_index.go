@@ -20,7 +20,7 @@ func (p *Program) ApplyIndex(h Hook, u *URL, s *Scratch) (r Result, index int, e
 	if hook := &p.hooks[h.index()]; !hook.needsMachine {
 		// The walk in Apply does not keep track of rules, so the machine compares the prefixes too.
 		m := machine{hook: hook, s: s, base: u.Path}
-		err = m.run(hook.start, u)
+		err = m.run(hook.start, u, nil)
 	}
 	if err == nil {
 		r, err = p.Apply(h, u, s)

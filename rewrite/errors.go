@@ -32,8 +32,8 @@ var (
 	ErrQuery = refuse("query is malformed")
 	// ErrTooLong: the path or the query is, or would become, longer than allowed.
 	ErrTooLong = refuse("path or query is too long")
-	// ErrBudget: matching a regular expression against this path could cost
-	// more than allowed.
+	// ErrBudget: matching a regular expression against this path could cost more than
+	// allowed, by itself or together with those that the hook has run before.
 	ErrBudget = refuse("path is too long for the regular expression of a rule")
 )
 

@@ -6,6 +6,8 @@ import (
 	"math"
 	"strings"
 
+	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 )
 
@@ -15,6 +17,7 @@ import (
 type machine struct {
 	hook      *hookProgram
 	s         *Scratch
+	budget    automata.Budget
 	final     *inst  // the final instruction, once run has reached it
 	base      string // the request's path, or the output of the last pattern that matched
 	off       int    // the rest is base[off:]
@@ -31,8 +34,9 @@ type machine struct {
 	listStep int32
 }
 
-// run runs the hook on u from instruction in on. It does not change u.
-func (m *machine) run(in *inst, u *URL) error {
+// run runs the hook on u from instruction in on. It does not change u. If in is a list that has
+// been searched already, then searched has the outcome; otherwise it is nil.
+func (m *machine) run(in *inst, u *URL, searched *listSearch) error {
 	hook := m.hook
 	endedBy := hook.endedAtStart
 	if u.Path == "*" {
@@ -40,11 +44,18 @@ func (m *machine) run(in *inst, u *URL) error {
 	} else if hook.touches&PathChanged != 0 && (u.Path == "" || u.Path[0] != '/') {
 		return ErrPath
 	}
-	m.query = newQueryState(u.RawQuery)
+	m.query, m.budget = newQueryState(u.RawQuery), hook.budget
 	if hook.needsMachine {
 		m.authority = authority{u.Scheme, u.Host}
 	} else {
 		m.authority = hook.authority
+	}
+	if searched != nil {
+		outcome, err := m.runFound(in, searched)
+		if err != nil {
+			return err
+		}
+		in, endedBy = &hook.code[in.next[outcome]], in.endedBy[outcome]
 	}
 	for in.op != codeEnd {
 		outcome, err := m.step(in)
@@ -119,11 +130,13 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 }
 
 // path returns the whole path as instruction in finds it.
-func (m *machine) path(in *inst) string {
+func (m *machine) path(in *inst) string { return in.path(m.base[m.off:], m.s) }
+
+func (in *inst) path(rest string, s *Scratch) string {
 	if in.rest == noRest {
 		return in.text
 	}
-	return m.s.concat(in.text, m.base[m.off:])
+	return s.concat(in.text, rest)
 }
 
 // pathLen returns len(m.path(in)) without building the path.
@@ -137,7 +150,7 @@ func (m *machine) pathLen(in *inst) int {
 // substitute matches sub against d, the URL that instruction in finds. If it matches, the
 // expanded template becomes the base. step is as for rebase.
 func (m *machine) substitute(in *inst, sub *substitution, step int32, d *draft) (outcome int, err error) {
-	matches, err := sub.find(d, m.s)
+	matches, err := sub.findWithin(&m.budget, m.hook, d, m.s)
 	if err != nil || len(matches) == 0 {
 		return onMiss, err
 	}
@@ -177,7 +190,7 @@ func lowerPath(path string, s *Scratch) (lowered string, changed bool) {
 		n := copy(buffer[:], path)
 		for i := 0; i < n; i++ {
 			if path[i] != '%' {
-				buffer[i] = lowerCase[path[i]]
+				buffer[i] = escape.LowerCase[path[i]]
 				continue
 			}
 			octet, width := octetAt(path, i)
@@ -185,7 +198,7 @@ func lowerPath(path string, s *Scratch) (lowered string, changed bool) {
 				n = i // the next piece begins with this escape
 				break
 			}
-			if lowerCase[octet] != octet {
+			if escape.LowerCase[octet] != octet {
 				buffer[i+1] += '6' - '4' // the first digit of %41 to %5A becomes 6 or 7
 			}
 			i += width - 1
@@ -203,21 +216,13 @@ func hasUpperCase(path string) bool {
 		if c == '%' {
 			c, width = octetAt(path, i)
 		}
-		if lowerCase[c] != c {
+		if escape.LowerCase[c] != c {
 			return true
 		}
 		i += width
 	}
 	return false
 }
-
-// lowerCase has the result of lower for each byte. A lookup saves a branch that is hard to predict.
-var lowerCase = func() (table [256]byte) {
-	for c := range table {
-		table[c] = lower(byte(c))
-	}
-	return table
-}()
 
 // intermediateLimit returns the length limit for a path or query that later
 // rules may still shorten. It exists only to bound memory. Sums of a few such limits

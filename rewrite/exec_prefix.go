@@ -4,11 +4,11 @@ package rewrite
 
 import "github.com/readdress/readdress/internal/escape"
 
-// walk runs prefix instructions on path[from:], starting with in. It returns the
-// final instruction and the offset of the rest of the path.
+// walk runs prefix instructions on path[from:], starting with in. It returns the final
+// instruction or the list that follows them, and the offset of the rest of the path.
 func (in *inst) walk(code []inst, path string, from int) (end *inst, off int) {
 	off = from
-	for in.op != codeEnd {
+	for in.op != codeEnd && in.op != codeList {
 		n, outcome := in.consume(path[off:])
 		off += n
 		in = &code[in.next[outcome]]

@@ -144,7 +144,7 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	case sub.regex.literals != nil:
 		c.offsets = 2 + len(sub.regex.literals[0].Captures)
 	default:
-		c.offsets, c.maxPath = sub.regex.re.Offsets(), sub.regex.allowance-1
+		c.offsets, c.maxPath = sub.regex.Offsets(), sub.regex.Allowance-1
 	}
 	last := &c.head
 	c.addLiteral(last, in.pattern.lead)
@@ -166,7 +166,7 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	c.maxOutput = min(maxLength, maxShortcutOutput)
 	c.maxPath = min(c.maxPath, (c.maxOutput-c.literalLen)/c.growth)
 	if c.all && c.maxPath > 0 {
-		c.searches += min(sub.regex.allowance/(c.maxPath+1), maxShortcutMatches)
+		c.searches += min(sub.regex.Allowance/(c.maxPath+1), maxShortcutMatches)
 	}
 	return c
 }
@@ -189,7 +189,7 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 	if path == "" || path[0] != '/' || len(path) > c.maxPath {
 		return 0, declined
 	}
-	if i := strings.IndexByte(path, '%'); i >= 0 && !isNormal(path[i:]) {
+	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsNormal(path[i:]) {
 		return 0, declined
 	}
 	matches := s.offsets
@@ -197,7 +197,7 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 	case c.sub.from != nil:
 		matches = c.sub.from.appendMatch(matches, path)
 	case c.sub.regex.engine != nil:
-		matches = c.sub.regex.re.AppendStringMatches(matches, path, c.searches)
+		matches = c.sub.regex.AppendStringMatches(matches, path, c.searches)
 	default:
 		matches = c.sub.regex.appendLiteralMatch(matches, path)
 	}
@@ -239,7 +239,7 @@ func (c *shortcut) expand(path, query string, matches []int, s *Scratch) (newPat
 	if len(matches) > c.offsets {
 		n := len(matches) / c.offsets
 		size += (n - 1) * c.literalLen
-		if n == c.searches || size > c.maxOutput || t.hasQuery {
+		if n >= c.searches || size > c.maxOutput || t.hasQuery {
 			return "", ""
 		}
 	} else if t.hasQuery {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/internal/sieve"
@@ -76,22 +77,32 @@ type explainer struct {
 	pairs []string // the query, split at "&"
 	trace []Step
 
+	budget     automata.Budget
+	overBudget *step // the rule at which the search of a list has been refused, or nil
+
 	expanded bool // a template has replaced the path
 	brief    bool // lists are searched by their index, and the trace ends with the hook
 }
 
 func newExplainer(hook *hookProgram, u URL) *explainer {
-	return &explainer{hook: hook, limit: hook.maxLength, input: u, url: u, pairs: splitQuery(u.RawQuery)}
+	return &explainer{hook: hook, limit: hook.maxLength, budget: hook.budget, input: u, url: u, pairs: splitQuery(u.RawQuery)}
 }
 
-// next returns the first step from i on that has to be traced.
+// next returns the first step from i on that has to be traced. If a list begins there, it is searched.
 func (e *explainer) next(i int, ended bool) int {
 	if e.brief && ended {
 		return len(e.hook.steps)
 	}
-	for e.brief && e.hook.lists[i] != nil {
-		q := listSearch{list: e.hook.lists[i], steps: e.hook.steps, s: new(Scratch), url: e.draft()}
+	for !ended && e.url.Path != "*" && e.hook.lists[i] != nil {
+		q := listSearch{list: e.hook.lists[i], hook: e.hook, s: new(Scratch), budget: e.budget, url: e.draft()}
 		q.find()
+		e.budget = q.budget
+		if q.err != nil {
+			e.overBudget = &e.hook.steps[q.best.step]
+		}
+		if !e.brief {
+			break
+		}
 		if q.best.rank != sieve.None {
 			return int(q.best.step)
 		}
@@ -313,10 +324,28 @@ func firstOctet(s string) string {
 	return s[:1]
 }
 
+// find returns the matches of the pattern of s. Only the search of a whole list knows what its rules cost.
+func (e *explainer) find(s *step, d *draft, scratch *Scratch) ([]int, error) {
+	switch {
+	case !s.listed:
+		return s.sub.findWithin(&e.budget, e.hook, d, scratch)
+	case s == e.overBudget:
+		return nil, ErrBudget
+	case s.engine() != nil && len(d.path) >= s.engine().Allowance:
+		return nil, nil // the search has ruled it out
+	}
+	return s.sub.find(d, scratch)
+}
+
 func (e *explainer) substitute(s *step) (matched bool, err error) {
 	u, d := &e.url, e.draft()
-	matched, err = s.sub.apply(&d, "", e.hook, &Scratch{lent: true})
-	if !matched || err != nil {
+	scratch := &Scratch{lent: true}
+	matches, err := e.find(s, &d, scratch)
+	if err != nil || len(matches) == 0 {
+		return false, err
+	}
+	err = s.sub.replace(&d, matches, "", e.hook, scratch)
+	if err != nil {
 		return false, err
 	}
 	u.Host, u.Path, u.RawQuery, e.expanded = d.host, d.path, d.query.text, true

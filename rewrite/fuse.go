@@ -368,14 +368,9 @@ func (f *fuser) end(at pathForm) inst {
 	return in
 }
 
-// tooManyRegexps returns the error for s, the expression with which a hook exceeds the limit.
-func tooManyRegexps(most int, s *step, crowded bool) error {
-	remedy := "put them in few lists of consecutive Last rules, and begin each with ^ and its own literal text"
-	if e := s.engine(); crowded && e != nil && len(e.openings.List[0].Text) > 1 {
-		remedy = fmt.Sprintf(`the literal text of this one ends after %s, which others have too, so write \. for a dot, `+
-			"or a path template for a variable segment", quote(e.openings.List[0].Text))
-	}
-	return fmt.Errorf("more than %d regular expressions at this hook that one request may be compared with: %s, or raise Options.MaxRegexps", most, remedy)
+func tooManyRegexps(most int) error {
+	return fmt.Errorf("more than %d regular expressions at this hook that one request may be compared with: "+
+		"put them in lists of %d or more consecutive Last rules, which do not count, or raise Options.MaxRegexps", most, minList)
 }
 
 var (

@@ -6,7 +6,9 @@ package rewrite
 import (
 	"slices"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // compile compiles hook.steps. If they exceed a limit, it returns the step at
@@ -27,10 +29,14 @@ func (hook *hookProgram) compile(p *preparer) (offender *step, err error) {
 	if err != nil || p.validateOnly {
 		return offender, err
 	}
-	offender, err = compileExpressions(hook.steps)
-	if err == nil && hook.needsMachine { // otherwise it has no pattern, and hoistAuthority has set its authority
+	hook.listsExpressions = slices.ContainsFunc(hook.steps, func(s step) bool { return s.listed && s.engine() != nil })
+	hook.leadingList = hook.hasLeadingList()
+	hook.budget = automata.NewBudget(regex.Limits(p.opts.Regexp), p.opts.maxRegexps())
+	offender, err = hook.compileExpressions()
+	// Without a machine there is no pattern, and hoistAuthority has set the authority. Shortcuts keep
+	// no account of what they spend.
+	if err == nil && hook.needsMachine && !hook.listsExpressions {
 		hook.shortcut, hook.authority = findShortcut(hook)
-		hook.listShortcut = findListShortcut(hook)
 	}
 	return offender, err
 }
@@ -106,11 +112,10 @@ func checkLimits(steps []step, lists map[int]*ruleList, maxRegexps int) (offende
 				return s, errTooManyPasses
 			}
 		}
-		crowdedRegexp, crowdedTemplate := s, s
+		crowdedTemplate := s
 		switch {
 		case s.listed:
 			if l := lists[i]; l != nil {
-				regexps, crowdedRegexp = regexps+l.regexps.tests, &steps[max(l.regexps.step, i)]
 				templates, crowdedTemplate = templates+l.templates.tests, &steps[max(l.templates.step, i)]
 			}
 		case s.isCheapFixedAddress():
@@ -128,7 +133,7 @@ func checkLimits(steps []step, lists map[int]*ruleList, maxRegexps int) (offende
 		}
 		switch {
 		case regexps > maxRegexps:
-			return crowdedRegexp, tooManyRegexps(maxRegexps, crowdedRegexp, s.listed && lists[i].regexps.tests > 1)
+			return s, tooManyRegexps(maxRegexps)
 		case templates > maxTemplates:
 			return crowdedTemplate, errTooManyTemplates
 		case ofKind[s.op] > maxOfAKind:

@@ -106,7 +106,7 @@ func prefixForm(shape regex.Shape, with string, groups []int) (op Op, slash slas
 // isLiteralPrefix reports whether text means the same to an expression and to a prefix
 // action: it is empty, or a valid escaped path in which no unreserved character is escaped.
 func isLiteralPrefix(text string) bool {
-	return text == "" || text[0] == '/' && checkPath(text) == nil && isNormal(text) && len(escape.AppendPath(nil, text)) == len(text)
+	return text == "" || text[0] == '/' && checkPath(text) == nil && escape.IsNormal(text) && len(escape.AppendPath(nil, text)) == len(text)
 }
 
 // reduceToLiteral turns an expression for exactly one path, such as ^/old\.html$, into a path

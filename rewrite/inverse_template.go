@@ -173,6 +173,7 @@ func (t *tracer) machineAt(leg trailLeg) *machine {
 	u, _ := t.beforeHook(leg.hook)
 	m := &machine{
 		hook:      leg.hook,
+		budget:    leg.hook.budget,
 		s:         &Scratch{lent: true},
 		base:      u.Path,
 		authority: authority{u.Scheme, u.Host},

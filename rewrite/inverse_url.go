@@ -232,12 +232,7 @@ func equalFoldASCII(a, b string) bool {
 	return true
 }
 
-func lower(c byte) byte {
-	if 'A' <= c && c <= 'Z' {
-		c += 'a' - 'A'
-	}
-	return c
-}
+func lower(c byte) byte { return escape.LowerCase[c] }
 
 // movePath replaces the prefix from of path with to, and returns the result in
 // two pieces. It reports false if path is not under from.

@@ -34,7 +34,8 @@ import (
 // which means ${1}0, and a whole URL in place of a path.
 //
 // It does not find a rule that several earlier ones cover only together, or that a regular
-// expression covers in another way, or an action such as StripPathSegments. It takes time about linear in the rules.
+// expression covers in another way, or an action such as StripPathSegments. It takes time about linear
+// in the rules, and so compares each with at most 128 earlier expressions that may match its paths.
 //
 // The list is empty if there are no findings, or if p is nil. Test its length, because an error
 // that holds an empty RuleErrors is not nil:

@@ -42,7 +42,7 @@ func (t pathTest) isRegex() bool { return t.step.engine() != nil }
 
 // ignoresCase reports whether the samples of t stand for their other spellings too.
 func (t pathTest) ignoresCase() bool {
-	return t.step.fold || t.isRegex() && t.step.engine().openings.Fold
+	return t.step.fold || t.isRegex() && t.step.engine().Openings.Fold
 }
 
 // url returns what t asks of the host and query, or nil.
@@ -92,7 +92,7 @@ func (t pathTest) covers(later pathTest, samples []draft) bool {
 	if later.isRegex() && later.text() == t.text() {
 		return true
 	}
-	openings := t.step.engine().openings
+	openings := t.step.engine().Openings
 	first := openings.Find(samples[0].path)
 	for _, d := range samples {
 		opening := openings.Find(d.path)
@@ -149,7 +149,7 @@ func startingWith(d draft) []draft {
 func (t pathTest) samples() []draft {
 	switch s := t.step; {
 	case t.isRegex():
-		return samplesOfOpenings(s.engine().openings)
+		return samplesOfOpenings(s.engine().Openings)
 	case s.sub != nil && s.sub.regex != nil:
 		var samples []draft
 		for _, l := range s.sub.literals() {

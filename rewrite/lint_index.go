@@ -6,22 +6,39 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// failedTests has the tests that a URL must have failed to get to the current step. The zero
-// value is empty.
+// failedTests has the tests that a URL must have failed to get to the current step.
 //
 // It is a tree whose branches are the literal parts of a test: first the path, then the host, and
 // then the pairs of the query by name. A search follows only the branches that agree with a sample.
 // Few tests share a node, because Compile limits how many a request may be compared with.
+// Expressions have no such limit, so a filter finds those that match a sample.
 type failedTests struct {
-	nodes map[node][]pathTest // with an empty list for a node that only leads to others
-	folds bool                // a test is filed under caseFolded
+	regexps map[int]pathTest        // by position
+	filter  func() *automata.Filter // see filterOf
+	nodes   map[node][]pathTest     // with an empty list for a node that only leads to others
+	folds   bool                    // a test is filed under caseFolded
 
 	// The positions of the last steps that may have made a failed test match.
 	hostSetAt int
 	nameSetAt map[string]int
+}
+
+// lintedRegexps is with how many earlier expressions a test is compared at most.
+const lintedRegexps = 2 * defaultMaxRegexps
+
+// filterOf returns a filter for the Last expressions among steps, which yields their positions.
+func filterOf(steps []step) *automata.Filter {
+	exprs := slices.Repeat([]string{"^$"}, len(steps)) // no path is empty
+	for i := range steps {
+		if s := &steps[i]; s.last && s.engine() != nil {
+			exprs[i] = s.sub.regex.source
+		}
+	}
+	return automata.NewFilter(exprs)
 }
 
 // A node is the hash of the branches that lead to it. What a search finds is verified, so a
@@ -68,18 +85,11 @@ func (f *failedTests) grow(n node, branch string) node {
 // add records that t has failed.
 func (f *failedTests) add(t pathTest) {
 	if f.nodes == nil {
-		f.nodes = map[node][]pathTest{}
+		f.nodes, f.regexps = map[node][]pathTest{}, map[int]pathTest{}
 	}
 	switch s := t.step; {
 	case t.isRegex():
-		f.folds = true
-		for _, opening := range s.engine().openings.List {
-			end := anyRest
-			if opening.Whole {
-				end = endOfPath
-			}
-			f.addAt(f.grow(caseFolded.then(regex.Folded(opening.Text)), end), t)
-		}
+		f.regexps[t.position] = t
 		f.addAt(expressions.then(t.text()), t)
 	case s.sub != nil && s.sub.regex != nil:
 		for _, l := range s.sub.literals() {
@@ -153,7 +163,7 @@ func (u *urlPattern) literalFields() (fields []string) {
 func (f *failedTests) forget(s *step, position int) {
 	switch {
 	case s.touches()&PathChanged != 0:
-		*f = failedTests{}
+		*f = failedTests{filter: f.filter}
 	case s.touches()&HostChanged != 0 && s.op != OpSetPort:
 		f.hostSetAt = position
 	case s.op == OpAddQuery || s.op == OpSetQuery || s.op == OpDefaultQuery || s.op == OpRenameQuery:
@@ -186,6 +196,13 @@ func (f *failedTests) covering(t pathTest) (first pathTest, ok bool) {
 	path := canonical(samples[0].path)
 	search := testSearch{failed: f, fields: t.url().literalFields()}
 	search.followPath(caseSensitive, path)
+	if len(f.regexps) > 0 {
+		for _, position := range f.filter().Few(path, t.position, lintedRegexps) {
+			if earlier, hasFailed := f.regexps[position]; hasFailed {
+				search.found = append(search.found, earlier)
+			}
+		}
+	}
 	if f.folds {
 		search.followPath(caseFolded, regex.Folded(path))
 	}

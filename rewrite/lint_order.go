@@ -5,11 +5,14 @@ package rewrite
 import (
 	"fmt"
 	"strings"
+	"sync"
+
+	"github.com/readdress/readdress/internal/automata"
 )
 
 // checkOrder checks the steps of one hook.
 func (l *linter) checkOrder(steps []step) {
-	var failed failedTests
+	failed := failedTests{filter: sync.OnceValue(func() *automata.Filter { return filterOf(steps) })}
 	lowered := -1 // the LowerPath rule that was the last to change the path
 	for i := range steps {
 		s := &steps[i]

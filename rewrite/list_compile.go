@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/sieve"
 )
 
@@ -23,25 +24,33 @@ const (
 var errListsTooLong = fmt.Errorf("the lists of Last rules at this hook have more than %d prefixes, templates and expressions, or %d bytes: "+
 	"divide them among routes", maxListed, maxListText)
 
-// A ruleList is a run of consecutive Last rules with prefixes, templates or expressions. Each is
-// filed under the text that a path must be equal to, or begin with. Where many templates share that
-// text, a sieve tells them apart by their other literal parts.
+// A ruleList is a run of consecutive Last rules with prefixes, templates or expressions. Prefixes,
+// templates and fixed addresses are filed under the text that a path must be equal to, or begin with.
+// Where many templates share that text, a sieve tells them apart by their other literal parts. The
+// other entries are found by a filter (list_filter.go).
 type ruleList struct {
 	start, end int  // its first step, and the one after the list
 	size       int  // its prefixes, templates and expressions
 	usesQuery  bool // one of its templates does
 
-	templates, regexps crowd
+	isHashed bool // whole or afterFirst has entries
 
-	whole         pathIndex
-	afterFirst    pathIndex // of what follows the first segment, for templates such as /{lang}/old
-	folded        pathIndex // see list_folded.go
-	longestFolded int       // the length of its longest key
-	uncertain     []candidate
-	sieves        map[int32]*sieve.Sieve // for the buckets with more than sieve.Few uncertain templates, by from
+	templates crowd
+
+	whole      pathIndex
+	afterFirst pathIndex // of what follows the first segment, for templates such as /{lang}/old
+	uncertain  []candidate
+	sieves     map[int32]*sieve.Sieve // for the buckets with more than sieve.Few uncertain templates, by from
+
+	filtered []filteredEntry  // by rank
+	filter   *automata.Filter // yields indexes in filtered; nil if that is empty
+
+	// On a shorter path, two expressions of each list of the hook cost at most half a budget in all. It
+	// is then faster to run them for free than to have the filter check them thoroughly.
+	shortPath int
 }
 
-// A crowd is the largest group of patterns that one request may have to be compared with.
+// A crowd is the largest group of templates that one request may have to be compared with.
 type crowd struct {
 	tests int
 	step  int // one of them
@@ -54,13 +63,12 @@ type listEntry struct {
 	outcome   uint8     // of the instruction, if the entry matches
 	slash     slashMode // of a prefix
 	surplus   uint8     // 1 if the key is the prefix and a slash
-	counts    bool      // it counts towards Options.MaxRegexps
 }
 
-// A candidate is an entry that has to be compared with the URL. It saves reading its step.
+// A candidate is a template that has to be compared with the URL. It saves reading its step.
 type candidate struct {
 	listEntry
-	sub *substitution // nil for a prefix
+	sub *substitution
 }
 
 // canBeListed reports whether s can be part of a ruleList.
@@ -68,8 +76,8 @@ func (s *step) canBeListed() bool {
 	return s.last && (s.sub != nil || s.touches() == PathChanged && s.match != nil)
 }
 
-// isListedByExactText is like canBeListed, but false for the steps that need folded keys.
-func (s *step) isListedByExactText() bool { return s.canBeListed() && !s.needsFoldedKeys() }
+// isListedByExactText is like canBeListed, but false for the steps that need the filter.
+func (s *step) isListedByExactText() bool { return s.canBeListed() && !s.needsFilter() }
 
 // isListedPrefixOrTemplate is like isListedByExactText, but false for an expression for a few paths.
 func (s *step) isListedPrefixOrTemplate() bool {
@@ -119,8 +127,8 @@ func (s *step) listedBytes() (n int) {
 		n += partCost * len(s.sub.from.parts)
 	}
 	if e := s.engine(); e != nil {
-		n += partCost * e.instructions
-		for _, opening := range e.openings.List {
+		n += partCost * e.Instructions
+		for _, opening := range e.Openings.List {
 			n += len(opening.Text)
 		}
 	}
@@ -129,7 +137,7 @@ func (s *step) listedBytes() (n int) {
 
 func newRuleList(steps []step, start, end int) *ruleList {
 	l := &ruleList{start: start, end: end, sieves: map[int32]*sieve.Sieve{}}
-	whole, afterFirst, folded := filing{}, filing{}, filing{}
+	whole, afterFirst := filing{}, filing{}
 	for i := start; i < end; i++ {
 		s := &steps[i]
 		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix, slash: s.slash}
@@ -140,7 +148,7 @@ func newRuleList(steps []step, start, end int) *ruleList {
 			}
 			switch {
 			case s.engine() != nil:
-				folded.addExpression(sub.regex.openings, e)
+				l.filtered = append(l.filtered, filteredEntry{listEntry: e, engine: s.engine()})
 			case sub.from == nil:
 				for _, literal := range sub.literals() {
 					whole.add(pathKey{text: literal.Path}, e)
@@ -153,27 +161,26 @@ func newRuleList(steps []step, start, end int) *ruleList {
 			l.size++
 			l.usesQuery = l.usesQuery || sub.usesQuery()
 		}
-		addPrefix := whole.add
-		if s.fold {
-			addPrefix = folded.addFolded
-		}
 		for arg, prefix := range s.match {
 			e.rank, e.arg, e.surplus, l.size = int32(l.size), int32(arg), 0, l.size+1
+			if s.fold {
+				l.filtered = append(l.filtered, filteredEntry{listEntry: e})
+				continue
+			}
 			if s.bySegment() {
 				if s.slash != needsSlash {
-					addPrefix(pathKey{text: prefix}, e)
+					whole.add(pathKey{text: prefix}, e)
 				}
 				prefix, e.surplus = prefix+"/", 1
 			}
-			addPrefix(pathKey{text: prefix, below: true}, e)
+			whole.add(pathKey{text: prefix, below: true}, e)
 		}
 	}
-	l.whole = newIndex(whole, steps, l.newBucket)
-	l.afterFirst = newIndex(afterFirst, steps, l.newBucket) // its entries are all certain
-	l.folded = newIndex(folded, steps, l.newCandidateBucket)
-	l.uncertain = slices.Clone(l.uncertain) // without spare capacity
-	l.templates = l.largestCrowd(&l.whole, l.templateTests)
-	l.regexps = l.largestCrowd(&l.folded, l.expressionTests)
+	l.whole = l.newIndex(whole, steps)
+	l.afterFirst = l.newIndex(afterFirst, steps)                                  // its entries are all certain
+	l.uncertain, l.filtered = slices.Clone(l.uncertain), slices.Clone(l.filtered) // without spare capacity
+	l.isHashed = len(whole)+len(afterFirst) > 0
+	l.templates = l.largestCrowd(&l.whole)
 	return l
 }
 
@@ -206,7 +213,7 @@ func (l *ruleList) templateTests(b bucket) int {
 
 // largestCrowd adds up the tests of all the buckets of x that one path can find. In sorted order,
 // the keys that a key begins with form a stack.
-func (l *ruleList) largestCrowd(x *pathIndex, testsOf func(bucket) int) (largest crowd) {
+func (l *ruleList) largestCrowd(x *pathIndex) (largest crowd) {
 	type tested struct {
 		key   string
 		exact int // 1 sorts it after the key for the paths below
@@ -215,7 +222,7 @@ func (l *ruleList) largestCrowd(x *pathIndex, testsOf func(bucket) int) (largest
 	var all, stack []tested
 	for exact, buckets := range []map[string]bucket{x.below, x.exact} {
 		for key, b := range buckets {
-			if tests := testsOf(b); tests > 0 {
+			if tests := l.templateTests(b); tests > 0 {
 				all = append(all, tested{key, exact, crowd{tests, int(l.uncertain[b.to-1].step)}})
 			}
 		}

@@ -5,6 +5,7 @@ package rewrite
 import (
 	"strings"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/internal/sieve"
@@ -16,12 +17,18 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 		m.runStages(in.pattern.stages)
 	}
 	var q listSearch // a literal would be built aside and copied
-	q.list, q.steps, q.s = in.list, m.hook.steps, m.s
+	q.list, q.hook, q.s, q.budget = in.list, m.hook, m.s, m.budget
 	q.url.host, q.url.path, q.url.query = m.authority.host, m.path(in), m.query
 	q.find()
+	return m.runFound(in, &q)
+}
+
+// runFound is the second half of runList. It runs the rule that q has found.
+func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
+	m.budget = q.budget
 	e := q.best
-	if e.rank == sieve.None {
-		return onMiss, nil
+	if e.rank == sieve.None || q.err != nil {
+		return onMiss, q.err
 	}
 	if m.wantsRule() { // in a long list, reading the step is a cache miss
 		m.s.endedBy = m.hook.steps[e.step].asLastRule()
@@ -36,7 +43,7 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 		}
 	case q.canUseStoredResult():
 		m.rebase(in, q.storedResult(), e.step)
-	case q.match != nil:
+	case len(q.match) > 0:
 		err = m.replace(in, q.sub, e.step, &q.url, q.match)
 	default:
 		_, err = m.substitute(in, m.hook.steps[e.step].sub, e.step, &q.url)
@@ -47,8 +54,9 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 // A listSearch looks for the first entry of a list that matches a URL.
 type listSearch struct {
 	list      *ruleList
-	steps     []step
+	hook      *hookProgram
 	s         *Scratch
+	budget    automata.Budget
 	url       draft
 	canonical string // the path as keys spell it
 	respelled bool   // that is another spelling
@@ -57,24 +65,37 @@ type listSearch struct {
 	segment, offset int
 
 	best listEntry // its rank is sieve.None if nothing matches
+	err  error     // ErrBudget, if best is an expression that cannot be paid for
 
 	// If best is the certain entry of a bucket: the bucket's text, and where its prefix or key lies in the path.
 	text       string
 	start, end int
 
 	// The pattern of best and its match, if that was the last pattern to be compared.
-	sub   *substitution
-	match []int
+	sub      *substitution
+	match    []int
+	shortcut *shortcut // of best, if that is an expression and the path is an ordinary one
 }
 
 // find sets q.best.
 func (q *listSearch) find() {
+	l, path := q.list, q.url.path
 	q.best.rank = sieve.None
-	if l := q.list; !l.whole.isEmpty() || !l.afterFirst.isEmpty() {
+	if l.isHashed {
 		q.lookUpCanonical()
 	}
-	if !q.list.folded.isEmpty() {
-		q.list.visitFolded(q.url.path, q.tryCandidates)
+	if l.filter == nil || l.filtered[0].rank > q.best.rank {
+		return
+	}
+	a, b, areKnown := -1, -1, false
+	if len(path) < l.shortPath {
+		a, b, areKnown = l.filter.Quick(path)
+	}
+	if !areKnown {
+		q.tryCandidates()
+	} else if max(a, b) >= 0 {
+		q.tryFiltered(min(a, b))
+		q.tryFiltered(max(a, b))
 	}
 }
 
@@ -141,9 +162,9 @@ func (q *listSearch) try(b *bucket, start, end int) {
 	switch {
 	case !ok || !q.respelled:
 	case e.outcome == onListedPrefix: // this fails only if an expression has left a broken escape in the path
-		end, ok = escape.CutPrefix(q.url.path, q.steps[e.step].match[e.arg], false)
+		end, ok = escape.CutPrefix(q.url.path, q.hook.steps[e.step].match[e.arg], false)
 	default:
-		ok = q.matches(q.steps[e.step].sub)
+		ok = q.matches(q.hook.steps[e.step].sub)
 	}
 	if ok {
 		q.best, q.text, q.match = e, b.text, nil

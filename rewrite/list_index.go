@@ -38,18 +38,7 @@ type keyLength struct {
 type endFilter []uint64
 
 func (f endFilter) bit(key string) (word *uint64, mask uint64) {
-	return f.bitOfEnd(key, len(key))
-}
-
-// mayHave reports false if key is not in f. It converts so few bytes that they stay on the stack.
-func (f endFilter) mayHave(key []byte) bool {
-	word, mask := f.bitOfEnd(string(key[max(len(key)-8, 0):]), len(key))
-	return *word&mask != 0
-}
-
-// bitOfEnd is bit for a key of n bytes. end has at least the last eight.
-func (f endFilter) bitOfEnd(end string, n int) (word *uint64, mask uint64) {
-	h := (lastBytes(end, max(len(end)-8, 0)) + uint64(n)) * 0x9e3779b97f4a7c15
+	h := (lastBytes(key, max(len(key)-8, 0)) + uint64(len(key))) * 0x9e3779b97f4a7c15
 	i, rest := bits.Mul64(h, uint64(len(f)))
 	return &f[i], 1 << (rest >> 58)
 }
@@ -64,7 +53,7 @@ type pathKey struct {
 
 func (f filing) add(key pathKey, e listEntry) { f[key] = append(f[key], e) }
 
-func newIndex(filed filing, steps []step, newBucket func(string, []listEntry, []step) bucket) pathIndex {
+func (l *ruleList) newIndex(filed filing, steps []step) pathIndex {
 	prefixes := 0
 	for key := range filed {
 		if key.below {
@@ -77,7 +66,7 @@ func newIndex(filed filing, steps []step, newBucket func(string, []listEntry, []
 		if key.below {
 			buckets = x.below
 		}
-		buckets[key.text] = newBucket(key.text, entries, steps)
+		buckets[key.text] = l.newBucket(key.text, entries, steps)
 	}
 	x.describeKeys()
 	return x
@@ -90,7 +79,11 @@ func (l *ruleList) newBucket(key string, entries []listEntry, steps []step) buck
 	if certain >= 0 {
 		uncertain = entries[:certain]
 	}
-	b := l.addUncertain(uncertain, steps)
+	from := int32(len(l.uncertain))
+	b := bucket{from: from, to: from + int32(len(uncertain)), certain: listEntry{rank: sieve.None}}
+	for _, e := range uncertain {
+		l.uncertain = append(l.uncertain, candidate{e, steps[e.step].sub})
+	}
 	if len(uncertain) > sieve.Few {
 		l.sieves[b.from] = newSieve(uncertain, steps)
 	}
@@ -104,15 +97,6 @@ func (l *ruleList) newBucket(key string, entries []listEntry, steps []step) buck
 		b.text = s.sub.storedResult(key)
 	}
 	return b
-}
-
-// addUncertain adds entries to l.uncertain, and returns a bucket that has only them.
-func (l *ruleList) addUncertain(entries []listEntry, steps []step) bucket {
-	from := len(l.uncertain)
-	for _, e := range entries {
-		l.uncertain = append(l.uncertain, candidate{e, steps[e.step].sub})
-	}
-	return bucket{from: int32(from), to: int32(len(l.uncertain)), certain: listEntry{rank: sieve.None}}
 }
 
 // describeKeys sets x.lengths and x.ends.

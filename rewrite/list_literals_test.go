@@ -71,7 +71,7 @@ func TestHeavyLiteralsAgainstTheAutomaton(t *testing.T) {
 	}
 }
 
-// Any number of rules for the same fixed addresses compile, because no request is compared with them in vain.
+// Any number of rules for the same fixed addresses compile, even outside a list.
 func TestWhichExpressionsAreFixedAddresses(t *testing.T) {
 	for expr, want := range map[string]bool{
 		`^/old/?$`: true, `^/?old/?$`: true, `^/(en|de|fr)/old(\.html|/)?$`: true, `^/a$|^/b$`: true, `^/[Oo]ld$`: true, `^/v[1-9]$`: true,
@@ -79,7 +79,7 @@ func TestWhichExpressionsAreFixedAddresses(t *testing.T) {
 		`^/old/?`: false, `/old/?$`: false, `^/old.html$`: false, `^/old/*$`: false, `^/[a-z]$`: false,
 		`^/a%2[f]/?$`: false, `(?m)^/old/?$`: false,
 	} {
-		err := rewrite.Validate(rulesOf(lastList(100, func(string) rewrite.Action { return rewrite.RewritePath(expr, "/new") })...), nil)
+		err := rewrite.Validate(rulesOf(numbered(100, func(string) rewrite.Action { return rewrite.RewritePath(expr, "/new") })...), nil)
 		if (err == nil) != want {
 			t.Errorf("100 times %s: %v", expr, err)
 		}

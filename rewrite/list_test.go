@@ -39,6 +39,9 @@ var listKinds = map[string]func(i string) rewrite.Action{
 	"word":               formatted(`^/old/N/(\w+)\.html$`, "/new/N/$1"),
 	"any case":           formatted(`(?i)^/old/N/([a-z]+)\.html$`, "/new/N/$1"),
 	"fixed in any case":  formatted(`(?i)^/old/N/a\.html/?$`, "/new/N"),
+	"behind a class":     formatted(`^/([^/]+)/N/a\.html$`, "/new/N/$1"),
+	"behind a dot":       formatted(`^/o.d/N/(a).html$`, "/new/N/$1"),
+	"unanchored":         formatted(`/N/(\w+)\.html$`, "/new/N/$1"),
 	"prefix in any case": formatted(`(?i)^/old/N/(.*?)$`, "/new/N/$1"),
 }
 
@@ -184,7 +187,7 @@ func TestMemoryOfLists(t *testing.T) {
 			most = 730 // each has a second path, or a stored result
 		case "capture":
 			most = 840 // each has two of both
-		case "word", "any case", "fixed in any case":
+		case "word", "any case", "fixed in any case", "behind a class", "behind a dot", "unanchored":
 			most = 2700 // each has a compiled expression
 		}
 		t.Logf("%s: %d bytes a rule", name, each)

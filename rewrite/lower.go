@@ -73,7 +73,7 @@ func (s *step) lowerSubstitution(out *inspect.Step, h *hookProgram) {
 		Outlines: s.outlines(), BySlashes: sub.from != nil && (sub.url == nil || !sub.url.choosesHost()),
 	}}
 	if e := s.engine(); e != nil {
-		out.Paths[0].Caseless = caselessOutlines(e.openings)
+		out.Paths[0].Caseless = caselessOutlines(e.Openings)
 	}
 	out.Pass.DropsOthers, out.Prepend, out.Reverse = t.dropsQuery, t.query.lower(), inspect.Irreversible
 	if sub.to != nil {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/hostname"
 )
 
@@ -62,8 +63,8 @@ func (p *Program) Touches(h Hook) Changes {
 // compared one after the other, and each DefaultQuery, LowerPath and pattern that is not a
 // prefix rewrite adds a pass over the URL. A regular expression takes time within
 // Options.Regexp.Budget, and allocates only if it has thousands of captures or must
-// backtrack heavily in a very long path. Apply does nothing if p or u is nil, or if h is
-// unknown or has no rules.
+// backtrack heavily in a very long path, and once when it is first ruled out. Apply does nothing
+// if p or u is nil, or if h is unknown or has no rules.
 func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	if p == nil || u == nil || h.index() >= numHooks {
 		return Result{}, nil
@@ -77,10 +78,12 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	//
 	//   - The walk (exec_prefix.go) is for hooks whose path rules only trim and add prefixes. It
 	//     moves an offset through the path, and leaves it to phase 4 to build the new one.
-	//   - A shortcut (exec_shortcut.go) is for a regular expression or a template, or for a list of
-	//     expressions (list_shortcut.go). It rewrites an ordinary URL by itself, and declines one that
-	//     might have to be refused or repaired.
+	//   - A shortcut (exec_shortcut.go) is for a regular expression or a template. It rewrites an
+	//     ordinary URL by itself, and declines one that might have to be refused or repaired.
 	//   - The machine (exec_machine.go) runs any instruction on any URL.
+	//
+	// A list has one search (list_exec.go), which runs once. If the walk leads to the list, Apply
+	// starts it, and the shortcut of the rule or the machine takes the outcome. Otherwise the machine does.
 	//
 	// The walk and the machine both stop at a final instruction and leave the new path in two
 	// pieces, so they share the phases that follow. All of this is one function, so that the
@@ -96,16 +99,28 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		if s == nil && hook.hasPatterns {
 			return p.applyWithLentScratch(h, u)
 		}
-		// The shortcuts. One that handles the request has also written its path and query.
-		if c := hook.listShortcut; c != nil {
-			result, status := c.apply(u, s)
-			if status == replaced || status == missed && c.onMiss == nil {
-				return result, nil
+		var q *listSearch // nil unless a leading list has been searched
+		if hook.leadingList && before != "" && before[0] == '/' {
+			path := before
+			if in.op != codeList || in.text != "" {
+				in, off = in.walk(hook.code, before, 0)
+				path = in.path(before[off:], s)
 			}
-			if status == missed {
-				in = c.onMiss
+			q = new(listSearch)
+			q.list, q.hook, q.s, q.budget = in.list, hook, s, hook.budget
+			q.url.host, q.url.path, q.url.query.text, q.url.query.noPairs = u.Host, path, u.RawQuery, u.RawQuery == ""
+			q.find()
+			if q.leavesURL() {
+				return Result{}, nil
+			}
+			if q.shortcut != nil {
+				result, written := q.writeByShortcut(u, in, off)
+				if written {
+					return result, nil
+				}
 			}
 		}
+		// The shortcuts. One that handles the request has also written its path and query.
 		for c := hook.shortcut; c != nil; c = c.next {
 			changed, status := c.apply(u, s)
 			if status == declined {
@@ -124,8 +139,8 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 			return Result{changed: changed, via: c.via}, nil
 		}
 		// The machine, from the first instruction that no shortcut has run.
-		m = &machine{hook: hook, s: s, base: before}
-		if err := m.run(in, u); err != nil {
+		m = &machine{hook: hook, s: s, base: before, off: off}
+		if err := m.run(in, u, q); err != nil {
 			return Result{}, err
 		}
 		in, target = m.final, &m.authority
@@ -224,15 +239,17 @@ func (u *URL) setAuthority(to *authority) (changed Changes) {
 type hookProgram struct {
 	program          *Program // the program that it belongs to
 	touches          Changes
-	needsMachine     bool          // the walk in Apply cannot run it
-	hasPatterns      bool          // it has an expression or a template, which need a Scratch
-	patternsUseQuery bool          // one of them reads or writes the query
-	maxLength        int           // the limit for a changed path or query
-	start            *inst         // the entry point into code
-	asterisk         *inst         // the entry point for the path "*", which skips path rules
-	authority        authority     // the constant scheme and host, where no machine runs
-	shortcut         *shortcut     // tried before the machine, if it is not nil
-	listShortcut     *listShortcut // the same for a hook that begins with a list
+	needsMachine     bool            // the walk in Apply cannot run it
+	leadingList      bool            // see list_leading.go
+	listsExpressions bool            // otherwise it has too few expressions to use up its budget
+	hasPatterns      bool            // it has an expression or a template, which need a Scratch
+	patternsUseQuery bool            // one of them reads or writes the query
+	maxLength        int             // the limit for a changed path or query
+	start            *inst           // the entry point into code
+	asterisk         *inst           // the entry point for the path "*", which skips path rules
+	authority        authority       // the constant scheme and host, where no machine runs
+	shortcut         *shortcut       // tried before the machine, if it is not nil
+	budget           automata.Budget // with which a request begins
 	code             []inst
 	lists            map[int]*ruleList   // by their first step
 	query            []queryStage        // at most one plain pass, unless needsMachine is set
@@ -247,33 +264,26 @@ type hookProgram struct {
 // retained, and a nil opts uses safe defaults.
 //
 // Consecutive [Last] rules with eight or more prefixes, templates and regular expressions form a
-// list; any other rule ends it. A list is indexed by the literal text of its paths, and by the literal
-// host and query values of [RewriteURL]. A hook can have 128 lists, with 250,000 prefixes, templates and
-// expressions and 32 MiB of arguments in all. The literal paths and beginnings of an expression count
-// as arguments too, and each of its instructions and each piece of a template as 8 bytes. A list keeps
-// 330 to 750 bytes for a prefix, a template or an expression for one path, and up to 170 more for each
-// further path or spelling. An expression that has to be run keeps about 2,000 bytes, and a large one
-// about 150 for each instruction.
+// list; any other rule ends it. A list can have any number of expressions, anchored or not, because a
+// request runs only those that may match it. Outside lists, a hook can have Options.MaxRegexps.
+//
+// In each hook, one request may be compared with at most 64 templates. In a list, those that their
+// literal parts tell apart count as one, as /shop/{id}/cart and /shop/{id}/orders do, whereas
+// /shop?a={v} and /shop?b={v} count as two.
+//
+// A pattern that is a prefix rewrite never counts. Nor does one for up to 16 fixed paths, such as
+// (?i)^/old/?$, unless it asks for a host or a query, or writes the query and is not a Last rule.
+//
+// A hook can have 128 lists, with 250,000 patterns and 32 MiB in all. That size includes the arguments,
+// the literal paths and beginnings of expressions, and 8 bytes for each of their instructions and each
+// piece of a template. A list keeps 330 to 750 bytes of memory for a prefix, a template or an expression
+// for one path, and up to 170 more for each further path. An expression that has to be run keeps about
+// 2,500 bytes, and a large one about 150 for each instruction.
 //
 // An argument is limited to 64 KiB, and a template of RewriteURL to 32 query parameters. Each
 // hook is limited to 8,192 instructions and 8 MiB of constants. It can have 64 actions each of
 // DefaultQuery, DeleteQueryPrefix and LowerPath, and query actions can alternate with Last rules
 // 64 times.
-//
-// In each hook, one request may be compared with at most 64 templates, and with at most
-// Options.MaxRegexps regular expressions. Outside a list each of them counts, and in a list only
-// those that the index cannot tell apart:
-//
-//   - An expression is indexed by the literal text after its ^, in any letter case and up to 256
-//     bytes. It is indexed by each of up to 16 alternatives, as in ^/(en|de)/item/ and ^/v\d/item/,
-//     but the text ends at a dot, a repeat or a class of more than ten characters. ^/a/(\d+) and
-//     ^/b/(\d+) count as one, but ^/a/(\d+) and ^/a/b/(\d+) as two, and one without ^ always counts.
-//   - Templates that begin with the same text and have their parameters in the same places count as
-//     one if their literal parts tell them apart, as with /shop/{id}/cart and /shop/{id}/orders. Those
-//     that differ in nothing literal, such as /shop?a={v} and /shop?b={v}, count one each.
-//
-// A pattern that is a prefix rewrite never counts. Nor does one for up to 16 fixed paths, such as
-// (?i)^/old/?$, unless it asks for a host or a query, or writes the query and is not a Last rule.
 //
 // The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {

@@ -21,12 +21,8 @@ type pathRegex struct {
 }
 
 // An engine is what it takes to run an expression that is not simply compared with a few paths.
-type engine struct {
-	re           *automata.Regexp // nil until the hook has passed its limits, and for Validate
-	openings     *regex.Openings
-	allowance    int // the budget, in searches × (bytes of the path + 1)
-	instructions int
-}
+// Its Regexp is nil until the hook has passed its limits, and for Validate.
+type engine = automata.Priced
 
 // prepareRegex prepares RewritePath and ReplacePathRegex.
 func (p *preparer) prepareRegex(s *step) {
@@ -54,28 +50,33 @@ func (p *preparer) prepareRegex(s *step) {
 	}
 	s.sub.back, s.sub.to = prefixPatterns(expr, t)
 	if !s.sub.regex.reduceToLiterals(either) {
-		s.sub.regex.engine = &engine{openings: either.Openings(false), allowance: allowance, instructions: expr.Instructions()}
+		s.sub.regex.engine = &engine{Openings: either.Openings(false), Allowance: allowance, Instructions: expr.Instructions()}
 	}
 }
 
 // engine returns the engine of s, or nil if s has no expression that needs one.
-func (s *step) engine() *engine {
-	if s.sub == nil || s.sub.regex == nil {
+func (s *step) engine() *engine { return s.sub.engine() }
+
+func (sub *substitution) engine() *engine {
+	if sub == nil || sub.regex == nil {
 		return nil
 	}
-	return s.sub.regex.engine
+	return sub.regex.engine
 }
 
-// compileExpressions compiles the expressions of steps. That takes most of the time and memory of
+// compileExpressions compiles the expressions of a hook. That takes most of the time and memory of
 // Compile, so it comes after the limits have been checked.
-func compileExpressions(steps []step) (offender *step, err error) {
-	for i := range steps {
-		s := &steps[i]
-		if e := s.engine(); e != nil {
-			e.re, err = automata.Compile(s.sub.regex.source)
-			if err != nil {
-				return s, err
-			}
+func (hook *hookProgram) compileExpressions() (offender *step, err error) {
+	for i := range hook.steps {
+		s := &hook.steps[i]
+		if l := hook.lists[i]; l != nil {
+			offender, err = l.compileFilter(hook)
+		} else if e := s.engine(); e != nil && !s.listed {
+			offender = s
+			e.Regexp, err = automata.Compile(s.sub.regex.source)
+		}
+		if err != nil {
+			return offender, err
 		}
 	}
 	return nil, nil
@@ -141,41 +142,24 @@ func (r *pathRegex) appendMatches(dst []int, path string, s *Scratch) ([]int, er
 	if r.literals != nil {
 		return r.appendLiteralMatch(dst, path), nil
 	}
-	if len(path) >= r.allowance {
-		if r.openings.Find(path) != nil { // a miss would let a client skip the rule by padding the path
-			return dst, ErrBudget
-		}
-		return dst, nil
+	if len(path) >= r.Allowance {
+		return dst, ErrBudget
 	}
 	allowed, wanted := 1, 1
 	if r.all {
-		allowed = min(r.allowance/(len(path)+1), len(path)+1)
+		allowed = min(r.Allowance/(len(path)+1), len(path)+1)
 		wanted = allowed + 1
 	}
-	if i := strings.IndexByte(path, '%'); i >= 0 && !isNormal(path[i:]) {
-		dst = r.re.AppendMatches(dst, escape.AppendNormal(s.temp(len(path)), path, false), wanted)
+	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsNormal(path[i:]) {
+		dst = r.AppendMatches(dst, escape.AppendNormal(s.temp(len(path)), path, false), wanted)
 		r.restoreOffsets(dst, path)
 	} else {
-		dst = r.re.AppendStringMatches(dst, path, wanted)
+		dst = r.AppendStringMatches(dst, path, wanted)
 	}
-	if len(dst) > allowed*r.re.Offsets() {
+	if len(dst) > allowed*r.Offsets() {
 		return dst, ErrBudget
 	}
 	return dst, nil
-}
-
-// isNormal reports whether s is in the form that expressions see: its escapes are
-// valid, and none stands for an unreserved character as %61 does.
-func isNormal(s string) bool {
-	for i := 0; i < len(s); i++ {
-		if s[i] == '%' {
-			if c, ok := escape.Octet(s, i); !ok || escape.IsUnreserved(c) {
-				return false
-			}
-			i += 2
-		}
-	}
-	return true
 }
 
 // restoreOffsets converts offsets in the normal form of path to offsets in path.
@@ -183,7 +167,7 @@ func isNormal(s string) bool {
 // the start of its match.
 func (r *pathRegex) restoreOffsets(matches []int, path string) {
 	start, normalStart := 0, 0
-	for n := r.re.Offsets(); len(matches) > 0; matches = matches[n:] {
+	for n := r.Offsets(); len(matches) > 0; matches = matches[n:] {
 		start, normalStart = escape.Source(path, start, normalStart, matches[0]), matches[0]
 		for i, offset := range matches[:n] {
 			if offset >= 0 {

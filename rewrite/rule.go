@@ -46,17 +46,17 @@ type Options struct {
 	// the limit is 2 MiB. Intermediate results of regular expressions may reach the
 	// larger of MaxLength and 2 MiB.
 	MaxLength int
-	// MaxRegexps limits the regular expressions of one hook that a single request may be compared
-	// with (see [Compile]). Each of them can use the whole of Regexp.Budget. If it is not positive,
-	// the limit is 64.
+	// MaxRegexps is how many times Regexp.Budget a request may spend in one hook, on all the regular
+	// expressions that it runs. It also limits how many of them a hook can have outside its lists
+	// (see [Compile]). If it is not positive, it is 64.
 	MaxRegexps int
 }
 
 // RegexpLimits bounds the cost of regular expressions, which is proportional to
 // instructions × input bytes. A field that is not positive uses its default.
 //
-// A path that exceeds the budget is refused with [ErrBudget], unless the expression certainly
-// does not match it: each alternative begins with ^ and with literal text that the path lacks.
+// A path that exceeds the budget is refused with [ErrBudget]. An expression in a list, or with ^, uses
+// none of it if its literal text and character classes rule out a match.
 type RegexpLimits struct {
 	PatternBytes int // pattern length; default 512
 	Instructions int // size of the compiled pattern; default 200

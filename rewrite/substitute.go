@@ -5,6 +5,7 @@ package rewrite
 import (
 	"slices"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/regex"
 )
 
@@ -49,8 +50,8 @@ func (sub *substitution) longestPath() (n int) {
 		for _, literal := range sub.literals() {
 			n = max(n, len(literal.Path))
 		}
-	case sub.regex.openings.AreFixed():
-		for _, opening := range sub.regex.openings.List {
+	case sub.regex.Openings.AreFixed():
+		for _, opening := range sub.regex.Openings.List {
 			n = max(n, len(opening.Text))
 		}
 	}
@@ -103,6 +104,23 @@ func (sub *substitution) find(d *draft, s *Scratch) (matches []int, err error) {
 	return matches, err
 }
 
+// findWithin is find for a pattern outside a list, which takes its cost from b.
+func (sub *substitution) findWithin(b *automata.Budget, hook *hookProgram, d *draft, s *Scratch) ([]int, error) {
+	e := sub.engine()
+	if e == nil || !hook.listsExpressions && len(d.path) < e.Allowance {
+		return sub.find(d, s)
+	}
+	switch b.Admit(e, d.path) {
+	case automata.Skip:
+		return nil, nil
+	case automata.Refuse:
+		return nil, ErrBudget
+	}
+	matches, err := sub.find(d, s)
+	b.PayForRepeats(e, d.path, matches)
+	return matches, err
+}
+
 // replaceWhole returns the template's path for one match.
 func (sub *substitution) replaceWhole(path string, match []int, lead string, limit int, s *Scratch) (string, error) {
 	parts := sub.template.path
@@ -116,7 +134,7 @@ func (sub *substitution) replaceWhole(path string, match []int, lead string, lim
 
 // replaceAll returns path with each match replaced by the template.
 func (sub *substitution) replaceAll(path string, matches []int, lead string, limit int, s *Scratch) (string, error) {
-	parts, stride := sub.template.path, sub.regex.re.Offsets()
+	parts, stride := sub.template.path, sub.regex.Offsets()
 	size, first, end := int64(len(path)), byte(0), 0
 	for m := matches; len(m) > 0; m = m[stride:] {
 		size += parts.size(m) - int64(m[1]-m[0])
@@ -148,7 +166,7 @@ func (sub *substitution) replaceAll(path string, matches []int, lead string, lim
 // replaceAllWithQuery is replaceAll for a template with a query part, which each match adds to the
 // query. The new path and query are parts of one string, as in replaceURL.
 func (sub *substitution) replaceAllWithQuery(d *draft, matches []int, lead string, limit int, s *Scratch) error {
-	t, stride, others := &sub.template, sub.regex.re.Offsets(), d.query
+	t, stride, others := &sub.template, sub.regex.Offsets(), d.query
 	if t.dropsQuery {
 		others = queryState{noPairs: true}
 	}

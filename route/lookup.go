@@ -123,12 +123,12 @@ func (x *index) matches(r *record, path string) (bool, error) {
 		return true, nil
 	}
 	if !e.withinBudget(path) {
-		if e.openings.Find(path) != nil { // skipping the record would let a client choose its route
+		if !e.certainlyMisses(path) { // skipping the record would let a client choose its route
 			return false, rewrite.ErrBudget
 		}
 		return false, nil
 	}
-	if !hasEscapedUnreserved(path) {
+	if i := strings.IndexByte(path, '%'); i < 0 || escape.IsNormal(path[i:]) {
 		return e.re.MatchString(path), nil
 	}
 	buf := x.buffer()
@@ -136,15 +136,4 @@ func (x *index) matches(r *record, path string) (bool, error) {
 	ok := e.re.Match(*buf)
 	x.buffers.Put(buf)
 	return ok, nil
-}
-
-// hasEscapedUnreserved reports whether path has an escape, such as %61, that
-// regular expressions must see decoded.
-func hasEscapedUnreserved(path string) bool {
-	for i := strings.IndexByte(path, '%'); i >= 0 && i < len(path); i++ {
-		if c, ok := escape.Octet(path, i); ok && escape.IsUnreserved(c) {
-			return true
-		}
-	}
-	return false
 }

@@ -39,6 +39,15 @@ type expression struct {
 // withinBudget reports whether matching s is within the budget.
 func (e *expression) withinBudget(s string) bool { return len(s) < e.lengthLimit }
 
+// anchored returns the expression of a path as it is run.
+func (e *expression) anchored() string { return "^" + regex.Enclose(e.source) }
+
+// certainlyMisses reports whether the expression of a path can be ruled out without running it.
+func (e *expression) certainlyMisses(path string) bool {
+	steps := filterSteps
+	return e.openings.Find(path) == nil || e.re.RulesOut(path, &steps)
+}
+
 // pathExpression compiles the path of a Regex or RegexFirst.
 func (c *checker) pathExpression(text string) (e expression, ok bool) {
 	const field = "Pattern.Path"
@@ -59,7 +68,7 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		e.matchesAll = parsed.MatchesAll() && !parsed.EndAnchored()
 		if !e.matchesAll {
 			e.source, e.openings = parsed.String(), parsed.Openings(true)
-			e.re, err = automata.Compile("^" + regex.Enclose(e.source))
+			e.re, err = automata.Compile(e.anchored())
 		}
 	}
 	return e, c.check(field, err)

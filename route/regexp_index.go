@@ -7,12 +7,15 @@ import (
 	"math"
 
 	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/escape"
 )
 
 // fewExpressions is the number of expressions up to which running each is about
 // as fast as filtering them first.
 const fewExpressions = 8
+
+// filterSteps bounds one pass of a filter to about the time that the default budget gives to one
+// expression.
+const filterSteps = 1 << 18
 
 // An expressionIndex holds the regular expressions of one host.
 type expressionIndex struct {
@@ -30,17 +33,21 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 		return expressionIndex{first: noRecord}
 	}
 	ei := expressionIndex{first: records[0], records: records, lengthLimit: math.MaxInt}
-	sources, key := make([]string, len(records)), make([]byte, 0, 4*len(records))
-	for i, at := range records {
+	key := make([]byte, 0, 4*len(records))
+	for _, at := range records {
 		id := x.records[at].path
 		e := &x.exprs[id]
-		sources[i], key = e.source, binary.LittleEndian.AppendUint32(key, id)
+		key = binary.LittleEndian.AppendUint32(key, id)
 		if !e.matchesAll {
 			ei.lengthLimit = min(ei.lengthLimit, e.lengthLimit)
 		}
 	}
 	ei.filter = filters[string(key)]
 	if ei.filter == nil {
+		sources := make([]string, len(records))
+		for i, at := range records {
+			sources[i] = x.exprs[x.records[at].path].anchored()
+		}
 		ei.filter = automata.NewFilter(sources)
 		filters[string(key)] = ei.filter
 	}
@@ -49,38 +56,30 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 
 // mergeExpressions tries the host's expressions and the remaining records of m in
 // order of precedence.
-func (x *index) mergeExpressions(m *matchCursor, req *request) (int32, error) {
+func (x *index) mergeExpressions(m *matchCursor, req *request) (route int32, err error) {
 	ei := &m.host.expressions
-	var buf automata.Buffer
-	for _, i := range x.candidateExpressions(ei, &buf, m.path) {
-		at := ei.records[i]
-		if route, err := x.chooseBefore(m, at, req); route >= 0 || err != nil {
-			return route, err
-		}
-		matched, err := x.matches(&x.records[at], m.path)
-		if err != nil {
-			return -1, err
-		}
-		if !matched {
-			continue
-		}
-		if route, err := x.chooseAt(m, at, req); route >= 0 || err != nil {
-			return route, err
-		}
+	pass := automata.Pass{Before: len(ei.records), Thorough: len(m.path) >= ei.lengthLimit, Steps: filterSteps}
+	goesOn := true
+	ei.filter.Candidates(m.path, &pass, func(i int) bool {
+		route, err = x.chooseUpTo(m, ei.records[i], req)
+		goesOn = route < 0 && err == nil
+		return goesOn
+	})
+	if goesOn {
+		return x.chooseBefore(m, noRecord, req)
 	}
-	return x.chooseBefore(m, noRecord, req)
+	return route, err
 }
 
-// candidateExpressions returns the indexes in ei.records of the expressions that have to be tried.
-func (x *index) candidateExpressions(ei *expressionIndex, buf *automata.Buffer, path string) []uint32 {
-	if len(path) >= ei.lengthLimit {
-		return ei.filter.All() // as in a scan, an expression may refuse a long path that it does not match
+// chooseUpTo tries the records of m that precede the expression at, and then that expression.
+func (x *index) chooseUpTo(m *matchCursor, at uint32, req *request) (int32, error) {
+	route, err := x.chooseBefore(m, at, req)
+	if route >= 0 || err != nil {
+		return route, err
 	}
-	if !hasEscapedUnreserved(path) {
-		return ei.filter.StringCandidates(buf, path)
+	matched, err := x.matches(&x.records[at], m.path)
+	if !matched {
+		return -1, err
 	}
-	normal := x.buffer()
-	defer x.buffers.Put(normal)
-	*normal = escape.AppendNormal((*normal)[:0], path, false)
-	return ei.filter.Candidates(buf, *normal)
+	return x.chooseAt(m, at, req)
 }

@@ -113,11 +113,12 @@ func TestBudgetOfCertainMiss(t *testing.T) {
 		expr            string
 		refused, missed []string
 	}{
-		{`/t/([a-z0-9-]{1,63})/(.*)$`, []string{"/t/", "/%74/", "/t/!"}, []string{"/download/", "/T/", "/t%2F", "/t"}},
-		{`/(?i)kiosk/[a-z]{1,63}/`, []string{"/KIOSK/", "/%4bio%73k/", "/\u212Aio\u017Fk/"}, []string{"/kiosks/", "/%4Cio"}},
-		{`/a%2Fb/[a-z]{1,63}/`, []string{"/a%2Fb/", "/%61%2fb/"}, []string{"/a/b/", "/A%2Fb/"}},
-		{`/a/[a-z]{1,63}/|/b/`, []string{"/a/", "/b/"}, []string{"/c/"}},
-		{`/a/[a-z]{1,63}/|.*\.php`, []string{"/a/", "/c/"}, nil},
+		{`/t/([a-z0-9-]{1,63})/(.*)$`, []string{"/t/a/", "/%74/%61/"}, []string{"/download/", "/T/a/", "/t%2F", "/t/", "/t/!/"}},
+		{`/(?i)kiosk/[a-z]{1,63}/`, []string{"/KIOSK/a/", "/%4bio%73k/a/", "/\u212Aio\u017Fk/a/"}, []string{"/kiosks/", "/%4Cio", "/kiosk/"}},
+		{`/a%2Fb/[a-z]{1,63}/`, []string{"/a%2Fb/a/", "/%61%2fb/a/"}, []string{"/a/b/a/", "/A%2Fb/a/"}},
+		{`/a/[a-z]{1,63}/|/b/`, []string{"/a/a/", "/b/"}, []string{"/c/"}},
+		{`/a/[a-z]{1,63}/|.*\.php`, []string{"/a/a/", "/c%2Ephp"}, []string{"/c/"}},
+		{`/(ar|bg|cs|de|es|fr|he|it|ja|ko|lt|nl|pl|ru|sv|tr|uk)/get/[a-z]{1,63}`, []string{"/uk/get/", "/%61r/get/"}, []string{"/verify/", "/uk/put/"}},
 	} {
 		for _, more := range []int{0, 20} { // with more, the expressions have an index
 			patterns := []route.Pattern{{Path: "/"}, {Path: c.expr, Type: route.RegexFirst}}

@@ -40,14 +40,13 @@ type Options struct {
 // With Options.TryNextHost a lookup may visit one host per label.
 //
 // One pass over the path selects the regular expressions of a host that are worth
-// running. Only if that pass finds more than 64, or has to follow more than 64
-// different beginnings at once, or if the path is too long for one of them, are all
-// of them tried.
+// running. Only if that pass would take as long as the slowest expression may, or meets
+// a byte outside ASCII, are all of them tried.
 //
 // If a regular expression could exceed Options.Regexp.Budget, the lookup finds
 // nothing. Falling through would let a client choose its route by padding the
-// path. The lookup does go on if the path lacks the literal text that every
-// alternative of the expression begins with, because the miss is then certain.
+// path. The lookup does go on if the literal text and the character classes of the
+// expression rule out a match.
 type Table[T any] struct {
 	index  index
 	values []T

@@ -1,159 +1,204 @@
 package automata
 
+// What a Filter is, and how it hands out its candidates.
+
 import (
-	"math/bits"
+	"math"
 	"slices"
 	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/regex"
 )
 
-// A Filter finds, in one pass over a text, the few of many expressions that may
-// match at its beginning. It never misses one that matches; the caller runs the
-// candidates to be sure. It is immutable and safe for concurrent use.
+// A Filter finds the few of many expressions that may match a path. It never misses one that
+// matches; the caller runs the candidates to be sure. It reads the path as expressions do, with
+// escapes such as %61 decoded. It is immutable and safe for concurrent use.
 //
-// It is a nondeterministic automaton in which expressions share their states for
-// as long as they agree, as words do in a trie. After /api/v[0-9]+/ one state is
-// active, however many expressions begin like that. Unlike a deterministic
-// automaton it is never much larger than the expressions.
+// It is a nondeterministic automaton in which expressions share their states for as long as they
+// agree, as words do in a radix tree. /api/v[0-9]+/ is read once, however many expressions begin
+// like that. Unlike a deterministic automaton it grows no faster than the expressions.
 type Filter struct {
-	states  []state // the first is the start
-	edges   []edge  // sorted by state, kind and label
-	classes []byteSet
-	all     []uint32 // the index of every expression
+	start      *state
+	states     int
+	hasEscapes bool    // a literal has a %
+	twins      []int32 // for each expression, the next one that ends in the same state, or none
+	items      []item  // for each expression
 }
 
-// A state has three consecutive ranges of Filter.edges.
-type state struct {
-	labels                    [2]uint64 // a bit for the label of each byteEdge
-	bytes, classes, free, end uint32    // where each range begins, and where the last ends
+// An item has what FilterBuilder.Compile or AddPrefix were given.
+type item struct {
+	priced    *Priced // nil if it is free
+	prefix    string  // in lower case
+	bySegment bool
 }
 
-type edge struct {
-	kind  edgeKind
-	label uint32
-	to    uint32
-}
-
-type edgeKind uint8
-
-// The last three kinds are free: they consume nothing.
+// These stand in place of the index of an expression.
 const (
-	byteEdge   edgeKind = iota // consumes the byte label, in either case
-	classEdge                  // consumes a byte of classes[label]
-	emptyEdge                  // is always followed
-	endEdge                    // is followed at the end of the text
-	acceptEdge                 // makes expression label a candidate, and leads nowhere
+	none    = math.MaxInt32 // it is greater than any index
+	several = -2
 )
 
-// A Buffer holds the result of a Filter. It is small enough for the stack.
-type Buffer struct {
-	n        int
-	overflow bool
-	items    [64]uint32
+// A state consumes a part of the path, and then leads to all of its successors.
+type state struct {
+	kind     stateKind
+	literals uint8 // how many of next are of the kind literalState
+	isShared bool  // more than one expression ends here or further on
+	earliest int32 // the first of those expressions, or none
+	accepts  int32 // the first expression that ends here, or none
+	aside    int32 // the one that a longer path can reach from here other than by a literal, or none, or several
+	id       int32
+
+	literal  string       // of a literalState, in lower case
+	next     []*state     // the literal ones come first, in the order of their first bytes
+	branches *branchTable // finds them
+	class    *asciiSet    // of a classState or a run
+	stops    *stopSet     // of a run
 }
 
-// add reports whether it has added item, which it does only once.
-func (b *Buffer) add(item uint32) bool {
-	if slices.Contains(b.items[:b.n], item) {
-		return false
+type stateKind uint8
+
+const (
+	literalState stateKind = iota // consumes literal, in either case
+	classState                    // consumes one byte of class
+	starState                     // a run: it consumes any number of the bytes of class
+	plusState                     // a run of at least one byte
+	endState                      // requires the end of the path
+	joinState                     // consumes nothing, and is the only kind with several predecessors
+)
+
+// A Pass has the settings for one pass of a Filter over a path, and its outcome.
+type Pass struct {
+	// Before limits the candidates to the expressions with a lower index.
+	Before int
+	// Thorough rules out all that the Filter can. Otherwise up to two expressions become candidates
+	// as soon as they are told apart from all others, because running them is as fast.
+	Thorough bool
+	// Steps bounds the work, and is reduced by what the pass uses. A step is a visit to a state, or
+	// the reading of a few bytes.
+	Steps int
+	// GaveUp is set before the first candidate is yielded. It says that the pass has run out of steps
+	// or met a byte outside ASCII, so that every expression is a candidate.
+	GaveUp bool
+
+	hasty [maxHasty]int32 // one more than the index of each candidate that was not checked thoroughly, or 0
+}
+
+func (p *Pass) isHasty(index int) bool { return slices.Contains(p.hasty[:], int32(index+1)) }
+
+// Quick is a first try, which follows only the literal text with which the expressions begin. It
+// reports false unless that leaves at most two candidates. They are in no order, and -1 stands for none.
+func (f *Filter) Quick(path string) (a, b int, ok bool) {
+	if f.hasEscapes && !isPlain(path) { // the % of a literal must not match that of %61
+		return -1, -1, false
 	}
-	if b.n == len(b.items) {
-		b.overflow = true
-		return false
-	}
-	b.items[b.n] = item
-	b.n++
-	return true
-}
-
-// StringCandidates returns the indexes of the expressions that may match, in
-// ascending order. The caller must not modify them. All expressions are
-// candidates if the pass meets a byte outside ASCII, or more than 64 candidates or
-// active states. It does not allocate.
-//
-// If it were inlined into another package, the compiler would move buf to the heap.
-//
-//go:noinline
-func (f *Filter) StringCandidates(buf *Buffer, text string) []uint32 {
-	return candidates(f, buf, text)
-}
-
-// Candidates is like StringCandidates for bytes.
-//
-//go:noinline
-func (f *Filter) Candidates(buf *Buffer, text []byte) []uint32 { return candidates(f, buf, text) }
-
-// All returns the index of every expression. The caller must not modify them.
-func (f *Filter) All() []uint32 { return f.all }
-
-func candidates[T input](f *Filter, found *Buffer, text T) []uint32 {
-	found.n, found.overflow = 0, false
-	active, next := new(Buffer), new(Buffer)
-	f.enter(0, active, found, len(text) == 0)
-	for pos := 0; pos < len(text) && active.n > 0 && !active.overflow; pos++ {
-		if active.n == 1 {
-			active.items[0], pos = followLiteral(f, active.items[0], text, pos)
-		}
-		c, atEnd := lower(text[pos]), pos == len(text)-1
-		if c >= utf8.RuneSelf {
-			return f.all
-		}
-		next.n = 0
-		for _, id := range active.items[:active.n] {
-			s := &f.states[id]
-			if s.hasLabel(c) {
-				f.enter(f.edges[s.edgeFor(c)].to, next, found, atEnd)
+	s, pos, aside := f.start, 0, -1
+	for s.isShared {
+		if s.aside != none {
+			if s.aside == several || aside >= 0 {
+				return -1, -1, false
 			}
-			for _, e := range f.edges[s.classes:s.free] {
-				if f.classes[e.label].has(text[pos]) {
-					f.enter(e.to, next, found, atEnd)
-				}
+			aside = int(s.aside)
+		}
+		if uint(pos) >= uint(len(path)) {
+			return -1, -1, false
+		}
+		branch := s.branches[path[pos]]
+		if branch == noBranch {
+			return -1, aside, standsForItself(path[pos])
+		}
+		s = s.next[branch]
+		pos++
+		for i, literal := 1, s.literal; i < len(literal); i++ {
+			if uint(pos) >= uint(len(path)) {
+				return -1, aside, true
 			}
+			if c := path[pos]; c != literal[i] && escape.LowerCase[c] != literal[i] {
+				return -1, aside, standsForItself(c)
+			}
+			pos++
 		}
-		active, next = next, active
 	}
-	if active.overflow || found.overflow {
-		return f.all
-	}
-	slices.Sort(found.items[:found.n])
-	return found.items[:found.n]
+	return int(s.earliest), aside, s.earliest != none
 }
 
-// followLiteral is the fast path for a single active state. It advances through
-// states that only have byte edges, and stops before the last byte.
-func followLiteral[T input](f *Filter, id uint32, text T, pos int) (uint32, int) {
-	for s := &f.states[id]; pos < len(text)-1 && s.classes == s.free; pos++ {
-		c := lower(text[pos])
-		if !s.hasLabel(c) {
-			break
-		}
-		to := f.edges[s.edgeFor(c)].to
-		s = &f.states[to]
-		if s.free != s.end {
-			break
-		}
-		id = to
+func standsForItself(c byte) bool { return c != '%' && c < utf8.RuneSelf }
+
+// Candidates calls yield with the index of each expression that may match path, in ascending
+// order, until it returns false. It allocates only pooled memory, which an ordinary path does not
+// need.
+func (f *Filter) Candidates(path string, p *Pass, yield func(index int) bool) {
+	var w walk[string] // a composite literal would be copied
+	w.filter, w.before, w.thorough = f, int32(min(p.Before, len(f.twins))), p.Thorough
+	w.steps, w.quickUntil = p.Steps, max(p.Steps-quickSteps, 0)
+	if isPlain(path) {
+		w.text = path
+		w.visit(f.start, 0)
+	} else {
+		w.visitDecoded(path)
 	}
-	return id, pos
+	p.Steps, p.GaveUp, p.hasty = max(w.steps, 0), w.gaveUp, w.hasty
+	switch {
+	case w.gaveUp:
+		f.yieldAll(path, int(w.before), yield)
+	case w.memory != nil && len(w.memory.found) > 0:
+		f.merge(w.memory.takeFound(), w.before, yield)
+	case w.count > 0:
+		f.merge(w.found[:w.count], w.before, yield)
+	}
+	if w.memory != nil {
+		w.memory.release()
+	}
 }
 
-func (s *state) hasLabel(c byte) bool { return c < utf8.RuneSelf && s.labels[c/64]&(1<<(c%64)) != 0 }
-
-// edgeFor returns the index of the byteEdge for c, by counting the smaller labels.
-func (s *state) edgeFor(c byte) uint32 {
-	half := c / 64 & 1
-	return s.bytes + uint32(int(half)*bits.OnesCount64(s.labels[0])+bits.OnesCount64(s.labels[half]&(1<<(c%64)-1)))
+// yieldAll yields the candidates of a pass that has given up. No budget bounds the prefixes among them,
+// so it compares those itself, with a path that is decoded only once.
+func (f *Filter) yieldAll(path string, before int, yield func(int) bool) {
+	var room regex.Room
+	text := room.Spell(path, true, regex.MaxOpeningBytes+1)
+	for i, it := range f.items[:before] {
+		n := len(it.prefix)
+		hasText := n <= len(text) && string(text[:n]) == it.prefix
+		hasPrefix := hasText && (!it.bySegment || n == len(text) || text[n] == '/')
+		isCandidate := hasPrefix || n > regex.MaxOpeningBytes
+		if isCandidate && !yield(i) {
+			return
+		}
+	}
 }
 
-// enter activates a state and follows its free edges.
-func (f *Filter) enter(id uint32, active, found *Buffer, atEnd bool) {
-	if !active.add(id) {
-		return
+// Few returns the first n candidates with an index below before, in a time that does not grow with f.
+// Unlike Candidates, it can therefore miss an expression that matches.
+func (f *Filter) Few(path string, before, n int) (indexes []int) {
+	const stepsForEach = 32
+	f.Candidates(path, &Pass{Before: before, Steps: stepsForEach * n}, func(i int) bool {
+		indexes = append(indexes, i)
+		return len(indexes) < n
+	})
+	return indexes
+}
+
+// merge yields the expressions in found and their twins, in ascending order. Thousands of twins thus
+// cost nothing if an early one matches. found serves as a heap.
+func (f *Filter) merge(found []int32, before int32, yield func(int) bool) {
+	if len(found) > 1 {
+		slices.Sort(found)
 	}
-	for s, i := &f.states[id], f.states[id].free; i < s.end && !found.overflow && !active.overflow; i++ {
-		if e := &f.edges[i]; e.kind == acceptEdge {
-			found.add(e.label)
-		} else if e.kind == emptyEdge || atEnd {
-			f.enter(e.to, active, found, atEnd)
+	for found[0] < before && yield(int(found[0])) {
+		found[0] = f.twins[found[0]]
+		siftDown(found)
+	}
+}
+
+// siftDown restores the order of a min-heap whose first element has grown.
+func siftDown(heap []int32) {
+	for parent, child := 0, 1; child < len(heap); parent, child = child, 2*child+1 {
+		if child+1 < len(heap) && heap[child+1] < heap[child] {
+			child++
 		}
+		if heap[parent] <= heap[child] {
+			return
+		}
+		heap[parent], heap[child] = heap[child], heap[parent]
 	}
 }

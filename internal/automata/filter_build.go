@@ -1,216 +1,201 @@
 package automata
 
 // Building a Filter. A Filter accepts more texts than its expressions do. It ignores the case of
-// literals and all assertions except $, and it treats a repeated group as a repeated character
+// literals and all assertions except ^ and $, and it treats a repeated group as a repeated character
 // class, so that (ab)* becomes [ab]*.
 
 import (
-	"cmp"
 	"regexp/syntax"
 	"slices"
+	"strings"
 	"unicode/utf8"
 )
 
-// NewFilter returns a Filter for expressions in the syntax of package regexp. An
-// invalid expression is a candidate for every text.
+// A pass chooses among the literal successors of a state at once, but has to try each of the others.
+// The builder therefore spells out small classes and alternatives at the beginning of an expression,
+// and wherever a state has many other successors. A thousand expressions such as
+// ^/(shop|store-7)/item-7/ then part ways in their literals.
+const (
+	crowd    = 2  // the successors other than literals from which on a state has many
+	maxWidth = 16 // the most spellings of one expression that are followed at once
+)
+
+// A FilterBuilder collects the expressions of a Filter, which numbers them from 0. The zero value is
+// empty.
+//
+// A state gets all its predecessors when it is created. It therefore stands for a fixed set of
+// texts, and any expression can share it.
+type FilterBuilder struct {
+	graph
+	ends  []*state // of each expression
+	items []item
+}
+
+// NewFilter returns a Filter for expressions in the syntax of package regexp. An invalid one is a
+// candidate for every path.
 func NewFilter(exprs []string) *Filter {
-	const typicalStates = 12 // that an expression shares with no other
-	b := filterBuilder{
-		filter:   &Filter{all: make([]uint32, len(exprs))},
-		links:    make([]link, 0, typicalStates*len(exprs)),
-		steps:    make(map[step]uint32, typicalStates*len(exprs)),
-		joins:    map[[2]uint32]uint32{},
-		classIDs: map[byteSet]uint32{},
-	}
-	for i, expr := range exprs {
-		var end uint32
-		if tree, err := syntax.Parse(expr, syntax.Perl); err == nil {
-			end = b.add(0, withoutTail(tree))
+	var b FilterBuilder
+	for _, expr := range exprs {
+		tree, err := syntax.Parse(expr, syntax.Perl)
+		if err != nil {
+			tree = &syntax.Regexp{Op: syntax.OpBeginText}
 		}
-		b.link(end, edge{kind: acceptEdge, label: uint32(i)})
-		b.filter.all[i] = uint32(i)
+		b.addTree(tree, nil)
 	}
-	return b.finish()
+	return b.Filter()
 }
 
-// withoutTail removes an ending such as (.*) or (/.*)?$ from re, which it may
-// modify. Following it to the end of the text would rule out little or nothing.
-func withoutTail(re *syntax.Regexp) *syntax.Regexp {
+// Compile adds an expression that a [Budget] has to pay for. It also sets e.Regexp, which
+// saves parsing expr twice.
+func (b *FilterBuilder) Compile(e *Priced, expr string) error {
+	tree, err := syntax.Parse(expr, syntax.Perl)
+	if err != nil {
+		return err
+	}
+	b.addTree(tree, e)
+	e.Regexp, err = compile(expr, tree)
+	return err
+}
+
+// AddPrefix adds an expression for the paths that begin with an ASCII text. With bySegment, a slash or
+// the end of the path has to follow.
+func (b *FilterBuilder) AddPrefix(text string, bySegment bool) {
+	b.begin()
+	text = strings.ToLower(text)
+	end := b.afterLiteral(b.start, text)
+	if bySegment {
+		end = b.join([]*state{b.afterLiteral(end, "/"), b.after(end, endState, asciiSet{})})
+	}
+	b.ends, b.items = append(b.ends, end), append(b.items, item{prefix: text, bySegment: bySegment})
+}
+
+func (b *FilterBuilder) addTree(tree *syntax.Regexp, e *Priced) {
+	b.begin()
+	end := b.join(b.follow([]*state{b.anywhere}, tree))
+	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e})
+}
+
+// follow returns the states that are reached by matching re in one of the states at, which it may modify.
+func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 	switch re.Op {
-	case syntax.OpStar, syntax.OpQuest:
-		return &syntax.Regexp{Op: syntax.OpEmptyMatch}
-	case syntax.OpCapture, syntax.OpPlus:
-		return withoutTail(re.Sub[0])
-	case syntax.OpConcat:
-		last := len(re.Sub) - 1
-		if last > 0 && re.Sub[last].Op == syntax.OpEndText && alphabet(re.Sub[last-1]) == allBytes {
-			last--
+	case syntax.OpBeginText:
+		if i := slices.Index(at, b.anywhere); i >= 0 {
+			at[i] = b.start
 		}
-		re.Sub = append(re.Sub[:last], withoutTail(re.Sub[last]))
-	}
-	return re
-}
-
-// A filterBuilder gives a state all its incoming edges when it creates it. A state
-// therefore stands for a fixed set of texts, and any expression can share it.
-type filterBuilder struct {
-	filter    *Filter
-	lastState uint32
-	links     []link
-	steps     map[step]uint32      // the state that a step leads to
-	joins     map[[2]uint32]uint32 // the state in which two alternatives meet
-	classIDs  map[byteSet]uint32
-}
-
-type link struct {
-	from uint32
-	edge
-}
-
-// A step identifies an edge by its state, kind and label, and sorts by these.
-type step uint64
-
-func newStep(from uint32, kind edgeKind, label uint32) step {
-	return step(from)<<32 | step(kind)<<29 | step(label)
-}
-
-func (b *filterBuilder) link(from uint32, e edge) { b.links = append(b.links, link{from, e}) }
-
-// add returns the state that is reached by matching re in state at.
-func (b *filterBuilder) add(at uint32, re *syntax.Regexp) uint32 {
-	switch re.Op {
-	case syntax.OpLiteral:
-		// In a case-insensitive literal, the parser stores the ASCII form of a letter if it has
-		// one, so a rune outside ASCII never matches an ASCII byte.
-		for _, r := range re.Rune {
-			if r < utf8.RuneSelf {
-				at = b.step(at, byteEdge, uint32(lower(byte(r))))
-			} else {
-				at = b.step(at, classEdge, b.class(highBytes))
-			}
-		}
-	case syntax.OpCharClass, syntax.OpAnyChar, syntax.OpAnyCharNotNL:
-		return b.step(at, classEdge, b.class(alphabet(re)))
 	case syntax.OpEndText:
-		return b.step(at, endEdge, 0)
+		at = b.followEach(at, endState, asciiSet{})
+	case syntax.OpLiteral:
+		at = b.followLiteral(at, re.Rune)
+	case syntax.OpCharClass, syntax.OpAnyChar, syntax.OpAnyCharNotNL:
+		at = b.followClass(at, alphabet(re))
 	case syntax.OpConcat, syntax.OpCapture:
 		for _, sub := range re.Sub {
-			at = b.add(at, sub)
+			at = b.follow(at, sub)
 		}
 	case syntax.OpAlternate:
-		return b.alternatives(at, re.Sub)
+		at = b.followAny(at, re.Sub)
 	case syntax.OpQuest:
-		return b.join(at, b.add(at, re.Sub[0]))
+		at = b.followAny(at, []*syntax.Regexp{{Op: syntax.OpEmptyMatch}, re.Sub[0]})
 	case syntax.OpStar:
-		return b.loop(at, re)
+		at = b.followEach(at, starState, alphabet(re))
 	case syntax.OpPlus:
-		return b.loop(b.add(at, re.Sub[0]), re)
+		at = b.followPlus(at, re.Sub[0])
 	case syntax.OpRepeat:
 		for range re.Min {
-			at = b.add(at, re.Sub[0])
+			at = b.follow(at, re.Sub[0])
 		}
 		if re.Max != re.Min {
-			return b.loop(at, re)
+			at = b.followEach(at, starState, alphabet(re))
+		}
+	}
+	return b.narrow(at, b.prefersLiterals)
+}
+
+// narrow joins the states at, unless that would give a new successor to one for which avoid is true.
+func (b *FilterBuilder) narrow(at []*state, avoid func(*state) bool) []*state {
+	if len(at) == 1 {
+		return at
+	}
+	slices.SortFunc(at, func(p, q *state) int { return int(p.id - q.id) })
+	at = slices.Compact(at)
+	if len(at) <= maxWidth && slices.ContainsFunc(at, avoid) && !b.hasJoin(at) {
+		return at
+	}
+	return append(at[:0], b.join(at))
+}
+
+func (s *state) isCrowded() bool { return len(s.next)-int(s.literals) >= crowd }
+
+func (b *FilterBuilder) prefersLiterals(s *state) bool { return b.leading[s.id] || s.isCrowded() }
+
+func (b *FilterBuilder) followEach(at []*state, kind stateKind, class asciiSet) []*state {
+	if kind != endState {
+		at = b.narrow(at, (*state).isCrowded)
+	}
+	// What an unanchored expression begins with may rule out next to nothing, as with [^/]+, and a
+	// pass would have to try it at every position.
+	const mostBytes = 120
+	isVague := kind == starState || class.size() > mostBytes
+	for i, s := range at {
+		if s != b.anywhere || !isVague {
+			at[i] = b.after(s, kind, class)
 		}
 	}
 	return at
 }
 
-// step returns the state behind an edge, and creates both if they are new.
-func (b *filterBuilder) step(from uint32, kind edgeKind, label uint32) uint32 {
-	key := newStep(from, kind, label)
-	if to, ok := b.steps[key]; ok {
-		return to
+func (b *FilterBuilder) followLiteral(at []*state, literal []rune) []*state {
+	// In a case-insensitive literal, the parser stores the ASCII form of a letter if it has
+	// one, so a rune outside ASCII never matches an ASCII byte.
+	if end := slices.IndexFunc(literal, func(r rune) bool { return r >= utf8.RuneSelf }); end >= 0 {
+		return b.followEach(b.followLiteral(at, literal[:end]), classState, asciiSet{})
 	}
-	b.lastState++
-	b.steps[key] = b.lastState
-	b.link(from, edge{kind, label, b.lastState})
-	return b.lastState
+	text := strings.ToLower(string(literal))
+	for i, s := range at {
+		at[i] = b.afterLiteral(s, text)
+	}
+	return at
 }
 
-// loop returns the state that is reached by any number of the bytes of re.
-func (b *filterBuilder) loop(from uint32, re *syntax.Regexp) uint32 {
-	class, before := b.class(alphabet(re)), b.lastState
-	to := b.step(from, emptyEdge, class)
-	if to > before {
-		b.link(to, edge{classEdge, class, to})
+func (b *FilterBuilder) followClass(at []*state, class asciiSet) (reached []*state) {
+	width := len(at) * class.lowered().size()
+	wantsSpelling := func(s *state) bool { return b.prefersLiterals(s) && !b.hasEdge(s, classState, class) }
+	if width == 0 || width > maxWidth || !slices.ContainsFunc(at, wantsSpelling) {
+		return b.followEach(at, classState, class)
 	}
-	return to
+	for _, member := range class.lowered().members() {
+		reached = append(reached, b.followLiteral(slices.Clone(at), []rune{member})...)
+	}
+	return reached
 }
 
-// alternatives returns the state that is reached by matching any expression of list in state at.
-// It joins their end states in a balanced binary tree, so that few states become active when one
-// of them has matched.
-func (b *filterBuilder) alternatives(at uint32, list []*syntax.Regexp) uint32 {
-	if len(list) == 1 {
-		return b.add(at, list[0])
+func (b *FilterBuilder) followAny(at []*state, alternatives []*syntax.Regexp) (reached []*state) {
+	if len(at)*len(alternatives) > maxWidth {
+		at = []*state{b.join(at)}
 	}
-	return b.join(b.alternatives(at, list[:len(list)/2]), b.alternatives(at, list[len(list)/2:]))
+	for _, re := range alternatives {
+		reached = append(reached, b.follow(slices.Clone(at), re)...)
+	}
+	return reached
 }
 
-// join returns a state that is active whenever one of two others is.
-func (b *filterBuilder) join(p, q uint32) uint32 {
-	key := [2]uint32{p, q}
-	if to, ok := b.joins[key]; ok {
-		return to
+func (b *FilterBuilder) followPlus(at []*state, body *syntax.Regexp) []*state {
+	switch body.Op {
+	case syntax.OpCharClass, syntax.OpAnyChar, syntax.OpAnyCharNotNL:
+		return b.followEach(at, plusState, alphabet(body))
 	}
-	b.lastState++
-	b.joins[key] = b.lastState
-	b.link(p, edge{kind: emptyEdge, to: b.lastState})
-	b.link(q, edge{kind: emptyEdge, to: b.lastState})
-	return b.lastState
+	return b.followEach(b.follow(at, body), starState, alphabet(body))
 }
 
-func (b *filterBuilder) class(set byteSet) uint32 {
-	id, ok := b.classIDs[set]
-	if !ok {
-		id = uint32(len(b.filter.classes))
-		b.classIDs[set] = id
-		b.filter.classes = append(b.filter.classes, set)
+// Filter returns the Filter. b must not be used afterwards.
+func (b *FilterBuilder) Filter() *Filter {
+	b.begin()
+	f := &Filter{start: b.start, states: len(b.leading), hasEscapes: b.hasEscapes}
+	f.twins, f.items = make([]int32, len(b.ends)), slices.Clone(b.items)
+	for i, end := range slices.Backward(b.ends) {
+		end.isShared = end.accepts != none
+		f.twins[i], end.accepts = end.accepts, int32(i)
 	}
-	return id
-}
-
-// alphabet returns a set that includes every byte that re can consume.
-func alphabet(re *syntax.Regexp) (set byteSet) {
-	switch re.Op {
-	case syntax.OpAnyChar, syntax.OpAnyCharNotNL:
-		return allBytes
-	case syntax.OpCharClass:
-		c := newClass(re.Rune)
-		return c.alphabet()
-	case syntax.OpLiteral:
-		for _, r := range re.Rune {
-			c := runeClass(r, re.Flags&syntax.FoldCase != 0)
-			set = set.union(c.alphabet())
-		}
-	}
-	for _, sub := range re.Sub {
-		set = set.union(alphabet(sub))
-	}
-	return set
-}
-
-// finish lays out the edges state by state.
-func (b *filterBuilder) finish() *Filter {
-	slices.SortFunc(b.links, func(p, q link) int {
-		return cmp.Compare(newStep(p.from, p.kind, p.label), newStep(q.from, q.kind, q.label))
-	})
-	f := b.filter
-	f.states, f.edges = make([]state, b.lastState+1), make([]edge, len(b.links))
-	for i, l := range b.links {
-		s, at := &f.states[l.from], uint32(i)
-		if s.end == 0 {
-			s.bytes, s.classes, s.free = at, at, at
-		}
-		switch l.kind {
-		case byteEdge:
-			s.labels[l.label/64] |= 1 << (l.label % 64)
-			s.classes, s.free = at+1, at+1
-		case classEdge:
-			s.free = at + 1
-		}
-		f.edges[i], s.end = l.edge, at+1
-	}
+	b.finish()
 	return f
 }

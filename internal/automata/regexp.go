@@ -13,7 +13,8 @@
 // than 32,768 bits (one for each choice in the expression and each position in
 // the text), or if the expression compiles to more than 1,000 instructions.
 //
-// A [Filter] selects the few of many expressions that are worth running.
+// A [Filter] selects the few of many expressions that are worth running, and a
+// [Budget] bounds what they cost together.
 package automata
 
 import (
@@ -41,8 +42,22 @@ type Regexp struct {
 	prefix      string // the literal of start, if appendPrefixed can do the search
 	minLen      int    // no match has fewer bytes; set with prefix
 	groups      int
-	choices     int                   // the number of instructions that can backtrack
-	fallback    func() *regexp.Regexp // compiles on first use
+	choices     int // the number of instructions that can backtrack
+
+	// Few expressions ever need the last two, so they are made from expr on first use.
+	expr     string
+	standard lazy[*regexp.Regexp]
+	filter   lazy[*Filter] // nil if the expression has no ^
+}
+
+type lazy[T any] struct {
+	once  sync.Once
+	value T
+}
+
+func (l *lazy[T]) get(build func(expr string) T, expr string) T {
+	l.once.Do(func() { l.value = build(expr) })
+	return l.value
 }
 
 // Compile compiles an expression. It accepts what regexp.Compile accepts, and
@@ -52,6 +67,10 @@ func Compile(expr string) (*Regexp, error) {
 	if err != nil {
 		return nil, err
 	}
+	return compile(expr, tree)
+}
+
+func compile(expr string, tree *syntax.Regexp) (*Regexp, error) {
 	prog, err := syntax.Compile(tree.Simplify())
 	if err != nil {
 		return nil, err
@@ -59,12 +78,44 @@ func Compile(expr string) (*Regexp, error) {
 	re := &Regexp{
 		anchored: prog.StartCond()&syntax.EmptyBeginText != 0,
 		groups:   tree.MaxCap(),
-		fallback: sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) }),
+		expr:     expr,
 	}
 	if len(prog.Inst) <= maxInstructions {
 		re.translate(tree, prog)
 	}
 	return re, nil
+}
+
+func (re *Regexp) fallback() *regexp.Regexp { return re.standard.get(regexp.MustCompile, re.expr) }
+
+// RulesOut reports whether re is anchored with ^, and a [Filter] shows that it cannot match path.
+// steps is as in a [Pass].
+func (re *Regexp) RulesOut(path string, steps *int) bool {
+	f := re.filter.get(newAnchoredFilter, re.expr)
+	if f == nil {
+		return false
+	}
+	pass, ruledOut := Pass{Before: 1, Thorough: true, Steps: *steps}, true
+	f.Candidates(path, &pass, func(int) bool {
+		ruledOut = false
+		return false
+	})
+	*steps = pass.Steps
+	return ruledOut
+}
+
+func newAnchoredFilter(expr string) *Filter {
+	tree, err := syntax.Parse(expr, syntax.Perl)
+	if err != nil || !hasAnchor(tree) {
+		return nil
+	}
+	var b FilterBuilder
+	b.addTree(tree, nil)
+	return b.Filter()
+}
+
+func hasAnchor(re *syntax.Regexp) bool {
+	return re.Op == syntax.OpBeginText || slices.ContainsFunc(re.Sub, hasAnchor)
 }
 
 // Offsets returns how many offsets describe one match: a beginning and an end for

@@ -130,3 +130,29 @@ func Source(path string, at, normalAt, n int) int {
 	}
 	return at
 }
+
+// LowerCase maps each ASCII letter to its lower case, and every other byte to itself. A lookup saves
+// a branch that is hard to predict. It must not be modified.
+var LowerCase = func() (table [256]byte) {
+	for c := range table {
+		table[c] = byte(c)
+		if 'A' <= c && c <= 'Z' {
+			table[c] += 'a' - 'A'
+		}
+	}
+	return table
+}()
+
+// IsNormal reports whether s is in the form that expressions see: its escapes are
+// valid, and none stands for an unreserved character as %61 does.
+func IsNormal(s string) bool {
+	for i := 0; i < len(s); i++ {
+		if s[i] == '%' {
+			if c, ok := Octet(s, i); !ok || IsUnreserved(c) {
+				return false
+			}
+			i += 2
+		}
+	}
+	return true
+}

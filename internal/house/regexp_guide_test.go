@@ -41,7 +41,7 @@ func handlerWithReaddress(rules []configuredRule, next http.Handler) (http.Handl
 	for _, rule := range rules {
 		list = append(list, rewrite.Rule{Action: rewrite.Last(rewrite.ReplacePathRegex(rule.expr, rule.template))})
 	}
-	program, err := rewrite.Compile(list, &rewrite.Options{MaxRegexps: len(list)})
+	program, err := rewrite.Compile(list, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -23,11 +23,13 @@ type Literal struct {
 // both ends and there are at most limit ways through it. Otherwise it returns nil. Texts that do
 // not begin with a slash are left out. e must be the result of EitherCase.
 func (e *Expr) Literals(limit int) []Literal {
-	if find(e.tree, func(re *syntax.Regexp) bool { return re.Op == syntax.OpEndText }) == nil {
+	tree := e.tree.Simplify()
+	isEndless := func(re *syntax.Regexp) bool { return re.Op == syntax.OpStar || re.Op == syntax.OpPlus }
+	if find(tree, func(re *syntax.Regexp) bool { return re.Op == syntax.OpEndText }) == nil || find(tree, isEndless) != nil {
 		return nil // this saves most expressions the search
 	}
 	x := expander{limit: limit}
-	ways := x.follow(e.tree.Simplify(), way{Literal: Literal{Captures: slices.Repeat([]int{-1}, 2*e.Groups())}})
+	ways := x.follow(tree, way{Literal: Literal{Captures: slices.Repeat([]int{-1}, 2*e.Groups())}})
 	if x.failed || slices.ContainsFunc(ways, func(w way) bool { return !w.began || !w.ended }) {
 		return nil
 	}

@@ -17,9 +17,9 @@ type Room [MaxOpeningBytes + utf8.UTFMax]byte
 // digits of other escapes become lower case, and with fold all letters become what Folded makes of
 // them. It stops when it has at least limit bytes, which may be up to MaxOpeningBytes+1.
 func (room *Room) Spell(path string, fold bool, limit int) []byte {
-	plain := 0
-	if fold {
-		plain = room.lowerPlainText(path[:min(len(path), limit)])
+	plain := room.lowerPlainText(path[:min(len(path), limit)])
+	if !fold {
+		copy(room[:], path[:plain])
 	}
 	text := room[:plain]
 	for i := plain; i < len(path) && len(text) < limit; {

@@ -36,7 +36,7 @@ import (
 //
 // in must be a plain copy, not a Clone, and its strings must not have been
 // invalidated by Scratch.Reuse. Check is safe for concurrent use. It makes a
-// few passes over the URLs and calls Explain if the query changed.
+// few passes over the URLs and traces the rules that match if the query changed.
 func Check(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL, result rewrite.Result, err error) error {
 	var f findings
 	if err != nil {

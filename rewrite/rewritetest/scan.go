@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -136,11 +137,7 @@ var capture = regexp.MustCompile(`\$\d|\$[A-Za-z_]\w*|\$?\{[^}&]+\}`)
 
 func writtenByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL) written {
 	var w written
-	steps, _, _ := p.Explain(h, in)
-	for _, step := range steps {
-		if step.Code == rewrite.StepNotReached {
-			break
-		}
+	for _, step := range inrewrite.Matched(p, h, in) { // Explain would go through all of a long list
 		action := step.Action.Inner()
 		switch args := action.Args(); action.Op() {
 		case rewrite.OpAddQuery, rewrite.OpSetQuery, rewrite.OpDefaultQuery:

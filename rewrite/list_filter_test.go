@@ -21,9 +21,10 @@ import (
 // case as they are written, so that package regexp can run the same text.
 func randomExpression(r *rand.Rand) string {
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
-	expr := pick("^/", "^/", "^/", "(?i)^/", "(?i)^/", "(?i)^/", "^/?", "/", "^/b$|^/")
+	expr := pick("^/", "^/", "^/", "(?i)^/", "(?i)^/", "(?i)^/", "^/?", "/", "^/b$|^/", "", "(?:^|/)")
 	for range 1 + r.IntN(3) {
-		expr += pick("a", "a", "B", "k", "s", "/", `\x{212A}`, `\x{17F}`, `\x{130}`, "é", "%2[Ff]", "%3[Bb]", "(?:a|ks)", "[ak]", "b?", "(?i:k)")
+		expr += pick("a", "a", "B", "k", "s", "/", `\x{212A}`, `\x{17F}`, `\x{130}`, "é", "%2[Ff]", "%3[Bb]", "(?:a|ks)", "[ak]", "b?", "(?i:k)",
+			"[^/]+/", ".", ".*", `\d`, "(?:a|b|k|s|i|1|/){2}", "(?:a/)*")
 	}
 	return expr + pick(`(/?)$`, `(/?)$`, `/(.*)`, `/(.*?)$`, `/(.+)$`, `(/.*)?$`, `([a-z]+)$`, `(\d*)`, `(.*)`)
 }
@@ -48,7 +49,7 @@ func TestHeavyListsOfExpressionsAgainstRegexp(t *testing.T) {
 		clean := run%2 == 0
 		var list []rewrite.Action
 		var loop []*regexp.Regexp
-		for i := range 8 + r.IntN(40) {
+		for i := range 8 + r.IntN(40) + run%10/8*200 {
 			expr := randomExpression(r)
 			if !clean {
 				expr += "#*" // prefixes and fixed addresses are compared as ASCII, which is all that a clean path has
@@ -80,7 +81,7 @@ func TestHeavyListsOfExpressionsAgainstRegexp(t *testing.T) {
 	}
 }
 
-// A list that has only expressions takes a shortcut. It must give what the rules give one by one.
+// The rules of a leading list have shortcuts. They must give what the rules give one by one.
 func TestHeavyShortcutOfAList(t *testing.T) {
 	r := rand.New(rand.NewPCG(67, 2))
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
@@ -96,9 +97,13 @@ func TestHeavyShortcutOfAList(t *testing.T) {
 			list, unlisted = append(list, rewrite.Last(action)), append(unlisted, rewrite.Last(action), breaker)
 		}
 		after := [][]rewrite.Action{nil, {rewrite.AddPathPrefix("/z")}, {rewrite.DropQuery()}}[r.IntN(3)]
-		p, plain := program(append(list, after...)...), program(append(unlisted, after...)...)
+		before := [][]rewrite.Action{
+			nil, {rewrite.TrimPathPrefix("/a")}, {rewrite.TrimPathText("/k")}, {rewrite.AddPathPrefix("/a")},
+			{rewrite.StripPathSegments(1), rewrite.Last(rewrite.RewritePath("^/a/x$", "/fixed"))},
+		}[r.IntN(5)]
+		p, plain := program(slices.Concat(before, list, after)...), program(slices.Concat(before, unlisted, after)...)
 		for range 40 {
-			in := rewrite.URL{Path: randomPath(r, true) + pick("", "", "/a/x", "..", "/k.", strings.Repeat("/a1", 100)), RawQuery: pick("", "q=1")}
+			in := rewrite.URL{Path: randomPath(r, true) + pick("", "", "/a/x", "..", "/k.", "k../a/x", strings.Repeat("/a1", 100)), RawQuery: pick("", "q=1")}
 			judge(t, p, rewrite.AfterLocation, in)
 			got, err := applyHooks(p, in)
 			want, wantErr := applyHooks(plain, in)
@@ -145,15 +150,15 @@ func TestWhichExpressionsCount(t *testing.T) {
 		"lazy prefixes, not Last":  {numbered(80, formatted(`^/old-N/(.*?)$`, "/$1")), 0, ""},
 		"fixed addresses apart":    {slices.Concat(apart, numbered(64, item)), 0, ""},
 		"fixed, copying the query": {numbered(65, formatted(`^/page-N$`, "/x?a=1")), 0, tooMany},
-		"63 beside one":            {slices.Concat(lastList(500, item), lastList(63, anywhere)), 0, ""},
-		"64 beside one":            {slices.Concat(lastList(500, item), lastList(64, anywhere)), 0, tooMany},
-		"one beginning":            {lastList(65, vague), 0, "rule 64: RewritePath: more than 64 " + tooMany},
-		"a dot for any character":  {lastList(65, formatted(`^/index.php/page-N$`, "/x")), 0, `ends after "/index", which others have too, so write \.`},
+		"64 beside one":            {slices.Concat(lastList(500, item), lastList(64, anywhere)), 0, ""},
+		"one beginning":            {lastList(65, vague), 0, ""},
+		"a dot for any character":  {lastList(65, formatted(`^/index.php/page-N$`, "/x")), 0, ""},
 		"versions":                 {lastList(100, formatted(`^/v\d/N/(\d+)$`, "/$1")), 0, ""},
 		"years":                    {lastList(100, formatted(`^/(2019|2020|2021|2022|2023|2024)/N/(\d+)$`, "/$2")), 0, ""},
 		"not Last":                 {numbered(65, item), 0, "or raise Options.MaxRegexps"},
-		"a higher limit":           {lastList(300, anywhere), 300, ""},
-		"above a higher limit":     {lastList(301, anywhere), 300, "more than 300 " + tooMany},
+		"a higher limit":           {numbered(300, anywhere), 300, ""},
+		"above a higher limit":     {numbered(301, anywhere), 300, "more than 300 " + tooMany},
+		"a list and a lower limit": {append(numbered(1, item), lastList(300, anywhere)...), 1, ""},
 		"above a lower limit":      {numbered(2, item), 1, "more than 1 " + tooMany},
 		"too many instructions":    {lastList(1, formatted(`^/[a-z]{1,255}$`, "/")), 0, "or raise Options.Regexp.Instructions"},
 	} {
@@ -197,7 +202,7 @@ func TestTooManyExpressionsAreRefusedEarly(t *testing.T) {
 	}
 }
 
-// Keys are cut at 256 bytes, so the rules themselves have to tell longer texts apart.
+// Openings are cut at 256 bytes, but longer texts have to be told apart too.
 func TestExpressionsWithVeryLongBeginnings(t *testing.T) {
 	long, opts := "/"+strings.Repeat("a", 300), &rewrite.Options{Regexp: rewrite.RegexpLimits{Instructions: 400}}
 	list := slices.Concat(lastList(8, formatted("(?i)^"+long+"N/(.*)", "/prefixN/$1")), lastList(8, formatted("^"+long+`N(\w)$`, "/N$1")))
@@ -217,13 +222,14 @@ func TestBudgetOfCertainMiss(t *testing.T) {
 		expr            string
 		refused, missed []string
 	}{
-		{`^/t/([a-z0-9-]{1,63})/(.*)$`, []string{"/t/", "/%74/", "/t/!"}, []string{"/download/", "/T/", "/%54/", "/t%2F", "/t"}},
+		{`^/t/([a-z0-9-]{1,63})/(.*)$`, []string{"/t/a/", "/%74/%61/"}, []string{"/t/", "/t/!/", "/T/a/", "/download/", "/T/", "/%54/", "/t%2F", "/t"}},
 		{`(?i)^/kiosk/(\w+)`, []string{"/KIOSK/", "/%4bio%73k/", "/\u212Aio\u017Fk/"}, []string{"/kiosks/", "/%4Cio"}},
 		{`(?i)^/\x{212A}/(\w+)`, []string{"/k/", "/%4B/"}, []string{"/x/"}},
 		{`^/a%2Fb/(\w+)`, []string{"/a%2Fb/", "/%61%2fb/"}, []string{"/a/b/", "/A%2Fb/"}},
 		{`^/a/(\w+)|^/b/`, []string{"/a/", "/b/"}, []string{"/c/"}},
-		{`^/a/(\w+)|\.php$`, []string{"/a/", "/c/"}, nil},
-		{`(?m)^/a/(\w+)`, []string{"/a/", "/c/"}, nil},
+		{`^/a/(\w+)|\.php`, []string{"/a/", "/c%2Ephp"}, []string{"/c/"}},
+		{`^/(ar|bg|cs|de|es|fr|he|it|ja|ko|lt|nl|pl|ru|sv|tr|uk)/get/(\w+)$`, []string{"/uk/get/", "/%61r/get/"}, []string{"/verify/", "/uk/put/", "/uk/get/-"}},
+		{`^/manual/([^/]+)/2.9/(\w+)`, []string{"/manual/x/2-9/", "/manual/é/2é9/"}, []string{"/manual/", "/manual/x/2.8/"}},
 		{`(?i)^/about/?$`, nil, []string{"/about", "/about/"}},
 	} {
 		for _, action := range actions(rewrite.RewritePath(c.expr, "/x"), rewrite.ReplacePathRegex(c.expr, "/x")) {
@@ -248,8 +254,8 @@ func TestWorkOfFixedAddressesOnALongPath(t *testing.T) {
 	})
 }
 
-func TestAllocsOfFoldedKeys(t *testing.T) {
-	for _, kind := range []string{"word", "any case", "prefix in any case"} {
+func TestAllocsOfTheFilter(t *testing.T) {
+	for _, kind := range []string{"word", "any case", "prefix in any case", "behind a class", "behind a dot", "unanchored"} {
 		list := lastList(100, listKinds[kind])
 		for _, path := range []string{"/Other", "/OLD/100/a.html", "/" + strings.Repeat("A", 5000)} {
 			wantAllocs(t, kind+", a miss without a Scratch", 0, runNil(list, withPath(path)))

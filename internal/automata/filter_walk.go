@@ -1,0 +1,225 @@
+package automata
+
+// One pass of a Filter over a path.
+//
+// The pass is a depth-first search, which for most paths follows a single branch. Runs and
+// alternatives can bring it to the same state and position more than once. A pass that takes many
+// steps therefore begins to record where it has been, which keeps it linear in the path.
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/escape"
+)
+
+const (
+	quickSteps   = 256 // that a pass takes before it begins to record
+	bytesPerStep = 8   // of a run or a literal
+	maxHasty     = 2   // see Pass.Thorough
+)
+
+// A walk is a pass over a text, which is the decoded path up to its first byte outside ASCII.
+type walk[T input] struct {
+	text T
+	progress
+}
+
+// progress is the part of a walk that does not depend on the type of its text.
+type progress struct {
+	filter     *Filter
+	steps      int // that are left
+	quickUntil int // the walk records once fewer steps are left
+	before     int32
+	thorough   bool
+	isCut      bool // the path goes on after the text
+	gaveUp     bool
+
+	hasty  [maxHasty]int32 // for Pass.hasty
+	count  int
+	found  [8]int32 // the first of each group of twins; memory has them if there are more
+	memory *memory  // nil until it is needed
+}
+
+// isPlain reports whether path has neither an escape such as %61 nor a byte outside ASCII.
+func isPlain(path string) bool {
+	var all uint64
+	rest := path
+	for ; len(rest) >= 8; rest = rest[8:] {
+		all |= load64(rest, 0)
+	}
+	for i := range len(rest) {
+		all |= uint64(rest[i])
+	}
+	escapeAt := strings.IndexByte(path, '%')
+	return all&0x8080808080808080 == 0 && (escapeAt < 0 || escape.IsNormal(path[escapeAt:]))
+}
+
+// visitDecoded makes the whole pass for a path that is not plain.
+func (p *progress) visitDecoded(path string) {
+	decoding := len(path) / 2
+	if decoding > p.steps {
+		p.gaveUp = true
+		return
+	}
+	p.steps -= decoding
+	m := p.borrow()
+	m.text = escape.AppendNormal(m.text[:0], path, false)
+	w := walk[[]byte]{m.text, *p}
+	if end := slices.IndexFunc(w.text, func(c byte) bool { return c >= utf8.RuneSelf }); end >= 0 {
+		w.text, w.isCut = w.text[:end], true
+	}
+	w.visit(p.filter.start, 0)
+	*p = w.progress
+}
+
+// visit finds the candidates in s and behind it. s has consumed the text up to pos.
+func (w *walk[T]) visit(s *state, pos int) {
+	text := w.text
+	for {
+		if s.accepts < w.before {
+			w.accept(s.accepts)
+		}
+		for _, next := range s.next[s.literals:] {
+			w.enter(next, pos)
+		}
+		if uint(pos) >= uint(len(text)) {
+			w.reachEnd()
+			return
+		}
+		branch := s.branches[text[pos]]
+		if branch == noBranch {
+			return
+		}
+		s = s.next[branch]
+		w.steps -= 1 + len(s.literal)/bytesPerStep
+		if len(s.literal) > 1 && !hasLiteral(text, pos, s.literal) {
+			if pos+len(s.literal) > len(text) {
+				w.reachEnd()
+			}
+			return
+		}
+		pos += len(s.literal)
+	}
+}
+
+// enter is like visit for a state that is no literal, and has yet to consume its part.
+func (w *walk[T]) enter(s *state, pos int) {
+	if !w.takeStep() || s.earliest >= w.before {
+		return
+	}
+	if s.kind == classState || s.kind == plusState {
+		if pos == len(w.text) || !s.class.has(w.text[pos]) {
+			return
+		}
+		pos++
+	}
+	switch s.kind {
+	case classState:
+		w.visit(s, pos)
+	case starState, plusState:
+		w.run(s, pos)
+	case endState:
+		if pos == len(w.text) {
+			w.visit(s, pos)
+		}
+	case joinState:
+		if !w.hasBeenAt(s, pos) {
+			w.record(s, pos, pos)
+			w.visit(s, pos)
+		}
+	}
+}
+
+// run visits s at each position from pos on at which a successor may follow the run.
+func (w *walk[T]) run(s *state, pos int) {
+	if !s.isShared && !w.thorough && w.count < maxHasty {
+		w.hasty[w.count] = s.earliest + 1
+		w.accept(s.earliest)
+		return
+	}
+	for w.takeStep() && !w.hasBeenAt(s, pos) {
+		stop := nextStop(s.stops, w.text, pos)
+		w.steps -= (stop - pos) / bytesPerStep
+		w.record(s, pos, stop)
+		w.visit(s, stop)
+		if stop == len(w.text) || !s.class.has(w.text[stop]) {
+			return
+		}
+		pos = stop + 1
+	}
+}
+
+// takeStep reports whether the walk can go on.
+func (p *progress) takeStep() bool {
+	p.steps--
+	if p.steps < 0 {
+		p.gaveUp = true
+	}
+	return !p.gaveUp
+}
+
+// reachEnd notes that the walk would read beyond its text.
+func (p *progress) reachEnd() {
+	if p.isCut {
+		p.gaveUp = true
+	}
+}
+
+// accept makes an expression and its later twins candidates.
+func (p *progress) accept(index int32) {
+	switch {
+	case slices.Contains(p.found[:p.count], index):
+	case p.count < len(p.found):
+		p.found[p.count] = index
+		p.count++
+	default:
+		m := p.borrow()
+		if len(m.found) == 0 {
+			m.found = append(m.found, p.found[:]...)
+		}
+		p.steps -= m.addFound(index, p.filter)
+	}
+}
+
+func (p *progress) hasBeenAt(s *state, pos int) bool {
+	return p.memory != nil && p.memory.has(s, pos)
+}
+
+// record notes that s has been visited at the positions from first to last.
+func (w *walk[T]) record(s *state, first, last int) {
+	if w.steps < w.quickUntil {
+		w.steps -= w.borrow().mark(s, first, last, len(w.text), w.filter)
+	}
+}
+
+func (p *progress) borrow() *memory {
+	if p.memory == nil {
+		p.memory = memories.Get().(*memory)
+	}
+	return p.memory
+}
+
+// hasLiteral reports whether text, in lower case, has literal at pos.
+func hasLiteral[T input](text T, pos int, literal string) bool {
+	if pos+len(literal) > len(text) {
+		return false
+	}
+	text = text[pos : pos+len(literal)]
+	if len(literal) < 8 {
+		for i := range len(literal) {
+			if escape.LowerCase[text[i]] != literal[i] {
+				return false
+			}
+		}
+		return true
+	}
+	last := len(literal) - 8
+	for i := 0; i < last; i += 8 {
+		if lower64(load64(text, i)) != load64(literal, i) {
+			return false
+		}
+	}
+	return lower64(load64(text, last)) == load64(literal, last)
+}
