@@ -257,3 +257,18 @@ func TestRegionsFindUnreachableRoutes(t *testing.T) {
 	require.Empty(t, report.Gaps)
 	require.ElementsMatch(t, []string{`/library/reference/older/page-99\d$`, "/library/reference/older/page-7"}, dead)
 }
+
+// The outlines of these rules are all the same, so each of them overlaps all others.
+func TestHeavyChangedTargetAmongSimilarExpressionsIsDecided(t *testing.T) {
+	optin.Heavy.Require(t)
+	for _, form := range []string{`^/manual/([^/]+)/page-%d$`, `^/docs/2.9/topic-%d$`, `/page-%d$`} {
+		kind := func(i int, to string) rewrite.Action { return rewrite.RewritePath(fmt.Sprintf(form, i), to) }
+		list, changed := listOf(1000, kind), rewrite.Rule{Action: rewrite.Last(kind(500, "/changed"))}
+		report := compareRules(list, slices.Replace(slices.Clone(list), 500, 501, changed))
+		if assert.Equal(t, analysis.Refuted, report.Verdict, form) {
+			assert.Contains(t, report.Found[0].Values[1], "/changed", form)
+		}
+		report = compareRules(list, slices.Insert(slices.Clone(list), 700, changed))
+		assert.Equal(t, analysis.Proved, report.Verdict, "%s behind its twin: %v", form, report)
+	}
+}

@@ -17,6 +17,9 @@ type listRule struct {
 	step *inspect.Step
 	footprint
 	places [2]int // its index in each version, or missing
+	// caughtBy is the place in each version after which none of its URLs is left: the first of any
+	// rule with the same pattern, or missing.
+	caughtBy *[2]int
 
 	// rivals are rules that may be the first match for a URL in one version, while this rule is the
 	// first match in the other. If the rules for /a and /a/b change places, they are rivals. Only
@@ -32,11 +35,15 @@ const (
 
 func (r *listRule) isInBoth() bool { return r.places[0] != missing && r.places[1] != missing }
 
-// contends reports whether r comes before other in one version, and other before r in the other
-// version. A rule that a version lacks counts as coming last there.
+// contends reports whether r can win over other in one version, and other over r in the other version.
+// A rule whose target has changed thus contends only with its new form, and not with all later rules.
 func (r *listRule) contends(other *listRule) bool {
-	a, b := r.places, other.places
-	return a[0] < b[0] && b[1] < a[1] || b[0] < a[0] && a[1] < b[1]
+	return r != other && (r.beats(other, 0) && other.beats(r, 1) || other.beats(r, 0) && r.beats(other, 1))
+}
+
+// beats reports whether a URL of both rules can get as far as r in one side's version.
+func (r *listRule) beats(other *listRule, side int) bool {
+	return r.places[side] != missing && r.places[side] <= other.caughtBy[side]
 }
 
 // newListRules returns the rules of two versions, each once: those of the first version in its
@@ -44,6 +51,7 @@ func (r *listRule) contends(other *listRule) bool {
 // never reached.
 func newListRules(list versions) (rules []*listRule) {
 	byText := make(map[string]*listRule, len(list[0]))
+	byPattern := make(map[string]*[2]int, len(list[0]))
 	for side, steps := range list {
 		for i := range steps {
 			text := fmt.Sprint(steps[i])
@@ -51,12 +59,28 @@ func newListRules(list versions) (rules []*listRule) {
 			if r == nil || !reflect.DeepEqual(r.step, &steps[i]) {
 				r = &listRule{step: &steps[i], places: [2]int{missing, missing}}
 				r.footprint = footprint{len(rules), caselessOutlinesOf(r.step), literalsOf(r.step)}
+				r.caughtBy = placesOfPattern(r.step, byPattern)
 				byText[text], rules = r, append(rules, r)
 			}
 			r.places[side] = min(r.places[side], i)
+			r.caughtBy[side] = min(r.caughtBy[side], i)
 		}
 	}
 	return rules
+}
+
+// placesOfPattern returns the listRule.caughtBy for s, which is shared through known by the rules that
+// ask for nothing but the same expression.
+func placesOfPattern(s *inspect.Step, known map[string]*[2]int) *[2]int {
+	fresh := &[2]int{missing, missing}
+	if len(s.Paths) != 1 || s.URL.Host != nil || s.URL.Pairs != nil {
+		return fresh
+	}
+	expr := s.Paths[0].Expr
+	if known[expr] == nil {
+		known[expr] = fresh
+	}
+	return known[expr]
 }
 
 // findRivals sets the rivals of all rules, which must be in the order of newListRules. Two rules
@@ -127,12 +151,18 @@ func inOrder(rules []*listRule) map[*listRule]bool {
 	return set
 }
 
-// neighbors returns r with its rivals, and with the most general of the other rules that overlap it.
+// neighbors returns r with its rivals, the first rule with its pattern, and the most general of the
+// other rules that overlap it.
 func (r *listRule) neighbors(rules []*listRule) []*listRule {
 	near := append([]*listRule{r}, r.rivals...)
 	var others []*listRule
 	for _, other := range rules {
-		if r.overlaps(&other.footprint) && !slices.Contains(near, other) {
+		catchesAll := other.caughtBy == r.caughtBy && (other.beats(r, 0) || other.beats(r, 1))
+		switch {
+		case !r.overlaps(&other.footprint) || slices.Contains(near, other):
+		case catchesAll:
+			near = append(near, other)
+		default:
 			others = append(others, other)
 		}
 	}
