@@ -170,3 +170,20 @@ func TestALimitIsWrappedOnceAndServesOtherRoutesToo(t *testing.T) {
 		assert.Equal(t, want, g.seen, target)
 	}
 }
+
+// These are the rows of "Spellings that are not covered" in docs/policies.md.
+func TestRemediesForSpellingsThatAreNotCovered(t *testing.T) {
+	for _, c := range []struct{ target, usual, remedy string }{
+		{"/login%3Bx", `path: /login`, `path: /login, path_type: TextPrefix`},
+		{"/login%3Bx", `path: /login`, `path: "/(?i)login", path_type: RegexFirst`},
+		{"/LOGIN", `path: /login`, `path: "/(?i)login", path_type: RegexFirst`},
+		{"/?a=c&a=b", `when: {query: [{name: a, value: b}]}`, `when: {query: [{name: a, test: Present}]}`},
+	} {
+		for policy, refusal := range map[string]int{perHour(1): 429, onlyOffice: 403} {
+			for entry, want := range map[string]int{c.usual: 200, c.remedy: refusal} {
+				r := serveFile(t, `[{upstream: "x:1"}, {`+entry+`, upstream: "x:1", policies: [`+policy+`]}]`)
+				assert.Equal(t, want, r.statuses(c.target, c.target)[1], "%s with %s", entry, policy)
+			}
+		}
+	}
+}
