@@ -116,7 +116,7 @@ func TestComments(t *testing.T) {
 			assert.Contains(t, logged, fmt.Sprintf("skipped %d line", comments), file)
 		}
 	}
-	for _, file := range []string{"clicks,from,to,status\n7,/x,/y,\n#N/A,/old,,410", "7,/x,/y\n#N/A,/old,,410"} {
+	for _, file := range []string{"clicks,from,to,status\n7,/x,/y,\n#N/A,/old,,410", "7,/x,/y\n#N/A,/old,,410", "to,from,status\n/y,/x,\n#N/A,/old,410"} {
 		ask, _ := load(t, file)
 		assert.Equal(t, "410", ask("/old"), file)
 	}
@@ -128,7 +128,6 @@ func TestAddressesWithoutTheirSlashAreQuoted(t *testing.T) {
 		"id,old_path_or_query,new_path\n1,a.php?b,/c":   `line 2: "a.php?b"`,
 		"Old URL,Leads\n/a,100%.html":                   `line 2: "100%.html"`,
 		"old-path-1,new-path-1\nold-path-2,new-path-2":  `line 2: "old-path-2"`,
-		"from,to\nold,new":                              `line 2: "old"`,
 		"old_path_or_query,new_path\nold-page,new-page": `line 2: "old-page"`,
 	} {
 		_, err := build(read([]byte(file)))
@@ -230,6 +229,7 @@ func TestWarnings(t *testing.T) {
 	for file, want := range map[string]struct{ answer, logged string }{
 		"":                          {"404", "no rows"},
 		"\uFEFF\n,\n":               {"404", "no rows"},
+		"from,to\nold,new":          {"404", `line 2: this is taken for the header: if "old" is an address`},
 		"Redirects\nfrom;to\n":      {"404", "no rows"},
 		"from,to,hits\n/a,/b,410":   {"301 /b", `line 1: the column "hits" is not read`},
 		"from,to,status\n/a,/b,410": {"410", "line 2: the status is 410, so the new address is not used"},

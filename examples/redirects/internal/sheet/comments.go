@@ -22,11 +22,15 @@ func (r row) isLikelyComment() bool {
 	return r.hasMark() && !isNumbering && !isLabel
 }
 
+// hidesAddress reports whether the first cell has an address behind its "#".
+func (r row) hidesAddress() bool {
+	return slices.ContainsFunc(strings.Fields(strings.TrimLeft(r.cell(0), "#")), IsAddress)
+}
+
 // mayBeRedirect reports whether a likely comment has a redirect behind its first cell.
 func (r row) mayBeRedirect() bool {
-	hidesAddress := slices.ContainsFunc(strings.Fields(strings.TrimLeft(r.cell(0), "#")), IsAddress)
 	addresses := r.count(IsAddress)
-	return !hidesAddress && (addresses >= 2 || addresses == 1 && r.count(isGone) > 0)
+	return !r.hidesAddress() && (addresses >= 2 || addresses == 1 && r.count(isGone) > 0)
 }
 
 // setCommentsAside moves the likely comments out of the rows. It leaves one such as "# from,to" that
@@ -75,9 +79,15 @@ func (s sheet) settleComments(likely []row, c columns) (list []row) {
 
 // isComment reports whether r is a comment in a list with these columns.
 func (c columns) isComment(r row) bool {
-	if r.cells == nil || r.hasMark() && c.isRead(0) {
+	hasOld := IsAddress(r.cell(c.from))
+	isMoved, isRemoved := hasOld && IsAddress(r.cell(c.to)), hasOld && isGone(r.cell(c.status))
+	switch {
+	case !r.hasMark():
+		return r.cells == nil
+	case c.to == 0 && isRemoved: // that cell is not needed, and may be #N/A
+		return r.hidesAddress()
+	case c.isRead(0):
 		return true
 	}
-	isRedirect := IsAddress(r.cell(c.from)) && (IsAddress(r.cell(c.to)) || isGone(r.cell(c.status)))
-	return r.isLikelyComment() && !isRedirect
+	return r.isLikelyComment() && !isMoved && !isRemoved
 }

@@ -130,7 +130,7 @@ func isSlug(cell string) bool {
 
 // namedHeader returns the index of the row that names the old or the new address, or -1. If a title
 // does too, the later row counts. But if no row is complete, the later ones may be paths without
-// their slashes, such as "old-page,new-page", so they have to be the better header.
+// their slashes, such as "old-page,new-page", so they have to be as good a header.
 func namedHeader(rows []row) int {
 	above, found := preamble(rows), -1
 	for i, r := range above {
@@ -138,7 +138,7 @@ func namedHeader(rows []row) int {
 		case !r.isNamed():
 		case found < 0, len(above) < len(rows):
 			found = i
-		case r.count(isSlug) == 0 && r.count(namesAddress) > rows[found].count(namesAddress):
+		case r.count(isSlug) == 0 && r.count(namesAddress) >= rows[found].count(namesAddress):
 			found = i
 		}
 	}
@@ -147,12 +147,14 @@ func namedHeader(rows []row) int {
 
 // logDoubtfulHeader warns if the header, which is one of rows, may be a redirect without its slashes.
 func logDoubtfulHeader(header row, rows []row) {
-	if header.count(isSlug) < 2 {
-		return
+	hasRival := slices.ContainsFunc(preamble(rows), func(r row) bool { return r.line < header.line && r.isNamed() })
+	hasList := slices.ContainsFunc(rows, row.isComplete)
+	cell, isDoubtful := header.cell(0), hasRival && !hasList
+	if header.count(isSlug) >= 2 {
+		cell = header.cells[slices.IndexFunc(header.cells, isSlug)]
+		isDoubtful = hasRival || !hasList || strings.ContainsAny(cell, "0123456789")
 	}
-	cell := header.cells[slices.IndexFunc(header.cells, isSlug)]
-	hasRival := slices.ContainsFunc(preamble(rows), func(r row) bool { return r.line != header.line && r.isNamed() })
-	if hasRival || strings.ContainsAny(cell, "0123456789") || !slices.ContainsFunc(rows, row.isComplete) {
+	if isDoubtful {
 		log.Printf("line %d: this is taken for the header: if %q is an address, it lacks its leading slash", header.line, cell)
 	}
 }
