@@ -187,3 +187,18 @@ func TestRemediesForSpellingsThatAreNotCovered(t *testing.T) {
 		}
 	}
 }
+
+func TestARequestThatMiddlewareHandsToAnotherRoutePassesAllItsPolicies(t *testing.T) {
+	g, r := new(countingGuard), new(rig)
+	s, _ := site.New(readEntries(t, withLogin("", perHour(3)+","+perHour(3))), &site.Options{Guard: g})
+	var last http.Handler
+	r.handler = sitehttp.New(s, &sitehttp.Options{
+		Transport: transport(func(http.ResponseWriter, *http.Request) {}),
+		Middleware: func(_ *site.Route, next http.Handler) http.Handler {
+			last = next
+			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { last.ServeHTTP(w, r) })
+		},
+	})
+	assert.Equal(t, 200, r.get(outsider, "/").Code)
+	assert.Equal(t, []string{"/login3", "/login3"}, g.seen)
+}

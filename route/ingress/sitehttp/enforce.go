@@ -40,7 +40,7 @@ func (c *chain) wrap(p *policy.Policy, e *Enforcer, next http.Handler) http.Hand
 	if enforcers.LimitOf(p.Spec) == nil {
 		return orFail(e.Wrap(c.route, next), source)
 	}
-	j := &junction{h: c.h, route: c.route, next: next}
+	j := &junction{h: c.h, next: next}
 	j.limit = orFail(e.Wrap(c.route, j), source)
 	if c.limits == nil {
 		c.limits = make(map[*policy.Policy]*junction)

@@ -14,22 +14,21 @@ import (
 // policy or middleware, and those of another route to their next limit or their backend.
 type junction struct {
 	h     *Handler
-	route *site.Route
 	limit http.Handler // which leads to this junction
-	next  http.Handler // for the requests of route
+	next  http.Handler // for the requests of its own route
 }
 
 // Next returns the handler to which r goes on. Package guard uses it to see that two limits follow
 // each other, so that the first can give back what the second refuses.
 func (j *junction) Next(r *http.Request) http.Handler {
 	c, ok := r.Context().Value(callKey{}).(*call)
-	switch {
-	case !ok:
+	if !ok {
 		return forwarder{j.h} // it reports the lost context
-	case c.decision.Route == j.route:
-		return j.next
 	}
-	return c.passing(c.limits[slices.Index(c.limits, j)+1:])
+	if i := slices.Index(c.limits, j); i >= 0 {
+		return c.passing(c.limits[i+1:])
+	}
+	return j.next
 }
 
 func (j *junction) ServeHTTP(w http.ResponseWriter, r *http.Request) { j.Next(r).ServeHTTP(w, r) }
