@@ -58,6 +58,13 @@ func TestAGuardInAnotherTableHoldsAgainstAnEscapedSlash(t *testing.T) {
 	r = serveFile(t, "[]")
 	r.handler.(*sitehttp.Handler).Swap(site.Switch(func(site.Request) int { return 0 }, public, staff))
 	assert.Equal(t, []int{200, 400, 400}, r.statuses("/p/public%2Fx", "/p/private%2Fx", "/p/%20%2Fx"))
+	assert.Equal(t, []int{200, 400, 400}, r.statuses("/p/public;%2Fx", "/p/private;%2Fx", "/p/a%2F..;%2Fprivate%2Fx"))
+}
+
+func TestAGuardThatRewritesHoldsAgainstAnEscapedSlash(t *testing.T) {
+	r := serveFile(t, `[{upstream: "web:1"}, {path: "/files/{id}", path_type: Template, upstream: "own:1"},
+		{path: /admin, upstream: "own:1", rules: [{action: {addPathPrefix: /files}}], policies: [`+onlyOffice+`]}]`)
+	assert.Equal(t, []int{200, 400}, r.statuses("/files/a", "/files/admin%2Fx"))
 }
 
 // Only entries have templates. In each random file, a template leads to a backend that has a guarded

@@ -75,12 +75,19 @@ func (r *Route) addresses() map[address]bool {
 }
 
 // protectsPath reports whether a protected route of a Service of own matches path, under any host.
+// Decoding may have left path ambiguous, as with /admin;/keys, so its own readings count too.
 func (s *Site) protectsPath(own *Route, path string) bool {
+	if s.protected.tables == 0 {
+		return false
+	}
+	forms := append(spelling.Readings(path, s.protected.reserved), path)
+	if s.protected.counts {
+		forms = append(forms, spelling.Counted(path))
+	}
 	targets := own.exposedTargets()
 	for part := range s.walk {
 		for _, to := range targets {
-			paths := part.protected.services[to]
-			if paths.mayMatch(path) || part.protected.counts && paths.mayMatch(spelling.Counted(path)) {
+			if slices.ContainsFunc(forms, part.protected.services[to].mayMatch) {
 				return true
 			}
 		}
@@ -126,10 +133,21 @@ func (p *protectedPaths) mayMatch(path string) bool {
 	p.build.Do(func() {
 		routes := make([]route.Route[bool], len(p.routes))
 		for i, r := range p.routes {
-			routes[i].Pattern = route.Pattern{Path: r.Entry.Pattern.Path, Type: r.Entry.Pattern.Type}
+			if !r.rewritesPath() { // otherwise it may protect any path of the Service, as the zero Pattern says
+				routes[i].Pattern = route.Pattern{Path: r.Entry.Pattern.Path, Type: r.Entry.Pattern.Type}
+			}
 		}
 		p.table, p.err = route.NewTable(routes, nil)
 	})
 	_, _, err := p.table.Route(&rewrite.URL{Path: path}, nil, nil, nil)
 	return p.err != nil || err != route.ErrNoRoute
+}
+
+// rewritesPath reports whether a backend of r may get another path than the one that r has matched.
+func (r *Route) rewritesPath() bool {
+	touched := r.program().Touches(rewrite.AfterLocation)
+	for _, program := range r.Compiled.Forward {
+		touched |= program.Touches(rewrite.Forward)
+	}
+	return touched&rewrite.PathChanged != 0
 }
