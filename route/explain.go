@@ -84,9 +84,10 @@ type explainer struct {
 
 // yieldHost yields the routes of a host, and reports whether to continue.
 func (e *explainer) yieldHost(h int32) bool {
+	useFilter := !e.x.filterGivesUp(h, e.path)
 	for i := range e.x.recordsOf(h) {
 		r := &e.x.recordsOf(h)[i]
-		matched, err := e.x.matches(r, e.path)
+		matched, err := e.x.matches(r, e.path, useFilter)
 		for _, m := range e.x.routesOf(r) {
 			c := Candidate{Route: int(m.route), Pattern: e.x.pattern(h, i, m.route), Code: LostPath}
 			if matched || err != nil {

@@ -89,7 +89,7 @@ func (x *index) findInHost(h int32, path string, req *request) (int32, error) {
 // faster scan in findInHost, it handles every path type and escapes in the path.
 func (x *index) tryRecords(records []record, path string, req *request) (int32, error) {
 	for i := range records {
-		ok, err := x.matches(&records[i], path)
+		ok, err := x.matches(&records[i], path, true)
 		if err != nil {
 			return -1, err
 		}
@@ -103,8 +103,9 @@ func (x *index) tryRecords(records []record, path string, req *request) (int32, 
 	return -1, nil
 }
 
-// matches reports whether the path of one record matches.
-func (x *index) matches(r *record, path string) (bool, error) {
+// matches reports whether the path of one record matches. useFilter is as for certainlyMisses. It is
+// false once the filter of the whole host has given up, or each expression would take as long again.
+func (x *index) matches(r *record, path string, useFilter bool) (bool, error) {
 	switch r.pathType() {
 	case Prefix:
 		_, ok := escape.CutSegments(path, x.pathOf(r), false)
@@ -123,7 +124,7 @@ func (x *index) matches(r *record, path string) (bool, error) {
 		return true, nil
 	}
 	if !e.withinBudget(path) {
-		if !e.certainlyMisses(path) { // skipping the record would let a client choose its route
+		if !e.certainlyMisses(path, useFilter) { // skipping the record would let a client choose its route
 			return false, rewrite.ErrBudget
 		}
 		return false, nil

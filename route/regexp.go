@@ -42,10 +42,11 @@ func (e *expression) withinBudget(s string) bool { return len(s) < e.lengthLimit
 // anchored returns the expression of a path as it is run.
 func (e *expression) anchored() string { return "^" + regex.Enclose(e.source) }
 
-// certainlyMisses reports whether the expression of a path can be ruled out without running it.
-func (e *expression) certainlyMisses(path string) bool {
+// certainlyMisses reports whether the expression of a path can be ruled out without running it. It
+// reads more than the beginning of the path only with useFilter.
+func (e *expression) certainlyMisses(path string, useFilter bool) bool {
 	steps := filterSteps
-	return e.openings.Find(path) == nil || e.re.RulesOut(path, &steps)
+	return e.openings.Find(path) == nil || useFilter && e.re.RulesOut(path, &steps)
 }
 
 // pathExpression compiles the path of a Regex or RegexFirst.

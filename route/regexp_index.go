@@ -54,14 +54,32 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 	return ei
 }
 
+func (ei *expressionIndex) newPass(path string) automata.Pass {
+	return automata.Pass{Before: len(ei.records), Thorough: len(path) >= ei.lengthLimit, Steps: filterSteps}
+}
+
+// filterGivesUp reports whether host h has a filter, and that cannot decide on path.
+func (x *index) filterGivesUp(h int32, path string) bool {
+	table := x.hosts[h].pathTable
+	if table == 0 || x.pathTables[table-1].mixed == 0 {
+		return false
+	}
+	ei := &x.mixed[x.pathTables[table-1].mixed-1].expressions
+	pass := ei.newPass(path)
+	if ei.filter != nil {
+		ei.filter.Candidates(path, &pass, func(int) bool { return false })
+	}
+	return pass.GaveUp
+}
+
 // mergeExpressions tries the host's expressions and the remaining records of m in
 // order of precedence.
 func (x *index) mergeExpressions(m *matchCursor, req *request) (route int32, err error) {
 	ei := &m.host.expressions
-	pass := automata.Pass{Before: len(ei.records), Thorough: len(m.path) >= ei.lengthLimit, Steps: filterSteps}
+	pass := ei.newPass(m.path)
 	goesOn := true
 	ei.filter.Candidates(m.path, &pass, func(i int) bool {
-		route, err = x.chooseUpTo(m, ei.records[i], req)
+		route, err = x.chooseUpTo(m, ei.records[i], req, !pass.GaveUp)
 		goesOn = route < 0 && err == nil
 		return goesOn
 	})
@@ -72,12 +90,12 @@ func (x *index) mergeExpressions(m *matchCursor, req *request) (route int32, err
 }
 
 // chooseUpTo tries the records of m that precede the expression at, and then that expression.
-func (x *index) chooseUpTo(m *matchCursor, at uint32, req *request) (int32, error) {
+func (x *index) chooseUpTo(m *matchCursor, at uint32, req *request, useFilter bool) (int32, error) {
 	route, err := x.chooseBefore(m, at, req)
 	if route >= 0 || err != nil {
 		return route, err
 	}
-	matched, err := x.matches(&x.records[at], m.path)
+	matched, err := x.matches(&x.records[at], m.path, useFilter)
 	if !matched {
 		return -1, err
 	}

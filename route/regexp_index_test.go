@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
@@ -135,5 +137,22 @@ func BenchmarkExpressions(b *testing.B) {
 				_, _ = route.NewTable(routes, nil)
 			}
 		})
+	}
+}
+
+// Ruling the expressions out one by one would take a pass over the long path for each of them.
+func TestLongPathIsRefusedIfTheFilterGivesUp(t *testing.T) {
+	var patterns []route.Pattern
+	for i := range 100 {
+		patterns = append(patterns, route.Pattern{Path: fmt.Sprintf(`/(en|s%d)/(.+)/(.+)\.html$`, i), Type: route.Regex})
+	}
+	table := newTable(t, nil, patterns...)
+	for segments, refused := range map[int]bool{6_000: false, 40_000: true} {
+		u := rewrite.URL{Path: "/en" + strings.Repeat("/a", segments)}
+		_, _, err := table.Route(&u, nil, nil, nil)
+		first := slices.Collect(table.Explain(&u, nil))[0]
+		if (err == rewrite.ErrBudget) != refused || (first.Code == route.LostBudget) != refused {
+			t.Errorf("%d segments: error %v, explained as %s", segments, err, first.Code)
+		}
 	}
 }
