@@ -338,8 +338,7 @@ func (e *explainer) find(s *step, d *draft, scratch *Scratch) ([]int, error) {
 }
 
 func (e *explainer) substitute(s *step) (matched bool, err error) {
-	u, d := &e.url, e.draft()
-	scratch := &Scratch{lent: true}
+	u, d, scratch := &e.url, e.draft(), &Scratch{lent: true}
 	matches, err := e.find(s, &d, scratch)
 	if err != nil || len(matches) == 0 {
 		return false, err

@@ -27,8 +27,12 @@ func (c *urlChange) undo(path, rawQuery string, lenient bool) (string, string) {
 		}
 		d.path, d.query = c.source(values, d.query)
 	}
-	result := d
-	matched, err := c.sub.apply(&result, "", c.hook, &Scratch{lent: true})
+	result, scratch := d, &Scratch{lent: true}
+	match, err := c.sub.find(&result, scratch)
+	matched := err == nil && len(match) > 0
+	if matched {
+		err = c.sub.replace(&result, match, "", c.hook, scratch)
+	}
 	switch {
 	case !matched && c.forward:
 		return c.pass(d, lenient)

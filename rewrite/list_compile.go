@@ -32,10 +32,8 @@ type ruleList struct {
 	start, end int  // its first step, and the one after the list
 	size       int  // its prefixes, templates and expressions
 	usesQuery  bool // one of its templates does
-
-	isHashed bool // whole or afterFirst has entries
-
-	templates crowd
+	isHashed   bool // whole or afterFirst has entries
+	templates  crowd
 
 	whole      pathIndex
 	afterFirst pathIndex // of what follows the first segment, for templates such as /{lang}/old
@@ -110,6 +108,13 @@ func findLists(steps []step, listable func(*step) bool) (lists map[int]*ruleList
 		lists[start] = newRuleList(steps, start, end)
 	}
 	return lists, nil, nil
+}
+
+// hasLeadingList reports whether the walk in Apply takes every path to a list.
+func (hook *hookProgram) hasLeadingList() bool {
+	walked := []Op{OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText, OpAddPathPrefix, OpStripPathSegments}
+	i := slices.IndexFunc(hook.steps, func(s step) bool { return s.last || !slices.Contains(walked, s.op) })
+	return i >= 0 && hook.steps[i].listed
 }
 
 // listedBytes returns what s counts towards maxListText.

@@ -87,16 +87,45 @@ func (q *listSearch) find() {
 	if l.filter == nil || l.filtered[0].rank > q.best.rank {
 		return
 	}
-	a, b, areKnown := -1, -1, false
-	if len(path) < l.shortPath {
-		a, b, areKnown = l.filter.Quick(path)
-	}
-	if !areKnown {
+	a, b, areKnown := l.filter.Quick(path)
+	if !areKnown || max(a, b) >= 0 && len(path) >= l.shortPath {
 		q.tryCandidates()
 	} else if max(a, b) >= 0 {
 		q.tryFiltered(min(a, b))
 		q.tryFiltered(max(a, b))
 	}
+}
+
+// leavesURL reports whether no rule has matched, and the hook has no others.
+func (q *listSearch) leavesURL() bool {
+	return q.best.rank == sieve.None && q.list.start == 0 && q.list.end == len(q.hook.steps)
+}
+
+// writeByShortcut lets the shortcut of the expression that has matched rewrite u. It reports false if
+// the machine has to do that. in is the list's instruction, at which the walk has cut off bytes.
+func (q *listSearch) writeByShortcut(u *URL, in *inst, off int) (result Result, ok bool) {
+	if q.shortcut == nil || in.text != "" { // where that text meets the rest, there may be a dot-segment
+		return result, false
+	}
+	path, query := q.shortcut.expand(q.url.path, u.RawQuery, q.match, q.s)
+	if path == "" {
+		q.match, q.err = q.sub.find(&q.url, q.s) // expand has modified it
+		return result, false
+	}
+	if q.s.wantsRule {
+		q.s.endedBy = q.hook.steps[q.best.step].asLastRule()
+	}
+	result.via = irreversible
+	if q.best.outcome == onMatch {
+		result.via, result.entry = in.pattern.trail, entryPoint{splice{cut: int32(off)}, q.best.step}
+	}
+	if path != u.Path {
+		result.changed, u.Path = PathChanged, path
+	}
+	if query != u.RawQuery {
+		result.changed, u.RawQuery = result.changed|QueryChanged, query
+	}
+	return result, true
 }
 
 // lookUpCanonical updates q.best with the entries that are filed under canonical text.

@@ -99,7 +99,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		if s == nil && hook.hasPatterns {
 			return p.applyWithLentScratch(h, u)
 		}
-		var q *listSearch // nil unless a leading list has been searched
+		var q *listSearch // a leading list is searched first, because its commonest outcomes need no machine
 		if hook.leadingList && before != "" && before[0] == '/' {
 			path := before
 			if in.op != codeList || in.text != "" {
@@ -113,11 +113,9 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 			if q.leavesURL() {
 				return Result{}, nil
 			}
-			if q.shortcut != nil {
-				result, written := q.writeByShortcut(u, in, off)
-				if written {
-					return result, nil
-				}
+			result, written := q.writeByShortcut(u, in, off)
+			if written {
+				return result, nil
 			}
 		}
 		// The shortcuts. One that handles the request has also written its path and query.
@@ -240,7 +238,7 @@ type hookProgram struct {
 	program          *Program // the program that it belongs to
 	touches          Changes
 	needsMachine     bool            // the walk in Apply cannot run it
-	leadingList      bool            // see list_leading.go
+	leadingList      bool            // see hasLeadingList
 	listsExpressions bool            // otherwise it has too few expressions to use up its budget
 	hasPatterns      bool            // it has an expression or a template, which need a Scratch
 	patternsUseQuery bool            // one of them reads or writes the query
@@ -278,7 +276,7 @@ type hookProgram struct {
 // the literal paths and beginnings of expressions, and 8 bytes for each of their instructions and each
 // piece of a template. A list keeps 330 to 750 bytes of memory for a prefix, a template or an expression
 // for one path, and up to 170 more for each further path. An expression that has to be run keeps about
-// 2,500 bytes, and a large one about 150 for each instruction.
+// 2,500 bytes, more if it begins with alternatives, and a large one 150 to 300 for each instruction.
 //
 // An argument is limited to 64 KiB, and a template of RewriteURL to 32 query parameters. Each
 // hook is limited to 8,192 instructions and 8 MiB of constants. It can have 64 actions each of

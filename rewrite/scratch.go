@@ -19,7 +19,8 @@ import "sync"
 // matches, because it looks up the normal spelling.
 //
 // Even with a Scratch, a regular expression allocates if package regexp has to take over,
-// which it does above 1,000 instructions or when a search backtracks heavily.
+// which it does above 1,000 instructions or when a search backtracks heavily. A list borrows pooled
+// memory for a path with many candidates, or with an escape such as %61.
 //
 // A Scratch must not be copied after first use, or used concurrently.
 type Scratch struct {

@@ -63,16 +63,7 @@ func (sub *substitution) usesQuery() bool {
 	return sub.template.hasQuery || sub.url != nil && sub.url.pairs != nil
 }
 
-// apply rewrites d if the pattern matches, and puts lead before the new path. s must not be nil.
-func (sub *substitution) apply(d *draft, lead string, hook *hookProgram, s *Scratch) (matched bool, err error) {
-	matches, err := sub.find(d, s)
-	if err != nil || len(matches) == 0 {
-		return false, err
-	}
-	return true, sub.replace(d, matches, lead, hook, s)
-}
-
-// replace is the second half of apply, for the matches that find has returned.
+// replace rewrites d with the matches that find has returned, and puts lead before the new path.
 func (sub *substitution) replace(d *draft, matches []int, lead string, hook *hookProgram, s *Scratch) (err error) {
 	switch limit := intermediateLimit(hook.maxLength); {
 	case sub.replacesAll() && sub.template.hasQuery:

@@ -16,8 +16,9 @@ import (
 // and wherever a state has many other successors. A thousand expressions such as
 // ^/(shop|store-7)/item-7/ then part ways in their literals.
 const (
-	crowd    = 2  // the successors other than literals from which on a state has many
-	maxWidth = 16 // the most spellings of one expression that are followed at once
+	crowd      = 2            // the successors other than literals from which on a state has many
+	maxWidth   = 16           // the most spellings of one expression that are followed at once
+	maxSpelled = 2 * maxWidth // the new states of one expression after which it is no longer spelled out
 )
 
 // A FilterBuilder collects the expressions of a Filter, which numbers them from 0. The zero value is
@@ -29,6 +30,8 @@ type FilterBuilder struct {
 	graph
 	ends  []*state // of each expression
 	items []item
+
+	statesBefore int // how many there were when the current expression began
 }
 
 // NewFilter returns a Filter for expressions in the syntax of package regexp. An invalid one is a
@@ -71,6 +74,7 @@ func (b *FilterBuilder) AddPrefix(text string, bySegment bool) {
 
 func (b *FilterBuilder) addTree(tree *syntax.Regexp, e *Priced) {
 	b.begin()
+	b.statesBefore = len(b.leading)
 	end := b.join(b.follow([]*state{b.anywhere}, tree))
 	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e})
 }
@@ -118,10 +122,15 @@ func (b *FilterBuilder) narrow(at []*state, avoid func(*state) bool) []*state {
 	}
 	slices.SortFunc(at, func(p, q *state) int { return int(p.id - q.id) })
 	at = slices.Compact(at)
-	if len(at) <= maxWidth && slices.ContainsFunc(at, avoid) && !b.hasJoin(at) {
+	if b.maySpell(len(at)) && slices.ContainsFunc(at, avoid) && !b.hasJoin(at) {
 		return at
 	}
 	return append(at[:0], b.join(at))
+}
+
+// maySpell reports whether the current expression can go on in so many spellings.
+func (b *FilterBuilder) maySpell(width int) bool {
+	return width <= maxWidth && len(b.leading)-b.statesBefore < maxSpelled
 }
 
 func (s *state) isCrowded() bool { return len(s.next)-int(s.literals) >= crowd }
@@ -160,7 +169,7 @@ func (b *FilterBuilder) followLiteral(at []*state, literal []rune) []*state {
 func (b *FilterBuilder) followClass(at []*state, class asciiSet) (reached []*state) {
 	width := len(at) * class.lowered().size()
 	wantsSpelling := func(s *state) bool { return b.prefersLiterals(s) && !b.hasEdge(s, classState, class) }
-	if width == 0 || width > maxWidth || !slices.ContainsFunc(at, wantsSpelling) {
+	if width == 0 || !b.maySpell(width) || !slices.ContainsFunc(at, wantsSpelling) {
 		return b.followEach(at, classState, class)
 	}
 	for _, member := range class.lowered().members() {
@@ -170,7 +179,7 @@ func (b *FilterBuilder) followClass(at []*state, class asciiSet) (reached []*sta
 }
 
 func (b *FilterBuilder) followAny(at []*state, alternatives []*syntax.Regexp) (reached []*state) {
-	if len(at)*len(alternatives) > maxWidth {
+	if !b.maySpell(len(at) * len(alternatives)) {
 		at = []*state{b.join(at)}
 	}
 	for _, re := range alternatives {

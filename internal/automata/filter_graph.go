@@ -191,9 +191,10 @@ func (f *finisher) finish(s *state) {
 	case joinState:
 		f.first[s.id] = following
 	}
+	stopsOften := following.size() > 1 || following.has('/')
 	switch {
 	case s.kind != starState && s.kind != plusState:
-	case *s.class == allASCII && s.isShared && s.literals > 0:
+	case *s.class == allASCII && s.isShared && s.literals > 0 && stopsOften:
 		s.stops = &stopSet{pairs: newPairSet(s, others)}
 	default:
 		s.stops = f.stopSet(following.union(s.class.complement()))

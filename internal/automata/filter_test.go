@@ -143,3 +143,9 @@ func TestPrefixesAreChosenEvenWithoutSteps(t *testing.T) {
 		}
 	}
 }
+
+func TestSpellingsDoNotMultiplyALongExpression(t *testing.T) {
+	if f := NewFilter([]string{`^/[a-p]x{150}`}); f.states > 200 {
+		t.Errorf("%d states", f.states)
+	}
+}

@@ -144,7 +144,8 @@ func (w *walk[T]) run(s *state, pos int) {
 		w.steps -= (stop - pos) / bytesPerStep
 		w.record(s, pos, stop)
 		w.visit(s, stop)
-		if stop == len(w.text) || !s.class.has(w.text[stop]) {
+		isSettled := !s.isShared && slices.Contains(w.found[:w.count], s.earliest)
+		if isSettled || stop == len(w.text) || !s.class.has(w.text[stop]) {
 			return
 		}
 		pos = stop + 1
