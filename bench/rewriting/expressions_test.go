@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/bench/internal/measure"
@@ -25,10 +26,14 @@ func mixedExpressions(n int) []expressionRule {
 	return rules
 }
 
-func expressionsByProgram(rules []expressionRule) func(path string) string {
-	list := make([]rewrite.Rule, len(rules))
-	for i, r := range rules {
-		list[i].Action = rewrite.Last(rewrite.RewritePath(r.expr, r.template))
+// expressionsByProgram trims a prefix first, unless that is empty.
+func expressionsByProgram(prefix string, rules []expressionRule) func(path string) string {
+	list := make([]rewrite.Rule, 0, 1+len(rules))
+	if prefix != "" {
+		list = append(list, rewrite.Rule{Action: rewrite.TrimPathPrefix(prefix)})
+	}
+	for _, r := range rules {
+		list = append(list, rewrite.Rule{Action: rewrite.Last(rewrite.RewritePath(r.expr, r.template))})
 	}
 	p, scratch := rewrite.MustCompile(list, nil), new(rewrite.Scratch)
 	return func(path string) string {
@@ -40,12 +45,13 @@ func expressionsByProgram(rules []expressionRule) func(path string) string {
 }
 
 // expressionsByRegexp is the loop that a proxy usually has: the first match wins.
-func expressionsByRegexp(rules []expressionRule) func(path string) string {
+func expressionsByRegexp(prefix string, rules []expressionRule) func(path string) string {
 	compiled := make([]*regexp.Regexp, len(rules))
 	for i, r := range rules {
 		compiled[i] = regexp.MustCompile(r.expr)
 	}
 	return func(path string) string {
+		path = strings.TrimPrefix(path, prefix)
 		for i, re := range compiled {
 			if match := re.FindStringSubmatchIndex(path); match != nil {
 				return string(re.ExpandString(nil, rules[i].template, path, match))
@@ -55,16 +61,28 @@ func expressionsByRegexp(rules []expressionRule) func(path string) string {
 	}
 }
 
+type listBuilder func(prefix string, rules []expressionRule) func(path string) string
+
+var expressionRequests = []string{"hit", "miss", "mixed-hit", "mixed-miss"}
+
 var expressionLists = []struct {
 	by    string
-	build func([]expressionRule) func(path string) string
+	build listBuilder
 }{{"readdress", expressionsByProgram}, {"regexp", expressionsByRegexp}}
 
 // expressionLoop asks for ten addresses that are spread evenly over the list, and checks the
-// results first. Those of a miss differ from them in their number.
-func expressionLoop(tb testing.TB, build func([]expressionRule) func(string) string, n int, request string) measure.Loop {
+// results first. Those of a miss differ from them in their number. A mixed list follows a trimmed
+// prefix, and has a fixed address and a rule that begins with a variable segment.
+func expressionLoop(tb testing.TB, build listBuilder, n int, request string) measure.Loop {
 	rules := mixedExpressions(2 * n)
-	do := build(rules[:n])
+	request, isMixed := strings.CutPrefix(request, "mixed-")
+	prefix := ""
+	if isMixed {
+		prefix = "/api"
+		rules[0] = expressionRule{`^/about/?$`, "/company", "/about", "/company"}
+		rules[2] = expressionRule{`^/([^/]+)/help.html$`, "/help/$1", "/en/help.html", "/help/en"}
+	}
+	do := build(prefix, rules[:n])
 	var asked [10]string
 	for i := range asked {
 		at := i*n/len(asked)&^1 + i%2
@@ -72,6 +90,7 @@ func expressionLoop(tb testing.TB, build func([]expressionRule) func(string) str
 		if request == "miss" {
 			path, want = rules[n+at].path, rules[n+at].path
 		}
+		path = prefix + path
 		if do(path) != want {
 			tb.Fatalf("%s becomes %s, want %s", path, do(path), want)
 		}
@@ -86,13 +105,14 @@ func expressionLoop(tb testing.TB, build func([]expressionRule) func(string) str
 
 func TestExpressionLists(t *testing.T) {
 	for _, list := range expressionLists {
-		expressionLoop(t, list.build, 100, "hit")
-		expressionLoop(t, list.build, 100, "miss")
+		for _, request := range expressionRequests {
+			expressionLoop(t, list.build, 100, request)
+		}
 	}
 }
 
 func BenchmarkExpressionLists(b *testing.B) {
-	for _, request := range []string{"hit", "miss"} {
+	for _, request := range expressionRequests {
 		for _, n := range []int{10, 100, 10_000} {
 			for _, list := range expressionLists {
 				measure.Run(b, measure.Name("request", request, "rules", strconv.Itoa(n), "by", list.by),
@@ -109,7 +129,7 @@ func BenchmarkCompileExpressions(b *testing.B) {
 			measure.Run(b, measure.Name("rules", strconv.Itoa(n), "by", list.by), func(testing.TB) measure.Loop {
 				return func(n int) {
 					for range n {
-						list.build(rules)
+						list.build("", rules)
 					}
 				}
 			})
