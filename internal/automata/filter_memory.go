@@ -2,7 +2,10 @@ package automata
 
 // The pooled memory of a pass that is long, has many candidates, or has to decode its path.
 
-import "sync"
+import (
+	"slices"
+	"sync"
+)
 
 type memory struct {
 	text []byte // the decoded path
@@ -48,9 +51,10 @@ func (m *memory) mark(s *state, first, last, length int, f *Filter) (steps int) 
 		m.rowOf = make([]int32, f.states)
 	}
 	if m.rowOf[s.id] == 0 {
-		words := length/64 + 1
-		m.rowOf[s.id] = int32(len(m.rows) + 1)
-		m.rows = append(m.rows, make([]uint64, words)...)
+		start, words := len(m.rows), length/64+1
+		m.rowOf[s.id] = int32(start + 1)
+		m.rows = slices.Grow(m.rows, words)[:start+words]
+		clear(m.rows[start:])
 		m.recorded = append(m.recorded, s.id)
 		steps = 4 * words
 	}
