@@ -26,7 +26,7 @@
 // normalize the URL. A URL that it has accepted is called clean.
 // [Program.Apply] expects a clean URL and produces one. It rejects only
 // problems that the rewrite itself would create, such as a new dot-segment ("."
-// or "..").
+// or ".."). That includes "..;", which some servers read as "..".
 //
 // # Rules
 //

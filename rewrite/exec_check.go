@@ -42,8 +42,8 @@ func joinedDoubleSlash(text, path string) bool {
 // verify checks the new path, text + path, for the problems that the compiler
 // could not rule out: a truncated escape, or more dot-segments than the path had
 // before. It returns the two pieces with any new leading "//" reduced to one
-// slash.
-func (in *inst) verify(text, path, before string) (string, string, error) {
+// slash. m is the machine that has built the path, or nil.
+func (in *inst) verify(text, path, before string, m *machine) (string, string, error) {
 	check := in.end.check
 	if !doubleSlash(before) && joinedDoubleSlash(text, path) {
 		text, path = dropSlashes(text, path)
@@ -55,7 +55,8 @@ func (in *inst) verify(text, path, before string) (string, string, error) {
 	case noCheck:
 		return text, path, nil
 	case checkJoint:
-		if jointDot(text[max(len(text)-int(in.end.jointLen), 0):], path) == escape.NoDot {
+		part := text[max(len(text)-int(in.end.jointLen), 0):]
+		if jointDot(part, path) == escape.NoDot && !jointParameterDots(part, path).Any() {
 			return text, path, nil
 		}
 	}
@@ -68,6 +69,18 @@ func (in *inst) verify(text, path, before string) (string, string, error) {
 	if text == "" && !mayHaveDots(path) {
 		return text, path, nil
 	}
+	spelled := in.end.spelled
+	if m != nil {
+		spelled = spelled.Plus(m.spelled)
+	}
+	if addsDots(text, path, before) || addsParameterDots(text, path, before, spelled) {
+		return "", "", ErrDotSegment
+	}
+	return text, path, nil
+}
+
+// addsDots reports whether text + path has more segments "." or ".." than before.
+func addsDots(text, path, before string) bool {
 	i := strings.LastIndexByte(text, '/')
 	one, two := escape.CountDots(text[:max(i, 0)])
 	switch jointDot(text[i+1:], path) {
@@ -80,12 +93,21 @@ func (in *inst) verify(text, path, before string) (string, string, error) {
 		o, t := escape.CountDots(path[end:])
 		one, two = one+o, two+t
 	}
-	if one+two > 0 {
-		if o, t := escape.CountDots(before); one > o || two > t {
-			return "", "", ErrDotSegment
-		}
+	if one+two == 0 {
+		return false
 	}
-	return text, path, nil
+	oneBefore, twoBefore := escape.CountDots(before)
+	return one > oneBefore || two > twoBefore
+}
+
+// addsParameterDots reports whether text + path has more segments such as "..;" than before, apart
+// from those that the rules have spelled out.
+func addsParameterDots(text, path, before string, spelled escape.ParameterDots) bool {
+	joint := strings.LastIndexByte(text, '/') + 1
+	n := escape.CountParameterDots(text[:joint])
+	n = n.Plus(jointParameterDots(text[joint:], path))
+	n = n.Plus(escape.CountParameterDots(path[segmentEnd(path, 0):]))
+	return n.Any() && n.Exceeds(spelled.Plus(escape.CountParameterDots(before)))
 }
 
 // jointDot classifies the segment that starts with part and continues in path.
@@ -97,6 +119,12 @@ func jointDot(part, path string) escape.Dot {
 		return escape.NoDot
 	}
 	return escape.DotSegment(part + path)
+}
+
+// jointParameterDots counts the segment that starts with part and continues in path.
+func jointParameterDots(part, path string) escape.ParameterDots {
+	part, path = part[:min(len(part), escape.ParameterDotLen)], path[:min(len(path), escape.ParameterDotLen)]
+	return escape.CountParameterDots(part + path[:segmentEnd(path, 0)])
 }
 
 // validEscapes reports whether two hexadecimal digits follow every "%". A

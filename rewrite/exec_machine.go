@@ -25,9 +25,10 @@ type machine struct {
 	authority authority
 	asterisk  bool // the path is "*"
 	query     queryState
-	stages    int        // the number of query stages that have run
-	trail     *trail     // for Result.via
-	entry     entryPoint // for Result.entry
+	stages    int                  // the number of query stages that have run
+	trail     *trail               // for Result.via
+	entry     entryPoint           // for Result.entry
+	spelled   escape.ParameterDots // by the patterns and lists that have matched
 
 	// For retrace: whether rebase was called, and its step.
 	rebased  bool
@@ -162,6 +163,9 @@ func (m *machine) substitute(in *inst, sub *substitution, step int32, d *draft) 
 
 // replace is the second half of substitute, for the matches that sub has found in d.
 func (m *machine) replace(in *inst, sub *substitution, step int32, d *draft, matches []int) error {
+	if m.hook.spellsDots {
+		m.spelled = m.spelled.Plus(sub.spelled(d, matches))
+	}
 	if err := sub.replace(d, matches, in.pattern.lead, m.hook, m.s); err != nil {
 		return err
 	}

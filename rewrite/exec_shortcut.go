@@ -18,7 +18,8 @@ import (
 // It usually need not scan the new path for dot-segments. A new one can arise in only three
 // ways: from a dot at the start or end of a capture, from the template's literal text, or from
 // copying part of the path twice. The first is checked while copying. The other two are detected
-// at compile time and set scanForDots.
+// at compile time and set scanForDots. The same holds for a segment such as "..;", except that one
+// which stands whole in the literal text is allowed.
 type shortcut struct {
 	sub         *substitution
 	all         bool       // sub replaces each match

@@ -80,6 +80,8 @@ type explainer struct {
 	budget     automata.Budget
 	overBudget *step // the rule at which the search of a list has been refused, or nil
 
+	spelled escape.ParameterDots // by the rules that have matched
+
 	expanded bool // a template has replaced the path
 	brief    bool // lists are searched by their index, and the trace ends with the hook
 }
@@ -150,6 +152,9 @@ func (e *explainer) run() {
 			continue
 		}
 		matched, err := e.step(s)
+		if matched {
+			e.spelled = e.spelled.Plus(s.spelled())
+		}
 		t.After, t.Code, ended = e.url, StepNoMatch, matched && s.last
 		switch {
 		case err != nil:
@@ -188,6 +193,9 @@ func (e *explainer) checkResult() error {
 	one, two := escape.CountDots(path)
 	mayOne, mayTwo := escape.CountDots(e.input.Path)
 	if path != e.input.Path && (one > mayOne || two > mayTwo) {
+		return ErrDotSegment
+	}
+	if escape.CountParameterDots(path).Exceeds(e.spelled.Plus(escape.CountParameterDots(e.input.Path))) {
 		return ErrDotSegment
 	}
 	if path != e.input.Path && len(path) > e.limit || e.url.RawQuery != e.input.RawQuery && len(e.url.RawQuery) > e.limit {
@@ -343,6 +351,7 @@ func (e *explainer) substitute(s *step) (matched bool, err error) {
 	if err != nil || len(matches) == 0 {
 		return false, err
 	}
+	e.spelled = e.spelled.Plus(s.sub.spelled(&d, matches))
 	err = s.sub.replace(&d, matches, "", e.hook, scratch)
 	if err != nil {
 		return false, err

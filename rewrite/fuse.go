@@ -79,8 +79,9 @@ type position struct {
 	step       int // the next step
 	arg        int // the next of its prefixes to try
 	form       pathForm
-	skipStages int32    // how many groups of query actions a Last rule has cut off
-	endedBy    lastRule // the rule that has led to the end of the chain
+	spelled    escape.ParameterDots // by the prefix actions that have matched so far
+	skipStages int32                // how many groups of query actions a Last rule has cut off
+	endedBy    lastRule             // the rule that has led to the end of the chain
 }
 
 // An edge leads to an instruction. It, and not the final instruction, says which Last rule has matched
@@ -147,7 +148,7 @@ const noCode = -1
 func (f *fuser) compileStep(p position) (pc int32, next position) {
 	if p.step == len(f.steps) {
 		in := f.end(p.form)
-		in.end.skipStages = p.skipStages
+		in.end.skipStages, in.end.spelled = p.skipStages, p.spelled
 		return f.emit(in, p.step), p
 	}
 	if f.steps[p.step].listed {
@@ -179,11 +180,16 @@ func (f *fuser) compileStep(p position) (pc int32, next position) {
 // matched returns the position after the step at p has matched and produced form.
 // After a rule made with Last, that is the end of the chain.
 func (f *fuser) matched(p position, form pathForm) position {
-	if !f.steps[p.step].last {
-		return position{step: p.step + 1, form: form}
+	s := &f.steps[p.step]
+	next := position{step: p.step + 1, form: form, spelled: p.spelled}
+	if f.hook.spellsDots && !s.listed { // the machine finds out which rule of a list has matched
+		next.spelled = next.spelled.Plus(s.spelled())
 	}
-	skipStages := int32(len(f.hook.query) - f.stagesBefore(p.step))
-	return position{step: len(f.steps), form: form, skipStages: skipStages, endedBy: f.steps[p.step].asLastRule()}
+	if s.last {
+		next.step, next.endedBy = len(f.steps), s.asLastRule()
+		next.skipStages = int32(len(f.hook.query) - f.stagesBefore(p.step))
+	}
+	return next
 }
 
 // stagesBefore returns the number of query stages that come before a step.
@@ -193,7 +199,9 @@ func (f *fuser) stagesBefore(step int) int {
 }
 
 // missed returns the position after the step at p has left the path alone.
-func (p position) missed() position { return position{step: p.step + 1, form: p.form} }
+func (p position) missed() position {
+	return position{step: p.step + 1, form: p.form, spelled: p.spelled}
+}
 
 // emitThen emits an instruction for the step at p that is always followed by next.
 func (f *fuser) emitThen(in inst, p, next position) int32 {
@@ -360,7 +368,7 @@ func (f *fuser) end(at pathForm) inst {
 			in.end.check = checkJoint
 		}
 	}
-	if one, two := escape.CountDots(whole); one+two > 0 {
+	if one, two := escape.CountDots(whole); one+two > 0 || escape.CountParameterDots(at.text).Any() {
 		in.end.dotInText, in.end.check = true, checkAll
 	} else if at.source != fromRequest && at.rest != noRest {
 		in.end.check = checkAll

@@ -17,6 +17,7 @@ func (hook *hookProgram) compile(p *preparer) (offender *step, err error) {
 	for i := range hook.steps {
 		s := &hook.steps[i]
 		hook.touches |= s.touches()
+		hook.spellsDots = hook.spellsDots || s.maySpell()
 		if s.sub != nil {
 			hook.hasPatterns = true
 			hook.patternsUseQuery = hook.patternsUseQuery || s.sub.usesQuery()
@@ -233,6 +234,9 @@ func dropDead(steps []step) {
 		s := &steps[i]
 		if s.last {
 			host, path = false, false // the later steps may not run
+		}
+		if s.spelled().Any() {
+			path = false // the final check has to know whether it has matched
 		}
 		dead := false
 		switch s.op {

@@ -14,7 +14,7 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 	if p.arg == len(s.match) {
 		return noCode, p.missed()
 	}
-	other := position{step: p.step, arg: p.arg + 1, form: p.form} // the next prefix, for a miss
+	other := position{step: p.step, arg: p.arg + 1, form: p.form, spelled: p.spelled} // the next prefix, for a miss
 	segment := s.bySegment()
 	prefix, text := s.match[p.arg], p.form.text
 

@@ -142,10 +142,8 @@ func checkStrict(path string) error {
 			return ErrPath
 		}
 	}
-	for seg := range strings.SplitSeq(path, "/") {
-		if head, _, found := strings.Cut(seg, ";"); found && escape.DotSegment(head) != escape.NoDot {
-			return ErrDotSegment
-		}
+	if escape.CountParameterDots(path).Any() {
+		return ErrDotSegment
 	}
 	return nil
 }

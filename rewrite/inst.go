@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
 )
 
 // An opcode is the kind of an instruction.
@@ -108,9 +110,10 @@ type prefixOperands struct {
 type endOperands struct {
 	check      dotCheck
 	jointLen   uint8 // for checkJoint: the length of the last segment of text
-	dotInText  bool  // text contains a dot-segment
+	dotInText  bool  // text contains a dot-segment, with or without a path parameter
 	source     pathSource
-	skipStages int32 // how many query stages follow the rule that ended the hook
+	skipStages int32                // how many query stages follow the rule that ended the hook
+	spelled    escape.ParameterDots // by the prefix actions on the way here
 }
 
 // A dotCheck says where the new path could have a dot-segment that the request

@@ -294,11 +294,11 @@ func (u *urlPattern) needs() (needs []sieve.Need) {
 func (f *fuser) list(l *ruleList, p position) int32 {
 	in := inst{op: codeList, text: p.form.text, rest: p.form.rest, list: l}
 	in.pattern = patternOperands{trail: f.trail(p), stages: f.stagesBefore(p.step)}
-	missed, reversible := position{step: l.end, form: p.form}, f.matched(p, p.form.rebased(true))
+	missed, reversible := position{step: l.end, form: p.form, spelled: p.spelled}, f.matched(p, p.form.rebased(true))
 	pc := f.branch(in, p.step, [numOutcomes]position{
 		onMiss: missed, onListedPrefix: missed, onMatch: reversible, onIrreversible: f.matched(p, p.form.rebased(false)),
 	})
-	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source, skipStages: reversible.skipStages}
+	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source, skipStages: reversible.skipStages, spelled: p.spelled}
 	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 {
 		list := &f.hook.code[pc]
 		list.next[onListedPrefix] = at

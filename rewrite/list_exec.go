@@ -41,6 +41,9 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 		if in.rest == noRest {
 			m.off = len(m.base)
 		}
+		if m.hook.spellsDots {
+			m.spelled = m.spelled.Plus(m.hook.steps[e.step].spelled())
+		}
 	case q.canUseStoredResult():
 		m.rebase(in, q.storedResult(), e.step)
 	case len(q.match) > 0:

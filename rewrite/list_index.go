@@ -145,7 +145,7 @@ const maxStoredGrowth = 64
 func (sub *substitution) storedResult(key string) string {
 	parts := sub.template.path
 	switch {
-	case sub.url != nil || sub.usesQuery():
+	case sub.url != nil || sub.usesQuery() || sub.maySpell():
 	case len(parts) == 0 || !strings.HasPrefix(parts[0].text, "/"):
 	case len(parts) == 1:
 		return parts[0].text

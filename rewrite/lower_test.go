@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -76,7 +77,7 @@ func TestLoweredStepsAgreeWithApply(t *testing.T) {
 			if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != nil || !ok || in == "*" {
 				continue
 			}
-			got, _ = finished(in, got)
+			got = withoutNewSlashes(in, got)
 			if got != u.Path {
 				t.Fatalf("%v makes %q of %q, but its steps make %q", rules, u.Path, in, got)
 			}
@@ -87,5 +88,37 @@ func TestLoweredStepsAgreeWithApply(t *testing.T) {
 	}
 	if changed < 3000 {
 		t.Errorf("only %d paths were rewritten", changed)
+	}
+}
+
+// A proof that trusted too small an effect would overlook that only one side refuses a request.
+func TestDotEffectsAreUpperBounds(t *testing.T) {
+	list := slices.Clone(smallWorldActions)
+	for _, to := range []string{"/$1/$2", "/$2/$1", "$1$2", "/a$1", "/.$2", "/$1;", "/$1.$2", "/$1/$1", "/$2/a/$1.a", "/$0"} {
+		for _, expr := range []string{`^/(.)(.*)`, `^/([^/]*)/(.*)`, `^(/[^/]*)(/.*)?$`, `^/(a*)(.*)`, `^/(.*/(.*))`, `/(\.*)a*/?(.*)`, `(?:/(.))+(a)`} {
+			list = append(list, rewrite.RewritePath(expr, to))
+		}
+		to = strings.NewReplacer("$1", "{x}", "$2", "{y}", "$0", "").Replace(to)
+		list = append(list, rewrite.RewritePathTemplate("/{x}/{y...}", supplied(to)))
+	}
+	paths := texts.UpTo("/", []string{"/", ".", "a", ";"}, 5)
+	seen := map[inspect.DotEffect]int{}
+	for _, action := range list {
+		p := rewrite.MustCompile(rulesOf(action), &rewrite.Options{AllowAnyHost: true})
+		effect := inrewrite.Steps(p, rewrite.AfterLocation)[0].Dots
+		seen[effect]++
+		if effect >= inspect.AddsDots {
+			continue
+		}
+		for _, path := range paths {
+			steps, _, _ := p.Explain(rewrite.AfterLocation, rewrite.URL{Path: path})
+			before, after := escape.CountParameterDots(path), escape.CountParameterDots(steps[0].After.Path)
+			if after.Exceeds(before) || effect == inspect.KeepsDots && after != before {
+				t.Fatalf("%v has the effect %d, but makes %s of %s", action, effect, steps[0].After.Path, path)
+			}
+		}
+	}
+	if seen[inspect.KeepsDots] < 10 || seen[inspect.RemovesDots] < 20 {
+		t.Errorf("too few actions have a small effect: %v", seen)
 	}
 }

@@ -12,9 +12,7 @@ import (
 
 // finished is what becomes of the path that the rules of a hook made of in.
 func finished(in, path string) (string, error) {
-	if !strings.HasPrefix(in, "//") && strings.HasPrefix(path, "//") {
-		path = "/" + strings.TrimLeft(path, "/")
-	}
+	path = withoutNewSlashes(in, path)
 	if hasBrokenEscape(path) {
 		return in, rewrite.ErrPath
 	}
@@ -22,8 +20,18 @@ func finished(in, path string) (string, error) {
 		if countSegments(path, dots) > countSegments(in, dots) {
 			return in, rewrite.ErrDotSegment
 		}
+		if strings.Count(path, "/"+dots+";") > strings.Count(in, "/"+dots+";") {
+			return in, rewrite.ErrDotSegment
+		}
 	}
 	return path, nil
+}
+
+func withoutNewSlashes(in, path string) string {
+	if !strings.HasPrefix(in, "//") && strings.HasPrefix(path, "//") {
+		return "/" + strings.TrimLeft(path, "/")
+	}
+	return path
 }
 
 func hasBrokenEscape(path string) bool {

@@ -53,7 +53,8 @@ func (p *Program) Touches(h Hook) Changes {
 //     component that no action touches keep their bytes.
 //   - The path starts with "/" and is valid on the wire. A new leading "//" is
 //     reduced to one slash. A result with more dot-segments than the original
-//     yields ErrDotSegment.
+//     yields ErrDotSegment. Those with a path parameter, such as "..;", count too,
+//     unless the text of a rule that has matched spells them out.
 //   - Text added to the path or query is escaped, and the host is valid.
 //   - The path "*" and its query are left alone.
 //
@@ -168,7 +169,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		}
 		if in.end.check != noCheck || joinedDoubleSlash(text, path) {
 			var err error
-			if text, path, err = in.verify(text, path, before); err != nil {
+			if text, path, err = in.verify(text, path, before, m); err != nil {
 				return Result{}, err
 			}
 		}
@@ -242,6 +243,7 @@ type hookProgram struct {
 	listsExpressions bool            // otherwise it has too few expressions to use up its budget
 	hasPatterns      bool            // it has an expression or a template, which need a Scratch
 	patternsUseQuery bool            // one of them reads or writes the query
+	spellsDots       bool            // a rule has a segment such as "..;" in its own text
 	maxLength        int             // the limit for a changed path or query
 	start            *inst           // the entry point into code
 	asterisk         *inst           // the entry point for the path "*", which skips path rules

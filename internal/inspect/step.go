@@ -10,6 +10,7 @@ type Step struct {
 
 	Paths   []Substitution // the first that matches is applied
 	URL     URLTemplates   // what RewriteURL adds to its only Substitution
+	Dots    DotEffect
 	Reverse Reverse
 	Lenient bool // the reverse mapping goes on with a URL that neither template matches
 
@@ -77,6 +78,17 @@ type Fate struct {
 	Dropped bool
 	NewName string // empty unless they are renamed
 }
+
+// A DotEffect is the most that a step can do to the segments such as "..;". Apply counts them at
+// the beginning and the end of a hook, and refuses a path that has gained one.
+type DotEffect int8
+
+const (
+	KeepsDots   DotEffect = iota
+	RemovesDots           // it never adds one
+	AddsDots              // it can make one of the request's text
+	SpellsDots            // its own text has one, which Apply allows
+)
 
 // Reverse says how the paths of responses are mapped after a step.
 type Reverse int8

@@ -19,7 +19,9 @@ import (
 //   - G1: the path starts with "/".
 //   - G2: the path's bytes are legal in a request target.
 //   - G3: the path has no new leading "//" or "/\".
-//   - G4: the path has no more "." and no more ".." segments than before.
+//   - G4: the path has no more "." and no more ".." segments than before. The same
+//     holds for segments that begin with ".;" and "..;", apart from those in the text
+//     of the rules that match.
 //   - G5: untouched parts and moved query parameters keep their bytes, and an
 //     unchanged component is the same string.
 //   - G6: net/url escapes the path to the same bytes.
@@ -36,7 +38,8 @@ import (
 //
 // in must be a plain copy, not a Clone, and its strings must not have been
 // invalidated by Scratch.Reuse. Check is safe for concurrent use. It makes a
-// few passes over the URLs and traces the rules that match if the query changed.
+// few passes over the URLs and traces the rules that match if the query changed, or if
+// the path has gained a segment such as "..;".
 func Check(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL, result rewrite.Result, err error) error {
 	var f findings
 	if err != nil {
@@ -50,6 +53,7 @@ func Check(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL, result rewri
 			f.asterisk(in, out)
 		} else {
 			f.path(in.Path, out.Path)
+			f.parameterDots(p, h, in, out)
 		}
 		f.query(p, h, in, out)
 		f.host(in.Host, out.Host)
@@ -171,6 +175,15 @@ func (f *findings) path(in, out string) {
 		f.add("G6", "net/url does not decode the path: %v", err)
 	} else if u := (url.URL{Path: decoded, RawPath: out}); u.EscapedPath() != out {
 		f.add("G6", "net/url produces %s for the path %s", quote(u.EscapedPath()), quote(out))
+	}
+}
+
+func (f *findings) parameterDots(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL) {
+	for _, start := range []string{".;", "..;"} {
+		before, after := segmentsBeginning(in.Path, start), segmentsBeginning(out.Path, start)
+		if after > before && after > before+spelledByActions(p, h, in, start) {
+			f.add("G4", "the path had %d segments that begin with %q, now %d", before, start, after)
+		}
 	}
 }
 

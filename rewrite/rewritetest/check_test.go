@@ -40,6 +40,8 @@ func TestCheckNoticesEachViolation(t *testing.T) {
 		{"G4", setPath, in, func(o *outcome) { o.out.Path = "/b/%2e." }, []string{"G10", "G4"}},
 		{"G4 one more", setPath, withPath(in, "/a/../b"), func(o *outcome) { o.out.Path = "/../.." }, []string{"G4"}},
 		{"G4 other kind", setPath, withPath(in, "/a/../b"), func(o *outcome) { o.out.Path = "/b/." }, []string{"G4"}},
+		{"G4 with a parameter", setPath, in, func(o *outcome) { o.out.Path = "/b/%2e.;x" }, []string{"G4"}},
+		{"G4 other kind with a parameter", setPath, withPath(in, "/a/.;/b"), func(o *outcome) { o.out.Path = "/..;" }, []string{"G4"}},
 		{"G5 component", setPath, in, func(o *outcome) { o.out.Host = "y.org" }, []string{"Changed", "G5"}},
 		{"G5 ForceQuery", setPath, in, func(o *outcome) { o.out.ForceQuery = true }, []string{"G5"}},
 		{"G5 same host", setPath, in, func(o *outcome) { o.out.Host = strings.Clone(o.out.Host) }, []string{"G5"}},

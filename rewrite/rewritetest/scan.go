@@ -79,6 +79,35 @@ func dotSegments(path string) (dot, dotdot int) {
 	return dot, dotdot
 }
 
+// segmentsBeginning counts the segments of a path that begin with start, in any spelling of its dots.
+func segmentsBeginning(path, start string) int {
+	if !strings.Contains(path, ";") {
+		return 0
+	}
+	return strings.Count(decodeDots.Replace(path), "/"+start)
+}
+
+// spelledByActions returns the most segments that begin with start which the rules that match can
+// write from their own text.
+func spelledByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL, start string) (n int) {
+	for _, step := range inrewrite.Matched(p, h, in) {
+		action, mostMatches := step.Action.Inner(), 1
+		switch action.Op() {
+		case rewrite.OpReplacePathRegex:
+			mostMatches += len(step.Before.Path)
+		case rewrite.OpSetPath, rewrite.OpAddPathPrefix, rewrite.OpReplacePathPrefix, rewrite.OpReplacePathText,
+			rewrite.OpRewritePath, rewrite.OpRewritePathTemplate, rewrite.OpRewriteURL:
+		default:
+			continue
+		}
+		args := action.Args()
+		path, _, _ := strings.Cut(args[len(args)-1], "?")
+		path = "/" + capture.ReplaceAllString(path, "/") // a slash may come before it, and may end each capture
+		n += mostMatches * segmentsBeginning(path, start)
+	}
+	return n
+}
+
 // pairs splits a query at "&". The empty query has no pairs.
 func pairs(query string) []string {
 	if query == "" {

@@ -45,6 +45,10 @@ type branch struct {
 	// the path alone. Otherwise the end of the hook reduces leading slashes to one.
 	doubled bool
 
+	// These two decide, beside the path, whether Apply refuses a segment such as "..;"; see refusals.go.
+	dots    inspect.DotEffect // the greatest of the steps that have matched
+	between []regular.Machine // write the paths at the ends of earlier hooks
+
 	chosenHosts string            // describes the hosts built from parts of the request, with their allow lists
 	allowed     []regular.Machine // accept client paths from which such a host is on its allow list
 	rest        string            // describes the steps that could not be followed; see runner.stop
@@ -135,6 +139,7 @@ func (r *runner) endHook(b branch, later chain) {
 		b.path = r.substitute(b.path[0], dropSlashes)
 	}
 	b.sealed, b.frozen = b.outline != "", b.outline != ""
+	b.recordEndOfHook(later)
 	ok := true
 	if !b.sealed && later.has(readsPath) {
 		if refused, some := r.only(b, domain{with: dotSegment}); some {

@@ -32,7 +32,8 @@
 // that is not ASCII or on the Host header of a wildcard, and past [Options.MaxSteps]. It can also
 // be Undecided for a capture in a loop, for HostFromPathPrefix, and for a rule that may match text
 // which an earlier rule has reordered or has moved between the path, the host and the query,
-// unless both sides have the same rules from that one on.
+// unless both sides have the same rules from that one on. So can a rewrite that writes a segment
+// such as "..;" in another way, or that may create one and has moved to another hook.
 //
 // The functions are deterministic, do no I/O, and take no turn of a traffic split, so they
 // can run while the Sites serve requests.
@@ -61,7 +62,8 @@ package analysis
 //     branches.go runs each chain on all URLs of the cell at once, and splits that set wherever a
 //     rule matches only a part of it (branch). substitutions.go follows the path, query.go the
 //     query, and sorting.go the tests that rules make on the host and the query (sorting, fact,
-//     value). The branches of the two sides are then compared pairwise.
+//     value). The branches of the two sides are then compared pairwise, and refusals.go checks
+//     that equal paths are also refused alike.
 //  4. That is too slow for long lists of Last rules. lists.go and rivals.go reduce those to small
 //     questions about the rules that changed or moved, and find the rules that can match the same
 //     URL with footprints.go and outlines.go (footprint).

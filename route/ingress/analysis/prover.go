@@ -176,8 +176,9 @@ func (p *prover) allPaths(d domain) *pathSet {
 
 const (
 	// normalPath matches paths as expressions see them: no unreserved character is escaped.
-	normalPath = `^/(?:[-\w.~!$&'()*+,;=:@/\[\]]|%(?i:[0189a-f][0-9a-f]|2[0-9a-cf]|3[a-f]|[46]0|5[b-e]|7[b-df]))*$`
-	dotSegment = `/\.\.?(?:/|$)`
+	normalPath    = `^/(?:[-\w.~!$&'()*+,;=:@/\[\]]|%(?i:[0189a-f][0-9a-f]|2[0-9a-cf]|3[a-f]|[46]0|5[b-e]|7[b-df]))*$`
+	dotSegment    = `/\.\.?(?:/|$)`
+	parameterDots = `/\.\.?;`
 )
 
 var cleanPaths = domain{normalPath, dotSegment}

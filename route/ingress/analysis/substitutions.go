@@ -118,6 +118,7 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 	}
 	b.reverse, b.applied = max(b.reverse, s.Reverse), append(slices.Clip(b.applied), describeApplied(s, sub))
 	b.lenient += fmt.Sprint(s.Lenient)
+	b.dots = max(b.dots, s.Dots)
 
 	filled := sub
 	filled.Template = x.pathTemplate(sub.Template)

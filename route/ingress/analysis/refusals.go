@@ -1,0 +1,54 @@
+package analysis
+
+import (
+	"slices"
+
+	"github.com/readdress/readdress/internal/automata/regular"
+	"github.com/readdress/readdress/internal/inspect"
+)
+
+// This file decides whether two branches that make the same paths also refuse the same ones for a
+// segment such as "..;".
+//
+// Apply refuses a path that has more of them at the end of a hook than at its beginning. Unlike "..",
+// a client may send such segments, and the automata cannot count them. But the counts are equal
+// wherever the paths are, so it is enough to compare the paths between the hooks too.
+
+// recordEndOfHook keeps the current path of b, unless the number of such segments in it equals that in
+// the client's path or in the final one.
+func (b *branch) recordEndOfHook(later chain) {
+	mayChangeCount := func(s *inspect.Step) bool { return s.Dots > inspect.KeepsDots || hasOp(s, opList, opReplaced) }
+	if b.dots > inspect.KeepsDots && later.has(mayChangeCount) {
+		b.between = slices.Concat(b.between, b.path)
+	}
+}
+
+// refusedAlike reports whether that is certain for two branches with equal paths and effects.
+func (r *runner) refusedAlike(x, y *branch) bool {
+	effect, isFinished := max(x.dots, y.dots), x.rest == ""
+	switch {
+	case effect < inspect.AddsDots && isFinished:
+		return true // neither refuses anything
+	case effect == inspect.SpellsDots && !slices.Equal(x.applied, y.applied):
+		return false // one side may spell out what the other takes from the request
+	}
+	return slices.EqualFunc(x.between, y.between, func(m, n regular.Machine) bool {
+		_, differences, _ := regular.Compare(m, n, &r.budget)
+		return differences == nil
+	})
+}
+
+// pathsWithParameterDots returns paths of both branches from which one of them makes a path with
+// such a segment, at the end or between two hooks.
+func (r *runner) pathsWithParameterDots(x, y *branch) (paths []string) {
+	withoutAny, withSome := r.texts(domain{without: parameterDots}), r.texts(domain{with: parameterDots})
+	for _, both := range [][2]*branch{{x, y}, {y, x}} {
+		for _, m := range slices.Concat(both[0].between, both[0].path) {
+			creating := withoutAny.Then(m, &r.budget).Then(withSome, &r.budget)
+			if path, _, ok := regular.Compare(creating, both[1].path[0], &r.budget); ok {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return paths
+}
