@@ -153,6 +153,11 @@ var worstLists = map[string]func(n int) []rewrite.Action{
 	"many lists": func(n int) []rewrite.Action {
 		return slices.Repeat(append(lastList(max(n/128, 8), exhausting), rewrite.Last(rewrite.ReplaceHostSuffix("no.such", "x"))), 128)
 	},
+	"two run for free": func(n int) []rewrite.Action {
+		others := lastList(n, formatted(`^/b/N/(\d+)$`, "/"))
+		free := actions(rewrite.Last(rewrite.RewritePath("^/a"+slowest, "/")), rewrite.Last(rewrite.RewritePath("^/"+slowest, "/")))
+		return slices.Concat(free, others, actions(rewrite.DropQuery()), numbered(64, formatted(slowest, "/")))
+	},
 	"behind 64 single ones": func(n int) []rewrite.Action {
 		return append(numbered(64, formatted(slowest, "/")), lastList(n, exhausting)...)
 	},
@@ -199,6 +204,15 @@ func TestWorkOfListsThatDefeatTheFilter(t *testing.T) {
 	c.Linear("Lint", 300, func(n int) func() {
 		p := program(lastList(n, formatted(`^/(a|N/\d+)`, "/"))...)
 		return func() { p.Lint() }
+	})
+}
+
+// If the beginning of a path leaves one expression, a pass over the rest would only repeat its work.
+func TestWorkOfALongHitInAList(t *testing.T) {
+	u := withPath("/7/" + strings.Repeat("a/", 3000) + "b/c")
+	cost.NewCounter(t).Growth("from one rule to a list", 1, 50, 1.5, func(n int) func() {
+		list := lastList(57, formatted(`^/N/(.*)/a/.*/b/.*c$`, "/new"))[7 : 7+n]
+		return applyingOnce(program(list...), u.Path)
 	})
 }
 

@@ -43,9 +43,10 @@ type ruleList struct {
 	filtered []filteredEntry  // by rank
 	filter   *automata.Filter // yields indexes in filtered; nil if that is empty
 
-	// On a shorter path, two expressions of each list of the hook cost at most half a budget in all. It
-	// is then faster to run them for free than to have the filter check them thoroughly.
-	shortPath int
+	// Running one or two expressions is faster than having the filter check them thoroughly, so they
+	// run for free if the path is shorter than these limits; see setFreeLengths.
+	shortPath int // for two among any number of candidates
+	quickPath int // for the only two that Filter.Quick leaves
 }
 
 // A crowd is the largest group of templates that one request may have to be compared with.

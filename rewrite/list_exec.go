@@ -91,7 +91,7 @@ func (q *listSearch) find() {
 		return
 	}
 	a, b, areKnown := l.filter.Quick(path)
-	if !areKnown || max(a, b) >= 0 && len(path) >= l.shortPath {
+	if !areKnown || max(a, b) >= 0 && len(path) >= l.quickPath {
 		q.tryCandidates()
 	} else if max(a, b) >= 0 {
 		q.tryFiltered(min(a, b))

@@ -24,12 +24,12 @@ type filteredEntry struct {
 }
 
 // compileFilter compiles the expressions of l, and the filter that chooses among them.
-func (l *ruleList) compileFilter(hook *hookProgram) (offender *step, err error) {
+func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int) (offender *step, err error) {
 	if len(l.filtered) == 0 {
 		return nil, nil
 	}
 	var b automata.FilterBuilder
-	l.shortPath = math.MaxInt
+	allowance := math.MaxInt // the smallest
 	for i := range l.filtered {
 		c := &l.filtered[i]
 		switch s := &hook.steps[c.step]; {
@@ -39,7 +39,7 @@ func (l *ruleList) compileFilter(hook *hookProgram) (offender *step, err error) 
 				return s, err
 			}
 			c.shortcut = newShortcut(&inst{sub: s.sub}, nil, hook.maxLength)
-			l.shortPath = min(l.shortPath, c.engine.Allowance/(4*len(hook.lists)))
+			allowance = min(allowance, c.engine.Allowance)
 		case s.slash == needsSlash:
 			b.AddPrefix(s.match[c.arg]+"/", false)
 		default:
@@ -47,18 +47,28 @@ func (l *ruleList) compileFilter(hook *hookProgram) (offender *step, err error) 
 		}
 	}
 	l.filter = b.Filter()
+	l.setFreeLengths(allowance/len(hook.lists), maxRegexps)
 	return nil, nil
+}
+
+// setFreeLengths bounds what the lists of a hook run for free. On paths of length share, that would be
+// two budgets in all. Below shortPath it is half a budget, and below quickPath that or a 32nd of what
+// the request may spend.
+func (l *ruleList) setFreeLengths(share, maxRegexps int) {
+	l.shortPath = share / 4
+	l.quickPath = max(l.shortPath, share/defaultMaxRegexps*min(maxRegexps, defaultMaxRegexps))
 }
 
 // tryCandidates updates q.best with the first entry of ruleList.filtered that matches, or that the
 // budget cannot pay for.
 func (q *listSearch) tryCandidates() {
 	entries, path := q.list.filtered, q.url.path
-	pass := automata.Pass{Before: len(entries), Thorough: len(path) >= q.list.shortPath}
+	var pass automata.Pass // a literal would be built aside and copied
+	pass.Before, pass.Thorough = len(entries), len(path) >= q.list.shortPath
 	if q.best.rank != sieve.None {
 		pass.Before = sort.Search(len(entries), func(i int) bool { return entries[i].rank > q.best.rank })
 	}
-	refused := q.budget.Select(q.list.filter, path, pass, func(i int) bool {
+	refused := q.budget.Select(q.list.filter, path, &pass, func(i int) bool {
 		q.tryFiltered(i)
 		return q.best.rank == entries[i].rank
 	})

@@ -66,11 +66,11 @@ func (sub *substitution) engine() *engine {
 
 // compileExpressions compiles the expressions of a hook. That takes most of the time and memory of
 // Compile, so it comes after the limits have been checked.
-func (hook *hookProgram) compileExpressions() (offender *step, err error) {
+func (hook *hookProgram) compileExpressions(maxRegexps int) (offender *step, err error) {
 	for i := range hook.steps {
 		s := &hook.steps[i]
 		if l := hook.lists[i]; l != nil {
-			offender, err = l.compileFilter(hook)
+			offender, err = l.compileFilter(hook, maxRegexps)
 		} else if e := s.engine(); e != nil && !s.listed {
 			offender = s
 			e.Regexp, err = automata.Compile(s.sub.regex.source)

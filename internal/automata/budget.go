@@ -84,9 +84,9 @@ func (b *Budget) PayForRepeats(e *Priced, path string, matches []int) {
 //
 // Candidates that a thorough pass might have ruled out are free, so the pass has to be thorough unless
 // the path is short.
-func (b *Budget) Select(f *Filter, path string, pass Pass, matches func(index int) bool) (refused int) {
+func (b *Budget) Select(f *Filter, path string, pass *Pass, matches func(index int) bool) (refused int) {
 	pass.Steps, refused = b.steps, -1
-	f.Candidates(path, &pass, func(i int) bool {
+	f.Candidates(path, pass, func(i int) bool {
 		e, verdict := f.items[i].priced, Run
 		isPaid := e == nil || pass.isHasty(i) || !pass.GaveUp && b.pay(e, path)
 		if !isPaid {

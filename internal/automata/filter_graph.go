@@ -195,7 +195,7 @@ func (f *finisher) finish(s *state) {
 	switch {
 	case s.kind != starState && s.kind != plusState:
 	case *s.class == allASCII && s.isShared && s.literals > 0 && stopsOften:
-		s.stops = &stopSet{pairs: newPairSet(s, others)}
+		s.stops = &stopSet{bytes: following, pairs: newPairSet(s, others)}
 	default:
 		s.stops = f.stopSet(following.union(s.class.complement()))
 	}

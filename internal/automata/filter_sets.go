@@ -123,16 +123,17 @@ func newPairSet(s *state, others asciiSet) *pairSet {
 type stopSet struct {
 	bytes asciiSet
 	only  string   // the byte, if there is exactly one, as after [^/]+
-	pairs *pairSet // takes their place for a .* that many texts can follow, or is nil
+	pairs *pairSet // takes their place before the last byte, for a .* that many texts can follow; or nil
 }
 
 // nextStop returns the first position from pos on at which a run has to stop, or else the length of text.
 func nextStop[T input](s *stopSet, text T, pos int) int {
 	if pairs := s.pairs; pairs != nil {
-		for pos+1 < len(text) && !pairs.has(text[pos], text[pos+1]) {
-			pos++
+		for ; pos+1 < len(text); pos++ {
+			if pairs.has(text[pos], text[pos+1]) {
+				return pos
+			}
 		}
-		return pos
 	}
 	if s.bytes == (asciiSet{}) {
 		return len(text)

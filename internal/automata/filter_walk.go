@@ -81,8 +81,8 @@ func (w *walk[T]) visit(s *state, pos int) {
 		if s.accepts < w.before {
 			w.accept(s.accepts)
 		}
-		for _, next := range s.next[s.literals:] {
-			w.enter(next, pos)
+		for i := int(s.literals); i < len(s.next); i++ {
+			w.enter(s.next[i], pos)
 		}
 		if uint(pos) >= uint(len(text)) {
 			w.reachEnd()
@@ -126,7 +126,9 @@ func (w *walk[T]) enter(s *state, pos int) {
 		}
 	case joinState:
 		if !w.hasBeenAt(s, pos) {
-			w.record(s, pos, pos)
+			if w.isRecording() {
+				w.record(s, pos, pos)
+			}
 			w.visit(s, pos)
 		}
 	}
@@ -142,7 +144,9 @@ func (w *walk[T]) run(s *state, pos int) {
 	for w.takeStep() && !w.hasBeenAt(s, pos) {
 		stop := nextStop(s.stops, w.text, pos)
 		w.steps -= (stop - pos) / bytesPerStep
-		w.record(s, pos, stop)
+		if w.isRecording() {
+			w.record(s, pos, stop)
+		}
 		w.visit(s, stop)
 		isSettled := !s.isShared && slices.Contains(w.found[:w.count], s.earliest)
 		if isSettled || stop == len(w.text) || !s.class.has(w.text[stop]) {
@@ -188,11 +192,11 @@ func (p *progress) hasBeenAt(s *state, pos int) bool {
 	return p.memory != nil && p.memory.has(s, pos)
 }
 
+func (p *progress) isRecording() bool { return p.steps < p.quickUntil }
+
 // record notes that s has been visited at the positions from first to last.
 func (w *walk[T]) record(s *state, first, last int) {
-	if w.steps < w.quickUntil {
-		w.steps -= w.borrow().mark(s, first, last, len(w.text), w.filter)
-	}
+	w.steps -= w.borrow().mark(s, first, last, len(w.text), w.filter)
 }
 
 func (p *progress) borrow() *memory {
