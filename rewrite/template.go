@@ -123,7 +123,7 @@ func sharing(s string, text []byte) string {
 // and "=".
 func appendQueryLiteral(dst []byte, s string) []byte {
 	for i := range len(s) {
-		if c := s[i]; c <= ' ' || c >= 0x7F {
+		if c := s[i]; c <= ' ' || c >= 0x7F || c == '#' {
 			dst = escape.Append(dst, c)
 		} else {
 			dst = append(dst, c)

@@ -2,7 +2,11 @@ package rewrite
 
 // Splitting and formatting URLs.
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+)
 
 // A URL holds the components of a request URL as they appear on the wire. It
 // can be copied and compared with ==.
@@ -85,6 +89,9 @@ func (u URL) Clone() URL {
 
 // AppendTarget appends the request target, path[?query], to dst and returns
 // the extended slice. It does not allocate if dst has the room.
+//
+// The target is for a request line. In a redirect, a client would read the clean path
+// //other.example/ as another host, so use [URL.Location] there.
 func (u URL) AppendTarget(dst []byte) []byte {
 	dst = append(dst, u.Path...)
 	if u.RawQuery != "" || u.ForceQuery {
@@ -92,6 +99,31 @@ func (u URL) AppendTarget(dst []byte) []byte {
 		dst = append(dst, u.RawQuery...)
 	}
 	return dst
+}
+
+// Location returns the value of a Location header that redirects to the path and query of u on the
+// host that the client has asked. It ignores Scheme and Host; to change those, use [URL.String].
+//
+// No client reads the value as another host. It is the request target, except that "/." comes before
+// a path that begins with "//". A client removes that again, and so arrives at the same path and
+// query, unless [KeepDotSegments] has left it further dot-segments to remove. Set the header yourself,
+// because http.Redirect would merge the slashes of the path.
+//
+// The path "*" yields "/", as does any other without a leading slash. If u is not clean, the bytes that
+// a target cannot have are escaped.
+func (u URL) Location() string {
+	location := make([]byte, 0, 128)
+	switch {
+	case !strings.HasPrefix(u.Path, "/"):
+		u.Path = "/"
+	case strings.HasPrefix(u.Path, "//"):
+		location = append(location, "/."...)
+	}
+	location = escape.AppendPath(location, u.Path)
+	if u.RawQuery != "" || u.ForceQuery {
+		location = appendQueryLiteral(append(location, '?'), u.RawQuery)
+	}
+	return string(location)
 }
 
 // AppendTo appends the absolute form, as String returns it, to dst and

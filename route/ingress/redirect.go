@@ -262,11 +262,10 @@ func (r *Redirector) fromRules(req RedirectRequest) (string, error) {
 		return u.String(), nil
 	}
 	// Without a scheme there is no absolute URL, only a path of the same host.
-	location := string(u.AppendTarget(nil))
-	if u.Host != req.URL.Host || !isLocalPath(location) {
+	if u.Host != req.URL.Host || !isLocalPath(u.Path) {
 		return "", ErrLocation
 	}
-	return location, nil
+	return u.Location(), nil
 }
 
 func (r *Redirector) fromQuery(u rewrite.URL) (string, error) {
