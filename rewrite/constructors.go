@@ -162,7 +162,9 @@ func RewritePath(regex, template string) Action { return newAction(OpRewritePath
 //
 // To an expression, the hexadecimal digits of an escape are ordinary text, in the case that the
 // client chose. Replacing "a" with "b" therefore changes %c3%a9 but not %C3%A9. Set
-// Input.Normalize if all spellings of a path must give the same result.
+// Input.Normalize if all spellings of a path must give the same result. Likewise, replacing
+// "2024" with "2025" turns room%2024 into room%2025, which [Program.Lint] reports. To avoid
+// that, begin the expression with the text before the match, such as a slash.
 func ReplacePathRegex(regex, template string) Action {
 	return newAction(OpReplacePathRegex, regex, template)
 }

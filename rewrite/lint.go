@@ -30,8 +30,11 @@ import (
 //   - a no-break space at either end of an argument, other than a value for the query.
 //
 // It also reports replacements that insert as literal text what looks like a capture: \1,
-// :slug, {id} in place of ${id}, and $1 in an action without captures. Finally it reports $10,
+// :slug, {id} in place of ${id}, and $1 in an action without captures. It reports $10,
 // which means ${1}0, and a whole URL in place of a path.
+//
+// One finding is about a rule that works for most paths: a [ReplacePathRegex] whose match can begin
+// at the digits of %20, as 2024 does in /room%2024.
 //
 // It does not find a rule that several earlier ones cover only together, or that a regular
 // expression covers in another way, or an action such as StripPathSegments. It takes time about linear
@@ -99,7 +102,7 @@ func (l *linter) add(s *step, arg, offset int, err error) {
 // of another router, usually writes :id in the replacement too.
 func (l *linter) checkArguments(s *step) {
 	before := len(l.found)
-	for _, check := range []func(*linter, *step){(*linter).checkSpaces, (*linter).checkPatterns, (*linter).checkReplacement} {
+	for _, check := range []func(*linter, *step){(*linter).checkSpaces, (*linter).checkPatterns, (*linter).checkReplacement, (*linter).checkEscapes} {
 		if len(l.found) == before {
 			check(l, s)
 		}

@@ -3,6 +3,7 @@
 package slip
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -47,6 +48,13 @@ type Finding struct {
 	InManifest string // takes the place of Remedy
 
 	MayBeLiteral bool // the text can be a real address, such as /CSS/:hover, so that all is well
+	Works        bool // the rule does what was meant for most paths, so that programs only make a note of it
+}
+
+// IsNote reports whether the finding of a Lint method is about a rule that works.
+func IsNote(err error) bool {
+	f, ok := errors.AsType[*Finding](err)
+	return ok && f.Works
 }
 
 // Error returns the problem and the remedy.

@@ -151,7 +151,8 @@ const (
 	CodeRuleNeverMatches Code = "rule-never-matches"
 	// CodeRuleScope: a rule works, but may match more or less than was meant. In the source of
 	// RewriteURL, the path / matches every path, and a parameter in the host matches one label,
-	// even if the route's wildcard matches more. Fix: change the rules as the message says, unless
+	// even if the route's wildcard matches more. An expression of ReplacePathRegex such as 2024 also
+	// matches inside the escape of room%2024. Fix: change the rules as the message says, unless
 	// that is intended.
 	CodeRuleScope Code = "rule-scope"
 	// CodeRouteNeverMatches: a literal path is written as a pattern, such as /assets/*, or a

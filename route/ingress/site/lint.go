@@ -75,7 +75,7 @@ func (l *linter) checkProgram(e *ingress.Entry, index int, program *rewrite.Prog
 	}
 	findings := l.findingsOf(program)
 	for _, finding := range findings.lint {
-		report(ingress.CodeRuleNeverMatches, finding)
+		report(advice.CodeOf(finding), finding)
 	}
 	for _, finding := range findings.scope.AnyPath {
 		if e.Pattern.Type != route.Exact { // or the route has only one path

@@ -13,6 +13,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -164,10 +165,10 @@ func (b *batch) answer(line []byte) Answer {
 	return a
 }
 
-// A program is compiled rules with their warnings.
+// A program is compiled rules with the findings of Lint.
 type program struct {
 	*rewrite.Program
-	warnings []lint.Diagnostic
+	findings []lint.Diagnostic
 }
 
 func (b *batch) rewrite(q *Question, a *Answer) {
@@ -184,7 +185,7 @@ func (b *batch) rewrite(q *Question, a *Answer) {
 		b.programs[key] = p
 	}
 	a.Rewrite, a.Error = q.Rewrite(p.Program, nil)
-	a.Diagnostics = p.warnings
+	a.Diagnostics = p.findings
 }
 
 func (q *Question) compile() (p program, _ *Error) {
@@ -206,9 +207,11 @@ func (q *Question) compile() (p program, _ *Error) {
 		return p, &Error{Kind: "rules", Message: err.Error()}
 	}
 	for _, e := range p.Lint() {
-		p.warnings = append(p.warnings, lint.Diagnostic{
-			At: manifests.Position{File: "rules"}, Level: ingress.Warning, Code: string(ingress.CodeRuleNeverMatches), Detail: e.Error(),
-		})
+		level, code := ingress.Warning, ingress.CodeRuleNeverMatches
+		if slip.IsNote(e) {
+			level, code = ingress.Note, ingress.CodeRuleScope
+		}
+		p.findings = append(p.findings, lint.Diagnostic{At: manifests.Position{File: "rules"}, Level: level, Code: string(code), Detail: e.Error()})
 	}
 	return p, nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -123,20 +124,20 @@ func (f *RuleFile) Err() error { return joinFaults(f.Faults) }
 // Describe implements ListFile.
 func (f *RuleFile) Describe() string { return f.Name + " is a rule file" }
 
-// NeverMatching describes the findings of rewrite.Program.Lint.
-func (f *RuleFile) NeverMatching() (list []*manifests.Error) {
+// Lint describes the findings of rewrite.Program.Lint. Those about rules that work are among the
+// notes, as are the rules such as /?p={id}, which match their query on every path.
+func (f *RuleFile) Lint() (neverMatching, notes []*manifests.Error) {
 	for _, e := range f.Program.Lint() {
-		list = append(list, f.locateError(*e))
+		if slip.IsNote(e) {
+			notes = append(notes, f.locateError(*e))
+		} else {
+			neverMatching = append(neverMatching, f.locateError(*e))
+		}
 	}
-	return list
-}
-
-// MatchingAnyPath describes the rules such as /?p={id}, which match their query on every path.
-func (f *RuleFile) MatchingAnyPath() (list []*manifests.Error) {
 	for _, e := range inrewrite.Scope(f.Program).AnyPath {
-		list = append(list, f.locateError(*e.(*rewrite.RuleError)))
+		notes = append(notes, f.locateError(*e.(*rewrite.RuleError)))
 	}
-	return list
+	return neverMatching, notes
 }
 
 // Locate returns the position of a rule.

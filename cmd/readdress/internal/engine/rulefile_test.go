@@ -21,8 +21,9 @@ func TestRuleFileEncodings(t *testing.T) {
 		assert.Equal(t, Rules, FormatOf([]byte(data), false), name)
 		f, err := ReadRules("f", []byte(data), &Options{})
 		require.NoError(t, err, name)
-		require.Len(t, f.NeverMatching(), 1, name)
-		assert.Equal(t, "f:2:3", f.NeverMatching()[0].Position.String(), name)
+		neverMatching, _ := f.Lint()
+		require.Len(t, neverMatching, 1, name)
+		assert.Equal(t, "f:2:3", neverMatching[0].Position.String(), name)
 	}
 }
 

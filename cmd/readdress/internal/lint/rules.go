@@ -33,10 +33,11 @@ func File(file engine.ListFile) []Diagnostic {
 
 // Rules returns the diagnostics of a rule file.
 func Rules(f *engine.RuleFile) []Diagnostic {
+	neverMatching, notes := f.Lint()
 	return slices.Concat(
 		located(f.Faults, ingress.Error, CodeRuleInvalid),
-		located(f.NeverMatching(), ingress.Warning, ingress.CodeRuleNeverMatches),
-		located(f.MatchingAnyPath(), ingress.Note, ingress.CodeRuleScope),
+		located(neverMatching, ingress.Warning, ingress.CodeRuleNeverMatches),
+		located(notes, ingress.Note, ingress.CodeRuleScope),
 	)
 }
 

@@ -85,3 +85,11 @@ func For(e *ingress.Entry, finding error) string {
 	}
 	return finding.Error()
 }
+
+// CodeOf returns the code for a finding of rewrite.Program.Lint.
+func CodeOf(finding error) ingress.Code {
+	if slip.IsNote(finding) {
+		return ingress.CodeRuleScope
+	}
+	return ingress.CodeRuleNeverMatches
+}

@@ -1,0 +1,56 @@
+package rewrite
+
+// Finding the replacements that can change the digits of an escape.
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
+)
+
+// checkEscapes reports a ReplacePathRegex whose match can begin at the digits of %20. Other escapes
+// would accuse ordinary words: "dev" can begin at the last digit of %3d.
+func (l *linter) checkEscapes(s *step) {
+	if s.op != OpReplacePathRegex || s.engine() == nil {
+		return
+	}
+	example := s.matchInsideSpace()
+	if example == "" {
+		return
+	}
+	const inWords = "begin the expression and its replacement with the text that comes before the match, such as a slash"
+	expr, template, remedy := s.action.args[0], s.action.args[1], inWords
+	if regex.HasAlternatives(expr) {
+		expr = regex.Enclose(expr)
+	}
+	copiesMatch := strings.Contains(template, "$0") || strings.Contains(template, "${0}") // which would have the slash too
+	if !copiesMatch {
+		remedy += fmt.Sprintf(" in %s and %s", quote("/"+expr), quote("/"+template))
+	}
+	problem := fmt.Sprintf("%s can match inside an escape, and then changes it, as with the %%20 of %s", quote(s.action.args[0]), quote(example))
+	l.add(s, 0, -1, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: inWords, Works: true})
+}
+
+// matchInsideSpace returns a path in which s finds a match that begins at a digit of %20, or "".
+func (s *step) matchInsideSpace() string {
+	expr, e := s.expression(), s.engine()
+	for _, digits := range []string{"20", "0"} {
+		text := expr.MatchFrom(digits)
+		if text == "" {
+			continue
+		}
+		// An earlier match can take the escape with it, as that of [^/]+ always does.
+		for _, before := range []string{"/a", "/", "/ab", "/-"} {
+			path, start := before+"%20"+text[min(len(digits), len(text)):], len(before)+len("%20")-len(digits)
+			matches := e.AppendStringMatches(nil, path, -1)
+			for ; len(matches) > 0; matches = matches[e.Offsets():] {
+				if matches[0] == start && matches[1] > start {
+					return path
+				}
+			}
+		}
+	}
+	return ""
+}
