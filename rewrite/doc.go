@@ -52,7 +52,8 @@
 //
 // Path arguments other than regular expressions are URL text: a valid %HH is
 // kept, and other characters are escaped as needed. An empty argument, a bare
-// "%", "?", "#", a control byte, a dot-segment or "//" does not compile.
+// "%", "?", "#", a control byte, a dot-segment or "//" does not compile. The
+// last segment of a text prefix is unfinished, so [TrimPathText] accepts "/.".
 // Matching is case-sensitive, except for the hexadecimal digits of escapes.
 //
 // Query names and values are plain text. They are escaped when written, and

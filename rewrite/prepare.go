@@ -224,11 +224,11 @@ func (p *preparer) prepareArgs(s *step) {
 		s.args = []string{strings.TrimRight(p.pathArg(1, mayBeEmpty), "/")}
 	case OpTrimPathText:
 		for i := range args {
-			s.match = append(s.match, canonical(p.pathArg(i, 0)))
+			s.match = append(s.match, canonical(p.pathArg(i, unfinished)))
 		}
 		s.args = []string{""}
 	case OpReplacePathText:
-		s.match = []string{canonical(p.pathArg(0, 0))}
+		s.match = []string{canonical(p.pathArg(0, unfinished))}
 		s.args = []string{p.pathArg(1, mayBeEmpty)}
 	case OpRewritePath, OpReplacePathRegex:
 		p.prepareRegex(s)
@@ -322,6 +322,7 @@ func (p *preparer) checkQueryName(i int) {
 const (
 	supplySlash = 1 << iota // a missing leading slash is supplied
 	mayBeEmpty
+	unfinished // the last segment can go on, so /. is the beginning of /.git
 )
 
 // pathArg validates argument i as a path and returns it escaped.
@@ -333,7 +334,11 @@ func (p *preparer) pathArg(i int, flags int) string {
 	if s == "" && flags&mayBeEmpty != 0 {
 		return s
 	}
-	if err := checkPath(s); err != nil {
+	checked := s
+	if flags&unfinished != 0 && s != "" {
+		checked += "x"
+	}
+	if err := checkPath(checked); err != nil {
 		p.failf(p.action.op.param(i), "%s %w", quote(s), err)
 		return "/"
 	}

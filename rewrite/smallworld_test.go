@@ -39,6 +39,8 @@ var smallWorldActions = []rewrite.Action{
 	rewrite.TrimPathText("/a"),
 	rewrite.TrimPathText("/a/", "/%5C"),
 	rewrite.TrimPathText("/a%2f"),
+	rewrite.TrimPathText("/.."),
+	rewrite.ReplacePathText("/%2e", "/b/"),
 	rewrite.ReplacePathText("/", "/b"),
 	rewrite.ReplacePathText("/a", ""),
 	rewrite.ReplacePathText("/a", "/"),

@@ -48,7 +48,7 @@ func TestErrors(t *testing.T) {
 		{path(route.RegexFirst, "(/a|/b)"), `does not begin with a slash: write one in front of flags and groups`},
 		{path(route.Prefix, "/a//b"), `empty segment`},
 		{path(route.Exact, "/a/../b"), `dot-segment ".."`},
-		{path(route.TextPrefix, "/%2e"), `dot-segment`},
+		{path(route.TextPrefix, "/%2e/"), `dot-segment`},
 		{path(route.Prefix, "/a?b"), `question mark at offset 2…match a query with a condition`},
 		{path(route.Exact, "https://a.example/b"), `is a whole URL: write its host as the route's host`},
 		{path(route.Prefix, "/a#b"), `%23`},

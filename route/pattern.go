@@ -17,6 +17,9 @@ import (
 
 // A Pattern is a set of hosts and a set of paths. The zero Pattern matches
 // every request. It is plain data: compare it with ==.
+//
+// By default, Path is a literal prefix. A path with a parameter, such as
+// /users/{id}, needs Type: [Template].
 type Pattern struct {
 	// Host is a host name, a wildcard "*.name" that matches one label, or empty to
 	// match all hosts. It is converted to ASCII (IDNA), and ports are ignored. An
@@ -84,12 +87,14 @@ const (
 	Prefix PathType = iota
 	// Exact matches the whole path; /foo does not match /foo/.
 	Exact
-	// TextPrefix matches a string prefix: /foo matches /foobar.
+	// TextPrefix matches a string prefix: /foo matches /foobar. Its last segment is
+	// unfinished, so it may be dots: /. matches /.git/config.
 	TextPrefix
 	// Regex matches ^(?:Path) in the syntax of package regexp, case-sensitively and
 	// without an end anchor. It is tried after all other types. An expression that
 	// obviously matches everything, such as "", "/" or "/.*", is not run and uses
-	// no budget.
+	// no budget. Named groups take the place of parameters where a Template cannot, as in
+	// /(?P<name>[^/]+)\.json$; routehttp.RouteWithPattern makes them path values.
 	Regex
 	// RegexFirst is like Regex, but is tried before all prefixes, so /api/v[0-9]+
 	// is reachable next to "/". It runs for every request to the host that has no
@@ -169,7 +174,7 @@ func canonicalPath(path string, t PathType) (string, error) {
 		if path[0] != '/' {
 			return "", noSlash(path)
 		}
-		if err := checkPath(path); err != nil {
+		if err := checkPath(path, t); err != nil {
 			return "", err
 		}
 		path = string(escape.AppendNormal(nil, string(escape.AppendPath(nil, path)), true))
@@ -197,13 +202,17 @@ func isPlainPath(path string) bool {
 	return true
 }
 
-// checkPath validates path as an argument of TrimPathPrefix, so that routes and
-// rewrites accept the same paths.
-func checkPath(path string) error {
+// checkPath validates path as an argument of TrimPathPrefix or, for a TextPrefix, of
+// TrimPathText, so that routes and rewrites accept the same paths.
+func checkPath(path string, t PathType) error {
 	if i := strings.IndexByte(path, '?'); i >= 0 { // package rewrite would advise an action
 		return fmt.Errorf("%s has a question mark at offset %d: write %%3F for one in the path, and match a query with a condition", quote(path), i)
 	}
-	err := rewrite.Validate([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(path)}}, nil)
+	trim := rewrite.TrimPathPrefix
+	if t == TextPrefix {
+		trim = rewrite.TrimPathText
+	}
+	err := rewrite.Validate([]rewrite.Rule{{Action: trim(path)}}, nil)
 	if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
 		return faults[0].Err
 	}

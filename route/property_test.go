@@ -35,7 +35,8 @@ func TestPrefixIsTrimPathPrefix(t *testing.T) {
 		if (err == nil) != (compileErr == nil) {
 			t.Fatalf("%q: NewTable says %v, Compile %v", p, err, compileErr)
 		}
-		for _, pathType := range []route.PathType{route.Exact, route.TextPrefix} {
+		_, textErr := rewrite.Compile([]rewrite.Rule{{Action: rewrite.TrimPathText(p)}}, nil)
+		for pathType, compileErr := range map[route.PathType]error{route.Exact: compileErr, route.TextPrefix: textErr} {
 			if _, err := route.NewTable([]route.Route[int]{{Pattern: route.Pattern{Path: p, Type: pathType}}}, nil); (err == nil) != (compileErr == nil) {
 				t.Fatalf("%q %v: NewTable says %v, Compile %v", p, pathType, err, compileErr)
 			}
@@ -92,6 +93,17 @@ func TestQueryIsDeleteQuery(t *testing.T) {
 			if deletes := result.Changed()&rewrite.QueryChanged != 0; deletes != present {
 				t.Fatalf("%q: %q is present: %v, DeleteQuery makes %q", query, name, present, u.RawQuery)
 			}
+		}
+	}
+}
+
+func TestTheLastSegmentOfATextPrefixIsUnfinished(t *testing.T) {
+	for prefix, path := range map[string]string{"/.": "/.git/config", "/%2E": "/%2eenv", "/a/..": "/a/..data", "/a/.%2e": "/a/...x"} {
+		table, err := route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: prefix, Type: route.TextPrefix}}}, nil)
+		_, matches := table.Lookup("", path)
+		_, matchesOthers := table.Lookup("", "/a/git")
+		if err != nil || !matches || matchesOthers || len(table.Lint()) > 0 {
+			t.Errorf("%s: error %v, findings %v; matches %s: %v, and others: %v", prefix, err, table.Lint(), path, matches, matchesOthers)
 		}
 	}
 }

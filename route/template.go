@@ -104,7 +104,7 @@ func parseTemplate(template string) (canonical, outline string, err error) {
 	}
 	segments, err := pathtemplate.Parse(cmp.Or(template, "/"))
 	if err != nil {
-		return "", "", fmt.Errorf("%s %w", quote(template), err)
+		return "", "", templateError(template, err)
 	}
 	texts, marks := make([]byte, 0, 128), make([]byte, 0, 128)
 	for _, s := range segments {
@@ -122,6 +122,14 @@ func parseTemplate(template string) (canonical, outline string, err error) {
 		texts, marks = append(append(texts, '/'), text...), append(append(marks, '/'), mark...)
 	}
 	return string(texts), string(marks), nil
+}
+
+// templateError describes the error of an invalid template, with the expression that does what it asks for.
+func templateError(template string, err error) error {
+	if expr := expressionFor(template); expr != "" {
+		return fmt.Errorf("%s %w; with the type Regex or RegexFirst, this path is %s", quote(template), err, expr)
+	}
+	return fmt.Errorf("%s %w", quote(template), err)
 }
 
 // literalStart returns the part of an outline before its first mark.

@@ -134,6 +134,13 @@ func TestEmptyExpression(t *testing.T) {
 	}
 }
 
+func TestTextPrefixOfHiddenFiles(t *testing.T) {
+	annotations := map[string]string{"konghq.com/strip-path": "true", "konghq.com/path": "/base"}
+	got := kong.New(nil).Rewrite([]*ingress.Ingress{made("/.", "ImplementationSpecific", annotations)}, nil)
+	require.Len(t, got.Entries, 1)
+	assert.Equal(t, "/base/git/config", serve(t, got.Entries, "/.git/config"))
+}
+
 func TestMethods(t *testing.T) {
 	for value, want := range map[string]struct {
 		code    ingress.Code

@@ -233,6 +233,7 @@ func (l *location) fullMatch() (p route.Pattern, action rewrite.Action, ok bool)
 		p.Type, ok = route.Exact, strings.Trim(p.Path, "/") == "" && !l.baseSlash
 	case p.Type == route.TextPrefix:
 		p.Type, ok = route.Exact, l.strip.Bool() && !strings.HasSuffix(p.Path, "/")
+		ok = ok && judge.Pattern(route.Pattern{Path: p.Path, Type: p.Type}, nil) == nil // no clean path equals the prefix /.
 	}
 	return p, rewrite.SetPath(l.base), ok
 }

@@ -1,0 +1,39 @@
+package route_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/readdress/readdress/route"
+)
+
+func TestErrorOfATemplateShowsTheExpression(t *testing.T) {
+	for _, c := range []struct{ template, expr, matches, misses string }{
+		{"/{name}.json", `/(?P<name>[^/]+)\.json$`, "/a.b.json", "/a.json/x"},
+		{"/files/{path...}/edit", `/files/(?P<path>.*)/edit$`, "/files/a/b/edit", "/files/a/editor"},
+		{"/v{major}.{minor}/", `/v(?P<major>[^/]+)\.(?P<minor>[^/]+)/`, "/v1.2/docs", "/v1.2"},
+		{"/@{user}/{$}", `/@(?P<user>[^/]+)/$`, "/@ann/", "/@ann/x"},
+		{"/café/%61/{year:[0-9]{4}}", `/caf%C3%A9/a/(?P<year>[0-9]{4})$`, "/caf%c3%a9/a/2026", "/caf%C3%A9/a/26"},
+		// An expression would not help, or the template has a further mistake.
+		{template: "/{a}/{a}"}, {template: "/{1a}"}, {template: "/{a}.json?x=1"}, {template: "/{a}.json/{b"}, {template: "{a}.json"},
+		{template: "/a//{b}"}, {template: "/{a:(}"}, {template: "/{a:\n}"}, {template: "/{$}/a"}, {template: "/{a}" + strings.Repeat("x", 600)},
+	} {
+		err := route.Validate(route.Pattern{Path: c.template, Type: route.Template}, route.Conditions{}, nil)
+		if err == nil {
+			t.Fatalf("%s is valid", c.template)
+		}
+		_, expr, _ := strings.Cut(err.Error(), "with the type Regex or RegexFirst, this path is ")
+		if expr != c.expr {
+			t.Errorf("%v\nwant the expression %q", err, c.expr)
+		}
+		if expr == "" {
+			continue
+		}
+		table, err := route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: expr, Type: route.Regex}}}, nil)
+		_, matches := table.Lookup("", c.matches)
+		_, misses := table.Lookup("", c.misses)
+		if err != nil || !matches || misses {
+			t.Errorf("%s: error %v; matches %s: %v; matches %s: %v", expr, err, c.matches, matches, c.misses, misses)
+		}
+	}
+}
