@@ -186,6 +186,7 @@ func (b *builder) setExpression(pr *pendingRoute, p *Pattern) {
 func (b *builder) build(x *index) {
 	*x = index{text: string(b.text), exprs: b.exprs, when: b.when, templates: b.templates, slips: b.slips,
 		anyHost: -1, seed: rand.Uint64(), anyDepth: b.opts.AnyDepthWildcard, tryNext: b.opts.TryNextHost}
+	x.groups = indexNamedGroups(b.exprs)
 	x.hosts = append(make([]host, 0, len(b.hosts)+1), b.hosts...)
 	x.hosts = append(x.hosts, host{})
 	x.records = make([]record, 0, len(b.pending))

@@ -13,6 +13,7 @@ func init() { inspect.Register(inspector{}) }
 // An anyTable is a *Table[T] of any T, which a method cannot have as a type parameter.
 type anyTable interface {
 	matchIndex(rewrite.URL, Request) int
+	captures(expr, path string) []inspect.Capture
 }
 
 func (inspector) MatchIndex(table any, u rewrite.URL, r Request) int {
@@ -25,4 +26,15 @@ func (t *Table[T]) matchIndex(u rewrite.URL, r Request) int {
 	}
 	i, _ := t.index.find(u.Host, u.Path, &request{u.Scheme, u.RawQuery, r})
 	return int(i)
+}
+
+func (inspector) Captures(table any, expr, path string) []inspect.Capture {
+	return table.(anyTable).captures(expr, path)
+}
+
+func (t *Table[T]) captures(expr, path string) []inspect.Capture {
+	if t.empty() || t.index.groups[expr] == nil {
+		return nil
+	}
+	return t.index.groups[expr].find(path)
 }

@@ -31,6 +31,8 @@ type expression struct {
 
 	openings *regex.Openings // of the expression of a path, unless matchesAll is set
 
+	groups *namedGroups // of the expression of a path; nil if it has none
+
 	// Shadows uses these for the expression of a path.
 	span      span
 	openEnded bool // appending to a path that it matches gives another match
@@ -71,6 +73,9 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 			e.source, e.openings = parsed.String(), parsed.Openings(true)
 			e.re, err = automata.Compile(e.anchored())
 		}
+	}
+	if err == nil && c.compile {
+		e.groups, err = newNamedGroups(&e, parsed)
 	}
 	return e, c.check(field, err)
 }

@@ -63,3 +63,20 @@ func ExampleRouteWithPattern() {
 	fmt.Println(r.URL, r.Pattern, r.PathValue("id"))
 	// Output: /v2/users/ann%20lee /users/{id} ann lee
 }
+
+// A template cannot have text beside a parameter, or after {path...}. An expression can.
+func ExampleRouteWithPattern_namedGroups() {
+	reports := route.Pattern{Path: `/reports/(?P<name>[^/]+)\.json$`, Type: route.Regex}
+	table, err := route.NewTable([]route.Route[route.Pattern]{{Pattern: reports, Value: reports}}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	pattern := func(p route.Pattern) route.Pattern { return p }
+
+	_, r, err := routehttp.RouteWithPattern(table, nil, pattern, nil, httptest.NewRequest("GET", "/reports/may%202026.json", nil))
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(r.PathValue("name"))
+	// Output: may 2026
+}

@@ -3,6 +3,7 @@ package routehttp_test
 import (
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -51,6 +52,34 @@ func TestPatternAgreesWithServeMux(t *testing.T) {
 	}
 }
 
+func TestNamedGroupsArePathValues(t *testing.T) {
+	long := strings.Repeat("a", 1<<20)
+	for _, c := range []struct{ expr, target, a, b string }{
+		{`/(?P<a>[^/]+)\.json$`, "/may%202026%2Fx%2541.json", "may 2026/x%41", "outer"},
+		{`/files/(?<a>.*)/edit(/)?(?P<b>.*)`, "/%66iles/x/%79/edit/z", "x/y", "z"},
+		{`/caf%C3%A9/(?P<a>\w+)`, "/caf%c3%a9/%41b", "Ab", "outer"},
+		{`/(?P<a>x)(/(?P<b>y))?`, "/x", "x", ""},
+		{`/(?:x(?P<a>\d)|y(?P<a>\d))`, "/y2", "2", "outer"},
+		{`/(?P<a>..)(?P<b>.*)$`, "/x%20y", "x%", "20y"},
+		{`/(?P<a>.*)`, "/" + long, long, "outer"},
+		{`/` + strings.Repeat("(a*)", 40) + `(?P<a>.*)`, "/b", "b", "outer"},
+		{`/` + strings.Repeat("(a*)", 40) + `(?P<a>.*)`, "/b" + long, "", "outer"},
+		{`/(x)`, "/x", "", "outer"},
+	} {
+		for _, kind := range []route.PathType{route.Regex, route.RegexFirst} {
+			original := httptest.NewRequest("GET", c.target, nil)
+			original.SetPathValue("b", "outer")
+			_, rewritten, err := routehttp.RouteWithPattern(patternTable(t, route.Pattern{Path: c.expr, Type: kind}), nil, itself, nil, original)
+			require.NoError(t, err, c.expr)
+			for _, got := range []*http.Request{original, rewritten} {
+				if a, b := got.PathValue("a"), got.PathValue("b"); a != c.a || b != c.b {
+					t.Errorf("%s: got %.20q and %.20q, want %.20q and %.20q", c.expr, a, b, c.a, c.b)
+				}
+			}
+		}
+	}
+}
+
 func TestPathValuesComeFromThePathThatMatched(t *testing.T) {
 	old, users := route.Pattern{Path: "/v1"}, route.Pattern{Path: "/users/{id}", Type: route.Template}
 	programs := map[route.Pattern]*rewrite.Program{
@@ -94,8 +123,9 @@ func TestPathValuesOfAnOuterServeMuxAreKept(t *testing.T) {
 }
 
 func TestAllocsOfPatterns(t *testing.T) {
-	table := patternTable(t, route.Pattern{Path: "/api"}, route.Pattern{Path: "/users/{id}", Type: route.Template}, route.Pattern{Host: "a.example"})
-	for target, want := range map[string]float64{"/api/a": 1, "http://a.example/": 2, "/users/7": 3} {
+	table := patternTable(t, route.Pattern{Path: "/api"}, route.Pattern{Path: "/users/{id}", Type: route.Template}, route.Pattern{Host: "a.example"},
+		route.Pattern{Path: "/plain/([0-9]+)", Type: route.Regex}, route.Pattern{Path: "/named/(?P<id>[0-9]+)", Type: route.Regex})
+	for target, want := range map[string]float64{"/api/a": 1, "http://a.example/": 2, "/users/7": 3, "/plain/7": 1, "/named/7": 4} {
 		first, r := httptest.NewRequest("GET", target, nil), new(http.Request)
 		assert.Equal(t, want, testing.AllocsPerRun(100, func() {
 			*r = *first

@@ -12,6 +12,7 @@ import (
 	"net/url"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/inspect/inroute"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route"
@@ -44,8 +45,13 @@ func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite
 // is recorded.
 //
 // [http.Request.Pattern] becomes the pattern's host and path, such as /users/{id}, and
-// [http.Request.PathValue] returns the parameters of a [route.Template], decoded. They come from
-// the path that matched, which is the one after the BeforeLocation rules and before all others.
+// [http.Request.PathValue] returns the parameters of a [route.Template] or the named groups of a
+// [route.Regex] or [route.RegexFirst], decoded. They come from the path that matched, which is the
+// one after the BeforeLocation rules and before all others.
+//
+// A group that takes no part in the match is empty, and one that ends inside an escape is not decoded.
+// An expression that matches every path refuses none, so its groups are empty for a path that would
+// cost more than 64 times its budget. For /(?P<rest>.*), that is over 1 MiB by default.
 //
 // Like ServeMux, it sets both in r itself as well as in the copy, because middleware such as
 // OpenTelemetry's reads the pattern from the request that it has passed on. It does so as soon as
@@ -55,7 +61,8 @@ func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite
 // only those with the same name. PathValue can therefore return a value that the route lacks.
 //
 // A pattern with a host costs one more allocation. The parameters cost two for their map, and one
-// for each value with an escape.
+// for each value with an escape. An expression with named groups is matched a second time, which
+// usually costs one more. Other routes do not pay for that.
 func RouteWithPattern[T any](
 	t *route.Table[T], rules func(T) *rewrite.Program, pattern func(T) route.Pattern, in *rewrite.Input, r *http.Request,
 ) (T, *http.Request, error) {
@@ -73,7 +80,7 @@ func RouteWithPattern[T any](
 		return none, nil, err
 	}
 	if pattern != nil {
-		setPattern(r, pattern(value), u.Path)
+		setPattern(r, t, pattern(value), u.Path)
 	}
 	if rules != nil {
 		after, err := rules(value).Apply(rewrite.AfterLocation, &u, nil)
@@ -85,13 +92,26 @@ func RouteWithPattern[T any](
 	return value, withRouter(r, &httpcopy.Change{Before: client, After: u, Result: result}, t, rules), nil
 }
 
-// setPattern records in r that p has matched a clean path.
-func setPattern(r *http.Request, p route.Pattern, path string) {
+// setPattern records in r that p, a pattern of t, has matched a clean path.
+func setPattern[T any](r *http.Request, t *route.Table[T], p route.Pattern, path string) {
 	r.Pattern = p.Host + cmp.Or(p.Path, "/")
 	for name, escaped := range p.Params(path) {
-		value, _ := url.PathUnescape(escaped) // the escapes of a clean path are valid
-		r.SetPathValue(name, value)
+		r.SetPathValue(name, decoded(escaped))
 	}
+	if p.Type == route.Regex || p.Type == route.RegexFirst {
+		for _, c := range inroute.Captures(t, p.Path, path) {
+			r.SetPathValue(c.Name, decoded(c.Text))
+		}
+	}
+}
+
+// decoded decodes a part of a clean path. It returns a group that ends inside an escape as it is.
+func decoded(escaped string) string {
+	value, err := url.PathUnescape(escaped)
+	if err != nil {
+		return escaped
+	}
+	return value
 }
 
 // Status returns the status with which a proxy answers err: 404 if there is no

@@ -9,10 +9,17 @@ import (
 
 var inspector = inspect.Find[interface {
 	MatchIndex(table any, u rewrite.URL, r route.Request) int
+	Captures(table any, expr, path string) []inspect.Capture
 }]()
 
 // MatchIndex returns the index of the route that Match chooses, or -1. The values of routes
 // cannot tell them apart, because they may be equal or not comparable at all.
 func MatchIndex[T any](t *route.Table[T], u rewrite.URL, r route.Request) int {
 	return inspector.MatchIndex(t, u, r)
+}
+
+// Captures returns the named groups of one of t's expressions in a path that it has matched. A
+// Pattern cannot do that by itself, because only the table has compiled its expression.
+func Captures[T any](t *route.Table[T], expr, path string) []inspect.Capture {
+	return inspector.Captures(t, expr, path)
 }

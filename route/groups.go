@@ -1,0 +1,80 @@
+package route
+
+// The named groups of a path's regular expression, which package routehttp makes path values.
+
+import (
+	"slices"
+
+	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/regex"
+)
+
+// matchAllBudgets is how many budgets the groups of an expression that matches every path may cost. A
+// lookup never runs it, so no path has been refused for its length. With the default budget,
+// /(?P<rest>.*) then takes a path of over 1 MiB.
+const matchAllBudgets = 64
+
+// namedGroups finds the groups of an expression that has names.
+type namedGroups struct {
+	re          *automata.Regexp
+	names       []string // by group; "" for one without a name
+	lengthLimit int
+}
+
+// newNamedGroups returns nil if e, which was made of parsed, has no named group.
+func newNamedGroups(e *expression, parsed *regex.Expr) (g *namedGroups, err error) {
+	names := parsed.Names()
+	if !slices.ContainsFunc(names, func(name string) bool { return name != "" }) {
+		return nil, nil
+	}
+	g = &namedGroups{e.re, names, e.lengthLimit}
+	if e.matchesAll {
+		g.lengthLimit = max(g.lengthLimit, g.lengthLimit*matchAllBudgets) // unless that overflows
+		g.re, err = automata.Compile("^" + regex.Enclose(parsed.String()))
+	}
+	return g, err
+}
+
+// indexNamedGroups returns the named groups of expressions by their text, or nil if there are none.
+func indexNamedGroups(exprs []expression) (byText map[string]*namedGroups) {
+	for i := range exprs {
+		e := &exprs[i]
+		if e.groups == nil {
+			continue
+		}
+		if byText == nil {
+			byText = map[string]*namedGroups{}
+		}
+		byText[e.text] = e.groups
+	}
+	return byText
+}
+
+// find returns each name once, with the text of its first group that takes part in the match.
+func (g *namedGroups) find(path string) []inspect.Capture {
+	var match []int
+	if len(path) < g.lengthLimit {
+		if !escape.IsNormal(path) {
+			path = string(escape.AppendNormal(make([]byte, 0, len(path)), path, false))
+		}
+		match = g.re.AppendStringMatches(make([]int, 0, g.re.Offsets()), path, 1)
+	}
+	captures := make([]inspect.Capture, 0, len(g.names))
+	for group, name := range g.names {
+		if name != "" && slices.Index(g.names, name) == group {
+			captures = append(captures, inspect.Capture{Name: name, Text: g.text(name, path, match)})
+		}
+	}
+	return captures
+}
+
+func (g *namedGroups) text(name, path string, match []int) string {
+	for group := range len(match) / 2 {
+		if g.names[group] == name && match[2*group] >= 0 {
+			return path[match[2*group]:match[2*group+1]]
+		}
+	}
+	return ""
+}
