@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// RESULTS.md and the figures in the README come from the one run in raw.txt.
+// RESULTS.md and the figures in the README and the guide come from the one run in raw.txt.
 func TestPublishedFigures(t *testing.T) {
 	file := func(name string) string {
 		text, err := os.ReadFile(name)
@@ -28,16 +28,24 @@ func TestPublishedFigures(t *testing.T) {
 		t.Error("RESULTS.md is out of date: go -C bench run ./cmd/results -from plots/raw.txt")
 	}
 
-	factor := func(name, title, peer, ours string) float64 {
+	row := func(name, title string) *scenario {
 		for _, f := range r.funcs {
 			for _, c := range f.cases {
-				if x, ok := ratio(c.series(peer), c.series(ours)); ok && f.name == name && c.title() == title {
-					return x
+				if f.name == name && c.title() == title {
+					return c
 				}
 			}
 		}
-		t.Fatalf("raw.txt does not compare %s with %s in %s, %s", peer, ours, name, title)
-		return 0
+		t.Fatalf("raw.txt has no row %s in %s", title, name)
+		return nil
+	}
+	factor := func(name, title, peer, ours string) float64 {
+		c := row(name, title)
+		x, ok := ratio(c.series(peer), c.series(ours))
+		if !ok {
+			t.Fatalf("raw.txt does not compare %s with %s in %s, %s", peer, ours, name, title)
+		}
+		return x
 	}
 	var lookups []float64
 	for _, shape := range []string{"many-hosts", "one-host", "exact"} {
@@ -52,5 +60,10 @@ func TestPublishedFigures(t *testing.T) {
 		if !strings.Contains(readme, claim) {
 			t.Errorf("the README should say %q", claim)
 		}
+	}
+	small, large := row("Build", "many-hosts, 1000"), row("Build", "many-hosts, 100000")
+	claim := fmt.Sprintf(" %s for 1,000 routes and %s for 100,000", small.cell("readdress", "readdress"), large.cell("readdress", "readdress"))
+	if !strings.Contains(file("../../../docs/embedding.md"), claim) {
+		t.Errorf("the guide should say %q", claim)
 	}
 }
