@@ -8,7 +8,8 @@
 //	service, ok := table.Lookup("EXAMPLE.com:8080", "/api/users") // "api"
 //
 // A route's value can have any type. A type without pointers, such as an index,
-// keeps even a large table cheap for the garbage collector.
+// keeps even a large table cheap for the garbage collector. A table is immutable;
+// the example shows what to do if routes change all the time.
 //
 // # Lookups
 //

@@ -158,7 +158,7 @@ func withReaddress(expr, template, target string) string {
 
 func TestGuideComparesWithPackageRegexp(t *testing.T) {
 	rows := guideRows(t, "Coming from package regexp or StripPrefix")
-	require.Len(t, rows, 13)
+	require.Len(t, rows, 15)
 	for _, row := range rows {
 		expr, template, target := row[0][0], row[1][0], row[2][0]
 		assert.Equal(t, row[3][0], withRegexp(expr, template, target), "%s with package regexp", expr)

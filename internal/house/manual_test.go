@@ -70,7 +70,7 @@ func TestManualBlocks(t *testing.T) {
 	var sources strings.Builder
 	for _, name := range []string{
 		"internal/house/guide_test.go", "internal/house/regexp_guide_test.go",
-		"internal/house/architecture_test.go", "route/ingress/sitehttp/example_test.go",
+		"internal/house/architecture_test.go", "route/ingress/sitehttp/example_test.go", "route/example_changes_test.go",
 		"examples/proxy/main.go", "examples/redirects/main.go", "examples/compose/main_test.go",
 	} {
 		sources.WriteString(read(t, name))
