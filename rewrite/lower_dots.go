@@ -4,20 +4,25 @@ package rewrite
 // the answer is the greater effect.
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/regex"
 )
 
+// dotBytes are those of the spellings of a dot. A capture can end in the middle of %2e.
+const dotBytes = ".%2eE"
+
 func (s *step) dotEffect() inspect.DotEffect {
+	isTextPrefix := s.op == OpTrimPathText || s.op == OpReplacePathText
 	switch {
 	case s.maySpell():
 		return inspect.SpellsDots
-	case s.op == OpTrimPathText, s.op == OpReplacePathText, s.sub != nil && !s.copiesWholeSegments():
+	case isTextPrefix && s.restMayCompleteDots(), s.sub != nil && !s.sub.copiesWholeSegments():
 		return inspect.AddsDots
-	case s.op == OpSetPath, s.op == OpStripPathSegments, s.op == OpHostFromPathPrefix, s.sub != nil:
+	case isTextPrefix, s.op == OpSetPath, s.op == OpStripPathSegments, s.op == OpHostFromPathPrefix, s.sub != nil:
 		return inspect.RemovesDots
 	case s.bySegment() && strings.Contains(strings.Join(s.match, ""), ";"):
 		return inspect.RemovesDots
@@ -25,41 +30,59 @@ func (s *step) dotEffect() inspect.DotEffect {
 	return inspect.KeepsDots
 }
 
+// anyCapture describes a part of the path that can begin with any byte.
+func anyCapture(afterSlash bool) regex.Group {
+	return regex.Group{First: regex.First{Dot: true, Other: true}, AfterSlash: afterSlash}
+}
+
+// restMayCompleteDots is mayCompleteDots for what follows a text prefix.
+func (s *step) restMayCompleteDots() bool {
+	for _, prefix := range s.match {
+		if mayCompleteDots(cmp.Or(s.with(), "/"), anyCapture(strings.HasSuffix(prefix, "/"))) {
+			return true
+		}
+	}
+	return false
+}
+
 // copiesWholeSegments reports whether each segment such as "..;" in the result of a pattern is the
 // only copy of one in the request.
-func (s *step) copiesWholeSegments() bool {
-	if s.sub.replacesAll() {
-		return false
+func (sub *substitution) copiesWholeSegments() bool {
+	// Most rules of a long list have no capture, and parsing takes long.
+	var expr *regex.Expr
+	hasCapture := slices.ContainsFunc(sub.template.path, func(p templatePart) bool { return p.group > 0 })
+	if sub.regex != nil && (hasCapture || sub.replacesAll()) {
+		expr, _ = regex.Parse(sub.regex.source) // unlike the rule's argument, it has a group for $0
 	}
-	var expr *regex.Expr // parsed on first use, because most rules of a long list have no capture
+	before := "/" // the literal text before the current part, or "" after text of the request
+	if sub.replacesAll() {
+		before = ""
+	}
 	used := map[int]bool{}
-	before := "/" // the literal text before the current part, or "" after a capture
-	for _, part := range s.sub.template.path {
+	for _, part := range sub.template.path {
 		if part.group == 0 {
-			if strings.HasPrefix(part.text, ";") {
+			if strings.HasPrefix(strings.TrimLeft(part.text, dotBytes), ";") {
 				return false
 			}
 			before = part.text
 			continue
 		}
-		group := regex.Group{First: regex.First{Dot: true, Other: true}, AfterSlash: true} // a parameter of a template
-		if s.sub.regex != nil {
-			if expr == nil {
-				expr = s.expression()
-			}
+		group := anyCapture(true) // a parameter of a template
+		if expr != nil {
 			group = expr.Group(part.group)
 		}
-		mayOverlap := used[part.group] || len(used) > 0 && s.sub.regex != nil && s.sub.regex.nested
+		mayOverlap := used[part.group] || len(used) > 0 && expr != nil && sub.regex.nested
 		if mayOverlap || mayCompleteDots(before, group) {
 			return false
 		}
 		used[part.group], before = true, ""
 	}
-	return true
+	keepsTail := sub.replacesAll() && !expr.EndAnchored()
+	return !keepsTail || !mayCompleteDots(before, anyCapture(false))
 }
 
-// mayCompleteDots reports whether a capture, written after the literal text before, can help to form
-// the beginning of a segment such as "..;" that the request did not have.
+// mayCompleteDots reports whether text of the request, written after the literal text before, can help
+// to form the beginning of a segment such as "..;" that the request did not have.
 func mayCompleteDots(before string, g regex.Group) bool {
 	segment := before[strings.LastIndexByte(before, '/')+1:]
 	switch {
@@ -68,5 +91,5 @@ func mayCompleteDots(before string, g regex.Group) bool {
 	case strings.HasSuffix(before, "/"):
 		return g.Dot && !g.AfterSlash
 	}
-	return segment == "" || escape.DotSegment(segment) != escape.NoDot
+	return strings.Trim(segment, dotBytes) == ""
 }

@@ -94,12 +94,18 @@ func TestLoweredStepsAgreeWithApply(t *testing.T) {
 // A proof that trusted too small an effect would overlook that only one side refuses a request.
 func TestDotEffectsAreUpperBounds(t *testing.T) {
 	list := slices.Clone(smallWorldActions)
-	for _, to := range []string{"/$1/$2", "/$2/$1", "$1$2", "/a$1", "/.$2", "/$1;", "/$1.$2", "/$1/$1", "/$2/a/$1.a", "/$0"} {
-		for _, expr := range []string{`^/(.)(.*)`, `^/([^/]*)/(.*)`, `^(/[^/]*)(/.*)?$`, `^/(a*)(.*)`, `^/(.*/(.*))`, `/(\.*)a*/?(.*)`, `(?:/(.))+(a)`} {
-			list = append(list, rewrite.RewritePath(expr, to))
+	list = append(list, rewrite.ReplacePathText("/a/", "/b/"), rewrite.ReplacePathText("/.", "/a"), rewrite.TrimPathText("/a/"))
+	for _, to := range []string{"/$1/$2", "/$2/$1", "$1$2", "/a$1", "/.$2", "/$1;", "/$1.$2", "/$1/$1", "/$2/a/$1.a", "/$0", "/a/$2$0", "", "a", ".", ".a", "/", "a/"} {
+		for _, expr := range []string{`^/(.)(.*)`, `^/([^/]*)/(.*)`, `^(/[^/]*)(/.*)?$`, `^/(a*)(.*)`, `^/(.*/(.*))`, `/(\.*)a*/?(.*)`, `(?:/(.))+(a)`, `(\.+);()`, `(a)(.*)$`} {
+			list = append(list, rewrite.ReplacePathRegex(expr, to))
+			if to != "." {
+				list = append(list, rewrite.RewritePath(expr, to))
+			}
 		}
 		to = strings.NewReplacer("$1", "{x}", "$2", "{y}", "$0", "").Replace(to)
-		list = append(list, rewrite.RewritePathTemplate("/{x}/{y...}", supplied(to)))
+		if to != "." {
+			list = append(list, rewrite.RewritePathTemplate("/{x}/{y...}", supplied(to)))
+		}
 	}
 	paths := texts.UpTo("/", []string{"/", ".", "a", ";"}, 5)
 	seen := map[inspect.DotEffect]int{}

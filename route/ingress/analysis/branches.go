@@ -45,9 +45,10 @@ type branch struct {
 	// the path alone. Otherwise the end of the hook reduces leading slashes to one.
 	doubled bool
 
-	// These two decide, beside the path, whether Apply refuses a segment such as "..;"; see refusals.go.
-	dots    inspect.DotEffect // the greatest of the steps that have matched
-	between []regular.Machine // write the paths at the ends of earlier hooks
+	// These three decide, beside the path, whether Apply refuses a segment such as "..;"; see refusals.go.
+	dots     inspect.DotEffect // the greatest of the steps that have matched
+	between  []regular.Machine // write the paths at the ends of earlier hooks
+	hookEnds []int             // the length of applied at the end of each hook that has added to it
 
 	chosenHosts string            // describes the hosts built from parts of the request, with their allow lists
 	allowed     []regular.Machine // accept client paths from which such a host is on its allow list

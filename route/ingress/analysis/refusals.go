@@ -14,9 +14,12 @@ import (
 // a client may send such segments, and the automata cannot count them. But the counts are equal
 // wherever the paths are, so it is enough to compare the paths between the hooks too.
 
-// recordEndOfHook keeps the current path of b, unless the number of such segments in it equals that in
-// the client's path or in the final one.
+// recordEndOfHook notes which steps the hook has applied. It also keeps the current path of b, unless
+// the number of such segments in it equals that in the client's path or in the final one.
 func (b *branch) recordEndOfHook(later chain) {
+	if len(b.applied) > 0 && !slices.Contains(b.hookEnds, len(b.applied)) {
+		b.hookEnds = append(slices.Clip(b.hookEnds), len(b.applied))
+	}
 	mayChangeCount := func(s *inspect.Step) bool { return s.Dots > inspect.KeepsDots || hasOp(s, opList, opReplaced) }
 	if b.dots > inspect.KeepsDots && later.has(mayChangeCount) {
 		b.between = slices.Concat(b.between, b.path)
@@ -29,8 +32,8 @@ func (r *runner) refusedAlike(x, y *branch) bool {
 	switch {
 	case effect < inspect.AddsDots && isFinished:
 		return true // neither refuses anything
-	case effect == inspect.SpellsDots && !slices.Equal(x.applied, y.applied):
-		return false // one side may spell out what the other takes from the request
+	case effect == inspect.SpellsDots: // what a rule spells out excuses a segment, but only in its own hook
+		return slices.Equal(x.applied, y.applied) && slices.Equal(x.hookEnds, y.hookEnds)
 	}
 	return slices.EqualFunc(x.between, y.between, func(m, n regular.Machine) bool {
 		_, differences, _ := regular.Compare(m, n, &r.budget)

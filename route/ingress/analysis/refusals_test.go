@@ -34,6 +34,8 @@ func TestSegmentsWithAParameterAreRefusedAlike(t *testing.T) {
 		old = append(old, rewrite.Last(rewrite.RewriteURL(fmt.Sprint("/old", i), "/new")))
 	}
 	spelled, copied := rewrite.RewritePath(`^/@\.\.;$`, "/..;"), rewrite.RewritePath(`^/@(\.\.;)$`, "/$1")
+	joins, respells, end := rewrite.RewritePath(`^/(x?).*`, "/..$1;v"), rewrite.ReplacePathPrefix("/..;v", "/..;v"), rewrite.SetPath("/z")
+	text, suffix := rewrite.ReplacePathText("/old", "/new"), rewrite.ReplacePathRegex(`\.php$`, ".html")
 	for name, c := range map[string]struct {
 		a, b *rewrite.Program
 		want analysis.Verdict
@@ -41,10 +43,13 @@ func TestSegmentsWithAParameterAreRefusedAlike(t *testing.T) {
 		"spelled out, or copied":   {inHooks(list{spelled}), inHooks(list{copied}), analysis.Refuted},
 		"the same in a list":       {inHooks(append(old[:20:20], spelled)), inHooks(append(old[:20:20], copied)), analysis.Refuted},
 		"hidden in the same hook":  {inHooks(list{creates, hides}), inHooks(list{creates}, hides), analysis.Refuted},
+		"excused in another hook":  {inHooks(list{joins, respells}, end), inHooks(list{joins}, respells, end), analysis.Refuted},
 		"one removed and one made": {inHooks(list{strip, creates}), inHooks(list{strip}, creates), analysis.Undecided},
 
 		"another spelling of the expression": {inHooks(list{strip}, user), inHooks(list{strip}, rewrite.RewritePath(`^/[@](..*)$`, "/u/$1")), analysis.Proved},
 		"moved away from a prefix":           {inHooks(list{trim, user}), inHooks(list{trim}, user), analysis.Proved},
+		"a text that cannot become dots":     {inHooks(list{text, strip}), inHooks(list{text}, strip), analysis.Proved},
+		"a suffix":                           {inHooks(list{suffix, strip}), inHooks(list{suffix}, strip), analysis.Proved},
 		"whole segments in any hook": {
 			inHooks(list{strip, rewrite.RewritePath(`^/a/([^/]+)/b$`, "/c/$1")}),
 			inHooks(list{strip}, rewrite.RewritePath(`^/a/([^/]+)/b$`, "/c/$1")), analysis.Proved,
