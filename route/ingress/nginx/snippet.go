@@ -272,7 +272,7 @@ func (r *snippetReader) locationBlock(d snippet.Directive) bool {
 	}
 	if !r.isValid(b.area) {
 		b.kind = route.Regex
-		if !r.isValid(b.area) { // a prefix such as "/." is no valid path
+		if !r.isValid(b.area) { // a prefix such as "/./" is no valid path
 			return false
 		}
 	}

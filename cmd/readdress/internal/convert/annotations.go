@@ -95,7 +95,8 @@ func (w *writer) entry(e *ingress.Entry) {
 		w.report(ingress.Error, CodePartly, e, "there is no annotation for a fixed response, so the path leads to the missing Service path-is-closed")
 		closed := ingress.Backend{Service: ingress.Service{Name: "path-is-closed", Port: 80}, Weight: 1}
 		e = &ingress.Entry{Source: e.Source, Pattern: e.Pattern, When: e.When, Backends: []ingress.Backend{closed}}
-		if e.Pattern.Type == route.TextPrefix {
+		isValidPrefix := route.Validate(route.Pattern{Path: e.Pattern.Path}, route.Conditions{}, nil) == nil // unlike /.
+		if e.Pattern.Type == route.TextPrefix && isValidPrefix {
 			e.Pattern.Type = route.Prefix
 		}
 	}
