@@ -378,7 +378,8 @@ func (f *fuser) end(at pathForm) inst {
 
 func tooManyRegexps(most int) error {
 	return fmt.Errorf("more than %d regular expressions at this hook that one request may be compared with: "+
-		"put them in lists of %d or more consecutive Last rules, which do not count, or raise Options.MaxRegexps", most, minList)
+		"put them in lists of %d or more consecutive Last rules, which do not count, or raise Options.MaxRegexps; "+
+		"a rule without a prefix, template or expression ends a list, and a hook can have %d lists", most, minList, maxLists)
 }
 
 var (

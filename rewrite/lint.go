@@ -102,7 +102,8 @@ func (l *linter) add(s *step, arg, offset int, err error) {
 // of another router, usually writes :id in the replacement too.
 func (l *linter) checkArguments(s *step) {
 	before := len(l.found)
-	for _, check := range []func(*linter, *step){(*linter).checkSpaces, (*linter).checkPatterns, (*linter).checkReplacement, (*linter).checkEscapes} {
+	checks := []func(*linter, *step){(*linter).checkSpaces, (*linter).checkPatterns, (*linter).checkReplacement, (*linter).checkEscapes}
+	for _, check := range checks {
 		if len(l.found) == before {
 			check(l, s)
 		}

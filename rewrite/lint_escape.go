@@ -20,16 +20,17 @@ func (l *linter) checkEscapes(s *step) {
 	if example == "" {
 		return
 	}
-	const inWords = "begin the expression and its replacement with the text that comes before the match, such as a slash"
+	const inWords = "begin the expression and its replacement with the text before the match, which must not match a % or a digit"
 	expr, template, remedy := s.action.args[0], s.action.args[1], inWords
 	if regex.HasAlternatives(expr) {
 		expr = regex.Enclose(expr)
 	}
-	copiesMatch := strings.Contains(template, "$0") || strings.Contains(template, "${0}") // which would have the slash too
-	if !copiesMatch {
-		remedy += fmt.Sprintf(" in %s and %s", quote("/"+expr), quote("/"+template))
+	copiesMatch := strings.Contains(template, "$0") || strings.Contains(template, "${0}")
+	wouldDoubleSlash := copiesMatch || strings.HasPrefix(template, "/") || s.expression().First().Slash
+	if !wouldDoubleSlash {
+		remedy += fmt.Sprintf("; for the beginning of a segment, write %s and %s", quote("/"+expr), quote("/"+template))
 	}
-	problem := fmt.Sprintf("%s can match inside an escape, and then changes it, as with the %%20 of %s", quote(s.action.args[0]), quote(example))
+	problem := fmt.Sprintf("%s can match inside an escape, as it does at the %%20 of %s", quote(s.action.args[0]), quote(example))
 	l.add(s, 0, -1, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: inWords, Works: true})
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/rewrite"
@@ -13,7 +14,7 @@ func ExampleProgram_Lint_insideAnEscape() {
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.ReplacePathRegex("2024", "2025")}}, nil)
 	fmt.Println(program.Lint()[0].Err)
 	// Output:
-	// "2024" can match inside an escape, and then changes it, as with the %20 of "/a%2024": begin the expression and its replacement with the text that comes before the match, such as a slash in "/2024" and "/2025"
+	// "2024" can match inside an escape, as it does at the %20 of "/a%2024": begin the expression and its replacement with the text before the match, which must not match a % or a digit; for the beginning of a segment, write "/2024" and "/2025"
 }
 
 func TestLintIsSilentUnlessAMatchCanBeginInsideASpace(t *testing.T) {
@@ -36,7 +37,7 @@ func TestLintOfAMatchInsideASpace(t *testing.T) {
 	quoted := regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 	for expr, text := range map[string]string{
 		"2024": "2024", "0": "0", "2": "2", "007": "007", "[0-9]+": "7", `\d{4}`: "1234", `(19|20)\d\d`: "1999", `[1-9]\d*`: "5", `\w+`: "word",
-		`\b2024\b`: "2024", "old|2024": "old", `(?i)([0-9]+)\.html$`: "1.HTML", "^/old|0+": "00", `(?:v)?2`: "v2", "[^-a-z%/]": "7",
+		`\b2024\b`: "2024", "old|2024": "old", `(?i)([0-9]+)\.html$`: "1.HTML", "0+": "00", `(?:v)?2`: "v2", "[^-a-z%/]": "7",
 	} {
 		findings := program(rewrite.Last(rewrite.ReplacePathRegex(expr, "new"))).Lint()
 		if len(findings) != 1 {
@@ -61,9 +62,11 @@ func TestLintOfAMatchInsideASpace(t *testing.T) {
 	}
 }
 
-func TestLintDoesNotAdviseASlashThatTheReplacementWouldCopy(t *testing.T) {
-	findings := program(rewrite.ReplacePathRegex("[0-9]+", "v$0")).Lint()
-	if len(findings) != 1 || !regexp.MustCompile("such as a slash$").MatchString(findings[0].Error()) {
-		t.Errorf("got %v", findings)
+func TestLintDoesNotAdviseASecondSlash(t *testing.T) {
+	for expr, template := range map[string]string{"[0-9]+": "v$0", "^/a|2024": "/x", "/?2024": "x", "2024": "/x"} {
+		findings := program(rewrite.ReplacePathRegex(expr, template)).Lint()
+		if len(findings) != 1 || !strings.HasSuffix(findings[0].Error(), "must not match a % or a digit") {
+			t.Errorf("%s: got %v", expr, findings)
+		}
 	}
 }

@@ -299,7 +299,8 @@ func (f *fuser) list(l *ruleList, p position) int32 {
 	pc := f.branch(in, p.step, [numOutcomes]position{
 		onMiss: missed, onListedPrefix: missed, onMatch: reversible, onIrreversible: f.matched(p, p.form.rebased(false)),
 	})
-	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source, skipStages: reversible.skipStages, spelled: p.spelled}
+	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source}
+	end.skipStages, end.spelled = reversible.skipStages, p.spelled
 	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 {
 		list := &f.hook.code[pc]
 		list.next[onListedPrefix] = at

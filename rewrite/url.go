@@ -110,7 +110,7 @@ func (u URL) AppendTarget(dst []byte) []byte {
 // because http.Redirect would merge the slashes of the path.
 //
 // The path "*" yields "/", as does any other without a leading slash. If u is not clean, the bytes that
-// a target cannot have are escaped.
+// a target cannot have are escaped, but a malformed escape stays as it is.
 func (u URL) Location() string {
 	location := make([]byte, 0, 128)
 	switch {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"log"
 	"runtime"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -23,6 +25,8 @@ type registry struct {
 	building sync.Mutex // allows one build at a time, and guards served
 	served   int        // how many of the changes the table has
 }
+
+func newRegistry() *registry { return &registry{routes: map[route.Pattern]string{}} }
 
 // set adds or replaces a route, or removes it if backend is empty. It returns once that is served.
 func (r *registry) set(p route.Pattern, backend string) error {
@@ -57,13 +61,15 @@ func (r *registry) snapshot() (routes []route.Route[string], changes int) {
 	for p, backend := range r.routes {
 		routes = append(routes, route.Route[string]{Pattern: p, Value: backend})
 	}
+	// The order breaks ties, so it must not change from one build to the next.
+	slices.SortFunc(routes, func(a, b route.Route[string]) int { return strings.Compare(a.Pattern.Path, b.Pattern.Path) })
 	return routes, r.changes
 }
 
 // A table cannot be changed, so routes that come and go need a new one each time. Here, all changes
 // that arrive during one build go into the next, and each caller waits until its own is served.
 func Example_changingRoutes() {
-	r := &registry{routes: map[route.Pattern]string{}}
+	r := newRegistry()
 	var clients sync.WaitGroup
 	for i := range 1000 {
 		clients.Go(func() {
@@ -113,7 +119,7 @@ func burst(tb testing.TB, r *registry, n int) (wait func() (tables int)) {
 }
 
 func TestChangesDuringABuildShareTheNextOne(t *testing.T) {
-	r := &registry{routes: map[route.Pattern]string{}}
+	r := newRegistry()
 	r.building.Lock() // as if a build were running
 	wait := burst(t, r, 100)
 	for changes := 0; changes < 100; runtime.Gosched() {
@@ -128,7 +134,7 @@ func TestChangesDuringABuildShareTheNextOne(t *testing.T) {
 func BenchmarkBurstOfRoutes(b *testing.B) {
 	tables := 0
 	for b.Loop() {
-		tables += burst(b, &registry{routes: map[route.Pattern]string{}}, 1000)()
+		tables += burst(b, newRegistry(), 1000)()
 	}
 	b.ReportMetric(float64(tables)/float64(b.N), "builds/op")
 }

@@ -55,7 +55,8 @@ func cutParameter(template string) (before, name, body, after string) {
 		return template, "", "", ""
 	}
 	name, suffix := template[at[2]:at[3]], template[at[3]:at[1]-len("}")]
-	body = strings.TrimPrefix(suffix, ":")
+	body = strings.TrimPrefix(strings.TrimPrefix(suffix, ":"), "^") // chi allows anchors, which mean the segment
+	body = strings.TrimSuffix(body, "$")
 	switch suffix {
 	case "":
 		body = "[^/]+"

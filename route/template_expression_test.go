@@ -14,6 +14,7 @@ func TestErrorOfATemplateShowsTheExpression(t *testing.T) {
 		{"/v{major}.{minor}/", `/v(?P<major>[^/]+)\.(?P<minor>[^/]+)/`, "/v1.2/docs", "/v1.2"},
 		{"/@{user}/{$}", `/@(?P<user>[^/]+)/$`, "/@ann/", "/@ann/x"},
 		{"/café/%61/{year:[0-9]{4}}", `/caf%C3%A9/a/(?P<year>[0-9]{4})$`, "/caf%c3%a9/a/2026", "/caf%C3%A9/a/26"},
+		{"/{id:^[0-9]+$}/x", `/(?P<id>[0-9]+)/x$`, "/7/x", "/a/x"},
 		// An expression would not help, or the template has a further mistake.
 		{template: "/{a}/{a}"}, {template: "/{1a}"}, {template: "/{a}.json?x=1"}, {template: "/{a}.json/{b"}, {template: "{a}.json"},
 		{template: "/a//{b}"}, {template: "/{a:(}"}, {template: "/{a:\n}"}, {template: "/{$}/a"}, {template: "/{a}" + strings.Repeat("x", 600)},
