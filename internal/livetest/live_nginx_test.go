@@ -146,9 +146,10 @@ func pathOf(target string) string {
 
 func containsFold(s, lower string) bool { return strings.Contains(strings.ToLower(s), lower) }
 
-// hasDotSegment looks for a dot-segment in the path of a URL with a host.
+// hasDotSegment looks for a dot-segment in the path of a URL with a host. It may have a path parameter.
 func hasDotSegment(u string) bool {
 	for segment := range strings.SplitSeq(pathOf(strings.TrimPrefix(u, "http://")), "/") {
+		segment, _, _ = strings.Cut(segment, ";")
 		switch strings.ReplaceAll(strings.ToLower(segment), "%2e", ".") {
 		case ".", "..":
 			return true
