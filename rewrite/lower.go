@@ -32,7 +32,7 @@ func (h *hookProgram) lower() (steps []inspect.Step) {
 }
 
 func (s *step) lower(h *hookProgram) inspect.Step {
-	out := inspect.Step{Last: s.last, Dots: s.dotEffect()}
+	out := inspect.Step{Last: s.last, Dots: s.dotEffect(), Spells: s.maySpell()}
 	replace := func(expr, with string, outlines ...string) {
 		template := []inspect.Part{{Text: with}, {Group: 1}}
 		out.Paths = append(out.Paths, inspect.Substitution{Expr: expr, Template: template, Outlines: outlines, BySlashes: !s.fold})

@@ -18,14 +18,12 @@ const dotBytes = ".%2eE"
 func (s *step) dotEffect() inspect.DotEffect {
 	isTextPrefix := s.op == OpTrimPathText || s.op == OpReplacePathText
 	switch {
-	case s.maySpell():
-		return inspect.SpellsDots
 	case isTextPrefix && s.restMayCompleteDots(), s.sub != nil && !s.sub.copiesWholeSegments():
 		return inspect.AddsDots
 	case isTextPrefix, s.op == OpSetPath, s.op == OpStripPathSegments, s.op == OpHostFromPathPrefix, s.sub != nil:
-		return inspect.RemovesDots
-	case s.bySegment() && strings.Contains(strings.Join(s.match, ""), ";"):
-		return inspect.RemovesDots
+		return inspect.MovesDots
+	case s.maySpell(), s.bySegment() && strings.Contains(strings.Join(s.match, ""), ";"):
+		return inspect.MovesDots
 	}
 	return inspect.KeepsDots
 }
@@ -45,8 +43,8 @@ func (s *step) restMayCompleteDots() bool {
 	return false
 }
 
-// copiesWholeSegments reports whether each segment such as "..;" in the result of a pattern is the
-// only copy of one in the request.
+// copiesWholeSegments reports whether each segment such as "..;" in the result of a pattern is
+// spelled out, or is the only copy of one in the request.
 func (sub *substitution) copiesWholeSegments() bool {
 	// Most rules of a long list have no capture, and parsing takes long.
 	var expr *regex.Expr

@@ -95,7 +95,8 @@ func TestLoweredStepsAgreeWithApply(t *testing.T) {
 func TestDotEffectsAreUpperBounds(t *testing.T) {
 	list := slices.Clone(smallWorldActions)
 	list = append(list, rewrite.ReplacePathText("/a/", "/b/"), rewrite.ReplacePathText("/.", "/a"), rewrite.TrimPathText("/a/"))
-	for _, to := range []string{"/$1/$2", "/$2/$1", "$1$2", "/a$1", "/.$2", "/$1;", "/$1.$2", "/$1/$1", "/$2/a/$1.a", "/$0", "/a/$2$0", "", "a", ".", ".a", "/", "a/"} {
+	list = append(list, rewrite.AddPathPrefix("/..;"), rewrite.ReplacePathText("/a", "/.;"), rewrite.ReplacePathText("/a", "/.;/"))
+	for _, to := range []string{"/$1/$2", "/$2/$1", "$1$2", "/a$1", "/.$2", "/$1;", "/$1.$2", "/$1/$1", "/$2/a/$1.a", "/$0", "/a/$2$0", "", "a", ".", ".a", "/", "a/", "/..;", "/..;/$2", "/.;$1/$2", "$1.;"} {
 		for _, expr := range []string{`^/(.)(.*)`, `^/([^/]*)/(.*)`, `^(/[^/]*)(/.*)?$`, `^/(a*)(.*)`, `^/(.*/(.*))`, `/(\.*)a*/?(.*)`, `(?:/(.))+(a)`, `(\.+);()`, `(a)(.*)$`} {
 			list = append(list, rewrite.ReplacePathRegex(expr, to))
 			if to != "." {
@@ -111,20 +112,23 @@ func TestDotEffectsAreUpperBounds(t *testing.T) {
 	seen := map[inspect.DotEffect]int{}
 	for _, action := range list {
 		p := rewrite.MustCompile(rulesOf(action), &rewrite.Options{AllowAnyHost: true})
-		effect := inrewrite.Steps(p, rewrite.AfterLocation)[0].Dots
+		lowered := inrewrite.Steps(p, rewrite.AfterLocation)[0]
+		effect := lowered.Dots
 		seen[effect]++
 		if effect >= inspect.AddsDots {
 			continue
 		}
 		for _, path := range paths {
-			steps, _, _ := p.Explain(rewrite.AfterLocation, rewrite.URL{Path: path})
+			steps, _, err := p.Explain(rewrite.AfterLocation, rewrite.URL{Path: path})
 			before, after := escape.CountParameterDots(path), escape.CountParameterDots(steps[0].After.Path)
-			if after.Exceeds(before) || effect == inspect.KeepsDots && after != before {
+			one, two := escape.CountDots(steps[0].After.Path)
+			hasAdded := after.Exceeds(before) && !lowered.Spells || err == rewrite.ErrDotSegment && one+two == 0
+			if hasAdded || effect == inspect.KeepsDots && after != before {
 				t.Fatalf("%v has the effect %d, but makes %s of %s", action, effect, steps[0].After.Path, path)
 			}
 		}
 	}
-	if seen[inspect.KeepsDots] < 10 || seen[inspect.RemovesDots] < 20 {
+	if seen[inspect.KeepsDots] < 10 || seen[inspect.MovesDots] < 20 {
 		t.Errorf("too few actions have a small effect: %v", seen)
 	}
 }

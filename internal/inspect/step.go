@@ -11,6 +11,7 @@ type Step struct {
 	Paths   []Substitution // the first that matches is applied
 	URL     URLTemplates   // what RewriteURL adds to its only Substitution
 	Dots    DotEffect
+	Spells  bool // its own text has a segment such as "..;", which Apply allows
 	Reverse Reverse
 	Lenient bool // the reverse mapping goes on with a URL that neither template matches
 
@@ -84,10 +85,9 @@ type Fate struct {
 type DotEffect int8
 
 const (
-	KeepsDots   DotEffect = iota
-	RemovesDots           // it never adds one
-	AddsDots              // it can make one of the request's text
-	SpellsDots            // its own text has one, which Apply allows
+	KeepsDots DotEffect = iota
+	MovesDots           // it may remove some, and adds only those that it spells out
+	AddsDots            // it can make one of the request's text
 )
 
 // Reverse says how the paths of responses are mapped after a step.

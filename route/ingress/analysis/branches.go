@@ -45,9 +45,11 @@ type branch struct {
 	// the path alone. Otherwise the end of the hook reduces leading slashes to one.
 	doubled bool
 
-	// These three decide, beside the path, whether Apply refuses a segment such as "..;"; see refusals.go.
+	// These decide, beside the path, whether Apply refuses a segment such as "..;"; see refusals.go.
 	dots     inspect.DotEffect // the greatest of the steps that have matched
+	spells   bool              // one of them has such a segment in its own text
 	between  []regular.Machine // write the paths at the ends of earlier hooks
+	kept     []regular.Machine // the same for the latest hook, until it is known to matter
 	hookEnds []int             // the length of applied at the end of each hook that has added to it
 
 	chosenHosts string            // describes the hosts built from parts of the request, with their allow lists
@@ -95,6 +97,7 @@ func (r *runner) only(b branch, d domain) (branch, bool) {
 // stop ends a branch at a step that cannot be followed, and records the remaining steps as text.
 // The branch can then be proved equal only to one that has stopped before the same steps.
 func (r *runner) stop(b branch, steps []inspect.Step, later chain) {
+	b.mayChangeCount()
 	ahead := append(chain{steps}, later...)
 	b.rest, b.unknown = fmt.Sprint(b.doubled, b.sealed, ahead), ahead.has(readsPath)
 	mayUseTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate || hasOp(s, opList, opReplaced) }
@@ -140,7 +143,7 @@ func (r *runner) endHook(b branch, later chain) {
 		b.path = r.substitute(b.path[0], dropSlashes)
 	}
 	b.sealed, b.frozen = b.outline != "", b.outline != ""
-	b.recordEndOfHook(later)
+	b.recordEndOfHook()
 	ok := true
 	if !b.sealed && later.has(readsPath) {
 		if refused, some := r.only(b, domain{with: dotSegment}); some {

@@ -32,8 +32,9 @@
 // that is not ASCII or on the Host header of a wildcard, and past [Options.MaxSteps]. It can also
 // be Undecided for a capture in a loop, for HostFromPathPrefix, and for a rule that may match text
 // which an earlier rule has reordered or has moved between the path, the host and the query,
-// unless both sides have the same rules from that one on. So can a rewrite that writes a segment
-// such as "..;" in another way, or that may create one and has moved to another hook.
+// unless both sides have the same rules from that one on. So can a rule that may make a segment such
+// as "..;" of the request's text, if the rules are divided differently among the hooks, or if one of
+// them spells out such a segment.
 //
 // The functions are deterministic, do no I/O, and take no turn of a traffic split, so they
 // can run while the Sites serve requests.

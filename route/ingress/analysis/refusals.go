@@ -15,16 +15,19 @@ import (
 // wherever the paths are, so it is enough to compare the paths between the hooks too.
 
 // recordEndOfHook notes which steps the hook has applied. It also keeps the current path of b, unless
-// the number of such segments in it equals that in the client's path or in the final one.
-func (b *branch) recordEndOfHook(later chain) {
+// the number of such segments in it equals that in the client's path, or in one that is kept already.
+func (b *branch) recordEndOfHook() {
 	if len(b.applied) > 0 && !slices.Contains(b.hookEnds, len(b.applied)) {
 		b.hookEnds = append(slices.Clip(b.hookEnds), len(b.applied))
 	}
-	mayChangeCount := func(s *inspect.Step) bool { return s.Dots > inspect.KeepsDots || hasOp(s, opList, opReplaced) }
-	if b.dots > inspect.KeepsDots && later.has(mayChangeCount) {
-		b.between = slices.Concat(b.between, b.path)
+	if b.dots > inspect.KeepsDots && b.kept == nil {
+		b.kept = b.path
 	}
 }
+
+// mayChangeCount notes that a step may now change the number of such segments. Only then does the kept
+// path say more than the final one.
+func (b *branch) mayChangeCount() { b.between, b.kept = slices.Concat(b.between, b.kept), nil }
 
 // refusedAlike reports whether that is certain for two branches with equal paths and effects.
 func (r *runner) refusedAlike(x, y *branch) bool {
@@ -32,7 +35,7 @@ func (r *runner) refusedAlike(x, y *branch) bool {
 	switch {
 	case effect < inspect.AddsDots && isFinished:
 		return true // neither refuses anything
-	case effect == inspect.SpellsDots: // what a rule spells out excuses a segment, but only in its own hook
+	case x.spells || y.spells: // what a rule spells out excuses a segment, but only in its own hook
 		return slices.Equal(x.applied, y.applied) && slices.Equal(x.hookEnds, y.hookEnds)
 	}
 	return slices.EqualFunc(x.between, y.between, func(m, n regular.Machine) bool {

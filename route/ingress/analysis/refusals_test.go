@@ -50,6 +50,14 @@ func TestSegmentsWithAParameterAreRefusedAlike(t *testing.T) {
 		"moved away from a prefix":           {inHooks(list{trim, user}), inHooks(list{trim}, user), analysis.Proved},
 		"a text that cannot become dots":     {inHooks(list{text, strip}), inHooks(list{text}, strip), analysis.Proved},
 		"a suffix":                           {inHooks(list{suffix, strip}), inHooks(list{suffix}, strip), analysis.Proved},
+		"a later rule that never matches":    {inHooks(list{rewrite.SetPath("/a")}, user), inHooks(list{rewrite.SetPath("/a")}), analysis.Proved},
+		"rules for different paths": {
+			inHooks(list{rewrite.RewritePath(`^/a/(.+)`, "/b/$1/$1"), rewrite.RewritePath(`^/c/(.+)`, "/d/$1")}),
+			inHooks(list{rewrite.RewritePath(`^/a/(.+)`, "/b/$1/$1")}, rewrite.RewritePath(`^/c/(.+)`, "/d/$1")), analysis.Proved,
+		},
+		"spelled out in two ways": {
+			inHooks(list{rewrite.ReplacePathRegex("^/a", "/..;")}), inHooks(list{rewrite.RewritePath("^/a(.*)", "/..;$1")}), analysis.Proved,
+		},
 		"whole segments in any hook": {
 			inHooks(list{strip, rewrite.RewritePath(`^/a/([^/]+)/b$`, "/c/$1")}),
 			inHooks(list{strip}, rewrite.RewritePath(`^/a/([^/]+)/b$`, "/c/$1")), analysis.Proved,
