@@ -72,6 +72,18 @@ func TestRenamedPorts(t *testing.T) {
 	}
 }
 
+func TestOnlyARenamedPortGetsAdviceOnItsName(t *testing.T) {
+	const advice = "Istio takes the protocol"
+	service := func(ports string) string {
+		return objectText("v1", "Service", "web", "spec: {selector: {a: b}, ports: ["+ports+"]}")
+	}
+	assert.Contains(t, verdictOf(t, service("{name: «grpc¦api», port: 80}")), advice)
+	for _, text := range []string{"«¦" + service("{name: http, port: 80}") + "»", "«" + service("{name: http, port: 80}") + "¦»"} {
+		assert.Regexp(t, "Service default/web is only on one side.*check the effect on your controller", verdictOf(t, text))
+		assert.NotContains(t, verdictOf(t, text), advice)
+	}
+}
+
 func TestRoutesInTheValuesOfAnExemptKind(t *testing.T) {
 	for _, spec := range []string{
 		"values: {ingress: {className: «internal¦public»}}",

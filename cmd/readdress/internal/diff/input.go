@@ -73,6 +73,7 @@ type change struct {
 	sameText   bool // so only what depends on the fields has changed
 	fields     []string
 	why        string         // of the first field that says
+	whyRenamed string         // likewise, unless a field is no such name
 	sites      []*engine.Site // that depend on them; none if that is not known
 	named      map[string]bool
 	exemptions map[string]bool // of the fields; "" stands for those that have none
@@ -91,7 +92,7 @@ func (c *change) gap(onBothSides bool) Gap {
 			reason = fmt.Sprintf("%v is unchanged, but the sides do not depend alike on %.512s", c.object, names)
 		}
 	}
-	reason += ", which readdress does not read exactly: " + cmp.Or(c.why, "check the effect on your controller")
+	reason += ", which readdress does not read exactly: " + cmp.Or(c.why, c.whyRenamed, "check the effect on your controller")
 	if !c.exemptions[""] {
 		flags := strings.Join(slices.Sorted(maps.Keys(c.exemptions)), " -harmless ")
 		reason += fmt.Sprintf(", and add -harmless %.512s if there can be none", flags)
@@ -109,7 +110,7 @@ func (all *changes) add(fields []unread.Field) (list []*change) {
 	for _, f := range fields {
 		c := all.byObject[f.Of]
 		if c == nil {
-			c = &change{object: f.Of, named: make(map[string]bool), exemptions: make(map[string]bool)}
+			c = &change{object: f.Of, whyRenamed: f.WhyRenamed, named: make(map[string]bool), exemptions: make(map[string]bool)}
 			all.list, all.byObject[f.Of] = append(all.list, c), c
 		}
 		if !c.named[f.Name] {
@@ -117,6 +118,9 @@ func (all *changes) add(fields []unread.Field) (list []*change) {
 		}
 		c.exemptions[f.Exemption] = true
 		c.why = cmp.Or(c.why, f.Why)
+		if f.WhyRenamed == "" {
+			c.whyRenamed = ""
+		}
 		list = append(list, c)
 	}
 	return slices.Compact(list)

@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // A census has all objects of one side, including those that the loader does not use.
@@ -29,6 +30,8 @@ type census struct {
 	words            map[string]bool               // in the objects that count
 	patched          map[string]bool               // the words in the patches among those
 	namers           map[ingress.ObjectRef]*object // of the objects that count only because they are named
+	moved            map[*manifests.Object]bool    // those that may get another namespace
+	needs            needs
 	selected         map[selection]bool
 	hosts            func() map[string]bool // see hostsOfRoutes
 	hasUnseenRoutes  bool                   // which may name any Service, Middleware or plugin
@@ -52,6 +55,12 @@ func newCensus(config *engine.Config, harmless Harmless) *census {
 		c.copies[o.identity()] = append(c.copies[o.identity()], o)
 		put(&c.namespaces, o.Ref.Namespace)
 	}
+	for _, doc := range survey.Of(config.Set).Documents {
+		if doc.Moved {
+			put(&c.moved, doc.Object)
+		}
+	}
+	c.needs = c.findNeeds()
 	c.markServed()
 	c.markRejected()
 	markInstallation(c.list)
@@ -121,11 +130,13 @@ func (c *census) countOthers() {
 		}
 		switch {
 		case o.is("Endpoints"), o.is("EndpointSlice") && o.attaches:
+		case o.is("ReferenceGrant") && !c.standsAlone(o):
+			if c.hasUnseenRoutes || c.neederOf(o) != nil { // what it names is not needed for that
+				put(&c.counted, o.identity())
+			}
+		case c.neederOf(o) != nil:
+			roots = append(roots, o)
 		case c.isExempt(o):
-			values := o.values()
-			ofGuards := c.valuesOfGuards(values)
-			values = slices.DeleteFunc(values, func(v value) bool { return !ofGuards[v.key] })
-			roots = append(roots, c.namedIn(o, values, nameable)...)
 		case o.attaches: // the comparison of routes has it, whatever its name is
 			roots = append(roots, c.namedIn(o, c.textsOf(o), nameable)...)
 		case c.standsAlone(o):

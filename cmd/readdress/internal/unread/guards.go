@@ -38,8 +38,11 @@ func referentIn(path string) referent {
 // credentialField matches the fields below which the policy of a proxy names the Secret of a login.
 var credentialField = regexp.MustCompile(`(?i)auth|credential|secret|oidc|jwt|clientValidation`)
 
+// loginSecretField matches the fields in which the route of a chart names the Secret of a login, and not its certificate.
+var loginSecretField = regexp.MustCompile(`(?i)(ingress|route|gateway).*(auth|oidc|jwt).*secret`)
+
 // wordsOfRoutes returns the words in routes, Gateways and Middlewares, and those by which policies
-// and the annotations in a chart's values may name a Secret.
+// and the values of a chart may name the Secret of a login.
 func (c *census) wordsOfRoutes() map[string]referent {
 	words := make(map[string]referent)
 	add := func(v value, m referent) {
@@ -58,9 +61,18 @@ func (c *census) wordsOfRoutes() map[string]referent {
 				}
 			}
 		default:
-			for _, v := range o.values() {
+			values := o.values()
+			for _, v := range values {
 				isOfProxy := matches(proxyGroups, o.Ref.Group) || mentionsReserved(v.path)
 				if isOfProxy && credentialField.MatchString(v.path) && referentIn(v.path) != anySecret {
+					add(v, guardsSecret)
+				}
+			}
+			if !o.mayDeploy() {
+				continue
+			}
+			for _, v := range valuesOfRoutes(values) {
+				if loginSecretField.MatchString(v.path) {
 					add(v, guardsSecret)
 				}
 			}

@@ -103,6 +103,11 @@ func (x *Index) isExempt(o *object) bool {
 	return o.exemptible && !o.installs && x.harmless.hasKind(o.Ref.Group, o.Ref.Kind)
 }
 
+// isExemptOfProxy reports whether o is exempt but belongs to a proxy, so that it still counts if a route names it.
+func (x *Index) isExemptOfProxy(o *object) bool {
+	return x.isExempt(o) && matches(proxyGroups, o.Ref.Group)
+}
+
 // isHarmless reports whether an annotation of o changes no request.
 func (x *Index) isHarmless(o *object, key string) bool {
 	isBuiltIn := controllers.IsHarmless(key) && !slices.Contains(deployingAnnotations, key)

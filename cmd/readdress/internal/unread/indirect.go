@@ -95,7 +95,10 @@ func (c *census) isAddressed(service *object) bool {
 // definesMiddleware reports whether a ConfigMap or a Secret may be the file in which Traefik finds
 // the sso of a route's sso@file.
 func (c *census) definesMiddleware(o *object) bool {
-	isNamed := func(w string) bool { return c.routeWords()[controllers.TraefikID(w)+"@"] != unmentioned }
+	isNamed := func(w string) bool {
+		id := controllers.TraefikID(w) + "@"
+		return c.routeWords()[id] != unmentioned || c.needs.namerOf("Middleware", anywhere, id) != nil
+	}
 	return slices.ContainsFunc(c.textsOf(o), func(v value) bool {
 		words := slices.Collect(maps.Keys(maps.Collect(mention.In(v.text))))
 		return slices.Contains(words, "middlewares") && slices.ContainsFunc(words, isNamed)

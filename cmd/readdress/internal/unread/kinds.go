@@ -74,6 +74,12 @@ func (o *object) isOfHarmlessKind() bool { return isHarmlessKind(o.Ref.Group, o.
 // is reports whether o is of a kind that the loader reads or that routes name.
 func (o *object) is(kind string) bool { return o.Ref.Kind == kind && isReservedKind(o.Ref.Group, kind) }
 
+// isForCluster reports whether the kind of o sounds like one without a namespace. Package manifests cannot know them all.
+func (o *object) isForCluster() bool { return strings.HasPrefix(o.Ref.Kind, "Cluster") }
+
+// isNetworkPolicy reports whether o is of a kind whose ingress is a direction, and no route.
+func (o *object) isNetworkPolicy() bool { return strings.HasSuffix(o.Ref.Kind, "NetworkPolicy") }
+
 // isForeign reports whether nothing is known about the kind of o.
 func (o *object) isForeign() bool {
 	return !isReservedKind(o.Ref.Group, o.Ref.Kind) && !o.isOfHarmlessKind()

@@ -23,7 +23,7 @@ type leaf struct {
 	plain string // path without indexes
 	key   string // path without the indexes that only depend on how the object is written
 	value string
-	why   string // see Field.Why
+	why   string // see Field.WhyRenamed
 	exact bool
 	port  int       // of a Service, if it belongs to one
 	names []*object // that it refers to

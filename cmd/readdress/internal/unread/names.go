@@ -69,7 +69,7 @@ func (c *census) namedIn(o *object, texts []value, objects map[[2]string][]*obje
 			words[w], c.words[w] = true, true
 		}
 	}
-	if len(namespaces) > maxNamespaces || strings.HasPrefix(o.Ref.Kind, "Cluster") && o.isForeign() {
+	if len(namespaces) > maxNamespaces || o.isForCluster() && o.isForeign() {
 		namespaces = []string{anywhere}
 	}
 	for w := range words {
@@ -93,7 +93,7 @@ func byName(objects []*object, has func(*object) bool) map[[2]string][]*object {
 		if names == nil {
 			names = []string{o.Ref.Name}
 		}
-		if strings.HasPrefix(o.Ref.Kind, "Cluster") { // package manifests cannot know all such kinds
+		if o.isForCluster() {
 			namespace = ""
 		}
 		keys := [][2]string{{"", id}, {anywhere, id}}

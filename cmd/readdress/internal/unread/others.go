@@ -93,10 +93,25 @@ func (s Others) compare(o *object, was, now []*object) (fields []Field) {
 	if comesOrGoes && fields == nil {
 		fields = []Field{{Of: o.source(), Name: "the number of its definitions"}}
 	}
+	needer := s.neederOf(was, now)
 	for i, f := range fields {
 		fields[i].Exemption = s.exemptionOf(f, slices.Concat(was, now))
+		if needer != nil && f.Why == "" {
+			fields[i].Why = whyNeeded(needer)
+		}
 	}
 	return fields
+}
+
+// neederOf returns an object whose values may need one of the copies on its side, or nil.
+func (s Others) neederOf(was, now []*object) (needer *object) {
+	for _, o := range was {
+		needer = cmp.Or(needer, s.a.neederOf(o))
+	}
+	for _, o := range now {
+		needer = cmp.Or(needer, s.b.neederOf(o))
+	}
+	return needer
 }
 
 // exemptionOf returns what exempts a field in all copies of its object, or "". If that counts
@@ -153,7 +168,8 @@ func (c *census) counts(target cause.Ref) bool {
 	case c.targets[target], target.Kind == "Secret" && c.routeWords()[target.Name] >= anySecret:
 		return true
 	case isPassiveKind("", target.Kind): // the kustomization may generate it
-		return c.words[target.Name] && target.Name != ""
+		isNamed := c.words[target.Name] || c.needs.namerOf(target.Kind, somewhere, target.Name) != nil
+		return isNamed && target.Name != ""
 	}
 	isKnown := target.Kind == "" || isHarmlessKind("", target.Kind) || survey.IsRead("", target.Kind)
 	return !isKnown && !c.harmless.hasKindInAnyGroup(target.Kind)

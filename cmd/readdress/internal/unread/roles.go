@@ -52,7 +52,7 @@ func (r *Roles) Of(of *manifests.Object) Role {
 	switch o := r.objectOf(of); {
 	case o.Ref.Kind == "", r.settings[o.source()], o.installs && r.census.counted[o.identity()]:
 		return Global
-	case r.census.isExempt(o) && matches(proxyGroups, o.Ref.Group):
+	case r.census.isExemptOfProxy(o):
 		return Named
 	case r.census.isExempt(o), o.isOfHarmlessKind(), r.census.isForTool(o):
 		return Inert

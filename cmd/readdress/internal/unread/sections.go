@@ -30,7 +30,7 @@ func (x *Index) indexSections() {
 		put(&x.sections, section{kind: "Gateway"})
 	}
 	for _, o := range x.all {
-		isIdle := o.isOfHarmlessKind() || o.Ref.Kind == "CustomResourceDefinition" || x.isExempt(o) && matches(proxyGroups, o.Ref.Group)
+		isIdle := o.isOfHarmlessKind() || o.Ref.Kind == "CustomResourceDefinition" || x.isExemptOfProxy(o)
 		if !isIdle && bytes.Contains(o.JSON, []byte(sectionName)) {
 			x.addSections(o, moves)
 		}

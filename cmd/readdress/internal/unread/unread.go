@@ -29,6 +29,8 @@ type Field struct {
 	Exemption string
 	// Why, unless it is empty, says how the field can matter and what to do.
 	Why string
+	// WhyRenamed is the same for the name of a part of the object. It is the advice only if nothing but such names change.
+	WhyRenamed string
 
 	// key identifies the field in another configuration. It names the object only if routes do.
 	key, value string
@@ -265,7 +267,7 @@ func (w *walker) visit(o *object, rule string, whole bool) {
 			continue
 		}
 		if !l.exact || whole {
-			f := Field{Of: o.source(), Name: l.path, Why: l.why, key: o.Ref.Kind + " " + l.key, value: l.value, exact: l.exact}
+			f := Field{Of: o.source(), Name: l.path, WhyRenamed: l.why, key: o.Ref.Kind + " " + l.key, value: l.value, exact: l.exact}
 			f.Exemption = w.exemptionOf(o, l.path)
 			w.fields = append(w.fields, f)
 		}

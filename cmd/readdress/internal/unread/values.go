@@ -113,7 +113,7 @@ func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
 			add(v.path, v.key, v.text, ofGuards[v.key])
 		}
 	}
-	if o.exemptible && !strings.HasSuffix(o.Ref.Kind, "NetworkPolicy") { // whose ingress is a direction, and no route
+	if o.exemptible && !o.isNetworkPolicy() {
 		for _, v := range valuesOfRoutes(values) {
 			fields = append(fields, Field{Of: o.source(), Name: v.path, Why: whyRoutes, key: v.key, value: v.text, ofGuard: true})
 		}
