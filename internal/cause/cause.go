@@ -19,6 +19,9 @@ var (
 	ErrHost = errors.New("the host is invalid")
 	// ErrDuplicate is the cause of a route that has the host, path and conditions of another.
 	ErrDuplicate = errors.New("the route is a duplicate")
+	// ErrSameService is the cause of a finding about two routes that lead to the same Service
+	// in their own namespace.
+	ErrSameService = errors.New("the routes have the same Service")
 )
 
 // Unsupportedf is like [fmt.Errorf] for something that is valid but unsupported. The
@@ -109,6 +112,15 @@ type Backend struct {
 	Fault  string
 	Advice string // may be empty
 	Quoted string // the name or port that is at fault, as the manifest has it
+	// Lacking is set if the Service lacks the port.
+	Lacking *Port
+}
+
+// A Port is one of a Service, by its number or by its name.
+type Port struct {
+	Namespace, Service string
+	Number             int
+	Name               string
 }
 
 func (e *Backend) Error() string { return e.Fault }

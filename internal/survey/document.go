@@ -12,6 +12,8 @@ type Document[Object any] struct {
 	Object *Object
 	Listed bool // by a kustomization
 	Moved  bool // it may get another namespace before it reaches a cluster
+	// Destination is the namespace that a kustomization gives it, or "".
+	Destination string
 
 	file       *document.File
 	start, end document.Position // end is zero for the last object of the file

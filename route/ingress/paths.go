@@ -193,6 +193,7 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 		if b.Service.Port == 0 {
 			why := fault("port %.64q of Service %s is not known", ref.PortName, ref.Service)
 			why.Advice, why.Quoted = "write its number", ref.PortName
+			why.Lacking = &cause.Port{Namespace: namespace, Service: ref.Service, Name: ref.PortName}
 			return invalid(CodeUnresolvedPort, why)
 		}
 		if !known {
@@ -205,7 +206,9 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 	case ref.Port < 0 || ref.Port > 65535:
 		return invalid(CodeUnknownPort, cause.Backend{Fault: fmt.Sprintf("%d is not a valid port", ref.Port), Advice: "write 1 to 65535"})
 	case known && !slices.ContainsFunc(info.Ports, func(p ServicePort) bool { return p.Number == ref.Port }):
-		return invalid(CodeUnknownPort, fault("Service %s has no port %d", ref.Service, ref.Port))
+		why := fault("Service %s has no port %d", ref.Service, ref.Port)
+		why.Lacking = &cause.Port{Namespace: namespace, Service: ref.Service, Number: ref.Port}
+		return invalid(CodeUnknownPort, why)
 	}
 	b.Upstream = ref.Service + "." + namespace + ".svc." + c.domain() + ":" + strconv.Itoa(b.Service.Port)
 	return b, problems

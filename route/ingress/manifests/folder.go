@@ -223,6 +223,10 @@ func (f *folder) review(file string, problems []Problem) {
 		} else if !o.hasNamespace { // Flux and Argo CD set one from outside
 			o.movedBy = &k.gap
 		}
+		if k.mover != nil {
+			o.document.Destination = k.mover.namespace
+		}
+		f.set.place(o)
 		o.document.Listed, o.document.Moved = true, o.movedBy != nil
 		f.set.addName(o.Ref.Kind, o.Ref.Name, o.movedBy)
 		f.addNewNames(k, o.Ref.Kind, o.Ref.Name, make(map[renaming]bool))

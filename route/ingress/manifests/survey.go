@@ -29,6 +29,8 @@ type surveyState struct {
 	byFile         map[string][]*surveyed // including rejected objects, in order
 	gaps           map[Position]*gap      // those in Set.Problems
 	names          map[[2]string]*gap     // by kind and name, what hides or moves an object; often nil
+	placed         map[placed]*surveyed   // the first object of each kustomization and namespace
+	duplicates     map[*Object]*Object    // the last one of each object that is used
 	installsCharts bool                   // the cluster gets objects that are in no file
 }
 
@@ -86,9 +88,10 @@ type surveyed struct {
 	document                     survey.Document[Object]
 	start                        Position
 	hasNamespace                 bool
-	listedBy, movedBy, patchedBy *gap         // kustomizations
-	variables                    *gap         // about the first placeholder in the file so far
-	lines                        map[int]bool // on which this object has placeholders
+	listedBy, movedBy, patchedBy *gap                  // kustomizations
+	unusedPorts                  []ingress.ServicePort // of a Service that is a duplicate
+	variables                    *gap                  // about the first placeholder in the file so far
+	lines                        map[int]bool          // on which this object has placeholders
 }
 
 // matters reports whether o may be, or be a stray part of, an object that is read.
@@ -201,7 +204,7 @@ func (s *Set) Attribute(p Problem) Problem {
 	if o == nil || p.Severity == ingress.Note || p.Code == CodeUnrendered {
 		return p
 	}
-	switch g := s.gapBehind(o, p); {
+	switch g := cmp.Or(s.gapBehind(o, p), s.clashBehind(o, p)); {
 	case o.Ref.Kind == "Namespace" && (o.listedBy != nil || g != nil): // its name is not final
 		p.Severity = ingress.Note
 	case g != nil:
@@ -223,9 +226,7 @@ func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
 		p.Code == ingress.CodeUnmatched && o.lines[o.Locate("spec.ingressClassName").Line]:
 		return o.variables
 	case p.Code == CodeDuplicate:
-		if first := s.objectAt(s.byRef[identity(o.Ref)].Position()); first != nil && first.listedBy != o.listedBy {
-			return cmp.Or(o.listedBy, first.listedBy)
-		}
+		return clashBetween(s.objectAt(s.byRef[identity(o.Ref)].Position()), o)
 	case p.Code == gateway.CodeGrant, p.Code == contour.CodeOrphan:
 		return o.movedBy
 	case o.patchedBy != nil && isAboutStandIn(p):

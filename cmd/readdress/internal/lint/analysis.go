@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
@@ -46,6 +47,12 @@ func pathOf(s ingress.Source) ingress.Source {
 	return s
 }
 
+// isFallback reports whether a route stands for no path of its object, and so is meant to be covered.
+// That holds for a default backend, and for what a dialect adds to a host, such as nginx's default location.
+func isFallback(s ingress.Source) bool {
+	return s.Path < 0 && (s.Rule < 0 || s.Kind == "Ingress")
+}
+
 func unreachable(c *engine.Config, opts *analysis.Options) (problems []ingress.Problem) {
 	found, live := analysis.Unreachable(c.Served(), opts).Found, make(map[ingress.Source]int)
 	for r := range c.Served().Routes() {
@@ -61,8 +68,7 @@ func unreachable(c *engine.Config, opts *analysis.Options) (problems []ingress.P
 		elsewhere := func(by *site.Route) bool {
 			return by.Entry.Source.Kind != e.Source.Kind || c.Apart(e.Source, by.Entry.Source)
 		}
-		// A default backend is meant to be covered.
-		if pathOf(e.Source) == e.Source.Object() || slices.ContainsFunc(dead.By, elsewhere) {
+		if isFallback(e.Source) || slices.ContainsFunc(dead.By, elsewhere) {
 			continue
 		}
 		live[pathOf(e.Source)]--
@@ -98,6 +104,7 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 			reported[[2]ingress.Source{pathOf(p.Source), pathOf(p.Related[0])}] = true
 		}
 	}
+	moves := destinationsOf(c)
 	for _, b := range report.Found {
 		if reported[[2]ingress.Source{pathOf(b.Guarded.Entry.Source), pathOf(b.Open.Entry.Source)}] {
 			continue
@@ -113,12 +120,16 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 		if !b.Guarded.Entry.Response.Refuses() && b.Open.Entry.Policies.Covers(toCover) {
 			continue
 		}
-		add(ingress.Problem{
+		p := ingress.Problem{
 			Severity: ingress.Warning,
 			Code:     CodeOpenPath,
 			Related:  []ingress.Source{pathOf(b.Guarded.Entry.Source)},
 			Detail:   describeBypass(&b),
-		}, b.Open)
+		}
+		if !b.Outranked && !b.SamePods && moves.leavesAllGuards(b.Open.Entry) {
+			p.Err = cause.ErrSameService
+		}
+		add(p, b.Open)
 	}
 	for _, g := range report.Gaps {
 		if n := len(g.Routes); n > 0 {
