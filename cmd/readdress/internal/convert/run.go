@@ -101,6 +101,7 @@ func (c *conversion) run() (err error) {
 	}
 	c.nameDifferences()
 	c.listFeatures()
+	c.remarkPorts()
 	return c.addFindings()
 }
 
