@@ -43,7 +43,7 @@ func (s *settings) certificates(logger *log.Logger) (*certificates, error) {
 	for i := range certs {
 		c.pairs = append(c.pairs, keyPair{certFile: certs[i], keyFile: keys[i]})
 	}
-	err := c.read()
+	err := c.read(logger)
 	if last(c.pairs).loaded == nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func last[T any](list []T) (item T) {
 }
 
 // read reads the files again, unless c is nil. A pair with an error keeps what it had.
-func (c *certificates) read() error {
+func (c *certificates) read(logger *log.Logger) error {
 	if c == nil {
 		return nil
 	}
@@ -72,9 +72,16 @@ func (c *certificates) read() error {
 	}
 	store := new(sni.Store)
 	store.Add("", last(c.pairs).loaded)
+	files := make(map[*tls.Certificate]string)
 	for _, p := range slices.Backward(c.pairs) { // of two with one name, the later wins
+		files[p.loaded] = p.certFile
 		for _, name := range p.names() {
 			store.Add(name, p.loaded)
+			winner := store.Lookup(name)
+			if name != "" && !winner.Leaf.Equal(p.loaded.Leaf) {
+				const text = "warning: %s and %s are both for %q, and all its clients get the second, whatever keys they support: keep one certificate for each name"
+				logger.Printf(text, p.certFile, files[winner], name)
+			}
 		}
 	}
 	c.store.Store(store)

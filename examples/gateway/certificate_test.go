@@ -59,6 +59,7 @@ func TestCertificatesAreChosenByName(t *testing.T) {
 
 func TestCheckOfCertificates(t *testing.T) {
 	manifest, a, b := filepath.Join(t.TempDir(), "entries.yaml"), issue(t, "a"), issue(t, "b")
+	alsoA := issue(t, "also", "c", "A")
 	write(t, manifest, "- upstream: a:80")
 	for _, tt := range []struct {
 		flags  []string
@@ -66,6 +67,8 @@ func TestCheckOfCertificates(t *testing.T) {
 		stderr string // an expression
 	}{
 		{[]string{"-cert", a, "-cert", b, "-key", a, "-key", b}, 0, `^$`},
+		{[]string{"-cert", a, "-key", a, "-cert", alsoA, "-key", alsoA}, 0, `^warning: .*a\.pem and .*also\.pem are both for "a".*\n$`},
+		{[]string{"-cert", a, "-key", a, "-cert", a, "-key", a}, 0, `^$`},
 		{[]string{"-cert", a, "-cert", b, "-key", b}, 0, `^warning: there are 2 of -cert and 1 of -key, so only the last`},
 		{[]string{"-cert", a, "-key", b, "-cert", b, "-key", b}, 1, `does not match .*a\.pem and .*b\.pem`},
 		{[]string{"-cert", a, "-key", a, "-cert", "", "-key", ""}, 0, `^$`},

@@ -166,7 +166,8 @@ func (s *settings) open(log *log.Logger) (net.Listener, error) {
 
 // reload reads the files again. What cannot be used leaves its predecessor in place.
 func (s *settings) reload(handler *sitehttp.Handler, certs *certificates, logger *log.Logger) {
-	if err := certs.read(); err != nil {
+	err := certs.read(logger)
+	if err != nil {
 		logger.Printf("%v\nthe old certificate stays", err)
 	}
 	c, err := s.load(logger)
