@@ -45,7 +45,9 @@ type Pattern struct {
 
 // String returns the pattern in one line, such as "*.example.com/api Prefix" or
 // "/api Exact priority 10".
-func (p Pattern) String() string { return p.Host + p.Path + " " + p.Type.String() + p.priorityText() }
+func (p Pattern) String() string {
+	return cmp.Or(p.Host+p.Path, "/") + " " + p.Type.String() + p.priorityText()
+}
 
 func (p Pattern) priorityText() string {
 	if p.Priority == 0 {

@@ -4,6 +4,7 @@ package route_test
 // documentation says it.
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"sync"
@@ -196,7 +197,7 @@ func TestHosts(t *testing.T) {
 			if deep && tt.deep != "" {
 				want = tt.deep
 			}
-			wantLookup(t, table, tt.host, "/", want+" Prefix")
+			wantLookup(t, table, tt.host, "/", cmp.Or(want, "/")+" Prefix")
 		}
 	}
 }

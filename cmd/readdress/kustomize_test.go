@@ -51,7 +51,7 @@ func TestDiffComparesWhatKustomizationsDoToOtherObjects(t *testing.T) {
 			"spec: {ingressClassName: nginx, defaultBackend: {service: {name: web, port: {number: 80}}}}\n---\n"+
 			"kind: Deployment\nmetadata: {name: edge}\nspec: {template: {spec: {containers: [{image: traefik, args: [--labelselector=shard]}]}}}")
 		const release = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: shop}\n"
-		writeLines(t, dir, "release.yaml", release+"spec: {valuesFrom: [{name: values}]}")
+		writeLines(t, dir, "release.yaml", release+"spec: {valuesFrom: [{name: values}], values: {ingress: {tls: [{secretName: cert}]}}}")
 		if strings.Contains(kustomization, "patch.yaml") {
 			writeLines(t, dir, "patch.yaml", release+"spec: {values: "+value+"}")
 		}
@@ -68,6 +68,8 @@ func TestDiffComparesWhatKustomizationsDoToOtherObjects(t *testing.T) {
 		{fmt.Sprintf(patch, "edge"), "", 1},
 		{fmt.Sprintf(patch, "web"), "", 0},
 		{"configMapGenerator: [{name: values, literals: [a=$]}]", "", 1},
+		{"secretGenerator: [{name: cert, literals: [a=$]}]", "-harmless HelmRelease ", 1},
+		{"secretGenerator: [{name: app, literals: [a=$]}]", "-harmless HelmRelease ", 0},
 		{"configMapGenerator: [{name: app, literals: [a=$]}]", "", 0},
 		{"replicas: [{name: edge, count: $}]", "", 1},
 		{"replicas: [{name: web, count: $}]", "", 0},
@@ -100,7 +102,7 @@ func TestDiffComparesPatchesOfCertificates(t *testing.T) {
 	}
 }
 
-func TestRoutesFromElsewhereMayNameAnyMiddlewareOrService(t *testing.T) {
+func TestRoutesFromElsewhereMayNeedAnyMiddlewareServiceOrGrant(t *testing.T) {
 	folder := func(fields, object string) string {
 		dir := t.TempDir()
 		shop := hostedIngress("shop", "traefik", "shop.example", "/", "") + manifest("v1", "Service", "shop", "spec: {ports: [{port: 80}]}")
@@ -111,6 +113,7 @@ func TestRoutesFromElsewhereMayNameAnyMiddlewareOrService(t *testing.T) {
 	for _, object := range []string{
 		manifest("traefik.io/v1alpha1", "Middleware", "office", "spec: {ipAllowList: {sourceRange: [«10.0.0.0/8¦0.0.0.0/0»]}}"),
 		manifest("v1", "Service", "wiki", "spec: {ports: [{port: 80, targetPort: «8080¦9090»}]}"),
+		manifest("gateway.networking.k8s.io/v1", "ReferenceGrant", "g", "spec: {from: [{kind: HTTPRoute, namespace: «a¦b»}], to: [{kind: Service}]}"),
 	} {
 		for fields, want := range map[string]int{
 			"resources: [all.yaml]":                             0,

@@ -8,12 +8,15 @@ import (
 	"flag"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/cmd/readdress/internal/mesh"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 var (
@@ -113,9 +116,25 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 	stop()
 	routes := len(config.Set.Ingresses()) + len(config.Set.HTTPRoutes()) + len(config.Set.HTTPProxies())
 	if routes == 0 && lists == nil && f.mesh == "" && lint.Faults(found) == 0 {
-		say(env.stderr, "no route was checked, because no Ingress, HTTPRoute or HTTPProxy was read: if a chart makes them, check the output of helm template")
+		say(env.stderr, "no route was checked, because %s", whyNoRoute(config.Set))
 	}
 	return found, nil
+}
+
+// whyNoRoute says why a Set has none, and what to do.
+func whyNoRoute(set *manifests.Set) string {
+	var kinds []string
+	for _, p := range set.Problems {
+		if p.Code == manifests.CodeKind && p.Nature == ingress.Unsupported && p.Severity != ingress.Note {
+			kinds = append(kinds, p.Source.Kind)
+		}
+	}
+	if kinds == nil {
+		return "no Ingress, HTTPRoute or HTTPProxy was read: if a chart makes them, check the output of helm template"
+	}
+	slices.Sort(kinds)
+	const text = "objects of kind %s are not read: check their requests by hand, or write them as an Ingress, HTTPRoute or HTTPProxy"
+	return fmt.Sprintf(text, strings.Join(slices.Compact(kinds), " and "))
 }
 
 func (f *lintFlags) write(env *environment, found []lint.Diagnostic, all []codes.Code) error {

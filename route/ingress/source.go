@@ -178,7 +178,8 @@ const (
 	// CodePlainHTTP: an entry answers over http, although another redirects such requests to https.
 	// A host with entries of its own uses no others, and a longer path wins unless the redirect has a
 	// higher priority. Fix: repeat the redirect for each host, with the highest priority. An entry
-	// without a login that is meant for http can say so, with when: {scheme: http}.
+	// without a login that is meant for http can say so, with when: {scheme: http}. If it is meant for
+	// both schemes, as /healthz may be, keep it and add a copy with that condition.
 	CodePlainHTTP Code = "plain-http"
 	// CodeLiteralVariable: a fixed location or header has a variable of nginx or Caddy, such as
 	// $request_uri or {uri}, which is sent as it is written. Fix: redirect with rules, and write

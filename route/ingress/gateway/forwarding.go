@@ -74,7 +74,7 @@ func (r *Retry) read(at field) *ingress.Retry {
 	if r.Attempts != nil {
 		out.Attempts = max(*r.Attempts+1, 0)
 		if out.Attempts == 0 {
-			at.in(".attempts").badValue("%d is out of range: write 1 or more", *r.Attempts)
+			at.in(".attempts").badValue("%d is out of range: write 0 or more, where 0 turns retries off", *r.Attempts)
 		}
 	}
 	for i, status := range r.Codes {

@@ -81,7 +81,7 @@ const (
 	// that request answers 400. Fix: use /p(/|$)(.*) and $2.
 	CodeDotSegment ingress.Code = "nginx-dot-segment"
 	// CodeDoubleSlash: a capture that starts with a slash follows a slash in the
-	// target. Fix: use /p(/|$)(.*) and $2.
+	// target. Fix: use /p(/|$)(.*) and /$2, and leave $1 out of the target.
 	CodeDoubleSlash ingress.Code = "nginx-double-slash"
 	// CodeOneTarget: paths with different capture groups share one rewrite-target.
 	// Fix: use one Ingress per target.

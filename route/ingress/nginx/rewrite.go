@@ -38,7 +38,7 @@ func (l *location) targetRules() []rewrite.Rule {
 	l.setForwardedPrefix()
 	if to.captures() {
 		l.lintCaptures(to)
-	} else if exact := l.pattern.Type == route.Exact || l.shape != nil && pathType(l.shape) == route.Exact; !t.captures() && !exact {
+	} else if !t.captures() && !l.isForOnePath() {
 		remedy := "use a path such as /app(/|$)(.*) and $2"
 		if found, _ := (slip.Backslash | slip.Colon | slip.Braces).Find(t.Text); found != "" {
 			remedy = fmt.Sprintf("write $1 for the first group of the path, in place of %.64s", found)
@@ -49,6 +49,13 @@ func (l *location) targetRules() []rewrite.Rule {
 		return rules(t.Origin(), append(to.authority(), actions...)...)
 	}
 	return rules(t.Origin(), to.actions(l.match)...)
+}
+
+// isForOnePath reports whether the path of l is meant to match only itself, so that a fixed target
+// is no mistake. That holds for an Exact path even where the controller makes an expression of it.
+func (l *location) isForOnePath() bool {
+	isExact := l.pattern.Type == route.Exact || l.shape != nil && pathType(l.shape) == route.Exact
+	return isExact || l.p.Type == "Exact" && !looksRegex(l.text)
 }
 
 // lintEqualTarget reports a target that equals the path of l. It can still rewrite what is below
@@ -167,13 +174,26 @@ func (l *location) lintCaptures(to target) {
 			continue
 		}
 		group := l.expr.Group(n)
-		if group.DotSegment() {
+		followsRoot := n == 1 && strings.HasPrefix(l.text, "/?(") // every request has that slash
+		if group.DotSegment() && !followsRoot {
 			l.Warn(CodeDotSegment, at, "$%d follows a slash in the target but not in the path, so a request such as %s../x gets 400: write (/|$)(.*)", n, l.expr.Prefix())
 		}
 		if group.DoubleSlash() {
-			l.Warn(CodeDoubleSlash, at, "$%d can begin with a slash and follows another in the target: remove that one, or write (/|$)(.*)", n)
+			l.Warn(CodeDoubleSlash, at, "$%d can begin with a slash and follows another in the target: %s", n, l.doubleSlashRemedy(n))
 		}
 	}
+}
+
+// doubleSlashRemedy says how to keep the capture of group n from doubling a slash.
+func (l *location) doubleSlashRemedy(n int) string {
+	rest, _ := l.expr.Rest()
+	switch {
+	case rest == n+1 && l.expr.Group(rest).AfterSlash && !l.expr.Group(n).Other && l.expr.Group(n).Empty:
+		return fmt.Sprintf("it only holds the slash before $%d, so leave it out, and write /$%[1]d", rest)
+	case strings.Contains(l.text, "(/|$)"):
+		return "remove that one"
+	}
+	return "remove that one, or write (/|$)(.*)"
 }
 
 func (l *location) setForwardedPrefix() {

@@ -47,6 +47,8 @@ func TestNotesOnPlainHTTP(t *testing.T) {
 		"another path":                {[]string{"path: /a, " + first, app}, nil},
 		"only https":                  {[]string{first, "host: h, when: {scheme: https}, " + login}, nil},
 		"meant for http":              {[]string{upgrade, "path: /.well-known, when: {scheme: http}, " + app}, nil},
+		"advice for both schemes":     {[]string{upgrade, "path: /healthz, " + app}, []string{`if for both schemes, add a copy`}},
+		"the remedy for both":         {[]string{upgrade, "path: /healthz, " + app, "path: /healthz, when: {scheme: http}, " + app}, nil},
 		"another redirect":            {[]string{upgrade, "path: /a, redirect: {location: /b}"}, nil},
 		"a site that has moved":       {[]string{`redirect: {rules: [{action: {setScheme: https}}, {action: {setHost: h}}]}`, "host: h, " + app}, nil},
 		"a dialect's entry":           {[]string{first, "source: {kind: Ingress, name: a}, host: h, " + app}, nil},

@@ -26,6 +26,8 @@ type Visibility struct {
 	Policy  string `json:"policy,omitempty"` // what decided the level
 	Reason  string `json:"reason"`           // visibility.Reason
 
+	IsService bool `json:"isService,omitempty"` // the entry is a Service, which is public whatever the policies say
+
 	DataPlane string `json:"dataPlane,omitempty"` // the kind of proxy assumed: ambient, sidecar or gateway
 	// Sidecars are the Sidecar objects among the inputs, which were not taken into account.
 	Sidecars []string `json:"sidecars,omitempty"`
@@ -231,6 +233,7 @@ func (m *Mesh) Explain(x *Explanation, host string, addresses []string, client s
 		v := Visibility{Host: h, Client: client, DataPlane: m.plane, Sidecars: m.sidecars, Visible: e.Found, Reason: string(e.Reason)}
 		if e.Ref != (visibility.Ref{}) {
 			v.Entry, v.Level, v.Policy = e.Ref.String(), e.Level.String(), describePolicy(e)
+			v.IsService = e.Ref.Kind == visibility.Service
 		}
 		x.Visibility = append(x.Visibility, v)
 	}

@@ -407,7 +407,10 @@ func (t *text) visibility(v engine.Visibility) {
 	if v.Entry != "" {
 		said += ", " + v.Entry
 	}
-	if v.Level != "" {
+	switch {
+	case v.IsService:
+		said += " is " + v.Level + ", as every Service is"
+	case v.Level != "":
 		said += " is " + v.Level + " by " + v.Policy
 	}
 	t.line("mesh", term.Span{Text: v.Host + " is "}, term.Span{Text: word + client, Style: style}, term.Span{Text: said})

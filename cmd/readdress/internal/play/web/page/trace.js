@@ -57,7 +57,8 @@ function droppedRow({ at, what, code, detail }) {
 /** @param {Visibility} v */
 function visibilityOutcome(v) {
   const client = v.client ? `namespace ${v.client}` : 'an unknown namespace';
-  const lines = [v.level ? `${v.entry} is ${v.level} by ${v.policy}.` : v.entry, muted(`Reason: ${v.reason}`)];
+  const cause = v.isService ? ', as every Service is' : ` by ${v.policy}`;
+  const lines = [v.level ? `${v.entry} is ${v.level}${cause}.` : v.entry, muted(`Reason: ${v.reason}`)];
   if (v.sidecars) lines.push(muted(`Sidecar objects, such as ${v.sidecars[0]}, were not taken into account.`));
   if (v.reason === 'absent') return outcome('warning', `${v.host} is unknown to ${client}`, ...lines);
   return outcome(v.visible ? 'good' : 'error', `${v.host} is ${v.visible ? 'visible to' : 'hidden from'} ${client}`, ...lines);

@@ -100,6 +100,7 @@ interface Visibility {
   entry?: string;
   level?: string;
   policy?: string;
+  isService?: boolean;
   sidecars?: string[];
 }
 
