@@ -131,8 +131,13 @@
 //     needs -harmless.
 //   - A ConfigMap, Secret, Middleware or Service counts if a route or an object that counts names
 //     it, as a controller's flag or valuesFrom does. A Service with an outside address and no route
-//     always counts, and so does any Middleware or Service beside a kustomization that takes routes
-//     from elsewhere.
+//     always counts, and so does any Middleware, Service or ReferenceGrant beside a kustomization
+//     that takes routes from elsewhere.
+//   - The values of an unread object look like routes below a key that has ingress, route or gateway
+//     in its name, unless they are below image or in a NetworkPolicy. What they name counts, whether
+//     or not they change. So does a ReferenceGrant whose from names the namespace to which the object
+//     deploys: its destination.namespace, its targetNamespace, or else its own. If that is missing or
+//     not final, it may be any. Values in the ConfigMaps and Secrets of valuesFrom are searched too.
 //   - A Namespace counts by its annotations, by the labels that a selector asks for, and if it is
 //     removed while objects remain in it.
 //   - Any other kind always counts, and so does a kustomize patch for it. Examples are HelmRelease,
@@ -166,8 +171,7 @@
 //   - an object that writes the Secret of a guard, and a policy that lint reports as a guard;
 //   - a controller's annotations, source ranges, and whole manifests of routes or Middlewares that
 //     are embedded in the object, as well as the objects that they name;
-//   - the object's values below a key that has ingress, route or gateway in its name, unless they
-//     are below image or in a NetworkPolicy;
+//   - the object's values that look like routes, and what those name or need;
 //   - the postBuild of a Flux Kustomization, if a route has a variable.
 //
 // Some annotations need no flag: readdress/ignore, those without a prefix, and those of kubectl,
@@ -187,7 +191,8 @@
 // is converted as open and reported, because the user has said that the new proxy enforces
 // it. An allow-list that admits everyone, such as that of cert-manager's solver, needs
 // nothing, and ACME challenges stay on http. Fixed responses and header templates cannot be
-// written, and are reported.
+// written, and are reported. A note names each port to which the output redirects one of its own
+// hosts without listening there; without -gateway-class, the Gateway is taken to have 80 and 443.
 //
 // The open prefix /api could take the requests of the guarded /.*/actuator. convert checks
 // the order of the implementation that -target or -gateway-class names, or else every order
