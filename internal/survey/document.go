@@ -12,7 +12,7 @@ type Document[Object any] struct {
 	Object *Object
 	Listed bool // by a kustomization
 	Moved  bool // it may get another namespace before it reaches a cluster
-	// Destination is the namespace that a kustomization gives it, or "".
+	// Destination is the namespace that kustomizations give it, or "" if they set none or several.
 	Destination string
 
 	file       *document.File

@@ -28,6 +28,7 @@ type folder struct {
 	charts         map[string]*gap           // by directory
 	kustomizations map[string]*kustomization // by directory
 	resources      map[string]*kustomization // by the files that they list
+	shared         map[string]bool           // the resources that several kustomizations list
 	patches        map[string]bool
 	gaps           []*gap // of the charts and kustomizations, in order
 }
@@ -210,6 +211,10 @@ func (f *folder) review(file string, problems []Problem) {
 	if k == nil {
 		return
 	}
+	to := k.destination()
+	if f.shared[file] {
+		to = destination{several: true}
+	}
 	for _, o := range objects {
 		o.listedBy = &k.gap
 		if p := k.patcher; p != nil && (p.targets[""] || p.targets[o.Ref.Name]) {
@@ -223,11 +228,9 @@ func (f *folder) review(file string, problems []Problem) {
 		} else if !o.hasNamespace { // Flux and Argo CD set one from outside
 			o.movedBy = &k.gap
 		}
-		if k.mover != nil {
-			o.document.Destination = k.mover.namespace
-		}
+		o.document.Listed, o.document.Destination = true, to.namespace
+		o.document.Moved = o.movedBy != nil || to.several || cmp.Or(to.namespace, o.Ref.Namespace) != o.Ref.Namespace
 		f.set.place(o)
-		o.document.Listed, o.document.Moved = true, o.movedBy != nil
 		f.set.addName(o.Ref.Kind, o.Ref.Name, o.movedBy)
 		f.addNewNames(k, o.Ref.Kind, o.Ref.Name, make(map[renaming]bool))
 	}

@@ -35,6 +35,7 @@ type kustomization struct {
 	prefix, suffix string               // that it adds to names
 	newNames       map[[2]string]string // by kind and name, those that its patches set
 	overlays       []*kustomization     // that include it directly
+	goesTo         *destination         // nil until it is needed
 
 	file     *document.File
 	followed map[string]bool // the files and directories of its transformers and replacements
@@ -113,6 +114,9 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	case "resources", "bases":
 		for item := range value.Items() {
 			name := path.Join(k.dir, item.Text())
+			if f.resources[name] != nil {
+				put(&f.shared, name, true)
+			}
 			k.resources, f.resources[name] = append(k.resources, name), k
 			put(&k.lists, name, true)
 		}

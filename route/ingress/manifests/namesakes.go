@@ -9,8 +9,10 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/endpoints"
+	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
 // A placed is the identity of an object, and either the kustomization that lists it or the namespace that it gets.
@@ -18,6 +20,43 @@ type placed struct {
 	ingress.ObjectRef
 	listedBy    *gap
 	destination string
+}
+
+// A destination is the namespace that kustomizations give to some objects.
+type destination struct {
+	namespace string // "" if they set none, or several
+	several   bool
+}
+
+// destination returns that of the resources of k. The namespace of an overlay replaces that of its base.
+func (k *kustomization) destination() destination {
+	if k.goesTo != nil {
+		return *k.goesTo
+	}
+	k.goesTo = &destination{several: true} // also for an overlay that includes itself
+	namespace := k.namespace
+	for i, overlay := range k.overlays {
+		outer := overlay.destination()
+		next := cmp.Or(outer.namespace, k.namespace)
+		if outer.several || i > 0 && next != namespace {
+			return *k.goesTo
+		}
+		namespace = next
+	}
+	k.goesTo = &destination{namespace: namespace}
+	return *k.goesTo
+}
+
+// notePorts records those of a Service that is a duplicate.
+func (s *Set) notePorts(duplicate *Object) {
+	var service endpoints.Service
+	if !s.Survey || duplicate.Ref.Kind != "Service" || duplicate.Decode(&service) != nil {
+		return
+	}
+	for _, p := range service.Info.Ports {
+		put(&s.unusedPorts, cause.Port{Namespace: duplicate.Ref.Namespace, Service: duplicate.Ref.Name, Number: p.Number}, duplicate)
+		put(&s.unusedPorts, cause.Port{Namespace: duplicate.Ref.Namespace, Service: duplicate.Ref.Name, Name: p.Name}, duplicate)
+	}
 }
 
 // place records where an object of a kustomization belongs, if routes can refer to it.
@@ -28,10 +67,18 @@ func (s *Set) place(o *surveyed) {
 	for _, key := range o.placesFor(o.Ref) {
 		put(&s.placed, key, cmp.Or(s.placed[key], o))
 	}
-	service := new(endpoints.Service)
-	if o.Ref.Kind == "Service" && s.byRef[identity(o.Ref)] != o.Object && o.Decode(service) == nil {
-		o.unusedPorts = service.Info.Ports
+	if s.byRef[identity(o.Ref)] == o.Object {
+		return
 	}
+	switch o.Ref.Kind {
+	case "Service":
+		o.unused = new(endpoints.Service)
+	case "Gateway":
+		o.unused = new(gateway.Gateway)
+	default:
+		return
+	}
+	_ = o.Decode(o.unused) // an invalid one has no ports or listeners
 }
 
 // placesFor returns the keys of the object that o means by ref, the closest first.
@@ -97,14 +144,56 @@ func (s *Set) clashBehind(at *surveyed, p Problem) *gap {
 		if other == nil {
 			continue
 		}
-		if errors.Is(p.Err, cause.ErrSameService) && movedApart(route, other) {
+		meetsOnlyByName := errors.Is(p.Err, cause.ErrSameService) || traits.Has(p.Code, traits.Rivalry) && s.haveOwnGateways(route, other)
+		if meetsOnlyByName && movedApart(route, other) {
 			return route.movedBy
 		}
-		if own := s.meantBy(route, other); own != nil && own != other && !own.repeats(other.Object) {
+		own := s.meantBy(route, other)
+		if own != nil && own != other && !own.repeats(other.Object) && !own.lacksListenerFor(route) {
 			return clashBetween(other, own)
 		}
 	}
 	return nil
+}
+
+// haveOwnGateways reports whether two HTTPRoutes attach only to Gateways that move with them.
+func (s *Set) haveOwnGateways(routes ...*surveyed) bool {
+	for _, o := range routes {
+		route, ok := o.value.(*gateway.HTTPRoute)
+		if !ok || len(route.Parents) == 0 {
+			return false
+		}
+		for _, parent := range route.Parents {
+			first := s.used(ingress.Source{Kind: "Gateway", Namespace: o.Ref.Namespace, Name: parent.Name})
+			if parent.Namespace != "" || first == nil || s.meantBy(o, first) == nil {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// lacksListenerFor reports whether o is an unused Gateway that would not have the listener of an HTTPRoute either.
+func (o *surveyed) lacksListenerFor(route *surveyed) bool {
+	g, isGateway := o.unused.(*gateway.Gateway)
+	r, isHTTPRoute := route.value.(*gateway.HTTPRoute)
+	if !isGateway || !isHTTPRoute {
+		return false
+	}
+	return slices.ContainsFunc(r.Parents, func(parent gateway.ParentRef) bool {
+		matches := func(l gateway.Listener) bool {
+			return cmp.Or(parent.SectionName, l.Name) == l.Name && cmp.Or(parent.Port, l.Port) == l.Port
+		}
+		return parent.Name == g.Name && !slices.ContainsFunc(g.Listeners, matches)
+	})
+}
+
+// hasPort reports whether o is an unused Service with a port.
+func (o *surveyed) hasPort(port *cause.Port) bool {
+	service, ok := o.unused.(*endpoints.Service)
+	return ok && slices.ContainsFunc(service.Info.Ports, func(p ingress.ServicePort) bool {
+		return p.Number == port.Number || p.Name == port.Name && p.Name != ""
+	})
 }
 
 // clashBehindPort is for a Service that lacks a port. The problem stands if the route's own Service lacks it too.
@@ -113,15 +202,12 @@ func (s *Set) clashBehindPort(route *surveyed, port *cause.Port) *gap {
 	if other == nil {
 		return nil
 	}
-	isPort := func(p ingress.ServicePort) bool {
-		return p.Number == port.Number || p.Name == port.Name && p.Name != ""
-	}
 	switch own := s.meantBy(route, other); {
 	case own == nil && movedApart(route, other):
 		return route.movedBy
-	case own == nil && s.duplicates[other.Object] != nil:
-		return clashBetween(other, s.objectAt(s.duplicates[other.Object].Position()))
-	case own != nil && slices.ContainsFunc(own.unusedPorts, isPort):
+	case own == nil && s.unusedPorts[*port] != nil:
+		return clashBetween(other, s.objectAt(s.unusedPorts[*port].Position()))
+	case own != nil && own.hasPort(port):
 		return clashBetween(other, own)
 	}
 	return nil

@@ -30,7 +30,7 @@ type surveyState struct {
 	gaps           map[Position]*gap      // those in Set.Problems
 	names          map[[2]string]*gap     // by kind and name, what hides or moves an object; often nil
 	placed         map[placed]*surveyed   // the first object of each kustomization and namespace
-	duplicates     map[*Object]*Object    // the last one of each object that is used
+	unusedPorts    map[cause.Port]*Object // a duplicate Service that has each
 	installsCharts bool                   // the cluster gets objects that are in no file
 }
 
@@ -88,10 +88,10 @@ type surveyed struct {
 	document                     survey.Document[Object]
 	start                        Position
 	hasNamespace                 bool
-	listedBy, movedBy, patchedBy *gap                  // kustomizations
-	unusedPorts                  []ingress.ServicePort // of a Service that is a duplicate
-	variables                    *gap                  // about the first placeholder in the file so far
-	lines                        map[int]bool          // on which this object has placeholders
+	listedBy, movedBy, patchedBy *gap         // kustomizations
+	unused                       any          // the decoded Service or Gateway, if it is a duplicate
+	variables                    *gap         // about the first placeholder in the file so far
+	lines                        map[int]bool // on which this object has placeholders
 }
 
 // matters reports whether o may be, or be a stray part of, an object that is read.
