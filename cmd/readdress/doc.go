@@ -136,8 +136,9 @@
 //   - The values of an unread object look like routes below a key that has ingress, route or gateway
 //     in its name, unless they are below image or in a NetworkPolicy. What they name counts, whether
 //     or not they change. So does a ReferenceGrant whose from names the namespace to which the object
-//     deploys: its destination.namespace, its targetNamespace, or else its own. If that is missing or
-//     not final, it may be any. Values in the ConfigMaps and Secrets of valuesFrom are searched too.
+//     deploys: its destination.namespace, its targetNamespace, or else its own. An Application that
+//     names none may deploy to any, and so may an object whose namespace is missing or not final. The
+//     values in valuesFrom, and in the valuesSecrets and HelmChartConfig of k3s, are searched too.
 //   - A Namespace counts by its annotations, by the labels that a selector asks for, and if it is
 //     removed while objects remain in it.
 //   - Any other kind always counts, and so does a kustomize patch for it. Examples are HelmRelease,

@@ -22,6 +22,14 @@ func application(destination, helm string) string {
 	return objectText("argoproj.io/v1alpha1", "Application", "wiki, namespace: argocd", spec)
 }
 
+func applicationSet(spec string) string {
+	return objectText("argoproj.io/v1alpha1", "ApplicationSet", "wiki, namespace: argocd", "spec: {"+spec+"}")
+}
+
+func k3s(kind, spec string) string {
+	return objectText("helm.cattle.io/v1", kind, "wiki, namespace: kube-system", "spec: {"+spec+"}")
+}
+
 func openedAllowList(name string) string {
 	return objectText("traefik.io/v1alpha1", "Middleware", name, "spec: {ipAllowList: {sourceRange: [«10.0.0.0/8¦0.0.0.0/0»]}}")
 }
@@ -41,16 +49,18 @@ func TestWhatTheRoutesOfAChartName(t *testing.T) {
 	)
 	allowList, certificate := openedAllowList("lan, namespace: shop"), changedData("Secret", "cert, namespace: shop")
 	for name, text := range map[string]string{
-		"an allow list":     wikiRelease(guarded) + allowList,
-		"a port's number":   wikiRelease(backend) + serviceWithPort("pages, namespace: shop", "name: main, port: «80¦81»"),
-		"a port's name":     wikiRelease(backend) + serviceWithPort("pages, namespace: shop", "name: «main¦other», port: 80"),
-		"a certificate":     wikiRelease(secure) + certificate,
-		"a Secret's name":   wikiRelease(secure) + objectText("v1", "Secret", "«cert¦tls», namespace: shop", "data: {a: YQ==}"),
-		"a ConfigMap":       wikiRelease("values: {ingress: {errors: pages}}") + changedData("ConfigMap", "pages, namespace: shop"),
-		"a URL's Service":   wikiRelease("values: {route: {auth: 'http://sso.auth.svc'}}") + serviceWithPort("sso, namespace: auth", "port: «1¦2»"),
-		"a class":           wikiRelease("values: {ingress: {className: inner}}") + "«" + objectText("networking.k8s.io/v1", "IngressClass", "inner", "spec: {controller: a.example/b}") + "¦»",
-		"Traefik's ID":      release("wiki, namespace: other", byID) + allowList,
-		"a file of Traefik": wikiRelease("values: {ingressRoute: {middlewares: [sso@file]}}") + objectText("v1", "ConfigMap", "files", "data: {a.yml: 'http: {middlewares: {sso: «a¦b»}}'}"),
+		"an allow list":   wikiRelease(guarded) + allowList,
+		"a port's number": wikiRelease(backend) + serviceWithPort("pages, namespace: shop", "name: main, port: «80¦81»"),
+		"a port's name":   wikiRelease(backend) + serviceWithPort("pages, namespace: shop", "name: «main¦other», port: 80"),
+		"a certificate":   wikiRelease(secure) + certificate,
+		"a Secret's name": wikiRelease(secure) + objectText("v1", "Secret", "«cert¦tls», namespace: shop", "data: {a: YQ==}"),
+		"a ConfigMap":     wikiRelease("values: {ingress: {errors: pages}}") + changedData("ConfigMap", "pages, namespace: shop"),
+		"a URL's Service": wikiRelease("values: {route: {auth: 'http://sso.auth.svc'}}") + serviceWithPort("sso, namespace: auth", "port: «1¦2»"),
+		"a class": wikiRelease("values: {ingress: {className: inner}}") +
+			"«" + objectText("networking.k8s.io/v1", "IngressClass", "inner", "spec: {controller: a.example/b}") + "¦»",
+		"Traefik's ID": release("wiki, namespace: other", byID) + allowList,
+		"a file of Traefik": wikiRelease("values: {ingressRoute: {middlewares: [sso@file]}}") +
+			objectText("v1", "ConfigMap", "files", "data: {a.yml: 'http: {middlewares: {sso: «a¦b»}}'}"),
 
 		"in the target namespace":   release("wiki, namespace: flux", "targetNamespace: shop, "+guarded) + allowList,
 		"in a namespace it names":   release("wiki, namespace: a", "values: {route: {middlewares: [{name: lan, namespace: shop}]}}") + allowList,
@@ -65,6 +75,18 @@ func TestWhatTheRoutesOfAChartName(t *testing.T) {
 		"valuesFrom": release("wiki, namespace: flux", "targetNamespace: shop, valuesFrom: [{kind: ConfigMap, name: more}]") + certificate +
 			objectText("v1", "ConfigMap", "more, namespace: flux", "data: {values.yaml: 'ingress: {tls: [{secretName: cert}]}'}"),
 
+		"an annotation":  wikiRelease("values: {ingress: {annotations: {proxy.example/users-secret: cert}}}") + certificate,
+		"a key of a map": wikiRelease("values: {ingress: {main: {middlewares: {lan: {}}}}}") + allowList,
+		"a single value": wikiRelease("valuesFrom: [{kind: ConfigMap, name: more, targetPath: 'ingress.middlewares[0]'}]") + allowList +
+			objectText("v1", "ConfigMap", "more, namespace: shop", "data: {values.yaml: lan}"),
+		"the second of its name": release("wiki", "valuesFrom: [{kind: ConfigMap, name: more}]") + allowList +
+			objectText("v1", "ConfigMap", "more", "data: {values.yaml: 'replicas: 1'}") +
+			objectText("v1", "ConfigMap", "more", "data: {values.yaml: 'ingress: {middlewares: [lan]}'}"),
+		"a Secret of k3s": k3s("HelmChart", "targetNamespace: shop, valuesSecrets: [{name: more}]") + allowList +
+			objectText("v1", "Secret", "more, namespace: kube-system", "stringData: {a: 'ingress: {middlewares: [lan]}'}"),
+		"a generator": applicationSet("generators: [{list: {elements: [{guard: lan}]}}], "+
+			"template: {spec: {destination: {namespace: shop}, values: {ingress: {middlewares: ['{{ .guard }}']}}}}") + allowList,
+
 		"a link of a chain": wikiRelease("values: {ingressRoute: {middlewares: [{name: all}]}}") + allowList +
 			objectText("traefik.io/v1alpha1", "Middleware", "all, namespace: shop", "spec: {chain: {middlewares: [{name: lan}]}}"),
 		"an exempt filter": wikiRelease("values: {route: {filters: [{extensionRef: {name: f}}]}}") +
@@ -73,7 +95,7 @@ func TestWhatTheRoutesOfAChartName(t *testing.T) {
 			objectText("bitnami.com/v1alpha1", "SealedSecret", "users, namespace: shop", "x: «1¦2»"),
 	} {
 		t.Run(name, func(t *testing.T) {
-			expectProof(t, false, text, "HelmRelease", "Application", "HTTPRouteFilter", "SealedSecret")
+			expectProof(t, false, text, "Helm*", "Application*", "HTTPRouteFilter", "SealedSecret")
 			assert.NotRegexp(t, "^proved|-harmless (HelmRelease|Application)", verdictOf(t, text), "the flag would not help")
 		})
 	}
@@ -81,7 +103,8 @@ func TestWhatTheRoutesOfAChartName(t *testing.T) {
 }
 
 func TestWhatTheRoutesOfAChartDoNotName(t *testing.T) {
-	routed := wikiRelease(`values: {replicas: «1¦2», database: {existingSecret: db}, ingress: {labels: {team: docs},
+	routed := wikiRelease(`values: {replicas: «1¦2», database: {existingSecret: db}, ingress: {labels: {team: docs}, className: docs,
+		annotations: {dashboard.example/name: docs},
 		hosts: [{host: wiki.example, paths: [{path: /wiki, service: {name: wiki}}]}], middlewares: [lan], tls: [{secretName: cert}]}}`)
 	for _, text := range []string{
 		changedData("Secret", "db, namespace: shop"),
@@ -105,16 +128,23 @@ func grantFor(namespace string) string {
 
 func TestGrantsThatAChartMayNeed(t *testing.T) {
 	const route = "values: {route: {rules: [{backendRefs: [{name: web, namespace: backends}]}]}}"
+	const patchedTemplate = "template: {spec: {destination: {namespace: other}, " + route + "}}, " +
+		"templatePatch: 'spec: {destination: {namespace: {{ .name }}}}'"
 	moreValues := objectText("v1", "ConfigMap", "more, namespace: shop", "data: {values.yaml: 'route: {enabled: true}'}")
 	for chart, proved := range map[string]bool{
 		wikiRelease(route):     false,
 		release("wiki", route): false,
-		release("wiki, namespace: flux", "targetNamespace: shop, "+route):                             false,
-		release("wiki, namespace: flux", "targetNamespace: '${APP}', "+route):                         false,
-		release("wiki, namespace: flux", "values: {namespaceOverride: shop, route: {enabled: true}}"): false,
-		application("shop", `values: "httpRoute:\n  enabled: true"`):                                  false,
-		application("shop", "valuesObject: {extra: [{kind: HTTPRoute}]}"):                             false,
-		wikiRelease("valuesFrom: [{kind: ConfigMap, name: more}]") + moreValues:                       false,
+		release("wiki, namespace: flux", "targetNamespace: shop, "+route):                                    false,
+		release("wiki, namespace: flux", "targetNamespace: '${APP}', "+route):                                false,
+		release("wiki, namespace: flux", "values: {namespaceOverride: shop, route: {enabled: true}}"):        false,
+		application("shop", `values: "httpRoute:\n  enabled: true"`):                                         false,
+		application("shop", "valuesObject: {extra: [{kind: HTTPRoute}]}"):                                    false,
+		application("other", "namespace: shop, "+route):                                                      false,
+		application("other", `values: "namespaceOverride: shop\nroute: {enabled: true}"`):                    false,
+		applicationSet("template: {spec: {destination: {name: here}, " + route + "}}"):                       false,
+		applicationSet(patchedTemplate):                                                                      false,
+		k3s("HelmChart", "targetNamespace: shop") + k3s("HelmChartConfig", "valuesContent: 'route: {a: b}'"): false,
+		wikiRelease("valuesFrom: [{kind: ConfigMap, name: more}]") + moreValues:                              false,
 
 		"":                                   true,
 		wikiRelease("values: {replicas: 1}"): true,

@@ -30,7 +30,8 @@ type census struct {
 	words            map[string]bool               // in the objects that count
 	patched          map[string]bool               // the words in the patches among those
 	namers           map[ingress.ObjectRef]*object // of the objects that count only because they are named
-	moved            map[*manifests.Object]bool    // those that may get another namespace
+	moved            map[*manifests.Object]string  // the namespace that each will get, or "" if that is not known
+	destinations     map[string]bool               // those namespaces
 	needs            needs
 	selected         map[selection]bool
 	hosts            func() map[string]bool // see hostsOfRoutes
@@ -55,11 +56,7 @@ func newCensus(config *engine.Config, harmless Harmless) *census {
 		c.copies[o.identity()] = append(c.copies[o.identity()], o)
 		put(&c.namespaces, o.Ref.Namespace)
 	}
-	for _, doc := range survey.Of(config.Set).Documents {
-		if doc.Moved {
-			put(&c.moved, doc.Object)
-		}
-	}
+	c.markMoved()
 	c.needs = c.findNeeds()
 	c.markServed()
 	c.markRejected()

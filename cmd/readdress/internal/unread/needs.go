@@ -11,7 +11,9 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/mention"
+	"github.com/readdress/readdress/internal/survey"
 )
 
 // needs has, for each thing that may be needed, the first object whose values say so.
@@ -36,108 +38,45 @@ func whyNeeded(by *object) string {
 	return fmt.Sprintf(format, by.source())
 }
 
-// findNeeds looks at every object of an unknown kind, and at those from which it takes its values.
+// findNeeds looks at every object that may be a release, and at those from which it takes its values.
 func (c *census) findNeeds() needs {
-	destinations := make(map[*object][]string)
-	for _, o := range c.list {
-		if !o.mayDeploy() {
-			continue
-		}
-		values := o.values()
-		namespaces := c.destinationsOf(o, values)
-		for _, holder := range append(c.sourcesOfValues(o, values), o) {
-			destinations[holder] = append(destinations[holder], namespaces...)
-		}
-	}
 	n := needs{names: make(map[neededName]*object), grantees: make(map[string]*object)}
+	holders := c.findHolders()
 	for _, o := range slices.Backward(c.list) { // the first object is to be the one that is kept
-		if namespaces, holdsValues := destinations[o]; holdsValues {
-			c.addNeeds(n, o, namespaces)
+		if h := holders[o.source()]; h != nil {
+			c.addNeeds(n, o, h)
 		}
 	}
 	return n
 }
 
-// mayDeploy reports whether o may be a release, which has a tool make objects from its values.
-func (o *object) mayDeploy() bool {
-	return o.isForeign() && !o.attaches && !o.isNetworkPolicy() && o.Ref.Kind != "CustomResourceDefinition"
-}
-
-var (
-	// destinationField matches the fields in which Flux, Argo CD and k3s say where they deploy.
-	destinationField = regexp.MustCompile(`^spec\.(.*\.)?(targetNamespace|destination\.namespace)$`)
-	// overrideField matches the values by which some of the objects of a chart go elsewhere.
-	overrideField = regexp.MustCompile(`\.(namespaceOverride|metadata\.namespace)$`)
-	// valuesFromField matches the field in which a HelmRelease names a ConfigMap or a Secret with more values.
-	valuesFromField = regexp.MustCompile(`^spec\.valuesFrom\[\d+\]\.name$`)
-)
-
-// destinationsOf returns the namespaces to which o deploys. One that is not final is [anywhere].
-func (c *census) destinationsOf(o *object, values []value) (namespaces []string) {
-	var overrides []string
-	for _, v := range values {
-		switch {
-		case v.text == "":
-		case destinationField.MatchString(v.path):
-			namespaces = append(namespaces, v.text)
-		case overrideField.MatchString(v.path):
-			overrides = append(overrides, v.text)
-		}
-	}
-	switch {
-	case namespaces != nil, o.isForCluster():
-	case c.moved[o.Object]:
-		namespaces = []string{anywhere}
-	default:
-		namespaces = []string{o.Ref.Namespace}
-	}
-	namespaces = append(namespaces, overrides...)
-	if slices.ContainsFunc(namespaces, mention.HasPlaceholder) {
-		return []string{anywhere}
-	}
-	return namespaces
-}
-
-// sourcesOfValues returns the ConfigMaps and Secrets from which o may take more values.
-func (c *census) sourcesOfValues(o *object, values []value) (sources []*object) {
-	for _, v := range values {
-		if !valuesFromField.MatchString(v.path) {
-			continue
-		}
-		for _, kind := range []string{"ConfigMap", "Secret"} {
-			if source := c.objects[sourceOf(kind, o.Ref.Namespace, v.text)]; source != nil {
-				sources = append(sources, source)
-			}
-		}
-	}
-	return sources
-}
-
-// addNeeds records those of the values of o, which are deployed to the given namespaces.
-func (c *census) addNeeds(n needs, o *object, destinations []string) {
+// addNeeds records those of the values of o.
+func (c *census) addNeeds(n needs, o *object, h *holder) {
 	texts := c.textsOf(o)
 	routes, ofGuards := valuesOfRoutes(texts), c.valuesOfGuards(texts)
-	guards := slices.DeleteFunc(texts, func(v value) bool { return !ofGuards[v.key] })
+	if h.feedsRoute {
+		routes = texts
+	}
+	routes = append(routes, generatedFor(routes, texts)...)
+	guards := slices.DeleteFunc(slices.Clone(texts), func(v value) bool { return !ofGuards[v.key] })
 	embedsRoute := slices.ContainsFunc(guards, func(v value) bool { return strings.Contains(v.text, "HTTPRoute") })
 	if len(routes) > 0 || embedsRoute {
-		for _, namespace := range destinations {
+		for _, namespace := range h.destinations {
 			n.grantees[namespace], n.grantees[somewhere] = o, o
 		}
 	}
 
 	names := namesIn(slices.Concat(routes, guards))
-	namespaces := append(slices.Clip(destinations), o.Ref.Namespace)
+	namespaces := append(slices.Clone(h.destinations), cmp.Or(c.finalNamespaceOf(o), o.Ref.Namespace))
 	for _, name := range names {
-		if c.namespaces[name.word] {
+		if c.namespaces[name.word] || c.destinations[name.word] {
 			namespaces = append(namespaces, name.word)
 		}
 	}
-	slices.Sort(namespaces)
-	namespaces = slices.Compact(namespaces)
-	if len(namespaces) > maxNamespaces || o.isForCluster() {
+	if o.isForCluster() {
 		namespaces = []string{anywhere}
 	}
-	namespaces = append(namespaces, somewhere)
+	namespaces = append(fewNamespaces(namespaces), somewhere)
 	for _, name := range names {
 		if name.namespace != "" {
 			n.names[name] = o
@@ -149,12 +88,28 @@ func (c *census) addNeeds(n needs, o *object, destinations []string) {
 	}
 }
 
+// generatedFor returns the values with which an ApplicationSet may fill in the placeholders of its routes.
+func generatedFor(routes, values []value) (generated []value) {
+	if !slices.ContainsFunc(routes, func(v value) bool { return mention.HasPlaceholder(v.text) }) {
+		return nil
+	}
+	for _, v := range values {
+		if strings.HasPrefix(v.path, "spec.generators[") {
+			generated = append(generated, v)
+		}
+	}
+	return generated
+}
+
 var (
 	// labelField matches the fields whose words are labels.
 	labelField = regexp.MustCompile(`(?i)selector\b|labels\.`)
 	// backendField matches the fields that cannot name a Secret or a ConfigMap. An application often
 	// gives one name to those, its Service, its host and its path.
-	backendField = regexp.MustCompile(`\.(services?|serviceName|backend|backendRefs|hosts?|hostnames?|paths?)(\[\d+\])?(\.(name|identifier|value))?$`)
+	backendField = regexp.MustCompile(
+		`\.(services?|serviceName|backend|backendRefs|hosts?|hostnames?|paths?|(ingressC|c)lassName)(\[\d+\])?(\.(name|identifier|value))?$`)
+	// keyAsName captures the keys of a map of references, as in middlewares.lan-only.
+	keyAsName = regexp.MustCompile(`(?i:middlewares|backends|backendRefs|services|secrets|configMaps|plugins|filters|policies)\.([^.\[]+)`)
 )
 
 // namesIn returns the names in some values. They have no namespace, unless they say more about it.
@@ -163,7 +118,7 @@ func namesIn(values []value) (names []neededName) {
 		if labelField.MatchString(v.path) {
 			continue
 		}
-		mayBeData := !backendField.MatchString(v.path)
+		mayBeData := mayNameData(v.path)
 		add := func(word string, isWhole bool) {
 			names = append(names, neededName{word: word})
 			if isWhole && mayBeData {
@@ -171,6 +126,9 @@ func namesIn(values []value) (names []neededName) {
 			}
 		}
 		add(v.text, true) // a name with a placeholder is no word
+		for _, key := range keyAsName.FindAllStringSubmatch(v.path, -1) {
+			add(key[1], true)
+		}
 		for word, form := range mention.In(v.text) {
 			switch form {
 			case mention.Word, mention.Host:
@@ -181,6 +139,15 @@ func namesIn(values []value) (names []neededName) {
 		}
 	}
 	return names
+}
+
+// mayNameData reports whether a value of a route may name a Secret or a ConfigMap. The annotations for
+// other tools, such as dashboards, often have the name of the application.
+func mayNameData(path string) bool {
+	if _, key, isAnnotation := strings.Cut(strings.ToLower(path), "annotations."); isAnnotation {
+		return mention.MayNameData(key) || mentionsReserved(key)
+	}
+	return !backendField.MatchString(path)
 }
 
 // maxTraefikID is the length of the longest namespace and name, with a hyphen between them.
@@ -206,11 +173,14 @@ func (c *census) neederOf(o *object) *object {
 	case !o.isPassive() && !c.isExemptOfProxy(o):
 		return nil
 	}
-	namespace := o.Ref.Namespace
-	if c.moved[o.Object] || namespace == "" || o.isForCluster() {
-		namespace = somewhere
+	isRenamed := survey.Of(c.config.Set).Renamed[cause.Ref{Kind: o.Ref.Kind, Name: o.Ref.Name}]
+	anyRelease := c.needs.grantees[somewhere]
+	if isRenamed && anyRelease != nil && !o.is("ConfigMap") { // any route may have the name that a kustomization gives it
+		return anyRelease
 	}
-	return cmp.Or(c.needs.namerOf(o.Ref.Kind, namespace, o.Ref.Name), c.needs.namerOf(o.Ref.Kind, anywhere, traefikWord(o)))
+	namespace := cmp.Or(c.finalNamespaceOf(o), somewhere)
+	id := controllers.TraefikID(namespace, o.Ref.Name) + "@"
+	return cmp.Or(c.needs.namerOf(o.Ref.Kind, namespace, o.Ref.Name), c.needs.namerOf(o.Ref.Kind, anywhere, id))
 }
 
 // namerOf returns an object whose values may name the given one, or nil.
