@@ -79,7 +79,8 @@ func (c *certificates) read(logger *log.Logger) error {
 			store.Add(name, p.loaded)
 			winner := store.Lookup(name)
 			if name != "" && !winner.Leaf.Equal(p.loaded.Leaf) {
-				const text = "warning: %s and %s are both for %q, and all its clients get the second, whatever keys they support: keep one certificate for each name"
+				const text = "warning: %s and %s are both for %q, and all its clients get the second, " +
+					"whatever keys they support: keep one certificate for each name"
 				logger.Printf(text, p.certFile, files[winner], name)
 			}
 		}

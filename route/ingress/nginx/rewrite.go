@@ -38,12 +38,8 @@ func (l *location) targetRules() []rewrite.Rule {
 	l.setForwardedPrefix()
 	if to.captures() {
 		l.lintCaptures(to)
-	} else if !t.captures() && !l.isForOnePath() {
-		remedy := "use a path such as /app(/|$)(.*) and $2"
-		if found, _ := (slip.Backslash | slip.Colon | slip.Braces).Find(t.Text); found != "" {
-			remedy = fmt.Sprintf("write $1 for the first group of the path, in place of %.64s", found)
-		}
-		l.Warn(CodeNoCapture, t.Origin(), "the target has no capture, so every path that matches %.64s becomes %.64s: %s", l.text, t.Text, remedy)
+	} else if !t.captures() {
+		l.lintFixedTarget(t)
 	}
 	if actions, ok := l.prefixActions(to); ok {
 		return rules(t.Origin(), append(to.authority(), actions...)...)
@@ -51,11 +47,20 @@ func (l *location) targetRules() []rewrite.Rule {
 	return rules(t.Origin(), to.actions(l.match)...)
 }
 
-// isForOnePath reports whether the path of l is meant to match only itself, so that a fixed target
-// is no mistake. That holds for an Exact path even where the controller makes an expression of it.
-func (l *location) isForOnePath() bool {
-	isExact := l.pattern.Type == route.Exact || l.shape != nil && pathType(l.shape) == route.Exact
-	return isExact || l.p.Type == "Exact" && !looksRegex(l.text)
+// lintFixedTarget reports a target without captures, unless the path of l is meant to match only itself.
+func (l *location) lintFixedTarget(t *setting) {
+	switch {
+	case l.pattern.Type == route.Exact, l.shape != nil && pathType(l.shape) == route.Exact:
+	case l.p.Type == "Exact" && !looksRegex(l.text):
+		l.Note(CodeRegexPrefix, atPath, "the controller matches this Exact path as an expression, so all paths that begin with %.64s become %.64s: "+
+			"to prevent that, use ImplementationSpecific and end the path with $", l.text, t.Text)
+	default:
+		remedy := "use a path such as /app(/|$)(.*) and $2"
+		if found, _ := (slip.Backslash | slip.Colon | slip.Braces).Find(t.Text); found != "" {
+			remedy = fmt.Sprintf("write $1 for the first group of the path, in place of %.64s", found)
+		}
+		l.Warn(CodeNoCapture, t.Origin(), "the target has no capture, so every path that matches %.64s becomes %.64s: %s", l.text, t.Text, remedy)
+	}
 }
 
 // lintEqualTarget reports a target that equals the path of l. It can still rewrite what is below
@@ -179,17 +184,21 @@ func (l *location) lintCaptures(to target) {
 			l.Warn(CodeDotSegment, at, "$%d follows a slash in the target but not in the path, so a request such as %s../x gets 400: write (/|$)(.*)", n, l.expr.Prefix())
 		}
 		if group.DoubleSlash() {
-			l.Warn(CodeDoubleSlash, at, "$%d can begin with a slash and follows another in the target: %s", n, l.doubleSlashRemedy(n))
+			l.Warn(CodeDoubleSlash, at, "$%d can begin with a slash and follows another in the target: %s", n, l.doubleSlashRemedy(to, n))
 		}
 	}
 }
 
-// doubleSlashRemedy says how to keep the capture of group n from doubling a slash.
-func (l *location) doubleSlashRemedy(n int) string {
-	rest, _ := l.expr.Rest()
+// doubleSlashRemedy says how to keep the capture of group n from doubling a slash in a target.
+func (l *location) doubleSlashRemedy(to target, n int) string {
+	group, slash, rest := l.expr.Group(n), capture(n), capture(n+1)
+	isSeparator := !group.Other && group.Empty && l.expr.Group(n+1).Any // as (/|$) is before (.*)
 	switch {
-	case rest == n+1 && l.expr.Group(rest).AfterSlash && !l.expr.Group(n).Other && l.expr.Group(n).Empty:
-		return fmt.Sprintf("it only holds the slash before $%d, so leave it out, and write /$%[1]d", rest)
+	case isSeparator && strings.Contains(to.text, rest):
+		corrected := strings.NewReplacer(slash+"/", "", slash, "").Replace(to.text)
+		return fmt.Sprintf("it only holds the slash before %s, so write %.64s", rest, corrected)
+	case isSeparator:
+		return fmt.Sprintf("it only holds the slash before %s, so write %.64s", rest, strings.ReplaceAll(to.text, slash, rest))
 	case strings.Contains(l.text, "(/|$)"):
 		return "remove that one"
 	}

@@ -151,7 +151,9 @@ func (h *httpsCheck) try(request browser.Request) {
 
 // describe returns the message for a request that e takes from the upgrade with the given index.
 func (h *httpsCheck) describe(request browser.Request, e *ingress.Entry, upgrade int) string {
-	danger, exception := "", "; if this entry is meant for http alone, give it when: {scheme: http}, and if for both schemes, add a copy with that condition"
+	danger := ""
+	exception := "; if this entry is meant for http alone, give it when: {scheme: http}, " +
+		"and if for both schemes, add a copy with that condition"
 	if slices.ContainsFunc(e.Policies, hasLogin) {
 		danger, exception = ", so its login takes passwords and sessions in the clear", ""
 	}

@@ -14,16 +14,13 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/haproxy"
 )
 
 // remarkPorts names those ports. They are only worth a remark, because the old redirect led there too,
 // and a load balancer may map them.
 func (c *conversion) remarkPorts() {
-	const (
-		most   = 3
-		remedy = "add a listener if clients reach that port, or else remove it from the redirect; " +
-			"in an Ingress of HAProxy, ssl-redirect-port sets it"
-	)
+	const most = 3
 	if c.form != "httproute" {
 		return
 	}
@@ -37,8 +34,23 @@ func (c *conversion) remarkPorts() {
 		if len(names) > most {
 			names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
 		}
-		c.result.remark(fmt.Sprintf("a redirect of %s leads to port %d, but %s: %s", strings.Join(names, ", "), port, lack, remedy))
+		c.result.remark(fmt.Sprintf("a redirect of %s leads to port %d, but %s: %s", strings.Join(names, ", "), port, lack, c.remedyFor(port)))
 	}
+}
+
+// haproxyPort is the one to which HAProxy redirects by default.
+const haproxyPort = 8443
+
+func (c *conversion) remedyFor(port int) string {
+	const general = "add a listener if clients reach that port, or else "
+	isDefaultOfHAProxy := func(p ingress.Problem) bool { return p.Code == haproxy.CodePort }
+	switch {
+	case port == ports["https"]:
+		return "give the host a certificate, so that it gets an https listener"
+	case port == haproxyPort && slices.ContainsFunc(c.source.Problems, isDefaultOfHAProxy):
+		return general + `set haproxy.org/ssl-redirect-port: "443" on the Ingress in place of HAProxy's default, and convert again`
+	}
+	return general + "remove the port from the redirect"
 }
 
 // routesByUnservedPort returns the HTTPRoutes of the output that redirect to such a port. The ports of
