@@ -51,6 +51,8 @@ type branch struct {
 	between  []regular.Machine // write the paths at the ends of earlier hooks
 	kept     []regular.Machine // the same for the latest hook, until it is known to matter
 	hookEnds []int             // the length of applied at the end of each hook that has added to it
+	// afterHooks write the path at the end of each hook. One that is not exact is nil.
+	afterHooks []regular.Machine
 
 	chosenHosts string            // describes the hosts built from parts of the request, with their allow lists
 	allowed     []regular.Machine // accept client paths from which such a host is on its allow list

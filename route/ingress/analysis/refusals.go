@@ -11,8 +11,8 @@ import (
 // segment such as "..;".
 //
 // Apply refuses a path that has more of them at the end of a hook than at its beginning. Unlike "..",
-// a client may send such segments, and the automata cannot count them. But the counts are equal
-// wherever the paths are, so it is enough to compare the paths between the hooks too.
+// a client may send such segments, so their mere presence decides nothing. The counts are equal
+// wherever the paths are, so it is mostly enough to compare the paths between the hooks too.
 
 // recordEndOfHook notes which steps the hook has applied. It also keeps the current path of b, unless
 // the number of such segments in it equals that in the client's path, or in one that is kept already.
@@ -23,6 +23,11 @@ func (b *branch) recordEndOfHook() {
 	if b.dots > inspect.KeepsDots && b.kept == nil {
 		b.kept = b.path
 	}
+	var exact regular.Machine
+	if b.outline == "" {
+		exact = b.path[0]
+	}
+	b.afterHooks = append(slices.Clip(b.afterHooks), exact)
 }
 
 // mayChangeCount notes that a step may now change the number of such segments. Only then does the kept

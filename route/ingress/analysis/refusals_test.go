@@ -55,6 +55,10 @@ func TestSegmentsWithAParameterAreRefusedAlike(t *testing.T) {
 			inHooks(list{rewrite.RewritePath(`^/a/(.+)`, "/b/$1/$1"), rewrite.RewritePath(`^/c/(.+)`, "/d/$1")}),
 			inHooks(list{rewrite.RewritePath(`^/a/(.+)`, "/b/$1/$1")}, rewrite.RewritePath(`^/c/(.+)`, "/d/$1")), analysis.Proved,
 		},
+		"moved away from a text prefix": {
+			inHooks(list{rewrite.ReplacePathText("/a", "/@a"), user}), inHooks(list{rewrite.ReplacePathText("/a", "/@a")}, user), analysis.Proved,
+		},
+		"made, and gone before the hook ends": {inHooks(list{spelled, end}), inHooks(list{copied, end}), analysis.Proved},
 		"spelled out in two ways": {
 			inHooks(list{rewrite.ReplacePathRegex("^/a", "/..;")}), inHooks(list{rewrite.RewritePath("^/a(.*)", "/..;$1")}), analysis.Proved,
 		},
