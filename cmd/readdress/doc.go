@@ -138,7 +138,8 @@
 //     or not they change. So does a ReferenceGrant whose from names the namespace to which the object
 //     deploys: its destination.namespace, its targetNamespace, or else its own. An Application that
 //     names none may deploy to any, and so may an object whose namespace is missing or not final. The
-//     values in valuesFrom, and in the valuesSecrets and HelmChartConfig of k3s, are searched too.
+//     values in valuesFrom, and in the valuesSecrets and HelmChartConfig of k3s, are searched too. Values
+//     that only say enabled: false need no grant.
 //   - A Namespace counts by its annotations, by the labels that a selector asks for, and if it is
 //     removed while objects remain in it.
 //   - Any other kind always counts, and so does a kustomize patch for it. Examples are HelmRelease,

@@ -146,8 +146,10 @@ func TestGrantsThatAChartMayNeed(t *testing.T) {
 		k3s("HelmChart", "targetNamespace: shop") + k3s("HelmChartConfig", "valuesContent: 'route: {a: b}'"): false,
 		wikiRelease("valuesFrom: [{kind: ConfigMap, name: more}]") + moreValues:                              false,
 
-		"":                                   true,
-		wikiRelease("values: {replicas: 1}"): true,
+		"": true,
+		wikiRelease("values: {ingress: {enabled: false}}"):                                                  true,
+		wikiRelease("values: {ingress: {enabled: false}, route: {enabled: true}}"):                          false,
+		wikiRelease("values: {replicas: 1}"):                                                                true,
 		wikiRelease("targetNamespace: other, " + route):                                                     true,
 		release("wiki, namespace: other", route):                                                            true,
 		application("other", "valuesObject: {route: {enabled: true}}"):                                      true,

@@ -60,7 +60,7 @@ func (c *census) addNeeds(n needs, o *object, h *holder) {
 	routes = append(routes, generatedFor(routes, texts)...)
 	guards := slices.DeleteFunc(slices.Clone(texts), func(v value) bool { return !ofGuards[v.key] })
 	embedsRoute := slices.ContainsFunc(guards, func(v value) bool { return strings.Contains(v.text, "HTTPRoute") })
-	if len(routes) > 0 || embedsRoute {
+	if slices.ContainsFunc(routes, mayMakeRoute) || embedsRoute {
 		for _, namespace := range h.destinations {
 			n.grantees[namespace], n.grantees[somewhere] = o, o
 		}
@@ -87,6 +87,9 @@ func (c *census) addNeeds(n needs, o *object, h *holder) {
 		}
 	}
 }
+
+// mayMakeRoute reports whether a value about routes does more than turn them off.
+func mayMakeRoute(v value) bool { return !strings.HasSuffix(v.path, ".enabled") || v.text != "false" }
 
 // generatedFor returns the values with which an ApplicationSet may fill in the placeholders of its routes.
 func generatedFor(routes, values []value) (generated []value) {
