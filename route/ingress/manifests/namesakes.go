@@ -47,15 +47,24 @@ func (k *kustomization) destination() destination {
 	return *k.goesTo
 }
 
-// notePorts records those of a Service that is a duplicate.
-func (s *Set) notePorts(duplicate *Object) {
-	var service endpoints.Service
-	if !s.Survey || duplicate.Ref.Kind != "Service" || duplicate.Decode(&service) != nil {
+// noteDuplicate decodes a Service or a Gateway that the Set does not use. An invalid one has no ports or listeners.
+func (s *Set) noteDuplicate(duplicate *Object) {
+	o := s.objectAt(duplicate.Position())
+	if o == nil { // without Survey
 		return
 	}
-	for _, p := range service.Info.Ports {
-		put(&s.unusedPorts, cause.Port{Namespace: duplicate.Ref.Namespace, Service: duplicate.Ref.Name, Number: p.Number}, duplicate)
-		put(&s.unusedPorts, cause.Port{Namespace: duplicate.Ref.Namespace, Service: duplicate.Ref.Name, Name: p.Name}, duplicate)
+	switch o.Ref.Kind {
+	case "Gateway":
+		o.unused = new(gateway.Gateway)
+		_ = o.Decode(o.unused)
+	case "Service":
+		service := new(endpoints.Service)
+		_ = o.Decode(service)
+		o.unused = service
+		for _, p := range service.Info.Ports {
+			put(&s.unusedPorts, cause.Port{Namespace: o.Ref.Namespace, Service: o.Ref.Name, Number: p.Number}, o)
+			put(&s.unusedPorts, cause.Port{Namespace: o.Ref.Namespace, Service: o.Ref.Name, Name: p.Name}, o)
+		}
 	}
 }
 
@@ -67,18 +76,6 @@ func (s *Set) place(o *surveyed) {
 	for _, key := range o.placesFor(o.Ref) {
 		put(&s.placed, key, cmp.Or(s.placed[key], o))
 	}
-	if s.byRef[identity(o.Ref)] == o.Object {
-		return
-	}
-	switch o.Ref.Kind {
-	case "Service":
-		o.unused = new(endpoints.Service)
-	case "Gateway":
-		o.unused = new(gateway.Gateway)
-	default:
-		return
-	}
-	_ = o.Decode(o.unused) // an invalid one has no ports or listeners
 }
 
 // placesFor returns the keys of the object that o means by ref, the closest first.
@@ -206,7 +203,7 @@ func (s *Set) clashBehindPort(route *surveyed, port *cause.Port) *gap {
 	case own == nil && movedApart(route, other):
 		return route.movedBy
 	case own == nil && s.unusedPorts[*port] != nil:
-		return clashBetween(other, s.objectAt(s.unusedPorts[*port].Position()))
+		return clashBetween(other, s.unusedPorts[*port])
 	case own != nil && own.hasPort(port):
 		return clashBetween(other, own)
 	}

@@ -74,7 +74,7 @@ func (s *Set) add(o *Object) {
 		s.byRef[identity(o.Ref)] = o
 	} else if o.Ref.Name != "" {
 		s.reportDuplicate(o, first)
-		s.notePorts(o)
+		s.noteDuplicate(o)
 		s.salvage(o)
 		return
 	}

@@ -26,12 +26,12 @@ import (
 type surveyState struct {
 	keeper // of what the tool needs
 
-	byFile         map[string][]*surveyed // including rejected objects, in order
-	gaps           map[Position]*gap      // those in Set.Problems
-	names          map[[2]string]*gap     // by kind and name, what hides or moves an object; often nil
-	placed         map[placed]*surveyed   // the first object of each kustomization and namespace
-	unusedPorts    map[cause.Port]*Object // a duplicate Service that has each
-	installsCharts bool                   // the cluster gets objects that are in no file
+	byFile         map[string][]*surveyed   // including rejected objects, in order
+	gaps           map[Position]*gap        // those in Set.Problems
+	names          map[[2]string]*gap       // by kind and name, what hides or moves an object; often nil
+	placed         map[placed]*surveyed     // the first object of each kustomization and namespace
+	unusedPorts    map[cause.Port]*surveyed // a duplicate Service that has each
+	installsCharts bool                     // the cluster gets objects that are in no file
 }
 
 // keeper has this name so that embedding it exports no field.

@@ -30,11 +30,7 @@ func (c *conversion) remarkPorts() {
 	}
 	routes := c.routesByUnservedPort()
 	for _, port := range slices.Sorted(maps.Keys(routes)) {
-		names := distinct(routes[port])
-		if len(names) > most {
-			names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
-		}
-		c.result.remark(fmt.Sprintf("a redirect of %s leads to port %d, but %s: %s", strings.Join(names, ", "), port, lack, c.remedyFor(port)))
+		c.result.remark(fmt.Sprintf("a redirect of %s leads to port %d, but %s: %s", listSome(routes[port], most), port, lack, c.remedyFor(port)))
 	}
 }
 

@@ -113,13 +113,18 @@ func (r *Result) remarkUnread() {
 			}
 		}
 	}
+	if len(names) > 0 {
+		r.remark("readdress does not read these exactly, so the output may lack some of their effect: " + listSome(names, most))
+	}
+}
+
+// listSome joins the first of the distinct names, and counts the others.
+func listSome(names []string, most int) string {
 	names = distinct(names)
 	if len(names) > most {
 		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
 	}
-	if len(names) > 0 {
-		r.remark("readdress does not read these exactly, so the output may lack some of their effect: " + strings.Join(names, ", "))
-	}
+	return strings.Join(names, ", ")
 }
 
 // remarkHTTPS says if the reference, which was loaded with read, has https where the old controller has none.
