@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20261229130542-e0a5cd36ed9f
+	github.com/readdress/readdress v0.0.0-20261229132811-674df8c0d76b
 	github.com/stretchr/testify v1.12.1
 )
 
