@@ -176,7 +176,10 @@ func TestHeavyMemory(t *testing.T) {
 		log := filepath.Join(t.TempDir(), "access.log")
 		writeLog(t, log, lines)
 		cmd := exec.Command(binary(t), "diff", "-n", "0", "-log", log, "-host", "shop.example", "shop.yaml", "shop-gateway.yaml")
-		cmd.Dir, cmd.Env = "testdata/manifests", append(os.Environ(), "GOGC=100")
+		cmd.Dir = "testdata/manifests"
+		// On a busy machine the concurrent collector falls behind now and then, and a longer run
+		// meets a worse moment. With the world stopped, the peak follows what the tool keeps.
+		cmd.Env = append(os.Environ(), "GOGC=100", "GODEBUG=gcstoptheworld=2")
 		var out strings.Builder
 		cmd.Stdout = &out
 		used, _ := runForMemory(cmd) // the exit status says that they differ
