@@ -181,7 +181,7 @@ func (l *location) lintCaptures(to target) {
 		group := l.expr.Group(n)
 		followsRoot := n == 1 && strings.HasPrefix(l.text, "/?(") // every request has that slash
 		if group.DotSegment() && !followsRoot {
-			l.Warn(CodeDotSegment, at, "$%d follows a slash in the target but not in the path, so a request such as %s../x gets 400: write (/|$)(.*)", n, l.expr.Prefix())
+			l.Warn(CodeDotSegment, at, "$%d follows a slash in the target but not in the path, so a request such as %s../x gets 400: %s", n, l.expr.Prefix(), separatorRemedy(n))
 		}
 		if group.DoubleSlash() {
 			l.Warn(CodeDoubleSlash, at, "$%d can begin with a slash and follows another in the target: %s", n, l.doubleSlashRemedy(to, n))
@@ -202,7 +202,12 @@ func (l *location) doubleSlashRemedy(to target, n int) string {
 	case strings.Contains(l.text, "(/|$)"):
 		return "remove that one"
 	}
-	return "remove that one, or write (/|$)(.*)"
+	return "remove that one, or " + separatorRemedy(n)
+}
+
+// separatorRemedy says how to take the slash out of group n. The new group shifts the number of the capture.
+func separatorRemedy(n int) string {
+	return fmt.Sprintf("write (/|$)(.*) in place of the group, and %s in place of %s", capture(n+1), capture(n))
 }
 
 func (l *location) setForwardedPrefix() {
