@@ -131,15 +131,21 @@
 //     needs -harmless.
 //   - A ConfigMap, Secret, Middleware or Service counts if a route or an object that counts names
 //     it, as a controller's flag or valuesFrom does. A Service with an outside address and no route
-//     always counts, and so does any Middleware, Service or ReferenceGrant beside a kustomization
-//     that takes routes from elsewhere.
+//     always counts, and so does any Middleware or Service beside a kustomization that takes routes
+//     from elsewhere. If those are not among the files, any ReferenceGrant counts too.
 //   - The values of an unread object look like routes below a key that has ingress, route or gateway
 //     in its name, unless they are below image or in a NetworkPolicy. What they name counts, whether
 //     or not they change. So does a ReferenceGrant whose from names the namespace to which the object
 //     deploys: its destination.namespace, its targetNamespace, or else its own. An Application that
-//     names none may deploy to any, and so may an object whose namespace is missing or not final. The
-//     values in valuesFrom, and in the valuesSecrets and HelmChartConfig of k3s, are searched too. Values
-//     that only say enabled: false need no grant.
+//     names none may deploy to any, and so may an object whose namespace is missing or a variable.
+//     Values that enabled: false turns off need no grant.
+//   - Values are also searched in valuesFrom, in the valuesSecrets and HelmChartConfig of k3s, in the
+//     patches and generators of kustomizations, and in the files that a release names or that have
+//     "values" in their path. Such a file may be for any namespace. If a release names it, its values
+//     that look like routes have to be the same on both sides.
+//   - An object may have any namespace that an overlay gives it, and any that is the targetNamespace of a
+//     Flux Kustomization or the kustomize.namespace of an Application. A ReferenceGrant counts if an
+//     HTTPRoute would need it there. A patch that sets a destination may be for any release.
 //   - A Namespace counts by its annotations, by the labels that a selector asks for, and if it is
 //     removed while objects remain in it.
 //   - Any other kind always counts, and so does a kustomize patch for it. Examples are HelmRelease,
@@ -173,7 +179,8 @@
 //   - an object that writes the Secret of a guard, and a policy that lint reports as a guard;
 //   - a controller's annotations, source ranges, and whole manifests of routes or Middlewares that
 //     are embedded in the object, as well as the objects that they name;
-//   - the object's values that look like routes, and what those name or need;
+//   - the object's values that look like routes, the namespace to which it deploys them, and what
+//     they name or need;
 //   - the postBuild of a Flux Kustomization, if a route has a variable.
 //
 // Some annotations need no flag: readdress/ignore, those without a prefix, and those of kubectl,

@@ -175,3 +175,43 @@ func TestDiffDoesNotPredictWhatKustomizeMakesOfAField(t *testing.T) {
 		expect(1, fields, "other") // the Service's pods come from elsewhere, and lack the label
 	}
 }
+
+func TestPortsThatAPatchAddsAreNotMissed(t *testing.T) {
+	service := func(spec string) string { return manifest("v1", "Service", "shop", "spec: {"+spec+"}") }
+	byNumber := strings.Replace(hostedIngress("shop", "nginx", "shop.example", "/", ""), "number: 80", "number: 81", 1)
+	byName := strings.Replace(byNumber, "number: 81", "name: admin", 1)
+	const (
+		patched   = "patches: [{path: patch.yaml}]"
+		jsonPatch = "patches: [{target: {kind: Service}, patch: '[{op: replace, path: /spec/ports/0/port, value: 81}]'}]"
+	)
+	adds := service("ports: [{name: admin, port: 81}]")
+	for name, c := range map[string]struct {
+		route, fields, patch string
+		stands               bool
+	}{
+		"by its number":    {byNumber, patched, adds, false},
+		"by its name":      {byName, patched, adds, false},
+		"by a JSON patch":  {byNumber, jsonPatch, "", false},
+		"by a component":   {byNumber, "components: [../extra]", "", false},
+		"another port":     {byNumber, patched, service("ports: [{port: 82}]"), true},
+		"another field":    {byNumber, patched, service("healthCheckNodePort: 81"), true},
+		"another Service":  {byNumber, patched, strings.Replace(adds, "shop", "wiki", 1), true},
+		"an unused folder": {byNumber, "", "", true},
+	} {
+		root := writeTree(t, map[string]string{
+			"base/all.yaml":            service("ports: [{name: web, port: 80}]"),
+			"base/kustomization.yaml":  "resources: [all.yaml]",
+			"extra/kustomization.yaml": "kind: Component\n" + jsonPatch,
+			"prod/route.yaml":          c.route,
+			"prod/patch.yaml":          c.patch,
+			"prod/kustomization.yaml":  "resources: [../base, route.yaml]\n" + c.fields,
+		})
+		_, output := runInProcess("lint -keep-controller " + root)
+		if c.stands {
+			assert.Contains(t, output, "unknown-port: error", name)
+		} else {
+			assert.NotRegexp(t, "un(known|resolved)-port", output, name)
+			assert.Contains(t, output, "manifest-unrendered: warning", name)
+		}
+	}
+}

@@ -169,3 +169,29 @@ func TestAChartDeploysToTheNamespaceOfItsKustomization(t *testing.T) {
 		assert.Equal(t, c.want, exit, "%s\n%s\n%s", c.kustomization, c.object, output)
 	}
 }
+
+func TestFindingsStandBesideANamesakeThatIsNotRead(t *testing.T) {
+	service := func(port string) string {
+		return manifest("v1", "Service", "shop", "spec: {ports: [{port: "+port+"}]}")
+	}
+	open := hostedIngress("shop", "nginx", "shop.example", "/", "")
+	guarded := edited(open, "{name: shop, annotations: {", "{name: admin, annotations: {"+
+		"nginx.ingress.kubernetes.io/whitelist-source-range: 10.0.0.0/8", "shop.example", "admin.example")
+	for code, files := range map[string]struct{ base, dev, prod, tools string }{
+		"open-path: warning":  {base: service("80"), dev: guarded, prod: guarded + open},
+		"unknown-port: error": {base: service("8080"), dev: open, tools: service("80")},
+	} {
+		root := writeTree(t, map[string]string{
+			"base/all.yaml":            files.base,
+			"base/kustomization.yaml":  "resources: [all.yaml]",
+			"dev/all.yaml":             files.dev,
+			"dev/kustomization.yaml":   "resources: [../base, all.yaml]\nnamespace: dev",
+			"prod/all.yaml":            files.prod,
+			"prod/kustomization.yaml":  "resources: [../base, all.yaml]\nnamespace: prod",
+			"tools/all.yaml":           files.tools,
+			"tools/kustomization.yaml": "resources: [all.yaml]\nnamespace: tools",
+		})
+		_, output := runInProcess("lint -keep-controller " + root)
+		assert.Contains(t, output, code)
+	}
+}

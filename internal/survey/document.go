@@ -14,6 +14,9 @@ type Document[Object any] struct {
 	Moved  bool // it may get another namespace before it reaches a cluster
 	// Destination is the namespace that kustomizations give it, or "" if they set none or several.
 	Destination string
+	// Namespaces are all that it has in the output of kustomizations. They are nil if one is not known.
+	Namespaces []string
+	NewNames   []string // that kustomizations give it
 
 	file       *document.File
 	start, end document.Position // end is zero for the last object of the file

@@ -19,9 +19,20 @@ type Record[Object any] struct {
 	Unused []func() *Object
 	// ForKustomize has the objects that are for kustomize, and not for a cluster.
 	ForKustomize map[*Object]bool
-	// Renamed has the objects to which a kustomization gives another name.
-	Renamed    map[cause.Ref]bool
-	Departures []Departure
+	// LacksResources is set if a kustomization lists something that is not among the files.
+	LacksResources bool
+	Departures     []Departure
+	Fragments      []Fragment
+}
+
+// A Fragment is a text of a folder that is no object, but may become a part of one.
+type Fragment struct {
+	File string // in which it is written, as messages name that
+	Path string // of that file in the folder, if the text is all of it
+	// Targets are the objects that a kustomization patches or generates with the text. A patch may lack their
+	// kind or name. They are nil for a file that merely lies in the folder.
+	Targets []cause.Ref
+	Text    func() string
 }
 
 // A Departure is a field by which a kustomization departs from its folder.

@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -32,8 +31,7 @@ func TestRecordOfAFolder(t *testing.T) {
 	}
 	var got []facts
 	for _, d := range record.Documents {
-		renamed := record.Renamed[cause.Ref{Kind: d.Object.Ref.Kind, Name: d.Object.Ref.Name}]
-		got = append(got, facts{d.Text(), d.Listed, d.Moved, renamed})
+		got = append(got, facts{d.Text(), d.Listed, d.Moved, d.NewNames != nil})
 	}
 	assert.Equal(t, []facts{{service, true, true, true}, {broken, true, true, true}, {}}, got)
 

@@ -3,7 +3,6 @@ package manifests
 // This file tells the manifests of a directory from its charts, patches and other files.
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -53,6 +51,7 @@ func (f *folder) readAll(root string) error {
 		before, objects := len(s.Problems), len(s.objects)
 		err := f.read(file)
 		f.addUnlisted(file, s.objects[objects:])
+		f.addLooseFile(file)
 		if other, ok := errors.AsType[*notManifestError](err); ok {
 			why = other.err
 			if !other.empty {
@@ -135,6 +134,11 @@ func (f *folder) findSources(files []string) (all []*kustomization) {
 				base.overlays = append(base.overlays, k)
 			}
 		}
+		for _, item := range k.components {
+			if component := f.kustomizations[path.Join(k.dir, item.Text())]; component != nil {
+				k.parts = append(k.parts, component)
+			}
+		}
 	}
 	return all
 }
@@ -213,10 +217,10 @@ func (f *folder) review(file string, problems []Problem) {
 	}
 	to := k.destination()
 	if f.shared[file] {
-		to = destination{several: true}
+		to = nil
 	}
 	for _, o := range objects {
-		o.listedBy = &k.gap
+		o.listedBy = k
 		if p := k.patcher; p != nil && (p.targets[""] || p.targets[o.Ref.Name]) {
 			o.patchedBy = &p.gap
 		}
@@ -228,36 +232,14 @@ func (f *folder) review(file string, problems []Problem) {
 		} else if !o.hasNamespace { // Flux and Argo CD set one from outside
 			o.movedBy = &k.gap
 		}
-		o.document.Listed, o.document.Destination = true, to.namespace
-		o.document.Moved = o.movedBy != nil || to.several || cmp.Or(to.namespace, o.Ref.Namespace) != o.Ref.Namespace
+		o.document.Listed, o.document.Destination, o.document.Namespaces = true, to.only(), to.namespacesOf(o)
+		o.document.Moved = o.movedBy != nil || !slices.Equal(o.document.Namespaces, []string{o.Ref.Namespace})
 		f.set.place(o)
 		f.set.addName(o.Ref.Kind, o.Ref.Name, o.movedBy)
-		f.addNewNames(k, o.Ref.Kind, o.Ref.Name, make(map[renaming]bool))
-	}
-}
-
-// A renaming is a name of an object as a kustomization gets it.
-type renaming struct {
-	by   *kustomization
-	name string
-}
-
-// maxRenamings ends a cycle of kustomizations, in which a name would grow for ever.
-const maxRenamings = 256
-
-// addNewNames records the names that k and the overlays above it give to an object.
-func (f *folder) addNewNames(k *kustomization, kind, name string, seen map[renaming]bool) {
-	if seen[renaming{k, name}] || len(seen) == maxRenamings {
-		return
-	}
-	seen[renaming{k, name}] = true
-	if renamed := k.prefix + cmp.Or(k.newNames[[2]string{kind, name}], name) + k.suffix; renamed != name {
-		put(&f.set.forTool().Renamed, cause.Ref{Kind: kind, Name: name}, true)
-		name = renamed
-		f.set.addName(kind, name, &k.gap)
-	}
-	for _, overlay := range k.overlays {
-		f.addNewNames(overlay, kind, name, seen)
+		for _, r := range k.renamingsOf(o.Ref.Kind, o.Ref.Name) {
+			o.document.NewNames = append(o.document.NewNames, r.name)
+			f.set.addName(o.Ref.Kind, r.name, &r.by.gap)
+		}
 	}
 }
 

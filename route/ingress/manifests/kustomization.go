@@ -35,7 +35,10 @@ type kustomization struct {
 	prefix, suffix string               // that it adds to names
 	newNames       map[[2]string]string // by kind and name, those that its patches set
 	overlays       []*kustomization     // that include it directly
+	parts          []*kustomization     // its components
 	goesTo         *destination         // nil until it is needed
+
+	portPatches map[string][]portPatch // by the name of a Service; "" stands for all
 
 	file     *document.File
 	followed map[string]bool // the files and directories of its transformers and replacements
@@ -136,6 +139,8 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 			selector, text := field(item, "target"), f.patchText(k, cmp.Or(field(item, "patch"), field(item, "path"), item))
 			k.readPatch(selector, text)
 			edits := editsOfPatch(text, targetOf(selector))
+			f.addPatchText(k, text, edits)
+			k.addPortPatch(text, edits)
 			if slices.ContainsFunc(edits, edit.changesService) {
 				k.addUnknown(at, item)
 			} else {
@@ -154,8 +159,10 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 		}
 	case "configmapgenerator":
 		k.addGenerated(at.field, "ConfigMap", value)
+		f.addGeneratedTexts(k, "ConfigMap", value)
 	case "secretgenerator":
 		k.addGenerated(at.field, "Secret", value)
+		f.addGeneratedTexts(k, "Secret", value)
 	case "helmcharts":
 		f.set.installsCharts = f.set.installsCharts || value.Item(0) != nil
 		fallthrough
@@ -183,14 +190,16 @@ func isEmpty(n *document.Node) bool {
 	return n.Item(0) == nil && n.Text() == ""
 }
 
-// readSource is like readText for a file that a kustomization names. It opens no device
-// or pipe, which could block for ever.
-func (f *folder) readSource(file string) (text string, ok bool) {
-	info, err := fs.Stat(f.around, file)
+// readSource returns the text of a file that a kustomization names.
+func (f *folder) readSource(file string) (text string, ok bool) { return readRegular(f.around, file) }
+
+// readRegular is like readText, but opens no device or pipe, which could block for ever.
+func readRegular(fsys fs.FS, file string) (text string, ok bool) {
+	info, err := fs.Stat(fsys, file)
 	if err != nil || !info.Mode().IsRegular() {
 		return "", false
 	}
-	return readText(f.around, file)
+	return readText(fsys, file)
 }
 
 // kustomizationIn returns the file that makes a directory a kustomization, or "".

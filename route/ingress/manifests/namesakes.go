@@ -18,33 +18,8 @@ import (
 // A placed is the identity of an object, and either the kustomization that lists it or the namespace that it gets.
 type placed struct {
 	ingress.ObjectRef
-	listedBy    *gap
+	listedBy    *kustomization
 	destination string
-}
-
-// A destination is the namespace that kustomizations give to some objects.
-type destination struct {
-	namespace string // "" if they set none, or several
-	several   bool
-}
-
-// destination returns that of the resources of k. The namespace of an overlay replaces that of its base.
-func (k *kustomization) destination() destination {
-	if k.goesTo != nil {
-		return *k.goesTo
-	}
-	k.goesTo = &destination{several: true} // also for an overlay that includes itself
-	namespace := k.namespace
-	for i, overlay := range k.overlays {
-		outer := overlay.destination()
-		next := cmp.Or(outer.namespace, k.namespace)
-		if outer.several || i > 0 && next != namespace {
-			return *k.goesTo
-		}
-		namespace = next
-	}
-	k.goesTo = &destination{namespace: namespace}
-	return *k.goesTo
 }
 
 // noteDuplicate decodes a Service or a Gateway that the Set does not use. An invalid one has no ports or listeners.
@@ -114,7 +89,7 @@ func clashBetween(first, duplicate *surveyed) *gap {
 	if first == nil || duplicate == nil || first.listedBy == duplicate.listedBy {
 		return nil
 	}
-	return cmp.Or(duplicate.listedBy, first.listedBy)
+	return &cmp.Or(duplicate.listedBy, first.listedBy).gap
 }
 
 // movedApart reports whether kustomizations move two objects of one namespace to different ones.
@@ -200,6 +175,7 @@ func (s *Set) clashBehindPort(route *surveyed, port *cause.Port) *gap {
 		return nil
 	}
 	switch own := s.meantBy(route, other); {
+	case own == nil && slices.Contains(other.listedBy.withOverlays(), route.listedBy): // it is in a base of the route
 	case own == nil && movedApart(route, other):
 		return route.movedBy
 	case own == nil && s.unusedPorts[*port] != nil:

@@ -54,9 +54,12 @@ func (f *folder) recordDepartures(all []*kustomization, files []string) {
 	for _, k := range all {
 		resources := k.unlisted
 		for _, name := range k.resources {
-			isOwn := f.owner(name) == k && (isRead[name] || f.kustomizations[name] != nil)
-			if !isOwn {
+			isThere := isRead[name] || f.kustomizations[name] != nil
+			if !isThere || f.owner(name) != k {
 				resources = append(resources, name)
+			}
+			if !isThere {
+				f.set.forTool().LacksResources = true
 			}
 		}
 		slices.Sort(resources)

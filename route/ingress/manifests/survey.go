@@ -85,13 +85,14 @@ func put[K comparable, V any](m *map[K]V, key K, value V) {
 // A surveyed is an object with what may still change it.
 type surveyed struct {
 	*Object
-	document                     survey.Document[Object]
-	start                        Position
-	hasNamespace                 bool
-	listedBy, movedBy, patchedBy *gap         // kustomizations
-	unused                       any          // the decoded Service or Gateway, if it is a duplicate
-	variables                    *gap         // about the first placeholder in the file so far
-	lines                        map[int]bool // on which this object has placeholders
+	document           survey.Document[Object]
+	start              Position
+	hasNamespace       bool
+	listedBy           *kustomization
+	movedBy, patchedBy *gap         // kustomizations
+	unused             any          // the decoded Service or Gateway, if it is a duplicate
+	variables          *gap         // about the first placeholder in the file so far
+	lines              map[int]bool // on which this object has placeholders
 }
 
 // matters reports whether o may be, or be a stray part of, an object that is read.
@@ -204,7 +205,7 @@ func (s *Set) Attribute(p Problem) Problem {
 	if o == nil || p.Severity == ingress.Note || p.Code == CodeUnrendered {
 		return p
 	}
-	switch g := cmp.Or(s.gapBehind(o, p), s.clashBehind(o, p)); {
+	switch g := cmp.Or(s.gapBehind(o, p), s.patchBehindPort(p), s.clashBehind(o, p)); {
 	case o.Ref.Kind == "Namespace" && (o.listedBy != nil || g != nil): // its name is not final
 		p.Severity = ingress.Note
 	case g != nil:

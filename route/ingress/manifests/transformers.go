@@ -212,6 +212,8 @@ func (f *folder) readPatchTransformer(k *kustomization, at place, config *docume
 	for _, n := range patches {
 		text := f.patchText(k, n)
 		edits := editsOfPatch(text, targetOf(selector))
+		f.addPatchText(k, text, edits)
+		k.addPortPatch(text, edits)
 		result := strongest(edits)
 		if edits == nil || result >= changesRoutes {
 			k.readPatch(selector, text)

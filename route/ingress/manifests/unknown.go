@@ -49,7 +49,7 @@ func (k *kustomization) addGenerated(fieldName, kind string, list *document.Node
 			}
 		}
 		k.unknown = append(k.unknown, u)
-		k.addTargeted(u.place, item, target{kind, u.generates})
+		k.targeted = append(k.targeted, targetedField{u, []target{{kind, u.generates}}})
 	}
 }
 

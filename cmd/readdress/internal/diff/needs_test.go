@@ -121,6 +121,17 @@ func TestWhatTheRoutesOfAChartDoNotName(t *testing.T) {
 	}
 }
 
+func TestAGeneratorNamesWhatItsPlaceholderCan(t *testing.T) {
+	for route, proved := range map[string]bool{
+		"hosts: ['{{ .name }}.example']":                                     true,
+		"hosts: ['{{ .name }}.example'], tls: [{secretName: '{{ .name }}'}]": false,
+	} {
+		set := applicationSet("generators: [{list: {elements: [{name: wiki}]}}], " +
+			"template: {spec: {destination: {namespace: shop}, values: {ingress: {" + route + "}}}}")
+		expectProof(t, proved, set+changedData("Secret", "wiki, namespace: shop"), "ApplicationSet")
+	}
+}
+
 func grantFor(namespace string) string {
 	const spec = "spec: {from: [{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: '%s'}], to: [{group: '', kind: Service}]}"
 	return objectText("gateway.networking.k8s.io/v1beta1", "ReferenceGrant", "g, namespace: backends", fmt.Sprintf(spec, namespace))
@@ -149,6 +160,11 @@ func TestGrantsThatAChartMayNeed(t *testing.T) {
 		"": true,
 		wikiRelease("values: {ingress: {enabled: false}}"):                                                  true,
 		wikiRelease("values: {ingress: {enabled: false}, route: {enabled: true}}"):                          false,
+		wikiRelease("values: {ingress: {enabled: false, ingressClassName: a, hosts: [{host: b}]}}"):         true,
+		wikiRelease("values: {ingress: {enabled: false, grpc: {enabled: true}}}"):                           false,
+		wikiRelease("values: {ingress: {enabled: false, httpRoute: {parent: edge}}}"):                       false,
+		wikiRelease("values: {route: {hostnames: [b], tls: {enabled: false}}}"):                             false,
+		release("wiki, namespace: other", "values: {route: {a: b}, alert: 'Namespace: {{ .namespace }}'}"):  true,
 		wikiRelease("values: {replicas: 1}"):                                                                true,
 		wikiRelease("targetNamespace: other, " + route):                                                     true,
 		release("wiki, namespace: other", route):                                                            true,

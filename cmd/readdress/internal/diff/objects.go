@@ -42,5 +42,9 @@ func (p Parts) CompareObjects(a, b *engine.Config) {
 	if d.Converted == nil {
 		counts := func(target cause.Ref) bool { return target != cause.Ref{} && others.Counts(target) }
 		d.Gaps = append(d.Gaps, compareSources(a, b, counts)...)
+		for _, file := range others.ChangedValuesFiles() {
+			const reason = "the sides differ in values of %s that may make routes: render the chart on both sides and compare that"
+			d.Gaps = append(d.Gaps, Gap{Reason: fmt.Sprintf(reason, file)})
+		}
 	}
 }

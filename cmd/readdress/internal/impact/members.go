@@ -13,7 +13,6 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/unread"
-	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -123,7 +122,7 @@ func digestOf(root map[string]any, doc *survey.Document[manifests.Object]) (dige
 func (s *side) describe(m *member, doc *survey.Document[manifests.Object], root map[string]any) {
 	o, role := doc.Object, s.roles.Of(doc.Object)
 	needsName, targets := role == unread.Named || isIncluded(o, root), targetsOf(o, root, s.set)
-	renamed := survey.Of(s.set).Renamed[cause.Ref{Kind: o.Ref.Kind, Name: o.Ref.Name}]
+	renamed := doc.NewNames != nil
 	switch {
 	case root == nil: // with a duplicate key, even its kind may be another
 		m.hosts, m.names = append(m.hosts, ""), append(m.names, anything)

@@ -18,12 +18,19 @@ type destinations struct {
 
 func destinationsOf(c *engine.Config) destinations {
 	d := destinations{of: make(map[ingress.Source]string), guarded: make(map[string]bool)}
-	for _, doc := range slices.Backward(survey.Of(c.Set).Documents) { // of two with one name, the first is used
+	documents := survey.Of(c.Set).Documents
+	for _, doc := range slices.Backward(documents) { // of two with one name, the first is used
 		d.of[doc.Object.Source()] = doc.Destination
 	}
+	hasGuard := make(map[ingress.Source]bool)
 	for _, s := range c.Sites {
 		if s.Entry.Protection() == ingress.Restricted {
-			d.guarded[d.ofBackends(s.Entry)] = true
+			d.guarded[d.ofBackends(s.Entry)], hasGuard[s.Entry.Source.Object()] = true, true
+		}
+	}
+	for _, doc := range documents { // the second is not read, and probably has the guard too
+		if hasGuard[doc.Object.Source()] {
+			d.guarded[doc.Destination] = true
 		}
 	}
 	return d

@@ -30,14 +30,18 @@ type census struct {
 	words            map[string]bool               // in the objects that count
 	patched          map[string]bool               // the words in the patches among those
 	namers           map[ingress.ObjectRef]*object // of the objects that count only because they are named
-	moved            map[*manifests.Object]string  // the namespace that each will get, or "" if that is not known
-	destinations     map[string]bool               // those namespaces
+	documents        map[*manifests.Object]*survey.Document[manifests.Object]
+	destinations     map[string]bool // the namespaces that kustomizations give to objects
+	imposed          []string        // the namespaces that any object may get instead
+	valuesFiles      map[string]bool // the names of the files that releases name
 	needs            needs
 	selected         map[selection]bool
 	hosts            func() map[string]bool // see hostsOfRoutes
 	hasUnseenRoutes  bool                   // which may name any Service, Middleware or plugin
 	selectsOtherPods func() bool            // see findOtherPods
 	routeWords       func() map[string]referent
+
+	patchesDestinations bool // so that any release may deploy to any namespace
 }
 
 func newCensus(config *engine.Config, harmless Harmless) *census {
@@ -56,7 +60,7 @@ func newCensus(config *engine.Config, harmless Harmless) *census {
 		c.copies[o.identity()] = append(c.copies[o.identity()], o)
 		put(&c.namespaces, o.Ref.Namespace)
 	}
-	c.markMoved()
+	c.indexDocuments()
 	c.needs = c.findNeeds()
 	c.markServed()
 	c.markRejected()
@@ -121,6 +125,7 @@ var supportKinds = strings.Fields("ServiceAccount Role ClusterRole PersistentVol
 func (c *census) countOthers() {
 	var roots []*object
 	nameable := byName(c.list, (*object).isPassive)
+	lacksRoutes := survey.Of(c.config.Set).LacksResources || hasDeparture(c.config.Set, "helmcharts")
 	for _, o := range c.list {
 		if c.writesSecretOfGuard(o) {
 			o.exemptible = false
@@ -128,10 +133,10 @@ func (c *census) countOthers() {
 		switch {
 		case o.is("Endpoints"), o.is("EndpointSlice") && o.attaches:
 		case o.is("ReferenceGrant") && !c.standsAlone(o):
-			if c.hasUnseenRoutes || c.neederOf(o) != nil { // what it names is not needed for that
+			if lacksRoutes || c.neederOf(o) != "" { // what it names is not needed for that
 				put(&c.counted, o.identity())
 			}
-		case c.neederOf(o) != nil:
+		case c.neederOf(o) != "":
 			roots = append(roots, o)
 		case c.isExempt(o):
 		case o.attaches: // the comparison of routes has it, whatever its name is

@@ -97,7 +97,7 @@ func (c *census) isAddressed(service *object) bool {
 func (c *census) definesMiddleware(o *object) bool {
 	isNamed := func(w string) bool {
 		id := controllers.TraefikID(w) + "@"
-		return c.routeWords()[id] != unmentioned || c.needs.namerOf("Middleware", anywhere, id) != nil
+		return c.routeWords()[id] != unmentioned || c.needs.namerOf("Middleware", anywhere, id) != ""
 	}
 	return slices.ContainsFunc(c.textsOf(o), func(v value) bool {
 		words := slices.Collect(maps.Keys(maps.Collect(mention.In(v.text))))

@@ -77,10 +77,12 @@ func (o *object) is(kind string) bool { return o.Ref.Kind == kind && isReservedK
 // isForCluster reports whether the kind of o sounds like one without a namespace. Package manifests cannot know them all.
 func (o *object) isForCluster() bool { return strings.HasPrefix(o.Ref.Kind, "Cluster") }
 
-// isNetworkPolicy reports whether o is of a kind whose ingress is a direction, and no route.
-func (o *object) isNetworkPolicy() bool { return strings.HasSuffix(o.Ref.Kind, "NetworkPolicy") }
+// isNetworkPolicyKind reports whether the ingress of a kind is a direction, and no route.
+func isNetworkPolicyKind(kind string) bool { return strings.HasSuffix(kind, "NetworkPolicy") }
 
-// isForeign reports whether nothing is known about the kind of o.
-func (o *object) isForeign() bool {
-	return !isReservedKind(o.Ref.Group, o.Ref.Kind) && !o.isOfHarmlessKind()
+// isForeignKind reports whether nothing is known about a kind.
+func isForeignKind(group, kind string) bool {
+	return !isReservedKind(group, kind) && !isHarmlessKind(group, kind)
 }
+
+func (o *object) isForeign() bool { return isForeignKind(o.Ref.Group, o.Ref.Kind) }

@@ -13,14 +13,13 @@ import (
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/mention"
-	"github.com/readdress/readdress/internal/survey"
 )
 
-// needs has, for each thing that may be needed, the first object whose values say so.
+// needs has, for each thing that may be needed, the name of an object or a file whose values say so.
 type needs struct {
-	names map[neededName]*object
+	names map[neededName]string
 	// grantees are the namespaces that may get routes, and so may need a ReferenceGrant.
-	grantees map[string]*object
+	grantees map[string]string
 }
 
 // A neededName is a word that may name an object in a namespace, [anywhere] or [somewhere].
@@ -32,27 +31,30 @@ type neededName struct {
 // somewhere has the entries of all namespaces, for an object whose own namespace is not final.
 const somewhere = "?"
 
-// whyNeeded is the advice for a change to what the values of an object may need.
-func whyNeeded(by *object) string {
-	const format = "a route in %v may need it, so check that route or, if a chart makes it, render the chart on both sides"
-	return fmt.Sprintf(format, by.source())
+// whyNeeded is the advice for a change to what the values in an object or a file may need.
+func whyNeeded(by string) string {
+	const format = "a route in %s may need it, so check that route or, if a chart makes it, render the chart on both sides"
+	return fmt.Sprintf(format, by)
 }
 
 // findNeeds looks at every object that may be a release, and at those from which it takes its values.
 func (c *census) findNeeds() needs {
-	n := needs{names: make(map[neededName]*object), grantees: make(map[string]*object)}
+	n := needs{names: make(map[neededName]string), grantees: make(map[string]string)}
 	holders := c.findHolders()
+	c.findNeedsOfFragments(n, holders)
 	for _, o := range slices.Backward(c.list) { // the first object is to be the one that is kept
-		if h := holders[o.source()]; h != nil {
-			c.addNeeds(n, o, h)
+		if h := holders.of(o); h != nil {
+			c.addNeeds(n, o.source().String(), c.textsOf(o), h, c.homesOf(o)...)
+		}
+		if o.is("HTTPRoute") {
+			c.addNeedsOfMovedRoute(n, o)
 		}
 	}
 	return n
 }
 
-// addNeeds records those of the values of o.
-func (c *census) addNeeds(n needs, o *object, h *holder) {
-	texts := c.textsOf(o)
+// addNeeds records those of some values. by names the object or the file that has them, and own are its namespaces.
+func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...string) {
 	routes, ofGuards := valuesOfRoutes(texts), c.valuesOfGuards(texts)
 	if h.feedsRoute {
 		routes = texts
@@ -60,45 +62,43 @@ func (c *census) addNeeds(n needs, o *object, h *holder) {
 	routes = append(routes, generatedFor(routes, texts)...)
 	guards := slices.DeleteFunc(slices.Clone(texts), func(v value) bool { return !ofGuards[v.key] })
 	embedsRoute := slices.ContainsFunc(guards, func(v value) bool { return strings.Contains(v.text, "HTTPRoute") })
-	if slices.ContainsFunc(routes, mayMakeRoute) || embedsRoute {
+	if mayMakeRoutes(routes) || embedsRoute {
 		for _, namespace := range h.destinations {
-			n.grantees[namespace], n.grantees[somewhere] = o, o
+			n.addGrantee(namespace, by)
 		}
 	}
 
 	names := namesIn(slices.Concat(routes, guards))
-	namespaces := append(slices.Clone(h.destinations), cmp.Or(c.finalNamespaceOf(o), o.Ref.Namespace))
+	namespaces := slices.Concat(h.destinations, own)
 	for _, name := range names {
 		if c.namespaces[name.word] || c.destinations[name.word] {
 			namespaces = append(namespaces, name.word)
 		}
 	}
-	if o.isForCluster() {
-		namespaces = []string{anywhere}
-	}
 	namespaces = append(fewNamespaces(namespaces), somewhere)
 	for _, name := range names {
 		if name.namespace != "" {
-			n.names[name] = o
+			n.names[name] = by
 			continue
 		}
 		for _, namespace := range namespaces {
-			n.names[neededName{namespace, name.word, name.isData}] = o
+			n.names[neededName{namespace, name.word, name.isData}] = by
 		}
 	}
 }
 
-// mayMakeRoute reports whether a value about routes does more than turn them off.
-func mayMakeRoute(v value) bool { return !strings.HasSuffix(v.path, ".enabled") || v.text != "false" }
-
 // generatedFor returns the values with which an ApplicationSet may fill in the placeholders of its routes.
+// They get the path of a placeholder, preferably of one that may name anything.
 func generatedFor(routes, values []value) (generated []value) {
-	if !slices.ContainsFunc(routes, func(v value) bool { return mention.HasPlaceholder(v.text) }) {
-		return nil
+	path := ""
+	for _, v := range routes {
+		if mention.HasPlaceholder(v.text) && !labelField.MatchString(v.path) && (path == "" || mayNameData(v.path)) {
+			path = v.path
+		}
 	}
 	for _, v := range values {
-		if strings.HasPrefix(v.path, "spec.generators[") {
-			generated = append(generated, v)
+		if path != "" && strings.HasPrefix(v.path, "spec.generators[") && !labelField.MatchString(v.path) {
+			generated = append(generated, value{path: path, text: v.text})
 		}
 	}
 	return generated
@@ -168,46 +168,29 @@ func namesOfTraefikID(id string) []neededName {
 	return names
 }
 
-// neederOf returns an object whose values may need o, or nil.
-func (c *census) neederOf(o *object) *object {
+// neederOf returns what has values that may need o, or "".
+func (c *census) neederOf(o *object) string {
 	switch {
 	case o.is("ReferenceGrant"):
 		return c.needs.granteeOf(o)
 	case !o.isPassive() && !c.isExemptOfProxy(o):
-		return nil
+		return ""
 	}
-	isRenamed := survey.Of(c.config.Set).Renamed[cause.Ref{Kind: o.Ref.Kind, Name: o.Ref.Name}]
-	anyRelease := c.needs.grantees[somewhere]
-	if isRenamed && anyRelease != nil && !o.is("ConfigMap") { // any route may have the name that a kustomization gives it
-		return anyRelease
+	needer := ""
+	for _, name := range c.namesOf(o) {
+		for _, namespace := range c.namespacesOf(o) {
+			if namespace == anywhere {
+				namespace = somewhere
+			}
+			id := controllers.TraefikID(namespace, name) + "@"
+			needer = cmp.Or(needer, c.needs.namerOf(o.Ref.Kind, namespace, name), c.needs.namerOf(o.Ref.Kind, anywhere, id))
+		}
 	}
-	namespace := cmp.Or(c.finalNamespaceOf(o), somewhere)
-	id := controllers.TraefikID(namespace, o.Ref.Name) + "@"
-	return cmp.Or(c.needs.namerOf(o.Ref.Kind, namespace, o.Ref.Name), c.needs.namerOf(o.Ref.Kind, anywhere, id))
+	return needer
 }
 
-// namerOf returns an object whose values may name the given one, or nil.
-func (n needs) namerOf(kind, namespace, name string) *object {
+// namerOf returns what has values that may name an object, or "".
+func (n needs) namerOf(kind, namespace, name string) string {
 	isData := kind == "Secret" || kind == "ConfigMap"
 	return cmp.Or(n.names[neededName{namespace, name, isData}], n.names[neededName{anywhere, name, isData}])
-}
-
-// grantFrom matches the fields in which a ReferenceGrant names the namespaces of routes.
-var grantFrom = regexp.MustCompile(`^spec\.from\[\d+\]\.namespace$`)
-
-// granteeOf returns an object that may deploy routes to a namespace which a grant is for, or nil.
-func (n needs) granteeOf(grant *object) *object {
-	for _, v := range grant.values() {
-		if !grantFrom.MatchString(v.path) {
-			continue
-		}
-		namespace := v.text
-		if mention.HasPlaceholder(namespace) {
-			namespace = somewhere
-		}
-		if by := n.grantees[namespace]; by != nil {
-			return by
-		}
-	}
-	return n.grantees[anywhere]
 }

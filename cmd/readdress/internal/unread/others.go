@@ -96,15 +96,15 @@ func (s Others) compare(o *object, was, now []*object) (fields []Field) {
 	needer := s.neederOf(was, now)
 	for i, f := range fields {
 		fields[i].Exemption = s.exemptionOf(f, slices.Concat(was, now))
-		if needer != nil && f.Why == "" {
+		if needer != "" && f.Why == "" {
 			fields[i].Why = whyNeeded(needer)
 		}
 	}
 	return fields
 }
 
-// neederOf returns an object whose values may need one of the copies on its side, or nil.
-func (s Others) neederOf(was, now []*object) (needer *object) {
+// neederOf returns what has values that may need one of the copies on its side, or "".
+func (s Others) neederOf(was, now []*object) (needer string) {
 	for _, o := range was {
 		needer = cmp.Or(needer, s.a.neederOf(o))
 	}
@@ -168,7 +168,7 @@ func (c *census) counts(target cause.Ref) bool {
 	case c.targets[target], target.Kind == "Secret" && c.routeWords()[target.Name] >= anySecret:
 		return true
 	case isPassiveKind("", target.Kind): // the kustomization may generate it
-		isNamed := c.words[target.Name] || c.needs.namerOf(target.Kind, somewhere, target.Name) != nil
+		isNamed := c.words[target.Name] || c.needs.namerOf(target.Kind, somewhere, target.Name) != ""
 		return isNamed && target.Name != ""
 	}
 	isKnown := target.Kind == "" || isHarmlessKind("", target.Kind) || survey.IsRead("", target.Kind)

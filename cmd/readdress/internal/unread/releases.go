@@ -3,15 +3,13 @@ package unread
 // This file finds the objects that hold the values of a release, and the namespaces to which it deploys.
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/mention"
-	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // A holder is what is known about an object that has some of the values of a release.
@@ -20,63 +18,95 @@ type holder struct {
 	feedsRoute   bool     // a release puts its text below a key that speaks of routes
 }
 
-func (c *census) markMoved() {
-	c.moved = make(map[*manifests.Object]string)
-	for _, doc := range survey.Of(c.config.Set).Documents {
-		if doc.Moved {
-			c.moved[doc.Object] = doc.Destination
-			put(&c.destinations, doc.Destination)
-		}
-	}
+// add records one more release that takes values from the object.
+func (h *holder) add(destinations []string, feedsRoute bool) {
+	h.destinations = fewNamespaces(append(h.destinations, destinations...))
+	h.feedsRoute = h.feedsRoute || feedsRoute
 }
 
-// finalNamespaceOf returns the namespace that o has in a cluster, or "" if it has none or that is not known.
-func (c *census) finalNamespaceOf(o *object) string {
-	namespace, isMoved := c.moved[o.Object]
-	if !isMoved {
-		namespace = o.Ref.Namespace
+// holders has each of them under its namespace, and also under [somewhere].
+type holders map[ingress.Source]*holder
+
+// at returns the holder of a key, which it adds if there is none.
+func (all holders) at(key ingress.Source) *holder {
+	if all[key] == nil {
+		all[key] = new(holder)
 	}
-	if o.isForCluster() || o.Ref.Namespace == "" || mention.HasPlaceholder(namespace) {
-		return ""
-	}
-	return namespace
+	return all[key]
 }
 
-// findHolders returns them by name, since several folders may each have their own until they are rendered.
-func (c *census) findHolders() map[ingress.Source]*holder {
-	holders := make(map[ingress.Source]*holder)
-	for _, o := range c.list {
-		if !o.mayDeploy() {
-			continue
-		}
+// of returns nil if o has no values. Data goes by its name alone, since a kustomization may set its namespace.
+func (all holders) of(o *object) *holder {
+	if o.is("ConfigMap") || o.is("Secret") {
+		return all[sourceOf(o.Ref.Kind, somewhere, o.Ref.Name)]
+	}
+	return all[o.source()]
+}
+
+func (c *census) findHolders() holders {
+	all := make(holders)
+	deployers := slices.DeleteFunc(slices.Clone(c.list), func(o *object) bool { return !o.mayDeploy() })
+	c.noteInfluences(all, deployers)
+	for _, o := range deployers {
 		values := o.values()
 		namespaces := c.destinationsOf(o, values)
 		for _, source := range sourcesOfValues(o, values) {
-			if holders[source.Source] == nil {
-				holders[source.Source] = new(holder)
-			}
-			h := holders[source.Source]
-			h.destinations = fewNamespaces(append(h.destinations, namespaces...))
-			h.feedsRoute = h.feedsRoute || isAboutRoutes(source.targetPath)
+			feedsRoute := isAboutRoutes(source.targetPath)
+			all.at(source.Source).add(namespaces, feedsRoute)
+			all.at(sourceOf(source.Kind, somewhere, source.Name)).add(namespaces, feedsRoute)
 		}
 	}
-	return holders
+	return all
 }
 
-// fewNamespaces returns each of a list once, or [anywhere] in place of too many. It modifies the list.
-func fewNamespaces(list []string) []string {
-	slices.Sort(list)
-	list = slices.Compact(list)
-	if len(list) > maxNamespaces || slices.Contains(list, anywhere) {
-		return []string{anywhere}
+// noteInfluences records what objects and patches say about other objects and files. Destinations depend on it.
+func (c *census) noteInfluences(all holders, deployers []*object) {
+	for _, o := range deployers {
+		values := o.values()
+		c.noteImposed(o, values)
+		c.noteValuesFiles(values)
+		for _, v := range values {
+			if patchField.MatchString(v.path) {
+				c.notePatch(all, v.text)
+			}
+		}
 	}
-	return list
+	for _, f := range c.fragments() {
+		if slices.ContainsFunc(f.Targets, mayDeploy) {
+			c.notePatch(all, f.Text())
+		}
+	}
 }
 
-// mayDeploy reports whether o may be a release, which has a tool make objects from its values.
-func (o *object) mayDeploy() bool {
-	return o.isForeign() && !o.attaches && !o.isNetworkPolicy() && o.Ref.Kind != "CustomResourceDefinition"
+var (
+	// patchField matches the patches that Flux and Argo CD apply to the objects of a folder.
+	patchField = regexp.MustCompile(`^spec\.(patches|(.*\.)?sources?(\[\d+\])?\.kustomize\.patches)`)
+	// destinationKey matches a patch that may change where a release deploys.
+	destinationKey = regexp.MustCompile(`targetNamespace|namespaceOverride|\bdestination\b|/namespace\b`)
+	// sourceKey matches a patch that may give a release further values.
+	sourceKey = regexp.MustCompile(`values?(From|Files|Secrets)`)
+)
+
+// notePatch records what a patch may do to any release. Each of its words may name a source of values.
+func (c *census) notePatch(all holders, text string) {
+	c.patchesDestinations = c.patchesDestinations || destinationKey.MatchString(text)
+	if !sourceKey.MatchString(text) {
+		return
+	}
+	for _, word := range wordsIn(text) {
+		put(&c.valuesFiles, word)
+		for _, kind := range []string{"ConfigMap", "Secret"} {
+			all.at(sourceOf(kind, somewhere, word)).add([]string{anywhere}, false)
+		}
+	}
 }
+
+// mayDeploy reports whether an object may be a release, which has a tool make objects from its values.
+func mayDeploy(ref cause.Ref) bool {
+	return isForeignKind(ref.Group, ref.Kind) && !isNetworkPolicyKind(ref.Kind) && ref.Kind != "CustomResourceDefinition"
+}
+
+func (o *object) mayDeploy() bool { return mayDeploy(cause.Ref(o.Ref)) && !o.attaches }
 
 var (
 	// destinationField matches the fields in which Flux, Argo CD and k3s say where they deploy.
@@ -85,33 +115,50 @@ var (
 	overrideField = regexp.MustCompile(`\.(namespaceOverride|(metadata|helm|kustomize)\.namespace)$`)
 	// namespaceKey matches a text that may have one of those as YAML or JSON.
 	namespaceKey = regexp.MustCompile(`[nN]amespace(Override)?"?:`)
+	// destinationInText is narrower, since a template cannot be taken apart and an alert often prints a namespace.
+	destinationInText = regexp.MustCompile(`(?s)(targetNamespace|namespaceOverride|\b(destination|metadata|helm|kustomize)"?:.*\bnamespace)"?:`)
 )
 
 // destinationsOf returns the namespaces to which o deploys.
 func (c *census) destinationsOf(o *object, values []value) []string {
 	var stated, overrides []string
-	own := c.finalNamespaceOf(o)
+	own := c.namespacesOf(o)
 	for _, v := range withNamespacesInTexts(values) {
 		switch {
 		case v.text == "":
+		case patchField.MatchString(v.path): // the release that it patches has its own destination
+			overrides = append(overrides, anywhere)
 		case destinationField.MatchString(v.path):
 			stated = append(stated, v.text)
 		case overrideField.MatchString(v.path):
 			overrides = append(overrides, v.text)
-		case namespaceKey.MatchString(v.text) && mention.HasPlaceholder(v.text): // a template that is no YAML
+		case mention.HasPlaceholder(v.text) && destinationInText.MatchString(v.text): // a template that is no YAML
 			overrides = append(overrides, anywhere)
 		case strings.Contains(v.path, "spec.destination."): // an Application does not deploy to its own namespace
-			own = ""
+			own = []string{anywhere}
 		}
 	}
 	if stated == nil && !o.isForCluster() {
-		stated = []string{cmp.Or(own, anywhere)}
+		stated = own
 	}
 	namespaces := append(stated, overrides...)
-	if slices.ContainsFunc(namespaces, mention.HasPlaceholder) {
+	if slices.ContainsFunc(namespaces, mention.HasPlaceholder) || c.patchesDestinations && !o.isForCluster() {
 		return []string{anywhere}
 	}
 	return namespaces
+}
+
+// withDestinations adds to the values of routes those that say in which namespace the routes are made.
+func withDestinations(routes, values []value) []value {
+	if !mayMakeRoutes(routes) {
+		return routes
+	}
+	for _, v := range withNamespacesInTexts(values) {
+		if destinationField.MatchString(v.path) || overrideField.MatchString(v.path) {
+			routes = append(routes, v)
+		}
+	}
+	return routes
 }
 
 // withNamespacesInTexts returns values, with those texts taken apart that may name a namespace.

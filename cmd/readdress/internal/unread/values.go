@@ -113,8 +113,8 @@ func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
 			add(v.path, v.key, v.text, ofGuards[v.key])
 		}
 	}
-	if o.exemptible && !o.isNetworkPolicy() {
-		for _, v := range valuesOfRoutes(values) {
+	if o.exemptible && !isNetworkPolicyKind(o.Ref.Kind) {
+		for _, v := range withDestinations(valuesOfRoutes(values), values) {
 			fields = append(fields, Field{Of: o.source(), Name: v.path, Why: whyRoutes, key: v.key, value: v.text, ofGuard: true})
 		}
 	}
