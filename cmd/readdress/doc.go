@@ -141,11 +141,13 @@
 //     Values that enabled: false turns off need no grant.
 //   - Values are also searched in valuesFrom, in the valuesSecrets and HelmChartConfig of k3s, in the
 //     patches and generators of kustomizations, and in the files that a release names or that have
-//     "values" in their path. Such a file may be for any namespace. If a release names it, its values
-//     that look like routes have to be the same on both sides.
-//   - An object may have any namespace that an overlay gives it, and any that is the targetNamespace of a
-//     Flux Kustomization or the kustomize.namespace of an Application. A ReferenceGrant counts if an
-//     HTTPRoute would need it there. A patch that sets a destination may be for any release.
+//     "values" in their path. Such a file has to end in .yaml, .yml or .json, and may be for any
+//     namespace. A change to the file itself does not prevent a proof. If the changed values look like
+//     routes, the proof names the file among its assumptions.
+//   - For this, an object has each name and namespace that it gets from an overlay, a component, a
+//     transformer, a Flux Kustomization or an Application. If the path of the last two is not in the
+//     folder, they may be for any object. A patch or a replacement that sets a destination may be for
+//     any release. A ReferenceGrant also counts if an HTTPRoute would need it in such a namespace.
 //   - A Namespace counts by its annotations, by the labels that a selector asks for, and if it is
 //     removed while objects remain in it.
 //   - Any other kind always counts, and so does a kustomize patch for it. Examples are HelmRelease,

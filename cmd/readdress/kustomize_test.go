@@ -189,14 +189,17 @@ func TestPortsThatAPatchAddsAreNotMissed(t *testing.T) {
 		route, fields, patch string
 		stands               bool
 	}{
-		"by its number":    {byNumber, patched, adds, false},
-		"by its name":      {byName, patched, adds, false},
-		"by a JSON patch":  {byNumber, jsonPatch, "", false},
-		"by a component":   {byNumber, "components: [../extra]", "", false},
-		"another port":     {byNumber, patched, service("ports: [{port: 82}]"), true},
-		"another field":    {byNumber, patched, service("healthCheckNodePort: 81"), true},
-		"another Service":  {byNumber, patched, strings.Replace(adds, "shop", "wiki", 1), true},
-		"an unused folder": {byNumber, "", "", true},
+		"by its number":      {byNumber, patched, adds, false},
+		"by its name":        {byName, patched, adds, false},
+		"by a JSON patch":    {byNumber, jsonPatch, "", false},
+		"by a component":     {byNumber, "components: [../extra]", "", false},
+		"under a dummy name": {byNumber, "patches: [{path: patch.yaml, target: {kind: Service}}]", strings.Replace(adds, "shop", "any", 1), false},
+		"by an expression":   {byNumber, strings.Replace(jsonPatch, "kind: Service", "name: 'sh.*'", 1), "", false},
+		"a target port":      {byNumber, patched, service("ports: [{port: 80, targetPort: 81}]"), true},
+		"another port":       {byNumber, patched, service("ports: [{port: 82}]"), true},
+		"another field":      {byNumber, patched, service("healthCheckNodePort: 81"), true},
+		"another Service":    {byNumber, patched, strings.Replace(adds, "shop", "wiki", 1), true},
+		"an unused folder":   {byNumber, "", "", true},
 	} {
 		root := writeTree(t, map[string]string{
 			"base/all.yaml":            service("ports: [{name: web, port: 80}]"),
@@ -213,5 +216,45 @@ func TestPortsThatAPatchAddsAreNotMissed(t *testing.T) {
 			assert.NotRegexp(t, "un(known|resolved)-port", output, name)
 			assert.Contains(t, output, "manifest-unrendered: warning", name)
 		}
+	}
+}
+
+func TestAPortIsMissedIfOneOverlayLacksThePatch(t *testing.T) {
+	service := manifest("v1", "Service", "shop", "spec: {ports: [{port: 81}]}")
+	route := hostedIngress("shop", "nginx", "shop.example", "/", "")
+	const patch = "patches: [{target: {kind: Service}, patch: '[{op: add, path: /spec/ports/-, value: {port: 80}}]'}]"
+	for name, c := range map[string]struct {
+		inBase, inProd, prodPatch string
+		stands                    bool
+	}{
+		"the route is in the other overlay": {service, route, "", true},
+		"the route is in the base":          {service + route, "", "", true},
+		"both overlays have the patch":      {service + route, "", patch, false},
+	} {
+		root := writeTree(t, map[string]string{
+			"base/all.yaml":           c.inBase,
+			"base/kustomization.yaml": "resources: [all.yaml]",
+			"dev/kustomization.yaml":  "resources: [../base]\n" + patch,
+			"prod/all.yaml":           c.inProd,
+			"prod/kustomization.yaml": "resources: [../base, all.yaml]\n" + c.prodPatch,
+		})
+		_, output := runInProcess("lint -keep-controller " + root)
+		assert.Equal(t, c.stands, strings.Contains(output, "unknown-port: error"), "%s\n%s", name, output)
+	}
+}
+
+func TestAProofNamesAChangeToRoutesInAFileOfValues(t *testing.T) {
+	folder := func(values string) string {
+		return writeTree(t, map[string]string{"all.yaml": hostedIngress("shop", "nginx", "shop.example", "/", ""), "wiki/values.yaml": values})
+	}
+	for values, isNamed := range map[string]bool{
+		"ingress: {host: «a¦b».example}":                         true,
+		"ingress: {enabled: «true¦false»}":                       true,
+		"ingress: {enabled: false, host: «a¦b».example}":         false,
+		"ingress: {host: «a¦'a'»}\nimage: {tag: «first¦second»}": false,
+	} {
+		exit, output := runInProcess("diff -require-proof " + folder(alternative(values, 0)) + " " + folder(alternative(values, 1)))
+		assert.Equal(t, exitOK, exit, output)
+		assert.Equal(t, isNamed, strings.Contains(output, "wiki/values.yaml affects no request"), "%s\n%s", values, output)
 	}
 }

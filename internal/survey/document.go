@@ -17,6 +17,9 @@ type Document[Object any] struct {
 	// Namespaces are all that it has in the output of kustomizations. They are nil if one is not known.
 	Namespaces []string
 	NewNames   []string // that kustomizations give it
+	// Dirs returns the directory of its file, and those of the kustomizations that include it. It is nil
+	// unless the file was found in a folder, to which they are relative.
+	Dirs func() []string
 
 	file       *document.File
 	start, end document.Position // end is zero for the last object of the file

@@ -23,7 +23,12 @@ type Record[Object any] struct {
 	LacksResources bool
 	Departures     []Departure
 	Fragments      []Fragment
+	Impositions    []Imposition
 }
+
+// An Imposition is what a component, a transformer, Flux or Argo CD may do to all objects that a directory has
+// or includes: it replaces their namespace, and adds a prefix and a suffix to their names.
+type Imposition struct{ Dir, Namespace, Prefix, Suffix string }
 
 // A Fragment is a text of a folder that is no object, but may become a part of one.
 type Fragment struct {

@@ -134,6 +134,7 @@ func strongest(edits []edit) (result effect) {
 func (k *kustomization) addEdits(at place, source *document.Node, edits []edit) {
 	known := true
 	for _, e := range edits {
+		k.addPatchText(e.asPatch(), []edit{e})
 		switch e.effect() {
 		case unknownEffect:
 			known = false

@@ -137,6 +137,7 @@ func (f *folder) findSources(files []string) (all []*kustomization) {
 		for _, item := range k.components {
 			if component := f.kustomizations[path.Join(k.dir, item.Text())]; component != nil {
 				k.parts = append(k.parts, component)
+				f.impose(k, component.namespace, component.prefix, component.suffix)
 			}
 		}
 	}
@@ -212,6 +213,10 @@ func (f *folder) review(file string, problems []Problem) {
 		}
 	}
 	k := f.resources[file]
+	dirs := dirsOf(file, k)
+	for _, o := range objects {
+		o.document.Dirs = dirs
+	}
 	if k == nil {
 		return
 	}

@@ -4,13 +4,13 @@ package manifests
 // The tool searches them for routes.
 
 import (
+	"encoding/json"
 	"io/fs"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/survey"
 )
 
@@ -24,35 +24,55 @@ func (f *folder) addLooseFile(file string) {
 	}
 }
 
-// addPatchText records a patch of k that makes the given edits.
-func (f *folder) addPatchText(k *kustomization, text string, edits []edit) {
-	var targets []cause.Ref
-	for _, e := range edits {
-		targets = append(targets, cause.Ref{Kind: e.kind, Name: e.name})
-	}
-	if targets != nil {
-		f.addFragment(survey.Fragment{File: k.Position.File, Targets: slices.Compact(targets), Text: func() string { return text }})
+// addPatchText records a patch that makes the given edits.
+func (k *kustomization) addPatchText(text string, edits []edit) {
+	if edits != nil {
+		targets := make([]target, len(edits))
+		for i, e := range edits {
+			targets[i] = e.target
+		}
+		k.fragments = append(k.fragments, survey.Fragment{File: k.Position.File, Targets: refsOf(targets), Text: fixed(text)})
 	}
 }
 
-// addGeneratedTexts records the contents of the objects that a list of generators makes.
-func (f *folder) addGeneratedTexts(k *kustomization, kind string, generators *document.Node) {
-	for generator := range generators.Items() {
-		targets := []cause.Ref{{Kind: kind, Name: field(generator, "name").Text()}}
-		for literal := range field(generator, "literals").Items() {
-			_, text, _ := strings.Cut(literal.Text(), "=")
-			f.addFragment(survey.Fragment{File: k.Position.File, Targets: targets, Text: func() string { return text }})
+// asPatch returns the JSON patch that has the same effect as e.
+func (e edit) asPatch() string {
+	op := map[string]string{"op": "add", "path": "/" + strings.Join(e.path, "/"), "value": e.value}
+	text, _ := json.Marshal([]any{op}) // strings cannot fail
+	return string(text)
+}
+
+// recordFragments records those of k, including the contents of its generators. It needs all overlays to be known.
+func (f *folder) recordFragments(k *kustomization) {
+	f.addFragment(k.fragments...)
+	for _, t := range k.targeted {
+		if t.generates == "" {
+			continue
 		}
-		for _, file := range slices.Concat(namedFiles(k.dir, field(generator, "files")), namedFiles(k.dir, field(generator, "envs"))) {
+		targets := refsOf(k.allTargetsOf(t))
+		for literal := range field(t.value, "literals").Items() {
+			_, text, _ := strings.Cut(literal.Text(), "=")
+			f.addFragment(survey.Fragment{File: k.Position.File, Targets: targets, Text: fixed(text)})
+		}
+		for _, file := range slices.Concat(namedFiles(k.dir, field(t.value, "files")), namedFiles(k.dir, field(t.value, "envs"))) {
 			f.addFragment(survey.Fragment{File: f.show(file), Path: file, Targets: targets, Text: textLater(f.around, file)})
 		}
 	}
 }
 
-func (f *folder) addFragment(fragment survey.Fragment) {
+func (f *folder) addFragment(fragments ...survey.Fragment) {
 	record := f.set.forTool()
-	record.Fragments = append(record.Fragments, fragment)
+	record.Fragments = append(record.Fragments, fragments...)
 }
+
+func refsOf(targets []target) (refs []cause.Ref) {
+	for _, t := range targets {
+		refs = append(refs, cause.Ref{Kind: t.kind, Name: t.name})
+	}
+	return slices.Compact(refs)
+}
+
+func fixed(text string) func() string { return func() string { return text } }
 
 // textLater returns a function that reads a file. Most are never needed.
 func textLater(fsys fs.FS, file string) func() string {

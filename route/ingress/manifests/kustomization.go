@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/internal/yamlread"
 )
 
@@ -40,10 +41,11 @@ type kustomization struct {
 
 	portPatches map[string][]portPatch // by the name of a Service; "" stands for all
 
-	file     *document.File
-	followed map[string]bool // the files and directories of its transformers and replacements
-	unknown  []unknownField
-	targeted []targetedField
+	file      *document.File
+	followed  map[string]bool // the files and directories of its transformers and replacements
+	unknown   []unknownField
+	targeted  []targetedField
+	fragments []survey.Fragment
 }
 
 func (k *kustomization) renames() bool { return k.prefix+k.suffix != "" }
@@ -139,8 +141,8 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 			selector, text := field(item, "target"), f.patchText(k, cmp.Or(field(item, "patch"), field(item, "path"), item))
 			k.readPatch(selector, text)
 			edits := editsOfPatch(text, targetOf(selector))
-			f.addPatchText(k, text, edits)
-			k.addPortPatch(text, edits)
+			k.addPatchText(text, edits)
+			k.addPortPatch(selector, text, edits)
 			if slices.ContainsFunc(edits, edit.changesService) {
 				k.addUnknown(at, item)
 			} else {
@@ -159,10 +161,8 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 		}
 	case "configmapgenerator":
 		k.addGenerated(at.field, "ConfigMap", value)
-		f.addGeneratedTexts(k, "ConfigMap", value)
 	case "secretgenerator":
 		k.addGenerated(at.field, "Secret", value)
-		f.addGeneratedTexts(k, "Secret", value)
 	case "helmcharts":
 		f.set.installsCharts = f.set.installsCharts || value.Item(0) != nil
 		fallthrough

@@ -4,7 +4,11 @@ package manifests
 
 import (
 	"cmp"
+	"path"
 	"slices"
+	"sync"
+
+	"github.com/readdress/readdress/internal/survey"
 )
 
 // withOverlays returns k, which may be nil, and all kustomizations above it.
@@ -72,6 +76,23 @@ func (d destination) namespacesOf(o *surveyed) (namespaces []string) {
 		namespaces = append(namespaces, cmp.Or(namespace, o.Ref.Namespace))
 	}
 	return namespaces
+}
+
+// impose records what a component or a transformer does to the resources of k.
+func (f *folder) impose(k *kustomization, namespace, prefix, suffix string) {
+	record := f.set.forTool()
+	record.Impositions = append(record.Impositions, survey.Imposition{Dir: k.dir, Namespace: namespace, Prefix: prefix, Suffix: suffix})
+}
+
+// dirsOf returns a function for the directories from which a file is deployed. k lists it, or is nil.
+func dirsOf(file string, k *kustomization) func() []string {
+	return sync.OnceValue(func() []string {
+		dirs := []string{path.Dir(file)}
+		for _, overlay := range k.withOverlays() {
+			dirs = append(dirs, overlay.dir)
+		}
+		return dirs
+	})
 }
 
 // A renaming is a name that an object has in a kustomization.

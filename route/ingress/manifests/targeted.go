@@ -84,13 +84,9 @@ func targetsOf(edits []edit) (targets []target) {
 	return slices.Compact(targets)
 }
 
-// addTargeted records a departure for each target of t. A generated object has no document that could
-// hold its new names, so each of those is a target too.
-func (s *Set) addTargeted(k *kustomization, t targetedField, digest string) {
-	at := k.Position
-	if t.node != nil {
-		at = Position(k.file.Position(t.node))
-	}
+// allTargetsOf returns the targets of t. A generated object has no document that could hold its new
+// names, so each of those is a target too.
+func (k *kustomization) allTargetsOf(t targetedField) []target {
 	targets := slices.Clone(t.targets)
 	if t.generates != "" {
 		kind := targets[0].kind
@@ -98,7 +94,16 @@ func (s *Set) addTargeted(k *kustomization, t targetedField, digest string) {
 			targets = append(targets, target{kind, r.name})
 		}
 	}
-	for _, to := range targets {
+	return targets
+}
+
+// addTargeted records a departure for each target of t.
+func (s *Set) addTargeted(k *kustomization, t targetedField, digest string) {
+	at := k.Position
+	if t.node != nil {
+		at = Position(k.file.Position(t.node))
+	}
+	for _, to := range k.allTargetsOf(t) {
 		part := &cause.Unknown{Dir: k.dir, Field: t.field, Digest: digest, Target: cause.Ref{Kind: to.kind, Name: to.name}}
 		s.recordDeparture(at, part)
 	}

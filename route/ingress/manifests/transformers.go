@@ -161,6 +161,7 @@ func (f *folder) readBuiltin(k *kustomization, at place, o *Object) {
 		k.addReplicas(at, field(config, "replica"))
 		k.addEdits(at, config, slices.DeleteFunc(editsOfSpecs(specs), func(e edit) bool { return e.effect() == unknownEffect }))
 	case "NamespaceTransformer", "PrefixTransformer", "SuffixTransformer", "PrefixSuffixTransformer":
+		f.impose(k, config.Get("metadata", "namespace").Text(), field(config, "prefix").Text(), field(config, "suffix").Text())
 		edits := editsOfSpecs(specs)
 		if kind == "NamespaceTransformer" || slices.ContainsFunc(edits, func(e edit) bool { return e.renames() && e.effect() != noEffect }) {
 			k.addUnknown(at, config) // like the field namespace, it leaves the routes fit to be checked
@@ -212,8 +213,8 @@ func (f *folder) readPatchTransformer(k *kustomization, at place, config *docume
 	for _, n := range patches {
 		text := f.patchText(k, n)
 		edits := editsOfPatch(text, targetOf(selector))
-		f.addPatchText(k, text, edits)
-		k.addPortPatch(text, edits)
+		k.addPatchText(text, edits)
+		k.addPortPatch(selector, text, edits)
 		result := strongest(edits)
 		if edits == nil || result >= changesRoutes {
 			k.readPatch(selector, text)

@@ -64,8 +64,8 @@ func generatesGuard(generator *document.Node) bool {
 	return false
 }
 
-// reportUnknown adds a note for each unknown field, and records the targeted ones. It needs the
-// objects to have been read.
+// reportUnknown adds a note for each unknown field, and records the targeted ones and the fragments.
+// It needs the objects to have been read.
 func (f *folder) reportUnknown(all []*kustomization) {
 	var used map[string]bool
 	sources := sync.OnceValue(f.set.byName)
@@ -86,6 +86,7 @@ func (f *folder) reportUnknown(all []*kustomization) {
 		for _, t := range k.targeted {
 			f.set.addTargeted(k, t, t.digest(d, sources))
 		}
+		f.recordFragments(k)
 	}
 }
 

@@ -66,10 +66,16 @@ func setting(selector, path, value string) string {
 	return "patches: [{target: {kind: HelmRelease" + selector + "}, patch: '[{op: add, path: " + path + ", value: " + value + "}]'}]"
 }
 
+// replacing returns a replacement of a field of all releases.
+func replacing(path string) string {
+	return "replacements: [{source: {kind: ConfigMap, name: c}, targets: [{select: {kind: HelmRelease}, fieldPaths: [" + path + "]}]}]"
+}
+
 func TestValuesOutsideObjects(t *testing.T) {
 	plain, patch := wikiRelease("values: {replicas: 1}"), wikiRelease("values: "+guardedValues)
 	generator := func(source string) string { return "configMapGenerator: [{name: more, " + source + "}]" }
 	more := objectText("v1", "ConfigMap", "more", "data: {values.yaml: '"+guardedValues+"'}")
+	takesRenamed := wikiRelease("valuesFrom: [{kind: ConfigMap, name: p-more}]")
 	named := func(file string) tree { return tree{"app.yaml": application("shop", "valueFiles: ['"+file+"']")} }
 	for name, files := range map[string]tree{
 		"a patch":           kustomized(plain, "patches: [{patch: '"+strings.TrimPrefix(patch, "---\n")+"'}]"),
@@ -83,6 +89,8 @@ func TestValuesOutsideObjects(t *testing.T) {
 		"a generator's file":     kustomized(wikiRelease(takesMore), generator("files: [values.yaml=a.txt]")).with("app/a.txt", guardedValues),
 		"a generator's literal":  kustomized(wikiRelease(takesMore), generator("literals: ['values.yaml="+guardedValues+"']")),
 		"data that is moved":     kustomized(wikiRelease(takesMore)+more, "namespace: shop"),
+		"data that is renamed":   kustomized(more, "namePrefix: p-").with("chart.yaml", takesRenamed),
+		"a renamed generator":    kustomized("", "namePrefix: p-\n"+generator("literals: ['a="+guardedValues+"']")).with("chart.yaml", takesRenamed),
 		"a source from a patch":  kustomized(plain+more, setting("", "/spec/valuesFrom", "[{kind: ConfigMap, name: more}]")),
 		"a file that is named":   named("$repo/apps/Wiki.yaml").with("apps/Wiki.yaml", guardedValues),
 		"a name with a variable": named("{{ .env }}.yaml").with("prod.yaml", guardedValues),
@@ -105,7 +113,7 @@ func TestTextsThatAreNotTheValuesOfThatNamespace(t *testing.T) {
 	const env = "patches: [{target: {kind: Deployment}, patch: '[{op: add, path: /spec/template/spec/containers/0/env/-, " +
 		"value: {name: GATEWAY, value: lan}}]'}]"
 	for name, files := range map[string]tree{
-		"another tool's file":    {"app.yaml": application("shop", "valueFiles: [values.yaml]"), "alerts.yaml": "route: {receiver: lan}"},
+		"another tool's file":    {"app.yaml": application("shop", "valueFiles: ['values-{{env}}.yaml']"), "alerts.yaml": "route: {receiver: lan}"},
 		"values without a route": {"values.yaml": "network: lan"},
 		"a workload's patch":     kustomized(workload("wiki", "image: a"), env),
 		"a workload's ConfigMap": kustomized(wikiRelease(takesMore), "configMapGenerator: [{name: own, literals: ['a="+guardedValues+"']}]"),
@@ -118,39 +126,27 @@ func TestTextsThatAreNotTheValuesOfThatNamespace(t *testing.T) {
 	}
 }
 
-func TestRoutesInAFileThatAReleaseNames(t *testing.T) {
-	const undecided = "^undecided: the sides differ in values of wiki/values.yaml that may make routes"
-	byName := application("shop", "valueFiles: [$repo/wiki/values.yaml]")
-	byFolder := objectText("argoproj.io/v1alpha1", "Application", "wiki", "spec: {source: {path: wiki}}")
-	for _, c := range []struct{ release, values, want string }{
-		{byName, "ingress: {host: «a¦b».example}", undecided},
-		{byName, "replicas: 1«¦\ningress: {enabled: true}»", undecided},
-		{byFolder, "wiki: {ingress: {host: «a¦b».example}}", undecided},
-		{byName, "image: {tag: «a¦b»}\ningress: {host: «a.example¦'a.example' »}", "^proved"},
-		{"", "ingress: {host: «a¦b».example}", "^proved"},
-	} {
-		files := tree{"app.yaml": c.release, "wiki/values.yaml": c.values}
-		assert.Regexp(t, c.want, verdictOfTree(t, files), c)
-		assert.Regexp(t, c.want, verdictOfTree(t, files, "Application"), c)
-	}
-}
-
 func TestNamespacesThatAreSetFromOutside(t *testing.T) {
 	staged := release("wiki, namespace: staging", "values: "+guardedValues)
 	targeted := release("wiki, namespace: flux", "targetNamespace: staging, values: "+guardedValues)
 	argo := objectText("argoproj.io/v1alpha1", "Application", "all", "spec: {source: {kustomize: {namespace: shop}}}")
+	transformer := objectText("builtin", "NamespaceTransformer", "t, namespace: shop", "setRoleBindingSubjects: none")
 	retarget := setting("", "/spec/targetNamespace", "shop")
 	for name, c := range map[string]struct {
 		files tree
 		want  string
 	}{
-		"by Flux":              {tree{"all.yaml": staged + flux("targetNamespace: shop")}, "^undecided"},
-		"by a variable":        {tree{"all.yaml": staged + flux("targetNamespace: '${APP}'")}, "^undecided"},
-		"over a kustomization": {kustomized(staged, "namespace: test").with("flux.yaml", flux("targetNamespace: shop")), "^undecided"},
-		"by Argo CD":           {tree{"all.yaml": staged + argo}, "^undecided"},
-		"by a patch":           {kustomized(targeted, retarget), "^undecided"},
-		"by a patch of Flux":   {tree{"all.yaml": targeted + flux(retarget)}, "^undecided"},
-		"not at all":           {tree{"all.yaml": staged + flux("path: ./apps")}, "^proved"},
+		"by Flux":                            {tree{"all.yaml": staged + flux("targetNamespace: shop")}, "^undecided"},
+		"by a variable":                      {tree{"all.yaml": staged + flux("targetNamespace: '${APP}'")}, "^undecided"},
+		"over a kustomization":               {kustomized(staged, "namespace: test").with("flux.yaml", flux("targetNamespace: shop")), "^undecided"},
+		"by Argo CD":                         {tree{"all.yaml": staged + argo}, "^undecided"},
+		"by a patch":                         {kustomized(targeted, retarget), "^undecided"},
+		"by a patch of Flux":                 {tree{"all.yaml": targeted + flux(retarget)}, "^undecided"},
+		"by a component":                     {kustomized(staged, "components: [../c]").with("c/kustomization.yaml", "namespace: shop"), "^undecided"},
+		"by a transformer":                   {kustomized(staged, "transformers: [t.yaml]").with("app/t.yaml", transformer), "^undecided"},
+		"by a replacement":                   {kustomized(targeted, replacing("spec.targetNamespace")), "^undecided"},
+		"by a replacement of something else": {kustomized(targeted, replacing("spec.interval")), "^proved"},
+		"not at all":                         {tree{"all.yaml": staged + flux("path: ./apps")}, "^proved"},
 	} {
 		for _, change := range []string{openedAllowList("lan, namespace: shop"), "«" + grantFor("shop") + "¦»"} {
 			assert.Regexp(t, c.want, verdictOfTree(t, c.files.with("needed.yaml", change), "HelmRelease"), name)
@@ -211,5 +207,52 @@ func TestARouteThatIsMovedNeedsAnotherGrant(t *testing.T) {
 		"not at all":           {tree{"all.yaml": far}, "^proved"},
 	} {
 		assert.Regexp(t, c.want, verdictOfTree(t, c.files.with("grants.yaml", grants)), name)
+	}
+}
+
+func TestNamesThatAreSetFromOutside(t *testing.T) {
+	chart := wikiRelease("values: {ingress: {annotations: {middlewares: shop-prod-lan@kubernetescrd}}}")
+	argo := objectText("argoproj.io/v1alpha1", "Application", "all", "spec: {source: {kustomize: {namePrefix: prod-}}}")
+	var many strings.Builder
+	for i := range 100 {
+		many.WriteString(strings.Replace(flux(fmt.Sprintf("namePrefix: p%d-", i)), "apps", fmt.Sprint("k", i), 1))
+	}
+	for renamer, proved := range map[string]bool{
+		argo:                      false,
+		flux("namePrefix: prod-"): false,
+		many.String() + flux("namePrefix: prod-"): false,
+		flux("namePrefix: prod-, nameSuffix: -b"): true,
+		"": true,
+	} {
+		expectProof(t, proved, chart+renamer+openedAllowList("lan, namespace: shop"), "HelmRelease")
+	}
+}
+
+func TestRenamedValuesAreCompared(t *testing.T) {
+	files := kustomized(changedData("ConfigMap", "more, namespace: shop"), "namePrefix: p-")
+	assert.Regexp(t, "^undecided", verdictOfTree(t, files.with("chart.yaml", wikiRelease("valuesFrom: [{kind: ConfigMap, name: p-more}]"))))
+}
+
+func TestAReplacementMayTurnRoutesOn(t *testing.T) {
+	files := kustomized(wikiRelease("values: {route: {enabled: false}}"), replacing("spec.values.route.enabled"))
+	assert.Regexp(t, "^undecided", verdictOfTree(t, files.with("grant.yaml", "«"+grantFor("shop")+"¦»")))
+}
+
+func TestFluxAndArgoChangeOnlyTheirDirectory(t *testing.T) {
+	files := overlaid(release("wiki, namespace: staging", "values: "+guardedValues), "staging").
+		with("jobs/all.yaml", workload("jobs", "image: a")).with("grant.yaml", "«"+grantFor("shop")+"¦»")
+	for dir, want := range map[string]string{
+		"./jobs":                  "^proved",
+		"./kubernetes/apps/jobs/": "^proved",
+		"./app":                   "^undecided",
+		"kubernetes/staging":      "^undecided",
+		"./kubernetes":            "^undecided",
+		"./":                      "^undecided",
+		"${CLUSTER}/jobs":         "^undecided",
+	} {
+		argo := objectText("argoproj.io/v1alpha1", "Application", "all", "spec: {sources: [{path: '"+dir+"', kustomize: {namespace: shop}}]}")
+		for _, deployer := range []string{flux("targetNamespace: shop, path: '" + dir + "'"), argo} {
+			assert.Regexp(t, want, verdictOfTree(t, files.with("deployer.yaml", deployer)), deployer)
+		}
 	}
 }

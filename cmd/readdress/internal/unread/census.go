@@ -31,9 +31,10 @@ type census struct {
 	patched          map[string]bool               // the words in the patches among those
 	namers           map[ingress.ObjectRef]*object // of the objects that count only because they are named
 	documents        map[*manifests.Object]*survey.Document[manifests.Object]
-	destinations     map[string]bool // the namespaces that kustomizations give to objects
-	imposed          []string        // the namespaces that any object may get instead
-	valuesFiles      map[string]bool // the names of the files that releases name
+	destinations     map[string]bool    // the namespaces that kustomizations give to objects
+	dirs             map[string]bool    // that include objects
+	imposed          map[string]imposed // by directory
+	valuesFiles      fileNames          // that releases name
 	needs            needs
 	selected         map[selection]bool
 	hosts            func() map[string]bool // see hostsOfRoutes
@@ -110,7 +111,7 @@ func (c *census) countInstallation() {
 			roots = append(roots, o)
 		}
 	}
-	nameable := byName(c.list, func(o *object) bool {
+	nameable := c.byName(func(o *object) bool {
 		return o.isPassive() || slices.Contains(supportKinds, o.Ref.Kind) || o.isForeign()
 	})
 	for _, o := range c.count(roots, nameable) {
@@ -124,7 +125,7 @@ var supportKinds = strings.Fields("ServiceAccount Role ClusterRole PersistentVol
 // countOthers counts the objects that may affect a request by themselves, and all that they name.
 func (c *census) countOthers() {
 	var roots []*object
-	nameable := byName(c.list, (*object).isPassive)
+	nameable := c.byName((*object).isPassive)
 	lacksRoutes := survey.Of(c.config.Set).LacksResources || hasDeparture(c.config.Set, "helmcharts")
 	for _, o := range c.list {
 		if c.writesSecretOfGuard(o) {

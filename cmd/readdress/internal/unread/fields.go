@@ -65,7 +65,7 @@ func within(list []string, field string) bool {
 
 func matches(patterns []string, name string) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		ok, _ := path.Match(pattern, name) // the patterns are valid
+		ok, _ := path.Match(pattern, name) // an invalid pattern matches nothing
 		return ok
 	})
 }

@@ -39,7 +39,7 @@ var backendNamespaceField = regexp.MustCompile(`\.backendRefs?(\[\d+\])?\.namesp
 // only shows which grants it needs where it is written.
 func (c *census) addNeedsOfMovedRoute(n needs, route *object) {
 	doc := c.documents[route.Object]
-	mayMove := doc != nil && doc.Listed || c.imposed != nil
+	mayMove := doc != nil && doc.Listed || c.imposedOn(route).namespaces != nil
 	if !mayMove || !slices.ContainsFunc(route.values(), func(v value) bool { return backendNamespaceField.MatchString(v.path) }) {
 		return
 	}

@@ -83,15 +83,15 @@ func (c *census) namedIn(o *object, texts []value, objects map[[2]string][]*obje
 
 // byName returns some objects by a namespace and a word that names them there. What writes a
 // Secret goes by the name of that.
-func byName(objects []*object, has func(*object) bool) map[[2]string][]*object {
+func (c *census) byName(has func(*object) bool) map[[2]string][]*object {
 	index := make(map[[2]string][]*object)
-	for _, o := range objects {
+	for _, o := range c.list {
 		if !has(o) {
 			continue
 		}
 		namespace, names, id := o.Ref.Namespace, secretsOf(o), traefikWord(o)
 		if names == nil {
-			names = []string{o.Ref.Name}
+			names = c.namesOf(o)
 		}
 		if o.isForCluster() {
 			namespace = ""

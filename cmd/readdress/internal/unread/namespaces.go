@@ -4,7 +4,6 @@ package unread
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/internal/mention"
 	"github.com/readdress/readdress/internal/survey"
@@ -13,45 +12,33 @@ import (
 
 // indexDocuments records what kustomizations do to the names and namespaces of their resources.
 func (c *census) indexDocuments() {
+	c.imposed = make(map[string]imposed)
 	c.documents = make(map[*manifests.Object]*survey.Document[manifests.Object])
 	for _, doc := range survey.Of(c.config.Set).Documents {
 		c.documents[doc.Object] = doc
+		c.noteDirs(doc)
 		for _, namespace := range doc.Namespaces {
 			put(&c.destinations, namespace)
 		}
 	}
+	for _, imposition := range survey.Of(c.config.Set).Impositions {
+		c.impose(imposition)
+	}
 }
 
-// namesOf returns the name of o, and those that kustomizations give to it.
+// namesOf returns the name of o, and those that it may get.
 func (c *census) namesOf(o *object) []string {
 	names := []string{o.Ref.Name}
 	if doc := c.documents[o.Object]; doc != nil {
 		names = append(names, doc.NewNames...)
 	}
-	return names
-}
-
-// noteImposed records the namespaces that o gives to the objects of a folder, even to those that have one.
-func (c *census) noteImposed(o *object, values []value) {
-	for _, v := range values {
-		isOfFlux := o.Ref.Kind == "Kustomization" && v.path == "spec.targetNamespace"
-		isOfArgo := strings.HasSuffix(v.path, ".kustomize.namespace")
-		if isOfFlux || isOfArgo {
-			c.impose(v.text)
+	affixes := c.imposedOn(o).affixes
+	for _, name := range names {
+		for affix := range affixes {
+			names = append(names, affix[0]+name+affix[1])
 		}
 	}
-}
-
-// impose records a namespace that any object may get. Which folder it is for is not known, because a
-// path is that of a repository, and the folder may include others.
-func (c *census) impose(namespace string) {
-	if mention.HasPlaceholder(namespace) {
-		namespace = anywhere
-	}
-	if namespace != "" {
-		c.imposed = fewNamespaces(append(c.imposed, namespace))
-		put(&c.destinations, namespace)
-	}
+	return names
 }
 
 // namespacesOf returns those that o may have in a cluster. The only one is [anywhere] if they are not known.
@@ -63,7 +50,7 @@ func (c *census) namespacesOf(o *object) []string {
 	if o.isForCluster() || o.Ref.Namespace == "" || namespaces == nil || slices.ContainsFunc(namespaces, mention.HasPlaceholder) {
 		return []string{anywhere}
 	}
-	return fewNamespaces(slices.Concat(namespaces, c.imposed))
+	return fewNamespaces(slices.Concat(namespaces, c.imposedOn(o).namespaces))
 }
 
 // homesOf is like namespacesOf, but takes the namespace that is written if the final one is not known. That

@@ -43,7 +43,7 @@ func (c *census) findNeeds() needs {
 	holders := c.findHolders()
 	c.findNeedsOfFragments(n, holders)
 	for _, o := range slices.Backward(c.list) { // the first object is to be the one that is kept
-		if h := holders.of(o); h != nil {
+		if h := c.holderOf(o, holders); h != nil {
 			c.addNeeds(n, o.source().String(), c.textsOf(o), h, c.homesOf(o)...)
 		}
 		if o.is("HTTPRoute") {
@@ -175,6 +175,8 @@ func (c *census) neederOf(o *object) string {
 		return c.needs.granteeOf(o)
 	case !o.isPassive() && !c.isExemptOfProxy(o):
 		return ""
+	case c.imposedOn(o).allowsAnyName():
+		return c.needs.grantees[somewhere]
 	}
 	needer := ""
 	for _, name := range c.namesOf(o) {

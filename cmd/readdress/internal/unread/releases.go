@@ -35,12 +35,16 @@ func (all holders) at(key ingress.Source) *holder {
 	return all[key]
 }
 
-// of returns nil if o has no values. Data goes by its name alone, since a kustomization may set its namespace.
-func (all holders) of(o *object) *holder {
-	if o.is("ConfigMap") || o.is("Secret") {
-		return all[sourceOf(o.Ref.Kind, somewhere, o.Ref.Name)]
+// holderOf returns nil if o has no values. Data goes by its names alone, since a kustomization may set its namespace.
+func (c *census) holderOf(o *object, all holders) *holder {
+	if !o.is("ConfigMap") && !o.is("Secret") {
+		return all[o.source()]
 	}
-	return all[o.source()]
+	var refs []cause.Ref
+	for _, name := range c.namesOf(o) {
+		refs = append(refs, cause.Ref{Kind: o.Ref.Kind, Name: name})
+	}
+	return all.ofTargets(refs)
 }
 
 func (c *census) findHolders() holders {
@@ -94,7 +98,7 @@ func (c *census) notePatch(all holders, text string) {
 		return
 	}
 	for _, word := range wordsIn(text) {
-		put(&c.valuesFiles, word)
+		c.valuesFiles.add(word)
 		for _, kind := range []string{"ConfigMap", "Secret"} {
 			all.at(sourceOf(kind, somewhere, word)).add([]string{anywhere}, false)
 		}
