@@ -141,9 +141,9 @@
 //     Values that enabled: false turns off need no grant.
 //   - Values are also searched in valuesFrom, in the valuesSecrets and HelmChartConfig of k3s, in the
 //     patches and generators of kustomizations, and in the files that a release names or that have
-//     "values" in their path. Such a file has to end in .yaml, .yml or .json, and may be for any
-//     namespace. A change to the file itself does not prevent a proof. If the changed values look like
-//     routes, the proof names the file among its assumptions.
+//     "values" in their path. Such a file has to end in .yaml, .yml or .json. Unless a release names
+//     it by its path, it may be for any namespace. A change to the file itself does not prevent a proof.
+//     If the changed values look like routes, the proof names the file among its assumptions.
 //   - For this, an object has each name and namespace that it gets from an overlay, a component, a
 //     transformer, a Flux Kustomization or an Application. If the path of the last two is not in the
 //     folder, they may be for any object. A patch or a replacement that sets a destination may be for

@@ -256,3 +256,27 @@ func TestFluxAndArgoChangeOnlyTheirDirectory(t *testing.T) {
 		}
 	}
 }
+
+func TestAFileOfValuesGoesWhereItsReleasesDo(t *testing.T) {
+	app := func(name, namespace, source string) string {
+		spec := fmt.Sprintf("spec: {destination: {namespace: %s}, source: {%s}}", namespace, source)
+		return objectText("argoproj.io/v1alpha1", "Application", name+", namespace: argocd", spec)
+	}
+	const byRoot, byChart = "helm: {valueFiles: [$repo/kubernetes/apps/wiki/values.yaml]}", "path: apps/wiki"
+	for releases, want := range map[string]string{
+		app("a", "wiki", byRoot):  "^proved",
+		app("a", "wiki", byChart): "^proved",
+		app("a", "wiki", "path: apps/chart, helm: {valueFiles: [../wiki/values.yaml]}"): "^proved",
+
+		app("a", "shop", byRoot):                             "^undecided",
+		app("a", "wiki", byRoot) + app("b", "shop", byChart): "^undecided",
+		app("a", "wiki", byRoot) + app("b", "shop", "helm: {valueFiles: ['{{ .app }}/values.yaml']}"): "^undecided",
+		app("a", "wiki", byRoot) + app("b", "shop", "path: '{{ .path }}'"):                            "^undecided",
+		app("a", "wiki", "path: apps/other"):                                                          "^undecided",
+	} {
+		files := tree{"releases.yaml": releases, "apps/wiki/values.yaml": guardedValues}
+		for _, change := range []string{openedAllowList("lan, namespace: shop"), "«" + grantFor("shop") + "¦»"} {
+			assert.Regexp(t, want, verdictOfTree(t, files.with("needed.yaml", change)), releases)
+		}
+	}
+}

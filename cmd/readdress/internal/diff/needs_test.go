@@ -103,7 +103,8 @@ func TestWhatTheRoutesOfAChartName(t *testing.T) {
 }
 
 func TestWhatTheRoutesOfAChartDoNotName(t *testing.T) {
-	routed := wikiRelease(`values: {replicas: «1¦2», database: {existingSecret: db}, ingress: {labels: {team: docs}, className: docs,
+	routed := wikiRelease(`values: {replicas: «1¦2», database: {existingSecret: db},
+		route: {receiver: db, parentRefs: [{name: docs}]}, ingress: {labels: {team: docs}, className: docs,
 		annotations: {dashboard.example/name: docs},
 		hosts: [{host: wiki.example, paths: [{path: /wiki, service: {name: wiki}}]}], middlewares: [lan], tls: [{secretName: cert}]}}`)
 	for _, text := range []string{
@@ -158,19 +159,20 @@ func TestGrantsThatAChartMayNeed(t *testing.T) {
 		wikiRelease("valuesFrom: [{kind: ConfigMap, name: more}]") + moreValues:                              false,
 
 		"": true,
-		wikiRelease("values: {ingress: {enabled: false}}"):                                                  true,
-		wikiRelease("values: {ingress: {enabled: false}, route: {enabled: true}}"):                          false,
-		wikiRelease("values: {ingress: {enabled: false, ingressClassName: a, hosts: [{host: b}]}}"):         true,
-		wikiRelease("values: {ingress: {enabled: false, grpc: {enabled: true}}}"):                           false,
-		wikiRelease("values: {ingress: {enabled: false, httpRoute: {parent: edge}}}"):                       false,
-		wikiRelease("values: {route: {hostnames: [b], tls: {enabled: false}}}"):                             false,
-		release("wiki, namespace: other", "values: {route: {a: b}, alert: 'Namespace: {{ .namespace }}'}"):  true,
-		wikiRelease("values: {replicas: 1}"):                                                                true,
-		wikiRelease("targetNamespace: other, " + route):                                                     true,
-		release("wiki, namespace: other", route):                                                            true,
-		application("other", "valuesObject: {route: {enabled: true}}"):                                      true,
-		objectText("cert-manager.io/v1", "ClusterIssuer", "acme", "spec: {http01: {ingress: {class: a}}}"):  true,
-		objectText("networking.k8s.io/v1", "NetworkPolicy", "in, namespace: shop", "spec: {ingress: [{}]}"): true,
+		wikiRelease("values: {ingress: {enabled: false}}"):                                                           true,
+		wikiRelease("values: {ingress: {enabled: false}, route: {enabled: true}}"):                                   false,
+		wikiRelease("values: {ingress: {enabled: false, ingressClassName: a, hosts: [{host: b}]}}"):                  true,
+		wikiRelease("values: {ingress: {enabled: false, grpc: {enabled: true}}}"):                                    false,
+		wikiRelease("values: {ingress: {enabled: false, httpRoute: {parent: edge}}}"):                                false,
+		wikiRelease("values: {route: {hostnames: [b], tls: {enabled: false}}}"):                                      false,
+		release("wiki, namespace: other", "values: {route: {a: b}, alert: 'Namespace: {{ .namespace }}'}"):           true,
+		wikiRelease("values: {replicas: 1}"):                                                                         true,
+		wikiRelease("targetNamespace: other, " + route):                                                              true,
+		release("wiki, namespace: other", route):                                                                     true,
+		application("other", "valuesObject: {route: {enabled: true}}"):                                               true,
+		objectText("cert-manager.io/v1", "Issuer", "acme, namespace: shop", "spec: {http01: {ingress: {class: a}}}"): true,
+		objectText("cert-manager.io/v1", "ClusterIssuer", "acme", "spec: {http01: {ingress: {class: a}}}"):           true,
+		objectText("networking.k8s.io/v1", "NetworkPolicy", "in, namespace: shop", "spec: {ingress: [{}]}"):          true,
 	} {
 		for _, change := range []string{
 			"«" + grantFor("shop") + "¦»",

@@ -34,7 +34,9 @@ type census struct {
 	destinations     map[string]bool    // the namespaces that kustomizations give to objects
 	dirs             map[string]bool    // that include objects
 	imposed          map[string]imposed // by directory
-	valuesFiles      fileNames          // that releases name
+	looseFiles       map[string]bool    // the paths of those without objects
+	valuesFiles      fileNames          // that releases name, and that were not found among those
+	holders          holders
 	needs            needs
 	selected         map[selection]bool
 	hosts            func() map[string]bool // see hostsOfRoutes

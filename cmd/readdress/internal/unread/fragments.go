@@ -14,18 +14,19 @@ func (c *census) fragments() []survey.Fragment { return survey.Of(c.config.Set).
 func valuesOf(f survey.Fragment) []value { return valuesInText(value{text: f.Text()}) }
 
 // findNeedsOfFragments records what the routes in those values may need.
-func (c *census) findNeedsOfFragments(n needs, holders holders) {
-	var generated map[string]bool // the files whose release is known
+func (c *census) findNeedsOfFragments(n needs) {
 	for _, f := range c.fragments() {
-		if h := holders.ofTargets(f.Targets); h != nil {
+		switch h := c.holders.ofTargets(f.Targets); {
+		case h == nil:
+		case c.looseFiles[f.Path]: // a generator reads it, so the loop below knows its release
+			c.holders.at(keyOfFile(f.Path)).add(h.destinations, h.feedsRoute)
+		default:
 			c.addNeeds(n, f.File, valuesOf(f), h)
-			put(&generated, f.Path)
 		}
 	}
 	for _, f := range c.fragments() {
-		mayBeValues := c.valuesFiles.has(f.Path) || isCalledValues(f.Path) && !generated[f.Path]
-		if f.Targets == nil && mayBeValues {
-			c.addNeeds(n, f.File, valuesOf(f), &holder{destinations: []string{anywhere}})
+		if h := c.holderOfFile(f.Path); h != nil && f.Targets == nil {
+			c.addNeeds(n, f.File, valuesOf(f), h)
 		}
 	}
 }

@@ -40,10 +40,10 @@ func whyNeeded(by string) string {
 // findNeeds looks at every object that may be a release, and at those from which it takes its values.
 func (c *census) findNeeds() needs {
 	n := needs{names: make(map[neededName]string), grantees: make(map[string]string)}
-	holders := c.findHolders()
-	c.findNeedsOfFragments(n, holders)
+	c.findHolders()
+	c.findNeedsOfFragments(n)
 	for _, o := range slices.Backward(c.list) { // the first object is to be the one that is kept
-		if h := c.holderOf(o, holders); h != nil {
+		if h := c.holderOf(o); h != nil {
 			c.addNeeds(n, o.source().String(), c.textsOf(o), h, c.homesOf(o)...)
 		}
 		if o.is("HTTPRoute") {
@@ -108,9 +108,10 @@ var (
 	// labelField matches the fields whose words are labels.
 	labelField = regexp.MustCompile(`(?i)selector\b|labels\.`)
 	// backendField matches the fields that cannot name a Secret or a ConfigMap. An application often
-	// gives one name to those, its Service, its host and its path.
+	// gives one name to those, its Service, its host and its path, as Alertmanager does to a receiver.
 	backendField = regexp.MustCompile(
-		`\.(services?|serviceName|backend|backendRefs|hosts?|hostnames?|paths?|(ingressC|c)lassName)(\[\d+\])?(\.(name|identifier|value))?$`)
+		`\.(services?|serviceName|backend|backendRefs|parentRefs|receiver|hosts?|hostnames?|paths?|(ingressC|c)lassName)` +
+			`(\[\d+\])?(\.(name|identifier|value))?$`)
 	// keyAsName captures the keys of a map of references, as in middlewares.lan-only.
 	keyAsName = regexp.MustCompile(`(?i:middlewares|backends|backendRefs|services|secrets|configMaps|plugins|filters|policies)\.([^.\[]+)`)
 )

@@ -36,48 +36,52 @@ func (all holders) at(key ingress.Source) *holder {
 }
 
 // holderOf returns nil if o has no values. Data goes by its names alone, since a kustomization may set its namespace.
-func (c *census) holderOf(o *object, all holders) *holder {
+func (c *census) holderOf(o *object) *holder {
 	if !o.is("ConfigMap") && !o.is("Secret") {
-		return all[o.source()]
+		return c.holders[o.source()]
 	}
 	var refs []cause.Ref
 	for _, name := range c.namesOf(o) {
 		refs = append(refs, cause.Ref{Kind: o.Ref.Kind, Name: name})
 	}
-	return all.ofTargets(refs)
+	return c.holders.ofTargets(refs)
 }
 
-func (c *census) findHolders() holders {
-	all := make(holders)
+func (c *census) findHolders() {
+	c.holders = make(holders)
+	for _, f := range c.fragments() {
+		if f.Targets == nil {
+			put(&c.looseFiles, f.Path)
+		}
+	}
 	deployers := slices.DeleteFunc(slices.Clone(c.list), func(o *object) bool { return !o.mayDeploy() })
-	c.noteInfluences(all, deployers)
+	c.noteInfluences(deployers)
 	for _, o := range deployers {
 		values := o.values()
 		namespaces := c.destinationsOf(o, values)
+		c.noteValuesFiles(values, namespaces)
 		for _, source := range sourcesOfValues(o, values) {
 			feedsRoute := isAboutRoutes(source.targetPath)
-			all.at(source.Source).add(namespaces, feedsRoute)
-			all.at(sourceOf(source.Kind, somewhere, source.Name)).add(namespaces, feedsRoute)
+			c.holders.at(source.Source).add(namespaces, feedsRoute)
+			c.holders.at(sourceOf(source.Kind, somewhere, source.Name)).add(namespaces, feedsRoute)
 		}
 	}
-	return all
 }
 
-// noteInfluences records what objects and patches say about other objects and files. Destinations depend on it.
-func (c *census) noteInfluences(all holders, deployers []*object) {
+// noteInfluences records what objects and patches say about other objects. Destinations depend on it.
+func (c *census) noteInfluences(deployers []*object) {
 	for _, o := range deployers {
 		values := o.values()
 		c.noteImposed(o, values)
-		c.noteValuesFiles(values)
 		for _, v := range values {
 			if patchField.MatchString(v.path) {
-				c.notePatch(all, v.text)
+				c.notePatch(v.text)
 			}
 		}
 	}
 	for _, f := range c.fragments() {
 		if slices.ContainsFunc(f.Targets, mayDeploy) {
-			c.notePatch(all, f.Text())
+			c.notePatch(f.Text())
 		}
 	}
 }
@@ -92,7 +96,7 @@ var (
 )
 
 // notePatch records what a patch may do to any release. Each of its words may name a source of values.
-func (c *census) notePatch(all holders, text string) {
+func (c *census) notePatch(text string) {
 	c.patchesDestinations = c.patchesDestinations || destinationKey.MatchString(text)
 	if !sourceKey.MatchString(text) {
 		return
@@ -100,7 +104,7 @@ func (c *census) notePatch(all holders, text string) {
 	for _, word := range wordsIn(text) {
 		c.valuesFiles.add(word)
 		for _, kind := range []string{"ConfigMap", "Secret"} {
-			all.at(sourceOf(kind, somewhere, word)).add([]string{anywhere}, false)
+			c.holders.at(sourceOf(kind, somewhere, word)).add([]string{anywhere}, false)
 		}
 	}
 }
@@ -125,6 +129,9 @@ var (
 
 // destinationsOf returns the namespaces to which o deploys.
 func (c *census) destinationsOf(o *object, values []value) []string {
+	if o.Ref.Group == "cert-manager.io" { // the route of a solver leads to a pod in its own namespace
+		return nil
+	}
 	var stated, overrides []string
 	own := c.namespacesOf(o)
 	for _, v := range withNamespacesInTexts(values) {
