@@ -20,7 +20,10 @@ import (
 func runLowered(steps []inspect.Step, path string) (string, bool) {
 	for _, s := range steps {
 		isConditional := s.URL.Host != nil || s.URL.Pairs != nil
-		if op := rewrite.Op(s.Op); op == rewrite.OpHostFromPathPrefix || isConditional || op == rewrite.OpLowerPath || op == rewrite.OpReplaceHostSuffix && s.Last || string(escape.AppendNormal(nil, path, false)) != path {
+		op := rewrite.Op(s.Op)
+		needsMoreThanPaths := op == rewrite.OpHostFromPathPrefix || op == rewrite.OpLowerPath || op == rewrite.OpReplaceHostSuffix && s.Last
+		isNormal := string(escape.AppendNormal(nil, path, false)) == path
+		if isConditional || needsMoreThanPaths || !isNormal {
 			return "", false
 		}
 		matched := s.Paths == nil

@@ -52,7 +52,8 @@ func judgedPath(t *testing.T, p *rewrite.Program, path string, s *rewrite.Scratc
 	in := rewrite.URL{Path: path}
 	out := in
 	result, err := p.Apply(rewrite.AfterLocation, &out, s)
-	for _, judge := range []func(*rewrite.Program, rewrite.Hook, rewrite.URL, rewrite.URL, rewrite.Result, error) error{rewritetest.Check, explained, indexed} {
+	type check = func(*rewrite.Program, rewrite.Hook, rewrite.URL, rewrite.URL, rewrite.Result, error) error
+	for _, judge := range []check{rewritetest.Check, explained, indexed} {
 		fault := judge(p, rewrite.AfterLocation, in, out, result, err)
 		if fault != nil {
 			t.Fatal(fault)

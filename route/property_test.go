@@ -37,7 +37,8 @@ func TestPrefixIsTrimPathPrefix(t *testing.T) {
 		}
 		_, textErr := rewrite.Compile([]rewrite.Rule{{Action: rewrite.TrimPathText(p)}}, nil)
 		for pathType, compileErr := range map[route.PathType]error{route.Exact: compileErr, route.TextPrefix: textErr} {
-			if _, err := route.NewTable([]route.Route[int]{{Pattern: route.Pattern{Path: p, Type: pathType}}}, nil); (err == nil) != (compileErr == nil) {
+			_, err := route.NewTable([]route.Route[int]{{Pattern: route.Pattern{Path: p, Type: pathType}}}, nil)
+			if (err == nil) != (compileErr == nil) {
 				t.Fatalf("%q %v: NewTable says %v, Compile %v", p, pathType, err, compileErr)
 			}
 		}

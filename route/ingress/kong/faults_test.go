@@ -61,7 +61,9 @@ func TestCompatRanksAnExactPathByItsRegexPriority(t *testing.T) {
 		b := made("/~/b", "ImplementationSpecific", map[string]string{"konghq.com/regex-priority": regex})
 		a.Name, b.Name = "exact", "regex"
 		got := kong.New(&kong.Options{Mode: mode}).Rewrite([]*ingress.Ingress{b, a}, nil)
-		table, problems := ingress.Build(got.Entries, nil, func(e *ingress.Entry, _ *ingress.Compiled) (string, error) { return e.Source.Name, nil })
+		table, problems := ingress.Build(got.Entries, nil, func(e *ingress.Entry, _ *ingress.Compiled) (string, error) {
+			return e.Source.Name, nil
+		})
 		for _, p := range problems {
 			require.Equal(t, ingress.CodeShadowed, p.Code)
 		}
@@ -95,7 +97,9 @@ func TestCompatRanksThePathOfAPrefixItselfWithTheExpressions(t *testing.T) {
 			name    string
 			program *rewrite.Program
 		}
-		table, problems := ingress.Build(got.Entries, nil, func(e *ingress.Entry, c *ingress.Compiled) (site, error) { return site{e.Source.Name, c.Program}, nil })
+		table, problems := ingress.Build(got.Entries, nil, func(e *ingress.Entry, c *ingress.Compiled) (site, error) {
+			return site{e.Source.Name, c.Program}, nil
+		})
 		for _, p := range problems {
 			require.Equal(t, ingress.CodeShadowed, p.Code)
 		}
