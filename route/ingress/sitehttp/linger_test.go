@@ -212,6 +212,8 @@ func TestIncompleteResponsesAreVisiblyCut(t *testing.T) {
 				got := w.readHead()
 				rig.expect(got, message{"status": "200"})
 				if cause.drains {
+					_, err := w.in.Peek(len("abc")) // the head can arrive before the body
+					assert.NoError(rig, err)
 					assert.ErrorIs(rig, receive(rig, p.drain(time.Millisecond)), context.DeadlineExceeded)
 				}
 				receive(rig, p.records)
