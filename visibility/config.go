@@ -120,14 +120,20 @@ func (s *LabelSelector) toJSON() *jsonSelector {
 	return w
 }
 
-// UnmarshalJSON parses data with [ParseConfig]. It leaves c unchanged for null
-// and on error.
+// UnmarshalJSON reads what [ParseConfig] does. For a mesh without serviceEntryVisibility, it sets
+// only DefaultExportTo, and only if the mesh has a defaultServiceExportTo. It leaves c unchanged
+// for null and on error.
 func (c *Config) UnmarshalJSON(data []byte) error {
-	parsed, err := ParseConfig(data)
-	if err != nil || parsed == nil {
-		return err
+	d := decoder{}
+	parsed := d.document(data)
+	switch {
+	case len(d.errs) > 0:
+		return d.errs.err()
+	case parsed != nil:
+		*c = *parsed
+	case d.exportTo != nil:
+		c.DefaultExportTo = d.exportTo
 	}
-	*c = *parsed
 	return nil
 }
 
@@ -140,12 +146,13 @@ type configForm struct {
 	ProtoMeshConfig        *configForm `json:"mesh_config"`
 	ServiceEntryVisibility *configForm
 	Spec, MeshConfig       *configForm
+	Istiod, Pilot          *configForm
 }
 
 // UnmarshalYAML reads what [ParseConfig] does, with a library such as go.yaml.in/yaml/v3.
 // Labels keep their text, so 1.10 and true need no quotes. It also reads what such a library
-// writes, which has the names of the Go fields in lower case. Like UnmarshalJSON, it leaves c
-// unchanged on error, and for a mesh configuration without visibility settings.
+// writes, which has the names of the Go fields in lower case. It treats errors, and a mesh without
+// serviceEntryVisibility, as [Config.UnmarshalJSON] does.
 //
 // A struct that embeds Config inherits this method, which does not read the struct's own keys.
 // Give the field a name and a key of its own. For files that have all keys side by side, embed

@@ -27,8 +27,8 @@ import (
 //   - Otherwise it is a mesh configuration, and serviceEntryVisibility and
 //     defaultServiceExportTo are read.
 //
-// It returns nil, nil if visibility is not configured. Use [Off] with the
-// result of [ParseDefaultExportTo] in that case.
+// It returns nil, nil if there is no serviceEntryVisibility. Such a mesh can still hide
+// services with defaultServiceExportTo, so get that from [ParseDefaultExportTo] and pass it to [Off].
 //
 // Field names may be camelCase or snake_case, except for matchLabels and
 // matchExpressions. Within serviceEntryVisibility, unknown or duplicate fields

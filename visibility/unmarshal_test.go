@@ -1,0 +1,80 @@
+package visibility_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/visibility"
+)
+
+// placesOfAMesh are the documents in which ParseConfig finds a mesh configuration.
+var placesOfAMesh = []string{
+	`%s`,
+	`{"kind":"IstioOperator","spec":{"meshConfig":%s}}`,
+	`{"meshConfig":%s,"revision":1}`,
+	`{"pilot":{"enabled":true,"meshConfig":%s}}`,
+	`{"istiod":{"meshConfig":%s},"pilot":false}`,
+	`{"istiod":{"pilot":{"meshConfig":%s}}}`,
+}
+
+var inSnakeCase = strings.NewReplacer(
+	"meshConfig", "mesh_config", "serviceEntryVisibility", "service_entry_visibility", "applyToSidecars", "apply_to_sidecars",
+	"defaultServiceExportTo", "default_service_export_to", "defaultVisibility", "default_visibility",
+).Replace
+
+// assertDecodes decodes a document over before, as JSON and as YAML, with both spellings of its fields.
+func assertDecodes(t *testing.T, document string, before, want visibility.Config) {
+	t.Helper()
+	for _, text := range []string{document, inSnakeCase(document)} {
+		got := before
+		require.NoError(t, json.Unmarshal([]byte(text), &got), text)
+		assert.Equal(t, want, got, text)
+
+		var tree any
+		require.NoError(t, json.Unmarshal([]byte(text), &tree))
+		asYAML, err := yaml.Marshal(tree)
+		require.NoError(t, err)
+		got = before
+		require.NoError(t, yaml.Unmarshal(asYAML, &got), "%s", asYAML)
+		assert.Equal(t, want, got, "%s", asYAML)
+	}
+}
+
+func TestJSONAndYAMLReadEveryFormAlike(t *testing.T) {
+	for message, want := range map[string]visibility.Config{
+		`{"applyToSidecars":true}`:                             {ApplyToSidecars: true},
+		`{"applyToSidecars":false,"defaultVisibility":"NONE"}`: {DefaultVisibility: visibility.None},
+		`{"applyToSidecars":null}`:                             {},
+		`{"defaultVisibility":"NAMESPACE","policies":[{"visibility":"PUBLIC",
+			"matchingRules":[{"namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"true"}}}]}]}`: *visibility.RootNamespace("true"),
+	} {
+		assertDecodes(t, message, visibility.Config{}, want)
+		want.DefaultExportTo = []string{".", "10"}
+		for _, place := range placesOfAMesh {
+			mesh := `{"defaultServiceExportTo":[".","10"],"serviceEntryVisibility":` + message + `}`
+			assertDecodes(t, fmt.Sprintf(place, mesh), visibility.Config{}, want)
+		}
+	}
+}
+
+func TestMeshWithoutVisibilitySetsOnlyItsExportDefault(t *testing.T) {
+	before := visibility.Config{DefaultVisibility: visibility.Namespace, DefaultExportTo: []string{"earlier"}}
+	for mesh, exportTo := range map[string][]string{
+		`{"defaultServiceExportTo":["."]}`:                            {"."},
+		`{"defaultServiceExportTo":[],"serviceEntryVisibility":null}`: {},
+		`{"defaultServiceExportTo":null}`:                             before.DefaultExportTo,
+		`{"rootNamespace":"mesh"}`:                                    before.DefaultExportTo,
+	} {
+		want := before
+		want.DefaultExportTo = exportTo
+		for _, place := range placesOfAMesh {
+			assertDecodes(t, fmt.Sprintf(place, mesh), before, want)
+		}
+	}
+}
