@@ -29,3 +29,10 @@ func (inspector) WithFollower(v Inverse, f follower) Inverse {
 	v.follower = f
 	return v
 }
+
+func (inspector) WithExchange(v Inverse, x inspect.Exchange) Inverse {
+	v.exchange = x
+	return v
+}
+
+func (inspector) Exchange(v Inverse) inspect.Exchange { return v.exchange }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/inspect"
 )
 
 // An Inverse reverse-maps URLs in an upstream's response headers to the URLs
@@ -31,6 +32,7 @@ type Inverse struct {
 	without   uint8 // a bit for each MappingKind that is not derived
 
 	path, query string // that the client asked for
+	exchange    inspect.Exchange
 
 	// For checking that a mapped URL arrives.
 	sentPath string

@@ -3,6 +3,7 @@ package rewrite
 // Mapping one URL from the upstream's side of the proxy to the client's.
 
 import (
+	"cmp"
 	"net/netip"
 	"strings"
 
@@ -73,7 +74,7 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 	}
 	to[pieceRest], to[pieceTail] = ref.path, ref.tail
 	if ref.absolute {
-		if to[pieceScheme], ok = v.mapScheme(ref.scheme); !ok || !v.isUpstream(ref) || !hostname.Check(v.client.host) {
+		if to[pieceScheme], ok = v.mapScheme(ref); !ok || !v.isUpstream(ref) || !hostname.Check(v.client.host) {
 			return to, false
 		}
 		to[pieceSlashes], to[pieceHost] = "//", v.client.host
@@ -143,17 +144,21 @@ func looksLikeHost(a, b string) bool {
 
 // mapScheme returns the scheme of a mapped URL. It reports false if the client's
 // port is not known to serve that scheme.
-func (v *Inverse) mapScheme(scheme string) (string, bool) {
-	client := v.client.scheme
+func (v *Inverse) mapScheme(ref reference) (string, bool) {
+	scheme, client := ref.scheme, v.client.scheme
+	_, port := hostname.Split(v.client.host)
 	switch {
 	case scheme == "" || client == "":
 		return scheme, true
+	case v.exchange.InProcess && equalLower(scheme, "https") && !equalLower(client, "https"):
+		// Behind a balancer that ends TLS, the client's own port is the one for https.
+		_, wanted := hostname.Split(ref.authority)
+		return scheme, port == "" || port == cmp.Or(wanted, defaultPort(scheme))
 	case v.upstream.scheme == "" || equalFoldASCII(scheme, v.upstream.scheme):
 		return client, isHTTP(client)
 	case equalFoldASCII(scheme, client):
 		return scheme, true
 	}
-	_, port := hostname.Split(v.client.host)
 	return scheme, port == ""
 }
 

@@ -17,7 +17,7 @@ func newGin(program *rewrite.Program) http.Handler {
 	gin.SetMode(gin.ReleaseMode)
 	router := gin.New()
 	router.UseRawPath = true             // or gin routes %2F as a slash
-	router.RedirectTrailingSlash = false // the redirect would lose the prefix
+	router.RedirectTrailingSlash = false // without a rewritehttp.ResponseWriter, the redirect would lose the prefix
 	router.GET("/files/:name", func(c *gin.Context) { c.String(http.StatusOK, "file %s", c.Param("name")) })
 	router.NoRoute(func(c *gin.Context) { c.Status(http.StatusOK) }, gin.WrapF(rewritetest.Echo))
 	return rewritehttp.Middleware(program, rewrite.AfterLocation, nil, router)

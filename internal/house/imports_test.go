@@ -60,6 +60,11 @@ var importRules = []importRule{
 		fix: "a test helper uses the standard library only: pass in what it needs",
 	},
 	{
+		pkg:    "internal/mounttest",
+		module: []string{"rewrite", "rewrite/rewritehttp"},
+		fix:    "this test helper compares any handler: keep frameworks in examples/routers",
+	},
+	{
 		pkg: "internal/quoted",
 		fix: "quoting uses the standard library only: pass in what it needs",
 	},
@@ -102,7 +107,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "rewrite/rewritehttp",
-		module: []string{"internal/httpcopy", "rewrite"},
+		module: []string{"internal/httpcopy", "internal/inspect", "internal/inspect/inrewrite", "rewrite"},
 		fix:    "the net/http adapter knows rewrite and the standard library only",
 	},
 	{

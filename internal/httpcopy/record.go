@@ -5,6 +5,7 @@ package httpcopy
 import (
 	"context"
 	"net/http"
+	"sync/atomic"
 
 	"github.com/readdress/readdress/rewrite"
 )
@@ -20,9 +21,11 @@ type Change struct {
 // an inverse needs, which fits into the allocator's size class of 576 bytes.
 type Record struct {
 	copyContext
-	request                   http.Request
-	scheme, host, path, query string
-	Result                    rewrite.Result
+	request           http.Request
+	host, path, query string // of the client
+	details           atomic.Pointer[details]
+	NewPath           string // kept apart from the URL, which a handler may change
+	Result            rewrite.Result
 }
 
 // Copy implements rewritehttp.WithInverse in the memory of w, which becomes the context of the
@@ -36,10 +39,11 @@ func (w *Record) Copy(parent context.Context, r *http.Request, c *Change, oldPat
 		}
 		c.Before = before.Client()
 	}
+	w.setScheme(c.Before.Scheme)
 	w.Context = parent
 	w.url = *r.URL
-	w.scheme, w.host, w.path, w.query = c.Before.Scheme, c.Before.Host, c.Before.Path, c.Before.RawQuery
-	w.Result = c.Result
+	w.host, w.path, w.query = c.Before.Host, c.Before.Path, c.Before.RawQuery
+	w.NewPath, w.Result = c.After.Path, c.Result
 	w.request = *r.WithContext(w) // inlined, so this copy stays on the stack
 	r = &w.request
 	r.URL = &w.url
@@ -49,8 +53,11 @@ func (w *Record) Copy(parent context.Context, r *http.Request, c *Change, oldPat
 
 // Client returns the URL before the first rewrite.
 func (w *Record) Client() rewrite.URL {
-	return rewrite.URL{Scheme: w.scheme, Host: w.host, Path: w.path, RawQuery: w.query}
+	return rewrite.URL{Scheme: w.loadDetails().scheme, Host: w.host, Path: w.path, RawQuery: w.query}
 }
+
+// OwnsURL reports whether r has the very URL of the copy that w made.
+func (w *Record) OwnsURL(r *http.Request) bool { return r.URL == &w.url }
 
 type recordKey struct{}
 

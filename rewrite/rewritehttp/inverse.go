@@ -5,8 +5,11 @@ package rewritehttp
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -14,7 +17,8 @@ import (
 // [ModifyResponse] can reverse-map the response. client and u are the URLs
 // before and after the rewrite, and result is from Apply or Result.Then. It
 // allocates once, for the request together with its URL and context, so
-// work that keeps the context also keeps the request from being collected.
+// work that keeps the context also keeps the request from being collected. As after With, the
+// caller has to remove the files of an upload.
 //
 // If r already came from WithInverse, the original client URL is kept. The two
 // results are combined if r's URL has not changed in between, or if the new
@@ -28,11 +32,13 @@ func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
 	return new(httpcopy.Record).Copy(r.Context(), r, (*httpcopy.Change)(c), oldPath)
 }
 
-// Inverse returns the inverse of the rewrites applied to the outgoing request
-// r, which is ProxyRequest.Out after [SetUpstream], or Response.Request. The
+// Inverse returns the inverse of all rewrites applied to r, which is the request of a handler
+// behind [Middleware], ProxyRequest.Out after [SetUpstream], or Response.Request. The
 // upstream's names are r.Host, r.URL.Host and the host[:port] aliases. If r did
-// not pass through [Middleware] or [WithInverse], the result is the zero
-// Inverse.
+// not pass through Middleware or [WithInverse], the result is the zero Inverse.
+//
+// For a handler's request, which names no upstream, it never turns an https URL into an http one,
+// because a balancer may have ended TLS. An http URL still becomes https for a client that uses it.
 //
 // It also undoes a base path added by SetUpstream and the Forward rules run by
 // [Transport]. Paths are not mapped after an irreversible rule, or if there is
@@ -51,8 +57,24 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	if r.URL.Host != "" && r.URL.Host != upstream.Host {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
+	inProcess := !namesUpstream(r)
+	if inProcess && w.OwnsURL(r) && !strings.HasSuffix(upstream.Path, w.NewPath) {
+		// The handler has changed the path that it was given, as gin does to redirect to a final slash.
+		upstream.Path = w.NewPath
+	}
 	router, _ := r.Context().Value(httpcopy.RouterKey{}).(rewrite.Router)
-	return rewrite.NewInverse(w.Client(), upstream, w.Result, aliases...).WithRouter(router)
+	v := rewrite.NewInverse(w.Client(), upstream, w.Result, aliases...).WithRouter(router)
+	return inrewrite.WithExchange(v, inspect.Exchange{InProcess: inProcess, Record: w})
+}
+
+// namesUpstream reports whether a proxy has given r a server to connect to. A scheme alone can come
+// from a middleware that reads X-Forwarded-Proto, and a whole URL from the client's request line.
+func namesUpstream(r *http.Request) bool {
+	if r.URL.Scheme == "" || r.URL.Host == "" {
+		return false
+	}
+	asked, err := rewrite.Parse(r.RequestURI)
+	return err != nil || asked.Scheme != r.URL.Scheme || asked.Host != r.URL.Host
 }
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse
@@ -132,20 +154,21 @@ func (l headerList) apply(header, keep http.Header, inverse func() rewrite.Inver
 	if !l.anyIn(header) {
 		return
 	}
-	v := inverse()
+	m := newMapper(inverse())
 	for _, h := range l {
-		h.apply(header, keep[h.name], v)
+		h.apply(header, keep[h.name], &m)
 	}
 }
 
-func (h mappedHeader) apply(header http.Header, keep []string, v rewrite.Inverse) {
+func (h mappedHeader) apply(header http.Header, keep []string, m *mapper) {
 	values := header[h.name]
 	refused := false
 	for i, value := range values {
 		if slices.Contains(keep, value) {
 			continue
 		}
-		if to, changed := h.method(v, value); changed {
+		to, changed := m.mapValue(h, value)
+		if changed {
 			values[i] = to
 			refused = refused || to == ""
 		}

@@ -1,10 +1,13 @@
 package rewritehttp
 
 import (
+	"mime/multipart"
 	"net/http"
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -19,6 +22,14 @@ import (
 // called. A nil in uses safe defaults. If p is nil or has no rules for h, the
 // URL is only cleaned.
 //
+// When next returns or panics, the temporary files of a multipart form that it has parsed are
+// removed. If next has set the copy's Pattern and the original request has none, that gets the
+// Pattern too, for tracing and metrics. As with net/http, next must therefore not change its request
+// after it has returned. Path values and parsed forms stay with the copy, which in turn gets only
+// those request trailers that the client has announced.
+//
+// The response is not changed. To map its redirects and cookies back, add a [ResponseWriter].
+//
 // The copy costs one allocation. Any single action adds at most one for its result,
 // and a new path with escapes one more for its decoded form.
 func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http.Handler) http.Handler {
@@ -29,8 +40,21 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		next.ServeHTTP(w, c.copyOf(r, oldPath))
+		rewritten := c.copyOf(r, oldPath)
+		defer release(rewritten, r, r.MultipartForm)
+		next.ServeHTTP(w, rewritten)
 	})
+}
+
+// release ends the use of a rewritten copy of r. inherited is the form that r had when it was copied.
+func release(rewritten, r *http.Request, inherited *multipart.Form) {
+	if rewritten.Pattern != "" && r.Pattern == "" {
+		r.Pattern = rewritten.Pattern
+	}
+	// Handing the form back would not do, because r may itself be a copy that the server never sees.
+	if form := rewritten.MultipartForm; form != nil && form != inherited {
+		_ = form.RemoveAll() // as in net/http, there is nobody to tell
+	}
 }
 
 // Rewrite cleans and rewrites the URL as [Middleware] does, but changes r in
@@ -61,9 +85,10 @@ type Change struct {
 }
 
 // Inverse returns the inverse of the change for a handler in the same process.
+// It never turns an https URL into an http one.
 // For an upstream with its own scheme or address, use [rewrite.NewInverse].
 func (c Change) Inverse() rewrite.Inverse {
-	return rewrite.NewInverse(c.Before, c.After, c.Result)
+	return inrewrite.WithExchange(rewrite.NewInverse(c.Before, c.After, c.Result), inspect.Exchange{InProcess: true})
 }
 
 // compute fills in c without modifying r. It returns the escaped path of r, for httpcopy.SetURL.

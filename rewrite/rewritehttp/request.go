@@ -57,6 +57,15 @@ func readURL(r *http.Request, u *rewrite.URL) error {
 // It sets Host, URL.RawQuery, and URL.Path and URL.RawPath so that EscapedPath
 // returns u.Path. If the query changes, a parsed Form is discarded. u.Scheme is
 // ignored, and URL.Scheme, URL.Host and URL.User are unchanged.
+//
+// net/http removes the temporary files of an upload only for its own request. Before you pass the
+// copy, out, to a handler that may parse a multipart form, write:
+//
+//	defer func() {
+//		if out.MultipartForm != nil && out.MultipartForm != r.MultipartForm {
+//			out.MultipartForm.RemoveAll()
+//		}
+//	}()
 func With(r *http.Request, u rewrite.URL) *http.Request {
 	return httpcopy.With(r, &u)
 }

@@ -6,13 +6,20 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"sync"
 
 	"github.com/readdress/readdress/rewrite"
 )
 
 // A ResponseWriter reverse-maps a handler's response header, as [MapHeader]
 // does, just before the header is sent. It supports [http.ResponseController],
-// [http.Flusher] and [http.Hijacker] if the underlying writer does.
+// [http.Flusher], [http.Hijacker] and [http.CloseNotifier] if the underlying writer does, but
+// not HTTP/2 server push.
+//
+// Mounts that each have a [Middleware] and a ResponseWriter can be nested, and each prefix is put
+// back once. The innermost maps a value all the way to the client's URL, and the others skip it.
+// If a middleware between them caches responses or changes their paths, write the inner mount with
+// [Change.Inverse], which undoes only its own rewrite.
 //
 // Informational responses other than 101, trailers, and anything written to a
 // hijacked connection are not mapped.
@@ -20,7 +27,7 @@ type ResponseWriter struct {
 	w       http.ResponseWriter
 	inverse func() rewrite.Inverse // nil once the header is mapped
 	headers headerList
-	outer   http.Header // set before the handler ran
+	outer   http.Header // the values that are already meant for the client
 }
 
 // NewResponseWriter returns a ResponseWriter that writes to w. inverse and more
@@ -29,11 +36,17 @@ type ResponseWriter struct {
 //
 // Call [ResponseWriter.Finish] when the handler returns.
 func NewResponseWriter(w http.ResponseWriter, inverse func() rewrite.Inverse, more ...string) *ResponseWriter {
-	rw := &ResponseWriter{w: w, inverse: inverse, headers: mappedHeaders(more)}
-	if rw.headers.anyIn(w.Header()) {
-		rw.outer = w.Header().Clone()
-	}
+	rw := &ResponseWriter{w: w, headers: mappedHeaders(more)}
+	rw.begin(inverse)
 	return rw
+}
+
+// begin makes Finish map the values that are added from now on.
+func (w *ResponseWriter) begin(inverse func() rewrite.Inverse) {
+	w.inverse = inverse
+	if w.headers.anyIn(w.Header()) {
+		w.outer = w.Header().Clone()
+	}
 }
 
 // Finish maps the header unless that has been done. It is needed for handlers
@@ -74,8 +87,17 @@ func (w *ResponseWriter) Write(b []byte) (int, error) {
 
 // ReadFrom copies r to the body, so that the server can still use sendfile.
 func (w *ResponseWriter) ReadFrom(r io.Reader) (int64, error) {
+	if w.inverse == nil {
+		return io.Copy(w.w, r)
+	}
+	inverse := sync.OnceValue(w.inverse)
+	w.inverse = inverse
 	w.Finish()
-	return io.Copy(w.w, r)
+	n, err := io.Copy(w.w, r)
+	if n == 0 { // the header has not been sent, so the handler can still redirect to an error page
+		w.begin(inverse)
+	}
+	return n, err
 }
 
 // Flush is like FlushError, but discards the error.
@@ -90,6 +112,21 @@ func (w *ResponseWriter) FlushError() error {
 // Hijack lets the caller take over the connection.
 func (w *ResponseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return http.NewResponseController(w.w).Hijack()
+}
+
+// CloseNotify is for frameworks such as gin, which take [http.CloseNotifier] for granted. If no
+// underlying writer has the method, the channel never receives. New code uses the request's context.
+func (w *ResponseWriter) CloseNotify() <-chan bool {
+	for next := w.w; ; {
+		switch below := next.(type) {
+		case interface{ CloseNotify() <-chan bool }:
+			return below.CloseNotify()
+		case interface{ Unwrap() http.ResponseWriter }:
+			next = below.Unwrap()
+		default:
+			return nil
+		}
+	}
 }
 
 // Unwrap returns the underlying writer, for [http.ResponseController].

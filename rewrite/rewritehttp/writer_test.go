@@ -114,3 +114,20 @@ func TestResponseWriterKeepsOuterValues(t *testing.T) {
 	})(w, read(t, "GET /api/x"))
 	assert.Equal(t, []string{"outer=1; Path=/x", "inner=1; Path=/api/x"}, w.Header()["Set-Cookie"])
 }
+
+type notifyingWriter struct {
+	http.ResponseWriter
+	closed <-chan bool
+}
+
+func (w notifyingWriter) CloseNotify() <-chan bool { return w.closed }
+
+type unwrappingWriter struct{ http.ResponseWriter }
+
+func (w unwrappingWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+func TestCloseNotifyFindsTheServersChannel(t *testing.T) {
+	server := notifyingWriter{httptest.NewRecorder(), make(chan bool)}
+	assert.Equal(t, server.closed, rewritehttp.NewResponseWriter(unwrappingWriter{server}, rewritehttp.Change{}.Inverse).CloseNotify())
+	assert.Nil(t, rewritehttp.NewResponseWriter(httptest.NewRecorder(), rewritehttp.Change{}.Inverse).CloseNotify())
+}

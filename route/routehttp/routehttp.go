@@ -33,6 +33,15 @@ import (
 // The error is [route.ErrNoRoute] or matches [rewrite.ErrRefused], and the request
 // is then nil. Respond with the error's [Status].
 //
+// net/http removes the temporary files of an upload only for its own request. A proxy makes none,
+// but before you pass the copy, out, to a handler that may parse a multipart form, write:
+//
+//	defer func() {
+//		if out.MultipartForm != nil && out.MultipartForm != r.MultipartForm {
+//			out.MultipartForm.RemoveAll()
+//		}
+//	}()
+//
 // Route is safe for concurrent use. It allocates once for the copy, once more to
 // decode a new path that has escapes, and otherwise only as the rules do without a
 // [rewrite.Scratch].
@@ -42,7 +51,7 @@ func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite
 
 // RouteWithPattern is like [Route], but also records the route that matched, as [http.ServeMux]
 // does. pattern returns the Pattern under which a value was added to t. If it is nil, nothing
-// is recorded.
+// is recorded. As after Route, the caller has to remove the files of an upload.
 //
 // [http.Request.Pattern] becomes the pattern's host and path, such as /users/{id}, and
 // [http.Request.PathValue] returns the parameters of a [route.Template] or the named groups of a

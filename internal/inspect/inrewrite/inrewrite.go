@@ -11,6 +11,8 @@ var inspector = inspect.Find[interface {
 	Matched(*rewrite.Program, rewrite.Hook, rewrite.URL) []rewrite.Step
 	Scope(*rewrite.Program) inspect.Scope
 	WithFollower(rewrite.Inverse, inspect.Follower[rewrite.URL]) rewrite.Inverse
+	WithExchange(rewrite.Inverse, inspect.Exchange) rewrite.Inverse
+	Exchange(rewrite.Inverse) inspect.Exchange
 }]()
 
 // Steps returns the rules of a hook as they were compiled. p may be nil. A proof has to be about
@@ -32,3 +34,12 @@ func Scope(p *rewrite.Program) inspect.Scope { return inspector.Scope(p) }
 func WithFollower(v rewrite.Inverse, f inspect.Follower[rewrite.URL]) rewrite.Inverse {
 	return inspector.WithFollower(v, f)
 }
+
+// WithExchange returns v with what is known about its request. It has to travel in v, which is all
+// that the functions for mapping a header get from their caller.
+func WithExchange(v rewrite.Inverse, x inspect.Exchange) rewrite.Inverse {
+	return inspector.WithExchange(v, x)
+}
+
+// Exchange returns what WithExchange has put into v.
+func Exchange(v rewrite.Inverse) inspect.Exchange { return inspector.Exchange(v) }
