@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/internal/mounttest"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -24,6 +25,7 @@ import (
 func Example_middleware() {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/cart", func(w http.ResponseWriter, r *http.Request) { fmt.Fprintln(w, r.URL) })
+	mux.Handle("/docs/", http.NotFoundHandler())
 
 	program := rewrite.MustCompile([]rewrite.Rule{
 		{Action: rewrite.TrimPathPrefix("/api")},
@@ -32,16 +34,48 @@ func Example_middleware() {
 	for _, warning := range program.LintFor(rewrite.AfterLocation) { // the only hook that runs here
 		log.Print(warning)
 	}
-	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, mux)
+	mapBack := func(w http.ResponseWriter, r *http.Request) {
+		mapped := rewritehttp.NewResponseWriter(w, func() rewrite.Inverse { return rewritehttp.Inverse(r) })
+		defer mapped.Finish()
+		mux.ServeHTTP(mapped, r)
+	}
+	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, http.HandlerFunc(mapBack))
 
 	for _, target := range []string{"/api/cart?token=x&page=2", "/api/../cart"} {
 		w := httptest.NewRecorder()
 		handler.ServeHTTP(w, httptest.NewRequest("GET", target, nil))
 		fmt.Print(w.Code, " ", w.Body)
 	}
+	fmt.Println(follow(handler, "/api/docs"))
 	// Output:
 	// 200 /cart?page=2
 	// 400 rewrite: path has a dot-segment
+	// /api/docs/
+}
+
+// follow returns where a browser goes after h has redirected it.
+func follow(h http.Handler, target string) string {
+	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", target, nil)
+	h.ServeHTTP(w, r)
+	next, err := r.URL.Parse(w.Header().Get("Location"))
+	if err != nil {
+		log.Fatal(err)
+	}
+	return next.String()
+}
+
+func Example_barePrefix() {
+	editor := mounttest.Mount(rewrite.TrimPathPrefix("/editor"), http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Location", "./login")
+		w.WriteHeader(http.StatusFound)
+	}))
+
+	site := http.NewServeMux()
+	site.Handle("/editor/", editor) // with this final slash, the mux redirects /editor to /editor/
+
+	fmt.Println(follow(editor, "/editor"), follow(site, "/editor?a=1"), follow(site, "/editor/"))
+	// Output:
+	// /login /editor/?a=1 /editor/login
 }
 
 func Example_firstMatch() {
