@@ -63,7 +63,7 @@ func (in *inst) verify(text, path, before string, m *machine) (string, string, e
 	if !in.end.dotInText && scanPath(path) == 0 {
 		return text, path, nil
 	}
-	if in.end.source != fromRequest && !validEscapes(path) {
+	if in.end.source != fromRequest && !escape.HasValidEscapes(path) {
 		return "", "", ErrPath
 	}
 	if text == "" && !mayHaveDots(path) {
@@ -125,17 +125,4 @@ func jointDot(part, path string) escape.Dot {
 func jointParameterDots(part, path string) escape.ParameterDots {
 	part, path = part[:min(len(part), escape.ParameterDotLen)], path[:min(len(path), escape.ParameterDotLen)]
 	return escape.CountParameterDots(part + path[:segmentEnd(path, 0)])
-}
-
-// validEscapes reports whether two hexadecimal digits follow every "%". A
-// capture can end in the middle of an escape.
-func validEscapes(path string) bool {
-	for i := strings.IndexByte(path, '%'); i >= 0 && i < len(path); i++ {
-		if path[i] == '%' {
-			if _, ok := escape.Octet(path, i); !ok {
-				return false
-			}
-		}
-	}
-	return true
 }

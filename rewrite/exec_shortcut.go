@@ -154,15 +154,15 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	}
 	used := make([]bool, c.offsets/2)
 	for _, part := range sub.template.path {
-		if part.group == 0 {
-			c.addLiteral(last, part.text)
+		if part.Group == 0 {
+			c.addLiteral(last, part.Text)
 			continue
 		}
-		if used[part.group] || sub.regex != nil && sub.regex.nested && last != &c.head {
+		if used[part.Group] || sub.regex != nil && sub.regex.nested && last != &c.head {
 			c.growth, c.scanForDots = c.growth+1, true
 		}
-		used[part.group] = true
-		last = last.then(2*part.group, 2*part.group+1)
+		used[part.Group] = true
+		last = last.then(2*part.Group, 2*part.Group+1)
 	}
 	c.maxOutput = min(maxLength, maxShortcutOutput)
 	c.maxPath = min(c.maxPath, (c.maxOutput-c.literalLen)/c.growth)

@@ -187,7 +187,7 @@ func (e *explainer) checkResult() error {
 	if path != e.input.Path && !doubleSlash(e.input.Path) && doubleSlash(path) {
 		path = "/" + strings.TrimLeft(path, `/\`)
 	}
-	if e.expanded && !validEscapes(path) {
+	if e.expanded && !escape.HasValidEscapes(path) {
 		return ErrPath
 	}
 	one, two := escape.CountDots(path)

@@ -121,7 +121,7 @@ func reduceToLiteral(s *step, expr *regex.Expr, t template) bool {
 	if !matchesOnePath || !isPlainPath || expr.Groups() > 0 {
 		return false
 	}
-	s.sub = &substitution{from: &pathPattern{parts: templateParts{{text: canonical(shape.Prefix)}}}, template: t}
+	s.sub = &substitution{from: &pathPattern{parts: templateParts{{Text: canonical(shape.Prefix)}}}, template: t}
 	return true
 }
 
@@ -138,7 +138,7 @@ func prefixPatterns(expr *regex.Expr, t template) (from, to *pathPattern) {
 		if !strings.HasSuffix(prefix, "/") || !isLiteralPrefix(prefix) {
 			return nil
 		}
-		return &pathPattern{parts: templateParts{{text: canonical(prefix)}, {group: 1}}, groups: 1, rest: 1}
+		return &pathPattern{parts: templateParts{{Text: canonical(prefix)}, {Group: 1}}, groups: 1, rest: 1}
 	}
 	from, to = below(before+within), below(with+within)
 	if from == nil || to == nil {
@@ -155,7 +155,7 @@ func reduceTemplatesToPrefix(s *step, from *pathPattern, to template) bool {
 		return false
 	}
 	s.op, s.slash = OpReplacePathPrefix, needsSlash
-	s.match, s.args = []string{canonicalPrefix(from.parts[0].text)}, []string{strings.TrimSuffix(with, "/")}
+	s.match, s.args = []string{canonicalPrefix(from.parts[0].Text)}, []string{strings.TrimSuffix(with, "/")}
 	return true
 }
 
@@ -163,12 +163,12 @@ func reduceTemplatesToPrefix(s *step, from *pathPattern, to template) bool {
 func (t *template) textThenCaptures() (text string, groups []int, ok bool) {
 	for i, part := range t.path {
 		switch {
-		case part.group > 0:
-			groups = append(groups, part.group)
+		case part.Group > 0:
+			groups = append(groups, part.Group)
 		case i > 0:
 			return "", nil, false
 		default:
-			text = part.text
+			text = part.Text
 		}
 	}
 	return text, groups, !t.hasQuery

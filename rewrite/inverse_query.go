@@ -61,17 +61,17 @@ type bindings map[int]string
 func (c *urlChange) bind(values bindings, p *pathPattern, text string, from component) bool {
 	match := p.solve(text)
 	for _, part := range p.parts {
-		if match == nil || part.group == 0 {
+		if match == nil || part.Group == 0 {
 			continue
 		}
-		found := part.value(text, match)
-		if from == inQuery && part.group == int(p.rest) {
+		found := part.Value(text, match)
+		if from == inQuery && part.Group == int(p.rest) {
 			found = strings.ReplaceAll(found, "%2F", "/")
 		}
-		known, ok := values[part.group]
+		known, ok := values[part.Group]
 		if !ok {
-			values[part.group] = found
-		} else if a, b := asQuery(known), asQuery(found); a != b && !(c.inHost(part.group) && equalFoldASCII(a, b)) {
+			values[part.Group] = found
+		} else if a, b := asQuery(known), asQuery(found); a != b && !(c.inHost(part.Group) && equalFoldASCII(a, b)) {
 			return false
 		}
 	}
@@ -102,7 +102,7 @@ func (c *urlChange) solve(path, rawQuery string) (bindings, bool) {
 	for _, pair := range sub.template.query.splitPairs() {
 		text, found := query.Find(rawQuery, query.Decode(pair.key))
 		for i, part := range pair.value {
-			pair.value[i].text = escapeQuery(query.Decode(part.text))
+			pair.value[i].Text = escapeQuery(query.Decode(part.Text))
 		}
 		pattern := &pathPattern{pair.value, sub.to.groups, sub.to.rest}
 		if !found || !c.bind(values, pattern, escapeQuery(query.Decode(text)), inQuery) {
@@ -116,7 +116,7 @@ func (c *urlChange) solve(path, rawQuery string) (bindings, bool) {
 func (c *urlChange) source(values bindings, q queryState) (path string, _ queryState) {
 	var b strings.Builder
 	for _, part := range c.sub.from.parts {
-		b.WriteString(part.text + values[part.group])
+		b.WriteString(part.Text + values[part.Group])
 	}
 	var pairs []string
 	for _, pair := range c.sub.url.pairs {

@@ -24,15 +24,15 @@ func (sub *substitution) reversePattern(optional int) *pathPattern {
 	kept := make([]bool, p.groups+1)
 	kept[optional] = true
 	for _, part := range keeping {
-		kept[part.group] = true
+		kept[part.Group] = true
 	}
 	if slices.Contains(kept[1:], false) {
 		return nil
 	}
-	if slices.ContainsFunc(t.path, func(part templatePart) bool { return canonical(part.text) != part.text }) {
+	if slices.ContainsFunc(t.path, func(part templatePart) bool { return canonical(part.Text) != part.Text }) {
 		p.parts = slices.Clone(t.path)
 		for i, part := range t.path {
-			p.parts[i].text = canonical(part.text)
+			p.parts[i].Text = canonical(part.Text)
 		}
 	}
 	return p
@@ -214,8 +214,8 @@ func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 		return text[len(text)-n:], true
 	}
 	// Another program inserted it, so it is known only if it matched literal text.
-	if sub := leg.hook.substitutionOf(first, leg.entry.step); sub != nil && int(leg.entry.put) <= len(sub.back.parts[0].text) {
-		return sub.back.parts[0].text[len(first.text):leg.entry.put], true
+	if sub := leg.hook.substitutionOf(first, leg.entry.step); sub != nil && int(leg.entry.put) <= len(sub.back.parts[0].Text) {
+		return sub.back.parts[0].Text[len(first.text):leg.entry.put], true
 	}
 	return "", false
 }
@@ -353,8 +353,8 @@ func (p *pathPattern) unknownMatch() []int { return slices.Repeat([]int{-1}, 2*(
 
 // beginsWithRest reports whether the remainder is all of the first segment, as in /{rest}/index.html.
 func (p *pathPattern) beginsWithRest() bool {
-	isFirst := len(p.parts) > 2 && p.parts[0].text == "/" && p.rest > 0 && p.parts[1].group == int(p.rest)
-	return isFirst && strings.HasPrefix(p.parts[2].text, "/")
+	isFirst := len(p.parts) > 2 && p.parts[0].Text == "/" && p.rest > 0 && p.parts[1].Group == int(p.rest)
+	return isFirst && strings.HasPrefix(p.parts[2].Text, "/")
 }
 
 // solveFrom is solve for the parts from first on. It completes match, which has -1 for the parameters
@@ -363,8 +363,8 @@ func (p *pathPattern) solveFrom(first int, path string, match []int) []int {
 	at := 0
 	for i := first; i < len(p.parts); i++ {
 		part := p.parts[i]
-		if part.group == 0 || match[2*part.group] >= 0 {
-			n, ok := escape.CutPrefix(path[at:], canonical(part.value(path, match)), false)
+		if part.Group == 0 || match[2*part.Group] >= 0 {
+			n, ok := escape.CutPrefix(path[at:], canonical(part.Value(path, match)), false)
 			if !ok {
 				return nil
 			}
@@ -375,7 +375,7 @@ func (p *pathPattern) solveFrom(first int, path string, match []int) []int {
 		if end < 0 {
 			return nil
 		}
-		match[2*part.group], match[2*part.group+1] = at, end
+		match[2*part.Group], match[2*part.Group+1] = at, end
 		at = end
 	}
 	if at < len(path) {
@@ -387,15 +387,15 @@ func (p *pathPattern) solveFrom(first int, path string, match []int) []int {
 // parameterEnd returns the first offset at which the parameter parts[i] can end
 // if it starts at path[start], or -1.
 func (p *pathPattern) parameterEnd(i int, path string, start int) int {
-	end, isRest := start, p.parts[i].group == int(p.rest)
+	end, isRest := start, p.parts[i].Group == int(p.rest)
 	if isRest {
 		for range p.slashesInRest(path) {
 			end = min(segmentEnd(path, end)+1, len(path))
 		}
 	}
 	literal, after := "", p.parts[i+1:]
-	if len(after) > 0 && after[0].group == 0 {
-		literal, after = after[0].text, after[1:]
+	if len(after) > 0 && after[0].Group == 0 {
+		literal, after = after[0].Text, after[1:]
 	}
 	for {
 		n, ok := escape.CutPrefix(path[end:], literal, false)
@@ -417,8 +417,8 @@ func (p *pathPattern) parameterEnd(i int, path string, start int) int {
 func (p *pathPattern) slashesInRest(path string) int {
 	slashes, uses := strings.Count(path, "/"), 0
 	for _, part := range p.parts {
-		slashes -= strings.Count(part.text, "/")
-		if part.group == int(p.rest) {
+		slashes -= strings.Count(part.Text, "/")
+		if part.Group == int(p.rest) {
 			uses++
 		}
 	}

@@ -54,11 +54,11 @@ func (p *Program) Invertible() error {
 
 // insertsUpperCase reports whether s puts an upper-case letter of its own into the path.
 func (s *step) insertsUpperCase() bool {
-	hasUpper := func(part templatePart) bool { return hasUpperCase(part.text) }
+	hasUpper := func(part templatePart) bool { return hasUpperCase(part.Text) }
 	if s.sub != nil {
 		return slices.ContainsFunc(s.sub.template.path, hasUpper)
 	}
-	return s.touches() == PathChanged && len(s.args) > 0 && hasUpper(templatePart{text: s.args[0]})
+	return s.touches() == PathChanged && len(s.args) > 0 && hasUpper(templatePart{Text: s.args[0]})
 }
 
 // markWrittenNames makes a RewriteURL irreversible if its source has a name that earlier

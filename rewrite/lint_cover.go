@@ -216,11 +216,11 @@ func (sub *substitution) samples(word string) []draft {
 	var path strings.Builder
 	for _, part := range sub.from.parts {
 		switch {
-		case part.group == 0:
-			path.WriteString(part.text)
-		case toHost.has(part.group):
+		case part.Group == 0:
+			path.WriteString(part.Text)
+		case toHost.has(part.Group):
 			path.WriteString(word)
-		case part.group == int(sub.from.rest):
+		case part.Group == int(sub.from.rest):
 			d.path = path.String()
 			return startingWith(d)
 		default:
@@ -236,9 +236,9 @@ func (u *urlPattern) sampleHost(word string) string {
 	var host strings.Builder
 	for _, part := range u.host {
 		switch {
-		case part.group == 0:
-			host.WriteString(part.text)
-		case u.toHost.has(part.group):
+		case part.Group == 0:
+			host.WriteString(part.Text)
+		case u.toHost.has(part.Group):
 			host.WriteString(word)
 		default:
 			host.WriteString("_" + word) // it cannot go into a host

@@ -109,9 +109,9 @@ func (f *failedTests) add(t pathTest) {
 func (f *failedTests) growTemplate(p *pathPattern) node {
 	n := caseSensitive
 	for _, part := range p.parts {
-		switch part.group {
+		switch part.Group {
 		case 0:
-			n = n.then(part.text)
+			n = n.then(part.Text)
 		case int(p.rest):
 			return f.grow(n, anyRest)
 		default:
@@ -147,8 +147,8 @@ func (u *urlPattern) literalFields() (fields []string) {
 	if u == nil {
 		return nil
 	}
-	if len(u.host) == 1 && u.host[0].group == 0 {
-		fields = append(fields, u.host[0].text+endOfField)
+	if len(u.host) == 1 && u.host[0].Group == 0 {
+		fields = append(fields, u.host[0].Text+endOfField)
 	}
 	for _, pair := range u.pairs {
 		if pair.required && pair.group == 0 {

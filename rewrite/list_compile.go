@@ -160,9 +160,9 @@ func newRuleList(steps []step, start, end int) *ruleList {
 					whole.add(pathKey{text: literal.Path}, e)
 				}
 			case sub.isLiteralAfterFirstSegment():
-				afterFirst.add(pathKey{text: sub.from.parts[2].text, below: sub.from.rest > 0}, e)
+				afterFirst.add(pathKey{text: sub.from.parts[2].Text, below: sub.from.rest > 0}, e)
 			default:
-				whole.add(pathKey{text: sub.from.parts[0].text, below: sub.from.groups > 0}, e)
+				whole.add(pathKey{text: sub.from.parts[0].Text, below: sub.from.groups > 0}, e)
 			}
 			l.size++
 			l.usesQuery = l.usesQuery || sub.usesQuery()
@@ -261,7 +261,7 @@ func (u *urlPattern) hasConditions() bool {
 func (p *pathPattern) needs() (needs []sieve.Need) {
 	slashes := 0
 	for i, part := range p.parts {
-		field, text := sieve.Field{Kind: sieve.Segments, Skip: slashes}, part.text
+		field, text := sieve.Field{Kind: sieve.Segments, Skip: slashes}, part.Text
 		slashes += strings.Count(text, "/")
 		if i < len(p.parts)-1 {
 			text = strings.TrimSuffix(text, "/") // it belongs to the next parameter
@@ -279,8 +279,8 @@ func (u *urlPattern) needs() (needs []sieve.Need) {
 	if u == nil {
 		return nil
 	}
-	if len(u.host) == 1 && u.host[0].group == 0 && u.host[0].text[0] != '[' { // an IPv6 address has many spellings
-		needs = append(needs, sieve.Need{Field: sieve.Field{Kind: sieve.Host}, Value: u.host[0].text})
+	if len(u.host) == 1 && u.host[0].Group == 0 && u.host[0].Text[0] != '[' { // an IPv6 address has many spellings
+		needs = append(needs, sieve.Need{Field: sieve.Field{Kind: sieve.Host}, Value: u.host[0].Text})
 	}
 	for _, pair := range u.pairs {
 		if pair.required && pair.group == 0 {

@@ -127,7 +127,7 @@ func (s *step) isCertain() bool {
 func (sub *substitution) isLiteralAfterFirstSegment() bool {
 	parts := sub.from.parts
 	endsSimply := len(parts) == 3 || len(parts) == 4 && sub.from.rest == 2
-	return endsSimply && parts[0].text == "/" && !sub.url.hasConditions()
+	return endsSimply && parts[0].Text == "/" && !sub.url.hasConditions()
 }
 
 // The marks in a stored result. They cannot be mistaken for its text, which is escaped.
@@ -146,9 +146,9 @@ func (sub *substitution) storedResult(key string) string {
 	parts := sub.template.path
 	switch {
 	case sub.url != nil || sub.usesQuery() || sub.maySpell():
-	case len(parts) == 0 || !strings.HasPrefix(parts[0].text, "/"):
+	case len(parts) == 0 || !strings.HasPrefix(parts[0].Text, "/"):
 	case len(parts) == 1:
-		return parts[0].text
+		return parts[0].Text
 	case sub.literals() != nil:
 		match := sub.regex.appendLiteralMatch(nil, key)
 		if parts.size(match) <= int64(len(key)+maxStoredGrowth) {

@@ -102,13 +102,13 @@ func byName(a, b inspect.Fate) int { return strings.Compare(a.Name, b.Name) }
 // lowerHost returns the labels and the port of a host template.
 func (parts templateParts) lowerHost() (labels []inspect.Part, port string) {
 	for i, part := range parts {
-		text := part.text
+		text := part.Text
 		if i == len(parts)-1 {
 			text, port = hostname.Split(text)
 		}
 		switch {
-		case part.group > 0:
-			labels = append(labels, inspect.Part{Group: part.group})
+		case part.Group > 0:
+			labels = append(labels, inspect.Part{Group: part.Group})
 		case strings.HasPrefix(text, "["): // an IPv6 address can have dots
 			labels = append(labels, inspect.Part{Text: text})
 		default:
@@ -137,9 +137,9 @@ func (s *step) outlines() (outlines []string) {
 	if sub.from != nil {
 		var outline strings.Builder
 		for _, part := range sub.from.parts {
-			switch part.group {
+			switch part.Group {
 			case 0:
-				outline.WriteString(part.text)
+				outline.WriteString(part.Text)
 			case int(sub.from.rest):
 				outline.WriteString(inspect.AnyRest)
 			default:
@@ -216,11 +216,11 @@ func (sub *substitution) expression() string {
 	expr := "^"
 	for _, part := range sub.from.parts {
 		switch {
-		case part.group == 0:
-			expr += regex.QuotePath(part.text)
-		case sub.url != nil && sub.url.toHost.has(part.group):
+		case part.Group == 0:
+			expr += regex.QuotePath(part.Text)
+		case sub.url != nil && sub.url.toHost.has(part.Group):
 			expr += labelGroup
-		case part.group == int(sub.from.rest):
+		case part.Group == int(sub.from.rest):
 			expr += "(.*)"
 		default:
 			expr += "([^/]+)"
@@ -231,7 +231,7 @@ func (sub *substitution) expression() string {
 
 func (parts templateParts) lower() (out []inspect.Part) {
 	for _, p := range parts {
-		out = append(out, inspect.Part{Text: p.text, Group: p.group})
+		out = append(out, inspect.Part{Text: p.Text, Group: p.Group})
 	}
 	return out
 }

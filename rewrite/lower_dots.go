@@ -48,7 +48,7 @@ func (s *step) restMayCompleteDots() bool {
 func (sub *substitution) copiesWholeSegments() bool {
 	// Most rules of a long list have no capture, and parsing takes long.
 	var expr *regex.Expr
-	hasCapture := slices.ContainsFunc(sub.template.path, func(p templatePart) bool { return p.group > 0 })
+	hasCapture := slices.ContainsFunc(sub.template.path, func(p templatePart) bool { return p.Group > 0 })
 	if sub.regex != nil && (hasCapture || sub.replacesAll()) {
 		expr, _ = regex.Parse(sub.regex.source) // unlike the rule's argument, it has a group for $0
 	}
@@ -58,22 +58,22 @@ func (sub *substitution) copiesWholeSegments() bool {
 	}
 	used := map[int]bool{}
 	for _, part := range sub.template.path {
-		if part.group == 0 {
-			if strings.HasPrefix(strings.TrimLeft(part.text, dotBytes), ";") {
+		if part.Group == 0 {
+			if strings.HasPrefix(strings.TrimLeft(part.Text, dotBytes), ";") {
 				return false
 			}
-			before = part.text
+			before = part.Text
 			continue
 		}
 		group := anyCapture(true) // a parameter of a template
 		if expr != nil {
-			group = expr.Group(part.group)
+			group = expr.Group(part.Group)
 		}
-		mayOverlap := used[part.group] || len(used) > 0 && expr != nil && sub.regex.nested
+		mayOverlap := used[part.Group] || len(used) > 0 && expr != nil && sub.regex.nested
 		if mayOverlap || mayCompleteDots(before, group) {
 			return false
 		}
-		used[part.group], before = true, ""
+		used[part.Group], before = true, ""
 	}
 	keepsTail := sub.replacesAll() && !expr.EndAnchored()
 	return !keepsTail || !mayCompleteDots(before, anyCapture(false))

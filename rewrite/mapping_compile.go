@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/internal/errlist"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/placeholder"
 )
 
 // A MappingError describes an invalid Mapping.
@@ -80,8 +81,8 @@ type mappingCompiler struct {
 
 func (c *mappingCompiler) fail(param string, err error) {
 	e := &MappingError{Index: c.index, Kind: c.kind, Param: param, Offset: -1, Err: err}
-	if at, ok := errors.AsType[*textError](err); ok {
-		e.Offset = at.offset
+	if at, ok := errors.AsType[*placeholder.Error](err); ok {
+		e.Offset = at.Offset
 	}
 	c.errs = append(c.errs, e)
 }
@@ -108,7 +109,7 @@ func (c *mappingCompiler) compile(m Mapping) compiledMapping {
 	}{{"from", m.From, &out.from}, {"to", m.To, &out.to}} {
 		var err error
 		if i := strings.IndexByte(p.text, '$'); i >= 0 {
-			err = cause.Unsupportedf("%w", &textError{"a $ (variables are not supported)", i, "the text itself, or %24 for a dollar sign"})
+			err = cause.Unsupportedf("%w", placeholder.At("a $ (variables are not supported)", i, "the text itself, or %24 for a dollar sign"))
 		} else if *p.url, err = c.parseLiteral(p.text); err == nil {
 			continue
 		}
@@ -123,16 +124,16 @@ func (c *mappingCompiler) checkText(param, s string) error {
 		return fmt.Errorf("%d bytes long: at most %d", len(s), maxParam)
 	}
 	if i := indexInvalidUTF8(s); i >= 0 {
-		return &textError{fmt.Sprintf("byte %#02x, which is not UTF-8,", s[i]), i, fmt.Sprintf("%%%02X in a path", s[i])}
+		return placeholder.At(fmt.Sprintf("byte %#02x, which is not UTF-8,", s[i]), i, fmt.Sprintf("%%%02X in a path", s[i]))
 	}
 	for i := range len(s) {
 		switch b := s[i]; {
 		case b < ' ' || b == 0x7F:
-			return &textError{"a control byte", i, fmt.Sprintf("%%%02X in a path, or remove it", b)}
+			return placeholder.At("a control byte", i, fmt.Sprintf("%%%02X in a path, or remove it", b))
 		case b == ';' && c.kind != MapLocation:
-			return &textError{"a semicolon, which ends the attribute,", i, "the value of the attribute alone"}
+			return placeholder.At("a semicolon, which ends the attribute,", i, "the value of the attribute alone")
 		case b == ',' && c.kind == MapCookiePath && param == "to":
-			return &textError{"a comma, which some clients treat as a cookie separator,", i, "%2C"}
+			return placeholder.At("a comma, which some clients treat as a cookie separator,", i, "%2C")
 		}
 	}
 	return nil
@@ -160,7 +161,7 @@ func (c *mappingCompiler) parseLiteral(s string) (mappingURL, error) {
 		return mappingURL{path: path}, err
 	}
 	if !isHTTP(scheme) {
-		return mappingURL{}, &textError{"the scheme " + quote(scheme), 0, "http or https"}
+		return mappingURL{}, placeholder.At("the scheme "+quote(scheme), 0, "http or https")
 	}
 	host, path := rest, ""
 	if i := strings.IndexAny(rest, "/?#"); i >= 0 {
@@ -182,7 +183,7 @@ func (c *mappingCompiler) parseLiteral(s string) (mappingURL, error) {
 // parameter.
 func hostError(err error, base int) error {
 	if h, ok := errors.AsType[*hostname.Error](err); ok {
-		return &textError{"no host (" + h.Reason + ")", base + h.Offset, "a name such as example.com"}
+		return placeholder.At("no host ("+h.Reason+")", base+h.Offset, "a name such as example.com")
 	}
 	return err
 }
@@ -191,14 +192,14 @@ func hostError(err error, base int) error {
 // parameter.
 func mappedPath(s string, base int) (string, error) {
 	if s != "" && s[0] != '/' && s[0] != '?' && s[0] != '#' {
-		return "", &textError{"no slash", base, `a path that begins with "/", or "http://host/path"`}
+		return "", placeholder.At("no slash", base, `a path that begins with "/", or "http://host/path"`)
 	}
 	if i := strings.IndexAny(s, "?#"); i >= 0 {
-		return "", &textError{"a query or a fragment", base + i, "the URL without it; the response's query and fragment are kept"}
+		return "", placeholder.At("a query or a fragment", base+i, "the URL without it; the response's query and fragment are kept")
 	}
 	err := checkPath(s)
-	if at, ok := errors.AsType[*textError](err); ok {
-		err = &textError{at.found, base + at.offset, at.remedy}
+	if at, ok := errors.AsType[*placeholder.Error](err); ok {
+		err = placeholder.At(at.Found, base+at.Offset, at.Remedy)
 	}
 	if err != nil {
 		return "", err
@@ -219,7 +220,7 @@ func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 		}
 		return compiledMapping{}
 	}
-	parts, _, err := parseParts(to, 0, mappingSyntax(parsed), func(dst []byte, s string) []byte { return append(dst, s...) })
+	parts, _, err := placeholder.Split(to, 0, mappingSyntax(parsed), func(dst []byte, s string) []byte { return append(dst, s...) })
 	if err != nil {
 		c.fail("to", fmt.Errorf("%s %w", quote(to), err))
 		return compiledMapping{}
@@ -249,16 +250,16 @@ func (c *mappingCompiler) checkReplacement(parts templateParts) error {
 	if len(parts) == 0 {
 		return errors.New("is empty: write the replacement")
 	}
-	text := parts[0].text
+	text := parts[0].Text
 	switch {
-	case parts[0].group != 0:
+	case parts[0].Group != 0:
 	case c.kind == MapLocation && !hasSafeStart(text):
-		return &textError{"a leading space or backslash", 0, "a URL or a path"}
+		return placeholder.At("a leading space or backslash", 0, "a URL or a path")
 	case c.kind == MapCookiePath && text[0] != '/':
-		return &textError{"no slash", 0, `a path that begins with "/"`}
+		return placeholder.At("no slash", 0, `a path that begins with "/"`)
 	case c.kind == MapCookieDomain && len(parts) == 1:
 		to, err := c.parseLiteral(text)
-		parts[0].text = to.host
+		parts[0].Text = to.host
 		return err
 	}
 	return nil

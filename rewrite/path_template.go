@@ -9,6 +9,7 @@ import (
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/placeholder"
 )
 
 // A pathPattern is a path template in the form in which it is matched. Its
@@ -53,7 +54,7 @@ func (s *step) setTemplates(from *pathPattern, t template, u *urlPattern, option
 func parsePattern(text string) (*pathPattern, map[string]int, error) {
 	segments, err := pathtemplate.Parse(text)
 	if e, ok := errors.AsType[*pathtemplate.Error](err); ok {
-		return nil, nil, &textError{e.Found, e.Offset, e.Remedy}
+		return nil, nil, placeholder.At(e.Found, e.Offset, e.Remedy)
 	}
 	pattern, groups := new(pathPattern), map[string]int{}
 	var literal []byte
@@ -68,13 +69,13 @@ func parsePattern(text string) (*pathPattern, map[string]int, error) {
 		if segment.Kind == pathtemplate.Rest {
 			pattern.rest = pattern.groups
 		}
-		pattern.parts = append(pattern.parts, templatePart{text: sharing(text, literal)}, templatePart{group: int(pattern.groups)})
+		pattern.parts = append(pattern.parts, templatePart{Text: placeholder.Sharing(text, literal)}, templatePart{Group: int(pattern.groups)})
 		literal = literal[:0]
 	}
 	if len(literal) > 0 {
-		pattern.parts = append(pattern.parts, templatePart{text: sharing(text, literal)})
+		pattern.parts = append(pattern.parts, templatePart{Text: placeholder.Sharing(text, literal)})
 	}
-	pattern.parts = pattern.parts.fitted()
+	pattern.parts = placeholder.Fitted(pattern.parts)
 	return pattern, groups, nil
 }
 
@@ -84,20 +85,20 @@ func parseBraceTemplate(text string, groups map[string]int) (template, error) {
 	path, _, _ := strings.Cut(text, "?")
 	t, err := parseTemplate(text, braceSyntax(groups, strings.HasSuffix(path, "/{$}")), false)
 	if unnamed := groups[""]; unnamed > 0 && strings.HasSuffix(path, "/") {
-		t.path = append(t.path, templatePart{group: unnamed})
+		t.path = append(t.path, templatePart{Group: unnamed})
 	}
 	return t, err
 }
 
 // braceSyntax reads {name} and {name...}, and a final {$} if allowEnd is set. If
 // the template from is invalid, groups is nil and any name is accepted.
-func braceSyntax(groups map[string]int, allowEnd bool) placeholderSyntax {
-	return func(s string) (part templatePart, width int, err *textError) {
+func braceSyntax(groups map[string]int, allowEnd bool) placeholder.Syntax {
+	return func(s string) (part templatePart, width int, err *placeholder.Error) {
 		switch {
 		case s[0] == '}':
-			return part, 0, &textError{found: "a } without {", remedy: "{name}, or %7D for a brace"}
+			return part, 0, &placeholder.Error{Found: "a } without {", Remedy: "{name}, or %7D for a brace"}
 		case s[0] == '$' && len(s) > 1 && strings.Contains("{123456789", s[1:2]):
-			return part, 0, &textError{found: "the capture of a regular expression", remedy: "{name} for a parameter, or %24 for a dollar sign"}
+			return part, 0, &placeholder.Error{Found: "the capture of a regular expression", Remedy: "{name} for a parameter, or %24 for a dollar sign"}
 		case s[0] != '{':
 			return part, 0, nil
 		case s == "{$}" && allowEnd:
@@ -105,13 +106,13 @@ func braceSyntax(groups map[string]int, allowEnd bool) placeholderSyntax {
 		}
 		width = strings.IndexByte(s, '}') + 1
 		if width == 0 {
-			return part, 0, &textError{found: "a { without }", remedy: "{name}, or %7B for a brace"}
+			return part, 0, &placeholder.Error{Found: "a { without }", Remedy: "{name}, or %7B for a brace"}
 		}
 		name := strings.TrimSuffix(s[1:width-1], "...")
 		if name == "" || groups != nil && groups[name] == 0 {
-			return part, 0, &textError{found: "the unknown parameter " + quote(s[:width]), remedy: "a parameter of the first template"}
+			return part, 0, &placeholder.Error{Found: "the unknown parameter " + quote(s[:width]), Remedy: "a parameter of the first template"}
 		}
-		return templatePart{group: max(groups[name], 1)}, width, nil
+		return templatePart{Group: max(groups[name], 1)}, width, nil
 	}
 }
 
@@ -123,9 +124,9 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 	match, at := append(dst, 0, len(path)), 0
 	for _, part := range p.parts {
 		start := at
-		switch part.group {
+		switch part.Group {
 		case 0:
-			n, ok := escape.CutPrefix(path[at:], part.text, false)
+			n, ok := escape.CutPrefix(path[at:], part.Text, false)
 			if !ok {
 				return dst
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/placeholder"
 )
 
 // A step is a validated rule with normalized arguments.
@@ -109,8 +110,8 @@ func newPreparer(opts *Options) preparer {
 
 func (p *preparer) fail(param string, err error) {
 	e := &RuleError{Index: p.index, Origin: p.origin, Op: p.action.op, Param: param, Offset: -1, Err: err}
-	if at, ok := errors.AsType[*textError](err); ok {
-		e.Offset = at.offset
+	if at, ok := errors.AsType[*placeholder.Error](err); ok {
+		e.Offset = at.Offset
 	} else if host, ok := errors.AsType[*hostname.Error](err); ok {
 		e.Offset = host.Offset
 	}
@@ -181,7 +182,7 @@ func (p *preparer) arg(i int) (arg string, ok bool) {
 		return "", false
 	}
 	if at := indexInvalidUTF8(arg); at >= 0 {
-		p.fail(p.action.op.param(i), &textError{fmt.Sprintf("byte %#02x, which is not UTF-8,", arg[at]), at, fmt.Sprintf("UTF-8, or %%%02X in a path", arg[at])})
+		p.fail(p.action.op.param(i), placeholder.At(fmt.Sprintf("byte %#02x, which is not UTF-8,", arg[at]), at, fmt.Sprintf("UTF-8, or %%%02X in a path", arg[at])))
 		return "", false
 	}
 	return arg, true
@@ -354,23 +355,12 @@ func (p *preparer) pathArg(i int, flags int) string {
 	return s
 }
 
-// A textError is a mistake at a known position in an argument.
-type textError struct {
-	found  string
-	offset int
-	remedy string // what to write instead
-}
-
-func (e *textError) Error() string {
-	return fmt.Sprintf("has %s at offset %d: write %s", e.found, e.offset, e.remedy)
-}
-
 // missingSlash returns the error for a path that does not begin with a slash.
 func missingSlash(path string) error {
 	if strings.HasPrefix(path, noBreakSpace) {
-		return &textError{"a no-break space (U+00A0)", 0, "the path without it"}
+		return placeholder.At("a no-break space (U+00A0)", 0, "the path without it")
 	}
-	return &textError{"no slash", 0, quote("/" + path)}
+	return placeholder.At("no slash", 0, quote("/"+path))
 }
 
 // checkPath validates a configured path, which need not be escaped yet.
@@ -379,21 +369,21 @@ func checkPath(s string) error {
 		return errors.New(`is empty: write a path, such as "/"`)
 	}
 	if i := strings.IndexByte(s, '?'); i >= 0 {
-		return &textError{"a question mark", i, "%3F for one in the path, and set a query with AddQuery or SetQuery"}
+		return placeholder.At("a question mark", i, "%3F for one in the path, and set a query with AddQuery or SetQuery")
 	}
-	if err := checkBytes(s, 0); err != nil {
+	if err := placeholder.CheckBytes(s, 0); err != nil {
 		return err
 	}
 	if hasScheme(s) {
-		return &textError{"a scheme", 0, "the path alone, and give the scheme and the host separately"}
+		return placeholder.At("a scheme", 0, "the path alone, and give the scheme and the host separately")
 	}
 	if i := strings.Index(s, "//"); i >= 0 {
-		return &textError{"an empty segment", i + 1, pathtemplate.ForEmptySegment(s[:i])}
+		return placeholder.At("an empty segment", i+1, pathtemplate.ForEmptySegment(s[:i]))
 	}
 	at := 0
 	for seg := range strings.SplitSeq(s, "/") {
 		if escape.DotSegment(seg) != escape.NoDot {
-			return &textError{"the dot-segment " + quote(seg), at, "the resolved path"}
+			return placeholder.At("the dot-segment "+quote(seg), at, "the resolved path")
 		}
 		at += len(seg) + 1
 	}
@@ -404,24 +394,6 @@ func checkPath(s string) error {
 func hasScheme(s string) bool {
 	i := strings.Index(s, "://")
 	return i > 0 && !strings.Contains(s[:i], "/")
-}
-
-// checkBytes rejects the bytes that are not escaped automatically because they
-// are probably mistakes. base is the offset of s in the argument.
-func checkBytes(s string, base int) error {
-	for i := range len(s) {
-		switch c := s[i]; {
-		case c == '%':
-			if _, ok := escape.Octet(s, i); !ok {
-				return &textError{"a % without two hexadecimal digits", base + i, "%25 for a percent sign"}
-			}
-		case c == '#':
-			return &textError{"a #", base + i, "%23 if it is not meant to begin a fragment"}
-		case c < ' ' || c == 0x7F:
-			return &textError{"a control byte", base + i, fmt.Sprintf("%%%02X, or remove it", c)}
-		}
-	}
-	return nil
 }
 
 // canonical returns an escaped path in the form that prefixes are compared in.

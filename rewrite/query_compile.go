@@ -13,6 +13,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
 )
 
 // A queryStage is a fused chain of query actions.
@@ -140,7 +142,7 @@ func (f *queryFuser) step(s *step) {
 	case OpDeleteQuery, OpSetQuery:
 		for _, name := range s.match {
 			f.drop(name)
-			if !validEscapes(name) {
+			if !escape.HasValidEscapes(name) {
 				f.pass.rawDrops[name] = true
 			}
 		}

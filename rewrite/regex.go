@@ -151,8 +151,7 @@ func (r *pathRegex) appendMatches(dst []int, path string, s *Scratch) ([]int, er
 		wanted = allowed + 1
 	}
 	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsNormal(path[i:]) {
-		dst = r.AppendMatches(dst, escape.AppendNormal(s.temp(len(path)), path, false), wanted)
-		r.restoreOffsets(dst, path)
+		dst = r.AppendDecodedMatches(dst, path, s.temp(len(path)), wanted)
 	} else {
 		dst = r.AppendStringMatches(dst, path, wanted)
 	}
@@ -160,19 +159,4 @@ func (r *pathRegex) appendMatches(dst []int, path string, s *Scratch) ([]int, er
 		return dst, ErrBudget
 	}
 	return dst, nil
-}
-
-// restoreOffsets converts offsets in the normal form of path to offsets in path.
-// Matches are in order but their groups are not, so each group is measured from
-// the start of its match.
-func (r *pathRegex) restoreOffsets(matches []int, path string) {
-	start, normalStart := 0, 0
-	for n := r.Offsets(); len(matches) > 0; matches = matches[n:] {
-		start, normalStart = escape.Source(path, start, normalStart, matches[0]), matches[0]
-		for i, offset := range matches[:n] {
-			if offset >= 0 {
-				matches[i] = escape.Source(path, start, normalStart, offset)
-			}
-		}
-	}
 }

@@ -54,10 +54,10 @@ func (s *step) ignoresPath() bool {
 func (u *urlPattern) hostOutline() string {
 	var host strings.Builder
 	for _, part := range u.host {
-		if part.group > 0 {
+		if part.Group > 0 {
 			host.WriteByte('*')
 		}
-		host.WriteString(part.text)
+		host.WriteString(part.Text)
 	}
 	return host.String()
 }

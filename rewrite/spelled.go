@@ -26,7 +26,7 @@ func (s *step) spelled() escape.ParameterDots {
 func (s *step) maySpell() bool { return s.spelled().Any() || s.sub != nil && s.sub.maySpell() }
 
 func (sub *substitution) maySpell() bool {
-	return slices.ContainsFunc(sub.template.path, func(p templatePart) bool { return escape.CountParameterDots(p.text).Any() })
+	return slices.ContainsFunc(sub.template.path, func(p templatePart) bool { return escape.CountParameterDots(p.Text).Any() })
 }
 
 // spelled counts the segments that the literal text of the template writes for the matches in d.
@@ -42,9 +42,9 @@ func (sub *substitution) spelled(d *draft, matches []int) (n escape.ParameterDot
 			beginsSegment = d.path[match[0]-1] == '/'
 		}
 		for _, part := range sub.template.path {
-			text, counted := part.text, part.text
-			if part.group > 0 {
-				text = sub.valueOf(part.group, d, match).text
+			text, counted := part.Text, part.Text
+			if part.Group > 0 {
+				text = sub.valueOf(part.Group, d, match).text
 			} else if !beginsSegment {
 				counted = text[segmentEnd(text, 0):]
 			}

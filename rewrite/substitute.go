@@ -44,7 +44,7 @@ func (sub *substitution) literals() []regex.Literal {
 func (sub *substitution) longestPath() (n int) {
 	switch {
 	case sub.from != nil && sub.from.groups == 0:
-		n = len(sub.from.parts[0].text)
+		n = len(sub.from.parts[0].Text)
 	case sub.from != nil:
 	case sub.regex.engine == nil:
 		for _, literal := range sub.literals() {
@@ -215,24 +215,13 @@ func beginPath(w *writer, lead string, size int64, first byte, limit int, s *Scr
 	return true
 }
 
-// value returns the part's literal text, or its capture in input.
-func (p templatePart) value(input string, match []int) string {
-	switch {
-	case p.group == 0:
-		return p.text
-	case match[2*p.group] < 0:
-		return ""
-	}
-	return input[match[2*p.group]:match[2*p.group+1]]
-}
-
 // size returns the length of the expansion, which can overflow 32 bits.
 func (parts templateParts) size(match []int) (n int64) {
 	for _, p := range parts {
-		if p.group > 0 {
-			n += int64(match[2*p.group+1] - match[2*p.group])
+		if p.Group > 0 {
+			n += int64(match[2*p.Group+1] - match[2*p.Group])
 		} else {
-			n += int64(len(p.text))
+			n += int64(len(p.Text))
 		}
 	}
 	return n
@@ -241,7 +230,7 @@ func (parts templateParts) size(match []int) (n int64) {
 // firstByte returns the first byte of the expansion, or 0 if it is empty.
 func (parts templateParts) firstByte(input string, match []int) byte {
 	for _, p := range parts {
-		if text := p.value(input, match); text != "" {
+		if text := p.Value(input, match); text != "" {
 			return text[0]
 		}
 	}
@@ -250,7 +239,7 @@ func (parts templateParts) firstByte(input string, match []int) byte {
 
 func (parts templateParts) write(w *writer, input string, match []int) {
 	for _, p := range parts {
-		w.write(p.value(input, match))
+		w.write(p.Value(input, match))
 	}
 }
 

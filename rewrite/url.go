@@ -121,7 +121,7 @@ func (u URL) Location() string {
 	}
 	location = escape.AppendPath(location, u.Path)
 	if u.RawQuery != "" || u.ForceQuery {
-		location = appendQueryLiteral(append(location, '?'), u.RawQuery)
+		location = escape.AppendQueryText(append(location, '?'), u.RawQuery)
 	}
 	return string(location)
 }

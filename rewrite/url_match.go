@@ -35,7 +35,7 @@ func (sub *substitution) valueOf(group int, d *draft, match []int) value {
 	default:
 		input, from = d.query.text, inQuery
 	}
-	return value{templatePart{group: group}.value(input, match), from}
+	return value{templatePart{Group: group}.Value(input, match), from}
 }
 
 // appendURLMatch completes a match of the path with the parameters of the host and query.
@@ -55,7 +55,7 @@ func (sub *substitution) appendURLMatch(match []int, d *draft) []int {
 		}
 	}
 	for _, part := range u.toHost {
-		ok = ok && (part.group == 0 || escape.IsLabel(sub.valueOf(part.group, d, match).text))
+		ok = ok && (part.Group == 0 || escape.IsLabel(sub.valueOf(part.Group, d, match).text))
 	}
 	if !ok {
 		return match[:0]
@@ -66,17 +66,17 @@ func (sub *substitution) appendURLMatch(match []int, d *draft) []int {
 // appendHostMatch appends the offsets of the parameters in host, and reports whether it matches.
 func (u *urlPattern) appendHostMatch(match []int, host string) ([]int, bool) {
 	name := bareName(host)
-	if len(u.host) == 1 && u.host[0].group == 0 {
-		return match, sameName(name, u.host[0].text)
+	if len(u.host) == 1 && u.host[0].Group == 0 {
+		return match, sameName(name, u.host[0].Text)
 	}
 	at := 0
 	for _, part := range u.host {
-		if part.group == 0 {
-			text := name[at:min(at+len(part.text), len(name))]
-			if text != part.text && !equalLower(text, part.text) { // most clients write lower case
+		if part.Group == 0 {
+			text := name[at:min(at+len(part.Text), len(name))]
+			if text != part.Text && !equalLower(text, part.Text) { // most clients write lower case
 				return match, false
 			}
-			at += len(part.text)
+			at += len(part.Text)
 			continue
 		}
 		label := name[at:]
@@ -102,8 +102,11 @@ func (v value) appendTo(dst []byte, to component) []byte {
 	if v.from == inPath && to == inPath {
 		return append(dst, v.text...)
 	}
+	if v.from == inPath && to == inQuery {
+		return escape.AppendPathAsValue(dst, v.text)
+	}
 	if v.from == inHost && to != inHost {
-		return appendLabel(dst, v.text)
+		return escape.AppendLabel(dst, v.text)
 	}
 	for i := 0; i < len(v.text); {
 		c, width := v.text[i], 1
@@ -113,10 +116,6 @@ func (v value) appendTo(dst []byte, to component) []byte {
 		switch {
 		case to == inHost:
 			dst = append(dst, lower(c))
-		case v.from == inPath && escape.IsUnreserved(c):
-			dst = append(dst, c)
-		case v.from == inPath:
-			dst = escape.Append(dst, c)
 		case width > 1, to == inQuery && c != '%':
 			dst = append(dst, v.text[i:i+width]...)
 		case c == '+':
@@ -131,29 +130,16 @@ func (v value) appendTo(dst []byte, to component) []byte {
 	return dst
 }
 
-// appendLabel appends a label of the request's host to a path or query, in lower case. A host has
-// no escapes, so each byte stands for itself.
-func appendLabel(dst []byte, label string) []byte {
-	for i := range len(label) {
-		if c := lower(label[i]); escape.IsUnreserved(c) {
-			dst = append(dst, c)
-		} else {
-			dst = escape.Append(dst, c)
-		}
-	}
-	return dst
-}
-
 // appendExpansion appends parts as the component to spells them. It stops once dst is longer
 // than limit.
 func (sub *substitution) appendExpansion(dst []byte, parts templateParts, to component, d *draft, match []int, limit int) []byte {
 	for _, p := range parts {
 		switch {
-		case p.group == 0:
-			dst = append(dst, p.text...)
+		case p.Group == 0:
+			dst = append(dst, p.Text...)
 		case len(dst) > limit:
 		default:
-			if v := sub.valueOf(p.group, d, match); v.from == inPath && to == inPath {
+			if v := sub.valueOf(p.Group, d, match); v.from == inPath && to == inPath {
 				dst = append(dst, v.text...) // the commonest case saves a call
 			} else {
 				dst = v.appendTo(dst, to)

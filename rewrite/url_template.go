@@ -9,8 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/placeholder"
 	"github.com/readdress/readdress/internal/query"
 )
 
@@ -46,20 +45,15 @@ func (u *urlPattern) parseSource(text string) (*pathPattern, map[string]int, err
 	if err != nil {
 		return nil, nil, shifted(err, len(host))
 	}
-	declare := func(name string) (int, *textError) {
-		switch {
-		case !pathtemplate.IsName(name):
-			return 0, &textError{found: "the parameter name " + quote(name), remedy: "a name of letters, digits and underscores that does not start with a digit"}
-		case groups[name] > 0:
-			return 0, &textError{found: "a second parameter named " + quote(name), remedy: "a different name for each"}
+	declare := func(name string) (int, *placeholder.Error) {
+		if err := placeholder.CheckName(name, groups[name] > 0); err != nil {
+			return 0, err
 		}
 		groups[name] = len(groups) + 1
 		return groups[name], nil
 	}
-	if name, port := hostname.Split(host); port != "" {
-		return nil, nil, &textError{"a port", len(name), "the host without it, which matches every port"}
-	}
-	if u.host, err = parseHost(host, declare); err != nil {
+	u.host, err = placeholder.ParseHostPattern(host, declare)
+	if err != nil {
 		return nil, nil, err
 	}
 	u.lastOfHost = int32(len(groups))
@@ -74,99 +68,34 @@ func (u *urlPattern) parseSource(text string) (*pathPattern, map[string]int, err
 func cutHost(text string) (host, rest string, err error) {
 	switch end := strings.IndexAny(text+"?", "/?"); {
 	case hasScheme(text[:min(end+2, len(text))]):
-		return "", "", &textError{"a scheme", 0, "only what follows ://"}
+		return "", "", placeholder.At("a scheme", 0, "only what follows ://")
 	case end == len(text) || text[end] == '?':
-		return "", "", &textError{"no path", end, `a slash before the path, "/" for the root, or "/{rest...}" for any path`}
+		return "", "", placeholder.At("no path", end, `a slash before the path, "/" for the root, or "/{rest...}" for any path`)
 	default:
 		return text[:end], text[end:], nil
 	}
 }
 
-// A parameterNamer returns the number of the parameter with a name. The caller sets the offset
-// of the error.
-type parameterNamer func(name string) (int, *textError)
-
-// wholeParameter returns the number of the parameter that s consists of, or 0 if s has no braces.
-// s is a label or a value, which is called what, at an offset in its template.
-func wholeParameter(s, what string, offset int, number parameterNamer) (int, error) {
-	brace := strings.IndexAny(s, "{}")
-	if brace < 0 {
-		return 0, nil
-	}
-	if s[0] != '{' || strings.IndexAny(s[1:], "{}") != len(s)-2 || s[len(s)-1] != '}' {
-		return 0, &textError{"a brace that is not around a whole " + what, offset + brace, "{name} as the whole " + what}
-	}
-	group, err := number(s[1 : len(s)-1])
-	if err != nil {
-		err.offset = offset
-		return 0, err
-	}
-	return group, nil
-}
-
-// parseHost parses host[:port], in which a parameter can take the place of a label.
-func parseHost(text string, number parameterNamer) (templateParts, error) {
-	if text == "" {
-		return nil, nil
-	}
-	name, _ := hostname.Split(text)
-	labels, offset := strings.Split(strings.TrimSuffix(name, "."), "."), 0
-	groups, masked := make([]int, len(labels)), []byte(text)
-	for i, label := range labels {
-		var err error
-		if groups[i], err = wholeParameter(label, "label", offset, number); err != nil {
-			return nil, err
-		}
-		if label == "*" {
-			return nil, &textError{"a wildcard", offset, "{name} for one label"}
-		}
-		if groups[i] > 0 {
-			copy(masked[offset:], strings.Repeat("x", len(label)))
-		}
-		offset += len(label) + 1
-	}
-	host, err := hostname.Parse(string(masked))
-	if err != nil {
-		return nil, fmt.Errorf("has an invalid host: %w", err)
-	}
-	if slices.Max(groups) == 0 {
-		return templateParts{{text: host}}, nil
-	}
-	if strings.Count(host, ".") != len(labels)-1 {
-		return nil, errors.New("has a dot that is not ASCII in its host: write \".\" between the labels")
-	}
-	var parts templateParts
-	start, at := 0, 0
-	for i, label := range strings.Split(host, ".") {
-		if groups[i] > 0 {
-			parts, start = append(parts, templatePart{text: host[start:at]}, templatePart{group: groups[i]}), at+len(labels[i])
-		}
-		at += len(label) + 1
-	}
-	parts = append(parts, templatePart{text: host[start:]})
-	return slices.DeleteFunc(parts, func(p templatePart) bool { return p == templatePart{} }), nil
-}
-
 // parsePairs parses the query of a source.
-func (u *urlPattern) parsePairs(text string, declare parameterNamer) error {
-	if err := checkBytes(text, 0); err != nil {
+func (u *urlPattern) parsePairs(text string, declare placeholder.Namer) error {
+	if err := placeholder.CheckBytes(text, 0); err != nil {
 		return err
 	}
 	offset := 0
 	for pair := range strings.SplitSeq(text, "&") {
 		name, value, hasValue := strings.Cut(pair, "=")
-		group, err := wholeParameter(value, "value", offset+len(name)+1, declare)
+		group, err := placeholder.Whole(value, "value", offset+len(name)+1, declare)
 		switch {
 		case name == "" || strings.ContainsAny(name, "{}"):
-			return &textError{"a pair without a fixed name", offset, "name=value or name={parameter}"}
+			return placeholder.At("a pair without a fixed name", offset, "name=value or name={parameter}")
 		case !hasValue:
-			return &textError{"a name without =", offset, name + "={parameter} for a value, or " + name + "= for none"}
+			return placeholder.At("a name without =", offset, name+"={parameter} for a value, or "+name+"= for none")
 		case err != nil:
 			return err
 		case u.hasName(name):
-			return &textError{"a second pair named " + quote(name), offset, "each name once, because only the first pair of a name counts"}
+			return placeholder.At("a second pair named "+quote(name), offset, "each name once, because only the first pair of a name counts")
 		case len(u.pairs) == maxPairs:
-			return &textError{"too many pairs", offset, fmt.Sprint("at most ", maxPairs)}
+			return placeholder.At("too many pairs", offset, fmt.Sprint("at most ", maxPairs))
 		case group > 0:
 			value = ""
 		}
@@ -192,9 +121,9 @@ func (u *urlPattern) parseTarget(text string, groups map[string]int) (t template
 	if err != nil {
 		return t, err
 	}
-	u.toHost, err = parseHost(host, func(name string) (int, *textError) {
+	u.toHost, err = placeholder.ParseHost(host, func(name string) (int, *placeholder.Error) {
 		part, _, err := braceSyntax(groups, false)("{" + name + "}")
-		return part.group, err
+		return part.Group, err
 	})
 	if err != nil {
 		return t, err
@@ -204,11 +133,11 @@ func (u *urlPattern) parseTarget(text string, groups map[string]int) (t template
 	}
 	pairs := t.query.splitPairs()
 	if len(pairs) > maxPairs {
-		return t, &textError{"too many pairs", strings.IndexByte(text, '?'), fmt.Sprint("at most ", maxPairs)}
+		return t, placeholder.At("too many pairs", strings.IndexByte(text, '?'), fmt.Sprint("at most ", maxPairs))
 	}
 	for _, pair := range pairs {
 		if pair.key == "" {
-			return t, &textError{"a query with a pair that has no fixed name", strings.IndexByte(text, '?'), "name=value, with parameters only in the value"}
+			return t, placeholder.At("a query with a pair that has no fixed name", strings.IndexByte(text, '?'), "name=value, with parameters only in the value")
 		}
 		if !u.hasName(pair.key) {
 			u.pairs = append(u.pairs, pairPattern{name: query.Decode(pair.key)})
@@ -230,17 +159,17 @@ type pairTemplate struct {
 func (parts templateParts) splitPairs() (pairs []pairTemplate) {
 	inValue := false
 	for _, part := range parts {
-		for i, text := range strings.Split(part.text, "&") {
+		for i, text := range strings.Split(part.Text, "&") {
 			if i > 0 || pairs == nil {
 				var key string
 				key, text, inValue = strings.Cut(text, "=")
 				pairs = append(pairs, pairTemplate{key: key})
 			}
 			switch last := &pairs[len(pairs)-1]; {
-			case !inValue && part.group > 0:
+			case !inValue && part.Group > 0:
 				last.key = ""
-			case text != "" || part.group > 0:
-				last.value = append(last.value, templatePart{text, part.group})
+			case text != "" || part.Group > 0:
+				last.value = append(last.value, templatePart{Text: text, Group: part.Group})
 			}
 		}
 	}
@@ -279,14 +208,14 @@ func (p *preparer) prepareURL(s *step) {
 
 // choosesHost reports whether the target's host has a parameter.
 func (u *urlPattern) choosesHost() bool {
-	return slices.ContainsFunc(u.toHost, func(p templatePart) bool { return p.group > 0 })
+	return slices.ContainsFunc(u.toHost, func(p templatePart) bool { return p.Group > 0 })
 }
 
 // shifted returns err, whose offset refers to a text that begins n bytes into the argument,
 // with the offset in the argument.
 func shifted(err error, n int) error {
-	if at, ok := errors.AsType[*textError](err); ok {
-		at.offset += n
+	if at, ok := errors.AsType[*placeholder.Error](err); ok {
+		at.Offset += n
 	}
 	return err
 }
