@@ -5,6 +5,7 @@ package rewrite
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/regex"
@@ -135,20 +136,30 @@ func (f *failedTests) addPrefix(n node, t pathTest) {
 
 // addAt adds t, whose path leads to n.
 func (f *failedTests) addAt(n node, t pathTest) {
-	for _, field := range t.url().literalFields() {
+	for _, field := range slices.Concat(t.url().hostBranches(), t.url().literalFields()) {
 		n = f.grow(n, field)
 	}
 	f.nodes[n] = append(f.nodes[n], t)
 }
 
-// literalFields returns the branches for the literal host and pairs of the source, in an order
+// hostBranches returns a branch for each label in the host of the source, which is "*." for a
+// parameter. u may be nil.
+func (u *urlPattern) hostBranches() []string {
+	if u == nil || u.host == nil {
+		return nil
+	}
+	branches := strings.Split(u.hostOutline(), ".")
+	for i := range branches {
+		branches[i] += "."
+	}
+	return branches
+}
+
+// literalFields returns the branches for the literal pairs of the source, in an order
 // that is the same for all templates. u may be nil.
 func (u *urlPattern) literalFields() (fields []string) {
 	if u == nil {
 		return nil
-	}
-	if len(u.host) == 1 && u.host[0].Group == 0 {
-		fields = append(fields, u.host[0].Text+endOfField)
 	}
 	for _, pair := range u.pairs {
 		if pair.required && pair.group == 0 {
@@ -194,7 +205,7 @@ func (f *failedTests) covering(t pathTest) (first pathTest, ok bool) {
 	}
 	samples := t.samples()
 	path := canonical(samples[0].path)
-	search := testSearch{failed: f, fields: t.url().literalFields()}
+	search := testSearch{failed: f, labels: t.url().hostBranches(), fields: t.url().literalFields()}
 	search.followPath(caseSensitive, path)
 	if len(f.regexps) > 0 {
 		for _, position := range f.filter().Few(path, t.position, lintedRegexps) {
@@ -220,23 +231,43 @@ func (f *failedTests) covering(t pathTest) (first pathTest, ok bool) {
 
 // A testSearch collects the tests whose literal parts agree with one sample.
 type testSearch struct {
-	failed *failedTests
-	fields []string // of the sample
-	found  []pathTest
+	failed         *failedTests
+	labels, fields []string // of the sample
+	found          []pathTest
 }
 
 // followPath searches below n, where path is what remains of the sample's.
 func (q *testSearch) followPath(n node, path string) {
 	for at := range len(path) {
-		q.followFields(n.then(anyRest), q.fields)
+		q.followHost(n.then(anyRest))
 		startsSegment := at > 0 && path[at-1] == '/' && path[at] != '/'
 		if startsSegment && q.failed.has(n.then(anySegment)) {
 			q.followPath(n.then(anySegment), path[segmentEnd(path, at):])
 		}
 		n = n.then(path[at : at+1])
 	}
-	q.followFields(n.then(anyRest), q.fields)
-	q.followFields(n.then(endOfPath), q.fields)
+	q.followHost(n.then(anyRest))
+	q.followHost(n.then(endOfPath))
+}
+
+// followHost searches below n, at which a path ends, for the tests with and without a host.
+func (q *testSearch) followHost(n node) {
+	q.followFields(n, q.fields)
+	if q.labels != nil {
+		q.followLabels(n, q.labels)
+	}
+}
+
+// followLabels searches below n, where labels are those that remain of the sample's host.
+func (q *testSearch) followLabels(n node, labels []string) {
+	switch {
+	case len(labels) == 0:
+		q.followFields(n, q.fields)
+	case q.failed.has(n):
+		for _, branch := range slices.Compact([]string{labels[0], "*."}) {
+			q.followLabels(n.then(branch), labels[1:])
+		}
+	}
 }
 
 // followFields searches n and the nodes that any selection of fields leads to.

@@ -192,19 +192,27 @@ func newRuleList(steps []step, start, end int) *ruleList {
 
 // newSieve returns the sieve for the uncertain entries of a bucket, which are templates.
 func newSieve(entries []listEntry, steps []step) *sieve.Sieve {
-	ofURL, all := make([][]sieve.Need, len(entries)), make([][]sieve.Need, len(entries))
-	for i, e := range entries {
-		sub := steps[e.step].sub
-		ofURL[i] = sub.url.needs()
-		all[i] = append(sub.from.needs(), ofURL[i]...)
-	}
-	best := sieve.New(all)
-	if best.MostTests() <= sieve.Few {
-		return best
-	}
-	// Paths of many shapes make many groups, where the hosts or queries alone may make one.
-	if other := sieve.New(ofURL); other.MostTests() <= best.MostTests() {
-		return other
+	// Paths or hosts of many shapes make many groups, where the other parts alone may make one.
+	var best *sieve.Sieve
+	for _, uses := range []struct{ path, labels bool }{{true, true}, {false, true}, {true, false}, {false, false}} {
+		needs := make([][]sieve.Need, len(entries))
+		for i, e := range entries {
+			sub := steps[e.step].sub
+			if uses.path {
+				needs[i] = sub.from.needs()
+			}
+			if uses.labels {
+				needs[i] = append(needs[i], sub.url.labelNeeds()...)
+			}
+			needs[i] = append(needs[i], sub.url.needs()...)
+		}
+		other := sieve.New(needs)
+		if best == nil || other.MostTests() <= best.MostTests() {
+			best = other
+		}
+		if best.MostTests() <= sieve.Few {
+			break
+		}
 	}
 	return best
 }
@@ -285,6 +293,29 @@ func (u *urlPattern) needs() (needs []sieve.Need) {
 	for _, pair := range u.pairs {
 		if pair.required && pair.group == 0 {
 			needs = append(needs, sieve.Need{Field: sieve.Field{Kind: sieve.Parameter, Name: pair.name}, Value: pair.value})
+		}
+	}
+	return needs
+}
+
+// labelNeeds returns the literal labels of a source host that has parameters. Those at its end are
+// one need, so that domains of different depths share a group of the sieve. u may be nil.
+func (u *urlPattern) labelNeeds() (needs []sieve.Need) {
+	if u == nil || len(u.host) < 2 {
+		return nil
+	}
+	labels := 0
+	for i, part := range u.host {
+		text := strings.Trim(part.Text, ".")
+		switch {
+		case part.Group > 0:
+			labels++
+		case text != "":
+			field := sieve.Field{Kind: sieve.Host, Skip: labels}
+			if i < len(u.host)-1 {
+				field.Count = strings.Count(text, ".") + 1
+			}
+			needs, labels = append(needs, sieve.Need{Field: field, Value: text}), labels+field.Count
 		}
 	}
 	return needs

@@ -7,6 +7,7 @@ import (
 
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/internal/sieve"
 )
@@ -249,7 +250,7 @@ func (q *listSearch) matches(sub *substitution) bool {
 func (q *listSearch) value(f sieve.Field) (string, bool) {
 	switch f.Kind {
 	case sieve.Host:
-		return bareName(q.url.host), true
+		return hostname.Labels(bareName(q.url.host), f.Skip, f.Count), true
 	case sieve.Segments:
 		start, end := q.segmentStart(f.Skip), len(q.canonical)
 		if f.Count > 0 {

@@ -29,7 +29,7 @@ type Field struct {
 	Kind Kind
 	Name string
 
-	// For Segments: how many come before them, and how many they are, or 0 for all the others.
+	// For Segments, and for the labels of a Host: how many come before them, and how many they are, or 0 for all the others.
 	Skip, Count int
 }
 
