@@ -3,7 +3,8 @@
 // packages are:
 //
 //   - [github.com/readdress/readdress/rewrite] rewrites URLs and reverse-maps
-//     Location and Set-Cookie.
+//     Location and Set-Cookie. [github.com/readdress/readdress/rewrite/redirect]
+//     builds on it to serve lists of redirects.
 //   - [github.com/readdress/readdress/route] matches routes by host, path,
 //     conditions and priority.
 //   - [github.com/readdress/readdress/annotation] parses BFE's rewrite

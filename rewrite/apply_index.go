@@ -7,6 +7,7 @@ package rewrite
 // is -1 if no Last rule has matched, and on error.
 //
 // It lets a proxy choose a backend, or a redirect service a status, without matching the URL again.
+// Redirect only if [Result.Changed] is not zero, or use package redirect, which checks that itself.
 // It allocates as Apply does, and hardly takes longer for a longer list.
 func (p *Program) ApplyIndex(h Hook, u *URL, s *Scratch) (r Result, index int, err error) {
 	if u == nil || p.Touches(h) == 0 {

@@ -206,3 +206,15 @@ func TestZeroRuleErrorHasText(t *testing.T) {
 		t.Errorf("%q", s)
 	}
 }
+
+func TestErrorsNameTheRemedyOfAProgram(t *testing.T) {
+	for want, action := range map[string]rewrite.Action{
+		"or raise Options.Regexp.PatternBytes": rewrite.RewritePath(strings.Repeat("a", 513), "/"),
+		"package rewrite/redirect":             rewrite.RewritePath("^/(.*)", "/glossary#$1"),
+	} {
+		_, err := rewrite.Compile([]rewrite.Rule{{Action: action}}, nil)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("the error %v lacks %q", err, want)
+		}
+	}
+}

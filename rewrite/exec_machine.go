@@ -197,7 +197,7 @@ func lowerPath(path string, s *Scratch) (lowered string, changed bool) {
 				buffer[i] = escape.LowerCase[path[i]]
 				continue
 			}
-			octet, width := octetAt(path, i)
+			octet, width := escape.OctetAt(path, i)
 			if i+width > n {
 				n = i // the next piece begins with this escape
 				break
@@ -218,7 +218,7 @@ func hasUpperCase(path string) bool {
 	for i := 0; i < len(path); {
 		c, width := path[i], 1
 		if c == '%' {
-			c, width = octetAt(path, i)
+			c, width = escape.OctetAt(path, i)
 		}
 		if escape.LowerCase[c] != c {
 			return true

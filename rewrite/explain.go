@@ -260,7 +260,7 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 		var b strings.Builder
 		for path := u.Path; path != ""; path = path[len(firstOctet(path)):] {
 			octet := firstOctet(path)
-			switch c, width := octetAt(octet, 0); {
+			switch c, width := escape.OctetAt(octet, 0); {
 			case width == 1:
 				b.WriteByte(lower(c))
 			case c == lower(c):

@@ -116,7 +116,7 @@ func checkStrict(path string) error {
 			return ErrPath
 		}
 		var octets [utf8.UTFMax]byte
-		c, width := octetAt(path, i)
+		c, width := escape.OctetAt(path, i)
 		if isEscaped := c != path[i]; isEscaped {
 			isSeparator := c == '/' || c == '\\'
 			isControl := c < ' ' || c == 0x7F
@@ -130,7 +130,7 @@ func checkStrict(path string) error {
 		}
 		n := 0
 		for n < len(octets) && i < len(path) {
-			c, width = octetAt(path, i)
+			c, width = escape.OctetAt(path, i)
 			if c < utf8.RuneSelf || n > 0 && utf8.RuneStart(c) {
 				break
 			}
@@ -146,13 +146,4 @@ func checkStrict(path string) error {
 		return ErrDotSegment
 	}
 	return nil
-}
-
-// octetAt returns the octet at path[i:], decoded if it is escaped, and the
-// number of bytes that spell it.
-func octetAt(path string, i int) (c byte, width int) {
-	if c, ok := escape.Octet(path, i); ok {
-		return c, 3
-	}
-	return path[i], 1
 }

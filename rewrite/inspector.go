@@ -3,7 +3,9 @@ package rewrite
 import (
 	"slices"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // An inspector implements the functions of internal/inspect/inrewrite, which documents them.
@@ -36,3 +38,18 @@ func (inspector) WithExchange(v Inverse, x inspect.Exchange) Inverse {
 }
 
 func (inspector) Exchange(v Inverse) inspect.Exchange { return v.exchange }
+
+func (inspector) Limits(opts *Options) (inspect.Limits, RuleErrors) {
+	p := newPreparer(opts)
+	limits, allowed := regex.Limits(p.opts.Regexp), p.allowedHosts
+	return inspect.Limits{
+		Regexp:     limits,
+		Budget:     automata.NewBudget(limits, p.opts.maxRegexps()),
+		MaxLength:  (&Program{maxLength: p.opts.MaxLength}).MaxLength(),
+		AllowsHost: func(host string) bool { return hostAllowed(host, allowed) },
+	}, p.errs
+}
+
+func (inspector) LintPatterns(patterns []inspect.Pattern, limits inspect.Limits) RuleErrors {
+	return lintPatterns(patterns, RegexpLimits(limits.Regexp))
+}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/query"
 )
@@ -139,8 +140,8 @@ func arrives(u, goal URL) bool {
 // went through a query can come back with more escapes.
 func samePath(a, b string) bool {
 	for a != "" && b != "" {
-		x, xWidth := octetAt(a, 0)
-		y, yWidth := octetAt(b, 0)
+		x, xWidth := escape.OctetAt(a, 0)
+		y, yWidth := escape.OctetAt(b, 0)
 		if x != y || x == '/' && xWidth != yWidth {
 			return false
 		}

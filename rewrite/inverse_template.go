@@ -407,7 +407,7 @@ func (p *pathPattern) parameterEnd(i int, path string, start int) int {
 		if end == len(path) || path[end] == '/' {
 			return -1
 		}
-		_, width := octetAt(path, end)
+		_, width := escape.OctetAt(path, end)
 		end += width
 	}
 }

@@ -153,7 +153,7 @@ func (v *Inverse) mapScheme(ref reference) (string, bool) {
 	case v.exchange.InProcess && equalLower(scheme, "https") && !equalLower(client, "https"):
 		// Behind a balancer that ends TLS, the client's own port is the one for https.
 		_, wanted := hostname.Split(ref.authority)
-		return scheme, port == "" || port == cmp.Or(wanted, defaultPort(scheme))
+		return scheme, port == "" || port == cmp.Or(wanted, hostname.DefaultPort(scheme))
 	case v.upstream.scheme == "" || equalFoldASCII(scheme, v.upstream.scheme):
 		return client, isHTTP(client)
 	case equalFoldASCII(scheme, client):
@@ -184,7 +184,7 @@ func (v *Inverse) isUpstream(ref reference) bool {
 func sameAuthority(a, aScheme, b, bScheme string) bool {
 	aName, aPort := hostname.Split(a)
 	bName, bPort := hostname.Split(b)
-	aDefault, bDefault := defaultPort(aScheme), defaultPort(bScheme)
+	aDefault, bDefault := hostname.DefaultPort(aScheme), hostname.DefaultPort(bScheme)
 	if aPort == "" {
 		aName, aPort = strings.TrimSuffix(aName, ":"), aDefault
 	}
@@ -192,16 +192,6 @@ func sameAuthority(a, aScheme, b, bScheme string) bool {
 		bPort = bDefault
 	}
 	return (aPort == bPort || aPort == aDefault && bPort == bDefault) && sameName(aName, bName)
-}
-
-func defaultPort(scheme string) string {
-	switch {
-	case equalLower(scheme, "http"):
-		return "80"
-	case equalLower(scheme, "https"):
-		return "443"
-	}
-	return ""
 }
 
 // sameName reports whether a and b are the same host name or IP address. An
@@ -267,8 +257,8 @@ func cutSegments(path, prefix string) (n int, ok bool) {
 			if n == len(path) {
 				return 0, false
 			}
-			a, aWidth := octetAt(path, n)
-			b, bWidth := octetAt(prefix, i)
+			a, aWidth := escape.OctetAt(path, n)
+			b, bWidth := escape.OctetAt(prefix, i)
 			if a != b || aWidth != bWidth && !escape.IsUnreserved(a) {
 				return 0, false
 			}

@@ -31,7 +31,8 @@ import (
 //
 // It also reports replacements that insert as literal text what looks like a capture: \1,
 // :slug, {id} in place of ${id}, and $1 in an action without captures. It reports $10,
-// which means ${1}0, and a whole URL in place of a path.
+// which means ${1}0, a whole URL in place of a path, and a variable of nginx, such as $request_uri,
+// in a new path or query value.
 //
 // One finding is about a rule that works for most paths: a [ReplacePathRegex] whose match can begin
 // at the digits of %20, as 2024 does in /room%2024.
@@ -97,12 +98,15 @@ func (l *linter) add(s *step, arg, offset int, err error) {
 	l.found = append(l.found, e)
 }
 
-// checkArguments runs the checks of one step, and stops at the first that has a finding. The later
+func (l *linter) checkArguments(s *step) {
+	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkPatterns, (*linter).checkReplacement, (*linter).checkVariables, (*linter).checkEscapes)
+}
+
+// checkUntilFinding runs the checks of one step, and stops at the first that has a finding. The later
 // ones would report the same mistake again: someone who writes the pattern /users/:id, in the syntax
 // of another router, usually writes :id in the replacement too.
-func (l *linter) checkArguments(s *step) {
+func (l *linter) checkUntilFinding(s *step, checks ...func(*linter, *step)) {
 	before := len(l.found)
-	checks := []func(*linter, *step){(*linter).checkSpaces, (*linter).checkPatterns, (*linter).checkReplacement, (*linter).checkEscapes}
 	for _, check := range checks {
 		if len(l.found) == before {
 			check(l, s)

@@ -37,6 +37,24 @@ func (l *linter) checkReplacement(s *step) {
 	}
 }
 
+// checkVariables reports a variable of nginx in the text that s writes. In the template of a regular
+// expression, it would not have compiled.
+func (l *linter) checkVariables(s *step) {
+	last := len(s.action.args) - 1
+	text, remedy := "", "use AddPathPrefix to keep the path, or RewriteURL to move parts of the URL; write %24 for a dollar sign"
+	switch s.action.op {
+	case OpSetPath, OpAddPathPrefix, OpReplacePathPrefix, OpReplacePathText, OpRewritePathTemplate, OpRewriteURL:
+		text = s.action.args[last]
+	case OpAddQuery, OpSetQuery, OpDefaultQuery:
+		text, remedy = s.action.args[last], "write a fixed value, or use RewriteURL to move a part of the URL into the query"
+	}
+	found, offset := slip.FindVariable(text, slip.IsNginxVariable)
+	if offset >= 0 {
+		problem := fmt.Sprintf("%s inserts nginx's variable %.64s as literal text", quote(text), found)
+		l.add(s, last, offset, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: useOwnSyntax, Works: true, Variable: true})
+	}
+}
+
 // checkReferences reports the first of the references in argument arg.
 func (l *linter) checkReferences(s *step, arg int, kinds slip.Reference, remedy string) {
 	if found, offset := kinds.Find(s.action.args[arg]); offset >= 0 {
@@ -46,8 +64,17 @@ func (l *linter) checkReferences(s *step, arg int, kinds slip.Reference, remedy 
 
 // checkRegexTemplate checks the template of RewritePath or ReplacePathRegex.
 func (l *linter) checkRegexTemplate(s *step, expr *regex.Expr) {
+	l.checkCaptures(s, expr, nil)
+	// In the middle of a path, a URL can be meant.
+	if hasScheme(s.action.args[1]) && (expr.Anchored() || expr.First().Slash) {
+		l.advise(s, 1, 0, "puts a whole URL into the path", "write the path alone and use SetHost, or redirect", "write the path alone, or redirect")
+	}
+}
+
+// checkCaptures checks how a template refers to the groups of expr, and to further names.
+func (l *linter) checkCaptures(s *step, expr *regex.Expr, names []string) {
 	text := s.action.args[1]
-	if offset, name := missingDollar(text, expr.Names()); offset >= 0 {
+	if offset, name := missingDollar(text, slices.Concat(expr.Names(), names)); offset >= 0 {
 		l.advise(s, 1, offset, "inserts {"+name+"} as literal text", "write ${"+name+"} for the capture, or %7B for a brace", useOwnSyntax)
 	}
 	if found, offset := (slip.Backslash | slip.Colon).Find(text); offset >= 0 {
@@ -60,10 +87,6 @@ func (l *linter) checkRegexTemplate(s *step, expr *regex.Expr) {
 		}
 		problem := fmt.Sprintf("reads $%s as capture %s followed by the text %s", digits, digits[:1], digits[1:])
 		l.advise(s, 1, offset, problem, remedy, "if a later capture was meant, use no more than nine")
-	}
-	// In the middle of a path, a URL can be meant.
-	if hasScheme(text) && (expr.Anchored() || expr.First().Slash) {
-		l.advise(s, 1, 0, "puts a whole URL into the path", "write the path alone and use SetHost, or redirect", "write the path alone, or redirect")
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/pathtemplate"
@@ -109,12 +110,10 @@ func newPreparer(opts *Options) preparer {
 }
 
 func (p *preparer) fail(param string, err error) {
-	e := &RuleError{Index: p.index, Origin: p.origin, Op: p.action.op, Param: param, Offset: -1, Err: err}
-	if at, ok := errors.AsType[*placeholder.Error](err); ok {
-		e.Offset = at.Offset
-	} else if host, ok := errors.AsType[*hostname.Error](err); ok {
-		e.Offset = host.Offset
+	if at, ok := errors.AsType[*placeholder.Error](err); ok && at.IsFragment {
+		err = &cause.InGo{Err: err, Remedy: "send a redirect with package rewrite/redirect if it is"}
 	}
+	e := &RuleError{Index: p.index, Origin: p.origin, Op: p.action.op, Param: param, Offset: placeholder.Offset(err), Err: err}
 	p.errs = append(p.errs, e)
 }
 
@@ -380,14 +379,7 @@ func checkPath(s string) error {
 	if i := strings.Index(s, "//"); i >= 0 {
 		return placeholder.At("an empty segment", i+1, pathtemplate.ForEmptySegment(s[:i]))
 	}
-	at := 0
-	for seg := range strings.SplitSeq(s, "/") {
-		if escape.DotSegment(seg) != escape.NoDot {
-			return placeholder.At("the dot-segment "+quote(seg), at, "the resolved path")
-		}
-		at += len(seg) + 1
-	}
-	return nil
+	return placeholder.CheckDotSegments(s, 0)
 }
 
 // hasScheme reports whether s begins like an absolute URL.

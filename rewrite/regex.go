@@ -122,16 +122,9 @@ func (p *preparer) regexArg(fold bool) (expr *regex.Expr, allowance int) {
 	if !ok {
 		return nil, 0
 	}
-	limits := regex.Limits(p.opts.Regexp)
-	expr, err := limits.Parse(text, fold)
+	expr, allowance, err := regex.Limits(p.opts.Regexp).ParseRaisable(text, fold)
 	if err != nil {
 		p.fail("regex", err)
-		return nil, 0
-	}
-	allowance, err = limits.Allowance(expr, 0)
-	if err != nil {
-		p.fail("regex", limits.NamingOption(err))
-		return nil, 0
 	}
 	return expr, allowance
 }

@@ -111,7 +111,7 @@ func (v value) appendTo(dst []byte, to component) []byte {
 	for i := 0; i < len(v.text); {
 		c, width := v.text[i], 1
 		if c == '%' {
-			c, width = octetAt(v.text, i)
+			c, width = escape.OctetAt(v.text, i)
 		}
 		switch {
 		case to == inHost:

@@ -4,7 +4,6 @@ package rewrite
 // a query after them.
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -43,7 +42,7 @@ func (u *urlPattern) parseSource(text string) (*pathPattern, map[string]int, err
 	path, pairs, hasQuery := strings.Cut(rest, "?")
 	from, groups, err := parsePattern(path)
 	if err != nil {
-		return nil, nil, shifted(err, len(host))
+		return nil, nil, placeholder.Shifted(err, len(host))
 	}
 	declare := func(name string) (int, *placeholder.Error) {
 		if err := placeholder.CheckName(name, groups[name] > 0); err != nil {
@@ -58,7 +57,7 @@ func (u *urlPattern) parseSource(text string) (*pathPattern, map[string]int, err
 	}
 	u.lastOfHost = int32(len(groups))
 	if hasQuery {
-		err = shifted(u.parsePairs(pairs, declare), len(text)-len(pairs))
+		err = placeholder.Shifted(u.parsePairs(pairs, declare), len(text)-len(pairs))
 	}
 	u.groups = int32(len(groups))
 	return from, groups, err
@@ -129,7 +128,7 @@ func (u *urlPattern) parseTarget(text string, groups map[string]int) (t template
 		return t, err
 	}
 	if t, err = parseBraceTemplate(rest, groups); err != nil {
-		return t, shifted(err, len(host))
+		return t, placeholder.Shifted(err, len(host))
 	}
 	pairs := t.query.splitPairs()
 	if len(pairs) > maxPairs {
@@ -209,13 +208,4 @@ func (p *preparer) prepareURL(s *step) {
 // choosesHost reports whether the target's host has a parameter.
 func (u *urlPattern) choosesHost() bool {
 	return slices.ContainsFunc(u.toHost, func(p templatePart) bool { return p.Group > 0 })
-}
-
-// shifted returns err, whose offset refers to a text that begins n bytes into the argument,
-// with the offset in the argument.
-func shifted(err error, n int) error {
-	if at, ok := errors.AsType[*placeholder.Error](err); ok {
-		at.Offset += n
-	}
-	return err
 }

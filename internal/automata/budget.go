@@ -58,15 +58,15 @@ func (b *Budget) admit(e *Priced, path string, filtered bool) Verdict {
 	if isRuledOut {
 		return Skip
 	}
-	isPaid := b.pay(e, path)
+	isPaid := b.Pay(e, path)
 	if !isPaid {
 		return Refuse
 	}
 	return Run
 }
 
-// pay takes the cost of one search from b. It reports false if e or b cannot afford it.
-func (b *Budget) pay(e *Priced, path string) bool {
+// Pay takes the cost of one search from b. It reports false if e or b cannot afford it.
+func (b *Budget) Pay(e *Priced, path string) bool {
 	if len(path) >= e.Allowance || e.cost(path) > b.matching {
 		return false
 	}
@@ -85,10 +85,11 @@ func (b *Budget) PayForRepeats(e *Priced, path string, matches []int) {
 // Candidates that a thorough pass might have ruled out are free, so the pass has to be thorough unless
 // the path is short.
 func (b *Budget) Select(f *Filter, path string, pass *Pass, matches func(index int) bool) (refused int) {
-	pass.Steps, refused = b.steps, -1
+	given := b.steps
+	pass.Steps, refused = given, -1
 	f.Candidates(path, pass, func(i int) bool {
 		e, verdict := f.items[i].priced, Run
-		isPaid := e == nil || pass.isHasty(i) || !pass.GaveUp && b.pay(e, path)
+		isPaid := e == nil || pass.isHasty(i) || !pass.GaveUp && b.Pay(e, path)
 		if !isPaid {
 			verdict = b.admit(e, path, true)
 		}
@@ -98,6 +99,6 @@ func (b *Budget) Select(f *Filter, path string, pass *Pass, matches func(index i
 		}
 		return verdict == Skip || !matches(i)
 	})
-	b.steps = pass.Steps
+	b.steps = max(b.steps-(given-pass.Steps), 0) // matches may have made passes of its own
 	return refused
 }

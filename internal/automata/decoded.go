@@ -1,8 +1,8 @@
 package automata
 
-import "github.com/readdress/readdress/internal/escape"
-
 // Matching a path that has escapes such as %61, which expressions see decoded.
+
+import "github.com/readdress/readdress/internal/escape"
 
 // AppendDecodedMatches is like AppendStringMatches for the normal form of path, which it builds in
 // the memory of room. The offsets refer to path itself.

@@ -56,7 +56,9 @@ func (b *FilterBuilder) Compile(e *Priced, expr string) error {
 		return err
 	}
 	b.addTree(tree, e)
-	e.Regexp, err = compile(expr, tree)
+	if e.Regexp == nil { // or another Filter has it too
+		e.Regexp, err = compile(expr, tree)
+	}
 	return err
 }
 

@@ -65,15 +65,15 @@ type Missing struct {
 func (e *Missing) Error() string { return e.Err.Error() }
 func (e *Missing) Unwrap() error { return e.Err }
 
-// Raisable is an error about a limit that a Go program can raise. The author of a manifest
-// cannot, and is told only Err.
-type Raisable struct {
+// InGo is an error with a further remedy for a Go program, such as raising a limit. The author of a
+// manifest cannot follow it, and is told only Err.
+type InGo struct {
 	Err    error
-	Option string
+	Remedy string
 }
 
-func (e *Raisable) Error() string { return e.Err.Error() + ", or raise " + e.Option }
-func (e *Raisable) Unwrap() error { return e.Err }
+func (e *InGo) Error() string { return e.Err.Error() + ", or " + e.Remedy }
+func (e *InGo) Unwrap() error { return e.Err }
 
 // Partial is an error after which the rest still works, and so only worth a warning.
 type Partial struct{ Err error }

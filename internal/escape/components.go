@@ -1,8 +1,8 @@
 package escape
 
-import "strings"
-
 // Moving text from one component of a URL to another.
+
+import "strings"
 
 // AppendPathAsValue appends a piece of an escaped path as a value of a query. A "%" that starts no
 // escape is data.
@@ -58,4 +58,13 @@ func HasValidEscapes(path string) bool {
 		}
 	}
 	return true
+}
+
+// OctetAt returns the octet at path[i:], decoded if it is escaped, and the
+// number of bytes that spell it.
+func OctetAt(path string, i int) (c byte, width int) {
+	if c, ok := Octet(path, i); ok {
+		return c, 3
+	}
+	return path[i], 1
 }

@@ -72,14 +72,13 @@ func Octet(s string, i int) (c byte, ok bool) {
 // AppendPath appends s, URL text, with each byte escaped that may not stand
 // in a path as it is. The valid escapes that s has stay.
 func AppendPath(dst []byte, s string) []byte {
+	written := 0
 	for i := range len(s) {
-		if c := s[i]; Class[c]&Path != 0 || c == '%' {
-			dst = append(dst, c)
-		} else {
-			dst = Append(dst, c)
+		if c := s[i]; Class[c]&Path == 0 && c != '%' {
+			dst, written = Append(append(dst, s[written:i]...), c), i+1
 		}
 	}
-	return dst
+	return append(dst, s[written:]...)
 }
 
 // AppendQuery appends s, plain text, with everything but unreserved bytes

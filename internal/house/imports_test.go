@@ -82,9 +82,10 @@ var importRules = []importRule{
 		fix:    "this package only copies requests: leave the rest to rewritehttp and routehttp",
 	},
 	{
-		pkg:  "internal/inspect",
-		deny: effects,
-		fix:  "rewrite imports this package: name public types in the packages below it",
+		pkg:    "internal/inspect",
+		module: []string{"internal/automata", "internal/regex"},
+		deny:   effects,
+		fix:    "rewrite imports this package: name public types in the packages below it",
 	},
 	{
 		pkg:    "internal/inspect/...",
@@ -104,6 +105,12 @@ var importRules = []importRule{
 		module: []string{"internal/..."},
 		deny:   effects,
 		fix:    "the engine is pure: let the caller do it, or put it in rewrite/rewritehttp if it is about net/http",
+	},
+	{
+		pkg:    "rewrite/redirect",
+		module: []string{"internal/...", "rewrite"},
+		deny:   effects,
+		fix:    "a list of redirects only decides: let the caller write the response",
 	},
 	{
 		pkg:    "rewrite/rewritehttp",
@@ -190,7 +197,7 @@ var importRules = []importRule{
 		pkg: "route/ingress/site",
 		module: []string{
 			"internal/cause", "internal/hostname", "internal/inspect", "internal/inspect/inrewrite",
-			"internal/networks", "internal/regex", "internal/token", "internal/variable",
+			"internal/networks", "internal/regex", "internal/slip", "internal/token", "internal/variable",
 			"rewrite", "route", "route/ingress", "route/ingress/policy", "split",
 			"route/ingress/internal/advice", "route/ingress/internal/browser", "route/ingress/internal/enforcers", "route/ingress/internal/judge",
 			"route/ingress/internal/overlap", "route/ingress/internal/spelling",

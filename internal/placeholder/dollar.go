@@ -1,5 +1,7 @@
 package placeholder
 
+// References to the captures of a regular expression.
+
 import (
 	"fmt"
 	"slices"
@@ -8,8 +10,6 @@ import (
 
 	"github.com/readdress/readdress/internal/regex"
 )
-
-// References to the captures of a regular expression.
 
 // WholeMatch is the group of $0. In a Part, group 0 means text.
 const WholeMatch = -1

@@ -1,16 +1,15 @@
 package placeholder
 
+// Named parameters, and hosts that have them.
+
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/pathtemplate"
 )
-
-// Named parameters, and hosts that have them.
 
 // A Namer returns the number of the parameter with a name. The caller sets the offset
 // of the error.
@@ -83,7 +82,7 @@ func ParseLabels(text string, parameter func(label string, offset int) (int, err
 	}
 	host, err := hostname.Parse(string(masked))
 	if err != nil {
-		return nil, fmt.Errorf("has an invalid host: %w", err)
+		return nil, hostError{err}
 	}
 	if slices.Max(groups) == 0 {
 		return []Part{{Text: host}}, nil

@@ -5,6 +5,7 @@ package placeholder
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
 )
@@ -96,10 +97,21 @@ func CheckBytes(s string, base int) error {
 				return At("a % without two hexadecimal digits", base+i, "%25 for a percent sign")
 			}
 		case c == '#':
-			return At("a #", base+i, "%23 if it is not meant to begin a fragment")
+			return &Error{Found: "a #", Offset: base + i, Remedy: "%23 if it is not meant to begin a fragment", IsFragment: true}
 		case c < ' ' || c == 0x7F:
 			return At("a control byte", base+i, fmt.Sprintf("%%%02X, or remove it", c))
 		}
+	}
+	return nil
+}
+
+// CheckDotSegments rejects a path that has a segment "." or "..". base is as for CheckBytes.
+func CheckDotSegments(path string, base int) error {
+	for segment := range strings.SplitSeq(path, "/") {
+		if escape.DotSegment(segment) != escape.NoDot {
+			return At("the dot-segment "+quote(segment), base, "the resolved path")
+		}
+		base += len(segment) + 1
 	}
 	return nil
 }

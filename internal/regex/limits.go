@@ -74,13 +74,25 @@ func (e *Expr) Instructions() int {
 	return n + 2 // every program has one instruction to fail and one to match
 }
 
-// NamingOption returns an error of Allowance with the option that raises the limit, unless it names
-// that already.
-func (l Limits) NamingOption(err error) error {
-	if l.OrDefaults().Instructions != defaults.Instructions {
-		return err
+// ParseRaisable is Parse and Allowance for a Go program, whose errors always name the option that
+// raises a limit.
+func (l Limits) ParseRaisable(text string, fold bool) (e *Expr, allowance int, err error) {
+	l = l.OrDefaults()
+	e, err = l.Parse(text, fold)
+	switch {
+	case err != nil && len(text) > l.PatternBytes && l.PatternBytes == defaults.PatternBytes:
+		return nil, 0, &cause.InGo{Err: err, Remedy: "raise Options.Regexp.PatternBytes"}
+	case err != nil:
+		return nil, 0, err
 	}
-	return &cause.Raisable{Err: err, Option: "Options.Regexp.Instructions"}
+	allowance, err = l.Allowance(e, 0)
+	switch {
+	case err != nil && l.Instructions == defaults.Instructions:
+		return nil, 0, &cause.InGo{Err: err, Remedy: "raise Options.Regexp.Instructions"}
+	case err != nil:
+		return nil, 0, err
+	}
+	return e, allowance, nil
 }
 
 // setBy names the option behind a limit that the program has changed. Whoever meets

@@ -48,13 +48,20 @@ type Finding struct {
 	InManifest string // takes the place of Remedy
 
 	MayBeLiteral bool // the text can be a real address, such as /CSS/:hover, so that all is well
-	Works        bool // the rule does what was meant for most paths, so that programs only make a note of it
+	Works        bool // the rule may well serve its purpose, so that programs only make a note of it
+	Variable     bool // it is about a variable of nginx
 }
 
-// IsNote reports whether the finding of a Lint method is about a rule that works.
+// IsNote reports whether the finding of a Lint method is about a rule that may work.
 func IsNote(err error) bool {
 	f, ok := errors.AsType[*Finding](err)
 	return ok && f.Works
+}
+
+// IsVariable reports whether the finding of a Lint method is about a variable of nginx.
+func IsVariable(err error) bool {
+	f, ok := errors.AsType[*Finding](err)
+	return ok && f.Variable
 }
 
 // Error returns the problem and the remedy.

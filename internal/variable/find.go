@@ -7,14 +7,9 @@ import (
 	"regexp"
 	"strings"
 	"sync"
-)
 
-// unsupported matches the common variables of nginx that Any lacks.
-var unsupported = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(?:hostname|https|msec|nginx_version|binary_remote_addr|connection_upgrade|content_(?:length|type)|` +
-		`document_(?:root|uri)|proxy_(?:host|port|protocol_\w+)|remote_(?:port|user)|request_(?:body|filename|length|time)|` +
-		`server_(?:addr|name|protocol)|time_(?:iso8601|local)|(?:geoip|realip|sent_http|ssl|upstream)_\w+)$`)
-})
+	"github.com/readdress/readdress/internal/slip"
+)
 
 // placeholder matches the shorthands of a Caddyfile, and the namespaces of Caddy's longer names.
 var placeholder = sync.OnceValue(func() *regexp.Regexp {
@@ -25,16 +20,12 @@ var placeholder = sync.OnceValue(func() *regexp.Regexp {
 
 // FindNginx returns the first known variable of nginx in text, such as $request_uri, or "".
 func FindNginx(text string) string {
-	if !strings.Contains(text, "$") {
-		return ""
-	}
-	for _, found := range reference.FindAllString(text, -1) {
-		name := strings.ToLower(strings.Trim(found, "${}"))
-		if Any(name) != nil || unsupported().MatchString(name) {
-			return found
-		}
-	}
-	return ""
+	const customary = "connection_upgrade" // nginx's guide to WebSockets defines it
+	found, _ := slip.FindVariable(text, func(name string) bool {
+		name = strings.ToLower(name)
+		return slip.IsNginxVariable(name) || Any(name) != nil || name == customary
+	})
+	return found
 }
 
 // FindCaddy returns the first known placeholder of Caddy in text, such as {uri}, or "".

@@ -13,6 +13,8 @@ var inspector = inspect.Find[interface {
 	WithFollower(rewrite.Inverse, inspect.Follower[rewrite.URL]) rewrite.Inverse
 	WithExchange(rewrite.Inverse, inspect.Exchange) rewrite.Inverse
 	Exchange(rewrite.Inverse) inspect.Exchange
+	Limits(*rewrite.Options) (inspect.Limits, rewrite.RuleErrors)
+	LintPatterns([]inspect.Pattern, inspect.Limits) rewrite.RuleErrors
 }]()
 
 // Steps returns the rules of a hook as they were compiled. p may be nil. A proof has to be about
@@ -43,3 +45,14 @@ func WithExchange(v rewrite.Inverse, x inspect.Exchange) rewrite.Inverse {
 
 // Exchange returns what WithExchange has put into v.
 func Exchange(v rewrite.Inverse) inspect.Exchange { return inspector.Exchange(v) }
+
+// Limits returns what opts, which may be nil, mean to the engine, and their faults.
+func Limits(opts *rewrite.Options) (inspect.Limits, rewrite.RuleErrors) {
+	return inspector.Limits(opts)
+}
+
+// LintPatterns is Program.Lint for patterns within the limits. A Program for each set of conditions
+// would have to repeat the rules that have none, which takes quadratic time.
+func LintPatterns(patterns []inspect.Pattern, limits inspect.Limits) rewrite.RuleErrors {
+	return inspector.LintPatterns(patterns, limits)
+}

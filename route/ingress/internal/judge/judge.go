@@ -51,8 +51,8 @@ func Rules(rules []rewrite.Rule, c *ingress.Cluster) error {
 	err := rewrite.Validate(rules, Options(c))
 	faults, _ := errors.AsType[rewrite.RuleErrors](err)
 	for _, fault := range faults {
-		if limit, ok := fault.Err.(*cause.Raisable); ok {
-			fault.Err = limit.Err
+		if inGo, ok := fault.Err.(*cause.InGo); ok {
+			fault.Err = inGo.Err
 		}
 	}
 	return err

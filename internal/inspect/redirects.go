@@ -1,0 +1,28 @@
+package inspect
+
+// This file has what package redirect exchanges with package rewrite.
+
+import (
+	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/regex"
+)
+
+// Limits are rewrite.Options in the form that a request is checked against.
+type Limits struct {
+	Regexp     regex.Limits
+	Budget     automata.Budget // with which a request begins
+	MaxLength  int
+	AllowsHost func(host string) bool // that a request has chosen; without AllowedHosts, any valid name
+}
+
+// A Pattern is a valid expression of a rule that has further conditions, for the linter.
+type Pattern struct {
+	Rule                 int    // the Index of its findings
+	Field, TemplateField string // their Param
+	Expr, Template       string
+	Names                []string // that Template can insert besides the groups of Expr
+
+	// A chain has the patterns that are tried in order for the same requests, until one matches.
+	Chain  int   // the one that it is in, or 0 if a match may not end the search
+	Behind []int // those whose earlier patterns have all failed wherever this one is tried
+}

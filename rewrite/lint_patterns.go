@@ -1,0 +1,98 @@
+package rewrite
+
+// Lint for the rules of package redirect, each of which is hidden by only some of the earlier ones.
+
+import (
+	"cmp"
+	"sync"
+
+	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/inspect"
+)
+
+// A patternChain has the patterns with the same inspect.Pattern.Chain.
+type patternChain struct {
+	steps  []step
+	passed int // how many of them come before the current pattern
+	failed failedTests
+	end    *step // the first of those that matches every path, or nil
+}
+
+// lintPatterns implements inrewrite.LintPatterns.
+func lintPatterns(patterns []inspect.Pattern, limits RegexpLimits) RuleErrors {
+	p := newPreparer(&Options{Regexp: limits})
+	steps, chains := make([]step, len(patterns)), map[int]*patternChain{}
+	for i, pattern := range patterns {
+		steps[i] = p.preparePattern(pattern)
+		c := chains[pattern.Chain]
+		if c == nil {
+			c = new(patternChain)
+			c.failed.filter = sync.OnceValue(func() *automata.Filter { return filterOf(c.steps) })
+			chains[pattern.Chain] = c
+		}
+		c.steps = append(c.steps, steps[i])
+	}
+	var found RuleErrors
+	for i, pattern := range patterns {
+		var l linter
+		s := &steps[i]
+		l.checkPattern(s, pattern.Names)
+		earlier := firstCovering(s, chains, pattern.Behind)
+		if earlier != nil {
+			l.reportCovered(pathTest{step: s}, pathTest{step: earlier})
+		}
+		chains[pattern.Chain].pass(s, earlier != nil)
+		fields := map[string]string{OpRewritePath.param(0): pattern.Field, OpRewritePath.param(1): pattern.TemplateField}
+		for _, e := range l.found {
+			e.Op, e.Param = 0, fields[e.Param]
+		}
+		found = append(found, l.found...)
+	}
+	return found
+}
+
+// preparePattern returns a step that matches as the pattern does. The checks read only the text of
+// its template, which need not be valid for a rewrite.
+func (p *preparer) preparePattern(pattern inspect.Pattern) step {
+	s := p.prepare(pattern.Rule, &Rule{Action: Last(RewritePath(pattern.Expr, "/"))})
+	s.action = RewritePath(pattern.Expr, pattern.Template)
+	if e := s.engine(); e != nil {
+		e.Regexp, _ = automata.Compile(s.sub.regex.source) // the caller has compiled it too
+	}
+	return s
+}
+
+// checkPattern is checkArguments for a pattern.
+func (l *linter) checkPattern(s *step, names []string) {
+	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkRegex, func(l *linter, s *step) {
+		l.checkCaptures(s, s.expression(), names)
+	})
+}
+
+// firstCovering returns the earliest step in the given chains that takes all paths of s, or nil.
+func firstCovering(s *step, chains map[int]*patternChain, numbers []int) (first *step) {
+	for _, number := range numbers {
+		c := chains[number]
+		if c == nil {
+			continue
+		}
+		test, _ := c.failed.covering(pathTest{step: s, position: c.passed})
+		earlier := cmp.Or(test.step, c.end)
+		if earlier != nil && (first == nil || earlier.rule < first.rule) {
+			first = earlier
+		}
+	}
+	return first
+}
+
+// pass moves on behind s, which is the next step of c.
+func (c *patternChain) pass(s *step, isCovered bool) {
+	switch {
+	case isCovered:
+	case s.alwaysMatches():
+		c.end = cmp.Or(c.end, s)
+	default:
+		c.failed.add(pathTest{step: s, position: c.passed})
+	}
+	c.passed++
+}

@@ -1,0 +1,254 @@
+package redirect
+
+// Validating rules, and building a List.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp/syntax"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/internal/quoted"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// The limits on a list, which are those of package rewrite.
+const (
+	maxField       = 64 << 10 // bytes
+	maxExpressions = 250_000
+	maxSize        = 32 << 20 // bytes
+	pieceSize      = 8        // what an instruction or a placeholder adds to that size
+)
+
+var errTooLarge = fmt.Errorf("the list has more than %d expressions or %d bytes: divide it, or put its fixed addresses into a route.Table",
+	maxExpressions, maxSize)
+
+// A List is a compiled list of rules. It is immutable and safe for concurrent use. A nil *List and
+// the zero List have no rules.
+type List struct {
+	rules  []rule
+	hosts  hostIndex
+	limits inspect.Limits
+}
+
+// A rule is a valid Rule, with the Status that it answers.
+type rule struct {
+	Rule
+	host   hostPattern
+	group  *group
+	path   *expression
+	unless *expressionSet // nil if there is no Unless
+	target *target        // nil if there is no To
+}
+
+// Compile validates rules and compiles them, in time linear in their size. The arguments are not
+// retained, and a nil opts uses safe defaults.
+//
+// The error is a [rewrite.RuleErrors] with every fault. The Index of each is that of the rule, and
+// its Param is the key of the field, such as "to" or "unless[1]".
+func Compile(rules []Rule, opts *rewrite.Options) (*List, error) {
+	limits, faults := inrewrite.Limits(opts)
+	c := compiler{limits: limits.Regexp, faults: faults, known: map[string]*expression{}}
+	l := &List{rules: make([]rule, 0, min(len(rules), maxExpressions)), hosts: hostIndex{fixed: map[string][]*group{}}, limits: limits}
+	for c.index = range rules {
+		r := c.parse(rules[c.index])
+		if len(c.faults) == 0 { // or the scheme may be any text
+			var err error
+			r.group, err = l.hosts.groupOf(r.Scheme, r.host)
+			c.check("host", r.Host, err)
+		}
+		l.rules = append(l.rules, r)
+		if c.isFull() {
+			c.fail("", -1, errTooLarge)
+			break
+		}
+	}
+	if len(c.faults) == 0 {
+		c.build(l)
+	}
+	if len(c.faults) > 0 {
+		return nil, c.faults
+	}
+	return l, nil
+}
+
+// A compiler collects the faults and the size of a list.
+type compiler struct {
+	limits regex.Limits
+	index  int // of the current rule
+	faults rewrite.RuleErrors
+	known  map[string]*expression // by their text, because many hosts have the same
+
+	expressions, size int
+}
+
+func (c *compiler) isFull() bool { return c.expressions > maxExpressions || c.size > maxSize }
+
+func (c *compiler) fail(field string, offset int, err error) {
+	c.faults = append(c.faults, &rewrite.RuleError{Index: c.index, Param: field, Offset: offset, Err: err})
+}
+
+// check records err unless it is nil. It has to read as a sentence after the text of the field.
+func (c *compiler) check(field, text string, err error) {
+	if err != nil {
+		c.fail(field, placeholder.Offset(err), fmt.Errorf("%s %w", quote(text), err))
+	}
+}
+
+// isReadable counts the text of a field, and records a fault if it is too long or not UTF-8.
+func (c *compiler) isReadable(field, text string) bool {
+	switch {
+	case len(text) > maxField:
+		c.check(field, text, fmt.Errorf("is %d bytes long: write at most %d", len(text), maxField))
+	case !utf8.ValidString(text):
+		c.check(field, text, errors.New("is not UTF-8: save the rules in that encoding"))
+	default:
+		c.size += len(text)
+		return true
+	}
+	return false
+}
+
+// parse validates a rule. The result is usable only if no fault was recorded.
+func (c *compiler) parse(from Rule) rule {
+	r := rule{Rule: from}
+	r.Unless = slices.Clone(from.Unless)
+	if r.Scheme != "" && r.Scheme != "http" && r.Scheme != "https" {
+		c.check("scheme", r.Scheme, errors.New("is unknown: write http or https in lower case, or nothing for both"))
+	}
+	r.host = c.parseHost(r.Host)
+	var path *regex.Expr
+	r.path, path = c.parseExpression("path", r.Path)
+	if len(r.Unless) > 0 {
+		r.unless = c.parseUnless(r.Unless)
+	}
+	if r.To != "" {
+		r.target = c.parseTarget(r.To, r.DropQuery, captures{path, r.host})
+		r.Status = cmp.Or(r.Status, 301)
+	}
+	if err := checkStatus(r.Status, r.To != ""); err != nil {
+		c.fail("status", -1, err)
+	}
+	return r
+}
+
+func (c *compiler) parseHost(text string) hostPattern {
+	if !c.isReadable("host", text) {
+		return hostPattern{invalid: true}
+	}
+	host, err := parseHostPattern(text)
+	c.check("host", text, err)
+	return host
+}
+
+func (c *compiler) parseTarget(text string, dropQuery bool, from captures) *target {
+	if !c.isReadable("to", text) {
+		return nil
+	}
+	c.size += pieceSize * strings.Count(text, "$")
+	t, err := parseTarget(text, dropQuery, from)
+	c.check("to", text, err)
+	return t
+}
+
+func (c *compiler) parseUnless(texts []string) *expressionSet {
+	set := new(expressionSet)
+	for i, text := range texts {
+		if c.isFull() {
+			break
+		}
+		if text == "" {
+			c.check(unlessField(i), text, errors.New("matches every path, so the rule would never apply: remove it"))
+		}
+		e, _ := c.parseExpression(unlessField(i), text)
+		set.list = append(set.list, e)
+	}
+	return set
+}
+
+func unlessField(i int) string { return "unless[" + strconv.Itoa(i) + "]" }
+
+// parseExpression returns nils after recording a fault.
+func (c *compiler) parseExpression(field, text string) (*expression, *regex.Expr) {
+	c.expressions++
+	if !c.isReadable(field, text) {
+		return nil, nil
+	}
+	parsed, allowance, err := c.limits.ParseRaisable(text, false)
+	if err != nil {
+		offset, explained := explainSyntax(text, err)
+		c.fail(field, offset, explained)
+		return nil, nil
+	}
+	e := c.known[text]
+	if e == nil {
+		e = newExpression(parsed, allowance)
+		c.known[text] = e
+	}
+	c.size += pieceSize * e.Instructions
+	for _, opening := range e.Openings.List {
+		c.size += len(opening.Text)
+	}
+	return e, parsed
+}
+
+// explainSyntax returns err with its offset, and with a better remedy if the expression was written for PCRE.
+func explainSyntax(text string, err error) (offset int, _ error) {
+	if _, isSyntax := errors.AsType[*syntax.Error](err); !isSyntax {
+		return -1, err
+	}
+	_, fault := regex.Parse(text)
+	switch rest := text[fault.Offset:]; {
+	case !fault.OnlyPCRE:
+	case strings.HasPrefix(rest, "(?!"), strings.HasPrefix(rest, "(?<!"):
+		err = fmt.Errorf("%s has a negative lookaround at offset %d, which RE2 lacks: remove it, and write the paths that it excludes in Unless",
+			quote(text), fault.Offset)
+	default:
+		err = fmt.Errorf("%s: %w", quote(text), fault.WithoutAdvice())
+	}
+	return fault.Offset, err
+}
+
+func checkStatus(status int, hasTarget bool) error {
+	switch {
+	case hasTarget && !slices.Contains([]int{301, 302, 303, 307, 308}, status):
+		return fmt.Errorf("%d does not redirect: write 301, 302, 303, 307 or 308, or remove To; to serve another path, use package rewrite", status)
+	case hasTarget, status == 0:
+	case status < 200 || status > 599:
+		return fmt.Errorf("%d is no final status: write one such as 404 or 410, or none to end the search", status)
+	case status/100 == 3:
+		return fmt.Errorf("%d needs a target: write To, or a status such as 410", status)
+	}
+	return nil
+}
+
+// build compiles the expressions of l. That takes most of the time, so it follows all the checks.
+func (c *compiler) build(l *List) {
+	for c.index = range l.rules {
+		r := &l.rules[c.index]
+		g := r.group
+		g.rules, g.paths.list = append(g.rules, c.index), append(g.paths.list, r.path)
+		if r.target != nil {
+			r.target.fixed = l.fixedLocation(r.target)
+		}
+		if r.unless != nil {
+			i, err := r.unless.compile()
+			c.check(unlessField(i), r.Unless[i], err)
+		}
+	}
+	for _, g := range l.hosts.groups {
+		i, err := g.paths.compile()
+		c.index = g.rules[i]
+		c.check("path", l.rules[c.index].Path, err)
+	}
+}
+
+func quote(text string) string { return quoted.Text(text, 64) }

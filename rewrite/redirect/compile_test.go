@@ -1,0 +1,120 @@
+package redirect_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/redirect"
+)
+
+func TestCompileReportsEveryFault(t *testing.T) {
+	to := func(text string) redirect.Rule {
+		return redirect.Rule{Host: "{lang}.old.example", Path: `^/(.*)`, To: text}
+	}
+	cases := []struct {
+		rule   redirect.Rule
+		param  string
+		offset int
+		want   string
+	}{
+		{redirect.Rule{Scheme: "HTTPS"}, "scheme", -1, "lower case"},
+		{redirect.Rule{Host: "*.old.example", To: "https://${sub}.new.example/"}, "host", 0, "write {name} for one label"},
+		{redirect.Rule{Host: "a.example:80"}, "host", 9, "matches every port"},
+		{redirect.Rule{Host: "https://a.example"}, "host", 6, "the host alone"},
+		{redirect.Rule{Host: "{a}.{a}.example"}, "host", 4, "a different name"},
+		{redirect.Rule{Path: `^/a/(?!b)(.*)`, To: "/$1"}, "path", 4, "in Unless"},
+		{redirect.Rule{Path: `^/a++`}, "path", 3, "possessive"},
+		{redirect.Rule{Path: strings.Repeat("a", 513)}, "path", -1, "raise Options.Regexp.PatternBytes"},
+		{redirect.Rule{Path: `a{300}`}, "path", -1, "raise Options.Regexp.Instructions"},
+		{redirect.Rule{Unless: []string{"a", "b["}}, "unless[1]", 1, "missing closing ]"},
+		{redirect.Rule{Unless: []string{""}}, "unless[0]", -1, "remove it"},
+		{redirect.Rule{Status: 302}, "status", -1, "write To"},
+		{redirect.Rule{Status: 42}, "status", -1, "such as 404"},
+		{redirect.Rule{To: "/a", Status: 200}, "status", -1, "use package rewrite"},
+		{redirect.Rule{Host: "{a}.example", Path: "(?P<a>.)", To: "/$a"}, "to", 1, "both Host and Path"},
+		{to("www.new.example/$1"), "to", 0, "https:// before a host"},
+		{to("//new.example/"), "to", 0, "https: before it"},
+		{to("#top"), "to", 0, "no path"},
+		{to("$1://new.example/"), "to", 0, "write http or https"},
+		{to("https:///a"), "to", 8, "no host"},
+		{to("https://me@new.example/"), "to", 10, "invalid host: byte 10"},
+		{to("https://$1.new.example/"), "to", 8, "a capture of the path in its host"},
+		{to("https://www.$1/"), "to", 12, "a capture of the path in its host"},
+		{to("https://docs$1.example/"), "to", 12, "a capture of the path in its host"},
+		{to("https://new.example:$1/"), "to", 20, "a capture of the path in its host"},
+		{to("https://new.example:${lang}/"), "to", 12, "the whole label"},
+		{to("https://new.example${lang}/"), "to", 12, "the whole label"},
+		{to("https://{lang}.new.example/"), "to", 8, "${name}"},
+		{to("https://new.example.${lang}/"), "to", 20, "a fixed domain after it"},
+		{to("https://${lang}.com.$1"), "to", 20, "a capture of the path in its host"},
+		{to("https://${lang}.com./"), "to", 8, "a fixed domain after it"},
+		{to("https://new.example$request_uri"), "to", 19, "no variables of nginx"},
+		{to("/a#$2"), "to", 3, "the number of a group"},
+		{to("/a?b=100%"), "to", 8, "%25"},
+		{to("/a\r\nSet-Cookie: a"), "to", 2, "a control byte"},
+		{to("https://new.example/a/../b"), "to", 22, "the resolved path"},
+		{to("/\xff"), "to", -1, "UTF-8"},
+		{to(strings.Repeat("/a", 40_000)), "to", -1, "at most 65536"},
+	}
+	var list rules
+	for _, c := range cases {
+		list = append(list, c.rule)
+	}
+	compiled, err := redirect.Compile(list, nil)
+	assert.Nil(t, compiled)
+	faults, _ := errors.AsType[rewrite.RuleErrors](err)
+	require.Len(t, faults, len(cases), "%v", err)
+	for i, c := range cases {
+		assert.Equal(t, rewrite.RuleError{Index: i, Param: c.param, Offset: c.offset, Err: faults[i].Err}, *faults[i], faults[i].Error())
+		assert.ErrorContains(t, faults[i], c.want)
+	}
+}
+
+func TestLimitsOfAList(t *testing.T) {
+	_, err := redirect.Compile(nil, &rewrite.Options{AllowedHosts: []string{"a b"}})
+	assert.ErrorContains(t, err, "options: AllowedHosts[0]")
+
+	large := redirect.Rule{Path: `(a{1000})`}
+	_, err = redirect.Compile(slices.Repeat(rules{large}, 100_000), &rewrite.Options{Regexp: rewrite.RegexpLimits{Instructions: 2000}})
+	assert.ErrorContains(t, err, "divide it")
+
+	var list rules
+	for positions := 1; positions <= 65; positions++ {
+		labels := slices.Repeat([]string{"a"}, 7)
+		for i := range labels {
+			if positions>>i&1 == 1 {
+				labels[i] = fmt.Sprint("{p", i, "}")
+			}
+		}
+		list = append(list, redirect.Rule{Host: strings.Join(labels, ".")})
+	}
+	_, err = redirect.Compile(list, nil)
+	assert.ErrorContains(t, err, "rule 64: host")
+}
+
+func TestRulesInJSONAndYAML(t *testing.T) {
+	const text = `{"scheme":"http","host":"a.example","path":"1.10","unless":["b"],"to":"/c#d","status":302,"dropQuery":true}`
+	want := redirect.Rule{Scheme: "http", Host: "a.example", Path: "1.10", Unless: []string{"b"}, To: "/c#d", Status: 302, DropQuery: true}
+	asJSON, err := json.Marshal(want)
+	require.NoError(t, err)
+	assert.Equal(t, text, string(asJSON))
+	asYAML, err := yaml.Marshal(want)
+	require.NoError(t, err)
+
+	for data, unmarshal := range map[string]func([]byte, any) error{text: json.Unmarshal, string(asYAML): yaml.Unmarshal} {
+		var got redirect.Rule
+		require.NoError(t, unmarshal([]byte(data), &got))
+		assert.Equal(t, want, got)
+		assert.ErrorContains(t, unmarshal([]byte(`{"to": "/x", "from": "^/a$"}`), &got), "from")
+		assert.Equal(t, want, got)
+	}
+}

@@ -1,0 +1,196 @@
+package redirect
+
+// Finding the rules for a scheme and a host.
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/rewrite"
+)
+
+const (
+	anyLabel  = "*" // stands for a parameter in the key of a host
+	maxShapes = 64  // for one number of labels; a request costs a lookup for each
+)
+
+// A hostPattern is the Host of a rule.
+type hostPattern struct {
+	key     string         // canonical; empty for any host
+	labels  map[string]int // the position of each parameter, by its name
+	invalid bool
+}
+
+func parseHostPattern(text string) (hostPattern, error) {
+	if at := strings.IndexByte(text, '/'); at >= 0 {
+		return hostPattern{invalid: true}, placeholder.At("a slash", at, "the host alone, and the rest in Scheme and Path")
+	}
+	var names []string
+	parts, err := placeholder.ParseHostPattern(text, func(name string) (int, *placeholder.Error) {
+		fault := placeholder.CheckName(name, slices.Contains(names, name))
+		names = append(names, name)
+		return len(names), fault
+	})
+	h := hostPattern{invalid: err != nil}
+	if len(names) > 0 {
+		h.labels = make(map[string]int, len(names))
+	}
+	for _, part := range parts {
+		if part.Group > 0 {
+			h.labels[names[part.Group-1]] = strings.Count(h.key, ".")
+		}
+		h.key += cmp.Or(part.Text, anyLabel)
+	}
+	return h, err
+}
+
+// A shape has the hosts whose parameters are in the same positions.
+type shape struct {
+	isParameter []bool              // for each label
+	onlyFirst   bool                // as in {lang}.old.example
+	groups      map[string][]*group // by the literal labels, each with a dot before it
+}
+
+// appendLiterals appends the labels of name that are no parameters, as a key of s.groups.
+func (s *shape) appendLiterals(dst []byte, name string) []byte {
+	for _, isParameter := range s.isParameter {
+		var label string
+		label, name, _ = strings.Cut(name, ".")
+		if !isParameter {
+			dst = append(append(dst, '.'), label...)
+		}
+	}
+	return dst
+}
+
+// find returns the groups for a name that has the right number of labels.
+func (s *shape) find(name string) []*group {
+	if s.onlyFirst {
+		return s.groups[name[strings.IndexByte(name, '.'):]]
+	}
+	var room [maxName]byte
+	return s.groups[string(s.appendLiterals(room[:0], name))]
+}
+
+// A group has the rules with the same scheme and host. Those without a host are not copied into
+// the other groups, so a request searches several, and takes the earliest rule.
+type group struct {
+	index  int // in hostIndex.groups
+	scheme string
+	rules  []int // ascending
+	paths  expressionSet
+}
+
+// A hostIndex has the groups of a list. Each host has up to three, for the values of Scheme.
+type hostIndex struct {
+	groups  []*group
+	anyHost []*group
+	fixed   map[string][]*group // by the name
+	shapes  [][]*shape          // by the number of dots
+}
+
+// groupOf returns the group for the conditions of a rule, which it adds if it is new.
+func (x *hostIndex) groupOf(scheme string, host hostPattern) (*group, error) {
+	table, key := x.fixed, host.key
+	if len(host.labels) > 0 {
+		s, err := x.shapeOf(host)
+		if err != nil {
+			return nil, err
+		}
+		table, key = s.groups, string(s.appendLiterals(nil, host.key))
+	}
+	for _, g := range table[key] {
+		if g.scheme == scheme {
+			return g, nil
+		}
+	}
+	g := &group{index: len(x.groups), scheme: scheme}
+	x.groups, table[key] = append(x.groups, g), append(table[key], g)
+	x.anyHost = x.fixed[""]
+	return g, nil
+}
+
+// shapeOf returns the shape of a host with parameters, which it adds if it is new.
+func (x *hostIndex) shapeOf(host hostPattern) (*shape, error) {
+	dots := strings.Count(host.key, ".")
+	isParameter := make([]bool, dots+1)
+	for _, position := range host.labels {
+		isParameter[position] = true
+	}
+	for len(x.shapes) <= dots {
+		x.shapes = append(x.shapes, nil)
+	}
+	for _, s := range x.shapes[dots] {
+		if slices.Equal(s.isParameter, isParameter) {
+			return s, nil
+		}
+	}
+	if len(x.shapes[dots]) == maxShapes {
+		return nil, fmt.Errorf("is one kind too many: hosts of %d labels can have their parameters in %d sets of positions; divide the list",
+			dots+1, maxShapes)
+	}
+	s := &shape{isParameter: isParameter, onlyFirst: dots > 0 && len(host.labels) == 1 && isParameter[0], groups: map[string][]*group{}}
+	x.shapes[dots] = append(x.shapes[dots], s)
+	return s, nil
+}
+
+// visit calls f for each group whose conditions a scheme and a canonical name meet.
+func (x *hostIndex) visit(scheme, name string, f func(*group)) {
+	x.visitNamed(scheme, name, f)
+	visitForScheme(x.anyHost, scheme, f)
+}
+
+// visitNamed is visit without the groups for any host.
+func (x *hostIndex) visitNamed(scheme, name string, f func(*group)) {
+	if name == "" || len(x.groups) == len(x.anyHost) {
+		return
+	}
+	visitForScheme(x.fixed[name], scheme, f)
+	dots := strings.Count(name, ".")
+	if dots >= len(x.shapes) || name[0] == '[' { // an IPv6 address has no labels
+		return
+	}
+	for _, s := range x.shapes[dots] {
+		visitForScheme(s.find(name), scheme, f)
+	}
+}
+
+func visitForScheme(groups []*group, scheme string, f func(*group)) {
+	for _, g := range groups {
+		if g.scheme == "" || g.scheme == scheme {
+			f(g)
+		}
+	}
+}
+
+// maxName is room for the name of a clean host.
+const maxName = 256
+
+// canonicalName returns the name of a request's host, spelled as a configured one is.
+func canonicalName(host string, s *rewrite.Scratch) string {
+	name, _ := hostname.Split(host)
+	name = strings.TrimSuffix(name, ".")
+	const lowerCaseBit = 0x20 // digits, dots and hyphens have it too, but not a bracket
+	common := byte(lowerCaseBit)
+	for i := range len(name) {
+		common &= name[i]
+	}
+	if common != 0 {
+		return name
+	}
+	spelled := make([]byte, 0, maxName)
+	if name[0] == '[' {
+		address, _ := netip.ParseAddr(strings.Trim(name, "[]")) // an invalid one equals no configured host
+		return s.String(append(address.AppendTo(append(spelled, '[')), ']'))
+	}
+	for i := range len(name) {
+		spelled = append(spelled, escape.LowerCase[name[i]])
+	}
+	return s.String(spelled)
+}

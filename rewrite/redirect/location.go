@@ -1,0 +1,204 @@
+package redirect
+
+// Writing the Location for a rule that has matched.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// location returns the Location of t for s.match, or "" if that is the request's own URL.
+func (s *search) location(t *target) (string, error) {
+	if t.fixed != "" && t.name != s.name && (t.dropsQuery || s.request.RawQuery == "") {
+		return t.fixed, nil
+	}
+	text := s.text[:0]
+	if t.scheme != "" {
+		text = append(append(text, t.scheme...), "://"...)
+	}
+	hostStart := len(text)
+	text = s.appendParts(text, t.host, nil)
+	pathStart := len(text)
+	text = s.appendPath(text, t)
+	queryStart := len(text)
+	text = s.appendQuery(text, t)
+	queryEnd := len(text)
+	if t.hasFragment {
+		text = s.appendParts(append(text, '#'), t.fragment, appendFragment)
+	}
+	s.text = text
+	if len(text) > s.list.limits.MaxLength {
+		return "", rewrite.ErrTooLong
+	}
+
+	view := s.scratch.String(text) // only a Location that is sent may allocate
+	host, path, query := view[hostStart:pathStart], view[pathStart:queryStart], strings.TrimPrefix(view[queryStart:queryEnd], "?")
+	err := s.check(t, host, path)
+	switch {
+	case err != nil, s.isOwnOrigin(t, host) && s.isOwnTarget(path, query):
+		return "", err
+	case t.scheme == "" && strings.HasPrefix(path, "//"): // see URL.Location
+		return "/." + view, nil
+	}
+	return string(text), nil
+}
+
+// fixedLocation returns the Location of t for a request without a query, if t is an absolute URL
+// without placeholders, and otherwise "".
+func (l *List) fixedLocation(t *target) string {
+	isPlaceholder := func(p placeholder.Part) bool { return p.Group != 0 }
+	if t.scheme == "" || slices.ContainsFunc(slices.Concat(t.host, t.path, t.query, t.fragment), isPlaceholder) {
+		return ""
+	}
+	s := newSearch(l, rewrite.URL{})
+	defer s.release()
+	location, _ := s.location(t) // a request gets the error
+	return location
+}
+
+// appendPath appends the path of t, which begins with a slash whatever has been captured.
+func (s *search) appendPath(dst []byte, t *target) []byte {
+	start := len(dst)
+	dst = s.appendParts(dst, t.path, escape.AppendPath)
+	slashes := 0
+	for start+slashes < len(dst) && dst[start+slashes] == '/' {
+		slashes++
+	}
+	switch {
+	case slashes == 0:
+		return slices.Insert(dst, start, '/')
+	case slashes == 1, strings.HasPrefix(s.request.Path, "//"), strings.HasPrefix(t.path[0].Text, "//"):
+	case len(dst) <= s.list.limits.MaxLength: // a path that was cut off has to stay too long
+		return slices.Delete(dst, start+1, start+slashes)
+	}
+	return dst
+}
+
+// appendQuery appends the query of t and then that of the request, with a "?" if there is any.
+func (s *search) appendQuery(dst []byte, t *target) []byte {
+	separator := byte('?')
+	if len(t.query) > 0 {
+		own := s.appendParts(append(dst, '?'), t.query, escape.AppendPathAsValue)
+		if len(own) > min(len(dst)+1, s.list.limits.MaxLength) {
+			dst, separator = own, '&'
+		}
+	}
+	if t.dropsQuery || s.request.RawQuery == "" {
+		return dst
+	}
+	return escape.AppendQueryText(append(dst, separator), s.request.RawQuery)
+}
+
+// appendParts appends a component, in which appendCapture writes the captures of the path. It stops
+// at the first part that has made dst too long.
+func (s *search) appendParts(dst []byte, parts []placeholder.Part, appendCapture func([]byte, string) []byte) []byte {
+	for _, part := range parts {
+		switch {
+		case part.Group == 0:
+			dst = append(dst, part.Text...)
+		case part.Group >= firstLabel:
+			dst = escape.AppendLabel(dst, labelFor(part, s.name))
+		case part.Group == placeholder.WholeMatch:
+			dst = appendCapture(dst, s.request.Path[s.match[0]:s.match[1]])
+		default:
+			dst = appendCapture(dst, part.Value(s.request.Path, s.match))
+		}
+		if len(dst) > s.list.limits.MaxLength {
+			break
+		}
+	}
+	return dst
+}
+
+// check refuses what Program.Apply would refuse in the result of a rewrite.
+func (s *search) check(t *target, host, path string) error {
+	switch {
+	case t.choosesHost() && !s.list.limits.AllowsHost(host):
+		return rewrite.ErrHost
+	case len(t.path) == 1 && t.path[0].Group == 0, !hasDotOrEscape(path):
+	case !escape.HasValidEscapes(path):
+		return rewrite.ErrPath
+	case addsDots(path, s.request.Path, t.spelled):
+		return rewrite.ErrDotSegment
+	}
+	return nil
+}
+
+// hasDotOrEscape reports whether path has an escape, or a segment that begins with a dot.
+func hasDotOrEscape(path string) bool {
+	for i := 1; i < len(path); i++ {
+		if path[i] == '%' || path[i] == '.' && path[i-1] == '/' {
+			return true
+		}
+	}
+	return false
+}
+
+// addsDots reports whether path has more dot-segments than before, apart from those that its rule has spelled.
+func addsDots(path, before string, spelled escape.ParameterDots) bool {
+	one, two := escape.CountDots(path)
+	oneBefore, twoBefore := escape.CountDots(before)
+	return one > oneBefore || two > twoBefore || escape.CountParameterDots(path).Exceeds(spelled.Plus(escape.CountParameterDots(before)))
+}
+
+// appendFragment appends text with the bytes escaped that a fragment cannot have (RFC 3986, section
+// 3.5). Its escapes stay, and a "%" that starts none is data.
+func appendFragment(dst []byte, text string) []byte {
+	for i := range len(text) {
+		c := text[i]
+		_, startsEscape := escape.Octet(text, i)
+		if startsEscape || c == '?' || escape.Class[c]&escape.Path != 0 && c != '[' && c != ']' {
+			dst = append(dst, c)
+		} else {
+			dst = escape.Append(dst, c)
+		}
+	}
+	return dst
+}
+
+// isOwnOrigin reports whether t, whose host has become the given one, stays on the request's origin.
+func (s *search) isOwnOrigin(t *target, host string) bool {
+	if t.scheme == "" {
+		return true
+	}
+	name := t.name
+	if t.choosesHost() {
+		name, _ = hostname.Split(host)
+	}
+	return name == s.name && t.scheme == s.request.Scheme && portOf(t.scheme, host) == portOf(t.scheme, s.request.Host)
+}
+
+// isOwnTarget reports whether a path and a query are those of the request.
+func (s *search) isOwnTarget(path, query string) bool {
+	return isSameText(path, s.request.Path, escape.IsUnreserved) && isSameText(query, s.request.RawQuery, isQueryData)
+}
+
+// isQueryData reports whether c means the same in a query whether or not it is escaped. That
+// includes the bytes that browsers escape when they follow a Location.
+func isQueryData(c byte) bool {
+	return escape.IsUnreserved(c) || c >= 0x7F || strings.IndexByte(`"'<>`, c) >= 0
+}
+
+// isSameText compares two escaped texts. The bytes for which isData is true may be escaped in only one.
+func isSameText(a, b string, isData func(byte) bool) bool {
+	for a != "" && b != "" {
+		x, xWidth := escape.OctetAt(a, 0)
+		y, yWidth := escape.OctetAt(b, 0)
+		if x != y || xWidth != yWidth && !isData(x) {
+			return false
+		}
+		a, b = a[xWidth:], b[yWidth:]
+	}
+	return a == b
+}
+
+func portOf(scheme, host string) string {
+	_, port := hostname.Split(host)
+	return cmp.Or(port, hostname.DefaultPort(scheme))
+}

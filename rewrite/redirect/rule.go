@@ -1,0 +1,80 @@
+package redirect
+
+// Rules, and their forms in JSON and YAML.
+
+import (
+	"fmt"
+	"reflect"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/yamlread"
+)
+
+// A Rule answers the requests that meet all of its conditions: Scheme, Host, Path and Unless.
+// An empty condition holds for every request.
+type Rule struct {
+	// Scheme is "http" or "https".
+	Scheme string `json:"scheme,omitempty" yaml:"scheme,omitempty"`
+
+	// Host is written as in [rewrite.RewriteURL], and compared without case, port or final dot. A
+	// parameter matches one whole label, as in {lang}.old.example.
+	Host string `json:"host,omitempty" yaml:"host,omitempty"`
+
+	// Path is a regular expression as in [rewrite.RewritePath]. It sees the escaped path without the
+	// query, and matches anywhere in it, so write ^/old$ for a single page.
+	Path string `json:"path,omitempty" yaml:"path,omitempty"`
+
+	// Unless has expressions like Path, none of which may match. It replaces a negative lookahead.
+	Unless []string `json:"unless,omitempty" yaml:"unless,omitempty"`
+
+	// To is a path or an http or https URL, and may have a query and a fragment. Unicode in it is
+	// converted. A To that begins with a slash or a capture stays on the request's host, and is
+	// written as by [rewrite.URL.Location].
+	//
+	// $1, ${1} and ${name} insert a capture of Path, $0 its whole match, and ${lang} a parameter of
+	// Host in lower case. Each is escaped for the component that it lands in. $$ is a dollar sign.
+	// A capture directly after the host begins the path, so https://new.example$1 always leads to
+	// new.example. As in a rewrite, a missing first slash is added, and if captures make the path
+	// begin with a "//" that the request's did not, that becomes one slash.
+	//
+	// Only a parameter of Host can go into the host, as a whole label before a fixed domain of at
+	// least two labels: https://${lang}.new.example/. Clients then choose any name below that domain,
+	// so it must be yours, and not one such as co.uk. Options.AllowedHosts is not needed, but applies if
+	// it is set. The rule does not match unless the label consists of letters, digits and inner hyphens.
+	To string `json:"to,omitempty" yaml:"to,omitempty"`
+
+	// Status is 301 (the default), 302, 303, 307 or 308 if there is a To. Without To, it is a status
+	// that needs no Location, such as 410, or else 0, which ends the search and so exempts the
+	// request from all later rules.
+	Status int `json:"status,omitempty" yaml:"status,omitempty"`
+
+	// DropQuery leaves out the request's query, which otherwise follows that of To. As in
+	// RewritePath and nginx, a query of To that is empty or ends in "?" does the same.
+	DropQuery bool `json:"dropQuery,omitempty" yaml:"dropQuery,omitempty"`
+}
+
+// fields is a Rule without its methods.
+type fields Rule
+
+// UnmarshalJSON refuses unknown keys, because a misspelt condition would widen the rule.
+// An error leaves r unchanged.
+func (r *Rule) UnmarshalJSON(data []byte) error { return prefixed(r.read(data)) }
+
+// UnmarshalYAML is like [Rule.UnmarshalJSON] for a library such as go.yaml.in/yaml/v3. Before
+// you embed a Rule in a struct, see [rewrite.Rule.UnmarshalYAML].
+func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
+	n, err := yamlread.Read(unmarshal)
+	if err != nil {
+		return err
+	}
+	return prefixed(n.Decode(reflect.TypeFor[fields](), nil, r.read))
+}
+
+func (r *Rule) read(data []byte) error { return jsonread.UnmarshalStrict(data, (*fields)(r)) }
+
+func prefixed(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("redirect: %w", err)
+}

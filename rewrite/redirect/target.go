@@ -1,0 +1,201 @@
+package redirect
+
+// Parsing the To of a rule.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
+)
+
+// firstLabel is the group of a placeholder for the first label of the request's host. The other
+// labels follow. No expression is long enough to have so many groups.
+const firstLabel = maxField
+
+// labelFor returns the label of a name that such a placeholder stands for.
+func labelFor(p placeholder.Part, name string) string {
+	return hostname.Labels(name, p.Group-firstLabel, 1)
+}
+
+// A target is a parsed To. Its text is escaped.
+type target struct {
+	scheme string // empty if it is relative
+	name   string // of its host, if that is fixed
+	fixed  string // see fixedLocation
+
+	host, path, query, fragment []placeholder.Part
+
+	dropsQuery  bool
+	hasFragment bool
+	spelled     escape.ParameterDots // the segments such as "..;" in its own text
+}
+
+// choosesHost reports whether a label of the request goes into the host of t, which may be nil.
+// Fixed text is a single part.
+func (t *target) choosesHost() bool { return t != nil && len(t.host) > 1 }
+
+// accepts reports whether the labels that t takes from the name of a host can go into another. t may be nil.
+func (t *target) accepts(name string) bool {
+	isUnfit := func(p placeholder.Part) bool {
+		return p.Group != 0 && !escape.IsLabel(labelFor(p, name))
+	}
+	return !t.choosesHost() || !slices.ContainsFunc(t.host, isUnfit)
+}
+
+// captures are what a target can refer to.
+type captures struct {
+	path *regex.Expr // nil if it is invalid
+	host hostPattern
+}
+
+// number is a placeholder.Namer.
+func (c captures) number(name string) (int, *placeholder.Error) {
+	position, isLabel := c.host.labels[name]
+	switch {
+	case isLabel && c.path != nil && slices.Contains(c.path.Names(), name):
+		return 0, placeholder.At("capture "+quote(name)+", which both Host and Path have,", 0, "a different name for each")
+	case isLabel:
+		return firstLabel + position, nil
+	}
+	group, fault := placeholder.FindGroup(c.path, name)
+	switch {
+	case fault == nil || !pathtemplate.IsName(name):
+	case c.host.invalid: // it may be one of its parameters
+		return firstLabel, nil
+	case slip.IsNginxVariable(name):
+		fault.Remedy = "a fixed scheme and host, and $0 with the Path ^/.* for the whole path, since there are no variables of nginx here"
+	}
+	return group, fault
+}
+
+// parseTarget parses a To that is not empty.
+func parseTarget(text string, dropQuery bool, from captures) (*target, error) {
+	p := targetParser{syntax: placeholder.Dollar(from.number)}
+	beforeFragment, fragment, hasFragment := strings.Cut(text, "#")
+	beforeQuery, query, _ := strings.Cut(beforeFragment, "?")
+	t := &target{hasFragment: hasFragment, dropsQuery: dropQuery || strings.HasSuffix(beforeFragment, "?")}
+
+	pathStart, err := p.parseOrigin(t, beforeQuery)
+	if err != nil {
+		return nil, err
+	}
+	err = p.parsePath(t, beforeQuery[pathStart:], pathStart)
+	if err != nil {
+		return nil, err
+	}
+	t.query, _, err = p.split(strings.TrimSuffix(query, "?"), len(beforeQuery)+1, escape.AppendQueryText)
+	if err != nil {
+		return nil, err
+	}
+	t.fragment, _, err = p.split(fragment, len(beforeFragment)+1, appendFragment)
+	return t, err
+}
+
+// A targetParser parses the components of a To. The parameter base is the offset of a component.
+type targetParser struct{ syntax placeholder.Syntax }
+
+// split is placeholder.Split with a check of the literal text.
+func (p targetParser) split(text string, base int, appendEscaped func([]byte, string) []byte) (_ []placeholder.Part, masked string, _ error) {
+	parts, masked, err := placeholder.Split(text, base, p.syntax, appendEscaped)
+	if err != nil {
+		return nil, "", err
+	}
+	return parts, masked, placeholder.CheckBytes(masked, base)
+}
+
+// parseOrigin sets the scheme and host of t, if text has any, and returns where its path begins.
+func (p targetParser) parseOrigin(t *target, text string) (pathStart int, err error) {
+	scheme, rest, hasScheme := strings.Cut(text, "://")
+	switch {
+	case text == "":
+		return 0, placeholder.At("no path", 0, "one before the query or fragment, such as $0 for what Path has matched")
+	case strings.HasPrefix(text, "//"):
+		return 0, placeholder.At("a host without a scheme", 0, "https: before it, or a single slash for a path")
+	case hasScheme && !strings.Contains(scheme, "/"):
+		t.scheme = strings.ToLower(scheme)
+	case text[0] == '/' || text[0] == '$' && !strings.HasPrefix(text, "$$"):
+		return 0, nil
+	default:
+		return 0, placeholder.At("neither a slash nor http:// or https://", 0, "a slash before a path, or https:// before a host")
+	}
+	if t.scheme != "http" && t.scheme != "https" {
+		return 0, placeholder.At("the scheme "+quote(scheme), 0, "http or https; to keep the request's, write a rule for each Scheme")
+	}
+	base := len(text) - len(rest)
+	host, err := p.cutHost(rest)
+	if err == nil {
+		t.host, err = p.parseHost(host)
+	}
+	if len(t.host) == 1 {
+		t.name, _ = hostname.Split(t.host[0].Text)
+	}
+	return base + len(host), placeholder.Shifted(err, base)
+}
+
+// cutHost returns the beginning of text up to its first slash or capture of the path.
+func (p targetParser) cutHost(text string) (host string, err error) {
+	host, _, _ = strings.Cut(text, "/")
+	for at := 0; at < len(host); {
+		part, width, fault := p.syntax(host[at:])
+		switch {
+		case fault != nil:
+			return "", placeholder.Shifted(fault, at)
+		case part.Group == 0 || part.Group >= firstLabel:
+			at += max(width, 1)
+		case isUnfinished(host[:at], host[at+width:]):
+			return "", placeholder.At("a capture of the path in its host", at,
+				"a fixed host, with a rule for each, because only a parameter of Host such as ${lang} may go there")
+		default:
+			return host[:at], nil
+		}
+	}
+	return host, nil
+}
+
+// isUnfinished reports whether a capture between two texts was plainly meant as a part of the
+// host, as in www.$1 or docs$1.example.
+func isUnfinished(before, after string) bool {
+	isSingleLabel := !strings.ContainsAny(before, ".:")
+	return before == "" || strings.ContainsAny(before[len(before)-1:], ".-:") || isSingleLabel && strings.Contains(after, ".")
+}
+
+// parseHost parses a host whose placeholders cutHost has accepted.
+func (p targetParser) parseHost(text string) ([]placeholder.Part, error) {
+	if text == "" {
+		return nil, placeholder.At("no host", 0, "one after the two slashes")
+	}
+	parts, err := placeholder.ParseLabels(text, func(label string, offset int) (int, error) {
+		if !strings.ContainsAny(label, "${}*") {
+			return 0, nil
+		}
+		part, width, _ := p.syntax(label)
+		if width < len(label) {
+			return 0, placeholder.At("the label "+quote(label), offset, "fixed text, or ${name} as the whole label for a parameter of Host")
+		}
+		return part.Group, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	last := strings.LastIndexByte(text, '$')
+	if last >= 0 && strings.Count(parts[len(parts)-1].Text, ".") < 2 {
+		return nil, placeholder.At("a parameter that lets the client choose the domain", last, "a fixed domain after it, as in ${lang}.new.example")
+	}
+	return parts, nil
+}
+
+// parsePath sets the path of t. Unlike that of a rewrite it may have empty segments, as a URL inside it does.
+func (p targetParser) parsePath(t *target, text string, base int) error {
+	parts, masked, err := p.split(text, base, escape.AppendPath)
+	if err != nil {
+		return err
+	}
+	t.path, t.spelled = parts, escape.CountParameterDots(masked)
+	return placeholder.CheckDotSegments(masked, base)
+}
