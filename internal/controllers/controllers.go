@@ -133,3 +133,11 @@ func TraefikID(parts ...string) string {
 func TraefikFinds(namespace, name string) bool {
 	return TraefikID(namespace, name) == namespace+"-"+name
 }
+
+// OwnKind is ingress.KindController.
+const OwnKind = "Controller"
+
+// IsSourceKind reports whether an entry with this kind of source was made by a dialect.
+func IsSourceKind(kind string) bool {
+	return slices.Contains([]string{"Ingress", "HTTPRoute", "HTTPProxy", OwnKind}, kind)
+}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/token"
@@ -33,6 +34,9 @@ func (c *compiler) entry(e *Entry) (Compiled, error) {
 		var err error
 		c.out.Redirect, err = c.redirect(e.Redirect)
 		c.check("redirect", err)
+		if err == nil {
+			c.out.Redirect.keepsPort = controllers.IsSourceKind(e.Source.Kind) // a dialect says with rules what its controller drops
+		}
 	}
 	c.checkPolicies(e)
 	checkSettings(c, entrySettings, e)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
@@ -132,7 +133,7 @@ func guardedErrorPages(e, guarded *Entry, to Target) Problem {
 
 // KindController is the Source.Kind of the routes that a controller has without any
 // object, such as its default backend.
-const KindController = "Controller"
+const KindController = controllers.OwnKind
 
 // isDefaultBackend reports whether e gets only the requests that no path claims.
 func (e *Entry) isDefaultBackend() bool {

@@ -28,7 +28,8 @@ type Redirect struct {
 	StatusOther int
 
 	// Rules rewrite the client's URL into the target. Their hook must be
-	// AfterLocation.
+	// AfterLocation. If they change the scheme, the default port of the old one is
+	// dropped, unless a rule has set it. The entries of a dialect keep it.
 	Rules []rewrite.Rule
 	// ListenerPort applies the Gateway API's port handling: Rules, which may be
 	// empty, start from the listener's port instead of the URL's, and a default
@@ -75,6 +76,7 @@ type Redirector struct {
 	location      string
 	program       *rewrite.Program
 	listenerPort  bool
+	keepsPort     bool // even the default one of a scheme that the rules replace
 	onlyGET       bool
 	query         string
 	hosts         *hostname.AllowList
@@ -250,11 +252,12 @@ func (r *Redirector) fromRules(req RedirectRequest) (string, error) {
 		name, _ := hostname.Split(u.Host)
 		u.Host = name + ":" + strconv.Itoa(req.ListenerPort)
 	}
-	if _, err := r.program.Apply(rewrite.AfterLocation, &u, nil); err != nil {
+	u, err := r.applyRules(u)
+	if err != nil {
 		return "", err
 	}
 	if r.listenerPort {
-		if name, port := hostname.Split(u.Host); port == "80" && u.Scheme == "http" || port == "443" && u.Scheme == "https" {
+		if name, port := hostname.Split(u.Host); port != "" && port == hostname.DefaultPort(u.Scheme) {
 			u.Host = name
 		}
 	}
@@ -266,6 +269,21 @@ func (r *Redirector) fromRules(req RedirectRequest) (string, error) {
 		return "", ErrLocation
 	}
 	return u.Location(), nil
+}
+
+// applyRules returns what the rules make of u. Where they change the scheme, they run again without
+// the default port of the old one, which tells a port that is left over from one that they set.
+func (r *Redirector) applyRules(u rewrite.URL) (rewrite.URL, error) {
+	to := u
+	_, err := r.program.Apply(rewrite.AfterLocation, &to, nil)
+	name, port := hostname.Split(u.Host)
+	hasDefaultPort := port != "" && port == hostname.DefaultPort(u.Scheme)
+	if err != nil || to.Scheme == u.Scheme || !hasDefaultPort || r.keepsPort {
+		return to, err
+	}
+	u.Host = name
+	_, err = r.program.Apply(rewrite.AfterLocation, &u, nil)
+	return u, err
 }
 
 func (r *Redirector) fromQuery(u rewrite.URL) (string, error) {

@@ -70,6 +70,9 @@ type endpoint struct{ scheme, port string }
 // asSent stands for the port of the client's URL.
 const asSent = "<sent>"
 
+// asSentUnlessDefault stands for that port too, but for none if it is the default of the client's scheme.
+const asSentUnlessDefault = "<sent unless default>"
+
 func (e *endpoint) omitDefaultPort() {
 	if e.scheme == "http" && e.port == "80" || e.scheme == "https" && e.port == "443" {
 		e.port = ""

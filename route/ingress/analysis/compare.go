@@ -161,7 +161,7 @@ func (t *trial) run(profiles *[2]profile) {
 		if p.Route != nil && p.Entry.Redirect != nil {
 			r := t.withoutPattern(p.Entry.Redirect)
 			redirects[side] = r
-			redirected[side] = p.answer(redirectStatus(r, t.cell), scheme, aspect{"location", t.location(r)})
+			redirected[side] = p.answer(redirectStatus(r, t.cell), scheme, aspect{"location", t.location(p.Entry, r)})
 			if r.Pattern == "" {
 				served[side] = redirected[side]
 				continue

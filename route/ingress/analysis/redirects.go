@@ -16,6 +16,7 @@ import (
 	"github.com/readdress/readdress/internal/urlparts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/advice"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -111,10 +112,10 @@ func (t *trial) mayKeep(template string) bool {
 	return true
 }
 
-// location returns a label for the places to which r redirects the requests of the cell. Redirects
-// with the same label lead to the same places, except that those with a Pattern are left to
+// location returns a label for the places to which r, a form of the redirect of e, sends the requests of the cell.
+// Redirects with the same label lead to the same places, except that those with a Pattern are left to
 // comparePatterns. An address printed with %p is a label that equals no other redirect's.
-func (t *trial) location(r *ingress.Redirect) string {
+func (t *trial) location(e *ingress.Entry, r *ingress.Redirect) string {
 	switch {
 	case r.Pattern != "":
 		return "pattern" // see comparePatterns
@@ -139,7 +140,27 @@ func (t *trial) location(r *ingress.Redirect) string {
 	if r.ListenerPort && t.base.Port > 0 {
 		start.port = strconv.Itoa(t.base.Port)
 	}
+	if dropsDefaultPort(e) {
+		start.omitDefaultPort()
+		if start.port == asSent {
+			start.port = asSentUnlessDefault
+		}
+		t.suspects = append(t.suspects, t.request().withDefaultPort())
+	}
 	return t.classify(rewriting{chain(nil).then(program, rewrite.AfterLocation), start, true}, false)
+}
+
+// dropsDefaultPort reports whether the redirect of e may change the scheme and then leaves out the
+// default port of the old one; see ingress.Redirect.Rules.
+func dropsDefaultPort(e *ingress.Entry) bool {
+	setsScheme := func(r rewrite.Rule) bool { return r.Action.Inner().Op() == rewrite.OpSetScheme }
+	return !advice.FromManifest(e) && slices.ContainsFunc(e.Redirect.Rules, setsScheme)
+}
+
+func (r Request) withDefaultPort() Request {
+	name, _ := hostname.Split(r.URL.Host)
+	r.URL.Host = name + ":" + hostname.DefaultPort(r.URL.Scheme)
+	return r
 }
 
 // bothRedirectTo reports whether both winners redirect to the given fixed Location. That is the
@@ -153,7 +174,7 @@ func (t *trial) bothRedirectTo(location string) bool {
 // without options do not count, because the Sites may allow different hosts.
 func (t *trial) shareRedirect() bool {
 	a, b := t.redirects()
-	if a == nil || !reflect.DeepEqual(a, b) {
+	if a == nil || !reflect.DeepEqual(a, b) || dropsDefaultPort(t.winners[0].Entry) != dropsDefaultPort(t.winners[1].Entry) {
 		return false
 	}
 	type key struct{ *ingress.Redirect }

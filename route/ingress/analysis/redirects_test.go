@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // A redirect whose template replaces whole parts of the URL is proved equal to the redirect by the
@@ -43,12 +44,32 @@ func TestHeavyTemplatesEqualRules(t *testing.T) {
 			ruled := siteOf(t, entry{Pattern: old, Redirect: &ingress.Redirect{Rules: g.rules}})
 			changesAll := f.parts.Host != urlparts.Own.Host || f.parts.Path != urlparts.Own.Path
 			proved := analysis.Compare(written, ruled, nil).Verdict == analysis.Proved
-			require.Equal(t, i == j && changesAll, proved, "%v and %v", f.parts, g.parts)
+			keepsPort80 := f.parts.Scheme != urlparts.Own.Scheme && f.parts.Port == urlparts.Own.Port // which the rules drop
+			require.Equal(t, i == j && changesAll && !keepsPort80, proved, "%v and %v", f.parts, g.parts)
 			for _, url := range []string{"http://h/old", "https://H.:81/old/%2F:1?a=/?b", "http://h:80/old/x?"} {
 				u, err := rewrite.Parse(url)
 				require.NoError(t, err)
 				assert.False(t, proved && analysis.Replayer(written, ruled, nil)(analysis.Request{URL: u}).What != "", "%v: %s", f.parts, url)
 			}
 		}
+	}
+}
+
+// A dialect's redirect keeps the client's port 80, which the same rules drop in any other entry.
+func TestSameRulesDifferInTheDefaultPort(t *testing.T) {
+	for want, rules := range map[string][]rewrite.Rule{
+		"location": rulesOf(rewrite.SetScheme("https")),
+		"":         rulesOf(rewrite.SetScheme("https"), rewrite.SetPort("")),
+	} {
+		e := entry{When: route.Conditions{Scheme: "http"}, Redirect: &ingress.Redirect{Rules: rules}}
+		own, _ := site.New([]entry{e}, nil)
+		e.Source = ingress.Source{Kind: "Ingress", Name: "shop"}
+		ofDialect, _ := site.New([]entry{e}, nil)
+		request := analysis.Request{URL: rewrite.URL{Scheme: "http", Host: "h:80", Path: "/"}}
+		assert.Equal(t, want, analysis.Replayer(own, ofDialect, nil)(request).What)
+
+		report := analysis.Compare(own, ofDialect, nil)
+		assert.Equal(t, want == "", report.Verdict == analysis.Proved, rules)
+		assert.Equal(t, want == "", len(report.Found) == 0, rules)
 	}
 }

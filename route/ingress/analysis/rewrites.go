@@ -100,8 +100,13 @@ func (r *runner) branchesOf(side *rewriting, s scope) []branch {
 	}
 	branches := r.run(side.chain, start)
 	for i := range branches {
+		b := &branches[i]
 		if side.redirect {
-			branches[i].omitDefaultPort()
+			b.omitDefaultPort()
+		}
+		keepsScheme := b.scheme == side.start.scheme && b.rest == ""
+		if keepsScheme && b.port == asSentUnlessDefault {
+			b.port = asSent // a default port makes no difference
 		}
 	}
 	return branches
