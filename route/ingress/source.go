@@ -146,13 +146,16 @@ const (
 	CodeNoWeight Code = "no-weight"
 	// CodeRuleNeverMatches: a rule compiles but can never match, or inserts as literal text
 	// what looks like a capture. Rules see the escaped path without its query, and a prefix
-	// is literal text. Fix: change the rule as the message says, or remove it. A location such
+	// is literal text. The code is also for a redirect whose pattern matches no URL, or whose template
+	// makes no valid one. Fix: change the rule as the message says, or remove it. A location such
 	// as /CSS/:hover needs no change if it is a real address.
 	CodeRuleNeverMatches Code = "rule-never-matches"
 	// CodeRuleScope: a rule works, but may match more or less than was meant. In the source of
 	// RewriteURL, the path / matches every path, and a parameter in the host matches one label,
 	// even if the route's wildcard matches more. An expression of ReplacePathRegex such as 2024 also
-	// matches inside the escape of room%2024. Fix: change the rules as the message says, unless
+	// matches inside the escape of room%2024. The pattern of a redirect can capture text that lengthens
+	// the target's host, and a redirect without a host misses the hosts that have entries of their own.
+	// Fix: change the rules as the message says, unless
 	// that is intended.
 	CodeRuleScope Code = "rule-scope"
 	// CodeRouteNeverMatches: a literal path is written as a pattern, such as /assets/*, or a
@@ -168,7 +171,8 @@ const (
 	// eight of the others.
 	CodeRedirectLoop Code = "redirect-loop"
 	// CodeRedirectNoScheme: the location of a redirect begins with a host, as www.shop.example/start
-	// does, which browsers read as a relative path. Fix: put https:// before it, or ./ if it is a path.
+	// does, which browsers read as a relative path. Such a template gives 400. Fix: put https:// before it.
+	// If it is a path, begin a location with ./ and a template with a slash.
 	CodeRedirectNoScheme Code = "redirect-no-scheme"
 	// CodeRedirectMisses: the pattern of a redirect does not match or change a request of its entry,
 	// which has nothing else to answer with, so the request gets 500. A pattern sees
@@ -181,8 +185,8 @@ const (
 	// without a login that is meant for http can say so, with when: {scheme: http}. If it is meant for
 	// both schemes, as /healthz may be, keep it and add a copy with that condition.
 	CodePlainHTTP Code = "plain-http"
-	// CodeLiteralVariable: a fixed location or header has a variable of nginx or Caddy, such as
-	// $request_uri or {uri}, which is sent as it is written. Fix: redirect with rules, and write
+	// CodeLiteralVariable: a rule, a fixed location or a header has a variable of nginx or Caddy, such as
+	// $request_uri or {uri}, which is sent as it is written. Fix: move parts of the URL with rules, and write
 	// headers with nginx's variables in request_templates or response_templates. Leave out those that
 	// the proxy sets itself, such as X-Forwarded-For and X-Real-IP.
 	CodeLiteralVariable Code = "literal-variable"

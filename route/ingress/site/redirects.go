@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/advice"
@@ -49,12 +50,29 @@ func (v *review) checkRedirects(s *Site, indexes []int) {
 		c.checkRequests(r)
 	}
 	queries := c.testedQueries(routes)
-	for _, r := range routes { // last, so that the likelier requests have had the budget
+	for _, r := range routes { // later, so that the likelier requests have had the budget
 		for _, query := range queries {
 			c.checkWithQuery(r, query)
 		}
 	}
+	for _, r := range routes { // after the loops that count as warnings, which these must not hide
+		c.checkDeclinedValues(r)
+		c.checkPattern(r)
+	}
+	c.checkHosts(s.routes[:len(indexes)], indexes)
 	c.checkHTTPS(s.routes[:len(indexes)], indexes)
+}
+
+// redirect returns the answer of the redirect of r, whether or not the Site gives it the request.
+func (r *Route) redirect(request browser.Request) (status int, location string, err error) {
+	return r.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: request.URL, Method: request.Method()})
+}
+
+// onlyNote returns a problem that stays a note even where a program raises others of its code,
+// because the entry may be in use and serve its purpose.
+func onlyNote(code ingress.Code, problem, remedy string) ingress.Problem {
+	finding := &slip.Finding{Problem: problem, Remedy: remedy, Works: true}
+	return ingress.Problem{Code: code, Detail: finding.Error(), Err: finding}
 }
 
 func (c *redirectCheck) noteRedirect(r *Route, p ingress.Problem) {
@@ -83,13 +101,14 @@ func (c *redirectCheck) checkRequests(r *Route) {
 		if c.reported[r] && !mayMiss {
 			return
 		}
-		status, location, _ := r.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: request.URL, Method: request.Method()})
+		status, location, _ := r.redirect(request)
 		switch {
 		case status == 0 && mayMiss && c.fallsThrough(r, request):
 			c.noteMiss(r, request)
 			mayMiss = false
 		case status != 0 && !c.reported[r]:
-			if l := c.walk(hop{r, request}, status, location); l != nil {
+			l := c.walk(hop{r, request}, status, location)
+			if l != nil {
 				c.noteLoop(l)
 			}
 		}
@@ -130,10 +149,30 @@ func (c *redirectCheck) checkWithQuery(r *Route, query string) {
 			return
 		}
 		request.URL.RawQuery = strings.TrimPrefix(request.URL.RawQuery+"&"+query, "&")
-		status, location, _ := r.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: request.URL, Method: request.Method()})
+		status, location, _ := r.redirect(request)
 		l := c.walk(hop{r, request}, status, location)
 		if l != nil {
 			c.noteLoop(l)
+		}
+	}
+}
+
+// checkDeclinedValues looks for a loop with a query value that r takes, and that its RewriteURL leaves alone.
+func (c *redirectCheck) checkDeclinedValues(r *Route) {
+	isRewriteURL := func(rule rewrite.Rule) bool { return rule.Action.Inner().Op() == rewrite.OpRewriteURL }
+	if c.reported[r] || !slices.ContainsFunc(r.Entry.Redirect.Rules, isRewriteURL) {
+		return
+	}
+	for sample := range c.tested.Samples(r.Entry) {
+		for _, request := range sample.WithAwkwardValues() {
+			status, location, _ := r.redirect(request)
+			l := c.walk(hop{r, request}, status, location)
+			if l != nil && slices.ContainsFunc(l.lap(), func(h hop) bool { return h.route == r }) {
+				c.noteRedirect(r, onlyNote(ingress.CodeRedirectLoop,
+					describeLoop(l, r)+", because rewriteURL does not match a value that is empty, or has a slash and would go into the path",
+					"narrow the condition on the query, as with test: Matches and value: '[\\w-]+', or write pattern and template"))
+				return
+			}
 		}
 	}
 }
@@ -171,7 +210,7 @@ func (c *redirectCheck) noteLoop(l *loop) {
 	if first == nil {
 		return
 	}
-	p := ingress.Problem{Code: ingress.CodeRedirectLoop, Detail: describeLoop(l, first)}
+	p := ingress.Problem{Code: ingress.CodeRedirectLoop, Detail: describeLoop(l, first) + "; " + loopRemedy(first.Entry)}
 	for _, h := range l.lap() {
 		c.reported[h.route] = true
 		index, isGiven := c.indexes[h.route]
@@ -182,7 +221,7 @@ func (c *redirectCheck) noteLoop(l *loop) {
 	c.noteRedirect(first, p)
 }
 
-// describeLoop returns the message for a loop, beginning with a request that r gets.
+// describeLoop tells the way of a loop, beginning with a request that r gets.
 func describeLoop(l *loop, r *Route) string {
 	requests := l.from(r, maxShownHops+1)
 	var addresses []string
@@ -198,9 +237,13 @@ func describeLoop(l *loop, r *Route) string {
 	default:
 		way += " again"
 	}
-	remedy := "narrow the entry, as with path_type: Exact or when: {scheme: http}"
-	if advice.FromManifest(r.Entry) {
-		remedy = "give the target a path of its own without the redirect"
+	return fmt.Sprintf("the redirects never end: %v %s", requests[0], way)
+}
+
+func loopRemedy(e *ingress.Entry) string {
+	const served = "redirect to an address that is served, or "
+	if advice.FromManifest(e) {
+		return served + "give the target a path of its own without the redirect"
 	}
-	return fmt.Sprintf("the redirects never end: %v %s; redirect to an address that is served, or %s", requests[0], way, remedy)
+	return served + "narrow the entry, as with path_type: Exact or when: {scheme: http}"
 }

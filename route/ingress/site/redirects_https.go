@@ -105,7 +105,7 @@ func (r *Route) upgrades(request browser.Request) bool {
 	if location := r.Entry.Redirect.Location; location != "" { // with a variable, it could not be followed
 		return r.redirectsHTTP() && strings.HasPrefix(strings.ToLower(location), "https://")
 	}
-	status, location, _ := r.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: request.URL, Method: request.Method()})
+	status, location, _ := r.redirect(request)
 	next, ok := request.Follow(status, location)
 	if !ok || next.URL.Scheme != "https" {
 		return false

@@ -28,6 +28,10 @@ func withCode(problems []ingress.Problem, code ingress.Code) []ingress.Problem {
 	return slices.DeleteFunc(problems, func(p ingress.Problem) bool { return p.Code != code })
 }
 
+func withoutCode(problems []ingress.Problem, code ingress.Code) []ingress.Problem {
+	return slices.DeleteFunc(problems, func(p ingress.Problem) bool { return p.Code == code })
+}
+
 // notesOn returns the problems of entries, which are written in YAML without their braces and with
 // " | " between them. None may be an error.
 func notesOn(t *testing.T, list string) []ingress.Problem {
@@ -105,7 +109,7 @@ func TestRedirectsThatNeverEnd(t *testing.T) {
 		{"when: {headers: [{name: X-Forwarded-Proto, value: https}]}, " + toHTTPS, "itself"},
 		{"source: {kind: HTTPRoute, name: web}, path: /a, redirect: {listener_port: true, rules: [{action: {setPath: /a/b}}]}", "path of its own"},
 	} {
-		notes := notesOn(t, c.entries)
+		notes := withoutCode(notesOn(t, c.entries), ingress.CodeRuleScope) // some hosts also lose a redirect
 		if assert.Len(t, notes, 1, c.entries) {
 			assert.Regexp(t, "^note: .*redirect: redirect-loop: .*"+c.want, notes[0].Error())
 		}
@@ -211,7 +215,7 @@ func TestPatternsThatMiss(t *testing.T) {
 		guide + matching("^https://[^/]+/guide(.*)", "/m$1") + " | host: h.example, priority: 1, when: {scheme: http}, " + toHTTPS: "",
 		guide + matching("^https?://[^/]+/guide/(.*)", "/m/$1") + " | " + guide + "path_type: Exact, " + served:                    "",
 	} {
-		notes := notesOn(t, entries)
+		notes := withoutCode(notesOn(t, entries), ingress.CodeRuleNeverMatches) // some patterns miss every URL
 		if request == "" {
 			assert.Empty(t, notes, entries)
 		} else if assert.Len(t, notes, 1, entries) {

@@ -13,9 +13,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
-	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -207,10 +205,7 @@ func (q *Question) compile() (p program, _ *Error) {
 		return p, &Error{Kind: "rules", Message: err.Error()}
 	}
 	for _, e := range p.Lint() {
-		level, code := ingress.Warning, ingress.CodeRuleNeverMatches
-		if slip.IsNote(e) {
-			level, code = ingress.Note, ingress.CodeRuleScope
-		}
+		level, code := engine.Classify(e)
 		p.findings = append(p.findings, lint.Diagnostic{At: manifests.Position{File: "rules"}, Level: level, Code: string(code), Detail: e.Error()})
 	}
 	return p, nil

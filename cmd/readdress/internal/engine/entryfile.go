@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -95,7 +96,7 @@ func (f *EntryFile) compile(entries []ingress.Entry) *Config {
 	c.site, c.Problems = site.New(entries, opts)
 	for i := range c.Problems {
 		p := &c.Problems[i]
-		if severity, ok := entrySeverities[p.Code]; ok {
+		if severity, ok := entrySeverities[p.Code]; ok && !slip.IsNote(p.Err) {
 			p.Severity = min(p.Severity, severity)
 		}
 		closesPath := p.Code == ingress.CodeBypass && p.Severity == ingress.Warning && p.Status != 0

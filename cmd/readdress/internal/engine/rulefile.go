@@ -15,6 +15,7 @@ import (
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -124,20 +125,35 @@ func (f *RuleFile) Err() error { return joinFaults(f.Faults) }
 // Describe implements ListFile.
 func (f *RuleFile) Describe() string { return f.Name + " is a rule file" }
 
-// Lint describes the findings of rewrite.Program.Lint. Those about rules that work are among the
-// notes, as are the rules such as /?p={id}, which match their query on every path.
-func (f *RuleFile) Lint() (neverMatching, notes []*manifests.Error) {
+// A RuleFinding is about a rule that compiles.
+type RuleFinding struct {
+	*manifests.Error
+	Level ingress.Severity
+	Code  ingress.Code
+}
+
+// Classify returns the level and the code for a finding of rewrite.Program.Lint.
+func Classify(finding error) (ingress.Severity, ingress.Code) {
+	switch {
+	case slip.IsVariable(finding):
+		return ingress.Note, ingress.CodeLiteralVariable
+	case slip.IsNote(finding):
+		return ingress.Note, ingress.CodeRuleScope
+	}
+	return ingress.Warning, ingress.CodeRuleNeverMatches
+}
+
+// Lint describes the findings of rewrite.Program.Lint, and the rules such as /?p={id}, which match
+// their query on every path.
+func (f *RuleFile) Lint() (findings []RuleFinding) {
 	for _, e := range f.Program.Lint() {
-		if slip.IsNote(e) {
-			notes = append(notes, f.locateError(*e))
-		} else {
-			neverMatching = append(neverMatching, f.locateError(*e))
-		}
+		level, code := Classify(e)
+		findings = append(findings, RuleFinding{f.locateError(*e), level, code})
 	}
 	for _, e := range inrewrite.Scope(f.Program).AnyPath {
-		notes = append(notes, f.locateError(*e.(*rewrite.RuleError)))
+		findings = append(findings, RuleFinding{f.locateError(*e.(*rewrite.RuleError)), ingress.Note, ingress.CodeRuleScope})
 	}
-	return neverMatching, notes
+	return findings
 }
 
 // Locate returns the position of a rule.

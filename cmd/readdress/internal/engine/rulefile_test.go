@@ -21,9 +21,9 @@ func TestRuleFileEncodings(t *testing.T) {
 		assert.Equal(t, Rules, FormatOf([]byte(data), false), name)
 		f, err := ReadRules("f", []byte(data), &Options{})
 		require.NoError(t, err, name)
-		neverMatching, _ := f.Lint()
-		require.Len(t, neverMatching, 1, name)
-		assert.Equal(t, "f:2:3", neverMatching[0].Position.String(), name)
+		findings := f.Lint()
+		require.Len(t, findings, 1, name)
+		assert.Equal(t, "f:2:3", findings[0].Position.String(), name)
 	}
 }
 

@@ -4,6 +4,7 @@ package lint
 // packages rewrite and route find elsewhere.
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -33,12 +34,12 @@ func File(file engine.ListFile) []Diagnostic {
 
 // Rules returns the diagnostics of a rule file.
 func Rules(f *engine.RuleFile) []Diagnostic {
-	neverMatching, notes := f.Lint()
-	return slices.Concat(
-		located(f.Faults, ingress.Error, CodeRuleInvalid),
-		located(neverMatching, ingress.Warning, ingress.CodeRuleNeverMatches),
-		located(notes, ingress.Note, ingress.CodeRuleScope),
-	)
+	findings, list := f.Lint(), located(f.Faults, ingress.Error, CodeRuleInvalid)
+	slices.SortStableFunc(findings, func(a, b engine.RuleFinding) int { return cmp.Compare(a.Level, b.Level) })
+	for _, e := range findings {
+		list = append(list, Diagnostic{At: e.Position, Level: e.Level, Code: string(e.Code), Detail: e.Detail})
+	}
+	return list
 }
 
 func located(errs []*manifests.Error, level ingress.Severity, code ingress.Code) (list []Diagnostic) {
@@ -74,7 +75,7 @@ func weighSlips(c *engine.Config, list []Diagnostic) []Diagnostic {
 	covered := make(map[place]bool)
 	for i := range list {
 		switch d := &list[i]; {
-		case mayBeLiteral(d):
+		case mayBeLiteral(d), slip.IsNote(d.from.Err):
 		case isSlip(*d) && (c.Entries != nil || d.Code == string(ingress.CodeRuleNeverMatches)):
 			d.Level = ingress.Warning
 		case isSlip(*d), d.Level == ingress.Note, c.Entries != nil:

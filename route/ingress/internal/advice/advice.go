@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/route"
@@ -75,7 +76,7 @@ func onTemplate(to *ingress.Redirect) *slip.Finding {
 // FromManifest reports whether a dialect has made e, and so has reported its problems in the terms
 // of a Kubernetes object.
 func FromManifest(e *ingress.Entry) bool {
-	return slices.Contains([]string{"Ingress", "HTTPRoute", "HTTPProxy", ingress.KindController}, e.Source.Kind)
+	return controllers.IsSourceKind(e.Source.Kind)
 }
 
 // For returns a finding with the remedy that the author of e can follow.
@@ -88,7 +89,10 @@ func For(e *ingress.Entry, finding error) string {
 
 // CodeOf returns the code for a finding of rewrite.Program.Lint.
 func CodeOf(finding error) ingress.Code {
-	if slip.IsNote(finding) {
+	switch {
+	case slip.IsVariable(finding):
+		return ingress.CodeLiteralVariable
+	case slip.IsNote(finding):
 		return ingress.CodeRuleScope
 	}
 	return ingress.CodeRuleNeverMatches

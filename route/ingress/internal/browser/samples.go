@@ -115,10 +115,31 @@ func (t Tested) methods(when *route.Conditions) []string {
 	return []string{"GET"}
 }
 
+// SampleHost returns a host that the canonical host of a route matches.
+func SampleHost(pattern string) string {
+	return cmp.Or(strings.Replace(pattern, "*", anyLabel, 1), anyHost)
+}
+
+// WithAwkwardValues returns variations of r in which one value of the query has a slash or is empty.
+func (r Request) WithAwkwardValues() (requests []Request) {
+	if r.URL.RawQuery == "" {
+		return nil
+	}
+	pairs := strings.Split(r.URL.RawQuery, "&")
+	for i, pair := range pairs[:min(len(pairs), maxConditions)] {
+		name, _, _ := strings.Cut(pair, "=")
+		for _, awkward := range []string{pair + "/" + anyText, name + "="} {
+			r.URL.RawQuery = strings.Join(slices.Concat(pairs[:i], []string{awkward}, pairs[i+1:]), "&")
+			requests = append(requests, r)
+		}
+	}
+	return requests
+}
+
 // sampleURLs returns clean URLs without a scheme.
 func sampleURLs(e *ingress.Entry) []rewrite.URL {
 	p := e.Pattern.Canonical()
-	base := rewrite.URL{Host: cmp.Or(strings.Replace(p.Host, "*", anyLabel, 1), anyHost), RawQuery: sampleQuery(e.When.Query)}
+	base := rewrite.URL{Host: SampleHost(p.Host), RawQuery: sampleQuery(e.When.Query)}
 	paths := samplePaths(p)
 	to := cmp.Or(e.Redirect, new(ingress.Redirect))
 	if strings.HasPrefix(to.Location, "/") || strings.Contains(to.Location, "://") {
