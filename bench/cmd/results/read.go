@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +22,7 @@ type results struct {
 // have for different peers.
 type function struct {
 	name  string
+	cpu   string // differs from that of the results if its rounds were appended later
 	cases []*scenario
 }
 
@@ -49,7 +51,7 @@ func read(raw []byte) (*results, error) {
 		switch rec := reader.Result().(type) {
 		case *benchfmt.Result:
 			for _, c := range rec.Config {
-				r.about[c.Key] = string(c.Value)
+				r.about[c.Key] = cmp.Or(r.about[c.Key], string(c.Value))
 			}
 			r.add(rec)
 		case *benchfmt.SyntaxError:
@@ -110,7 +112,7 @@ func (r *results) add(rec *benchfmt.Result) {
 		}
 	}
 	s := find(&find(&find(&r.funcs,
-		func(f *function) bool { return f.name == string(base) }, &function{name: string(base)}).cases,
+		func(f *function) bool { return f.name == string(base) }, &function{name: string(base), cpu: rec.GetConfig("cpu")}).cases,
 		func(c *scenario) bool { return slices.Equal(c.keys, keys) }, &scenario{keys: keys}).by,
 		func(s *series) bool { return s.by == by }, &series{by: by, values: make(map[string][]float64)})
 	for _, v := range rec.Values {

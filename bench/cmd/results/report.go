@@ -23,6 +23,7 @@ var sections = []section{
 	{"Lists", "Finding a rule in a long list", "Each rule is a `Last` for one old address of a blog. Requests repeat `asked` addresses; 4,096 do not fit into the processor's cache. `expressions` have the form `^/old/?$`, and `languages` turn `/{lang}/old` into `/{lang}/new`. `map` is a Go map, without escapes, order or checks."},
 	{"ExpressionLists", "Rewriting by a list of regular expressions", "Each rule is a `Last`, in turn like `^/item-1/(\\d+)$` and `(?i)^/shop-1/([a-z]+)\\.aspx$`. Requests repeat ten addresses that are spread over the list. A `mixed` list follows a `TrimPathPrefix`, and also has a fixed address and a rule that begins with a variable segment, `^/([^/]+)/help.html$`. `regexp` tries one expression after the other, and expands the first match."},
 	{"CompileExpressions", "Compiling a list of regular expressions", "These are the same rules. `regexp` calls MustCompile for each."},
+	{"Redirects", "Answering from a list of redirects", "The rules of package `redirect` are in turn a page, a capture into a fragment with an `Unless`, and a whole host. Requests repeat ten addresses that are spread over the list. `regexp` compares the host, tries one expression after the other and expands the first match, without escaping or checks."},
 	{"Lookup", "Finding a route", "Requests are random, and one in fifty matches nothing. `many-hosts` has ten routes per host, five of them nested prefixes; `one-host` has all routes on one host; `exact` has ten exact paths per host. A cell is empty if the router cannot hold the table or is too slow."},
 	{"Templates", "Matching a path template", "Each router finds a random route of a REST API, such as `/v1/NAME/{id}/comments/{comment}`, and reads all of its parameters. Routes have up to three."},
 	{"Expressions", "Finding a route among regular expressions", "All expressions are on one host. `late` is `/api/v[0-9]+/NAME/(.*)`, `anywhere` is `/.*/NAME/.*`, and `nginx` is `/(?i)NAME(/|$)(.*)` with a priority for each. `regexp` runs one after the other."},
@@ -49,6 +50,9 @@ func (r *results) report(w io.Writer) {
 		for _, f := range r.funcs {
 			if f.name == s.name {
 				f.section(w, s)
+				if f.cpu != r.about["cpu"] {
+					fmt.Fprintf(w, "\nThis table was measured on another processor: %s.\n", strings.TrimSpace(f.cpu))
+				}
 			}
 		}
 	}
