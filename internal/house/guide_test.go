@@ -264,38 +264,3 @@ func Example_visibility() {
 	// team-a true ServiceEntry team-a/db own-namespace
 	// team-b false none hidden-namespace
 }
-
-func Example_redirectService() {
-	statuses := []int{http.StatusMovedPermanently, http.StatusPermanentRedirect} // one for each rule
-	program := rewrite.MustCompile([]rewrite.Rule{
-		{Action: rewrite.Last(rewrite.ReplacePathPrefix("/blog", "/news"))},
-		{Action: rewrite.Last(rewrite.RewritePath(`^(/.+)/$`, "$1"))}, // drop a final slash
-	}, nil)
-	redirect := func(w http.ResponseWriter, r *http.Request) {
-		u, _ := rewritehttp.URL(r) // the middleware below has checked it
-		_, index, err := program.ApplyIndex(rewrite.AfterLocation, &u, nil)
-		switch {
-		case err != nil:
-			http.Error(w, "invalid URL", http.StatusBadRequest)
-		case index < 0:
-			http.NotFound(w, r)
-		default:
-			w.Header().Set("Location", u.Location())
-			w.WriteHeader(statuses[index])
-		}
-	}
-	// Without a program, the middleware only cleans the URL.
-	handler := rewritehttp.Middleware(nil, rewrite.AfterLocation, nil, http.HandlerFunc(redirect))
-
-	for _, target := range []string{"/blog/a%3Fb?page=2", "//other.example/", `/\other.example/`, "/about", "/blog/../admin/"} {
-		w := httptest.NewRecorder()
-		handler.ServeHTTP(w, httptest.NewRequest("GET", target, nil))
-		fmt.Printf("%d %q\n", w.Code, w.Header().Get("Location"))
-	}
-	// Output:
-	// 301 "/news/a%3Fb?page=2"
-	// 308 "/.//other.example"
-	// 308 "/%5Cother.example"
-	// 404 ""
-	// 400 ""
-}

@@ -69,7 +69,7 @@ func TestManualBlocks(t *testing.T) {
 	inRoot(t)
 	var sources strings.Builder
 	for _, name := range []string{
-		"internal/house/guide_test.go", "internal/house/regexp_guide_test.go",
+		"internal/house/guide_test.go", "internal/house/regexp_guide_test.go", "internal/house/redirect_guide_test.go",
 		"internal/house/architecture_test.go", "route/ingress/sitehttp/example_test.go", "route/example_changes_test.go",
 		"examples/proxy/main.go", "examples/redirects/main.go", "examples/compose/main_test.go",
 	} {
