@@ -74,10 +74,11 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 	}
 	to[pieceRest], to[pieceTail] = ref.path, ref.tail
 	if ref.absolute {
-		if to[pieceScheme], ok = v.mapScheme(ref); !ok || !v.isUpstream(ref) || !hostname.Check(v.client.host) {
+		to[pieceScheme], to[pieceHost], ok = v.mapOrigin(ref)
+		if !ok || !v.isUpstream(ref) || !hostname.Check(v.client.host) {
 			return to, false
 		}
-		to[pieceSlashes], to[pieceHost] = "//", v.client.host
+		to[pieceSlashes] = "//"
 		if to[pieceScheme] != "" {
 			to[pieceSlashes] = "://"
 		}
@@ -142,37 +143,39 @@ func looksLikeHost(a, b string) bool {
 	return b != "" && (b[0] == '/' || b[0] == '\\')
 }
 
-// mapScheme returns the scheme of a mapped URL. It reports false if the client's
+// mapOrigin returns the scheme and host of a mapped URL. It reports false if the client's
 // port is not known to serve that scheme.
-func (v *Inverse) mapScheme(ref reference) (string, bool) {
-	scheme, client := ref.scheme, v.client.scheme
-	_, port := hostname.Split(v.client.host)
+func (v *Inverse) mapOrigin(ref reference) (scheme, host string, ok bool) {
+	client := &v.client
+	name, port := hostname.Split(client.host)
+	isOfUpstream := v.upstream.scheme == "" || equalFoldASCII(ref.scheme, v.upstream.scheme)
+	keepsHTTPS := v.exchange.InProcess && equalLower(ref.scheme, "https") && !equalLower(client.scheme, "https")
 	switch {
-	case scheme == "" || client == "":
-		return scheme, true
-	case v.exchange.InProcess && equalLower(scheme, "https") && !equalLower(client, "https"):
-		// Behind a balancer that ends TLS, the client's own port is the one for https.
+	case ref.scheme == "" || client.scheme == "":
+		return ref.scheme, client.host, true
+	case keepsHTTPS && port == "80":
+		return ref.scheme, name, true
+	case keepsHTTPS: // behind a balancer that ends TLS, the client's own port is the one for https
 		_, wanted := hostname.Split(ref.authority)
-		return scheme, port == "" || port == cmp.Or(wanted, hostname.DefaultPort(scheme))
-	case v.upstream.scheme == "" || equalFoldASCII(scheme, v.upstream.scheme):
-		return client, isHTTP(client)
-	case equalFoldASCII(scheme, client):
-		return scheme, true
+		return ref.scheme, client.host, isOfUpstream || port == "" || port == cmp.Or(wanted, "443")
+	case isOfUpstream:
+		return client.scheme, client.host, isHTTP(client.scheme)
 	}
-	return scheme, port == ""
+	return ref.scheme, client.host, port == "" || equalFoldASCII(ref.scheme, client.scheme)
 }
 
 // isUpstream reports whether ref points to the upstream's host or to an alias.
 func (v *Inverse) isUpstream(ref reference) bool {
-	scheme := ref.scheme
-	if scheme == "" {
-		scheme = v.upstream.scheme
+	own := v.upstream.scheme
+	if v.exchange.InProcess {
+		own = cmp.Or(own, v.client.scheme)
 	}
-	if sameAuthority(ref.authority, scheme, v.upstream.host, v.upstream.scheme) {
+	scheme := cmp.Or(ref.scheme, own)
+	if sameAuthority(ref.authority, scheme, v.upstream.host, own) {
 		return true
 	}
 	for _, alias := range v.aliases {
-		if sameAuthority(ref.authority, scheme, alias, v.upstream.scheme) {
+		if sameAuthority(ref.authority, scheme, alias, own) {
 			return true
 		}
 	}

@@ -22,11 +22,15 @@ import (
 // called. A nil in uses safe defaults. If p is nil or has no rules for h, the
 // URL is only cleaned.
 //
-// When next returns or panics, the temporary files of a multipart form that it has parsed are
-// removed. If next has set the copy's Pattern and the original request has none, that gets the
-// Pattern too, for tracing and metrics. As with net/http, next must therefore not change its request
-// after it has returned. Path values and parsed forms stay with the copy, which in turn gets only
-// those request trailers that the client has announced.
+// When next returns or panics, the temporary files of a multipart form that it has parsed in the
+// copy are removed. A handler behind a further copy, such as that of http.StripPrefix or chi, has to
+// remove its own, as it does without Middleware.
+//
+// If next has set the copy's Pattern and the original request has none, that gets the Pattern too,
+// for tracing and metrics. As with net/http, next must therefore not change its request after it has
+// returned, and as with a ServeMux, other goroutines must not copy the original in the meantime. Path
+// values and parsed forms stay with the copy, which in turn gets only those request trailers that
+// the client has announced.
 //
 // The response is not changed. To map its redirects and cookies back, add a [ResponseWriter].
 //

@@ -53,7 +53,7 @@ func TestMountNeverTurnsHTTPSIntoHTTP(t *testing.T) {
 		{"http stays", hostOf("shop.example"), "http://shop.example/a", "http://shop.example/api/a"},
 		{"balancer's port", hostOf("shop.example:8443"), "https://shop.example:8443/a", "https://shop.example:8443/api/a"},
 		{"port 443", hostOf("shop.example:443"), "https://shop.example/a", "https://shop.example:443/api/a"},
-		{"port 80", hostOf("shop.example:80"), "https://shop.example/a", "https://shop.example/a"},
+		{"port 80", hostOf("shop.example:80"), "https://shop.example/a", "https://shop.example/api/a"},
 		{"upgrade", func(r *http.Request) { r.TLS = new(tls.ConnectionState) }, "http://shop.example/a", "https://shop.example/api/a"},
 		{"forwarded scheme", func(r *http.Request) { r.URL.Scheme = "https" }, "https://shop.example/a", "https://shop.example/api/a"},
 		{
@@ -67,7 +67,13 @@ func TestMountNeverTurnsHTTPSIntoHTTP(t *testing.T) {
 		assert.Equal(t, c.want, header.Get("Location"), c.name)
 	}
 
-	change, err := rewritehttp.Rewrite(rules(rewrite.SetScheme("https"), rewrite.TrimPathPrefix("/api")), rewrite.AfterLocation, nil, read(t, "GET /api/x"))
+	renamed := mounttest.Mount(rewrite.SetHost("app.internal"), http.RedirectHandler("https://app.internal/a", http.StatusFound))
+	r := read(t, "GET /x")
+	r.Host = "shop.example:8443"
+	assert.Equal(t, "https://shop.example:8443/a", responseHeader(renamed, r).Get("Location"))
+
+	secure := rules(rewrite.SetScheme("https"), rewrite.TrimPathPrefix("/api"))
+	change, err := rewritehttp.Rewrite(secure, rewrite.AfterLocation, nil, read(t, "GET /api/x"))
 	require.NoError(t, err)
 	location, _ := change.Inverse().Location("https://shop.example/a")
 	assert.Equal(t, "https://shop.example/api/a", location)
