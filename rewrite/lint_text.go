@@ -77,7 +77,8 @@ func (l *linter) checkCaptures(s *step, expr *regex.Expr, names []string) {
 	if offset, name := missingDollar(text, slices.Concat(expr.Names(), names)); offset >= 0 {
 		l.advise(s, 1, offset, "inserts {"+name+"} as literal text", "write ${"+name+"} for the capture, or %7B for a brace", useOwnSyntax)
 	}
-	if found, offset := (slip.Backslash | slip.Colon).Find(text); offset >= 0 {
+	inSegments := strings.ReplaceAll(text, "#", "/") // a redirect's fragment can begin with a reference too
+	if found, offset := (slip.Backslash | slip.Colon).Find(inSegments); offset >= 0 {
 		l.advise(s, 1, offset, "inserts "+found+" as literal text", captureAdvice(expr, found[1:]), useOwnSyntax)
 	}
 	if offset, digits := longCapture(text); offset >= 0 {

@@ -139,9 +139,12 @@ func (sub *substitution) appendExpansion(dst []byte, parts templateParts, to com
 			dst = append(dst, p.Text...)
 		case len(dst) > limit:
 		default:
-			if v := sub.valueOf(p.Group, d, match); v.from == inPath && to == inPath {
-				dst = append(dst, v.text...) // the commonest case saves a call
-			} else {
+			switch v := sub.valueOf(p.Group, d, match); { // the commonest cases save a call
+			case v.from == inPath && to == inPath:
+				dst = append(dst, v.text...)
+			case v.from == inPath && to == inQuery:
+				dst = escape.AppendPathAsValue(dst, v.text)
+			default:
 				dst = v.appendTo(dst, to)
 			}
 		}

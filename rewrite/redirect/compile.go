@@ -37,6 +37,8 @@ type List struct {
 	rules  []rule
 	hosts  hostIndex
 	limits inspect.Limits
+
+	maxPassedOver int // lower for the requests that Lint makes up
 }
 
 // A rule is a valid Rule, with the Status that it answers.
@@ -57,7 +59,12 @@ type rule struct {
 func Compile(rules []Rule, opts *rewrite.Options) (*List, error) {
 	limits, faults := inrewrite.Limits(opts)
 	c := compiler{limits: limits.Regexp, faults: faults, known: map[string]*expression{}}
-	l := &List{rules: make([]rule, 0, min(len(rules), maxExpressions)), hosts: hostIndex{fixed: map[string][]*group{}}, limits: limits}
+	l := &List{
+		rules:         make([]rule, 0, min(len(rules), maxExpressions)),
+		hosts:         hostIndex{fixed: map[string][]*group{}},
+		limits:        limits,
+		maxPassedOver: maxPassedOver,
+	}
 	for c.index = range rules {
 		r := c.parse(rules[c.index])
 		if len(c.faults) == 0 { // or the scheme may be any text

@@ -49,7 +49,8 @@ func TestCompileReportsEveryFault(t *testing.T) {
 		{to("https://me@new.example/"), "to", 10, "invalid host: byte 10"},
 		{to("https://$1.new.example/"), "to", 8, "a capture of the path in its host"},
 		{to("https://www.$1/"), "to", 12, "a capture of the path in its host"},
-		{to("https://docs$1.example/"), "to", 12, "a capture of the path in its host"},
+		{to("https://www.shop$1.example/"), "to", 16, "a capture of the path in its host"},
+		{to("https://docs$1.example"), "to", 12, "a capture of the path in its host"},
 		{to("https://new.example:$1/"), "to", 20, "a capture of the path in its host"},
 		{to("https://new.example:${lang}/"), "to", 12, "the whole label"},
 		{to("https://new.example${lang}/"), "to", 12, "the whole label"},
@@ -107,6 +108,7 @@ func TestRulesInJSONAndYAML(t *testing.T) {
 	asJSON, err := json.Marshal(want)
 	require.NoError(t, err)
 	assert.Equal(t, text, string(asJSON))
+	assert.ErrorContains(t, json.Unmarshal([]byte(`[null]`), new(rules)), "rule null")
 	asYAML, err := yaml.Marshal(want)
 	require.NoError(t, err)
 

@@ -56,6 +56,10 @@ func TestWorkGrowsWithTheRulesOnlyAtCompileTime(t *testing.T) {
 		list := compile(t, siteOf(n), nil)
 		return func() { list.Lint() }
 	})
+	c.Linear("Lint of rules that are all passed over", 100, func(n int) func() {
+		list := compile(t, slices.Repeat(rules{{Path: `^/(.*)`, Unless: []string{`^/a`}, To: "/a/$1"}}, n), nil)
+		return func() { list.Lint() }
+	})
 	c.Growth("Find", 20, 2000, 2, func(n int) func() {
 		list, u := compile(t, siteOf(n), nil), request(t, fmt.Sprintf("https://a.brand10.example/docs/%d/a", n-1))
 		return func() {

@@ -149,7 +149,7 @@ func (s *search) tryRule(r *rule) (applies bool, err error) {
 		}
 	}
 	s.passedOver++
-	if s.passedOver > maxPassedOver {
+	if s.passedOver > s.list.maxPassedOver {
 		return false, rewrite.ErrBudget
 	}
 	return false, nil

@@ -55,6 +55,7 @@ func TestLocations(t *testing.T) {
 		{`^/wiki(.*)`, "https://new.example$1", "/wiki@other.example", "https://new.example/@other.example"},
 		{`^/wiki(.*)`, "http://[::1]:80$1", "/wiki80", "http://[::1]:80/80"},
 		{`^/wiki(.*)`, "https://new.example/$1", "/wiki/a", "https://new.example/a"},
+		{`^/wiki(.*)`, "https://new.example$1.html", "/wiki/a", "https://new.example/a.html"},
 		{`^/go/(.*)`, "$1", "/go/https://other.example/", "/https://other.example/"},
 		{`^/go/(.*)`, "$1", "/go///other.example", "/other.example"},
 		{`^(.*)/$`, "$1", "//other.example/", "/.//other.example"},

@@ -1,8 +1,9 @@
 package redirect
 
-// Passing the rules to the linter of package rewrite.
+// Rules that compile but cannot do what was meant.
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -20,8 +21,10 @@ import (
 //   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^/café,
 //     which matches no escaped path, or :splat and \1 in To, which are literal text;
 //   - rules that never match because one earlier rule takes all their requests;
-//   - loops between fixed addresses, once for each, at its first rule. A redirect to another host is
-//     followed only if the Host of some rule matches that, and never to a port.
+//   - $0 in a rule without a Path;
+//   - loops between fixed addresses, once for each, at its first rule, and plain cases of a path that
+//     grows for ever, such as ^/docs/(.*) with /docs/en/$1. A redirect to another host is followed
+//     only if the Host of some rule matches that, and never to a port.
 //
 // It takes time about linear in the rules. Test the length of the result, because an error that
 // holds an empty RuleErrors is not nil.
@@ -29,8 +32,23 @@ func (l *List) Lint() rewrite.RuleErrors {
 	if l == nil {
 		return nil
 	}
-	found := append(inrewrite.LintPatterns(l.patterns(), l.limits), l.findLoops()...)
+	found := slices.Concat(inrewrite.LintPatterns(l.patterns(), l.limits), l.findEmptyMatches(), l.findLoops())
 	slices.SortStableFunc(found, func(a, b *rewrite.RuleError) int { return a.Index - b.Index })
+	return found
+}
+
+// findEmptyMatches reports $0 in a rule without a Path, which sends all pages of a site to one.
+func (l *List) findEmptyMatches() (found rewrite.RuleErrors) {
+	for i := range l.rules {
+		r := &l.rules[i]
+		if r.Path != "" || r.target == nil {
+			continue
+		}
+		if slices.Contains(slices.Concat(r.target.path, r.target.query, r.target.fragment), placeholder.Part{Group: placeholder.WholeMatch}) {
+			err := fmt.Errorf("%s inserts nothing for $0, because there is no Path: write the Path ^/.* to keep the whole path", quote(r.To))
+			found = append(found, &rewrite.RuleError{Index: i, Param: "to", Offset: -1, Err: err})
+		}
+	}
 	return found
 }
 

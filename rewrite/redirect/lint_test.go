@@ -18,6 +18,8 @@ func TestLint(t *testing.T) {
 		"escapes":        {rules{{Unless: []string{"^/café"}}}, `rule 0: unless\[0\]: .*write %C3%A9.*`},
 		"query":          {rules{{Path: `^/a\?b`}}, `rule 0: path: .*without the query.*`},
 		"splat":          {rules{{Path: `^/a/(.*)`, To: "https://new.example/:splat#b"}}, `rule 0: to: .*:splat as literal text.*`},
+		"in a fragment":  {rules{{Path: `^/a/(.*)`, To: "/b#:splat"}}, `rule 0: to: .*:splat as literal text.*`},
+		"empty match":    {rules{{Host: site, To: "https://new.example$0"}}, `rule 0: to: .*there is no Path.*`},
 		"missing dollar": {rules{{Host: labelled, To: "https://new.test/{x}"}}, `rule 0: to: .*write \$\{x\}.*`},
 
 		"behind any host":     {rules{{Path: `^/b$`}, {Path: `^/a/`}, {Host: site, Path: `^/a/b$`}}, `rule 2: path: .* of rule 1 matches first.*`},
@@ -33,10 +35,12 @@ func TestLint(t *testing.T) {
 			`rule 1: to: the redirects never end.* "/a" \(rule 1\), "/b" \(rule 2\): .*`,
 		},
 		"loop between hosts": {
-			rules{{Host: site, To: "https://b.example/"}, {Host: "b.example", To: "http://old.example:80/"}}, `rule 0: .*"https://b.example/" \(rule 1\).*`,
+			rules{{Host: site, To: "https://b.example/"}, {Host: "b.example", To: "http://old.example:80/"}},
+			`rule 0: .*"https://b.example/" \(rule 1\).*`,
 		},
 		"loop on one host":  {rules{{Path: `^/a$`, To: "/b"}, {Host: site, Path: `^/b$`, To: "/a"}}, `rule 0: .*old.example/a.*`},
 		"growing query":     {rules{{Path: `^/a$`, To: "/a?b=1"}}, `rule 0: .*set DropQuery.*`},
+		"growing path":      {rules{{Path: `^/docs/(.*)`, To: "/docs/en/$1"}}, `rule 0: .*"/docs/" .*with Unless`},
 		"long loop":         {ring(100), `rule 0: .*96 more.*`},
 		"replaced query":    {rules{{Path: `^/a$`, To: "/a?b=1", DropQuery: true}}, ""},
 		"final slash":       {rules{{Path: `^/a/?$`, To: "/a/"}}, ""},

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
@@ -16,9 +17,14 @@ import (
 // No address is followed twice, but each host can walk the rules without one anew. These limits
 // keep the work linear even then.
 const (
-	freeHops    = 4 // of each walk, so that a short loop is always found
-	hopsPerRule = 32
+	freeHops         = 4 // of each walk, so that a short loop is always found
+	hopsPerRule      = 32
+	passedOverPerHop = 64
+	bytesPerHop      = 2048
 )
+
+// maxRedirects is how many redirects a browser follows, by the Fetch standard.
+const maxRedirects = 20
 
 // maxShownHops is how many addresses of a loop its finding has.
 const maxShownHops = 4
@@ -41,10 +47,13 @@ type walker struct {
 }
 
 func (l *List) findLoops() rewrite.RuleErrors {
-	w := walker{list: l, hops: hopsPerRule * len(l.rules), followed: map[rewrite.URL]bool{}, reported: map[int]bool{}}
+	thrifty := *l
+	thrifty.limits.Budget, thrifty.maxPassedOver = automata.NewBudget(l.limits.Regexp, 1), passedOverPerHop
+	thrifty.limits.MaxLength = min(l.limits.MaxLength, bytesPerHop)
+	w := walker{list: &thrifty, hops: hopsPerRule * len(l.rules), followed: map[rewrite.URL]bool{}, reported: map[int]bool{}}
 	for i := range l.rules {
-		if r := &l.rules[i]; r.target != nil {
-			for _, u := range r.samples() {
+		for _, u := range l.rules[i].samples() {
+			if !w.reported[i] {
 				w.walk(u)
 			}
 		}
@@ -52,8 +61,11 @@ func (l *List) findLoops() rewrite.RuleErrors {
 	return w.found
 }
 
-// samples returns a few requests that r probably matches. They have no host if r has none.
+// samples returns a few requests that r probably redirects. They have no host if r has none.
 func (r *rule) samples() (urls []rewrite.URL) {
+	if r.target == nil {
+		return nil
+	}
 	expr, _ := regex.Parse(r.Path) // Compile has accepted it
 	u := rewrite.URL{Host: strings.ReplaceAll(r.host.key, anyLabel, "any")}
 	for _, path := range expr.Samples() {
@@ -72,9 +84,14 @@ func (w *walker) walk(u rewrite.URL) {
 	uses := map[int]int{} // by rule
 	for !w.followed[u] {
 		rule, next, ok := w.follow(u)
+		if !ok || len(trail) >= freeHops && w.hops <= 0 {
+			return
+		}
 		uses[rule]++
-		keepsChanging := uses[rule] > freeHops // so the addresses are not fixed
-		if !ok || keepsChanging || len(trail) >= freeHops && w.hops <= 0 {
+		if uses[rule] > maxRedirects {
+			first := slices.IndexFunc(trail, func(h hop) bool { return h.rule == rule })
+			w.report(rule, fmt.Errorf("the redirects from %v come back to this rule more than %d times, after which browsers give up: "+
+				"exempt its own targets with Unless", trail[first], maxRedirects))
 			return
 		}
 		w.hops--
@@ -82,7 +99,7 @@ func (w *walker) walk(u rewrite.URL) {
 		trail, u = append(trail, hop{u, rule}), next
 	}
 	if start := slices.IndexFunc(trail, func(h hop) bool { return h.url == u }); start >= 0 {
-		w.report(trail[start:])
+		w.reportLoop(trail[start:])
 	}
 }
 
@@ -116,13 +133,17 @@ func (w *walker) isNamed(name string) (found bool) {
 	return found
 }
 
-// report adds a finding for the first rule of a loop, unless it has one.
-func (w *walker) report(loop []hop) {
-	first := slices.MinFunc(loop, func(a, b hop) int { return a.rule - b.rule })
-	if w.reported[first.rule] {
-		return
+// report adds a finding for a rule, unless it has one.
+func (w *walker) report(rule int, err error) {
+	if !w.reported[rule] {
+		w.reported[rule] = true
+		w.found = append(w.found, &rewrite.RuleError{Index: rule, Param: "to", Offset: -1, Err: err})
 	}
-	w.reported[first.rule] = true
+}
+
+// reportLoop reports the first rule of a loop.
+func (w *walker) reportLoop(loop []hop) {
+	first := slices.MinFunc(loop, func(a, b hop) int { return a.rule - b.rule })
 	start := slices.Index(loop, first)
 	var way []string
 	for i := range min(len(loop), maxShownHops) {
@@ -136,7 +157,7 @@ func (w *walker) report(loop []hop) {
 		remedy = "the query grows each time, so set DropQuery or redirect to another path"
 	}
 	err := fmt.Errorf("the redirects never end, because they loop through %s: %s", strings.Join(way, ", "), remedy)
-	w.found = append(w.found, &rewrite.RuleError{Index: first.rule, Param: "to", Offset: -1, Err: err})
+	w.report(first.rule, err)
 }
 
 func (h hop) String() string {

@@ -3,6 +3,8 @@ package redirect
 // Rules, and their forms in JSON and YAML.
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"reflect"
 
@@ -56,9 +58,15 @@ type Rule struct {
 // fields is a Rule without its methods.
 type fields Rule
 
-// UnmarshalJSON refuses unknown keys, because a misspelt condition would widen the rule.
-// An error leaves r unchanged.
-func (r *Rule) UnmarshalJSON(data []byte) error { return prefixed(r.read(data)) }
+// UnmarshalJSON refuses unknown keys, because a misspelt condition would widen the rule, and null,
+// because an empty rule ends every search. An error leaves r unchanged.
+func (r *Rule) UnmarshalJSON(data []byte) error {
+	err := r.read(data)
+	if err != nil { // package json does not tell where the rule is
+		return fmt.Errorf("redirect: rule %.100s: %w", bytes.Join(bytes.Fields(data), []byte(" ")), err)
+	}
+	return nil
+}
 
 // UnmarshalYAML is like [Rule.UnmarshalJSON] for a library such as go.yaml.in/yaml/v3. Before
 // you embed a Rule in a struct, see [rewrite.Rule.UnmarshalYAML].
@@ -67,14 +75,16 @@ func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 	if err != nil {
 		return err
 	}
-	return prefixed(n.Decode(reflect.TypeFor[fields](), nil, r.read))
+	err = n.Decode(reflect.TypeFor[fields](), nil, r.read)
+	if err != nil {
+		return fmt.Errorf("redirect: %w", err)
+	}
+	return nil
 }
 
-func (r *Rule) read(data []byte) error { return jsonread.UnmarshalStrict(data, (*fields)(r)) }
-
-func prefixed(err error) error {
-	if err == nil {
-		return nil
+func (r *Rule) read(data []byte) error {
+	if string(data) == "null" {
+		return errors.New("write an object, or remove it")
 	}
-	return fmt.Errorf("redirect: %w", err)
+	return jsonread.UnmarshalStrict(data, (*fields)(r))
 }

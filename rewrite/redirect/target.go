@@ -148,9 +148,9 @@ func (p targetParser) cutHost(text string) (host string, err error) {
 			return "", placeholder.Shifted(fault, at)
 		case part.Group == 0 || part.Group >= firstLabel:
 			at += max(width, 1)
-		case isUnfinished(host[:at], host[at+width:]):
+		case isUnfinished(host[:at], text[at+width:]):
 			return "", placeholder.At("a capture of the path in its host", at,
-				"a fixed host, with a rule for each, because only a parameter of Host such as ${lang} may go there")
+				"a fixed host, or a parameter of Host such as ${lang}; if the capture begins the path, put a slash before it")
 		default:
 			return host[:at], nil
 		}
@@ -159,10 +159,14 @@ func (p targetParser) cutHost(text string) (host string, err error) {
 }
 
 // isUnfinished reports whether a capture between two texts was plainly meant as a part of the
-// host, as in www.$1 or docs$1.example.
+// host, as in www.$1, docs$1.example or www.shop$1.example/.
 func isUnfinished(before, after string) bool {
+	if before == "" || strings.ContainsAny(before[len(before)-1:], ".-:") {
+		return true
+	}
+	rest, _, hasPath := strings.Cut(after, "/")
 	isSingleLabel := !strings.ContainsAny(before, ".:")
-	return before == "" || strings.ContainsAny(before[len(before)-1:], ".-:") || isSingleLabel && strings.Contains(after, ".")
+	return strings.Contains(rest, ".") && (isSingleLabel || hasPath)
 }
 
 // parseHost parses a host whose placeholders cutHost has accepted.
