@@ -5,6 +5,7 @@ package site
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -13,7 +14,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/browser"
 )
 
-// spareLookups is how many redirects all hosts together may be asked for, beyond two for each of
+// spareLookups is how many redirects all hosts together may be asked for, beyond four for each of
 // their entries. Asking each host for all of them would take quadratic time.
 const spareLookups = 10_000
 
@@ -37,7 +38,7 @@ func (c *redirectCheck) checkHosts(routes []*Route, indexes []int) {
 	}
 	shared, spare := c.redirectsForAnyHost(routes), spareLookups
 	for _, host := range hosts {
-		own := 2 * len(entries[host])
+		own := 4 * len(entries[host])
 		lost, asked := c.firstLost(browser.SampleHost(host), shared[:min(len(shared), own+spare)])
 		spare -= max(asked-own, 0)
 		if lost != nil {
@@ -46,17 +47,20 @@ func (c *redirectCheck) checkHosts(routes []*Route, indexes []int) {
 	}
 }
 
-// redirectsForAnyHost returns a request for each route without a host that redirects one.
+// redirectsForAnyHost returns a request that each route without a host redirects, for each scheme that matters.
 func (c *redirectCheck) redirectsForAnyHost(routes []*Route) (hops []hop) {
 	for _, r := range routes {
 		if r.Compiled.Redirect == nil || r.Entry.Pattern.Host != "" || advice.FromManifest(r.Entry) {
 			continue
 		}
+		var schemes []string
 		for request := range c.tested.Samples(r.Entry) {
+			if slices.Contains(schemes, request.URL.Scheme) {
+				continue
+			}
 			status, _, _ := r.redirect(request)
 			if status != 0 {
-				hops = append(hops, hop{r, request})
-				break
+				hops, schemes = append(hops, hop{r, request}), append(schemes, request.URL.Scheme)
 			}
 		}
 	}

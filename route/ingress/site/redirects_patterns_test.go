@@ -41,10 +41,14 @@ func TestTemplatesThatAlwaysGive400(t *testing.T) {
 		"https://new.example/bücher/$1":  "",
 		"HTTPS://[::1]:81/$1":            "",
 		"/web/https://bücher.example/$1": "",
-		"$1":                             "", // it works for /old//a
+		"$1":                             `redirect-no-scheme: .*/old/ gets 400`, // but /old//a works
 	} {
 		assertNote(t, served+", "+matching(anyOrigin+`/old/(.*)`, template), want)
 	}
+	assertNote(t, served+", "+matching(`^https?://(\w+)\.example/(.*)`, "$1.new.example/$2"), "redirect-no-scheme: .*every request")
+	assertNote(t, served+", "+matching(`/wiki(.*)`, "https://wiki.example$1"), `\): GET \S+/wiki gets 400.*replaces only the match`)
+	assertNote(t, served+", path: /wiki, "+matching(`/wiki(.*)`, "https://wiki.example$1"), "every request .*replaces only the match")
+	assertNote(t, served+", "+matching(`^.*/v1/|v2`, "v3"), "")
 	assertNote(t, served+", "+matching(`old\.html`, "bücher.html"), "")
 	assertNote(t, served+", host: old.example, "+matching(`old\.example/`, "www.new.example/"), "")
 }
@@ -66,8 +70,9 @@ func TestCapturesThatLengthenTheHost(t *testing.T) {
 		{"/", `/wiki`, "https://wiki.example", lengthens},
 		{"/wiki", `/wiki/(.*)`, "https://wiki.example$1", lengthens},
 		{"/wiki", `/wiki(.*)`, "https://wiki.example$1", ""},
+		{"/", `/w/(.*)`, "https://$1.wiki.example/", lengthens},
 		{"/", `(.*)`, "https://wiki.example$1", ""},
-		{"/", `/wiki(/.*)?$`, "https://wiki.example$1", ""},
+		{"/", `/wiki([/?].*)?$`, "https://wiki.example$1", ""},
 		{"/", `/wiki(.*)`, "https://wiki.example/$1", ""},
 		{"/", `/([a-z]+)$`, "https://$1.wiki.example/", ""},
 	} {
@@ -78,7 +83,8 @@ func TestCapturesThatLengthenTheHost(t *testing.T) {
 func TestQueryValuesThatRewriteURLDeclines(t *testing.T) {
 	for _, c := range []struct{ test, to, want string }{
 		{"test: Present", "/wiki/{v}", `redirect-loop: .*/a\?t=x/x is redirected to itself, because rewriteURL`},
-		{"test: BeginsWith, value: b", "/wiki/{v}", `t=b/x is redirected to itself`},
+		{"test: BeginsWith, value: b", "/wiki/{v}", `t=b/b is redirected to itself`},
+		{`test: Matches, value: '\d+(/\d+)?'`, "/wiki/{v}", `t=0/0 is redirected to itself`},
 		{"test: Present", "/find?q={v}", `t= is redirected to itself`},
 		{"test: Matches, value: '.+'", "/find?q={v}", ""},
 		{`test: Matches, value: '[\w-]+'`, "/wiki/{v}", ""},
@@ -91,6 +97,7 @@ func TestHostsThatLoseTheRedirectsOfAllHosts(t *testing.T) {
 	shared := exactA + fixed("/x") + " | " + exactB + fixed("/y") + " | "
 	assertNote(t, shared+"host: h.example, "+exactA+fixed("/z"), `rule-scope: entry 2 .*https://h.example/b gets 404 although entry 1 `)
 	assertNote(t, shared+"host: '*.example', path: /c, "+served, `https://any.example/a gets 404`)
+	assertNote(t, shared+"host: h.example, when: {scheme: https}, "+served, `http://h.example/a gets 404`)
 	assertNote(t, shared+"host: h.example, "+served, "")
 	assertNote(t, shared+"host: h.example, path: /a, "+served+" | host: h.example, path: /b, "+served, "")
 	assertNote(t, shared+"source: {kind: Ingress, name: a}, host: h.example, path: /c, "+served, "")

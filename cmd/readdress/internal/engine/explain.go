@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/rewrite"
@@ -233,6 +234,8 @@ func (c *Config) explainRedirect(x *Explanation, a Answer, client rewrite.URL) {
 		x.Redirect.How = "to the rewritten URL"
 		if r.ListenerPort {
 			x.Redirect.How += ", with the port of the listener"
+		} else if c.Entries != nil && losesDefaultPort(client, a.Location) {
+			x.Redirect.How += ", without the default port of " + client.Scheme
 		}
 		var steps []rewrite.Step
 		if x.coverage != nil {
@@ -242,6 +245,15 @@ func (c *Config) explainRedirect(x *Explanation, a Answer, client rewrite.URL) {
 		}
 		x.Redirect.Steps = c.steps(x, a.Site, partRedirect, rewrite.AfterLocation, steps)
 	}
+}
+
+// losesDefaultPort reports whether a location has another scheme than the client's URL, and lacks
+// the default port that this has spelled out. No step of the rules need show that.
+func losesDefaultPort(client rewrite.URL, location string) bool {
+	to, err := rewrite.Parse(location)
+	_, before := hostname.Split(client.Host)
+	_, after := hostname.Split(to.Host)
+	return err == nil && to.Scheme != client.Scheme && before == hostname.DefaultPort(client.Scheme) && after == ""
 }
 
 func (c *Config) redirectProgram(r *ingress.Redirect) *rewrite.Program {

@@ -127,8 +127,8 @@ func (r Request) WithAwkwardValues() (requests []Request) {
 	}
 	pairs := strings.Split(r.URL.RawQuery, "&")
 	for i, pair := range pairs[:min(len(pairs), maxConditions)] {
-		name, _, _ := strings.Cut(pair, "=")
-		for _, awkward := range []string{pair + "/" + anyText, name + "="} {
+		name, value, _ := strings.Cut(pair, "=")
+		for _, awkward := range []string{pair + "/" + value, name + "="} {
 			r.URL.RawQuery = strings.Join(slices.Concat(pairs[:i], []string{awkward}, pairs[i+1:]), "&")
 			requests = append(requests, r)
 		}
