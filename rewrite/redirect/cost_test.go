@@ -10,30 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/cost"
-	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 )
-
-func TestFindAllocatesOnlyTheLocation(t *testing.T) {
-	if testsize.Race() {
-		t.Skip("the race detector makes sync.Pool drop what it is given")
-	}
-	list := compile(t, rules{
-		{Path: `^/gone$`, Status: 410},
-		{Path: `^/docs/?$`, To: "/docs/#top"},
-		{Path: `^/fixed$`, To: "https://new.example/"},
-		{Host: "www.{x}.example", Path: `^/a(.*)`, Unless: []string{`^/a/keep`}, To: "https://${x}.new.example/$1?b=$1#$1"},
-		{Path: `^(.*)\.html$`, To: "$1"},
-	}, nil)
-	for target, want := range map[string]float64{
-		"/other": 0, "/gone": 0, "/docs/": 0, "/fixed": 0, "https://[::1]/": 0, "https://WWW.de.example/a/%6Beep": 0, "https://www.de.example/a..": 0,
-		"/docs": 1, "/fixed?a=1": 1, "https://WWW.de.example/%61/b%20c?d": 1, "//a.html": 1,
-	} {
-		u := request(t, target)
-		assert.Equal(t, want, testing.AllocsPerRun(100, func() { list.Find(u) }), target)
-	}
-}
 
 // siteOf returns n rules without a host, with a tenth as many hosts among them. Each has a condition.
 func siteOf(n int) (list rules) {

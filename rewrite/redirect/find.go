@@ -37,7 +37,7 @@ type Answer struct {
 // allowed. The Answer is then that for no rule.
 //
 // Find allocates only the Location, which shares no memory with u and may be kept. The exceptions
-// are URLs of many kilobytes, and the expressions that [rewrite.Scratch] names.
+// are URLs of many kilobytes, the expressions that [rewrite.Scratch] names, and the build tag purego.
 func (l *List) Find(u rewrite.URL) (Answer, error) {
 	if l == nil || !strings.HasPrefix(u.Path, "/") {
 		return noAnswer, nil
