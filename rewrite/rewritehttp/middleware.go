@@ -89,10 +89,11 @@ type Change struct {
 }
 
 // Inverse returns the inverse of the change for a handler in the same process.
-// It never turns an https URL into an http one.
+// An https URL stays https, unless a rule has set that scheme for the upstream.
 // For an upstream with its own scheme or address, use [rewrite.NewInverse].
 func (c Change) Inverse() rewrite.Inverse {
-	return inrewrite.WithExchange(rewrite.NewInverse(c.Before, c.After, c.Result), inspect.Exchange{InProcess: true})
+	v := rewrite.NewInverse(c.Before, c.After, c.Result)
+	return inrewrite.WithExchange(v, inspect.Exchange{InProcess: c.After.Scheme == c.Before.Scheme})
 }
 
 // compute fills in c without modifying r. It returns the escaped path of r, for httpcopy.SetURL.

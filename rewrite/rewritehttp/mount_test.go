@@ -71,12 +71,19 @@ func TestMountNeverTurnsHTTPSIntoHTTP(t *testing.T) {
 	r := read(t, "GET /x")
 	r.Host = "shop.example:8443"
 	assert.Equal(t, "https://shop.example:8443/a", responseHeader(renamed, r).Get("Location"))
+}
 
-	secure := rules(rewrite.SetScheme("https"), rewrite.TrimPathPrefix("/api"))
-	change, err := rewritehttp.Rewrite(secure, rewrite.AfterLocation, nil, read(t, "GET /api/x"))
-	require.NoError(t, err)
-	location, _ := change.Inverse().Location("https://shop.example/a")
-	assert.Equal(t, "https://shop.example/api/a", location)
+func TestChangeKeepsHTTPSUnlessARuleHasSetIt(t *testing.T) {
+	trim := rewrite.TrimPathPrefix("/api")
+	for want, p := range map[string]*rewrite.Program{
+		"https://shop.example/api/a": rules(trim),
+		"http://shop.example/api/a":  rules(trim, rewrite.SetScheme("https")),
+	} {
+		change, err := rewritehttp.Rewrite(p, rewrite.AfterLocation, nil, read(t, "GET /api/x"))
+		require.NoError(t, err)
+		location, _ := change.Inverse().Location("https://shop.example/a")
+		assert.Equal(t, want, location)
+	}
 }
 
 func TestMountMapsForAHandlerThatChangesItsPath(t *testing.T) {
