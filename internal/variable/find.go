@@ -5,6 +5,7 @@ package variable
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -18,11 +19,17 @@ var placeholder = sync.OnceValue(func() *regexp.Regexp {
 		`(?:cookie|env|err|file|header|http|labels|path|query|re|resp|rp|system|time|vars)\.\w[\w.-]*)\}`)
 })
 
+// ordinaryWords are variables of nginx that a location or a header may well have as text.
+var ordinaryWords = []string{"connection", "pid", "pipe", "request"}
+
 // FindNginx returns the first known variable of nginx in text, such as $request_uri, or "".
 func FindNginx(text string) string {
 	const customary = "connection_upgrade" // nginx's guide to WebSockets defines it
 	found, _ := slip.FindVariable(text, func(name string) bool {
 		name = strings.ToLower(name)
+		if slices.Contains(ordinaryWords, name) {
+			return false
+		}
 		return slip.IsNginxVariable(name) || Any(name) != nil || name == customary
 	})
 	return found

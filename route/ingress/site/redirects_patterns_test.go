@@ -121,3 +121,7 @@ func TestWorkForHostsBesideSharedRedirects(t *testing.T) {
 		return func() { site.New(entries, nil) }
 	})
 }
+
+func TestOrdinaryWordsInALocationAreNoVariables(t *testing.T) {
+	assertNote(t, exactA+fixed("https://new.example/$request?$pid=1"), "")
+}

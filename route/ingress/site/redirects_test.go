@@ -28,7 +28,10 @@ func withCode(problems []ingress.Problem, code ingress.Code) []ingress.Problem {
 	return slices.DeleteFunc(problems, func(p ingress.Problem) bool { return p.Code != code })
 }
 
-func withoutCode(problems []ingress.Problem, code ingress.Code) []ingress.Problem {
+// takeOut returns problems without those of a code, of which there have to be n.
+func takeOut(t *testing.T, problems []ingress.Problem, code ingress.Code, n int) []ingress.Problem {
+	t.Helper()
+	assert.Len(t, withCode(slices.Clone(problems), code), n, "%v", problems)
 	return slices.DeleteFunc(problems, func(p ingress.Problem) bool { return p.Code == code })
 }
 
@@ -109,7 +112,10 @@ func TestRedirectsThatNeverEnd(t *testing.T) {
 		{"when: {headers: [{name: X-Forwarded-Proto, value: https}]}, " + toHTTPS, "itself"},
 		{"source: {kind: HTTPRoute, name: web}, path: /a, redirect: {listener_port: true, rules: [{action: {setPath: /a/b}}]}", "path of its own"},
 	} {
-		notes := withoutCode(notesOn(t, c.entries), ingress.CodeRuleScope) // some hosts also lose a redirect
+		notes := notesOn(t, c.entries)
+		if strings.HasPrefix(c.entries, "path: /c, "+ifP("2")) { // both of its hosts lose that redirect
+			notes = takeOut(t, notes, ingress.CodeRuleScope, 2)
+		}
 		if assert.Len(t, notes, 1, c.entries) {
 			assert.Regexp(t, "^note: .*redirect: redirect-loop: .*"+c.want, notes[0].Error())
 		}
@@ -215,7 +221,10 @@ func TestPatternsThatMiss(t *testing.T) {
 		guide + matching("^https://[^/]+/guide(.*)", "/m$1") + " | host: h.example, priority: 1, when: {scheme: http}, " + toHTTPS: "",
 		guide + matching("^https?://[^/]+/guide/(.*)", "/m/$1") + " | " + guide + "path_type: Exact, " + served:                    "",
 	} {
-		notes := withoutCode(notesOn(t, entries), ingress.CodeRuleNeverMatches) // some patterns miss every URL
+		notes := notesOn(t, entries)
+		if strings.Contains(entries, `pattern: "^/`) { // it misses every URL
+			notes = takeOut(t, notes, ingress.CodeRuleNeverMatches, 1)
+		}
 		if request == "" {
 			assert.Empty(t, notes, entries)
 		} else if assert.Len(t, notes, 1, entries) {
