@@ -144,7 +144,8 @@ func hasDotOrEscape(path string) bool {
 func addsDots(path, before string, spelled escape.ParameterDots) bool {
 	one, two := escape.CountDots(path)
 	oneBefore, twoBefore := escape.CountDots(before)
-	return one > oneBefore || two > twoBefore || escape.CountParameterDots(path).Exceeds(spelled.Plus(escape.CountParameterDots(before)))
+	allowed := spelled.Plus(escape.CountParameterDots(before))
+	return one > oneBefore || two > twoBefore || escape.CountParameterDots(path).Exceeds(allowed)
 }
 
 // appendFragment appends text with the bytes escaped that a fragment cannot have (RFC 3986, section
@@ -153,7 +154,9 @@ func appendFragment(dst []byte, text string) []byte {
 	for i := range len(text) {
 		c := text[i]
 		_, startsEscape := escape.Octet(text, i)
-		if startsEscape || c == '?' || escape.Class[c]&escape.Path != 0 && c != '[' && c != ']' {
+		isBracket := c == '[' || c == ']'
+		isPathText := escape.Class[c]&escape.Path != 0 && !isBracket
+		if startsEscape || isPathText || c == '?' {
 			dst = append(dst, c)
 		} else {
 			dst = escape.Append(dst, c)

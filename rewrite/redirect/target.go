@@ -101,7 +101,9 @@ func parseTarget(text string, dropQuery bool, from captures) (*target, error) {
 type targetParser struct{ syntax placeholder.Syntax }
 
 // split is placeholder.Split with a check of the literal text.
-func (p targetParser) split(text string, base int, appendEscaped func([]byte, string) []byte) (_ []placeholder.Part, masked string, _ error) {
+func (p targetParser) split(
+	text string, base int, appendEscaped func([]byte, string) []byte,
+) (_ []placeholder.Part, masked string, _ error) {
 	parts, masked, err := placeholder.Split(text, base, p.syntax, appendEscaped)
 	if err != nil {
 		return nil, "", err

@@ -12,10 +12,7 @@ import (
 // MaxRedirects is how many redirects browsers follow before they give up.
 const MaxRedirects = 20
 
-var (
-	resolving    = rewrite.Input{DotSegments: rewrite.ResolveDotSegments}
-	defaultPorts = map[string]string{"http": "80", "https": "443"}
-)
+var resolving = rewrite.Input{DotSegments: rewrite.ResolveDotSegments}
 
 // Follow returns the request that a browser sends when r gets this answer, if it sends one.
 func (r Request) Follow(status int, location string) (next Request, ok bool) {
@@ -70,7 +67,7 @@ func parseAbsolute(text string) (u rewrite.URL, ok bool) {
 	if err != nil {
 		return u, false
 	}
-	if name, port := hostname.Split(u.Host); port == defaultPorts[u.Scheme] {
+	if name, port := hostname.Split(u.Host); port == hostname.DefaultPort(u.Scheme) {
 		u.Host = name
 	}
 	u.Host, err = hostname.Parse(u.Host)
