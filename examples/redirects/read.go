@@ -134,10 +134,16 @@ func newRoute(source sheet.Row) (r route.Route[redirect], err error) {
 // the whole path anew, and change the meaning of %2F and "(".
 var unescaped = regexp.MustCompile(`[^\w.~:/?#[\]@!$&'()*+,;=%-]`)
 
+// bareHost matches an address that seems to begin with a host, as those in Cloudflare's lists do.
+var bareHost = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]*(?::\d+)?/`)
+
 func parse(address string) (*url.URL, error) {
 	const remedy = "begin it with /, http:// or https://"
+	if bareHost.MatchString(address) {
+		return nil, fmt.Errorf("%q is not an address: it needs a scheme, so begin it with http:// or https://, or with / if it is a path", address)
+	}
 	if address != "" && !sheet.IsAddress(address) && !strings.Contains(address, "://") {
-		return nil, fmt.Errorf("%q is not an address: it has no leading slash, so %s", address, remedy)
+		return nil, fmt.Errorf("%q is not an address: it has no leading slash and no scheme, so %s", address, remedy)
 	}
 	u, err := url.Parse(unescaped.ReplaceAllStringFunc(address, url.PathEscape))
 	if err != nil {

@@ -84,6 +84,34 @@ func TestOneNameTurnsTheColumnsIfTheCellsAgree(t *testing.T) {
 	}
 }
 
+func TestCellsDoNotOverruleTheOtherName(t *testing.T) {
+	for _, header := range []string{"Target URL,Redirect", "Destination,Redirect path", "URL,Source", "Link,Original"} {
+		ask, logged := load(t, header+"\nhttp://example.com/old,/new")
+		assert.Equal(t, "301 /new", ask("/old"), header)
+		assert.Equal(t, "404", ask("/new"), header)
+		assert.Contains(t, logged, "line 1: the header is not followed", header)
+	}
+}
+
+func TestCellsThatDecideAreLogged(t *testing.T) {
+	_, logged := load(t, "Destination URL,Short link\nhttps://a.example/new,/old")
+	assert.Contains(t, logged, `warning: line 1: the header is unclear, so the old address is taken from column 2 ("Short link")`)
+}
+
+func TestAddressesWithoutTheirSchemeAreQuoted(t *testing.T) {
+	for file, want := range map[string]string{
+		"docs.example/old,https://www.example/new,302,TRUE": `line 1: "docs.example/old" is not an address: it needs a scheme`,
+		"docs.example/,https://www.example/new":             `line 1: "docs.example/" is not an address: it needs a scheme`,
+		"source,target\ndocs.example/old,/new":              `line 2: "docs.example/old" is not an address: it needs a scheme`,
+		"docs.example,https://www.example,301":              `line 1: "docs.example" is not an address: it has no leading slash and no scheme`,
+	} {
+		_, err := build(read([]byte(file)))
+		assert.ErrorContains(t, err, want, file)
+	}
+	ask, _ := load(t, "docs.example/referrer,/old,410")
+	assert.Equal(t, "410", ask("/old"))
+}
+
 func TestComments(t *testing.T) {
 	for file, comments := range map[string]int{
 		"from,to\n# Old shop\n/x,/y\n  # Spring, summer\n/old,/new\n#": 3,
@@ -97,6 +125,10 @@ func TestComments(t *testing.T) {
 		"status,from,to\n#301,/new,/x\n,/old,/new":  1,
 		"/old,/new\n# and/or,/new,/x":               1,
 		"id,from,to\n#N/A,/new,\n1,/old,/new":       1,
+
+		"date,from,to\n# 01/05/2026,/old,/x\n02/09/2026,/old,/new": 1,
+		"## 01/05/2026,/new,,410\n02/09/2026,/old,/new":            1,
+		"seen at,from,to\n#/blog,/new,/x\n/shop,/old,/new":         1,
 
 		"# to,from\n/new,/old":                    0,
 		"#,to,from\n1,/new,/old":                  0,

@@ -66,8 +66,9 @@ func (s sheet) columns() (c columns, err error) {
 }
 
 // addressColumns returns the columns of the old and the new address, and whether the header names one.
-// The old address comes first unless both names say otherwise, or one name and the cells. One word
-// alone is not enough, because the "Original URL" beside a "Short link" is where that link leads.
+// The old address comes first unless both names say otherwise, or one name and the cells do and the
+// other name is silent. One word alone is not enough, because the "Original URL" beside a "Short link"
+// is where that link leads.
 func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	from, fromErr := s.named(oldAddress, IsAddress)
 	to, toErr := s.named(newAddress, IsAddress)
@@ -90,8 +91,15 @@ func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 		to = s.likeliest(newAddress, s.addressesBeside(from))
 	}
 	isTurned := from > to && slices.Contains(withAddresses, from) && slices.Contains(withAddresses, to)
-	namesAgree := pointsTo(s.header.cell(from), oldAddress) && pointsTo(s.header.cell(to), newAddress)
-	if isTurned && !namesAgree && !s.leadsFromPathsToURLs(from, to) {
+	fromName, toName := s.header.cell(from), s.header.cell(to)
+	namesAgree := pointsTo(fromName, oldAddress) && pointsTo(toName, newAddress)
+	namesConflict := pointsTo(fromName, newAddress) || pointsTo(toName, oldAddress)
+	switch {
+	case !isTurned || namesAgree:
+	case !namesConflict && s.leadsFromPathsToURLs(from, to):
+		log.Printf("warning: line %d: the header is unclear, so the old address is taken from %s, "+
+			"because it has paths and %s has full URLs: write from and to", s.header.line, s.describe(from), s.describe(to))
+	default:
 		s.logOrder("is not followed, because only one of its names puts the new address first")
 		from, to = to, from
 	}
@@ -177,7 +185,12 @@ func (s sheet) inOrder() (from, to int) {
 	if i < 0 {
 		return 0, 1
 	}
-	from = slices.IndexFunc(s.list[i].cells, IsAddress)
+	first := s.list[i]
+	from = slices.IndexFunc(first.cells, IsAddress)
+	lacksOne := first.count(IsAddress) == 1 && first.count(isGone) == 0
+	if lacksOne && mayBeAddress(first.cell(from-1)) { // the row is refused either way, but this quotes the faulty cell
+		return from - 1, from
+	}
 	if s.count(isStatus)[from+1] > s.count(IsAddress)[from+1] {
 		return from, from + 2
 	}

@@ -9,6 +9,7 @@ import (
 	"log"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 func (r row) hasMark() bool { return strings.HasPrefix(r.cell(0), "#") }
@@ -27,10 +28,17 @@ func (r row) hidesAddress() bool {
 	return slices.ContainsFunc(strings.Fields(strings.TrimLeft(r.cell(0), "#")), IsAddress)
 }
 
+// isTurnedOff reports whether a space or an address follows the "#" of a likely comment, as neither
+// does in #N/A or #2026/17.
+func (r row) isTurnedOff() bool {
+	hasSpace := strings.IndexFunc(strings.TrimLeft(r.cell(0), "#"), unicode.IsSpace) == 0
+	return r.isLikelyComment() && (hasSpace || r.hidesAddress())
+}
+
 // mayBeRedirect reports whether a likely comment has a redirect behind its first cell.
 func (r row) mayBeRedirect() bool {
 	addresses := r.count(IsAddress)
-	return !r.hidesAddress() && (addresses >= 2 || addresses == 1 && r.count(isGone) > 0)
+	return !r.isTurnedOff() && (addresses >= 2 || addresses == 1 && r.count(isGone) > 0)
 }
 
 // setCommentsAside moves the likely comments out of the rows. It leaves one such as "# from,to" that
@@ -84,8 +92,10 @@ func (c columns) isComment(r row) bool {
 	switch {
 	case !r.hasMark():
 		return r.cells == nil
+	case r.isTurnedOff():
+		return true
 	case c.to == 0 && isRemoved: // that cell is not needed, and may be #N/A
-		return r.hidesAddress()
+		return false
 	case c.isRead(0):
 		return true
 	}
