@@ -9,6 +9,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // A builder validates and collects routes. Equal hosts, paths, expressions and
@@ -185,7 +187,8 @@ func (b *builder) setExpression(pr *pendingRoute, p *Pattern) {
 // build fills in the index.
 func (b *builder) build(x *index) {
 	*x = index{text: string(b.text), exprs: b.exprs, when: b.when, templates: b.templates, slips: b.slips,
-		anyHost: -1, seed: rand.Uint64(), anyDepth: b.opts.AnyDepthWildcard, tryNext: b.opts.TryNextHost}
+		anyHost: -1, seed: rand.Uint64(), anyDepth: b.opts.AnyDepthWildcard, tryNext: b.opts.TryNextHost,
+		budget: int64(regex.Limits(b.opts.Regexp).OrDefaults().Budget)}
 	x.groups = indexNamedGroups(b.exprs)
 	x.hosts = append(make([]host, 0, len(b.hosts)+1), b.hosts...)
 	x.hosts = append(x.hosts, host{})

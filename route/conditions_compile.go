@@ -61,7 +61,7 @@ func (c *checker) conditionList(name string, in []Condition) []condition {
 		case Equals, NotEquals, BeginsWith, NotBeginsWith:
 		case Matches, NotMatches:
 			var err error
-			next.expr, err = c.valueExpression(next.Value)
+			next.expr, err = c.valueExpression(next.Value, what+" "+next.Name)
 			check("Value", err)
 			next.tooLong = &budgetError{what + " " + quote(next.Name)}
 		case Present, Absent:

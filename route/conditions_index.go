@@ -80,15 +80,20 @@ func (mi *memberIndex) canSkip(req *request) bool {
 }
 
 // choose is chooseMember for a request that canSkip accepts.
-func (mi *memberIndex) choose(x *index, members []member, req *request) int {
+func (mi *memberIndex) choose(x *index, members []member, req *request) (int, error) {
+	var refusal error // of the member that the sieve returns, which is the last to end the search
 	i := mi.sieve.First(req.value, func(i int) bool {
-		lost, _, _ := x.firstFailure(&x.when[members[i].when], req)
-		return lost == ""
+		lost, _, err := x.firstFailure(&x.when[members[i].when], req)
+		if lost != "" && err == nil {
+			return false
+		}
+		refusal = err
+		return true
 	})
 	if i == sieve.None {
-		return -1
+		return -1, nil
 	}
-	return i
+	return i, refusal
 }
 
 // value returns a field as the request spells it.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/rewrite"
 )
 
 // conditions is the compiled form of Conditions. Its lists are sorted and have no
@@ -24,15 +25,21 @@ type condition struct {
 	tooLong *budgetError // the error for a value that exceeds the budget of expr
 }
 
-// A request holds what conditions test. It copies the URL's fields, because a
-// pointer stored next to the interface would move the caller's URL to the heap.
+// A request holds what conditions test, and the budget of the lookup. It copies the URL's fields,
+// because a pointer stored next to the interface would move the caller's URL to the heap.
 type request struct {
 	scheme, query string
 	r             Request
+	pathOnly      bool // as in Table.Lookup, only routes without conditions match
+	budget        budget
 }
 
-// chooseRoute returns the first route of a record's target whose conditions hold,
-// or -1. If req is nil, only a route without conditions is chosen.
+func newRequest(u *rewrite.URL, r Request) *request {
+	return &request{scheme: u.Scheme, query: u.RawQuery, r: r}
+}
+
+// chooseRoute returns the first route of a record's target whose conditions hold or refuse the
+// request, or -1.
 func (x *index) chooseRoute(target uint32, req *request) (int32, error) {
 	if target&hasMembers == 0 {
 		return int32(target), nil
@@ -43,29 +50,30 @@ func (x *index) chooseRoute(target uint32, req *request) (int32, error) {
 		mi = x.memberIndexes[target]
 	}
 	i, err := x.chooseMember(members, mi, req)
-	if i < 0 || err != nil {
-		return -1, err
+	if i < 0 {
+		return -1, nil
 	}
-	return int32(members[i].route), nil
+	return int32(members[i].route), err
 }
 
 // chooseMember returns the position of the first member whose conditions hold or refuse the
 // request, or -1. mi is the index of the members, or nil.
 func (x *index) chooseMember(members []member, mi *memberIndex, req *request) (int, error) {
-	if req == nil {
+	if req.pathOnly {
 		if last := len(members) - 1; members[last].when == 0 { // only the last can be without conditions
 			return last, nil
 		}
 		return -1, nil
 	}
 	if mi != nil && mi.canSkip(req) {
-		return mi.choose(x, members, req), nil
+		return mi.choose(x, members, req)
 	}
 	for i, m := range members {
 		if m.when == 0 {
 			return i, nil
 		}
-		if lost, _, err := x.firstFailure(&x.when[m.when], req); lost == "" || err != nil {
+		lost, _, err := x.firstFailure(&x.when[m.when], req)
+		if lost == "" || err != nil {
 			return i, err
 		}
 	}
@@ -84,7 +92,8 @@ func (x *index) firstFailure(c *conditions, req *request) (lost Code, at int, er
 	for i := range c.headers {
 		h := &c.headers[i]
 		value, ok := header(req.r, h.Name)
-		if held, err := h.holds(value, ok); err != nil || !held || req.r == nil {
+		held, err := h.holds(value, ok, &req.budget)
+		if err != nil || !held || req.r == nil {
 			return LostHeader, i, err
 		}
 	}
@@ -92,14 +101,16 @@ func (x *index) firstFailure(c *conditions, req *request) (lost Code, at int, er
 		cookies, _ := header(req.r, "Cookie")
 		for i := range c.cookies {
 			value, ok := findCookie(cookies, c.cookies[i].Name)
-			if held, err := c.cookies[i].holds(value, ok); err != nil || !held || req.r == nil {
+			held, err := c.cookies[i].holds(value, ok, &req.budget)
+			if err != nil || !held || req.r == nil {
 				return LostCookie, i, err
 			}
 		}
 	}
 	for i := range c.query {
 		raw, ok := query.Find(req.query, c.query[i].Name)
-		if held, err := x.queryHolds(&c.query[i], raw, ok); err != nil || !held {
+		held, err := x.queryHolds(&c.query[i], raw, ok, &req.budget)
+		if err != nil || !held {
 			return LostQuery, i, err
 		}
 	}
@@ -140,11 +151,11 @@ func findCookie(cookies, name string) (value string, ok bool) {
 
 // holds reports whether a value satisfies c. ok is false if the request has no
 // value.
-func (c *condition) holds(value string, ok bool) (bool, error) {
+func (c *condition) holds(value string, ok bool, b *budget) (held bool, err error) {
 	if !ok {
 		return c.Test.negated(), nil
 	}
-	held := true
+	held = true
 	switch c.Test {
 	case Equals, NotEquals:
 		held = value == c.Value
@@ -154,15 +165,15 @@ func (c *condition) holds(value string, ok bool) (bool, error) {
 		if !c.expr.withinBudget(value) {
 			return false, c.tooLong
 		}
-		held = c.expr.re.MatchString(value)
+		held, err = matchValue(b, &c.expr, value)
 	}
-	return held != c.Test.negated(), nil
+	return held != c.Test.negated(), err
 }
 
 // queryHolds is like condition.holds for a query value that is still escaped.
-func (x *index) queryHolds(c *condition, raw string, ok bool) (held bool, err error) {
+func (x *index) queryHolds(c *condition, raw string, ok bool, b *budget) (held bool, err error) {
 	if !ok || c.Test == Present || c.Test == Absent || query.IsPlain(raw) {
-		return c.holds(raw, ok)
+		return c.holds(raw, ok, b)
 	}
 	if c.expr.re != nil && !c.expr.withinBudget(raw) {
 		return false, c.tooLong
@@ -175,9 +186,17 @@ func (x *index) queryHolds(c *condition, raw string, ok bool) (held bool, err er
 	case BeginsWith, NotBeginsWith:
 		held = len(value) >= len(c.Value) && string(value[:len(c.Value)]) == c.Value
 	default:
-		held = c.expr.re.Match(value)
+		held, err = matchValue(b, &c.expr, value)
 	}
 	*buf = value
 	x.buffers.Put(buf)
-	return held != c.Test.negated(), nil
+	return held != c.Test.negated(), err
+}
+
+// matchValue reports whether the expression of a condition matches a decoded value.
+func matchValue[T string | []byte](b *budget, e *expression, value T) (bool, error) {
+	if matched, isKnown := b.recall(e); isKnown {
+		return matched, nil
+	}
+	return matchWithin(b, e, value)
 }

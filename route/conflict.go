@@ -70,7 +70,7 @@ func (x *index) witness(h int32, r *record, c *conditions) rewrite.URL {
 	}
 	u.RawQuery = query
 	for _, path := range x.witnessPaths(r) {
-		if ok, err := x.matches(r, path, false); ok && err == nil {
+		if ok, err := x.matches(r, path, false, new(budget)); ok && err == nil {
 			u.Path = path
 			return u
 		}

@@ -23,7 +23,7 @@ const (
 	LostRank     Code = "rank"     // it matches, and a better one does too
 	LostHost     Code = "host"     // it matches, but a more specific host was chosen
 	LostConflict Code = "conflict" // a route that is tried earlier has the same pattern and conditions
-	LostBudget   Code = "budget"   // a regular expression exceeds its budget, which ends the lookup
+	LostBudget   Code = "budget"   // a regular expression exceeds its budget or that of the lookup, which ends there
 	LostEnd      Code = "end"      // it matches, but the lookup had already ended
 )
 
@@ -53,7 +53,8 @@ func (t *Table[T]) Explain(u *rewrite.URL, r Request) iter.Seq[Candidate] {
 		if t.empty() || u == nil || u.Path == "" || u.Path[0] != '/' {
 			return
 		}
-		e := explainer{x: &t.index, path: u.Path, req: request{u.Scheme, u.RawQuery, r}, yield: yield}
+		e := explainer{x: &t.index, path: u.Path, req: *newRequest(u, r), yield: yield}
+		e.end, e.refusal = e.x.find(u.Host, u.Path, newRequest(u, r))
 		if len(e.x.duplicates) > 0 {
 			e.losers = map[uint32][]duplicate{}
 			for _, c := range e.x.duplicates {
@@ -80,6 +81,10 @@ type explainer struct {
 	code       Code                   // for all further matches: LostRank or LostEnd; empty while the lookup is open
 	detail     string                 // the Candidate.Detail of those matches
 	losers     map[uint32][]duplicate // by the route that they lost to
+
+	// Explain runs more expressions than a lookup, so only a real one shows where its budget runs out.
+	end     int32
+	refusal error
 }
 
 // yieldHost yields the routes of a host, and reports whether to continue.
@@ -87,10 +92,12 @@ func (e *explainer) yieldHost(h int32) bool {
 	useFilter := !e.x.filterGivesUp(h, e.path)
 	for i := range e.x.recordsOf(h) {
 		r := &e.x.recordsOf(h)[i]
-		matched, err := e.x.matches(r, e.path, useFilter)
+		matched, err := e.x.matches(r, e.path, useFilter, &e.req.budget)
 		for _, m := range e.x.routesOf(r) {
 			c := Candidate{Route: int(m.route), Pattern: e.x.pattern(h, i, m.route), Code: LostPath}
-			if matched || err != nil {
+			if e.refusal != nil && c.Route == int(e.end) {
+				c.Code, c.Detail = e.outcome(&m, e.refusal)
+			} else if matched || err != nil {
 				c.Code, c.Detail = e.outcome(&m, err)
 			}
 			if !e.yield(c) || !e.yieldLosers(h, i, m.route) {

@@ -17,7 +17,7 @@ type family struct {
 // A heldRoute is the outcome of a family, which counts unless an earlier record matches.
 type heldRoute struct {
 	record uint32 // noRecord if there is no outcome
-	route  int32  // -1 with an error
+	route  int32
 	err    error
 }
 
@@ -83,12 +83,8 @@ func (x *index) chooseAt(m *matchCursor, at uint32, req *request) (int32, error)
 		return x.chooseRoute(x.records[at].target, req)
 	}
 	i, err := x.chooseMember(f.members, f.index, req)
-	switch {
-	case i < 0 || f.records[i] > m.held.record:
-	case err != nil:
-		m.held = heldRoute{f.records[i], -1, err}
-	default:
-		m.held = heldRoute{f.records[i], int32(f.members[i].route), nil}
+	if i >= 0 && f.records[i] <= m.held.record {
+		m.held = heldRoute{f.records[i], int32(f.members[i].route), err}
 	}
 	return -1, nil
 }

@@ -43,6 +43,7 @@ type index struct {
 	slips      []pathSlip
 
 	seed     uint64    // of all hashes
+	budget   int64     // Options.Regexp.Budget, or its default
 	anyDepth bool      // Options.AnyDepthWildcard
 	tryNext  bool      // Options.TryNextHost
 	buffers  sync.Pool // of *[]byte
@@ -120,6 +121,9 @@ func (x *index) routesOf(r *record) []member {
 	}
 	return x.membersOf(r.target)
 }
+
+// firstRoute returns the best route of a record.
+func (x *index) firstRoute(r *record) int32 { return int32(x.routesOf(r)[0].route) }
 
 // membersOf returns the routes of a target that has the flag hasMembers, best first.
 func (x *index) membersOf(target uint32) []member {

@@ -24,7 +24,10 @@ func (t *Table[T]) matchIndex(u rewrite.URL, r Request) int {
 	if t.empty() {
 		return -1
 	}
-	i, _ := t.index.find(u.Host, u.Path, &request{u.Scheme, u.RawQuery, r})
+	i, err := t.index.find(u.Host, u.Path, newRequest(&u, r))
+	if err != nil {
+		return -1
+	}
 	return int(i)
 }
 

@@ -13,22 +13,28 @@ import (
 // fewRecords is the number of records up to which a host is scanned.
 const fewRecords = 64
 
-// find returns the index of the best route for a request, or -1. If req is nil,
-// only routes without conditions match.
-func (x *index) find(host, path string, req *request) (int32, error) {
+// find returns the index of the best route for a request, or -1. With an error, it returns the route
+// whose expression has ended the lookup. The functions that it calls return the same.
+func (x *index) find(host, path string, req *request) (route int32, err error) {
 	if path == "" || path[0] != '/' {
 		return -1, nil
 	}
+	route, req.budget.each = -1, x.budget
 	if x.anyHost == 0 && x.hostCount() == 1 { // the table routes by path alone
-		return x.findInHost(0, path, req)
-	}
-	var s hostSearch
-	for h := x.firstHost(&s, host); h >= 0; h = x.nextHost(&s) {
-		if i, err := x.findInHost(h, path, req); i >= 0 || err != nil || !x.tryNext {
-			return i, err
+		route, err = x.findInHost(0, path, req)
+	} else {
+		var s hostSearch
+		for h := x.firstHost(&s, host); h >= 0; h = x.nextHost(&s) {
+			route, err = x.findInHost(h, path, req)
+			if route >= 0 || !x.tryNext {
+				break
+			}
 		}
 	}
-	return -1, nil
+	if req.budget.isCostly() {
+		req.budget.release()
+	}
+	return route, err
 }
 
 // findInHost is find for the routes of one host.
@@ -41,7 +47,7 @@ func (x *index) findInHost(h int32, path string, req *request) (int32, error) {
 			return x.findMixed(pt, host.longestPath(), path, req)
 		}
 		route, err := x.findHashed(pt, host.longestPath(), path, req)
-		if route >= 0 || err != nil {
+		if route >= 0 {
 			return route, err
 		}
 		return x.tryRecords(x.records[host.regexTail:x.hosts[h+1].first], path, req)
@@ -67,7 +73,8 @@ func (x *index) findInHost(h int32, path string, req *request) (int32, error) {
 				continue
 			}
 		case uint32(RegexFirst), uint32(Regex):
-			if route, err := x.tryRecords(records[i:i+1], path, req); route >= 0 || err != nil {
+			route, err := x.tryRecords(records[i:i+1], path, req)
+			if route >= 0 {
 				return route, err
 			}
 			continue
@@ -78,7 +85,8 @@ func (x *index) findInHost(h int32, path string, req *request) (int32, error) {
 		if r.target&hasMembers == 0 {
 			return int32(r.target), nil
 		}
-		if route, err := x.chooseRoute(r.target, req); route >= 0 || err != nil {
+		route, err := x.chooseRoute(r.target, req)
+		if route >= 0 {
 			return route, err
 		}
 	}
@@ -89,14 +97,15 @@ func (x *index) findInHost(h int32, path string, req *request) (int32, error) {
 // faster scan in findInHost, it handles every path type and escapes in the path.
 func (x *index) tryRecords(records []record, path string, req *request) (int32, error) {
 	for i := range records {
-		ok, err := x.matches(&records[i], path, true)
+		ok, err := x.matches(&records[i], path, true, &req.budget)
 		if err != nil {
-			return -1, err
+			return x.firstRoute(&records[i]), err
 		}
 		if !ok {
 			continue
 		}
-		if route, err := x.chooseRoute(records[i].target, req); route >= 0 || err != nil {
+		route, err := x.chooseRoute(records[i].target, req)
+		if route >= 0 {
 			return route, err
 		}
 	}
@@ -105,7 +114,7 @@ func (x *index) tryRecords(records []record, path string, req *request) (int32, 
 
 // matches reports whether the path of one record matches. useFilter is as for certainlyMisses. It is
 // false once the filter of the whole host has given up, or each expression would take as long again.
-func (x *index) matches(r *record, path string, useFilter bool) (bool, error) {
+func (x *index) matches(r *record, path string, useFilter bool, b *budget) (bool, error) {
 	switch r.pathType() {
 	case Prefix:
 		_, ok := escape.CutSegments(path, x.pathOf(r), false)
@@ -119,22 +128,32 @@ func (x *index) matches(r *record, path string, useFilter bool) (bool, error) {
 		_, ok := escape.CutPrefix(path, x.pathOf(r), false)
 		return ok, nil
 	}
-	e := &x.exprs[r.path]
+	return x.matchesExpression(&x.exprs[r.path], path, useFilter, b)
+}
+
+func (x *index) matchesExpression(e *expression, path string, useFilter bool, b *budget) (bool, error) {
 	if e.matchesAll {
 		return true, nil
 	}
 	if !e.withinBudget(path) {
-		if !e.certainlyMisses(path, useFilter) { // skipping the record would let a client choose its route
+		isMiss := e.certainlyMisses(path, useFilter, b)
+		if !isMiss { // skipping the record would let a client choose its route
 			return false, rewrite.ErrBudget
 		}
 		return false, nil
 	}
+	if matched, isKnown := b.recall(e); isKnown {
+		return matched, nil
+	}
+	if b.isCostly() && e.openings.Find(path) == nil {
+		return false, nil
+	}
 	if i := strings.IndexByte(path, '%'); i < 0 || escape.IsNormal(path[i:]) {
-		return e.re.MatchString(path), nil
+		return matchWithin(b, e, path)
 	}
 	buf := x.buffer()
 	*buf = escape.AppendNormal((*buf)[:0], path, false)
-	ok := e.re.Match(*buf)
+	matched, err := matchWithin(b, e, *buf)
 	x.buffers.Put(buf)
-	return ok, nil
+	return matched, err
 }

@@ -106,7 +106,8 @@ func (x *index) findMixed(pt *pathTable, longest uint32, path string, req *reque
 	if m.record < first && x.records[m.record].target&hasMembers == 0 { // the common case saves two calls
 		return int32(x.records[m.record].target), nil
 	}
-	if route, err := x.chooseBefore(&m, first, req); route >= 0 || err != nil || first == noRecord {
+	route, err := x.chooseBefore(&m, first, req)
+	if route >= 0 || first == noRecord {
 		return route, err
 	}
 	return x.mergeExpressions(&m, req)
@@ -141,7 +142,8 @@ func (x *index) advance(m *matchCursor, from uint32) {
 // chooseBefore tries the records of m that come before end, and the route that it holds.
 func (x *index) chooseBefore(m *matchCursor, end uint32, req *request) (int32, error) {
 	for ; m.record < min(end, m.held.record); x.advance(m, m.record+1) {
-		if route, err := x.chooseAt(m, m.record, req); route >= 0 || err != nil {
+		route, err := x.chooseAt(m, m.record, req)
+		if route >= 0 {
 			return route, err
 		}
 	}

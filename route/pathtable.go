@@ -39,7 +39,8 @@ type cell struct {
 // their longest path.
 func (x *index) findHashed(pt *pathTable, longest uint32, path string, req *request) (int32, error) {
 	for at := x.longestMatch(pt, longest, path); at != 0; at = x.parents[at-1] {
-		if route, err := x.chooseRoute(x.cells[at-1].target, req); route >= 0 || err != nil {
+		route, err := x.chooseRoute(x.cells[at-1].target, req)
+		if route >= 0 {
 			return route, err
 		}
 	}

@@ -100,8 +100,7 @@ const (
 	Regex
 	// RegexFirst is like Regex, but is tried before all prefixes, so /api/v[0-9]+
 	// is reachable next to "/". It runs for every request to the host that has no
-	// Exact match, and a path that has its literal beginning and exceeds its budget
-	// matches no route.
+	// Exact match, so a long path can be refused for its sake; see [Table].
 	RegexFirst
 	// Template matches a path pattern of http.ServeMux, of at most 8 KiB and without
 	// a method or host, such as /users/{id}/files/{rest...}. {name} matches one

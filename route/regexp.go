@@ -29,6 +29,11 @@ type expression struct {
 	lengthLimit int  // texts of this length or more exceed the budget
 	matchesAll  bool // it matches every path, and re is nil
 
+	// A budget needs these.
+	instructions int
+	literals     []string // every match has them, in this order
+	subject      string   // the header, cookie or query parameter that it tests, or "" for the path
+
 	openings *regex.Openings // of the expression of a path, unless matchesAll is set
 
 	groups *namedGroups // of the expression of a path; nil if it has none
@@ -46,9 +51,8 @@ func (e *expression) anchored() string { return "^" + regex.Enclose(e.source) }
 
 // certainlyMisses reports whether the expression of a path can be ruled out without running it. It
 // reads more than the beginning of the path only with useFilter.
-func (e *expression) certainlyMisses(path string, useFilter bool) bool {
-	steps := filterSteps
-	return e.openings.Find(path) == nil || useFilter && e.re.RulesOut(path, &steps)
+func (e *expression) certainlyMisses(path string, useFilter bool, b *budget) bool {
+	return e.openings.Find(path) == nil || useFilter && b.rulesOut(e, path)
 }
 
 // pathExpression compiles the path of a Regex or RegexFirst.
@@ -71,6 +75,7 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		e.matchesAll = parsed.MatchesAll() && !parsed.EndAnchored()
 		if !e.matchesAll {
 			e.source, e.openings = parsed.String(), parsed.Openings(true)
+			e.instructions, e.literals = parsed.Instructions(), parsed.Required()
 			e.re, err = automata.Compile(e.anchored())
 		}
 	}
@@ -109,14 +114,16 @@ func isSuffix(e *regex.Expr) bool {
 }
 
 // valueExpression compiles the value of a Matches or NotMatches condition.
-func (c *checker) valueExpression(text string) (expression, error) {
+func (c *checker) valueExpression(text, subject string) (expression, error) {
 	limits := regex.Limits(c.opts.Regexp)
 	parsed, err := limits.Parse(text, false)
 	if err != nil {
 		return expression{}, err
 	}
-	e := expression{text: text}
-	if e.lengthLimit, err = limits.Allowance(parsed, 2); err == nil && c.compile {
+	e := expression{text: text, subject: subject}
+	e.lengthLimit, err = limits.Allowance(parsed, 2)
+	if err == nil && c.compile {
+		e.instructions, e.literals = parsed.Instructions(), parsed.Required()
 		e.re, err = automata.Compile(`\A` + regex.Enclose(text) + `\z`)
 	}
 	return e, err

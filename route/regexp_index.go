@@ -13,10 +13,6 @@ import (
 // as fast as filtering them first.
 const fewExpressions = 8
 
-// filterSteps bounds one pass of a filter to about the time that the default budget gives to one
-// expression.
-const filterSteps = 1 << 18
-
 // An expressionIndex holds the regular expressions of one host.
 type expressionIndex struct {
 	first       uint32           // records[0], or noRecord
@@ -54,8 +50,8 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 	return ei
 }
 
-func (ei *expressionIndex) newPass(path string) automata.Pass {
-	return automata.Pass{Before: len(ei.records), Thorough: len(path) >= ei.lengthLimit, Steps: filterSteps}
+func (ei *expressionIndex) newPass(path string, steps int) automata.Pass {
+	return automata.Pass{Before: len(ei.records), Thorough: len(path) >= ei.lengthLimit, Steps: steps}
 }
 
 // filterGivesUp reports whether host h has a filter, and that cannot decide on path.
@@ -65,7 +61,7 @@ func (x *index) filterGivesUp(h int32, path string) bool {
 		return false
 	}
 	ei := &x.mixed[x.pathTables[table-1].mixed-1].expressions
-	pass := ei.newPass(path)
+	pass := ei.newPass(path, filterSteps)
 	if ei.filter != nil {
 		ei.filter.Candidates(path, &pass, func(int) bool { return false })
 	}
@@ -76,13 +72,15 @@ func (x *index) filterGivesUp(h int32, path string) bool {
 // order of precedence.
 func (x *index) mergeExpressions(m *matchCursor, req *request) (route int32, err error) {
 	ei := &m.host.expressions
-	pass := ei.newPass(m.path)
+	given := req.budget.stepsForPass()
+	pass := ei.newPass(m.path, given)
 	goesOn := true
 	ei.filter.Candidates(m.path, &pass, func(i int) bool {
 		route, err = x.chooseUpTo(m, ei.records[i], req, !pass.GaveUp)
-		goesOn = route < 0 && err == nil
+		goesOn = route < 0
 		return goesOn
 	})
+	req.budget.steps += given - pass.Steps
 	if goesOn {
 		return x.chooseBefore(m, noRecord, req)
 	}
@@ -92,12 +90,15 @@ func (x *index) mergeExpressions(m *matchCursor, req *request) (route int32, err
 // chooseUpTo tries the records of m that precede the expression at, and then that expression.
 func (x *index) chooseUpTo(m *matchCursor, at uint32, req *request, useFilter bool) (int32, error) {
 	route, err := x.chooseBefore(m, at, req)
-	if route >= 0 || err != nil {
+	if route >= 0 {
 		return route, err
 	}
-	matched, err := x.matches(&x.records[at], m.path, useFilter)
+	matched, err := x.matches(&x.records[at], m.path, useFilter, &req.budget)
+	if err != nil {
+		return x.firstRoute(&x.records[at]), err
+	}
 	if !matched {
-		return -1, err
+		return -1, nil
 	}
 	return x.chooseAt(m, at, req)
 }

@@ -121,7 +121,7 @@ func (x *index) covers(outer, inner *record) bool {
 	if single := b.kind == Exact && !escaped; b.fold || !single && !x.exprs[outer.path].openEnded {
 		return false
 	}
-	ok, _ := x.matches(outer, text, false) // exceeding the budget proves nothing
+	ok, _ := x.matches(outer, text, false, new(budget)) // exceeding the budget proves nothing
 	return ok
 }
 

@@ -34,10 +34,10 @@ type Options struct {
 //
 // A lookup does not allocate, apart from pooled memory for decoding escapes and
 // for regular expressions on very long texts. Its cost depends on the length of
-// the path, and not on the number of routes or their priorities. Routes with one
-// host and path are indexed by their Equals conditions, and otherwise tried one by
-// one; see [Conditions]. A cookie or query condition scans the whole header or query.
-// With Options.TryNextHost a lookup may visit one host per label.
+// the path, and not on the number of routes or their priorities, unless many of them
+// may match it. Routes with one host and path are indexed by their Equals conditions,
+// and otherwise tried one by one; see [Conditions]. A cookie or query condition scans the
+// whole header or query. With Options.TryNextHost a lookup may visit one host per label.
 //
 // One pass over the path selects the regular expressions of a host that are worth
 // running. Only if that pass would take as long as the slowest expression may, or meets
@@ -47,6 +47,10 @@ type Options struct {
 // nothing. Falling through would let a client choose its route by padding the
 // path. The lookup does go on if the literal text and the character classes of the
 // expression rule out a match.
+//
+// All expressions of a lookup, of paths and of conditions, may cost 64 times that budget
+// together, and it finds nothing beyond that either. Many routes can share an expression
+// without using that up, and one whose literal text is not in the request costs little.
 type Table[T any] struct {
 	index  index
 	values []T
@@ -88,8 +92,8 @@ func (t *Table[T]) Lookup(host, path string) (value T, ok bool) {
 	if t.empty() {
 		return value, false
 	}
-	i, _ := t.index.find(host, path, nil)
-	if i < 0 {
+	i, err := t.index.find(host, path, &request{pathOnly: true})
+	if i < 0 || err != nil {
 		return value, false
 	}
 	return t.values[i], true
@@ -106,8 +110,7 @@ func (t *Table[T]) match(u *rewrite.URL, r Request) (value T, err error) {
 	if t.empty() || u == nil {
 		return value, ErrNoRoute
 	}
-	req := request{u.Scheme, u.RawQuery, r}
-	i, err := t.index.find(u.Host, u.Path, &req)
+	i, err := t.index.find(u.Host, u.Path, newRequest(u, r))
 	switch {
 	case err != nil:
 		return value, err

@@ -125,9 +125,10 @@ func parseTemplate(template string) (canonical, outline string, err error) {
 }
 
 // templateError describes the error of an invalid template, with the expression that does what it asks for.
+// It advises RegexFirst, because a Regex would lose to a route for "/", as a template does not.
 func templateError(template string, err error) error {
 	if expr := expressionFor(template); expr != "" {
-		return fmt.Errorf("%s %w; with the type Regex or RegexFirst, this path is %s", quote(template), err, expr)
+		return fmt.Errorf("%s %w; with the type RegexFirst, this path is %s", quote(template), err, expr)
 	}
 	return fmt.Errorf("%s %w", quote(template), err)
 }

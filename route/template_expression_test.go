@@ -23,7 +23,7 @@ func TestErrorOfATemplateShowsTheExpression(t *testing.T) {
 		if err == nil {
 			t.Fatalf("%s is valid", c.template)
 		}
-		_, expr, _ := strings.Cut(err.Error(), "with the type Regex or RegexFirst, this path is ")
+		_, expr, _ := strings.Cut(err.Error(), "with the type RegexFirst, this path is ")
 		if expr != c.expr {
 			t.Errorf("%v\nwant the expression %q", err, c.expr)
 		}

@@ -123,17 +123,19 @@ func hasAnchor(re *syntax.Regexp) bool {
 func (re *Regexp) Offsets() int { return 2 * (re.groups + 1) }
 
 // MatchString reports whether text contains a match.
-func (re *Regexp) MatchString(text string) bool {
-	s := search[string]{text: text}
-	result := s.find(re, 0)
-	return result == matched || result == gaveUp && re.fallback().MatchString(text)
-}
+func (re *Regexp) MatchString(text string) bool { return Match(re, text) }
 
-// Match is like MatchString for bytes.
-func (re *Regexp) Match(text []byte) bool {
-	s := search[[]byte]{text: text}
+// Match reports whether a string or some bytes contain a match of re.
+func Match[T input](re *Regexp, text T) bool {
+	s := search[T]{text: text}
 	result := s.find(re, 0)
-	return result == matched || result == gaveUp && re.fallback().Match(text)
+	if result != gaveUp {
+		return result == matched
+	}
+	if b, ok := any(text).([]byte); ok {
+		return re.fallback().Match(b)
+	}
+	return re.fallback().MatchString(string(text))
 }
 
 // AppendStringMatches appends the offsets of the first n matches in text to dst,

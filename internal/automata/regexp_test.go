@@ -53,7 +53,7 @@ func compare(t *testing.T, expr string, texts ...string) {
 	}
 	for _, text := range texts {
 		first := reference.FindStringSubmatchIndex(text)
-		if want := first != nil; re.MatchString(text) != want || re.Match([]byte(text)) != want {
+		if want := first != nil; re.MatchString(text) != want || Match(re, []byte(text)) != want {
 			t.Fatalf("%q on %q: want a match: %v", expr, text, want)
 		}
 		for _, n := range []int{-1, 0, 1, 2} {
@@ -169,7 +169,7 @@ func TestNoAllocation(t *testing.T) {
 				re.AppendStringMatches(offsets[:0], text, -1)
 				re.AppendMatches(offsets[:0], b, -1)
 				re.MatchString(text)
-				re.Match(b)
+				Match(re, b)
 			}); n != 0 {
 				t.Errorf("%q on %q: %v allocations", c.expr, text, n)
 			}

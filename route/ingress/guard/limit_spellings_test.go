@@ -112,6 +112,17 @@ func TestPaddingDoesNotHideAnotherSpellingOfALimitedPath(t *testing.T) {
 	assert.Equal(t, []int{400, 400, 200}, r.statuses("/login/"+padding, "//login/"+padding, "//cart/"+padding))
 }
 
+func TestUsingUpTheLookupsBudgetDoesNotHideAnotherSpelling(t *testing.T) {
+	for _, policy := range []string{perHour(1), "{access: {allow: [" + office + "]}}"} {
+		entries := `{upstream: "x:1"}, {path: /login, upstream: "x:1", policies: [` + policy + `]}`
+		for i := range 100 {
+			entries += fmt.Sprintf(`, {path: '/login/a+\b\B(?:%d)?', path_type: RegexFirst, upstream: "y:1"}`, i)
+		}
+		r, padding := serveFile(t, "["+entries+"]"), strings.Repeat("a", 12_000)
+		assert.Equal(t, []int{400, 400, 200}, r.statuses("/login/"+padding, "//login/"+padding, "//cart/"+padding), policy)
+	}
+}
+
 func TestOtherSpellingsCountAgainstTheLimitsOfManifests(t *testing.T) {
 	limit := []string{prefix + "limit-rpm: '1'", prefix + "limit-burst-multiplier: '1'"}
 	const onlyHTTPS = prefix + "force-ssl-redirect: 'true'"
