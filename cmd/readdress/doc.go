@@ -138,7 +138,8 @@
 //     or not they change. So does a ReferenceGrant whose from names the namespace to which the object
 //     deploys: its destination.namespace, its targetNamespace, or else its own. An Application that
 //     names none may deploy to any, and so may an object whose namespace is missing or a variable.
-//     Values that enabled: false turns off need no grant.
+//     Values that enabled: false turns off need no grant. The default IngressClass counts if the
+//     values of an ingress name no class.
 //   - Values are also searched in valuesFrom, in the valuesSecrets and HelmChartConfig of k3s, in the
 //     patches and generators of kustomizations, and in the files that a release names or that have
 //     "values" in their path. Such a file has to end in .yaml, .yml or .json. Unless a release names

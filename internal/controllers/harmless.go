@@ -11,6 +11,9 @@ import (
 // IgnoreAnnotation lists the codes that lint does not report for an object.
 const IgnoreAnnotation = "readdress/ignore"
 
+// DefaultClassAnnotation marks the IngressClass of the Ingresses that name none.
+const DefaultClassAnnotation = "ingressclass.kubernetes.io/is-default-class"
+
 // toolDomains belong to tools that apply or watch objects, and so do their subdomains.
 var toolDomains = []string{
 	"kubectl.kubernetes.io", "deployment.kubernetes.io", "helm.sh", "argoproj.io", "fluxcd.io", "cattle.io", "prometheus.io", "checksum",
@@ -18,7 +21,7 @@ var toolDomains = []string{
 
 // harmlessAnnotations are patterns for further ones. Most are notes for people.
 var harmlessAnnotations = []string{
-	IgnoreAnnotation, "ingressclass.kubernetes.io/is-default-class", "*/description", "*/owner", "*/team", "*/contact", "*/change-cause",
+	IgnoreAnnotation, DefaultClassAnnotation, "*/description", "*/owner", "*/team", "*/contact", "*/change-cause",
 }
 
 // IsHarmless reports whether an annotation changes no request. By the convention of Kubernetes,
@@ -51,3 +54,8 @@ var Reserved = func() []string {
 	}
 	return list
 }()
+
+// IsReserved reports whether an annotation begins with one of [Reserved].
+func IsReserved(key string) bool {
+	return slices.ContainsFunc(Reserved, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+}

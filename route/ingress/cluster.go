@@ -138,7 +138,7 @@ type IngressClass struct {
 func DefaultClass(classes []IngressClass) string {
 	var best IngressClass
 	for _, c := range classes {
-		isDefault := c.Annotations["ingressclass.kubernetes.io/is-default-class"] == "true"
+		isDefault := c.Annotations[controllers.DefaultClassAnnotation] == "true"
 		if isDefault && (best.Name == "" || cmp.Or(best.Created.Compare(c.Created), cmp.Compare(c.Name, best.Name)) < 0) {
 			best = c
 		}

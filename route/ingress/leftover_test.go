@@ -57,6 +57,10 @@ func TestGuardsOfEveryPair(t *testing.T) {
 		{"ingress.kubernetes.io/allowed-hosts", "h", "Traefik", classes{"traefik"}, false},
 		{"konghq.com/plugins", "key-auth", "Kong", classes{"kong"}, false},
 		{"konghq.com/plugins", "key-auth", "Kong", classes{"kong"}, true},
+		{"k8s.apisix.apache.org/auth-uri", "https://login/", "APISIX", nil, false},
+		{"higress.io/auth-tls-secret", "shop-cacert", "Higress", nil, false},
+		{"zalando.org/skipper-filter", "oauthGrant()", "Skipper", nil, false},
+		{"yarp.ingress.kubernetes.io/authorization-policy", "staff", "YARP", nil, false},
 	} {
 		for _, class := range allClasses {
 			t.Run(class+" "+g.key, func(t *testing.T) {
@@ -132,6 +136,20 @@ func TestAnnotationsOfOtherTools(t *testing.T) {
 	}
 }
 
+func TestNameOfAGuardUnderAnUnknownPrefix(t *testing.T) {
+	const key = "ingress.example.com/whitelist-source-range"
+	for _, class := range allClasses {
+		closed, problems := dispatchOne(t, class, keys{key: "10.0.0.0/8"}, nil)
+		assert.False(t, closed, class)
+		require.Len(t, problems, 1, class)
+		assert.Equal(t, ingress.Note, problems[0].Severity, class)
+		assert.Equal(t, key, problems[0].Origin.Key, class)
+
+		_, problems = dispatchOne(t, class, keys{key: "0.0.0.0/0,::/0", "checksum/auth-secret": "1f", "waf": "to do"}, nil)
+		assert.Empty(t, problems, class)
+	}
+}
+
 func TestSharedGuardThatIsSwitchedOff(t *testing.T) {
 	for _, class := range []string{"haproxy", "haproxy-ingress"} {
 		for _, mode := range []string{"detect", "deny"} {
@@ -152,5 +170,6 @@ func TestMistypedPrefix(t *testing.T) {
 		assert.Contains(t, problems[0].Detail, "did you mean "+c.meant)
 	}
 	_, problems := dispatchOne(t, "nginx", map[string]string{"example.com/auth-url": "x"}, nil)
-	assert.Empty(t, problems)
+	require.Len(t, problems, 1)
+	assert.Equal(t, ingress.Note, problems[0].Severity, "an unrelated prefix is no typing mistake")
 }

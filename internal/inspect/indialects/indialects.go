@@ -8,6 +8,7 @@ import (
 
 var inspector = inspect.Find[interface {
 	IsExact(*dialects.Objects, inspect.Annotation) (exact, hasSay bool)
+	IsGuard(key, value string) bool
 	Unprotect(*dialects.Options)
 }]()
 
@@ -17,6 +18,9 @@ var inspector = inspect.Find[interface {
 func IsExact(o *dialects.Objects, a inspect.Annotation) (exact, hasSay bool) {
 	return inspector.IsExact(o, a)
 }
+
+// IsGuard reports whether an annotation of an Ingress keeps clients out in any controller that is known.
+func IsGuard(key, value string) bool { return inspector.IsGuard(key, value) }
 
 // Unprotect makes o leave the routes in their controller's order, although a broader one may then
 // take the requests of a guard. The tool predicts the real controllers with it. It is no public

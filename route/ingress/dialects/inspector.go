@@ -2,6 +2,7 @@ package dialects
 
 import (
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // An inspector implements the functions of internal/inspect/indialects, which documents them.
@@ -10,5 +11,9 @@ type inspector struct{}
 func init() { inspect.Register(inspector{}) }
 
 func (inspector) IsExact(o *Objects, a inspect.Annotation) (exact, hasSay bool) { return o.isExact(a) }
+
+func (inspector) IsGuard(key, value string) bool {
+	return dialect.GuardsAmong(map[string]string{key: value}) != nil
+}
 
 func (inspector) Unprotect(o *Options) { o.unprotected = true }

@@ -29,7 +29,7 @@ func (l *loader) addUnclaimed(decisions []ingress.Decision) {
 }
 
 func (l *loader) addUnserved(in *ingress.Ingress, why ingress.Code) {
-	guards := dialect.Report{Policies: dialect.GuardsAmong(in.Annotations)}
+	guards := dialect.Report{Policies: dialect.GuardsAmong(dialect.WithoutOpenPlugins(in, &l.cluster))}
 	guards.Close(why)
 	paths, _ := l.cluster.Paths(in) // only a dialect reports their problems
 	for i := 0; i < len(paths) && guards.Policies != nil; i++ {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -38,7 +39,7 @@ func (r *reader) lacksClassName() bool {
 	text, _ := r.cluster.Object(ingress.ObjectRef{Group: "networking.k8s.io", Kind: "IngressClass", Name: name})
 	object := jsonread.Value{Raw: string(text)}
 	return strings.HasPrefix(object.Get("spec", "controller").Text(), "haproxy.org/ingress-controller/") &&
-		object.Get("metadata", "annotations", "ingressclass.kubernetes.io/is-default-class").Text() != "true"
+		object.Get("metadata", "annotations", controllers.DefaultClassAnnotation).Text() != "true"
 }
 
 // warnOfServiceGuards reports the guards among the annotations of a Service, which r reads.

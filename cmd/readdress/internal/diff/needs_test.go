@@ -122,6 +122,51 @@ func TestWhatTheRoutesOfAChartDoNotName(t *testing.T) {
 	}
 }
 
+func TestAnAnnotationInValuesFromNamesOnlyItsOwnObjects(t *testing.T) {
+	const database = "database: {existingSecret: pg}"
+	for values, proved := range map[string]bool{
+		"{ingress: {annotations: {nginx.ingress.kubernetes.io/proxy-body-size: 5m}}, " + database + "}": true,
+		"{service: {loadBalancerSourceRanges: [10.0.0.0/8]}, " + database + "}":                         true,
+
+		"{service: {annotations: {haproxy.org/auth-secret: pg}}}":                      false,
+		"{extra: [{kind: Middleware, spec: {basicAuth: {secret: pg}}}]}":               false,
+		"[{op: add, path: /metadata/annotations/haproxy.org~1auth-secret, value: pg}]": false,
+		"{notClosed: {haproxy.org/check: a, " + database:                               false,
+	} {
+		more := objectText("v1", "ConfigMap", "more, namespace: shop", "data: {values.yaml: '"+values+"'}")
+		text := wikiRelease("valuesFrom: [{kind: ConfigMap, name: more}]") + more + changedData("Secret", "pg, namespace: shop")
+		expectProof(t, proved, text, "HelmRelease")
+	}
+}
+
+func TestTheDefaultClassBesideAChart(t *testing.T) {
+	class := func(isDefault string) string {
+		metadata := "outer, annotations: {ingressclass.kubernetes.io/is-default-class: '" + isDefault + "'}"
+		return objectText("networking.k8s.io/v1", "IngressClass", metadata, "spec: {controller: k8s.io/ingress-nginx}")
+	}
+	for helm, proved := range map[string]bool{
+		"valuesObject: {ingress: {enabled: true}}":                                 false,
+		"valuesObject: {ingress: {className: ''}}":                                 false,
+		"valuesObject: {ingress: {className: null}}":                               false,
+		"valuesObject: {ingress: {className: inner}, admin: {ingress: {host: a}}}": false,
+		"valuesObject: {extra: [{kind: Ingress, spec: {rules: []}}]}":              false,
+		"values: 'ingress: {not closed'":                                           false,
+		"parameters: [{name: ingress.enabled, value: 'true'}]":                     false,
+
+		"valuesObject: {ingress: {enabled: false, host: a}}":                                    true,
+		"valuesObject: {ingressRoute: {host: a}, route: {host: a}}":                             true,
+		"valuesObject: {ingress: {host: a, annotations: {kubernetes.io/ingress.class: inner}}}": true,
+		"valuesObject: {extra: [{kind: Ingress, spec: {ingressClassName: inner}}]}":             true,
+		"values: 'ingress: {host: a, ingressClassName: inner}'":                                 true,
+		"parameters: [{name: ingress.host, value: a}, {name: ingress.className, value: inner}]": true,
+	} {
+		for _, change := range []string{class("«true¦false»"), class("«false¦true»"), "«" + class("true") + "¦»", "«¦" + class("true") + "»"} {
+			expectProof(t, proved, application("shop", helm)+change, "Application")
+		}
+		expectProof(t, true, application("shop", helm)+class("true")+workload("wiki", "image: «a¦b»"), "Application")
+	}
+}
+
 func TestAGeneratorNamesWhatItsPlaceholderCan(t *testing.T) {
 	for route, proved := range map[string]bool{
 		"hosts: ['{{ .name }}.example']":                                     true,

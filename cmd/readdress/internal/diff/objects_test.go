@@ -282,3 +282,13 @@ func TestObjectsTakeLinearMemory(t *testing.T) {
 	}
 	assert.Less(t, allocated(400), 6*allocated(100))
 }
+
+func TestAGuardOfAControllerWithoutADialectIsNeverHarmless(t *testing.T) {
+	for _, class := range []string{"''", "nginx", "skipper"} {
+		with := func(annotation string) string { return ingressText("admin", class, "/admin", "web", annotation) }
+		assert.NotRegexp(t, "^proved|-harmless", verdictOf(t, with("«zalando.org/skipper-filter: oauthGrant()¦»")), class)
+		assert.NotRegexp(t, "^proved", verdictOf(t, with("«zalando.org/skipper-filter: oauthGrant()¦»"), "zalando.org/*"), class)
+		expectProof(t, true, with("zalando.org/skipper-filter: compress(«1¦2»)"), "zalando.org/*")
+		expectProof(t, false, with("proxy.example/auth-url: «a¦b»"))
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/nginx"
 )
 
 // exactFields has, by kind, the fields whose whole effect shows in routes or certificates, unless
@@ -117,6 +118,7 @@ func (x *Index) markProblems() {
 		switch _, isAnnotation := o.Annotations[key]; {
 		case p.Remedy != nil && slices.Contains(p.Remedy.Options, ingress.OptionRouteBudget):
 			x.markOverBudget(o)
+		case p.Code == nginx.CodeForeign && p.Status == 0 && !controllers.IsReserved(key): // its own controller may serve the Ingress too
 		case p.Nature == ingress.NoEffect && p.Status == 0 && !traits.Has(p.Code, traits.Naming|traits.Unapplied):
 			put(&o.idle, key)
 		case !leavesOut(&p):

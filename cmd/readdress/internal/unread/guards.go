@@ -114,14 +114,14 @@ func mentionsReserved(text string) bool {
 
 // valuesOfGuards returns those of the values of an object that count even if its kind is exempt, by their keys.
 func (c *census) valuesOfGuards(values []value) map[string]bool {
-	// A name or a kind says what its neighbors are, as in {name: KEY, value: TEXT}.
+	// A name, a kind or the path of a patch says what its neighbors are, as in {name: KEY, value: TEXT}.
 	var parents map[string]bool
 	if c.routeWords()[placeholder] != unmentioned {
 		put(&parents, "spec.postBuild")
 	}
 	for _, v := range values {
 		parent, field := cutLastField(v.path)
-		if (field == "name" || field == "kind") && mentionsReserved(field+" "+v.text) {
+		if (field == "name" || field == "kind" || field == "path") && mentionsReserved(field+" "+v.text) {
 			put(&parents, parent)
 		}
 	}

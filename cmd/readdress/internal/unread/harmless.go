@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/inspect/indialects"
 	"github.com/readdress/readdress/internal/survey"
 )
 
@@ -111,7 +112,13 @@ func (x *Index) isExemptOfProxy(o *object) bool {
 // isHarmless reports whether an annotation of o changes no request.
 func (x *Index) isHarmless(o *object, key string) bool {
 	isBuiltIn := controllers.IsHarmless(key) && !slices.Contains(deployingAnnotations, key)
-	return isBuiltIn || !o.installs && x.harmless.hasAnnotation(key)
+	return isBuiltIn || !o.installs && x.harmless.hasAnnotation(key) && !o.hasGuard(key)
+}
+
+// hasGuard reports whether an annotation of o keeps clients out. [CheckHarmless] accepts the prefixes
+// of some controllers without a dialect, but that exempts only their other annotations.
+func (o *object) hasGuard(key string) bool {
+	return o.Object != nil && indialects.IsGuard(key, o.Annotations[key])
 }
 
 // deployingAnnotations belong to harmless tools, but decide whether or how an object reaches the cluster.
@@ -125,7 +132,7 @@ var deployingAnnotations = []string{
 func (x *Index) exemptionOf(o *object, name string) string {
 	_, isAnnotation := o.Annotations[name]
 	switch {
-	case o.installs:
+	case o.installs, o.hasGuard(name):
 		return ""
 	case isAnnotation:
 		return firstValid(name)

@@ -55,17 +55,19 @@ func (c *census) findNeeds() needs {
 
 // addNeeds records those of some values. by names the object or the file that has them, and own are its namespaces.
 func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...string) {
-	routes, ofGuards := valuesOfRoutes(texts), c.valuesOfGuards(texts)
+	routes, guards := valuesOfRoutes(texts), c.guardsAmong(texts)
 	if h.feedsRoute {
 		routes = texts
 	}
 	routes = append(routes, generatedFor(routes, texts)...)
-	guards := slices.DeleteFunc(slices.Clone(texts), func(v value) bool { return !ofGuards[v.key] })
 	embedsRoute := slices.ContainsFunc(guards, func(v value) bool { return strings.Contains(v.text, "HTTPRoute") })
 	if mayMakeRoutes(routes) || embedsRoute {
 		for _, namespace := range h.destinations {
 			n.addGrantee(namespace, by)
 		}
+	}
+	if lacksClass(slices.Concat(routes, guards)) {
+		n.names[defaultClass] = by
 	}
 
 	names := namesIn(slices.Concat(routes, guards))
@@ -85,6 +87,22 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...s
 			n.names[neededName{namespace, name.word, name.isData}] = by
 		}
 	}
+}
+
+// guardsAmong returns the values about guards. It takes a text such as a chart's values.yaml apart, so
+// that one annotation does not make a name of each word. A text that is no YAML counts as a whole.
+func (c *census) guardsAmong(texts []value) []value {
+	var values []value
+	for _, v := range texts {
+		holdsGuards := keyInText.MatchString(v.text) && mentionsReserved(v.text) && !mentionsReserved(v.path)
+		if holdsGuards {
+			values = append(values, valuesInText(v)...)
+		} else {
+			values = append(values, v)
+		}
+	}
+	ofGuards := c.valuesOfGuards(values)
+	return slices.DeleteFunc(values, func(v value) bool { return !ofGuards[v.key] })
 }
 
 // generatedFor returns the values with which an ApplicationSet may fill in the placeholders of its routes.
@@ -174,6 +192,8 @@ func (c *census) neederOf(o *object) string {
 	switch {
 	case o.is("ReferenceGrant"):
 		return c.needs.granteeOf(o)
+	case c.isNeededAsDefault(o):
+		return c.needs.names[defaultClass]
 	case !o.isPassive() && !c.isExemptOfProxy(o):
 		return ""
 	case c.imposedOn(o).allowsAnyName():

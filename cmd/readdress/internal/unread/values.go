@@ -21,6 +21,8 @@ type value struct {
 	key        string // the path and the type, in a form that no other value has
 }
 
+func (v value) isNull() bool { return strings.HasSuffix(v.key, " <nil>") }
+
 // values returns all fields of o but its metadata and status. Unlike leaves, they assume nothing about the kind.
 func (o *object) values() (list []value) {
 	root, _ := treeOf(o.JSON).(map[string]any)
@@ -79,7 +81,7 @@ func (o *object) isUsual(v value) bool {
 	plain := indexes.ReplaceAllString(v.path, "")
 	usual, ok := usualValues[o.Ref.Kind+" "+plain]
 	isIdle := within(harmlessFields[o.Ref.Kind], plain) && !strings.HasSuffix(plain, "Port") // clients may use a node's port
-	return ok && usual == v.text || isIdle || strings.HasSuffix(v.key, " <nil>")
+	return ok && usual == v.text || isIdle || v.isNull()
 }
 
 // fieldsOf returns the fields of o that have to be the same on both sides. Unless whole is set, those
@@ -102,6 +104,9 @@ func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
 		if !c.isHarmless(o, key) {
 			add(key, "annotation "+key, normal(o.Annotations[key]), mentionsReserved(key))
 		}
+	}
+	if c.isNeededAsDefault(o) {
+		add(controllers.DefaultClassAnnotation, "default class", "true", true)
 	}
 	if o.is("Namespace") { // its other fields belong to the cluster
 		return fields

@@ -2,6 +2,7 @@ package dialect
 
 import (
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"unicode"
@@ -13,10 +14,11 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/class"
 )
 
-// This file has the guards of platforms' own controllers, which have no dialect.
+// This file has the guards of platforms' own controllers, which have no dialect, and closes the paths
+// of an Ingress that depends on one.
 
-// A cloud is such a controller, with the word that identifies it in the name or the
-// spec.controller of an IngressClass.
+// A cloud is such a controller or one of the gateways, with the word that identifies it in the name
+// or the spec.controller of an IngressClass.
 type cloud struct {
 	*Controller
 	word string
@@ -38,7 +40,8 @@ var (
 		{Name: "ip_allowlist", Aliases: []string{"ip_whitelist"}, Type: onIf("CIDR list", func(s string) bool { return !AdmitsEveryone(strings.Fields(s)) })},
 	}}
 
-	clouds = []cloud{{gce, "gce"}, {alb, "alb"}, {openShift, "openshift"}}
+	platforms = []cloud{{gce, "gce"}, {alb, "alb"}, {openShift, "openshift"}}
+	clouds    = slices.Concat(platforms, gateways)
 )
 
 // An ingressClass is the part of an IngressClass that says whose it is.
@@ -51,29 +54,72 @@ type ingressClass struct {
 // been mapped from a cloud.
 func mayBeCloud(name string) bool {
 	isNamed := func(c controllers.Controller) bool { return strings.Contains(name, c.Dialect) }
-	return name != "" && !slices.ContainsFunc(controllers.All, isNamed)
+	return !slices.ContainsFunc(controllers.All, isNamed)
 }
 
 // A cloudClass is the class of an Ingress that may have been written for a cloud. The
 // guards of that cloud are in force today, so they are no leftovers.
 type cloudClass struct {
 	ingressClass
-	of []*Controller
+	of        []*Controller
+	isHigress bool // the class says so, and is not merely unknown
 }
 
 func cloudClassOf(in *ingress.Ingress, c *ingress.Cluster) (class cloudClass) {
 	name, _ := new(ingress.Cluster).Class(in)
-	if !mayBeCloud(name) {
+	if name == "" {
 		return class
 	}
 	_ = jsonread.Decode(specOf(c, ingress.ObjectRef{Group: "networking.k8s.io", Kind: "IngressClass", Name: name}), &class.ingressClass)
-	words := strings.FieldsFunc(name+" "+class.Controller, func(r rune) bool { return !unicode.IsLetter(r) })
-	for _, cloud := range clouds {
-		if slices.Contains(words, cloud.word) && ingress.DialectOf(class.Controller) == "" || class.Controller == "" && IsMapped(in, c) {
-			class.of = append(class.of, cloud.Controller)
+	named := cloudsOfClass(name, class.Controller)
+	isUnknown := class.Controller == "" && mayBeCloud(name) && IsMapped(in, c)
+	switch {
+	case isUnknown && named == nil:
+		class.of = controllersOf(clouds)
+	case isUnknown: // a platform's balancer is often named after what it stands in front of
+		class.of = append(controllersOf(platforms), named...)
+	case named == nil && !mayBeCloud(name):
+		return cloudClass{}
+	default:
+		class.of = named
+	}
+	class.isHigress = slices.Contains(named, higress)
+	return class
+}
+
+// cloudsOfClass returns those that a class names. Its spec.controller decides before its name,
+// because Higress often takes over the class nginx.
+func cloudsOfClass(name, controller string) []*Controller {
+	if ingress.DialectOf(controller) != "" {
+		return nil
+	}
+	isOurs, _ := path.Match(controllers.ChartID, controller) // its words are those of a namespace and a release
+	if named := cloudsIn(controller); named != nil && !isOurs {
+		return named
+	}
+	if !mayBeCloud(name) {
+		return nil
+	}
+	return cloudsIn(name + " " + controller)
+}
+
+// cloudsIn returns the clouds whose word is in text.
+func cloudsIn(text string) (named []*Controller) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !unicode.IsLetter(r) }) {
+		for _, cloud := range clouds {
+			if strings.EqualFold(word, cloud.word) {
+				named = append(named, cloud.Controller)
+			}
 		}
 	}
-	return class
+	return named
+}
+
+func controllersOf(list []cloud) (all []*Controller) {
+	for _, cloud := range list {
+		all = append(all, cloud.Controller)
+	}
+	return all
 }
 
 // closeForClass closes the paths if the IngressClassParams of AWS restrict their clients.
@@ -95,10 +141,13 @@ func (r *Reader[S]) closeForCloud(class cloudClass, on Scope, annotations map[st
 		return annotations
 	}
 	rest := maps.Clone(annotations)
+	losesGuardsOfNginx := class.isHigress && on == Ingress && r.Table.Controller != IngressNginx
 	for _, key := range slices.Sorted(maps.Keys(annotations)) {
 		switch g, value := guards[key], annotations[key]; {
 		case strings.HasPrefix(key, alb.Prefixes[0]+"conditions.") && strings.Contains(value, "source-ip") && slices.Contains(class.of, alb):
 			r.closeFor(alb, key, value)
+		case losesGuardsOfNginx && higressEnforces(key, value):
+			r.closeFor(higress, key, value)
 		case g == nil || !slices.Contains(class.of, g[0].of) || !g[0].inForce(on, key, annotations):
 			continue
 		case g[0].of != gce || r.backendConfigsGuard(value):

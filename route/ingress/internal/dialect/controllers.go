@@ -141,7 +141,7 @@ func (g guard) inForce(on Scope, key string, annotations map[string]string) bool
 // guards has the guards of all controllers, by key.
 var guards = func() map[string][]guard {
 	all := make(map[string][]guard)
-	for _, c := range append(translated, gce, alb, openShift, oldNginx) {
+	for _, c := range slices.Concat(translated, controllersOf(clouds), []*Controller{oldNginx}) {
 		for i, row := range c.Guards {
 			for _, key := range c.keys(row.Name, row.Aliases) {
 				if row.With == "" {
@@ -152,6 +152,25 @@ var guards = func() map[string][]guard {
 	}
 	return all
 }()
+
+// guardsByName has the guards by their keys without the prefix.
+var guardsByName = func() map[string][]guard {
+	all := make(map[string][]guard)
+	for key, list := range guards {
+		if _, name, ok := strings.Cut(key, "/"); ok {
+			all[name] = append(all[name], list...)
+		}
+	}
+	return all
+}()
+
+// looksLikeGuard reports whether an annotation has the name and the value of a known guard, under a
+// prefix that no dialect reads.
+func looksLikeGuard(key, value string) bool {
+	_, name, _ := strings.Cut(key, "/")
+	isOn := func(g guard) bool { return !g.row.isOff(strings.TrimSpace(value)) }
+	return slices.ContainsFunc(guardsByName[name], isOn) && !controllers.IsReserved(key) && !controllers.IsHarmless(key)
+}
 
 // HasGuard reports whether one of c's guards is in force among an Ingress's annotations.
 func (c *Controller) HasGuard(annotations map[string]string) bool {

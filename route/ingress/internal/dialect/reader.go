@@ -68,7 +68,7 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 	}
 	cloud := cloudClassOf(in, c)
 	r.closeForClass(cloud)
-	r.Find(Ingress, r.closeForCloud(cloud, Ingress, in.Annotations))
+	r.Find(Ingress, r.closeForCloud(cloud, Ingress, WithoutOpenPlugins(in, c)))
 	for i, p := range annotated {
 		r.Where = "on Service " + p.Backend.Service.Name + ": "
 		others := maps.Clone(r.closeForCloud(cloud, Service, r.ofServices[i]))
@@ -170,6 +170,9 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 		r.Warn(t.Codes.Unknown, at, "%s does not read this prefix: did you mean %s?", t.Name, t.intendedKey(key)).Nature = ingress.Mistake
 	case gceForcesHTTPS(key, annotations[key]):
 		r.Warn(codeForeign, at, "this can keep http out in %s, but %s does not read it: if that is to serve the Ingress, use its own redirect to https", gce.Name, t.Name)
+	case looksLikeGuard(key, annotations[key]):
+		r.Note(codeForeign, at, "%s has the name of a guard, but %s does not read it, so the path is open: "+
+			"if it keeps clients out today, use this controller's own access control", key, t.Name)
 	}
 }
 

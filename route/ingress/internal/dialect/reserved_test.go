@@ -2,7 +2,6 @@ package dialect
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -10,9 +9,11 @@ import (
 	"github.com/readdress/readdress/internal/controllers"
 )
 
-// Otherwise diff -harmless could exempt a guard.
+// Otherwise diff -harmless would accept a guard. Releases accept the prefixes of the gateways, so diff
+// asks about each of their annotations instead.
 func TestEveryGuardIsReserved(t *testing.T) {
-	for key := range guards {
-		assert.True(t, slices.ContainsFunc(controllers.Reserved, func(prefix string) bool { return strings.HasPrefix(key, prefix) }), key)
+	for key, list := range guards {
+		isOfGateway := slices.Contains(controllersOf(gateways), list[0].of)
+		assert.Equal(t, !isOfGateway, controllers.IsReserved(key), key)
 	}
 }

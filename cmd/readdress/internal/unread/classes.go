@@ -1,0 +1,67 @@
+package unread
+
+// This file finds the charts whose Ingresses get the default class, because their values name none.
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/mention"
+)
+
+// defaultClass stands among the needed names for whichever IngressClass is the default.
+var defaultClass = neededName{namespace: "(default class)"}
+
+// isNeededAsDefault reports whether o is the default IngressClass, and a chart may depend on that.
+func (c *census) isNeededAsDefault(o *object) bool {
+	isDefault := o.is("IngressClass") && o.Annotations[controllers.DefaultClassAnnotation] == "true"
+	return isDefault && c.needs.names[defaultClass] != ""
+}
+
+// classField captures the section for which a value names the class.
+var classField = regexp.MustCompile(`(?i)^(.*?)(?:\.spec|\.metadata)?\.(?:annotations\.kubernetes\.io/ingress\.|ingress)?class(?:name)?$`)
+
+// lacksClass reports whether some values about routes may make an Ingress without naming its class.
+func lacksClass(routes []value) bool {
+	routes = withSettingsApplied(routes)
+	var named map[string]bool
+	for _, v := range routes {
+		mayBeEmpty := v.text == "" || v.isNull() || mention.HasPlaceholder(v.text)
+		if m := classField.FindStringSubmatch(v.path); m != nil && !mayBeEmpty {
+			put(&named, m[1])
+		}
+	}
+	return mayMakeRoutes(slices.DeleteFunc(routes, func(v value) bool { return !isAboutIngress(v) || isBelowAny(named, v.path) }))
+}
+
+// isAboutIngress reports whether a value about routes may belong to an Ingress, and not to another kind of route.
+func isAboutIngress(v value) bool {
+	words := v.path
+	if !isAboutRoutes(v.path) { // it is the kind of an object, or a text that counts as a whole
+		words = v.text
+	}
+	return strings.Contains(strings.ReplaceAll(strings.ToLower(words), "ingressroute", ""), "ingress")
+}
+
+// withSettingsApplied returns a copy of values in which a parameter of Helm, such as
+// {name: ingress.className, value: nginx}, has become the value that it sets.
+func withSettingsApplied(values []value) (list []value) {
+	settings, paths := routeSettings(values), make(map[string]string)
+	for _, v := range values {
+		if item, field := cutLastField(v.path); settings[item] && field == "name" {
+			paths[item] = unescape.Replace(v.text)
+		}
+	}
+	for _, v := range values {
+		item, field := cutLastField(v.path)
+		switch {
+		case paths[item] == "":
+			list = append(list, v)
+		case field == "value":
+			list = append(list, value{paths[item], v.text, v.key})
+		}
+	}
+	return list
+}

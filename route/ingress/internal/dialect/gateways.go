@@ -1,0 +1,93 @@
+package dialect
+
+// This file has the guards of APISIX, Higress, Skipper and YARP. They have no dialect, and
+// clouds.go treats them like the controllers of platforms.
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+var (
+	apisix = &Controller{"APISIX", []string{"k8s.apisix.apache.org/"}, []Row[any]{
+		{Name: "allowlist-source-range", Type: AllowList},
+		{Name: "blocklist-source-range"},
+		{Name: "auth-type", Type: onIf("login", func(s string) bool { return strings.HasSuffix(s, "Auth") })}, // basicAuth or keyAuth
+		{Name: "auth-uri"},
+		{Name: "enable-csrf", Type: onIf("boolean", func(s string) bool { return s == "true" })},
+		{Name: "http-allow-methods"},
+		{Name: "http-block-methods"},
+		{Name: pluginConfigKey},
+	}}
+	higress = &Controller{"Higress", []string{"higress.io/"}, []Row[any]{
+		{Name: "whitelist-source-range", Type: AllowList},
+		{Name: "auth-tls-secret"},
+		{Name: "auth-type"}, // before version 2
+		// Its commercial editions have these.
+		{Name: "domain-whitelist-source-range", Type: AllowList},
+		{Name: "blacklist-source-range", Aliases: []string{"denylist-source-range", "domain-blacklist-source-range"}},
+	}}
+	skipper = &Controller{"Skipper", []string{"zalando.org/"}, []Row[any]{
+		{Name: "skipper-filter", Aliases: []string{"ratelimit"}, Type: eskip}, // both take any filter
+		{Name: "skipper-predicate", Type: eskip},
+		{Name: "skipper-routes", Type: eskip},
+	}}
+	yarp = &Controller{"YARP", []string{"yarp.ingress.kubernetes.io/"}, []Row[any]{
+		{Name: "authorization-policy", Type: onIf("policy", func(s string) bool { return !strings.EqualFold(s, "anonymous") })},
+	}}
+
+	gateways = []cloud{{apisix, "apisix"}, {higress, "higress"}, {skipper, "skipper"}, {yarp, "yarp"}}
+)
+
+// eskip is Skipper's language. A text in it is on if it calls a filter or a predicate that keeps clients out.
+var eskip = onIf("eskip", func(s string) bool { return eskipGuard.MatchString(eskipText.ReplaceAllString(s, "")) })
+
+var (
+	// eskipText matches both kinds of string, a comment, and a regular expression.
+	eskipText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\x60[^\x60]*\x60|//.*|/(?:\[[^\]\n]*\]|[^/\\\n]|\\.)+/`)
+
+	eskipGuard = regexp.MustCompile(`\b(?:` + guardFilters + `|` + guardPredicates + `)\s*\(|\bstatus\s*\(\s*40[1345]`)
+)
+
+const (
+	guardFilters    = `basicAuth|webhook|(?:grant|oidc)ClaimsQuery|(?:oauth|secureOauth|jwtValidation|opa|mtls|blockContent)\w*`
+	guardPredicates = `Source|SourceFromLast|ClientIP|HeaderSHA256|JWTPayload\w*|False`
+)
+
+const pluginConfigKey = "k8s.apisix.apache.org/plugin-config-name"
+
+// guardPlugin matches the names of APISIX's plugins that keep clients out, or that run the user's own rules or code.
+var guardPlugin = regexp.MustCompile(`auth|restriction|rbac|openid|^opa$|^jwe|csrf|blocker|waf|` +
+	`validation|fault-injection|workflow|serverless|ext-plugin`)
+
+// WithoutOpenPlugins returns the annotations of an Ingress, except for the name of an ApisixPluginConfig
+// that keeps nobody out. One that c does not have counts as a guard.
+func WithoutOpenPlugins(in *ingress.Ingress, c *ingress.Cluster) map[string]string {
+	name := in.Annotations[pluginConfigKey]
+	if name == "" {
+		return in.Annotations
+	}
+	ref := ingress.ObjectRef{Group: "apisix.apache.org", Kind: "ApisixPluginConfig", Namespace: in.Source().Namespace, Name: name}
+	plugins := specOf(c, ref).Get("plugins")
+	isGuard := func(plugin jsonread.Value) bool {
+		return plugin.Get("enable").Raw != "false" && guardPlugin.MatchString(plugin.Get("name").Text())
+	}
+	if !plugins.Exists() || slices.ContainsFunc(plugins.Items(), isGuard) {
+		return in.Annotations
+	}
+	rest := maps.Clone(in.Annotations)
+	delete(rest, pluginConfigKey)
+	return rest
+}
+
+// higressEnforces reports whether an annotation of ingress-nginx is a guard in Higress, which reads
+// its own under that prefix too.
+func higressEnforces(key, value string) bool {
+	name, ok := strings.CutPrefix(key, IngressNginx.Prefixes[0])
+	return ok && higress.HasGuard(map[string]string{higress.Prefixes[0] + name: value})
+}
