@@ -69,7 +69,8 @@ func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite
 // it has found the route, even if the route's rules then refuse the URL.
 //
 // Unlike a nested ServeMux, it keeps the path values that an outer ServeMux has set, and replaces
-// only those with the same name. PathValue can therefore return a value that the route lacks.
+// only those with the same name. PathValue can therefore return a value that the route lacks. A named
+// group replaces the outer value as a parameter does, so give groups names that the outer mux does not use.
 //
 // A pattern with a host costs one more allocation. The parameters cost two for their map, and one
 // for each value with an escape. An expression with named groups is matched a second time, which
