@@ -5,10 +5,6 @@ package cause
 import (
 	"errors"
 	"fmt"
-	"iter"
-	"strings"
-
-	"github.com/readdress/readdress/internal/controllers"
 )
 
 var (
@@ -36,25 +32,6 @@ func (e unsupported) Unwrap() []error { return []error{e.error, errors.ErrUnsupp
 
 // A Ref can be converted to an ingress.ObjectRef.
 type Ref struct{ Group, Kind, Namespace, Name string }
-
-// Names iterates over the names that a missing object can have. Traefik refers to a Middleware as
-// namespace-name@provider, which does not say where the namespace ends.
-func Names(kind, name string) iter.Seq[string] {
-	return func(yield func(string) bool) {
-		name, _, _ := strings.Cut(name, "@")
-		for more := true; more && yield(name) && kind == "Middleware"; {
-			_, name, more = strings.Cut(name, "-")
-		}
-	}
-}
-
-// Spellings returns the names under which [Names] can yield an object.
-func Spellings(kind, name string) []string {
-	if kind == "Middleware" {
-		return []string{name, controllers.TraefikID(name)}
-	}
-	return []string{name}
-}
 
 // Missing is an error about an object that was not found.
 type Missing struct {

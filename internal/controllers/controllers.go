@@ -2,6 +2,7 @@
 package controllers
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"unicode"
@@ -132,6 +133,25 @@ func TraefikID(parts ...string) string {
 // the Middleware under its [TraefikID], but looks it up as it is written.
 func TraefikFinds(namespace, name string) bool {
 	return TraefikID(namespace, name) == namespace+"-"+name
+}
+
+// NamesOfMissing iterates over the names that a missing object can have. Traefik refers to a Middleware as
+// namespace-name@provider, which does not say where the namespace ends.
+func NamesOfMissing(kind, name string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		name, _, _ := strings.Cut(name, "@")
+		for more := true; more && yield(name) && kind == "Middleware"; {
+			_, name, more = strings.Cut(name, "-")
+		}
+	}
+}
+
+// Spellings returns the names under which [NamesOfMissing] can yield an object.
+func Spellings(kind, name string) []string {
+	if kind == "Middleware" {
+		return []string{name, TraefikID(name)}
+	}
+	return []string{name}
 }
 
 // OwnKind is ingress.KindController.

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/survey"
 	"github.com/readdress/readdress/internal/traits"
@@ -67,7 +68,7 @@ func (s *Set) addGap(g *gap) {
 }
 
 func (s *surveyState) addName(kind, name string, g *gap) {
-	for _, name := range cause.Spellings(kind, name) {
+	for _, name := range controllers.Spellings(kind, name) {
 		if key := [2]string{kind, name}; s.names[key] == nil && kind != "Ingress" {
 			put(&s.names, key, g)
 		}
@@ -268,7 +269,7 @@ func isAboutStandIn(p Problem) bool {
 // hides returns the gap because of which an object is not found. movedBy is that of the
 // object which refers to it.
 func (s *surveyState) hides(kind, name string, movedBy *gap) *gap {
-	for candidate := range cause.Names(kind, name) {
+	for candidate := range controllers.NamesOfMissing(kind, name) {
 		if g, exists := s.names[[2]string{kind, candidate}]; exists {
 			return cmp.Or(movedBy, g)
 		}

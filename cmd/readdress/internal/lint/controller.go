@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/rewrite"
@@ -96,7 +97,7 @@ func withoutNamespace(set *manifests.Set) placement {
 	for _, o := range set.Objects() {
 		var v struct{ Metadata struct{ Namespace string } }
 		unplaced := o.Ref.Namespace == "default" && o.Decode(&v) == nil && v.Metadata.Namespace == ""
-		for _, name := range cause.Spellings(o.Ref.Kind, o.Ref.Name) {
+		for _, name := range controllers.Spellings(o.Ref.Kind, o.Ref.Name) {
 			key := [2]string{o.Ref.Kind, name}
 			found[key] = found[key] || unplaced
 		}
@@ -108,7 +109,7 @@ func withoutNamespace(set *manifests.Set) placement {
 func (s placement) explains(d *Diagnostic) bool {
 	missing, source := d.from.Missing, d.from.Source
 	mayMove := source.Namespace == "default" && s[[2]string{source.Kind, source.Name}]
-	for name := range cause.Names(missing.Kind, missing.Name) {
+	for name := range controllers.NamesOfMissing(missing.Kind, missing.Name) {
 		if unplaced, exists := s[[2]string{missing.Kind, name}]; unplaced || exists && mayMove && missing.Namespace == source.Namespace {
 			return true
 		}

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/mention"
 )
@@ -181,7 +180,7 @@ func namesOfTraefikID(id string) []neededName {
 		return nil
 	}
 	names := []neededName{{namespace: anywhere, word: id + "@"}}
-	for name := range cause.Names("Middleware", id) {
+	for name := range controllers.NamesOfMissing("Middleware", id) {
 		names = append(names, neededName{namespace: somewhere, word: name})
 	}
 	return names
