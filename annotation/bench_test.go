@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/annotation"
-	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/annotation"
-	"github.com/readdress/readdress/internal/testsize"
-	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/internal/test/testsize"
+	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/cost"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 )
 

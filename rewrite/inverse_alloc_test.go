@@ -5,7 +5,7 @@ package rewrite_test
 import (
 	"testing"
 
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/readdress/readdress/internal/live"
+	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/rewrite"
 )
 

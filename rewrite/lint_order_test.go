@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/optin"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 )
 

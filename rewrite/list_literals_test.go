@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/cost"
-	"github.com/readdress/readdress/internal/optin"
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/rewrite"
 )
 

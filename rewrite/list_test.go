@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
-	"github.com/readdress/readdress/internal/optin"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
-	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )

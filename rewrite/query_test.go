@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/optin"
+	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/rewrite"
 )
 

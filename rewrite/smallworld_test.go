@@ -5,7 +5,7 @@ package rewrite_test
 import (
 	"testing"
 
-	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/testsize"
-	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/internal/test/testsize"
+	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )

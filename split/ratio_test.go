@@ -4,8 +4,8 @@ import (
 	"math"
 	"testing"
 
-	"github.com/readdress/readdress/internal/cost"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testsize"
 )
 
 // loop picks in the way of that name.

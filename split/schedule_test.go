@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
 

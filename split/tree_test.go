@@ -4,8 +4,8 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/readdress/readdress/internal/optin"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
 

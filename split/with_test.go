@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/readdress/readdress/internal/optin"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
 

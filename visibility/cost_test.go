@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/readdress/readdress/internal/cost"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/visibility"
 )
 

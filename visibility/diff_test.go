@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/cost"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/visibility"
 )
 

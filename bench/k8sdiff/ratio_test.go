@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/visibility"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/sitehttp"

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/cost"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testsize"
 )
 
 // numberedIngress has TLS and a rewrite. Lint has notes on it, but no warnings.

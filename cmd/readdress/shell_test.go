@@ -17,7 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/live"
+	"github.com/readdress/readdress/internal/test/live"
 )
 
 // inShell returns a shell with the tool in its path, and a home of its own.

@@ -23,8 +23,8 @@ import (
 	"github.com/creack/pty"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/optin"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testsize"
 )
 
 // onTerminal runs the binary on a terminal of so many columns and returns all

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/optin"
+	"github.com/readdress/readdress/internal/test/optin"
 )
 
 var shorthand = strings.NewReplacer("N@", "nginx.ingress.kubernetes.io/", "T@", "traefik.ingress.kubernetes.io/")

@@ -13,7 +13,7 @@ import (
 	"github.com/go-chi/chi/v5"
 	"github.com/labstack/echo/v4"
 
-	"github.com/readdress/readdress/internal/mounttest"
+	"github.com/readdress/readdress/internal/test/mounttest"
 )
 
 func TestMountedChi(t *testing.T) {

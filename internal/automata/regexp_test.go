@@ -10,8 +10,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/readdress/readdress/internal/cost"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testsize"
 )
 
 // typical are expressions as people write them for paths.

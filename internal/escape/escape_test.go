@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/internal/test/texts"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/internal/test/texts"
 )
 
 // cutUnits is CutPrefix, one unit after the other.

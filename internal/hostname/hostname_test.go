@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/test/cost"
 )
 
 // label returns a label of n bytes.

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/optin"
 	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/texts"
 )
 
 func parse(t *testing.T, text string) *regex.Expr {

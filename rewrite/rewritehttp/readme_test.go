@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/golden"
+	"github.com/readdress/readdress/internal/test/golden"
 	"github.com/readdress/readdress/rewrite"
 )
 

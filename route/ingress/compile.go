@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"

@@ -3,7 +3,7 @@ package ingress
 import (
 	"errors"
 
-	"github.com/readdress/readdress/internal/traits"
+	"github.com/readdress/readdress/internal/ingress/traits"
 )
 
 // A Nature says whose fault a Problem is, whereas its Severity says how bad it is. The zero

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/readdress/readdress/internal/authurl"
+	"github.com/readdress/readdress/internal/ingress/authurl"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/policy"
 )

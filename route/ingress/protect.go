@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"

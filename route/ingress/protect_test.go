@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 )

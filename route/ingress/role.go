@@ -5,7 +5,7 @@ package ingress
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 )
 
 // A Role says why a dialect has added an entry, as [RoleAppRoot] does for the redirect of an app-root

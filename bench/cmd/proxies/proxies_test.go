@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/readdress/readdress/internal/live"
+	"github.com/readdress/readdress/internal/test/live"
 )
 
 // TestLiveProxies checks that every proxy starts and rewrites without errors under load.

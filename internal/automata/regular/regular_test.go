@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/optin"
+	"github.com/readdress/readdress/internal/test/optin"
 )
 
 func plenty() *Budget { return new(Budget(1 << 30)) }

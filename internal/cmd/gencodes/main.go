@@ -38,7 +38,7 @@ import (
 
 const (
 	output       = "cmd/readdress/internal/codes/codes.json"
-	traitsOutput = "internal/traits/table.go"
+	traitsOutput = "internal/ingress/traits/table.go"
 )
 
 // prefixes are what the tool prepends to the codes of these packages.

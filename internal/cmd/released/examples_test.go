@@ -55,11 +55,12 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-// manual has the programs of the manual as Examples. Its tests run at the top.
-const manual = "internal/house"
+// isManual reports whether a folder of a release has the programs of the manual as Examples. Its tests
+// run at the top.
+func isManual(dir string) bool { return dir == "internal/test/house" || dir == "internal/house" }
 
 func workDir(dir string) string {
-	if dir == manual {
+	if isManual(dir) {
 		return "."
 	}
 	return dir
@@ -94,7 +95,7 @@ func findExamples(t *testing.T, tree string) (packages []*examplePackage) {
 		if _, err := os.Stat(filepath.Join(tree, dir, "go.mod")); err == nil && dir != "." || d.Name() == "testdata" {
 			return fs.SkipDir
 		}
-		if slices.Contains(strings.Split(dir, "/"), "internal") && dir != manual {
+		if slices.Contains(strings.Split(dir, "/"), "internal") && !isManual(dir) {
 			return nil
 		}
 		p, err := extract(tree, dir)

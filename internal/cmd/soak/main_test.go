@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/readdress/readdress/internal/optin"
+	"github.com/readdress/readdress/internal/test/optin"
 )
 
 func TestParseList(t *testing.T) {

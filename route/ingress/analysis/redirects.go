@@ -11,9 +11,9 @@ import (
 
 	"github.com/readdress/readdress/internal/automata/regular"
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/ingress/urlparts"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/urlparts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/advice"

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/optin"
-	"github.com/readdress/readdress/internal/urlparts"
+	"github.com/readdress/readdress/internal/ingress/urlparts"
+	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"

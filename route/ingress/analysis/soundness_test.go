@@ -14,7 +14,7 @@ import (
 
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/insite"
-	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/analysis"
 	"github.com/readdress/readdress/route/ingress/site"

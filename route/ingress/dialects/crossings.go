@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"

@@ -3,7 +3,7 @@ package guard
 import (
 	"net/http"
 
-	"github.com/readdress/readdress/internal/blocklist"
+	"github.com/readdress/readdress/internal/ingress/blocklist"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/readdress/readdress/internal/authurl"
+	"github.com/readdress/readdress/internal/ingress/authurl"
 	"github.com/readdress/readdress/route/ingress"
 )
 

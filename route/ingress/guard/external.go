@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/authurl"
+	"github.com/readdress/readdress/internal/ingress/authurl"
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/survey"
+	"github.com/readdress/readdress/internal/ingress/survey"
 )
 
 // addLooseFile records a file unless it has an object with a name. A kind says nothing, since the values

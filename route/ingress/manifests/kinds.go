@@ -3,7 +3,7 @@ package manifests
 // The kinds that this module reads.
 
 import (
-	"github.com/readdress/readdress/internal/survey"
+	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/endpoints"

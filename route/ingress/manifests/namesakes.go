@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/traits"
+	"github.com/readdress/readdress/internal/ingress/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/endpoints"
 	"github.com/readdress/readdress/route/ingress/gateway"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/readdress/readdress/internal/survey"
+	"github.com/readdress/readdress/internal/ingress/survey"
 )
 
 // withOverlays returns k, which may be nil, and all kustomizations above it.

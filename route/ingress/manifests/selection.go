@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/internal/survey"
+	"github.com/readdress/readdress/internal/ingress/document"
+	"github.com/readdress/readdress/internal/ingress/survey"
 )
 
 // owner returns the kustomization of the closest directory above a file or directory, or nil.

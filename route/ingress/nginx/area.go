@@ -8,8 +8,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/authurl"
+	"github.com/readdress/readdress/internal/ingress/authurl"
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"

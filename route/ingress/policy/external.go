@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/authurl"
+	"github.com/readdress/readdress/internal/ingress/authurl"
 	"github.com/readdress/readdress/internal/token"
 )
 

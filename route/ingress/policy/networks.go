@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/networks"
+	"github.com/readdress/readdress/internal/ingress/networks"
 )
 
 // Networks is a set of client addresses.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/ingress/variable"
 	"github.com/readdress/readdress/internal/token"
-	"github.com/readdress/readdress/internal/variable"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 )

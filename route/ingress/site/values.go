@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/networks"
+	"github.com/readdress/readdress/internal/ingress/networks"
+	"github.com/readdress/readdress/internal/ingress/variable"
 	"github.com/readdress/readdress/internal/token"
-	"github.com/readdress/readdress/internal/variable"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/advice"

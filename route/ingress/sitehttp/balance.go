@@ -8,7 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/readdress/readdress/internal/variable"
+	"github.com/readdress/readdress/internal/ingress/variable"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/split"
 )

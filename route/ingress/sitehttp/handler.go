@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/readdress/readdress/internal/variable"
+	"github.com/readdress/readdress/internal/ingress/variable"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/route/ingress/policy"

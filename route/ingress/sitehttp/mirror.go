@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/readdress/readdress/internal/variable"
+	"github.com/readdress/readdress/internal/ingress/variable"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"

@@ -22,7 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/live"
+	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 

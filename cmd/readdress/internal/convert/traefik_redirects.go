@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/urlparts"
+	"github.com/readdress/readdress/internal/ingress/urlparts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )

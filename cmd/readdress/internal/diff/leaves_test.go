@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/optin"
+	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/blocklist"
-	"github.com/readdress/readdress/internal/networks"
+	"github.com/readdress/readdress/internal/ingress/blocklist"
+	"github.com/readdress/readdress/internal/ingress/networks"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 )

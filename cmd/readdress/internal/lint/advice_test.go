@@ -14,7 +14,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
-	"github.com/readdress/readdress/internal/traits"
+	"github.com/readdress/readdress/internal/ingress/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
 	"github.com/readdress/readdress/route/ingress/manifests"

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/traits"
+	"github.com/readdress/readdress/internal/ingress/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/manifests"

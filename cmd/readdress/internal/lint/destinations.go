@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/survey"
+	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress"
 )
 

@@ -10,7 +10,7 @@ import (
 	"unicode"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/codes"
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/traits"
+	"github.com/readdress/readdress/internal/ingress/traits"
 	"github.com/readdress/readdress/route/ingress"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/ingress/traits"
 	"github.com/readdress/readdress/internal/slip"
-	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )

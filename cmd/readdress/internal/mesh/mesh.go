@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/ingress/document"
 	"github.com/readdress/readdress/visibility"
 )
 

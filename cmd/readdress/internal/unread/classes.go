@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
-	"github.com/readdress/readdress/internal/mention"
+	"github.com/readdress/readdress/internal/ingress/controllers"
+	"github.com/readdress/readdress/internal/ingress/mention"
 )
 
 // defaultClass stands among the needed names for whichever IngressClass is the default.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
-	"github.com/readdress/readdress/internal/traits"
+	"github.com/readdress/readdress/internal/ingress/controllers"
+	"github.com/readdress/readdress/internal/ingress/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
 )

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/mention"
+	"github.com/readdress/readdress/internal/ingress/mention"
 	"github.com/readdress/readdress/route/ingress"
 )
 

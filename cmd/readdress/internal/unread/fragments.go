@@ -5,7 +5,7 @@ package unread
 
 import (
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/survey"
+	"github.com/readdress/readdress/internal/ingress/survey"
 )
 
 func (c *census) fragments() []survey.Fragment { return survey.Of(c.config.Set).Fragments }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/mention"
+	"github.com/readdress/readdress/internal/ingress/mention"
 )
 
 // otherRouteKey matches the keys below an ingress that may make a route of their own.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 )
 
 // A referent is what a word in a route or a guard may name. Each is also all that come before it.

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
+	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/internal/inspect/indialects"
-	"github.com/readdress/readdress/internal/survey"
 )
 
 // Harmless lists kinds, as Kind or Kind.group, and annotations whose changes affect no request.

@@ -6,8 +6,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/readdress/readdress/internal/mention"
-	"github.com/readdress/readdress/internal/survey"
+	"github.com/readdress/readdress/internal/ingress/mention"
+	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 )
 
 // isControllers reports whether o seems to be the Deployment with the flags of a controller, its

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/survey"
+	"github.com/readdress/readdress/internal/ingress/survey"
 )
 
 // workloadKinds run the pods of a backend, or of a controller.

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 
 	"github.com/readdress/readdress/route/ingress/gateway"
 )

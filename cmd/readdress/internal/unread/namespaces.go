@@ -5,8 +5,8 @@ package unread
 import (
 	"slices"
 
-	"github.com/readdress/readdress/internal/mention"
-	"github.com/readdress/readdress/internal/survey"
+	"github.com/readdress/readdress/internal/ingress/mention"
+	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
-	"github.com/readdress/readdress/internal/mention"
+	"github.com/readdress/readdress/internal/ingress/controllers"
+	"github.com/readdress/readdress/internal/ingress/mention"
 )
 
 // needs has, for each thing that may be needed, the name of an object or a file whose values say so.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/route/ingress"
 )
 

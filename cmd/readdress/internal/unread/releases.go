@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/mention"
+	"github.com/readdress/readdress/internal/ingress/mention"
 	"github.com/readdress/readdress/route/ingress"
 )
 

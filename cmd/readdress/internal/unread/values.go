@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 )
 
 // A value is a field that has no parts.

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/route"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )

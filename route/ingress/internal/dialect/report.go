@@ -10,8 +10,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/ingress/traits"
 	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"

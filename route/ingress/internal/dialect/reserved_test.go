@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 )
 
 // Otherwise diff -harmless would accept a guard. Releases accept the prefixes of the gateways, so diff

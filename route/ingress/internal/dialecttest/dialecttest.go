@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/golden"
+	"github.com/readdress/readdress/internal/test/golden"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )

@@ -1,0 +1,57 @@
+package survey_test
+
+import (
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/ingress/survey"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+func TestRecordOfAFolder(t *testing.T) {
+	const (
+		service = "apiVersion: v1\nkind: Service\nmetadata: {name: web, namespace: shop}"
+		broken  = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: twice}\ndata: {a: b, a: c}"
+		aliased = "apiVersion: v1\nkind: Secret\nmetadata: {name: &n key, namespace: *n}"
+	)
+	set := &manifests.Set{Survey: true}
+	require.NoError(t, set.ReadFS(fstest.MapFS{
+		"a.yaml":             {Data: []byte(service + "\n---\n" + broken + "\n")},
+		"b.yaml":             {Data: []byte(aliased)},
+		"kustomization.yaml": {Data: []byte("resources: [a.yaml]\nnamePrefix: new-\n")},
+	}, "."))
+	record := survey.Of(set)
+
+	type facts struct {
+		text                   string
+		listed, moved, renamed bool
+	}
+	var got []facts
+	for _, d := range record.Documents {
+		got = append(got, facts{d.Text(), d.Listed, d.Moved, d.NewNames != nil})
+	}
+	assert.Equal(t, []facts{{service, true, true, true}, {broken, true, true, true}, {}}, got)
+
+	require.Len(t, record.Unused, 1)
+	assert.NotNil(t, record.Unused[0]().JSON)
+	assert.Nil(t, record.Documents[1].Object.JSON, "the digest belongs to a copy")
+
+	var fields []string
+	for _, d := range record.Departures {
+		fields = append(fields, d.Field)
+	}
+	assert.ElementsMatch(t, []string{"resources", "namePrefix"}, fields)
+	assert.Zero(t, *survey.Of(new(manifests.Set)), "each Set has a Record of its own")
+}
+
+func TestIsRead(t *testing.T) {
+	for _, kind := range survey.Kinds() {
+		assert.True(t, survey.IsRead(survey.GroupOf(kind), kind), kind)
+		assert.True(t, survey.IsRead("", kind), kind)
+		assert.False(t, survey.IsRead("serving.knative.dev", kind), kind)
+	}
+	assert.False(t, survey.IsRead("", "Pod"))
+}

@@ -1,0 +1,266 @@
+package house_test
+
+// The Go fragments of the guide, which TestManualBlocks finds here.
+
+import (
+	"fmt"
+	"log"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"sync/atomic"
+	"testing"
+
+	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/internal/test/mounttest"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/rewrite/rewritetest"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/split"
+	"github.com/readdress/readdress/visibility"
+)
+
+func Example_middleware() {
+	mux := http.NewServeMux()
+	mux.HandleFunc("/cart", func(w http.ResponseWriter, r *http.Request) { fmt.Fprintln(w, r.URL) })
+	mux.Handle("/docs/", http.NotFoundHandler())
+
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.TrimPathPrefix("/api")},
+		{Action: rewrite.DeleteQuery("token")},
+	}, nil)
+	for _, warning := range program.LintFor(rewrite.AfterLocation) { // the only hook that runs here
+		log.Print(warning)
+	}
+	mapBack := func(w http.ResponseWriter, r *http.Request) {
+		mapped := rewritehttp.NewResponseWriter(w, func() rewrite.Inverse { return rewritehttp.Inverse(r) })
+		defer mapped.Finish()
+		mux.ServeHTTP(mapped, r)
+	}
+	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, http.HandlerFunc(mapBack))
+
+	for _, target := range []string{"/api/cart?token=x&page=2", "/api/../cart"} {
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequest("GET", target, nil))
+		fmt.Print(w.Code, " ", w.Body)
+	}
+	fmt.Println(follow(handler, "/api/docs"))
+	// Output:
+	// 200 /cart?page=2
+	// 400 rewrite: path has a dot-segment
+	// /api/docs/
+}
+
+// follow returns where a browser goes after h has redirected it.
+func follow(h http.Handler, target string) string {
+	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", target, nil)
+	h.ServeHTTP(w, r)
+	next, err := r.URL.Parse(w.Header().Get("Location"))
+	if err != nil {
+		log.Fatal(err)
+	}
+	return next.String()
+}
+
+func Example_barePrefix() {
+	editor := mounttest.Mount(rewrite.TrimPathPrefix("/editor"), http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Location", "./login")
+		w.WriteHeader(http.StatusFound)
+	}))
+
+	site := http.NewServeMux()
+	site.Handle("/editor/", editor) // with this final slash, the mux redirects /editor to /editor/
+
+	fmt.Println(follow(editor, "/editor"), follow(site, "/editor?a=1"), follow(site, "/editor/"))
+	// Output:
+	// /login /editor/?a=1 /editor/login
+}
+
+func Example_firstMatch() {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.Last(rewrite.RewriteURL("/users/{id}/files/{rest...}", "/files/{rest}?user={id}"))},
+		{Action: rewrite.Last(rewrite.RewritePath(`^/(?P<year>[0-9]{4})\.html$`, "/archive/${year}"))},
+		{Action: rewrite.AddPathPrefix("/web")},
+	}, nil)
+	for _, target := range []string{"/users/7/files/a/b?user=9", "/2024.html", "/about"} {
+		u, _ := rewrite.ParseTarget("", "", target)
+		_, err := program.Apply(rewrite.AfterLocation, &u, nil)
+		fmt.Println(u, err)
+	}
+	// Output:
+	// /files/a/b?user=7 <nil>
+	// /archive/2024 <nil>
+	// /web/about <nil>
+}
+
+// What the guide says below that example.
+func Example_templates() {
+	for _, action := range []rewrite.Action{
+		rewrite.RewritePathTemplate("/users/{id}", "/show?user={id}"),
+		rewrite.RewritePath("^/users/(.*)", "/show?user=$1"),
+		rewrite.RewriteURL("{tenant}.shop.example/", "/t/{tenant}/"),
+		rewrite.RewriteURL("/users/", "/all/"),
+		rewrite.RewriteURL("/users/{$}", "/all/"),
+	} {
+		u := rewrite.URL{Scheme: "http", Host: "acme.shop.example", Path: "/users/7", RawQuery: "user=9"}
+		_, err := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil).Apply(rewrite.AfterLocation, &u, nil)
+		fmt.Println(string(u.AppendTarget(nil)), err)
+	}
+	// Output:
+	// /show?user=7&user=9 <nil>
+	// /show?user=7&user=9 <nil>
+	// /t/acme/users/7?user=9 <nil>
+	// /all/7?user=9 <nil>
+	// /users/7?user=9 <nil>
+}
+
+func Example_conditions() {
+	users := route.Pattern{Host: "*.shop.example", Path: "/users/{id}", Type: route.Template}
+	beta := route.Conditions{Query: []route.Condition{{Name: "beta", Value: "1"}}}
+	table, err := route.NewTable([]route.Route[string]{
+		{Pattern: users, Value: "users"},
+		{Pattern: users, When: beta, Value: "users-beta"},
+	}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	u := rewrite.URL{Host: "eu.shop.example", Path: "/users/7", RawQuery: "beta=1"}
+	service, ok := table.Match(&u, nil) // for methods, headers and cookies, pass rewritehttp.Of(r)
+	fmt.Println(service, ok, users.Param(u.Path, "id"))
+	// Output:
+	// users-beta true 7
+}
+
+func Example_bytes() {
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.ReplacePathPrefix("/api", "/v2")}, {Action: rewrite.AddQuery("b", "2")}}, nil)
+
+	var input rewrite.Input
+	var scratch rewrite.Scratch
+	appendRewritten := func(dst, host, target []byte) ([]byte, error) {
+		defer scratch.Reuse()
+		u, err := rewrite.ParseTarget("https", scratch.String(host), scratch.String(target))
+		if err != nil {
+			return dst, err
+		}
+		if err := input.Clean(&u, &scratch); err != nil {
+			return dst, err
+		}
+		if _, err := program.Apply(rewrite.AfterLocation, &u, &scratch); err != nil {
+			return dst, err
+		}
+		return u.AppendTarget(dst), nil
+	}
+
+	var dst []byte
+	host, target := []byte("shop.example"), []byte("/api/a%2Fb?a=1")
+	allocations := testing.AllocsPerRun(100, func() { dst, _ = appendRewritten(dst[:0], host, target) })
+	fmt.Println(string(dst), allocations)
+	// Output:
+	// /v2/a%2Fb?a=1&b=2 0
+}
+
+func Example_slowStart() {
+	backends := []split.Backend{{Name: "old", Weight: 100}, {Name: "new"}}
+	picker, _ := split.New(backends, nil)
+	for _, weight := range []uint32{25, 50, 100} { // one step for each tick of your timer
+		backends[1].Weight = weight
+		picker, _ = picker.With(backends)
+		var picks [2]int
+		for range 300 {
+			i, _ := picker.Pick()
+			picks[i]++
+		}
+		fmt.Println(picks)
+	}
+	// Output:
+	// [240 60]
+	// [200 100]
+	// [150 150]
+}
+
+func Example_load() {
+	picker, _ := split.New([]split.Backend{{Name: "a", Weight: 1}, {Name: "b", Weight: 1}}, nil)
+
+	var inFlight [2]atomic.Int32
+	load := func(i int) int { return int(inFlight[i].Load()) }
+
+	i, err := picker.PickLeast(load)
+	if err != nil {
+		log.Fatal(err) // a proxy would answer 500
+	}
+	inFlight[i].Add(1)
+	defer inFlight[i].Add(-1) // when the response has ended
+
+	fmt.Print(i)
+	for range 3 { // while that request lasts
+		i, _ := picker.PickLeast(load)
+		fmt.Print(" ", i)
+	}
+	// Output:
+	// 0 1 1 1
+}
+
+var shopRules = []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Action: rewrite.DeleteQuery("token")}}
+
+func TestNoTokenPasses(t *testing.T) {
+	program, random := rewrite.MustCompile(shopRules, nil), rand.New(rand.NewPCG(1, 2)) // math/rand/v2
+	// URLs are generated from rules, and have to contain a token even if yours are wrong.
+	inputs := append([]rewrite.Rule{{Action: rewrite.DeleteQuery("token")}}, shopRules...)
+	for range 10_000 {
+		in := rewritetest.CleanURLFor(random, inputs)
+		out := in
+		result, err := program.Apply(rewrite.AfterLocation, &out, nil)
+		if err := rewritetest.Check(program, rewrite.AfterLocation, in, out, result, err); err != nil {
+			t.Fatal(err)
+		}
+		if query, _ := url.ParseQuery(out.RawQuery); err == nil && query.Has("token") {
+			t.Fatalf("%v became %v", in, out)
+		}
+	}
+}
+
+func BenchmarkShopRules(b *testing.B) {
+	program := rewrite.MustCompile(shopRules, nil)
+	var scratch rewrite.Scratch
+	b.ReportAllocs()
+	for b.Loop() {
+		u := rewrite.URL{Path: "/shop/cart", RawQuery: "page=2&token=x&sort=name"}
+		program.Apply(rewrite.AfterLocation, &u, &scratch)
+		scratch.Reuse()
+	}
+}
+
+func Example_annotationOrder() {
+	plan, err := annotation.Parse(map[string]string{
+		"example.com/query-rename":            `[{"params": {"name": "user"}, "order": 1}]`,
+		"example.com/query-delete-all-except": `[{"params": "user", "order": 2}]`,
+	}, &annotation.Options{Prefix: "example.com/"})
+	if err != nil {
+		log.Fatal(err) // lists every error, with its position and a fix
+	}
+	program, err := plan.Compile()
+	if err != nil {
+		log.Fatal(err)
+	}
+	u := rewrite.URL{Path: "/", RawQuery: "name=alice&age=18"}
+	_, err = program.Apply(rewrite.AfterLocation, &u, nil)
+	fmt.Println(u.RawQuery, err)
+	// Output:
+	// user=alice <nil>
+}
+
+func Example_visibility() {
+	resolver, _ := visibility.Compile(visibility.NamespaceOnly()) // or a Config of your own
+	index, _ := visibility.NewIndex(resolver, nil, []visibility.Entry{
+		{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}},
+	}, nil)
+	for _, client := range []string{"team-a", "team-b"} {
+		ref, found := index.LookupHost("db.example", client)
+		fmt.Println(client, found, ref, index.Explain("db.example", client).Reason)
+	}
+	// Output:
+	// team-a true ServiceEntry team-a/db own-namespace
+	// team-b false none hidden-namespace
+}

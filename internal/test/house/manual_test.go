@@ -1,0 +1,118 @@
+package house_test
+
+// The manual's code is tested code, and the README stays short.
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/optin"
+)
+
+func read(t *testing.T, name string) string {
+	t.Helper()
+	inRoot(t)
+	text, err := os.ReadFile(name)
+	require.NoError(t, err)
+	return string(text)
+}
+
+// codeBlock matches a fenced block, with its language and its text.
+var codeBlock = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```")
+
+// A block is a fenced block of a page.
+type block struct {
+	page, language, text string
+	output               string // what it prints, if it is a whole program
+}
+
+// manualBlocks returns the blocks of the pages that show code. The block after a whole program
+// is that program's output. The program that is a server is left to internal/test/livetest.
+func manualBlocks(t *testing.T) (programs, others []block) {
+	for _, page := range []string{"README.md", "docs/embedding.md", "docs/gateway.md", "docs/architecture.md"} {
+		found := codeBlock.FindAllStringSubmatch(read(t, page), -1)
+		require.NotEmpty(t, found, page)
+		for i := 0; i < len(found); i++ {
+			b := block{page: page, language: found[i][1], text: found[i][2]}
+			switch {
+			case !strings.HasPrefix(b.text, "package main\n"):
+				others = append(others, b)
+			case !strings.Contains(b.text, "sitehttp.NewServer"):
+				i++
+				b.output = found[i][2]
+				programs = append(programs, b)
+			}
+		}
+	}
+	return programs, others
+}
+
+func TestLinkedProgramsOfTheManualPrintTheirOutput(t *testing.T) {
+	optin.Linked.Require(t)
+	programs, _ := manualBlocks(t)
+	require.NotEmpty(t, programs)
+	for _, b := range programs {
+		assert.Equal(t, b.output, runProgram(t, b.text), b.page)
+	}
+}
+
+// TestManualBlocks checks that a fragment of Go is part of tested code, and that a text block is
+// the output of an Example.
+func TestManualBlocks(t *testing.T) {
+	inRoot(t)
+	var sources strings.Builder
+	for _, name := range []string{
+		"internal/test/house/guide_test.go", "internal/test/house/regexp_guide_test.go", "internal/test/house/redirect_guide_test.go",
+		"internal/test/house/architecture_test.go", "route/ingress/sitehttp/example_test.go", "route/example_changes_test.go",
+		"examples/proxy/main.go", "examples/redirects/main.go", "examples/compose/main_test.go",
+	} {
+		sources.WriteString(read(t, name))
+	}
+	indent := regexp.MustCompile(`(?m)^\t+`)
+	tested := indent.ReplaceAllString(sources.String(), "")
+
+	_, blocks := manualBlocks(t)
+	for _, b := range blocks {
+		switch b.language {
+		case "go":
+			assert.True(t, strings.Contains(tested, "\n"+indent.ReplaceAllString(b.text, "")), "%s has code that no test has:\n%s", b.page, b.text)
+		case "text":
+			output := "// Output:\n// " + strings.ReplaceAll(strings.TrimSuffix(b.text, "\n"), "\n", "\n// ") + "\n}"
+			assert.True(t, strings.Contains(tested, output), "%s has output that no Example has:\n%s", b.page, b.text)
+		}
+	}
+	for _, name := range []string{"examples/proxy/routes.yaml", "examples/gateway/entries.yaml", "examples/redirects/redirects.csv"} {
+		assert.True(t, strings.Contains(read(t, "docs/embedding.md"), "\n"+read(t, name)+"```"), "the guide does not show %s as it is", name)
+	}
+}
+
+func runProgram(t *testing.T, source string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "main.go")
+	require.NoError(t, os.WriteFile(file, []byte(source), 0o600))
+	out, err := exec.Command("go", "run", file).Output()
+	require.NoError(t, withStderr(err))
+	return string(out)
+}
+
+func TestReadmeIsShort(t *testing.T) {
+	readme := read(t, "README.md")
+	assert.LessOrEqual(t, len(strings.Fields(readme)), 900, "words in the README")
+	firstScreen := strings.Join(strings.Split(readme, "\n")[:40], "\n")
+	for _, command := range []string{"go run ./examples/compose", "go test ./..."} {
+		assert.Contains(t, firstScreen, "```sh\n"+command+"\n```")
+	}
+}
+
+func TestProgramOfSitehttpIsItsExample(t *testing.T) {
+	program := regexp.MustCompile("(?m)(^//\t.*\n)+").FindString(read(t, "route/ingress/sitehttp/doc.go"))
+	program = regexp.MustCompile("(?m)^//").ReplaceAllString(program, "")
+	assert.Contains(t, read(t, "route/ingress/sitehttp/example_test.go"), "func Example() {\n"+program+"}\n")
+}

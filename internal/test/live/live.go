@@ -1,0 +1,34 @@
+// Package live finds the real programs, such as nginx, that tests compare with.
+package live
+
+import (
+	"os/exec"
+	"testing"
+
+	"github.com/readdress/readdress/internal/test/optin"
+)
+
+// Find returns the path of a program, and makes the test one of [optin.Live]. If the
+// program is not installed, the test fails with the name of its Debian package.
+func Find(t testing.TB, program, debianPackage string) string {
+	t.Helper()
+	return find(t, program, "Debian: apt-get install "+debianPackage)
+}
+
+// FindConda is like Find for a program that comes from conda-forge.
+func FindConda(t testing.TB, program, packages string) string {
+	t.Helper()
+	return find(t, program, "micromamba create -p DIR -c conda-forge "+packages+", then add DIR/bin to PATH")
+}
+
+func find(t testing.TB, program, install string) string {
+	t.Helper()
+	optin.Live.Require(t)
+	for _, name := range []string{program, "/usr/sbin/" + program} {
+		if path, err := exec.LookPath(name); err == nil {
+			return path
+		}
+	}
+	t.Fatalf("this test needs %s (%s)", program, install)
+	return ""
+}

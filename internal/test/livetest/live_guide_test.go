@@ -1,0 +1,137 @@
+package livetest
+
+// The guide's proxy on entries, and its table of actions beside those of other servers.
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// guideSection returns the text of the guide under a heading.
+func guideSection(t *testing.T, heading string) string {
+	guide, err := os.ReadFile("../../../docs/embedding.md")
+	require.NoError(t, err)
+	_, section, found := strings.Cut(string(guide), "\n## "+heading+"\n")
+	require.True(t, found, heading)
+	section, _, _ = strings.Cut(section, "\n## ")
+	return section
+}
+
+func firstBlock(t *testing.T, section, language string) string {
+	_, block, found := strings.Cut(section, "```"+language+"\n")
+	require.True(t, found, language)
+	block, _, _ = strings.Cut(block, "```")
+	return block
+}
+
+func TestLinkedGuideProxyOnEntries(t *testing.T) {
+	optin.Linked.Require(t)
+	section, dir, addr := guideSection(t, "The shorter way"), t.TempDir(), freeAddr(t)
+	// The canary is dead, which has to cost no request.
+	addresses := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t), "127.0.0.1:9002", freeAddr(t))
+	for name, language := range map[string]string{"entries.yaml": "yaml", "main.go": "go"} {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(addresses.Replace(firstBlock(t, section, language))), 0o600))
+	}
+	program := filepath.Join(dir, "proxy")
+	out, err := exec.Command("go", "build", "-o", program, filepath.Join(dir, "main.go")).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+
+	proxy := start(t, addr, dir, "", program)
+	for range 20 {
+		assert.Equal(t, "http://shop.example/a%2Fb?x=1", proxy.answer("shop.example", "/api/a%2Fb?x=1"))
+	}
+	assert.Equal(t, "404", proxy.answer("shop.example", "/apix"))
+}
+
+// The columns of the table of actions.
+const (
+	requestColumn = iota
+	resultColumn
+	actionColumn
+	nginxColumn
+	apacheColumn
+	caddyColumn
+)
+
+// An actionCase is one cell of the table, with its row's request and result.
+type actionCase struct {
+	host              string // its own, so that one server can hold all cases
+	cell, target, url string
+}
+
+// actionCases returns the cells of a column that are not empty.
+func actionCases(t *testing.T, column int) (cases []actionCase) {
+	plain := strings.NewReplacer("`", "", "<br>", "\n")
+	for i, line := range regexp.MustCompile("(?m)^\\| `.*").FindAllString(guideSection(t, "Which action do I want?"), -1) {
+		row := strings.Split(plain.Replace(line), "|")[1:]
+		cell := func(column int) string { return strings.TrimSpace(row[column]) }
+		host, result := fmt.Sprintf("row%d.example", i), cell(resultColumn)
+		if result[0] == '/' {
+			result = host + result
+		}
+		if cell(column) != "" {
+			cases = append(cases, actionCase{host, cell(column), cell(requestColumn), "http://" + result})
+		}
+	}
+	require.GreaterOrEqual(t, len(cases), 10)
+	return cases
+}
+
+func (s *server) checkActions(cases []actionCase) {
+	for _, c := range cases {
+		assert.Equal(s.t, c.url, s.answer(c.host, c.target), c.cell)
+	}
+}
+
+func TestGuideActions(t *testing.T) {
+	for _, c := range actionCases(t, actionColumn) {
+		var action rewrite.Action
+		require.NoError(t, action.UnmarshalText([]byte(c.cell)))
+		program := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil)
+		assert.Equal(t, c.url, ours(program, nil, c.host, c.target), c.cell)
+	}
+}
+
+func TestLiveGuideActionsInNginx(t *testing.T) {
+	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, nginxColumn)
+	config := "proxy_set_header Host $http_host;\n"
+	for _, c := range cases {
+		config += fmt.Sprintf("server {\nlisten %s;\nserver_name %s;\nlocation / {\n%s\nproxy_pass http://%s;\n}\n}\n", addr, c.host, c.cell, upstream)
+	}
+	startNginx(t, addr, config).checkActions(cases)
+}
+
+func TestLiveGuideActionsInApache(t *testing.T) {
+	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, apacheColumn)
+	config := ""
+	for _, c := range cases {
+		config += fmt.Sprintf("<VirtualHost *:*>\nServerName %s\nProxyPreserveHost On\nRewriteEngine On\n"+
+			"%s\nRewriteRule ^(.*) http://%s$1 [P]\n</VirtualHost>\n", c.host, c.cell, upstream)
+	}
+	startApache(t, addr, config).checkActions(cases)
+}
+
+func TestLiveGuideActionsInCaddy(t *testing.T) {
+	caddy, dir := live.FindConda(t, "caddy", "caddy"), t.TempDir()
+	t.Setenv("XDG_DATA_HOME", dir)
+	t.Setenv("XDG_CONFIG_HOME", dir)
+	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, caddyColumn)
+	ip, port, _ := strings.Cut(addr, ":")
+	config := fmt.Sprintf("{\nadmin off\nauto_https off\ndefault_bind %s\n}\n", ip)
+	for _, c := range cases {
+		config += fmt.Sprintf("http://%s:%s {\n%s\nreverse_proxy %s\n}\n", c.host, port, c.cell, upstream)
+	}
+	start(t, addr, dir, config, caddy, "run", "--adapter", "caddyfile", "--config", "%s").checkActions(cases)
+}
