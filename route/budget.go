@@ -2,16 +2,14 @@ package route
 
 // What one lookup may spend on all of its regular expressions together.
 //
-// An expression is charged for its worst case, although most take a fraction of that. So that this
-// does not exhaust the budget in an ordinary table, a lookup that has become costly pays only once for
-// an expression that many routes share, and little for one whose literal text is missing.
+// An expression is charged for the work that it has taken. Its worst case would exhaust the budget in
+// an ordinary table, whose conditions no filter rules out, although each fails within a few bytes. A
+// lookup that has become costly also remembers outcomes, so that routes can share a slow expression.
 
 import (
-	"fmt"
 	"sync"
 
 	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/rewrite"
 )
 
 const (
@@ -21,11 +19,11 @@ const (
 	filterSteps = 1 << 18
 	// lookupSteps bounds all passes of a lookup. It is enough for any one host.
 	lookupSteps = fewExpressions * filterSteps
-	// scannedBytes is how many bytes are searched for literal text at the cost of one unit.
-	scannedBytes = 4
+	// preparedBytes is how many bytes are checked for escapes, or decoded, at the cost of one unit.
+	preparedBytes = 8
 )
 
-var errLookupBudget = fmt.Errorf("route: too many regular expressions may match a request of this length: %w", rewrite.ErrBudget)
+var errLookupBudget = &budgetError{"the regular expressions of the routes take too long together for this request"}
 
 // A budget counts the work of one lookup. The zero budget sets no limit.
 type budget struct {
@@ -61,37 +59,25 @@ func (b *budget) recall(e *expression) (matched, isKnown bool) {
 	return matched, isKnown
 }
 
-// pay adds to what the lookup has spent, unless that would exceed its budget.
-func (b *budget) pay(cost int64) error {
-	spent := b.spent + cost
-	if b.each > 0 && spent > b.each {
-		if (spent-1)/lookupBudgets >= b.each { // a product could overflow
-			return errLookupBudget
-		}
-		if b.outcomes == nil {
-			b.outcomes = outcomesPool.Get().(outcomes)
-		}
-	}
-	b.spent = spent
-	return nil
-}
-
 // matchWithin reports whether e matches a text that its own budget allows, and charges b for that.
 func matchWithin[T string | []byte](b *budget, e *expression, text T) (bool, error) {
-	isRuledOut := b.isCostly() && !automata.ContainsInOrder(text, e.literals)
-	cost := int64(e.instructions) * int64(len(text)+1)
-	if isRuledOut {
-		cost = int64(len(text) / scannedBytes)
+	if b.isCostly() && b.spent/lookupBudgets >= b.each { // a product could overflow
+		return false, errLookupBudget
 	}
-	err := b.pay(cost)
-	if err != nil {
-		return false, err
-	}
-	matched := !isRuledOut && automata.Match(e.re, text)
-	if b.isCostly() {
-		b.outcomes[question{e.text, e.subject}] = matched
+	matched, cost := automata.Match(e.re, text)
+	worst := int64(e.instructions) * int64(len(text)+1)
+	b.spent += min(int64(cost)+int64(len(text)/preparedBytes), worst)
+	if b.spent > b.each && b.each > 0 {
+		b.remember(e, matched)
 	}
 	return matched, nil
+}
+
+func (b *budget) remember(e *expression, matched bool) {
+	if b.outcomes == nil {
+		b.outcomes = outcomesPool.Get().(outcomes)
+	}
+	b.outcomes[question{e.text, e.subject}] = matched
 }
 
 // stepsForPass returns how many steps the next pass of a filter may take.

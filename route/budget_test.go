@@ -100,21 +100,26 @@ func TestLookupBudgetWork(t *testing.T) {
 
 func TestOrdinaryTablesStayWithinTheBudget(t *testing.T) {
 	const n = 1_000
-	long := strings.Repeat("text", 1_000)
-	r := &fakeRequest{headers: map[string]string{"X-Tenant": "t999-eu", "Authorization": "Bearer " + long, "Cookie": "s=" + long + "; tenant=999"}}
+	long := strings.Repeat("a-long/text.", 340)
+	r := &fakeRequest{headers: map[string]string{
+		"X-Tenant": "t999-eu", "Authorization": "Bearer " + long, "Cookie": "s=" + long + "; tenant=999", "Referer": "https://store999/" + long,
+	}}
 	for name, when := range map[string]func(id string) []route.Condition{
 		"Equals":     func(id string) []route.Condition { return one("X-Tenant", route.Equals, "t"+id+"-eu") },
 		"BeginsWith": func(id string) []route.Condition { return one("X-Tenant", route.BeginsWith, "t"+id+"-") },
 		"a long header": func(id string) []route.Condition {
 			return one("Cookie", route.Matches, "(?i)(.*; )?tenant="+id+"(;.*)?")
 		},
+		"alternatives": func(id string) []route.Condition {
+			return one("Referer", route.Matches, "(?i)https://(shop"+id+"|store"+id+")/.*")
+		},
 		"a shared condition": func(id string) []route.Condition {
-			return append(one("Authorization", route.Matches, "Bearer .+"), one("X-Tenant", route.Matches, "t"+id+"-(eu|us)")...)
+			return append(one("Authorization", route.Matches, `Bearer (?:[a-z]+\W)+`), one("X-Tenant", route.Matches, "t"+id+"-(eu|us)")...)
 		},
 	} {
 		for _, step := range []int{0, -1} {
 			table := tableOfNumbered(t, beforeFallback(n, func(i int) numbered {
-				path := []string{`/api/v[0-9]+/(.*)$`, `/api/[^/]+/.+`}[i%2]
+				path := []string{`/api/v[0-9]+/(.*)$`, `/api/(.+?)\.$`}[i%2]
 				pattern := route.Pattern{Path: path, Type: route.RegexFirst, Priority: step * i}
 				return numbered{Pattern: pattern, When: route.Conditions{Headers: when(fmt.Sprint(i))}}
 			}), nil)
@@ -128,7 +133,7 @@ func TestOrdinaryTablesStayWithinTheBudget(t *testing.T) {
 	}
 }
 
-// What a costly lookup remembers or rules out never changes its result.
+// What a costly lookup remembers never changes its result.
 func TestCostlyLookupAgreesWithRegexp(t *testing.T) {
 	random := rand.New(rand.NewPCG(89, 5))
 	join := func(pieces ...string) (text string) {
@@ -137,10 +142,10 @@ func TestCostlyLookupAgreesWithRegexp(t *testing.T) {
 		}
 		return text
 	}
-	for range 100 {
+	for range 20 {
 		var references []*regexp.Regexp
-		routes := beforeFallback(60, func(i int) numbered {
-			expr := join("a", "ab", "(?i:k1)", "(b)+", "1?", ".*", "(?:a|1)", `\x{FFFD}`)
+		routes := beforeFallback(400, func(i int) numbered {
+			expr := join("a", "ab", "(?i:k1)", "(b)+", "1?", "(?:a|1)", `\x{FFFD}`)
 			references = append(references, regexp.MustCompile("^"+expr+"$"))
 			when := []route.Conditions{{Headers: one("V", route.Matches, expr)}, {Query: one("V", route.Matches, expr)}}[i%2]
 			return numbered{Pattern: route.Pattern{Priority: -i}, When: when}

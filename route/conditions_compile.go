@@ -63,7 +63,7 @@ func (c *checker) conditionList(name string, in []Condition) []condition {
 			var err error
 			next.expr, err = c.valueExpression(next.Value, what+" "+next.Name)
 			check("Value", err)
-			next.tooLong = &budgetError{what + " " + quote(next.Name)}
+			next.tooLong = &budgetError{what + " " + quote(next.Name) + " is too long for the regular expression of a condition"}
 		case Present, Absent:
 			if next.Value != "" {
 				check("Value", fmt.Errorf("%s: %s compares no value: leave it empty", quote(next.Value), next.Test))

@@ -145,9 +145,6 @@ func (x *index) matchesExpression(e *expression, path string, useFilter bool, b 
 	if matched, isKnown := b.recall(e); isKnown {
 		return matched, nil
 	}
-	if b.isCostly() && e.openings.Find(path) == nil {
-		return false, nil
-	}
 	if i := strings.IndexByte(path, '%'); i < 0 || escape.IsNormal(path[i:]) {
 		return matchWithin(b, e, path)
 	}

@@ -11,13 +11,10 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A budgetError wraps rewrite.ErrBudget, and names the header, cookie or query
-// parameter that is too long.
-type budgetError struct{ what string }
+// A budgetError wraps rewrite.ErrBudget, whose own text speaks of a path and a rule.
+type budgetError struct{ text string }
 
-func (e *budgetError) Error() string {
-	return "route: " + e.what + " is too long for the regular expression of a condition"
-}
+func (e *budgetError) Error() string { return "route: " + e.text }
 
 func (e *budgetError) Unwrap() error { return rewrite.ErrBudget }
 
@@ -31,8 +28,7 @@ type expression struct {
 
 	// A budget needs these.
 	instructions int
-	literals     []string // every match has them, in this order
-	subject      string   // the header, cookie or query parameter that it tests, or "" for the path
+	subject      string // the header, cookie or query parameter that it tests, or "" for the path
 
 	openings *regex.Openings // of the expression of a path, unless matchesAll is set
 
@@ -75,7 +71,7 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		e.matchesAll = parsed.MatchesAll() && !parsed.EndAnchored()
 		if !e.matchesAll {
 			e.source, e.openings = parsed.String(), parsed.Openings(true)
-			e.instructions, e.literals = parsed.Instructions(), parsed.Required()
+			e.instructions = parsed.Instructions()
 			e.re, err = automata.Compile(e.anchored())
 		}
 	}
@@ -123,7 +119,7 @@ func (c *checker) valueExpression(text, subject string) (expression, error) {
 	e := expression{text: text, subject: subject}
 	e.lengthLimit, err = limits.Allowance(parsed, 2)
 	if err == nil && c.compile {
-		e.instructions, e.literals = parsed.Instructions(), parsed.Required()
+		e.instructions = parsed.Instructions()
 		e.re, err = automata.Compile(`\A` + regex.Enclose(text) + `\z`)
 	}
 	return e, err

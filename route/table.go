@@ -49,8 +49,8 @@ type Options struct {
 // expression rule out a match.
 //
 // All expressions of a lookup, of paths and of conditions, may cost 64 times that budget
-// together, and it finds nothing beyond that either. Many routes can share an expression
-// without using that up, and one whose literal text is not in the request costs little.
+// together, and it finds nothing beyond that either. They are charged for the work that
+// they take, so thousands that fail early, or routes that share one, do not use it up.
 type Table[T any] struct {
 	index  index
 	values []T

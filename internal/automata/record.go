@@ -110,6 +110,7 @@ func (s *search[T]) visit(in *inst, pos int) bool {
 func (s *search[T]) skipUnvisited(in *inst, pos int) int {
 	end := -1
 	for mayEnd := !in.nonEmpty; ; mayEnd = true {
+		s.work += workOfRecording
 		if mayEnd {
 			if !s.visit(in, pos) {
 				return end

@@ -18,6 +18,7 @@
 package automata
 
 import (
+	"math"
 	"regexp"
 	"regexp/syntax"
 	"slices"
@@ -123,19 +124,24 @@ func hasAnchor(re *syntax.Regexp) bool {
 func (re *Regexp) Offsets() int { return 2 * (re.groups + 1) }
 
 // MatchString reports whether text contains a match.
-func (re *Regexp) MatchString(text string) bool { return Match(re, text) }
+func (re *Regexp) MatchString(text string) bool {
+	found, _ := Match(re, text)
+	return found
+}
 
-// Match reports whether a string or some bytes contain a match of re.
-func Match[T input](re *Regexp, text T) bool {
+// Match reports whether a string or some bytes contain a match of re. If re is anchored, cost is about
+// what the search has taken, in the unit of regex.Limits.Budget. That is usually far below the worst case.
+// It is math.MaxInt32 if package regexp had to take over, because its work is not known.
+func Match[T input](re *Regexp, text T) (found bool, cost int) {
 	s := search[T]{text: text}
 	result := s.find(re, 0)
 	if result != gaveUp {
-		return result == matched
+		return result == matched, s.work / workPerUnit
 	}
 	if b, ok := any(text).([]byte); ok {
-		return re.fallback().Match(b)
+		return re.fallback().Match(b), math.MaxInt32
 	}
-	return re.fallback().MatchString(string(text))
+	return re.fallback().MatchString(string(text)), math.MaxInt32
 }
 
 // AppendStringMatches appends the offsets of the first n matches in text to dst,

@@ -53,7 +53,8 @@ func compare(t *testing.T, expr string, texts ...string) {
 	}
 	for _, text := range texts {
 		first := reference.FindStringSubmatchIndex(text)
-		if want := first != nil; re.MatchString(text) != want || Match(re, []byte(text)) != want {
+		inBytes, _ := Match(re, []byte(text))
+		if want := first != nil; re.MatchString(text) != want || inBytes != want {
 			t.Fatalf("%q on %q: want a match: %v", expr, text, want)
 		}
 		for _, n := range []int{-1, 0, 1, 2} {

@@ -23,7 +23,15 @@ type search[T input] struct {
 	fuel     int     // how many more choices it may take
 	captures int     // the number of calls of capture on the stack
 	record   *record // nil in the first attempt
+	work     int     // of both attempts; see Match
 }
+
+// What an anchored search adds to its work, where a byte that a run consumes adds 1.
+const (
+	workOfInstruction = 12
+	workOfRecording   = 3 // more for each such byte, in the second attempt
+	workPerUnit       = 4 // of regex.Limits.Budget
+)
 
 // find looks for the leftmost match that begins at or after from.
 func (s *search[T]) find(re *Regexp, from int) result {
@@ -106,6 +114,7 @@ func (s *search[T]) try(in *inst, pos int) result {
 func (s *search[T]) match(in *inst, pos int) result {
 	text := s.text
 	for {
+		s.work += workOfInstruction
 		if uint(in.save) < uint(len(s.offsets)) {
 			s.offsets[in.save] = pos
 		}
@@ -174,6 +183,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 			if pos < shortest {
 				return failed
 			}
+			s.work += pos - shortest
 			if in.givesBack {
 				return s.longestFirst(in, shortest, pos)
 			}
@@ -259,6 +269,7 @@ func (s *search[T]) shortestFirst(in *inst, pos int) result {
 		return failed
 	}
 	for mayEnd := !in.nonEmpty; ; mayEnd = true {
+		s.work++
 		if mayEnd && s.mayMatch(in.next, pos) {
 			if r := s.try(in.next, pos); r != failed {
 				return r

@@ -177,21 +177,3 @@ func (x *expander) extend(w way, text string) way {
 
 // endsInsideEscape reports whether a digit of an escape would follow path.
 func endsInsideEscape(path string) bool { return strings.Contains(path[max(len(path)-2, 0):], "%") }
-
-// Required returns texts that every match of e contains, in this order and byte for byte.
-func (e *Expr) Required() []string { return appendRequired(nil, e.tree) }
-
-func appendRequired(texts []string, re *syntax.Regexp) []string {
-	switch re.Op {
-	case syntax.OpConcat, syntax.OpCapture, syntax.OpPlus:
-		for _, sub := range re.Sub {
-			texts = appendRequired(texts, sub)
-		}
-	case syntax.OpLiteral:
-		isUncertain := func(r rune) bool { // U+FFFD matches any invalid byte
-			return r == unicode.ReplacementChar || re.Flags&syntax.FoldCase != 0 && unicode.SimpleFold(r) != r
-		}
-		texts = append(texts, strings.FieldsFunc(string(re.Rune), isUncertain)...)
-	}
-	return texts
-}

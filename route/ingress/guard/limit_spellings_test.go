@@ -116,9 +116,9 @@ func TestUsingUpTheLookupsBudgetDoesNotHideAnotherSpelling(t *testing.T) {
 	for _, policy := range []string{perHour(1), "{access: {allow: [" + office + "]}}"} {
 		entries := `{upstream: "x:1"}, {path: /login, upstream: "x:1", policies: [` + policy + `]}`
 		for i := range 100 {
-			entries += fmt.Sprintf(`, {path: '/login/a+\b\B(?:%d)?', path_type: RegexFirst, upstream: "y:1"}`, i)
+			entries += fmt.Sprintf(`, {path: '/login/(?:a|aa)+\b\B(?:%d)?', path_type: RegexFirst, upstream: "y:1"}`, i)
 		}
-		r, padding := serveFile(t, "["+entries+"]"), strings.Repeat("a", 12_000)
+		r, padding := serveFile(t, "["+entries+"]"), strings.Repeat("a", 10_000)
 		assert.Equal(t, []int{400, 400, 200}, r.statuses("/login/"+padding, "//login/"+padding, "//cart/"+padding), policy)
 	}
 }
