@@ -132,6 +132,7 @@ func TestComments(t *testing.T) {
 
 		"# to,from\n/new,/old":                    0,
 		"#,to,from\n1,/new,/old":                  0,
+		"id,from,to\n#1 / #2,/old,/new":           0,
 		"#12,/old,/new":                           0,
 		"ticket,from,to\n#a7,/old,/new":           0,
 		"clicks,from,to\n7,/x,/y\n#N/A,/old,/new": 0,

@@ -35,6 +35,7 @@ func TestTheValueDecidesWhetherAGatewayGuards(t *testing.T) {
 		{"skipper", "zalando.org/skipper-filter", `modPath(/[/"]/, "") -> webhook ("http://a")`, `forwardToken("X") // webhook()`},
 		{"skipper", "zalando.org/skipper-predicate", `Method("GET") && ClientIP("10.0.0.0/8")`, `Header("Source", "a")`},
 		{"skipper", "zalando.org/skipper-routes", `a: Path("/") -> status(403) -> <shunt>`, `a: Path("/") -> status(200) -> <shunt>`},
+		{"skipper", "zalando.org/skipper-routes", `a: Path("/") -> <shunt>`, `a: Path("/") -> redirectTo(302, "/b") -> <shunt>`},
 		{"yarp", "yarp.ingress.kubernetes.io/authorization-policy", "default", "Anonymous"},
 	} {
 		assert.Equal(t, 500, statusOfMapped(t, annotated(c.class, c.key+": '"+c.on+"'")), "%s: %s", c.key, c.on)
@@ -50,6 +51,7 @@ func TestTheClassDecidesWhetherAGuardIsALeftover(t *testing.T) {
 			{annotated("public", apisixAllowList)},
 			{annotated("public", apisixAllowList), ingressClass("public", "apisix.apache.org/apisix-ingress-controller")},
 			{annotated("nginx", higressAllowList), takenOver},
+			{annotated("nginx", prefix+"blacklist-source-range: "+office), takenOver},
 		},
 		403: {{annotated("nginx", officeOnly), takenOver}},
 		200: {

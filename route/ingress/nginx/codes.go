@@ -126,8 +126,8 @@ const (
 	// scheme://host[:port] without a path, or "*".
 	CodeCorsOrigin ingress.Code = "nginx-cors-origin"
 	// CodeForeign: an annotation belongs to another controller and has no effect. If it
-	// was access control, the path is open. Fix: use this controller's equivalent, or
-	// change the ingress class.
+	// was access control, the path is open, or answers 500 if the Ingress has the class of
+	// that controller. Fix: use this controller's equivalent, or change the ingress class.
 	CodeForeign ingress.Code = "foreign-dialect" // traits: NoEffect
 )
 

@@ -131,6 +131,8 @@ func TestAnAnnotationInValuesFromNamesOnlyItsOwnObjects(t *testing.T) {
 		"{service: {annotations: {haproxy.org/auth-secret: pg}}}":                      false,
 		"{extra: [{kind: Middleware, spec: {basicAuth: {secret: pg}}}]}":               false,
 		"[{op: add, path: /metadata/annotations/haproxy.org~1auth-secret, value: pg}]": false,
+		"{annotations: {haproxy.org/check: a}, basicAuth: {existingSecret: pg}}":       false,
+		`{annotations: {haproxy.org/auth-secret: "{{ .Values.x }}"}, x: pg}`:           false,
 		"{notClosed: {haproxy.org/check: a, " + database:                               false,
 	} {
 		more := objectText("v1", "ConfigMap", "more, namespace: shop", "data: {values.yaml: '"+values+"'}")
@@ -150,15 +152,19 @@ func TestTheDefaultClassBesideAChart(t *testing.T) {
 		"valuesObject: {ingress: {className: null}}":                               false,
 		"valuesObject: {ingress: {className: inner}, admin: {ingress: {host: a}}}": false,
 		"valuesObject: {extra: [{kind: Ingress, spec: {rules: []}}]}":              false,
+		"valuesObject: {ingress: {class: inner, grpc: {enabled: true, host: a}}}":  false,
 		"values: 'ingress: {not closed'":                                           false,
 		"parameters: [{name: ingress.enabled, value: 'true'}]":                     false,
 
-		"valuesObject: {ingress: {enabled: false, host: a}}":                                    true,
-		"valuesObject: {ingressRoute: {host: a}, route: {host: a}}":                             true,
-		"valuesObject: {ingress: {host: a, annotations: {kubernetes.io/ingress.class: inner}}}": true,
-		"valuesObject: {extra: [{kind: Ingress, spec: {ingressClassName: inner}}]}":             true,
-		"values: 'ingress: {host: a, ingressClassName: inner}'":                                 true,
-		"parameters: [{name: ingress.host, value: a}, {name: ingress.className, value: inner}]": true,
+		"valuesObject: {ingress: {enabled: false, host: a}}":                                        true,
+		"valuesObject: {ingressRoute: {host: a}, route: {host: a}}":                                 true,
+		"valuesObject: {ingress: {host: a, annotations: {kubernetes.io/ingress.class: inner}}}":     true,
+		"valuesObject: {extra: [{kind: Ingress, spec: {ingressClassName: inner}}]}":                 true,
+		"valuesObject: {ingress: {class: inner, tls: {enabled: true, hosts: [a]}}}":                 true,
+		"valuesObject: {service: {annotations: {traefik.ingress.kubernetes.io/service.sticky: a}}}": true,
+		"valuesObject: {networkPolicy: {ingress: [a]}, ingressShim: {issuer: a}}":                   true,
+		"values: 'ingress: {host: a, ingressClassName: inner}'":                                     true,
+		"parameters: [{name: ingress.host, value: a}, {name: ingress.className, value: inner}]":     true,
 	} {
 		for _, change := range []string{class("«true¦false»"), class("«false¦true»"), "«" + class("true") + "¦»", "«¦" + class("true") + "»"} {
 			expectProof(t, proved, application("shop", helm)+change, "Application")

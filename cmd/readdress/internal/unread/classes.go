@@ -33,16 +33,41 @@ func lacksClass(routes []value) bool {
 			put(&named, m[1])
 		}
 	}
-	return mayMakeRoutes(slices.DeleteFunc(routes, func(v value) bool { return !isAboutIngress(v) || isBelowAny(named, v.path) }))
+	further := furtherIngresses(routes, named)
+	hasClass := func(v value) bool { return isBelowAny(named, v.path) && !isBelowAny(further, v.path) }
+	return mayMakeRoutes(slices.DeleteFunc(routes, func(v value) bool { return !isAboutIngress(v) || hasClass(v) }))
 }
+
+// hostField captures the section that has a host.
+var hostField = regexp.MustCompile(`^(.*?)\.host(?:name)?s?(?:\[|$)`)
+
+// furtherIngresses returns the sections that have a switch and a host of their own but no class, as
+// ingress.grpc may. A chart need not give them the class of the section above.
+func furtherIngresses(routes []value, named map[string]bool) (sections map[string]bool) {
+	var switched map[string]bool
+	for _, v := range routes {
+		if section, field := cutLastField(v.path); field == "enabled" && !strings.HasSuffix(section, ".tls") {
+			put(&switched, section)
+		}
+	}
+	for _, v := range routes {
+		if m := hostField.FindStringSubmatch(v.path); m != nil && switched[m[1]] && !named[m[1]] {
+			put(&sections, m[1])
+		}
+	}
+	return sections
+}
+
+// otherIngress matches the parts of a path in which "ingress" does not mean an object of that kind.
+var otherIngress = regexp.MustCompile(`(?i)ingress(?:Route|Shim)|kubernetesIngress|(?:networkPolic|annotations\.|labels\.).*`)
 
 // isAboutIngress reports whether a value about routes may belong to an Ingress, and not to another kind of route.
 func isAboutIngress(v value) bool {
-	words := v.path
+	words := otherIngress.ReplaceAllString(v.path, "")
 	if !isAboutRoutes(v.path) { // it is the kind of an object, or a text that counts as a whole
-		words = v.text
+		words = strings.ReplaceAll(v.text, "IngressRoute", "")
 	}
-	return strings.Contains(strings.ReplaceAll(strings.ToLower(words), "ingressroute", ""), "ingress")
+	return strings.Contains(strings.ToLower(words), "ingress")
 }
 
 // withSettingsApplied returns a copy of values in which a parameter of Helm, such as

@@ -65,7 +65,7 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...s
 			n.addGrantee(namespace, by)
 		}
 	}
-	if lacksClass(slices.Concat(routes, guards)) {
+	if h.feedsRoute || lacksClass(slices.Concat(routes, guards)) {
 		n.names[defaultClass] = by
 	}
 
@@ -90,19 +90,28 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...s
 
 // guardsAmong returns the values about guards. It takes a text such as a chart's values.yaml apart, so
 // that one annotation does not make a name of each word. A text that is no YAML counts as a whole.
-func (c *census) guardsAmong(texts []value) []value {
+func (c *census) guardsAmong(texts []value) (guards []value) {
 	var values []value
 	for _, v := range texts {
 		holdsGuards := keyInText.MatchString(v.text) && mentionsReserved(v.text) && !mentionsReserved(v.path)
-		if holdsGuards {
-			values = append(values, valuesInText(v)...)
-		} else {
+		refersToItself := strings.Contains(v.text, ".Values.") // an annotation may then take any other value
+		if !holdsGuards || refersToItself {
 			values = append(values, v)
+			continue
+		}
+		for _, inner := range valuesInText(v) {
+			values = append(values, inner)
+			if guardWord.MatchString(inner.path + " " + inner.text) {
+				guards = append(guards, inner)
+			}
 		}
 	}
 	ofGuards := c.valuesOfGuards(values)
-	return slices.DeleteFunc(values, func(v value) bool { return !ofGuards[v.key] })
+	return append(guards, slices.DeleteFunc(values, func(v value) bool { return !ofGuards[v.key] })...)
 }
+
+// guardWord matches the values from which a chart may make the guard that its annotations name.
+var guardWord = regexp.MustCompile(`(?i)middleware|basic.?auth|htpasswd`)
 
 // generatedFor returns the values with which an ApplicationSet may fill in the placeholders of its routes.
 // They get the path of a placeholder, preferably of one that may name anything.

@@ -31,14 +31,15 @@ func (r row) hidesAddress() bool {
 // isTurnedOff reports whether a space or an address follows the "#" of a likely comment, as neither
 // does in #N/A or #2026/17.
 func (r row) isTurnedOff() bool {
-	hasSpace := strings.IndexFunc(strings.TrimLeft(r.cell(0), "#"), unicode.IsSpace) == 0
-	return r.isLikelyComment() && (hasSpace || r.hidesAddress())
+	text := strings.TrimLeft(r.cell(0), "#")
+	hasSpace := strings.IndexFunc(text, unicode.IsSpace) == 0
+	return r.isLikelyComment() && (hasSpace || IsAddress(text))
 }
 
 // mayBeRedirect reports whether a likely comment has a redirect behind its first cell.
 func (r row) mayBeRedirect() bool {
 	addresses := r.count(IsAddress)
-	return !r.isTurnedOff() && (addresses >= 2 || addresses == 1 && r.count(isGone) > 0)
+	return !r.isTurnedOff() && !r.hidesAddress() && (addresses >= 2 || addresses == 1 && r.count(isGone) > 0)
 }
 
 // setCommentsAside moves the likely comments out of the rows. It leaves one such as "# from,to" that
@@ -95,7 +96,7 @@ func (c columns) isComment(r row) bool {
 	case r.isTurnedOff():
 		return true
 	case c.to == 0 && isRemoved: // that cell is not needed, and may be #N/A
-		return false
+		return r.hidesAddress()
 	case c.isRead(0):
 		return true
 	}

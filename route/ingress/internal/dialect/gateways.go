@@ -24,11 +24,11 @@ var (
 		{Name: "http-block-methods"},
 		{Name: pluginConfigKey},
 	}}
-	higress = &Controller{"Higress", []string{"higress.io/"}, []Row[any]{
+	higress = &Controller{"Higress", []string{"higress.io/", "mse.ingress.kubernetes.io/"}, []Row[any]{
 		{Name: "whitelist-source-range", Type: AllowList},
 		{Name: "auth-tls-secret"},
 		{Name: "auth-type"}, // before version 2
-		// Its commercial editions have these.
+		// Its commercial editions have these, and the second prefix.
 		{Name: "domain-whitelist-source-range", Type: AllowList},
 		{Name: "blacklist-source-range", Aliases: []string{"denylist-source-range", "domain-blacklist-source-range"}},
 	}}
@@ -51,12 +51,14 @@ var (
 	// eskipText matches both kinds of string, a comment, and a regular expression.
 	eskipText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\x60[^\x60]*\x60|//.*|/(?:\[[^\]\n]*\]|[^/\\\n]|\\.)+/`)
 
-	eskipGuard = regexp.MustCompile(`\b(?:` + guardFilters + `|` + guardPredicates + `)\s*\(|\bstatus\s*\(\s*40[1345]`)
+	eskipGuard = regexp.MustCompile(`\b(?:` + guardFilters + `|` + guardPredicates + `)\s*\(|` + refusals)
 )
 
 const (
 	guardFilters    = `basicAuth|webhook|(?:grant|oidc)ClaimsQuery|(?:oauth|secureOauth|jwtValidation|opa|mtls|blockContent)\w*`
 	guardPredicates = `Source|SourceFromLast|ClientIP|HeaderSHA256|JWTPayload\w*|False`
+	// A route with neither filters nor a backend answers 404.
+	refusals = `\bstatus\s*\(\s*40[1345]|(?:^|;)[^;>]*->\s*<shunt>`
 )
 
 const pluginConfigKey = "k8s.apisix.apache.org/plugin-config-name"
