@@ -112,7 +112,7 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 		return m.substitute(in, in.sub, 0, &draft{m.authority.host, m.path(in), m.query})
 	case codeList:
 		return m.runList(in)
-	case codeLower:
+	case codeLowerPath:
 		lowered, changed := lowerPath(m.path(in), m.s)
 		if !changed {
 			return onMiss, nil
@@ -180,52 +180,6 @@ func (m *machine) rebase(in *inst, path string, step int32) {
 		m.trail, m.entry = in.pattern.trail, entryPoint{splice{int32(m.off), int32(len(in.text))}, step}
 	}
 	m.base, m.off, m.rebased, m.listStep = path, 0, true, step
-}
-
-// lowerPath returns path with its letters in lower case, if it has others.
-func lowerPath(path string, s *Scratch) (lowered string, changed bool) {
-	if !hasUpperCase(path) {
-		return path, false
-	}
-	var w writer
-	w.begin(s, len(path))
-	var buffer [64]byte
-	for path != "" {
-		n := copy(buffer[:], path)
-		for i := 0; i < n; i++ {
-			if path[i] != '%' {
-				buffer[i] = escape.LowerCase[path[i]]
-				continue
-			}
-			octet, width := escape.OctetAt(path, i)
-			if i+width > n {
-				n = i // the next piece begins with this escape
-				break
-			}
-			if escape.LowerCase[octet] != octet {
-				buffer[i+1] += '6' - '4' // the first digit of %41 to %5A becomes 6 or 7
-			}
-			i += width - 1
-		}
-		w.writeBytes(buffer[:n])
-		path = path[n:]
-	}
-	return w.end(), true
-}
-
-// hasUpperCase reports whether path has an upper-case letter, escaped or not.
-func hasUpperCase(path string) bool {
-	for i := 0; i < len(path); {
-		c, width := path[i], 1
-		if c == '%' {
-			c, width = escape.OctetAt(path, i)
-		}
-		if escape.LowerCase[c] != c {
-			return true
-		}
-		i += width
-	}
-	return false
 }
 
 // intermediateLimit returns the length limit for a path or query that later

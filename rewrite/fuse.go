@@ -334,7 +334,7 @@ func (f *fuser) trail(p position) *trail {
 // lowerPath compiles LowerPath. The action always matches, but its instruction reports a miss
 // for a path in lower case, which then need not be copied.
 func (f *fuser) lowerPath(p position) int32 {
-	in := inst{op: codeLower, text: p.form.text, rest: p.form.rest, pattern: patternOperands{trail: f.trail(p)}}
+	in := inst{op: codeLowerPath, text: p.form.text, rest: p.form.rest, pattern: patternOperands{trail: f.trail(p)}}
 	same := f.matched(p, p.form)
 	to := [numOutcomes]position{same, same, same, same}
 	to[onMatch] = f.matched(p, p.form.rebased(true))

@@ -73,14 +73,6 @@ func (s *step) afterMatch(tail pathForm) pathForm {
 	return tail
 }
 
-// with returns the replacement of a prefix action.
-func (s *step) with() string {
-	if len(s.args) == 0 {
-		return ""
-	}
-	return s.args[0]
-}
-
 // join returns the text that a prefix action with the given replacement puts before tail.
 func (mode slashMode) join(with string, tail pathForm) string {
 	switch {

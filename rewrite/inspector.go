@@ -17,7 +17,7 @@ func (inspector) Steps(p *Program, h Hook) []inspect.Step {
 	if p == nil {
 		return nil
 	}
-	return p.hooks[h.index()].lower()
+	return p.hooks[h.index()].translate()
 }
 
 func (inspector) Matched(p *Program, h Hook, u URL) []Step {

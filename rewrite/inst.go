@@ -27,7 +27,7 @@ const (
 	codeHostFromPath                // consume one segment and set the host to text + that segment
 	codeSubstitute                  // match text + rest, and make the expanded template the base
 	codeList                        // run the first rule of a list that matches text + rest
-	codeLower                       // make text + rest, in lower case, the base
+	codeLowerPath                   // make text + rest, in lower case, the base
 	codeSetHost                     // set the host and port to text
 	codeSetHostname                 // set the host name to text
 	codeSetPort                     // set the port to text
@@ -44,7 +44,7 @@ var codeNames = [...]string{
 	codeHostFromPath:  "host-from-path",
 	codeSubstitute:    "regex",
 	codeList:          "list",
-	codeLower:         "lower",
+	codeLowerPath:     "lower",
 	codeSetHost:       "host",
 	codeSetHostname:   "hostname",
 	codeSetPort:       "port",
@@ -247,7 +247,7 @@ func (in *inst) String() string {
 		if in.op == codeTextPrefix {
 			arg("word:%d", in.next[onMidSegment])
 		}
-	case codeHostFromPath, codeSubstitute, codeLower:
+	case codeHostFromPath, codeSubstitute, codeLowerPath:
 		arg("no:%d yes:%d", in.next[onMiss], in.next[onMatch])
 	default:
 		if in.next[onMiss] != in.next[onMatch] {

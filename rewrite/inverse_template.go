@@ -125,7 +125,7 @@ func (t *tracer) follow(leg trailLeg) bool {
 		}
 		var before draft
 		m.rebased = false
-		if in.op == codeSubstitute || in.op == codeList || in.op == codeLower {
+		if in.op == codeSubstitute || in.op == codeList || in.op == codeLowerPath {
 			m.runStages(in.pattern.stages)
 			before = draft{m.authority.host, m.path(in), m.query}
 		}

@@ -230,8 +230,6 @@ func equalFoldASCII(a, b string) bool {
 	return true
 }
 
-func lower(c byte) byte { return escape.LowerCase[c] }
-
 // movePath replaces the prefix from of path with to, and returns the result in
 // two pieces. It reports false if path is not under from.
 func movePath(path, from, to string) (prefix, rest string, ok bool) {

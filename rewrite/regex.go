@@ -54,9 +54,6 @@ func (p *preparer) prepareRegex(s *step) {
 	}
 }
 
-// engine returns the engine of s, or nil if s has no expression that needs one.
-func (s *step) engine() *engine { return s.sub.engine() }
-
 func (sub *substitution) engine() *engine {
 	if sub == nil || sub.regex == nil {
 		return nil

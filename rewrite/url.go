@@ -146,20 +146,3 @@ func (u URL) AppendTo(dst []byte) []byte {
 // "//", one without scheme and host is the request target alone. The absolute
 // form of the path "*" has neither path nor query (RFC 9112 section 3.2.4).
 func (u URL) String() string { return string(u.AppendTo(nil)) }
-
-// equalLower reports whether s equals lower, ignoring the ASCII case of s.
-func equalLower(s, lower string) bool {
-	if len(s) != len(lower) {
-		return false
-	}
-	for i := range len(s) {
-		c := s[i]
-		if 'A' <= c && c <= 'Z' {
-			c += 'a' - 'A'
-		}
-		if c != lower[i] {
-			return false
-		}
-	}
-	return true
-}

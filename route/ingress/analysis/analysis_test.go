@@ -373,7 +373,7 @@ func BenchmarkCompare(b *testing.B) {
 func TestEveryActionIsGenerated(t *testing.T) {
 	for op := rewrite.Op(1); !strings.HasPrefix(op.String(), "Op("); op++ {
 		generated := slices.ContainsFunc(actions, func(a rewrite.Action) bool { return a.Op() == op })
-		require.True(t, generated || op == rewrite.OpLast, "add %v to actions, and lower it in package rewrite", op)
+		require.True(t, generated || op == rewrite.OpLast, "add %v to actions, and translate it in package rewrite", op)
 	}
 }
 

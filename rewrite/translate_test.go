@@ -16,8 +16,8 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
 
-// runLowered applies steps with package regexp. It gives up at those that need more than the path.
-func runLowered(steps []inspect.Step, path string) (string, bool) {
+// runTranslated applies steps with package regexp. It gives up at those that need more than the path.
+func runTranslated(steps []inspect.Step, path string) (string, bool) {
 	for _, s := range steps {
 		isConditional := s.URL.Host != nil || s.URL.Pairs != nil
 		op := rewrite.Op(s.Op)
@@ -65,7 +65,7 @@ func fitsOutline(flags, path, outline string) bool {
 	return regexp.MustCompile(flags + "^" + expr + "$").Match(escape.AppendNormal(nil, path, true))
 }
 
-func TestLoweredStepsAgreeWithApply(t *testing.T) {
+func TestTranslatedStepsAgreeWithApply(t *testing.T) {
 	r, changed := rand.New(rand.NewPCG(1, 2)), 0
 	for range 3000 {
 		rules := rewritetest.Rules(r, 1+r.IntN(4))
@@ -76,7 +76,7 @@ func TestLoweredStepsAgreeWithApply(t *testing.T) {
 		for range 8 {
 			u := rewritetest.CleanURLFor(r, rules)
 			in := u.Path
-			got, ok := runLowered(inrewrite.Steps(p, rewrite.AfterLocation), in)
+			got, ok := runTranslated(inrewrite.Steps(p, rewrite.AfterLocation), in)
 			if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != nil || !ok || in == "*" {
 				continue
 			}
@@ -115,8 +115,8 @@ func TestDotEffectsAreUpperBounds(t *testing.T) {
 	seen := map[inspect.DotEffect]int{}
 	for _, action := range list {
 		p := rewrite.MustCompile(rulesOf(action), &rewrite.Options{AllowAnyHost: true})
-		lowered := inrewrite.Steps(p, rewrite.AfterLocation)[0]
-		effect := lowered.Dots
+		translated := inrewrite.Steps(p, rewrite.AfterLocation)[0]
+		effect := translated.Dots
 		seen[effect]++
 		if effect >= inspect.AddsDots {
 			continue
@@ -125,7 +125,7 @@ func TestDotEffectsAreUpperBounds(t *testing.T) {
 			steps, _, err := p.Explain(rewrite.AfterLocation, rewrite.URL{Path: path})
 			before, after := escape.CountParameterDots(path), escape.CountParameterDots(steps[0].After.Path)
 			one, two := escape.CountDots(steps[0].After.Path)
-			hasAdded := after.Exceeds(before) && !lowered.Spells || err == rewrite.ErrDotSegment && one+two == 0
+			hasAdded := after.Exceeds(before) && !translated.Spells || err == rewrite.ErrDotSegment && one+two == 0
 			if hasAdded || effect == inspect.KeepsDots && after != before {
 				t.Fatalf("%v has the effect %d, but makes %s of %s", action, effect, steps[0].After.Path, path)
 			}

@@ -1,6 +1,6 @@
 package rewrite
 
-// This file converts a compiled program to the form that package analysis reads, in which each
+// This file translates a compiled program to the form that package analysis reads, in which each
 // action that only changes the path is written as regular expressions with replacements.
 
 import (
@@ -16,22 +16,22 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-func (h *hookProgram) lower() (steps []inspect.Step) {
+func (h *hookProgram) translate() (steps []inspect.Step) {
 	steps = slices.Grow(steps, len(h.steps))
 	stages := h.query
 	for i := range h.steps {
 		// Query actions are described by the passes into which they were fused.
 		if len(stages) > 0 && stages[0].firstStep == i {
-			steps, stages = stages[0].appendLowered(steps), stages[1:]
+			steps, stages = stages[0].appendTranslated(steps), stages[1:]
 		}
 		if s := &h.steps[i]; s.touches() != QueryChanged {
-			steps = append(steps, s.lower(h))
+			steps = append(steps, s.translate(h))
 		}
 	}
 	return steps
 }
 
-func (s *step) lower(h *hookProgram) inspect.Step {
+func (s *step) translate(h *hookProgram) inspect.Step {
 	out := inspect.Step{Last: s.last, Dots: s.dotEffect(), Spells: s.maySpell()}
 	replace := func(expr, with string, outlines ...string) {
 		template := []inspect.Part{{Text: with}, {Group: 1}}
@@ -48,7 +48,7 @@ func (s *step) lower(h *hookProgram) inspect.Step {
 		replace(fmt.Sprintf("^(?:/[^/]*){%d}/[^/]+()$", s.segments()-1), "", inspect.AnyRest)
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		for _, prefix := range s.match {
-			expr, with := s.lowerPrefix(prefix)
+			expr, with := s.translatePrefix(prefix)
 			if s.fold {
 				replace(expr, with, inspect.AnyRest)
 				out.Paths[len(out.Paths)-1].Caseless = s.prefixOutlines(strings.ToLower(prefix))
@@ -57,7 +57,7 @@ func (s *step) lower(h *hookProgram) inspect.Step {
 			}
 		}
 	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate, OpRewriteURL:
-		s.lowerSubstitution(&out, h)
+		s.translateSubstitution(&out, h)
 	case OpHostFromPathPrefix:
 		out.Op, out.Args = uint8(s.op), h.allowedHosts.Entries()
 	default:
@@ -66,16 +66,16 @@ func (s *step) lower(h *hookProgram) inspect.Step {
 	return out
 }
 
-func (s *step) lowerSubstitution(out *inspect.Step, h *hookProgram) {
+func (s *step) translateSubstitution(out *inspect.Step, h *hookProgram) {
 	sub, t := s.sub, &s.sub.template
 	out.Paths = []inspect.Substitution{{
-		Expr: sub.expression(), Template: t.path.lower(), All: sub.replacesAll(),
+		Expr: sub.expression(), Template: t.path.translate(), All: sub.replacesAll(),
 		Outlines: s.outlines(), BySlashes: sub.from != nil && (sub.url == nil || !sub.url.choosesHost()),
 	}}
 	if e := s.engine(); e != nil {
 		out.Paths[0].Caseless = caselessOutlines(e.Openings)
 	}
-	out.Pass.DropsOthers, out.Prepend, out.Reverse = t.dropsQuery, t.query.lower(), inspect.Irreversible
+	out.Pass.DropsOthers, out.Prepend, out.Reverse = t.dropsQuery, t.query.translate(), inspect.Irreversible
 	if sub.to != nil {
 		out.Reverse, out.Lenient = inspect.ByTemplate, t.ofURL
 	}
@@ -83,8 +83,8 @@ func (s *step) lowerSubstitution(out *inspect.Step, h *hookProgram) {
 	if u == nil {
 		return
 	}
-	out.URL.Host, _ = u.host.lowerHost()
-	out.URL.ToHost, out.URL.ToPort = u.toHost.lowerHost()
+	out.URL.Host, _ = u.host.translateHost()
+	out.URL.ToHost, out.URL.ToPort = u.toHost.translateHost()
 	if u.choosesHost() {
 		out.URL.Allowed = h.allowedHosts.Entries()
 	}
@@ -99,8 +99,8 @@ func (s *step) lowerSubstitution(out *inspect.Step, h *hookProgram) {
 
 func byName(a, b inspect.Fate) int { return strings.Compare(a.Name, b.Name) }
 
-// lowerHost returns the labels and the port of a host template.
-func (parts templateParts) lowerHost() (labels []inspect.Part, port string) {
+// translateHost returns the labels and the port of a host template.
+func (parts templateParts) translateHost() (labels []inspect.Part, port string) {
 	for i, part := range parts {
 		text := part.Text
 		if i == len(parts)-1 {
@@ -184,9 +184,9 @@ func wholeOctets(text string) string {
 	return text
 }
 
-// lowerPrefix returns an expression that captures what follows prefix, and the text that
+// translatePrefix returns an expression that captures what follows prefix, and the text that
 // is put before that.
-func (s *step) lowerPrefix(prefix string) (expr, with string) {
+func (s *step) translatePrefix(prefix string) (expr, with string) {
 	expr, with = "^"+regex.QuotePath(prefix), strings.Join(s.args, "")
 	if s.fold {
 		expr = "(?i)" + expr
@@ -229,16 +229,16 @@ func (sub *substitution) expression() string {
 	return expr + "$"
 }
 
-func (parts templateParts) lower() (out []inspect.Part) {
+func (parts templateParts) translate() (out []inspect.Part) {
 	for _, p := range parts {
 		out = append(out, inspect.Part{Text: p.Text, Group: p.Group})
 	}
 	return out
 }
 
-func (q *queryStage) appendLowered(steps []inspect.Step) []inspect.Step {
+func (q *queryStage) appendTranslated(steps []inspect.Step) []inspect.Step {
 	if p := &q.pass; !p.appendOnly || p.added != "" {
-		steps = append(steps, inspect.Step{Pass: p.lower()})
+		steps = append(steps, inspect.Step{Pass: p.translate()})
 	}
 	for _, d := range q.defaults {
 		steps = append(steps, inspect.Step{Op: uint8(OpDefaultQuery), Args: []string{d.name, d.pair[len("&"):]}})
@@ -246,7 +246,7 @@ func (q *queryStage) appendLowered(steps []inspect.Step) []inspect.Step {
 	return steps
 }
 
-func (p *queryPass) lower() inspect.QueryPass {
+func (p *queryPass) translate() inspect.QueryPass {
 	out := inspect.QueryPass{DropsOthers: p.others == drop}
 	for i, name := range p.names {
 		f, droppedUnnamed := p.fates[i], out.DropsOthers || p.keys.hasPrefix(escapeQuery(name))

@@ -1,0 +1,123 @@
+package rewrite
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Compile, which prepares the rules and then compiles each hook.
+
+// Compile validates rules and compiles them into a Program. Within a hook,
+// rules run by Rule.Order and then in slice order. The arguments are not
+// retained, and a nil opts uses safe defaults.
+//
+// Consecutive [Last] rules with eight or more prefixes, templates and regular expressions form a
+// list; any other rule ends it. A list can have any number of expressions, anchored or not, because a
+// request runs only those that may match it. Outside lists, a hook can have Options.MaxRegexps.
+//
+// In each hook, one request may be compared with at most 64 templates. In a list, those that their
+// literal parts tell apart count as one, as /shop/{id}/cart and /shop/{id}/orders do, whereas
+// /shop?a={v} and /shop?b={v} count as two.
+//
+// A pattern that is a prefix rewrite never counts. Nor does one for up to 16 fixed paths, such as
+// (?i)^/old/?$, unless it asks for a host or a query, or writes the query and is not a Last rule.
+//
+// A hook can have 128 lists, with 250,000 patterns and 32 MiB in all. That size includes the arguments,
+// the literal paths and beginnings of expressions, and 8 bytes for each of their instructions and each
+// piece of a template. A list keeps 330 to 750 bytes of memory for a prefix, a template or an expression
+// for one path, and up to 170 more for each further path. An expression that has to be run keeps about
+// 2,500 bytes, more if it begins with alternatives, and a large one 150 to 300 for each instruction.
+//
+// An argument is limited to 64 KiB, and a template of RewriteURL to 32 query parameters. Each
+// hook is limited to 8,192 instructions and 8 MiB of constants. It can have 64 actions each of
+// DefaultQuery, DeleteQueryPrefix and LowerPath, and query actions can alternate with Last rules
+// 64 times.
+//
+// The error is a [RuleErrors] that lists every problem.
+func Compile(rules []Rule, opts *Options) (*Program, error) {
+	p := newPreparer(opts)
+	return p.compile(rules)
+}
+
+// compile builds a program. Many prefixes that depend on each other can exceed the limits of fusion
+// where the lazy expressions that they were made of do not, so those get a second chance.
+func (p *preparer) compile(rules []Rule) (*Program, error) {
+	second := *p
+	second.errs, second.keepLazy = slices.Clone(p.errs), true
+	prog, err := p.build(rules)
+	if err == nil || !p.reducedLazy {
+		return prog, err
+	}
+	if unreduced, failure := second.build(rules); failure == nil {
+		return unreduced, nil
+	}
+	return nil, err
+}
+
+func (p *preparer) build(rules []Rule) (*Program, error) {
+	steps := make([]step, 0, len(rules))
+	for i := range rules {
+		steps = append(steps, p.prepare(i, &rules[i]))
+		if p.countEngine(&steps[i], rules[i].Hook) > maxListText {
+			p.errs = append(p.errs, steps[i].ruleError(errListsTooLong))
+			break
+		}
+	}
+	if err := p.errs.err(); err != nil {
+		return nil, err
+	}
+	slices.SortStableFunc(steps, func(a, b step) int {
+		x, y := &rules[a.rule], &rules[b.rule]
+		return cmp.Or(cmp.Compare(x.Hook.index(), y.Hook.index()), cmp.Compare(x.Order, y.Order))
+	})
+
+	prog := &Program{maxLength: p.opts.MaxLength}
+	for _, h := range Hooks() {
+		hook := &prog.hooks[h.index()]
+		hook.program, hook.allowedHosts, hook.maxLength = prog, p.allowedHosts, prog.MaxLength()
+		n := 0
+		for n < len(steps) && rules[steps[n].rule].Hook == h {
+			n++
+		}
+		hook.steps, steps = steps[:n:n], steps[n:]
+	}
+	prog.markWrittenNames()
+	if prog.mayMisleadLocations() {
+		prog.spliced = &trail{program: prog}
+	}
+	for i := range prog.hooks {
+		hook := &prog.hooks[i]
+		offender, err := hook.compile(p)
+		if err != nil {
+			p.errs = append(p.errs, offender.ruleError(err))
+		}
+	}
+	if err := p.errs.err(); err != nil {
+		return nil, err
+	}
+	return prog, nil
+}
+
+// countEngine adds a Last expression to the size of its hook's lists, and returns that size. It lets
+// Compile refuse far too many expressions without parsing them all. As many as may stand outside
+// the lists are left out.
+func (p *preparer) countEngine(s *step, h Hook) int {
+	if !s.last || s.engine() == nil || !h.Valid() {
+		return 0
+	}
+	total := &p.engines[h.index()]
+	total.count++
+	if total.count > defaultMaxRegexps {
+		total.bytes += s.listedBytes()
+	}
+	return total.bytes
+}
+
+// MustCompile is like [Compile] but panics on error.
+func MustCompile(rules []Rule, opts *Options) *Program {
+	p, err := Compile(rules, opts)
+	if err != nil {
+		panic(err)
+	}
+	return p
+}
