@@ -119,5 +119,5 @@
 // atomic addition, a multiplication and a load, for any number of backends; a [Cursor] avoids
 // the shared counter. A tree needs one division per level. PickLeast reads two
 // loads, however many backends there are. PickHash computes one hash per backend
-// and a logarithm for a few, and PickBounded also reads every load.
+// and, if their weights differ, a logarithm for a few. PickBounded also reads every load.
 package split

@@ -316,3 +316,44 @@ func ExampleNewBuckets() {
 	// 7
 	// -1
 }
+
+// PickHash takes time for each backend. Among hundreds, a table of slots makes a pick as fast as in
+// Maglev. Fill it again after each change, and still only the keys that have to move do so. The price
+// is coarser shares: with 64 slots for each backend, they are typically off by an eighth.
+func ExamplePicker_PickHash_table() {
+	const slots = 16_384
+	fill := func(backends []split.Backend) (table []string, err error) {
+		picker, err := split.New(backends, nil)
+		if err != nil {
+			return nil, err
+		}
+		for slot := range uint64(slots) {
+			i, err := picker.PickHash(slot + 1) // 0 would mean that there is no key
+			if err != nil {
+				return nil, err
+			}
+			table = append(table, backends[i].Name)
+		}
+		return table, nil
+	}
+	var pods []split.Backend
+	for i := range 100 {
+		pods = append(pods, split.Backend{Name: fmt.Sprint("pod-", i), Weight: 1})
+	}
+	before, errBefore := fill(pods)
+	after, errAfter := fill(pods[1:])
+	if err := errors.Join(errBefore, errAfter); err != nil {
+		fmt.Println(err)
+		return
+	}
+
+	movedFrom := make(map[string]int)
+	for user := range 10_000 {
+		slot := split.Hash(fmt.Sprint("user-", user)) % slots
+		if before[slot] != after[slot] {
+			movedFrom[before[slot]]++
+		}
+	}
+	fmt.Println(movedFrom)
+	// Output: map[pod-0:83]
+}

@@ -34,7 +34,7 @@ func PlainRendezvous(p *Picker, h uint64, skip func(i int) bool) int {
 		if skip != nil && skip(c.index) {
 			continue
 		}
-		if score := negLog2(mix(h ^ c.id)); best < 0 || score*bestWeight < bestScore*c.weight {
+		if score := negLog2(mix(h ^ p.members[c.index].hash())); best < 0 || score*bestWeight < bestScore*c.weight {
 			best, bestWeight, bestScore = c.index, c.weight, score
 		}
 	}
@@ -43,3 +43,9 @@ func PlainRendezvous(p *Picker, h uint64, skip func(i int) bool) int {
 
 // LeastNegLog2 is the lower bound of NegLog2.
 func LeastNegLog2(u uint64) uint64 { return leastNegLog2(u) }
+
+// ClearLead is the lead with which a backend wins without its score.
+const ClearLead = clearLead
+
+// IsCloseCall reports whether PickHash needs the scores for h, although the weights are equal.
+func IsCloseCall(p *Picker, h uint64) bool { return clearWinner(p.targets, p.key(h)) < 0 }

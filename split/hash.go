@@ -30,13 +30,20 @@ const goldenRatio = 0x9e3779b97f4a7c15
 
 // mix is the finalizer of SplitMix64: a bijection in which every bit of x
 // affects every bit of the result.
-func mix(x uint64) uint64 {
-	x = mixHigh(x)
+func mix(x uint64) uint64 { return endMix(beginMix(x)) }
+
+// beginMix is the first step of mix. Since beginMix(a^b) is beginMix(a)^beginMix(b), a pick takes
+// it once for its key, and not for each backend.
+func beginMix(x uint64) uint64 { return x ^ x>>30 }
+
+// endMix is the other steps.
+func endMix(x uint64) uint64 {
+	x = endMixHigh(x)
 	return x ^ x>>31
 }
 
-// mixHigh is mix without its last step, which leaves the first 31 bits as they are.
-func mixHigh(x uint64) uint64 {
-	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+// endMixHigh is endMix without its last step, which leaves the first 31 bits as they are.
+func endMixHigh(x uint64) uint64 {
+	x *= 0xbf58476d1ce4e5b9
 	return (x ^ x>>27) * 0x94d049bb133111eb
 }

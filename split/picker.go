@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"sync/atomic"
 )
 
@@ -85,12 +86,14 @@ func (e *WeightError) Error() string {
 type Picker struct {
 	plan
 	targets      []target // the backends of positive weight
+	salt         uint64   // Options.Salt, mixed
 	opts         Options
 	members      []member // all backends, in the caller's order
 	weightsUpTo  []uint64 // indexed like members: the sum of the weights up to and including each
 	earlierPicks uint64   // of the pickers that this one continues, so that PickLeast does not repeat its draws
 	invalid      []bool   // indexed like members; nil if all backends are valid
 	fastFrom     uint64   // first pick that needs only a table lookup, or MaxUint64
+	equalWeights bool     // of all targets
 	hadChoice    bool     // this picker or a predecessor had two or more positive weights
 
 	// Picks write to the counters, so padding keeps them off the cache lines of the
@@ -157,6 +160,8 @@ func (p *Picker) setBackends(backends []Backend) error {
 	}
 	p.members = newMembers(backends)
 	p.targets = newTargets(p.members)
+	p.equalWeights = !slices.ContainsFunc(p.targets, func(c target) bool { return c.weight != p.targets[0].weight })
+	p.salt = mix(p.opts.Salt * goldenRatio) // the product spreads similar salts apart
 	p.weightsUpTo = make([]uint64, len(backends))
 	for i, b := range backends {
 		p.weightsUpTo[i] = p.weightsUpTo[max(i-1, 0)] + uint64(b.Weight)

@@ -3,11 +3,14 @@ package split
 // This file has sticky picks, which use weighted rendezvous hashing, and picks
 // for retries.
 
-import "math/bits"
+import (
+	"math"
+	"math/bits"
+)
 
 // A target is a backend of positive weight, prepared for hashing.
 type target struct {
-	id     uint64 // from member.hash
+	id     uint64 // beginMix of member.hash
 	weight uint64
 	index  int // in the caller's list of backends
 }
@@ -16,7 +19,7 @@ func newTargets(members []member) []target {
 	var targets []target
 	for i, m := range members {
 		if m.weight > 0 {
-			targets = append(targets, target{m.hash(), uint64(m.weight), i})
+			targets = append(targets, target{beginMix(m.hash()), uint64(m.weight), i})
 		}
 	}
 	return targets
@@ -31,13 +34,51 @@ func newTargets(members []member) []target {
 // hashes.
 //
 // It returns the same errors as Pick, and takes time linear in the number of
-// backends.
+// backends. An example shows how to fill a table with it, for picks in constant time.
 func (p *Picker) PickHash(h uint64) (int, error) {
 	if h == 0 || p == nil || p.kind <= kindOne {
 		return p.Pick()
 	}
+	if p.equalWeights {
+		if i := clearWinner(p.targets, p.key(h)); i >= 0 {
+			return p.result(i)
+		}
+	}
 	return p.result(p.rendezvous(h, nil))
 }
+
+// key returns what is combined with the ID of each target for the hash h.
+func (p *Picker) key(h uint64) uint64 { return beginMix(mix(h ^ p.salt)) }
+
+// clearWinner is rendezvous for equal weights, or -1 for a close call. The highest random number then
+// has the lowest score, so it needs no logarithm.
+func clearWinner(targets []target, key uint64) int {
+	var best, second uint64
+	enter := func(n uint64, c *target) {
+		n = n&^math.MaxInt32 | uint64(c.index) // the last bits carry the index
+		best, second = max(best, n), max(second, min(best, n))
+	}
+	// The leaders change often among the first targets, so a branch would be mispredicted there.
+	const unpredictable = 64
+	first := targets[:min(len(targets), unpredictable)]
+	for i := range first {
+		enter(endMixHigh(key^first[i].id), &first[i])
+	}
+	others := targets[len(first):]
+	for i := range others {
+		if n := endMixHigh(key ^ others[i].id); n > second {
+			enter(n, &others[i])
+		}
+	}
+	if best-second < clearLead {
+		return -1
+	}
+	return int(best & math.MaxInt32)
+}
+
+// clearLead is a distance between two random numbers at which the error of negLog2 cannot make their
+// scores equal or swap them. Among 2,000 backends, about one key in 2,000 has a smaller lead.
+const clearLead = 1 << 42
 
 // rendezvous returns the backend for hash h, or -1 if all are skipped.
 //
@@ -48,14 +89,14 @@ func (p *Picker) PickHash(h uint64) (int, error) {
 // Most backends lose even with a lower bound of their score, which costs much less
 // than the score. Only about ln n of n need the logarithm, and a call of skip.
 func (p *Picker) rendezvous(h uint64, skip func(i int) bool) int {
-	h = mix(h ^ mix(p.opts.Salt*goldenRatio)) // the product spreads similar salts apart
+	h = p.key(h)
 	best := -1
 	bestScore, bestWeight := uint64(1), uint64(0) // an infinite quotient
 	for rest := p.targets; len(rest) > 0; {
 		c := &rest[0]
 		rest = rest[1:]
 		if skip == nil || !skip(c.index) {
-			if score := negLog2(mix(h ^ c.id)); score*bestWeight < bestScore*c.weight {
+			if score := negLog2(endMix(h ^ c.id)); score*bestWeight < bestScore*c.weight {
 				best, bestScore, bestWeight = c.index, score, c.weight
 			}
 		}
@@ -73,7 +114,7 @@ const fewTargets = 2
 // bestScore/bestWeight. Without calls in its loop, it keeps every value in a register.
 func skipLosers(targets []target, h, bestScore, bestWeight uint64) []target {
 	for i := range targets {
-		if c := &targets[i]; leastNegLog2(mixHigh(h^c.id))*bestWeight < bestScore*c.weight {
+		if c := &targets[i]; leastNegLog2(endMixHigh(h^c.id))*bestWeight < bestScore*c.weight {
 			return targets[i:]
 		}
 	}

@@ -4,6 +4,7 @@ package split_test
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -94,6 +95,32 @@ func TestTheBoundNeverExceedsTheScore(t *testing.T) {
 		u := r.Uint64() >> r.IntN(64)
 		check(u)
 		check(^u)
+	}
+}
+
+// The numbers that PickHash compares are exact only in their first 31 bits, so half the lead has to do.
+func TestAClearLeadHasTheLowerScore(t *testing.T) {
+	const lead = split.ClearLead / 2
+	r := rand.New(rand.NewPCG(90, 4))
+	for u := uint64(0); u < math.MaxUint64-2*lead; u += lead {
+		low := u + r.Uint64N(lead)
+		if split.NegLog2(low+lead) >= split.NegLog2(low) {
+			t.Fatalf("%#x has no higher score than the number that leads it", low)
+		}
+	}
+}
+
+func TestCloseCallsAgainstReference(t *testing.T) {
+	testsize.SkipRace(t)
+	p, calls := podPicker(t, 5_000, func(int) uint32 { return 7 }, 1), 0
+	for h := uint64(1); calls < 20; h++ {
+		if !split.IsCloseCall(p, h) {
+			continue
+		}
+		calls++
+		if got, want := pickHash(t, p, h), split.PlainRendezvous(p, h, nil); got != want {
+			t.Errorf("hash %#x goes to %d, want %d", h, got, want)
+		}
 	}
 }
 
