@@ -43,6 +43,12 @@ var classes = func() (t [256]uint8) {
 // begins with "xn--" as any other. It is false for the empty string and for
 // every byte from 0x80. It takes time linear in s and never allocates.
 func Check(s string) bool {
+	if name, port := Split(s); len(name) < len(s) {
+		if !validPort(port) {
+			return false
+		}
+		s = name
+	}
 	var seen, joint uint8
 	last := classes['.'] // as if one were before s
 	rest := s
@@ -63,10 +69,10 @@ func Check(s string) bool {
 	case seen&forbidden != 0:
 		return false
 	case seen&bracket != 0:
-		return checkBrackets(s)
+		end := len(s) - 1
+		return end > 0 && s[0] == '[' && s[end] == ']' && isIPv6(s[1:end])
 	case seen&colon != 0:
-		name, port := Split(s)
-		return validPort(port) && strings.IndexByte(name, ':') < 0 && Check(name)
+		return false
 	case joint&(dot|hyphen) != 0 || last&hyphen != 0 || s == "":
 		return false
 	case last&numberEnd == 0 && len(s) <= maxLabel:
@@ -74,16 +80,6 @@ func Check(s string) bool {
 	}
 	s = strings.TrimSuffix(s, ".")
 	return (len(s) <= maxLabel || checkLengths(s)) && checkEnd(s)
-}
-
-// checkBrackets is Check for text with a bracket.
-func checkBrackets(s string) bool {
-	name, port := Split(s)
-	if len(name) < len(s) && !validPort(port) {
-		return false
-	}
-	end := len(name) - 1
-	return end > 0 && name[0] == '[' && name[end] == ']' && isIPv6(name[1:end])
 }
 
 // checkEnd reports whether a name of sound labels, without its final dot, is
