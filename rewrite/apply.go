@@ -1,6 +1,15 @@
 package rewrite
 
-// Apply.
+// Apply runs the instructions of a hook in one of three ways:
+//
+//   - The walk (exec_prefix.go) is for hooks whose path rules only trim and add prefixes. It moves
+//     an offset through the path.
+//   - A shortcut (exec_shortcut.go, list_shortcut.go) is for a pattern or a list. It rewrites an
+//     ordinary URL by itself, and declines one that might have to be refused or repaired.
+//   - The machine (exec_machine.go) runs any instruction on any URL.
+//
+// The walk and the machine both stop at a final instruction. The function finish then checks the
+// new URL and stores it, unless the walk has left nothing to check.
 
 // Apply runs the rules of hook h on u, which must have passed [Input.Clean].
 // New strings come from s, or from the heap if s is nil. The result may also
@@ -32,151 +41,154 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		return Result{}, nil
 	}
 	hook := &p.hooks[h.index()]
-	if hook.touches == 0 {
+	path, in, off := u.Path, hook.start, 0
+	switch {
+	case hook.touches == 0:
 		return Result{}, nil
+	case s == nil && hook.hasPatterns:
+		return p.applyWithLentScratch(h, u)
+	case !isRooted(path): // such as "*"
+		return hook.applyMachine(u, s, in, 0, nil)
+	case hook.leadingList:
+		return hook.applyList(u, s)
+	case hook.shortcut != nil:
+		return hook.applyShortcuts(u, s)
+	case hook.needsMachine:
+		return hook.applyMachine(u, s, in, 0, nil)
+	case hook.touches == QueryChanged:
+		changed, err := hook.storeQuery(u, s, nil)
+		return Result{changed: changed}, err
+	case hook.touches&(PathChanged|QueryChanged) == 0:
+		return Result{changed: u.setAuthority(&hook.authority)}, nil
 	}
 
-	// Apply runs the instructions of a hook in one of three ways:
-	//
-	//   - The walk (exec_prefix.go) is for hooks whose path rules only trim and add prefixes. It
-	//     moves an offset through the path, and leaves it to phase 4 to build the new one.
-	//   - A shortcut (exec_shortcut.go) is for a regular expression or a template. It rewrites an
-	//     ordinary URL by itself, and declines one that might have to be refused or repaired.
-	//   - The machine (exec_machine.go) runs any instruction on any URL.
-	//
-	// A list has one search (list_exec.go), which runs once. If the walk leads to the list, Apply
-	// starts it, and the shortcut of the rule or the machine takes the outcome. Otherwise the machine does.
-	//
-	// The walk and the machine both stop at a final instruction and leave the new path in two
-	// pieces, so they share the phases that follow. All of this is one function, so that the
-	// simplest rewrites need no further call.
-
-	// Phase 1: run the instructions. They leave their results in these variables.
-	before := u.Path
-	text, base, off := "", before, 0 // the new path will be text + base[off:]
-	in := hook.start                 // the current instruction, and in the end the final one
-	target := &hook.authority        // the new scheme and host
-	var m *machine                   // nil unless the machine has run
-	if hook.needsMachine || before == "" || before[0] != '/' {
-		if s == nil && hook.hasPatterns {
-			return p.applyWithLentScratch(h, u)
-		}
-		var q *listSearch // a leading list is searched first, because its commonest outcomes need no machine
-		if hook.leadingList && before != "" && before[0] == '/' {
-			path := before
-			if in.op != codeList || in.text != "" {
-				in, off = in.walk(hook.code, before, 0)
-				path = in.path(before[off:], s)
-			}
-			q = new(listSearch)
-			q.list, q.hook, q.s, q.budget = in.list, hook, s, hook.budget
-			q.url.host, q.url.path, q.url.query.text, q.url.query.noPairs = u.Host, path, u.RawQuery, u.RawQuery == ""
-			q.find()
-			if q.leavesURL() {
-				return Result{}, nil
-			}
-			result, written := q.writeByShortcut(u, in, off)
-			if written {
-				return result, nil
-			}
-		}
-		// The shortcuts. One that handles the request has also written its path and query.
-		for c := hook.shortcut; c != nil; c = c.next {
-			changed, status := c.apply(u, s)
-			if status == declined {
-				break
-			}
-			if status == missed && c.onMiss != nil {
-				in = c.onMiss
-				continue
-			}
-			if hook.touches&(HostChanged|SchemeChanged) != 0 {
-				changed |= u.setAuthority(target)
-			}
-			if status == missed {
-				return Result{changed: changed}, nil
-			}
-			return Result{changed: changed, via: c.via}, nil
-		}
-		// The machine, from the first instruction that no shortcut has run.
-		m = &machine{hook: hook, s: s, base: before, off: off}
-		if err := m.run(in, u, q); err != nil {
-			return Result{}, err
-		}
-		in, target = m.final, &m.authority
-		text, base, off = m.put, m.base, m.off
-	} else if in.op != codeEnd {
-		// The walk. The commonest case, a short prefix and a slash after it, is tested by comparing
-		// the first eight bytes of the path as one word, which needs no call.
-		if in.prefix.mask != 0 && len(before) >= 8 && load64(before, 0)&in.prefix.mask == in.prefix.bits {
-			in, off = &hook.code[in.next[onSlash]], len(in.text)
-		}
-		if in.op != codeEnd {
-			in, off = in.walk(hook.code, before, off)
-		}
+	// The walk. The commonest rewrites are so quick that each call would add a tenth to their time.
+	if in.prefix.mask != 0 && len(path) >= 8 && load64(path, 0)&in.prefix.mask == in.prefix.bits {
+		in, off = &hook.code[in.next[onSlash]], len(in.text)
 	}
-
-	// Phase 2: check the new path, which is text + path, without joining the two. Nothing has been
-	// written yet, so an error leaves u unchanged.
-	var changed Changes
-	path, cut := "", 0 // cut is how many bytes of base the new text replaces
-	if text == "" {
-		text = in.text
+	if in.op != codeEnd {
+		in, off = in.walk(hook.code, path, off)
 	}
-	// The path was touched if a prefix was trimmed or added, or if another action has built it anew.
-	if off != 0 || text != "" || in.end.source != fromRequest {
-		if in.rest != noRest {
-			path = base[off:]
-		}
-		if in.end.check != noCheck || joinedDoubleSlash(text, path) {
-			var err error
-			if text, path, err = in.verify(text, path, before, m); err != nil {
-				return Result{}, err
-			}
-		}
-		cut = len(base) - len(path)
-		n := len(text) + len(path)
-		if n != len(before) || before[:len(text)] != text || before[len(text):] != path {
-			if n > hook.maxLength {
-				return Result{}, ErrTooLong
-			}
-			changed = PathChanged
-		}
+	rest := in.restOf(path, off)
+	size := len(in.text) + len(rest)
+	changesOnlyPath := hook.touches == PathChanged && size != len(path)
+	if !changesOnlyPath || size > hook.maxLength || in.needsCheck(in.text, rest) {
+		return hook.finish(u, s, in, off, nil)
 	}
-
-	// Phase 3: rewrite the query. Its length is the last thing that can fail, so it is stored at once.
-	if hook.touches&QueryChanged != 0 {
-		query, ok := u.RawQuery, true
-		if m == nil {
-			query, _, ok = hook.query[0].pass.run(query, query == "", hook.maxLength, s)
-		} else {
-			query, ok = m.finishQuery()
-		}
-		differs := query != u.RawQuery
-		if !ok || differs && len(query) > hook.maxLength {
-			return Result{}, ErrTooLong
-		}
-		if differs {
-			changed |= QueryChanged
-			u.RawQuery = query
-		}
-	}
-
-	// Phase 4: store the path, the scheme and the host.
-	if changed&PathChanged != 0 {
-		u.Path = s.concat(text, path)
-	}
-	if hook.touches&(HostChanged|SchemeChanged) != 0 {
-		changed |= u.setAuthority(target)
-	}
-	return p.result(changed, in.end.source, m, cut, len(text)), nil
+	u.Path = s.concat(in.text, rest)
+	return p.result(PathChanged, in.end.source, nil, len(path)-len(rest), len(in.text)), nil
 }
+
+func isRooted(path string) bool { return path != "" && path[0] == '/' }
 
 func (p *Program) applyWithLentScratch(h Hook, u *URL) (Result, error) {
 	s := lentScratches.Get().(*Scratch)
 	result, err := p.Apply(h, u, s)
 	lentScratches.Put(s)
 	return result, err
+}
+
+// applyShortcuts tries the shortcuts of the hook, and starts the machine at the first instruction that
+// none of them has run.
+func (hook *hookProgram) applyShortcuts(u *URL, s *Scratch) (Result, error) {
+	in := hook.start
+	for c := hook.shortcut; c != nil; c = c.next {
+		changed, status := c.apply(u, s)
+		if status == declined {
+			break
+		}
+		if status == missed && c.onMiss != nil {
+			in = c.onMiss
+			continue
+		}
+		if hook.touches&(HostChanged|SchemeChanged) != 0 {
+			changed |= u.setAuthority(&hook.authority)
+		}
+		if status == missed {
+			return Result{changed: changed}, nil
+		}
+		return Result{changed: changed, via: c.via}, nil
+	}
+	return hook.applyMachine(u, s, in, 0, nil)
+}
+
+// applyMachine runs the hook from instruction in on, before which off bytes of the path have been
+// consumed. searched is as for machine.run.
+func (hook *hookProgram) applyMachine(u *URL, s *Scratch, in *inst, off int, searched *listSearch) (Result, error) {
+	var m machine // a literal would be built aside and copied
+	m.hook, m.s, m.base, m.off = hook, s, u.Path, off
+	err := m.run(in, u, searched)
+	if err != nil {
+		return Result{}, err
+	}
+	return hook.finish(u, s, m.final, m.off, &m)
+}
+
+// finish checks the new URL and stores it in u, which an error leaves unchanged. The instructions have
+// reached end, and consumed off bytes of the base. m is nil after the walk.
+func (hook *hookProgram) finish(u *URL, s *Scratch, end *inst, off int, m *machine) (r Result, err error) {
+	text, base, to := "", u.Path, &hook.authority
+	if m != nil {
+		text, base, to = m.put, m.base, &m.authority
+	}
+	if text == "" {
+		text = end.text
+	}
+	var changed Changes
+	rest, cut := "", 0 // the new path is text + rest, and text replaces cut bytes of base
+	if isTouched := off != 0 || text != "" || end.end.source != fromRequest; isTouched {
+		rest = end.restOf(base, off)
+		if end.needsCheck(text, rest) {
+			text, rest, err = end.verify(text, rest, u.Path, m)
+			if err != nil {
+				return Result{}, err
+			}
+		}
+		cut = len(base) - len(rest)
+		if !isJoined(u.Path, text, rest) {
+			if len(text)+len(rest) > hook.maxLength {
+				return Result{}, ErrTooLong
+			}
+			changed = PathChanged
+		}
+	}
+	if hook.touches&QueryChanged != 0 { // its length is the last thing that can fail
+		ofQuery, err := hook.storeQuery(u, s, m)
+		if err != nil {
+			return Result{}, err
+		}
+		changed |= ofQuery
+	}
+	if changed&PathChanged != 0 {
+		u.Path = s.concat(text, rest)
+	}
+	if hook.touches&(HostChanged|SchemeChanged) != 0 {
+		changed |= u.setAuthority(to)
+	}
+	return hook.program.result(changed, end.end.source, m, cut, len(text)), nil
+}
+
+// isJoined reports whether path is text + rest, without joining them.
+func isJoined(path, text, rest string) bool {
+	return len(text)+len(rest) == len(path) && path[:len(text)] == text && path[len(text):] == rest
+}
+
+// storeQuery runs the query actions that are left, and stores their result in u unless it is too long.
+func (hook *hookProgram) storeQuery(u *URL, s *Scratch, m *machine) (Changes, error) {
+	query, fits := u.RawQuery, true
+	if m == nil {
+		query, _, fits = hook.query[0].pass.run(query, query == "", hook.maxLength, s)
+	} else {
+		query, fits = m.finishQuery()
+	}
+	if fits && query == u.RawQuery {
+		return 0, nil
+	}
+	if !fits || len(query) > hook.maxLength {
+		return 0, ErrTooLong
+	}
+	u.RawQuery = query
+	return QueryChanged, nil
 }
 
 // An authority is a scheme and a host to set. An empty field leaves the URL's

@@ -39,6 +39,11 @@ func joinedDoubleSlash(text, path string) bool {
 	return false
 }
 
+// needsCheck reports whether verify may refuse or repair text + path, with which a hook ends at in.
+func (in *inst) needsCheck(text, path string) bool {
+	return in.end.check != noCheck || joinedDoubleSlash(text, path)
+}
+
 // verify checks the new path, text + path, for the problems that the compiler
 // could not rule out: a truncated escape, or more dot-segments than the path had
 // before. It returns the two pieces with any new leading "//" reduced to one

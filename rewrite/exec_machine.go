@@ -42,7 +42,7 @@ func (m *machine) run(in *inst, u *URL, searched *listSearch) error {
 	endedBy := hook.endedAtStart
 	if u.Path == "*" {
 		in, m.asterisk, endedBy = hook.asterisk, true, hook.endedAtAsterisk
-	} else if hook.touches&PathChanged != 0 && (u.Path == "" || u.Path[0] != '/') {
+	} else if hook.touches&PathChanged != 0 && !isRooted(u.Path) {
 		return ErrPath
 	}
 	m.query, m.budget = newQueryState(u.RawQuery), hook.budget

@@ -16,6 +16,14 @@ func (in *inst) walk(code []inst, path string, from int) (end *inst, off int) {
 	return in, off
 }
 
+// restOf returns what follows the constant of in, once off bytes of base have been consumed.
+func (in *inst) restOf(base string, off int) string {
+	if in.rest == noRest {
+		return ""
+	}
+	return base[off:]
+}
+
 // consume runs one prefix instruction and returns how many bytes of rest it
 // consumes.
 func (in *inst) consume(rest string) (n, outcome int) {

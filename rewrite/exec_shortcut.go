@@ -19,7 +19,7 @@ import (
 // ways: from a dot at the start or end of a capture, from the template's literal text, or from
 // copying part of the path twice. The first is checked while copying. The other two are detected
 // at compile time and set scanForDots. The same holds for a segment such as "..;", except that one
-// which stands whole in the literal text is allowed.
+// which stands whole in the literal text is allowed. A label of the host has no dot.
 type shortcut struct {
 	sub         *substitution
 	all         bool       // sub replaces each match
@@ -27,7 +27,7 @@ type shortcut struct {
 	via         *trail     // for the Result
 	pass        *queryPass // the query actions, or nil
 	head        pathCopy   // has only the literal text before the first copy
-	literalLen  int        // of all literal text together
+	literalLen  int        // of all literal text together, and of the longest labels
 	growth      int        // how many times a byte of the path can be copied
 	scanForDots bool       // literal text or a repeated capture could form a dot-segment
 	maxPath     int        // a path up to this length cannot exceed a limit
@@ -56,6 +56,7 @@ const (
 // A pathCopy inserts path[match[from]:match[to]] and then literal text.
 type pathCopy struct {
 	from, to int
+	ofHost   bool // the offsets are those of a label in the host
 	literal  string
 	next     *pathCopy // a loop over a list keeps fewer values in registers than one over a slice
 }
@@ -67,6 +68,9 @@ const maxShortcutOutput = chunkSize / 2
 // maxShortcutMatches is the most matches that a shortcut replaces in one path. If there are more,
 // the machine searches again from the start, so the limit bounds the wasted work.
 const maxShortcutMatches = 8
+
+// maxShortcutLabel is the longest label that a shortcut copies. A valid host has no longer one.
+const maxShortcutLabel = 63
 
 // findShortcut returns the first shortcut of a compiled hook, or nil if it has none. It also returns
 // the constant scheme and host that Apply has to set when that shortcut has handled a request.
@@ -111,6 +115,8 @@ func wholeHookShortcut(hook *hookProgram) (*shortcut, authority) {
 			to.host = s.args[0]
 		case s.op == OpSetScheme:
 			to.scheme = s.args[0]
+		case s.sub != nil && s.sub.url != nil && to.host != "":
+			return nil, authority{} // the pattern has to see the new host
 		case s.sub != nil:
 			patterns++
 		case s.touches() == QueryChanged && hook.hasOnePass() && !hook.patternsUseQuery:
@@ -138,8 +144,10 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 		endedOnMatch: in.endedBy[onMatch], endedOnMiss: in.endedBy[onMiss],
 	}
 	switch {
-	case sub.url != nil:
+	case sub.url != nil && (sub.url.toHost != nil || sub.usesQuery()):
 		return nil
+	case sub.url != nil:
+		c.offsets = 2 * (int(sub.url.groups) + 1)
 	case sub.from != nil:
 		c.offsets = 2 * (int(sub.from.groups) + 1)
 	case sub.regex.literals != nil:
@@ -163,6 +171,9 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 		}
 		used[part.Group] = true
 		last = last.then(2*part.Group, 2*part.Group+1)
+		if sub.url != nil && part.Group > int(sub.from.groups) {
+			last.ofHost, c.literalLen = true, c.literalLen+maxShortcutLabel
+		}
 	}
 	c.maxOutput = min(maxLength, maxShortcutOutput)
 	c.maxPath = min(c.maxPath, (c.maxOutput-c.literalLen)/c.growth)
@@ -187,7 +198,7 @@ func (c *shortcut) addLiteral(p *pathCopy, text string) {
 // apply rewrites the path and query of u. s must not be nil.
 func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutStatus) {
 	path := u.Path
-	if path == "" || path[0] != '/' || len(path) > c.maxPath {
+	if !isRooted(path) || len(path) > c.maxPath {
 		return 0, declined
 	}
 	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsNormal(path[i:]) {
@@ -197,6 +208,9 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 	switch {
 	case c.sub.from != nil:
 		matches = c.sub.from.appendMatch(matches, path)
+		if c.sub.url != nil && len(matches) > 0 {
+			matches = c.sub.url.withHostMatch(matches, u.Host)
+		}
 	case c.sub.regex.engine != nil:
 		matches = c.sub.regex.AppendStringMatches(matches, path, c.searches)
 	default:
@@ -206,7 +220,7 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 	query := u.RawQuery
 	status, endedBy := missed, c.endedOnMiss
 	if len(matches) > 0 {
-		path, query = c.expand(path, query, matches, s)
+		path, query = c.expand(path, u, matches, s)
 		if path == "" {
 			return 0, declined
 		}
@@ -234,9 +248,9 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 // expand returns the rewritten path and query, or no path if the machine must build them. It
 // modifies matches: the end offset of each match is replaced by that of the previous match, or by
 // 0 for the first. Offsets 1 and 0 of a match then delimit the unmatched text before it, which can
-// be copied in the same way as a capture.
-func (c *shortcut) expand(path, query string, matches []int, s *Scratch) (newPath, newQuery string) {
-	t, size := &c.sub.template, c.literalLen+c.growth*len(path)
+// be copied in the same way as a capture. u has the host and the query, and is not changed.
+func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPath, newQuery string) {
+	t, query, size := &c.sub.template, u.RawQuery, c.literalLen+c.growth*len(path)
 	if len(matches) > c.offsets {
 		n := len(matches) / c.offsets
 		size += (n - 1) * c.literalLen
@@ -257,7 +271,13 @@ func (c *shortcut) expand(path, query string, matches []int, s *Scratch) (newPat
 	for at := 0; at < len(matches); at += c.offsets {
 		matches[at+1], end = end, matches[at+1]
 		for p := c.head.next; p != nil; p = p.next {
-			if from, to := matches[at+p.from], matches[at+p.to]; from < to {
+			switch from, to := matches[at+p.from], matches[at+p.to]; {
+			case p.ofHost:
+				buf = appendPlainLabel(buf, u.Host[from:to])
+				if buf == nil {
+					return "", ""
+				}
+			case from < to:
 				if !hasSafeEdges(path[from:to]) {
 					return "", ""
 				}
@@ -301,4 +321,18 @@ func (c *shortcut) expand(path, query string, matches []int, s *Scratch) (newPat
 func hasSafeEdges(s string) bool {
 	last := len(s) - 1
 	return s[0] != '.' && s[last] != '.' && s[last] != '%' && (last == 0 || s[last-1] != '%')
+}
+
+// appendPlainLabel appends a label in lower case. It returns nil if that is too long or needs escapes.
+func appendPlainLabel(dst []byte, label string) []byte {
+	if len(label) > maxShortcutLabel {
+		return nil
+	}
+	for i := range len(label) {
+		if !escape.IsUnreserved(label[i]) {
+			return nil
+		}
+		dst = append(dst, lower(label[i]))
+	}
+	return dst
 }

@@ -1,6 +1,8 @@
 package rewrite_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -85,4 +87,70 @@ type resultFacts struct {
 func describe(r rewrite.Result) resultFacts {
 	cut, put, ok := r.Splice()
 	return resultFacts{r.Changed(), cut, put, ok}
+}
+
+// expectAsMachine compares a hook with the same hook behind a rule that leaves it without shortcuts.
+func expectAsMachine(t *testing.T, hook []rewrite.Action, urls []rewrite.URL) {
+	t.Helper()
+	var s rewrite.Scratch
+	outcome := func(at rewrite.Hook, opts *rewrite.Options) (list []string) {
+		first := rewrite.Rule{Hook: at, Action: rewrite.ReplaceHostSuffix("no.such", "x")}
+		p := rewrite.MustCompile(append([]rewrite.Rule{first}, rulesOf(hook...)...), opts)
+		for _, in := range urls {
+			u := in
+			result, index, err := p.ApplyIndex(rewrite.AfterLocation, &u, &s)
+			back, _ := rewrite.NewInverse(in, u, result).Location(u.Path)
+			list = append(list, fmt.Sprint(u, describe(result), index, err, back))
+		}
+		return list
+	}
+	for _, opts := range []*rewrite.Options{nil, {MaxLength: 8}} {
+		got, want := outcome(rewrite.Forward, opts), outcome(rewrite.AfterLocation, opts)
+		for i, in := range urls {
+			if got[i] != want[i] {
+				t.Fatalf("%v on %v: got %s, want %s", hook, in, got[i], want[i])
+			}
+		}
+	}
+}
+
+func TestShortcutWithAHostAgreesWithMachine(t *testing.T) {
+	var urls []rewrite.URL
+	for _, host := range []string{"a.test", "A_b.TEST.:81", "a.b.test", ".test", "", "[::1]", "%2e.test", ";.test", strings.Repeat("a", 600) + ".test"} {
+		for _, path := range []string{"/", "/a", "//a", "/.", "/a/..", "/;", "/%2F", "/%2e", "/%", "*", "/" + strings.Repeat("a", 440)} {
+			urls = append(urls, rewrite.URL{Scheme: "http", Host: host, Path: path, RawQuery: "k=1"})
+		}
+	}
+	other := rewrite.RewriteURL("a.b.test/{r...}", "/other/{r}")
+	for _, to := range []string{"/{t}/{r}", "/{r}/{t}", "/{t}{t}", "/.{t}", "/..{r}{t}", "/{r}", "/{r}?t={t}", "b.test/{t}"} {
+		action := rewrite.RewriteURL("{t}.test/{r...}", to)
+		for _, hook := range [][]rewrite.Action{
+			{action}, {action, rewrite.AddPathPrefix("/p")}, {action, rewrite.DeleteQuery("k")}, {rewrite.Last(action), other},
+			{rewrite.SetHost("new.test"), action}, {action, rewrite.SetHost("new.test")}, {rewrite.SetScheme("https"), action},
+		} {
+			expectAsMachine(t, hook, urls)
+		}
+	}
+}
+
+func TestListOfFixedAddressesAgreesWithMachine(t *testing.T) {
+	var list []rewrite.Action
+	urls := []rewrite.URL{{Path: "/none"}, {Path: "*"}}
+	for i, to := range []string{"/new", "/a1", "/rather/long", "/.well-known", "/..;/x", "/caf%C3%A9", "/new?q=1", "/$1", "/.$1", "/x$1"} {
+		old := fmt.Sprint("/a", i)
+		list = append(list, rewrite.Last(rewrite.RewritePath("^"+old+`(/|\.|%2[Ff])?$`, to)))
+		list = append(list, rewrite.Last(rewrite.RewritePathTemplate(old+"/b", fmt.Sprint("/b", i))))
+		for _, path := range []string{old, old + "/", old + ".", old + "%2F", old + "%2f", old + "/b", old + "/%62", "/p" + old + "/b"} {
+			urls = append(urls, rewrite.URL{Scheme: "http", Host: "a.test", Path: path, RawQuery: "k=1"})
+		}
+	}
+	others := [][]rewrite.Action{
+		nil, {rewrite.TrimPathPrefix("/p")}, {rewrite.ReplacePathPrefix("/a1", "/a2")}, {rewrite.DropQuery()}, {rewrite.SetHost("b.test")},
+		{rewrite.Last(rewrite.TrimPathPrefix("/a0"))}, {rewrite.Last(rewrite.RewritePath("^/a.+/b", "/any"))},
+		{rewrite.Last(rewrite.RewriteURL("a.test/a0", "/host"))}, {rewrite.Last(rewrite.RewriteURL("/{x}/b", "/first"))},
+	}
+	for _, other := range others {
+		expectAsMachine(t, slices.Concat(other, list), urls)
+		expectAsMachine(t, slices.Concat(list, other), urls)
+	}
 }

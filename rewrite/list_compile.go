@@ -33,6 +33,7 @@ type ruleList struct {
 	size       int  // its prefixes, templates and expressions
 	usesQuery  bool // one of its templates does
 	isHashed   bool // whole or afterFirst has entries
+	isFixed    bool // all its entries are certain and in whole.exact, so a path can find only one
 	templates  crowd
 
 	whole      pathIndex
@@ -62,6 +63,7 @@ type listEntry struct {
 	outcome   uint8     // of the instruction, if the entry matches
 	slash     slashMode // of a prefix
 	surplus   uint8     // 1 if the key is the prefix and a slash
+	isClean   bool      // the text of its bucket is the whole new path, and needs no final check
 }
 
 // A candidate is a template that has to be compared with the URL. It saves reading its step.
@@ -186,6 +188,7 @@ func newRuleList(steps []step, start, end int) *ruleList {
 	l.afterFirst = l.newIndex(afterFirst, steps)                                  // its entries are all certain
 	l.uncertain, l.filtered = slices.Clone(l.uncertain), slices.Clone(l.filtered) // without spare capacity
 	l.isHashed = len(whole)+len(afterFirst) > 0
+	l.isFixed = len(l.whole.below)+len(afterFirst)+len(l.uncertain)+len(l.filtered) == 0
 	l.templates = l.largestCrowd(&l.whole)
 	return l
 }

@@ -100,38 +100,6 @@ func (q *listSearch) find() {
 	}
 }
 
-// leavesURL reports whether no rule has matched, and the hook has no others.
-func (q *listSearch) leavesURL() bool {
-	return q.best.rank == sieve.None && q.list.start == 0 && q.list.end == len(q.hook.steps)
-}
-
-// writeByShortcut lets the shortcut of the expression that has matched rewrite u. It reports false if
-// the machine has to do that. in is the list's instruction, at which the walk has cut off bytes.
-func (q *listSearch) writeByShortcut(u *URL, in *inst, off int) (result Result, ok bool) {
-	if q.shortcut == nil || in.text != "" { // where that text meets the rest, there may be a dot-segment
-		return result, false
-	}
-	path, query := q.shortcut.expand(q.url.path, u.RawQuery, q.match, q.s)
-	if path == "" {
-		q.match, q.err = q.sub.find(&q.url, q.s) // expand has modified it
-		return result, false
-	}
-	if q.s.wantsRule {
-		q.s.endedBy = q.hook.steps[q.best.step].asLastRule()
-	}
-	result.via = irreversible
-	if q.best.outcome == onMatch {
-		result.via, result.entry = in.pattern.trail, entryPoint{splice{cut: int32(off)}, q.best.step}
-	}
-	if path != u.Path {
-		result.changed, u.Path = PathChanged, path
-	}
-	if query != u.RawQuery {
-		result.changed, u.RawQuery = result.changed|QueryChanged, query
-	}
-	return result, true
-}
-
 // lookUpCanonical updates q.best with the entries that are filed under canonical text.
 func (q *listSearch) lookUpCanonical() {
 	l, path := q.list, q.url.path

@@ -95,6 +95,7 @@ func (l *ruleList) newBucket(key string, entries []listEntry, steps []step) buck
 		b.text = s.with()
 	} else {
 		b.text = s.sub.storedResult(key)
+		b.certain.isClean = isCleanResult(b.text) && canonical(key) == key
 	}
 	return b
 }

@@ -63,6 +63,15 @@ func (sub *substitution) appendURLMatch(match []int, d *draft) []int {
 	return match
 }
 
+// withHostMatch is appendURLMatch for a pattern that adds nothing but a host to its path.
+func (u *urlPattern) withHostMatch(match []int, host string) []int {
+	match, ok := u.appendHostMatch(match, host)
+	if !ok {
+		return match[:0]
+	}
+	return match
+}
+
 // appendHostMatch appends the offsets of the parameters in host, and reports whether it matches.
 func (u *urlPattern) appendHostMatch(match []int, host string) ([]int, bool) {
 	name := bareName(host)
