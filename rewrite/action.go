@@ -41,44 +41,6 @@ const (
 	numOps
 )
 
-// opInfo describes each Op.
-var opInfo = [numOps]struct {
-	name    string   // of the constructor
-	touches Changes  // the components that it can change; a template adds those that it names
-	params  []string // the names of its parameters
-	list    bool     // its only parameter is variadic
-	numeric bool     // its only parameter is an integer
-}{
-	0:                     {name: "Action{}"},
-	OpSetHost:             {name: "SetHost", touches: HostChanged, params: []string{"host"}},
-	OpSetHostname:         {name: "SetHostname", touches: HostChanged, params: []string{"hostname"}},
-	OpSetPort:             {name: "SetPort", touches: HostChanged, params: []string{"port"}},
-	OpHostFromPathPrefix:  {name: "HostFromPathPrefix", touches: HostChanged | PathChanged},
-	OpReplaceHostSuffix:   {name: "ReplaceHostSuffix", touches: HostChanged, params: []string{"old", "new"}},
-	OpSetPath:             {name: "SetPath", touches: PathChanged, params: []string{"path"}},
-	OpAddPathPrefix:       {name: "AddPathPrefix", touches: PathChanged, params: []string{"prefix"}},
-	OpTrimPathPrefix:      {name: "TrimPathPrefix", touches: PathChanged, params: []string{"prefix"}, list: true},
-	OpStripPathSegments:   {name: "StripPathSegments", touches: PathChanged, params: []string{"n"}, numeric: true},
-	OpReplacePathPrefix:   {name: "ReplacePathPrefix", touches: PathChanged, params: []string{"match", "with"}},
-	OpTrimPathText:        {name: "TrimPathText", touches: PathChanged, params: []string{"prefix"}, list: true},
-	OpReplacePathText:     {name: "ReplacePathText", touches: PathChanged, params: []string{"prefix", "with"}},
-	OpRewritePath:         {name: "RewritePath", touches: PathChanged, params: []string{"regex", "template"}},
-	OpReplacePathRegex:    {name: "ReplacePathRegex", touches: PathChanged, params: []string{"regex", "template"}},
-	OpAddQuery:            {name: "AddQuery", touches: QueryChanged, params: []string{"name", "value"}},
-	OpSetQuery:            {name: "SetQuery", touches: QueryChanged, params: []string{"name", "value"}},
-	OpDeleteQuery:         {name: "DeleteQuery", touches: QueryChanged, params: []string{"name"}, list: true},
-	OpRenameQuery:         {name: "RenameQuery", touches: QueryChanged, params: []string{"from", "to"}},
-	OpKeepQuery:           {name: "KeepQuery", touches: QueryChanged, params: []string{"name"}, list: true},
-	OpDropQuery:           {name: "DropQuery", touches: QueryChanged},
-	OpSetScheme:           {name: "SetScheme", touches: SchemeChanged, params: []string{"scheme"}},
-	OpRewritePathTemplate: {name: "RewritePathTemplate", touches: PathChanged, params: []string{"from", "to"}},
-	OpLast:                {name: "Last"},
-	OpRewriteURL:          {name: "RewriteURL", touches: PathChanged, params: []string{"from", "to"}},
-	OpDeleteQueryPrefix:   {name: "DeleteQueryPrefix", touches: QueryChanged, params: []string{"prefix"}, list: true},
-	OpDefaultQuery:        {name: "DefaultQuery", touches: QueryChanged, params: []string{"name", "value"}},
-	OpLowerPath:           {name: "LowerPath", touches: PathChanged},
-}
-
 // String returns the name of the constructor, such as "TrimPathPrefix";
 // "Action{}" for the zero Op, and Op(n) for an unknown one.
 func (op Op) String() string {

@@ -17,6 +17,7 @@ import (
 	"github.com/leanovate/gopter/prop"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest/rewritegen"
@@ -118,7 +119,7 @@ func TestFormsOfAnyAction(t *testing.T) {
 			}
 		}
 		return err == nil, err
-	}, gen.IntRange(int(rewrite.OpSetHost), int(rewrite.OpLowerPath)), gen.Int(), gen.AnyString(), gen.AnyString()))
+	}, gen.IntRange(1, len(everyop.All())), gen.Int(), gen.AnyString(), gen.AnyString()))
 	properties.Property("rules", prop.ForAll(func(rules []rewrite.Rule) (bool, error) {
 		data, err := json.Marshal(rules)
 		read := []rewrite.Rule{}

@@ -9,6 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -47,7 +48,7 @@ func TestYAMLOfEveryAction(t *testing.T) {
 			}
 		}
 	}
-	for op := rewrite.Op(1); !strings.HasPrefix(op.String(), "Op("); op++ {
+	for _, op := range everyop.All() {
 		if !seen[op] {
 			t.Errorf("%v is not tested", op)
 		}

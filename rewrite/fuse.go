@@ -58,7 +58,7 @@ const (
 	maxCode      = 1 << 13 // instructions
 	maxText      = 8 << 20 // bytes of constant paths, and separately of added query parameters
 	maxTemplates = 64      // each can copy the whole path of one request
-	maxOfAKind   = 64      // of DefaultQuery, DeleteQueryPrefix and LowerPath; each reads the whole query or path
+	maxOfAKind   = 64      // of an action that reads the whole query or path; see uncounted
 	maxPasses    = 64      // groups of query actions that follow a Last; each can copy the whole query
 )
 
@@ -315,8 +315,8 @@ func (f *fuser) substitute(s *step, p position) int32 {
 }
 
 // rebased returns the form of a path that an action has built anew from one of form f.
-func (f pathForm) rebased(reversible bool) pathForm {
-	if !reversible {
+func (f pathForm) rebased(isReversible bool) pathForm {
+	if !isReversible {
 		return pathForm{"", slashRest, fromIrreversible}
 	}
 	return pathForm{"", slashRest, max(f.source, fromTemplate)}

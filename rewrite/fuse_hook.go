@@ -124,13 +124,11 @@ func checkLimits(steps []step, lists map[int]*ruleList, maxRegexps int) (offende
 			regexps++
 		case s.sub != nil:
 			templates++
-		case s.op == OpDeleteQueryPrefix || s.op == OpLowerPath:
-			ofKind[s.op]++
-		case s.op == OpDefaultQuery:
-			ofKind[s.op]++
-			fallthrough
-		case s.op == OpAddQuery || s.op == OpSetQuery:
+		case s.op == OpAddQuery || s.op == OpSetQuery || s.op == OpDefaultQuery:
 			added += len(s.args[0]) + len(s.args[1])
+		}
+		if !s.op.has(uncounted) {
+			ofKind[s.op]++
 		}
 		switch {
 		case regexps > maxRegexps:
@@ -165,6 +163,9 @@ func (hook *hookProgram) hoistAuthority(steps []step) bool {
 		if mayEnd && s.touches()&^PathChanged != 0 || s.listed {
 			return false // whether it runs can depend on the request, or it is in a list
 		}
+		if !s.op.has(noMachine) {
+			return false
+		}
 		switch s.op {
 		case OpSetHost:
 			host = s.args[0]
@@ -172,9 +173,6 @@ func (hook *hookProgram) hoistAuthority(steps []step) bool {
 		case OpSetScheme:
 			scheme = s.args[0]
 			hoisted = append(hoisted, s)
-		case OpSetHostname, OpSetPort, OpReplaceHostSuffix, OpHostFromPathPrefix, OpRewritePath, OpReplacePathRegex,
-			OpRewritePathTemplate, OpRewriteURL, OpLowerPath, OpDefaultQuery:
-			return false
 		}
 	}
 	for _, s := range hoisted {
@@ -209,8 +207,6 @@ func joinHosts(steps []step) {
 		switch s := &steps[i]; s.op {
 		case OpSetHost, OpSetHostname:
 			named = i
-		case OpReplaceHostSuffix, OpHostFromPathPrefix, OpRewriteURL:
-			named = -1
 		case OpSetPort:
 			port := s.args[0]
 			if named < 0 || port == "80" || port == "443" {
@@ -222,6 +218,10 @@ func joinHosts(steps []step) {
 			}
 			steps[named].op = 0
 			s.op, s.args, named = OpSetHost, []string{host}, i
+		default:
+			if s.op.mayReadHost() {
+				named = -1
+			}
 		}
 	}
 }
@@ -239,24 +239,26 @@ func dropDead(steps []step) {
 			path = false // the final check has to know whether it has matched
 		}
 		dead := false
-		switch s.op {
-		case OpSetHost:
+		switch {
+		case s.op == OpSetHost:
 			dead, host = host, true
-		case OpSetHostname, OpSetPort:
+		case s.op == OpSetHostname, s.op == OpSetPort:
 			dead = host
-		case OpReplaceHostSuffix:
-			host = false
-		case OpSetPath:
+		case s.op == OpSetPath:
 			dead, path = path, true
-		case OpAddPathPrefix, OpTrimPathPrefix, OpStripPathSegments, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText, OpLowerPath:
+		case s.op.has(removable):
 			dead = path
-		case OpHostFromPathPrefix, OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
+		case s.op == OpHostFromPathPrefix: // it does not read the host that it replaces
 			path = false
-		case OpRewriteURL:
-			host, path = false, false
+		default:
+			host = host && !s.op.mayReadHost()
+			path = path && s.touches()&PathChanged == 0
 		}
 		if dead {
 			s.op = 0
 		}
 	}
 }
+
+// mayReadHost reports whether an action may depend on the host that the earlier ones have left.
+func (op Op) mayReadHost() bool { return opInfo[op].touches&HostChanged != 0 || op == OpRewriteURL }

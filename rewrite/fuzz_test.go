@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -33,7 +34,7 @@ func (s *byteSource) Uint64() uint64 {
 // arguments of any kind.
 func fuzzRules(r *rand.Rand, op byte, arg1, arg2 string) []rewrite.Rule {
 	rules := rewritetest.Rules(r, r.IntN(8))
-	last := rewrite.Op(op)%rewrite.OpLowerPath + 1
+	last := rewrite.Op(op)%rewrite.Op(len(everyop.All())) + 1
 	for _, args := range [][]string{{arg1, arg2}, {arg1}, nil} {
 		if action, err := makeAction(last, args...); err == nil {
 			return append(rules, rewrite.Rule{Order: r.IntN(3) - 1, Action: action})

@@ -25,6 +25,8 @@ func (inspector) Matched(p *Program, h Hook, u URL) []Step {
 	return slices.DeleteFunc(steps, func(s Step) bool { return s.Code == StepNoMatch || s.Code == StepSkipped })
 }
 
+func (inspector) Touches(op Op) Changes { return opInfo[op].touches }
+
 func (inspector) Scope(p *Program) inspect.Scope { return p.scope() }
 
 func (inspector) WithFollower(v Inverse, f follower) Inverse {

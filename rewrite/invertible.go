@@ -3,6 +3,7 @@ package rewrite
 // Finding the rules that cannot be reverse-mapped.
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 )
@@ -23,33 +24,24 @@ func (p *Program) Invertible() error {
 	for i := range p.hooks {
 		for _, s := range p.hooks[i].steps {
 			insertedUpper = insertedUpper || s.insertsUpperCase()
-			if s.sub != nil && s.sub.to != nil {
-				continue
+			if why := s.whyIrreversible(insertedUpper); why != "" {
+				errs = append(errs, s.ruleError(errors.New("has no inverse: "+why)))
 			}
-			var why string
-			switch s.op {
-			case OpSetPath:
-				why = "the path of the request is lost"
-			case OpTrimPathText, OpReplacePathText:
-				why = "a text prefix may end within a segment; use TrimPathPrefix or ReplacePathPrefix"
-			case OpRewritePath, OpReplacePathRegex:
-				why = "the regular expression is not a segment prefix rewrite"
-			case OpRewritePathTemplate:
-				why = "the new path does not keep every parameter"
-			case OpRewriteURL:
-				why = "the new URL does not keep every parameter of the path and query, or earlier query actions replace one"
-			case OpLowerPath:
-				if !insertedUpper {
-					continue
-				}
-				why = "an earlier rule inserts upper-case letters; write them in lower case"
-			default:
-				continue
-			}
-			errs = append(errs, s.ruleError(errors.New("has no inverse: "+why)))
 		}
 	}
 	return errs.err()
+}
+
+// whyIrreversible returns "" for a step that is reversible. insertedUpper says that an earlier one
+// inserts upper-case letters.
+func (s *step) whyIrreversible(insertedUpper bool) string {
+	switch {
+	case s.op == OpLowerPath && insertedUpper:
+		return "an earlier rule inserts upper-case letters; write them in lower case"
+	case s.op.has(reversible), s.sub != nil && s.sub.to != nil:
+		return ""
+	}
+	return cmp.Or(opInfo[s.op].loss, "a part of the request's URL is lost")
 }
 
 // insertsUpperCase reports whether s puts an upper-case letter of its own into the path.
@@ -58,7 +50,7 @@ func (s *step) insertsUpperCase() bool {
 	if s.sub != nil {
 		return slices.ContainsFunc(s.sub.template.path, hasUpper)
 	}
-	return s.touches() == PathChanged && len(s.args) > 0 && hasUpper(templatePart{Text: s.args[0]})
+	return s.op.has(insertsText) && hasUpperCase(s.args[0])
 }
 
 // markWrittenNames makes a RewriteURL irreversible if its source has a name that earlier

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -152,11 +152,4 @@ func makeAction(op rewrite.Op, args ...string) (rewrite.Action, error) {
 }
 
 // simpleOps are all kinds of action except Last.
-var simpleOps = func() (ops []rewrite.Op) {
-	for op := rewrite.Op(1); !strings.HasPrefix(op.String(), "Op("); op++ {
-		if op != rewrite.OpLast {
-			ops = append(ops, op)
-		}
-	}
-	return ops
-}()
+var simpleOps = everyop.Simple()

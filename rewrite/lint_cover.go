@@ -26,7 +26,7 @@ func (s *step) pathTests(position int) (tests []pathTest) {
 	if s.sub != nil {
 		return []pathTest{{s, position, 0}}
 	}
-	if s.touches() == PathChanged {
+	if s.op.has(walked) {
 		for i := range s.match {
 			tests = append(tests, pathTest{s, position, i})
 		}
@@ -61,10 +61,10 @@ func (s *step) expression() *regex.Expr {
 
 // alwaysMatches reports whether s matches every URL.
 func (s *step) alwaysMatches() bool {
-	switch s.op {
-	case OpSetHost, OpSetHostname, OpSetPort, OpSetScheme, OpSetPath, OpAddPathPrefix, OpLowerPath:
+	switch {
+	case s.op.has(alwaysMatches):
 		return true
-	case OpRewritePath, OpReplacePathRegex:
+	case s.op == OpRewritePath, s.op == OpReplacePathRegex:
 		return s.expression().MatchesAll()
 	}
 	return slices.ContainsFunc(s.pathTests(0), func(t pathTest) bool { return t.matchesAll(everyURL) })

@@ -74,7 +74,7 @@ type candidate struct {
 
 // canBeListed reports whether s can be part of a ruleList.
 func (s *step) canBeListed() bool {
-	return s.last && (s.sub != nil || s.touches() == PathChanged && s.match != nil)
+	return s.last && (s.sub != nil || s.op.has(walked) && s.match != nil)
 }
 
 // isListedByExactText is like canBeListed, but false for the steps that need the filter.
@@ -115,8 +115,7 @@ func findLists(steps []step, listable func(*step) bool) (lists map[int]*ruleList
 
 // hasLeadingList reports whether the walk in Apply takes every path to a list.
 func (hook *hookProgram) hasLeadingList() bool {
-	walked := []Op{OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText, OpAddPathPrefix, OpStripPathSegments}
-	i := slices.IndexFunc(hook.steps, func(s step) bool { return s.last || !slices.Contains(walked, s.op) })
+	i := slices.IndexFunc(hook.steps, func(s step) bool { return s.last || !s.op.has(walked) })
 	return i >= 0 && hook.steps[i].listed
 }
 
@@ -329,12 +328,12 @@ func (u *urlPattern) labelNeeds() (needs []sieve.Need) {
 func (f *fuser) list(l *ruleList, p position) int32 {
 	in := inst{op: codeList, text: p.form.text, rest: p.form.rest, list: l}
 	in.pattern = patternOperands{trail: f.trail(p), stages: f.stagesBefore(p.step)}
-	missed, reversible := position{step: l.end, form: p.form, spelled: p.spelled}, f.matched(p, p.form.rebased(true))
+	missed, byTemplate := position{step: l.end, form: p.form, spelled: p.spelled}, f.matched(p, p.form.rebased(true))
 	pc := f.branch(in, p.step, [numOutcomes]position{
-		onMiss: missed, onListedPrefix: missed, onMatch: reversible, onIrreversible: f.matched(p, p.form.rebased(false)),
+		onMiss: missed, onListedPrefix: missed, onMatch: byTemplate, onIrreversible: f.matched(p, p.form.rebased(false)),
 	})
 	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source}
-	end.skipStages, end.spelled = reversible.skipStages, p.spelled
+	end.skipStages, end.spelled = byTemplate.skipStages, p.spelled
 	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 {
 		list := &f.hook.code[pc]
 		list.next[onListedPrefix] = at

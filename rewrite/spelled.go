@@ -15,8 +15,7 @@ import (
 
 // spelled counts the segments in the fixed path or prefix that s writes.
 func (s *step) spelled() escape.ParameterDots {
-	switch s.op {
-	case OpSetPath, OpAddPathPrefix, OpReplacePathPrefix, OpReplacePathText:
+	if s.op.has(insertsText) {
 		return escape.CountParameterDots(s.args[0])
 	}
 	return escape.ParameterDots{}

@@ -60,8 +60,10 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 		s.translateSubstitution(&out, h)
 	case OpHostFromPathPrefix:
 		out.Op, out.Args = uint8(s.op), h.allowedHosts.Entries()
-	default:
+	case OpSetHost, OpSetHostname, OpSetPort, OpSetScheme, OpReplaceHostSuffix, OpLowerPath:
 		out.Op, out.Args = uint8(s.op), s.args
+	default:
+		out.Op, out.Args = inspect.OpUnknown, []string{s.action.String()}
 	}
 	return out
 }

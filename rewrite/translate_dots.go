@@ -24,8 +24,10 @@ func (s *step) dotEffect() inspect.DotEffect {
 		return inspect.MovesDots
 	case s.maySpell(), s.bySegment() && strings.Contains(strings.Join(s.match, ""), ";"):
 		return inspect.MovesDots
+	case s.bySegment(), s.op == OpAddPathPrefix, s.op == OpLowerPath, s.touches()&PathChanged == 0:
+		return inspect.KeepsDots
 	}
-	return inspect.KeepsDots
+	return inspect.AddsDots
 }
 
 // anyCapture describes a part of the path that can begin with any byte.

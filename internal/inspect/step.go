@@ -20,6 +20,10 @@ type Step struct {
 	Prepend []Part // once for each match that is replaced
 }
 
+// OpUnknown is the Op of an action that has no translation. It may read and change all of the URL, and
+// equals only itself, so its Args have its whole text.
+const OpUnknown = 1<<8 - 1
+
 // A Substitution replaces the path, or all matches in it. A missing first slash is added.
 type Substitution struct {
 	Expr     string

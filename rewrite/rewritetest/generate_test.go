@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -93,11 +94,24 @@ func TestActionCompilesAndIsOfEveryOp(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for op := rewrite.OpSetHost; op <= rewrite.OpLast; op++ {
+	for _, op := range everyop.All() {
 		if seen[op] < draws/200 {
 			t.Errorf("%v: %d of %d actions", op, seen[op], draws)
 		}
 	}
+}
+
+func TestCleanURLForAimsAtEveryAction(t *testing.T) {
+	everyop.Run(t, func(t *testing.T, a rewrite.Action) {
+		r := source()
+		for range 500 {
+			u := CleanURLFor(r, []rewrite.Rule{{Action: a}})
+			if everyop.Apply(u, a) != u {
+				return
+			}
+		}
+		t.Errorf("%v changes no generated URL: add a case to wordsOf", a)
+	})
 }
 
 // Rules and URLs are from the same small world, so that actions match, and

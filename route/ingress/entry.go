@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/policy"
@@ -183,11 +184,10 @@ func (e *Entry) StripPrefix() (prefix string, ok bool) {
 				return "", false
 			}
 			prefix, ok = args[0], true
-		case rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort, rewrite.OpSetScheme, rewrite.OpReplaceHostSuffix,
-			rewrite.OpAddQuery, rewrite.OpSetQuery, rewrite.OpDeleteQuery, rewrite.OpRenameQuery, rewrite.OpKeepQuery, rewrite.OpDropQuery,
-			rewrite.OpDeleteQueryPrefix, rewrite.OpDefaultQuery:
 		default:
-			return "", false
+			if !inrewrite.LeavesPath(r.Action) {
+				return "", false
+			}
 		}
 	}
 	return prefix, ok

@@ -9,6 +9,7 @@ import (
 var inspector = inspect.Find[interface {
 	Steps(*rewrite.Program, rewrite.Hook) []inspect.Step
 	Matched(*rewrite.Program, rewrite.Hook, rewrite.URL) []rewrite.Step
+	Touches(rewrite.Op) rewrite.Changes
 	Scope(*rewrite.Program) inspect.Scope
 	WithFollower(rewrite.Inverse, inspect.Follower[rewrite.URL]) rewrite.Inverse
 	WithExchange(rewrite.Inverse, inspect.Exchange) rewrite.Inverse
@@ -25,6 +26,13 @@ func Steps(p *rewrite.Program, h rewrite.Hook) []inspect.Step { return inspector
 // Unlike Explain it uses the index of a list, so tracing a request for each rule takes linear time.
 func Matched(p *rewrite.Program, h rewrite.Hook, u rewrite.URL) []rewrite.Step {
 	return inspector.Matched(p, h, u)
+}
+
+// LeavesPath reports whether an action neither changes the path nor ends the hook. A list of such
+// actions outside package rewrite would go out of date.
+func LeavesPath(a rewrite.Action) bool {
+	touches := inspector.Touches(a.Op()) // none for Last and the zero Action
+	return touches != 0 && touches&rewrite.PathChanged == 0
 }
 
 // Scope returns the rules that may match more or less than was meant. p may be nil. They are only

@@ -19,6 +19,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
@@ -54,9 +55,18 @@ func guideRows(t *testing.T, heading string) (rows [][][]string) {
 
 func TestGuideNamesEveryAction(t *testing.T) {
 	guide := read(t, "docs/embedding.md")
-	for op := rewrite.Op(1); !strings.HasPrefix(op.String(), "Op("); op++ {
+	for _, op := range everyop.All() {
 		assert.True(t, regexp.MustCompile("`"+op.String()+"[`(]").MatchString(guide), "the guide lacks %v", op)
 	}
+}
+
+func TestLimitsNameEveryCountedAction(t *testing.T) {
+	row := regexp.MustCompile(`(?m)^.*\| 64 each \|`).FindString(read(t, "docs/reliability.md"))
+	everyop.Run(t, func(t *testing.T, a rewrite.Action) {
+		_, err := everyop.Compile(slices.Repeat([]rewrite.Action{a}, 65)...)
+		isCounted := err != nil && strings.Contains(err.Error(), "actions of this kind")
+		assert.Equal(t, isCounted, strings.Contains(row, "`"+a.Op().String()+"`"), "opInfo and docs/reliability.md disagree on its limit")
+	})
 }
 
 func TestGuideAnnotations(t *testing.T) {

@@ -66,6 +66,11 @@ var importRules = []importRule{
 		fix:    "this test helper compares any handler: keep frameworks in examples/routers",
 	},
 	{
+		pkg:    "internal/test/everyop",
+		module: []string{"rewrite"},
+		fix:    "this test helper only lists actions: put the test into the package that it is about",
+	},
+	{
 		pkg: "internal/quoted",
 		fix: "quoting uses the standard library only: pass in what it needs",
 	},

@@ -3,10 +3,12 @@ package house_test
 // The manual's code is tested code, and the README stays short.
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -115,4 +117,18 @@ func TestProgramOfSitehttpIsItsExample(t *testing.T) {
 	program := regexp.MustCompile("(?m)(^//\t.*\n)+").FindString(read(t, "route/ingress/sitehttp/doc.go"))
 	program = regexp.MustCompile("(?m)^//").ReplaceAllString(program, "")
 	assert.Contains(t, read(t, "route/ingress/sitehttp/example_test.go"), "func Example() {\n"+program+"}\n")
+}
+
+func TestGuideToRewriteCoversItsFiles(t *testing.T) {
+	covered := []string{"doc.go"}
+	files := os.DirFS(filepath.Join(repository, "rewrite"))
+	for _, pattern := range regexp.MustCompile("`([\\w*]+\\.go)`").FindAllStringSubmatch(read(t, "rewrite/README.md"), -1) {
+		names, _ := fs.Glob(files, pattern[1])
+		assert.NotEmpty(t, names, "no file is called %s", pattern[1])
+		covered = append(covered, names...)
+	}
+	all, _ := fs.Glob(files, "*.go")
+	for _, name := range all {
+		assert.True(t, slices.Contains(covered, name) || strings.HasSuffix(name, "_test.go"), "rewrite/README.md lacks %s", name)
+	}
 }

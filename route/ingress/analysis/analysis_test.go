@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -371,7 +372,7 @@ func BenchmarkCompare(b *testing.B) {
 
 // The generated tests protect the proofs only for the actions that they use.
 func TestEveryActionIsGenerated(t *testing.T) {
-	for op := rewrite.Op(1); !strings.HasPrefix(op.String(), "Op("); op++ {
+	for _, op := range everyop.All() {
 		generated := slices.ContainsFunc(actions, func(a rewrite.Action) bool { return a.Op() == op })
 		require.True(t, generated || op == rewrite.OpLast, "add %v to actions, and translate it in package rewrite", op)
 	}

@@ -19,7 +19,7 @@ type chain [][]inspect.Step
 // These operations belong to no rule. A listComparison inserts them to ask about a part of a list.
 const (
 	// opFocus drops the URLs that its Paths and URL do not match, and changes nothing in the others.
-	opFocus = 1<<8 - 1 - iota
+	opFocus = inspect.OpUnknown - 1 - iota
 	// opList stands for a list of rules that is left out. A branch stops there, so the comparison
 	// shows whether both sides reach the list with the same URL.
 	opList
@@ -80,11 +80,13 @@ func (c chain) has(ok func(*inspect.Step) bool) bool {
 func hasOp(s *inspect.Step, ops ...rewrite.Op) bool { return slices.Contains(ops, rewrite.Op(s.Op)) }
 
 func readsPath(s *inspect.Step) bool {
-	return s.Paths != nil || hasOp(s, rewrite.OpHostFromPathPrefix, rewrite.OpLowerPath, opList, opReplaced)
+	return s.Paths != nil || hasOp(s, rewrite.OpHostFromPathPrefix, rewrite.OpLowerPath, opList, opReplaced, inspect.OpUnknown)
 }
 
 func readsHost(s *inspect.Step) bool {
-	return s.URL.Host != nil || hasOp(s, rewrite.OpReplaceHostSuffix)
+	return s.URL.Host != nil || hasOp(s, rewrite.OpReplaceHostSuffix, inspect.OpUnknown)
 }
 
-func usesScheme(s *inspect.Step) bool { return hasOp(s, rewrite.OpSetScheme, rewrite.OpSetPort) }
+func usesScheme(s *inspect.Step) bool {
+	return hasOp(s, rewrite.OpSetScheme, rewrite.OpSetPort, inspect.OpUnknown)
+}

@@ -73,7 +73,7 @@ func (m merger) markNeeded() bool {
 	for _, hook := range m {
 		for i := range hook {
 			s := &hook[i]
-			if hasOp(s.Step, rewrite.OpHostFromPathPrefix) { // its resulting paths have no outline
+			if hasOp(s.Step, rewrite.OpHostFromPathPrefix, inspect.OpUnknown) { // their resulting paths have no outline
 				return false
 			}
 			s.needed = s.isChanged() || s.Paths == nil

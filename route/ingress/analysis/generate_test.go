@@ -149,6 +149,11 @@ func (g *genome) world() (s *site.Site, text string) {
 		entries[part] = append(entries[part], g.entry())
 	}
 	listener := oneOf(g, []site.Listener{{Scheme: "http", Port: 80}, {Scheme: "http", Port: 80, Host: "l.test"}, {Scheme: "http", Port: 8080}, {Scheme: "https", Port: 443}}...)
+	return newWorld(entries, listener)
+}
+
+// newWorld is world for the given entries of the two tables.
+func newWorld(entries [2][]ingress.Entry, listener site.Listener) (s *site.Site, text string) {
 	front, _ := site.New(entries[0], &site.Options{Cluster: &ingress.Cluster{Rewrite: ruleOptions}})
 	behind, _ := site.New(entries[1], &site.Options{Cluster: &ingress.Cluster{Rewrite: ruleOptions, Table: &route.Options{AnyDepthWildcard: true, TryNextHost: true}}})
 	choose := func(port int, host string) int {

@@ -12,8 +12,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/analysis"
@@ -73,6 +71,19 @@ func checkPrograms(seed uint64) (analysis.Verdict, error) {
 	if fmt.Sprint(rules[0]) == fmt.Sprint(rules[1]) {
 		return unchanged, nil
 	}
+	verdict, err := checkRules(rules)
+	return verdict, withSeed(seed, err)
+}
+
+func withSeed(seed uint64, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("seed %d: %w", seed, err)
+}
+
+// checkRules is checkPrograms for the given rules.
+func checkRules(rules [2][]rewrite.Rule) (analysis.Verdict, error) {
 	a, b := rewrite.MustCompile(rules[0], ruleOptions), rewrite.MustCompile(rules[1], ruleOptions)
 	verdict := analysis.ComparePrograms(a, b, nil).Verdict
 	if verdict != analysis.Proved {
@@ -82,7 +93,7 @@ func checkPrograms(seed uint64) (analysis.Verdict, error) {
 		for _, u := range []rewrite.URL{{Scheme: "http", Host: "x.w.test:81", RawQuery: "q=2&r=3&s"}, {Scheme: "https", Host: "H.test", RawQuery: "r&"}, {Scheme: "http", Host: "h.test"}} {
 			u.Path = path
 			if rewritten(a, u) != rewritten(b, u) {
-				return verdict, fmt.Errorf("seed %d: %v becomes %q by %v, and %q by %v", seed, u, rewritten(a, u), rules[0], rewritten(b, u), rules[1])
+				return verdict, fmt.Errorf("%v becomes %q by %v, and %q by %v", u, rewritten(a, u), rules[0], rewritten(b, u), rules[1])
 			}
 			if i > 250 {
 				break
@@ -184,6 +195,12 @@ func checkSites(seed uint64) (analysis.Verdict, error) {
 	if textA == textB {
 		return unchanged, nil
 	}
+	verdict, err := checkWorlds(a, b, textA, textB)
+	return verdict, withSeed(seed, err)
+}
+
+// checkWorlds is checkSites for the given Sites and their descriptions.
+func checkWorlds(a, b *site.Site, textA, textB string) (analysis.Verdict, error) {
 	report := analysis.Compare(a, b, nil)
 	if report.Verdict != analysis.Proved {
 		return report.Verdict, nil
@@ -191,7 +208,7 @@ func checkSites(seed uint64) (analysis.Verdict, error) {
 	for _, r := range requestsFor(textA + textB) {
 		x, okX := answered(a, r)
 		if y, okY := answered(b, r); okX && okY && x != y {
-			return report.Verdict, fmt.Errorf("seed %d: %v on port %d gets %s and %s from\n%s\n%s", seed, r, r.Port, x, y, textA, textB)
+			return report.Verdict, fmt.Errorf("%v on port %d gets %s and %s from\n%s\n%s", r, r.Port, x, y, textA, textB)
 		}
 	}
 	return report.Verdict, nil
@@ -271,46 +288,4 @@ func FuzzProofs(f *testing.F) {
 			require.NoError(t, err)
 		}
 	})
-}
-
-// TestPlantedFaultsAreNoticed misleads the analysis, and expects the checks to notice a false proof.
-func TestPlantedFaultsAreNoticed(t *testing.T) {
-	expectFailure := func(t *testing.T, c check) {
-		for seed := range c.tried(t) {
-			if _, err := c.run(seed); err != nil {
-				return
-			}
-		}
-		t.Error("the fault went unnoticed")
-	}
-	for name, spoil := range map[string]func(*inspect.Step){
-		"Last is ignored":                           func(s *inspect.Step) { s.Last = false },
-		"only the first prefix of a rule is seen":   func(s *inspect.Step) { s.Paths = s.Paths[:min(len(s.Paths), 1)] },
-		"every rule seems reversible by its prefix": func(s *inspect.Step) { s.Reverse = inspect.ByPrefix },
-		"dropping the query is overlooked":          func(s *inspect.Step) { s.Pass.DropsOthers = false },
-		"lazy repetition is taken for greedy": func(s *inspect.Step) {
-			for i := range s.Paths {
-				s.Paths[i].Expr = strings.ReplaceAll(s.Paths[i].Expr, "+?", "+")
-			}
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			analysis.SpoilSteps(t, spoil)
-			expectFailure(t, programs)
-		})
-	}
-	type layout = insite.Layout
-	for name, spoil := range map[string]func(*layout){
-		"the listeners are overlooked":            func(l *layout) { l.Listeners = nil },
-		"all tables but the first are overlooked": func(l *layout) { l.Tables = l.Tables[:1] },
-		"the lookup gets no method and no headers": func(l *layout) {
-			locate := l.Locate
-			l.Locate = func(r site.Request) *site.Route { r.Header = nil; return locate(r) }
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			analysis.SpoilLayouts(t, spoil)
-			expectFailure(t, sites)
-		})
-	}
 }

@@ -6,10 +6,27 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
+
+func TestGeneratorAimsAtEveryAction(t *testing.T) {
+	everyop.Run(t, func(t *testing.T, a rewrite.Action) {
+		entry := &ingress.Entry{Pattern: route.Pattern{Host: everyop.URL.Host}, Rules: []rewrite.Rule{{Action: a}}}
+		config := &engine.Config{Sites: []*engine.Site{{Route: &site.Route{Entry: entry}}}}
+		g := NewGenerator(config, config, 1)
+		for range 500 {
+			u, _ := rewrite.Parse(g.Next().URL)
+			if everyop.Apply(u, a) != u {
+				return
+			}
+		}
+		t.Errorf("%v changes no generated request: add a case to paths or queryKeys", a)
+	})
+}
 
 func TestGeneratorTellsActionsApart(t *testing.T) {
 	template, last := rewrite.RewritePathTemplate, rewrite.Last

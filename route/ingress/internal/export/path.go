@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -98,10 +99,10 @@ func (p Path) After(a rewrite.Action) (next Path, precise bool) {
 		if prefix, ok := p.Segments(1); ok && prefix != p.Text {
 			next, _ = p.replace("/", prefix)
 		}
-	case rewrite.OpTrimPathText, rewrite.OpReplacePathText, rewrite.OpRewritePath, rewrite.OpReplacePathRegex,
-		rewrite.OpRewritePathTemplate, rewrite.OpRewriteURL, rewrite.OpLowerPath, rewrite.OpLast:
 	default:
-		next = p
+		if inrewrite.LeavesPath(a) {
+			next = p
+		}
 	}
 	return next, false
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -60,4 +61,12 @@ func TestPathContainsEveryResult(t *testing.T) {
 		}
 	}
 	assert.Greater(t, useful, 1000)
+}
+
+func TestAfterEveryAction(t *testing.T) {
+	everyop.Run(t, func(t *testing.T, a rewrite.Action) {
+		next, _ := Path{everyop.URL.Path, true}.After(a)
+		got := Path{everyop.Apply(everyop.URL, a).Path, true}
+		assert.True(t, next.Contains(got), "%v lacks %v", next, got)
+	})
 }
