@@ -9,7 +9,9 @@ package rewrite
 //   - The machine (exec_machine.go) runs any instruction on any URL.
 //
 // The walk and the machine both stop at a final instruction. The function finish then checks the
-// new URL and stores it, unless the walk has left nothing to check.
+// new URL and stores it, unless the walk has left nothing to check. A hook that only edits the query,
+// or only sets a constant host or scheme, has no instructions to run. fuse.go explains the words
+// base and rest.
 
 // Apply runs the rules of hook h on u, which must have passed [Input.Clean].
 // New strings come from s, or from the heap if s is nil. The result may also
@@ -62,7 +64,8 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		return Result{changed: u.setAuthority(&hook.authority)}, nil
 	}
 
-	// The walk. The commonest rewrites are so quick that each call would add a tenth to their time.
+	// The walk. The commonest rewrites are so quick that each call would add a tenth to their time, so a
+	// short prefix and its slash are compared here, as one word of eight bytes.
 	if in.prefix.mask != 0 && len(path) >= 8 && load64(path, 0)&in.prefix.mask == in.prefix.bits {
 		in, off = &hook.code[in.next[onSlash]], len(in.text)
 	}
@@ -81,6 +84,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 
 func isRooted(path string) bool { return path != "" && path[0] == '/' }
 
+// applyWithLentScratch serves a caller without a Scratch, because a pattern needs one for its match.
 func (p *Program) applyWithLentScratch(h Hook, u *URL) (Result, error) {
 	s := lentScratches.Get().(*Scratch)
 	result, err := p.Apply(h, u, s)
@@ -125,21 +129,21 @@ func (hook *hookProgram) applyMachine(u *URL, s *Scratch, in *inst, off int, sea
 }
 
 // finish checks the new URL and stores it in u, which an error leaves unchanged. The instructions have
-// reached end, and consumed off bytes of the base. m is nil after the walk.
-func (hook *hookProgram) finish(u *URL, s *Scratch, end *inst, off int, m *machine) (r Result, err error) {
+// reached final, and consumed off bytes of the base. m is nil after the walk.
+func (hook *hookProgram) finish(u *URL, s *Scratch, final *inst, off int, m *machine) (_ Result, err error) {
 	text, base, to := "", u.Path, &hook.authority
 	if m != nil {
 		text, base, to = m.put, m.base, &m.authority
 	}
 	if text == "" {
-		text = end.text
+		text = final.text
 	}
 	var changed Changes
 	rest, cut := "", 0 // the new path is text + rest, and text replaces cut bytes of base
-	if isTouched := off != 0 || text != "" || end.end.source != fromRequest; isTouched {
-		rest = end.restOf(base, off)
-		if end.needsCheck(text, rest) {
-			text, rest, err = end.verify(text, rest, u.Path, m)
+	if isTouched := off != 0 || text != "" || final.end.source != fromRequest; isTouched {
+		rest = final.restOf(base, off)
+		if final.needsCheck(text, rest) {
+			text, rest, err = final.verify(text, rest, u.Path, m)
 			if err != nil {
 				return Result{}, err
 			}
@@ -165,7 +169,7 @@ func (hook *hookProgram) finish(u *URL, s *Scratch, end *inst, off int, m *machi
 	if hook.touches&(HostChanged|SchemeChanged) != 0 {
 		changed |= u.setAuthority(to)
 	}
-	return hook.program.result(changed, end.end.source, m, cut, len(text)), nil
+	return hook.program.result(changed, final.end.source, m, cut, len(text)), nil
 }
 
 // isJoined reports whether path is text + rest, without joining them.

@@ -4,10 +4,10 @@ package rewrite_test
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/rewrite"
@@ -39,6 +39,11 @@ func TestEveryActionIsFuzzed(t *testing.T) {
 		if made, _ := makeAction(a.Op(), a.Args()...); !made.Equal(a) {
 			t.Error("add its constructor to makeAction")
 		}
+		_, ofConstructor := makeAction(a.Op(), "a", "b", "c")
+		_, ofName := rewrite.NewAction(a.Op().String(), "a", "b", "c")
+		if (ofConstructor == nil) != (ofName == nil) {
+			t.Error("its constructor and opInfo disagree on whether it takes a list")
+		}
 	})
 }
 
@@ -52,9 +57,13 @@ func TestEveryInstructionHasAName(t *testing.T) {
 }
 
 func TestEveryActionIsTranslated(t *testing.T) {
+	knownToAnalysis := []rewrite.Op{
+		0, rewrite.OpSetScheme, rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort, rewrite.OpReplaceHostSuffix,
+		rewrite.OpHostFromPathPrefix, rewrite.OpLowerPath, rewrite.OpDefaultQuery,
+	}
 	everyop.Run(t, func(t *testing.T, a rewrite.Action) {
 		steps := inrewrite.Steps(mustCompile(t, a), rewrite.AfterLocation)
-		if len(steps) == 0 || steps[0].Op == inspect.OpUnknown {
+		if len(steps) == 0 || !slices.Contains(knownToAnalysis, rewrite.Op(steps[0].Op)) {
 			t.Error("the analysis can prove nothing about it: add a case to step.translate")
 		}
 	})

@@ -144,7 +144,7 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 		endedOnMatch: in.endedBy[onMatch], endedOnMiss: in.endedBy[onMiss],
 	}
 	switch {
-	case sub.url != nil && (sub.url.toHost != nil || sub.usesQuery()):
+	case sub.url != nil && !sub.onlyReadsHost():
 		return nil
 	case sub.url != nil:
 		c.offsets = 2 * (int(sub.url.groups) + 1)

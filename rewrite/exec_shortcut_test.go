@@ -116,7 +116,8 @@ func expectAsMachine(t *testing.T, hook []rewrite.Action, urls []rewrite.URL) {
 
 func TestShortcutWithAHostAgreesWithMachine(t *testing.T) {
 	var urls []rewrite.URL
-	for _, host := range []string{"a.test", "A_b.TEST.:81", "a.b.test", ".test", "", "[::1]", "%2e.test", ";.test", strings.Repeat("a", 600) + ".test"} {
+	tooLong := strings.Repeat("a", 600) + ".test"
+	for _, host := range []string{"a.test", "A_b.TEST.:81", "a.b.test", ".test", "", "[::1]", "%2e.test", ";.test", tooLong} {
 		for _, path := range []string{"/", "/a", "//a", "/.", "/a/..", "/;", "/%2F", "/%2e", "/%", "*", "/" + strings.Repeat("a", 440)} {
 			urls = append(urls, rewrite.URL{Scheme: "http", Host: host, Path: path, RawQuery: "k=1"})
 		}

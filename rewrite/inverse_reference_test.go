@@ -4,8 +4,13 @@
 package rewrite_test
 
 import (
+	"cmp"
+	"errors"
+	"maps"
 	"net/netip"
+	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
@@ -16,6 +21,7 @@ type knownRewrite struct {
 	client, upstream rewrite.URL
 	result           rewrite.Result
 	aliases          []string
+	program          *rewrite.Program // or nil
 }
 
 // prefixes returns what was cut from the client's path and what was put there.
@@ -69,9 +75,9 @@ func (k knownRewrite) location(value string) string {
 		if !below || leadsOut(rest) {
 			return value
 		}
-		path = was + rest
-		if path == "" {
-			path = "/"
+		mapped := cmp.Or(was+rest, "/")
+		if !k.onlyOwnPathArrives(path, mapped, m[7]) {
+			path = mapped
 		}
 	}
 	if !hasAuthority {
@@ -94,6 +100,30 @@ func (k knownRewrite) location(value string) string {
 		scheme += ":"
 	}
 	return scheme + "//" + k.client.Host + path + tail
+}
+
+// onlyOwnPathArrives reports whether the rules lead a client to the upstream's own path if it asks
+// for that path, but not if it asks for the mapped one.
+func (k knownRewrite) onlyOwnPathArrives(own, mapped, query string) bool {
+	goal := rewrite.URL{Scheme: k.client.Scheme, Host: k.client.Host, Path: own, RawQuery: query}
+	next := goal
+	next.Path = mapped
+	var input rewrite.Input
+	err := errors.Join(input.Clean(&goal, nil), input.Clean(&next, nil))
+	if k.program == nil || err != nil || leadsAway(goal.Path) {
+		return false
+	}
+	arrives := func(u rewrite.URL) bool {
+		sent, err := applyHooks(k.program, u)
+		gotPath, _ := url.PathUnescape(sent.upstream.Path)
+		wantPath, _ := url.PathUnescape(goal.Path)
+		got, _ := url.ParseQuery(sent.upstream.RawQuery)
+		want, _ := url.ParseQuery(goal.RawQuery)
+		maps.DeleteFunc(got, func(name string, _ []string) bool { return !want.Has(name) })
+		keepsQuery := maps.EqualFunc(got, want, slices.Equal)
+		return err == nil && strings.EqualFold(sent.upstream.Host, k.upstream.Host) && gotPath == wantPath && keepsQuery
+	}
+	return arrives(goal) && !arrives(next)
 }
 
 func (k knownRewrite) isUpstream(scheme, authority string) bool {

@@ -10,13 +10,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
 
 // applyHooks runs the rules of all hooks, as a proxy does.
 func applyHooks(p *rewrite.Program, client rewrite.URL) (k knownRewrite, err error) {
-	k.client, k.upstream = client, client
+	k.client, k.upstream, k.program = client, client, p
 	for _, h := range rewrite.Hooks() {
 		r, err := p.Apply(h, &k.upstream, nil)
 		if err != nil {
@@ -151,7 +153,9 @@ func TestLocationAgainstReference(t *testing.T) {
 	for range randomRuns() {
 		// The reference knows prefixes only.
 		isTemplate := func(r rewrite.Rule) bool {
-			return r.Action.Inner().Op() == rewrite.OpRewritePathTemplate || hasOwnInverseTest(r)
+			steps := inrewrite.Steps(rewrite.MustCompile([]rewrite.Rule{r}, anyHost), r.Hook)
+			isLikeOne := len(steps) > 0 && steps[0].Reverse == inspect.ByTemplate // as ^/a/(.+)$ is
+			return r.Action.Inner().Op() == rewrite.OpRewritePathTemplate || isLikeOne || hasOwnInverseTest(r)
 		}
 		p := rewrite.MustCompile(slices.DeleteFunc(rewritetest.Rules(r, r.IntN(5)), isTemplate), anyHost)
 		k, err := applyHooks(p, rewritetest.CleanURL(r))

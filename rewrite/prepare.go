@@ -331,7 +331,10 @@ func canonical(path string) string {
 	if !strings.Contains(path, "%") {
 		return path
 	}
-	return string(escape.AppendNormal(nil, path, true))
+	if normal := escape.AppendNormal(make([]byte, 0, 128), path, true); string(normal) != path {
+		return string(normal)
+	}
+	return path
 }
 
 // canonicalPrefix is like canonical, but drops a final slash. "/" thus becomes

@@ -35,12 +35,15 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 	out := inspect.Step{Last: s.last, Dots: s.dotEffect(), Spells: s.maySpell()}
 	replace := func(expr, with string, outlines ...string) {
 		template := []inspect.Part{{Text: with}, {Group: 1}}
-		out.Paths = append(out.Paths, inspect.Substitution{Expr: expr, Template: template, Outlines: outlines, BySlashes: !s.fold})
+		bySlashes := s.op.has(walked) && !s.fold || s.op == OpSetPath
+		out.Paths = append(out.Paths, inspect.Substitution{Expr: expr, Template: template, Outlines: outlines, BySlashes: bySlashes})
+		if !s.op.has(walked) {
+			out.Reverse = inspect.Irreversible
+		}
 	}
 	switch s.op {
 	case OpSetPath:
 		replace("^()", s.args[0], inspect.AnyRest)
-		out.Reverse = inspect.Irreversible
 	case OpAddPathPrefix:
 		replace("^(.*)", s.args[0], inspect.AnyRest)
 	case OpStripPathSegments:
@@ -60,7 +63,7 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 		s.translateSubstitution(&out, h)
 	case OpHostFromPathPrefix:
 		out.Op, out.Args = uint8(s.op), h.allowedHosts.Entries()
-	case OpSetHost, OpSetHostname, OpSetPort, OpSetScheme, OpReplaceHostSuffix, OpLowerPath:
+	case OpSetHost, OpSetHostname, OpSetPort, OpSetScheme, OpReplaceHostSuffix, OpLowerPath: // package analysis has code for these
 		out.Op, out.Args = uint8(s.op), s.args
 	default:
 		out.Op, out.Args = inspect.OpUnknown, []string{s.action.String()}

@@ -63,7 +63,12 @@ func (sub *substitution) appendURLMatch(match []int, d *draft) []int {
 	return match
 }
 
-// withHostMatch is appendURLMatch for a pattern that adds nothing but a host to its path.
+// onlyReadsHost reports whether a RewriteURL adds nothing to a path template but the host of its source.
+func (sub *substitution) onlyReadsHost() bool {
+	return sub.url.host != nil && sub.url.toHost == nil && !sub.usesQuery()
+}
+
+// withHostMatch is appendURLMatch for such a pattern.
 func (u *urlPattern) withHostMatch(match []int, host string) []int {
 	match, ok := u.appendHostMatch(match, host)
 	if !ok {

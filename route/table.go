@@ -33,9 +33,9 @@ type Options struct {
 // nothing.
 //
 // A lookup does not allocate, apart from pooled memory for decoding escapes and
-// for regular expressions on very long texts. Its cost depends on the length of
-// the path, and not on the number of routes or their priorities, unless many of them
-// may match it. Routes with one host and path are indexed by their Equals conditions,
+// for slow regular expressions. Its cost depends on the length of the path, and
+// not on the number of routes or their priorities, unless many of them may
+// match it. Routes with one host and path are indexed by their Equals conditions,
 // and otherwise tried one by one; see [Conditions]. A cookie or query condition scans the
 // whole header or query. With Options.TryNextHost a lookup may visit one host per label.
 //

@@ -317,9 +317,12 @@ func ExampleNewBuckets() {
 	// -1
 }
 
-// PickHash takes time for each backend. Among hundreds, a table of slots makes a pick as fast as in
-// Maglev. Fill it again after each change, and still only the keys that have to move do so. The price
-// is coarser shares: with 64 slots for each backend, they are typically off by an eighth.
+// PickHash takes time for each backend. Among hundreds, a table of slots makes a pick one lookup, as
+// in Google's balancer Maglev. Fill it again after each change, and still only the keys that have to
+// move do so. The shares are coarser: among these 100 backends, they are typically off by 8 %.
+//
+// A table does not choose the backend that PickHash chooses for the same key, so all replicas have to
+// use it. Requests without a key would share one slot, so call Pick for those.
 func ExamplePicker_PickHash_table() {
 	const slots = 16_384
 	fill := func(backends []split.Backend) (table []string, err error) {
@@ -336,6 +339,8 @@ func ExamplePicker_PickHash_table() {
 		}
 		return table, nil
 	}
+	pick := func(table []string, key string) string { return table[split.Hash(key)%slots] }
+
 	var pods []split.Backend
 	for i := range 100 {
 		pods = append(pods, split.Backend{Name: fmt.Sprint("pod-", i), Weight: 1})
@@ -349,11 +354,11 @@ func ExamplePicker_PickHash_table() {
 
 	movedFrom := make(map[string]int)
 	for user := range 10_000 {
-		slot := split.Hash(fmt.Sprint("user-", user)) % slots
-		if before[slot] != after[slot] {
-			movedFrom[before[slot]]++
+		key := fmt.Sprint("user-", user)
+		if pick(before, key) != pick(after, key) {
+			movedFrom[pick(before, key)]++
 		}
 	}
-	fmt.Println(movedFrom)
-	// Output: map[pod-0:83]
+	fmt.Println("users who move when pod-0 leaves:", movedFrom)
+	// Output: users who move when pod-0 leaves: map[pod-0:83]
 }

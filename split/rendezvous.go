@@ -34,7 +34,7 @@ func newTargets(members []member) []target {
 // hashes.
 //
 // It returns the same errors as Pick, and takes time linear in the number of
-// backends. An example shows how to fill a table with it, for picks in constant time.
+// backends. The example Table fills slots with it, for picks in constant time.
 func (p *Picker) PickHash(h uint64) (int, error) {
 	if h == 0 || p == nil || p.kind <= kindOne {
 		return p.Pick()

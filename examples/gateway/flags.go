@@ -82,7 +82,9 @@ func parseFlags() *settings {
 	flag.BoolVar(&s.forwarded.RequestID, "request-id", false, "add an X-Request-ID to each request that has none")
 	flag.BoolVar(&s.verbatim, "verbatim", false, "do not undo rewrites in the Location and Set-Cookie headers of responses")
 	flag.BoolVar(&s.balance.LeastRequest, "least-request", false, "prefer the address with the fewest requests in progress")
-	flag.Func("hash-by", "send requests with the same `key`, such as '$remote_addr', to the same address of a backend; weights choose the backend without the key", func(v string) error {
+	const hashUsage = "send requests with the same `key`, such as '$remote_addr', to the same address of a backend; " +
+		"weights choose the backend without the key"
+	flag.Func("hash-by", hashUsage, func(v string) error {
 		s.balance.Key = v
 		return s.balance.Validate()
 	})

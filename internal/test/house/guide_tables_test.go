@@ -62,10 +62,13 @@ func TestGuideNamesEveryAction(t *testing.T) {
 
 func TestLimitsNameEveryCountedAction(t *testing.T) {
 	row := regexp.MustCompile(`(?m)^.*\| 64 each \|`).FindString(read(t, "docs/reliability.md"))
+	comment := regexp.MustCompile(`64 actions each of[^.]*`).FindString(read(t, "rewrite/compile.go"))
 	everyop.Run(t, func(t *testing.T, a rewrite.Action) {
 		_, err := everyop.Compile(slices.Repeat([]rewrite.Action{a}, 65)...)
 		isCounted := err != nil && strings.Contains(err.Error(), "actions of this kind")
 		assert.Equal(t, isCounted, strings.Contains(row, "`"+a.Op().String()+"`"), "opInfo and docs/reliability.md disagree on its limit")
+		isInComment := regexp.MustCompile(`\b` + a.Op().String() + `\b`).MatchString(comment)
+		assert.Equal(t, isCounted, isInComment, "opInfo and the comment of Compile disagree on its limit")
 	})
 }
 
