@@ -54,7 +54,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	case hook.leadingList:
 		return hook.applyList(u, s)
 	case hook.shortcut != nil:
-		return hook.applyShortcuts(u, s)
+		return hook.shortcut.apply(hook, in, u, s)
 	case hook.needsMachine:
 		return hook.applyMachine(u, s, in, 0, nil)
 	case hook.touches == QueryChanged:
@@ -90,30 +90,6 @@ func (p *Program) applyWithLentScratch(h Hook, u *URL) (Result, error) {
 	result, err := p.Apply(h, u, s)
 	lentScratches.Put(s)
 	return result, err
-}
-
-// applyShortcuts tries the shortcuts of the hook, and starts the machine at the first instruction that
-// none of them has run.
-func (hook *hookProgram) applyShortcuts(u *URL, s *Scratch) (Result, error) {
-	in := hook.start
-	for c := hook.shortcut; c != nil; c = c.next {
-		changed, status := c.apply(u, s)
-		if status == declined {
-			break
-		}
-		if status == missed && c.onMiss != nil {
-			in = c.onMiss
-			continue
-		}
-		if hook.touches&(HostChanged|SchemeChanged) != 0 {
-			changed |= u.setAuthority(&hook.authority)
-		}
-		if status == missed {
-			return Result{changed: changed}, nil
-		}
-		return Result{changed: changed, via: c.via}, nil
-	}
-	return hook.applyMachine(u, s, in, 0, nil)
 }
 
 // applyMachine runs the hook from instruction in on, before which off bytes of the path have been

@@ -44,15 +44,6 @@ type shortcut struct {
 	endedOnMatch, endedOnMiss lastRule // for ApplyIndex
 }
 
-// A shortcutStatus says what a shortcut did with a request.
-type shortcutStatus uint8
-
-const (
-	declined shortcutStatus = iota // it changed nothing, and the machine must run the pattern
-	missed                         // the pattern does not match
-	replaced
-)
-
 // A pathCopy inserts path[match[from]:match[to]] and then literal text.
 type pathCopy struct {
 	from, to int
@@ -69,11 +60,14 @@ const maxShortcutOutput = chunkSize / 2
 // the machine searches again from the start, so the limit bounds the wasted work.
 const maxShortcutMatches = 8
 
+// maxShortcutChain bounds the stack of a request, because each shortcut calls the next.
+const maxShortcutChain = 64
+
 // maxShortcutLabel is the longest label that a shortcut copies. A valid host has no longer one.
 const maxShortcutLabel = 63
 
 // findShortcut returns the first shortcut of a compiled hook, or nil if it has none. It also returns
-// the constant scheme and host that Apply has to set when that shortcut has handled a request.
+// the constant scheme and host that this shortcut sets when it has handled a request.
 func findShortcut(hook *hookProgram) (*shortcut, authority) {
 	if c, to := wholeHookShortcut(hook); c != nil {
 		return c, to
@@ -81,21 +75,21 @@ func findShortcut(hook *hookProgram) (*shortcut, authority) {
 	if slices.ContainsFunc(hook.steps, func(s step) bool { return s.touches() == QueryChanged }) {
 		return nil, authority{}
 	}
-	return shortcutChain(hook, hook.start), authority{}
+	return shortcutChain(hook, hook.start, maxShortcutChain), authority{}
 }
 
 // shortcutChain returns a linked list of shortcuts for instruction in and those that run after
 // it fails to match, as in a list of Last rules. The list ends before the first instruction that
 // is not a pattern, does not see the request's path unchanged, or has its output changed later.
-func shortcutChain(hook *hookProgram, in *inst) *shortcut {
+func shortcutChain(hook *hookProgram, in *inst, most int) *shortcut {
 	end := &hook.code[in.next[onMatch]]
-	if in.op != codeSubstitute || in.text != "" || end.op != codeEnd || end.text != "" {
+	if most == 0 || in.op != codeSubstitute || in.text != "" || end.op != codeEnd || end.text != "" {
 		return nil
 	}
 	c := newShortcut(in, nil, hook.maxLength)
 	if c != nil {
 		c.onMiss = &hook.code[in.next[onMiss]]
-		c.next = shortcutChain(hook, c.onMiss)
+		c.next = shortcutChain(hook, c.onMiss, most-1)
 	}
 	return c
 }
@@ -195,14 +189,12 @@ func (c *shortcut) addLiteral(p *pathCopy, text string) {
 	c.literalLen, c.scanForDots = c.literalLen+len(text), c.scanForDots || one+two > 0
 }
 
-// apply rewrites the path and query of u. s must not be nil.
-func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutStatus) {
-	path := u.Path
-	if !isRooted(path) || len(path) > c.maxPath {
-		return 0, declined
-	}
-	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsNormal(path[i:]) {
-		return 0, declined
+// apply is Apply from instruction in on, for a path that begins with a slash. It declines a request by
+// starting the machine there. s must not be nil.
+func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Result, err error) {
+	path, query := u.Path, u.RawQuery
+	if i := strings.IndexByte(path, '%'); len(path) > c.maxPath || i >= 0 && !escape.IsNormal(path[i:]) {
+		return hook.applyMachine(u, s, in, 0, nil)
 	}
 	matches := s.offsets
 	switch {
@@ -217,32 +209,35 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 		matches = c.sub.regex.appendLiteralMatch(matches, path)
 	}
 	s.keepOffsets(matches)
-	query := u.RawQuery
-	status, endedBy := missed, c.endedOnMiss
-	if len(matches) > 0 {
+	ok, endedBy := true, c.endedOnMiss
+	switch {
+	case len(matches) > 0:
 		path, query = c.expand(path, u, matches, s)
-		if path == "" {
-			return 0, declined
-		}
-		status, endedBy = replaced, c.endedOnMatch
+		ok, endedBy, r.via = path != "", c.endedOnMatch, c.via
+	case c.next != nil:
+		return c.next.apply(hook, c.onMiss, u, s)
+	case c.onMiss != nil:
+		s.endedBy = endedBy
+		return hook.applyMachine(u, s, c.onMiss, 0, nil)
 	}
-	if c.pass != nil || c.sub.template.hasQuery {
-		ok := true
-		if c.pass != nil {
-			query, _, ok = c.pass.run(query, query == "", c.maxQuery, s)
-		}
-		if !ok || len(query) > c.maxQuery {
-			return 0, declined
-		}
-		if query != u.RawQuery {
-			changed, u.RawQuery = QueryChanged, query
-		}
+	if ok && c.pass != nil {
+		query, _, ok = c.pass.run(query, query == "", c.maxQuery, s)
 	}
-	if status == replaced && path != u.Path {
-		changed, u.Path = changed|PathChanged, path
+	writesQuery := c.pass != nil || c.sub.template.hasQuery
+	if !ok || writesQuery && len(query) > c.maxQuery {
+		return hook.applyMachine(u, s, in, 0, nil)
+	}
+	if writesQuery && query != u.RawQuery {
+		r.changed, u.RawQuery = QueryChanged, query
+	}
+	if path != u.Path {
+		r.changed, u.Path = r.changed|PathChanged, path
+	}
+	if hook.touches&(HostChanged|SchemeChanged) != 0 {
+		r.changed |= u.setAuthority(&hook.authority)
 	}
 	s.endedBy = endedBy
-	return changed, status
+	return r, nil
 }
 
 // expand returns the rewritten path and query, or no path if the machine must build them. It
