@@ -65,25 +65,24 @@ type cloudClass struct {
 	isHigress bool // the class says so, and is not merely unknown
 }
 
-func cloudClassOf(in *ingress.Ingress, c *ingress.Cluster) (class cloudClass) {
+func cloudClassOf(in *ingress.Ingress, c *ingress.Cluster) cloudClass {
 	name, _ := new(ingress.Cluster).Class(in)
 	if name == "" {
-		return class
-	}
-	_ = jsonread.Decode(specOf(c, ingress.ObjectRef{Group: "networking.k8s.io", Kind: "IngressClass", Name: name}), &class.ingressClass)
-	named := cloudsOfClass(name, class.Controller)
-	isUnknown := class.Controller == "" && mayBeCloud(name) && IsMapped(in, c)
-	switch {
-	case isUnknown && named == nil:
-		class.of = controllersOf(clouds)
-	case isUnknown: // a platform's balancer is often named after what it stands in front of
-		class.of = append(controllersOf(platforms), named...)
-	case named == nil && !mayBeCloud(name):
 		return cloudClass{}
-	default:
-		class.of = named
 	}
-	class.isHigress = slices.Contains(named, higress)
+	spec := specOf(c, ingress.ObjectRef{Group: "networking.k8s.io", Kind: "IngressClass", Name: name})
+	named := cloudsOfClass(name, spec.Get("controller").Text())
+	if named == nil && !mayBeCloud(name) {
+		return cloudClass{}
+	}
+	class := cloudClass{of: named, isHigress: slices.Contains(named, higress)}
+	_ = jsonread.Decode(spec, &class.ingressClass)
+	switch hasOnlyName := class.Controller == "" && IsMapped(in, c); {
+	case hasOnlyName && named == nil:
+		class.of = controllersOf(clouds)
+	case hasOnlyName: // a platform's balancer may be named after what it stands in front of
+		class.of = append(controllersOf(platforms), named...)
+	}
 	return class
 }
 
