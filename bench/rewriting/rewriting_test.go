@@ -67,6 +67,20 @@ func BenchmarkRewriting(b *testing.B) {
 	}
 }
 
+func BenchmarkClean(b *testing.B) {
+	for _, c := range []struct{ by, port string }{{"readdress", ""}, {"readdress-port", ":8443"}} {
+		measure.Run(b, measure.Name("case", "usual", "by", c.by), func(testing.TB) measure.Loop {
+			input, u := new(rewrite.Input), usual
+			u.Host += c.port
+			return func(n int) {
+				for range n {
+					input.Clean(&u, nil)
+				}
+			}
+		})
+	}
+}
+
 func floorLoop(f Floor, in rewrite.URL) measure.Loop {
 	u, buf := new(rewrite.URL), make([]byte, 0, 64<<10)
 	return func(n int) {

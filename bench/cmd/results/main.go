@@ -21,8 +21,8 @@ import (
 func main() {
 	log.SetFlags(0)
 	var (
-		rounds    = flag.Int("rounds", 5, "number of times to run each benchmark")
-		benchtime = flag.String("benchtime", "50ms", "time for each benchmark in a round, as in go test")
+		rounds    = flag.Int("rounds", 21, "number of times to run each benchmark")
+		benchtime = flag.String("benchtime", "20ms", "time for each benchmark in a round, as in go test")
 		bench     = flag.String("bench", ".", "run only the benchmarks that match, as in go test")
 		out       = flag.String("out", ".", "directory for RESULTS.md and plots")
 		from      = flag.String("from", "", "write the report from the raw output in this file, without measuring")

@@ -4,12 +4,14 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -41,9 +43,17 @@ var peers = map[string][]string{
 	"picking/sticky": {"github.com/cilium/cilium", "github.com/dgryski/go-rendezvous"},
 }
 
-// measure runs all packages in turn, round by round, so that noise falls on all
-// of them alike. It returns their output and lines about the run, in the form
-// that benchstat reads.
+// A row that takes long to set up gets no further round after rowTime, once it has had fewestRounds.
+const (
+	fewestRounds = 7
+	rowTime      = 20 * time.Second
+)
+
+// A cell is the benchmark of one peer in one row of a table.
+type cell struct{ binary, name string }
+
+// measure measures one row after the other. It returns the output of the benchmarks and lines about
+// the run, in the form that benchstat reads.
 func measure(ctx context.Context, set settings) ([]byte, error) {
 	dir, err := os.MkdirTemp("", "results")
 	if err != nil {
@@ -55,25 +65,92 @@ func measure(ctx context.Context, set settings) ([]byte, error) {
 	if err := about(ctx, &raw, set); err != nil {
 		return nil, err
 	}
-	binary := func(pkg string) string { return filepath.Join(dir, strings.ReplaceAll(pkg, "/", "-")+".test") }
-	for _, pkg := range packages {
-		log.Printf("building %s", pkg)
-		if _, err := output(ctx, "go", "-C", pkg, "test", "-c", "-o", binary(pkg)); err != nil {
+	rows, machine, err := findRows(ctx, dir, set.bench)
+	if err != nil {
+		return nil, err
+	}
+	raw.WriteString(machine)
+	for i, row := range rows {
+		log.Printf("row %d of %d: %s", i+1, len(rows), rowOf(row[0].name))
+		err := measureRow(ctx, &raw, row, set)
+		if err != nil {
 			return nil, err
 		}
 	}
-	for round := range set.rounds {
-		start := time.Now()
-		for _, pkg := range packages {
-			text, err := output(ctx, binary(pkg), "-test.run=^$", "-test.bench="+set.bench, "-test.benchtime="+set.benchtime)
-			if err != nil {
-				return nil, err
-			}
-			raw.Write(text)
-		}
-		log.Printf("round %d of %d: %v", round+1, set.rounds, time.Since(start).Round(time.Second))
-	}
 	return raw.Bytes(), nil
+}
+
+var (
+	// resultLine captures the name of a benchmark, which ends with its peer and perhaps the number of cores.
+	resultLine  = regexp.MustCompile(`(?m)^(Benchmark\S+?)(?:-\d+)?\s+\d+\s.*$`)
+	machineLine = regexp.MustCompile(`(?m)^(?:goos|goarch|cpu): .*\n`)
+)
+
+func rowOf(name string) string {
+	row, _, _ := strings.Cut(name, "/by=")
+	return row
+}
+
+// findRows builds the packages in dir, and runs each benchmark once to learn its name. It also returns
+// the lines that describe the machine.
+func findRows(ctx context.Context, dir, pattern string) (rows [][]cell, machine string, err error) {
+	for _, pkg := range packages {
+		log.Printf("building %s", pkg)
+		binary := filepath.Join(dir, strings.ReplaceAll(pkg, "/", "-")+".test")
+		_, err := output(ctx, "go", "-C", pkg, "test", "-c", "-o", binary)
+		if err != nil {
+			return nil, "", err
+		}
+		text, err := output(ctx, binary, "-test.run=^$", "-test.bench="+pattern, "-test.benchtime=1x")
+		if err != nil {
+			return nil, "", err
+		}
+		rows = addCells(rows, binary, string(text))
+		machine = cmp.Or(machine, strings.Join(machineLine.FindAllString(string(text), -1), ""))
+	}
+	return rows, machine, nil
+}
+
+// addCells adds each benchmark in the output of a binary to its row.
+func addCells(rows [][]cell, binary, output string) [][]cell {
+	for _, line := range resultLine.FindAllStringSubmatch(output, -1) {
+		c := cell{binary, line[1]}
+		i := slices.IndexFunc(rows, func(row []cell) bool { return rowOf(row[0].name) == rowOf(c.name) })
+		if i < 0 {
+			rows = append(rows, []cell{c})
+		} else {
+			rows[i] = append(rows[i], c)
+		}
+	}
+	return rows
+}
+
+// measureRow lets the peers of a row take turns, so that the two times of a ratio are taken moments
+// apart. Every other round runs them in the opposite order.
+func measureRow(ctx context.Context, raw *bytes.Buffer, row []cell, set settings) error {
+	start := time.Now()
+	for round := range set.rounds {
+		if round >= fewestRounds && time.Since(start) > rowTime {
+			break
+		}
+		for _, c := range row {
+			only := "^" + strings.ReplaceAll(regexp.QuoteMeta(c.name), "/", "$/^") + "$"
+			text, err := output(ctx, c.binary, "-test.run=^$", "-test.bench="+only, "-test.benchtime="+set.benchtime)
+			if err != nil {
+				return err
+			}
+			fields := strings.Fields(resultLine.FindString(string(text)))
+			if len(fields) == 0 {
+				return fmt.Errorf("%s has no result:\n%s", c.name, text)
+			}
+			fmt.Fprintln(raw, strings.Join(fields, " "))
+		}
+		if strings.HasPrefix(row[0].name, "BenchmarkMoved/") {
+			break // it counts keys, which gives the same in each round
+		}
+		slices.Reverse(row)
+	}
+	return nil
 }
 
 // about writes what was measured, and how.

@@ -56,6 +56,7 @@ func TestPublishedFigures(t *testing.T) {
 		fmt.Sprintf(" %.0f times as fast as in Caddy", factor("Rewriting", "S1-trim-prefix", "caddy", "readdress-request")),
 		fmt.Sprintf(" %.0f to %.0f times as fast as in `http.ServeMux`", slices.Min(lookups), slices.Max(lookups)),
 		fmt.Sprintf(" %.0f times as fast as in grpc-go", factor("Pick", "16", "grpc-wrr", "readdress")),
+		fmt.Sprintf(" %.1f times as long as `http.StripPrefix`", factor("Rewriting", "S1-trim-prefix", "readdress-http", "StripPrefix")),
 	} {
 		if !strings.Contains(readme, claim) {
 			t.Errorf("the README should say %q", claim)

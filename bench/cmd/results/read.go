@@ -22,7 +22,6 @@ type results struct {
 // have for different peers.
 type function struct {
 	name  string
-	cpu   string // differs from that of the results if its rounds were appended later
 	cases []*scenario
 }
 
@@ -112,7 +111,7 @@ func (r *results) add(rec *benchfmt.Result) {
 		}
 	}
 	s := find(&find(&find(&r.funcs,
-		func(f *function) bool { return f.name == string(base) }, &function{name: string(base), cpu: rec.GetConfig("cpu")}).cases,
+		func(f *function) bool { return f.name == string(base) }, &function{name: string(base)}).cases,
 		func(c *scenario) bool { return slices.Equal(c.keys, keys) }, &scenario{keys: keys}).by,
 		func(s *series) bool { return s.by == by }, &series{by: by, values: make(map[string][]float64)})
 	for _, v := range rec.Values {
@@ -184,6 +183,9 @@ func ratio(a, b *series) (float64, bool) {
 	n := min(len(x), len(y))
 	each := make([]float64, n)
 	for i := range each {
+		if y[i] <= 0 { // it is a difference of two times, which noise has swamped
+			return 0, false
+		}
 		each[i] = x[i] / y[i]
 	}
 	return median(each), n > 0

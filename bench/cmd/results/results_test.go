@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -48,6 +49,19 @@ func TestReport(t *testing.T) {
 		if !strings.Contains(b.String(), want+"\n") {
 			t.Errorf("no line %q in\n%s", want, &b)
 		}
+	}
+}
+
+func TestPeersOfAllPackagesShareARow(t *testing.T) {
+	rows := addCells(nil, "a", "cpu: Test\nBenchmarkPick/backends=2/by=floor-2 \t1\t9 ns/op\n"+
+		"BenchmarkPick/backends=16/by=floor-2\t1\t9 ns/op\nPASS\n")
+	rows = addCells(rows, "b", "BenchmarkPick/backends=2/by=grpc-wrr\t1\t9 ns/op\n")
+	want := [][]cell{
+		{{"a", "BenchmarkPick/backends=2/by=floor"}, {"b", "BenchmarkPick/backends=2/by=grpc-wrr"}},
+		{{"a", "BenchmarkPick/backends=16/by=floor"}},
+	}
+	if !slices.EqualFunc(rows, want, slices.Equal) {
+		t.Errorf("got %v, want %v", rows, want)
 	}
 }
 

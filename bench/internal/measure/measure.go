@@ -3,9 +3,12 @@
 package measure
 
 import (
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 )
 
 // A Loop does n times what is measured.
@@ -30,8 +33,18 @@ func Name(pairs ...string) string {
 // Sink takes results, so that nothing that makes them is left out.
 var Sink int
 
-// warm is how many iterations come before those that count.
-const warm = 16
+// warm is how many iterations come before those that count, unless they take longer than warmTime.
+const (
+	warm     = 16
+	warmTime = 20 * time.Millisecond
+)
+
+// warmHeap has the system map some memory. In a new process, a short round would otherwise charge the
+// peers that allocate for page faults that a server no longer has.
+var warmHeap = sync.OnceFunc(func() {
+	Sink += len(strings.Repeat("x", 8<<20))
+	runtime.GC()
+})
 
 // Run is b.Run for a loop that setup makes. It is made once, however many
 // iterations package testing tries, and not at all for a benchmark that is not
@@ -42,7 +55,10 @@ func Run(b *testing.B, name string, setup func(tb testing.TB) Loop) {
 	b.Run(name, func(b *testing.B) {
 		if loop == nil {
 			loop = setup(&keeper{b, &cleanup})
-			loop(warm)
+			warmHeap()
+			for i, start := 0, time.Now(); i < warm && time.Since(start) < warmTime; i++ {
+				loop(1)
+			}
 		}
 		b.ReportAllocs()
 		b.ResetTimer()

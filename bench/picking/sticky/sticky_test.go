@@ -3,9 +3,11 @@
 package sticky
 
 import (
+	"context"
 	"net/netip"
 	"slices"
 	"strconv"
+	"sync"
 	"testing"
 
 	"github.com/cespare/xxhash/v2"
@@ -27,6 +29,7 @@ type peer struct {
 
 var peers = []peer{
 	{"readdress", true, newPicker},
+	{"readdress-table", true, newTable},
 	{"go-rendezvous", false, newRendezvous},
 	{"cilium-maglev", true, newMaglev},
 }
@@ -42,6 +45,21 @@ func newPicker(tb testing.TB, backends []split.Backend) func(string) string {
 	}
 }
 
+// newTable fills slots as the example of PickHash does.
+func newTable(tb testing.TB, backends []split.Backend) func(string) string {
+	p, err := split.New(backends, nil)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	const slots = 16_384
+	table := make([]string, slots)
+	for slot := range uint64(slots) {
+		i, _ := p.PickHash(slot + 1)
+		table[slot] = backends[i].Name
+	}
+	return func(key string) string { return table[split.Hash(key)%slots] }
+}
+
 func newRendezvous(_ testing.TB, backends []split.Backend) func(string) string {
 	names := make([]string, len(backends))
 	for i, b := range backends {
@@ -49,6 +67,12 @@ func newRendezvous(_ testing.TB, backends []split.Backend) func(string) string {
 	}
 	return rendezvous.New(names, xxhash.Sum64String).Lookup
 }
+
+// maglevBuilder keeps its workers and its memory from one table to the next, as it does in Cilium.
+var maglevBuilder = sync.OnceValues(func() (*maglev.Maglev, error) {
+	builder := &maglev.Maglev{Config: maglev.DefaultConfig}
+	return builder, builder.Start(context.Background())
+})
 
 // newMaglev builds a table of Cilium's default size. Cilium reads it in the kernel, so the lookup is ours.
 func newMaglev(tb testing.TB, backends []split.Backend) func(string) string {
@@ -61,14 +85,11 @@ func newMaglev(tb testing.TB, backends []split.Backend) func(string) string {
 			Weight: uint16(b.Weight),
 		}
 	}
-	builder := &maglev.Maglev{Config: maglev.DefaultConfig}
-	if err := builder.Start(tb.Context()); err != nil {
+	builder, err := maglevBuilder()
+	if err != nil {
 		tb.Fatal(err)
 	}
 	table := builder.GetLookupTable(slices.Values(infos))
-	if err := builder.Stop(tb.Context()); err != nil {
-		tb.Fatal(err)
-	}
 	return func(key string) string { return backends[table[xxhash.Sum64String(key)%maglev.DefaultTableSize]].Name }
 }
 
@@ -99,6 +120,21 @@ func BenchmarkSticky(b *testing.B) {
 				return func(times int) {
 					for i := range times {
 						measure.Sink += len(pick(keys[i%len(keys)]))
+					}
+				}
+			})
+		}
+	}
+}
+
+func BenchmarkBuildSticky(b *testing.B) {
+	for _, n := range sizes {
+		for _, p := range peers {
+			measure.Run(b, measure.Name("backends", strconv.Itoa(n), "by", p.name), func(testing.TB) measure.Loop {
+				backends := pods(n)
+				return func(times int) {
+					for range times {
+						p.new(b, backends)
 					}
 				}
 			})
