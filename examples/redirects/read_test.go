@@ -93,6 +93,13 @@ func TestCellsDoNotOverruleTheOtherName(t *testing.T) {
 	}
 }
 
+func TestAPlainNameAndTheCellsOverruleAVagueName(t *testing.T) {
+	for _, header := range []string{"URL,From", "Page,Old path", "New URL,Redirect", "To,Redirect path"} {
+		ask, _ := load(t, header+"\nhttps://a.example/new,/old")
+		assert.Equal(t, "301 https://a.example/new", ask("/old"), header)
+	}
+}
+
 func TestCellsThatDecideAreLogged(t *testing.T) {
 	_, logged := load(t, "Destination URL,Short link\nhttps://a.example/new,/old")
 	assert.Contains(t, logged, `warning: line 1: the header is unclear, so the old address is taken from column 2 ("Short link")`)

@@ -67,7 +67,7 @@ func (s sheet) columns() (c columns, err error) {
 
 // addressColumns returns the columns of the old and the new address, and whether the header names one.
 // The old address comes first unless both names say otherwise, or one name and the cells do and the
-// other name is silent. One word alone is not enough, because the "Original URL" beside a "Short link"
+// names do not conflict. One word alone is not enough, because the "Original URL" beside a "Short link"
 // is where that link leads.
 func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	from, fromErr := s.named(oldAddress, IsAddress)
@@ -93,10 +93,9 @@ func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	isTurned := from > to && slices.Contains(withAddresses, from) && slices.Contains(withAddresses, to)
 	fromName, toName := s.header.cell(from), s.header.cell(to)
 	namesAgree := pointsTo(fromName, oldAddress) && pointsTo(toName, newAddress)
-	namesConflict := pointsTo(fromName, newAddress) || pointsTo(toName, oldAddress)
 	switch {
 	case !isTurned || namesAgree:
-	case !namesConflict && s.leadsFromPathsToURLs(from, to):
+	case !conflict(fromName, toName) && s.leadsFromPathsToURLs(from, to):
 		log.Printf("warning: line %d: the header is unclear, so the old address is taken from %s, "+
 			"because it has paths and %s has full URLs: write from and to", s.header.line, s.describe(from), s.describe(to))
 	default:

@@ -39,7 +39,8 @@ func (r row) isTurnedOff() bool {
 // mayBeRedirect reports whether a likely comment has a redirect behind its first cell.
 func (r row) mayBeRedirect() bool {
 	addresses := r.count(IsAddress)
-	return !r.isTurnedOff() && !r.hidesAddress() && (addresses >= 2 || addresses == 1 && r.count(isGone) > 0)
+	hasRedirect := addresses >= 2 || addresses == 1 && r.count(isGone) > 0
+	return hasRedirect && !r.isTurnedOff() && !r.hidesAddress()
 }
 
 // setCommentsAside moves the likely comments out of the rows. It leaves one such as "# from,to" that
