@@ -65,8 +65,12 @@ func matchWithin[T string | []byte](b *budget, e *expression, text T) (bool, err
 		return false, errLookupBudget
 	}
 	matched, cost := automata.Match(e.re, text)
+	work := int64(cost)
+	if !e.ofHeader {
+		work += int64(len(text) / preparedBytes)
+	}
 	worst := int64(e.instructions) * int64(len(text)+1)
-	b.spent += min(int64(cost)+int64(len(text)/preparedBytes), worst)
+	b.spent += min(work, worst)
 	if b.spent > b.each && b.each > 0 {
 		b.remember(e, matched)
 	}

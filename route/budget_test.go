@@ -133,6 +133,18 @@ func TestOrdinaryTablesStayWithinTheBudget(t *testing.T) {
 	}
 }
 
+func TestConditionsThatFailAtOnceDoNotPayForALongHeader(t *testing.T) {
+	const n = 20_000
+	table := tableOfNumbered(t, beforeFallback(n, func(i int) numbered {
+		return numbered{When: route.Conditions{Headers: one("Token", route.Matches, fmt.Sprint(i, ":.*"))}}
+	}), nil)
+	r := &fakeRequest{headers: map[string]string{"Token": fmt.Sprint(n-1, ":", strings.Repeat("a", 8_000))}}
+	got, _, err := table.Route(&rewrite.URL{Path: "/"}, r, nil, nil)
+	if got != n-1 || err != nil {
+		t.Errorf("route %d, error %v", got, err)
+	}
+}
+
 // What a costly lookup remembers never changes its result.
 func TestCostlyLookupAgreesWithRegexp(t *testing.T) {
 	random := rand.New(rand.NewPCG(89, 5))

@@ -63,6 +63,7 @@ func (c *checker) conditionList(name string, in []Condition) []condition {
 			var err error
 			next.expr, err = c.valueExpression(next.Value, what+" "+next.Name)
 			check("Value", err)
+			next.expr.ofHeader = name == "Headers"
 			next.tooLong = &budgetError{what + " " + quote(next.Name) + " is too long for the regular expression of a condition"}
 		case Present, Absent:
 			if next.Value != "" {

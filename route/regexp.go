@@ -29,6 +29,7 @@ type expression struct {
 	// A budget needs these.
 	instructions int
 	subject      string // the header, cookie or query parameter that it tests, or "" for the path
+	ofHeader     bool   // its text is neither searched for nor decoded before it runs
 
 	openings *regex.Openings // of the expression of a path, unless matchesAll is set
 
