@@ -150,6 +150,15 @@ func TestNameOfAGuardUnderAnUnknownPrefix(t *testing.T) {
 	}
 }
 
+func TestLeftoverNameOfAnUnknownPluginConfigIsOnlyANote(t *testing.T) {
+	for _, class := range allClasses {
+		closed, problems := dispatchOne(t, class, keys{"k8s.apisix.apache.org/plugin-config-name": "cors"}, nil)
+		assert.False(t, closed, class)
+		require.Len(t, problems, 1, class)
+		assert.Equal(t, ingress.Note, problems[0].Severity, class)
+	}
+}
+
 func TestSharedGuardThatIsSwitchedOff(t *testing.T) {
 	for _, class := range []string{"haproxy", "haproxy-ingress"} {
 		for _, mode := range []string{"detect", "deny"} {

@@ -142,10 +142,11 @@ func (r *Reader[S]) closeForCloud(class cloudClass, on Scope, annotations map[st
 	rest := maps.Clone(annotations)
 	for _, key := range slices.Sorted(maps.Keys(annotations)) {
 		_, isRead := r.Table.byKey[key]
+		onlyHigressReads := class.isHigress && on == Ingress && !isRead
 		switch g, value := guards[key], annotations[key]; {
 		case strings.HasPrefix(key, alb.Prefixes[0]+"conditions.") && strings.Contains(value, "source-ip") && slices.Contains(class.of, alb):
 			r.closeFor(alb, key, value)
-		case class.isHigress && on == Ingress && !isRead && higressEnforces(key, value):
+		case onlyHigressReads && higressEnforces(key, value):
 			r.closeFor(higress, key, value)
 		case g == nil || !slices.Contains(class.of, g[0].of) || !g[0].inForce(on, key, annotations):
 			continue

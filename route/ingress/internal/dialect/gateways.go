@@ -67,6 +67,17 @@ const pluginConfigKey = "k8s.apisix.apache.org/plugin-config-name"
 var guardPlugin = regexp.MustCompile(`auth|restriction|rbac|openid|^opa$|^jwe|csrf|blocker|waf|` +
 	`validation|fault-injection|workflow|serverless|ext-plugin`)
 
+// pluginsOf returns the plugins of an ApisixPluginConfig, which do not exist if c lacks it.
+func pluginsOf(c *ingress.Cluster, namespace, name string) jsonread.Value {
+	ref := ingress.ObjectRef{Group: "apisix.apache.org", Kind: "ApisixPluginConfig", Namespace: namespace, Name: name}
+	return specOf(c, ref).Get("plugins")
+}
+
+// namesUnknownPlugins reports whether an annotation names an ApisixPluginConfig that the cluster lacks.
+func (r *Reader[S]) namesUnknownPlugins(key, value string) bool {
+	return key == pluginConfigKey && value != "" && !pluginsOf(r.cluster, r.Source.Namespace, value).Exists()
+}
+
 // WithoutOpenPlugins returns the annotations of an Ingress, except for the name of an ApisixPluginConfig
 // that keeps nobody out. One that c does not have counts as a guard.
 func WithoutOpenPlugins(in *ingress.Ingress, c *ingress.Cluster) map[string]string {
@@ -74,8 +85,7 @@ func WithoutOpenPlugins(in *ingress.Ingress, c *ingress.Cluster) map[string]stri
 	if name == "" {
 		return in.Annotations
 	}
-	ref := ingress.ObjectRef{Group: "apisix.apache.org", Kind: "ApisixPluginConfig", Namespace: in.Source().Namespace, Name: name}
-	plugins := specOf(c, ref).Get("plugins")
+	plugins := pluginsOf(c, in.Source().Namespace, name)
 	isGuard := func(plugin jsonread.Value) bool {
 		return plugin.Get("enable").Raw != "false" && guardPlugin.MatchString(plugin.Get("name").Text())
 	}

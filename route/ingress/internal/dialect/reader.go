@@ -157,6 +157,9 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 	short, isShared := strings.CutPrefix(key, sharedPrefix)
 	_, hasRow := t.byName[short]
 	switch {
+	case on == Ingress && r.namesUnknownPlugins(key, annotations[key]):
+		r.Note(codeForeign, at, "%s does not run the plugins of APISIX, so the path is open: "+
+			"if one of them keeps clients out, use this controller's own access control", t.Name)
 	case on == Ingress && r.leftover(t.Controller, on, key, annotations), isShared && slices.Contains(gceStatus, short):
 	case prefix != "" || hasPrefix(key, t.Labels):
 		r.unknownName(at, name)
