@@ -173,6 +173,31 @@ func TestTheDefaultClassBesideAChart(t *testing.T) {
 	}
 }
 
+func TestTheDefaultClassBesideASingleValue(t *testing.T) {
+	const metadata = "outer, annotations: {ingressclass.kubernetes.io/is-default-class: '«true¦false»'}"
+	others := objectText("networking.k8s.io/v1", "IngressClass", metadata, "spec: {controller: k8s.io/ingress-nginx}") +
+		objectText("v1", "ConfigMap", "more, namespace: shop", "data: {values.yaml: 'true'}")
+	for _, c := range []struct {
+		target, values string
+		proved         bool
+	}{
+		{"ingress.enabled", "", false},
+		{"ingress.enabled", "ingress: {enabled: false}", false},
+		{"ingress.className", "ingress: {className: inner}", false},
+		{"admin.ingress.enabled", "ingress: {className: inner}", false},
+		{"ingress.enabled", "ingress: {className: inner}", true},
+		{"route.enabled", "", true},
+	} {
+		spec := "valuesFrom: [{kind: ConfigMap, name: more, targetPath: " + c.target + "}], values: {" + c.values + "}"
+		expectProof(t, c.proved, wikiRelease(spec)+others, "HelmRelease")
+	}
+}
+
+func TestTheFolderOfAnApplicationIsNoPatch(t *testing.T) {
+	const spec = "spec: {source: {path: docs/haproxy.org/site, targetRevision: «a¦b»}}"
+	expectProof(t, true, objectText("argoproj.io/v1alpha1", "Application", "wiki", spec), "Application")
+}
+
 func TestAGeneratorNamesWhatItsPlaceholderCan(t *testing.T) {
 	for route, proved := range map[string]bool{
 		"hosts: ['{{ .name }}.example']":                                     true,

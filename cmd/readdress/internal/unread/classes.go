@@ -3,6 +3,7 @@ package unread
 // This file finds the charts whose Ingresses get the default class, because their values name none.
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,16 +27,34 @@ var classField = regexp.MustCompile(`(?i)^(.*?)(?:\.spec|\.metadata)?\.(?:annota
 // lacksClass reports whether some values about routes may make an Ingress without naming its class.
 func lacksClass(routes []value) bool {
 	routes = withSettingsApplied(routes)
-	var named map[string]bool
+	var named, emptied map[string]bool
 	for _, v := range routes {
 		mayBeEmpty := v.text == "" || v.isNull() || mention.HasPlaceholder(v.text)
-		if m := classField.FindStringSubmatch(v.path); m != nil && !mayBeEmpty {
+		switch m := classField.FindStringSubmatch(v.path); {
+		case m == nil:
+		case v.key == targetKey:
+			put(&emptied, m[1])
+		case !mayBeEmpty:
 			put(&named, m[1])
 		}
 	}
+	maps.DeleteFunc(named, func(section string, _ bool) bool { return emptied[section] })
 	further := furtherIngresses(routes, named)
 	hasClass := func(v value) bool { return isBelowAny(named, v.path) && !isBelowAny(further, v.path) }
 	return mayMakeRoutes(slices.DeleteFunc(routes, func(v value) bool { return !isAboutIngress(v) || hasClass(v) }))
+}
+
+// targetKey marks a value whose text is in another object, and so may be empty.
+const targetKey = "targetPath"
+
+// targetsIn returns the single values that a HelmRelease takes from other objects.
+func targetsIn(values []value) (targets []value) {
+	for _, v := range values {
+		if _, field := cutLastField(v.path); field == targetKey {
+			targets = append(targets, value{path: "spec.values." + unescape.Replace(v.text), key: targetKey})
+		}
+	}
+	return targets
 }
 
 // hostField captures the section that has a host.

@@ -121,7 +121,9 @@ func (c *census) valuesOfGuards(values []value) map[string]bool {
 	}
 	for _, v := range values {
 		parent, field := cutLastField(v.path)
-		if (field == "name" || field == "kind" || field == "path") && mentionsReserved(field+" "+v.text) {
+		isPatch := field == "path" && strings.HasPrefix(v.text, "/") // the folder of an Application is relative
+		describesNeighbors := field == "name" || field == "kind" || isPatch
+		if describesNeighbors && mentionsReserved(field+" "+v.text) {
 			put(&parents, parent)
 		}
 	}

@@ -112,7 +112,8 @@ func (x *Index) isExemptOfProxy(o *object) bool {
 // isHarmless reports whether an annotation of o changes no request.
 func (x *Index) isHarmless(o *object, key string) bool {
 	isBuiltIn := controllers.IsHarmless(key) && !slices.Contains(deployingAnnotations, key)
-	return isBuiltIn || !o.installs && x.harmless.hasAnnotation(key) && !o.hasGuard(key)
+	isExempt := !o.installs && x.harmless.hasAnnotation(key)
+	return isBuiltIn || isExempt && !o.hasGuard(key)
 }
 
 // hasGuard reports whether an annotation of o keeps clients out. [CheckHarmless] accepts the prefixes

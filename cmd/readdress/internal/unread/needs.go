@@ -65,7 +65,7 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...s
 			n.addGrantee(namespace, by)
 		}
 	}
-	if h.feedsRoute || lacksClass(slices.Concat(routes, guards)) {
+	if lacksClass(slices.Concat(routes, guards, targetsIn(texts))) {
 		n.names[defaultClass] = by
 	}
 
