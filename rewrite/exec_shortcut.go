@@ -83,7 +83,9 @@ func findShortcut(hook *hookProgram) (*shortcut, authority) {
 // is not a pattern, does not see the request's path unchanged, or has its output changed later.
 func shortcutChain(hook *hookProgram, in *inst, most int) *shortcut {
 	end := &hook.code[in.next[onMatch]]
-	if most == 0 || in.op != codeSubstitute || in.text != "" || end.op != codeEnd || end.text != "" {
+	matchesRequest := in.op == codeSubstitute && in.text == ""
+	outputIsFinal := end.op == codeEnd && end.text == ""
+	if most == 0 || !matchesRequest || !outputIsFinal {
 		return nil
 	}
 	c := newShortcut(in, nil, hook.maxLength)
@@ -193,7 +195,10 @@ func (c *shortcut) addLiteral(p *pathCopy, text string) {
 // starting the machine there. s must not be nil.
 func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Result, err error) {
 	path, query := u.Path, u.RawQuery
-	if i := strings.IndexByte(path, '%'); len(path) > c.maxPath || i >= 0 && !escape.IsNormal(path[i:]) {
+	if len(path) > c.maxPath {
+		return hook.applyMachine(u, s, in, 0, nil)
+	}
+	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsNormal(path[i:]) {
 		return hook.applyMachine(u, s, in, 0, nil)
 	}
 	matches := s.offsets

@@ -319,7 +319,7 @@ func ExampleNewBuckets() {
 
 // PickHash takes time for each backend. Among hundreds, a table of slots makes a pick one lookup, as
 // in Google's balancer Maglev. Fill it again after each change, and still only the keys that have to
-// move do so. The shares are coarser: among these 100 backends, they are typically off by 8 %.
+// move do so. The shares are coarser, because each backend has a whole number of slots.
 //
 // A table does not choose the backend that PickHash chooses for the same key, so all replicas have to
 // use it. Requests without a key would share one slot, so call Pick for those.

@@ -77,7 +77,7 @@ func clearWinner(targets []target, key uint64) int {
 }
 
 // clearLead is a distance between two random numbers at which the error of negLog2 cannot make their
-// scores equal or swap them. Among 2,000 backends, about one key in 2,000 has a smaller lead.
+// scores equal or swap them.
 const clearLead = 1 << 42
 
 // rendezvous returns the backend for hash h, or -1 if all are skipped.
