@@ -5,12 +5,16 @@ package route_test
 import (
 	"fmt"
 	"log"
+	"maps"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/route"
 )
@@ -19,25 +23,28 @@ type registry struct {
 	table atomic.Pointer[route.Table[string]] // requests read only this
 
 	mu      sync.Mutex // guards the next two
-	routes  map[route.Pattern]string
+	routes  map[route.Pattern]route.Route[string]
 	changes int
 
 	building sync.Mutex // allows one build at a time, and guards served
 	served   int        // how many of the changes the table has
 }
 
-func newRegistry() *registry { return &registry{routes: map[route.Pattern]string{}} }
+func newRegistry() *registry { return &registry{routes: map[route.Pattern]route.Route[string]{}} }
 
 // set adds or replaces a route, or removes it if backend is empty. It returns once that is served.
 func (r *registry) set(p route.Pattern, backend string) error {
 	if err := route.Validate(p, route.Conditions{}, nil); err != nil {
 		return err
 	}
+	key := p.Canonical()
+	key.Priority = 0 // a route is still the same one if its priority changes
+
 	r.mu.Lock()
 	if backend == "" {
-		delete(r.routes, p.Canonical())
+		delete(r.routes, key)
 	} else {
-		r.routes[p.Canonical()] = backend
+		r.routes[key] = route.Route[string]{Pattern: p.Canonical(), Value: backend}
 	}
 	r.changes++
 	mine := r.changes
@@ -58,9 +65,7 @@ func (r *registry) set(p route.Pattern, backend string) error {
 func (r *registry) snapshot() (routes []route.Route[string], changes int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for p, backend := range r.routes {
-		routes = append(routes, route.Route[string]{Pattern: p, Value: backend})
-	}
+	routes = slices.Collect(maps.Values(r.routes))
 	// The order breaks ties, so it must not change from one build to the next.
 	slices.SortFunc(routes, func(a, b route.Route[string]) int { return strings.Compare(a.Pattern.Path, b.Pattern.Path) })
 	return routes, r.changes
@@ -128,6 +133,26 @@ func TestChangesDuringABuildShareTheNextOne(t *testing.T) {
 	r.building.Unlock()
 	if tables := wait(); tables != 1 {
 		t.Errorf("the callers have seen %d tables", tables)
+	}
+}
+
+func TestRegistryReplacesARouteWhosePriorityChanges(t *testing.T) {
+	r := newRegistry()
+	for _, step := range []struct {
+		pattern route.Pattern
+		backend string
+		want    string // for /api/users
+	}{
+		{route.Pattern{Path: "/api/users"}, "users", "users"},
+		{route.Pattern{Path: "/api", Priority: 5}, "old", "old"},
+		{route.Pattern{Path: "/api", Priority: 1}, "new", "new"},
+		{route.Pattern{Path: "/api/"}, "new", "users"},
+		{route.Pattern{Path: "/api", Priority: 9}, "newer", "newer"},
+		{route.Pattern{Path: "/api"}, "", "users"},
+	} {
+		require.NoError(t, r.set(step.pattern, step.backend))
+		got, _ := r.table.Load().Lookup("shop.example", "/api/users")
+		assert.Equal(t, step.want, got, "after setting %v to %q", step.pattern, step.backend)
 	}
 }
 
