@@ -82,7 +82,7 @@
 //     (The chairman assignment problem, Discrete Mathematics 32, 1980). The
 //     bound is 1 - 1/(2n-2), which is optimal in the worst case.
 //   - tree: a longer cycle, which is not stored, so each pick is computed from the
-//     number of picks so far. The bound is 1.68 for any n; the worst case found is 1.43.
+//     number of picks so far. The bound is 1.68 for any n.
 //
 // These bounds count from the start of a cycle, and can double when counted from another
 // position.
@@ -99,14 +99,11 @@
 //
 //   - With positive weights the bound is 1/2 + 1/3 + … + 1/n, which is 1.72 for
 //     n = 8, 2.38 for n = 16 and 3.74 for n = 64.
-//   - If weights drop to 0 and return, as with [Renormalize], it is (n-1)/2. With up to
-//     8 backends that fail and recover at random, the worst case found is 1.54.
+//   - If weights drop to 0 and return, as with [Renormalize], it is (n-1)/2.
 //
-// No algorithm can do better without knowing the future weights. The bounds are proved for
-// the first 64 picks after an update. Later picks are planned so that errors cannot add up
-// over many updates, however many backends there are, and were found to exceed the bounds by
-// at most 1/4. With up to 10,000 backends that fail, recover and have their weights raised
-// gradually, the worst deviation found is below 3.
+// No algorithm can do better without knowing the future weights. The bounds are proved for the
+// first 64 picks after an update. Later picks can exceed them slightly, but are planned so that
+// errors cannot add up over many updates, however many backends there are.
 //
 // A removed name is forgotten. When names are added or removed, each of the other backends
 // continues at most one request ahead of its share or behind it. For example, if a backend

@@ -91,7 +91,9 @@ var fleetUpdates = map[string]func(f *fleet, rng *rand.Rand, k int){
 	},
 }
 
-// However long the list is, and wherever in a plan the updates fall, errors do not add up.
+// However long the list is, and wherever in a plan the updates fall, errors do not add up. The
+// deviation exceeds the proved bound by at most 1/4, and stays below 3 for up to 10,000
+// backends.
 func TestHeavyWithDoesNotDrift(t *testing.T) {
 	optin.Heavy.Require(t)
 	t.Parallel()

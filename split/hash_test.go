@@ -168,6 +168,27 @@ func TestPickHashMoves(t *testing.T) {
 	}
 }
 
+// The second backend's share does not grow in either change, but it gains on the first.
+func TestPickHashMovesToRelativelyHeavierBackends(t *testing.T) {
+	users := hashes(20_000)
+	for _, change := range [][2][]split.Backend{
+		{backends(60, 30, 10), backends(20, 25, 55)},
+		{backends(80, 10, 10), backends(40, 10, 50)},
+	} {
+		before, after := change[0], change[1]
+		count := moved(t, before, after, nil, users)
+		for from := range before {
+			for to := range before {
+				gains := after[to].Weight*before[from].Weight > after[from].Weight*before[to].Weight
+				n := count[[2]string{before[from].Name, before[to].Name}]
+				if gains != (n > 0) {
+					t.Errorf("%v to %v: %d users go from backend %d to %d", before, after, n, from, to)
+				}
+			}
+		}
+	}
+}
+
 // A salt makes other users the first ones: those of two salts overlap as far
 // as chance has it. It is kept by With.
 func TestPickHashSalt(t *testing.T) {
@@ -278,8 +299,9 @@ func TestPickExcept(t *testing.T) {
 	}
 }
 
-// What PickExcept without a hash keeps to, by whoever is skipped throughout, and
-// with several skips in turn.
+// Without a hash, the deviation of PickExcept grows logarithmically. Over 100,000 picks it
+// stays below 4 requests if the same backend is skipped throughout, and below 8 if several take
+// turns.
 func TestPickExceptDeviation(t *testing.T) {
 	t.Parallel()
 	lists, picks := testsize.Of(t, 12, 60), 100_000

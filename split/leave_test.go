@@ -107,8 +107,8 @@ func leave(rng *rand.Rand, weights []uint32) []uint32 {
 	return weights
 }
 
-// Whoever leaves and returns at random, the joined run of up to eight names
-// stays within 2.
+// If up to eight backends fail and recover at random, the deviation stays below 2. The worst
+// case that is known is 1.54.
 func TestWithLeavers(t *testing.T) {
 	t.Parallel()
 	updates := testsize.Of(t, 150, 500)

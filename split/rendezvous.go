@@ -29,9 +29,9 @@ func newTargets(members []member) []target {
 // session ID. The result depends only on the backends' names, their weights and
 // the salt, not on their order. A hash of 0 falls back to [Picker.Pick].
 //
-// It uses weighted rendezvous hashing, so a change of weights moves hashes only
-// to backends whose share grows, and removing a backend moves only its own
-// hashes.
+// It uses weighted rendezvous hashing. When the weights change, a hash moves only to a backend
+// whose weight has grown relative to that of its old one. So changing one weight moves hashes
+// only to or from that backend, and removing a backend moves only its own hashes.
 //
 // It returns the same errors as Pick, and takes time linear in the number of
 // backends. The example Table fills slots with it, for picks in constant time.
@@ -125,10 +125,9 @@ func skipLosers(targets []target, h, bestScore, bestWeight uint64) []target {
 // returns true. skip may be nil. It may be called twice for an index and must
 // answer consistently.
 //
-// With a non-zero hash it acts like PickHash without the skipped backends. With
-// hash 0 it picks by weight on a separate counter, less smoothly than Pick. The
-// deviation grows logarithmically; over 100,000 picks it measured below 4
-// requests, or below 8 with five alternating skip sets.
+// With a non-zero hash it acts like PickHash without the skipped backends. With hash 0 it picks
+// by weight on a separate counter. That is less smooth than Pick, so a backend can be a few
+// requests away from its exact share.
 //
 // An invalid backend that is not skipped yields [ErrInvalidBackend]. The index
 // is -1 with [ErrNoBackend], or with [ErrExhausted] if every backend of

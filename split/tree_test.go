@@ -13,13 +13,11 @@ import (
 // Fibonacci numbers.
 const treeBound = 1.68
 
-// treeWorst is the worst that was measured, in the documentation of the
-// package as 1.43.
+// treeWorst is just above the worst deviation that is known, 1.43.
 const treeWorst = 1.435
 
-// Cycles too long for a table are exact too, and stay within the bound that
-// follows from the shape of the tree. The worst measured is in the
-// documentation of the package.
+// Cycles too long for a table are exact too, and stay within the bound that follows from the
+// shape of the tree.
 func TestTreeDeviation(t *testing.T) {
 	t.Parallel()
 	lists := testsize.Of(t, 14, 70)
