@@ -123,12 +123,6 @@ func hasAnchor(re *syntax.Regexp) bool {
 // the whole match and for each group.
 func (re *Regexp) Offsets() int { return 2 * (re.groups + 1) }
 
-// MatchString reports whether text contains a match.
-func (re *Regexp) MatchString(text string) bool {
-	found, _ := Match(re, text)
-	return found
-}
-
 // Match reports whether a string or some bytes contain a match of re. If re is anchored, cost is about
 // what the search has taken, in the unit of regex.Limits.Budget. That is usually far below the worst case.
 // It is math.MaxInt32 if package regexp had to take over, because its work is not known.

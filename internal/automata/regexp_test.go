@@ -54,7 +54,8 @@ func compare(t *testing.T, expr string, texts ...string) {
 	for _, text := range texts {
 		first := reference.FindStringSubmatchIndex(text)
 		inBytes, _ := Match(re, []byte(text))
-		if want := first != nil; re.MatchString(text) != want || inBytes != want {
+		inString, _ := Match(re, text)
+		if want := first != nil; inString != want || inBytes != want {
 			t.Fatalf("%q on %q: want a match: %v", expr, text, want)
 		}
 		for _, n := range []int{-1, 0, 1, 2} {
@@ -169,7 +170,7 @@ func TestNoAllocation(t *testing.T) {
 				var offsets [32]int
 				re.AppendStringMatches(offsets[:0], text, -1)
 				re.AppendMatches(offsets[:0], b, -1)
-				re.MatchString(text)
+				Match(re, text)
 				Match(re, b)
 			}); n != 0 {
 				t.Errorf("%q on %q: %v allocations", c.expr, text, n)
@@ -188,7 +189,7 @@ func TestStackStaysSmall(t *testing.T) {
 			var wg sync.WaitGroup
 			runtime.ReadMemStats(&before)
 			wg.Go(func() {
-				re.MatchString(text)
+				Match(re, text)
 				re.AppendStringMatches(nil, text, 1)
 				runtime.ReadMemStats(&after)
 			})
@@ -206,7 +207,7 @@ func TestLinearWork(t *testing.T) {
 	for i, expr := range []string{`^(a+)+b`, `a.*a.*a.*b`, `(a|aa)*b`, `a.*?a.*?b`, `aa*b`} {
 		counter.Linear(fmt.Sprint(i), 300, func(n int) func() {
 			re, text := mustCompile(t, expr), strings.Repeat("a", n)
-			return func() { re.MatchString(text) }
+			return func() { Match(re, text) }
 		})
 	}
 }
