@@ -1,6 +1,6 @@
 package main
 
-// Files of entries. The guide's gateway has its test in internal/test/livetest.
+// Files of entries. The manual's gateway has its test in internal/test/livetest.
 
 import (
 	"bytes"

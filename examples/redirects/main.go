@@ -2,18 +2,7 @@
 //
 //	go run ./examples/redirects -file examples/redirects/redirects.csv
 //
-// Each row has an old and a new address, and each of those is a path or an http or https URL.
-// An old address matches its exact path, and its host and query parameters if it has any. Its
-// scheme and port are ignored, and a ":", "*" or "{slug}" in it is literal text.
-//
-// Commas, semicolons or tabs separate the cells. The old address comes first, unless the names of both
-// columns say otherwise, as in "to,from" or "New URL;URL". One such name is enough if all old addresses
-// are then paths, and all new ones full URLs. A column "status" may say 301, which is the default, 302,
-// 307, 308, or 410 for a page that is gone and has no new address.
-//
-// Titles above the header, empty rows and further columns are skipped. So are comments, which begin
-// with "#" and are counted in the log. A redirect whose "#" is in a further column, as in
-// "#N/A,/old,/new", is no comment.
+// Each row has an old and a new address, and may have a status. README.md describes the format.
 package main
 
 import (

@@ -15,7 +15,7 @@
 //	…
 //	handler := sitehttp.New(s, nil)
 //
-// For YAML, use the Unmarshal function of go.yaml.in/yaml/v3 in the same way. The guide lists
+// For YAML, use the Unmarshal function of go.yaml.in/yaml/v3 in the same way. The manual lists
 // [the keys of an entry file]. To serve Kubernetes manifests instead, read them with package
 // manifests and pass them to dialects.Load, which returns a Site too.
 //
@@ -99,5 +99,5 @@
 //   - For comparing and converting entries: [Setting.Affects], [Entry].Defaults,
 //     [Backend].Defaults and [CORS.Cut].
 //
-// [the keys of an entry file]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#the-keys-of-an-entry-file
+// [the keys of an entry file]: https://github.com/readdress/readdress/blob/main/docs/entries.md#the-keys-of-an-entry-file
 package ingress

@@ -1,6 +1,6 @@
 package house_test
 
-// The reference tables of the guide are right, and complete.
+// The reference tables of the manual are right, and complete.
 
 import (
 	"encoding/json"
@@ -27,12 +27,17 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// guideRows returns the rows of the tables in a section of the guide. A row has the
+const (
+	guidePage   = "docs/embedding.md"
+	entriesPage = "docs/entries.md"
+)
+
+// manualRows returns the rows of the tables in a section of a page. A row has the
 // code spans of each cell. Rows whose first cell has none, such as headings, are left out.
 // Two spans that are joined by "with" count as one, of two lines.
-func guideRows(t *testing.T, heading string) (rows [][][]string) {
+func manualRows(t *testing.T, page, heading string) (rows [][][]string) {
 	const together = "<with>"
-	_, section, found := strings.Cut(read(t, "docs/embedding.md"), "\n## "+heading+"\n")
+	_, section, found := strings.Cut(read(t, page), "\n## "+heading+"\n")
 	require.True(t, found, heading)
 	section, _, _ = strings.Cut(section, "\n## ")
 	for line := range strings.Lines(section) {
@@ -54,7 +59,7 @@ func guideRows(t *testing.T, heading string) (rows [][][]string) {
 }
 
 func TestGuideNamesEveryAction(t *testing.T) {
-	guide := read(t, "docs/embedding.md")
+	guide := read(t, guidePage)
 	for _, op := range everyop.All() {
 		assert.True(t, regexp.MustCompile("`"+op.String()+"[`(]").MatchString(guide), "the guide lacks %v", op)
 	}
@@ -73,7 +78,7 @@ func TestLimitsNameEveryCountedAction(t *testing.T) {
 }
 
 func TestGuideAnnotations(t *testing.T) {
-	rows := guideRows(t, "Read rules from annotations")
+	rows := manualRows(t, guidePage, "Read rules from annotations")
 	require.Len(t, rows, 10)
 	parse := func(rows ...[][]string) (*annotation.Plan, error) {
 		annotations := make(map[string]string)
@@ -104,9 +109,9 @@ func TestGuideAnnotations(t *testing.T) {
 	}
 }
 
-// guideEntries returns an entry for each example in the guide's tables of keys, with that key first.
+// guideEntries returns an entry for each example in the manual's tables of keys, with that key first.
 func guideEntries(t *testing.T) (entries []string) {
-	for _, row := range guideRows(t, "The keys of an entry file") {
+	for _, row := range manualRows(t, entriesPage, "The keys of an entry file") {
 		for _, example := range row[0] {
 			switch key, _, _ := strings.Cut(example, ":"); {
 			case key == "upstream", key == "addresses", key == "backends", key == "response":
@@ -170,7 +175,7 @@ func withReaddress(expr, template, target string) string {
 }
 
 func TestGuideComparesWithPackageRegexp(t *testing.T) {
-	rows := guideRows(t, "Coming from package regexp or StripPrefix")
+	rows := manualRows(t, guidePage, "Coming from package regexp or StripPrefix")
 	require.Len(t, rows, 15)
 	for _, row := range rows {
 		expr, template, target := row[0][0], row[1][0], row[2][0]

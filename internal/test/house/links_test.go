@@ -19,10 +19,7 @@ import (
 func TestMarkdownLinks(t *testing.T) {
 	inRoot(t)
 	root := os.DirFS(".")
-	docs := make(map[string]document)
-	for _, name := range markdownFiles(t) {
-		docs[name] = parseMarkdown(read(t, name))
-	}
+	docs := parsePages(t)
 	for _, name := range slices.Sorted(maps.Keys(docs)) {
 		for _, l := range docs[name].links {
 			if fault := checkLink(root, docs, name, l.target); fault != "" {
@@ -32,15 +29,43 @@ func TestMarkdownLinks(t *testing.T) {
 	}
 }
 
-// markdownFiles lists the pages of the repository.
-func markdownFiles(t *testing.T) (names []string) {
+// A doc comment can link to the manual only by its web address.
+func TestLinksFromDocCommentsToTheManual(t *testing.T) {
+	inRoot(t)
+	docs := parsePages(t)
+	definition := regexp.MustCompile(`// \[.+\]: https://github\.com/readdress/readdress/blob/main(/\S+)`)
+	links := 0
+	for _, name := range filesEndingIn(t, ".go") {
+		for _, link := range definition.FindAllStringSubmatch(read(t, name), -1) {
+			links++
+			if fault := checkLink(os.DirFS("."), docs, name, link[1]); fault != "" {
+				t.Errorf("%s: link to %s: %s", name, link[1], fault)
+			}
+		}
+	}
+	if links == 0 {
+		t.Error("no link was found")
+	}
+}
+
+// parsePages returns all Markdown files of the repository, by name.
+func parsePages(t *testing.T) map[string]document {
+	docs := make(map[string]document)
+	for _, name := range filesEndingIn(t, ".md") {
+		docs[name] = parseMarkdown(read(t, name))
+	}
+	return docs
+}
+
+// filesEndingIn lists the files of the repository that have an extension.
+func filesEndingIn(t *testing.T, extension string) (names []string) {
 	err := fs.WalkDir(os.DirFS("."), ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
 		case d.IsDir() && name != "." && (strings.HasPrefix(d.Name(), ".") || d.Name() == "node_modules"):
 			return fs.SkipDir
-		case !d.IsDir() && path.Ext(name) == ".md":
+		case !d.IsDir() && path.Ext(name) == extension:
 			names = append(names, name)
 		}
 		return nil

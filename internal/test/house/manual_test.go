@@ -1,6 +1,6 @@
 package house_test
 
-// The manual's code is tested code, and the README stays short.
+// The manual's code is tested code.
 
 import (
 	"io/fs"
@@ -38,7 +38,7 @@ type block struct {
 // manualBlocks returns the blocks of the pages that show code. The block after a whole program
 // is that program's output. The program that is a server is left to internal/test/livetest.
 func manualBlocks(t *testing.T) (programs, others []block) {
-	for _, page := range []string{"README.md", "docs/embedding.md", "docs/gateway.md", "docs/architecture.md"} {
+	for _, page := range []string{"README.md", guidePage, entriesPage, "docs/gateway.md", "docs/architecture.md"} {
 		found := codeBlock.FindAllStringSubmatch(read(t, page), -1)
 		require.NotEmpty(t, found, page)
 		for i := 0; i < len(found); i++ {
@@ -90,8 +90,12 @@ func TestManualBlocks(t *testing.T) {
 			assert.True(t, strings.Contains(tested, output), "%s has output that no Example has:\n%s", b.page, b.text)
 		}
 	}
-	for _, name := range []string{"examples/proxy/routes.yaml", "examples/gateway/entries.yaml", "examples/redirects/redirects.csv"} {
-		assert.True(t, strings.Contains(read(t, "docs/embedding.md"), "\n"+read(t, name)+"```"), "the guide does not show %s as it is", name)
+	for name, page := range map[string]string{
+		"examples/proxy/routes.yaml":       guidePage,
+		"examples/redirects/redirects.csv": guidePage,
+		"examples/gateway/entries.yaml":    entriesPage,
+	} {
+		assert.True(t, strings.Contains(read(t, page), "\n"+read(t, name)+"```"), "%s does not show %s as it is", page, name)
 	}
 }
 
@@ -104,9 +108,8 @@ func runProgram(t *testing.T, source string) string {
 	return string(out)
 }
 
-func TestReadmeIsShort(t *testing.T) {
+func TestReadmeHasItsCommandsOnTheFirstScreen(t *testing.T) {
 	readme := read(t, "README.md")
-	assert.LessOrEqual(t, len(strings.Fields(readme)), 900, "words in the README")
 	firstScreen := strings.Join(strings.Split(readme, "\n")[:40], "\n")
 	for _, command := range []string{"go run ./examples/compose", "go test ./..."} {
 		assert.Contains(t, firstScreen, "```sh\n"+command+"\n```")

@@ -53,7 +53,7 @@ func withRedirects(file []byte, next http.Handler) (http.Handler, error) {
 }
 
 func redirectSection(t *testing.T) string {
-	_, section, _ := strings.Cut(read(t, "docs/embedding.md"), "\n## Redirect by rules\n")
+	_, section, _ := strings.Cut(read(t, guidePage), "\n## Redirect by rules\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	return section
 }

@@ -2,7 +2,7 @@
 
 package livetest
 
-// The guide's complete gateway, as a command and as the program that embeds it.
+// The manual's complete gateway, as a command and as the program that embeds it.
 
 import (
 	"crypto/x509"
@@ -26,18 +26,18 @@ import (
 	"github.com/readdress/readdress/internal/test/optin"
 )
 
-// A gateway has the files and the servers of the guide's section.
+// A gateway has the files and the servers of the manual's section.
 type gateway struct {
 	*testing.T
 	section, dir  string
 	plain, secure string // its addresses
 	transport     http.RoundTripper
-	local         *strings.Replacer // of the guide's addresses
+	local         *strings.Replacer // of the manual's addresses
 }
 
 func newGateway(t *testing.T) *gateway {
 	optin.Linked.Require(t)
-	g := &gateway{T: t, section: guideSection(t, "A complete gateway"), dir: t.TempDir(), plain: freeAddr(t), secure: freeAddr(t)}
+	g := &gateway{T: t, section: manualSection(t, "entries.md", "A complete gateway"), dir: t.TempDir(), plain: freeAddr(t), secure: freeAddr(t)}
 	_, securePort, _ := strings.Cut(g.secure, ":")
 	pairs := []string{"localhost:8080", g.plain, "localhost:8443", g.secure, "8443", securePort, "host: localhost", "host: 127.0.0.1"}
 	for port := 9001; port <= 9006; port++ {
@@ -115,7 +115,7 @@ func (g *gateway) eventually(url, want string) {
 	require.Eventually(g, func() bool { return g.get(nil, url) == want }, patience, 10*time.Millisecond, url)
 }
 
-// check tries what the guide promises.
+// check tries what the manual promises.
 func (g *gateway) check(s *server) {
 	g.eventually("http://"+g.plain+"/files?a=1", "9005 /?a=1")
 	assert.Equal(g, map[string]int{"9001": 9, "9002": 9, "9003": 1, "9004": 1}, g.tally(20, nil, "", ""))
@@ -161,9 +161,9 @@ func (g *gateway) checkResponse(path string, status int, body string, meanwhile 
 
 func TestLinkedGuideGatewayAsACommand(t *testing.T) {
 	g := newGateway(t)
-	_, command, found := strings.Cut(g.section, "\ngo run ./examples/gateway ")
+	_, command, found := strings.Cut(g.section, "\n./gateway ")
 	require.True(t, found)
-	command, _, _ = strings.Cut(strings.Replace(command, "examples/gateway/", "", 1), "\n")
+	command, _, _ = strings.Cut(strings.Replace(command, "examples/gateway/", "", 1), " &\n")
 	g.check(g.start("../../../examples/gateway", append(strings.Fields(command), "-listen", g.plain, "-listen-tls", g.secure)...))
 }
 

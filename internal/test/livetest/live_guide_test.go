@@ -1,6 +1,6 @@
 package livetest
 
-// The guide's proxy on entries, and its table of actions beside those of other servers.
+// The manual's proxy on entries, and its table of actions beside those of other servers.
 
 import (
 	"fmt"
@@ -19,11 +19,11 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// guideSection returns the text of the guide under a heading.
-func guideSection(t *testing.T, heading string) string {
-	guide, err := os.ReadFile("../../../docs/embedding.md")
+// manualSection returns the text under a heading, on a page in the folder docs.
+func manualSection(t *testing.T, page, heading string) string {
+	text, err := os.ReadFile(filepath.Join("../../../docs", page))
 	require.NoError(t, err)
-	_, section, found := strings.Cut(string(guide), "\n## "+heading+"\n")
+	_, section, found := strings.Cut(string(text), "\n## "+heading+"\n")
 	require.True(t, found, heading)
 	section, _, _ = strings.Cut(section, "\n## ")
 	return section
@@ -38,7 +38,7 @@ func firstBlock(t *testing.T, section, language string) string {
 
 func TestLinkedGuideProxyOnEntries(t *testing.T) {
 	optin.Linked.Require(t)
-	section, dir, addr := guideSection(t, "The shorter way"), t.TempDir(), freeAddr(t)
+	section, dir, addr := manualSection(t, "entries.md", "A small proxy"), t.TempDir(), freeAddr(t)
 	// The canary is dead, which has to cost no request.
 	addresses := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t), "127.0.0.1:9002", freeAddr(t))
 	for name, language := range map[string]string{"entries.yaml": "yaml", "main.go": "go"} {
@@ -74,7 +74,7 @@ type actionCase struct {
 // actionCases returns the cells of a column that are not empty.
 func actionCases(t *testing.T, column int) (cases []actionCase) {
 	plain := strings.NewReplacer("`", "", "<br>", "\n")
-	for i, line := range regexp.MustCompile("(?m)^\\| `.*").FindAllString(guideSection(t, "Which action do I want?"), -1) {
+	for i, line := range regexp.MustCompile("(?m)^\\| `.*").FindAllString(manualSection(t, "embedding.md", "Which action do I want?"), -1) {
 		row := strings.Split(plain.Replace(line), "|")[1:]
 		cell := func(column int) string { return strings.TrimSpace(row[column]) }
 		host, result := fmt.Sprintf("row%d.example", i), cell(resultColumn)
