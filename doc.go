@@ -13,8 +13,8 @@
 //   - [github.com/readdress/readdress/visibility] decides which services of an
 //     Istio mesh a client can discover.
 //
-// They use no global state, goroutines, logging, clocks or I/O. Compiled
-// configuration is safe for concurrent use, so a reload is one atomic store.
+// They have no mutable global configuration, and use no goroutines, logging, clocks or I/O.
+// Compiled configuration is safe for concurrent use, so a reload is one atomic store.
 //
 // [github.com/readdress/readdress/rewrite/rewritehttp] and
 // [github.com/readdress/readdress/route/routehttp] adapt rewrites and routes to

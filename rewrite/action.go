@@ -92,8 +92,8 @@ func (a Action) Equal(b Action) bool {
 	return a.op == b.op && slices.Equal(a.args, b.args)
 }
 
-// String returns the text form, such as TrimPathPrefix("/a", "/b"). For the
-// zero Action it returns "Action{}", which cannot be parsed.
+// String returns the text form, such as TrimPathPrefix("/a", "/b") or Last(SetPath("/a")). For
+// the zero Action it returns "Action{}", which cannot be parsed.
 func (a Action) String() string {
 	switch a.op {
 	case 0:

@@ -19,7 +19,7 @@ package rewrite
 //
 // On error u is unchanged and the caller should respond with 400. The errors
 // are ErrDotSegment, ErrPath, ErrHost, ErrTooLong and ErrBudget, all of which
-// match [ErrRefused].
+// match [ErrRefused]. On success:
 //
 //   - An unchanged component keeps the same string, and the parts of a
 //     component that no action touches keep their bytes.
@@ -30,14 +30,9 @@ package rewrite
 //   - Text added to the path or query is escaped, and the host is valid.
 //   - The path "*" and its query are left alone.
 //
-// The cost is linear in the bytes read and written, and nothing is allocated if s
-// is reused. It does not grow with the number of query actions in a row, and hardly with
-// the length of a list of [Last] rules that is indexed (see [Compile]). Other prefixes are
-// compared one after the other, and each DefaultQuery, LowerPath and pattern that is not a
-// prefix rewrite adds a pass over the URL. A regular expression takes time within
-// Options.Regexp.Budget, and allocates only if it has thousands of captures or must
-// backtrack heavily in a very long path, and once when it is first ruled out. Apply does nothing
-// if p or u is nil, or if h is unknown or has no rules.
+// Apply takes time linear in the bytes that it reads and writes. If s is reused, it allocates
+// only in the rare cases that [Scratch] lists. It does nothing if p or u is nil, or if h is
+// unknown or has no rules.
 func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	if p == nil || u == nil || h.index() >= numHooks {
 		return Result{}, nil

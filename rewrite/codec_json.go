@@ -105,10 +105,8 @@ func errorAt(offset int, err error) *jsonread.Error {
 	return &jsonread.Error{Offset: offset, Err: err}
 }
 
-// UnmarshalJSON implements json.Unmarshaler. The hook defaults to AfterLocation
-// and the order to 0. Unknown fields, duplicate fields and a missing action are
-// errors, reported with their offset in data; use [ParseRules] for offsets
-// within a list. It does not set Origin, and leaves r unchanged on error.
+// UnmarshalJSON reads the form of [Rule.MarshalJSON], in which only the action is required. It
+// does not set Origin; [ParseRules] does that for a list.
 func (r *Rule) UnmarshalJSON(data []byte) error {
 	rule, err := readJSON(data, readRule)
 	if err == nil {
@@ -249,9 +247,7 @@ func appendJSONString(b []byte, s string) []byte {
 	return append(b, bytes.TrimSuffix(buf.Bytes(), []byte("\n"))...)
 }
 
-// UnmarshalJSON implements json.Unmarshaler. It checks only the syntax;
-// [Compile] validates the arguments. An error gives the byte offset in data and
-// leaves a unchanged.
+// UnmarshalJSON reads the form of [Action.MarshalJSON].
 func (a *Action) UnmarshalJSON(data []byte) error {
 	action, err := readJSON(data, readAction)
 	if err == nil {

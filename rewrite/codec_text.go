@@ -133,10 +133,8 @@ func (a Action) checkEncodable() error {
 	return nil
 }
 
-// UnmarshalText implements encoding.TextUnmarshaler. It parses the output of
-// String, with Go string literals and optional white space between tokens. It
-// checks only the syntax; [Compile] validates the arguments. An error gives the
-// byte offset and leaves a unchanged.
+// UnmarshalText reads the form of [Action.String], with Go string literals and optional white
+// space between tokens.
 func (a *Action) UnmarshalText(text []byte) error {
 	action, err := parseAction(string(text))
 	if err != nil {

@@ -33,13 +33,7 @@ type (
 // Arguments keep their text, so 1.10 needs no quotes. A library that converts YAML to JSON,
 // such as sigs.k8s.io/yaml, loses that text, so there an unquoted number is an error.
 //
-// The key origin, which these libraries write, is read too. An error names the line and
-// the key, and leaves r unchanged.
-//
-// A struct that embeds Rule inherits this method, which refuses the struct's own keys.
-// Give the field a name and a key of its own. For files that have all keys side by side, embed
-// "type Fields rewrite.Rule" with the tag yaml:",inline". Its only keys are the names of the Go
-// fields in lower case, and a YAML library ignores others unless it is told to be strict.
+// The key origin, which these libraries write, is read too.
 func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {
@@ -61,7 +55,7 @@ func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 }
 
 // UnmarshalYAML reads the form of [Action.MarshalJSON] as [Rule.UnmarshalYAML] describes, or a
-// string with the text form. An error leaves a unchanged.
+// string with the text form.
 func (a *Action) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {
@@ -78,8 +72,7 @@ func (a *Action) UnmarshalYAML(unmarshal func(any) error) error {
 	return nil
 }
 
-// UnmarshalYAML reads the form of [Mapping.UnmarshalJSON] as [Rule.UnmarshalYAML] describes.
-// Its advice for a struct that embeds the type applies too. An error leaves m unchanged.
+// UnmarshalYAML reads the form of [Mapping.MarshalJSON] as [Rule.UnmarshalYAML] describes.
 func (m *Mapping) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

@@ -7,33 +7,14 @@ import (
 
 // Compile, which prepares the rules and then compiles each hook.
 
-// Compile validates rules and compiles them into a Program. Within a hook,
-// rules run by Rule.Order and then in slice order. The arguments are not
-// retained, and a nil opts uses safe defaults.
+// Compile validates rules and compiles them into a Program. Within a hook, rules run by
+// Rule.Order and then in slice order. The arguments are not retained, and a nil opts uses safe
+// defaults.
 //
-// Consecutive [Last] rules with eight or more prefixes, templates and regular expressions form a
-// list; any other rule ends it. A list can have any number of expressions, anchored or not, because a
-// request runs only those that may match it. Outside lists, a hook can have Options.MaxRegexps.
+// If rules are invalid, or exceed the [limits] that bound the work for a request, the error is
+// a [RuleErrors] that lists every problem.
 //
-// In each hook, one request may be compared with at most 64 templates. In a list, those that their
-// literal parts tell apart count as one, as /shop/{id}/cart and /shop/{id}/orders do, whereas
-// /shop?a={v} and /shop?b={v} count as two.
-//
-// A pattern that is a prefix rewrite never counts. Nor does one for up to 16 fixed paths, such as
-// (?i)^/old/?$, unless it asks for a host or a query, or writes the query and is not a Last rule.
-//
-// A hook can have 128 lists, with 250,000 patterns and 32 MiB in all. That size includes the arguments,
-// the literal paths and beginnings of expressions, and 8 bytes for each of their instructions and each
-// piece of a template. A list keeps 330 to 750 bytes of memory for a prefix, a template or an expression
-// for one path, and up to 170 more for each further path. An expression that has to be run keeps about
-// 2,500 bytes, more if it begins with alternatives, and a large one 150 to 300 for each instruction.
-//
-// An argument is limited to 64 KiB, and a template of RewriteURL to 32 query parameters. Each
-// hook is limited to 8,192 instructions and 8 MiB of constants. It can have 64 actions each of
-// DefaultQuery, DeleteQueryPrefix and LowerPath, and query actions can alternate with Last rules
-// 64 times.
-//
-// The error is a [RuleErrors] that lists every problem.
+// [limits]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#rules-and-routes
 func Compile(rules []Rule, opts *Options) (*Program, error) {
 	p := newPreparer(opts)
 	return p.compile(rules)

@@ -9,7 +9,7 @@ import (
 
 func newAction(op Op, args ...string) Action { return Action{op, slices.Clone(args)} }
 
-// SetHost replaces the host and port with host[:port], like BFE's HOST_SET.
+// SetHost replaces the host and port with host[:port].
 func SetHost(host string) Action { return newAction(OpSetHost, host) }
 
 // SetHostname sets the host name and keeps the port.
@@ -19,32 +19,28 @@ func SetHostname(hostname string) Action { return newAction(OpSetHostname, hostn
 // default port of the URL's scheme is omitted. An empty host stays empty.
 func SetPort(port string) Action { return newAction(OpSetPort, port) }
 
-// HostFromPathPrefix moves the first path segment into the host, like BFE's
-// HOST_SET_FROM_PATH_PREFIX: /x.com/rest becomes host x.com and path /rest. A
-// path with fewer than two slashes is unchanged. The segment is used verbatim,
-// including any port. Apply returns [ErrHost] if it is empty, invalid, an IP
-// literal or not in Options.AllowedHosts. The action compiles only with
-// AllowedHosts or AllowAnyHost.
+// HostFromPathPrefix moves the first path segment into the host: /x.com/rest becomes host x.com
+// and path /rest. A path with fewer than two slashes is unchanged. The segment is used
+// verbatim, including any port. Apply returns [ErrHost] if it is empty, invalid, an IP literal
+// or not in Options.AllowedHosts. The action compiles only with AllowedHosts or AllowAnyHost.
 func HostFromPathPrefix() Action { return newAction(OpHostFromPathPrefix) }
 
-// ReplaceHostSuffix replaces the trailing labels old with new and keeps the
-// port, like BFE's HOST_SUFFIX_REPLACE. One leading dot in either is ignored. A
-// host that does not end in old at a label boundary is unchanged. Apply returns
-// [ErrHost] if the result is too long.
+// ReplaceHostSuffix replaces the trailing labels old with new and keeps the port. One leading
+// dot in either is ignored. A host that does not end in old at a label boundary is unchanged.
+// Apply returns [ErrHost] if the result is too long.
 func ReplaceHostSuffix(old, new string) Action { return newAction(OpReplaceHostSuffix, old, new) }
 
-// SetPath replaces the whole path, like BFE's PATH_SET.
+// SetPath replaces the whole path.
 func SetPath(path string) Action { return newAction(OpSetPath, path) }
 
-// AddPathPrefix prepends prefix to the path. A missing leading slash is added,
-// and "/" does nothing. It is like BFE's PATH_PREFIX_ADD, but always joins with
-// exactly one slash.
+// AddPathPrefix prepends prefix to the path, and joins them with exactly one slash. A missing
+// leading slash is added, and "/" does nothing.
 func AddPathPrefix(prefix string) Action { return newAction(OpAddPathPrefix, prefix) }
 
 // TrimPathPrefix removes the first prefix that matches whole segments: /foo
 // turns /foo into / and /foo/bar into /bar, but does not match /foobar. Leading
 // and trailing slashes of a prefix are optional; "/" matches every path and
-// removes nothing. It corresponds to BFE's PATH_PREFIX_TRIM.
+// removes nothing.
 func TrimPathPrefix(prefixes ...string) Action { return newAction(OpTrimPathPrefix, prefixes...) }
 
 // StripPathSegments removes the first n ≥ 1 segments. /a/b and /a/b/ have two
@@ -60,9 +56,9 @@ func ReplacePathPrefix(match, with string) Action {
 	return newAction(OpReplacePathPrefix, match, with)
 }
 
-// TrimPathText removes the first matching prefix, even if it ends in the middle
-// of a segment, and adds a leading slash to the result if needed. It exists for
-// dialects that ignore segment boundaries; prefer [TrimPathPrefix].
+// TrimPathText removes the first matching prefix, even if it ends in the middle of a segment,
+// and adds a leading slash to the result if needed. Such a prefix may end in dots, as "/."
+// does. Prefer [TrimPathPrefix], unless you imitate a proxy that ignores segment boundaries.
 func TrimPathText(prefixes ...string) Action { return newAction(OpTrimPathText, prefixes...) }
 
 // ReplacePathText replaces prefix, even if it ends in the middle of a segment.
@@ -77,49 +73,46 @@ func ReplacePathText(prefix, with string) Action {
 // response keep their case, and a removed prefix is restored as the client wrote it.
 func LowerPath() Action { return newAction(OpLowerPath) }
 
-// RewritePathTemplate replaces a path that matches the template from with the
-// template to. For example, "/users/{id}/files/{rest...}" and
-// "/files/{rest}?user={id}" turn /users/7/files/a/b into /files/a/b?user=7.
+// RewritePathTemplate is like [RewriteURL], but from and to have no host, and from has no
+// query. A query in to works as in [RewritePath], so it keeps the client's pairs of the same
+// names: "/users/{id}" and "/show?user={id}" turn /users/7?user=9 into /show?user=7&user=9.
 //
-// from has the path syntax of http.ServeMux and must match the whole path.
-// {name} matches one non-empty segment, and a final {name...} matches the
-// remainder, which may be empty. A final slash matches any remainder too, unless
-// {$} follows it. Literal segments are compared as prefixes are.
-//
-// to starts with a slash. {name} inserts a parameter as the client wrote it,
-// anywhere and any number of times, as in /v{n}/{id}.json. If the paths of both
-// templates end in a slash, the remainder is appended. A query part works as in
-// [RewritePath], so a parameter cannot add a query parameter of its own.
-//
-// Responses can be reverse-mapped if the path of to keeps every parameter; see
-// [NewInverse].
-//
-// Prefer [RewriteURL], which does the same as long as to has no query. If it has one,
-// RewriteURL replaces the client's pairs of the same names, whereas this action keeps them:
-// with "/users/{id}" and "/show?user={id}", it turns /users/7?user=9 into /show?user=7&user=9,
-// so an upstream that reads the last value takes the client's word. It is the right one where
-// both values must arrive, as with a list of tags, to match what nginx's rewrite does, and for
-// a parameter in the name of a pair.
+// An upstream that reads the last value would then take the client's, so prefer RewriteURL. Use
+// this action if both values must arrive, as with a list of tags or in place of nginx's
+// rewrite, or to put a parameter into the name of a pair.
 func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePathTemplate, from, to) }
 
-// RewriteURL is the recommended action for templates. It extends the path templates of
-// [RewritePathTemplate], which also describes how the two differ, to the form
-// [host]/path[?query], and so moves values between these components:
+// RewriteURL replaces a URL that matches the template from with the template to. Both have the
+// form [host]/path[?query], and parameters can move between these components:
 //
 //	RewriteURL("/index.php?p={id}", "/posts/{id}")
 //	RewriteURL("{tenant}.shop.example/{rest...}", "/t/{tenant}/{rest}")
 //	RewriteURL("/users/{id}", "users.internal/show?user={id}")
 //
-// As there, the path "/" matches every path, so write "/{$}?p={id}" for the root alone.
+// An [Inverse] can undo the action if to keeps every parameter of the path and the query.
+//
+// # Path
+//
+// The path of from has the syntax of http.ServeMux and must match the whole path. {name}
+// matches one non-empty segment, and a final {name...} matches the remainder, which may be
+// empty. A final slash matches any remainder too, so write "/{$}" for the root alone. Literal
+// segments are compared as prefixes are.
+//
+// In to, {name} inserts a parameter as the client wrote it, anywhere and any number of times,
+// as in /v{n}/{id}.json. If the paths of both templates end in a slash, the remainder is
+// appended.
+//
+// # Host
 //
 // The host of from is compared without case, port or trailing dot. If from has none, any host
 // matches. The host of to replaces the request's host and port, and if to has none, they stay.
-// A parameter in either host is one whole label, and is converted to lower case. In from it
-// matches every label, as the wildcard of a route does, and is escaped where it goes. A value
-// that goes into the host of to must be 1 to 63 letters, digits and inner hyphens, or else the
-// action does not match.
-// A parameter in the host of to needs Options.AllowedHosts, and Apply returns [ErrHost] for
-// other hosts, as with [HostFromPathPrefix].
+//
+// A parameter in either host is one whole label, and is converted to lower case. In from, it
+// matches any label. In to, its value must be 1 to 63 letters, digits and inner hyphens, or
+// else the action does not match. A parameter there needs Options.AllowedHosts, and Apply
+// returns [ErrHost] for other hosts.
+//
+// # Query
 //
 // Each pair in the query of from is name=value or name={parameter}, and must be present, in any
 // order. Only the first pair of a name counts, and a parameter is never empty. A match removes
@@ -127,13 +120,12 @@ func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePat
 // other pairs follow unchanged, unless to ends in "?". Names cannot have parameters. Unlike the
 // arguments of query actions, these queries are URL text, so "+" is a space.
 //
+// # Escaping
+//
 // A value keeps its meaning when it moves. "+" in a query becomes %20 in a path and ";" becomes
 // %3B, while "&" in a path becomes %26 in a query. A value of the query cannot add a segment:
 // if it would go into the path, and is a dot-segment or has a slash, a backslash, a control
 // byte or an invalid escape, in any spelling, the action does not match.
-//
-// Responses can be reverse-mapped if to keeps every parameter of the path and the query; see
-// [NewInverse].
 func RewriteURL(from, to string) Action { return newAction(OpRewriteURL, from, to) }
 
 // RewritePath replaces the whole path with template if regex matches anywhere
@@ -142,10 +134,11 @@ func RewriteURL(from, to string) Action { return newAction(OpRewriteURL, from, t
 // such as %2F matches in either case, but a class must list both. A leading slash is added to
 // the result if needed.
 //
-// The template is that of [regexp.Regexp.Expand]. $1 to $9 and ${n} insert a capture as the
-// client wrote it, $0 the whole match, and $name or ${name} the group (?P<name>...). $$ is a
-// dollar sign. Unlike there, a number without braces has one digit, so $1x is ${1}x and $10
-// is ${1}0. A group that does not exist is an error, and so is a lone $.
+// template is a replacement as in [regexp.Regexp.Expand], and not a path template. $1 to $9 and
+// ${n} insert a capture as the client wrote it, $0 the whole match, and $name or ${name} the
+// group (?P<name>...). $$ is a dollar sign. Unlike there, a number without braces has one
+// digit, so $1x is ${1}x and $10 is ${1}0. A group that does not exist is an error, and so is a
+// lone $.
 //
 // Text after a "?" in the template is prepended to the query, with captures
 // decoded once and escaped as query values. If the template ends in "?", the
@@ -169,8 +162,7 @@ func ReplacePathRegex(regex, template string) Action {
 	return newAction(OpReplacePathRegex, regex, template)
 }
 
-// AddQuery appends name=value and keeps existing parameters of that name, like
-// BFE's QUERY_ADD.
+// AddQuery appends name=value and keeps existing parameters of that name.
 func AddQuery(name, value string) Action { return newAction(OpAddQuery, name, value) }
 
 // SetQuery deletes every parameter of that name and appends name=value.
@@ -180,21 +172,20 @@ func SetQuery(name, value string) Action { return newAction(OpSetQuery, name, va
 // with or without a value.
 func DefaultQuery(name, value string) Action { return newAction(OpDefaultQuery, name, value) }
 
-// DeleteQuery deletes the named parameters, with or without a value, like BFE's
-// QUERY_DEL. A key that cannot be decoded is compared byte for byte.
+// DeleteQuery deletes the named parameters, with or without a value. A key that cannot be
+// decoded is compared byte for byte.
 func DeleteQuery(names ...string) Action { return newAction(OpDeleteQuery, names...) }
 
 // DeleteQueryPrefix deletes the parameters whose decoded names begin with one of the
 // prefixes, such as "utm_". A "%" that starts no escape counts as a percent sign.
 func DeleteQueryPrefix(prefixes ...string) Action { return newAction(OpDeleteQueryPrefix, prefixes...) }
 
-// RenameQuery renames parameters in place, like BFE's QUERY_RENAME. Values keep
-// their bytes, and parameters that already have the new name are kept.
+// RenameQuery renames parameters in place. Values keep their bytes, and parameters that already
+// have the new name are kept.
 func RenameQuery(from, to string) Action { return newAction(OpRenameQuery, from, to) }
 
-// KeepQuery deletes all but the named parameters, like BFE's
-// QUERY_DEL_ALL_EXCEPT. Empty parameters and keys that cannot be decoded are
-// deleted too.
+// KeepQuery deletes all but the named parameters. Empty parameters and keys that cannot be
+// decoded are deleted too.
 func KeepQuery(names ...string) Action { return newAction(OpKeepQuery, names...) }
 
 // DropQuery deletes the whole query.
@@ -204,17 +195,15 @@ func DropQuery() Action { return newAction(OpDropQuery) }
 // route conditions, and does not affect the connection to the upstream.
 func SetScheme(scheme string) Action { return newAction(OpSetScheme, scheme) }
 
-// Last runs a and, if a matches, ends the hook. None of the hook's later rules
-// run, not even those for the host or query; other hooks are not affected. In a
-// list of such rules the first match wins. Long lists of prefixes, templates and regular
-// expressions are indexed, so their length hardly matters; [Compile] gives the limits.
-// [Program.ApplyIndex] reports which rule has matched.
+// Last runs a and, if a matches, ends the hook. None of the hook's later rules run, not even
+// those for the host or query; other hooks are not affected. In a list of such rules the first
+// match wins, and [Program.ApplyIndex] reports which one that is. [Long lists] are indexed, so
+// their length hardly matters.
 //
-// A match counts even if it changes nothing. Actions without a condition, such
-// as [SetPath], always match. Last of a query action does not compile.
+// A match counts even if it changes nothing. Actions without a condition, such as SetPath,
+// always match. Last of a query action does not compile.
 //
-// The text form is Last(SetPath("/a")) and the JSON form is {"last": {"setPath":
-// "/a"}}. The Op is OpLast, and [Action.Inner] returns a.
+// [Long lists]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#long-lists-of-rules
 func Last(a Action) Action {
 	if a.op == 0 || a.op == OpLast {
 		return a

@@ -14,89 +14,76 @@
 //	result, err := program.Apply(rewrite.AfterLocation, &u, scratch)
 //	if err != nil { … } // answer 400
 //
-// # URLs
+// The [guide] has examples for common tasks.
 //
-// A [URL] holds its components as they appear on the wire. The path is never
-// decoded, so %2F never becomes a slash and the upstream receives the bytes
-// that were checked. Prefixes match whole segments, so /api does not match
-// /apix. An escaped unreserved character equals the character itself (RFC 3986,
-// section 6.2.2), so /api does match /%61pi.
+// # Contract
 //
-// Call [Input.Clean] once per request, before routing, to validate and
-// normalize the URL. A URL that it has accepted is called clean.
-// [Program.Apply] expects a clean URL and produces one. It rejects only
-// problems that the rewrite itself would create, such as a new dot-segment ("."
-// or ".."). That includes "..;", which some servers read as "..".
+// Call [Input.Clean] once per request, before routing. A URL that it has accepted is called
+// clean. [Program.Apply] expects a clean URL and produces one. It refuses only what the rewrite
+// itself would create, such as a new dot-segment ("." or "..").
+//
+// Every error from Clean and Apply matches [ErrRefused] and leaves the URL unchanged. Respond
+// to it with 400.
+//
+// A [URL] holds its components as they appear on the wire. The path is never decoded, so %2F
+// never becomes a slash and the upstream receives the bytes that were checked. Prefixes match
+// whole segments, so /api does not match /apix. An escaped unreserved character equals the
+// character itself (RFC 3986, section 6.2.2), so /api does match /%61pi.
+//
+// Programs, rules, actions and inputs are safe for concurrent use. A URL or [Scratch] must be
+// used by one goroutine at a time.
 //
 // # Rules
 //
-// A [Rule] runs an [Action], such as [TrimPathPrefix], at a [Hook], which is a
-// phase of request handling. [Compile] validates all rules and reports all
-// errors together. Actions have a text form ([Action.String]), and rules a JSON
-// form:
+// A [Rule] runs an [Action], such as [TrimPathPrefix], at a [Hook], which is a phase of request
+// handling. The actions of a hook run in order, each on the result of the previous one, and the
+// final path is checked once. An action that does not match does nothing. Wrap actions in
+// [Last] to stop at the first that matches.
 //
-//	{"hook": "AfterLocation", "order": 1, "action": {"trimPathPrefix": "/api"}}
+// A path can be matched by prefix, by a template such as /users/{id} ([RewriteURL]) or by a
+// regular expression ([RewritePath]). Prefer them in that order, because the simpler ones are
+// faster, and an [Inverse] can undo them in the redirects and cookies of a response.
 //
-// The actions of a hook run in order, each on the result of the previous one,
-// and the final path is checked once. An action that does not match does
-// nothing. Wrap actions in [Last] to stop at the first that matches.
-// [Program.Lint] finds rules that compile but can never match.
-//
-// A path can be matched by prefix, by a template such as /users/{id}
-// ([RewriteURL]) or by a regular expression ([RewritePath]). Prefer them
-// in that order: the simpler ones are faster and can be reversed. A template can
-// also match the host and the query. Use [RewritePathTemplate] instead only to add a
-// pair to the query beside the client's pairs of that name.
+// [Program.Lint] finds likely mistakes in rules that compile, and [Program.Explain] traces a
+// URL through them.
 //
 // # Arguments
 //
-// Path arguments other than regular expressions are URL text: a valid %HH is
-// kept, and other characters are escaped as needed. An empty argument, a bare
-// "%", "?", "#", a control byte, a dot-segment or "//" does not compile. The
-// last segment of a text prefix is unfinished, so [TrimPathText] accepts "/.".
-// Matching is case-sensitive, except for the hexadecimal digits of escapes.
+// Path arguments other than regular expressions are URL text: a valid %HH is kept, and other
+// characters are escaped as needed. An empty argument, a bare "%", "?", "#", a control byte, a
+// dot-segment or "//" does not compile. Matching is case-sensitive, except for the hexadecimal
+// digits of escapes.
 //
-// Query names and values are plain text. They are escaped when written, and
-// names are compared with decoded keys. Only "&" separates parameters.
+// Query names and values are plain text. They are escaped when written, and names are compared
+// with decoded keys. Only "&" separates the name=value pairs of a query.
 //
-// Host arguments are converted to lower case and to ASCII (IDNA), and one
-// trailing dot is removed. IPv6 addresses need brackets.
+// Host arguments are converted to lower case and to ASCII (IDNA), and one trailing dot is
+// removed. IPv6 addresses need brackets.
 //
-// # Errors and results
+// # Configuration files
 //
-// Every error from Clean and Apply matches [ErrRefused] and leaves the URL
-// unchanged; respond with 400. A [Result] reports which components changed and
-// which path prefix was replaced, as needed for X-Forwarded-Prefix.
-// [Program.Explain] traces a rewrite rule by rule.
+// Rules, actions and mappings can be read from JSON and YAML. A rule looks like this:
 //
-// # Reverse-mapping responses
+//	{"hook": "AfterLocation", "order": 1, "action": {"trimPathPrefix": "/api"}}
 //
-// An upstream's redirects and cookies refer to rewritten URLs. [NewInverse]
-// derives the reverse mapping for Location, Refresh, Link and Set-Cookie from a
-// request's Result. That includes regular expressions that remove, replace or add
-// whole leading segments, but not ^/old(.*), whose prefix can end inside a segment.
-// [Program.Invertible] reports rules that cannot be reversed; use [CompileMappings]
-// to map those explicitly.
+// Decoding checks only the syntax, and leaves the arguments to [Compile] or [CompileMappings].
+// Unknown and duplicate fields are errors. An error gives the byte offset or the line, and
+// leaves the receiver unchanged. Read the [advice on embedding] before you embed one of these
+// types in a struct.
 //
 // # Performance
 //
-// Compile fuses the actions of a hook, so that a chain of prefix and query actions
-// copies the path once and scans the query once. It indexes long lists of [Last]
-// rules. A request among 100,000 old addresses then runs no more code than among ten,
-// although cache misses can make it several times as slow. A regular
-// expression that is equivalent to a prefix rewrite, such as ^/api(/|$)(.*) with /$2
-// or ^/old/(.*?)$ with /new/$1, is compiled as one, and one for a few literal paths,
-// such as ^/old/?$, compares those. Other expressions are subject to [RegexpLimits].
-// [Program.String] prints the compiled instructions.
+// Compile combines the actions of a hook, so that a chain of prefix and query actions copies
+// the path once and scans the query once. A regular expression that only replaces a prefix,
+// such as ^/api(/|$)(.*) with /$2, is compiled as a prefix action. Each other expression or
+// template, and each DefaultQuery or LowerPath, adds a pass over the URL, but [long lists] of
+// Last rules are indexed.
 //
-// Trimming and setting do not allocate, because the results are substrings of
-// the URL or constants. Concatenation, templates and regular expressions use a
-// [Scratch] if one is given, and do not allocate if the caller also calls
-// [Scratch.Reuse]. The build tag purego disables the package's only use of
-// unsafe.
+// Trimming and setting never allocate, because the results are substrings of the URL or
+// constants. Other actions avoid it with a [Scratch]. The build tag purego disables the
+// package's only use of unsafe.
 //
-// # Concurrency
-//
-// Programs, rules, actions and inputs are safe for concurrent use. A URL or
-// Scratch must be used by one goroutine at a time.
+// [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md
+// [advice on embedding]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
+// [long lists]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#long-lists-of-rules
 package rewrite

@@ -4,10 +4,9 @@ package rewrite
 
 import "fmt"
 
-// A Hook is a phase of request handling at which rules run. The zero Hook is
-// AfterLocation. The numeric values are not ordered; use [Hooks] for that.
-// Rules run only if the caller calls Apply for their hook; [Program.LintFor]
-// reports those that a proxy would never run.
+// A Hook is a phase of request handling at which rules run. The zero Hook is AfterLocation. Do
+// not rely on the numeric values; [Hooks] gives the order. Rules run only if the caller calls
+// Apply for their hook, and [Program.LintFor] reports those that a proxy would never run.
 type Hook int8
 
 const (

@@ -48,51 +48,51 @@ type endpoint struct {
 	prefix string // the leading segments of the path; the others are the same on both sides
 }
 
-// NewInverse returns the inverse of one rewrite. client is the URL before the
-// rewrite, upstream is the URL that was sent, and r is the Result of Apply, or
-// several combined with [Result.Then]. upstream must have the scheme of the
-// connection and the Host header that was sent. aliases are other host[:port]
-// names of the upstream, such as the dialed address; the slice is not copied.
+// NewInverse returns the inverse of one rewrite. client is the URL before the rewrite, upstream
+// is the URL that was sent, and r is the Result of Apply, or several combined with
+// [Result.Then]. upstream must have the scheme of the connection and the Host header that was
+// sent. aliases are other host[:port] names of the upstream, such as the dialed address; the
+// slice is not copied.
 //
-// A base path added after Apply, as by httputil.ProxyRequest.SetURL, is removed
-// too. Paths and Locations are not mapped after a rule that [Program.Invertible]
-// reports, if r is inconsistent with the URLs, or if the removed prefix is not a
-// clean path without dot-segments. Cookie domains are mapped regardless.
+// The inverse restores the prefix or template that the rules have replaced. It also removes a
+// base path that was added after Apply, as by httputil.ProxyRequest.SetURL. It does not undo
+// query actions. NewInverse takes time linear in the URLs, and allocates only if a template
+// matched or LowerPath changed the path.
 //
-// After [RewritePathTemplate], a path that matches the template to is mapped to
-// the template from, whatever its parameters are. Other paths are unchanged.
-// Where parameters share a segment, the earlier ones take as little as they can,
-// except that the request's own path maps to the one that the client sent.
-// Nothing is mapped if a parameter captured a prefix that a different Program
-// inserted.
+// # What is not mapped
 //
-// [RewriteURL] is reversed in the same way, together with the query: after
-// "/index.php?p={id}" and "/posts/{id}", the Location /posts/7?a=1 becomes
-// /index.php?p=7&a=1. A parameter of either host must keep the value that it had in the
-// request, so that the URL of another tenant is unchanged. Unless the rule has set the host, a URL
-// that matches neither template is mapped as if the rule had not run. A cookie's Path is mapped
-// only if it needs no query, and query actions are not undone. Nothing is mapped if the rule matched a host or query that only a
-// different Program had produced.
+// Paths and Locations are left alone in these cases, although cookie domains are still mapped:
 //
-// A client that follows a mapped Location should arrive where the upstream sent it. Undoing this
-// request's rewrite does not ensure that: an earlier rule may take the mapped URL, or the rule may
-// drop one of its pairs. The rules are therefore run on the mapped URL, and it is used if it
-// arrives. If it does not, but the upstream's own path and query do, they are kept, and only the
-// scheme and host are mapped. If neither arrives, the mapped URL is used. A URL arrives if the
-// rules send it to the request's upstream host, with the path of the Location, and with the same
-// values for each name in its query. The rules may add other names, and may repeat a pair.
+//   - A rule has run that [Program.Invertible] reports.
+//   - r does not agree with the two URLs.
+//   - The removed prefix is not a clean path without dot-segments.
+//   - A template has captured a prefix, or matched a host or query, that another Program had
+//     written.
 //
-// The check runs all hooks of the Program that changed the path. It is left out if that Program
-// alone does not produce upstream's path, as when a base path or a second Program has changed it
-// too. It is also left out for explicit mappings, cookies, and paths that begin with "//" or have
-// dot-segments. Package site runs the rules of both the route and the backend.
+// # Templates
 //
-// Rules know nothing of routes, and the upstream's own path may belong to another route or to
-// none. Packages routehttp and site keep it only if the same route takes it. With a router of your
-// own, call [Inverse.WithRouter].
+// A URL that matches the template to is mapped to the template from, whatever its parameters
+// are. After RewriteURL("/index.php?p={id}", "/posts/{id}"), the Location /posts/7?a=1 becomes
+// /index.php?p=7&a=1. A cookie's Path is mapped only if it needs no query.
 //
-// NewInverse does not consult request headers. It takes time linear in the URLs, and
-// allocates only if a template matched or LowerPath changed the path.
+// A parameter of either host must have the same value as in the request, so the URL of another
+// tenant is unchanged. Where parameters share a segment, the earlier ones take as little as
+// they can, but the request's own path always maps to the one that the client sent. Other paths
+// are unchanged after RewritePathTemplate. After a RewriteURL that sets no host, a URL that
+// matches neither template is mapped as if the rule had not run.
+//
+// # Locations that would lead elsewhere
+//
+// A client that follows a mapped Location should arrive where the upstream sent it, but an
+// earlier rule may take the mapped URL, or drop one of its query pairs. So the inverse tries
+// the mapped URL on all hooks of the Program. If it would not arrive, but the upstream's own
+// path and query would, those are kept, and only the scheme and host are mapped. See
+// [Inverse.WithRouter] if your proxy also has routes.
+//
+// A URL arrives if the rules give it the request's upstream host, and the path and query values
+// of the Location. They may add or repeat pairs. This check is skipped for explicit mappings,
+// cookies, and paths that begin with "//" or have dot-segments. It is also skipped if a base
+// path or a second Program has changed the path.
 func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 	v := Inverse{
 		client:   endpoint{scheme: client.Scheme, host: client.Host},

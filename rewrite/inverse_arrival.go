@@ -20,15 +20,18 @@ type Router interface {
 	SameRoute(u URL) bool
 }
 
-// WithRouter returns v with a Router, which is asked before the upstream's own path is kept in a
-// Location; see [NewInverse]. If it refuses, the mapped URL is used. Packages routehttp and site
-// ask their routes without this call.
+// WithRouter returns v with a Router. A Location sometimes keeps the upstream's own path (see
+// [NewInverse]), which may belong to another route or to none. With a Router, it does so only
+// if the same route takes that path, and is mapped otherwise. Package routehttp does this for
+// you.
 func (v Inverse) WithRouter(r Router) Inverse {
 	v.router = r
 	return v
 }
 
-// A follower is what package site knows about a request beyond one Program. It is zero for others.
+// A follower is what package site knows about a request beyond one Program. With it, the check
+// asks the Site's routes, and runs the rules of both the route and the backend. It is zero for
+// others.
 type follower = inspect.Follower[URL]
 
 // mayMisleadLocations reports whether a mapped URL could fail to arrive where the upstream's own

@@ -8,13 +8,16 @@ import (
 	"slices"
 )
 
-// Invertible returns nil if [NewInverse] can reverse-map Location and Set-Cookie
-// for every rule of p. Otherwise it returns a [RuleErrors] that lists the
-// irreversible rules: SetPath, TrimPathText, ReplacePathText, regular
-// expressions that are not segment prefix rewrites, templates whose result lacks a
-// parameter, a RewriteURL that reads a name whose value earlier query actions replace, and
-// LowerPath after a rule that inserts upper-case letters. After such a rule, response
-// paths are mapped only by an explicit [Mapping]. A nil or zero Program is invertible.
+// Invertible returns nil if an [Inverse] can undo every rule of p, as it can for a nil or zero
+// Program. Otherwise it returns a [RuleErrors] with the rules after which only an explicit
+// [Mapping] maps the paths of a response:
+//
+//   - SetPath, TrimPathText and ReplacePathText.
+//   - A regular expression that does more than remove, replace or add whole leading segments.
+//     That includes ^/old(.*), whose prefix can end inside a segment.
+//   - A template whose result lacks a parameter.
+//   - A RewriteURL that reads a query value which earlier actions replace.
+//   - LowerPath after a rule that inserts upper-case letters.
 func (p *Program) Invertible() error {
 	if p == nil {
 		return nil

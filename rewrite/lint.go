@@ -11,43 +11,25 @@ import (
 	"github.com/readdress/readdress/internal/slip"
 )
 
-// Lint reports rules that compile but can never match, in the order of the
-// rules, each with a cause and a remedy. Treat them as warnings. It finds:
+// Lint reports rules that compile but are unlikely to do what was meant, in the order of the
+// rules, each with a cause and a remedy. Treat them as warnings. The list is empty if there are
+// none, or if p is nil. Test its length, because an error that holds an empty RuleErrors is not
+// nil.
 //
-//   - regular expressions that match no clean path, such as ^/café/ (paths are
-//     escaped), ^/old\?id= (the query is not part of the path) and ^api/;
-//   - prefixes and query names written as patterns, such as /api/*, /users/{id}, /users/[0-9]+
-//     and utm_*, which match only that very text;
-//   - templates and expressions in the syntax of other routers, such as /users/:id and /files/*;
-//   - prefixes and templates whose URLs are all taken by one earlier prefix of the same action
-//     or by the prefix or template of an earlier [Last] rule, such as /api/v1 after /api,
-//     old.example/a after old.example/, and /a?page=news&id=5 after /a?page=news;
-//   - rules behind a Last expression that takes all paths with their beginning, as ^/blog/(.*)$
-//     does, and fixed addresses that an earlier Last expression matches;
-//   - rules after a Last rule that always matches;
-//   - upper-case letters in a prefix or template that follows [LowerPath];
-//   - a host in RewriteURL that looks like the first segment of a path, as in users/{id};
-//   - a no-break space at either end of an argument, other than a value for the query.
+// It finds these kinds of mistake:
 //
-// It also reports replacements that insert as literal text what looks like a capture: \1,
-// :slug, {id} in place of ${id}, and $1 in an action without captures. It reports $10,
-// which means ${1}0, a whole URL in place of a path, and a variable of nginx, such as $request_uri,
-// in a new path or query value.
+//   - Patterns that match no clean path, such as ^/café/, since paths are escaped.
+//   - Syntax of other routers and servers that is literal text here, such as the prefix /api/*,
+//     the template /users/:id, or \1 and $request_uri in a replacement.
+//   - Rules that an earlier one keeps from matching, such as /api/v1 after a [Last] rule for
+//     /api, or upper-case letters after [LowerPath].
+//   - Arguments that are easily misread, such as $10, which means ${1}0, a whole URL in place
+//     of a path, or a no-break space at either end.
+//   - A [ReplacePathRegex] that can match inside %20.
 //
-// One finding is about a rule that works for most paths: a [ReplacePathRegex] whose match can begin
-// at the digits of %20, as 2024 does in /room%2024.
-//
-// It does not find a rule that several earlier ones cover only together, or that a regular
-// expression covers in another way, or an action such as StripPathSegments. It takes time about linear
-// in the rules, and so compares each with at most 128 earlier expressions that may match its paths.
-//
-// The list is empty if there are no findings, or if p is nil. Test its length, because an error
-// that holds an empty RuleErrors is not nil:
-//
-//	if findings := p.Lint(); len(findings) > 0 {
-//		return findings
-//	}
-//	return nil
+// It does not find every unreachable rule, such as one that several earlier rules cover only
+// together. To take about linear time, it compares each rule with at most 128 earlier
+// expressions.
 func (p *Program) Lint() RuleErrors { return p.LintFor(BeforeLocation, AfterLocation, Forward) }
 
 // LintFor is like [Program.Lint] for a proxy that runs only the given hooks. It also reports

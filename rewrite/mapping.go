@@ -111,10 +111,8 @@ func (m Mapping) MarshalJSON() ([]byte, error) {
 	return append(b, '}'), nil
 }
 
-// UnmarshalJSON implements json.Unmarshaler. The kind defaults to Location.
-// Unknown fields, duplicate fields and a missing from or to are errors, which
-// give the byte offset in data and leave m unchanged. [CompileMappings]
-// validates the values.
+// UnmarshalJSON reads the form of [Mapping.MarshalJSON]. The kind defaults to Location, and
+// from and to are required.
 func (m *Mapping) UnmarshalJSON(data []byte) error {
 	out, err := readJSON(data, readMapping)
 	if err == nil {

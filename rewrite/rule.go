@@ -32,10 +32,10 @@ func (o Origin) String() string {
 // Options are the limits of a Program. A nil *Options and the zero Options
 // are the safe defaults.
 type Options struct {
-	// AllowedHosts lists the hosts that a request may choose through HostFromPathPrefix
-	// or a parameter of RewriteURL. An entry is an exact name, or "*.suffix" for subdomains of any depth but not suffix itself.
-	// An entry with a port allows only that port, and one without allows any.
-	// Invalid entries and IP addresses do not compile.
+	// AllowedHosts lists the hosts that a request may choose through HostFromPathPrefix or a
+	// parameter of RewriteURL. An entry is an exact name, or "*.suffix" for subdomains of any
+	// depth but not suffix itself. An entry with a port allows only that port, and one without
+	// allows any. Invalid entries and IP addresses do not compile.
 	AllowedHosts []string
 	// AllowAnyHost lets these actions set any host name, though not an IP
 	// literal. On a public listener this creates an open proxy.
@@ -46,17 +46,18 @@ type Options struct {
 	// the limit is 2 MiB. Intermediate results of regular expressions may reach the
 	// larger of MaxLength and 2 MiB.
 	MaxLength int
-	// MaxRegexps is how many times Regexp.Budget a request may spend in one hook, on all the regular
-	// expressions that it runs. It also limits how many of them a hook can have outside its lists
-	// (see [Compile]). If it is not positive, it is 64.
+	// MaxRegexps limits the regular expressions of a hook, apart from those in a long list of
+	// [Last] rules. One request may also spend that many times Regexp.Budget on all expressions of
+	// the hook. If it is not positive, it is 64.
 	MaxRegexps int
 }
 
 // RegexpLimits bounds the cost of regular expressions, which is proportional to
 // instructions × input bytes. A field that is not positive uses its default.
 //
-// A path that exceeds the budget is refused with [ErrBudget]. An expression in a list, or with ^, uses
-// none of it if its literal text and character classes rule out a match.
+// A path that exceeds the budget is refused with [ErrBudget], unless it [plainly cannot match].
+//
+// [plainly cannot match]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#requests
 type RegexpLimits struct {
 	PatternBytes int // pattern length; default 512
 	Instructions int // size of the compiled pattern; default 200

@@ -4,25 +4,23 @@ package rewrite
 
 import "sync"
 
-// A Scratch provides memory for the strings that Clean and Apply build. Keep
-// one per worker to avoid an allocation per rewrite.
+// A Scratch provides memory for the strings that Clean and Apply build. Keep one per worker,
+// and call [Scratch.Reuse] after each request, to rewrite without allocating. The zero Scratch
+// is ready to use. It must not be copied after first use, or used concurrently.
 //
-// The zero Scratch is ready to use. Unless you call [Scratch.Reuse], its
-// strings stay valid forever: they are parts of garbage-collected 1 KiB chunks,
-// and a retained string keeps its chunk alive.
+// Unless you call Reuse, its strings stay valid forever: they are parts of garbage-collected 1
+// KiB chunks, and a retained string keeps its chunk alive.
 //
-// A nil *Scratch is valid everywhere. Each concatenated path or query then
-// costs one allocation, as does each result of SetHostname, SetPort,
-// ReplaceHostSuffix or a template, however many components the template changes.
-// SetHostname followed by a SetPort other than 80 or 443 costs none. An indexed list of
-// prefixes or templates costs one more for a path with an escape such as %c3 or %61, whether or not a rule
-// matches, because it looks up the normal spelling.
+// # Allocations
 //
-// Even with a Scratch, a regular expression allocates if package regexp has to take over,
-// which it does above 1,000 instructions or when a search backtracks heavily. A list borrows pooled
+// A nil *Scratch is valid everywhere. Each host, path or query that has to be built then costs
+// an allocation, or one in all if a template builds them. A long list of prefixes or templates
+// costs one more for a path with an escape such as %c3 or %61.
+//
+// Even with a Scratch, a regular expression allocates if it has over 1,000 instructions or
+// backtracks heavily, because package regexp then takes over. It can also allocate once, on the
+// first request that needs its check for paths that cannot match. A long list borrows pooled
 // memory for a path with many candidates, or with an escape such as %61.
-//
-// A Scratch must not be copied after first use, or used concurrently.
 type Scratch struct {
 	_     noCopy
 	arena arena

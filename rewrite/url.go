@@ -11,7 +11,7 @@ import (
 // A URL holds the components of a request URL as they appear on the wire. It
 // can be copied and compared with ==.
 //
-// The zero URL has no path, so Clean and Apply reject it.
+// The zero URL has no path, so [Input.Clean] rejects it.
 type URL struct {
 	Scheme     string // "http" or "https", in lower case; empty if not known
 	Host       string // host[:port] as the client wrote it, or empty

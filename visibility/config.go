@@ -154,10 +154,9 @@ type configForm struct {
 // writes, which has the names of the Go fields in lower case. It treats errors, and a mesh without
 // serviceEntryVisibility, as [Config.UnmarshalJSON] does.
 //
-// A struct that embeds Config inherits this method, which does not read the struct's own keys.
-// Give the field a name and a key of its own. For files that have all keys side by side, embed
-// "type Fields visibility.Config" with the tag yaml:",inline". Its only keys are the names of the Go
-// fields in lower case, and a YAML library ignores others unless it is told to be strict.
+// Read the [advice on embedding] before you embed a Config in a struct.
+//
+// [advice on embedding]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

@@ -12,12 +12,14 @@
 //
 // # Limits
 //
-// Of [rewrite.Options], Regexp limits each expression, MaxRegexps what one request may spend on
-// all of them, and MaxLength the Location. A request runs only the expressions that may match it.
-// Beyond its budget, or if it matches the Path of more than 16,384 rules whose other conditions
-// then fail, it is refused, so that no rule is ever skipped.
+// A List has the [limits of a list of rewrite rules], and each field of a Rule counts as an
+// argument. In [rewrite.Options], Regexp limits each expression, MaxRegexps what one request
+// may spend on all of them, and MaxLength the Location. There are two further limits:
 //
-// A list can have 250,000 expressions and 32 MiB, counted as in [rewrite.Compile], and a field of a
-// rule 64 KiB. Hosts with the same number of labels can have their parameters in 64 different sets
-// of positions.
+//   - A request is refused if it matches the Path of more than 16,384 rules whose other
+//     conditions then fail, so that no rule is ever skipped.
+//   - Hosts with the same number of labels can have at most 64 different arrangements of their
+//     parameters. {a}.shop.example and shop.{a}.example are two arrangements.
+//
+// [limits of a list of rewrite rules]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#rules-and-routes
 package redirect

@@ -68,8 +68,10 @@ func (r *Rule) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// UnmarshalYAML is like [Rule.UnmarshalJSON] for a library such as go.yaml.in/yaml/v3. Before
-// you embed a Rule in a struct, see [rewrite.Rule.UnmarshalYAML].
+// UnmarshalYAML is like [Rule.UnmarshalJSON] for a library such as go.yaml.in/yaml/v3. Read the
+// [advice on embedding] before you embed a Rule in a struct.
+//
+// [advice on embedding]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

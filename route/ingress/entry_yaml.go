@@ -40,10 +40,9 @@ var entryForms = yamlread.Forms{
 // It also reads what such a library writes, which has the names of the Go fields in lower
 // case, unless the entry has policies. An error names the line and the key, and leaves e unchanged.
 //
-// A struct that embeds Entry inherits this method, which refuses the struct's own keys.
-// Give the field a name and a key of its own. For files that have all keys side by side, embed
-// "type Fields ingress.Entry" with the tag yaml:",inline". Its only keys are the names of the Go
-// fields in lower case, and a YAML library ignores others unless it is told to be strict.
+// Read the [advice on embedding] before you embed an Entry in a struct.
+//
+// [advice on embedding]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

@@ -67,14 +67,26 @@ func TestGuideNamesEveryAction(t *testing.T) {
 
 func TestLimitsNameEveryCountedAction(t *testing.T) {
 	row := regexp.MustCompile(`(?m)^.*\| 64 each \|`).FindString(read(t, "docs/reliability.md"))
-	comment := regexp.MustCompile(`64 actions each of[^.]*`).FindString(read(t, "rewrite/compile.go"))
 	everyop.Run(t, func(t *testing.T, a rewrite.Action) {
 		_, err := everyop.Compile(slices.Repeat([]rewrite.Action{a}, 65)...)
 		isCounted := err != nil && strings.Contains(err.Error(), "actions of this kind")
 		assert.Equal(t, isCounted, strings.Contains(row, "`"+a.Op().String()+"`"), "opInfo and docs/reliability.md disagree on its limit")
-		isInComment := regexp.MustCompile(`\b` + a.Op().String() + `\b`).MatchString(comment)
-		assert.Equal(t, isCounted, isInComment, "opInfo and the comment of Compile disagree on its limit")
 	})
+}
+
+func TestExampleOfTheMatchBudget(t *testing.T) {
+	const expr, longest = `^/users/([0-9]+)/posts/([0-9]+)$`, 10_081
+	require.Contains(t, read(t, "docs/reliability.md"), "`"+expr+"` has 26 instructions, so it accepts paths of up to 10,081 bytes")
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewritePath(expr, "/$1/$2")}}, nil)
+	apply := func(beginning string, length int) error {
+		u := rewrite.URL{Path: beginning + strings.Repeat("1", length-len(beginning))}
+		_, err := program.Apply(rewrite.AfterLocation, &u, nil)
+		return err
+	}
+	assert.NoError(t, apply("/users/7/posts/", longest))
+	assert.ErrorIs(t, apply("/users/7/posts/", longest+1), rewrite.ErrBudget)
+	assert.NoError(t, apply("/download/", 1<<20))
+	assert.NoError(t, apply("/users/7/files/", 1<<20))
 }
 
 func TestGuideAnnotations(t *testing.T) {
