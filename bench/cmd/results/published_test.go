@@ -51,8 +51,13 @@ func TestPublishedFigures(t *testing.T) {
 	for _, shape := range []string{"many-hosts", "one-host", "exact"} {
 		lookups = append(lookups, factor("Lookup", shape+", 1000", "ServeMux", "readdress"))
 	}
+	duration := func(c *scenario, impl string) string { return c.cell(impl, impl) }
+	longList, compiling := row("ExpressionLists", "mixed-hit, 10000"), row("CompileExpressions", "10000")
 	readme := file("../../../README.md")
 	for _, claim := range []string{
+		fmt.Sprintf(" %s, where a loop over package regexp takes %s", duration(longList, "readdress"), duration(longList, "regexp")),
+		fmt.Sprintf(" %.0f times as fast as that loop", factor("ExpressionLists", "mixed-hit, 100", "regexp", "readdress")),
+		fmt.Sprintf(" takes %s instead of %s", duration(compiling, "readdress"), duration(compiling, "regexp")),
 		fmt.Sprintf(" %.0f times as fast as in Caddy", factor("Rewriting", "S1-trim-prefix", "caddy", "readdress-request")),
 		fmt.Sprintf(" %.0f to %.0f times as fast as in `http.ServeMux`", slices.Min(lookups), slices.Max(lookups)),
 		fmt.Sprintf(" %.0f times as fast as in grpc-go", factor("Pick", "16", "grpc-wrr", "readdress")),
@@ -63,7 +68,7 @@ func TestPublishedFigures(t *testing.T) {
 		}
 	}
 	small, large := row("Build", "many-hosts, 1000"), row("Build", "many-hosts, 100000")
-	claim := fmt.Sprintf(" %s for 1,000 routes and %s for 100,000", small.cell("readdress", "readdress"), large.cell("readdress", "readdress"))
+	claim := fmt.Sprintf(" %s for 1,000 routes and %s for 100,000", duration(small, "readdress"), duration(large, "readdress"))
 	if !strings.Contains(file("../../../docs/embedding.md"), claim) {
 		t.Errorf("the guide should say %q", claim)
 	}
