@@ -9,8 +9,9 @@ import (
 	"github.com/readdress/readdress/internal/inspect"
 )
 
-// This file compares chains with long lists of Last rules. Running such a list step by step is too
-// slow, so the proof is divided into many small questions.
+// This file compares chains with long lists of Last rules. Running such a list step by step is
+// too slow, and one automaton for all of it would have a state for each of its bytes. So the
+// proof is divided into many small questions.
 //
 // First, both sides must have made the same of every URL when it reaches a list, and must do the
 // same with it if no rule of the list matches. A list then gives the same result wherever both

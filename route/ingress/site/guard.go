@@ -22,6 +22,7 @@ import (
 )
 
 // A Guard makes the enforcers of policies. A *guard.Guard is one, for package sitehttp.
+// It is an interface and not a function, so that Options stay comparable.
 type Guard interface {
 	// Enforce is an [ingress.EnforceFunc]. It gets Options.Cluster, which may be nil.
 	Enforce(spec policy.Spec, c *ingress.Cluster) (enforcer any, err error)

@@ -1,6 +1,11 @@
 package site
 
 // This file follows redirects through a Site, to find those that never end.
+//
+// A false warning fails a build, so missing a loop is the lesser fault. A loop is therefore
+// reported only after a request has run through it. The walk stops where the next request may
+// go elsewhere or look different: at a host that no entry names, another port or listener, a
+// new cookie, or a header that a load balancer sets.
 
 import (
 	"errors"

@@ -5,6 +5,9 @@ package sitehttp
 // A client can have its whole response, or close its connection, and connect again before the
 // server has got round to closing the old one. A connection beyond the limit therefore waits
 // briefly for a slot before it is refused.
+//
+// Connections that linger have an allowance of their own. When that is used up, new connections
+// are refused, because closing an old one could cut its response.
 
 import (
 	"net"
