@@ -43,7 +43,8 @@ var (
 // BindWaypoint returns nil if an entry may use a waypoint in the given
 // namespace. Services and Public entries may use any waypoint, Namespace
 // entries only one in their own namespace, and None entries none. Call it for
-// canary waypoints too. It does not check that the waypoint exists or is ready.
+// canary waypoints too. It does not check that the waypoint exists or is ready,
+// or that the entry is exported to the waypoint's namespace.
 func (x *Index) BindWaypoint(ref Ref, namespace string) error {
 	r := x.record(ref)
 	switch {

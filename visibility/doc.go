@@ -42,7 +42,7 @@
 //
 // How visibility combines with an entry's exportTo depends on the data plane:
 //
-//   - [Ambient] uses visibility and ignores exportTo.
+//   - [Ambient], which is ztunnel, uses visibility and ignores exportTo.
 //   - [Envoy] and [Gateway] use exportTo, intersected with the visibility if
 //     applyToSidecars is set. Without it, even a None entry reaches sidecars.
 //
@@ -51,6 +51,11 @@
 //
 // Sidecar objects are not taken into account. Their egress.hosts can keep a host from a
 // workload's sidecar although this package calls it visible.
+//
+// What a waypoint can reach is not modeled either. Istio 1.31 configures a waypoint like a
+// gateway in its namespace, so it obeys exportTo, and without applyToSidecars it can get
+// entries that are hidden from ztunnel. [Index.BindWaypoint] only says whether an entry may use
+// a waypoint.
 //
 // # Lookups
 //

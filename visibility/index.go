@@ -20,8 +20,8 @@ import (
 type DataPlane uint8
 
 const (
-	// Ambient is ztunnel and waypoints: visibility decides and exportTo is
-	// ignored.
+	// Ambient is ztunnel: visibility decides and exportTo is ignored. That does not hold for
+	// waypoints; see the package documentation.
 	Ambient DataPlane = iota
 	// Envoy is sidecars: exportTo decides, and with ApplyToSidecars visibility
 	// caps it.

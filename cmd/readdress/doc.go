@@ -52,11 +52,11 @@
 // out because of a problem. Policies are listed as enforced, handled or unenforced.
 // For a rule file, text output shows ten warnings of each code, and -json shows all.
 //
-// The file of -visibility may be a mesh configuration, an IstioOperator, the istio
-// ConfigMap, or Helm values or a HelmRelease with meshConfig, which may be below istiod or
-// pilot. The data plane ambient ignores exportTo, while sidecar and gateway obey it. Among
-// competing ServiceEntries the oldest wins, and one without a creationTimestamp counts as
-// the newest.
+// The file of -visibility may be a mesh configuration, an IstioOperator, the istio ConfigMap,
+// or Helm values or a HelmRelease with meshConfig, which may be below istiod or pilot. The data
+// plane ambient, which stands for ztunnel and not for waypoints, ignores exportTo, while
+// sidecar and gateway obey it. Among competing ServiceEntries the oldest wins, and one without
+// a creationTimestamp counts as the newest.
 //
 // # Play
 //
