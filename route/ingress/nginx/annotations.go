@@ -57,8 +57,12 @@ var annotations = dialect.New(dialect.Table[*object]{
 			Read: func(o *object, v value) { o.publicPaths = v.Text }},
 		{Name: "strict-validate-path-type", On: dialect.ConfigMap, Class: class.Route, Type: dialect.Bool, Default: "true", Doc: "In Compat without -drop-in, rejects expressions in Exact and Prefix paths.",
 			Read: func(o *object, v value) { o.validatePaths = o.validatesPathTypes && v.Bool() }},
-		{Name: "allow-snippet-annotations", On: dialect.ConfigMap, With: "configuration-snippet", Type: dialect.Bool, Doc: "If it is false, Compat rejects an Ingress with a snippet, or at the risk level Critical ignores the snippet. Strict warns. The tool and `-drop-in` take it for false if it is absent."},
-		{Name: "annotations-risk-level", On: dialect.ConfigMap, With: "configuration-snippet", Doc: "If it is below Critical, Compat rejects an Ingress with a snippet. The tool and `-drop-in` take it for High if it is absent."},
+		{Name: "allow-snippet-annotations", On: dialect.ConfigMap, With: "configuration-snippet", Type: dialect.Bool,
+			Doc: "Whether Ingresses may have snippets. If it is false, Strict only warns. Compat rejects such an Ingress, or " +
+				"ignores its snippets if annotations-risk-level is Critical. The tool and `-drop-in` assume false if the key is absent."},
+		{Name: "annotations-risk-level", On: dialect.ConfigMap, With: "configuration-snippet",
+			Doc: "How risky an annotation may be. Below Critical, Compat rejects an Ingress with a snippet. " +
+				"The tool and `-drop-in` assume High if the key is absent."},
 		{Name: "enable-underscores-in-headers", On: dialect.ConfigMap, With: "canary", Type: dialect.Bool, Doc: "In Compat, lets clients write the header named in canary-by-header with underscores. With -drop-in, also turns ignore-invalid-headers off."},
 
 		// Paths and rewrites.
@@ -94,7 +98,7 @@ var annotations = dialect.New(dialect.Table[*object]{
 			Doc: "Redirects every request to this location, and takes precedence over permanent-redirect."},
 		{Name: "permanent-redirect", Class: class.Redirect, Read: readRedirect, Exact: dialect.Always, Doc: "Redirects every request to this location."},
 		{Name: "ssl-redirect", Class: class.Scheme, Type: dialect.Bool, Default: "true", Exact: dialect.Always,
-			Doc: "Redirects to https with 308 if spec.tls has the host, except for ACME paths. Compat can redirect the other " +
+			Doc: "Redirects to https, by default with 308, if spec.tls has the host, except for ACME paths. Compat can redirect the other " +
 				"hosts of the Ingress too.",
 			Read: func(o *object, v value) { o.sslRedirect = v.Bool() }},
 		{Name: "force-ssl-redirect", Class: class.Scheme, Type: dialect.Bool, Default: "false", Exact: dialect.Always,
@@ -217,7 +221,7 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "auth-type", Policy: readBasicAuth, Support: "enforced if basic, else path answers 500", Exact: dialect.Always},
 		{Name: "auth-url", Policy: readAuthURL, Exact: dialect.Always},
 		{Name: "enable-global-auth", Policy: readGlobalAuth},
-		{Name: "auth-tls-secret", Policy: readClientCertificate, Support: "enforced", Exact: dialect.Always, HostWide: true},
+		{Name: "auth-tls-secret", Policy: readClientCertificate, Exact: dialect.Always, HostWide: true},
 		{Name: "auth-tls-match-cn", Support: "see `auth-tls-secret`", Exact: dialect.Always},
 		{Name: "block-cidrs", On: dialect.ConfigMap, Class: class.Guard, Policy: readDenyList, Doc: "Rejects these client networks on all paths."},
 		{Name: "block-user-agents", On: dialect.ConfigMap, Class: class.Guard, Policy: readBlock("User-Agent"), Doc: "Rejects requests with one of these User-Agents. A regular expression begins with ~, or with ~* to ignore case."},

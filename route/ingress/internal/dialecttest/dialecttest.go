@@ -77,7 +77,7 @@ func Rows[S any](table *dialect.Table[S]) string {
 			support = row.Support
 		} else if table.Main(&row).Read != nil {
 			support = "supported"
-		} else if row.Policy != nil && !strings.Contains(row.Doc, "client certificate") { // guard has only ingress-nginx's
+		} else if row.Policy != nil {
 			support = "enforced"
 		} else if row.With != "" {
 			support = "see `" + row.With + "`"
