@@ -227,7 +227,8 @@ func explainSyntax(text string, err error) (offset int, _ error) {
 func checkStatus(status int, hasTarget bool) error {
 	switch {
 	case hasTarget && !slices.Contains([]int{301, 302, 303, 307, 308}, status):
-		return fmt.Errorf("%d does not redirect: write 301, 302, 303, 307 or 308, or remove To; to serve another path, use package rewrite", status)
+		return fmt.Errorf("%d does not redirect: write 301, 302, 303, 307 or 308, or remove To for a bare status; "+
+			"to serve another path, remove both To and Status, and use package rewrite", status)
 	case hasTarget, status == 0:
 	case status < 200 || status > 599:
 		return fmt.Errorf("%d is no final status: write one such as 404 or 410, or none to end the search", status)
