@@ -73,9 +73,10 @@ func ReplacePathText(prefix, with string) Action {
 // response keep their case, and a removed prefix is restored as the client wrote it.
 func LowerPath() Action { return newAction(OpLowerPath) }
 
-// RewritePathTemplate is like [RewriteURL], but from and to have no host, and from has no
-// query. A query in to works as in [RewritePath], so it keeps the client's pairs of the same
-// names: "/users/{id}" and "/show?user={id}" turn /users/7?user=9 into /show?user=7&user=9.
+// RewritePathTemplate is like [RewriteURL], but its templates have no host, and the first has
+// no query. A query in the second works as in [RewritePath], so it keeps the client's pairs of
+// the same names: "/users/{id}" and "/show?user={id}" turn /users/7?user=9 into
+// /show?user=7&user=9.
 //
 // An upstream that reads the last value would then take the client's, so prefer RewriteURL. Use
 // this action if both values must arrive, as with a list of tags or in place of nginx's
@@ -89,36 +90,38 @@ func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePat
 //	RewriteURL("{tenant}.shop.example/{rest...}", "/t/{tenant}/{rest}")
 //	RewriteURL("/users/{id}", "users.internal/show?user={id}")
 //
-// An [Inverse] can undo the action if to keeps every parameter of the path and the query.
+// An [Inverse] can undo the action if the new URL keeps every parameter of the path and the
+// query.
 //
 // # Path
 //
-// The path of from has the syntax of http.ServeMux and must match the whole path. {name}
+// The first template has the path syntax of http.ServeMux and must match the whole path. {name}
 // matches one non-empty segment, and a final {name...} matches the remainder, which may be
-// empty. A final slash matches any remainder too, so write "/{$}" for the root alone. Literal
-// segments are compared as prefixes are.
+// empty. A final slash matches any remainder too, so write "/{$}" for the root alone.
 //
-// In to, {name} inserts a parameter as the client wrote it, anywhere and any number of times,
-// as in /v{n}/{id}.json. If the paths of both templates end in a slash, the remainder is
-// appended.
+// In the second template, {name} inserts a parameter as the client wrote it, anywhere and any
+// number of times, as in /v{n}/{id}.json. If the paths of both templates end in a slash, the
+// remainder is appended.
 //
 // # Host
 //
-// The host of from is compared without case, port or trailing dot. If from has none, any host
-// matches. The host of to replaces the request's host and port, and if to has none, they stay.
+// The host of the first template is compared without case, port or trailing dot. If it has
+// none, any host matches. The host of the second, if there is one, replaces the request's host
+// and port.
 //
-// A parameter in either host is one whole label, and is converted to lower case. In from, it
-// matches any label. In to, its value must be 1 to 63 letters, digits and inner hyphens, or
-// else the action does not match. A parameter there needs Options.AllowedHosts, and Apply
-// returns [ErrHost] for other hosts.
+// A parameter in either host is one whole label, and is converted to lower case. It matches any
+// label. But a value that goes into the new host must be 1 to 63 letters, digits and inner
+// hyphens, or else the action does not match. A parameter there needs Options.AllowedHosts, and
+// Apply returns [ErrHost] for other hosts.
 //
 // # Query
 //
-// Each pair in the query of from is name=value or name={parameter}, and must be present, in any
-// order. Only the first pair of a name counts, and a parameter is never empty. A match removes
-// all pairs that have a name of either template. The pairs of to come first, and the request's
-// other pairs follow unchanged, unless to ends in "?". Names cannot have parameters. Unlike the
-// arguments of query actions, these queries are URL text, so "+" is a space.
+// Each pair of the first template is name=value or name={parameter}, and must be present, in
+// any order. Only the first pair of a name counts, and a parameter is never empty. A match
+// removes all pairs that have a name of either template. The pairs of the second come first,
+// and the request's other pairs follow unchanged, unless that template ends in "?". Names
+// cannot have parameters. Unlike the arguments of query actions, these queries are URL text, so
+// "+" is a space.
 //
 // # Escaping
 //

@@ -10,8 +10,8 @@
 //	…
 //	u, err := rewrite.ParseTarget("https", hostHeader, requestTarget)
 //	…
-//	if err := input.Clean(&u, scratch); err != nil { … } // answer 400
-//	result, err := program.Apply(rewrite.AfterLocation, &u, scratch)
+//	if err := new(rewrite.Input).Clean(&u, nil); err != nil { … } // answer 400
+//	result, err := program.Apply(rewrite.AfterLocation, &u, nil)
 //	if err != nil { … } // answer 400
 //
 // The [guide] has examples for common tasks.
@@ -68,7 +68,7 @@
 //
 // Decoding checks only the syntax, and leaves the arguments to [Compile] or [CompileMappings].
 // Unknown and duplicate fields are errors. An error gives the byte offset or the line, and
-// leaves the receiver unchanged. Read the [advice on embedding] before you embed one of these
+// leaves the receiver unchanged. Read the [advice on YAML] before you embed one of these
 // types in a struct.
 //
 // # Performance
@@ -84,6 +84,6 @@
 // package's only use of unsafe.
 //
 // [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md
-// [advice on embedding]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
+// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 // [long lists]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#long-lists-of-rules
 package rewrite

@@ -54,6 +54,8 @@ type endpoint struct {
 // sent. aliases are other host[:port] names of the upstream, such as the dialed address; the
 // slice is not copied.
 //
+// With net/http, call rewritehttp.Inverse instead, which supplies these arguments.
+//
 // The inverse restores the prefix or template that the rules have replaced. It also removes a
 // base path that was added after Apply, as by httputil.ProxyRequest.SetURL. It does not undo
 // query actions. NewInverse takes time linear in the URLs, and allocates only if a template
@@ -64,15 +66,15 @@ type endpoint struct {
 // Paths and Locations are left alone in these cases, although cookie domains are still mapped:
 //
 //   - A rule has run that [Program.Invertible] reports.
-//   - r does not agree with the two URLs.
+//   - r cannot be the result of rewriting client into upstream.
 //   - The removed prefix is not a clean path without dot-segments.
-//   - A template has captured a prefix, or matched a host or query, that another Program had
-//     written.
+//   - Two Programs have run, and a template in the second relied on what the first had written:
+//     it captured an inserted prefix, or matched the new host or query.
 //
 // # Templates
 //
-// A URL that matches the template to is mapped to the template from, whatever its parameters
-// are. After RewriteURL("/index.php?p={id}", "/posts/{id}"), the Location /posts/7?a=1 becomes
+// A rule's two templates are applied in reverse, whatever the values of their parameters are.
+// After RewriteURL("/index.php?p={id}", "/posts/{id}"), the Location /posts/7?a=1 becomes
 // /index.php?p=7&a=1. A cookie's Path is mapped only if it needs no query.
 //
 // A parameter of either host must have the same value as in the request, so the URL of another

@@ -12,9 +12,11 @@ import (
 )
 
 // Lint reports rules that compile but are unlikely to do what was meant, in the order of the
-// rules, each with a cause and a remedy. Treat them as warnings. The list is empty if there are
-// none, or if p is nil. Test its length, because an error that holds an empty RuleErrors is not
-// nil.
+// rules, each with a cause and a remedy. Treat them as warnings. If you run only some hooks,
+// use [Program.LintFor].
+//
+// The list is empty if there are no findings, or if p is nil. Check its length before you
+// return it as an error, which would never be nil.
 //
 // It finds these kinds of mistake:
 //

@@ -154,9 +154,9 @@ type configForm struct {
 // writes, which has the names of the Go fields in lower case. It treats errors, and a mesh without
 // serviceEntryVisibility, as [Config.UnmarshalJSON] does.
 //
-// Read the [advice on embedding] before you embed a Config in a struct.
+// Read the [advice on YAML] before you embed a Config in a struct.
 //
-// [advice on embedding]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
+// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

@@ -3,9 +3,10 @@
 //
 // A minimal proxy is:
 //
-//	proxy := &httputil.ReverseProxy{Rewrite: func(pr *httputil.ProxyRequest) {
-//		rewritehttp.SetUpstream(pr, upstream)
-//	}}
+//	proxy := &httputil.ReverseProxy{
+//		Rewrite:        func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, upstream) },
+//		ModifyResponse: rewritehttp.ModifyResponse(nil),
+//	}
 //	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy)
 //
 // [Middleware] runs a fixed program. A gateway that chooses the program by

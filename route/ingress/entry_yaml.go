@@ -40,9 +40,9 @@ var entryForms = yamlread.Forms{
 // It also reads what such a library writes, which has the names of the Go fields in lower
 // case, unless the entry has policies. An error names the line and the key, and leaves e unchanged.
 //
-// Read the [advice on embedding] before you embed an Entry in a struct.
+// Read the [advice on YAML] before you embed an Entry in a struct.
 //
-// [advice on embedding]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
+// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

@@ -1,81 +1,59 @@
 package house_test
 
-// The Go fragments of the guide, which TestManualBlocks finds here.
+// The Go fragments of the README and the guide, which TestManualBlocks finds here.
 
 import (
 	"fmt"
 	"log"
 	"math/rand/v2"
-	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"sync/atomic"
 	"testing"
 
 	"github.com/readdress/readdress/annotation"
-	"github.com/readdress/readdress/internal/test/mounttest"
 	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/split"
 	"github.com/readdress/readdress/visibility"
 )
 
-func Example_middleware() {
-	mux := http.NewServeMux()
-	mux.HandleFunc("/cart", func(w http.ResponseWriter, r *http.Request) { fmt.Fprintln(w, r.URL) })
-	mux.Handle("/docs/", http.NotFoundHandler())
-
+func Example_explain() {
 	program := rewrite.MustCompile([]rewrite.Rule{
 		{Action: rewrite.TrimPathPrefix("/api")},
-		{Action: rewrite.DeleteQuery("token")},
+		{Action: rewrite.ReplacePathPrefix("/v1", "/v2")},
+		{Action: rewrite.DeleteQueryPrefix("utm_")},
 	}, nil)
-	for _, warning := range program.LintFor(rewrite.AfterLocation) { // the only hook that runs here
-		log.Print(warning)
+	steps, _, _ := program.Explain(rewrite.AfterLocation, rewrite.URL{Path: "/api/cart", RawQuery: "utm_source=ad&page=2"})
+	for _, step := range steps {
+		fmt.Printf("%-32v %-9v %v\n", step.Action, step.Code, step.After)
 	}
-	mapBack := func(w http.ResponseWriter, r *http.Request) {
-		mapped := rewritehttp.NewResponseWriter(w, func() rewrite.Inverse { return rewritehttp.Inverse(r) })
-		defer mapped.Finish()
-		mux.ServeHTTP(mapped, r)
-	}
-	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, http.HandlerFunc(mapBack))
-
-	for _, target := range []string{"/api/cart?token=x&page=2", "/api/../cart"} {
-		w := httptest.NewRecorder()
-		handler.ServeHTTP(w, httptest.NewRequest("GET", target, nil))
-		fmt.Print(w.Code, " ", w.Body)
-	}
-	fmt.Println(follow(handler, "/api/docs"))
 	// Output:
-	// 200 /cart?page=2
-	// 400 rewrite: path has a dot-segment
-	// /api/docs/
+	// TrimPathPrefix("/api")           changed   /cart?utm_source=ad&page=2
+	// ReplacePathPrefix("/v1", "/v2")  no-match  /cart?utm_source=ad&page=2
+	// DeleteQueryPrefix("utm_")        changed   /cart?page=2
 }
 
-// follow returns where a browser goes after h has redirected it.
-func follow(h http.Handler, target string) string {
-	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", target, nil)
-	h.ServeHTTP(w, r)
-	next, err := r.URL.Parse(w.Header().Get("Location"))
+func Example_stickyCanary() {
+	backends := []split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}
+	picker, err := split.New(backends, &split.Options{Salt: split.Hash("checkout")})
 	if err != nil {
 		log.Fatal(err)
 	}
-	return next.String()
-}
-
-func Example_barePrefix() {
-	editor := mounttest.Mount(rewrite.TrimPathPrefix("/editor"), http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Location", "./login")
-		w.WriteHeader(http.StatusFound)
-	}))
-
-	site := http.NewServeMux()
-	site.Handle("/editor/", editor) // with this final slash, the mux redirects /editor to /editor/
-
-	fmt.Println(follow(editor, "/editor"), follow(site, "/editor?a=1"), follow(site, "/editor/"))
+	backends[0].Weight, backends[1].Weight = 50, 50
+	raised, err := picker.With(backends) // a proxy would store it in an atomic.Pointer
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, user := range []string{"user-2", "user-1", "user-5"} {
+		before, _ := picker.PickHash(split.Hash(user))
+		after, _ := raised.PickHash(split.Hash(user))
+		fmt.Println(user, backends[before].Name, backends[after].Name)
+	}
 	// Output:
-	// /login /editor/?a=1 /editor/login
+	// user-2 stable stable
+	// user-1 stable canary
+	// user-5 canary canary
 }
 
 func Example_firstMatch() {

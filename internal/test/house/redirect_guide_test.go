@@ -52,6 +52,25 @@ func withRedirects(file []byte, next http.Handler) (http.Handler, error) {
 	return rewritehttp.Middleware(nil, rewrite.AfterLocation, nil, http.HandlerFunc(serve)), nil
 }
 
+func withOtherLines(next http.Handler) http.Handler {
+	moved := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewriteURL("/store?id={id}", "/products/{id}")}}, nil)
+	served := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewritePath("^/app(/|$)", "/app.html")}}, nil)
+	rewriting := rewritehttp.Middleware(served, rewrite.AfterLocation, nil, next)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		u, _ := rewritehttp.URL(r) // withRedirects has cleaned it
+		result, err := moved.Apply(rewrite.AfterLocation, &u, nil)
+		switch {
+		case err != nil:
+			http.Error(w, "invalid URL", http.StatusBadRequest)
+		case result.Changed() != 0:
+			w.Header().Set("Location", u.Location())
+			w.WriteHeader(http.StatusMovedPermanently)
+		default:
+			rewriting.ServeHTTP(w, r)
+		}
+	})
+}
+
 func redirectSection(t *testing.T) string {
 	_, section, _ := strings.Cut(read(t, guidePage), "\n## Redirect by rules\n")
 	section, _, _ = strings.Cut(section, "\n## ")
@@ -86,8 +105,27 @@ func TestGuideServesItsFileOfRedirects(t *testing.T) {
 func TestGuideTranslatesRedirects(t *testing.T) {
 	lastCells := regexp.MustCompile("(?m)\\| `([^`]+)` \\| `([^`]+)` \\| `([^`]+)` \\|$")
 	rows := lastCells.FindAllStringSubmatch(redirectSection(t), -1)
-	require.Len(t, rows, 8)
+	require.Len(t, rows, 10)
 	for _, row := range rows {
 		assert.Equal(t, row[3], redirectAnswer(t, "- "+row[1], row[2]), row[1])
+	}
+}
+
+func TestGuideKeepsTheOrderOfLinesThatNeedCode(t *testing.T) {
+	_, section, _ := strings.Cut(redirectSection(t), "### Lines that need your own code")
+	const before, after = "- {host: old.example, path: '^/.*', to: 'https://new.example$0'}\n", "- {status: 410}\n"
+	file := before + codeBlock.FindStringSubmatch(section)[2] + after
+	site := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.URL) })
+	handler, err := withRedirects([]byte(file), withOtherLines(site))
+	require.NoError(t, err)
+	for target, want := range map[string]string{
+		"http://old.example/store?id=7": "301 https://new.example/store?id=7",
+		"/store?id=7":                   "301 /products/7",
+		"/store":                        "200 /store",
+		"/app/settings?tab=2":           "200 /app.html?tab=2",
+		"/apps":                         "410 Gone\n",
+	} {
+		w := get(handler, target)
+		assert.Equal(t, want, fmt.Sprintf("%d %s%s", w.Code, w.Header().Get("Location"), w.Body), target)
 	}
 }
