@@ -30,9 +30,9 @@ package rewrite
 //   - Text added to the path or query is escaped, and the host is valid.
 //   - The path "*" and its query are left alone.
 //
-// Apply takes time linear in the bytes that it reads and writes. If s is reused, it allocates
-// only in the rare cases that [Scratch] lists. It does nothing if p or u is nil, or if h is
-// unknown or has no rules.
+// Apply takes time linear in the bytes that it reads and writes, and [RegexpLimits] bounds that
+// of each regular expression. If s is reused, it allocates only in the rare cases that
+// [Scratch] lists. It does nothing if p or u is nil, or if h is unknown or has no rules.
 func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	if p == nil || u == nil || h.index() >= numHooks {
 		return Result{}, nil

@@ -80,7 +80,8 @@ func LowerPath() Action { return newAction(OpLowerPath) }
 //
 // An upstream that reads the last value would then take the client's, so prefer RewriteURL. Use
 // this action if both values must arrive, as with a list of tags or in place of nginx's
-// rewrite, or to put a parameter into the name of a pair.
+// rewrite, or to put a parameter into the name of a pair. An [Inverse] can undo it only if the
+// new path keeps every parameter.
 func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePathTemplate, from, to) }
 
 // RewriteURL replaces a URL that matches the template from with the template to. Both have the
@@ -110,9 +111,9 @@ func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePat
 // and port.
 //
 // A parameter in either host is one whole label, and is converted to lower case. It matches any
-// label. But a value that goes into the new host must be 1 to 63 letters, digits and inner
-// hyphens, or else the action does not match. A parameter there needs Options.AllowedHosts, and
-// Apply returns [ErrHost] for other hosts.
+// label, and is escaped if it moves to the path or query. A value that goes into the new host
+// must be 1 to 63 letters, digits and inner hyphens, or else the action does not match. A
+// parameter there needs Options.AllowedHosts, and Apply returns [ErrHost] for other hosts.
 //
 // # Query
 //

@@ -76,12 +76,12 @@
 // Compile combines the actions of a hook, so that a chain of prefix and query actions copies
 // the path once and scans the query once. A regular expression that only replaces a prefix,
 // such as ^/api(/|$)(.*) with /$2, is compiled as a prefix action. Each other expression or
-// template, and each DefaultQuery or LowerPath, adds a pass over the URL, but [long lists] of
-// Last rules are indexed.
+// template, and each DefaultQuery or LowerPath, adds a pass over the URL. Prefixes and patterns
+// are tried one after the other, except in [long lists] of Last rules, which are indexed.
 //
-// Trimming and setting never allocate, because the results are substrings of the URL or
-// constants. Other actions avoid it with a [Scratch]. The build tag purego disables the
-// package's only use of unsafe.
+// Actions such as TrimPathPrefix, SetPath and SetHost do not allocate, because their results
+// are substrings of the URL or constants. The others avoid it with a [Scratch]. The build tag
+// purego disables the package's only use of unsafe.
 //
 // [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md
 // [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration

@@ -63,9 +63,10 @@ type endpoint struct {
 //
 // # What is not mapped
 //
-// Paths and Locations are left alone in these cases, although cookie domains are still mapped:
+// In these cases, you can rely only on cookie domains being mapped, and not on paths or
+// Locations:
 //
-//   - A rule has run that [Program.Invertible] reports.
+//   - A rule has matched that [Program.Invertible] reports.
 //   - r cannot be the result of rewriting client into upstream.
 //   - The removed prefix is not a clean path without dot-segments.
 //   - Two Programs have run, and a template in the second relied on what the first had written:

@@ -13,9 +13,9 @@ import (
 // [Mapping] maps the paths of a response:
 //
 //   - SetPath, TrimPathText and ReplacePathText.
-//   - A regular expression that does more than remove, replace or add whole leading segments.
-//     That includes ^/old(.*), whose prefix can end inside a segment.
-//   - A template whose result lacks a parameter.
+//   - A regular expression, unless it only removes, replaces or adds a literal prefix of whole
+//     segments. ^/old/(.*) does, but the prefix of ^/old(.*) can end inside a segment.
+//   - A template whose result lacks a parameter. For RewritePathTemplate, only the path counts.
 //   - A RewriteURL that reads a query value which earlier actions replace.
 //   - LowerPath after a rule that inserts upper-case letters.
 func (p *Program) Invertible() error {

@@ -22,11 +22,11 @@ import (
 //
 //   - Patterns that match no clean path, such as ^/café/, since paths are escaped.
 //   - Syntax of other routers and servers that is literal text here, such as the prefix /api/*,
-//     the template /users/:id, or \1 and $request_uri in a replacement.
+//     the template /users/:id, \1 in a replacement, or $request_uri in SetPath.
 //   - Rules that an earlier one keeps from matching, such as /api/v1 after a [Last] rule for
 //     /api, or upper-case letters after [LowerPath].
 //   - Arguments that are easily misread, such as $10, which means ${1}0, a whole URL in place
-//     of a path, or a no-break space at either end.
+//     of a path, or a no-break space at the end of a prefix.
 //   - A [ReplacePathRegex] that can match inside %20.
 //
 // It does not find every unreachable rule, such as one that several earlier rules cover only

@@ -13,14 +13,15 @@ import "sync"
 //
 // # Allocations
 //
-// A nil *Scratch is valid everywhere. Each host, path or query that has to be built then costs
-// an allocation, or one in all if a template builds them. A long list of prefixes or templates
-// costs one more for a path with an escape such as %c3 or %61.
+// A nil *Scratch is valid everywhere. Each concatenated path or query then costs one
+// allocation, as does each result of SetHostname, SetPort, ReplaceHostSuffix or a template. A
+// long list of prefixes or templates costs one more for a path with an escape such as %c3 or
+// %61.
 //
 // Even with a Scratch, a regular expression allocates if it has over 1,000 instructions or
-// backtracks heavily, because package regexp then takes over. It can also allocate once, on the
-// first request that needs its check for paths that cannot match. A long list borrows pooled
-// memory for a path with many candidates, or with an escape such as %61.
+// backtracks heavily, because package regexp then takes over. It may also allocate once in its
+// lifetime, because a part of it is compiled only when a request needs it. A long list borrows
+// pooled memory for a path with many candidates, or with an escape such as %61.
 type Scratch struct {
 	_     noCopy
 	arena arena

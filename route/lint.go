@@ -24,7 +24,7 @@ import (
 // An Exact path with a colon or a star, such as /CSS/:hover, is reported although it may be a real
 // address.
 //
-// Test the length of the list before you return it as an error, as [rewrite.Program.Lint] shows.
+// Test the length of the list before you return it as an error, which would never be nil.
 // [Table.Shadows] finds the routes that others keep from matching.
 func (t *Table[T]) Lint() RouteErrors {
 	if t.empty() {

@@ -126,8 +126,8 @@ func skipLosers(targets []target, h, bestScore, bestWeight uint64) []target {
 // answer consistently.
 //
 // With a non-zero hash it acts like PickHash without the skipped backends. With hash 0 it picks
-// by weight on a separate counter. That is less smooth than Pick, so a backend can be a few
-// requests away from its exact share.
+// by weight on a separate counter. That is less smooth than Pick: the deviation from the exact
+// shares grows with the logarithm of the number of picks.
 //
 // An invalid backend that is not skipped yields [ErrInvalidBackend]. The index
 // is -1 with [ErrNoBackend], or with [ErrExhausted] if every backend of

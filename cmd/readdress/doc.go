@@ -223,6 +223,6 @@
 // # Batch
 //
 // Options such as headers, response, enforce, drop_in, route_budget, client and config_maps apply only to
-// manifests, and work like the flags of explain. Rules that can never match are listed in
+// manifests, and work like the flags of explain. Likely mistakes in rules are listed in
 // the answer's diagnostics. Invalid Unicode and duplicate or miscased keys are rejected.
 package main

@@ -42,7 +42,7 @@ var entryForms = yamlread.Forms{
 //
 // Read the [advice on YAML] before you embed an Entry in a struct.
 //
-// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
+// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/entries.md#entries-in-your-own-configuration
 func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

@@ -89,6 +89,15 @@ func TestExampleOfTheMatchBudget(t *testing.T) {
 	assert.NoError(t, apply("/users/7/files/", 1<<20))
 }
 
+func TestReadmeOnTheSizeOfExpressions(t *testing.T) {
+	const repeat = "[a-z]{1,100}"
+	require.Contains(t, read(t, "README.md"), "`"+repeat+"` is already too large")
+	for expr, fits := range map[string]bool{strings.Repeat("a", 190): true, strings.Repeat("a", 200): false, repeat: false} {
+		err := rewrite.Validate([]rewrite.Rule{{Action: rewrite.RewritePath(expr, "/")}}, nil)
+		assert.Equal(t, fits, err == nil, "%s: %v", expr, err)
+	}
+}
+
 func TestGuideAnnotations(t *testing.T) {
 	rows := manualRows(t, guidePage, "Read rules from annotations")
 	require.Len(t, rows, 10)

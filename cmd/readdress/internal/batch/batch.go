@@ -45,7 +45,7 @@ type Answer struct {
 	ID          json.RawMessage     `json:"id,omitempty"`
 	Rewrite     *Rewrite            `json:"rewrite,omitempty"`     // the result for rules
 	Explanation *engine.Explanation `json:"explanation,omitempty"` // the result for manifests
-	Diagnostics []lint.Diagnostic   `json:"diagnostics,omitempty"` // problems in the manifests, or rules that can never match
+	Diagnostics []lint.Diagnostic   `json:"diagnostics,omitempty"` // problems in the manifests, or likely mistakes in the rules
 	Error       *Error              `json:"error,omitempty"`       // set if there is no result
 }
 
