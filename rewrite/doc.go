@@ -10,7 +10,8 @@
 //	…
 //	u, err := rewrite.ParseTarget("https", hostHeader, requestTarget)
 //	…
-//	if err := new(rewrite.Input).Clean(&u, nil); err != nil { … } // answer 400
+//	err = new(rewrite.Input).Clean(&u, nil)
+//	if err != nil { … } // answer 400
 //	result, err := program.Apply(rewrite.AfterLocation, &u, nil)
 //	if err != nil { … } // answer 400
 //

@@ -4,12 +4,14 @@ package house_test
 
 import (
 	"fmt"
+	"io/fs"
 	"log"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -52,23 +54,46 @@ func withRedirects(file []byte, next http.Handler) (http.Handler, error) {
 	return rewritehttp.Middleware(nil, rewrite.AfterLocation, nil, http.HandlerFunc(serve)), nil
 }
 
-func withOtherLines(next http.Handler) http.Handler {
-	moved := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewriteURL("/store?id={id}", "/products/{id}")}}, nil)
-	served := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewritePath("^/app(/|$)", "/app.html")}}, nil)
-	rewriting := rewritehttp.Middleware(served, rewrite.AfterLocation, nil, next)
+func withStoreLine(next http.Handler) http.Handler {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.RewriteURL("/store?id={id}", "/products/{id}")},
+		{Action: rewrite.RewriteURL("/store/{$}?id={id}", "/products/{id}")}, // with a final slash
+	}, nil)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		u, _ := rewritehttp.URL(r) // withRedirects has cleaned it
-		result, err := moved.Apply(rewrite.AfterLocation, &u, nil)
+		u, _ := rewritehttp.URL(r) // the withRedirects in front of it has cleaned the URL
+		result, err := program.Apply(rewrite.AfterLocation, &u, nil)
 		switch {
 		case err != nil:
 			http.Error(w, "invalid URL", http.StatusBadRequest)
-		case result.Changed() != 0:
+		case result.Changed() == 0:
+			next.ServeHTTP(w, r)
+		default:
 			w.Header().Set("Location", u.Location())
 			w.WriteHeader(http.StatusMovedPermanently)
-		default:
-			rewriting.ServeHTTP(w, r)
 		}
 	})
+}
+
+func singlePage(files fs.FS) http.Handler {
+	server := http.FileServerFS(files)
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.SetPath("/")}}, nil)
+	fallback := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, server)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, err := fs.Stat(files, strings.Trim(r.URL.Path, "/"))
+		if err != nil {
+			fallback.ServeHTTP(w, r)
+			return
+		}
+		server.ServeHTTP(w, r)
+	})
+}
+
+func wholeSite(above, below []byte, files fs.FS) (http.Handler, error) {
+	rest, err := withRedirects(below, singlePage(files))
+	if err != nil {
+		return nil, err
+	}
+	return withRedirects(above, withStoreLine(rest))
 }
 
 func redirectSection(t *testing.T) string {
@@ -112,18 +137,19 @@ func TestGuideTranslatesRedirects(t *testing.T) {
 }
 
 func TestGuideKeepsTheOrderOfLinesThatNeedCode(t *testing.T) {
-	_, section, _ := strings.Cut(redirectSection(t), "### Lines that need your own code")
-	const before, after = "- {host: old.example, path: '^/.*', to: 'https://new.example$0'}\n", "- {status: 410}\n"
-	file := before + codeBlock.FindStringSubmatch(section)[2] + after
-	site := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.URL) })
-	handler, err := withRedirects([]byte(file), withOtherLines(site))
+	const above = "- {host: old.example, path: '^/.*', to: 'https://new.example$0'}"
+	const below = "- {path: '^/store/?$', to: /products}"
+	files := fstest.MapFS{"index.html": {Data: []byte("page")}, "assets/a.js": {Data: []byte("script")}}
+	handler, err := wholeSite([]byte(above), []byte(below), files)
 	require.NoError(t, err)
 	for target, want := range map[string]string{
 		"http://old.example/store?id=7": "301 https://new.example/store?id=7",
 		"/store?id=7":                   "301 /products/7",
-		"/store":                        "200 /store",
-		"/app/settings?tab=2":           "200 /app.html?tab=2",
-		"/apps":                         "410 Gone\n",
+		"/store/?id=7":                  "301 /products/7",
+		"/store":                        "301 /products",
+		"/":                             "200 page",
+		"/settings/mail?tab=2":          "200 page",
+		"/assets/a.js":                  "200 script",
 	} {
 		w := get(handler, target)
 		assert.Equal(t, want, fmt.Sprintf("%d %s%s", w.Code, w.Header().Get("Location"), w.Body), target)
