@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20261230032947-6875b746ebcf
+	github.com/readdress/readdress v0.0.0-20261230051630-b29f7af08190
 	github.com/stretchr/testify v1.12.1
 )
 
