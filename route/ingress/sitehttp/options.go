@@ -95,6 +95,10 @@ type Options struct {
 	// connection for an NTLM login, lets uploads share an HTTP/2 connection, and takes
 	// the chunks of an HTTP/1.0 response for its content. It can lose requests of a burst to
 	// an HTTP/2 backend that allows only a few streams or requests on a connection.
+	//
+	// An http.Transport does not report when it has sent the end of a chunked body, so the
+	// tunnel of an upgrade with such a body opens 250 ms late. If the Transport stalls for longer,
+	// the tunnel's first bytes can corrupt the body. A buffered body has no such risk.
 	Transport http.RoundTripper
 
 	// Middleware is called by New and Swap for each route, and may wrap next, which

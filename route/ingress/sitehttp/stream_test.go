@@ -7,11 +7,15 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
+	"net/http/httptrace"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
 // puppet starts a backend whose connections the test itself reads and writes. The
@@ -230,6 +234,58 @@ func TestUpgradeWithBody(t *testing.T) {
 			rig.expect(rig.proxyTo(b.addr).do(post(offer, chunked)+chunk("a")), message{"status": "408"})
 		})
 	})
+}
+
+// A lateFlusher stalls between reporting a request as written and flushing it, as a Transport
+// can on a busy machine.
+type lateFlusher struct {
+	*http.Transport
+	stall time.Duration
+}
+
+func (f lateFlusher) RoundTrip(r *http.Request) (*http.Response, error) {
+	trace := httptrace.ContextClientTrace(r.Context())
+	report := trace.WroteRequest
+	trace.WroteRequest = func(info httptrace.WroteRequestInfo) {
+		report(info)
+		time.Sleep(f.stall)
+	}
+	return f.Transport.RoundTrip(r)
+}
+
+func TestTunnelDoesNotOvertakeBody(t *testing.T) {
+	const offer = "Connection: Upgrade\r\nUpgrade: tcp"
+	for name, tt := range map[string]struct {
+		chunks, buffered   bool
+		stall, readTimeout time.Duration
+	}{
+		"known length":             {stall: 10 * time.Second},
+		"buffered chunks":          {chunks: true, buffered: true, stall: 10 * time.Second},
+		"chunks":                   {chunks: true, stall: 200 * time.Millisecond},
+		"chunks and short timeout": {chunks: true, stall: time.Millisecond, readTimeout: 10 * time.Millisecond},
+	} {
+		for _, body := range []string{"abc", kilobytes(5), kilobytes(41)} {
+			newRig(t).simulate(fmt.Sprintf("%s, %d bytes", name, len(body)), func(rig *testRig) {
+				entry := api(rig.backend(func(w *wire, r message) {
+					w.send(response(101, offer))
+					rig.expect(w.readBody(r), message{"body": body})
+					io.Copy(w, w.in)
+				}).addr)
+				entry.BufferRequest, entry.Timeouts.Read = tt.buffered, tt.readTimeout
+				transport := rig.newTransport()
+				transport.DialContext = rig.dialContext
+				client := rig.proxy(sitehttp.Options{Transport: lateFlusher{transport, tt.stall}}, entry).dial()
+				if tt.chunks {
+					client.send(post(offer, chunked) + chunk(body) + lastChunk)
+				} else {
+					client.send(upload("POST", body, offer))
+				}
+				rig.expect(client.readHead(), message{"status": "101"})
+				client.send("ping")
+				rig.arrives(client.in, "ping")
+			})
+		}
+	}
 }
 
 func TestClientLeaves(t *testing.T) {

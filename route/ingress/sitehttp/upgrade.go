@@ -38,6 +38,19 @@ func awaitRequest(t *trip, written <-chan error) error {
 	}
 }
 
+// lastChunkDelay is the time that Options.Transport is given to send the end of a chunked body.
+const lastChunkDelay = 250 * time.Millisecond
+
+// awaitLastChunk holds back a tunnel whose first bytes could overtake the end of the request.
+// An http.Transport reports a request as written while the last chunk is still in its buffer,
+// and it has no hook for the flush that follows, so there is no event to wait for. Buffering the
+// body would avoid chunks, but would lose its trailers and hold back an early refusal.
+func (x *exchange) awaitLastChunk() {
+	if x.h.opts.Transport != nil && x.upload != nil && x.needsChunks() {
+		time.Sleep(lastChunkDelay)
+	}
+}
+
 // tunnel passes on a 101 response, and then copies bytes in both directions.
 func (x *exchange) tunnel(res *http.Response) {
 	backend, _ := bareBody(res).(io.ReadWriteCloser)
@@ -51,6 +64,7 @@ func (x *exchange) tunnel(res *http.Response) {
 	h.Set("Connection", "Upgrade")
 	h.Set("Upgrade", protocol)
 
+	x.awaitLastChunk()
 	x.endUpload() // it is complete, and what the client sends from now on belongs to the tunnel
 	x.upload = nil
 	client, buffered, err := http.NewResponseController(x.w).Hijack()
