@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20261230075028-ac86294cc6d3
+	github.com/readdress/readdress v0.0.0-20261230095903-b55f248258ed
 	github.com/stretchr/testify v1.12.1
 )
 
