@@ -185,8 +185,10 @@ func TestWebSocket(t *testing.T) {
 	})
 }
 
+// offer holds the headers that propose an upgrade, or accept it.
+const offer = "Connection: Upgrade\r\nUpgrade: tcp"
+
 func TestUpgradeWithBody(t *testing.T) {
-	const offer = "Connection: Upgrade\r\nUpgrade: tcp"
 	long := kilobytes(300)
 	bothPaths(t, func(rig *testRig) {
 		for name, tt := range map[string]struct{ head, rest, body string }{
@@ -236,25 +238,21 @@ func TestUpgradeWithBody(t *testing.T) {
 	})
 }
 
-// A lateFlusher stalls between reporting a request as written and flushing it, as a Transport
-// can on a busy machine.
-type lateFlusher struct {
-	*http.Transport
-	stall time.Duration
-}
-
-func (f lateFlusher) RoundTrip(r *http.Request) (*http.Response, error) {
-	trace := httptrace.ContextClientTrace(r.Context())
-	report := trace.WroteRequest
-	trace.WroteRequest = func(info httptrace.WroteRequestInfo) {
-		report(info)
-		time.Sleep(f.stall)
+// flushingLate makes a Transport stall between reporting a request as written and flushing it,
+// as it can on a busy machine.
+func flushingLate(transport *http.Transport, stall time.Duration) roundTripper {
+	return func(r *http.Request) (*http.Response, error) {
+		trace := httptrace.ContextClientTrace(r.Context())
+		report := trace.WroteRequest
+		trace.WroteRequest = func(info httptrace.WroteRequestInfo) {
+			report(info)
+			time.Sleep(stall)
+		}
+		return transport.RoundTrip(r)
 	}
-	return f.Transport.RoundTrip(r)
 }
 
 func TestTunnelDoesNotOvertakeBody(t *testing.T) {
-	const offer = "Connection: Upgrade\r\nUpgrade: tcp"
 	for name, tt := range map[string]struct {
 		chunks, buffered   bool
 		stall, readTimeout time.Duration
@@ -274,7 +272,7 @@ func TestTunnelDoesNotOvertakeBody(t *testing.T) {
 				entry.BufferRequest, entry.Timeouts.Read = tt.buffered, tt.readTimeout
 				transport := rig.newTransport()
 				transport.DialContext = rig.dialContext
-				client := rig.proxy(sitehttp.Options{Transport: lateFlusher{transport, tt.stall}}, entry).dial()
+				client := rig.proxy(sitehttp.Options{Transport: flushingLate(transport, tt.stall)}, entry).dial()
 				if tt.chunks {
 					client.send(post(offer, chunked) + chunk(body) + lastChunk)
 				} else {
@@ -286,6 +284,40 @@ func TestTunnelDoesNotOvertakeBody(t *testing.T) {
 			})
 		}
 	}
+}
+
+// Only chunks through a Transport delay a tunnel, and the end of the request's context during
+// that time does not close it.
+func TestTunnelDelay(t *testing.T) {
+	inChunks := post(offer, chunked) + chunk("abc") + lastChunk
+	accepts := func(w *wire, r message) {
+		replies(response(101, offer))(w, r)
+		io.Copy(w, w.in)
+		w.Close()
+	}
+	bothPaths(t, func(rig *testRig) {
+		for name, request := range map[string]string{
+			"no body":      get(offer),
+			"known length": upload("POST", kilobytes(41), offer),
+			"chunks":       inChunks,
+		} {
+			rig.simulate(name, func(rig *testRig) {
+				var want time.Duration
+				if rig.transport && request == inChunks {
+					want = 250 * time.Millisecond
+				}
+				entry := api(rig.backend(accepts).addr)
+				entry.Timeouts.Request = 10 * time.Millisecond
+				client := rig.proxy(sitehttp.Options{}, entry).dial()
+				start := time.Now()
+				client.send(request)
+				rig.expect(client.readHead(), message{"status": "101"})
+				assert.Equal(rig, want, time.Since(start))
+				client.send("ping")
+				rig.arrives(client.in, "ping")
+			})
+		}
+	})
 }
 
 func TestClientLeaves(t *testing.T) {
