@@ -7,6 +7,7 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"go/build"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -14,6 +15,7 @@ import (
 	"net/textproto"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -89,10 +91,10 @@ func observe(t *testing.T, h http.Handler, version int, prefix string, q request
 	}
 	server.Close() // waits for the server to clean up
 
-	// Without a mount, cleaning up is the job of net/http, whose HTTP/2 server omits it in Go 1.27.5.
-	isMounted := prefix != ""
+	// Without a mount, cleaning up is the job of net/http, whose HTTP/2 server omits it in Go 1.27.
+	serverLeaks := prefix == "" && version == 2 && slices.Contains(build.Default.ReleaseTags, "go1.27")
 	left := temporaryFiles(t) - filesBefore
-	if isMounted && left > 0 {
+	if left > 0 && !serverLeaks {
 		t.Errorf("%s%s has left %d temporary files", prefix, q.target, left)
 	}
 	return transcript
