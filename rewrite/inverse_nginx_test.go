@@ -6,7 +6,6 @@ package rewrite_test
 import (
 	"context"
 	"fmt"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -88,12 +87,7 @@ func nginxDirectives(mappings []rewrite.Mapping) string {
 // the headers of /i.
 func serveNginx(t *testing.T, path, locations string) func(i int) (http.Header, error) {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr := listener.Addr().String()
-	listener.Close()
+	addr := live.ReserveAddr(t)
 	dir := t.TempDir()
 	config := "daemon off;\nmaster_process off;\npid " + dir + "/pid;\nerror_log stderr;\n" +
 		"events { worker_connections 64; }\nhttp {\naccess_log off;\n"

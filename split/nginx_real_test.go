@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -88,12 +87,7 @@ func (b nginxBinary) check(t *testing.T, http string) (output string, err error)
 // a function that asks for what a key gets of each.
 func (b nginxBinary) serve(t *testing.T, splits []rows) func(key string) []string {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr := listener.Addr().String()
-	listener.Close()
+	addr := live.ReserveAddr(t)
 
 	var config strings.Builder
 	var values []string
@@ -129,7 +123,8 @@ func (b nginxBinary) serve(t *testing.T, splits []rows) func(key string) []strin
 		return string(body), err
 	}
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		if _, err = get("a"); err == nil {
+		_, err := get("a")
+		if err == nil {
 			break
 		}
 		if time.Now().After(deadline) {

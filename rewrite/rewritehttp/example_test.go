@@ -214,9 +214,8 @@ func ExampleTransport() {
 // What chooses an instance, and another one if that fails, stands before
 // Transport, which runs the rules of each.
 func ExampleTransport_retry() {
-	gone := httptest.NewServer(echo)
-	gone.Close()
-	instances := []string{gone.Listener.Addr().String(), start(echo).Host}
+	const gone = "127.0.0.1:1" // nothing listens there
+	instances := []string{gone, start(echo).Host}
 	programs := map[string]*rewrite.Program{
 		instances[0]: rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/blue")}}, nil),
 		instances[1]: rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/green")}}, nil),

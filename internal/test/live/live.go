@@ -1,4 +1,5 @@
-// Package live finds the real programs, such as nginx, that tests compare with.
+// Package live finds the real programs, such as nginx, that tests compare with,
+// and addresses for them to listen on.
 package live
 
 import (

@@ -42,7 +42,7 @@ var apacheRules = [][3]string{
 }
 
 func TestLiveApacheRewrite(t *testing.T) {
-	addr, upstream := freeAddr(t), echo(t)
+	addr, upstream := live.ReserveAddr(t), echo(t)
 	var config strings.Builder
 	var rules []rule
 	for _, r := range apacheRules {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -96,7 +97,7 @@ func (r *reflector) compare(t *testing.T, s *server, prefix string, rules []rule
 }
 
 func TestLiveNginxRedirect(t *testing.T) {
-	addr, upstream := freeAddr(t), newReflector(t)
+	addr, upstream := live.ReserveAddr(t), newReflector(t)
 	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{
 		{Kind: rewrite.MapLocation, From: "http://" + upstream.addr + "/", To: "/app/"},
 		{Kind: rewrite.MapLocation, From: "/", To: "/app/"},
@@ -116,7 +117,7 @@ func TestLiveNginxRedirect(t *testing.T) {
 }
 
 func TestLiveApacheReverse(t *testing.T) {
-	addr, upstream := freeAddr(t), newReflector(t)
+	addr, upstream := live.ReserveAddr(t), newReflector(t)
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/app")}}, nil)
 	from := rewrite.URL{Scheme: "http", Host: client, Path: "/app/x"}
 	to := from

@@ -38,9 +38,9 @@ func firstBlock(t *testing.T, section, language string) string {
 
 func TestLinkedGuideProxyOnEntries(t *testing.T) {
 	optin.Linked.Require(t)
-	section, dir, addr := manualSection(t, "entries.md", "A small proxy"), t.TempDir(), freeAddr(t)
+	section, dir, addr := manualSection(t, "entries.md", "A small proxy"), t.TempDir(), live.ReserveAddr(t)
 	// The canary is dead, which has to cost no request.
-	addresses := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t), "127.0.0.1:9002", freeAddr(t))
+	addresses := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t), "127.0.0.1:9002", live.ReserveAddr(t))
 	for name, language := range map[string]string{"entries.yaml": "yaml", "main.go": "go"} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(addresses.Replace(firstBlock(t, section, language))), 0o600))
 	}
@@ -105,7 +105,7 @@ func TestGuideActions(t *testing.T) {
 }
 
 func TestLiveGuideActionsInNginx(t *testing.T) {
-	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, nginxColumn)
+	addr, upstream, cases := live.ReserveAddr(t), echo(t), actionCases(t, nginxColumn)
 	config := "proxy_set_header Host $http_host;\n"
 	for _, c := range cases {
 		config += fmt.Sprintf("server {\nlisten %s;\nserver_name %s;\nlocation / {\n%s\nproxy_pass http://%s;\n}\n}\n", addr, c.host, c.cell, upstream)
@@ -114,7 +114,7 @@ func TestLiveGuideActionsInNginx(t *testing.T) {
 }
 
 func TestLiveGuideActionsInApache(t *testing.T) {
-	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, apacheColumn)
+	addr, upstream, cases := live.ReserveAddr(t), echo(t), actionCases(t, apacheColumn)
 	config := ""
 	for _, c := range cases {
 		config += fmt.Sprintf("<VirtualHost *:*>\nServerName %s\nProxyPreserveHost On\nRewriteEngine On\n"+
@@ -127,7 +127,7 @@ func TestLiveGuideActionsInCaddy(t *testing.T) {
 	caddy, dir := live.FindConda(t, "caddy", "caddy"), t.TempDir()
 	t.Setenv("XDG_DATA_HOME", dir)
 	t.Setenv("XDG_CONFIG_HOME", dir)
-	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, caddyColumn)
+	addr, upstream, cases := live.ReserveAddr(t), echo(t), actionCases(t, caddyColumn)
 	ip, port, _ := strings.Cut(addr, ":")
 	config := fmt.Sprintf("{\nadmin off\nauto_https off\ndefault_bind %s\n}\n", ip)
 	for _, c := range cases {

@@ -35,7 +35,7 @@ var haproxyRules = []haproxyRule{
 
 func TestLiveHAProxy(t *testing.T) {
 	path := live.Find(t, "haproxy", "haproxy")
-	addr, upstream := freeAddr(t), echo(t)
+	addr, upstream := live.ReserveAddr(t), echo(t)
 	var config strings.Builder
 	config.WriteString("global\n  maxconn 256\n  nbthread 1\ndefaults\n  mode http\n  timeout connect 5s\n  timeout client 20s\n  timeout server 20s\n  retries 0\n")
 	fmt.Fprintf(&config, "frontend in\n  bind %s\n", addr)

@@ -55,7 +55,7 @@ var widerSnippets = []string{
 
 func TestLiveHAProxySnippetConditions(t *testing.T) {
 	path := live.Find(t, "haproxy", "haproxy")
-	addr, upstream := freeAddr(t), echo(t)
+	addr, upstream := live.ReserveAddr(t), echo(t)
 	frontend, backends := haproxyDefaults+"frontend all\n  bind "+addr+"\n", ""
 	var list []*ingress.Ingress
 	for i, text := range slices.Concat(exactSnippets, widerSnippets) {

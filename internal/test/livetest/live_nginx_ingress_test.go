@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
@@ -135,7 +136,7 @@ func loose(answer string) string {
 // TestLiveNginxIngress sends requests to random hosts.
 func TestLiveNginxIngress(t *testing.T) {
 	const perWorld = 5 // requests
-	addr, n := freeAddr(t), requests(t)
+	addr, n := live.ReserveAddr(t), requests(t)
 	d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(&nginx.Options{Mode: nginx.Compat, SkipValidation: true})})
 	if err != nil {
 		t.Fatal(err)

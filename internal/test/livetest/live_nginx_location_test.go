@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -35,7 +36,7 @@ var locations = []struct {
 }
 
 func TestLiveNginxLocations(t *testing.T) {
-	addr := freeAddr(t)
+	addr := live.ReserveAddr(t)
 	var config strings.Builder
 	fmt.Fprintf(&config, "server {\nlisten %s;\nlocation / {\nreturn 200 none;\n}\n", addr)
 	var routes []route.Route[string]

@@ -39,7 +39,7 @@ var nginxRules = [][3]string{
 }
 
 func TestLiveNginxRewrite(t *testing.T) {
-	addr, upstream := freeAddr(t), echo(t)
+	addr, upstream := live.ReserveAddr(t), echo(t)
 	var servers strings.Builder
 	var rules []rule
 	for _, r := range nginxRules {

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginxorg"
@@ -162,7 +163,7 @@ func f5Ours(s site, u rewrite.URL, answer string) string {
 }
 
 func TestLiveNginxOrg(t *testing.T) {
-	addr, upstream, n := freeAddr(t), echo(t), requests(t)
+	addr, upstream, n := live.ReserveAddr(t), echo(t), requests(t)
 	rng := rand.New(rand.NewPCG(35, 36))
 	hosts := make([]*f5Host, 1+n/5)
 	var all []*ingress.Ingress

@@ -34,17 +34,6 @@ func requests(t *testing.T) int {
 	return n
 }
 
-// freeAddr returns an address of loopback that nobody listens on.
-func freeAddr(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
-}
-
 // attributes are those of a server's process, where there is anything to say.
 var attributes *syscall.SysProcAttr
 

@@ -92,9 +92,10 @@ type apiServer struct {
 func startAPIServer(t *testing.T) *apiServer {
 	const packages = "kubernetes-server etcd"
 	etcd, server := live.FindConda(t, "etcd", packages), live.FindConda(t, "kube-apiserver", packages)
-	ports := freePorts(t, 3)
-	store, peer := "http://127.0.0.1:"+ports[0], "http://127.0.0.1:"+ports[1]
-	s := &apiServer{t: t, dir: t.TempDir(), url: "https://127.0.0.1:" + ports[2], token: rand.Text(), exited: make(chan string, 2)}
+	store, peer := "http://"+live.ReserveAddr(t), "http://"+live.ReserveAddr(t)
+	addr := live.ReserveAddr(t)
+	_, port, _ := net.SplitHostPort(addr)
+	s := &apiServer{t: t, dir: t.TempDir(), url: "https://" + addr, token: rand.Text(), exited: make(chan string, 2)}
 	// The server signs its own certificate as it starts.
 	s.client = &http.Client{Timeout: 2 * time.Minute, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 
@@ -106,22 +107,12 @@ func startAPIServer(t *testing.T) *apiServer {
 	s.start(etcd, "--unsafe-no-fsync", "--listen-client-urls="+store, "--advertise-client-urls="+store,
 		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer, "--initial-cluster=default="+peer)
 	s.await(store + "/health")
-	s.start(server, "--etcd-servers="+store, "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--secure-port="+ports[2],
+	s.start(server, "--etcd-servers="+store, "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--secure-port="+port,
 		"--endpoint-reconciler-type=none", "--service-cluster-ip-range=192.0.2.0/24", "--cert-dir=.", "--token-auth-file=tokens",
 		"--service-account-key-file=key", "--service-account-signing-key-file=key", "--service-account-issuer=test",
 		"--disable-admission-plugins=NamespaceLifecycle") // so that namespaces need not exist
 	s.await(s.url + "/readyz")
 	return s
-}
-
-func freePorts(t *testing.T, n int) (ports []string) {
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		require.NoError(t, err)
-		defer l.Close()
-		ports = append(ports, fmt.Sprint(l.Addr().(*net.TCPAddr).Port))
-	}
-	return ports
 }
 
 // start runs a program until the test ends.
