@@ -113,7 +113,8 @@ func (g *gateway) tally(n int, jar http.CookieJar, user, path string) map[string
 
 func (g *gateway) eventually(url, want string) {
 	g.Helper()
-	require.Eventually(g, func() bool { return g.get(nil, url) == want }, patience, 10*time.Millisecond, url)
+	answers := func(c *assert.CollectT) { assert.Equal(c, want, g.get(nil, url)) }
+	require.EventuallyWithT(g, answers, patience, 10*time.Millisecond, url)
 }
 
 // check tries what the manual promises.

@@ -73,14 +73,16 @@ func start(t *testing.T, addr, dir, config, path string, args ...string) *server
 	}
 	ended := make(chan struct{})
 	go func() {
-		cmd.Wait() // its status says only that it was interrupted
+		cmd.Wait() // an interrupted program may end with any status
 		close(ended)
 	}()
-	stop := func() {
+	t.Cleanup(func() {
 		cancel()
 		<-ended
-	}
-	t.Cleanup(stop)
+		if t.Failed() {
+			t.Logf("%s ended with %v, and printed:\n%s", path, cmd.ProcessState, output.String())
+		}
+	})
 	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
 		conn, err := net.Dial("tcp", addr)
 		if err == nil {
@@ -94,8 +96,7 @@ func start(t *testing.T, addr, dir, config, path string, args ...string) *server
 				continue
 			}
 		}
-		stop()
-		t.Fatalf("%s does not listen: %v\n%s\n%s", path, err, output.String(), config)
+		t.Fatalf("%s does not listen: %v\n%s", path, err, config)
 	}
 }
 
