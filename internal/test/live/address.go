@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The system gives ports from 32768 on to any socket that asks, so one of those could be taken
+// Linux gives ports from 32768 on to any socket that asks, so one of those could be taken
 // before the program has started. The controller's tests use the ports from 15000 on.
 const firstPort, endPort = 10000, 15000
 
