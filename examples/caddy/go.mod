@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20261230111657-4b8d5cde20f3
+	github.com/readdress/readdress v0.0.0-20261230121303-f475d19160a6
 	github.com/stretchr/testify v1.12.1
 )
 
