@@ -79,7 +79,12 @@ func singlePage(files fs.FS) http.Handler {
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.SetPath("/")}}, nil)
 	fallback := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, server)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_, err := fs.Stat(files, strings.Trim(r.URL.Path, "/"))
+		name := strings.Trim(r.URL.Path, "/")
+		info, err := fs.Stat(files, name)
+		if err == nil && info.IsDir() {
+			// The file server would list a folder that has no page of its own.
+			_, err = fs.Stat(files, name+"/index.html")
+		}
 		if err != nil {
 			fallback.ServeHTTP(w, r)
 			return
@@ -139,7 +144,11 @@ func TestGuideTranslatesRedirects(t *testing.T) {
 func TestGuideKeepsTheOrderOfLinesThatNeedCode(t *testing.T) {
 	const above = "- {host: old.example, path: '^/.*', to: 'https://new.example$0'}"
 	const below = "- {path: '^/store/?$', to: /products}"
-	files := fstest.MapFS{"index.html": {Data: []byte("page")}, "assets/a.js": {Data: []byte("script")}}
+	files := fstest.MapFS{
+		"index.html":      {Data: []byte("page")},
+		"assets/a.js":     {Data: []byte("script")},
+		"help/index.html": {Data: []byte("help")},
+	}
 	handler, err := wholeSite([]byte(above), []byte(below), files)
 	require.NoError(t, err)
 	for target, want := range map[string]string{
@@ -150,6 +159,10 @@ func TestGuideKeepsTheOrderOfLinesThatNeedCode(t *testing.T) {
 		"/":                             "200 page",
 		"/settings/mail?tab=2":          "200 page",
 		"/assets/a.js":                  "200 script",
+		"/assets":                       "200 page",
+		"/assets/":                      "200 page",
+		"/assets/index.html":            "200 page",
+		"/help/":                        "200 help",
 	} {
 		w := get(handler, target)
 		assert.Equal(t, want, fmt.Sprintf("%d %s%s", w.Code, w.Header().Get("Location"), w.Body), target)
