@@ -14,6 +14,7 @@ const firstPort, endPort = 10000, 15000
 
 // ReserveAddr returns a TCP address on loopback for a program that the test will start. Nothing
 // listens on it, and no other call returns it until the test has ended, not even in another process.
+// The program cannot use the same port for UDP, as HTTP/3 would.
 func ReserveAddr(t testing.TB) string {
 	t.Helper()
 	var lastErr error
