@@ -265,6 +265,15 @@ func TestStatuses(t *testing.T) {
 	}
 }
 
+// The README states this limit, which follows from skipping the titles above a header.
+func TestLaterHeaderDecidesTheOrder(t *testing.T) {
+	for row, warns := range map[string]bool{"new-page,old-page": true, "new,old": false} {
+		ask, logged := load(t, "from,to\n"+row+"\n/a,/b")
+		assert.Equal(t, "301 /a", ask("/b"), row)
+		assert.Equal(t, warns, strings.Contains(logged, "taken for the header"), row)
+	}
+}
+
 func TestWarnings(t *testing.T) {
 	for file, want := range map[string]struct{ answer, logged string }{
 		"":                          {"404", "no rows"},
