@@ -47,15 +47,18 @@ func (t *Translation) Protect(others []Entry, c *Cluster) {
 	// another table guards /admin but leaves /admin/logo open. In a single pass, that exception
 	// could be copied in front of the closed path, and would open it.
 	ledger := c.ledger()
-	t.protect(t.Outside, c.table(), ledger)
+	t.protect(t.Outside, nil, c.table(), ledger)
 	if len(others) > 0 {
-		t.protect(others, c.table(), ledger)
+		t.protect(others, nil, c.table(), ledger)
 	}
 	t.reportErrorPages(others)
 }
 
+// rivalsByIndex is iningress.Rivals.
+type rivalsByIndex = map[int]func(*Entry) bool
+
 // protect is one pass of Protect. It protects the paths of t and of others from the routes of t.
-func (t *Translation) protect(others []Entry, options *route.Options, ledger *budget.Ledger) {
+func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *route.Options, ledger *budget.Ledger) {
 	if !hasProtected(t.Entries) && !hasProtected(others) {
 		return
 	}
@@ -67,8 +70,8 @@ func (t *Translation) protect(others []Entry, options *route.Options, ledger *bu
 		detours: make(map[[2]string]int),
 	}
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
-	own, byName := groupByHost(t.Entries)
-	foreign, _ := groupByHost(others)
+	own, byName := groupByHost(t.Entries, rivals)
+	foreign, _ := groupByHost(others, nil)
 	p.inherited = findAliases(t.Entries, byName)
 	p.indexGuards(slices.Concat(own, foreign))
 	refused := findRefusedHosts(others)
@@ -153,15 +156,16 @@ func hasProtected(entries []Entry) bool {
 type candidate struct {
 	*Entry
 	overlap.Path
-	home     *hostRoutes  // the routes of its host, or nil if Protect has added the entry
-	rank     int          // its place in the order in which a table would try the host's routes
-	yieldsTo []*candidate // the routes that have to be moved before it
-	placed   bool         // hostRoutes.sorted has begun to place it
-	ordered  bool         // hostRoutes.sorted has appended it to the new order
+	home     *hostRoutes       // the routes of its host, or nil if Protect has added the entry
+	isRival  func(*Entry) bool // set if it stands in for a guarded path with a mistake
+	rank     int               // its place in the order in which a table would try the host's routes
+	yieldsTo []*candidate      // the routes that have to be moved before it
+	placed   bool              // hostRoutes.sorted has begun to place it
+	ordered  bool              // hostRoutes.sorted has appended it to the new order
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {
-	return &candidate{Entry: e, Path: overlap.Path{Of: &e.Pattern}, home: home}
+	return &candidate{Entry: e, Path: overlap.Path{Of: &e.Pattern, Guards: e.Policies}, home: home}
 }
 
 // hostRoutes are the entries of one host.
@@ -200,7 +204,7 @@ func (h *hostRoutes) routesOf(source Source) []*candidate {
 	return h.byPath[whole(source)]
 }
 
-func groupByHost(entries []Entry) (hosts []*hostRoutes, byName map[string]*hostRoutes) {
+func groupByHost(entries []Entry, rivals rivalsByIndex) (hosts []*hostRoutes, byName map[string]*hostRoutes) {
 	byName = make(map[string]*hostRoutes, len(entries))
 	for i := range entries {
 		name := entries[i].host()
@@ -210,7 +214,9 @@ func groupByHost(entries []Entry) (hosts []*hostRoutes, byName map[string]*hostR
 			hosts = append(hosts, h)
 			byName[name] = h
 		}
-		h.list = append(h.list, newCandidate(&entries[i], h))
+		c := newCandidate(&entries[i], h)
+		c.isRival = rivals[i]
+		h.list = append(h.list, c)
 	}
 	return hosts, byName
 }

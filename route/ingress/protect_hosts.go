@@ -276,7 +276,9 @@ func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
 	if c.Role == RoleRejected || c.Role == RoleOverBudget { // these say which requests c is for, not what it does
 		e.Role = c.Role
 	}
-	return newCandidate(&e, nil)
+	repeated := newCandidate(&e, nil)
+	repeated.isRival = c.isRival
+	return repeated
 }
 
 var otherScheme = map[string]string{"http": "https", "https": "http"}
@@ -326,7 +328,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		}
 		switch relation := g.Compare(&r.Path); {
 		case r.hasOwnPartsLike(g):
-		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g):
+		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g), r.isRivalOf(g):
 			broader = cmp.Or(broader, r)
 		case relation == overlap.Apart, relation == overlap.Wider, r.isExceptionTo(g): // r is unrelated to g, or more specific
 		case h.isAccident(r, g):

@@ -2,6 +2,7 @@ package ingress
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/readdress/readdress/route"
@@ -68,11 +69,14 @@ func (r *candidate) hasOwnPartsLike(g *candidate) bool {
 	return slices.ContainsFunc(siblings, (*candidate).isRejectedPart)
 }
 
+// isRivalOf reports whether g stands in for a guarded path with a mistake, and r may take what that meant.
+func (r *candidate) isRivalOf(g *candidate) bool { return g.isRival != nil && g.isRival(r.Entry) }
+
 // isExceptionTo reports whether r was written to be more specific than g, as an open /admin/logo is
 // beside a guarded /admin. A route that is specific only because a canary or an if block has split it
-// off an open path around g, such as /, is no exception.
+// off an open path around g, such as /, is no exception. Nor is a rival.
 func (r *candidate) isExceptionTo(g *candidate) bool {
-	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.hasSibling(func(s *candidate) bool {
+	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.isRivalOf(g) && !r.hasSibling(func(s *candidate) bool {
 		return s.WeakerThan(g.Entry) && g.Compare(&s.Path) >= overlap.Same && !s.within(g)
 	})
 }
@@ -80,15 +84,15 @@ func (r *candidate) isExceptionTo(g *candidate) bool {
 // outranks reports whether g, which is protected, has to be tried before r.
 //
 // If r leads to the Service of g, then g comes first unless r is more specific, though a path of a
-// refused host precedes even such a route. With the same path, g comes first only if it is a stand-in,
-// or has all guards of r and more. If r leads to another Service, g comes first only if its path lies
-// within that of r.
+// refused host precedes even such a route, and a stand-in its rivals. With the same path, g comes first
+// only if it is a stand-in, or has all guards of r and more. If r leads to another Service, g comes first
+// only if its path lies within that of r.
 func (g *candidate) outranks(r *candidate) bool {
 	if !r.WeakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
-	case r.mayReplace(g):
+	case r.mayReplace(g), r.isRivalOf(g):
 		return true
 	case relation == overlap.Apart, r.isExceptionTo(g), r.hasOwnPartsLike(g):
 		return false
@@ -212,13 +216,15 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 // movesWith reports whether r has to move along when c moves ahead, so that c does not take its
 // requests. That is so for an earlier route that is more specific than c or is a rejected part of its
 // path, and for a route of the same object with the same pattern, such as its redirect to https.
+// A stand-in that moves ahead of its rivals spares all other earlier routes that begin as it does.
 func (r *candidate) movesWith(c *candidate) bool {
 	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() && !r.mayReplace(c) {
 		isOtherScheme := r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
 		return r.rank < c.rank || isOtherScheme
 	}
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
-	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart)
+	isSpared := c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
+	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart || isSpared)
 }
 
 // wouldOvertakeGuard reports whether r, by moving ahead with c, would take requests from a protected

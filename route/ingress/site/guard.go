@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/inspect/iningress"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -75,11 +75,11 @@ func policyOrigin(i int) rewrite.Origin { return rewrite.Origin{Key: fmt.Sprintf
 // protect changes entries so that there is no way around their guards, and returns the entries that
 // have to be added for that. The others keep their places and their faults, for Build to report.
 func (v *review) protect(entries []ingress.Entry) (added []ingress.Entry) {
-	t, indexes := v.routable(entries)
+	t, indexes, rivals := v.routable(entries)
 	given := len(t.Entries)
 	t.Validate(v.cluster)
 	t.Problems = nil
-	t.Protect(nil, v.cluster)
+	iningress.ProtectFrom(&t, rivals, v.cluster)
 
 	for k, e := range t.Entries {
 		e.Source = v.ownSource(e.Source)
@@ -150,9 +150,13 @@ func (v *review) ownSource(s ingress.Source) ingress.Source {
 
 // routable returns the entries that a table accepts, with the index of each. A protected one
 // that does not get the requests that it is meant for has a stand-in, whose index is -1.
-func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, indexes []int) {
+func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, indexes []int, rivals iningress.Rivals) {
+	rivals, paths := make(iningress.Rivals), make(pathCache)
 	add := func(e ingress.Entry, index int) { t.Entries, indexes = append(t.Entries, e), append(indexes, index) }
 	addStandIn := func(e ingress.Entry, p route.Pattern) {
+		if p.Path != e.Pattern.Path || p.Type != e.Pattern.Type {
+			rivals[len(t.Entries)] = newMistake(e, p, paths).isRival
+		}
 		e.Pattern, e.When = p, route.Conditions{}
 		e.Close(ingress.CodeBadEntry)
 		add(e, -1)
@@ -179,7 +183,7 @@ func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, index
 			})
 		}
 	}
-	return t, indexes
+	return t, indexes, rivals
 }
 
 // byAddress returns backends, each of which also counts as its Upstream if it names a Service.
@@ -191,36 +195,4 @@ func byAddress(backends []ingress.Backend) []ingress.Backend {
 		}
 	}
 	return backends
-}
-
-// looksLikeAnotherType reports whether Lint has a finding for a valid pattern, such as /admin/*.
-func looksLikeAnotherType(p route.Pattern) bool {
-	table, _ := route.NewTable([]route.Route[bool]{{Pattern: p}}, nil)
-	return len(table.Lint()) > 0
-}
-
-// repaired returns a valid pattern that has all the requests that p may be meant for.
-func (v *review) repaired(p route.Pattern) route.Pattern {
-	if judge.Pattern(route.Pattern{Host: p.Host}, v.cluster) != nil {
-		p.Host = ""
-	}
-	if judge.Pattern(p, v.cluster) == nil {
-		return p
-	}
-	return v.widened(p)
-}
-
-// widened returns a pattern for all paths that begin with the plain text of p, whose host is valid.
-func (v *review) widened(p route.Pattern) route.Pattern {
-	if p.Type == route.Regex || p.Type == route.RegexFirst {
-		p.Path = regex.Beginning(p.Path)
-	}
-	if end := strings.IndexAny(p.Path, `{*:[(|^$\.?#`); end >= 0 {
-		p.Path = p.Path[:end]
-	}
-	p.Path, p.Type = "/"+strings.Trim(p.Path, "/"), route.TextPrefix
-	for p.Path != "/" && judge.Pattern(p, v.cluster) != nil {
-		p.Path = p.Path[:len(p.Path)/2]
-	}
-	return p
 }

@@ -113,7 +113,8 @@ func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 	})
 	paths := make([]overlap.Path, len(s.routes))
 	for i, r := range s.routes {
-		r.path, paths[i].Of = &paths[i], &r.Entry.Pattern
+		r.path = &paths[i]
+		r.path.Of, r.path.Guards = &r.Entry.Pattern, r.Entry.Policies
 	}
 	v.problems = append(v.problems, problems...)
 	v.checkRoutes(s, indexes)

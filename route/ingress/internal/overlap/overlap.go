@@ -2,15 +2,14 @@
 // their types and priorities are.
 //
 // As a rule, the pattern with the longer literal beginning is more specific: /admin is more
-// specific than "/". The exception is an expression that names the other pattern's prefix and picks
-// out some of its paths: /(api|admin)/health is more specific than /admin. Of /.*\.php and /admin,
-// neither is more specific.
+// specific than "/". The exception is an expression that spells the other pattern's prefix and picks
+// out some of its paths: /(api|admin)/health is more specific than /admin. Of /admin and /.*\.php or
+// /[^/]+/admin, neither is more specific.
 package overlap
 
 import (
 	"cmp"
 	"iter"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,17 +19,22 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/spelling"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A Path is the path of a valid pattern. It analyses the pattern on first use, and
 // is safe for concurrent use.
 type Path struct {
-	Of *route.Pattern
+	Of     *route.Pattern
+	Guards policy.List // of its route; only Compare reads them
 
-	parse, compile sync.Once
-	beginning      string
-	samples        []string // request paths that stand for the pattern: /admin and /admin/~ for a Prefix /admin
-	table          *route.Table[bool]
+	parse, compile, walk sync.Once
+	literal              string // the text with which all its paths begin
+	folds                bool   // they may have that in any letter case
+	beginning            string // the same in lower case
+	walked               *regex.Walker
+	samples              []string // request paths that stand for the pattern: /admin and /admin/~ for a Prefix /admin
+	table                *route.Table[bool]
 }
 
 // IsLiteral reports whether p is an exact path or a prefix.
@@ -53,11 +57,13 @@ func (p *Path) Beginning() string {
 			if e, err := regex.Parse(p.Of.Path); err == nil {
 				text = cmp.Or(e.FoldedPrefix(), "/")
 			}
-			if strings.Contains(p.Of.Path, "(?i") { // the parser folds to upper case
+			p.folds = strings.Contains(p.Of.Path, "(?i")
+			if p.folds { // the parser folds to upper case
 				p.samples[0] = strings.ToLower(p.samples[0])
 			}
 		}
-		p.beginning, p.samples[0] = strings.ToLower(text), "/"+strings.TrimPrefix(p.samples[0], "/")
+		p.literal, p.beginning = text, strings.ToLower(text)
+		p.samples[0] = "/" + strings.TrimPrefix(p.samples[0], "/")
 	})
 	return p.beginning
 }
@@ -124,7 +130,8 @@ const (
 
 var converse = [...]Relation{Apart: Apart, Wider: Narrower, Same: Same, Crossing: Crossing, Narrower: Wider}
 
-// Compare returns how p relates to q. It allocates only on the first use of each.
+// Compare returns how p relates to q. It allocates on the first use of each, and if one seems
+// to be an exception to the other.
 func (p *Path) Compare(q *Path) Relation {
 	if len(p.Beginning()) < len(q.Beginning()) {
 		return converse[q.Compare(p)]
@@ -141,11 +148,11 @@ func (p *Path) Compare(q *Path) Relation {
 		return Same
 	case inside, longer && touched:
 		return Narrower
-	case around:
+	case around && (!longer || q.picksOut(p)):
 		return Wider
 	case p.Of.Type == route.Exact, q.Of.Type == route.Exact, IsLiteral(p.Of) && IsLiteral(q.Of):
 		return Apart
-	case longer && !IsLiteral(q.Of) && strings.Contains(strings.ToLower(q.Of.Path), path.Base(p.beginning)):
+	case longer && q.mentions(p) && q.picksOut(p):
 		return Wider
 	}
 	return Crossing

@@ -1,0 +1,131 @@
+package guard_test
+
+// This file tests which open templates and expressions are exceptions to a guard.
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestOnlyAnExpressionThatSpellsAGuardedPathIsAnException(t *testing.T) {
+	for _, c := range []struct {
+		guarded, guardedType, open, openType, url string
+		want                                      int
+	}{
+		{"/admin", "Prefix", `/(api|admin)/health`, "RegexFirst", "/admin/health", 200},
+		{"/admin", "Prefix", `/(admin|api)/health`, "RegexFirst", "/admin/health", 200},
+		{"/admin", "Prefix", `/(?i)(api|ADMIN)/health`, "RegexFirst", "/admin/health", 200},
+		{"/admin", "Prefix", `/(x|admin/health|.*\.php)`, "RegexFirst", "/admin/x.php", 200},
+		{"/admin", "TextPrefix", `/(api|administrator)/health`, "RegexFirst", "/administrator/health", 200},
+		{"/(?i)admin(/|$)", "Regex", `/(api|Admin)/health`, "RegexFirst", "/Admin/health", 200},
+		{"/v2", "Prefix", `/(v1|v2)/health`, "RegexFirst", "/v2/health", 200},
+		{"/api/admin", "Prefix", `/[^/]+/admin/health`, "RegexFirst", "/api/admin/health", 200},
+		{"/api/admin", "Prefix", `/{any}/admin/health`, "Template", "/api/admin/health", 200},
+		{"/a.b", "Prefix", `/(x|a.b)/health`, "RegexFirst", "/a.b/health", 200},
+		{"/a%2Fb", "Prefix", `/(x|a%2fb)/health`, "RegexFirst", "/a%2Fb/health", 200},
+
+		{"/user", "Prefix", `/(?P<username>[^/]+)/[^/]+\.json$`, "RegexFirst", "/user/7.json", 403},
+		{"/user", "Prefix", `/[^/]+/user`, "RegexFirst", "/user/user", 403},
+		{"/user", "Prefix", `/[user]+/x`, "RegexFirst", "/user/x", 403},
+		{"/user", "Prefix", `/(users|[a-z]+)/x`, "RegexFirst", "/user/x", 403},
+		{"/user", "Prefix", `/(superuser|[a-z]+)/x`, "RegexFirst", "/user/x", 403},
+		{"/user", "Prefix", `/(USER|[a-z]+)/x`, "RegexFirst", "/user/x", 403},
+		{"/user", "Prefix", `/{username}/x`, "Template", "/user/x", 403},
+		{"/user(/|$)", "Regex", `/(users|[a-z]+)/x`, "RegexFirst", "/user/x", 403},
+		{"/user/{id}/keys", "Template", `/(?P<user>[^/]+)/[0-9]+/`, "RegexFirst", "/user/7/keys", 403},
+		{"/api/user", "Prefix", `/(user|[a-z]+)/[^/]+/x`, "RegexFirst", "/api/user/x", 403},
+		{"/a", "Prefix", `/[^/]+/x`, "RegexFirst", "/a/x", 403},
+		{"/v1", "Prefix", `/v[12]/health`, "RegexFirst", "/v1/health", 403},
+		{"/admin", "Prefix", `/ad(apt|min)/health`, "RegexFirst", "/admin/health", 403},
+	} {
+		file := fmt.Sprintf(`[{path: '%s', path_type: %s, priority: 1, upstream: "x:1"}, {path: '%s', path_type: %s, upstream: "x:1", policies: [%s]}]`,
+			c.open, c.openType, c.guarded, c.guardedType, onlyOffice)
+		r := serveFile(t, file)
+		assert.Equal(t, c.want, r.get(outsider, c.url).Code, file)
+		assert.Equal(t, 200, r.get(insider, c.url).Code, file)
+	}
+}
+
+func TestGuardedExpressionThatHappensToContainAGuardedPath(t *testing.T) {
+	const file = `
+- {path: '/(?P<username>[^/]+)/x', path_type: RegexFirst, upstream: "x:1", policies: [%s]}
+- {path: /user, upstream: "x:1", policies: [%s]}`
+	r := serveFile(t, fmt.Sprintf(file, loginOfStaff, loginOfStaff+", "+onlyOffice))
+	assert.Equal(t, 403, r.get(outsider, "/user/x", "Authorization", ann).Code, "it has only some of the guards")
+	r = serveFile(t, fmt.Sprintf(file, onlyOffice, loginOfStaff))
+	assert.Equal(t, 403, r.get(outsider, "/user/x", "Authorization", ann).Code, "it keeps a guard of its own")
+}
+
+func TestExpressionThatCannotMatchAGuardedPathIsNoDetour(t *testing.T) {
+	r := serveFile(t, `
+- {path: '/(x|users)/y', path_type: RegexFirst, upstream: "x:1"}
+- {host: h, path: /user, upstream: "x:1", policies: [`+onlyOffice+`]}`)
+	assert.Empty(t, r.Problems)
+}
+
+func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) {
+	mistakes := []string{
+		`path: "/jobs/{name/cancel", path_type: Template`,
+		`path: "/jobs/:name/cancel", path_type: Template`,
+		`path: "/jobs/:name/cancel"`,
+		`path: "/jobs/{name}/cancel"`,
+		`path: "/jobs/*/cancel"`,
+		`path: "/jobs/(?!x)[^/]+/cancel", path_type: RegexFirst`,
+		`path: "/jobs/(", path_type: Regex, priority: -1`,
+	}
+	rivals := []string{
+		`path: "/jobs/{name}/{action}", path_type: Template`,
+		`path: "/jobs/{rest...}", path_type: Template`,
+		`path: "/jobs/7/{action}", path_type: Template, priority: 3`,
+		`path: "/jobs/[0-9]+/c", path_type: RegexFirst`,
+		`path: "/(tasks|jobs)/[0-9]+/c", path_type: RegexFirst`,
+	}
+	const others = `
+- {host: h, path: /jobs/health, upstream: "x:1"}
+- {host: h, path: /jobs/8/cancel, path_type: Exact, upstream: "x:1"}
+- {host: h, path: "/jobs/other/{a}/b", path_type: Template, upstream: "y:1"}
+- {host: h, path: "/jobsearch/{text}", path_type: Template, upstream: "x:1"}
+- {host: h, path: "/tasks/{name}/{action}", path_type: Template, upstream: "x:1"}`
+	for _, mistake := range mistakes {
+		for _, rival := range rivals {
+			for _, host := range []string{"h", ""} {
+				file := fmt.Sprintf("- {host: h, %s, upstream: 'x:1'}\n- {host: %q, %s, upstream: 'x:1', policies: [%s]}%s", rival, host, mistake, onlyOffice, others)
+				r := serveFile(t, file)
+				assert.Equal(t, 500, r.get(outsider, "/jobs/7/cancel").Code, file)
+				assert.NotEqual(t, 200, r.get(outsider, "//jobs/7/cancel").Code, file)
+				for _, served := range []string{"/jobs/health", "/jobs/8/cancel", "/jobs/other/a/b", "/jobsearch/go", "/tasks/7/cancel"} {
+					assert.Equal(t, 200, r.get(outsider, served).Code, "%s in\n%s", served, file)
+				}
+			}
+		}
+	}
+}
+
+func TestGuardedPathWithAMistakeSparesTemplatesOfAnotherShape(t *testing.T) {
+	r := serveFile(t, `
+- {host: h, path: "/jobs/:name/cancel", path_type: Template, upstream: "x:1", policies: [`+onlyOffice+`]}
+- {host: h, path: "/jobs/{name}", path_type: Template, upstream: "x:1"}
+- {host: h, path: "/jobs/{name}/logs", path_type: Template, upstream: "x:1"}
+- {host: h, path: "/jobs/{name}/cancel/why", path_type: Template, upstream: "x:1"}
+- {host: h, path: "/jobs/{name}/{action}", path_type: Template, upstream: "x:1"}
+- {upstream: "x:1"}`)
+	for url, want := range map[string]int{
+		"/jobs/7": 200, "/jobs/7/logs": 200, "/jobs/7/cancel/why": 200, "/jobs/7/cancel": 500, "/jobs/7/other": 500,
+		"http://other/jobs/7/logs": 200, "http://other/jobs/7/cancel": 500,
+	} {
+		assert.Equal(t, want, r.get(outsider, url).Code, url)
+	}
+}
+
+func TestGuardedPathWithAMistakeSparesAPrefixOfAnotherService(t *testing.T) {
+	r := serveFile(t, `
+- {path: "/jobs/:name/cancel", upstream: "x:1", service: {name: x}, policies: [`+onlyOffice+`]}
+- {path: "/jobs/{name}/{action}", path_type: Template, upstream: "x:1", service: {name: x}}
+- {path: /jobs, upstream: "y:1", service: {name: "y"}}`)
+	for _, url := range []string{"/jobs", "/jobs/7", "/jobs/7/cancel"} {
+		assert.Equal(t, 200, r.get(outsider, url).Code, url)
+		assert.Equal(t, "y:1", r.forwarded.URL.Host, url)
+	}
+}

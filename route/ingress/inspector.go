@@ -1,0 +1,13 @@
+package ingress
+
+import "github.com/readdress/readdress/internal/inspect"
+
+// An inspector implements the functions of internal/inspect/iningress, which documents them.
+type inspector struct{}
+
+func init() { inspect.Register(inspector{}) }
+
+func (inspector) ProtectFrom(t *Translation, rivals rivalsByIndex, c *Cluster) {
+	t.protect(t.Outside, rivals, c.table(), c.ledger())
+	t.reportErrorPages(nil)
+}

@@ -1,0 +1,76 @@
+package overlap
+
+// This file decides whether a template or an expression was written as an exception to a longer path.
+
+import (
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/route"
+)
+
+// maxWalk bounds the work for one pair. A path with a longer beginning has no such exceptions.
+const maxWalk = 256
+
+// mentions reports whether the text of q has the last segment of the beginning of p in one piece.
+func (q *Path) mentions(p *Path) bool {
+	return !IsLiteral(q.Of) && strings.Contains(strings.ToLower(q.Of.Path), path.Base(p.beginning))
+}
+
+// picksOut reports whether q, which seems to be an exception to the longer p, is one. It has to spell
+// the last segment of the beginning of p at its place, and not just have it in the name of a group or
+// match it by a class. Whatever else q matches is then part of the exception.
+//
+// There is nothing to check if q takes no request from p. Nor is there if q has a guard that p lacks,
+// because putting p first would open a way past that guard.
+func (q *Path) picksOut(p *Path) bool {
+	if !p.Guards.Covers(q.Guards) {
+		return true
+	}
+	if len(p.literal) > maxWalk {
+		return false
+	}
+	beginning, whole := p.literal, asFolder(p.literal)
+	if p.Of.Type == route.Prefix {
+		beginning = whole
+	} else if p.matches(beginning + "~") { // its last segment is unfinished
+		whole = beginning
+	}
+	return !q.walker().MayBegin(beginning, p.folds) || q.walker().Spells(whole, p.folds)
+}
+
+// MayBeginWith reports whether p, a template or an expression, may match a path that begins with text.
+func (p *Path) MayBeginWith(text string) bool {
+	return p.walker().MayBegin(text[:min(len(text), maxWalk)], false)
+}
+
+func (p *Path) walker() *regex.Walker {
+	p.walk.Do(func() {
+		expr := p.Of.Path
+		if p.Of.Type == route.Template {
+			expr = templateExpression(expr)
+		}
+		p.walked = regex.NewWalker(expr)
+	})
+	return p.walked
+}
+
+// templateExpression returns an expression for the paths of a valid template.
+func templateExpression(template string) string {
+	segments, _ := pathtemplate.Parse(template)
+	var expr strings.Builder
+	for _, segment := range segments {
+		switch segment.Kind {
+		case pathtemplate.Literal:
+			expr.WriteString("/" + regexp.QuoteMeta(segment.Text))
+		case pathtemplate.Param:
+			expr.WriteString("/[^/]+")
+		case pathtemplate.Rest:
+			expr.WriteString("/.*")
+		}
+	}
+	return expr.String() + "$"
+}

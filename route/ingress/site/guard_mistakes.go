@@ -1,0 +1,124 @@
+package site
+
+// This file guesses which requests a guarded entry is meant for if its pattern has a mistake.
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
+)
+
+// looksLikeAnotherType reports whether Lint has a finding for a valid pattern, such as /admin/*.
+func looksLikeAnotherType(p route.Pattern) bool {
+	table, _ := route.NewTable([]route.Route[bool]{{Pattern: p}}, nil)
+	return len(table.Lint()) > 0
+}
+
+// repaired returns a valid pattern that has all the requests that p may be meant for.
+func (v *review) repaired(p route.Pattern) route.Pattern {
+	if judge.Pattern(route.Pattern{Host: p.Host}, v.cluster) != nil {
+		p.Host = ""
+	}
+	if judge.Pattern(p, v.cluster) == nil {
+		return p
+	}
+	return v.widened(p)
+}
+
+// widened returns a pattern for all paths that begin with the plain text of p, whose host is valid.
+func (v *review) widened(p route.Pattern) route.Pattern {
+	p.Path, p.Type = "/"+strings.Trim(plainBeginning(p), "/"), route.TextPrefix
+	for p.Path != "/" && judge.Pattern(p, v.cluster) != nil {
+		p.Path = p.Path[:len(p.Path)/2]
+	}
+	return p
+}
+
+// plainBeginning returns the path of p up to the first character that may have a special meaning.
+func plainBeginning(p route.Pattern) string {
+	if isExpression(p) {
+		p.Path = regex.Beginning(p.Path)
+	}
+	if end := strings.IndexAny(p.Path, `{*:[(|^$\.?#`); end >= 0 {
+		return p.Path[:end]
+	}
+	return p.Path
+}
+
+func isExpression(p route.Pattern) bool { return p.Type == route.Regex || p.Type == route.RegexFirst }
+
+// A mistake is a protected entry whose path has been widened.
+type mistake struct {
+	entry     ingress.Entry
+	beginning string   // of the paths that it meant; unlike the widened path, it keeps a final slash
+	segments  []string // of its path; nil for an expression
+	paths     pathCache
+}
+
+// A pathCache lets all mistakes share what they have learned about the paths of other routes.
+type pathCache map[route.Pattern]*overlap.Path
+
+func (c pathCache) of(p route.Pattern) *overlap.Path {
+	if c[p] == nil {
+		c[p] = &overlap.Path{Of: &p}
+	}
+	return c[p]
+}
+
+func newMistake(e ingress.Entry, wider route.Pattern, paths pathCache) *mistake {
+	e.Closed = ingress.CodeDropped // so a route with all of its guards does not expose it
+	m := &mistake{entry: e, beginning: wider.Canonical().Path, paths: paths}
+	if strings.HasPrefix(plainBeginning(e.Pattern), wider.Path+"/") {
+		m.beginning += "/"
+	}
+	if !isExpression(e.Pattern) {
+		m.segments = strings.Split(strings.TrimPrefix(e.Pattern.Path, "/"), "/")
+	}
+	return m
+}
+
+// isRival reports whether r is a template or an expression that may take the requests that the entry
+// meant to its backend, without its guards. A literal path is a deliberate exception.
+func (m *mistake) isRival(r *ingress.Entry) bool {
+	if overlap.IsLiteral(&r.Pattern) || !r.Exposes(&m.entry) {
+		return false
+	}
+	if r.Pattern.Type == route.Template && !m.fits(r.Pattern.Path) {
+		return false
+	}
+	return m.paths.of(r.Pattern).MayBeginWith(m.beginning)
+}
+
+var (
+	plainSegment = regexp.MustCompile(`^[\w~-]+$`)
+	oneSegment   = regexp.MustCompile(`^(?:[\w~:-]|\{[\w-]+\})(?:[\w~:.-]|\{[\w-]+\})*$`) // such as :id or {name}:cancel
+)
+
+// fits reports whether the segments of a valid template may be those that the entry meant.
+func (m *mistake) fits(template string) bool {
+	theirs, _ := pathtemplate.Parse(template)
+	kind := m.entry.Pattern.Type
+	for i, own := range m.segments {
+		switch {
+		case !oneSegment.MatchString(own): // it may stand for any number of them, as * does
+			return true
+		case i == len(theirs):
+			return false
+		case theirs[i].Kind == pathtemplate.Rest:
+			return true
+		}
+		isFinished := kind != route.TextPrefix || i < len(m.segments)-1
+		areLiteral := isFinished && plainSegment.MatchString(own) && theirs[i].Kind == pathtemplate.Literal
+		if areLiteral && own != theirs[i].Text {
+			return false
+		}
+	}
+	hasPathsBelow := kind != route.Exact && kind != route.Template
+	return hasPathsBelow || len(theirs) == len(m.segments)
+}
