@@ -178,3 +178,20 @@ func TestCostlyLookupAgreesWithRegexp(t *testing.T) {
 		}
 	}
 }
+
+// These expressions backtrack at every byte, and must still be charged less than their worst case.
+func TestPreviewsChosenByAnExpressionForAllCookies(t *testing.T) {
+	const n = 150
+	table := tableOfNumbered(t, beforeFallback(n, func(i int) numbered {
+		return numbered{When: route.Conditions{Headers: one("Cookie", route.Matches, fmt.Sprintf(`^(.*?;)?(env=pr%d)(;.*)?$`, i))}}
+	}), nil)
+	for _, count := range []int{70, 100} {
+		cookies := strings.Repeat("c="+strings.Repeat("7", 76)+";", count)
+		for last, want := range map[string]uint32{"env=pr149": n - 1, "env=main": n} {
+			got, _, err := table.Route(&rewrite.URL{Path: "/"}, &fakeRequest{headers: map[string]string{"Cookie": cookies + last}}, nil, nil)
+			if got != want || err != nil {
+				t.Errorf("%d bytes and %s: route %d, error %v", len(cookies), last, got, err)
+			}
+		}
+	}
+}

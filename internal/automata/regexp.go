@@ -10,8 +10,9 @@
 // the text, and keeps its open choices in pooled memory, which keeps its stack small.
 //
 // Package regexp takes over, and may allocate, if that record would need more
-// than 32,768 bits (one for each choice in the expression and each position in
+// than 262,144 bits (one for each choice in the expression and each position in
 // the text), or if the expression compiles to more than 1,000 instructions.
+// Neither happens within the default limits, so there the work of every search is known.
 //
 // A [Filter] selects the few of many expressions that are worth running, and a
 // [Budget] bounds what they cost together.
@@ -30,7 +31,7 @@ import (
 const (
 	quickChoices    = 64
 	quickCaptures   = 128
-	maxStates       = 1 << 15
+	maxStates       = 1 << 18
 	maxInstructions = 1000
 )
 
