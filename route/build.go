@@ -213,6 +213,7 @@ func (b *builder) build(x *index) {
 	x.findFamilies()
 	x.indexPaths()
 	x.indexMembers()
+	x.indexTestedNames()
 }
 
 // byHost groups the pending routes by host with a stable counting sort. ends[h] is

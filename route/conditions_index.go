@@ -6,7 +6,6 @@ package route
 import (
 	"slices"
 
-	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/internal/sieve"
 )
 
@@ -70,9 +69,9 @@ func (x *index) newMemberIndex(members []member) *memberIndex {
 
 // canSkip reports whether no expression can find a value of req too long. Otherwise a route
 // that the sieve rules out might refuse the request first, as it does in a short list.
-func (mi *memberIndex) canSkip(req *request) bool {
+func (mi *memberIndex) canSkip(x *index, req *request) bool {
 	for _, b := range mi.budgets {
-		if value, ok := req.value(b.field); ok && !b.expr.withinBudget(value) {
+		if value, ok := x.value(req, b.field); ok && !b.expr.withinBudget(value) {
 			return false
 		}
 	}
@@ -82,7 +81,8 @@ func (mi *memberIndex) canSkip(req *request) bool {
 // choose is chooseMember for a request that canSkip accepts.
 func (mi *memberIndex) choose(x *index, members []member, req *request) (int, error) {
 	var refusal error // of the member that the sieve returns, which is the last to end the search
-	i := mi.sieve.First(req.value, func(i int) bool {
+	value := func(f sieve.Field) (string, bool) { return x.value(req, f) }
+	i := mi.sieve.First(value, func(i int) bool {
 		lost, _, err := x.firstFailure(&x.when[members[i].when], req)
 		if lost != "" && err == nil {
 			return false
@@ -97,13 +97,12 @@ func (mi *memberIndex) choose(x *index, members []member, req *request) (int, er
 }
 
 // value returns a field as the request spells it.
-func (req *request) value(f sieve.Field) (string, bool) {
+func (x *index) value(req *request, f sieve.Field) (string, bool) {
 	switch f.Kind {
 	case sieve.Header:
-		return header(req.r, f.Name)
+		return req.header(f.Name)
 	case sieve.Cookie:
-		cookies, _ := header(req.r, "Cookie")
-		return findCookie(cookies, f.Name)
+		return x.cookie(req, f.Name)
 	}
-	return query.Find(req.query, f.Name)
+	return x.parameter(req, f.Name)
 }

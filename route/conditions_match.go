@@ -32,6 +32,8 @@ type request struct {
 	r             Request
 	pathOnly      bool // as in Table.Lookup, only routes without conditions match
 	budget        budget
+	read          int         // how many bytes of the headers and the query have been read
+	values        *keptValues // nil until that is over maxReread
 }
 
 func newRequest(u *rewrite.URL, r Request) *request {
@@ -65,7 +67,7 @@ func (x *index) chooseMember(members []member, mi *memberIndex, req *request) (i
 		}
 		return -1, nil
 	}
-	if mi != nil && mi.canSkip(req) {
+	if mi != nil && mi.canSkip(x, req) {
 		return mi.choose(x, members, req)
 	}
 	for i, m := range members {
@@ -91,24 +93,21 @@ func (x *index) firstFailure(c *conditions, req *request) (lost Code, at int, er
 	}
 	for i := range c.headers {
 		h := &c.headers[i]
-		value, ok := header(req.r, h.Name)
+		value, ok := req.header(h.Name)
 		held, err := h.holds(value, ok, &req.budget)
 		if err != nil || !held || req.r == nil {
 			return LostHeader, i, err
 		}
 	}
-	if len(c.cookies) > 0 {
-		cookies, _ := header(req.r, "Cookie")
-		for i := range c.cookies {
-			value, ok := findCookie(cookies, c.cookies[i].Name)
-			held, err := c.cookies[i].holds(value, ok, &req.budget)
-			if err != nil || !held || req.r == nil {
-				return LostCookie, i, err
-			}
+	for i := range c.cookies {
+		value, ok := x.cookie(req, c.cookies[i].Name)
+		held, err := c.cookies[i].holds(value, ok, &req.budget)
+		if err != nil || !held || req.r == nil {
+			return LostCookie, i, err
 		}
 	}
 	for i := range c.query {
-		raw, ok := query.Find(req.query, c.query[i].Name)
+		raw, ok := x.parameter(req, c.query[i].Name)
 		held, err := x.queryHolds(&c.query[i], raw, ok, &req.budget)
 		if err != nil || !held {
 			return LostQuery, i, err
@@ -128,25 +127,6 @@ func (c *conditions) hasMethod(r Request) bool {
 		}
 	}
 	return false
-}
-
-func header(r Request, name string) (value string, ok bool) {
-	if r == nil {
-		return "", false
-	}
-	return r.Header(name)
-}
-
-// findCookie returns the value of the first cookie with the given name.
-func findCookie(cookies, name string) (value string, ok bool) {
-	for cookies != "" {
-		var pair string
-		pair, cookies, _ = strings.Cut(cookies, ";")
-		if key, value, ok := strings.Cut(strings.Trim(pair, " \t"), "="); ok && key == name {
-			return value, true
-		}
-	}
-	return "", false
 }
 
 // holds reports whether a value satisfies c. ok is false if the request has no
@@ -170,33 +150,47 @@ func (c *condition) holds(value string, ok bool, b *budget) (held bool, err erro
 	return held != c.Test.negated(), err
 }
 
-// queryHolds is like condition.holds for a query value that is still escaped.
+// queryHolds is like condition.holds for a query value that is still escaped. It reads no more of a
+// long value than the test needs.
 func (x *index) queryHolds(c *condition, raw string, ok bool, b *budget) (held bool, err error) {
-	if !ok || c.Test == Present || c.Test == Absent || query.IsPlain(raw) {
-		return c.holds(raw, ok, b)
+	if !ok {
+		return c.Test.negated(), nil
 	}
-	if c.expr.re != nil && !c.expr.withinBudget(raw) {
-		return false, c.tooLong
-	}
-	buf := x.buffer()
-	value := query.AppendDecoded((*buf)[:0], raw)
+	held = true
 	switch c.Test {
 	case Equals, NotEquals:
-		held = string(value) == c.Value
+		held = query.Equal(raw, c.Value)
 	case BeginsWith, NotBeginsWith:
-		held = len(value) >= len(c.Value) && string(value[:len(c.Value)]) == c.Value
-	default:
-		held, err = matchValue(b, &c.expr, value)
+		order, _ := query.ComparePrefix(raw, c.Value)
+		held = order == 0
+	case Matches, NotMatches:
+		if !c.expr.withinBudget(raw) {
+			return false, c.tooLong
+		}
+		held, err = x.matchEscaped(b, &c.expr, raw)
 	}
-	*buf = value
-	x.buffers.Put(buf)
 	return held != c.Test.negated(), err
 }
 
-// matchValue reports whether the expression of a condition matches a decoded value.
-func matchValue[T string | []byte](b *budget, e *expression, value T) (bool, error) {
+// matchValue reports whether the expression of a condition matches a header or a cookie.
+func matchValue(b *budget, e *expression, value string) (bool, error) {
 	if matched, isKnown := b.recall(e); isKnown {
 		return matched, nil
 	}
 	return matchWithin(b, e, value)
+}
+
+// matchEscaped is matchValue for a query value.
+func (x *index) matchEscaped(b *budget, e *expression, raw string) (bool, error) {
+	if matched, isKnown := b.recall(e); isKnown {
+		return matched, nil
+	}
+	if query.IsPlain(raw) {
+		return matchWithin(b, e, raw)
+	}
+	buf := x.buffer()
+	*buf = query.AppendDecoded((*buf)[:0], raw)
+	matched, err := matchWithin(b, e, *buf)
+	x.buffers.Put(buf)
+	return matched, err
 }

@@ -25,6 +25,7 @@ type index struct {
 	memberIndexes map[uint32]*memberIndex // by target, for long lists of members
 	families      map[uint32]*family      // by each of their records
 	groups        map[string]*namedGroups // by the text of their expression
+	testedNames   map[string]string       // of cookies and query parameters; each maps to itself, to get a string without allocating
 
 	// Hosts that are not scanned share these arrays for their indexes.
 	pathTables []pathTable

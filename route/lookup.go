@@ -34,6 +34,9 @@ func (x *index) find(host, path string, req *request) (route int32, err error) {
 	if req.budget.isCostly() {
 		req.budget.release()
 	}
+	if req.values != nil {
+		req.releaseValues()
+	}
 	return route, err
 }
 

@@ -32,12 +32,12 @@ type Options struct {
 // use; replace it through an atomic.Pointer. A nil or zero Table matches
 // nothing.
 //
-// A lookup does not allocate, apart from pooled memory for decoding escapes and
-// for slow regular expressions. Its cost depends on the length of the path, and
+// A lookup does not allocate, apart from pooled memory for decoding escapes, long requests
+// and slow regular expressions. Its cost depends on the length of the path, and
 // not on the number of routes or their priorities, unless many of them may
 // match it. Routes with one host and path are indexed by their Equals conditions,
-// and otherwise tried one by one; see [Conditions]. A cookie or query condition scans the
-// whole header or query. With Options.TryNextHost a lookup may visit one host per label.
+// and otherwise tried one by one; see [Conditions]. A long query or Cookie header is read only a
+// few times, however many conditions test it. With Options.TryNextHost a lookup may visit one host per label.
 //
 // One pass over the path selects the regular expressions of a host that are worth
 // running. Only if that pass would take as long as the slowest expression may, or meets

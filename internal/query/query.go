@@ -58,6 +58,16 @@ func KeyIs(key, name string) bool {
 	return Equal(key, name)
 }
 
+// AppendName appends the one name for which [KeyIs] holds.
+func AppendName(dst []byte, key string) []byte {
+	for i := range len(key) {
+		if _, isEscape := escape.Octet(key, i); key[i] == '%' && !isEscape {
+			return append(dst, key...)
+		}
+	}
+	return AppendDecoded(dst, key)
+}
+
 // Equal reports whether AppendDecoded would make text of value.
 func Equal(value, text string) bool {
 	order, rest := ComparePrefix(value, text)

@@ -54,9 +54,10 @@ type Sieve struct {
 
 // A group has the candidates that need the same fields.
 type group struct {
-	fields []Field
-	lowest int32
-	chains map[uint64]chain // by the hash of the values
+	fields  []Field
+	lowest  int32
+	longest int              // no longer text spells a value that a candidate needs
+	chains  map[uint64]chain // by the hash of the values
 }
 
 type chain struct{ first, last int32 }
@@ -98,6 +99,7 @@ func (s *Sieve) add(g *group, i int32, needs []Need) {
 			kind = Header // it is decoded already
 		}
 		h = mix(h, kind, n.Value)
+		g.longest = max(g.longest, len("%20")*len(n.Value))
 	}
 	c, ok := g.chains[h]
 	if ok {
@@ -132,7 +134,7 @@ func (g *group) first(value func(Field) (string, bool)) int32 {
 	h := seed
 	for _, f := range g.fields {
 		text, ok := value(f)
-		if !ok {
+		if !ok || len(text) > g.longest {
 			return None
 		}
 		h = mix(h, f.Kind, text)
