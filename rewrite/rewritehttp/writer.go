@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"runtime"
 	"slices"
 	"sync"
 
@@ -118,15 +119,35 @@ func (w *ResponseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 // underlying writer has the method, the channel never receives. New code uses the request's context.
 func (w *ResponseWriter) CloseNotify() <-chan bool {
 	for next := w.w; ; {
-		switch below := next.(type) {
-		case interface{ CloseNotify() <-chan bool }:
-			return below.CloseNotify()
-		case interface{ Unwrap() http.ResponseWriter }:
-			next = below.Unwrap()
-		default:
+		closed, ok := tryCloseNotify(next)
+		if ok {
+			return closed
+		}
+		wrapper, ok := next.(interface{ Unwrap() http.ResponseWriter })
+		if !ok {
 			return nil
 		}
+		next = wrapper.Unwrap()
 	}
+}
+
+// tryCloseNotify reports false if w lacks the method, or only pretends to have it. The writer of gin
+// asserts that the one below it has it too, and only calling it shows whether that is so.
+func tryCloseNotify(w http.ResponseWriter) (closed <-chan bool, ok bool) {
+	notifier, ok := w.(interface{ CloseNotify() <-chan bool })
+	if !ok {
+		return nil, false
+	}
+	defer func() {
+		switch failure := recover().(type) {
+		case nil:
+		case *runtime.TypeAssertionError:
+			ok = false
+		default:
+			panic(failure)
+		}
+	}()
+	return notifier.CloseNotify(), true
 }
 
 // Unwrap returns the underlying writer, for [http.ResponseController].

@@ -131,3 +131,25 @@ func TestCloseNotifyFindsTheServersChannel(t *testing.T) {
 	assert.Equal(t, server.closed, rewritehttp.NewResponseWriter(unwrappingWriter{server}, rewritehttp.Change{}.Inverse).CloseNotify())
 	assert.Nil(t, rewritehttp.NewResponseWriter(httptest.NewRecorder(), rewritehttp.Change{}.Inverse).CloseNotify())
 }
+
+// An assertingWriter takes it for granted that the writer below it has CloseNotify, as that of gin does.
+type assertingWriter struct{ unwrappingWriter }
+
+func (w assertingWriter) CloseNotify() <-chan bool {
+	return w.ResponseWriter.(interface{ CloseNotify() <-chan bool }).CloseNotify()
+}
+
+type panickingWriter struct{ http.ResponseWriter }
+
+func (panickingWriter) CloseNotify() <-chan bool { panic("broken") }
+
+func TestCloseNotifyBehindAWriterThatTakesItForGranted(t *testing.T) {
+	channelOver := func(below http.ResponseWriter) <-chan bool {
+		return rewritehttp.NewResponseWriter(assertingWriter{unwrappingWriter{below}}, rewritehttp.Change{}.Inverse).CloseNotify()
+	}
+	server := notifyingWriter{httptest.NewRecorder(), make(chan bool)}
+	assert.Equal(t, server.closed, channelOver(server))
+	assert.Equal(t, server.closed, channelOver(unwrappingWriter{server}))
+	assert.Nil(t, channelOver(httptest.NewRecorder()))
+	assert.PanicsWithValue(t, "broken", func() { channelOver(panickingWriter{server}) })
+}
