@@ -4,6 +4,7 @@ package rewrite
 
 import (
 	"cmp"
+	"fmt"
 	"sync"
 
 	"github.com/readdress/readdress/internal/automata"
@@ -33,6 +34,7 @@ func lintPatterns(patterns []inspect.Pattern, limits RegexpLimits) RuleErrors {
 		c.steps = append(c.steps, steps[i])
 	}
 	var found RuleErrors
+	var own *step // the latest pattern that does not exempt
 	for i, pattern := range patterns {
 		var l linter
 		s := &steps[i]
@@ -47,8 +49,21 @@ func lintPatterns(patterns []inspect.Pattern, limits RegexpLimits) RuleErrors {
 			e.Op, e.Param = 0, fields[e.Param]
 		}
 		found = append(found, l.found...)
+
+		if !pattern.Exempts {
+			own = s
+		} else if s.exemptsAllOf(own) {
+			err := fmt.Errorf("%s matches every path that the rule is for, so the rule never applies: narrow it, or remove the rule", quote(pattern.Expr))
+			found = append(found, &RuleError{Index: pattern.Rule, Param: pattern.Field, Offset: -1, Err: err})
+		}
 	}
 	return found
+}
+
+// exemptsAllOf reports whether the pattern s plainly matches every path that own does.
+func (s *step) exemptsAllOf(own *step) bool {
+	later := pathTest{step: own}
+	return s.alwaysMatches() || pathTest{step: s}.covers(later, later.samples())
 }
 
 // preparePattern returns a step that matches as the pattern does. The checks read only the text of

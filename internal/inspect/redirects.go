@@ -21,6 +21,7 @@ type Pattern struct {
 	Field, TemplateField string // their Param
 	Expr, Template       string
 	Names                []string // that Template can insert besides the groups of Expr
+	Exempts              bool     // a match keeps the rule from applying; it follows the rule's own pattern
 
 	// A chain has the patterns that are tried in order for the same requests, until one matches.
 	Chain  int   // the one that it is in, or 0 if a match may not end the search

@@ -61,7 +61,11 @@ func TestRulesThatArePassedOverAreBounded(t *testing.T) {
 	_, err = list.Find(request(t, "/"+strings.Repeat("a", 4000)))
 	assert.Equal(t, rewrite.ErrBudget, err, "beyond the budget")
 	_, err = exempting(16_385, `^/$`).Find(request(t, "/"))
-	assert.Equal(t, rewrite.ErrBudget, err, "too many rules")
+	assert.ErrorIs(t, err, rewrite.ErrBudget)
+	assert.ErrorIs(t, err, rewrite.ErrRefused)
+	assert.ErrorContains(t, err, "more than 16,384 rules")
+	_, err = exempting(16_384, `^/$`).Find(request(t, "/"))
+	assert.NoError(t, err)
 }
 
 func BenchmarkCompile(b *testing.B) {

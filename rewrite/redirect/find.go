@@ -14,7 +14,16 @@ import (
 
 // maxPassedOver is how many rules may match the path of one request without applying to it. The
 // budget alone does not bound them, because fixed addresses are free.
-const maxPassedOver = 1 << 14
+const maxPassedOver = 16_384
+
+// A passedOverError is the ErrBudget of that limit.
+type passedOverError struct{}
+
+func (passedOverError) Error() string {
+	return "redirect: the path matches more than 16,384 rules whose other conditions then fail, which is the limit: merge those rules"
+}
+
+func (passedOverError) Unwrap() error { return rewrite.ErrBudget }
 
 // An Answer is the outcome of [List.Find].
 type Answer struct {
@@ -31,7 +40,7 @@ type Answer struct {
 // Spellings that mean the same, such as a default port or %61 for "a", make no difference to that.
 // The path "*" matches no rule.
 //
-// An error matches [rewrite.ErrRefused], and the caller should respond with 400. It is ErrBudget or
+// An error matches [rewrite.ErrRefused], and the caller should respond with 400. It also matches ErrBudget or
 // ErrTooLong beyond the limits of the package, ErrDotSegment or ErrPath if captures would make a
 // dot-segment or cut an escape in the path, and ErrHost if a label makes a host that is too long or not
 // allowed. The Answer is then that for no rule.
@@ -150,7 +159,7 @@ func (s *search) tryRule(r *rule) (applies bool, err error) {
 	}
 	s.passedOver++
 	if s.passedOver > s.list.maxPassedOver {
-		return false, rewrite.ErrBudget
+		return false, passedOverError{}
 	}
 	return false, nil
 }

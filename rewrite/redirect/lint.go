@@ -20,8 +20,10 @@ import (
 //
 //   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^/café,
 //     which matches no escaped path, or :splat and \1 in To, which are literal text;
-//   - rules that never match because one earlier rule takes all their requests;
-//   - $0 in a rule without a Path;
+//   - rules that never match because one earlier rule takes all their requests, or because one
+//     of their Unless plainly covers their Path;
+//   - $0 in a rule without a Path, and a To in a rule without any condition, which redirects the
+//     whole site. If that is meant, write the Path ^/;
 //   - loops between fixed addresses, once for each, at its first rule, and plain cases of a path that
 //     grows for ever, such as ^/docs/(.*) with /docs/en/$1. A redirect to another host is followed
 //     only if the Host of some rule matches that, and never to a port.
@@ -32,21 +34,26 @@ func (l *List) Lint() rewrite.RuleErrors {
 	if l == nil {
 		return nil
 	}
-	found := slices.Concat(inrewrite.LintPatterns(l.patterns(), l.limits), l.findEmptyMatches(), l.findLoops())
+	found := slices.Concat(inrewrite.LintPatterns(l.patterns(), l.limits), l.findMissingPaths(), l.findLoops())
 	slices.SortStableFunc(found, func(a, b *rewrite.RuleError) int { return a.Index - b.Index })
 	return found
 }
 
-// findEmptyMatches reports $0 in a rule without a Path, which sends all pages of a site to one.
-func (l *List) findEmptyMatches() (found rewrite.RuleErrors) {
+// findMissingPaths reports the rules that seem to have lost their Path, and send all pages of a site to one.
+func (l *List) findMissingPaths() (found rewrite.RuleErrors) {
 	for i := range l.rules {
 		r := &l.rules[i]
 		if r.Path != "" || r.target == nil {
 			continue
 		}
-		if slices.Contains(slices.Concat(r.target.path, r.target.query, r.target.fragment), placeholder.Part{Group: placeholder.WholeMatch}) {
+		parts := slices.Concat(r.target.path, r.target.query, r.target.fragment)
+		switch {
+		case slices.Contains(parts, placeholder.Part{Group: placeholder.WholeMatch}):
 			err := fmt.Errorf("%s inserts nothing for $0, because there is no Path: write the Path ^/.* to keep the whole path", quote(r.To))
 			found = append(found, &rewrite.RuleError{Index: i, Param: "to", Offset: -1, Err: err})
+		case r.Scheme == "" && r.Host == "" && len(r.Unless) == 0:
+			err := fmt.Errorf("the rule has no condition, so it redirects every request to %s: write its path, or path: '^/' if that is meant", quote(r.To))
+			found = append(found, &rewrite.RuleError{Index: i, Param: "path", Offset: -1, Err: err})
 		}
 	}
 	return found
@@ -65,7 +72,7 @@ func (l *List) patterns() (patterns []inspect.Pattern) {
 		}
 		patterns = append(patterns, p)
 		for j, text := range r.Unless {
-			patterns = append(patterns, inspect.Pattern{Rule: i, Field: unlessField(j), Expr: text})
+			patterns = append(patterns, inspect.Pattern{Rule: i, Field: unlessField(j), Expr: text, Exempts: true})
 		}
 	}
 	return patterns

@@ -22,6 +22,20 @@ func TestLint(t *testing.T) {
 		"empty match":    {rules{{Host: site, To: "https://new.example$0"}}, `rule 0: to: .*there is no Path.*`},
 		"missing dollar": {rules{{Host: labelled, To: "https://new.test/{x}"}}, `rule 0: to: .*write \$\{x\}.*`},
 
+		"no condition":           {rules{{Path: `^/a$`, To: "/b"}, {To: "/sale"}}, `rule 1: path: .*no condition.*path: '\^/'.*`},
+		"no condition, with $0":  {rules{{To: "https://new.example$0"}}, `rule 0: to: [^\n]*there is no Path[^\n]*`},
+		"every path on purpose":  {rules{{Path: `^/`, To: "https://new.example/"}}, ""},
+		"any one condition":      {rules{{Scheme: "http", To: "https://a.test/"}, {Host: site, To: "https://a.test/"}, {Unless: []string{"^/a"}, To: "/a"}}, ""},
+		"no condition and no To": {rules{{Status: 410}}, ""},
+
+		"Unless equals Path":     {rules{{Path: `^/a/[0-9]+`, Unless: []string{`^/b`, `^/a/[0-9]+`}}}, `rule 0: unless\[1\]: .*never applies.*`},
+		"Unless is a prefix":     {rules{{Path: `^/docs/v1/(.*)`, Unless: []string{`^/docs/`}}}, `rule 0: unless\[0\]: .*never applies.*`},
+		"Unless has the address": {rules{{Path: `^/a\.html$`, Unless: []string{`\.html$`}}}, `rule 0: unless\[0\]: .*never applies.*`},
+		"Unless has every path":  {rules{{Host: site, Unless: []string{`.*`}}}, `rule 0: unless\[0\]: .*never applies.*`},
+		"Unless is narrower":     {rules{{Path: `^/docs/`, Unless: []string{`^/docs/en/`, `^/docs/$`, `\.png$`}}}, ""},
+		"Unless heeds case":      {rules{{Path: `(?i)^/docs/`, Unless: []string{`^/docs/`}}}, ""},
+		"Unless of another rule": {rules{{Path: `^/a/`}, {Path: `^/b/`, Unless: []string{`^/a/`}}}, ""},
+
 		"behind any host":     {rules{{Path: `^/b$`}, {Path: `^/a/`}, {Host: site, Path: `^/a/b$`}}, `rule 2: path: .* of rule 1 matches first.*`},
 		"behind a parameter":  {rules{{Host: labelled, To: "https://$x.new.test/"}, {Scheme: "http", Host: site}}, `rule 1: .* of rule 0 .*`},
 		"hidden with Unless":  {rules{{Path: `^/a`}, {Path: `^/a/(.*)`, Unless: []string{"b"}}}, `rule 1: .* of rule 0 .*`},
