@@ -165,7 +165,7 @@ type candidate struct {
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {
-	return &candidate{Entry: e, Path: overlap.Path{Of: &e.Pattern, Guards: e.Policies}, home: home}
+	return &candidate{Entry: e, Path: overlap.Path{Of: &e.Pattern}, home: home}
 }
 
 // hostRoutes are the entries of one host.

@@ -74,9 +74,9 @@ func (r *candidate) isRivalOf(g *candidate) bool { return g.isRival != nil && g.
 
 // isExceptionTo reports whether r was written to be more specific than g, as an open /admin/logo is
 // beside a guarded /admin. A route that is specific only because a canary or an if block has split it
-// off an open path around g, such as /, is no exception. Nor is a rival.
+// off an open path around g, such as /, is no exception.
 func (r *candidate) isExceptionTo(g *candidate) bool {
-	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.isRivalOf(g) && !r.hasSibling(func(s *candidate) bool {
+	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.hasSibling(func(s *candidate) bool {
 		return s.WeakerThan(g.Entry) && g.Compare(&s.Path) >= overlap.Same && !s.within(g)
 	})
 }

@@ -95,7 +95,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "internal/inspect/...",
-		module: []string{"internal/inspect", "rewrite", "route", "route/ingress/dialects", "route/ingress/site"},
+		module: []string{"internal/inspect", "rewrite", "route", "route/ingress", "route/ingress/dialects", "route/ingress/site"},
 		deny:   effects,
 		fix:    "these packages only give types to an inspector: put the code into its owner",
 	},
@@ -202,8 +202,8 @@ var importRules = []importRule{
 	{
 		pkg: "route/ingress/site",
 		module: []string{
-			"internal/cause", "internal/hostname", "internal/inspect", "internal/inspect/inrewrite",
-			"internal/ingress/networks", "internal/regex", "internal/slip", "internal/token", "internal/ingress/variable",
+			"internal/cause", "internal/hostname", "internal/inspect", "internal/inspect/iningress", "internal/inspect/inrewrite",
+			"internal/ingress/networks", "internal/pathtemplate", "internal/regex", "internal/slip", "internal/token", "internal/ingress/variable",
 			"rewrite", "route", "route/ingress", "route/ingress/policy", "split",
 			"route/ingress/internal/advice", "route/ingress/internal/browser", "route/ingress/internal/enforcers", "route/ingress/internal/judge",
 			"route/ingress/internal/overlap", "route/ingress/internal/spelling",

@@ -18,7 +18,7 @@ func TestOnlyAnExpressionThatSpellsAGuardedPathIsAnException(t *testing.T) {
 		{"/admin", "Prefix", `/(admin|api)/health`, "RegexFirst", "/admin/health", 200},
 		{"/admin", "Prefix", `/(?i)(api|ADMIN)/health`, "RegexFirst", "/admin/health", 200},
 		{"/admin", "Prefix", `/(x|admin/health|.*\.php)`, "RegexFirst", "/admin/x.php", 200},
-		{"/admin", "TextPrefix", `/(api|administrator)/health`, "RegexFirst", "/administrator/health", 200},
+		{"/admin", "TextPrefix", `/(api|admin)/health`, "RegexFirst", "/admin/health", 200},
 		{"/(?i)admin(/|$)", "Regex", `/(api|Admin)/health`, "RegexFirst", "/Admin/health", 200},
 		{"/v2", "Prefix", `/(v1|v2)/health`, "RegexFirst", "/v2/health", 200},
 		{"/api/admin", "Prefix", `/[^/]+/admin/health`, "RegexFirst", "/api/admin/health", 200},
@@ -33,6 +33,7 @@ func TestOnlyAnExpressionThatSpellsAGuardedPathIsAnException(t *testing.T) {
 		{"/user", "Prefix", `/(superuser|[a-z]+)/x`, "RegexFirst", "/user/x", 403},
 		{"/user", "Prefix", `/(USER|[a-z]+)/x`, "RegexFirst", "/user/x", 403},
 		{"/user", "Prefix", `/{username}/x`, "Template", "/user/x", 403},
+		{"/user", "TextPrefix", `/(users|[a-z]+)/x`, "RegexFirst", "/user/x", 403},
 		{"/user(/|$)", "Regex", `/(users|[a-z]+)/x`, "RegexFirst", "/user/x", 403},
 		{"/user/{id}/keys", "Template", `/(?P<user>[^/]+)/[0-9]+/`, "RegexFirst", "/user/7/keys", 403},
 		{"/api/user", "Prefix", `/(user|[a-z]+)/[^/]+/x`, "RegexFirst", "/api/user/x", 403},
@@ -54,8 +55,10 @@ func TestGuardedExpressionThatHappensToContainAGuardedPath(t *testing.T) {
 - {path: /user, upstream: "x:1", policies: [%s]}`
 	r := serveFile(t, fmt.Sprintf(file, loginOfStaff, loginOfStaff+", "+onlyOffice))
 	assert.Equal(t, 403, r.get(outsider, "/user/x", "Authorization", ann).Code, "it has only some of the guards")
-	r = serveFile(t, fmt.Sprintf(file, onlyOffice, loginOfStaff))
-	assert.Equal(t, 403, r.get(outsider, "/user/x", "Authorization", ann).Code, "it keeps a guard of its own")
+	r = serveFile(t, fmt.Sprintf(file, `{access: {deny: [198.51.100.0/24]}}`, onlyOffice))
+	assert.Equal(t, 403, r.get(outsider, "/user/x").Code, "it has another guard")
+	r = serveFile(t, fmt.Sprintf(file, onlyOffice, ""))
+	assert.Equal(t, 403, r.get(outsider, "/user/x").Code, "it alone has a guard")
 }
 
 func TestExpressionThatCannotMatchAGuardedPathIsNoDetour(t *testing.T) {
@@ -72,6 +75,9 @@ func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) 
 		`path: "/jobs/:name/cancel"`,
 		`path: "/jobs/{name}/cancel"`,
 		`path: "/jobs/*/cancel"`,
+		`path: "POST /jobs/{name}/cancel", path_type: Template`,
+		`path: " https://h/jobs/{name}/cancel", path_type: Template`,
+		`path: "/jobs/*", when: {methods: ["G T"]}`,
 		`path: "/jobs/(?!x)[^/]+/cancel", path_type: RegexFirst`,
 		`path: "/jobs/(", path_type: Regex, priority: -1`,
 	}
@@ -90,7 +96,7 @@ func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) 
 - {host: h, path: "/tasks/{name}/{action}", path_type: Template, upstream: "x:1"}`
 	for _, mistake := range mistakes {
 		for _, rival := range rivals {
-			for _, host := range []string{"h", ""} {
+			for _, host := range []string{"h", "", "https://h"} {
 				file := fmt.Sprintf("- {host: h, %s, upstream: 'x:1'}\n- {host: %q, %s, upstream: 'x:1', policies: [%s]}%s", rival, host, mistake, onlyOffice, others)
 				r := serveFile(t, file)
 				assert.Equal(t, 500, r.get(outsider, "/jobs/7/cancel").Code, file)
@@ -117,6 +123,15 @@ func TestGuardedPathWithAMistakeSparesTemplatesOfAnotherShape(t *testing.T) {
 	} {
 		assert.Equal(t, want, r.get(outsider, url).Code, url)
 	}
+}
+
+func TestGuardedPathWithAMistakeSparesAnotherBackendUnderAnotherHost(t *testing.T) {
+	r := serveFile(t, `
+- {path: "/jobs/:name/cancel", path_type: Template, upstream: "x:1", policies: [`+onlyOffice+`]}
+- {path: "/jobs/{name}/{action}", path_type: Template, upstream: "x:1"}
+- {host: h, upstream: "y:1"}`)
+	assert.Equal(t, 200, r.get(outsider, "/jobs/7/logs").Code)
+	assert.Equal(t, 500, r.get(outsider, "http://other/jobs/7/logs").Code)
 }
 
 func TestGuardedPathWithAMistakeSparesAPrefixOfAnotherService(t *testing.T) {

@@ -153,8 +153,8 @@ func (v *review) ownSource(s ingress.Source) ingress.Source {
 func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, indexes []int, rivals iningress.Rivals) {
 	rivals, paths := make(iningress.Rivals), make(pathCache)
 	add := func(e ingress.Entry, index int) { t.Entries, indexes = append(t.Entries, e), append(indexes, index) }
-	addStandIn := func(e ingress.Entry, p route.Pattern) {
-		if p.Path != e.Pattern.Path || p.Type != e.Pattern.Type {
+	addStandIn := func(e ingress.Entry, p route.Pattern, isWidened bool) {
+		if isWidened {
 			rivals[len(t.Entries)] = newMistake(e, p, paths).isRival
 		}
 		e.Pattern, e.When = p, route.Conditions{}
@@ -170,17 +170,23 @@ func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, index
 		if isValid {
 			add(e, i)
 		}
+		if e.Protection() < ingress.ClosedForCause {
+			continue
+		}
+		p := v.withValidHost(e.Pattern)
 		switch {
-		case !isValid && e.Protection() >= ingress.ClosedForCause:
-			addStandIn(e, v.repaired(e.Pattern))
-		case isValid && isListed && e.Policies.Guarded() && looksLikeAnotherType(e.Pattern):
-			wider := v.widened(e.Pattern)
-			addStandIn(e, wider)
+		case !isValid && judge.Pattern(p, v.cluster) != nil:
+			addStandIn(e, v.widened(p), true)
+		case isListed && e.Policies.Guarded() && looksLikeAnotherType(p):
+			wider := v.widened(p)
+			addStandIn(e, wider, true)
 			v.report(i, ingress.Problem{
 				Code: ingress.CodeDropped, Status: statusInternalError, Origin: rewrite.Origin{Key: "path"},
 				Detail: fmt.Sprintf("the guard would miss the paths that this seems to mean, so those that begin with %.64q answer 500: "+
 					"correct path or path_type", wider.Path),
 			})
+		case !isValid:
+			addStandIn(e, p, false)
 		}
 	}
 	return t, indexes, rivals

@@ -20,15 +20,12 @@ func looksLikeAnotherType(p route.Pattern) bool {
 	return len(table.Lint()) > 0
 }
 
-// repaired returns a valid pattern that has all the requests that p may be meant for.
-func (v *review) repaired(p route.Pattern) route.Pattern {
+// withValidHost returns p for all hosts if its own is invalid.
+func (v *review) withValidHost(p route.Pattern) route.Pattern {
 	if judge.Pattern(route.Pattern{Host: p.Host}, v.cluster) != nil {
 		p.Host = ""
 	}
-	if judge.Pattern(p, v.cluster) == nil {
-		return p
-	}
-	return v.widened(p)
+	return p
 }
 
 // widened returns a pattern for all paths that begin with the plain text of p, whose host is valid.
@@ -40,8 +37,12 @@ func (v *review) widened(p route.Pattern) route.Pattern {
 	return p
 }
 
+// beforePath matches what people write before a path: spaces, the method of a ServeMux, or the origin of a URL.
+var beforePath = regexp.MustCompile(`^\s*(?:[A-Z]+\s+)?(?:https?://[^/]*)?`)
+
 // plainBeginning returns the path of p up to the first character that may have a special meaning.
 func plainBeginning(p route.Pattern) string {
+	p.Path = beforePath.ReplaceAllString(p.Path, "")
 	if isExpression(p) {
 		p.Path = regex.Beginning(p.Path)
 	}
@@ -78,7 +79,7 @@ func newMistake(e ingress.Entry, wider route.Pattern, paths pathCache) *mistake 
 		m.beginning += "/"
 	}
 	if !isExpression(e.Pattern) {
-		m.segments = strings.Split(strings.TrimPrefix(e.Pattern.Path, "/"), "/")
+		m.segments = strings.Split(strings.TrimPrefix(beforePath.ReplaceAllString(e.Pattern.Path, ""), "/"), "/")
 	}
 	return m
 }

@@ -113,8 +113,7 @@ func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 	})
 	paths := make([]overlap.Path, len(s.routes))
 	for i, r := range s.routes {
-		r.path = &paths[i]
-		r.path.Of, r.path.Guards = &r.Entry.Pattern, r.Entry.Policies
+		r.path, paths[i].Of = &paths[i], &r.Entry.Pattern
 	}
 	v.problems = append(v.problems, problems...)
 	v.checkRoutes(s, indexes)

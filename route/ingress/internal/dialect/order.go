@@ -121,7 +121,7 @@ func indexGuarded(entries []ingress.Entry) guardsByHost {
 	for i := range entries {
 		g := &entries[i]
 		host := HostKey(g.Pattern.Host)
-		lists[host] = append(lists[host], &guardedRoute{g, overlap.Path{Of: &g.Pattern, Guards: g.Policies}})
+		lists[host] = append(lists[host], &guardedRoute{g, overlap.Path{Of: &g.Pattern}})
 	}
 	byHost := make(guardsByHost, len(lists))
 	for host, list := range lists {
@@ -135,7 +135,7 @@ func overtakers(r *ingress.Entry, byHost guardsByHost, first func(g, r *ingress.
 	if len(r.Backends) == 0 || r.IsClosed() {
 		return nil, true
 	}
-	path, own, compared := &overlap.Path{Of: &r.Pattern, Guards: r.Policies}, HostKey(r.Pattern.Host), 0
+	path, own, compared := &overlap.Path{Of: &r.Pattern}, HostKey(r.Pattern.Host), 0
 	for host := range hostname.Wider(own) {
 		index, ok := byHost[host]
 		if !ok {

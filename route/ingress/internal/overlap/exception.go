@@ -22,22 +22,15 @@ func (q *Path) mentions(p *Path) bool {
 
 // picksOut reports whether q, which seems to be an exception to the longer p, is one. It has to spell
 // the last segment of the beginning of p at its place, and not just have it in the name of a group or
-// match it by a class. Whatever else q matches is then part of the exception.
-//
-// There is nothing to check if q takes no request from p. Nor is there if q has a guard that p lacks,
-// because putting p first would open a way past that guard.
+// match it by a class. Whatever else q matches is then part of the exception. There is nothing to check
+// if q takes no request from p.
 func (q *Path) picksOut(p *Path) bool {
-	if !p.Guards.Covers(q.Guards) {
-		return true
-	}
 	if len(p.literal) > maxWalk {
 		return false
 	}
 	beginning, whole := p.literal, asFolder(p.literal)
 	if p.Of.Type == route.Prefix {
 		beginning = whole
-	} else if p.matches(beginning + "~") { // its last segment is unfinished
-		whole = beginning
 	}
 	return !q.walker().MayBegin(beginning, p.folds) || q.walker().Spells(whole, p.folds)
 }

@@ -19,14 +19,12 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/spelling"
-	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A Path is the path of a valid pattern. It analyses the pattern on first use, and
 // is safe for concurrent use.
 type Path struct {
-	Of     *route.Pattern
-	Guards policy.List // of its route; only Compare reads them
+	Of *route.Pattern
 
 	parse, compile, walk sync.Once
 	literal              string // the text with which all its paths begin
