@@ -108,7 +108,7 @@ func (x *index) firstFailure(c *conditions, req *request) (lost Code, at int, er
 	}
 	for i := range c.query {
 		raw, ok := x.parameter(req, c.query[i].Name)
-		held, err := x.queryHolds(&c.query[i], raw, ok, &req.budget)
+		held, err := x.queryHolds(&c.query[i], raw, ok, req)
 		if err != nil || !held {
 			return LostQuery, i, err
 		}
@@ -152,7 +152,7 @@ func (c *condition) holds(value string, ok bool, b *budget) (held bool, err erro
 
 // queryHolds is like condition.holds for a query value that is still escaped. It reads no more of a
 // long value than the test needs.
-func (x *index) queryHolds(c *condition, raw string, ok bool, b *budget) (held bool, err error) {
+func (x *index) queryHolds(c *condition, raw string, ok bool, req *request) (held bool, err error) {
 	if !ok {
 		return c.Test.negated(), nil
 	}
@@ -167,7 +167,7 @@ func (x *index) queryHolds(c *condition, raw string, ok bool, b *budget) (held b
 		if !c.expr.withinBudget(raw) {
 			return false, c.tooLong
 		}
-		held, err = x.matchEscaped(b, &c.expr, raw)
+		held, err = x.matchEscaped(c, raw, req)
 	}
 	return held != c.Test.negated(), err
 }
@@ -181,9 +181,13 @@ func matchValue(b *budget, e *expression, value string) (bool, error) {
 }
 
 // matchEscaped is matchValue for a query value.
-func (x *index) matchEscaped(b *budget, e *expression, raw string) (bool, error) {
+func (x *index) matchEscaped(c *condition, raw string, req *request) (bool, error) {
+	b, e := &req.budget, &c.expr
 	if matched, isKnown := b.recall(e); isKnown {
 		return matched, nil
+	}
+	if req.keeps() {
+		return matchWithin(b, e, req.keptDecoded(c.Name, raw))
 	}
 	if query.IsPlain(raw) {
 		return matchWithin(b, e, raw)

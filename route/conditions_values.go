@@ -21,6 +21,9 @@ type keptValues struct {
 	headers              map[string]headerValue
 	cookies, query       map[string]string
 	hasCookies, hasQuery bool // the map has been filled
+
+	decoded map[string][2]int // by query parameter: where its value begins and ends in text
+	text    []byte
 }
 
 type headerValue struct {
@@ -29,7 +32,9 @@ type headerValue struct {
 }
 
 var keptPool = sync.Pool{New: func() any {
-	return &keptValues{headers: map[string]headerValue{}, cookies: map[string]string{}, query: map[string]string{}}
+	return &keptValues{
+		headers: map[string]headerValue{}, cookies: map[string]string{}, query: map[string]string{}, decoded: map[string][2]int{},
+	}
 }}
 
 // keeps reports whether the lookup has read so much that it keeps values.
@@ -48,7 +53,8 @@ func (req *request) releaseValues() {
 	clear(v.headers)
 	clear(v.cookies)
 	clear(v.query)
-	v.hasCookies, v.hasQuery = false, false
+	clear(v.decoded)
+	v.hasCookies, v.hasQuery, v.text = false, false, v.text[:0]
 	keptPool.Put(v)
 	req.values = nil
 }
@@ -146,6 +152,19 @@ func (x *index) keptQuery(req *request) map[string]string {
 	}
 	x.buffers.Put(buf)
 	return v.query
+}
+
+// keptDecoded returns raw, the value of a query parameter, decoded.
+func (req *request) keptDecoded(name, raw string) []byte {
+	v := req.kept()
+	at, isKnown := v.decoded[name]
+	if !isKnown {
+		start := len(v.text)
+		v.text = query.AppendDecoded(v.text, raw)
+		at = [2]int{start, len(v.text)}
+		v.decoded[name] = at
+	}
+	return v.text[at[0]:at[1]]
 }
 
 // keepFirst records the first value for a name, which is empty if the table does not test it.

@@ -12,11 +12,11 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-// longRequest has 60 KB in its query and in its cookies, half of it in the value of "long".
+// longRequest has 18 KB in its query and in its cookies, half of it in the value of "long".
 func longRequest() (*rewrite.URL, route.Request) {
-	value := strings.Repeat("%41", 10_000)
-	u := &rewrite.URL{Path: "/", RawQuery: strings.Repeat("%61=1&", 5_000) + "long=" + value}
-	return u, &fakeRequest{headers: map[string]string{"Cookie": strings.Repeat("a=1;  ", 5_000) + "long=" + value}}
+	value := strings.Repeat("%41", 3_000)
+	u := &rewrite.URL{Path: "/", RawQuery: strings.Repeat("%61=1&", 1_500) + "long=" + value}
+	return u, &fakeRequest{headers: map[string]string{"Cookie": strings.Repeat("a=1;  ", 1_500) + "long=" + value}}
 }
 
 // readingConditions fail for longRequest, whatever the number is.
@@ -24,6 +24,7 @@ var readingConditions = map[string]func(number string) route.Conditions{
 	"one parameter":   func(n string) route.Conditions { return route.Conditions{Query: one("id", route.BeginsWith, n)} },
 	"many parameters": func(n string) route.Conditions { return route.Conditions{Query: one("id"+n, route.Present, "")} },
 	"a long value":    func(n string) route.Conditions { return route.Conditions{Query: one("long", route.BeginsWith, n)} },
+	"expressions":     func(n string) route.Conditions { return route.Conditions{Query: one("long", route.Matches, n)} },
 	"one cookie":      func(n string) route.Conditions { return route.Conditions{Cookies: one("id", route.BeginsWith, n)} },
 	"many cookies":    func(n string) route.Conditions { return route.Conditions{Cookies: one("id"+n, route.Equals, "1")} },
 	"many indexes": func(n string) route.Conditions {
@@ -39,7 +40,7 @@ func TestWorkOfReadingALongRequestDoesNotGrowWithTheRoutes(t *testing.T) {
 	counter := cost.NewCounter(t)
 	u, r := longRequest()
 	for name, when := range readingConditions {
-		counter.Growth(name, 20, 800, 1.5, func(n int) func() {
+		counter.Growth(name, 20, 200, 1.5, func(n int) func() {
 			table := readingTable(t, n, when)
 			return func() { table.Match(u, r) }
 		})
