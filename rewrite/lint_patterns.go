@@ -5,6 +5,8 @@ package rewrite
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/readdress/readdress/internal/automata"
@@ -62,8 +64,17 @@ func lintPatterns(patterns []inspect.Pattern, limits RegexpLimits) RuleErrors {
 
 // exemptsAllOf reports whether the pattern s plainly matches every path that own does.
 func (s *step) exemptsAllOf(own *step) bool {
-	later := pathTest{step: own}
-	return s.alwaysMatches() || pathTest{step: s}.covers(later, later.samples())
+	t, later := pathTest{step: s}, pathTest{step: own}
+	samples := later.samples()
+	if s.alwaysMatches() || t.text() == later.text() || t.covers(later, samples) {
+		return true
+	}
+	// An expression such as /docs/ matches all that begins with a text that it matches.
+	missesBeginning := func(d draft) bool {
+		d.path, _, _ = strings.Cut(d.path, anyText)
+		return !t.matchesAddress(d, later.ignoresCase())
+	}
+	return s.expression().OpenEnded() && !slices.ContainsFunc(samples, missesBeginning)
 }
 
 // preparePattern returns a step that matches as the pattern does. The checks read only the text of
