@@ -228,8 +228,12 @@ func (r *candidate) movesWith(c *candidate) bool {
 }
 
 // wouldOvertakeGuard reports whether r, by moving ahead with c, would take requests from a protected
-// route that is tried before it and stays behind.
+// route that is tried before it and stays behind, or from one that outranks it and is waiting for c.
 func (h *hostRoutes) wouldOvertakeGuard(r, c *candidate, index overlap.Index[*candidate]) bool {
+	h.work += len(r.yieldsTo)
+	if slices.ContainsFunc(r.yieldsTo, func(g *candidate) bool { return g.placed && !g.ordered }) {
+		return true
+	}
 	for g := range index.Near(r.Beginning()) {
 		h.work++
 		if g.ordered || g.rank >= r.rank || !g.isProtected() || !r.WeakerThan(g.Entry) {

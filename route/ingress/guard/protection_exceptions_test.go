@@ -92,6 +92,7 @@ func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) 
 - {host: h, path: /jobs/health, upstream: "x:1"}
 - {host: h, path: /jobs/8/cancel, path_type: Exact, upstream: "x:1"}
 - {host: h, path: "/jobs/other/{a}/b", path_type: Template, upstream: "y:1"}
+- {host: h, path: '/[^/]+/9/.*jobs', path_type: RegexFirst, upstream: "y:1", priority: 4}
 - {host: h, path: "/jobsearch/{text}", path_type: Template, upstream: "x:1"}
 - {host: h, path: "/tasks/{name}/{action}", path_type: Template, upstream: "x:1"}`
 	for _, mistake := range mistakes {
@@ -101,7 +102,7 @@ func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) 
 				r := serveFile(t, file)
 				assert.Equal(t, 500, r.get(outsider, "/jobs/7/cancel").Code, file)
 				assert.NotEqual(t, 200, r.get(outsider, "//jobs/7/cancel").Code, file)
-				for _, served := range []string{"/jobs/health", "/jobs/8/cancel", "/jobs/other/a/b", "/jobsearch/go", "/tasks/7/cancel"} {
+				for _, served := range []string{"/jobs/health", "/jobs/8/cancel", "/jobs/other/a/b", "/jobs/9/jobs", "/jobsearch/go", "/tasks/7/cancel"} {
 					assert.Equal(t, 200, r.get(outsider, served).Code, "%s in\n%s", served, file)
 				}
 			}
@@ -132,6 +133,21 @@ func TestGuardedPathWithAMistakeSparesAnotherBackendUnderAnotherHost(t *testing.
 - {host: h, upstream: "y:1"}`)
 	assert.Equal(t, 200, r.get(outsider, "/jobs/7/logs").Code)
 	assert.Equal(t, 500, r.get(outsider, "http://other/jobs/7/logs").Code)
+}
+
+// The last entry has to stay behind the stand-in, although it moves with the first, which the stand-in spares.
+func TestMovingAStandInAheadOpensNothing(t *testing.T) {
+	r := serveFile(t, `
+- {path: "/api/{v}/user", upstream: "x:1", policies: [`+onlyOffice+`]}
+- {path: "/api/v[0-9]+/user", path_type: RegexFirst, upstream: "x:1"}
+- {path: "/[^/]+/user", path_type: RegexFirst, upstream: "x:1"}`)
+	assert.Equal(t, 500, r.get(outsider, "/api/user").Code)
+	assert.Equal(t, 200, r.get(outsider, "/shop/user").Code)
+}
+
+func TestGuardedPathWithAMistakeAndAnInvalidBackendIsClosed(t *testing.T) {
+	r := serveFile(t, `[{path: /a/*, upstream: "no address", policies: [`+onlyOffice+`]}, {upstream: "x:1"}]`)
+	assert.Equal(t, 500, r.get(outsider, "/a/b").Code)
 }
 
 func TestGuardedPathWithAMistakeSparesAPrefixOfAnotherService(t *testing.T) {
