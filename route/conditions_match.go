@@ -153,10 +153,10 @@ func (c *condition) holds(value string, ok bool, b *budget) (held bool, err erro
 // queryHolds is like condition.holds for a query value that is still escaped. It reads no more of a
 // long value than the test needs.
 func (x *index) queryHolds(c *condition, raw string, ok bool, req *request) (held bool, err error) {
-	if !ok {
-		return c.Test.negated(), nil
+	isCompared := c.expr.re == nil
+	if !ok || isCompared && query.IsPlain(raw[:min(len(raw), len(c.Value))]) {
+		return c.holds(raw, ok, &req.budget)
 	}
-	held = true
 	switch c.Test {
 	case Equals, NotEquals:
 		held = query.Equal(raw, c.Value)
