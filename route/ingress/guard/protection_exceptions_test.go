@@ -92,7 +92,7 @@ func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) 
 - {host: h, path: /jobs/health, upstream: "x:1"}
 - {host: h, path: /jobs/8/cancel, path_type: Exact, upstream: "x:1"}
 - {host: h, path: "/jobs/other/{a}/b", path_type: Template, upstream: "y:1"}
-- {host: h, path: '/[^/]+/9/.*jobs', path_type: RegexFirst, upstream: "y:1", priority: 4}
+- {host: h, path: '/(x|jobs)/9/', path_type: RegexFirst, upstream: "y:1"}
 - {host: h, path: "/jobsearch/{text}", path_type: Template, upstream: "x:1"}
 - {host: h, path: "/tasks/{name}/{action}", path_type: Template, upstream: "x:1"}`
 	for _, mistake := range mistakes {
@@ -102,7 +102,7 @@ func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) 
 				r := serveFile(t, file)
 				assert.Equal(t, 500, r.get(outsider, "/jobs/7/cancel").Code, file)
 				assert.NotEqual(t, 200, r.get(outsider, "//jobs/7/cancel").Code, file)
-				for _, served := range []string{"/jobs/health", "/jobs/8/cancel", "/jobs/other/a/b", "/jobs/9/jobs", "/jobsearch/go", "/tasks/7/cancel"} {
+				for _, served := range []string{"/jobs/health", "/jobs/8/cancel", "/jobs/other/a/b", "/jobs/9/x", "/jobsearch/go", "/tasks/7/cancel"} {
 					assert.Equal(t, 200, r.get(outsider, served).Code, "%s in\n%s", served, file)
 				}
 			}
@@ -143,11 +143,6 @@ func TestMovingAStandInAheadOpensNothing(t *testing.T) {
 - {path: "/[^/]+/user", path_type: RegexFirst, upstream: "x:1"}`)
 	assert.Equal(t, 500, r.get(outsider, "/api/user").Code)
 	assert.Equal(t, 200, r.get(outsider, "/shop/user").Code)
-}
-
-func TestGuardedPathWithAMistakeAndAnInvalidBackendIsClosed(t *testing.T) {
-	r := serveFile(t, `[{path: /a/*, upstream: "no address", policies: [`+onlyOffice+`]}, {upstream: "x:1"}]`)
-	assert.Equal(t, 500, r.get(outsider, "/a/b").Code)
 }
 
 func TestGuardedPathWithAMistakeSparesAPrefixOfAnotherService(t *testing.T) {

@@ -154,16 +154,12 @@ func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, index
 	rivals, paths := make(iningress.Rivals), make(pathCache)
 	add := func(e ingress.Entry, index int) { t.Entries, indexes = append(t.Entries, e), append(indexes, index) }
 	addStandIn := func(e ingress.Entry, p route.Pattern, isWidened bool) {
-		standIn := e
-		standIn.Pattern, standIn.When = p, route.Conditions{}
-		standIn.Close(ingress.CodeBadEntry)
 		if isWidened {
 			rivals[len(t.Entries)] = newMistake(e, p, paths).isRival
 		}
-		if isWidened && len(e.Backends) > 0 { // without their addresses, it would protect every backend
-			standIn.Backends = invalidated(e.Backends)
-		}
-		add(standIn, -1)
+		e.Pattern, e.When = p, route.Conditions{}
+		e.Close(ingress.CodeBadEntry)
+		add(e, -1)
 	}
 	for i, e := range entries {
 		isListed := !advice.FromManifest(&e)
@@ -194,14 +190,6 @@ func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, index
 		}
 	}
 	return t, indexes, rivals
-}
-
-// invalidated returns backends that answer 500, and still say where the given ones lead.
-func invalidated(backends []ingress.Backend) (list []ingress.Backend) {
-	for _, b := range backends {
-		list = append(list, ingress.Backend{Service: b.Service, Upstream: b.Upstream, Addresses: b.Addresses, Weight: 1, Invalid: true})
-	}
-	return list
 }
 
 // byAddress returns backends, each of which also counts as its Upstream if it names a Service.
