@@ -41,6 +41,10 @@ func (inspector) WithExchange(v Inverse, x inspect.Exchange) Inverse {
 
 func (inspector) Exchange(v Inverse) inspect.Exchange { return v.exchange }
 
+func (inspector) IsDerived(v Inverse) bool { return v.derived }
+
+func (inspector) Omits(v Inverse, kind MappingKind) bool { return v.omits(kind) }
+
 func (inspector) Limits(opts *Options) (inspect.Limits, RuleErrors) {
 	p := newPreparer(opts)
 	limits, allowed := regex.Limits(p.opts.Regexp), p.allowedHosts

@@ -149,7 +149,8 @@ func (v *Inverse) mapOrigin(ref reference) (scheme, host string, ok bool) {
 	client := &v.client
 	name, port := hostname.Split(client.host)
 	isOfUpstream := v.upstream.scheme == "" || equalFoldASCII(ref.scheme, v.upstream.scheme)
-	keepsHTTPS := v.exchange.InProcess && equalLower(ref.scheme, "https") && !equalLower(client.scheme, "https")
+	isForClient := v.exchange.InProcess && !v.exchange.SecureBackend
+	keepsHTTPS := isForClient && equalLower(ref.scheme, "https") && !equalLower(client.scheme, "https")
 	switch {
 	case ref.scheme == "" || client.scheme == "":
 		return ref.scheme, client.host, true
@@ -171,7 +172,7 @@ func (v *Inverse) isUpstream(ref reference) bool {
 		own = cmp.Or(own, v.client.scheme)
 	}
 	scheme := cmp.Or(ref.scheme, own)
-	if sameAuthority(ref.authority, scheme, v.upstream.host, own) {
+	if sameAuthority(ref.authority, scheme, v.upstream.host, own) || v.hasUpstreamsPort(ref) {
 		return true
 	}
 	for _, alias := range v.aliases {
@@ -180,6 +181,18 @@ func (v *Inverse) isUpstream(ref reference) bool {
 		}
 	}
 	return false
+}
+
+// hasUpstreamsPort reports whether ref joins a host name of the request to the scheme and port on
+// which the upstream listens, as nginx does by default.
+func (v *Inverse) hasUpstreamsPort(ref reference) bool {
+	if v.exchange.UpstreamPort == "" || !equalFoldASCII(ref.scheme, v.upstream.scheme) {
+		return false
+	}
+	name, port := hostname.Split(ref.authority)
+	asked, _ := hostname.Split(v.client.host)
+	sent, _ := hostname.Split(v.upstream.host)
+	return port == v.exchange.UpstreamPort && (sameName(name, asked) || sameName(name, sent))
 }
 
 // sameAuthority reports whether a and b have the same host and port. Two ports

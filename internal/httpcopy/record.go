@@ -31,15 +31,29 @@ type Record struct {
 // Copy implements rewritehttp.WithInverse in the memory of w, which becomes the context of the
 // copy and derives from parent. It may modify c. oldPath is as for [SetURL].
 func (w *Record) Copy(parent context.Context, r *http.Request, c *Change, oldPath string) *http.Request {
-	if before := RecordOf(r); before != nil {
+	return w.copyWith(parent, 0, r, c, oldPath)
+}
+
+// CopyForward is like Copy for a request that is about to be sent, whose URL names the upstream.
+func (w *Record) CopyForward(r *http.Request, c *Change) *http.Request {
+	return w.copyWith(r.Context(), isForward, r, c, "")
+}
+
+func (w *Record) copyWith(parent context.Context, f flags, r *http.Request, c *Change, oldPath string) *http.Request {
+	if before := recordIn(parent); before != nil {
 		if _, _, ok := c.Result.Splice(); !ok || c.Before.Path == EscapedPath(&before.url, "") {
 			c.Result = before.Result.Then(c.Result)
 		} else {
 			c.Result = before.Result
 		}
 		c.Before = before.Client()
+		f |= before.loadDetails().flags & (isBalanced | isInMount | hasSecureBackend)
 	}
-	w.setScheme(c.Before.Scheme)
+	namesUpstream := f&isForward != 0 || r.URL.Host != "" && r.URL.Host != c.Before.Host
+	if !namesUpstream && BalancerEndedTLS(r) {
+		f |= isBalanced
+	}
+	w.setDetails(c.Before.Scheme, f)
 	w.Context = parent
 	w.url = *r.URL
 	w.host, w.path, w.query = c.Before.Host, c.Before.Path, c.Before.RawQuery
@@ -56,8 +70,8 @@ func (w *Record) Client() rewrite.URL {
 	return rewrite.URL{Scheme: w.loadDetails().scheme, Host: w.host, Path: w.path, RawQuery: w.query}
 }
 
-// OwnsURL reports whether r has the very URL of the copy that w made.
-func (w *Record) OwnsURL(r *http.Request) bool { return r.URL == &w.url }
+// OwnsURL reports whether r has the very URL of the copy that w made for a handler.
+func (w *Record) OwnsURL(r *http.Request) bool { return r.URL == &w.url && !w.has(isForward) }
 
 type recordKey struct{}
 
@@ -70,8 +84,10 @@ func (w *Record) Value(key any) any {
 }
 
 // RecordOf returns the latest Record that r went through, or nil.
-func RecordOf(r *http.Request) *Record {
-	w, _ := r.Context().Value(recordKey{}).(*Record)
+func RecordOf(r *http.Request) *Record { return recordIn(r.Context()) }
+
+func recordIn(ctx context.Context) *Record {
+	w, _ := ctx.Value(recordKey{}).(*Record)
 	return w
 }
 

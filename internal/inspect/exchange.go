@@ -5,6 +5,13 @@ type Exchange struct {
 	// InProcess says that a handler of the same process answers. There is no second connection
 	// then, so an https URL in its response is meant for the client.
 	InProcess bool
+	// SecureBackend says that this handler is a proxy to an https backend, whose scheme such a URL has.
+	SecureBackend bool
+	// UpstreamPort, if it is set, makes a URL with that port and the upstream's scheme name the
+	// upstream also under the host names of the request.
+	UpstreamPort string
+	// Cancels says that the upstream has got the very path that the client sent, although it was rewritten.
+	Cancels bool
 	// Record is the request's *httpcopy.Record, or nil. An Inverse only carries it.
 	Record any
 }

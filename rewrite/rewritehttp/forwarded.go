@@ -45,8 +45,15 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 	if w == nil {
 		return
 	}
-	if prefix := Inverse(pr.Out).Prefix(); prefix != "" {
+	prefix := Inverse(pr.Out).Prefix()
+	if w.Mount().Earlier() != nil { // the Inverse ends at the innermost mount
+		prefix = prefixOf(w)
+	}
+	if prefix != "" && !strings.Contains(prefix, ",") {
 		header.Set(forwardedPrefix, prefix)
+	}
+	for w.Mount().Earlier() != nil {
+		w = w.Mount().Earlier()
 	}
 	if host := w.Client().Host; host != "" && !strings.Contains(host, ",") {
 		header.Set(forwardedHost, host)

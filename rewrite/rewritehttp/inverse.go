@@ -1,12 +1,13 @@
 package rewritehttp
 
-// Reverse-mapping the headers of a response.
+// Finding the inverse of the rewrites that a request went through.
 
 import (
 	"net/http"
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
@@ -37,8 +38,13 @@ func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
 // upstream's names are r.Host, r.URL.Host and the host[:port] aliases. If r did
 // not pass through Middleware or [WithInverse], the result is the zero Inverse.
 //
-// For a handler's request, which names no upstream, it never turns an https URL into an http one,
-// because a balancer may have ended TLS. An http URL still becomes https for a client that uses it.
+// Behind [Handler] or [Mount], it undoes the rewrite of the innermost one and any later rewrites.
+// The outer ones are left to their own handlers.
+//
+// The upstream's scheme becomes the client's. For a handler's request, which names no upstream, an https
+// URL stays https, because a balancer may have ended TLS. The exception is a handler that has called
+// SetUpstream for an https backend, unless the request has X-Forwarded-Proto: https. The package
+// documentation says how to tell that the client of a plain connection uses https.
 //
 // It also undoes a base path added by SetUpstream and the Forward rules run by
 // [Transport]. Paths are not mapped after an irreversible rule, or if there is
@@ -57,14 +63,78 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	if r.URL.Host != "" && r.URL.Host != upstream.Host {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
-	inProcess := !namesUpstream(r)
-	if inProcess && w.OwnsURL(r) && !strings.HasSuffix(upstream.Path, w.NewPath) {
+	client, x := w.Client(), inspect.Exchange{Record: w}
+	isCompleted := w.OwnsURL(r) && strings.EqualFold(r.URL.Host, client.Host) // by the handler, to make links of it
+	x.InProcess = isCompleted || !namesUpstream(r)
+	if x.InProcess {
+		x.SecureBackend = w.HasSecureBackend()
+	} else {
+		client.Scheme = clientScheme(w)
+	}
+
+	mount := w.Mount()
+	switch isOfMount := mount != nil && w == &mount.Record; {
+	case isOfMount && x.InProcess:
+		upstream.Path = w.NewPath
+	case isOfMount:
+		upstream.Path = withoutEdits(upstream.Path, mount)
+	case x.InProcess && w.OwnsURL(r) && !strings.HasSuffix(upstream.Path, w.NewPath):
 		// The handler has changed the path that it was given, as gin does to redirect to a final slash.
 		upstream.Path = w.NewPath
 	}
+	if mount != nil && !x.InProcess {
+		x.UpstreamPort = unusualPort(r.URL.Host)
+	}
+	x.Cancels = w.Result.Changed()&rewrite.PathChanged != 0 && (client.Path == w.NewPath || client.Path == upstream.Path)
+
 	router, _ := r.Context().Value(httpcopy.RouterKey{}).(rewrite.Router)
-	v := rewrite.NewInverse(w.Client(), upstream, w.Result, aliases...).WithRouter(router)
-	return inrewrite.WithExchange(v, inspect.Exchange{InProcess: inProcess, Record: w})
+	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, w.Result, aliases...).WithRouter(router), x)
+}
+
+// inverseOfMount returns the inverse for the writer of a Handler. It reads nothing of the request,
+// which the next handler may have changed, or may still be changing behind http.TimeoutHandler.
+func inverseOfMount(m *httpcopy.Mount) rewrite.Inverse {
+	w := &m.Record
+	client, upstream := w.Client(), rewrite.URL{Host: m.NewHost, Path: w.NewPath}
+	client.Scheme = clientScheme(w)
+	x := inspect.Exchange{Record: w, InProcess: true, SecureBackend: w.HasSecureBackend()}
+	var aliases []string
+	if to := m.Upstream.Load(); to != nil {
+		upstream.Scheme, upstream.Path = to.Scheme, joinPaths(to.Base, w.NewPath)
+		aliases, x.UpstreamPort = []string{to.Address, to.Host}, unusualPort(to.Address)
+	}
+	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, w.Result, aliases...), x)
+}
+
+// clientScheme returns the scheme with which the client follows a redirect to its own origin.
+func clientScheme(w *httpcopy.Record) string {
+	if w.IsBalanced() {
+		return "https"
+	}
+	return w.Client().Scheme
+}
+
+// withoutEdits returns the path that an upstream would have got in place of sent, had no handler
+// changed it between m and SetUpstream. Such a change must not be taken for a base path.
+func withoutEdits(sent string, m *httpcopy.Mount) string {
+	to := m.Upstream.Load()
+	if to == nil {
+		return sent
+	}
+	addedLater, ok := strings.CutSuffix(sent, to.Path)
+	if !ok {
+		return sent
+	}
+	return addedLater + joinPaths(to.Base, m.Record.NewPath)
+}
+
+// unusualPort returns the port of an address, unless the client's own URLs are likely to have it.
+func unusualPort(address string) string {
+	_, port := hostname.Split(address)
+	if port == "80" || port == "443" {
+		return ""
+	}
+	return port
 }
 
 // namesUpstream reports whether a proxy has given r a server to connect to. A scheme alone can come
@@ -75,111 +145,4 @@ func namesUpstream(r *http.Request) bool {
 	}
 	asked, err := rewrite.Parse(r.RequestURI)
 	return err != nil || asked.Scheme != r.URL.Scheme || asked.Host != r.URL.Host
-}
-
-// ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse
-// that reverse-maps Location, Content-Location, Refresh and Set-Cookie. It
-// removes values that [rewrite.Inverse] rejects, and never returns an error.
-//
-// inverse is called only for responses with such a header. If it is nil,
-// Inverse(res.Request) is used. Provide one to add aliases or explicit
-// mappings:
-//
-//	func(res *http.Response) rewrite.Inverse {
-//		return rewritehttp.Inverse(res.Request).With(mappings)
-//	}
-//
-// more names further headers to map: Link, or any header whose value is a URL,
-// such as HX-Redirect. Early hints bypass ModifyResponse and are not mapped.
-func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string) func(*http.Response) error {
-	if inverse == nil {
-		inverse = func(res *http.Response) rewrite.Inverse {
-			if res.Request == nil {
-				return rewrite.Inverse{}
-			}
-			return Inverse(res.Request)
-		}
-	}
-	headers := mappedHeaders(more)
-	return func(res *http.Response) error {
-		headers.apply(res.Header, nil, func() rewrite.Inverse { return inverse(res) })
-		return nil
-	}
-}
-
-// MapHeader reverse-maps a response header in place, as [ModifyResponse] does.
-// It calls inverse at most once. If h has nothing to map, it does not call
-// inverse, and allocates only to process more.
-func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {
-	mappedHeaders(more).apply(h, nil, inverse)
-}
-
-// A mappedHeader is a response header and the method that maps its values.
-type mappedHeader struct {
-	name   string // canonical
-	method func(rewrite.Inverse, string) (string, bool)
-}
-
-type headerList []mappedHeader
-
-var defaultHeaders = headerList{
-	{"Location", rewrite.Inverse.Location},
-	{"Content-Location", rewrite.Inverse.Location},
-	{"Refresh", rewrite.Inverse.Refresh},
-	{"Set-Cookie", rewrite.Inverse.SetCookie},
-}
-
-// mappedHeaders returns the default headers and those in more, each once.
-func mappedHeaders(more []string) headerList {
-	headers := slices.Clip(defaultHeaders)
-	for _, name := range more {
-		h := mappedHeader{http.CanonicalHeaderKey(name), rewrite.Inverse.Location}
-		if h.name == "Link" {
-			h.method = rewrite.Inverse.Link
-		}
-		if !slices.ContainsFunc(headers, func(has mappedHeader) bool { return has.name == h.name }) {
-			headers = append(headers, h)
-		}
-	}
-	return headers
-}
-
-// anyIn reports whether header has a value for one of the listed headers.
-func (l headerList) anyIn(header http.Header) bool {
-	return slices.ContainsFunc(l, func(h mappedHeader) bool { return len(header[h.name]) > 0 })
-}
-
-// apply maps the listed headers, except for the values that are also in keep.
-func (l headerList) apply(header, keep http.Header, inverse func() rewrite.Inverse) {
-	if !l.anyIn(header) {
-		return
-	}
-	m := newMapper(inverse())
-	for _, h := range l {
-		h.apply(header, keep[h.name], &m)
-	}
-}
-
-func (h mappedHeader) apply(header http.Header, keep []string, m *mapper) {
-	values := header[h.name]
-	refused := false
-	for i, value := range values {
-		if slices.Contains(keep, value) {
-			continue
-		}
-		to, changed := m.mapValue(h, value)
-		if changed {
-			values[i] = to
-			refused = refused || to == ""
-		}
-	}
-	if !refused {
-		return
-	}
-	values = slices.DeleteFunc(values, func(s string) bool { return s == "" })
-	if len(values) > 0 {
-		header[h.name] = values
-	} else {
-		delete(header, h.name)
-	}
 }

@@ -32,7 +32,7 @@ import (
 // values and parsed forms stay with the copy, which in turn gets only those request trailers that
 // the client has announced.
 //
-// The response is not changed. To map its redirects and cookies back, add a [ResponseWriter].
+// The response is not changed. To map its redirects and cookies back as well, use [Handler] or [Mount].
 //
 // The copy costs one allocation. Any single action adds at most one for its result,
 // and a new path with escapes one more for its decoded form.

@@ -1,11 +1,11 @@
 package rewritehttp
 
-// Undoing each rewrite once where mounts are nested.
+// Undoing each rewrite once where several places map one response.
 //
-// The Inverse of a request leads all the way back to the client, because it cannot know whether
-// an outer handler will map the response too. So it leaves its results in the outer Records, and
-// their Inverses skip them. Asking the outer writer instead would fail behind any middleware whose
-// own writer has no Unwrap method.
+// The Inverse of a request leads all the way back to the client, or to the innermost Handler, because it
+// cannot know whether an outer handler will map the response too. So it leaves its results in the Records
+// on that way, and their Inverses skip them. Asking the outer writer instead would fail behind any
+// middleware whose own writer has no Unwrap method.
 
 import (
 	"strings"
@@ -15,26 +15,36 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
+// A place is where a response is mapped. With one Record, a proxy comes first and a mount last.
+type place uint8
+
+const (
+	inHandler place = iota // MapHeader, and a ResponseWriter of the caller
+	inProxy                // ModifyResponse
+	inMount                // the writer of a Handler
+)
+
 // A mapper applies an Inverse to the header of one response.
 type mapper struct {
 	inverse rewrite.Inverse
-	done    map[httpcopy.Mapped]bool // the identities of the values that inner mounts have mapped
-	outer   *httpcopy.Record         // nil unless the request was rewritten before
+	place   place
+	record  *httpcopy.Record         // nil unless the Inverse is that of a request
+	mount   *httpcopy.Mount          // nil unless that request is behind a Handler
+	noted   map[httpcopy.Mapped]bool // the identities of the values that the Record has been told of
 	cancels bool                     // the rewrites have led back to the client's path
 }
 
-func newMapper(inverse rewrite.Inverse) mapper {
-	m := mapper{inverse: inverse}
-	record, _ := inrewrite.Exchange(inverse).Record.(*httpcopy.Record)
+func newMapper(inverse rewrite.Inverse, at place) mapper {
+	x := inrewrite.Exchange(inverse)
+	record, _ := x.Record.(*httpcopy.Record)
+	m := mapper{inverse: inverse, place: at, record: record, mount: record.Mount(), cancels: x.Cancels}
 	if record == nil {
 		return m
 	}
-	m.outer = record.Outer()
-	m.cancels = record.Result.Changed()&rewrite.PathChanged != 0 && record.NewPath == record.Client().Path
 	if mapped := record.Mapped(); mapped != nil {
-		m.done = make(map[httpcopy.Mapped]bool, len(mapped))
+		m.noted = make(map[httpcopy.Mapped]bool, len(mapped))
 		for _, each := range mapped {
-			m.done[identity(each.Header, each.Value)] = true
+			m.noted[identity(each)] = true
 		}
 	}
 	return m
@@ -42,36 +52,96 @@ func newMapper(inverse rewrite.Inverse) mapper {
 
 // mapValue returns the client's form of a value of h, and whether that differs.
 func (m *mapper) mapValue(h mappedHeader, value string) (string, bool) {
-	if m.done != nil && m.done[identity(h.name, value)] {
-		return h.method(m.inverse.Without(rewrite.MapLocation).Without(rewrite.MapCookiePath), value)
+	switch {
+	case m.isDone(h, value):
+		rest := m.inverse.Without(h.kind)
+		if m.place == inMount {
+			rest = rest.Without(rewrite.MapCookieDomain)
+		}
+		return h.method(rest, value)
+	case m.mount != nil && m.isPublic(h, value):
+		to, changed := h.method(m.inverse.Without(h.kind), value)
+		m.tellEveryone(h, to)
+		return to, changed
 	}
-	if m.outer != nil {
-		m.tellOuterMounts(h, value)
+	to, changed := h.method(m.inverse, value)
+	switch {
+	case m.record == nil, m.place == inMount:
+	case m.mount != nil && m.mount.IsLatestRewrite(m.record):
+		if changed || inrewrite.IsDerived(m.inverse) { // the mount could not do better
+			m.tell(&m.mount.Record, h, to)
+		}
+	default:
+		m.tellUndone(h, value)
 	}
-	return h.method(m.inverse, value)
+	return to, changed
 }
 
-// tellOuterMounts records what undoing the rewrites makes of a value. The result of an explicit
+// isDone reports whether a value has been mapped further inside. What a proxy has noted in its own
+// Record is from an earlier attempt if a proxy reads it.
+func (m *mapper) isDone(h mappedHeader, value string) bool {
+	if m.noted == nil {
+		return false
+	}
+	byLater := identity(httpcopy.Mapped{Header: h.name, Value: value})
+	byProxy := byLater
+	byProxy.ByOwnProxy = true
+	return m.noted[byLater] || m.place != inProxy && m.noted[byProxy]
+}
+
+// isPublic reports whether a value is meant for the client as it is, either because the caller says so
+// with Inverse.Without, or because it sends the client back to the page that it came from.
+func (m *mapper) isPublic(h mappedHeader, value string) bool {
+	return inrewrite.Omits(m.inverse, h.kind) || value == m.mount.Referer && liesBelow(value, prefixOf(m.record))
+}
+
+// tellEveryone keeps all outer handlers from mapping a value, even those beyond the mount.
+func (m *mapper) tellEveryone(h mappedHeader, value string) {
+	for latest := m.record; latest != nil; latest = latest.Mount().Earlier() {
+		for record := latest; record != nil; record = record.Outer() {
+			m.tell(record, h, value)
+		}
+	}
+}
+
+// tellUndone records what undoing the rewrites makes of a value. The result of an explicit
 // mapping, or a cookie that only gets another domain, still lacks the outer prefixes.
-func (m *mapper) tellOuterMounts(h mappedHeader, value string) {
+func (m *mapper) tellUndone(h mappedHeader, value string) {
+	first := m.record
+	if m.place != inProxy {
+		first = first.Outer()
+	}
+	if first == nil {
+		return
+	}
 	undone, changed := h.method(m.inverse.With(nil).Without(rewrite.MapCookieDomain), value)
 	if !changed && !m.cancels {
 		return
 	}
-	for record := m.outer; record != nil; record = record.Outer() {
-		record.AddMapped(httpcopy.Mapped{Header: h.name, Value: undone})
+	for record := first; record != nil; record = record.Outer() {
+		m.tell(record, h, undone)
 	}
 }
 
-// identity returns the part of a value by which an outer mount recognizes it, even if a middleware
-// in between has added to a URL's query, or has signed a cookie or changed its other attributes.
-func identity(header, value string) httpcopy.Mapped {
-	if header != "Set-Cookie" {
-		value, _, _ = strings.Cut(value, "#")
-		value, _, _ = strings.Cut(value, "?")
-		return httpcopy.Mapped{Header: header, Value: value}
+// tell notes a value in a Record. It does not repeat itself if a caller maps many responses for one request.
+func (m *mapper) tell(record *httpcopy.Record, h mappedHeader, value string) {
+	isOwn := record == m.record
+	note := httpcopy.Mapped{Header: h.name, Value: value, ByOwnProxy: isOwn && m.place == inProxy}
+	isRepeated := isOwn && m.noted != nil && m.noted[identity(note)]
+	if !isRepeated {
+		record.AddMapped(note)
 	}
-	pair, attributes, _ := strings.Cut(value, ";")
+}
+
+// identity returns the part of a note by which an outer mount recognizes its value, even if a middleware
+// in between has added to a URL's query, or has signed a cookie or changed its other attributes.
+func identity(note httpcopy.Mapped) httpcopy.Mapped {
+	if note.Header != "Set-Cookie" {
+		note.Value, _, _ = strings.Cut(note.Value, "#")
+		note.Value, _, _ = strings.Cut(note.Value, "?")
+		return note
+	}
+	pair, attributes, _ := strings.Cut(note.Value, ";")
 	name, _, _ := strings.Cut(pair, "=")
 	path := ""
 	for attribute := range strings.SplitSeq(attributes, ";") {
@@ -80,5 +150,6 @@ func identity(header, value string) httpcopy.Mapped {
 			path = strings.TrimSpace(text)
 		}
 	}
-	return httpcopy.Mapped{Header: header, Value: name + ";" + path}
+	note.Value = name + ";" + path
+	return note
 }

@@ -20,6 +20,8 @@ import (
 // it. The query is not restored if pr.In did not come from With, if pr.Out did,
 // or if [Apply] ran query rules on pr.Out.
 //
+// A [Handler] or [Mount] around the proxy learns of target, and maps its URLs back.
+//
 // Forward rules in [Transport] see the joined path, and target's host if
 // Out.Host is empty. To avoid that, use a target without a path and add the
 // prefix with a rule.
@@ -33,8 +35,29 @@ func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	} else {
 		out.RawQuery += target.RawQuery
 	}
-	httpcopy.SetPath(out, joinPaths(httpcopy.EscapedPath(target, ""), httpcopy.EscapedPath(out, "")))
+	base := httpcopy.EscapedPath(target, "")
+	httpcopy.SetPath(out, joinPaths(base, httpcopy.EscapedPath(out, "")))
 	out.Scheme, out.Host = target.Scheme, target.Host
+	noteUpstream(pr, base)
+}
+
+// noteUpstream tells the writers around a proxy where the request goes, since they never see pr.Out.
+func noteUpstream(pr *httputil.ProxyRequest, base string) {
+	w, out := httpcopy.RecordOf(pr.Out), pr.Out.URL
+	if w == nil {
+		return
+	}
+	w.SetSecureBackend(out.Scheme == "https" && !w.IsBalanced() && !isForwardedFromHTTPS(pr.In))
+	if m := w.Mount(); m != nil {
+		m.Upstream.Store(&httpcopy.Upstream{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: httpcopy.EscapedPath(out, "")})
+	}
+}
+
+// isForwardedFromHTTPS reads a header that any client can send. So it may only keep a URL from
+// becoming http, and must never make one https.
+func isForwardedFromHTTPS(r *http.Request) bool {
+	first, _, _ := strings.Cut(r.Header.Get(forwardedProto), ",")
+	return strings.EqualFold(strings.TrimSpace(first), "https")
 }
 
 // joinPaths joins two escaped paths at one slash.
@@ -92,7 +115,7 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	if httpcopy.RecordOf(r) != nil {
-		return t.next.RoundTrip(WithInverse(r, before, u, result))
+		return t.next.RoundTrip(new(httpcopy.Record).CopyForward(r, &httpcopy.Change{Before: before, After: u, Result: result}))
 	}
 	return t.next.RoundTrip(With(r, u))
 }

@@ -17,10 +17,10 @@ import (
 // [http.Flusher], [http.Hijacker] and [http.CloseNotifier] if the underlying writer does, but
 // not HTTP/2 server push.
 //
-// Mounts that each have a [Middleware] and a ResponseWriter can be nested, and each prefix is put
-// back once. The innermost maps a value all the way to the client's URL, and the others skip it.
-// If a middleware between them caches responses or changes their paths, write the inner mount with
-// [Change.Inverse], which undoes only its own rewrite.
+// [Handler] and [Mount] have one built in. Pairs of a [Middleware] and a ResponseWriter can be nested
+// too, or have a proxy with [ModifyResponse] inside, and each prefix is put back once. The innermost
+// maps a value all the way to the client's URL, and the others skip it. If a middleware between them
+// caches responses or changes their paths, use Handler, which undoes only its own rewrite.
 //
 // Informational responses other than 101, trailers, and anything written to a
 // hijacked connection are not mapped.
@@ -28,6 +28,7 @@ type ResponseWriter struct {
 	w       http.ResponseWriter
 	inverse func() rewrite.Inverse // nil once the header is mapped
 	headers headerList
+	place   place
 	outer   http.Header // the values that are already meant for the client
 }
 
@@ -57,7 +58,7 @@ func (w *ResponseWriter) Finish() {
 		return
 	}
 	header := w.Header()
-	w.headers.apply(header, w.outer, func() rewrite.Inverse {
+	w.headers.apply(header, w.outer, w.place, func() rewrite.Inverse {
 		// A handler may assign the same slice to the header of every response.
 		for _, h := range w.headers {
 			if values, ok := header[h.name]; ok {

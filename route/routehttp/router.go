@@ -19,16 +19,17 @@ func withRouter[T any](r *http.Request, c *httpcopy.Change, t *route.Table[T], r
 	both := &struct {
 		record httpcopy.Record
 		router router[T]
-	}{router: router[T]{r.Context(), t, rules, c.Before}}
+	}{router: router[T]{r.Context(), t, rules, c.Before, httpcopy.BalancerEndedTLS(r)}}
 	return both.record.Copy(&both.router, r, c, "")
 }
 
 // A router is the rewrite.Router of a request, and the context that carries it.
 type router[T any] struct {
 	context.Context
-	table  *route.Table[T]
-	rules  func(T) *rewrite.Program
-	routed rewrite.URL
+	table      *route.Table[T]
+	rules      func(T) *rewrite.Program
+	routed     rewrite.URL
+	isBalanced bool // the client uses https, but its requests are routed as http
 }
 
 func (c *router[T]) Value(key any) any {
@@ -43,6 +44,9 @@ func (c *router[T]) String() string { return fmt.Sprint(c.Context) }
 
 // SameRoute implements rewrite.Router.
 func (c *router[T]) SameRoute(u rewrite.URL) bool {
+	if c.isBalanced {
+		u.Scheme = c.routed.Scheme
+	}
 	header := new(inspect.UnknownHeader)
 	own := c.find(c.routed, header)
 	return own >= 0 && own == c.find(u, header) && !header.Asked

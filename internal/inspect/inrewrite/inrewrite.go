@@ -14,6 +14,8 @@ var inspector = inspect.Find[interface {
 	WithFollower(rewrite.Inverse, inspect.Follower[rewrite.URL]) rewrite.Inverse
 	WithExchange(rewrite.Inverse, inspect.Exchange) rewrite.Inverse
 	Exchange(rewrite.Inverse) inspect.Exchange
+	IsDerived(rewrite.Inverse) bool
+	Omits(rewrite.Inverse, rewrite.MappingKind) bool
 	Limits(*rewrite.Options) (inspect.Limits, rewrite.RuleErrors)
 	LintPatterns([]inspect.Pattern, inspect.Limits) rewrite.RuleErrors
 }]()
@@ -53,6 +55,12 @@ func WithExchange(v rewrite.Inverse, x inspect.Exchange) rewrite.Inverse {
 
 // Exchange returns what WithExchange has put into v.
 func Exchange(v rewrite.Inverse) inspect.Exchange { return inspector.Exchange(v) }
+
+// IsDerived reports whether v knows how the path was rewritten. If so, a URL that it leaves alone needs no mapping.
+func IsDerived(v rewrite.Inverse) bool { return inspector.IsDerived(v) }
+
+// Omits reports whether Inverse.Without was called for a kind.
+func Omits(v rewrite.Inverse, kind rewrite.MappingKind) bool { return inspector.Omits(v, kind) }
 
 // Limits returns what opts, which may be nil, mean to the engine, and their faults.
 func Limits(opts *rewrite.Options) (inspect.Limits, rewrite.RuleErrors) {

@@ -120,7 +120,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "rewrite/rewritehttp",
-		module: []string{"internal/httpcopy", "internal/inspect", "internal/inspect/inrewrite", "rewrite"},
+		module: []string{"internal/hostname", "internal/httpcopy", "internal/inspect", "internal/inspect/inrewrite", "rewrite"},
 		fix:    "the net/http adapter knows rewrite and the standard library only",
 	},
 	{

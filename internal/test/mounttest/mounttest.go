@@ -27,7 +27,7 @@ import (
 // timeout only ends a test that would hang.
 const timeout = time.Minute
 
-// Mount serves app behind an action, as the guide does.
+// Mount serves app behind an action, with a Middleware and a ResponseWriter.
 func Mount(action rewrite.Action, app http.Handler) http.Handler {
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil)
 	return rewritehttp.Middleware(program, rewrite.AfterLocation, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -40,12 +40,39 @@ func Mount(action rewrite.Action, app http.Handler) http.Handler {
 // ownPath matches a transcript up to the first slash of each path that has to gain the prefix.
 var ownPath = regexp.MustCompile(`(Location:\[(?:https://[^/]+)?|; Path=)/`)
 
+// ownPattern matches a transcript up to the path in the Pattern of the outer request.
+var ownPattern = regexp.MustCompile(`(outer: (?:GET )?)/`)
+
+// A wrapped is an application below a prefix.
+type wrapped struct {
+	name, prefix string
+	handler      http.Handler
+	wholePattern bool // the outer request's Pattern has the prefix
+}
+
+func wrap(app http.Handler) []wrapped {
+	byHand, mounted := Mount(rewrite.TrimPathPrefix("/v1"), app), rewritehttp.Mount("/v1", app)
+	return []wrapped{
+		{"Middleware", "/v1", byHand, false},
+		{"two Middlewares", "/api/v1", Mount(rewrite.TrimPathPrefix("/api"), byHand), false},
+		{"Mount", "/v1", mounted, true},
+		{"two Mounts", "/api/v1", rewritehttp.Mount("/api", mounted), true},
+	}
+}
+
+// expected returns what the transcript of the application at the root has to become.
+func (w wrapped) expected(bare string) string {
+	if w.wholePattern {
+		bare = ownPattern.ReplaceAllString(bare, "${1}"+w.prefix+"/")
+	}
+	return ownPath.ReplaceAllString(bare, "${1}"+w.prefix+"/")
+}
+
 // Compare checks that app, which has the routes that [Handlers] describes, behaves the same at the
-// root, in one mount and in two, over HTTP/1.1 and HTTP/2.
+// root, in one mount and in two, over HTTP/1.1 and HTTP/2. It tries both [Mount] and rewritehttp.Mount.
 func Compare(t *testing.T, app http.Handler) {
 	t.Setenv("TMPDIR", t.TempDir())
-	once := Mount(rewrite.TrimPathPrefix("/v1"), app)
-	mounts := map[string]http.Handler{"/v1": once, "/api/v1": Mount(rewrite.TrimPathPrefix("/api"), once)}
+	mounts := wrap(app)
 	for _, version := range []int{1, 2} {
 		for _, q := range requests {
 			if q.onlyHTTP1 && version == 2 {
@@ -56,10 +83,10 @@ func Compare(t *testing.T, app http.Handler) {
 				if !strings.Contains(bare, q.shows) {
 					t.Fatalf("the application does not show %q:\n%s", q.shows, bare)
 				}
-				for prefix, mount := range mounts {
-					got, want := observe(t, mount, version, prefix, q), ownPath.ReplaceAllString(bare, "${1}"+prefix+"/")
+				for _, m := range mounts {
+					got, want := observe(t, m.handler, version, m.prefix, q), m.expected(bare)
 					if got != want {
-						t.Errorf("below %s:\n%s\nwant:\n%s", prefix, got, want)
+						t.Errorf("behind %s:\n%s\nwant:\n%s", m.name, got, want)
 					}
 				}
 			})

@@ -1,0 +1,84 @@
+package httpcopy
+
+// Copies that are made by a handler that maps the response back itself.
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"sync/atomic"
+)
+
+// A Mount is the state of a request in rewritehttp.Handler. It is the parent context of its Record,
+// and hides the earlier Records. So its rewrite is not combined with theirs, and can be undone alone.
+type Mount struct {
+	context.Context
+	Record Record
+
+	// The handler may change its request, even from another goroutine, so these are read beforehand.
+	NewHost, Referer string
+	RequestURI       string // before the rewrite
+
+	Upstream atomic.Pointer[Upstream] // nil unless the request is proxied with rewritehttp.SetUpstream
+}
+
+// An Upstream is where a request has been sent.
+type Upstream struct {
+	Scheme, Address string
+	Host            string // the header
+	Base            string // the path that was put in front of the request's
+	Path            string // the result of that
+}
+
+// Copy is [Record.Copy] for the Record of m.
+func (m *Mount) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
+	m.Context, m.NewHost, m.RequestURI = r.Context(), c.After.Host, r.RequestURI
+	f := isInMount
+	if r.URL.Scheme == "https" { // an earlier rule may have changed the host by which that is recognized
+		if earlier := m.Earlier(); earlier != nil && earlier.IsBalanced() {
+			f |= isBalanced
+		}
+	}
+	return m.Record.copyWith(m, f, r, c, oldPath)
+}
+
+type mountKey struct{}
+
+// Value implements context.Context.
+func (m *Mount) Value(key any) any {
+	switch key.(type) {
+	case recordKey, RouterKey:
+		return nil
+	case mountKey:
+		return m
+	}
+	return m.Context.Value(key)
+}
+
+// String keeps a handler that logs its context from logging the request and its headers.
+func (m *Mount) String() string { return fmt.Sprint(m.Context) }
+
+// Earlier returns the latest Record that m hides, or nil. m may be nil.
+func (m *Mount) Earlier() *Record {
+	if m == nil {
+		return nil
+	}
+	return recordIn(m.Context)
+}
+
+// Mount returns the latest Mount that the request of w went through, or nil. w may be nil.
+func (w *Record) Mount() *Mount {
+	if w == nil || !w.has(isInMount) {
+		return nil
+	}
+	m, _ := w.Context.Value(mountKey{}).(*Mount)
+	return m
+}
+
+// IsLatestRewrite reports whether no rules but those of m, and those of the hook Forward, have led to w.
+func (m *Mount) IsLatestRewrite(w *Record) bool {
+	for w != nil && w.has(isForward) {
+		w = w.Outer()
+	}
+	return w == &m.Record
+}

@@ -1,0 +1,45 @@
+package httpcopy
+
+// Which scheme the client uses, if the connection does not show it.
+
+import (
+	"net/http"
+	"strings"
+)
+
+// BalancerEndedTLS reports whether a middleware has said that the client of a plain connection uses
+// https. It does so by setting r.URL.Scheme, and leaving r.URL.Host empty or equal to r.Host.
+func BalancerEndedTLS(r *http.Request) bool {
+	if r.URL.Scheme != "https" || r.TLS != nil || ClaimsHTTPS(r) {
+		return false
+	}
+	return r.URL.Host == "" || r.URL.Host == r.Host
+}
+
+// ClaimsHTTPS reports whether the request line on a plain connection has an https URL, from which
+// net/http has set r.URL.Scheme. Any client can send that.
+func ClaimsHTTPS(r *http.Request) bool {
+	const scheme = "https:"
+	return r.TLS == nil && len(r.RequestURI) >= len(scheme) && strings.EqualFold(r.RequestURI[:len(scheme)], scheme)
+}
+
+// IsBalanced reports whether [BalancerEndedTLS] held for the request of w, or for an earlier one.
+func (w *Record) IsBalanced() bool { return w.has(isBalanced) }
+
+// SetSecureBackend tells w and its outer Records whether the https URLs in the response are those
+// of a backend, rather than those of the client.
+func (w *Record) SetSecureBackend(isSecure bool) {
+	for ; w != nil && w.HasSecureBackend() != isSecure; w = w.Outer() {
+		w.updateDetails(func(old *details) details {
+			d := *old
+			d.flags &^= hasSecureBackend
+			if isSecure {
+				d.flags |= hasSecureBackend
+			}
+			return d
+		})
+	}
+}
+
+// HasSecureBackend returns what SetSecureBackend was last given.
+func (w *Record) HasSecureBackend() bool { return w.has(hasSecureBackend) }

@@ -1,0 +1,32 @@
+package livetest
+
+import (
+	"fmt"
+	"net"
+	"net/http/httputil"
+	"net/url"
+	"testing"
+
+	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/mounttest"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+// With its defaults, nginx builds a redirect from the client's host name and its own port.
+func TestLiveMountedProxyBeforeNginx(t *testing.T) {
+	addr := live.ReserveAddr(t)
+	startNginx(t, addr, fmt.Sprintf("server {\nlisten %s;\nroot %s;\nautoindex on;\nlocation = /old { return 302 /docs/a.txt; }\n}\n", addr, mounttest.Folder(t)))
+	_, port, _ := net.SplitHostPort(addr)
+	upstream := &url.URL{Scheme: "http", Host: "localhost:" + port} // not the client's name, so that only the port is the same
+	for _, hasModifyResponse := range []bool{false, true} {
+		proxy := &httputil.ReverseProxy{Rewrite: func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, upstream) }}
+		if hasModifyResponse {
+			proxy.ModifyResponse = rewritehttp.ModifyResponse(nil)
+		}
+		// Even at the root, a proxy needs a Handler to hide the port of nginx.
+		mounttest.Browse(t, rewritehttp.Handler(nil, nil, proxy),
+			mounttest.Visit{Target: "/docs", Shows: `href="a.txt"`},
+			mounttest.Visit{Target: "/old", Shows: "0123456789"},
+		)
+	}
+}

@@ -1,0 +1,118 @@
+package rewritehttp
+
+// Rewriting a request and mapping its response back, in one handler.
+
+import (
+	"maps"
+	"net/http"
+	"strings"
+
+	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// Handler returns a handler that cleans each request's URL with in, applies the BeforeLocation and
+// AfterLocation rules of p, passes a rewritten copy of the request to next, and maps the response back
+// as a [ResponseWriter] does. more names further headers to map, as for [ModifyResponse]. For one
+// fixed prefix, use [Mount].
+//
+// next finds the new URL in RequestURI as well as in URL. It does not see X-Forwarded-Prefix in any
+// spelling, because frameworks would put that into their redirects. The caller's header is not
+// changed. Refused URLs, nil arguments, uploads and the request's Pattern are treated as by [Middleware].
+//
+// # Mapping back
+//
+// A Handler undoes only its own rewrite, as it has recorded it. Handlers can therefore be nested,
+// and are not disturbed by rules outside them, or by a handler that changes its URL.
+//
+// A Location that equals the request's Referer is left alone if it already lies below the [Prefix].
+//
+// next may be an [httputil.ReverseProxy]. If that calls [SetUpstream], the upstream's address and base
+// path are mapped back too. So is the client's host name with the upstream's scheme and port, of
+// which nginx builds its redirects, unless that port is 80 or 443. A proxy needs [ModifyResponse] only
+// if it finds its upstream in another way, runs Forward rules, or adjusts the mapping. The Handler then
+// leaves the upstream's headers to that function.
+//
+// A backend that adds the prefix itself, as after [SetForwarded], would get it twice. Put
+// [Middleware] in front of it instead.
+//
+// [httputil.ReverseProxy]: https://pkg.go.dev/net/http/httputil#ReverseProxy
+func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...string) http.Handler {
+	headers := mappedHeaders(more)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var c Change
+		oldPath, err := c.compute(p, rewrite.BeforeLocation, in, r)
+		if err == nil {
+			err = c.then(p, rewrite.AfterLocation)
+		}
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		x, rewritten := newExchange(w, r, &c, oldPath, headers)
+		defer release(rewritten, r, r.MultipartForm)
+		defer x.writer.Finish()
+		next.ServeHTTP(&x.writer, rewritten)
+	})
+}
+
+// then adds the rules of another hook to c.
+func (c *Change) then(p *rewrite.Program, h rewrite.Hook) error {
+	result, err := p.Apply(h, &c.After, nil)
+	c.Result = c.Result.Then(result)
+	return err
+}
+
+// An exchange has all that a Handler needs for one request, in one allocation.
+type exchange struct {
+	mount  httpcopy.Mount
+	writer ResponseWriter
+}
+
+// newExchange returns the state for a change to r, and the request for the next handler.
+func newExchange(w http.ResponseWriter, r *http.Request, c *Change, oldPath string, headers headerList) (*exchange, *http.Request) {
+	x := new(exchange)
+	rewritten := x.mount.Copy(r, (*httpcopy.Change)(c), oldPath)
+	rewritten.RequestURI = requestURI(&c.After, r.RequestURI)
+	if httpcopy.ClaimsHTTPS(r) { // without the request line, it would look like the word of a middleware
+		rewritten.URL.Scheme, rewritten.URL.Host = "", ""
+	}
+	rewritten.Header, x.mount.Referer = readHeader(r.Header)
+
+	x.writer.w, x.writer.headers, x.writer.place = w, headers, inMount
+	x.writer.begin(x.inverse)
+	return x, rewritten
+}
+
+func (x *exchange) inverse() rewrite.Inverse { return inverseOfMount(&x.mount) }
+
+// requestURI returns the path and query of u. They are usually the end of old, which saves an allocation.
+func requestURI(u *rewrite.URL, old string) string {
+	mark := ""
+	if u.RawQuery != "" || u.ForceQuery {
+		mark = "?"
+	}
+	before, hasQuery := strings.CutSuffix(old, u.RawQuery)
+	before, hasMark := strings.CutSuffix(before, mark)
+	before, hasPath := strings.CutSuffix(before, u.Path)
+	if hasQuery && hasMark && hasPath {
+		return old[len(before):]
+	}
+	return u.Path + mark + u.RawQuery
+}
+
+// readHeader returns h, or a copy of it without X-Forwarded-Prefix, and its Referer.
+func readHeader(h http.Header) (withoutPrefix http.Header, referer string) {
+	hasPrefix := false
+	for name, values := range h {
+		if name == "Referer" && len(values) > 0 {
+			referer = values[0]
+		}
+		hasPrefix = hasPrefix || len(name) == len(forwardedPrefix) && isAliasOf(name, forwardedPrefix)
+	}
+	if hasPrefix {
+		h = maps.Clone(h)
+		maps.DeleteFunc(h, func(name string, _ []string) bool { return isAliasOf(name, forwardedPrefix) })
+	}
+	return h, referer
+}

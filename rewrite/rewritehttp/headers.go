@@ -1,0 +1,118 @@
+package rewritehttp
+
+// Reverse-mapping the headers of a response.
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/readdress/readdress/rewrite"
+)
+
+// ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse
+// that reverse-maps Location, Content-Location, Refresh and Set-Cookie. It
+// removes values that [rewrite.Inverse] rejects, and never returns an error.
+//
+// inverse is called only for responses with such a header. If it is nil,
+// Inverse(res.Request) is used. Provide one to add aliases or explicit
+// mappings:
+//
+//	func(res *http.Response) rewrite.Inverse {
+//		return rewritehttp.Inverse(res.Request).With(mappings)
+//	}
+//
+// more names further headers to map: Link, or any header whose value is a URL,
+// such as HX-Redirect. Early hints bypass ModifyResponse and are not mapped.
+func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string) func(*http.Response) error {
+	if inverse == nil {
+		inverse = func(res *http.Response) rewrite.Inverse {
+			if res.Request == nil {
+				return rewrite.Inverse{}
+			}
+			return Inverse(res.Request)
+		}
+	}
+	headers := mappedHeaders(more)
+	return func(res *http.Response) error {
+		headers.apply(res.Header, nil, inProxy, func() rewrite.Inverse { return inverse(res) })
+		return nil
+	}
+}
+
+// MapHeader reverse-maps a response header in place, as [ModifyResponse] does.
+// It calls inverse at most once. If h has nothing to map, it does not call
+// inverse, and allocates only to process more.
+func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {
+	mappedHeaders(more).apply(h, nil, inHandler, inverse)
+}
+
+// A mappedHeader is a response header and the method that maps its values.
+type mappedHeader struct {
+	name   string              // canonical
+	kind   rewrite.MappingKind // the part of an Inverse that maps its paths
+	method func(rewrite.Inverse, string) (string, bool)
+}
+
+type headerList []mappedHeader
+
+var defaultHeaders = headerList{
+	{"Location", rewrite.MapLocation, rewrite.Inverse.Location},
+	{"Content-Location", rewrite.MapLocation, rewrite.Inverse.Location},
+	{"Refresh", rewrite.MapLocation, rewrite.Inverse.Refresh},
+	{"Set-Cookie", rewrite.MapCookiePath, rewrite.Inverse.SetCookie},
+}
+
+// mappedHeaders returns the default headers and those in more, each once.
+func mappedHeaders(more []string) headerList {
+	headers := slices.Clip(defaultHeaders)
+	for _, name := range more {
+		h := mappedHeader{http.CanonicalHeaderKey(name), rewrite.MapLocation, rewrite.Inverse.Location}
+		if h.name == "Link" {
+			h.method = rewrite.Inverse.Link
+		}
+		if !slices.ContainsFunc(headers, func(has mappedHeader) bool { return has.name == h.name }) {
+			headers = append(headers, h)
+		}
+	}
+	return headers
+}
+
+// anyIn reports whether header has a value for one of the listed headers.
+func (l headerList) anyIn(header http.Header) bool {
+	return slices.ContainsFunc(l, func(h mappedHeader) bool { return len(header[h.name]) > 0 })
+}
+
+// apply maps the listed headers, except for the values that are also in keep.
+func (l headerList) apply(header, keep http.Header, at place, inverse func() rewrite.Inverse) {
+	if !l.anyIn(header) {
+		return
+	}
+	m := newMapper(inverse(), at)
+	for _, h := range l {
+		h.apply(header, keep[h.name], &m)
+	}
+}
+
+func (h mappedHeader) apply(header http.Header, keep []string, m *mapper) {
+	values := header[h.name]
+	refused := false
+	for i, value := range values {
+		if slices.Contains(keep, value) {
+			continue
+		}
+		to, changed := m.mapValue(h, value)
+		if changed {
+			values[i] = to
+			refused = refused || to == ""
+		}
+	}
+	if !refused {
+		return
+	}
+	values = slices.DeleteFunc(values, func(s string) bool { return s == "" })
+	if len(values) > 0 {
+		header[h.name] = values
+	} else {
+		delete(header, h.name)
+	}
+}

@@ -1,0 +1,129 @@
+package rewritehttp
+
+// Serving a handler below one prefix.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"mime/multipart"
+	"net/http"
+	"strings"
+
+	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// Mount serves next, which expects to be at the root, below a path prefix such as /app or /app/:
+//
+//	mux.Handle("/app/", rewritehttp.Mount("/app", app))
+//
+// It is a [Handler] that removes the prefix, and so puts it back into redirects and cookies. For links
+// in pages, next can ask for the [Prefix]. The prefix is compared as by [rewrite.TrimPathPrefix], and
+// "" is the same as "/". Other paths get 404.
+//
+// It redirects /app to /app/, so that relative links work, and /app//x to /app/x, so that a second
+// slash gets nobody past the guard that an outer router has for /app/x. These redirects have the status
+// 307 and keep the query. If an outer handler has changed the path, and the redirect would only lead
+// the client back to its own URL, the request is served instead.
+//
+// If next sets the Pattern of its request, as a ServeMux does, the original request gets the whole
+// route when next returns, such as "GET /app/u/{id}". That replaces the Pattern of an outer ServeMux.
+//
+// Mount panics if next is nil or the prefix is invalid. That includes a prefix that is written as a
+// pattern, such as /app/* or /{tenant}; use Handler for a prefix that varies.
+//
+// An ordinary request costs two allocations, and one more if next sets a Pattern.
+func Mount(prefix string, next http.Handler, more ...string) http.Handler {
+	program, err := compilePrefix(cmp.Or(prefix, "/"))
+	if err == nil && next == nil {
+		err = errors.New("the handler is nil")
+	}
+	if err != nil {
+		panic(fmt.Errorf("rewritehttp: Mount(%.128q): %w", prefix, err))
+	}
+	return &mount{prefix: strings.TrimSuffix(prefix, "/"), program: program, next: next, headers: mappedHeaders(more)}
+}
+
+// compilePrefix returns the program that removes a prefix. What Lint would only warn of is an error.
+func compilePrefix(prefix string) (*rewrite.Program, error) {
+	if prefix[0] != '/' {
+		return nil, errors.New("the prefix does not begin with a slash: write a path without a method or host, such as /app")
+	}
+	program, err := rewrite.Compile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(prefix)}}, nil)
+	if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
+		return nil, faults[0].Err
+	}
+	if findings := program.Lint(); len(findings) > 0 {
+		return nil, fmt.Errorf("%w; Mount takes a literal prefix, and Handler any rules", findings[0].Err)
+	}
+	return program, nil
+}
+
+type mount struct {
+	prefix  string // as it was written, without a final slash
+	program *rewrite.Program
+	next    http.Handler
+	headers headerList
+}
+
+func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var c Change
+	oldPath, err := c.compute(m.program, rewrite.AfterLocation, nil, r)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	cut, _, _ := c.Result.Splice()
+	if cut == 0 && m.prefix != "" {
+		http.NotFound(w, r)
+		return
+	}
+	if path := withOneSlash(r, c.Before.Path, cut); path != "" {
+		c.Before.Path = path
+		w.Header().Set("Location", c.Before.Location())
+		w.WriteHeader(http.StatusTemporaryRedirect)
+		return
+	}
+	x, rewritten := newExchange(w, r, &c, oldPath, m.headers)
+	rewritten.Pattern = "" // so that what it has afterwards is from next
+	defer m.release(rewritten, r, r.MultipartForm)
+	defer x.writer.Finish()
+	m.next.ServeHTTP(&x.writer, rewritten)
+}
+
+// release is like the function of that name, but hands back the whole route.
+func (m *mount) release(rewritten, r *http.Request, inherited *multipart.Form) {
+	if path := strings.IndexByte(rewritten.Pattern, '/'); path >= 0 { // a method and a host may precede it
+		r.Pattern = rewritten.Pattern[:path] + m.prefix + rewritten.Pattern[path:]
+	}
+	release(rewritten, r, inherited)
+}
+
+// withOneSlash returns path with exactly one slash behind the prefix, of which cut bytes have been
+// removed. It returns "" if path is like that already, or if the client has written it like that.
+func withOneSlash(r *http.Request, path string, cut int) string {
+	prefix := strings.TrimRight(path[:cut], "/")
+	rest := path[len(prefix):]
+	if rest != "" && !strings.HasPrefix(rest, "//") {
+		return ""
+	}
+	target, sent := prefix+"/"+strings.TrimLeft(rest, "/"), sentPath(r)
+	if sent == target || rest == "" && strings.HasSuffix(sent, "/") {
+		return ""
+	}
+	return target
+}
+
+// sentPath returns the path in the client's request line, or "" if that is not known.
+func sentPath(r *http.Request) string {
+	target := r.RequestURI
+	for m := httpcopy.RecordOf(r).Mount(); m != nil; m = m.Earlier().Mount() {
+		target = m.RequestURI
+	}
+	if target == "" {
+		return ""
+	}
+	u, _ := rewrite.ParseTarget("", "", target)
+	return u.Path
+}

@@ -1,0 +1,54 @@
+package rewritehttp
+
+// Where the root of a mounted handler is for the client.
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// Prefix returns the prefix that has been removed from the client's path, through all enclosing mounts
+// and without a final slash. It is escaped as the client wrote it, and is empty outside a mount.
+// A [Middleware] that removes a prefix counts as a mount.
+//
+// It is for links in pages, as in Prefix(r) + "/login". Do not add it to redirects or cookies, which get
+// it anyway. It never begins with "//", but a rule such as StripPathSegments lets the client choose
+// it, so escape it for HTML like any other text.
+func Prefix(r *http.Request) string { return prefixOf(httpcopy.RecordOf(r)) }
+
+// prefixOf follows the root of the handler behind w outwards, one mount after the other. Joining their
+// prefixes would be wrong where an outer rule has added what an inner one removes.
+func prefixOf(w *httpcopy.Record) (prefix string) {
+	for ; w != nil; w = w.Mount().Earlier() {
+		v := latestKnownInverse(w)
+		root, isMapped := v.Location(prefix + "/")
+		if !isMapped && prefix == "" && w.Mount() != nil {
+			root = v.Prefix() // it was replaced by another
+		}
+		isPath := strings.HasPrefix(root, "/") && !strings.Contains(root, "?")
+		if !isPath {
+			root = ""
+		}
+		prefix = strings.TrimRight(root, "/")
+	}
+	return prefix
+}
+
+// latestKnownInverse returns the inverse for the paths of w, without any last rewrites that cannot be undone.
+func latestKnownInverse(w *httpcopy.Record) (v rewrite.Inverse) {
+	for ; w != nil && !inrewrite.IsDerived(v); w = w.Outer() {
+		v = rewrite.NewInverse(w.Client(), rewrite.URL{Path: w.NewPath}, w.Result)
+	}
+	return v
+}
+
+// liesBelow reports whether a URL's path is a prefix that is not empty, or is below it.
+func liesBelow(reference, prefix string) bool {
+	u, err := url.Parse(reference)
+	return err == nil && prefix != "" && strings.HasPrefix(httpcopy.EscapedPath(u, "")+"/", prefix+"/")
+}
