@@ -1,9 +1,7 @@
 package routers_test
 
 import (
-	"fmt"
 	"net/http"
-	"net/http/httptest"
 
 	"github.com/labstack/echo/v4"
 
@@ -12,28 +10,42 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
 
-// newEcho rewrites the request in place. Passing rewritehttp.Middleware to Pre
-// does not work: it rewrites a copy, and echo routes the original. Wrapping the
-// whole instance in Middleware does.
-func newEcho(program *rewrite.Program) http.Handler {
+func newEcho() *echo.Echo {
 	e := echo.New()
+	e.GET("/files/:name", func(c echo.Context) error { return c.String(http.StatusOK, "file "+c.Param("name")) })
+	e.GET("/old", func(c echo.Context) error { return c.Redirect(http.StatusFound, "/files/new") })
+	e.GET("/*", echo.WrapHandler(http.HandlerFunc(rewritetest.Echo)))
+	return e
+}
+
+// Wrap the whole instance. In Pre, a Mount would rewrite a copy of the request, and echo would route the original.
+func Example_echo() {
+	handler := rewritehttp.Mount("/api", newEcho())
+
+	show(handler, "/api/files/a%2Fb")
+	show(handler, "/api/old")
+	// Output:
+	// 200 file a%2Fb
+	// 302 /api/files/new
+}
+
+// rewritingEcho changes the request in place, which works in Pre. It maps nothing back.
+func rewritingEcho(program *rewrite.Program) http.Handler {
+	e := newEcho()
 	e.Pre(func(next echo.HandlerFunc) echo.HandlerFunc {
 		return func(c echo.Context) error {
-			if _, err := rewritehttp.Rewrite(program, rewrite.AfterLocation, nil, c.Request()); err != nil {
+			_, err := rewritehttp.Rewrite(program, rewrite.AfterLocation, nil, c.Request())
+			if err != nil {
 				return echo.NewHTTPError(http.StatusBadRequest, err.Error())
 			}
 			return next(c)
 		}
 	})
-	e.GET("/files/:name", func(c echo.Context) error { return c.String(http.StatusOK, "file "+c.Param("name")) })
-	e.GET("/*", echo.WrapHandler(http.HandlerFunc(rewritetest.Echo)))
 	return e
 }
 
-func Example_echo() {
-	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}}, nil)
-	w := httptest.NewRecorder()
-	newEcho(program).ServeHTTP(w, httptest.NewRequest("GET", "/api/files/a%2Fb", nil))
-	fmt.Println(w.Code, w.Body)
-	// Output: 200 file a%2Fb
+func Example_echoPre() {
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.ReplacePathPrefix("/downloads", "/files")}}, nil)
+	show(rewritingEcho(program), "/downloads/a")
+	// Output: 200 file a
 }

@@ -17,58 +17,103 @@ type buffers struct {
 	target  []byte
 }
 
+// A change is what the rules have made of a request.
+type change struct {
+	before, after rewrite.URL
+	result        rewrite.Result
+}
+
 var pool = sync.Pool{New: func() any { return new(buffers) }}
 
-// rewriteRequest rewrites a request in place, without allocating.
+// rewriteRequest rewrites a request in place, without allocating. The result is valid until b is reused.
 //
 // Afterwards, route on ctx.URI().PathOriginal(). ctx.Path() is decoded and then
 // normalized, so it turns /public/..%2Fadmin into /admin.
-func rewriteRequest(program *rewrite.Program, ctx *fasthttp.RequestCtx) error {
-	b := pool.Get().(*buffers)
-	defer pool.Put(b)
+func rewriteRequest(program *rewrite.Program, ctx *fasthttp.RequestCtx, b *buffers) (c change, err error) {
 	s, header, scheme := &b.scratch, &ctx.Request.Header, "http"
-	defer s.Reuse()
 	if ctx.IsTLS() {
 		scheme = "https"
 	}
 	// The header has the client's bytes, which Request.RequestURI would normalize.
 	u, err := rewrite.ParseTarget(scheme, s.String(header.Host()), s.String(header.RequestURI()))
 	if err != nil {
-		return err
+		return c, err
 	}
 	u.Scheme = scheme // whatever an absolute target claims
-	if err := new(rewrite.Input).Clean(&u, s); err != nil {
-		return err
+	err = new(rewrite.Input).Clean(&u, s)
+	if err != nil {
+		return c, err
 	}
-	if _, err := program.Apply(rewrite.AfterLocation, &u, s); err != nil {
-		return err
+	c.before = u
+	c.result, err = program.Apply(rewrite.AfterLocation, &u, s)
+	if err != nil {
+		return c, err
 	}
+	c.after = u
 	b.target = u.AppendTarget(b.target[:0])
 	header.SetHost(u.Host)
 	ctx.Request.SetRequestURIBytes(b.target)
 	ctx.Request.UseHostHeader = true
 	ctx.URI().DisablePathNormalizing = true
-	return nil
+	return c, nil
 }
 
-// newFastProxy forwards rewritten requests to an upstream. A complete proxy would
-// also remove hop-by-hop headers and set timeouts.
+// mapResponse puts the client's URLs back into Location and the cookies.
+func mapResponse(header *fasthttp.ResponseHeader, inverse rewrite.Inverse) {
+	location, changed := inverse.Location(string(header.Peek(fasthttp.HeaderLocation)))
+	if changed {
+		header.Del(fasthttp.HeaderLocation)
+		addUnlessRefused(header, fasthttp.HeaderLocation, location)
+	}
+	var cookies []string
+	for _, cookie := range header.Cookies() {
+		mapped, _ := inverse.SetCookie(string(cookie))
+		cookies = append(cookies, mapped)
+	}
+	header.DelAllCookies()
+	for _, cookie := range cookies {
+		addUnlessRefused(header, fasthttp.HeaderSetCookie, cookie)
+	}
+}
+
+// addUnlessRefused leaves out a value that an Inverse has made empty, because it had a control byte.
+func addUnlessRefused(header *fasthttp.ResponseHeader, name, value string) {
+	if value != "" {
+		header.Add(name, value)
+	}
+}
+
+// newFastProxy forwards rewritten requests to an upstream, and maps its responses back. A complete
+// proxy would also remove hop-by-hop headers and set timeouts.
 func newFastProxy(program *rewrite.Program, upstream string) fasthttp.RequestHandler {
 	client := &fasthttp.HostClient{Addr: upstream, DisablePathNormalizing: true} // or %2F is sent as a slash
+	aliases := []string{upstream}
 	return func(ctx *fasthttp.RequestCtx) {
-		if err := rewriteRequest(program, ctx); err != nil {
+		b := pool.Get().(*buffers)
+		defer pool.Put(b)
+		defer b.scratch.Reuse()
+		c, err := rewriteRequest(program, ctx, b)
+		if err != nil {
 			ctx.Error(err.Error(), fasthttp.StatusBadRequest)
 			return
 		}
-		ctx.URI().SetScheme("http")
-		if err := client.Do(&ctx.Request, &ctx.Response); err != nil {
+		c.after.Scheme = "http"
+		ctx.URI().SetScheme(c.after.Scheme)
+		err = client.Do(&ctx.Request, &ctx.Response)
+		if err != nil {
 			ctx.Error("Bad Gateway", fasthttp.StatusBadGateway)
+			return
 		}
+		mapResponse(&ctx.Response.Header, rewrite.NewInverse(c.before, c.after, c.result, aliases...))
 	}
 }
 
 func Example_fasthttp() {
-	upstream := httptest.NewServer(http.HandlerFunc(rewritetest.Echo))
+	upstream := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Location", "/login")
+		w.Header()["Set-Cookie"] = []string{"id=1; Path=/", "id=2; Path=/files"}
+		rewritetest.Echo(w, r)
+	}))
 	defer upstream.Close()
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}}, nil)
 	handler := newFastProxy(program, upstream.Listener.Addr().String())
@@ -78,5 +123,13 @@ func Example_fasthttp() {
 	ctx.Request.SetRequestURI("http://shop.example/api/files/a%2Fb")
 	handler(&ctx)
 	fmt.Printf("%d %s", ctx.Response.StatusCode(), ctx.Response.Body())
-	// Output: 200 shop.example /files/a%2Fb
+	fmt.Printf("%s\n", ctx.Response.Header.Peek("Location"))
+	for _, cookie := range ctx.Response.Header.Cookies() {
+		fmt.Printf("%s\n", cookie)
+	}
+	// Output:
+	// 200 shop.example /files/a%2Fb
+	// /api/login
+	// id=1; Path=/api
+	// id=2; Path=/api/files
 }

@@ -11,7 +11,9 @@ import (
 
 	"github.com/gin-gonic/gin"
 	"github.com/go-chi/chi/v5"
+	chimiddleware "github.com/go-chi/chi/v5/middleware"
 	"github.com/labstack/echo/v4"
+	echomiddleware "github.com/labstack/echo/v4/middleware"
 
 	"github.com/readdress/readdress/internal/test/mounttest"
 )
@@ -86,4 +88,27 @@ func TestMountedEcho(t *testing.T) {
 	})
 	e.Static("/files", mounttest.Folder(t))
 	mounttest.Compare(t, e)
+}
+
+// These handlers build their redirects from RequestURI.
+
+func TestMountedProfilerOfChi(t *testing.T) {
+	router := chi.NewRouter()
+	router.Mount("/debug", chimiddleware.Profiler())
+	mounttest.Browse(t, router,
+		mounttest.Visit{Target: "/debug", Shows: "Types of profiles"},
+		mounttest.Visit{Target: "/debug/pprof", Shows: "Types of profiles"},
+		mounttest.Visit{Target: "/debug/pprof/goroutine?debug=1", Shows: "goroutine profile"},
+	)
+}
+
+func TestMountedRedirectsOfEcho(t *testing.T) {
+	e := newEcho()
+	e.Pre(echomiddleware.RemoveTrailingSlashWithConfig(echomiddleware.TrailingSlashConfig{RedirectCode: http.StatusMovedPermanently}))
+	e.GET("/secure", echo.NotFoundHandler, echomiddleware.HTTPSRedirect())
+	mounttest.Browse(t, e,
+		mounttest.Visit{Target: "/files/a/?b=1", Shows: "file a"},
+		mounttest.Visit{Target: "/old", Shows: "file new"},
+		mounttest.Visit{Target: "/secure?a=1", Shows: "301 https://ROOT/secure?a=1"},
+	)
 }

@@ -49,9 +49,10 @@ func serveFast(t *testing.T, h fasthttp.RequestHandler) string {
 func serveAll(t *testing.T, rules []rewrite.Rule) map[string]string {
 	p := rewrite.MustCompile(rules, nil)
 	return map[string]string{
-		"chi":      serve(t, newChi(p)),
-		"gin":      serve(t, newGin(p)),
-		"echo":     serve(t, newEcho(p)),
+		"chi":      serve(t, rewritehttp.Handler(p, nil, newChi())),
+		"gin":      serve(t, rewritehttp.Handler(p, nil, newGin())),
+		"echo":     serve(t, rewritehttp.Handler(p, nil, newEcho())),
+		"echo Pre": serve(t, rewritingEcho(p)),
 		"fasthttp": serveFast(t, newFastProxy(p, serve(t, http.HandlerFunc(rewritetest.Echo)))),
 	}
 }
@@ -105,7 +106,8 @@ func TestEchoPreIgnoresMiddleware(t *testing.T) {
 func TestFasthttpNormalizesPath(t *testing.T) {
 	var ctx fasthttp.RequestCtx
 	ctx.Request.SetRequestURI("http://shop.example/api/public/..%2Fadmin")
-	require.NoError(t, rewriteRequest(rewrite.MustCompile(stripAPI, nil), &ctx))
+	_, err := rewriteRequest(rewrite.MustCompile(stripAPI, nil), &ctx, new(buffers))
+	require.NoError(t, err)
 	assert.Equal(t, "/admin", string(ctx.Path()))
 	assert.Equal(t, "/public/..%2Fadmin", string(ctx.URI().PathOriginal()))
 }
