@@ -22,7 +22,7 @@ type flags uint8
 const (
 	isBalanced       flags = 1 << iota // the client uses https, although its connection is plain
 	isForward                          // the request was on its way to an upstream when it was copied
-	isInMount                          // there is a Mount among the parents of the Record
+	isBehindMount                      // an outer Record is that of a Mount
 	hasSecureBackend                   // see SetSecureBackend
 	combinations
 )

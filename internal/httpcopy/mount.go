@@ -13,11 +13,11 @@ import (
 // and hides the earlier Records. So its rewrite is not combined with theirs, and can be undone alone.
 type Mount struct {
 	context.Context
-	Record Record
+	Record   Record
+	Original *http.Request // of which Record has the copy
 
 	// The handler may change its request, even from another goroutine, so these are read beforehand.
 	NewHost, Referer string
-	RequestURI       string // before the rewrite
 
 	Upstream atomic.Pointer[Upstream] // nil unless the request is proxied with rewritehttp.SetUpstream
 }
@@ -32,11 +32,11 @@ type Upstream struct {
 
 // Copy is [Record.Copy] for the Record of m.
 func (m *Mount) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
-	m.Context, m.NewHost, m.RequestURI = r.Context(), c.After.Host, r.RequestURI
-	f := isInMount
+	m.Context, m.NewHost, m.Original = r.Context(), c.After.Host, r
+	var f flags
 	if r.URL.Scheme == "https" { // an earlier rule may have changed the host by which that is recognized
 		if earlier := m.Earlier(); earlier != nil && earlier.IsBalanced() {
-			f |= isBalanced
+			f = isBalanced
 		}
 	}
 	return m.Record.copyWith(m, f, r, c, oldPath)
@@ -68,10 +68,13 @@ func (m *Mount) Earlier() *Record {
 
 // Mount returns the latest Mount that the request of w went through, or nil. w may be nil.
 func (w *Record) Mount() *Mount {
-	if w == nil || !w.has(isInMount) {
+	if w == nil {
 		return nil
 	}
-	m, _ := w.Context.Value(mountKey{}).(*Mount)
+	m, isParent := w.Context.(*Mount)
+	if !isParent && w.has(isBehindMount) {
+		m, _ = w.Context.Value(mountKey{}).(*Mount)
+	}
 	return m
 }
 

@@ -47,7 +47,10 @@ func (w *Record) copyWith(parent context.Context, f flags, r *http.Request, c *C
 			c.Result = before.Result
 		}
 		c.Before = before.Client()
-		f |= before.loadDetails().flags & (isBalanced | isInMount | hasSecureBackend)
+		f |= before.loadDetails().flags & (isBalanced | hasSecureBackend)
+		if before.Mount() != nil {
+			f |= isBehindMount
+		}
 	}
 	namesUpstream := f&isForward != 0 || r.URL.Host != "" && r.URL.Host != c.Before.Host
 	if !namesUpstream && BalancerEndedTLS(r) {

@@ -5,7 +5,6 @@ package rewritehttp
 import (
 	"maps"
 	"net/http"
-	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
@@ -63,7 +62,7 @@ func (c *Change) then(p *rewrite.Program, h rewrite.Hook) error {
 	return err
 }
 
-// An exchange has all that a Handler needs for one request, in one allocation.
+// An exchange has all that a Handler needs for one request, in one allocation of 704 bytes.
 type exchange struct {
 	mount  httpcopy.Mount
 	writer ResponseWriter
@@ -77,14 +76,16 @@ func newExchange(w http.ResponseWriter, r *http.Request, c *Change, oldPath stri
 	if httpcopy.ClaimsHTTPS(r) { // without the request line, it would look like the word of a middleware
 		rewritten.URL.Scheme, rewritten.URL.Host = "", ""
 	}
-	rewritten.Header, x.mount.Referer = readHeader(r.Header)
+	x.readHeader(rewritten)
 
-	x.writer.w, x.writer.headers, x.writer.place = w, headers, inMount
-	x.writer.begin(x.inverse)
+	x.writer.w, x.writer.headers = w, headers
+	x.writer.begin(x)
 	return x, rewritten
 }
 
 func (x *exchange) inverse() rewrite.Inverse { return inverseOfMount(&x.mount) }
+
+func (*exchange) place() place { return inMount }
 
 // requestURI returns the path and query of u. They are usually the end of old, which saves an allocation.
 func requestURI(u *rewrite.URL, old string) string {
@@ -92,27 +93,29 @@ func requestURI(u *rewrite.URL, old string) string {
 	if u.RawQuery != "" || u.ForceQuery {
 		mark = "?"
 	}
-	before, hasQuery := strings.CutSuffix(old, u.RawQuery)
-	before, hasMark := strings.CutSuffix(before, mark)
-	before, hasPath := strings.CutSuffix(before, u.Path)
-	if hasQuery && hasMark && hasPath {
-		return old[len(before):]
+	query := len(old) - len(u.RawQuery)
+	pathEnd := query - len(mark)
+	path := pathEnd - len(u.Path)
+	if path >= 0 && old[path:pathEnd] == u.Path && old[pathEnd:query] == mark && old[query:] == u.RawQuery {
+		return old[path:]
 	}
 	return u.Path + mark + u.RawQuery
 }
 
-// readHeader returns h, or a copy of it without X-Forwarded-Prefix, and its Referer.
-func readHeader(h http.Header) (withoutPrefix http.Header, referer string) {
+// readHeader notes the Referer of r. If r has X-Forwarded-Prefix, it gets a header of its own without that.
+// The name has too many spellings to look each of them up.
+func (x *exchange) readHeader(r *http.Request) {
 	hasPrefix := false
-	for name, values := range h {
-		if name == "Referer" && len(values) > 0 {
-			referer = values[0]
+	for name, values := range r.Header {
+		switch {
+		case len(name) == len(forwardedPrefix):
+			hasPrefix = hasPrefix || isAliasOf(name, forwardedPrefix)
+		case name == "Referer" && len(values) > 0:
+			x.mount.Referer = values[0]
 		}
-		hasPrefix = hasPrefix || len(name) == len(forwardedPrefix) && isAliasOf(name, forwardedPrefix)
 	}
 	if hasPrefix {
-		h = maps.Clone(h)
-		maps.DeleteFunc(h, func(name string, _ []string) bool { return isAliasOf(name, forwardedPrefix) })
+		r.Header = maps.Clone(r.Header)
+		maps.DeleteFunc(r.Header, func(name string, _ []string) bool { return isAliasOf(name, forwardedPrefix) })
 	}
-	return h, referer
 }

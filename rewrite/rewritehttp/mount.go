@@ -33,7 +33,7 @@ import (
 // Mount panics if next is nil or the prefix is invalid. That includes a prefix that is written as a
 // pattern, such as /app/* or /{tenant}; use Handler for a prefix that varies.
 //
-// An ordinary request costs two allocations, and one more if next sets a Pattern.
+// An ordinary request costs one allocation, and one more if next sets a Pattern.
 func Mount(prefix string, next http.Handler, more ...string) http.Handler {
 	program, err := compilePrefix(cmp.Or(prefix, "/"))
 	if err == nil && next == nil {
@@ -119,7 +119,7 @@ func withOneSlash(r *http.Request, path string, cut int) string {
 func sentPath(r *http.Request) string {
 	target := r.RequestURI
 	for m := httpcopy.RecordOf(r).Mount(); m != nil; m = m.Earlier().Mount() {
-		target = m.RequestURI
+		target = m.Original.RequestURI
 	}
 	if target == "" {
 		return ""

@@ -203,7 +203,7 @@ func TestAllocationsOfMount(t *testing.T) {
 	if testsize.Race() {
 		t.Skip("the race detector makes sync.Pool drop what it is given")
 	}
-	for pattern, want := range map[string]float64{"": 2, "GET /u/{id}": 3} {
+	for pattern, want := range map[string]float64{"": 1, "GET /u/{id}": 2} {
 		h := rewritehttp.Mount("/app", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { r.Pattern = pattern }))
 		for _, target := range []string{"/app/", "/app/u/7?a=1", "/app/a%2Fb"} {
 			r, w := read(t, "GET "+target), http.ResponseWriter(headerWriter{})

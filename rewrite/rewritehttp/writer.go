@@ -26,11 +26,23 @@ import (
 // hijacked connection are not mapped.
 type ResponseWriter struct {
 	w       http.ResponseWriter
-	inverse func() rewrite.Inverse // nil once the header is mapped
+	source  source // nil once the header is mapped
 	headers headerList
-	place   place
 	outer   http.Header // the values that are already meant for the client
 }
+
+// A source gives a ResponseWriter its Inverse. A Handler would have to allocate a function for that.
+type source interface {
+	inverse() rewrite.Inverse
+	place() place
+}
+
+// An inverseFunc is the source of a writer that the caller has made.
+type inverseFunc func() rewrite.Inverse
+
+func (f inverseFunc) inverse() rewrite.Inverse { return f() }
+
+func (inverseFunc) place() place { return inHandler }
 
 // NewResponseWriter returns a ResponseWriter that writes to w. inverse and more
 // are as for [MapHeader]. Values that are already in w's header, such as a cookie
@@ -39,13 +51,15 @@ type ResponseWriter struct {
 // Call [ResponseWriter.Finish] when the handler returns.
 func NewResponseWriter(w http.ResponseWriter, inverse func() rewrite.Inverse, more ...string) *ResponseWriter {
 	rw := &ResponseWriter{w: w, headers: mappedHeaders(more)}
-	rw.begin(inverse)
+	if inverse != nil {
+		rw.begin(inverseFunc(inverse))
+	}
 	return rw
 }
 
 // begin makes Finish map the values that are added from now on.
-func (w *ResponseWriter) begin(inverse func() rewrite.Inverse) {
-	w.inverse = inverse
+func (w *ResponseWriter) begin(s source) {
+	w.source = s
 	if w.headers.anyIn(w.Header()) {
 		w.outer = w.Header().Clone()
 	}
@@ -54,20 +68,20 @@ func (w *ResponseWriter) begin(inverse func() rewrite.Inverse) {
 // Finish maps the header unless that has been done. It is needed for handlers
 // that set a header and return without writing. It sends nothing.
 func (w *ResponseWriter) Finish() {
-	if w.inverse == nil {
+	if w.source == nil {
 		return
 	}
 	header := w.Header()
-	w.headers.apply(header, w.outer, w.place, func() rewrite.Inverse {
+	w.headers.apply(header, w.outer, w.source.place(), func() rewrite.Inverse {
 		// A handler may assign the same slice to the header of every response.
 		for _, h := range w.headers {
 			if values, ok := header[h.name]; ok {
 				header[h.name] = slices.Clone(values)
 			}
 		}
-		return w.inverse()
+		return w.source.inverse()
 	})
-	w.inverse = nil
+	w.source = nil
 }
 
 // Header returns the header of the underlying writer.
@@ -89,15 +103,17 @@ func (w *ResponseWriter) Write(b []byte) (int, error) {
 
 // ReadFrom copies r to the body, so that the server can still use sendfile.
 func (w *ResponseWriter) ReadFrom(r io.Reader) (int64, error) {
-	if w.inverse == nil {
+	if w.source == nil {
 		return io.Copy(w.w, r)
 	}
-	inverse := sync.OnceValue(w.inverse)
-	w.inverse = inverse
+	if f, isCallers := w.source.(inverseFunc); isCallers { // it has been promised a single call
+		w.source = inverseFunc(sync.OnceValue(f))
+	}
+	s := w.source
 	w.Finish()
 	n, err := io.Copy(w.w, r)
 	if n == 0 { // the header has not been sent, so the handler can still redirect to an error page
-		w.begin(inverse)
+		w.begin(s)
 	}
 	return n, err
 }
