@@ -20,6 +20,7 @@ type section struct{ name, title, text string }
 
 var sections = []section{
 	{"Rewriting", "Rewriting a URL", "Every row includes `restore-only`, the cost of resetting the input. H1 and H2 are hostile queries of 8 KiB. net/url and Caddy also sort and re-escape the query."},
+	{"Mount", "Serving a handler below a prefix", "The handler writes two bytes. `readdress` is `rewritehttp.Mount`, and `readdress-parts` a `Middleware` with a `ResponseWriter`. `StripPrefix` neither validates the URL nor maps anything back. Only Mount looks for every spelling of X-Forwarded-Prefix, so its time grows with the request's headers, of which `curl` has two and `browser` ten."},
 	{"Actions", "Moving values and editing by name", "`std` is hand-written code with net/url and strings, which sorts the query and does not check the values that it moves."},
 	{"Clean", "Cleaning a URL", "The URL needs no repair. In `readdress-port`, its host has a port."},
 	{"Lists", "Finding a rule in a long list", "Each rule is a `Last` for one old address of a blog. Requests repeat `asked` addresses; 4,096 do not fit into the processor's cache. `expressions` have the form `^/old/?$`, and `languages` turn `/{lang}/old` into `/{lang}/new`. `map` is a Go map, without escapes, order or checks."},
@@ -85,6 +86,9 @@ func (f *function) section(w io.Writer, s section) {
 	for _, c := range f.cases { // the quotient of two medians would hide how they fared in the same round
 		if x, ok := ratio(c.series("readdress-http"), c.series("StripPrefix")); ok {
 			fmt.Fprintf(w, "\nIn %s, `readdress-http` takes %.2f times as long as `StripPrefix`.\n", c.title(), x)
+		}
+		if x, ok := ratio(c.series("readdress"), c.series("readdress-parts")); ok {
+			fmt.Fprintf(w, "\nFor %s, `readdress` takes %.2f times as long as `readdress-parts`.\n", c.title(), x)
 		}
 	}
 }
