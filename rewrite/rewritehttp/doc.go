@@ -1,7 +1,12 @@
 // Package rewritehttp runs rewrite programs on net/http requests, in a server,
 // an [httputil.ReverseProxy] or a client's RoundTripper.
 //
-// A minimal proxy is:
+// [Mount] serves any handler below a prefix, and maps its redirects and cookies back:
+//
+//	mux.Handle("/app/", rewritehttp.Mount("/app", app))
+//
+// [Handler] does the same for any rules. The other functions are the parts for a proxy or a
+// framework of your own. A minimal proxy is:
 //
 //	proxy := &httputil.ReverseProxy{
 //		Rewrite:        func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, upstream) },
@@ -36,6 +41,11 @@
 // Rules change the Host header, path and query, but never the connection, which
 // the request's URL.Scheme and URL.Host select. SetScheme therefore has no
 // effect here, except on which port a later SetPort treats as the default.
+//
+// Behind a balancer that ends TLS, a middleware that you trust can set r.URL.Scheme to "https" before
+// the rewrite, and leave r.URL.Host empty or equal to r.Host. Locations are then mapped back for a
+// client that uses https. [URL] and the choice of routes ignore that, and neither a header nor the
+// request line can claim it.
 //
 // # Memory and concurrency
 //

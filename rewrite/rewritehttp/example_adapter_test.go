@@ -34,7 +34,7 @@ func ExampleMapHeader() {
 	// Output: map[Location:[/api/login] Set-Cookie:[id=1; Path=/api/cart]]
 }
 
-// An application that expects to be at the root is served under /api.
+// An application that expects to be at the root is served under /api. Mount does that in one line.
 func ExampleResponseWriter() {
 	app := http.RedirectHandler("/login", http.StatusFound)
 

@@ -31,8 +31,8 @@ var forwarded = []string{forwardedPrefix, forwardedHost, forwardedFor, forwarded
 // X-Forwarded-For and X-Forwarded-Proto, but not those headers themselves.
 //
 // Call it after ProxyRequest.SetXForwarded, which would set the rewritten host.
-// If the upstream uses the prefix and you also use [ModifyResponse], delete
-// X-Forwarded-Prefix afterwards so that it is not added twice.
+// If the upstream uses the prefix and you also use [ModifyResponse], [Handler] or [Mount],
+// delete X-Forwarded-Prefix afterwards so that it is not added twice.
 func SetForwarded(pr *httputil.ProxyRequest) {
 	header := pr.Out.Header
 	for name := range header {

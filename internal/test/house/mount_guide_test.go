@@ -13,38 +13,24 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/readdress/readdress/internal/test/mounttest"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
 func mountHandler(app http.Handler) http.Handler {
-	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/app")}}, nil)
-	for _, warning := range program.LintFor(rewrite.AfterLocation) { // the only hook that runs here
-		log.Print(warning)
-	}
-	mapBack := func(w http.ResponseWriter, r *http.Request) {
-		mapped := rewritehttp.NewResponseWriter(w, func() rewrite.Inverse { return rewritehttp.Inverse(r) })
-		defer mapped.Finish()
-		app.ServeHTTP(mapped, r)
-	}
-	mux := http.NewServeMux() // with the other routes of your server
-	mux.Handle("/app/", rewritehttp.Middleware(program, rewrite.AfterLocation, nil, http.HandlerFunc(mapBack)))
+	mux := http.NewServeMux()
+	mux.Handle("/app/", rewritehttp.Mount("/app", app))
 	return mux
 }
 
-func mountProcess(address string) http.Handler {
-	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/app")}}, nil)
+func mountProcess(address string) (*http.ServeMux, *httputil.ReverseProxy) {
 	mux := http.NewServeMux()
-	proxy := &httputil.ReverseProxy{
-		Rewrite: func(pr *httputil.ProxyRequest) {
-			rewritehttp.SetUpstream(pr, &url.URL{Scheme: "http", Host: address})
-			pr.SetXForwarded()
-		},
-		ModifyResponse: rewritehttp.ModifyResponse(nil),
-	}
-	mux.Handle("/app/", rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy))
-	return mux
+	proxy := &httputil.ReverseProxy{Rewrite: func(pr *httputil.ProxyRequest) {
+		rewritehttp.SetUpstream(pr, &url.URL{Scheme: "http", Host: address})
+		pr.SetXForwarded()
+	}}
+	mux.Handle("/app/", rewritehttp.Mount("/app", proxy))
+	return mux, proxy
 }
 
 // application returns a handler that expects to be at the root.
@@ -64,6 +50,9 @@ func application() http.Handler {
 	app.HandleFunc("/by-request-line", func(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, r.RequestURI, http.StatusFound)
 	})
+	app.HandleFunc("/to", func(w http.ResponseWriter, r *http.Request) { w.Header().Set("Location", r.FormValue("url")) })
+	app.HandleFunc("/proto", func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Header.Get("X-Forwarded-Proto")) })
+	app.HandleFunc("/prefix", func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, rewritehttp.Prefix(r)) })
 	app.Handle("/docs/", http.NotFoundHandler())
 	return app
 }
@@ -88,9 +77,10 @@ func follow(h http.Handler, target string) string {
 func TestGuideMountsAnApplication(t *testing.T) {
 	backend := httptest.NewServer(application())
 	defer backend.Close()
+	proxying, _ := mountProcess(backend.Listener.Addr().String())
 	for name, mount := range map[string]http.Handler{
 		"in the same process": mountHandler(application()),
-		"behind a proxy":      mountProcess(backend.Listener.Addr().String()),
+		"behind a proxy":      proxying,
 	} {
 		t.Run(name, func(t *testing.T) {
 			cart := get(mount, "/app/cart?page=2")
@@ -102,22 +92,64 @@ func TestGuideMountsAnApplication(t *testing.T) {
 			assert.Equal(t, "/app/?a=1", follow(mount, "/app?a=1"))
 			assert.Equal(t, "/app/login", follow(mount, "/app/"))
 			assert.Equal(t, "/app/by-url", follow(mount, "/app/by-url"))
+			assert.Equal(t, "/app/by-request-line", follow(mount, "/app/by-request-line"))
+			assert.Equal(t, "/app/other", follow(mount, "/app/to?url=/other"))
 		})
 	}
 }
 
-func TestGuideWarnsOfWhatAMountDoesNotDo(t *testing.T) {
-	pattern := func(h http.Handler) string {
-		r := httptest.NewRequest("GET", "/app/cart", nil)
-		h.ServeHTTP(httptest.NewRecorder(), r)
-		return r.Pattern
-	}
-	withMux := mountHandler(application())
-	assert.Equal(t, "/app/app/by-request-line", follow(withMux, "/app/by-request-line"))
-	assert.Equal(t, "/app/", pattern(withMux))
+func TestGuideGivesABackendAnAlias(t *testing.T) {
+	backend := httptest.NewServer(application())
+	defer backend.Close()
+	mux, proxy := mountProcess(backend.Listener.Addr().String())
+	assert.Equal(t, "http://example.com/app/login", follow(mux, "/app/to?url="+backend.URL+"/login"))
+	const target = "/app/to?url=http://shop.example:8080/login"
+	assert.Equal(t, "http://shop.example:8080/login", follow(mux, target))
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+		return rewritehttp.Inverse(res.Request, "shop.example:8080")
+	})
+	assert.Equal(t, "http://example.com/app/login", follow(mux, target))
+}
 
-	withoutMux := mounttest.Mount(rewrite.TrimPathPrefix("/app"), application())
-	assert.Equal(t, http.StatusOK, get(withoutMux, "/cart").Code)
-	assert.Equal(t, "/login", follow(withoutMux, "/app"))
-	assert.Equal(t, "/cart", pattern(withoutMux))
+func TestGuideMountsATenant(t *testing.T) {
+	mux, app := http.NewServeMux(), application()
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.StripPathSegments(2)}}, nil)
+	mux.Handle("/t/{tenant}/", rewritehttp.Handler(program, nil, app))
+	assert.Empty(t, program.LintFor(rewrite.BeforeLocation, rewrite.AfterLocation))
+	assert.Equal(t, "/t/acme", get(mux, "/t/acme/prefix").Body.String())
+	assert.Equal(t, "/t/acme/docs/", follow(mux, "/t/acme/docs"))
+	assert.Equal(t, "cart=1; Path=/t/acme", get(mux, "/t/acme/cart").Header().Get("Set-Cookie"))
+}
+
+func TestGuideTrustsABalancer(t *testing.T) {
+	backend := httptest.NewServer(application())
+	defer backend.Close()
+	mux, _ := mountProcess(backend.Listener.Addr().String())
+	trusting := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("X-Forwarded-Proto") == "https" {
+			r.URL.Scheme = "https"
+		}
+		mux.ServeHTTP(w, r)
+	})
+	balancer := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Set("X-Forwarded-Proto", "https")
+		trusting(w, r)
+	})
+	assert.Equal(t, "https://example.com/app/login", follow(balancer, "/app/to?url=http://example.com/login"))
+	assert.Equal(t, "http", get(balancer, "/app/proto").Body.String(), "SetXForwarded overwrites it")
+}
+
+func TestGuideMapsTheDestinationOfWebDAV(t *testing.T) {
+	mapping := func(next http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			to, ok := rewritehttp.Inverse(r).Destination(r.Header.Get("Destination"))
+			assert.True(t, ok)
+			r.Header.Set("Destination", to)
+			next.ServeHTTP(w, r)
+		})
+	}
+	r := httptest.NewRequest("MOVE", "/out/dav/a", nil)
+	r.Header.Set("Destination", "http://example.com/out/dav/b")
+	rewritehttp.Mount("/out", mapping(rewritehttp.Mount("/dav", mapping(http.NotFoundHandler())))).ServeHTTP(httptest.NewRecorder(), r)
+	assert.Equal(t, "http://example.com/b", r.Header.Get("Destination"))
 }
