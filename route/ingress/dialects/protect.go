@@ -34,7 +34,9 @@ func (l *loader) addUnserved(in *ingress.Ingress, why ingress.Code) {
 	paths, _ := l.cluster.Paths(in) // only a dialect reports their problems
 	for i := 0; i < len(paths) && guards.Policies != nil; i++ {
 		p := &paths[i]
-		l.unserved = append(l.unserved, guards.ClosedEntry(p, dialect.DroppedPattern(p.Host, p.Path, p.Type == "Exact")))
+		for _, pattern := range dialect.DroppedPatterns(p.Host, p.Path, p.Type == "Exact") {
+			l.unserved = append(l.unserved, guards.ClosedEntry(p, pattern))
+		}
 	}
 }
 

@@ -205,6 +205,18 @@ func TestOtherRoutesOfferNoWayAroundAGuard(t *testing.T) {
 		"an open expression for a suffix does not get the requests of a guarded prefix": {
 			[]string{object{path: "/.*[.](php|json)", regex: true, annotations: useRegex}.String(), admin},
 			map[string]int{"/a.php": 200, "/admin/a.php": 403}},
+		"a rejected object closes its expression beside a shorter open one": {
+			[]string{
+				object{path: "/jobs/[0-9]+", regex: true, annotations: useRegex}.String(),
+				guarded(object{path: "/jobs/[^/]+/cancel", regex: true, annotations: useRegex}) + "\nkind: Ingress",
+			},
+			map[string]int{"/jobs/7": 200, "/jobs/7/cancel": 500}},
+		"a guarded expression of a class that no dialect reads is closed beside a shorter open one": {
+			[]string{
+				object{path: "/jobs/[0-9]+", regex: true, annotations: useRegex}.String(),
+				object{name: "cloud", class: "alb", path: "/jobs/[^/]+/cancel", regex: true, annotations: syntaxes[6].guards}.String(),
+			},
+			map[string]int{"/jobs/7": 200, "/jobs/7/cancel": 500}},
 		"a guard under a misspelled annotations key closes its path": {
 			[]string{web, strings.Replace(admin, "annotations", "annotation", 1)}, map[string]int{"/": 200, "/admin": 500}},
 		"a guarded path under a misspelled paths key is closed": {

@@ -64,10 +64,14 @@ func (t *salvager) appendClosed(list []ingress.Entry, source ingress.Source, f f
 	if len(f.paths) == 0 || len(f.hosts)*len(f.paths) > t.budget {
 		f.paths = []route.Pattern{{Path: "/"}}
 	}
+	source.Path = -1
 	for i := 0; i < len(f.paths) && f.guards != nil; i++ {
+		if f.paths[i].Type != route.Regex { // which is a second pattern for the path before it
+			source.Path++
+		}
 		for _, host := range f.hosts {
 			e := ingress.Entry{Source: source, Pattern: f.paths[i], Policies: f.guards}
-			e.Source.Path, e.Pattern.Host = i, host
+			e.Pattern.Host = host
 			e.Close(ingress.CodeDropped)
 			list = append(list, e)
 			t.budget--
@@ -170,7 +174,7 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 			f.hosts, f.unrendered = append(f.hosts, text), f.unrendered || isPlaceholder(text)
 		case text != "" && (key == "path" || key == "prefix" || key == "exact" || key == "regex"):
 			exact := key == "exact" || cmp.Or(parent.Get("pathType"), n.Get("type")).Text() == "Exact"
-			f.paths, f.unrendered = append(f.paths, dialect.DroppedPattern("", text, exact)), f.unrendered || placeholder.MatchString(text)
+			f.paths, f.unrendered = append(f.paths, dialect.DroppedPatterns("", text, exact)...), f.unrendered || placeholder.MatchString(text)
 		case key != "header" && key != "queryParameter" && !strings.HasSuffix(key, "Policy"):
 			for name, value := range n.Members() {
 				visit(name.Text(), value, n)

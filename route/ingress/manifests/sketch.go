@@ -83,7 +83,7 @@ func sketchOne(text string) (k sketch) {
 			k.hosts = append(k.hosts, value)
 		case "path", "prefix", "exact", "regex", "value":
 			if value != "" && (key != "value" || value[0] == '/' || value[0] == '{') {
-				k.paths = append(k.paths, dialect.DroppedPattern("", value, false))
+				k.paths = append(k.paths, dialect.DroppedPatterns("", value, false)...)
 			}
 		default:
 			k.addGuard(key, cmp.Or(value, unknownValue))

@@ -54,10 +54,25 @@ func GuardsAmong(annotations map[string]string) policy.List {
 	return r.Policies
 }
 
-// DroppedPattern returns a valid pattern that covers a path of such an object, whether
-// or not its controller would take it for a regular expression.
-func DroppedPattern(host, path string, exact bool) route.Pattern {
-	p := route.Pattern{Host: host, Path: "/" + strings.TrimLeft(strings.TrimPrefix(path, "/~"), "^/")}
+// DroppedPatterns returns a valid pattern that covers a path of such an object, whether or not its
+// controller would take it for a regular expression. If the path is an expression that matches only
+// some of those paths, such as /jobs/[^/]+/cancel, it follows as a Regex. Otherwise an open
+// /jobs/[0-9]+ would pass for an exception to the guard, because it is more specific than /jobs/.
+func DroppedPatterns(host, path string, exact bool) []route.Pattern {
+	path = "/" + strings.TrimLeft(strings.TrimPrefix(path, "/~"), "^/")
+	covering := coveringPattern(route.Pattern{Host: host, Path: path}, exact)
+	if covering.Type != route.TextPrefix {
+		return []route.Pattern{covering}
+	}
+	table, err := route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: path, Type: route.Regex}}}, nil)
+	_, matchesAllBelow := table.Lookup("", strings.TrimSuffix(covering.Path, "/")+"/~")
+	if err != nil || matchesAllBelow {
+		return []route.Pattern{covering}
+	}
+	return []route.Pattern{covering, {Host: host, Path: path, Type: route.Regex}}
+}
+
+func coveringPattern(p route.Pattern, exact bool) route.Pattern {
 	if exact {
 		p.Type = route.Exact
 	}
