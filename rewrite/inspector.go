@@ -43,6 +43,8 @@ func (inspector) Exchange(v Inverse) inspect.Exchange { return v.exchange }
 
 func (inspector) IsDerived(v Inverse) bool { return v.derived }
 
+func (inspector) HasMappings(v Inverse) bool { return v.mappings != nil }
+
 func (inspector) Omits(v Inverse, kind MappingKind) bool { return v.omits(kind) }
 
 func (inspector) Limits(opts *Options) (inspect.Limits, RuleErrors) {

@@ -10,8 +10,8 @@ type Exchange struct {
 	// UpstreamPort, if it is set, makes a URL with that port and the upstream's scheme name the
 	// upstream also under the host names of the request.
 	UpstreamPort string
-	// Cancels says that the upstream has got the very path that the client sent, although it was rewritten.
-	Cancels bool
+	// RestoresPrefix says that the upstream's base path is the very prefix that the rules have removed.
+	RestoresPrefix bool
 	// Record is the request's *httpcopy.Record, or nil. An Inverse only carries it.
 	Record any
 }

@@ -86,6 +86,11 @@ func TestMiddlewareLeavesTheBackendsPortAlone(t *testing.T) {
 func TestProxyInsideAMountAddsThePrefixOnce(t *testing.T) {
 	singleHost := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "web", Path: "/base"})
 	singleHost.Transport = inMemory{pointTo("/base/login")}
+	byHand := proxyThrough("http://web", pointTo("/login"))
+	byHand.ModifyResponse = func(res *http.Response) error {
+		rewritehttp.MapHeader(res.Header, func() rewrite.Inverse { return rewritehttp.Inverse(res.Request) })
+		return nil
+	}
 	prepending := func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			r.URL.Path = "/en" + r.URL.Path
@@ -94,6 +99,7 @@ func TestProxyInsideAMountAddsThePrefixOnce(t *testing.T) {
 	}
 	proxies := map[string]http.Handler{
 		"plain":                     modifying(proxyThrough("http://web", pointTo("/login"))),
+		"MapHeader":                 byHand,
 		"a base path":               modifying(proxyThrough("http://web/base", pointTo("/base/login"))),
 		"the prefix as a base path": modifying(proxyThrough("http://web/app", pointTo("/app/login"))),
 		"NewSingleHostReverseProxy": modifying(singleHost),
@@ -112,6 +118,12 @@ func TestProxyInsideAMountAddsThePrefixOnce(t *testing.T) {
 	}
 	editing := rewritehttp.Mount("/app", prepending(modifying(proxyThrough("http://web", pointTo("/en/login")))))
 	assert.Equal(t, "/app/en/login", responseHeader(editing, read(t, "GET /app/x")).Get("Location"))
+}
+
+func TestWriterStillMapsWhatItsProxyHasLeft(t *testing.T) {
+	mount := mountAt("/app", modifying(proxyThrough("http://web/app", pointTo("/login"))))
+	header := responseHeader(mount, read(t, "GET /app/x"))
+	assert.Equal(t, "/app/login id=1; Path=/app/login", header.Get("Location")+" "+header.Get("Set-Cookie"))
 }
 
 func TestMountRespectsTheAdjustmentsOfAProxy(t *testing.T) {
@@ -211,4 +223,7 @@ func TestTrustedSchemeCountsForMappingBackOnly(t *testing.T) {
 	proxy := modifying(proxyThrough("http://web", pointTo("http://web/login")))
 	renamed := rewritehttp.Handler(rules(rewrite.SetHost("internal")), nil, rewritehttp.Mount("/app", proxy))
 	assert.Equal(t, "https://shop.example/app/login", responseHeader(renamed, r).Get("Location"))
+
+	r.Host, r.URL.Host = "shop.example:80", ""
+	assert.Equal(t, "https://shop.example/app/login", responseHeader(renamed, r).Get("Location"), "the port of the plain listener")
 }

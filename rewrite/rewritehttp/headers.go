@@ -43,7 +43,7 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 // It calls inverse at most once. If h has nothing to map, it does not call
 // inverse, and allocates only to process more.
 func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {
-	mappedHeaders(more).apply(h, nil, inHandler, inverse)
+	mappedHeaders(more).apply(h, nil, anywhere, inverse)
 }
 
 // A mappedHeader is a response header and the method that maps its values.

@@ -63,13 +63,14 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	if r.URL.Host != "" && r.URL.Host != upstream.Host {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
-	client, x := w.Client(), inspect.Exchange{Record: w}
-	isCompleted := w.OwnsURL(r) && strings.EqualFold(r.URL.Host, client.Host) // by the handler, to make links of it
-	x.InProcess = isCompleted || !namesUpstream(r)
-	if x.InProcess {
-		x.SecureBackend = w.HasSecureBackend()
-	} else {
-		client.Scheme = clientScheme(w)
+	client, isOwn, isProxied := w.Client(), w.OwnsURL(r), namesUpstream(r)
+	isCompleted := isOwn && strings.EqualFold(r.URL.Host, client.Host) // by the handler, to make links of it
+	x := inspect.Exchange{Record: w, InProcess: isCompleted || !isProxied}
+	switch {
+	case !x.InProcess:
+		client = publicURL(w)
+	case w.HasSecureBackend():
+		x.SecureBackend, upstream.Scheme = true, "" // any other came from the request line
 	}
 
 	mount := w.Mount()
@@ -78,14 +79,14 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 		upstream.Path = w.NewPath
 	case isOfMount:
 		upstream.Path = withoutEdits(upstream.Path, mount)
-	case x.InProcess && w.OwnsURL(r) && !strings.HasSuffix(upstream.Path, w.NewPath):
+	case isOwn && !isProxied && !strings.HasSuffix(upstream.Path, w.NewPath):
 		// The handler has changed the path that it was given, as gin does to redirect to a final slash.
 		upstream.Path = w.NewPath
 	}
 	if mount != nil && !x.InProcess {
 		x.UpstreamPort = unusualPort(r.URL.Host)
 	}
-	x.Cancels = w.Result.Changed()&rewrite.PathChanged != 0 && (client.Path == w.NewPath || client.Path == upstream.Path)
+	x.RestoresPrefix = upstream.Path == client.Path && w.NewPath != client.Path
 
 	router, _ := r.Context().Value(httpcopy.RouterKey{}).(rewrite.Router)
 	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, w.Result, aliases...).WithRouter(router), x)
@@ -95,8 +96,7 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 // which the next handler may have changed, or may still be changing behind http.TimeoutHandler.
 func inverseOfMount(m *httpcopy.Mount) rewrite.Inverse {
 	w := &m.Record
-	client, upstream := w.Client(), rewrite.URL{Host: m.NewHost, Path: w.NewPath}
-	client.Scheme = clientScheme(w)
+	client, upstream := publicURL(w), rewrite.URL{Host: m.NewHost, Path: w.NewPath}
 	x := inspect.Exchange{Record: w, InProcess: true, SecureBackend: w.HasSecureBackend()}
 	var aliases []string
 	if to := m.Upstream.Load(); to != nil {
@@ -106,12 +106,13 @@ func inverseOfMount(m *httpcopy.Mount) rewrite.Inverse {
 	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, w.Result, aliases...), x)
 }
 
-// clientScheme returns the scheme with which the client follows a redirect to its own origin.
-func clientScheme(w *httpcopy.Record) string {
+// publicURL returns the client's URL as it was in front of a balancer that has ended TLS.
+func publicURL(w *httpcopy.Record) rewrite.URL {
+	u := w.Client()
 	if w.IsBalanced() {
-		return "https"
+		u.Scheme, u.Host = "https", strings.TrimSuffix(u.Host, ":80")
 	}
-	return w.Client().Scheme
+	return u
 }
 
 // withoutEdits returns the path that an upstream would have got in place of sent, had no handler

@@ -19,27 +19,36 @@ import (
 type place uint8
 
 const (
-	inHandler place = iota // MapHeader, and a ResponseWriter of the caller
-	inProxy                // ModifyResponse
-	inMount                // the writer of a Handler
+	anywhere place = iota // MapHeader
+	inProxy               // ModifyResponse
+	inWriter              // a ResponseWriter of the caller
+	inMount               // the writer of a Handler
 )
 
 // A mapper applies an Inverse to the header of one response.
 type mapper struct {
-	inverse rewrite.Inverse
-	place   place
-	record  *httpcopy.Record         // nil unless the Inverse is that of a request
-	mount   *httpcopy.Mount          // nil unless that request is behind a Handler
-	noted   map[httpcopy.Mapped]bool // the identities of the values that the Record has been told of
-	cancels bool                     // the rewrites have led back to the client's path
+	inverse  rewrite.Inverse
+	place    place
+	record   *httpcopy.Record         // nil unless the Inverse is that of a request
+	mount    *httpcopy.Mount          // nil unless that request is behind a Handler
+	noted    map[httpcopy.Mapped]bool // the identities of the values that the Record has been told of
+	cancels  bool                     // the rewrites have led back to the client's path
+	restored string                   // the prefix, if a base path has put it back
 }
 
 func newMapper(inverse rewrite.Inverse, at place) mapper {
 	x := inrewrite.Exchange(inverse)
 	record, _ := x.Record.(*httpcopy.Record)
-	m := mapper{inverse: inverse, place: at, record: record, mount: record.Mount(), cancels: x.Cancels}
+	m := mapper{inverse: inverse, place: at, record: record, mount: record.Mount()}
 	if record == nil {
 		return m
+	}
+	if at == anywhere && !x.InProcess {
+		m.place = inProxy
+	}
+	m.cancels = record.Result.Changed()&rewrite.PathChanged != 0 && record.NewPath == record.Client().Path
+	if x.RestoresPrefix {
+		m.restored = inverse.Prefix()
 	}
 	if mapped := record.Mapped(); mapped != nil {
 		m.noted = make(map[httpcopy.Mapped]bool, len(mapped))
@@ -72,7 +81,7 @@ func (m *mapper) mapValue(h mappedHeader, value string) (string, bool) {
 			m.tell(&m.mount.Record, h, to)
 		}
 	default:
-		m.tellUndone(h, value)
+		m.tellUndone(h, value, to)
 	}
 	return to, changed
 }
@@ -104,21 +113,23 @@ func (m *mapper) tellEveryone(h mappedHeader, value string) {
 	}
 }
 
-// tellUndone records what undoing the rewrites makes of a value. The result of an explicit
-// mapping, or a cookie that only gets another domain, still lacks the outer prefixes.
-func (m *mapper) tellUndone(h mappedHeader, value string) {
-	first := m.record
-	if m.place != inProxy {
-		first = first.Outer()
-	}
-	if first == nil {
+// tellUndone records what undoing the rewrites makes of a value, which has been mapped to to. The
+// result of an explicit mapping, or a cookie that only gets another domain, still lacks the outer prefixes.
+func (m *mapper) tellUndone(h mappedHeader, value, to string) {
+	outer := m.record.Outer()
+	if outer == nil && m.place != inProxy {
 		return
 	}
-	undone, changed := h.method(m.inverse.With(nil).Without(rewrite.MapCookieDomain), value)
-	if !changed && !m.cancels {
-		return
+	undone := to
+	if inrewrite.HasMappings(m.inverse) {
+		undone, _ = h.method(m.inverse.With(nil), value)
 	}
-	for record := first; record != nil; record = record.Outer() {
+	before := urlOf(h.name, value)
+	hasPrefixes := urlOf(h.name, undone) != before || liesBelow(before, m.restored)
+	if hasPrefixes && m.place == inProxy {
+		m.tell(m.record, h, undone)
+	}
+	for record := outer; record != nil && (hasPrefixes || m.cancels); record = record.Outer() {
 		m.tell(record, h, undone)
 	}
 }
@@ -141,15 +152,23 @@ func identity(note httpcopy.Mapped) httpcopy.Mapped {
 		note.Value, _, _ = strings.Cut(note.Value, "?")
 		return note
 	}
-	pair, attributes, _ := strings.Cut(note.Value, ";")
+	pair, _, _ := strings.Cut(note.Value, ";")
 	name, _, _ := strings.Cut(pair, "=")
-	path := ""
+	note.Value = name + ";" + urlOf(note.Header, note.Value)
+	return note
+}
+
+// urlOf returns the Path of a cookie, and any other value as it is.
+func urlOf(header, value string) (path string) {
+	if header != "Set-Cookie" {
+		return value
+	}
+	_, attributes, _ := strings.Cut(value, ";")
 	for attribute := range strings.SplitSeq(attributes, ";") {
 		key, text, _ := strings.Cut(attribute, "=")
 		if strings.EqualFold(strings.TrimSpace(key), "path") {
 			path = strings.TrimSpace(text)
 		}
 	}
-	note.Value = name + ";" + path
-	return note
+	return path
 }

@@ -49,6 +49,9 @@ func latestKnownInverse(w *httpcopy.Record) (v rewrite.Inverse) {
 
 // liesBelow reports whether a URL's path is a prefix that is not empty, or is below it.
 func liesBelow(reference, prefix string) bool {
+	if prefix == "" {
+		return false
+	}
 	u, err := url.Parse(reference)
-	return err == nil && prefix != "" && strings.HasPrefix(httpcopy.EscapedPath(u, "")+"/", prefix+"/")
+	return err == nil && strings.HasPrefix(httpcopy.EscapedPath(u, "")+"/", prefix+"/")
 }

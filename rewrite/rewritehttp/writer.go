@@ -42,7 +42,7 @@ type inverseFunc func() rewrite.Inverse
 
 func (f inverseFunc) inverse() rewrite.Inverse { return f() }
 
-func (inverseFunc) place() place { return inHandler }
+func (inverseFunc) place() place { return inWriter }
 
 // NewResponseWriter returns a ResponseWriter that writes to w. inverse and more
 // are as for [MapHeader]. Values that are already in w's header, such as a cookie

@@ -15,6 +15,7 @@ var inspector = inspect.Find[interface {
 	WithExchange(rewrite.Inverse, inspect.Exchange) rewrite.Inverse
 	Exchange(rewrite.Inverse) inspect.Exchange
 	IsDerived(rewrite.Inverse) bool
+	HasMappings(rewrite.Inverse) bool
 	Omits(rewrite.Inverse, rewrite.MappingKind) bool
 	Limits(*rewrite.Options) (inspect.Limits, rewrite.RuleErrors)
 	LintPatterns([]inspect.Pattern, inspect.Limits) rewrite.RuleErrors
@@ -58,6 +59,9 @@ func Exchange(v rewrite.Inverse) inspect.Exchange { return inspector.Exchange(v)
 
 // IsDerived reports whether v knows how the path was rewritten. If so, a URL that it leaves alone needs no mapping.
 func IsDerived(v rewrite.Inverse) bool { return inspector.IsDerived(v) }
+
+// HasMappings reports whether v has explicit mappings.
+func HasMappings(v rewrite.Inverse) bool { return inspector.HasMappings(v) }
 
 // Omits reports whether Inverse.Without was called for a kind.
 func Omits(v rewrite.Inverse, kind rewrite.MappingKind) bool { return inspector.Omits(v, kind) }
