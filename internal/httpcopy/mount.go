@@ -19,15 +19,29 @@ type Mount struct {
 	// The handler may change its request, even from another goroutine, so these are read beforehand.
 	NewHost, Referer string
 
-	Upstream atomic.Pointer[Upstream] // nil unless the request is proxied with rewritehttp.SetUpstream
+	upstream atomic.Pointer[Upstream]
 }
 
 // An Upstream is where a request has been sent.
 type Upstream struct {
 	Scheme, Address string
 	Host            string // the header
-	Base            string // the path that was put in front of the request's
+	Base            string // the path that was put in front of the request's, or "/"
 	Path            string // the result of that
+}
+
+// HasBase reports whether a path was put in front of the request's.
+func (u *Upstream) HasBase() bool { return u.Base != "/" }
+
+// SetUpstream records where rewritehttp.SetUpstream sends the request.
+func (m *Mount) SetUpstream(u *Upstream) { m.upstream.Store(u) }
+
+// Upstream returns what SetUpstream was last given, or nil. m may be nil.
+func (m *Mount) Upstream() *Upstream {
+	if m == nil {
+		return nil
+	}
+	return m.upstream.Load()
 }
 
 // Copy is [Record.Copy] for the Record of m.

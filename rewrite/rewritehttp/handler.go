@@ -22,15 +22,18 @@ import (
 // # Mapping back
 //
 // A Handler undoes only its own rewrite, as it has recorded it. Handlers can therefore be nested,
-// and are not disturbed by rules outside them, or by a handler that changes its URL.
+// and are not disturbed by rules outside them, or by a handler that changes its URL. What a
+// Middleware or http.StripPrefix outside it has changed stays changed, so make those Handlers too if
+// clients must not see their paths or hosts.
 //
 // A Location that equals the request's Referer is left alone if it already lies below the [Prefix].
 //
 // next may be an [httputil.ReverseProxy]. If that calls [SetUpstream], the upstream's address and base
 // path are mapped back too. So is the client's host name with the upstream's scheme and port, of
 // which nginx builds its redirects, unless that port is 80 or 443. A proxy needs [ModifyResponse] only
-// if it finds its upstream in another way, runs Forward rules, or adjusts the mapping. The Handler then
-// leaves the upstream's headers to that function.
+// if it finds its upstream in another way, runs Forward rules, adjusts the mapping, or gets cookies
+// with an upgrade, whose header it writes itself. The Handler then leaves the upstream's headers to
+// that function.
 //
 // A backend that adds the prefix itself, as after [SetForwarded], would get it twice. Put
 // [Middleware] in front of it instead.
@@ -83,7 +86,7 @@ func newExchange(w http.ResponseWriter, r *http.Request, c *Change, oldPath stri
 	return x, rewritten
 }
 
-func (x *exchange) inverse() rewrite.Inverse { return inverseOfMount(&x.mount) }
+func (x *exchange) inverse() rewrite.Inverse { return inverseOfMount(&x.mount, x.mount.Upstream()) }
 
 func (*exchange) place() place { return inMount }
 

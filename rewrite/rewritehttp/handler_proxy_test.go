@@ -5,6 +5,7 @@ package rewritehttp_test
 import (
 	"crypto/tls"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -12,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
@@ -58,7 +60,7 @@ func TestMountMapsTheUpstreamOfAProxy(t *testing.T) {
 		{"http://web:443", "http://shop.example:443/docs/", ""},
 		{"https://web:80", "https://shop.example:80/docs/", ""},
 		{"http://web/base", "/base/login", "/app/login"},
-		{"http://web/base", "/other", ""},
+		{"http://web/base", "http://web/other", ""},
 		{"http://web/app", "/app/login", ""},
 	} {
 		for name, proxy := range map[string]http.Handler{
@@ -75,6 +77,40 @@ func TestMountMapsTheUpstreamOfAProxy(t *testing.T) {
 			assert.Equal(t, want, got, "%s: %s from %s", name, c.location, c.upstream)
 		}
 	}
+}
+
+func TestBasePathDoesNotKeepThePrefixFromTheHandlersOwnURLs(t *testing.T) {
+	for _, upstream := range []string{"http://web/base", "http://web/app"} {
+		proxy := proxyThrough(upstream, http.NotFoundHandler())
+		proxy.ModifyResponse = func(*http.Response) error { return http.ErrHandlerTimeout }
+		proxy.ErrorHandler = func(w http.ResponseWriter, r *http.Request, _ error) { pointTo("/sorry")(w, r) }
+		header := responseHeader(rewritehttp.Mount("/app", proxy), read(t, "GET /app/x"))
+		assert.Equal(t, "/app/sorry id=1; Path=/app/sorry", header.Get("Location")+" "+header.Get("Set-Cookie"), upstream)
+	}
+	sibling := rewritehttp.Mount("/app", modifying(proxyThrough("http://web/base", pointTo("/other"))))
+	assert.Equal(t, "/other", responseHeader(sibling, read(t, "GET /app/x")).Get("Location"), "ModifyResponse knows that it is the backend's")
+}
+
+func TestWriterInsideAMountKnowsTheUpstreamToo(t *testing.T) {
+	handler := rewritehttp.Mount("/a", mountAt("/b", proxyThrough("http://web:81", pointTo("http://web:81/y"))))
+	assert.Equal(t, "http://shop.example/a/b/y", responseHeader(handler, read(t, "GET /a/b/x")).Get("Location"))
+}
+
+func TestCookieOfAProxiedUpgradeGetsEveryPrefix(t *testing.T) {
+	backend := serve(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		maps.Copy(w.Header(), http.Header{"Connection": {"Upgrade"}, "Upgrade": {"echo"}, "Set-Cookie": {"id=1; Path=/"}})
+		w.WriteHeader(http.StatusSwitchingProtocols)
+	}))
+	proxy := modifying(proxyThrough("http://"+backend, nil))
+	proxy.Transport = nil
+	r, err := http.NewRequest("GET", "http://"+serve(t, rewritehttp.Mount("/a", rewritehttp.Mount("/b", proxy)))+"/a/b/x", nil)
+	require.NoError(t, err)
+	r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"echo"}}
+	res, err := http.DefaultClient.Do(r)
+	require.NoError(t, err)
+	defer res.Body.Close()
+	assert.Equal(t, http.StatusSwitchingProtocols, res.StatusCode)
+	assert.Equal(t, "id=1; Path=/a/b", res.Header.Get("Set-Cookie"))
 }
 
 func TestMiddlewareLeavesTheBackendsPortAlone(t *testing.T) {

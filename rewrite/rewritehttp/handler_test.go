@@ -102,6 +102,7 @@ func TestRedirectBackToTheReferer(t *testing.T) {
 		referer, want string
 	}{
 		"below the prefix":              {mount("/api", back), "/api/cart?a=1", "/api/cart?a=1"},
+		"in another spelling":           {mount("/api", back), "/%61pi/cart", "/%61pi/cart"},
 		"the prefix itself":             {mount("/api", back), "/api", "/api"},
 		"outside the prefix":            {mount("/api", back), "/apis", "/api/apis"},
 		"another Location":              {mount("/api", pointTo(origin+"/api/a")), "/api/cart", "/api/api/a"},

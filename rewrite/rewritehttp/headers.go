@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -35,7 +36,18 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 	headers := mappedHeaders(more)
 	return func(res *http.Response) error {
 		headers.apply(res.Header, nil, inProxy, func() rewrite.Inverse { return inverse(res) })
+		if res.StatusCode == http.StatusSwitchingProtocols && res.Request != nil {
+			mapForOuterMounts(res)
+		}
 		return nil
+	}
+}
+
+// mapForOuterMounts does the work of their writers for an upgrade, whose header a proxy writes to the connection.
+func mapForOuterMounts(res *http.Response) {
+	innermost := httpcopy.RecordOf(res.Request).Mount()
+	for m := innermost.Earlier().Mount(); m != nil; m = m.Earlier().Mount() {
+		defaultHeaders.apply(res.Header, nil, inMount, func() rewrite.Inverse { return inverseOfMount(m, nil) })
 	}
 }
 

@@ -85,6 +85,9 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	}
 	if mount != nil && !x.InProcess {
 		x.UpstreamPort = unusualPort(r.URL.Host)
+	} else if to := mount.Upstream(); to != nil && !to.HasBase() { // or the mount would map it without the later rewrites
+		aliases, x.UpstreamPort = append(slices.Clip(aliases), to.Address), unusualPort(to.Address)
+		upstream.Scheme = to.Scheme
 	}
 	x.RestoresPrefix = upstream.Path == client.Path && w.NewPath != client.Path
 
@@ -92,16 +95,18 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, w.Result, aliases...).WithRouter(router), x)
 }
 
-// inverseOfMount returns the inverse for the writer of a Handler. It reads nothing of the request,
-// which the next handler may have changed, or may still be changing behind http.TimeoutHandler.
-func inverseOfMount(m *httpcopy.Mount) rewrite.Inverse {
+// inverseOfMount returns the inverse for the writer of a Handler, whose request has gone to an upstream
+// unless to is nil. It reads nothing of the request, which the next handler may have changed, or may
+// still be changing behind http.TimeoutHandler.
+func inverseOfMount(m *httpcopy.Mount, to *httpcopy.Upstream) rewrite.Inverse {
 	w := &m.Record
 	client, upstream := publicURL(w), rewrite.URL{Host: m.NewHost, Path: w.NewPath}
-	x := inspect.Exchange{Record: w, InProcess: true, SecureBackend: w.HasSecureBackend()}
+	x := inspect.Exchange{Record: w, InProcess: true}
 	var aliases []string
-	if to := m.Upstream.Load(); to != nil {
+	if to != nil {
 		upstream.Scheme, upstream.Path = to.Scheme, joinPaths(to.Base, w.NewPath)
 		aliases, x.UpstreamPort = []string{to.Address, to.Host}, unusualPort(to.Address)
+		x.SecureBackend, x.RestoresPrefix = w.HasSecureBackend(), upstream.Path == client.Path
 	}
 	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, w.Result, aliases...), x)
 }
@@ -118,7 +123,7 @@ func publicURL(w *httpcopy.Record) rewrite.URL {
 // withoutEdits returns the path that an upstream would have got in place of sent, had no handler
 // changed it between m and SetUpstream. Such a change must not be taken for a base path.
 func withoutEdits(sent string, m *httpcopy.Mount) string {
-	to := m.Upstream.Load()
+	to := m.Upstream()
 	if to == nil {
 		return sent
 	}

@@ -20,11 +20,12 @@ import (
 //
 // It is a [Handler] that removes the prefix, and so puts it back into redirects and cookies. For links
 // in pages, next can ask for the [Prefix]. The prefix is compared as by [rewrite.TrimPathPrefix], and
-// "" is the same as "/". Other paths get 404.
+// "" is the same as "/". Other paths get 404. Cookies do not get a prefix with a comma or a semicolon.
+// For a policy other than the default [rewrite.Input], put a Handler without rules around the mount.
 //
 // It redirects /app to /app/, so that relative links work, and /app//x to /app/x, so that a second
 // slash gets nobody past the guard that an outer router has for /app/x. These redirects have the status
-// 307 and keep the query. If an outer handler has changed the path, and the redirect would only lead
+// 307 and keep the client's query. If an outer handler has changed the path, and the redirect would only lead
 // the client back to its own URL, the request is served instead.
 //
 // If next sets the Pattern of its request, as a ServeMux does, the original request gets the whole
@@ -79,9 +80,8 @@ func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	if path := withOneSlash(r, c.Before.Path, cut); path != "" {
-		c.Before.Path = path
-		w.Header().Set("Location", c.Before.Location())
+	if location := withOneSlash(r, c.Before.Path, cut); location != "" {
+		w.Header().Set("Location", location)
 		w.WriteHeader(http.StatusTemporaryRedirect)
 		return
 	}
@@ -100,30 +100,27 @@ func (m *mount) release(rewritten, r *http.Request, inherited *multipart.Form) {
 	release(rewritten, r, inherited)
 }
 
-// withOneSlash returns path with exactly one slash behind the prefix, of which cut bytes have been
-// removed. It returns "" if path is like that already, or if the client has written it like that.
+// withOneSlash returns the Location for a path that does not have exactly one slash behind the prefix,
+// of which cut bytes have been removed. It returns "" for any other, or if the client has written it right.
 func withOneSlash(r *http.Request, path string, cut int) string {
 	prefix := strings.TrimRight(path[:cut], "/")
 	rest := path[len(prefix):]
 	if rest != "" && !strings.HasPrefix(rest, "//") {
 		return ""
 	}
-	target, sent := prefix+"/"+strings.TrimLeft(rest, "/"), sentPath(r)
-	if sent == target || rest == "" && strings.HasSuffix(sent, "/") {
+	target, sent := prefix+"/"+strings.TrimLeft(rest, "/"), sentURL(r)
+	if sent.Path == target || rest == "" && strings.HasSuffix(sent.Path, "/") {
 		return ""
 	}
-	return target
+	sent.Path = target // the query stays the client's, because an outer rule may have added a secret
+	return sent.Location()
 }
 
-// sentPath returns the path in the client's request line, or "" if that is not known.
-func sentPath(r *http.Request) string {
-	target := r.RequestURI
+// sentURL returns the URL in the client's request line, which outer handlers may have rewritten since.
+func sentURL(r *http.Request) rewrite.URL {
 	for m := httpcopy.RecordOf(r).Mount(); m != nil; m = m.Earlier().Mount() {
-		target = m.Original.RequestURI
+		r = m.Original
 	}
-	if target == "" {
-		return ""
-	}
-	u, _ := rewrite.ParseTarget("", "", target)
-	return u.Path
+	u, _ := rewrite.ParseTarget("", "", cmp.Or(r.RequestURI, r.URL.RequestURI())) // it has been accepted before
+	return u
 }

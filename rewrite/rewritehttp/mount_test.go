@@ -93,6 +93,20 @@ func TestMountNeverRedirectsToTheClientsOwnURL(t *testing.T) {
 	assert.Equal(t, `/x in "/app"`, outcome(doubling, read(t, "GET /app/x")))
 }
 
+func TestMountDoesNotShowWhatAnOuterRuleHasAddedToTheQuery(t *testing.T) {
+	mount, secret := rewritehttp.Mount("/app", showURI), rewrite.SetQuery("key", "secret")
+	for _, h := range []http.Handler{behindRules(mount, secret), rewritehttp.Handler(rules(secret), nil, mount)} {
+		assert.Equal(t, "307 /app/", outcome(h, read(t, "GET /app")))
+		assert.Equal(t, "307 /app/x?a=1", outcome(h, read(t, "GET /app//x?a=1")))
+	}
+}
+
+func TestHandlerGivesAMountAnotherPolicy(t *testing.T) {
+	strict := rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, rewritehttp.Mount("/app", showURI))
+	assert.Equal(t, "400", outcome(strict, read(t, "GET /app/%2Fadmin")))
+	assert.Equal(t, `/x in "/app"`, outcome(strict, read(t, "GET /app/x")))
+}
+
 // The mux redirects a second slash itself, so the guard compares the path as other routers do.
 func TestSecondSlashGetsNobodyPastAnOuterGuard(t *testing.T) {
 	guarded := func(next http.Handler) http.Handler {

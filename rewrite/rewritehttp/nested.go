@@ -75,7 +75,11 @@ func (m *mapper) mapValue(h mappedHeader, value string) (string, bool) {
 	}
 	to, changed := h.method(m.inverse, value)
 	switch {
-	case m.record == nil, m.place == inMount:
+	case m.record == nil:
+	case m.place == inMount:
+		if !changed && m.isOutsideBase(value) {
+			return h.method(inverseOfMount(m.mount, nil), value)
+		}
 	case m.mount != nil && m.mount.IsLatestRewrite(m.record):
 		if changed || inrewrite.IsDerived(m.inverse) { // the mount could not do better
 			m.tell(&m.mount.Record, h, to)
@@ -96,6 +100,14 @@ func (m *mapper) isDone(h mappedHeader, value string) bool {
 	byProxy := byLater
 	byProxy.ByOwnProxy = true
 	return m.noted[byLater] || m.place != inProxy && m.noted[byProxy]
+}
+
+// isOutsideBase reports whether a value was left alone because it is not below the base path of the
+// mount's upstream. No URL of a client leads there, so it is taken for one that a handler has written.
+func (m *mapper) isOutsideBase(value string) bool {
+	to := m.mount.Upstream()
+	needsNoChange := m.restored != "" && strings.Contains(value, m.restored)
+	return to != nil && to.HasBase() && !needsNoChange
 }
 
 // isPublic reports whether a value is meant for the client as it is, either because the caller says so

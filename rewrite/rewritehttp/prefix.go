@@ -14,10 +14,10 @@ import (
 
 // Prefix returns the prefix that has been removed from the client's path, through all enclosing mounts
 // and without a final slash. It is escaped as the client wrote it, and is empty outside a mount.
-// A [Middleware] that removes a prefix counts as a mount.
+// It includes a prefix that a [Middleware] has removed, but not one of http.StripPrefix.
 //
-// It is for links in pages, as in Prefix(r) + "/login". Do not add it to redirects or cookies, which get
-// it anyway. It never begins with "//", but a rule such as StripPathSegments lets the client choose
+// It is for links in pages, as in Prefix(r) + "/login". Do not add it to redirects or cookies, since
+// each mount puts its own prefix back. It never begins with "//", but a rule such as StripPathSegments lets the client choose
 // it, so escape it for HTML like any other text.
 func Prefix(r *http.Request) string { return prefixOf(httpcopy.RecordOf(r)) }
 
@@ -53,5 +53,6 @@ func liesBelow(reference, prefix string) bool {
 		return false
 	}
 	u, err := url.Parse(reference)
-	return err == nil && strings.HasPrefix(httpcopy.EscapedPath(u, "")+"/", prefix+"/")
+	decoded, _ := url.PathUnescape(prefix) // it is part of a clean path
+	return err == nil && strings.HasPrefix(u.Path+"/", decoded+"/")
 }

@@ -49,7 +49,7 @@ func noteUpstream(pr *httputil.ProxyRequest, base string) {
 	}
 	w.SetSecureBackend(out.Scheme == "https" && !w.IsBalanced() && !isForwardedFromHTTPS(pr.In))
 	if m := w.Mount(); m != nil {
-		m.Upstream.Store(&httpcopy.Upstream{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: httpcopy.EscapedPath(out, "")})
+		m.SetUpstream(&httpcopy.Upstream{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: httpcopy.EscapedPath(out, "")})
 	}
 }
 
