@@ -47,9 +47,10 @@ func noteUpstream(pr *httputil.ProxyRequest, base string) {
 	if w == nil {
 		return
 	}
-	w.SetSecureBackend(out.Scheme == "https" && !w.IsBalanced() && !isForwardedFromHTTPS(pr.In))
+	w.SetSecureBackend(out.Scheme == "https" && publicURL(w).Scheme != "https" && !isForwardedFromHTTPS(pr.In))
 	if m := w.Mount(); m != nil {
-		m.SetUpstream(&httpcopy.Upstream{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: httpcopy.EscapedPath(out, "")})
+		path := httpcopy.EscapedPath(out, "")
+		m.SetUpstream(&httpcopy.Upstream{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: path})
 	}
 }
 
