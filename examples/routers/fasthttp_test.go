@@ -65,6 +65,12 @@ func mapResponse(header *fasthttp.ResponseHeader, inverse rewrite.Inverse) {
 		header.Del(fasthttp.HeaderLocation)
 		addUnlessRefused(header, fasthttp.HeaderLocation, location)
 	}
+	if len(header.Peek(fasthttp.HeaderSetCookie)) > 0 { // other responses need not allocate
+		mapCookies(header, inverse)
+	}
+}
+
+func mapCookies(header *fasthttp.ResponseHeader, inverse rewrite.Inverse) {
 	var cookies []string
 	for _, cookie := range header.Cookies() {
 		mapped, _ := inverse.SetCookie(string(cookie))
