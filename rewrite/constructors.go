@@ -100,6 +100,12 @@ func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePat
 // matches one non-empty segment, and a final {name...} matches the remainder, which may be
 // empty. A final slash matches any remainder too, so write "/{$}" for the root alone.
 //
+// As in an OpenAPI document, a name can have inner hyphens, and text and up to 32 parameters can
+// share a segment, as in /{name}.{type} and /jobs/{job-id}:cancel. There must be text between any two.
+// Their values are never empty, "." or "..", and never begin or end inside an escape. Earlier ones take
+// the most, so a.tar.gz has the name a.tar. A Location is mapped back only if the result would be split
+// into the same values again.
+//
 // In the second template, {name} inserts a parameter as the client wrote it, anywhere and any
 // number of times, as in /v{n}/{id}.json. If the paths of both templates end in a slash, the
 // remainder is appended.

@@ -113,11 +113,8 @@ func (c *urlChange) solve(path, rawQuery string) (bindings, bool) {
 }
 
 // source fills in the first template, and adds the pairs of q that the templates do not name.
+// The path is "" if the values do not fit; see pathPattern.fill.
 func (c *urlChange) source(values bindings, q queryState) (path string, _ queryState) {
-	var b strings.Builder
-	for _, part := range c.sub.from.parts {
-		b.WriteString(part.Text + values[part.Group])
-	}
 	var pairs []string
 	for _, pair := range c.sub.url.pairs {
 		if pair.required {
@@ -125,7 +122,7 @@ func (c *urlChange) source(values bindings, q queryState) (path string, _ queryS
 		}
 	}
 	text, noPairs := c.sub.appendOtherPairs([]byte(strings.Join(pairs, "&")), 0, q)
-	return b.String(), queryState{text: string(text), noPairs: noPairs}
+	return c.sub.from.fill(func(group int) string { return values[group] }), queryState{text: string(text), noPairs: noPairs}
 }
 
 func (c *urlChange) matches(d *draft) bool {

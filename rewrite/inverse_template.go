@@ -282,7 +282,7 @@ func (c *pathChange) undo(path string) string {
 		return c.before
 	case c.from != nil:
 		if match := c.to.solve(path); match != nil && c.from.parts.size(match) <= defaultMaxLength {
-			return c.from.parts.expand(path, match)
+			return c.from.fill(func(group int) string { return templatePart{Group: group}.Value(path, match) })
 		}
 		if c.lenient && c.to.solve(path) == nil && c.from.solve(path) == nil {
 			return path
@@ -291,6 +291,30 @@ func (c *pathChange) undo(path string) string {
 	}
 	prefix, rest, _ := movePath(path, c.inserted, c.removed)
 	return prefix + rest
+}
+
+// fill returns the path that p makes of the values of its parameters. It returns "" if a request for that
+// path would get other values, as one for /a.b.c does if /{name}.{type} was filled with "a" and "b.c".
+func (p *pathPattern) fill(value func(group int) string) string {
+	var filled strings.Builder
+	for _, part := range p.parts {
+		if part.Group == 0 {
+			filled.WriteString(part.Text)
+		} else {
+			filled.WriteString(value(part.Group))
+		}
+	}
+	path := filled.String()
+	if !p.isMixed() {
+		return path
+	}
+	match := p.appendMatch(nil, path)
+	for group := 1; group <= int(p.groups); group++ {
+		if len(match) == 0 || path[match[2*group]:match[2*group+1]] != value(group) {
+			return ""
+		}
+	}
+	return path
 }
 
 // hasPlainSegments reports whether a client would leave the segments of path as
@@ -335,10 +359,17 @@ func (v *templateInverse) strict() *templateInverse {
 	return &changes
 }
 
-// solve returns a match whose parameters make p expand to path, or nil. Unlike
-// appendMatch, it allows parameters to repeat and to share a segment with other
-// text. It never backtracks.
+// solve returns a match whose parameters make p expand to path, or nil. Unlike appendMatch, it is also
+// for a second template, whose parameters can repeat or touch, and take as little as they can. It never
+// backtracks.
 func (p *pathPattern) solve(path string) []int {
+	if p.isMixed() {
+		match := p.appendMatch(nil, path)
+		if len(match) == 0 {
+			return nil
+		}
+		return match
+	}
 	match := p.solveFrom(0, path, p.unknownMatch())
 	if match != nil || !p.beginsWithRest() {
 		return match

@@ -80,11 +80,13 @@ func (t pathTest) needsUpperCase() bool {
 
 // covers reports whether t matches every URL that later matches. samples are those of later.
 func (t pathTest) covers(later pathTest, samples []draft) bool {
-	if t.step.sub == nil || t.step.sub.regex == nil {
-		return t.matchesAll(samples)
-	}
-	// Two samples stand for all letter cases, or for all labels. An expression may list just those two.
+	// Two samples stand for all letter cases, or for all labels. An expression may list just those two,
+	// and the text in a mixed segment may occur in both.
 	hasLabels := later.url() != nil && later.url().choosesHost() && later.step.sub.from.groups > 0
+	if sub := t.step.sub; sub == nil || sub.regex == nil {
+		mayDeceive := sub != nil && sub.from.isMixed() && (hasLabels || sub.splitsHostLabel())
+		return !mayDeceive && t.matchesAll(samples)
+	}
 	mayDeceive := hasLabels || later.ignoresCase() && !t.ignoresCase()
 	if !t.isRegex() {
 		return !mayDeceive && t.matchesAll(samples)

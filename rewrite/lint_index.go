@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/regex"
 )
 
@@ -22,6 +23,7 @@ type failedTests struct {
 	filter  func() *automata.Filter // see filterOf
 	nodes   map[node][]pathTest     // with an empty list for a node that only leads to others
 	folds   bool                    // a test is filed under caseFolded
+	mixes   bool                    // a test is filed under anyValues
 
 	// The positions of the last steps that may have made a failed test match.
 	hostSetAt int
@@ -59,6 +61,7 @@ const (
 	anyRest    = "\x02"
 	endOfPath  = "\x03"
 	endOfField = "\x04"
+	anyValues  = "\x05" // the parameters of a mixed segment; its last text follows, backwards, and then endOfField
 )
 
 // then returns the node that text leads to from n.
@@ -109,14 +112,19 @@ func (f *failedTests) add(t pathTest) {
 // growTemplate adds the branches of a path template, and returns the last node.
 func (f *failedTests) growTemplate(p *pathPattern) node {
 	n := caseSensitive
-	for _, part := range p.parts {
-		switch part.Group {
-		case 0:
+	for _, part := range p.bySegment() {
+		switch {
+		case part.Group == 0:
 			n = n.then(part.Text)
-		case int(p.rest):
+		case part.Group == int(p.rest):
 			return f.grow(n, anyRest)
-		default:
+		case part.Text == "":
 			n = f.grow(n, anySegment)
+		default:
+			backwards := []byte(pathtemplate.LastText(part.Text))
+			slices.Reverse(backwards)
+			n = f.grow(f.grow(n, anyValues), string(backwards)+endOfField)
+			f.mixes = true
 		}
 	}
 	return f.grow(n, endOfPath)
@@ -244,10 +252,24 @@ func (q *testSearch) followPath(n node, path string) {
 		if startsSegment && q.failed.has(n.then(anySegment)) {
 			q.followPath(n.then(anySegment), path[segmentEnd(path, at):])
 		}
+		if q.failed.mixes && q.failed.has(n.then(anyValues)) {
+			q.followEnding(n.then(anyValues), path[at:])
+		}
 		n = n.then(path[at : at+1])
 	}
 	q.followHost(n.then(anyRest))
 	q.followHost(n.then(endOfPath))
+}
+
+// followEnding is followPath for a node that anyValues leads to.
+func (q *testSearch) followEnding(n node, path string) {
+	end := segmentEnd(path, 0)
+	for at := end; at > 0; at-- {
+		if q.failed.has(n.then(endOfField)) {
+			q.followPath(n.then(endOfField), path[end:])
+		}
+		n = n.then(path[at-1 : at])
+	}
 }
 
 // followHost searches below n, at which a path ends, for the tests with and without a host.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/sieve"
 )
 
@@ -195,13 +196,21 @@ func newRuleList(steps []step, start, end int) *ruleList {
 // newSieve returns the sieve for the uncertain entries of a bucket, which are templates.
 func newSieve(entries []listEntry, steps []step) *sieve.Sieve {
 	// Paths or hosts of many shapes make many groups, where the other parts alone may make one.
+	type choice struct{ path, mixed, labels bool }
+	choices := []choice{{path: true, labels: true}, {labels: true}, {path: true}, {}}
+	if slices.ContainsFunc(entries, func(e listEntry) bool { return steps[e.step].sub.from.isMixed() }) {
+		choices = append(choices, choice{true, true, true}, choice{false, true, true}, choice{true, true, false}, choice{mixed: true})
+	}
 	var best *sieve.Sieve
-	for _, uses := range []struct{ path, labels bool }{{true, true}, {false, true}, {true, false}, {false, false}} {
+	for _, uses := range choices {
 		needs := make([][]sieve.Need, len(entries))
 		for i, e := range entries {
 			sub := steps[e.step].sub
 			if uses.path {
 				needs[i] = sub.from.needs()
+			}
+			if uses.mixed {
+				needs[i] = append(needs[i], sub.from.mixedNeeds()...)
 			}
 			if uses.labels {
 				needs[i] = append(needs[i], sub.url.labelNeeds()...)
@@ -269,16 +278,41 @@ func (u *urlPattern) hasConditions() bool {
 // needs returns the literal segments that follow the parameters of p. Those at the end of the path
 // are one need, so that templates of different depths share a group of the sieve.
 func (p *pathPattern) needs() (needs []sieve.Need) {
-	slashes := 0
-	for i, part := range p.parts {
+	slashes, parts := 0, p.bySegment()
+	for i, part := range parts {
+		if part.Group > 0 {
+			continue
+		}
 		field, text := sieve.Field{Kind: sieve.Segments, Skip: slashes}, part.Text
 		slashes += strings.Count(text, "/")
-		if i < len(p.parts)-1 {
-			text = strings.TrimSuffix(text, "/") // it belongs to the next parameter
+		if i < len(parts)-1 {
+			text = text[:strings.LastIndexByte(text, '/')] // the rest is in the segment of the next parameter
 			field.Count = strings.Count(text, "/")
 		}
 		if i > 0 && text != "" {
 			needs = append(needs, sieve.Need{Field: field, Value: text})
+		}
+	}
+	return needs
+}
+
+// mixedNeeds returns the first and last texts of the mixed segments of p, apart from the text that
+// p begins with.
+func (p *pathPattern) mixedNeeds() (needs []sieve.Need) {
+	slashes, parts := 0, p.bySegment()
+	add := func(kind sieve.Kind, text string) {
+		if text != "" {
+			needs = append(needs, sieve.Need{Field: sieve.Field{Kind: kind, Skip: slashes - 1, Count: len(text)}, Value: text})
+		}
+	}
+	for i, part := range parts {
+		if part.Group > 0 {
+			add(sieve.Ending, pathtemplate.LastText(part.Text))
+			continue
+		}
+		slashes += strings.Count(part.Text, "/")
+		if i > 0 && i < len(parts)-1 {
+			add(sieve.Beginning, part.Text[strings.LastIndexByte(part.Text, '/')+1:])
 		}
 	}
 	return needs

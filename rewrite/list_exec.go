@@ -225,6 +225,16 @@ func (q *listSearch) value(f sieve.Field) (string, bool) {
 			end = q.segmentStart(f.Skip + f.Count)
 		}
 		return q.canonical[start:end], start < end
+	case sieve.Beginning, sieve.Ending:
+		start := q.segmentStart(f.Skip) + len("/")
+		end := q.segmentStart(f.Skip + 1)
+		if end-start < f.Count {
+			return "", false
+		}
+		if f.Kind == sieve.Ending {
+			start = end - f.Count
+		}
+		return q.canonical[start : start+f.Count], true
 	}
 	return query.Find(q.url.query.text, f.Name)
 }

@@ -128,7 +128,7 @@ func (s *step) isCertain() bool {
 func (sub *substitution) isLiteralAfterFirstSegment() bool {
 	parts := sub.from.parts
 	endsSimply := len(parts) == 3 || len(parts) == 4 && sub.from.rest == 2
-	return endsSimply && parts[0].Text == "/" && !sub.url.hasConditions()
+	return endsSimply && parts[0].Text == "/" && !sub.from.isMixed() && !sub.url.hasConditions()
 }
 
 // The marks in a stored result. They cannot be mistaken for its text, which is escaped.

@@ -14,6 +14,9 @@ import (
 
 // A pathPattern is a path template in the form in which it is matched. Its
 // parameters are captures, numbered from 1 in the order of the template from.
+//
+// In a first template, literals and parameters alternate. If they share a segment, the first parameter of
+// that segment has a Text too: the form for pathtemplate.Split, from that parameter to the segment's end.
 type pathPattern struct {
 	parts  templateParts // starts with a literal; literals are canonical
 	groups int32         // the number of parameters
@@ -58,19 +61,32 @@ func parsePattern(text string) (*pathPattern, map[string]int, error) {
 	}
 	pattern, groups := new(pathPattern), map[string]int{}
 	var literal []byte
+	add := func(name, form string) {
+		pattern.groups++
+		groups[name] = int(pattern.groups)
+		pattern.parts = append(pattern.parts, templatePart{Text: placeholder.Sharing(text, literal)}, templatePart{Text: form, Group: int(pattern.groups)})
+		literal = literal[:0]
+	}
 	for _, segment := range segments {
 		literal = append(literal, '/')
-		if segment.Kind == pathtemplate.Literal {
+		switch segment.Kind {
+		case pathtemplate.Literal:
 			literal = append(literal, segment.Text...)
-			continue
-		}
-		pattern.groups++
-		groups[segment.Text] = int(pattern.groups)
-		if segment.Kind == pathtemplate.Rest {
+		case pathtemplate.Param:
+			add(segment.Text, "")
+		case pathtemplate.Rest:
+			add(segment.Text, "")
 			pattern.rest = pattern.groups
+		case pathtemplate.Mixed:
+			_, form := pathtemplate.CutText(segment.Text)
+			for piece, name := range segment.Pieces() {
+				literal = append(literal, piece...)
+				if name != "" {
+					add(name, form)
+					form = ""
+				}
+			}
 		}
-		pattern.parts = append(pattern.parts, templatePart{Text: placeholder.Sharing(text, literal)}, templatePart{Group: int(pattern.groups)})
-		literal = literal[:0]
 	}
 	if len(literal) > 0 {
 		pattern.parts = append(pattern.parts, templatePart{Text: placeholder.Sharing(text, literal)})
@@ -117,13 +133,12 @@ func braceSyntax(groups map[string]int, allowEnd bool) placeholder.Syntax {
 }
 
 // appendMatch appends the offsets of the whole path and of each parameter, if
-// path matches. Each parameter of p must be a whole segment or the remainder,
-// and occur once.
+// path matches. p must be a first template.
 func (p *pathPattern) appendMatch(dst []int, path string) []int {
 	dst = slices.Grow(dst, 2*(int(p.groups)+1))
 	match, at := append(dst, 0, len(path)), 0
-	for _, part := range p.parts {
-		start := at
+	for i := 0; i < len(p.parts); i++ {
+		part, start := &p.parts[i], at
 		switch part.Group {
 		case 0:
 			n, ok := escape.CutPrefix(path[at:], part.Text, false)
@@ -140,7 +155,16 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 				return dst
 			}
 		}
-		match = append(match, start, at)
+		if part.Text == "" {
+			match = append(match, start, at)
+			continue
+		}
+		values := valuesIn(part.Text)
+		match = match[:len(match)+2*values]
+		if !splitAt(part.Text, path[:at], start, match[len(match)-2*values:]) {
+			return dst
+		}
+		i, at = i+2*(values-1), match[len(match)-1] // go on after the last value
 	}
 	if at < len(path) {
 		return dst

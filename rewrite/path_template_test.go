@@ -87,7 +87,8 @@ func TestPathTemplates(t *testing.T) {
 
 func TestPathTemplateErrors(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
-		{"/v{n}", "/{n}", "from@2"},
+		{"/v{n}{m}", "/{n}", "from@5"},
+		{"/v{n...}", "/{n}", "from@2"},
 		{"u/{id}", "/{id", "from@0 to@1"},
 		{"/{id}", "/p/{ID}", "to@3"},
 		{"/{id}", "/p?q={x}", "to@5"},
@@ -121,7 +122,7 @@ func randomTemplate(r *rand.Rand) rewrite.Action {
 	}
 }
 
-var parameter = regexp.MustCompile(`\{\w+\}`)
+var parameter, mixedSegment = regexp.MustCompile(`\{\w+\}`), regexp.MustCompile(`[^/]\{|\}[^/]`)
 
 // viaServeMux is the slow reference for RewritePathTemplate. It returns the
 // decoded path and the template's query.
@@ -147,6 +148,9 @@ func TestPathTemplatesAgainstServeMux(t *testing.T) {
 	matches := 0
 	for range 3000 {
 		a := randomTemplate(r)
+		for mixedSegment.MatchString(a.Args()[0]) { // ServeMux has none
+			a = randomTemplate(r)
+		}
 		in := rewrite.URL{Path: rewritetest.CleanURLFor(r, rulesOf(a)).Path}
 		out, _, err := judge(t, program(a), rewrite.AfterLocation, in)
 		// ServeMux redirects a double slash, and takes the segment %2F for a final slash.

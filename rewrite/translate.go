@@ -4,6 +4,7 @@ package rewrite
 // action that only changes the path is written as regular expressions with replacements.
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/internal/regex"
 )
@@ -40,6 +42,10 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 		if !s.op.has(walked) {
 			out.Reverse = inspect.Irreversible
 		}
+	}
+	if s.sub != nil && s.sub.splitsHostLabel() { // an expression would try other values until one is a label
+		out.Op, out.Args = inspect.OpUnknown, append([]string{s.action.String()}, h.allowedHosts.Entries()...)
+		return out
 	}
 	switch s.op {
 	case OpSetPath:
@@ -75,7 +81,7 @@ func (s *step) translateSubstitution(out *inspect.Step, h *hookProgram) {
 	sub, t := s.sub, &s.sub.template
 	out.Paths = []inspect.Substitution{{
 		Expr: sub.expression(), Template: t.path.translate(), All: sub.replacesAll(),
-		Outlines: s.outlines(), BySlashes: sub.from != nil && (sub.url == nil || !sub.url.choosesHost()),
+		Outlines: s.outlines(), BySlashes: sub.from != nil && !sub.from.isMixed() && (sub.url == nil || !sub.url.choosesHost()),
 	}}
 	if e := s.engine(); e != nil {
 		out.Paths[0].Caseless = caselessOutlines(e.Openings)
@@ -140,18 +146,18 @@ func (s *step) prefixOutlines(prefix string) []string {
 func (s *step) outlines() (outlines []string) {
 	sub := s.sub
 	if sub.from != nil {
-		var outline strings.Builder
-		for _, part := range sub.from.parts {
+		var outline []byte
+		for _, part := range sub.from.bySegment() {
 			switch part.Group {
 			case 0:
-				outline.WriteString(part.Text)
+				outline = append(outline, part.Text...)
 			case int(sub.from.rest):
-				outline.WriteString(inspect.AnyRest)
-			default:
-				outline.WriteString(inspect.AnySegment)
+				outline = append(outline, inspect.AnyRest...)
+			default: // the mark stands for the first text of a mixed segment too
+				outline = append(outline[:bytes.LastIndexByte(outline, '/')+1], inspect.AnySegment...)
 			}
 		}
-		return []string{outline.String()}
+		return []string{string(outline)}
 	}
 	for _, literal := range sub.literals() {
 		outlines = append(outlines, canonical(literal.Path))
@@ -227,8 +233,10 @@ func (sub *substitution) expression() string {
 			expr += labelGroup
 		case part.Group == int(sub.from.rest):
 			expr += "(.*)"
-		default:
+		case sub.from.beginsSegment(part.Group) && sub.from.endsSegment(part.Group):
 			expr += "([^/]+)"
+		default:
+			expr += "(" + pathtemplate.ValueExpression(sub.from.textAfter(part.Group)) + ")"
 		}
 	}
 	return expr + "$"

@@ -67,7 +67,7 @@ func (sub *substitution) copiesWholeSegments() bool {
 			before = part.Text
 			continue
 		}
-		group := anyCapture(true) // a parameter of a template
+		group := anyCapture(sub.from == nil || sub.from.beginsSegment(part.Group))
 		if expr != nil {
 			group = expr.Group(part.Group)
 		}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/templatetest"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -216,6 +217,18 @@ func referenceURL(fromText, toText string, u rewrite.URL) (out meaning, matched 
 	if n := len(from.segments) - 1; from.segments[n] == "" && len(in.segments) > n {
 		from.segments, in.segments, rest = from.segments[:n], in.segments[:n], in.segments[n:]
 	}
+	fromPath, _, _ := strings.Cut(fromText, "?")
+	written, spelled := strings.Split(fromPath, "/")[1:], strings.Split(u.Path, "/")[1:]
+	for i := range min(len(from.segments), len(in.segments)) {
+		if mixedSegment.MatchString(written[i]) {
+			ref := templatetest.New("/" + written[i])
+			found, ok := ref.Match("/" + spelled[i])
+			for j, value := range found {
+				values[ref.Names[j]] = unescape(value, false)
+			}
+			matched, from.segments[i] = matched && ok, in.segments[i]
+		}
+	}
 	matched = matched && bind(from.segments, in.segments, notEmpty)
 	nameOf := func(pair string) string { return pair[:strings.Index(pair, "=")+1] }
 	for _, want := range from.pairs {
@@ -279,6 +292,12 @@ func randomRewriteURL(r *rand.Rand) rewrite.Action {
 	}
 }
 
+// hasMoreParameterDots reports whether a has more segments that begin with "..;" than b.
+func hasMoreParameterDots(a, b meaning) bool {
+	count := func(m meaning) int { return strings.Count("/"+strings.Join(m.segments, "/"), "/..;") }
+	return count(a) > count(b)
+}
+
 func TestRewriteURLAgainstReference(t *testing.T) {
 	r, matches := rand.New(rand.NewPCG(5, 5)), 0
 	for range randomRuns() {
@@ -291,6 +310,9 @@ func TestRewriteURLAgainstReference(t *testing.T) {
 				continue // Apply reduces new leading slashes
 			}
 			want, matched := referenceURL(a.Args()[0], a.Args()[1], in)
+			if err == rewrite.ErrDotSegment && matched && hasMoreParameterDots(want, meaningOf(in)) {
+				continue // as /v{x} makes of /v..;
+			}
 			if matched {
 				matches++
 			} else {

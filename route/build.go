@@ -5,6 +5,7 @@ package route
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"iter"
 	"math"
 	"math/rand/v2"
@@ -26,7 +27,8 @@ type builder struct {
 	exprIDs   map[string]uint32
 	when      []conditions
 	whenIDs   map[string]uint32
-	templates map[uint32]string // becomes index.templates
+	templates map[uint32]string  // becomes index.templates
+	crowds    map[crowd][]string // the forms of each
 	pending   []pendingRoute
 	slips     []pathSlip
 
@@ -37,7 +39,7 @@ type builder struct {
 // A pendingRoute is a valid route that has not been sorted into a record yet.
 type pendingRoute struct {
 	priority    int
-	key         uint64 // orders the routes of one host and priority; equal for equal patterns
+	key         uint64 // orders the routes of one host and priority; equal for equal patterns, and for templates that tie
 	path        uint32 // as in a record
 	sizeAndType uint32 // as in a record
 	route       uint32
@@ -51,6 +53,7 @@ func newBuilder(routes int, c checker) *builder {
 		checker:   c,
 		pending:   make([]pendingRoute, 0, routes),
 		templates: map[uint32]string{},
+		crowds:    map[crowd][]string{},
 		hostIDs:   map[string]uint32{},
 		paths:     make(map[string]uint32, routes/2),
 		exprIDs:   map[string]uint32{},
@@ -72,10 +75,7 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 	case Regex, RegexFirst:
 		b.setExpression(&pr, p)
 	case Template:
-		if canonical, outline, ok := b.template(p.Path); ok {
-			b.templates[pr.route] = canonical
-			b.setPath(&pr, outline, Template)
-		}
+		b.setTemplate(&pr, p.Path, len(b.errs) == errsBefore)
 	default:
 		if path, ok := b.literalPath(p); ok {
 			b.setPath(&pr, path, p.Type)
@@ -88,6 +88,21 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 			b.noteSlip(pr.route, p)
 		}
 	}
+}
+
+// setTemplate stores a template in a route. hasHost is false if the host of the route is invalid.
+func (b *builder) setTemplate(pr *pendingRoute, path string, hasHost bool) {
+	canonical, outline, ok := b.template(path)
+	if !ok || !hasHost {
+		return
+	}
+	err := b.joinCrowds(pr.host, outline)
+	if err != nil {
+		b.check("Pattern.Path", fmt.Errorf("%s %w", quote(path), err))
+		return
+	}
+	b.templates[pr.route] = canonical
+	b.setPath(pr, outline, Template)
 }
 
 // setPath stores a canonical path, or the outline of a template, in a route.
@@ -196,7 +211,7 @@ func (b *builder) build(x *index) {
 	if slices.ContainsFunc(b.pending, func(pr pendingRoute) bool { return pr.priority != 0 }) {
 		x.priorities = make([]int, 0, len(b.pending))
 	}
-	b.numberTemplates()
+	x.hasTies = b.numberTemplates()
 	routes, ends := b.byHost()
 	from := 0
 	for h := range b.hosts {
@@ -242,11 +257,11 @@ func (x *index) addHost(h int, routes []pendingRoute) {
 	host.first = uint32(len(x.records))
 	host.regexTail = host.first
 	longest := uint32(0)
-	// With a single priority, duplicates are neighbors and most routes can skip the map.
-	prioritized := len(routes) > 0 && routes[0].priority != routes[len(routes)-1].priority
+	// With a single priority and no ties, duplicates are neighbors and most routes can skip the map.
+	mayBeApart := x.hasTies || len(routes) > 0 && routes[0].priority != routes[len(routes)-1].priority
 	winners := map[pendingRoute]duplicate{}
-	for same := range runs(routes, func(a, b pendingRoute) bool { return a.key == b.key && a.priority == b.priority }) {
-		if len(same) > 1 || prioritized {
+	for same := range runs(routes, func(a, b pendingRoute) bool { return a.key == b.key && a.path == b.path && a.priority == b.priority }) {
+		if len(same) > 1 || mayBeApart {
 			same = x.dropLosers(same, winners)
 		}
 		if len(same) == 0 {

@@ -25,13 +25,21 @@ func (c *checker) conditions(w *Conditions) conditions {
 	}
 	methods := append([]string(nil), w.Methods...)
 	slices.Sort(methods)
-	return conditions{
+	methods = slices.Compact(methods)
+	compiled := conditions{
 		scheme:  w.Scheme,
-		methods: slices.Compact(methods),
+		methods: methods,
 		headers: c.conditionList("Headers", w.Headers),
 		cookies: c.conditionList("Cookies", w.Cookies),
 		query:   c.conditionList("Query", w.Query),
 	}
+	isStandard := !slices.ContainsFunc(methods, func(m string) bool { return methodBit(m) == 0 })
+	if isStandard && w.Scheme == "" && len(w.Headers)+len(w.Cookies)+len(w.Query) == 0 {
+		for _, m := range methods {
+			compiled.onlyMethods |= methodBit(m)
+		}
+	}
+	return compiled
 }
 
 // conditionList compiles one of the lists: Headers, Cookies or Query.

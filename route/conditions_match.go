@@ -17,6 +17,33 @@ type conditions struct {
 	headers []condition
 	cookies []condition
 	query   []condition
+
+	// onlyMethods has the bit of each method if all are standard ones, and there is no other condition.
+	onlyMethods methodSet
+}
+
+// A methodSet has a bit for each of the standard methods.
+type methodSet uint8
+
+// methodBit returns the bit of a method, or 0 for one that has none.
+func methodBit(method string) methodSet {
+	switch method {
+	case "GET":
+		return 1 << 0
+	case "HEAD":
+		return 1 << 1
+	case "POST":
+		return 1 << 2
+	case "PUT":
+		return 1 << 3
+	case "PATCH":
+		return 1 << 4
+	case "DELETE":
+		return 1 << 5
+	case "OPTIONS":
+		return 1 << 6
+	}
+	return 0
 }
 
 type condition struct {
@@ -70,11 +97,22 @@ func (x *index) chooseMember(members []member, mi *memberIndex, req *request) (i
 	if mi != nil && mi.canSkip(x, req) {
 		return mi.choose(x, members, req)
 	}
+	var method methodSet // of the request, once a route has asked for it
 	for i, m := range members {
 		if m.when == 0 {
 			return i, nil
 		}
-		lost, _, err := x.firstFailure(&x.when[m.when], req)
+		when := &x.when[m.when]
+		if when.onlyMethods != 0 && req.r != nil { // the routes of an API
+			if method == 0 {
+				method = methodBit(req.r.Method())
+			}
+			if when.onlyMethods&method != 0 {
+				return i, nil
+			}
+			continue
+		}
+		lost, _, err := x.firstFailure(when, req)
 		if lost == "" || err != nil {
 			return i, err
 		}

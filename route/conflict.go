@@ -78,10 +78,13 @@ func (x *index) witness(h int32, r *record, c *conditions) rewrite.URL {
 	return rewrite.URL{}
 }
 
+// withValues makes a path of an outline.
+var withValues = strings.NewReplacer(paramMark, "x", mixedMark, "x", restMark, "")
+
 // witnessPaths returns paths that probably match a record.
 func (x *index) witnessPaths(r *record) []string {
 	if r.pathType() == Template {
-		return []string{strings.ReplaceAll(strings.TrimSuffix(x.pathOf(r), restMark), paramMark, "x")}
+		return []string{withValues.Replace(x.pathOf(r))}
 	}
 	if !r.pathType().isRegex() {
 		return []string{cmp.Or(x.pathOf(r), "/")}

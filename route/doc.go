@@ -40,8 +40,10 @@
 //
 // The length of a template is that of the text before its first parameter, so
 // /users/{id} comes after the Prefix /users/admin and before the Prefix /users.
-// Between two templates, the first segment in which they differ decides: a literal
-// beats {name}, which beats {name...}.
+// Between two templates, the first segment that is more specific in one of them decides. A literal
+// beats a mixed segment such as {name}.json, which beats {name}, which beats {name...}. Of two mixed
+// segments, the one with the longer text before its first parameter wins, and then the one with
+// more text in all. If no segment decides, as between /{a}.{b} and /{a}-{b}, the conditions do.
 //
 // The first route whose path and conditions match wins. [Table.Explain] shows
 // why the others lost. [Table.Conflicts] reports duplicate routes,

@@ -69,7 +69,7 @@ func TestErrors(t *testing.T) {
 		{path(route.RegexFirst, "/.*("), `missing closing )`},
 		{path(route.RegexFirst, "/%61dmin"), `has %61 at offset 1`},
 		{path(route.RegexFirst, "/a{200}"), `instructions: at most 200`},
-		{path(route.Template, "/a/{id}.json"), `Pattern.Path: "/a/{id}.json" has text after a parameter at offset 7`},
+		{path(route.Template, "/a/{id}{type}"), `Pattern.Path: "/a/{id}{type}" has a parameter directly after another at offset 7`},
 		{path(route.Template, strings.Repeat("/a", 4097)), `is 8194 bytes long: write a template of at most 8192`},
 		{path(99, "/"), `Pattern.Type: unknown PathType(99): write Prefix, Exact, TextPrefix, Regex, RegexFirst or Template`},
 		{path(-1, "/"), `Pattern.Type: unknown PathType(-1)`},

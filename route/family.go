@@ -4,6 +4,8 @@ package route
 // first-match list of tenants would be tried one by one. Its records form a family instead, whose
 // conditions share one index. A lookup meets only the family's first record, where it finds the
 // best of all its routes. It holds that route until it has tried the records that come before it.
+//
+// The same happens if the routes of two templates that tie are declared in turns.
 
 import "slices"
 
@@ -23,12 +25,12 @@ type heldRoute struct {
 
 // findFamilies fills in x.families.
 func (x *index) findFamilies() {
-	if x.priorities == nil || len(x.members) < manyMembers {
+	if x.priorities == nil && !x.hasTies || len(x.members) < manyMembers {
 		return
 	}
 	for h := range x.hostCount() {
 		first, end := x.hosts[h].first, x.hosts[h+1].first
-		if first == end || x.priority(first) == x.priority(end-1) {
+		if first == end || x.priority(first) == x.priority(end-1) && !x.hasTies {
 			continue
 		}
 		byPath := map[record][]uint32{}
@@ -78,7 +80,10 @@ func (x *index) followsInFamily(at uint32) bool {
 // chooseAt is chooseRoute for a record whose path matches. For a family it returns -1, and
 // leaves the outcome with m.
 func (x *index) chooseAt(m *matchCursor, at uint32, req *request) (int32, error) {
-	f := x.families[at]
+	var f *family
+	if x.families != nil { // even a nil map costs a call
+		f = x.families[at]
+	}
 	if f == nil {
 		return x.chooseRoute(x.records[at].target, req)
 	}

@@ -35,7 +35,9 @@ type index struct {
 	mixed      []mixedHost
 	lists      []uint32 // lists of records, each preceded by its length
 	nodes      []node   // the trees of templates
-	labels     []byte   // by node: the byte that leads to it
+	endings    []ending // the trees of their mixed segments
+	forms      []form   // of those endings
+	slots      []uint32 // of the forks in both kinds of tree
 
 	// Only reports need these.
 	duplicates []duplicate       // sorted by loser
@@ -47,6 +49,7 @@ type index struct {
 	budget   int64     // Options.Regexp.Budget, or its default
 	anyDepth bool      // Options.AnyDepthWildcard
 	tryNext  bool      // Options.TryNextHost
+	hasTies  bool      // the routes of some templates alternate, so one template can have several records
 	buffers  sync.Pool // of *[]byte
 }
 

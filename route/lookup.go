@@ -43,7 +43,6 @@ func (x *index) find(host, path string, req *request) (route int32, err error) {
 // findInHost is find for the routes of one host.
 func (x *index) findInHost(h int32, path string, req *request) (int32, error) {
 	host := &x.hosts[h]
-	records := x.recordsOf(h)
 	if host.pathTable != 0 {
 		pt := &x.pathTables[host.pathTable-1]
 		if pt.mixed != 0 {
@@ -55,6 +54,7 @@ func (x *index) findInHost(h int32, path string, req *request) (int32, error) {
 		}
 		return x.tryRecords(x.records[host.regexTail:x.hosts[h+1].first], path, req)
 	}
+	records := x.recordsOf(h)
 	// The scan below compares bytes, so it cannot handle escapes. Those beyond the
 	// longest path are never compared.
 	if hasEscape(path[:min(len(path), int(host.longestPath()))]) {

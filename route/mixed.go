@@ -17,10 +17,11 @@ const noRecord = math.MaxUint32
 // paths are in the host's pathTable, where each cell refers to a list of the records with that
 // path, one for each priority.
 type mixedHost struct {
-	expressions expressionIndex
-	templates   uint32 // the root of their tree, or 0
-	hasLiterals bool
-	onePriority bool // all literal paths have the same priority, so the longest match is best
+	expressions   expressionIndex
+	templates     uint32 // the root of their tree, or 0
+	hasLiterals   bool
+	onePriority   bool // all literal paths have the same priority, so the longest match is best
+	onlyTemplates bool // all records are templates, and none is in a family
 }
 
 // isMixed reports whether a host needs a mixedHost.
@@ -56,10 +57,11 @@ func (x *index) indexMixed(pt *pathTable, h int32, filters filterCache) {
 		}
 	}
 	x.mixed = append(x.mixed, mixedHost{
-		expressions: x.indexExpressions(expressions, filters),
-		templates:   x.indexTemplates(templates),
-		hasLiterals: len(literals) > 0,
-		onePriority: len(literals) > 0 && x.priority(literals[0]) == x.priority(literals[len(literals)-1]),
+		expressions:   x.indexExpressions(expressions, filters),
+		templates:     x.indexTemplates(templates),
+		hasLiterals:   len(literals) > 0,
+		onePriority:   len(literals) > 0 && x.priority(literals[0]) == x.priority(literals[len(literals)-1]),
+		onlyTemplates: len(templates) == len(x.recordsOf(h)), // which lack all but the first of a family
 	})
 	pt.mixed = uint32(len(x.mixed))
 
@@ -97,7 +99,11 @@ func (x *index) nextInList(list, from uint32) uint32 {
 // findMixed is findInHost for a mixed host. Regular expressions cost the most, so they
 // are left alone until one of them outranks the next match of another kind.
 func (x *index) findMixed(pt *pathTable, longest uint32, path string, req *request) (int32, error) {
-	m := matchCursor{host: &x.mixed[pt.mixed-1], path: path, held: heldRoute{record: noRecord}}
+	host := &x.mixed[pt.mixed-1]
+	if host.onlyTemplates {
+		return x.findTemplate(host.templates, path, req)
+	}
+	m := matchCursor{host: host, path: path, held: heldRoute{record: noRecord}}
 	if m.host.hasLiterals {
 		m.chain = x.longestMatch(pt, longest, path)
 	}
@@ -111,6 +117,21 @@ func (x *index) findMixed(pt *pathTable, longest uint32, path string, req *reque
 		return route, err
 	}
 	return x.mergeExpressions(&m, req)
+}
+
+// findTemplate is findMixed for a host that has nothing to merge with its templates, as that of an API.
+func (x *index) findTemplate(root uint32, path string, req *request) (int32, error) {
+	for from := uint32(0); ; {
+		at := x.nextTemplate(root, path, from, noRecord)
+		if at == noRecord {
+			return -1, nil
+		}
+		route, err := x.chooseRoute(x.records[at].target, req)
+		if route >= 0 {
+			return route, err
+		}
+		from = at + 1
+	}
 }
 
 // A matchCursor visits the records that match a path, other than regular

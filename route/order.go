@@ -84,23 +84,32 @@ func (pr *pendingRoute) rank() uint64 {
 func (pr *pendingRoute) pathType() PathType { return PathType(pr.sizeAndType & typeMask) }
 
 // numberTemplates replaces the offset in the key of each template with the rank of
-// its outline, which puts a literal segment before a parameter.
-func (b *builder) numberTemplates() {
-	templates := make([]*pendingRoute, 0, len(b.templates))
+// its outline, which puts a literal segment before a parameter. It reports whether different
+// outlines have one rank, as those of /{a}.{b} and /{a}-{b} do.
+func (b *builder) numberTemplates() (hasTies bool) {
+	type template struct {
+		*pendingRoute
+		precedence []byte
+	}
+	templates := make([]template, 0, len(b.templates))
 	for i := range b.pending {
-		if b.pending[i].pathType() == Template {
-			templates = append(templates, &b.pending[i])
+		if pr := &b.pending[i]; pr.pathType() == Template {
+			templates = append(templates, template{pr, precedenceOf(b.text[pr.path:][:pr.sizeAndType>>typeBits])})
 		}
 	}
-	outline := func(pr *pendingRoute) []byte { return b.text[pr.path:][:pr.sizeAndType>>typeBits] }
-	slices.SortFunc(templates, func(p, q *pendingRoute) int { return bytes.Compare(outline(p), outline(q)) })
+	slices.SortFunc(templates, func(p, q template) int { return bytes.Compare(p.precedence, q.precedence) })
 	rank := uint64(0)
-	for i, pr := range templates {
-		if i > 0 && pr.path != templates[i-1].path {
+	for i, t := range templates {
+		switch {
+		case i == 0 || t.path == templates[i-1].path:
+		case bytes.Equal(t.precedence, templates[i-1].precedence):
+			hasTies = true
+		default:
 			rank++
 		}
-		pr.key = pr.key&^math.MaxUint32 | rank
+		t.key = t.key&^math.MaxUint32 | rank
 	}
+	return hasTies
 }
 
 // numberExpressions completes the keys of regular expressions. Routes with one

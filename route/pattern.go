@@ -96,19 +96,25 @@ const (
 	// without an end anchor. It is tried after all other types. An expression that
 	// obviously matches everything, such as "", "/" or "/.*", is not run and uses
 	// no budget. Named groups take the place of parameters where a Template cannot, as in
-	// /(?P<name>[^/]+)\.json$; routehttp.RouteWithPattern makes them path values.
+	// /(?P<id>[0-9]+)-(?P<slug>[^/]+)$; routehttp.RouteWithPattern makes them path values.
 	Regex
 	// RegexFirst is like Regex, but is tried before all prefixes, so /api/v[0-9]+
 	// is reachable next to "/". It runs for every request to the host that has no
 	// Exact match, so a long path can be refused for its sake; see [Table].
 	RegexFirst
-	// Template matches a path pattern of http.ServeMux, of at most 8 KiB and without
-	// a method or host, such as /users/{id}/files/{rest...}. {name} matches one
-	// segment that is not empty. A final {name...} or a final slash matches the rest
+	// Template matches a path as http.ServeMux or an OpenAPI document writes it, of at most
+	// 8 KiB and without a method or host, such as /users/{user-id}/files/{rest...}. {name} matches
+	// one segment that is not empty. A final {name...} or a final slash matches the rest
 	// of the path, and a final /{$} only the slash. [Pattern.Params] returns the values.
 	//
+	// Text and up to 32 parameters can share a segment, as in /{name}.{type} and /jobs/{id}:cancel,
+	// if there is text between any two. Their values are never empty, "." or "..", and never
+	// begin or end inside an escape. Earlier ones take the most, so a.tar.gz has the name a.tar.
+	// At one place of a host, at most 64 such segments can differ only in the text between their
+	// parameters, because a lookup tries those one by one.
+	//
 	// Unlike ServeMux, a table never redirects, accepts templates that overlap in any
-	// way, and compares literal segments like other paths, so that %3A is not ":".
+	// way, and compares text like other paths, so that %2E is a dot but %3A is not ":".
 	Template
 )
 

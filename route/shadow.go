@@ -127,8 +127,8 @@ func (x *index) covers(outer, inner *record) bool {
 
 // templateCovers reports whether the template with the given outline (see template.go) provably
 // matches every path that inner matches. It tests the outline against the shortest such path. If
-// inner is a template too, its parameters stay in that path as paramMark, which no literal
-// segment matches.
+// inner is a template too, its parameters stay in that path as marks, which no literal
+// text matches.
 func (x *index) templateCovers(outline string, inner *record) bool {
 	s := x.span(inner)
 	shortest, open := s.text, s.kind != Exact

@@ -1,18 +1,17 @@
 package route
 
-// Path templates and their parameters.
+// Path templates and their outlines.
 //
-// A table stores a template as its outline: the canonical path with paramMark in
-// the place of each {name}, restMark for {name...} or a final slash, and nothing
-// for {$}. Templates that match the same paths have the same outline. The marks
-// sort after every byte of a canonical path, so of two outlines that match one
-// path the smaller is the more specific.
+// A table stores a template as its outline: the canonical path with paramMark in the place of each
+// {name} that is a whole segment, mixedMark for one in a mixed segment, restMark for {name...} or a
+// final slash, and nothing for {$}. Templates that differ only in their names have the same outline.
+// No canonical path has the bytes of a mark.
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/binary"
 	"fmt"
-	"iter"
-	"math/bits"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
@@ -20,76 +19,12 @@ import (
 )
 
 const (
+	mixedMark = "{}" // which makes a mixed segment a form for pathtemplate.Split
 	paramMark = "\xfe"
 	restMark  = "\xff"
 
 	maxTemplateBytes = 8 << 10
 )
-
-// Params iterates over the names and values of the parameters of a [Template] in a
-// path that it has matched. It yields nothing for other path types, and does not
-// allocate.
-//
-// The values are parts of path, so they are still escaped. Decode them with
-// url.PathUnescape, after which they can contain a slash.
-func (p Pattern) Params(path string) iter.Seq2[string, string] {
-	return func(yield func(name, value string) bool) {
-		if p.Type != Template {
-			return
-		}
-		for template, rest := p.Path, path; template != ""; {
-			var name, value string
-			name, value, template, rest = cutParam(template, rest)
-			if name == "" || !yield(name, value) {
-				return
-			}
-		}
-	}
-}
-
-// Param returns the value that [Pattern.Params] yields for one name, or "" if
-// there is no such parameter.
-func (p Pattern) Param(path, name string) string {
-	for key, value := range p.Params(path) {
-		if key == name {
-			return value
-		}
-	}
-	return ""
-}
-
-// cutParam returns the first parameter, and what follows it in the template and in
-// the path. The name is empty if there is none.
-func cutParam(template, path string) (name, value, templateAfter, pathAfter string) {
-	// Skip the literal text, which is usually spelled alike, a word at a time.
-	open := 0
-	for n, same := min(len(template), len(path))-8, 8; same == 8 && open <= n; open += same {
-		w := load64(template, open)
-		same = bits.TrailingZeros64(w^load64(path, open)|matchBytes(w, '{')) / 8
-	}
-	path = path[open:]
-	for ; open < len(template) && template[open] != '{'; open++ {
-		if template[open] == '/' {
-			for path != "" && path[0] != '/' {
-				path = path[1:]
-			}
-			path = strings.TrimPrefix(path, "/")
-		}
-	}
-	end := open
-	for end < len(template) && template[end] != '}' {
-		end++
-	}
-	if end == len(template) || template[open+1] == '$' {
-		return "", "", "", ""
-	}
-	name = template[open+1 : end]
-	if end == len(template)-1 {
-		return strings.TrimSuffix(name, "..."), path, "", ""
-	}
-	n := indexOrLen(path, '/')
-	return name, path[:n], template[end+1:], path[n:]
-}
 
 // indexOrLen returns the index of the first c in text, or the length of text.
 func indexOrLen(text string, c byte) int {
@@ -112,6 +47,8 @@ func parseTemplate(template string) (canonical, outline string, err error) {
 		switch {
 		case s.Kind == pathtemplate.Param:
 			text, mark = "{"+s.Text+"}", paramMark
+		case s.Kind == pathtemplate.Mixed:
+			mark = s.Fill(func() string { return mixedMark })
 		case s.Kind == pathtemplate.Rest && s.Text != "":
 			text, mark = "{"+s.Text+"...}", restMark
 		case s.Kind == pathtemplate.Rest:
@@ -133,9 +70,37 @@ func templateError(template string, err error) error {
 	return fmt.Errorf("%s %w", quote(template), err)
 }
 
+// isMark reports whether a byte of an outline begins a mark.
+func isMark(c byte) bool { return c >= paramMark[0] || c == mixedMark[0] }
+
 // literalStart returns the part of an outline before its first mark.
 func literalStart(outline string) string {
-	return strings.TrimSuffix(outline[:indexOrLen(outline, paramMark[0])], restMark)
+	for i := range len(outline) {
+		if isMark(outline[i]) {
+			return outline[:i]
+		}
+	}
+	return outline
+}
+
+// precedenceOf returns a text that is smaller for the more specific of two outlines that match
+// one path, and equal if neither is. That is the outline itself, whose other marks sort after all text,
+// except that only the first text of a mixed segment and the length of the others count.
+func precedenceOf(outline []byte) []byte {
+	const mixed = 0xfd // after all text, and before paramMark
+	if !bytes.Contains(outline, []byte(mixedMark)) {
+		return outline
+	}
+	var key []byte
+	for segment := range strings.SplitSeq(string(outline[1:]), "/") {
+		text, form := pathtemplate.CutText(segment)
+		key = append(append(key, '/'), text...)
+		if form != "" {
+			length := len(form) - len(mixedMark)*strings.Count(form, mixedMark)
+			key = binary.BigEndian.AppendUint16(append(key, mixed), ^uint16(length))
+		}
+	}
+	return key
 }
 
 // outlineMatches reports whether one template matches path. Lookups use the tree
@@ -144,17 +109,17 @@ func outlineMatches(outline, path string) bool {
 	for {
 		literal := literalStart(outline)
 		n, ok := escape.CutPrefix(path, literal, false)
-		outline = outline[len(literal):]
+		outline, path = outline[len(literal):], path[n:]
 		if !ok || outline == restMark {
 			return ok
 		}
 		if outline == "" {
-			return n == len(path)
+			return path == ""
 		}
-		end := n + indexOrLen(path[n:], '/')
-		if end == n {
+		form, segment := outline[:indexOrLen(outline, '/')], path[:indexOrLen(path, '/')]
+		if segment == "" || form != paramMark && !pathtemplate.Split(form, segment, nil) {
 			return false
 		}
-		outline, path = outline[len(paramMark):], path[end:]
+		outline, path = outline[len(form):], path[len(segment):]
 	}
 }

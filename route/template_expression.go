@@ -10,9 +10,11 @@ import (
 )
 
 // parameter matches {name}, {name...} and {name:expression}, whose expression may have a count such as {4}.
-var parameter = regexp.MustCompile(`\{([A-Za-z_]\w*)(\.\.\.|:(?:[^{}]|\{[0-9,]+\})+)?\}`)
+var parameter = regexp.MustCompile(`\{([A-Za-z_](?:[\w-]*\w)?)(\.\.\.|:(?:[^{}]|\{[0-9,]+\})+)?\}`)
 
-// expressionFor returns a valid Regex path for what a template such as /{name}.json seems to mean,
+const anyValue = "[^/]+"
+
+// expressionFor returns a valid Regex path for what a template such as /{id:[0-9]+} seems to mean,
 // with a named group for each parameter. It returns "" if the template has further mistakes.
 func expressionFor(template string) string {
 	if !parameter.MatchString(template) {
@@ -30,7 +32,8 @@ func expressionFor(template string) string {
 	seen := map[string]bool{}
 	for template != "" {
 		literal, name, body, after := cutParameter(template)
-		if strings.ContainsAny(literal, "{}") || seen[name] {
+		touches := literal == "" && body == anyValue && strings.HasSuffix(expr.String(), anyValue+")")
+		if strings.ContainsAny(literal, "{}") || seen[name] || touches {
 			return ""
 		}
 		escaped := escape.AppendNormal(nil, string(escape.AppendPath(nil, literal)), true)
@@ -59,9 +62,9 @@ func cutParameter(template string) (before, name, body, after string) {
 	body = strings.TrimSuffix(body, "$")
 	switch suffix {
 	case "":
-		body = "[^/]+"
+		body = anyValue
 	case "...":
 		body = ".*"
 	}
-	return template[:at[0]], name, body, template[at[1]:]
+	return template[:at[0]], strings.ReplaceAll(name, "-", "_"), body, template[at[1]:]
 }

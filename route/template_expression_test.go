@@ -9,15 +9,15 @@ import (
 
 func TestErrorOfATemplateShowsTheExpression(t *testing.T) {
 	for _, c := range []struct{ template, expr, matches, misses string }{
-		{"/{name}.json", `/(?P<name>[^/]+)\.json$`, "/a.b.json", "/a.json/x"},
+		{"/{file-path...}.json", `/(?P<file_path>.*)\.json$`, "/a/b.json", "/a.json/x"},
 		{"/files/{path...}/edit", `/files/(?P<path>.*)/edit$`, "/files/a/b/edit", "/files/a/editor"},
-		{"/v{major}.{minor}/", `/v(?P<major>[^/]+)\.(?P<minor>[^/]+)/`, "/v1.2/docs", "/v1.2"},
-		{"/@{user}/{$}", `/@(?P<user>[^/]+)/$`, "/@ann/", "/@ann/x"},
+		{"/v{major:[0-9]}.{minor}/", `/v(?P<major>[0-9])\.(?P<minor>[^/]+)/`, "/v1.2/docs", "/v1.2"},
+		{"/@{user:[a-z]+}/{$}", `/@(?P<user>[a-z]+)/$`, "/@ann/", "/@ann/x"},
 		{"/café/%61/{year:[0-9]{4}}", `/caf%C3%A9/a/(?P<year>[0-9]{4})$`, "/caf%c3%a9/a/2026", "/caf%C3%A9/a/26"},
 		{"/{id:^[0-9]+$}/x", `/(?P<id>[0-9]+)/x$`, "/7/x", "/a/x"},
 		// An expression would not help, or the template has a further mistake.
 		{template: "/{a}/{a}"}, {template: "/{1a}"}, {template: "/{a}.json?x=1"}, {template: "/{a}.json/{b"}, {template: "{a}.json"},
-		{template: "/a//{b}"}, {template: "/{a:(}"}, {template: "/{a:\n}"}, {template: "/{$}/a"}, {template: "/{a}" + strings.Repeat("x", 600)},
+		{template: "/a//{b}"}, {template: "/{a:(}"}, {template: "/{a:\n}"}, {template: "/{$}/a"}, {template: "/{a...}" + strings.Repeat("x", 600)}, {template: "/{a}{b}"},
 	} {
 		err := route.Validate(route.Pattern{Path: c.template, Type: route.Template}, route.Conditions{}, nil)
 		if err == nil {

@@ -3,7 +3,8 @@ package route
 import "fmt"
 
 // Validate returns the error that NewTable would return for one route, a
-// RouteErrors, or nil. It builds no table and compiles no regular expression.
+// RouteErrors, or nil. It builds no table and compiles no regular expression. It cannot
+// know whether other routes have used up the limit on similar segments of a [Template].
 func Validate(p Pattern, when Conditions, opts *Options) error {
 	c := newChecker(opts, false)
 	c.hostName(p.Host)

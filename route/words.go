@@ -3,7 +3,6 @@ package route
 // Reading, searching and hashing text eight bytes at a time.
 
 import (
-	"encoding/binary"
 	"math/bits"
 	"strings"
 )
@@ -31,13 +30,6 @@ func matchBytes(word uint64, c byte) uint64 {
 	const low = 0x7F7F7F7F7F7F7F7F
 	word ^= uint64(c) * (low / 0x7F)
 	return ^(word&low + low | word | low)
-}
-
-// wordAt returns the eight bytes at pos, with zeros for those beyond the end.
-func wordAt(path []byte, pos int) uint64 {
-	beyond := pos + 8 - len(path)
-	beyond &^= beyond >> (bits.UintSize - 1) // max(beyond, 0) would compile to a branch
-	return binary.LittleEndian.Uint64(path[pos-beyond:]) >> uint(8*beyond)
 }
 
 // hasEscape reports whether path contains "%". For typical lengths, testing words

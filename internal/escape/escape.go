@@ -99,7 +99,10 @@ func AppendQuery(dst []byte, s string) []byte {
 // upper-case digits too.
 func AppendNormal(dst []byte, path string, upper bool) []byte {
 	for i := 0; i < len(path); i++ {
-		c, ok := Octet(path, i)
+		c, ok := byte(0), false
+		if path[i] == '%' { // which saves a call for most bytes
+			c, ok = Octet(path, i)
+		}
 		switch {
 		case !ok:
 			dst = append(dst, path[i])

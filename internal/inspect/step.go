@@ -31,7 +31,7 @@ type Substitution struct {
 	All      bool
 	// Outlines are canonical paths with the marks AnySegment and AnyRest. Together they stand for
 	// at least the paths that Expr matches. Only a path template has the mark AnySegment, once for
-	// each of its first groups.
+	// each segment that has parameters, so at least that many of its first groups have no slash.
 	Outlines []string
 	// Caseless has outlines in lower case, which stand for their paths in any letter case. It is set
 	// where they can say more than Outlines: for a regular expression, and a prefix that ignores case.

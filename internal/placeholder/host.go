@@ -37,7 +37,7 @@ func Whole(s, what string, offset int, number Namer) (int, error) {
 func CheckName(name string, taken bool) *Error {
 	switch {
 	case !pathtemplate.IsName(name):
-		return &Error{Found: "the parameter name " + quote(name), Remedy: "a name of letters, digits and underscores that does not start with a digit"}
+		return &Error{Found: "the parameter name " + quote(name), Remedy: pathtemplate.NameRule}
 	case taken:
 		return &Error{Found: "a second parameter named " + quote(name), Remedy: "a different name for each"}
 	}

@@ -22,6 +22,8 @@ const (
 	Parameter             // of the query, after decoding
 	Host                  // ignoring ASCII case
 	Segments              // of the path, with their slashes, byte for byte
+	Beginning             // of one segment, byte for byte
+	Ending                // of one segment, byte for byte
 )
 
 // A Field is a part of a request.
@@ -30,6 +32,7 @@ type Field struct {
 	Name string
 
 	// For Segments, and for the labels of a Host: how many come before them, and how many they are, or 0 for all the others.
+	// For a Beginning or an Ending: how many segments come before its own, and its length in bytes.
 	Skip, Count int
 }
 
@@ -168,7 +171,7 @@ var segmentSeed = maphash.MakeSeed()
 
 // mix adds a value to the hash h.
 func mix(h uint64, kind Kind, value string) uint64 {
-	if kind == Segments { // they are too long for a byte at a time
+	if kind >= Segments { // parts of the path are too long for a byte at a time
 		return (h ^ maphash.String(segmentSeed, value)) * prime
 	}
 	for i := 0; i < len(value); {

@@ -69,8 +69,32 @@ func InTemplate(template string) (sign Sign, offset int) {
 	if i := routerParameter(template); i >= 0 {
 		return Parameter, i
 	}
+	if i := besideParameter(template); i >= 0 {
+		return Parameter, i
+	}
 	return 0, -1
 }
+
+// besideParameter returns the offset of text that shares a segment with a parameter, and that other
+// routers read as a part of it, or -1.
+func besideParameter(template string) int {
+	if !strings.ContainsAny(template, "*+$:") {
+		return -1
+	}
+	match := foreignParameter().FindStringIndex(template)
+	if match == nil {
+		return -1
+	}
+	return match[0]
+}
+
+var foreignParameter = lazily(strings.Join([]string{
+	`\$\{[^$]`,             // /${id}
+	`/:\{[^${}]+\}(?:/|$)`, // /:{id}
+	`\}[^/]*\*`,            // /{path}* and /{name}.*
+	`\*[^/]*\{`,            // /v*.{ext}
+	`\}[+$](?:/|$)`,        // /{path}+ and /{id}$
+}, "|"))
 
 // InName returns the sign that the name of a query parameter has, and its offset. The sign is
 // Expression or FinalWildcard.
@@ -148,7 +172,7 @@ func routerParameter(path string) int {
 	offset := 0
 	for segment := range strings.SplitSeq(path, "/") {
 		name, hasColon := strings.CutPrefix(segment, ":")
-		if hasColon && pathtemplate.IsName(name) || strings.HasPrefix(segment, "*") {
+		if hasColon && pathtemplate.IsIdentifier(name) || strings.HasPrefix(segment, "*") {
 			return offset
 		}
 		offset += len(segment) + 1

@@ -65,7 +65,7 @@ func (c captures) number(name string) (int, *placeholder.Error) {
 	}
 	group, fault := placeholder.FindGroup(c.path, name)
 	switch {
-	case fault == nil || !pathtemplate.IsName(name):
+	case fault == nil || !pathtemplate.IsIdentifier(name):
 	case c.host.invalid: // it may be one of its parameters
 		return firstLabel, nil
 	case slip.IsNginxVariable(name):

@@ -138,7 +138,7 @@ func (w *words) addWrittenNames(replacement string) {
 var wildcard = regexp.MustCompile(`\{[^}]*\}`)
 
 // fillTemplate returns a path that matches a path template. Some parameters have
-// characters that are special in a query.
+// characters that are special in a query, or that often separate the parameters of one segment.
 func fillTemplate(r *rand.Rand, template string) string {
 	if strings.HasSuffix(template, "/") {
 		template += "{...}"
@@ -150,7 +150,7 @@ func fillTemplate(r *rand.Rand, template string) string {
 		case strings.HasSuffix(param, "...}"):
 			return pick(r, []string{"", "a", "a/b/", "/a", "a%2Fb/c&d"})
 		}
-		return pick(r, []string{"a", "7", "%61pi", "a&b=c", "a+b", "a%2Fb", "%3F%23", "..."})
+		return pick(r, []string{"a", "7", "%61pi", "a&b=c", "a+b", "a%2Fb", "%3F%23", "...", "a.b-c", "..;"})
 	})
 }
 

@@ -28,7 +28,8 @@ func Rules(r *rand.Rand, n int) []rewrite.Rule {
 // are query actions. One in twenty is HostFromPathPrefix, which needs
 // AllowAnyHost or AllowedHosts, as a few of the RewriteURL actions do. Arguments come from the vocabulary of
 // [CleanURL], in varied spellings. Regular expressions include both prefix
-// rewrites and general ones with captures, and so do path templates. One in
+// rewrites and general ones with captures, and so do path templates, some of which
+// have text and parameters in one segment. One in
 // eight actions that allow it is wrapped in Last.
 func Action(r *rand.Rand) rewrite.Action {
 	var a rewrite.Action
@@ -94,7 +95,7 @@ func templateAction(r *rand.Rand) rewrite.Action {
 		if oneIn(r, 2) {
 			from += strings.TrimSuffix(prefix(r), "/")
 		} else {
-			from, params = from+"/"+param, append(params, param)
+			from, params = withParameter(r, from, param), append(params, param)
 		}
 	}
 	from += pick(r, []string{"", "/", "/{$}", "/{rest...}", "/{rest...}"})
@@ -113,6 +114,18 @@ func templateAction(r *rand.Rand) rewrite.Action {
 		}
 	}
 	return rewrite.RewritePathTemplate(rooted(from), rooted(to+pick(r, []string{"", "", "/", "/b"}))+query)
+}
+
+// withParameter appends a parameter to the path of a first template. One time in four it shares its
+// segment with text, and perhaps with the parameter before it.
+func withParameter(r *rand.Rand, path, param string) string {
+	switch {
+	case !oneIn(r, 4):
+		return path + "/" + param
+	case strings.HasSuffix(path, "}"):
+		return path + pick(r, []string{".", "-", ":", "a"}) + param
+	}
+	return path + pick(r, []string{"/" + param + ".json", "/" + param + ":b", "/" + param + "1", "/v" + param, "/." + param, "/a" + param + "%2Fb"})
 }
 
 // urlAction returns a RewriteURL that takes each of two parameters from any component and
@@ -137,7 +150,11 @@ func urlAction(r *rand.Rand) rewrite.Action {
 	}
 	from, to := parts{path: strings.TrimSuffix(prefix(r), "/")}, parts{path: strings.TrimSuffix(replacement(r), "/")}
 	for _, param := range []string{"{x}", "{y}"}[:r.IntN(3)] {
-		place(&from, param, r.IntN(5))
+		if where := r.IntN(5); where == 2 {
+			from.path = withParameter(r, from.path, param)
+		} else {
+			place(&from, param, where)
+		}
 		place(&to, param, r.IntN(6))
 	}
 	return rewrite.RewriteURL(

@@ -46,8 +46,16 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 	built := make([]*Entry, 0, len(entries)) // the entry of each route
 	indexes := make([]int, 0, len(entries))  // and its place in entries
 	report := func(i int, p Problem) { problems = append(problems, p.naming(&entries[i], i)) }
+	crowded := crowdedOut(entries, c)
 	for i := range entries {
 		e := entries[i].completed()
+		if fault := crowded[i]; fault != nil && e.isProtected() {
+			e = e.closedBeginning()
+			report(i, Problem{
+				Code: CodeBadEntry, Status: 500, Source: e.Source, Origin: rewrite.Origin{Key: "path"}, Err: fault,
+				Detail: fmt.Sprintf("%v; the paths that begin with %.64q answer 500", fault.Err, e.Pattern.Path),
+			})
+		}
 		compiled, err := compiler.entry(e)
 		if err != nil {
 			report(i, badEntry(e, err))

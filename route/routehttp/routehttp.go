@@ -59,7 +59,7 @@ func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite
 // one after the BeforeLocation rules and before all others.
 //
 // Do not trust a value as the name of a file. It can contain a slash, and a group can be "..", as that
-// of /(?P<name>[^/]+)\.json is for /...json. A group that takes no part in the match is empty, and
+// of /(?P<name>[^/]+)-[0-9]+ is for /..-1. A group that takes no part in the match is empty, and
 // one that begins or ends inside an escape has the digits or the "%" of that escape as they are.
 // An expression that matches every path refuses none, so its groups are empty for a path that would
 // cost more than 64 times its budget. For /(?P<rest>.*), that is over 1 MiB by default.

@@ -136,18 +136,11 @@ func expression(p route.Pattern) string {
 		return "^" + regex.QuotePath(strings.TrimSuffix(p.Path, "/")) + "(?:/|$)"
 	case route.Template:
 		segments, _ := pathtemplate.Parse(p.Path)
-		expr := "^"
-		for _, s := range segments {
-			switch s.Kind {
-			case pathtemplate.Rest:
-				return expr + "/"
-			case pathtemplate.Param:
-				expr += "/[^/]+"
-			default:
-				expr += "/" + regex.QuotePath(s.Text)
-			}
+		expr, isOpen := pathtemplate.Expression(segments, regex.QuotePath)
+		if isOpen {
+			return "^" + expr
 		}
-		return expr + "$"
+		return "^" + expr + "$"
 	}
 	if strings.Contains(p.Path, "%") {
 		parsed, _ := regex.Parse(p.Path)

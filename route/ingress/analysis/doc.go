@@ -30,7 +30,8 @@
 //
 // The verdict is Undecided for routes with BeforeLocation rules, for conditions on text
 // that is not ASCII or on the Host header of a wildcard, and past [Options.MaxSteps]. It can also
-// be Undecided for a capture in a loop, for HostFromPathPrefix, and for a rule that may match text
+// be Undecided for a capture in a loop, for HostFromPathPrefix, for a host from a parameter that shares
+// its segment with another, and for a rule that may match text
 // which an earlier rule has reordered or has moved between the path, the host and the query,
 // unless both sides have the same rules from that one on. So can a rule that may make a segment such
 // as "..;" of the request's text, if one of the rules spells out such a segment, or if they are divided

@@ -56,6 +56,8 @@ var actions = []rewrite.Action{
 	rewrite.StripPathSegments(1), rewrite.TrimPathPrefix("/a", "/a/b"), rewrite.TrimPathPrefix("/a", "/b"), rewrite.TrimPathPrefix("/b", "/a/b", "/a"), rewrite.StripPathSegments(2),
 	rewrite.ReplacePathPrefix("/a", "/b"), rewrite.ReplacePathText("/a", "/b"), rewrite.ReplacePathText("/a", "/b/"), rewrite.ReplacePathText("/a/", "/b/"),
 	rewrite.RewritePathTemplate("/a/{x...}", "/b/{x}"), rewrite.RewritePathTemplate("/a/{x}", "/b/{x}"), rewrite.RewritePath("^/a/([^/]+)$", "/b/$1"),
+	rewrite.RewritePathTemplate("/a/{x}b", "/b/{x}"), rewrite.RewritePathTemplate("/a/{x}a", "/b/{x}"), rewrite.RewritePath("^/a/([^/]+)b$", "/b/$1"),
+	rewrite.RewritePathTemplate("/a{x}", "/{x}"), rewrite.RewritePathTemplate("/{x}.{y}", "/{x}/{y}"), rewrite.RewritePath(`^/([^/]+?)\.([^/]+)$`, "/$1/$2"),
 	rewrite.RewritePathTemplate("/{x}/{y}", "/{y}/{x}"), rewrite.RewritePath("^/([^/]+)/([^/]+)$", "/$2/$1"), rewrite.RewritePath("^/(.+?)/(.+)$", "/$2/$1"),
 	rewrite.RewritePath("^/(.*)/(.*)", "/$1?q=$2"), rewrite.RewritePath("^/(.*)/([^/]*)$", "/$1?q=$2"), rewrite.RewritePath("^/(.*)/(.?)", "/$1?q=$2"), rewrite.RewritePath("^/(.*)/(.?)", "/$1?q=$2?"),
 	rewrite.RewritePath("^/(a)(.*)", "/$1$2"), rewrite.RewritePath("^/(a)(.*)", "/a$2"), rewrite.RewritePath("^/(a|b)*", "/$1"), rewrite.RewritePath("^/(..)", "/${1}1"),
@@ -88,6 +90,7 @@ func (g *genome) pattern() route.Pattern {
 	p := oneOf(g, []route.Pattern{
 		{Path: "/"}, {Path: "/", Type: route.Template}, {Path: "/.*", Type: route.Regex}, {Path: "/"}, {Path: "/a"}, {Path: "/a(/|$)", Type: route.RegexFirst}, {Path: `/a\b`, Type: route.Regex},
 		{Path: "/a", Type: route.TextPrefix}, {Path: "/a", Type: route.Exact}, {Path: "/a/{$}", Type: route.Template}, {Path: "/a/{x}", Type: route.Template}, {Path: "/a/[^/]+$", Type: route.Regex},
+		{Path: "/a/{x}b", Type: route.Template}, {Path: "/a/{x}a", Type: route.Template}, {Path: "/a/[^/]+b$", Type: route.Regex}, {Path: "/a{x}/", Type: route.Template},
 		{Path: "/a/b"}, {Path: "/.*/b", Type: route.RegexFirst}, {Path: "/.*b$", Type: route.RegexFirst}, {Path: "/b"}, {Path: "/%2F"}, {Path: "/%2f(/|$)", Type: route.Regex}, {Path: "/...$", Type: route.Regex},
 	}...)
 	p.Host, p.Priority = oneOf(g, "h.test", "h.test", "h.test", "*.test", "", "*.w.test"), sometimes(g, 3, 1)

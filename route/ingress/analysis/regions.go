@@ -38,8 +38,18 @@ func (g *pathGroup) isRegex() bool {
 	return g.pattern.Type == route.Regex || g.pattern.Type == route.RegexFirst
 }
 
+// fillsOutlines reports whether g matches all paths of its outlines.
+func (g *pathGroup) fillsOutlines() bool {
+	if g.pattern.Type != route.Template {
+		return !g.isRegex()
+	}
+	segments, _ := pathtemplate.Parse(g.pattern.Path)
+	return !slices.ContainsFunc(segments, func(s pathtemplate.Segment) bool { return s.Kind == pathtemplate.Mixed })
+}
+
 // outlines returns the outlines (see outlines.go) of the paths that g matches. They are exact,
-// except for a regular expression, whose outline is its literal beginning followed by any text.
+// except for a regular expression, whose outline is its literal beginning followed by any text, and
+// for a segment with both text and parameters, which counts as any segment.
 func (g *pathGroup) outlines() []string {
 	switch path := g.pattern.Path; g.pattern.Type {
 	case route.Exact:
@@ -56,7 +66,7 @@ func (g *pathGroup) outlines() []string {
 			switch s.Kind {
 			case pathtemplate.Literal:
 				outline += "/" + s.Text
-			case pathtemplate.Param:
+			case pathtemplate.Param, pathtemplate.Mixed:
 				outline += "/" + inspect.AnySegment
 			case pathtemplate.Rest:
 				outline += "/" + inspect.AnyRest
@@ -104,6 +114,7 @@ type region struct {
 type regionMap struct {
 	*explorer
 	groups   []pathGroup
+	filled   []bool // by group: pathGroup.fillsOutlines
 	compiled map[int]*regexp.Regexp
 }
 
@@ -111,7 +122,10 @@ type regionMap struct {
 // matches.
 func (x *explorer) divideByRegions(groups []pathGroup) iter.Seq2[*pathSet, []int] {
 	return func(yield func(*pathSet, []int) bool) {
-		m := regionMap{x, groups, make(map[int]*regexp.Regexp)}
+		m := regionMap{x, groups, make([]bool, len(groups)), make(map[int]*regexp.Regexp)}
+		for i := range groups {
+			m.filled[i] = groups[i].fillsOutlines()
+		}
 		for _, r := range m.regions() {
 			for paths, matches := range m.divide(r) {
 				slices.Sort(matches)
@@ -187,7 +201,7 @@ func (m *regionMap) divide(r *region) iter.Seq2[*pathSet, []int] {
 	add := func(groups []int, cover bool) {
 		for _, i := range groups {
 			switch {
-			case cover && !m.groups[i].isRegex():
+			case cover && m.filled[i]:
 				certain = append(certain, i)
 			case hasMarks(r.outline) || strings.Contains(r.outline, "%"): // an escape has two spellings
 				uncertain = append(uncertain, i)

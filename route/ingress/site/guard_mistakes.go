@@ -115,8 +115,7 @@ func (m *mistake) fits(template string) bool {
 			return true
 		}
 		isFinished := kind != route.TextPrefix || i < len(m.segments)-1
-		areLiteral := isFinished && plainSegment.MatchString(own) && theirs[i].Kind == pathtemplate.Literal
-		if areLiteral && own != theirs[i].Text {
+		if isFinished && plainSegment.MatchString(own) && !theirs[i].Matches(own) {
 			return false
 		}
 	}

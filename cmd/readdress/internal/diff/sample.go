@@ -29,13 +29,10 @@ func (g *Generator) fill(template string) string {
 	segments, _ := pathtemplate.Parse(template) // the empty template has none, and means "/"
 	texts := make([]string, len(segments))
 	for i, s := range segments {
-		switch s.Kind {
-		case pathtemplate.Literal:
-			texts[i] = s.Text
-		case pathtemplate.Param:
-			texts[i] = g.pick([]string{"x", "42", "Ab-1.c", "a%2Fb", "a+b&c"})
-		case pathtemplate.Rest:
+		if s.Kind == pathtemplate.Rest {
 			texts[i] = g.pick([]string{"", "y", "y/z.html"})
+		} else {
+			texts[i] = s.Fill(func() string { return g.pick([]string{"x", "42", "Ab-1.c", "a%2Fb", "a+b&c"}) })
 		}
 	}
 	return "/" + strings.Join(texts, "/")

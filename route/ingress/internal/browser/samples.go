@@ -191,13 +191,10 @@ func fillTemplate(template, rest string) (path string) {
 	var b strings.Builder
 	for _, s := range segments {
 		b.WriteByte('/')
-		switch s.Kind {
-		case pathtemplate.Literal:
-			b.WriteString(s.Text)
-		case pathtemplate.Param:
-			b.WriteString(anyText)
-		case pathtemplate.Rest:
+		if s.Kind == pathtemplate.Rest {
 			b.WriteString(rest)
+		} else {
+			b.WriteString(s.Fill(func() string { return anyText }))
 		}
 	}
 	return b.String()

@@ -3,7 +3,6 @@ package export
 import (
 	"cmp"
 	"regexp"
-	"strings"
 
 	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/route"
@@ -20,21 +19,24 @@ func WithoutTemplate(p route.Pattern) route.Pattern {
 	if err != nil {
 		return p
 	}
-	const param = "\x00" // no literal has a control byte
-	texts, end := []string{""}, `\z`
-	p.Type = route.Exact
+	expr, isOpen := pathtemplate.Expression(segments, regexp.QuoteMeta)
+	literal, hasParameters := "", false
 	for _, s := range segments {
-		switch s.Kind {
-		case pathtemplate.Param:
-			s.Text = param
-		case pathtemplate.Rest:
-			s.Text, p.Type, end = "", route.TextPrefix, ""
+		literal += "/"
+		if s.Kind == pathtemplate.Literal {
+			literal += s.Text
 		}
-		texts = append(texts, s.Text)
+		hasParameters = hasParameters || s.Kind == pathtemplate.Param || s.Kind == pathtemplate.Mixed
 	}
-	p.Path = strings.Join(texts, "/")
-	if strings.Contains(p.Path, param) {
-		p.Path, p.Type = strings.ReplaceAll(regexp.QuoteMeta(p.Path), param, "[^/]+")+end, route.Regex
+	switch {
+	case hasParameters && isOpen:
+		p.Path, p.Type = expr, route.Regex
+	case hasParameters:
+		p.Path, p.Type = expr+`\z`, route.Regex
+	case isOpen:
+		p.Path, p.Type = literal, route.TextPrefix
+	default:
+		p.Path, p.Type = literal, route.Exact
 	}
 	return p
 }

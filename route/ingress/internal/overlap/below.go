@@ -45,7 +45,7 @@ func templateMayEnter(template, folder string) bool {
 			return false
 		case segments[i].Kind == pathtemplate.Rest:
 			return true
-		case segments[i].Kind != pathtemplate.Param && segments[i].Text != name:
+		case segments[i].Kind != pathtemplate.Param && !segments[i].Matches(name):
 			return false
 		}
 	}

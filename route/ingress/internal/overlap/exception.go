@@ -54,16 +54,9 @@ func (p *Path) walker() *regex.Walker {
 // templateExpression returns an expression for the paths of a valid template.
 func templateExpression(template string) string {
 	segments, _ := pathtemplate.Parse(template)
-	var expr strings.Builder
-	for _, segment := range segments {
-		switch segment.Kind {
-		case pathtemplate.Literal:
-			expr.WriteString("/" + regexp.QuoteMeta(segment.Text))
-		case pathtemplate.Param:
-			expr.WriteString("/[^/]+")
-		case pathtemplate.Rest:
-			expr.WriteString("/.*")
-		}
+	expr, isOpen := pathtemplate.Expression(segments, regexp.QuoteMeta)
+	if isOpen {
+		expr += ".*"
 	}
-	return expr.String() + "$"
+	return expr + "$"
 }

@@ -1,0 +1,187 @@
+package rewrite_test
+
+// First templates in which text and parameters share a segment.
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/templatetest"
+	"github.com/readdress/readdress/rewrite"
+)
+
+func TestMixedSegments(t *testing.T) {
+	for _, c := range []struct{ from, to, in, want string }{
+		{"/calls/{sid}.json", "/c/{sid}", "/calls/v1.2%2Ejson", "/c/v1.2"},
+		{"/calls/{sid}.json", "/c/{sid}", "/calls/...json", "/calls/...json"},
+		{"/jobs/{job-id}:cancel", "/cancel?job={job-id}", "/jobs/a&b:cancel", "/cancel?job=a%26b"},
+		{"/jobs/{job-id}:cancel", "/cancel?job={job-id}", "/jobs/7%3Acancel", "/jobs/7%3Acancel"},
+		{"/{a}.{b}/v{n}/", "/{n}/{b}/{a}/", "/x.y.z/v2/more", "/2/z/x.y/more"},
+		{"/v{n}", "/a/{n}", "/v..;", "ErrDotSegment"},
+		{"/{a}-{b}", "/{a}/{b}/c", "/x-%2e%2e;", "ErrDotSegment"},
+	} {
+		for _, a := range actions(rewrite.RewritePathTemplate(c.from, c.to), rewrite.RewriteURL(c.from, c.to)) {
+			if got := outcome(t, program(a), c.in); got != c.want {
+				t.Errorf("%v on %s: got %s, want %s", a, c.in, got, c.want)
+			}
+		}
+	}
+}
+
+func TestOnlySegmentsOfThePathCanBeMixed(t *testing.T) {
+	for from, isValid := range map[string]bool{"{a-b}.example/{c-d}.x?q={e-f}": true, "v{a}.example/": false, "/?q=v{a}": false, "/v{a...}": false} {
+		if err := rewrite.Validate(rulesOf(rewrite.RewriteURL(from, "/")), nil); (err == nil) != isValid {
+			t.Errorf("%s: %v", from, err)
+		}
+	}
+}
+
+// listing returns a second template with a segment for each parameter of a first one.
+func listing(prefix string, ref *templatetest.Reference) string {
+	return prefix + "/" + strings.Join(slices.Concat(ref.Names, []string{"end"}), "/")
+}
+
+// hasDotSegment reports whether the value of a whole segment or a remainder makes Apply refuse the result.
+func hasDotSegment(path string) bool {
+	return new(rewrite.Input).Clean(&rewrite.URL{Path: path}, nil) != nil
+}
+
+func TestListsOfMixedSegmentsAgainstReference(t *testing.T) {
+	r, hits := rand.New(rand.NewPCG(100, 2)), 0
+	for range 150 {
+		var list []rewrite.Action
+		var refs []*templatetest.Reference
+		common := []string{"", "/{lang}", "/api"}[r.IntN(3)]
+		for i := range 1 + r.IntN(60) {
+			ref := templatetest.New(common + templatetest.Template(r))
+			list, refs = append(list, rewrite.Last(rewrite.RewriteURL(ref.Template, listing(fmt.Sprint("/", i), ref)))), append(refs, ref)
+		}
+		p := program(list...)
+		dead := slices.DeleteFunc(p.Lint(), func(e *rewrite.RuleError) bool { return strings.Contains(e.Error(), "as a pattern") })
+		for range 40 {
+			path := templatetest.Path(r, refs[r.IntN(len(refs))].Template)
+			want, winner := path, -1
+			for i, ref := range slices.Backward(refs) {
+				if values, ok := ref.Match(path); ok {
+					want, winner = templatetest.Fill(listing(fmt.Sprint("/", i), ref), values), i
+				}
+			}
+			if got := outcome(t, p, path); got != want {
+				t.Fatalf("%s becomes %s, want %s, by %v", path, got, want, list)
+			}
+			if slices.ContainsFunc(dead, func(e *rewrite.RuleError) bool { return e.Index == winner }) {
+				t.Fatalf("rule %d gets %s, but Lint says %v of %v", winner, path, dead, list)
+			}
+			hits += min(winner+1, 1)
+		}
+	}
+	if hits < 3000 {
+		t.Errorf("only %d paths match", hits)
+	}
+}
+
+// A Location is mapped back exactly if a request for the result would get the same values.
+func TestInverseOfMixedSegmentsAgainstReference(t *testing.T) {
+	r, mapped, left := rand.New(rand.NewPCG(100, 3)), 0, 0
+	for range 3000 {
+		ref := templatetest.New("/public" + strings.TrimSuffix(templatetest.Template(r), "/"))
+		from, to := ref.Template, listing("/r", ref)
+		a := actions(rewrite.RewritePathTemplate(from, to), rewrite.RewriteURL(from, to), rewrite.RewriteURL("shop.example"+from, to))[r.IntN(3)]
+		path := templatetest.Path(r, from)
+		if _, ok := ref.Match(path); !ok {
+			continue
+		}
+		if err := program(a).Invertible(); err != nil {
+			t.Fatal(err)
+		}
+		upstream, v := inverseAfter(path, "", actions(a))
+		for range 4 {
+			values := make([]string, len(ref.Names))
+			for i := range values {
+				values[i] = templatetest.Value(r)
+			}
+			location, want := templatetest.Fill(to, values), templatetest.Fill(from, values)
+			if location == upstream {
+				continue // the client's own path comes back as it was spelled
+			}
+			got, _ := v.Location(location)
+			if again, ok := ref.Match(want); !ok || !slices.Equal(again, values) || hasDotSegment(location) {
+				left++
+				if got != location {
+					t.Fatalf("%v: %s becomes %s, which has other values", a, location, got)
+				}
+				continue
+			}
+			mapped++
+			if again, _ := ref.Match(got); !slices.Equal(again, values) {
+				t.Fatalf("%v: %s becomes %s, want %s", a, location, got, want)
+			}
+		}
+	}
+	if mapped < 1000 || left < 1000 {
+		t.Errorf("only %d Locations were mapped, and %d left", mapped, left)
+	}
+}
+
+func TestLintOfMixedSegments(t *testing.T) {
+	for _, c := range []struct {
+		first, firstTo, second, secondTo string
+		isDead                           bool
+	}{
+		{"/{n}", "/x", "/{n}.json", "/x", true},
+		{"/{n}.json", "/x", "/a.json", "/x", true},
+		{"/v{a}.{b}/", "/x", "/v1{n}.json/{id}", "/x", true},
+		{"/{n}.json", "/x", "/{n}.tar.json", "/x", true},
+		{"/{n}.json", "/x", "/{n}.xml", "/x", false},
+		{"/{n}.json", "/x", "/{n}", "/x", false},
+		{"/{n}%00", "/x", "/a{n}", "/x", false},
+		{"/{p}ab{q}", "/x", "/xa{h}bx", "{h}.example/", false},
+		{"/{h}-{b}", "{h}.example/", "/x-{c}", "/x", false},
+	} {
+		rules := rulesOf(rewrite.Last(rewrite.RewriteURL(c.first, c.firstTo)), rewrite.Last(rewrite.RewriteURL(c.second, c.secondTo)))
+		if found := rewrite.MustCompile(rules, anyHost).Lint(); len(found) > 0 != c.isDead {
+			t.Errorf("%s before %s: %v", c.first, c.second, found)
+		}
+	}
+}
+
+func TestMixedSegmentsDoNotAllocate(t *testing.T) {
+	p, s := program(rewrite.RewriteURL("/v{n}/{a}.{b}.json", "/{b}/{a}/{n}")), new(rewrite.Scratch)
+	for _, path := range []string{"/v1/x.y.json", "/%761/x%2ey.jso%6e"} {
+		allocations := testing.AllocsPerRun(100, func() {
+			u := rewrite.URL{Path: path}
+			if _, err := p.Apply(rewrite.AfterLocation, &u, s); err != nil || u.Path != "/y/x/1" {
+				t.Fatal(u, err)
+			}
+		})
+		if allocations != 0 {
+			t.Errorf("%s: %v allocations", path, allocations)
+		}
+	}
+}
+
+func TestWorkOfMixedSiblings(t *testing.T) {
+	c := cost.NewCounter(t)
+	for _, format := range []string{"/{x}.ext%s", "/v%s-{x}", "/{t}/f%s({x},{y})"} {
+		siblings := func(n int) []rewrite.Action {
+			return lastList(n, func(i string) rewrite.Action { return rewrite.RewriteURL(fmt.Sprintf(format, i), "/new/{x}") })
+		}
+		path := strings.NewReplacer("{", "", "}", "").Replace(fmt.Sprintf(format, "7"))
+		c.Growth("Apply "+format, 10, 10_000, 1.5, func(n int) func() {
+			p, s := program(siblings(n)...), new(rewrite.Scratch)
+			return func() {
+				for range 40 {
+					p.Apply(rewrite.AfterLocation, &rewrite.URL{Path: path}, s)
+				}
+			}
+		})
+		c.Linear("Compile and Lint "+format, 200, func(n int) func() {
+			list := siblings(n)
+			return func() { program(list...).Lint() }
+		})
+	}
+}
