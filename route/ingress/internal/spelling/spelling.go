@@ -27,13 +27,16 @@ func escapeAt(p string, i int) byte {
 }
 
 // Decode decodes the escapes of slashes, dots and reserved characters.
-func Decode(p string) string {
+func Decode(p string) string { return decode(p, "/."+Reserved) }
+
+// decode decodes the escapes of the given characters.
+func decode(p, characters string) string {
 	if !strings.Contains(p, "%") {
 		return p
 	}
 	out := make([]byte, 0, len(p))
 	for i := 0; i < len(p); i++ {
-		if c := escapeAt(p, i); strings.IndexByte("/."+Reserved, c) >= 0 {
+		if c := escapeAt(p, i); strings.IndexByte(characters, c) >= 0 {
 			out, i = append(out, c), i+2
 		} else {
 			out = append(out, p[i])
@@ -78,8 +81,12 @@ func Readings(p, reserved string) (list []string) {
 		if merged := mergeSlashes(form); merged != p {
 			list = append(list, merged)
 		}
-		// A backend may or may not resolve the dot-segments that decoding reveals.
+		// One that decodes each segment by itself reads a%2Fb%3Acancel as the segment a%2Fb:cancel.
 		decoded := Decode(form)
+		if inSegments := decode(form, reserved); inSegments != form && strings.Count(decoded, "/") > strings.Count(form, "/") {
+			list = append(list, mergeSlashes(inSegments))
+		}
+		// A backend may or may not resolve the dot-segments that decoding reveals.
 		list = append(list, mergeSlashes(decoded), resolve(decoded))
 		if n := len(decoded) - len("%0A"); n > 0 && escapeAt(decoded, n) == '\n' {
 			list = append(list, resolve(decoded[:n])) // "$" matches before it in PCRE and Python
