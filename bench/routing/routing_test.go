@@ -26,6 +26,10 @@ func TestTemplates(t *testing.T) {
 	CheckTemplates(t, ServeMuxTemplates)
 }
 
+func BenchmarkAPIs(b *testing.B) { BenchAPIs(b, ReaddressAPIs) }
+
+func TestAPIs(t *testing.T) { CheckAPIs(t, ReaddressAPIs) }
+
 func TestPeers(t *testing.T) {
 	for _, p := range peers {
 		t.Run(p.Name, func(t *testing.T) { Check(t, p) })

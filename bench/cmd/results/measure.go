@@ -27,7 +27,7 @@ type settings struct {
 // grows the heap of another.
 var packages = []string{
 	"rewriting", "rewriting/caddy",
-	"routing", "routing/chi", "routing/httprouter", "routing/gorilla", "routing/caddy",
+	"routing", "routing/chi", "routing/echo", "routing/httprouter", "routing/gorilla", "routing/caddy",
 	"picking", "picking/kratos", "picking/grpc", "picking/sticky",
 	"visible",
 	"parsing",
@@ -38,7 +38,7 @@ var packages = []string{
 var peers = map[string][]string{
 	".": {
 		"github.com/caddyserver/caddy/v2", "github.com/go-chi/chi/v5", "github.com/go-kratos/kratos/v2",
-		"github.com/gorilla/mux", "github.com/julienschmidt/httprouter", "google.golang.org/grpc", "k8s.io/apimachinery",
+		"github.com/gorilla/mux", "github.com/julienschmidt/httprouter", "github.com/labstack/echo/v4", "google.golang.org/grpc", "k8s.io/apimachinery",
 	},
 	"picking/sticky": {"github.com/cilium/cilium", "github.com/dgryski/go-rendezvous"},
 }

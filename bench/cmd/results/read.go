@@ -22,6 +22,7 @@ type results struct {
 // have for different peers.
 type function struct {
 	name  string
+	cpu   string // on which it was measured; rows that are added to a run may have another
 	cases []*scenario
 }
 
@@ -111,7 +112,7 @@ func (r *results) add(rec *benchfmt.Result) {
 		}
 	}
 	s := find(&find(&find(&r.funcs,
-		func(f *function) bool { return f.name == string(base) }, &function{name: string(base)}).cases,
+		func(f *function) bool { return f.name == string(base) }, &function{name: string(base), cpu: rec.GetConfig("cpu")}).cases,
 		func(c *scenario) bool { return slices.Equal(c.keys, keys) }, &scenario{keys: keys}).by,
 		func(s *series) bool { return s.by == by }, &series{by: by, values: make(map[string][]float64)})
 	for _, v := range rec.Values {

@@ -29,6 +29,7 @@ var sections = []section{
 	{"Redirects", "Answering from a list of redirects", "The rules of package `redirect` are in turn a page, a capture into a fragment with an `Unless`, and a whole host. Requests repeat ten addresses that are spread over the list. `regexp` compares the host, tries one expression after the other and expands the first match, without escaping or checks."},
 	{"Lookup", "Finding a route", "Requests are random, and one in fifty matches nothing. `many-hosts` has ten routes per host, five of them nested prefixes; `one-host` has all routes on one host; `exact` has ten exact paths per host. A cell is empty if the router cannot hold the table or is too slow."},
 	{"Templates", "Matching a path template", "Each router finds a random route of a REST API, such as `/v1/NAME/{id}/comments/{comment}`, and reads all of its parameters. Routes have up to three."},
+	{"APIs", "Routing a whole API", "Each router finds a random operation by its method and path, and reads all of its parameters. The APIs are generated, with 90 to 1,200 operations: `flat` has paths such as `/v1/NAME/{id}`, `groups` has `/apis/NAME.example.io/v1/namespaces/{namespace}/items/{name}`, `ranges` has `/repos/{owner}/{repo}/NAME/compare/{base}...{head}`, `extensions` has `{Sid}.json`, and `verbs` has `{id}:encrypt`. chi and echo are called below `ServeHTTP`. echo cannot match text such as `.json` after a parameter, so its handlers cut that off."},
 	{"Expressions", "Finding a route among regular expressions", "All expressions are on one host. `late` is `/api/v[0-9]+/NAME/(.*)`, `anywhere` is `/.*/NAME/.*`, and `nginx` is `/(?i)NAME(/|$)(.*)` with a priority for each. `regexp` runs one after the other."},
 	{"Conditions", "Finding a route by a query parameter", "All routes have one path. Requests are random. `map` is a Go map from the value to the route."},
 	{"Build", "Building a route table", "In raw.txt, `heap-B/route` is the memory retained, without the caller's strings, and `gc-ns` the time that 100,000 routes add to a garbage collection."},
@@ -54,6 +55,9 @@ func (r *results) report(w io.Writer) {
 		for _, f := range r.funcs {
 			if f.name == s.name {
 				f.section(w, s)
+				if f.cpu != r.about["cpu"] {
+					fmt.Fprintf(w, "\nThese rows were measured on another CPU: %s.\n", strings.TrimSpace(f.cpu))
+				}
 			}
 		}
 	}

@@ -54,3 +54,19 @@ func shared(next http.Handler) http.Handler {
 		pool.Put(rctx)
 	})
 }
+
+// APIs is chi with methods and parameters. It calls Find with one context, which does less than ServeHTTP.
+var APIs = routing.APIPeer{Name: "chi", New: func(_ testing.TB, operations []routing.Operation) routing.FindOperation {
+	mux, rctx := chi.NewMux(), chi.NewRouteContext()
+	for _, o := range operations {
+		mux.Method(o.Method, o.Path, http.NotFoundHandler())
+	}
+	return func(method, path string) (template string, size int) {
+		rctx.Reset()
+		template = mux.Find(rctx, method, path)
+		for _, value := range rctx.URLParams.Values {
+			size += len(value)
+		}
+		return template, size
+	}
+}}

@@ -11,3 +11,7 @@ func TestRouter(t *testing.T) { routing.Check(t, Peer) }
 func BenchmarkLookup(b *testing.B) { routing.Bench(b, Peer) }
 
 func BenchmarkBuild(b *testing.B) { routing.BenchBuild(b, Peer) }
+
+func TestAPIs(t *testing.T) { routing.CheckAPIs(t, APIs) }
+
+func BenchmarkAPIs(b *testing.B) { routing.BenchAPIs(b, APIs) }
