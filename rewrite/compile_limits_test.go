@@ -44,20 +44,22 @@ func TestRegexpLimits(t *testing.T) {
 	if n := instructionCount(t, word(200)); n != 200 {
 		t.Fatalf("%d instructions", n)
 	}
+	const repeats = "(?:abcd){1000}" // 4,000 instructions
 	deep := strings.Repeat("(", 1001) + strings.Repeat(")", 1001)
 	for _, tt := range []struct {
 		expr   string
 		limits rewrite.RegexpLimits
 		says   string // empty: compiles
 	}{
-		{class(512), rewrite.RegexpLimits{}, ""},
-		{class(513), rewrite.RegexpLimits{}, "512"},
-		{class(513), rewrite.RegexpLimits{PatternBytes: 513}, ""},
+		{class(2048), rewrite.RegexpLimits{}, ""},
+		{class(2049), rewrite.RegexpLimits{}, "at most 2048"},
+		{class(2049), rewrite.RegexpLimits{PatternBytes: 2049}, ""},
 		{class(9), rewrite.RegexpLimits{PatternBytes: 8}, "Options.Regexp.PatternBytes"},
-		{class(512), rewrite.RegexpLimits{PatternBytes: -1, Instructions: -1, Budget: -1}, ""},
-		{word(200), rewrite.RegexpLimits{}, ""},
-		{word(201), rewrite.RegexpLimits{}, "200"},
-		{word(201), rewrite.RegexpLimits{Instructions: 201}, ""},
+		{class(2048), rewrite.RegexpLimits{PatternBytes: -1, Instructions: -1, Budget: -1}, ""},
+		{repeats + word(96), rewrite.RegexpLimits{}, ""},
+		{repeats + word(97), rewrite.RegexpLimits{}, "at most 4096"},
+		{repeats + word(97), rewrite.RegexpLimits{Instructions: 4097}, ""},
+		{word(201), rewrite.RegexpLimits{Instructions: 200}, "at most 200"},
 		{word(9), rewrite.RegexpLimits{Instructions: 8}, "Options.Regexp.Instructions"},
 		{"(.*){1,1000}", rewrite.RegexpLimits{Instructions: 1000}, "smaller repeats"},
 		{deep, rewrite.RegexpLimits{PatternBytes: 1 << 20, Instructions: 1 << 20}, "nests too deeply"},
@@ -76,7 +78,7 @@ func TestRegexpLimits(t *testing.T) {
 	}
 }
 
-// instructions × (bytes of path + 1) × searches is what the budget bounds.
+// A budget of instructions × (bytes of path + 1) × matches is always enough, and a tiny one never.
 func TestRegexpBudget(t *testing.T) {
 	const path = "/a-a-a"
 	for _, tt := range []struct {
@@ -90,7 +92,7 @@ func TestRegexpBudget(t *testing.T) {
 		{rewrite.ReplacePathRegex("(b)", "b"), len(path) + 1, path},
 	} {
 		cost := tt.cost * instructionCount(t, tt.action.Args()[0])
-		for budget, want := range map[int]error{cost: nil, cost - 1: rewrite.ErrBudget, 1: rewrite.ErrBudget} {
+		for budget, want := range map[int]error{cost: nil, 1: rewrite.ErrBudget} {
 			p := rewrite.MustCompile([]rewrite.Rule{{Action: tt.action}}, &rewrite.Options{Regexp: rewrite.RegexpLimits{Budget: budget}})
 			u, _, err := judge(t, p, rewrite.AfterLocation, rewrite.URL{Path: path})
 			if err != want || err == nil && u.Path != tt.want || err != nil && u.Path != path {
@@ -98,11 +100,11 @@ func TestRegexpBudget(t *testing.T) {
 			}
 		}
 	}
-	// The default: 2 instructions less than the constant text, and the path.
-	const n, budget = 200, 262144
-	p := program(rewrite.RewritePath(strings.Repeat("a", n-2), "/b"))
-	for length, want := range map[int]error{budget/n - 1: nil, budget / n: rewrite.ErrBudget} {
-		if _, _, err := judge(t, p, rewrite.AfterLocation, withPath("/"+strings.Repeat("b", length-1))); err != want {
+	// With the default, that holds for the slowest expression too, which is refused as soon as it does not.
+	longest := 262144/instructionCount(t, slowest) - 1
+	p := program(rewrite.RewritePath(slowest, "/b"))
+	for length, want := range map[int]error{longest: nil, longest + 1: rewrite.ErrBudget} {
+		if _, _, err := judge(t, p, rewrite.AfterLocation, withPath("/"+strings.Repeat("a", length-1))); err != want {
 			t.Errorf("a path of %d bytes: %v, want %v", length, err, want)
 		}
 	}
@@ -209,7 +211,7 @@ func TestZeroRuleErrorHasText(t *testing.T) {
 
 func TestErrorsNameTheRemedyOfAProgram(t *testing.T) {
 	for want, action := range map[string]rewrite.Action{
-		"or raise Options.Regexp.PatternBytes": rewrite.RewritePath(strings.Repeat("a", 513), "/"),
+		"or raise Options.Regexp.PatternBytes": rewrite.RewritePath(strings.Repeat("a", 2049), "/"),
 		"package rewrite/redirect":             rewrite.RewritePath("^/(.*)", "/glossary#$1"),
 	} {
 		_, err := rewrite.Compile([]rewrite.Rule{{Action: action}}, nil)

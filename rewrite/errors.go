@@ -33,9 +33,9 @@ var (
 	ErrQuery = refuse("query is malformed")
 	// ErrTooLong: the path or the query is, or would become, longer than allowed.
 	ErrTooLong = refuse("path or query is too long")
-	// ErrBudget: matching a regular expression against this path could cost more than
-	// allowed, by itself or together with those that the hook has run before.
-	ErrBudget = refuse("path is too long for the regular expression of a rule")
+	// ErrBudget: matching a regular expression against this path takes more work than
+	// [RegexpLimits].Budget allows, by itself or together with those that the hook has run before.
+	ErrBudget = refuse("path is too long for a regular expression, unless Options.Regexp.Budget is raised")
 )
 
 type refusal struct{ msg string }

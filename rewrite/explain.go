@@ -339,10 +339,12 @@ func (e *explainer) find(s *step, d *draft, scratch *Scratch) ([]int, error) {
 		return s.sub.findWithin(&e.budget, e.hook, d, scratch)
 	case s == e.overBudget:
 		return nil, ErrBudget
-	case s.engine() != nil && len(d.path) >= s.engine().Allowance:
+	}
+	matches, err := s.sub.find(d, scratch)
+	if err == ErrBudget {
 		return nil, nil // the search has ruled it out
 	}
-	return s.sub.find(d, scratch)
+	return matches, err
 }
 
 func (e *explainer) substitute(s *step) (matched bool, err error) {

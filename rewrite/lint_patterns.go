@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // A patternChain has the patterns with the same inspect.Pattern.Chain.
@@ -23,6 +24,7 @@ type patternChain struct {
 
 // lintPatterns implements inrewrite.LintPatterns.
 func lintPatterns(patterns []inspect.Pattern, limits RegexpLimits) RuleErrors {
+	limits = RegexpLimits(regex.Limits(limits).OrDefaults()) // the caller has bounded their sum, and may count equal ones once
 	p := newPreparer(&Options{Regexp: limits})
 	steps, chains := make([]step, len(patterns)), map[int]*patternChain{}
 	for i, pattern := range patterns {

@@ -95,8 +95,8 @@ func (q *listSearch) find() {
 	if !areKnown || max(a, b) >= 0 && len(path) >= l.quickPath {
 		q.tryCandidates()
 	} else if max(a, b) >= 0 {
-		q.tryFiltered(min(a, b))
-		q.tryFiltered(max(a, b))
+		q.tryFiltered(min(a, b), automata.Free)
+		q.tryFiltered(max(a, b), automata.Free)
 	}
 }
 

@@ -39,7 +39,7 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int) (offender *s
 				return s, err
 			}
 			c.shortcut = newShortcut(&inst{sub: s.sub}, nil, hook.maxLength)
-			allowance = min(allowance, c.engine.Allowance)
+			allowance = min(allowance, c.engine.Ordinary())
 		case s.slash == needsSlash:
 			b.AddPrefix(s.match[c.arg]+"/", false)
 		default:
@@ -68,17 +68,14 @@ func (q *listSearch) tryCandidates() {
 	if q.best.rank != sieve.None {
 		pass.Before = sort.Search(len(entries), func(i int) bool { return entries[i].rank > q.best.rank })
 	}
-	refused := q.budget.Select(q.list.filter, path, &pass, func(i int) bool {
-		q.tryFiltered(i)
+	q.budget.Select(q.list.filter, path, &pass, func(i int, v automata.Verdict) bool {
+		q.tryFiltered(i, v)
 		return q.best.rank == entries[i].rank
 	})
-	if refused >= 0 {
-		q.best, q.err = entries[refused].listEntry, ErrBudget
-	}
 }
 
 // tryFiltered updates q.best with entry i of ruleList.filtered. i may be -1.
-func (q *listSearch) tryFiltered(i int) {
+func (q *listSearch) tryFiltered(i int, v automata.Verdict) {
 	if i < 0 || q.list.filtered[i].rank >= q.best.rank {
 		return
 	}
@@ -90,14 +87,17 @@ func (q *listSearch) tryFiltered(i int) {
 		}
 		return
 	}
+	if c.engine.IsLarge() { // the lengths up to which others are free do not bound its cost
+		v = automata.Pay
+	}
 	q.sub = c.shortcut.sub
 	escapeAt := strings.IndexByte(path, '%')
 	isOrdinary := len(path) <= c.shortcut.maxPath && (escapeAt < 0 || escape.IsNormal(path[escapeAt:]))
-	if isOrdinary && !c.shortcut.all {
+	if isOrdinary && !c.shortcut.all && v == automata.Free {
 		q.match = c.engine.AppendStringMatches(q.s.offsets, path, 1)
 		q.s.keepOffsets(q.match)
 	} else {
-		q.match, q.err = q.sub.find(&q.url, q.s)
+		q.match, q.err = q.sub.findPaid(q.budget.Payer(v), &q.url, q.s)
 	}
 	if len(q.match) == 0 && q.err == nil {
 		return

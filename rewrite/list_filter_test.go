@@ -160,7 +160,7 @@ func TestWhichExpressionsCount(t *testing.T) {
 		"above a higher limit":     {numbered(301, anywhere), 300, "more than 300 " + tooMany},
 		"a list and a lower limit": {append(numbered(1, item), lastList(300, anywhere)...), 1, ""},
 		"above a lower limit":      {numbered(2, item), 1, "more than 1 " + tooMany},
-		"too many instructions":    {lastList(1, formatted(`^/[a-z]{1,255}$`, "/")), 0, "or raise Options.Regexp.Instructions"},
+		"too many instructions":    {lastList(1, formatted(`^/([a-z]+/){1,1000}$`, "/")), 0, "or raise Options.Regexp.Instructions"},
 	} {
 		opts := &rewrite.Options{MaxRegexps: c.most}
 		_, err := rewrite.Compile(rulesOf(c.list...), opts)
@@ -217,7 +217,7 @@ func TestExpressionsWithVeryLongBeginnings(t *testing.T) {
 // Padding gains a client nothing: a long path is refused in every spelling that the expression
 // could match, and goes on only if the miss is certain.
 func TestBudgetOfCertainMiss(t *testing.T) {
-	padding := strings.Repeat("a", 30_000)
+	padding := strings.Repeat("a", 600_000)
 	for _, c := range []struct {
 		expr            string
 		refused, missed []string

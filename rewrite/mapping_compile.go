@@ -15,6 +15,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // A MappingError describes an invalid Mapping.
@@ -52,7 +53,7 @@ func CompileMappings(list []Mapping, opts *Options) (*Mappings, error) {
 
 func (c *mappingCompiler) compileAll(list []Mapping, opts *Options) (*Mappings, error) {
 	if opts != nil {
-		c.opts = *opts
+		c.pricer.Limits = regex.Limits(opts.Regexp)
 	}
 	out := new(Mappings)
 	for i, m := range list {
@@ -71,7 +72,7 @@ func (c *mappingCompiler) compileAll(list []Mapping, opts *Options) (*Mappings, 
 
 // A mappingCompiler compiles mappings and collects their errors.
 type mappingCompiler struct {
-	opts         Options
+	pricer       regex.Pricer
 	errs         MappingErrors
 	validateOnly bool // do not compile regular expressions
 
@@ -212,8 +213,9 @@ func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 	expr, fold := strings.CutPrefix(expr, "*")
 	fold = fold || c.kind == MapCookieDomain // host names ignore case
 	// The limits and error messages are those of RewritePath.
-	p := preparer{opts: c.opts, action: RewritePath(expr, "/")}
-	parsed, allowance := p.regexArg(fold)
+	p := preparer{pricer: c.pricer, action: RewritePath(expr, "/")}
+	parsed, price := p.regexArg(fold)
+	c.pricer = p.pricer
 	if parsed == nil {
 		for _, e := range p.errs {
 			c.fail("from", e.Err)
@@ -240,7 +242,7 @@ func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 		c.fail("from", fmt.Errorf("%s: %w", quote(expr), err))
 		return compiledMapping{}
 	}
-	return compiledMapping{re: re, parts: slices.Clip(parts), allowance: allowance}
+	return compiledMapping{re: &automata.Priced{Regexp: re, Price: price}, parts: slices.Clip(parts)}
 }
 
 // checkReplacement rejects a To whose every expansion would be invalid, because

@@ -13,8 +13,8 @@ import (
 // immutable and safe for concurrent use. A nil or zero Mappings maps nothing.
 //
 // Mappings of one kind are tried in order. A matching regular expression costs
-// one extra allocation, and a literal none. A value too long for an
-// expression's budget ([RegexpLimits]) does not match it.
+// one extra allocation, and a literal none. A value on which an
+// expression exceeds its budget ([RegexpLimits]) does not match it.
 type Mappings struct {
 	kinds [len(mappingKindNames)][]compiledMapping
 }
@@ -24,9 +24,8 @@ type Mappings struct {
 type compiledMapping struct {
 	from, to mappingURL
 
-	re        *automata.Regexp
-	parts     templateParts
-	allowance int // only shorter values are within the budget
+	re    *automata.Priced
+	parts templateParts
 }
 
 // A mappingURL is a parsed From or To, which can be a URL, a path or a host
@@ -148,11 +147,9 @@ func (m *Mappings) cookieDomain(domain string) (to string, ok bool) {
 // expand returns To with its captures filled in, if the regular expression
 // matches value.
 func (c *compiledMapping) expand(value string) (string, bool) {
-	if len(value) >= c.allowance {
-		return "", false
-	}
-	match := c.re.AppendStringMatches(make([]int, 0, 32), value, 1)
-	if len(match) == 0 {
+	var ownLimit *automata.Budget
+	match, isPaid := ownLimit.AppendMatches(make([]int, 0, 32), c.re, &automata.Query{Path: value})
+	if !isPaid || len(match) == 0 {
 		return "", false
 	}
 	return c.parts.expand(value, match), true

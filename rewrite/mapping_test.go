@@ -136,8 +136,8 @@ func TestCompileMappingsFaults(t *testing.T) {
 
 		{"expression", rewrite.Mapping{From: "~(", To: "/"}, "from", -1, "regular expression"},
 		{"expression of another language", rewrite.Mapping{From: "~*(?=a)", To: "/"}, "from", -1, "regular expression"},
-		{"expression, too long", rewrite.Mapping{From: "~" + strings.Repeat("a", 513), To: "/"}, "from", -1, "at most 512"},
-		{"expression, too costly", rewrite.Mapping{From: "~(a{100}){9}", To: "/"}, "from", -1, "instructions"},
+		{"expression, too long", rewrite.Mapping{From: "~" + strings.Repeat("a", 2049), To: "/"}, "from", -1, "at most 2048"},
+		{"expression, too costly", rewrite.Mapping{From: "~(abcde){900}", To: "/"}, "from", -1, "instructions"},
 		{"capture that is not there", rewrite.Mapping{From: "~^/(a)", To: "/$1/$2"}, "to", 4, "capture 2"},
 		{"whole match", rewrite.Mapping{From: "~^/a", To: "/b${0}"}, "to", 2, "parentheses"},
 		{"named capture", rewrite.Mapping{From: "~^/(?P<x>a)", To: "/$x"}, "to", 1, "$1"},
@@ -230,7 +230,7 @@ func TestMappingsBudget(t *testing.T) {
 	if got, _ := v.Location("/x"); got != "/app/x" {
 		t.Errorf("got %s", got)
 	}
-	long := "/" + strings.Repeat("a", 1000)
+	long := "/" + strings.Repeat("a", 2000)
 	if got, changed := v.Location(long); got != long || changed {
 		t.Errorf("a value beyond the budget became %.20s...", got)
 	}

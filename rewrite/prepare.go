@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // maxParam is the longest parameter that Compile takes, in bytes.
@@ -22,6 +23,7 @@ const maxParam = 64 << 10
 // A preparer turns rules into steps and collects their errors.
 type preparer struct {
 	opts         Options
+	pricer       regex.Pricer
 	allowedHosts *hostname.AllowList
 	errs         RuleErrors
 	validateOnly bool // do not compile regular expressions
@@ -43,6 +45,7 @@ func newPreparer(opts *Options) preparer {
 	if opts != nil {
 		p.opts = *opts
 	}
+	p.pricer.Limits = regex.Limits(p.opts.Regexp)
 	p.checkOptions()
 	return p
 }

@@ -27,7 +27,7 @@ type engine = automata.Priced
 // prepareRegex prepares RewritePath and ReplacePathRegex.
 func (p *preparer) prepareRegex(s *step) {
 	all := s.op == OpReplacePathRegex
-	expr, allowance := p.regexArg(false)
+	expr, price := p.regexArg(false)
 	var t template
 	ok := p.parseArg(1, func(text string) (err error) {
 		t, expr, err = parseRegexTemplate(text, expr, all)
@@ -50,7 +50,7 @@ func (p *preparer) prepareRegex(s *step) {
 	}
 	s.sub.back, s.sub.to = prefixPatterns(expr, t)
 	if !s.sub.regex.reduceToLiterals(either) {
-		s.sub.regex.engine = &engine{Openings: either.Openings(false), Allowance: allowance, Instructions: expr.Instructions()}
+		s.sub.regex.engine = &engine{Openings: either.Openings(false), Price: price}
 	}
 }
 
@@ -113,39 +113,38 @@ func (r *pathRegex) appendLiteralMatch(dst []int, path string) []int {
 }
 
 // regexArg parses argument 0 as a regular expression and returns it with its
-// allowance. It returns nil after recording an error.
-func (p *preparer) regexArg(fold bool) (expr *regex.Expr, allowance int) {
+// price. It returns nil after recording an error.
+func (p *preparer) regexArg(fold bool) (expr *regex.Expr, price regex.Price) {
 	text, ok := p.arg(0)
 	if !ok {
-		return nil, 0
+		return nil, price
 	}
-	expr, allowance, err := regex.Limits(p.opts.Regexp).ParseRaisable(text, fold)
+	expr, err := p.pricer.Parse(text, fold)
+	if err == nil {
+		price, err = p.pricer.Price(expr, 0)
+	}
 	if err != nil {
 		p.fail("regex", err)
+		return nil, price
 	}
-	return expr, allowance
+	return expr, price
 }
 
-// appendMatches appends the offsets in path of the first match and its groups,
-// or of all matches one after the other.
-func (r *pathRegex) appendMatches(dst []int, path string, s *Scratch) ([]int, error) {
+// appendMatches appends the offsets in path of the first match and its groups, or of all matches
+// one after the other, which will be replaced by t. b pays for them, and may be nil.
+func (r *pathRegex) appendMatches(dst []int, path string, t *template, b *automata.Budget, s *Scratch) ([]int, error) {
 	if r.literals != nil {
 		return r.appendLiteralMatch(dst, path), nil
 	}
-	if len(path) >= r.Allowance {
-		return dst, ErrBudget
-	}
-	allowed, wanted := 1, 1
+	q := automata.Query{Path: path, All: r.all}
 	if r.all {
-		allowed = min(r.Allowance/(len(path)+1), len(path)+1)
-		wanted = allowed + 1
+		q.Pieces = len(t.path) + len(t.query)
 	}
 	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsNormal(path[i:]) {
-		dst = r.AppendDecodedMatches(dst, path, s.temp(len(path)), wanted)
-	} else {
-		dst = r.AppendStringMatches(dst, path, wanted)
+		q.Room = s.temp(len(path))
 	}
-	if len(dst) > allowed*r.Offsets() {
+	dst, isPaid := b.AppendMatches(dst, r.engine, &q)
+	if !isPaid {
 		return dst, ErrBudget
 	}
 	return dst, nil

@@ -52,16 +52,19 @@ type Options struct {
 	MaxRegexps int
 }
 
-// RegexpLimits bounds the cost of regular expressions, which is proportional to
-// instructions × input bytes. A field that is not positive uses its default.
-//
-// A path that exceeds the budget is refused with [ErrBudget], unless it [plainly cannot match].
-//
-// [plainly cannot match]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#requests
+// RegexpLimits bounds the size of regular expressions, and the work of matching them. A field
+// that is not positive uses its default.
 type RegexpLimits struct {
-	PatternBytes int // pattern length; default 512
-	Instructions int // size of the compiled pattern; default 200
-	Budget       int // instructions × (path length + 1) × searches; default 262,144
+	// PatternBytes limits the length of an expression. The default is 2,048.
+	PatternBytes int
+	// Instructions limits the size of a compiled expression, which is about one for each character,
+	// and 510 for a class with {1,255}. The default is 4,096. Unless it is set, counted repeats can
+	// also add only 500,000 instructions to all expressions of one program, list or table.
+	Instructions int
+	// Budget limits the work of matching one expression against one path or value. A request that
+	// takes more is refused with [ErrBudget]. An ordinary expression takes a few units for each byte,
+	// and none takes more than its instructions for each byte and each match. The default is 262,144.
+	Budget int
 }
 
 const (

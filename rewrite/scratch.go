@@ -18,10 +18,11 @@ import "sync"
 // long list of prefixes or templates costs one more for a path with an escape such as %c3 or
 // %61.
 //
-// Even with a Scratch, a regular expression allocates if it has over 1,000 instructions or
-// backtracks heavily, because package regexp then takes over. It may also allocate once in its
-// lifetime, because a part of it is compiled only when a request needs it. A long list borrows
-// pooled memory for a path with many candidates, or with an escape such as %61.
+// Even with a Scratch, a regular expression allocates for a path of over 64 KiB that has an escape
+// such as %61, and ReplacePathRegex for thousands of matches. It may also allocate once in its
+// lifetime, because a part of it is compiled only when a request needs it. One that backtracks a lot
+// borrows pooled memory, as does a long list for a path with many candidates or such an escape. Only if
+// [RegexpLimits] are raised can package regexp take over, which allocates for each match.
 type Scratch struct {
 	_     noCopy
 	arena arena

@@ -79,9 +79,12 @@ func (sub *substitution) replace(d *draft, matches []int, lead string, hook *hoo
 }
 
 // find returns the matches in d, which are valid until s is used for the next search.
-func (sub *substitution) find(d *draft, s *Scratch) (matches []int, err error) {
+func (sub *substitution) find(d *draft, s *Scratch) ([]int, error) { return sub.findPaid(nil, d, s) }
+
+// findPaid is find, and takes the cost of an expression from b.
+func (sub *substitution) findPaid(b *automata.Budget, d *draft, s *Scratch) (matches []int, err error) {
 	if sub.from == nil {
-		matches, err = sub.regex.appendMatches(s.offsets, d.path, s)
+		matches, err = sub.regex.appendMatches(s.offsets, d.path, &sub.template, b, s)
 	} else {
 		matches = sub.from.appendMatch(s.offsets, d.path)
 	}
@@ -98,18 +101,14 @@ func (sub *substitution) find(d *draft, s *Scratch) (matches []int, err error) {
 // findWithin is find for a pattern outside a list, which takes its cost from b.
 func (sub *substitution) findWithin(b *automata.Budget, hook *hookProgram, d *draft, s *Scratch) ([]int, error) {
 	e := sub.engine()
-	if e == nil || !hook.listsExpressions && len(d.path) < e.Allowance {
+	if e == nil || !hook.listsExpressions && len(d.path) < e.Ordinary() {
 		return sub.find(d, s)
 	}
-	switch b.Admit(e, d.path) {
-	case automata.Skip:
+	verdict := b.Admit(e, d.path)
+	if verdict == automata.Skip {
 		return nil, nil
-	case automata.Refuse:
-		return nil, ErrBudget
 	}
-	matches, err := sub.find(d, s)
-	b.PayForRepeats(e, d.path, matches)
-	return matches, err
+	return sub.findPaid(b.Payer(verdict), d, s)
 }
 
 // replaceWhole returns the template's path for one match.

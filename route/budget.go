@@ -2,9 +2,8 @@ package route
 
 // What one lookup may spend on all of its regular expressions together.
 //
-// An expression is charged for the work that it has taken. Its worst case would exhaust the budget in
-// an ordinary table, whose conditions no filter rules out, although each fails within a few bytes. A
-// lookup that has become costly also remembers outcomes, so that routes can share a slow expression.
+// Package automata says what each has cost. A lookup that has become costly remembers outcomes, so that
+// routes can share a slow expression.
 
 import (
 	"sync"
@@ -59,18 +58,20 @@ func (b *budget) recall(e *expression) (matched, isKnown bool) {
 	return matched, isKnown
 }
 
-// matchWithin reports whether e matches a text that its own budget allows, and charges b for that.
+// matchWithin reports whether e matches a text, and charges b for that. If that takes more than e or b may
+// spend, the error ends the lookup: skipping the route would let a client choose another by padding its request.
 func matchWithin[T string | []byte](b *budget, e *expression, text T) (bool, error) {
 	if b.isCostly() && b.spent/lookupBudgets >= b.each { // a product could overflow
 		return false, errLookupBudget
 	}
-	matched, cost := automata.Match(e.re, text)
-	work := int64(cost)
+	matched, work, isPaid := automata.Match(&e.Priced, text)
 	if !e.ofHeader {
 		work += int64(len(text) / preparedBytes)
 	}
-	worst := int64(e.instructions) * int64(len(text)+1)
-	b.spent += min(work, worst)
+	b.spent += min(work, e.WorstCase(len(text)))
+	if !isPaid {
+		return false, e.tooLong
+	}
 	if b.spent > b.each && b.each > 0 {
 		b.remember(e, matched)
 	}
@@ -96,7 +97,7 @@ func (b *budget) stepsForPass() int {
 func (b *budget) rulesOut(e *expression, path string) bool {
 	given := b.stepsForPass()
 	left := given
-	isRuledOut := e.re.RulesOut(path, &left)
+	isRuledOut := e.RulesOut(path, &left)
 	b.steps += given - left
 	return isRuledOut
 }

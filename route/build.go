@@ -11,6 +11,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/regex"
 )
 
@@ -49,6 +50,7 @@ type pendingRoute struct {
 
 // newBuilder returns a builder with room for the given number of routes.
 func newBuilder(routes int, c checker) *builder {
+	c.values = map[string]automata.Priced{}
 	return &builder{
 		checker:   c,
 		pending:   make([]pendingRoute, 0, routes),

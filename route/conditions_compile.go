@@ -72,7 +72,7 @@ func (c *checker) conditionList(name string, in []Condition) []condition {
 			next.expr, err = c.valueExpression(next.Value, what+" "+next.Name)
 			check("Value", err)
 			next.expr.ofHeader = name == "Headers"
-			next.tooLong = &budgetError{what + " " + quote(next.Name) + " is too long for the regular expression of a condition"}
+			next.expr.tooLong = &budgetError{what + " " + quote(next.Name) + " is too long for the regular expression of a condition"}
 		case Present, Absent:
 			if next.Value != "" {
 				check("Value", fmt.Errorf("%s: %s compares no value: leave it empty", quote(next.Value), next.Test))

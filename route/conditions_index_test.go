@@ -104,7 +104,7 @@ func TestIndexedConditionsAllocateNothing(t *testing.T) {
 func TestIndexedConditionsKeepTheBudget(t *testing.T) {
 	for _, n := range []int{2, 100} {
 		find := byValue("query", n, route.Condition{Name: "A", Test: route.Matches, Value: "x+"})
-		if _, err := find("P=none", "P=none&A="+strings.Repeat("x", 1<<18)); !errors.Is(err, rewrite.ErrBudget) {
+		if _, err := find("P=none", "P=none&A="+strings.Repeat("x", 1<<21)); !errors.Is(err, rewrite.ErrBudget) {
 			t.Errorf("%d routes: %v", n, err)
 		}
 	}
@@ -125,7 +125,7 @@ func TestAFamilyKeepsTheBudgetInOrder(t *testing.T) {
 		want         uint32
 		err          error
 	}{{"/", "3", 3, nil}, {"/", "15", 0, rewrite.ErrBudget}, {"/open", "3", 3, nil}, {"/open", "7", 99, nil}, {"/open", "15", 99, nil}} {
-		u := &rewrite.URL{Path: c.path, RawQuery: "q=" + strings.Repeat("x", 1<<18)}
+		u := &rewrite.URL{Path: c.path, RawQuery: "q=" + strings.Repeat("x", 1<<21)}
 		got, _, err := table.Route(u, &fakeRequest{headers: map[string]string{"X-Tenant": c.tenant}}, nil, nil)
 		if got != c.want || !errors.Is(err, c.err) {
 			t.Errorf("%s for tenant %s: got %d, %v", c.path, c.tenant, got, err)

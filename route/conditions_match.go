@@ -48,8 +48,7 @@ func methodBit(method string) methodSet {
 
 type condition struct {
 	Condition
-	expr    expression   // for Matches and NotMatches
-	tooLong *budgetError // the error for a value that exceeds the budget of expr
+	expr expression // for Matches and NotMatches
 }
 
 // A request holds what conditions test, and the budget of the lookup. It copies the URL's fields,
@@ -180,9 +179,6 @@ func (c *condition) holds(value string, ok bool, b *budget) (held bool, err erro
 	case BeginsWith, NotBeginsWith:
 		held = strings.HasPrefix(value, c.Value)
 	case Matches, NotMatches:
-		if !c.expr.withinBudget(value) {
-			return false, c.tooLong
-		}
 		held, err = matchValue(b, &c.expr, value)
 	}
 	return held != c.Test.negated(), err
@@ -191,7 +187,7 @@ func (c *condition) holds(value string, ok bool, b *budget) (held bool, err erro
 // queryHolds is like condition.holds for a query value that is still escaped. It reads no more of a
 // long value than the test needs.
 func (x *index) queryHolds(c *condition, raw string, ok bool, req *request) (held bool, err error) {
-	isCompared := c.expr.re == nil
+	isCompared := c.expr.Regexp == nil
 	if !ok || isCompared && query.IsPlain(raw[:min(len(raw), len(c.Value))]) {
 		return c.holds(raw, ok, &req.budget)
 	}
@@ -202,9 +198,6 @@ func (x *index) queryHolds(c *condition, raw string, ok bool, req *request) (hel
 		order, _ := query.ComparePrefix(raw, c.Value)
 		held = order == 0
 	case Matches, NotMatches:
-		if !c.expr.withinBudget(raw) {
-			return false, c.tooLong
-		}
 		held, err = x.matchEscaped(c, raw, req)
 	}
 	return held != c.Test.negated(), err
@@ -223,6 +216,9 @@ func (x *index) matchEscaped(c *condition, raw string, req *request) (bool, erro
 	b, e := &req.budget, &c.expr
 	if matched, isKnown := b.recall(e); isKnown {
 		return matched, nil
+	}
+	if len(raw) > e.Budget { // decoding it would take longer than matching may
+		return false, e.tooLong
 	}
 	if req.keeps() {
 		return matchWithin(b, e, req.keptDecoded(c.Name, raw))

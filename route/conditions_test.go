@@ -198,10 +198,10 @@ func TestConditionsFallThrough(t *testing.T) {
 	}
 }
 
-// The budget is instructions × (bytes + 1), and may be used up.
-func TestBudgetIsExact(t *testing.T) {
-	const path = "/aaa"
-	tree, err := syntax.Parse("^(?:/a+)", syntax.Perl)
+// A budget of instructions × (bytes + 1) is always enough.
+func TestBudgetCoversTheWorstCase(t *testing.T) {
+	const path, expr = "/aaaaaaaa", `/(?:a*?a*?a*?\B$|a)`
+	tree, err := syntax.Parse("^(?:"+expr+")", syntax.Perl)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -210,8 +210,8 @@ func TestBudgetIsExact(t *testing.T) {
 		t.Fatal(err)
 	}
 	need := len(prog.Inst) * (len(path) + 1)
-	for budget, want := range map[int]error{need: nil, need - 1: rewrite.ErrBudget} {
-		table, err := route.NewTable([]route.Route[int]{{Pattern: route.Pattern{Path: "/a+", Type: route.Regex}}}, &route.Options{Regexp: rewrite.RegexpLimits{Budget: budget}})
+	for budget, want := range map[int]error{need: nil, 1: rewrite.ErrBudget} {
+		table, err := route.NewTable([]route.Route[int]{{Pattern: route.Pattern{Path: expr, Type: route.Regex}}}, &route.Options{Regexp: rewrite.RegexpLimits{Budget: budget}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -225,19 +225,19 @@ func TestBudgetIsExact(t *testing.T) {
 // that comes after it is found instead.
 func TestBudget(t *testing.T) {
 	opts := &route.Options{TryNextHost: true, Regexp: rewrite.RegexpLimits{Budget: 1000}}
-	long := "/" + fmt.Sprintf("%01000d", 0)
+	long := "/" + fmt.Sprintf("%05000d", 0)
 	routes := []route.Route[int]{
 		{Pattern: route.Pattern{Host: "a", Path: "/admin|/0.*", Type: route.Regex}, Value: 1},
 		{Pattern: route.Pattern{Host: "b"}, When: route.Conditions{Query: one("q", route.Matches, "0*")}, Value: 2},
 		{Value: 3},
-		{Pattern: route.Pattern{Host: "header"}, When: route.Conditions{Headers: one("x-a", route.Matches, "0*")}, Value: 4},
-		{Pattern: route.Pattern{Host: "cookie"}, When: route.Conditions{Cookies: one("c", route.Matches, "0*")}, Value: 5},
+		{Pattern: route.Pattern{Host: "header"}, When: route.Conditions{Headers: one("x-a", route.Matches, "/0*")}, Value: 4},
+		{Pattern: route.Pattern{Host: "cookie"}, When: route.Conditions{Cookies: one("c", route.Matches, "/0*")}, Value: 5},
 	}
 	table, err := route.NewTable(routes, opts)
 	if err != nil {
 		t.Fatal(err)
 	}
-	const tooLong = " is too long for the regular expression of a "
+	const tooLong = " is too long for the regular expression of a condition, unless Options.Regexp.Budget is raised"
 	for _, tt := range []struct {
 		u    rewrite.URL
 		want int
@@ -245,14 +245,14 @@ func TestBudget(t *testing.T) {
 	}{
 		{rewrite.URL{Host: "a", Path: "/0"}, 1, ""},
 		{rewrite.URL{Host: "a", Path: "/x"}, 3, ""},
-		{rewrite.URL{Host: "a", Path: long}, 0, "rewrite: path" + tooLong + "rule"},
+		{rewrite.URL{Host: "a", Path: long}, 0, rewrite.ErrBudget.Error()},
 		{rewrite.URL{Host: "b", Path: long, RawQuery: "q=0"}, 2, ""},
 		{rewrite.URL{Host: "b", Path: "/", RawQuery: "q=1"}, 3, ""},
-		{rewrite.URL{Host: "b", Path: "/", RawQuery: "q=" + long}, 0, `route: query pair "q"` + tooLong + "condition"},
-		{rewrite.URL{Host: "b", Path: "/", RawQuery: "q=%30" + long}, 0, `route: query pair "q"` + tooLong + "condition"},
+		{rewrite.URL{Host: "b", Path: "/", RawQuery: "q=" + long}, 0, `route: query pair "q"` + tooLong},
+		{rewrite.URL{Host: "b", Path: "/", RawQuery: "q=%30" + long}, 0, `route: query pair "q"` + tooLong},
 		{rewrite.URL{Host: "c", Path: long}, 3, ""},
-		{rewrite.URL{Host: "header", Path: "/"}, 0, `route: header "X-A"` + tooLong + "condition"},
-		{rewrite.URL{Host: "cookie", Path: "/"}, 0, `route: cookie "c"` + tooLong + "condition"},
+		{rewrite.URL{Host: "header", Path: "/"}, 0, `route: header "X-A"` + tooLong},
+		{rewrite.URL{Host: "cookie", Path: "/"}, 0, `route: cookie "c"` + tooLong},
 	} {
 		r := &fakeRequest{"GET", map[string]string{"X-A": long, "Cookie": "c=" + long}}
 		got, _, err := table.Route(&tt.u, r, nil, nil)

@@ -3,6 +3,7 @@ package route
 // The named groups of a path's regular expression, which package routehttp makes path values.
 
 import (
+	"math"
 	"slices"
 
 	"github.com/readdress/readdress/internal/automata"
@@ -11,16 +12,15 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// matchAllBudgets is how many budgets the groups of an expression that matches every path may cost. A
-// lookup never runs it, so no path has been refused for its length. With the default budget,
-// /(?P<rest>.*) then takes a path of over 1 MiB.
-const matchAllBudgets = 64
+// groupBudgets is how many budgets the groups of an expression may cost. Finding them takes more work than
+// the lookup, which does not even run an expression that matches every path. With the default budget,
+// /(?P<rest>.*) takes a path of several MiB.
+const groupBudgets = 64
 
 // namedGroups finds the groups of an expression that has names.
 type namedGroups struct {
-	re          *automata.Regexp
-	names       []string // by group; "" for one without a name
-	lengthLimit int
+	re    automata.Priced
+	names []string // by group; "" for one without a name
 }
 
 // newNamedGroups returns nil if e, which was made of parsed, has no named group.
@@ -29,10 +29,11 @@ func newNamedGroups(e *expression, parsed *regex.Expr) (g *namedGroups, err erro
 	if !slices.ContainsFunc(names, func(name string) bool { return name != "" }) {
 		return nil, nil
 	}
-	g = &namedGroups{e.re, names, e.lengthLimit}
+	g = &namedGroups{e.Priced, names}
+	g.re.Budget = min(e.Budget, math.MaxInt/groupBudgets) * groupBudgets
 	if e.matchesAll {
-		g.lengthLimit = max(g.lengthLimit, g.lengthLimit*matchAllBudgets) // unless that overflows
-		g.re, err = automata.Compile("^" + regex.Enclose(parsed.String()))
+		g.re.Allowance = min(e.Allowance, math.MaxInt/groupBudgets) * groupBudgets
+		g.re.Regexp, err = automata.Compile("^" + regex.Enclose(parsed.String()))
 	}
 	return g, err
 }
@@ -54,12 +55,13 @@ func indexNamedGroups(exprs []expression) (byText map[string]*namedGroups) {
 
 // find returns each name once, with the text of its first group that takes part in the match.
 func (g *namedGroups) find(path string) []inspect.Capture {
-	var match []int
-	if len(path) < g.lengthLimit {
-		if !escape.IsNormal(path) {
-			path = string(escape.AppendNormal(make([]byte, 0, len(path)), path, false))
-		}
-		match = g.re.AppendStringMatches(make([]int, 0, g.re.Offsets()), path, 1)
+	if !escape.IsNormal(path) {
+		path = string(escape.AppendNormal(make([]byte, 0, len(path)), path, false))
+	}
+	var ownLimit *automata.Budget
+	match, isPaid := ownLimit.AppendMatches(make([]int, 0, g.re.Offsets()), &g.re, &automata.Query{Path: path})
+	if !isPaid {
+		match = nil
 	}
 	captures := make([]inspect.Capture, 0, len(g.names))
 	for group, name := range g.names {

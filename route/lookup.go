@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/rewrite"
 )
 
 // fewRecords is the number of records up to which a host is scanned.
@@ -138,12 +137,11 @@ func (x *index) matchesExpression(e *expression, path string, useFilter bool, b 
 	if e.matchesAll {
 		return true, nil
 	}
-	if !e.withinBudget(path) {
+	if len(path) >= e.Ordinary() {
 		isMiss := e.certainlyMisses(path, useFilter, b)
-		if !isMiss { // skipping the record would let a client choose its route
-			return false, rewrite.ErrBudget
+		if isMiss {
+			return false, nil
 		}
-		return false, nil
 	}
 	if matched, isKnown := b.recall(e); isKnown {
 		return matched, nil

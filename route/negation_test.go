@@ -53,10 +53,10 @@ func TestNotIsTheOpposite(t *testing.T) {
 
 // A value that is too long to be matched must not count as one that does not match.
 func TestNotMatchesKeepsTheBudget(t *testing.T) {
-	routes := []route.Route[int]{{When: route.Conditions{Query: one("a", route.NotMatches, "x")}}, {}}
+	routes := []route.Route[int]{{When: route.Conditions{Query: one("a", route.NotMatches, "y*x")}}, {}}
 	table, _ := route.NewTable(routes, &route.Options{Regexp: rewrite.RegexpLimits{Budget: 100}})
 	for _, unit := range []string{"y", "%79"} {
-		u := rewrite.URL{Path: "/", RawQuery: "a=" + strings.Repeat(unit, 100)}
+		u := rewrite.URL{Path: "/", RawQuery: "a=" + strings.Repeat(unit, 500)}
 		if _, _, err := table.Route(&u, nil, nil, nil); !errors.Is(err, rewrite.ErrBudget) {
 			t.Errorf("%s: error %v, want ErrBudget", unit, err)
 		}

@@ -11,27 +11,27 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A budgetError wraps rewrite.ErrBudget, whose own text speaks of a path and a rule.
+// A budgetError wraps rewrite.ErrBudget, whose own text speaks of a path.
 type budgetError struct{ text string }
 
-func (e *budgetError) Error() string { return "route: " + e.text }
+func (e *budgetError) Error() string {
+	return "route: " + e.text + ", unless Options.Regexp.Budget is raised"
+}
 
 func (e *budgetError) Unwrap() error { return rewrite.ErrBudget }
 
 // An expression is a compiled regular expression.
 type expression struct {
-	text        string // as configured
-	source      string // the expression, changed to match escapes in either case; empty if matchesAll is set
-	re          *automata.Regexp
-	lengthLimit int  // texts of this length or more exceed the budget
-	matchesAll  bool // it matches every path, and re is nil
+	text       string // as configured
+	source     string // the expression, changed to match escapes in either case; empty if matchesAll is set
+	matchesAll bool   // it matches every path, and has no Regexp
+
+	automata.Priced // only the expression of a path has Openings
 
 	// A budget needs these.
-	instructions int
-	subject      string // the header, cookie or query parameter that it tests, or "" for the path
-	ofHeader     bool   // its text is neither searched for nor decoded before it runs
-
-	openings *regex.Openings // of the expression of a path, unless matchesAll is set
+	subject  string // the header, cookie or query parameter that it tests, or "" for the path
+	tooLong  error  // for a text on which it exceeds its own budget
+	ofHeader bool   // its text is neither searched for nor decoded before it runs
 
 	groups *namedGroups // of the expression of a path; nil if it has none
 
@@ -40,23 +40,19 @@ type expression struct {
 	openEnded bool // appending to a path that it matches gives another match
 }
 
-// withinBudget reports whether matching s is within the budget.
-func (e *expression) withinBudget(s string) bool { return len(s) < e.lengthLimit }
-
 // anchored returns the expression of a path as it is run.
 func (e *expression) anchored() string { return "^" + regex.Enclose(e.source) }
 
 // certainlyMisses reports whether the expression of a path can be ruled out without running it. It
 // reads more than the beginning of the path only with useFilter.
 func (e *expression) certainlyMisses(path string, useFilter bool, b *budget) bool {
-	return e.openings.Find(path) == nil || useFilter && b.rulesOut(e, path)
+	return e.Openings.Find(path) == nil || useFilter && b.rulesOut(e, path)
 }
 
 // pathExpression compiles the path of a Regex or RegexFirst.
 func (c *checker) pathExpression(text string) (e expression, ok bool) {
 	const field = "Pattern.Path"
-	limits := regex.Limits(c.opts.Regexp)
-	parsed, err := limits.Parse(text, false)
+	parsed, err := c.pricer.Parse(text, false)
 	if text != "" && text[0] != '/' {
 		err = noSlashExpr(text, parsed)
 	}
@@ -64,16 +60,16 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		parsed, err = parsed.EitherCase()
 	}
 	if err == nil {
-		e.lengthLimit, err = limits.Allowance(parsed, 1)
+		e.Price, err = c.pricer.Price(parsed, 1)
 	}
 	if err == nil && c.compile {
+		e.tooLong = rewrite.ErrBudget
 		e.text, e.span, e.openEnded = text, spanOf(parsed), parsed.OpenEnded()
 		// "/.*$" fails on a newline, which a path that was not cleaned can have.
 		e.matchesAll = parsed.MatchesAll() && !parsed.EndAnchored()
 		if !e.matchesAll {
-			e.source, e.openings = parsed.String(), parsed.Openings(true)
-			e.instructions = parsed.Instructions()
-			e.re, err = automata.Compile(e.anchored())
+			e.source, e.Openings = parsed.String(), parsed.Openings(true)
+			e.Regexp, err = automata.Compile(e.anchored())
 		}
 	}
 	if err == nil && c.compile {
@@ -112,16 +108,19 @@ func isSuffix(e *regex.Expr) bool {
 
 // valueExpression compiles the value of a Matches or NotMatches condition.
 func (c *checker) valueExpression(text, subject string) (expression, error) {
-	limits := regex.Limits(c.opts.Regexp)
-	parsed, err := limits.Parse(text, false)
-	if err != nil {
-		return expression{}, err
+	e := expression{text: text, subject: subject, Priced: c.values[text]}
+	if e.Instructions > 0 {
+		return e, nil
 	}
-	e := expression{text: text, subject: subject}
-	e.lengthLimit, err = limits.Allowance(parsed, 2)
+	parsed, err := c.pricer.Parse(text, false)
+	if err == nil {
+		e.Price, err = c.pricer.Price(parsed, 2)
+	}
 	if err == nil && c.compile {
-		e.instructions = parsed.Instructions()
-		e.re, err = automata.Compile(`\A` + regex.Enclose(text) + `\z`)
+		e.Regexp, err = automata.Compile(`\A` + regex.Enclose(text) + `\z`)
+	}
+	if err == nil && c.values != nil {
+		c.values[text] = e.Priced
 	}
 	return e, err
 }

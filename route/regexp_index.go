@@ -15,10 +15,10 @@ const fewExpressions = 8
 
 // An expressionIndex holds the regular expressions of one host.
 type expressionIndex struct {
-	first       uint32           // records[0], or noRecord
-	records     []uint32         // in ascending order
-	filter      *automata.Filter // yields indexes in records
-	lengthLimit int              // the lowest of the expressions
+	first    uint32           // records[0], or noRecord
+	records  []uint32         // in ascending order
+	filter   *automata.Filter // yields indexes in records
+	ordinary int              // the lowest Price.Ordinary of the expressions
 }
 
 // A filterCache lets hosts with the same list of expressions share a filter.
@@ -28,14 +28,14 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 	if len(records) == 0 {
 		return expressionIndex{first: noRecord}
 	}
-	ei := expressionIndex{first: records[0], records: records, lengthLimit: math.MaxInt}
+	ei := expressionIndex{first: records[0], records: records, ordinary: math.MaxInt}
 	key := make([]byte, 0, 4*len(records))
 	for _, at := range records {
 		id := x.records[at].path
 		e := &x.exprs[id]
 		key = binary.LittleEndian.AppendUint32(key, id)
 		if !e.matchesAll {
-			ei.lengthLimit = min(ei.lengthLimit, e.lengthLimit)
+			ei.ordinary = min(ei.ordinary, e.Ordinary())
 		}
 	}
 	ei.filter = filters[string(key)]
@@ -51,7 +51,7 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 }
 
 func (ei *expressionIndex) newPass(path string, steps int) automata.Pass {
-	return automata.Pass{Before: len(ei.records), Thorough: len(path) >= ei.lengthLimit, Steps: steps}
+	return automata.Pass{Before: len(ei.records), Thorough: len(path) >= ei.ordinary, Steps: steps}
 }
 
 // filterGivesUp reports whether host h has a filter, and that cannot decide on path.

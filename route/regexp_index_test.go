@@ -30,7 +30,7 @@ func TestIndexesAgreeWithExplain(t *testing.T) {
 				}
 			}
 		}
-		table, err := route.NewTable(routes, &route.Options{Regexp: rewrite.RegexpLimits{Budget: pick(r, []int{0, 60, 100, 300})}})
+		table, err := route.NewTable(routes, &route.Options{Regexp: rewrite.RegexpLimits{Budget: pick(r, []int{0, 8, 15, 30})}})
 		if err != nil {
 			t.Fatal(err)
 		}

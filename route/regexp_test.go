@@ -88,15 +88,15 @@ func TestRegexFirst(t *testing.T) {
 // A RegexFirst that a path is too long for ends the lookup before every prefix,
 // and not before an Exact.
 func TestRegexFirstBudget(t *testing.T) {
-	long := "/v1" + strings.Repeat("a", 1000)
-	patterns := []route.Pattern{{Path: "/"}, {Path: "/v[0-9]", Type: route.RegexFirst}, {Path: long, Type: route.Exact}}
+	long := "/v1" + strings.Repeat("a", 5000)
+	patterns := []route.Pattern{{Path: "/"}, {Path: "/v[0-9]a*", Type: route.RegexFirst}, {Path: long, Type: route.Exact}}
 	for _, more := range []int{0, 200} {
 		for i := range more {
 			patterns = append(patterns, route.Pattern{Path: fmt.Sprintf("/more%d", i)})
 		}
 		table := newTable(t, &route.Options{Regexp: rewrite.RegexpLimits{Budget: 1000}}, patterns...)
 		wantLookup(t, table, "", "/a", "/ Prefix")
-		wantLookup(t, table, "", "/v1", "/v[0-9] RegexFirst")
+		wantLookup(t, table, "", "/v1", "/v[0-9]a* RegexFirst")
 		wantLookup(t, table, "", long, long+" Exact")
 		wantLookup(t, table, "", long+"a", "")
 		if _, _, err := table.Route(&rewrite.URL{Path: long + "a"}, nil, nil, nil); err != rewrite.ErrBudget {
@@ -105,8 +105,8 @@ func TestRegexFirstBudget(t *testing.T) {
 	}
 }
 
-// Padding gains a client nothing: a long path is refused in every spelling that the expression
-// could match, and goes on only if the miss is certain.
+// Padding gains a client nothing: a path that is beyond the budget is refused in every spelling that
+// the expression could match, and goes on only if the miss is certain.
 func TestBudgetOfCertainMiss(t *testing.T) {
 	padding := strings.Repeat("a", 3000)
 	for _, c := range []struct {
@@ -125,7 +125,7 @@ func TestBudgetOfCertainMiss(t *testing.T) {
 			for i := range more {
 				patterns = append(patterns, route.Pattern{Path: fmt.Sprintf(`/more%d/[a-z]{1,63}/`, i), Type: route.RegexFirst})
 			}
-			table := newTable(t, nil, patterns...)
+			table := newTable(t, &route.Options{Regexp: rewrite.RegexpLimits{Budget: 1}}, patterns...)
 			for _, path := range c.refused {
 				if _, _, err := table.Route(&rewrite.URL{Path: path + padding}, nil, nil, nil); err != rewrite.ErrBudget {
 					t.Errorf("%s and %d more on a padded %s: error %v", c.expr, more, path, err)

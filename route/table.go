@@ -43,14 +43,10 @@ type Options struct {
 // running. Only if that pass would take as long as the slowest expression may, or meets
 // a byte outside ASCII, are all of them tried.
 //
-// If a regular expression could exceed Options.Regexp.Budget, the lookup finds
-// nothing. Falling through would let a client choose its route by padding the
-// path. The lookup does go on if the literal text and the character classes of the
-// expression rule out a match.
-//
-// All expressions of a lookup, of paths and of conditions, may cost 64 times that budget
-// together, and it finds nothing beyond that either. They are charged for the work that
-// they take, so thousands that fail early, or routes that share one, do not use it up.
+// If a regular expression takes more work than Options.Regexp.Budget allows, the lookup finds
+// nothing. Falling through would let a client choose its route by padding its request.
+// All expressions of a lookup, of paths and of conditions, may take 64 times that budget
+// together. Thousands that fail early, or routes that share one, do not use it up.
 type Table[T any] struct {
 	index  index
 	values []T

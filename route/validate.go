@@ -1,10 +1,16 @@
 package route
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/regex"
+)
 
 // Validate returns the error that NewTable would return for one route, a
 // RouteErrors, or nil. It builds no table and compiles no regular expression. It cannot
-// know whether other routes have used up the limit on similar segments of a [Template].
+// know whether other routes have used up a limit of the whole table: that on similar segments of a
+// [Template], or that on counted repeats in [rewrite.RegexpLimits].
 func Validate(p Pattern, when Conditions, opts *Options) error {
 	c := newChecker(opts, false)
 	c.hostName(p.Host)
@@ -29,13 +35,16 @@ type checker struct {
 	compile bool // compile regular expressions, rather than only validate them
 	route   int  // the index of the route that is being checked
 	errs    RouteErrors
+
+	pricer regex.Pricer
+	values map[string]automata.Priced // the expressions of conditions so far, which many routes may share; or nil
 }
 
 func newChecker(opts *Options, compile bool) checker {
 	if opts == nil {
 		return checker{compile: compile}
 	}
-	return checker{opts: *opts, compile: compile}
+	return checker{opts: *opts, compile: compile, pricer: regex.Pricer{Limits: regex.Limits(opts.Regexp)}}
 }
 
 // check reports whether err is nil, and otherwise records it for a field of the

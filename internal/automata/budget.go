@@ -1,6 +1,10 @@
 package automata
 
-// What one request may spend on many expressions together.
+// What one request may spend on an expression, and on many together.
+//
+// A search is charged for the work that it has taken, and is stopped at the limit. It needs no limit
+// if the budget covers its worst case, in which every instruction runs at every byte. That is so for
+// ordinary paths, whose callers may therefore skip this file; see regex.Price.Allowance.
 
 import (
 	"math"
@@ -10,15 +14,34 @@ import (
 
 // A Priced is an expression with what a Budget has to know about it.
 type Priced struct {
-	*Regexp      // may be set later than the other fields
-	Openings     *regex.Openings
-	Instructions int
-	Allowance    int // its own budget, in searches × (bytes of the path + 1)
+	*Regexp  // may be set later than the other fields
+	Openings *regex.Openings
+	regex.Price
 }
 
-func (e *Priced) cost(path string) int64 { return int64(e.Instructions) * int64(len(path)+1) }
+// WorstCase returns the most that one search in a text of that length is charged.
+func (e *Priced) WorstCase(length int) int64 { return int64(e.PerByte) * int64(length+1) }
 
-// A Budget is what a request has left.
+// Match reports whether a string or some bytes contain a match of e, which must be anchored, and about
+// what that has cost. ok is false if the search was stopped, because it exceeds the budget of e.
+func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
+	s := search[T]{text: text}
+	if len(text) >= e.Allowance {
+		s.limit = workOf(int64(e.Budget))
+		result := s.find(e.Regexp, 0)
+		return result == matched, costOf(s.spent()), result != gaveUp && !s.isOver()
+	}
+	result := s.find(e.Regexp, 0)
+	if result != gaveUp {
+		return result == matched, min(costOf(s.work), e.WorstCase(len(text))), true
+	}
+	if b, ok := any(text).([]byte); ok {
+		return e.fallback().Match(b), e.WorstCase(len(text)), true
+	}
+	return e.fallback().MatchString(string(text)), e.WorstCase(len(text)), true
+}
+
+// A Budget is what a request has left. The nil Budget pays for each expression up to its own limit.
 type Budget struct {
 	matching int64 // for running expressions, in the unit of regex.Limits.Budget
 	steps    int   // for ruling them out; see Pass
@@ -33,72 +56,111 @@ func NewBudget(limits regex.Limits, expressions int) Budget {
 	return Budget{total, int(min(max(total/8, fewestSteps), mostSteps))}
 }
 
+// Covers reports whether e and b can pay for the worst case of one search.
+func (b *Budget) Covers(e *Priced, path string) bool {
+	return len(path) < e.Allowance && (b == nil || e.WorstCase(len(path)) <= b.matching)
+}
+
+// A Query says what [Budget.AppendMatches] looks for.
+type Query struct {
+	Path string
+	// Room is nil if the path is in normal form. Otherwise expressions see it with escapes such
+	// as %61 decoded, for which Room has the capacity. The offsets always refer to Path itself.
+	Room []byte
+	// All asks for every match. Pieces says of how many the text consists that the caller writes for each.
+	All    bool
+	Pieces int
+}
+
+// AppendMatches is like [Regexp.AppendStringMatches], and takes the cost from b. It reports false if e
+// or b cannot pay. The request then has to be refused: if the expression were skipped, a client could
+// choose among rules by padding its path.
+func (b *Budget) AppendMatches(dst []int, e *Priced, q *Query) (_ []int, ok bool) {
+	var m meter
+	m.limit, m.perMatch = workOf(int64(e.Budget)), workOfMatch+int64(e.Offsets())*workOfOffset+int64(q.Pieces)*workOfPiece
+	if b != nil {
+		m.limit = min(m.limit, workOf(b.matching))
+	}
+	if b.Covers(e, q.Path) {
+		m.covered = 1
+		if q.All {
+			m.covered = e.Allowance / (len(q.Path) + 1)
+		}
+	}
+	m.spent = workOfCall + int64(len(q.Path))*workOfReading
+	n := 1
+	if q.All {
+		n = -1
+	}
+	if q.Room == nil {
+		dst, ok = appendMetered(e.Regexp, dst, q.Path, n, &m)
+	} else {
+		dst, ok = e.appendDecoded(dst, q, n, &m)
+	}
+	if b != nil {
+		cost, searches := costOf(m.spent), max(m.matches, 1)
+		if searches <= m.covered {
+			cost = min(cost, int64(searches)*e.WorstCase(len(q.Path)))
+		}
+		b.matching -= cost
+	}
+	return dst, ok
+}
+
 // A Verdict says what to do about an expression.
 type Verdict uint8
 
 const (
-	Run    Verdict = iota // one search has been paid for
-	Skip                  // it certainly does not match
-	Refuse                // it may match but costs too much; skipping it would let a client choose by padding its path
+	Pay  Verdict = iota // run it, and take the cost from the budget
+	Free                // run it with the nil Budget, because it is known to be cheap
+	Skip                // it certainly does not match
 )
 
 // Admit decides on an expression that stands by itself.
-func (b *Budget) Admit(e *Priced, path string) Verdict { return b.admit(e, path, false) }
+func (b *Budget) Admit(e *Priced, path string) Verdict {
+	verdict := e.byOpenings(path)
+	if verdict == Pay && e.RulesOut(path, &b.steps) {
+		return Skip
+	}
+	return verdict
+}
 
-// admit is Admit for an expression that a Filter may have tried to rule out already.
-func (b *Budget) admit(e *Priced, path string, filtered bool) Verdict {
+// byOpenings decides by the beginning of the path alone.
+func (e *Priced) byOpenings(path string) Verdict {
 	opening := e.Openings.Find(path)
 	switch {
 	case opening == nil:
 		return Skip
-	case opening.Whole && opening.Sure && len(path) < e.Allowance: // a fixed address is free
-		return Run
+	case opening.Whole && opening.Sure && len(path) < e.Allowance: // a fixed address
+		return Free
 	}
-	isRuledOut := !filtered && e.RulesOut(path, &b.steps)
-	if isRuledOut {
-		return Skip
-	}
-	isPaid := b.Pay(e, path)
-	if !isPaid {
-		return Refuse
-	}
-	return Run
+	return Pay
 }
 
-// Pay takes the cost of one search from b. It reports false if e or b cannot afford it.
-func (b *Budget) Pay(e *Priced, path string) bool {
-	if len(path) >= e.Allowance || e.cost(path) > b.matching {
-		return false
-	}
-	b.matching -= e.cost(path)
-	return true
-}
-
-// PayForRepeats takes the cost of the searches after the first from b, given the offsets of all matches.
-func (b *Budget) PayForRepeats(e *Priced, path string, matches []int) {
-	b.matching -= int64(max(len(matches)/e.Offsets()-1, 0)) * e.cost(path)
-}
-
-// Select makes a pass of f with the steps of b, and calls matches for each candidate that it has paid
-// for, until that returns true. It returns the index of a candidate that it has to refuse, or -1.
+// Select makes a pass of f with the steps of b, and calls try for each candidate until that returns true.
 //
 // Candidates that a thorough pass might have ruled out are free, so the pass has to be thorough unless
 // the path is short.
-func (b *Budget) Select(f *Filter, path string, pass *Pass, matches func(index int) bool) (refused int) {
+func (b *Budget) Select(f *Filter, path string, pass *Pass, try func(index int, v Verdict) (isDone bool)) {
 	given := b.steps
-	pass.Steps, refused = given, -1
+	pass.Steps = given
 	f.Candidates(path, pass, func(i int) bool {
-		e, verdict := f.items[i].priced, Run
-		isPaid := e == nil || pass.isHasty(i) || !pass.GaveUp && b.Pay(e, path)
-		if !isPaid {
-			verdict = b.admit(e, path, true)
+		verdict := Pay
+		switch e := f.items[i].priced; {
+		case e == nil || pass.isHasty(i):
+			verdict = Free
+		case pass.GaveUp || !b.Covers(e, path):
+			verdict = e.byOpenings(path)
 		}
-		if verdict == Refuse {
-			refused = i
-			return false
-		}
-		return verdict == Skip || !matches(i)
+		return verdict == Skip || !try(i, verdict)
 	})
-	b.steps = max(b.steps-(given-pass.Steps), 0) // matches may have made passes of its own
-	return refused
+	b.steps = max(b.steps-(given-pass.Steps), 0) // try may have made passes of its own
+}
+
+// Payer returns the Budget that pays for an expression with the given verdict.
+func (b *Budget) Payer(v Verdict) *Budget {
+	if v == Free {
+		return nil
+	}
+	return b
 }

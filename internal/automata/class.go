@@ -89,23 +89,6 @@ func (c *class) alphabet() byteSet {
 	return c.bytes
 }
 
-// memberWidth returns the length of the character at pos if it is in c, or else 0.
-func memberWidth[T input](c *class, text T, pos int) int {
-	if pos == len(text) {
-		return 0
-	}
-	if text[pos] < utf8.RuneSelf {
-		if c.bytes.has(text[pos]) {
-			return 1
-		}
-		return 0
-	}
-	if r, width := decode(text, pos); c.bytes.has(text[pos]) || c.wide != nil && c.wide.MatchRune(r) {
-		return width
-	}
-	return 0
-}
-
 func decode[T input](text T, pos int) (r rune, width int) {
 	return utf8.DecodeRuneInString(string(text[pos:min(pos+utf8.UTFMax, len(text))]))
 }

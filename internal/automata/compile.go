@@ -204,12 +204,15 @@ func (t *translator) isLiteral(pc uint32) bool {
 	return len(char.Rune) == 1 && char.Rune[0] < utf8.RuneSelf && !t.repeats(char.Out, pc)
 }
 
+// maxLiteral bounds the time of one instruction.
+const maxLiteral = 200
+
 // literal fills in the instruction for the longest literal at pc whose letters
 // either all fold or all do not, and returns where the program continues.
 func (t *translator) literal(in *inst, pc uint32) uint32 {
 	first := classOf(&t.prog.Inst[pc])
 	text := make([]byte, 0, 64)
-	for hasLetter := false; t.isLiteral(pc); pc = t.prog.Inst[pc].Out {
+	for hasLetter := false; t.isLiteral(pc) && len(text) < maxLiteral; pc = t.prog.Inst[pc].Out {
 		char := &t.prog.Inst[pc]
 		c := byte(char.Rune[0])
 		if unicode.IsLetter(rune(c)) {

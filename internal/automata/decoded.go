@@ -4,12 +4,17 @@ package automata
 
 import "github.com/readdress/readdress/internal/escape"
 
-// AppendDecodedMatches is like AppendStringMatches for the normal form of path, which it builds in
-// the memory of room. The offsets refer to path itself.
-func (re *Regexp) AppendDecodedMatches(dst []int, path string, room []byte, n int) []int {
-	all := re.AppendMatches(dst, escape.AppendNormal(room[:0], path, false), n)
-	re.restoreOffsets(all[len(dst):], path)
-	return all
+// appendDecoded is appendMetered for a path that is not in normal form.
+func (re *Regexp) appendDecoded(dst []int, q *Query, n int, m *meter) ([]int, bool) {
+	m.spent += int64(len(q.Path)) * (workOfDecoding + int64(re.Offsets())*workOfRestoring)
+	if m.covered == 0 && m.spent >= m.limit {
+		return dst, false
+	}
+	all, ok := appendMetered(re, dst, escape.AppendNormal(q.Room[:0], q.Path, false), n, m)
+	if ok {
+		re.restoreOffsets(all[len(dst):], q.Path)
+	}
+	return all, ok
 }
 
 // restoreOffsets converts offsets in the normal form of path to offsets in path.

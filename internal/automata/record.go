@@ -6,14 +6,15 @@ package automata
 
 import (
 	"math"
+	"slices"
 	"sync"
 )
 
 // A record remembers where a search has been, and which choices it has yet to try. The first
 // attempt keeps its choices on the stack, but a long text can leave thousands of them open.
 type record struct {
-	visited [maxStates / 64]uint64 // a bit for each choice and position
-	pending []choice               // the last is tried first
+	visited []uint64 // a bit for each choice and position
+	pending []choice // the last is tried first
 }
 
 var records = sync.Pool{New: func() any { return new(record) }}
@@ -31,11 +32,18 @@ type choice struct {
 
 // findRecording is the second attempt, which visits no state twice.
 func (s *search[T]) findRecording(re *Regexp, from int) result {
-	if len(s.text) >= math.MaxInt32 || re.choices > maxStates/(len(s.text)+1) {
+	states, most := int64(re.choices)*int64(len(s.text)+1), int64(maxStates)
+	if s.limit > 0 {
+		most = math.MaxInt32 // the limit bounds the record
+	}
+	clearing := states / 8 / bytesPerWork
+	if len(s.text) >= math.MaxInt32 || states > most || !s.affords(clearing+int64(len(s.text)-from)*workOfRecording) {
 		return gaveUp
 	}
-	r := records.Get().(*record)
-	clear(r.visited[:(re.choices*(len(s.text)+1)+63)/64])
+	s.surcharge += clearing
+	r, words := records.Get().(*record), int(states/64+1)
+	r.visited = slices.Grow(r.visited[:0], max(words, maxStates/64+1))[:words]
+	clear(r.visited)
 	r.pending = r.pending[:0]
 	s.fuel, s.record = math.MaxInt, r
 	found := s.attempt(re, from)
@@ -51,14 +59,18 @@ func (r *record) postpone(in *inst, pos, arg int) {
 
 // backtrack tries the pending choices until one leads to a match.
 func (s *search[T]) backtrack() result {
-	for r := s.record; len(r.pending) > 0; {
+	for r := s.record; !s.isOver(); {
+		if len(r.pending) == 0 {
+			return failed
+		}
 		c := r.pending[len(r.pending)-1]
 		r.pending = r.pending[:len(r.pending)-1]
-		if s.resume(c.in, int(c.pos), int(c.arg)) == matched {
-			return matched
+		result := s.resume(c.in, int(c.pos), int(c.arg))
+		if result != failed {
+			return result
 		}
 	}
-	return failed
+	return gaveUp
 }
 
 // resume backtracks to a pending choice and continues the search from there. If the instruction
@@ -89,7 +101,7 @@ func (s *search[T]) resume(in *inst, pos, arg int) result {
 // extendLater adds a pending choice in which the opLazyRun in also consumes the character at pos.
 // It does nothing if that character is not in the instruction's class.
 func (s *search[T]) extendLater(in *inst, pos int) {
-	if width := memberWidth(&in.class, s.text, pos); width > 0 {
+	if width := s.memberWidth(in, pos); width > 0 {
 		s.record.postpone(in, pos+width, 0)
 	}
 }
@@ -117,7 +129,7 @@ func (s *search[T]) skipUnvisited(in *inst, pos int) int {
 			}
 			end = pos
 		}
-		width := memberWidth(&in.class, s.text, pos)
+		width := s.memberWidth(in, pos)
 		if width == 0 {
 			return end
 		}

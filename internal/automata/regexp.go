@@ -9,17 +9,16 @@
 // again. It then records the states that it visits, which keeps its time linear in
 // the text, and keeps its open choices in pooled memory, which keeps its stack small.
 //
-// Package regexp takes over, and may allocate, if that record would need more
-// than 262,144 bits (one for each choice in the expression and each position in
-// the text), or if the expression compiles to more than 1,000 instructions.
-// Neither happens within the default limits, so there the work of every search is known.
+// A search counts its work, and can be stopped at a limit; see [Budget]. In one that has no limit,
+// package regexp takes over, and may allocate, if the record would need more than 262,144 bits (one
+// for each choice in the expression and each position in the text), or if the expression compiles to
+// more than 32,768 instructions. Neither happens within the default limits.
 //
 // A [Filter] selects the few of many expressions that are worth running, and a
 // [Budget] bounds what they cost together.
 package automata
 
 import (
-	"math"
 	"regexp"
 	"regexp/syntax"
 	"slices"
@@ -32,7 +31,7 @@ const (
 	quickChoices    = 64
 	quickCaptures   = 128
 	maxStates       = 1 << 18
-	maxInstructions = 1000
+	maxInstructions = 1 << 15
 )
 
 // A Regexp is a compiled regular expression. It is immutable and safe for
@@ -44,6 +43,7 @@ type Regexp struct {
 	prefix      string // the literal of start, if appendPrefixed can do the search
 	minLen      int    // no match has fewer bytes; set with prefix
 	groups      int
+	size        int // the instructions that package regexp compiles it to
 	choices     int // the number of instructions that can backtrack
 
 	// Few expressions ever need the last two, so they are made from expr on first use.
@@ -80,6 +80,7 @@ func compile(expr string, tree *syntax.Regexp) (*Regexp, error) {
 	re := &Regexp{
 		anchored: prog.StartCond()&syntax.EmptyBeginText != 0,
 		groups:   tree.MaxCap(),
+		size:     len(prog.Inst),
 		expr:     expr,
 	}
 	if len(prog.Inst) <= maxInstructions {
@@ -124,21 +125,6 @@ func hasAnchor(re *syntax.Regexp) bool {
 // the whole match and for each group.
 func (re *Regexp) Offsets() int { return 2 * (re.groups + 1) }
 
-// Match reports whether a string or some bytes contain a match of re. If re is anchored, cost is about
-// what the search has taken, in the unit of regex.Limits.Budget. That is usually far below the worst case.
-// It is math.MaxInt32 if package regexp had to take over, because its work is not known.
-func Match[T input](re *Regexp, text T) (found bool, cost int) {
-	s := search[T]{text: text}
-	result := s.find(re, 0)
-	if result != gaveUp {
-		return result == matched, s.work / workPerUnit
-	}
-	if b, ok := any(text).([]byte); ok {
-		return re.fallback().Match(b), math.MaxInt32
-	}
-	return re.fallback().MatchString(string(text)), math.MaxInt32
-}
-
 // AppendStringMatches appends the offsets of the first n matches in text to dst,
 // or of all matches if n is negative. They are those that regexp's
 // FindAllStringSubmatchIndex returns, one match after the other. It does not
@@ -164,18 +150,10 @@ func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
 			return out
 		}
 	}
-	if out, ok := appendMatches(re, dst, text, n); ok {
+	if out, ok := appendMatches(re, dst, text, n, nil); ok {
 		return out
 	}
 	return append(dst, slices.Concat(re.fallback().FindAllStringSubmatchIndex(text, n)...)...)
-}
-
-// AppendMatches is like AppendStringMatches for bytes.
-func (re *Regexp) AppendMatches(dst []int, text []byte, n int) []int {
-	if out, ok := appendMatches(re, dst, text, n); ok {
-		return out
-	}
-	return append(dst, slices.Concat(re.fallback().FindAllSubmatchIndex(text, n)...)...)
 }
 
 // appendPrefixed is a faster appendMatches for an expression that begins with a
@@ -207,19 +185,29 @@ func (re *Regexp) appendPrefixed(dst []int, text string, n int) ([]int, bool) {
 	return dst, true
 }
 
-// appendMatches reports false if package regexp has to take over.
-func appendMatches[T input](re *Regexp, dst []int, text T, n int) ([]int, bool) {
+// appendMatches reports false if package regexp has to take over, or if m, which may be nil, runs out.
+func appendMatches[T input](re *Regexp, dst []int, text T, n int, m *meter) ([]int, bool) {
 	s := search[T]{text: text}
 	for from, lastEnd := 0, -1; n != 0 && from <= len(text); {
+		limit, mayBegin := m.limitOfSearch()
+		if !mayBegin {
+			return dst, false
+		}
 		longer := slices.Grow(dst, re.Offsets())[:len(dst)+re.Offsets()]
-		s.offsets = longer[len(dst):]
-		if result := s.find(re, from); result != matched {
-			return longer[:len(dst)], result == failed
+		s.offsets, s.work, s.surcharge, s.limit = longer[len(dst):], 0, 0, limit
+		result := s.find(re, from)
+		m.add(s.spent())
+		if result != matched {
+			return longer[:len(dst)], result == failed && !s.isOver()
 		}
 		end := s.offsets[1]
 		if end != lastEnd { // an empty match directly after another does not count
 			dst = longer
 			n--
+			isPaid := m.addMatch()
+			if !isPaid {
+				return dst, false
+			}
 		}
 		if n == 0 || re.anchored {
 			break

@@ -2,6 +2,7 @@ package automata
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"regexp"
 	"runtime"
@@ -10,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/testsize"
 )
@@ -40,6 +42,11 @@ func mustCompile(t testing.TB, expr string) *Regexp {
 	return re
 }
 
+// unlimited returns re with a budget that covers every text.
+func unlimited(re *Regexp) *Priced {
+	return &Priced{Regexp: re, Price: regex.Price{Budget: math.MaxInt, PerByte: 1, Allowance: math.MaxInt}}
+}
+
 // compare checks every method against package regexp.
 func compare(t *testing.T, expr string, texts ...string) {
 	t.Helper()
@@ -53,14 +60,15 @@ func compare(t *testing.T, expr string, texts ...string) {
 	}
 	for _, text := range texts {
 		first := reference.FindStringSubmatchIndex(text)
-		inBytes, _ := Match(re, []byte(text))
-		inString, _ := Match(re, text)
+		inBytes, _, _ := Match(unlimited(re), []byte(text))
+		inString, _, _ := Match(unlimited(re), text)
 		if want := first != nil; inString != want || inBytes != want {
 			t.Fatalf("%q on %q: want a match: %v", expr, text, want)
 		}
 		for _, n := range []int{-1, 0, 1, 2} {
 			want := append([]int{7}, slices.Concat(reference.FindAllStringSubmatchIndex(text, n)...)...)
-			got, fromBytes := re.AppendStringMatches(slices.Repeat([]int{7}, 16)[:1], text, n), re.AppendMatches([]int{7}, []byte(text), n)
+			got := re.AppendStringMatches(slices.Repeat([]int{7}, 16)[:1], text, n)
+			fromBytes, _ := appendMetered(re, []int{7}, []byte(text), n, &meter{covered: math.MaxInt32})
 			if !slices.Equal(got, want) || !slices.Equal(fromBytes, want) {
 				t.Fatalf("%q on %q, %d matches: %v and %v, want %v", expr, text, n, got, fromBytes, want)
 			}
@@ -68,10 +76,28 @@ func compare(t *testing.T, expr string, texts ...string) {
 		if re.start == nil {
 			continue
 		}
+		compareWithinLimits(t, re, text, slices.Concat(reference.FindAllStringSubmatchIndex(text, -1)...))
 		// Few short texts get to the second attempt by themselves.
 		s := search[string]{text: text, offsets: make([]int, re.Offsets())}
 		if r := s.findRecording(re, 0); r == failed && first != nil || r == matched && !slices.Equal(s.offsets, first) {
 			t.Fatalf("%q on %q, second attempt: result %d with %v, want %v", expr, text, r, s.offsets, first)
+		}
+	}
+}
+
+// compareWithinLimits checks that a search with any limit is either stopped or finds the wanted matches,
+// and that enough work is never stopped.
+func compareWithinLimits(t *testing.T, re *Regexp, text string, want []int) {
+	t.Helper()
+	for _, budget := range []int{1, 30, 60, 120, 250, 500, 2000, math.MaxInt} {
+		e := &Priced{Regexp: re, Price: regex.Price{Budget: budget}}
+		got, isPaid := (*Budget)(nil).AppendMatches(nil, e, &Query{Path: text, All: true})
+		if isPaid && !slices.Equal(got, want) || !isPaid && budget == math.MaxInt {
+			t.Fatalf("%q on %q with a budget of %d: %v, %v, want %v", re.expr, text, budget, got, isPaid, want)
+		}
+		found, _, isPaid := Match(e, text)
+		if isPaid && found != (want != nil) || !isPaid && budget == math.MaxInt {
+			t.Fatalf("%q on %q with a budget of %d: Match says %v, %v", re.expr, text, budget, found, isPaid)
 		}
 	}
 }
@@ -148,7 +174,8 @@ func TestFallback(t *testing.T) {
 		{ambiguous, strings.Repeat("a", longest-1) + "c", matched},
 		{ambiguous, strings.Repeat("a", longest) + "c", gaveUp},
 		{`^/(.*)\.png$`, strings.Repeat("/a", maxStates) + ".png", matched},
-		{`^(a){400}`, strings.Repeat("a", 400), gaveUp},
+		{`^(a){400}`, strings.Repeat("a", 400), matched},
+		{"^" + strings.Repeat("(?:ab){1000}", 17), "ab", gaveUp},
 	} {
 		s := search[string]{text: c.text}
 		if got := s.find(mustCompile(t, c.expr), 0); got != c.want {
@@ -165,13 +192,14 @@ func TestNoAllocation(t *testing.T) {
 	for _, c := range typical {
 		re := mustCompile(t, c.expr)
 		for _, text := range []string{c.text, "/shop/é\xff" + c.text, strings.Repeat("/.", 500)} {
-			b := []byte(text)
+			b, e := []byte(text), unlimited(re)
+			counted := &Priced{Regexp: re, Price: regex.Price{Budget: 1 << 18}}
 			if n := testing.AllocsPerRun(10, func() {
 				var offsets [32]int
 				re.AppendStringMatches(offsets[:0], text, -1)
-				re.AppendMatches(offsets[:0], b, -1)
-				Match(re, text)
-				Match(re, b)
+				(*Budget)(nil).AppendMatches(offsets[:0], counted, &Query{Path: text, Room: b})
+				Match(e, text)
+				Match(counted, b)
 			}); n != 0 {
 				t.Errorf("%q on %q: %v allocations", c.expr, text, n)
 			}
@@ -189,7 +217,7 @@ func TestStackStaysSmall(t *testing.T) {
 			var wg sync.WaitGroup
 			runtime.ReadMemStats(&before)
 			wg.Go(func() {
-				Match(re, text)
+				Match(unlimited(re), text)
 				re.AppendStringMatches(nil, text, 1)
 				runtime.ReadMemStats(&after)
 			})
@@ -207,7 +235,7 @@ func TestLinearWork(t *testing.T) {
 	for i, expr := range []string{`^(a+)+b`, `a.*a.*a.*b`, `(a|aa)*b`, `a.*?a.*?b`, `aa*b`} {
 		counter.Linear(fmt.Sprint(i), 300, func(n int) func() {
 			re, text := mustCompile(t, expr), strings.Repeat("a", n)
-			return func() { Match(re, text) }
+			return func() { Match(unlimited(re), text) }
 		})
 	}
 }

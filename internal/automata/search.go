@@ -23,15 +23,14 @@ type search[T input] struct {
 	fuel     int     // how many more choices it may take
 	captures int     // the number of calls of capture on the stack
 	record   *record // nil in the first attempt
-	work     int     // of both attempts; see Match
+
+	// The work of both attempts; see work.go. The surcharge is for what only matters in a long text.
+	work, surcharge int64
+	limit           int64 // on their sum, or 0
 }
 
-// What an anchored search adds to its work, where a byte that a run consumes adds 1.
-const (
-	workOfInstruction = 12
-	workOfRecording   = 3 // more for each such byte, in the second attempt
-	workPerUnit       = 4 // of regex.Limits.Budget
-)
+// firstShare is by how much the limit on a search is divided for its first attempt, which may be in vain.
+const firstShare = 4
 
 // find looks for the leftmost match that begins at or after from.
 func (s *search[T]) find(re *Regexp, from int) result {
@@ -39,6 +38,10 @@ func (s *search[T]) find(re *Regexp, from int) result {
 		return gaveUp
 	}
 	s.fuel = quickChoices
+	if s.limit > 0 { // the first attempt does not watch the limit, and each choice can go through all the text
+		perChoice := int64(len(s.text)-from)*workOfScanning + int64(re.size)*workOfInstruction
+		s.fuel = int(min(quickChoices, s.limit/firstShare/perChoice))
+	}
 	if r := s.attempt(re, from); r != gaveUp {
 		return r
 	}
@@ -53,7 +56,9 @@ func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 		}
 	}
 	if !re.anchored {
+		first := from
 		from, r = s.scan(re.start, from)
+		s.surcharge += int64(from-first)*workOfScanning + int64(len(offsets))
 	} else if from == 0 {
 		r = s.match(re.start, 0)
 		if r == failed && s.record != nil {
@@ -66,13 +71,17 @@ func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 	return r
 }
 
+// maxSought is how many bytes of a literal scan searches for. A search for more would take a time
+// that grows with them, even if they come at once.
+const maxSought = 16
+
 // scan tries each position from pos on, and returns the first that does not fail.
 func (s *search[T]) scan(start *inst, pos int) (int, result) {
 	for text := s.text; pos <= len(text); pos++ {
 		if start.literal != "" && !start.fold {
-			skipped := index(text[pos:], start.literal)
+			skipped := index(text[pos:], start.literal[:min(len(start.literal), maxSought)])
 			if skipped < 0 {
-				break
+				return len(text), failed
 			}
 			pos += skipped
 		}
@@ -147,6 +156,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 			fallthrough
 		case opLiteral:
 			end := pos + len(in.literal)
+			s.surcharge += int64(len(in.literal) / bytesPerWork * 2)
 			if end <= len(text) && text[pos] == in.literal[0] && string(text[pos:end]) == in.literal {
 				pos = end
 			} else if !in.fold {
@@ -158,7 +168,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 				}
 			}
 		case opChar:
-			width := memberWidth(&in.class, text, pos)
+			width := s.memberWidth(in, pos)
 			if width == 0 {
 				return failed
 			}
@@ -183,8 +193,9 @@ func (s *search[T]) match(in *inst, pos int) result {
 			if pos < shortest {
 				return failed
 			}
-			s.work += pos - shortest
+			s.work += int64(pos - shortest)
 			if in.givesBack {
+				s.surcharge += int64(pos - shortest)
 				return s.longestFirst(in, shortest, pos)
 			}
 		case opLazyRun:
@@ -196,8 +207,13 @@ func (s *search[T]) match(in *inst, pos int) result {
 			if s.fuel < 0 {
 				return gaveUp
 			}
-			if s.record != nil && !s.visit(in, pos) {
-				return failed
+			if s.record != nil {
+				if s.isOver() {
+					return gaveUp
+				}
+				if !s.visit(in, pos) {
+					return failed
+				}
 			}
 			if s.mayMatch(in.next, pos) {
 				if !s.mayMatch(in.alt, pos) {
@@ -270,6 +286,7 @@ func (s *search[T]) shortestFirst(in *inst, pos int) result {
 	}
 	for mayEnd := !in.nonEmpty; ; mayEnd = true {
 		s.work++
+		s.surcharge += 2
 		if mayEnd && s.mayMatch(in.next, pos) {
 			if r := s.try(in.next, pos); r != failed {
 				return r
@@ -277,12 +294,43 @@ func (s *search[T]) shortestFirst(in *inst, pos int) result {
 		}
 		if pos < len(s.text) && in.class.bytes.has(s.text[pos]) {
 			pos++
-		} else if width := memberWidth(&in.class, s.text, pos); width > 0 {
-			pos += width
-		} else {
+			continue
+		}
+		width := s.memberWidth(in, pos)
+		if width == 0 {
 			return failed
 		}
+		if s.isOver() {
+			return gaveUp
+		}
+		pos += width
 	}
+}
+
+// memberWidth returns the length of the character at pos if it is in the class of in, or else 0.
+func (s *search[T]) memberWidth(in *inst, pos int) int {
+	if pos == len(s.text) {
+		return 0
+	}
+	c, first := &in.class, s.text[pos]
+	if first < utf8.RuneSelf {
+		if c.bytes.has(first) {
+			return 1
+		}
+		return 0
+	}
+	s.surcharge += workOfRune
+	r, width := decode(s.text, pos)
+	if c.bytes.has(first) {
+		return width
+	}
+	if c.wide != nil {
+		s.surcharge += workOfWideClass
+		if c.wide.MatchRune(r) {
+			return width
+		}
+	}
+	return 0
 }
 
 // capture runs an opCapture and what follows it.
@@ -317,6 +365,7 @@ func (s *search[T]) skipFolded(literal string, pos int) int {
 		case text[pos] < utf8.RuneSelf:
 			return -1
 		default: // the Kelvin sign is a k, and the long s an s
+			s.surcharge += workOfWideClass
 			r, width := decode(text, pos)
 			if r != unicode.SimpleFold(rune(literal[i])) {
 				return -1

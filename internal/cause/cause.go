@@ -52,6 +52,14 @@ type InGo struct {
 func (e *InGo) Error() string { return e.Err.Error() + ", or " + e.Remedy }
 func (e *InGo) Unwrap() error { return e.Err }
 
+// ForManifest returns err without its remedy for a Go program, if it is an InGo.
+func ForManifest(err error) error {
+	if inGo, ok := err.(*InGo); ok {
+		return inGo.Err
+	}
+	return err
+}
+
 // Partial is an error after which the rest still works, and so only worth a warning.
 type Partial struct{ Err error }
 

@@ -15,11 +15,30 @@ import (
 type Limits struct {
 	PatternBytes int // length of an expression
 	Instructions int // of the compiled one
-	Budget       int // instructions × (bytes of the text + 1) × searches
+	Budget       int // the work of matching it against one text, in about the time of one instruction
 }
 
 // The defaults. Rewrite's doc comments have the numbers too.
-var defaults = Limits{PatternBytes: 512, Instructions: 200, Budget: 1 << 18}
+var defaults = Limits{PatternBytes: 2048, Instructions: 4096, Budget: 1 << 18}
+
+// small has the default sizes for those who compile the expressions of many tenants.
+var small = Limits{PatternBytes: 512, Instructions: 200}
+
+// maxGrowth bounds what counted repeats add to all expressions of a program, list or table, so that a
+// short text cannot take much time and memory to compile. An expression has grown by the instructions
+// that it has beyond both a small one and twice its bytes.
+const maxGrowth = 500_000
+
+// OrSmall returns l with a small size for each that is 0 or less.
+func (l Limits) OrSmall() Limits {
+	if l.PatternBytes <= 0 {
+		l.PatternBytes = small.PatternBytes
+	}
+	if l.Instructions <= 0 {
+		l.Instructions = small.Instructions
+	}
+	return l
+}
 
 // OrDefaults returns l with the default of each field that is 0 or less.
 func (l Limits) OrDefaults() Limits {
@@ -39,8 +58,7 @@ func (l Limits) OrDefaults() Limits {
 // fold is set. A syntax error wraps a *syntax.Error.
 func (l Limits) Parse(text string, fold bool) (*Expr, error) {
 	if most := l.OrDefaults().PatternBytes; len(text) > most {
-		return nil, cause.Unsupportedf("%s is %d bytes long: at most %d; write a shorter expression%s",
-			quote(text), len(text), most, setBy("PatternBytes", most != defaults.PatternBytes))
+		return nil, raisable("PatternBytes", "%s is %d bytes long: at most %d; write a shorter expression", quote(text), len(text), most)
 	}
 	flags := syntax.Perl
 	if fold {
@@ -56,52 +74,67 @@ func (l Limits) Parse(text string, fold bool) (*Expr, error) {
 	return nil, fmt.Errorf("%s: %w: write a regular expression of Go's package regexp", quote(text), err)
 }
 
-// Allowance returns the searches × (bytes of the text + 1) that the budget allows
-// for e with so many anchors around it, or an error if e is too complex.
-func (l Limits) Allowance(e *Expr, anchors int) (int, error) {
-	l = l.OrDefaults()
-	n := e.Instructions() + anchors
-	if n > l.Instructions {
-		return 0, cause.Unsupportedf("%s compiles to %d instructions: at most %d, because each costs time for every byte; "+
-			"write a simpler expression or smaller repeats%s", quote(e.text), n, l.Instructions, setBy("Instructions", l.Instructions != defaults.Instructions))
+// A Price says what matching an expression may cost.
+type Price struct {
+	Instructions int
+	Budget       int // Limits.Budget
+	// PerByte is what a byte of the text is taken to cost at worst, when every instruction runs at it. A
+	// backtracking search may run some of them several times, and more often the more there are. Beyond
+	// a small expression it therefore grows with their square, unless the caller has set the size.
+	PerByte int
+	// Allowance is for how many searches × (bytes of the text + 1) the Budget covers that. Within
+	// it, nobody has to count.
+	Allowance int
+}
+
+// IsLarge reports whether the expression is beyond a small one, so that even a short text may need counting.
+func (p *Price) IsLarge() bool { return p.PerByte > p.Instructions }
+
+// Ordinary returns the length from which on it pays to rule out a match before running the expression.
+func (p *Price) Ordinary() int {
+	if p.IsLarge() {
+		return p.Budget / small.Instructions
 	}
-	return l.Budget / n, nil
+	return p.Allowance
+}
+
+// A Pricer applies Limits to the expressions of one program, list or table.
+type Pricer struct {
+	Limits
+	grown int // see maxGrowth
+}
+
+// Price returns the price of e with so many anchors around it, or an error if it is too large.
+func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
+	l, own := p.OrDefaults(), e.Instructions()
+	n := own + anchors
+	if n > l.Instructions {
+		return Price{}, raisable("Instructions", "%s compiles to %d instructions: at most %d; write a simpler expression or smaller repeats",
+			quote(e.text), n, l.Instructions)
+	}
+	if n <= small.Instructions || p.Instructions > 0 {
+		return Price{Instructions: own, Budget: l.Budget, PerByte: own, Allowance: l.Budget / n}, nil
+	}
+	grown := p.grown + max(n-max(small.Instructions, 2*len(e.text)), 0)
+	if grown > maxGrowth {
+		err := cause.Unsupportedf("%s has counted repeats, which with those before it add over %d instructions: write + in place of {1,n}",
+			quote(e.text), maxGrowth)
+		return Price{}, &cause.InGo{Err: err, Remedy: "set Options.Regexp.Instructions, which is then the only limit"}
+	}
+	p.grown = grown
+	perByte := n * n / small.Instructions
+	return Price{Instructions: own, Budget: l.Budget, PerByte: perByte, Allowance: l.Budget / perByte}, nil
+}
+
+// raisable returns the error for a limit that an option raises.
+func raisable(option, format string, args ...any) error {
+	return &cause.InGo{Err: cause.Unsupportedf(format, args...), Remedy: "raise Options.Regexp." + option}
 }
 
 // Instructions returns the size of the program that package regexp compiles e to.
 func (e *Expr) Instructions() int {
 	n, _ := instructions(e.tree.Simplify())
 	return n + 2 // every program has one instruction to fail and one to match
-}
-
-// ParseRaisable is Parse and Allowance for a Go program, whose errors always name the option that
-// raises a limit.
-func (l Limits) ParseRaisable(text string, fold bool) (e *Expr, allowance int, err error) {
-	l = l.OrDefaults()
-	e, err = l.Parse(text, fold)
-	switch {
-	case err != nil && len(text) > l.PatternBytes && l.PatternBytes == defaults.PatternBytes:
-		return nil, 0, &cause.InGo{Err: err, Remedy: "raise Options.Regexp.PatternBytes"}
-	case err != nil:
-		return nil, 0, err
-	}
-	allowance, err = l.Allowance(e, 0)
-	switch {
-	case err != nil && l.Instructions == defaults.Instructions:
-		return nil, 0, &cause.InGo{Err: err, Remedy: "raise Options.Regexp.Instructions"}
-	case err != nil:
-		return nil, 0, err
-	}
-	return e, allowance, nil
-}
-
-// setBy names the option behind a limit that the program has changed. Whoever meets
-// a default is more likely the author of a manifest, who has no such option.
-func setBy(field string, changed bool) string {
-	if !changed {
-		return ""
-	}
-	return " (Options.Regexp." + field + ")"
 }
 
 // instructions counts what syntax.Compile would make of a simplified node, and

@@ -92,7 +92,8 @@ func checkExpr(t *testing.T, text string) {
 		return
 	}
 	const budget = 1 << 30
-	allow, err := regex.Limits{Budget: budget}.Allowance(e, 1)
+	pricer := regex.Pricer{Limits: regex.Limits{Budget: budget}}
+	price, err := pricer.Price(e, 1)
 	if err != nil {
 		return
 	}
@@ -101,7 +102,7 @@ func checkExpr(t *testing.T, text string) {
 	require.NoError(t, err)
 	prog, err := syntax.Compile(tree.Simplify())
 	require.NoError(t, err)
-	require.Equal(t, len(prog.Inst), budget/allow, "instructions of %q", text)
+	require.Equal(t, len(prog.Inst), budget/price.Allowance, "instructions of %q", text)
 
 	anywhere, start, whole := regexp.MustCompile(text), regexp.MustCompile(anchored), regexp.MustCompile(anchored+"$")
 	asPattern := regexp.MustCompile(regex.Anchor(regex.Whole(text)))

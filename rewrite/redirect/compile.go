@@ -58,7 +58,7 @@ type rule struct {
 // its Param is the key of the field, such as "to" or "unless[1]".
 func Compile(rules []Rule, opts *rewrite.Options) (*List, error) {
 	limits, faults := inrewrite.Limits(opts)
-	c := compiler{limits: limits.Regexp, faults: faults, known: map[string]*expression{}}
+	c := compiler{pricer: regex.Pricer{Limits: limits.Regexp}, faults: faults, known: map[string]*expression{}}
 	l := &List{
 		rules:         make([]rule, 0, min(len(rules), maxExpressions)),
 		hosts:         hostIndex{fixed: map[string][]*group{}},
@@ -89,7 +89,7 @@ func Compile(rules []Rule, opts *rewrite.Options) (*List, error) {
 
 // A compiler collects the faults and the size of a list.
 type compiler struct {
-	limits regex.Limits
+	pricer regex.Pricer
 	index  int // of the current rule
 	faults rewrite.RuleErrors
 	known  map[string]*expression // by their text, because many hosts have the same
@@ -189,7 +189,7 @@ func (c *compiler) parseExpression(field, text string) (*expression, *regex.Expr
 	if !c.isReadable(field, text) {
 		return nil, nil
 	}
-	parsed, allowance, err := c.limits.ParseRaisable(text, false)
+	parsed, err := c.pricer.Parse(text, false)
 	if err != nil {
 		offset, explained := explainSyntax(text, err)
 		c.fail(field, offset, explained)
@@ -197,7 +197,12 @@ func (c *compiler) parseExpression(field, text string) (*expression, *regex.Expr
 	}
 	e := c.known[text]
 	if e == nil {
-		e = newExpression(parsed, allowance)
+		price, err := c.pricer.Price(parsed, 0)
+		if err != nil {
+			c.fail(field, -1, err)
+			return nil, nil
+		}
+		e = newExpression(parsed, price)
 		c.known[text] = e
 	}
 	c.size += pieceSize * e.Instructions

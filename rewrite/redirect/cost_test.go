@@ -58,7 +58,7 @@ func TestRulesThatArePassedOverAreBounded(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, redirect.Answer{Rule: 1000, Status: 410}, got)
 
-	_, err = list.Find(request(t, "/"+strings.Repeat("a", 4000)))
+	_, err = list.Find(request(t, "/"+strings.Repeat("a", 40_000)))
 	assert.Equal(t, rewrite.ErrBudget, err, "beyond the budget")
 	_, err = exempting(16_385, `^/$`).Find(request(t, "/"))
 	assert.ErrorIs(t, err, rewrite.ErrBudget)

@@ -15,10 +15,10 @@ type expression struct {
 	source string // changed to match escapes in either case
 }
 
-func newExpression(parsed *regex.Expr, allowance int) *expression {
+func newExpression(parsed *regex.Expr, price regex.Price) *expression {
 	either, _ := parsed.EitherCase() // an escape that never matches is for Lint to report
 	return &expression{
-		Priced: automata.Priced{Openings: either.Openings(false), Instructions: parsed.Instructions(), Allowance: allowance},
+		Priced: automata.Priced{Openings: either.Openings(false), Price: price},
 		source: either.String(),
 	}
 }
@@ -45,21 +45,20 @@ func (s *expressionSet) compile() (offender int, err error) {
 // shortPath is the length below which running two expressions takes less time than ruling them out.
 const shortPath = 128
 
-// try pays for each of the first n expressions that may match path, and calls matches with its
-// index, until that returns true. It returns the index of one that the budget refuses, or -1.
-func (s *expressionSet) try(path string, n int, budget *automata.Budget, matches func(index int) bool) (refused int) {
+// try calls run for each of the first n expressions that may match path, until that returns true.
+func (s *expressionSet) try(path string, n int, budget *automata.Budget, run func(index int, v automata.Verdict) (isDone bool)) {
 	if len(path) < shortPath {
-		isDone := s.tryQuickly(path, n, budget, matches)
+		isDone := s.tryQuickly(path, n, budget, run)
 		if isDone {
-			return -1
+			return
 		}
 	}
-	return budget.Select(s.filter, path, &automata.Pass{Before: n, Thorough: true}, matches)
+	budget.Select(s.filter, path, &automata.Pass{Before: n, Thorough: true}, run)
 }
 
 // tryQuickly is try for a path whose beginning leaves at most two candidates. It reports false if
-// there are more, or if the budget cannot pay for one, which a thorough pass may still rule out.
-func (s *expressionSet) tryQuickly(path string, n int, budget *automata.Budget, matches func(index int) bool) bool {
+// there are more, or if one might exceed the budget, which a thorough pass may still rule out.
+func (s *expressionSet) tryQuickly(path string, n int, budget *automata.Budget, run func(index int, v automata.Verdict) bool) bool {
 	a, b, areKnown := s.filter.Quick(path)
 	if !areKnown {
 		return false
@@ -68,12 +67,11 @@ func (s *expressionSet) tryQuickly(path string, n int, budget *automata.Budget, 
 		if i < 0 || i >= n {
 			continue
 		}
-		isPaid := budget.Pay(&s.list[i].Priced, path)
-		if !isPaid {
+		if !budget.Covers(&s.list[i].Priced, path) {
 			return false
 		}
-		found := matches(i)
-		if found {
+		isDone := run(i, automata.Pay)
+		if isDone {
 			break
 		}
 	}

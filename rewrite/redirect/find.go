@@ -46,7 +46,7 @@ type Answer struct {
 // allowed. The Answer is then that for no rule.
 //
 // Find allocates only the Location, which shares no memory with u and may be kept. The exceptions
-// are URLs of many kilobytes, the expressions that [rewrite.Scratch] names, and the build tag purego.
+// are URLs of many kilobytes, the cases that [rewrite.Scratch] names, and the build tag purego.
 func (l *List) Find(u rewrite.URL) (Answer, error) {
 	if l == nil || !strings.HasPrefix(u.Path, "/") {
 		return noAnswer, nil
@@ -131,8 +131,8 @@ func (s *search) tryGroup(g *group) {
 	if s.best < g.rules[before-1] {
 		before, _ = slices.BinarySearch(g.rules, s.best)
 	}
-	refused := g.paths.try(s.request.Path, before, &s.budget, func(i int) bool {
-		applies, err := s.tryRule(&s.list.rules[g.rules[i]])
+	g.paths.try(s.request.Path, before, &s.budget, func(i int, v automata.Verdict) bool {
+		applies, err := s.tryRule(&s.list.rules[g.rules[i]], v)
 		if !applies && err == nil {
 			return false
 		}
@@ -140,16 +140,13 @@ func (s *search) tryGroup(g *group) {
 		s.match, s.trial = s.trial, s.match
 		return true
 	})
-	if refused >= 0 {
-		s.best, s.err = g.rules[refused], rewrite.ErrBudget
-	}
 }
 
-// tryRule reports whether a rule for the request's scheme and host applies.
-func (s *search) tryRule(r *rule) (applies bool, err error) {
-	s.trial = s.findMatch(r.path, s.trial)
-	if len(s.trial) == 0 {
-		return false, nil
+// tryRule reports whether a rule for the request's scheme and host applies. v is the verdict on its Path.
+func (s *search) tryRule(r *rule, v automata.Verdict) (applies bool, err error) {
+	s.trial, err = s.findMatch(r.path, v, s.trial)
+	if len(s.trial) == 0 || err != nil {
+		return false, err
 	}
 	if r.target.accepts(s.name) {
 		isExempt, err := s.matchesAny(r.unless)
@@ -169,23 +166,24 @@ func (s *search) matchesAny(set *expressionSet) (matches bool, err error) {
 	if set == nil {
 		return false, nil
 	}
-	refused := set.try(s.request.Path, len(set.list), &s.budget, func(i int) bool {
-		s.exception = s.findMatch(set.list[i], s.exception)
-		matches = len(s.exception) > 0
-		return matches
+	set.try(s.request.Path, len(set.list), &s.budget, func(i int, v automata.Verdict) bool {
+		s.exception, err = s.findMatch(set.list[i], v, s.exception)
+		matches = len(s.exception) > 0 && err == nil
+		return matches || err != nil
 	})
-	if refused >= 0 {
-		return false, rewrite.ErrBudget
-	}
-	return matches, nil
+	return matches, err
 }
 
 // findMatch returns the offsets of the first match of e in the path, if any, in the memory of room.
-func (s *search) findMatch(e *expression, room []int) []int {
-	room = slices.Grow(room[:0], e.Offsets())
-	if s.isNormal {
-		return e.AppendStringMatches(room, s.request.Path, 1)
+func (s *search) findMatch(e *expression, v automata.Verdict, room []int) ([]int, error) {
+	q := automata.Query{Path: s.request.Path}
+	if !s.isNormal {
+		s.text = slices.Grow(s.text[:0], len(q.Path))
+		q.Room = s.text
 	}
-	s.text = slices.Grow(s.text[:0], len(s.request.Path))
-	return e.AppendDecodedMatches(room, s.request.Path, s.text, 1)
+	match, isPaid := s.budget.Payer(v).AppendMatches(slices.Grow(room[:0], e.Offsets()), &e.Priced, &q)
+	if !isPaid {
+		return match, rewrite.ErrBudget
+	}
+	return match, nil
 }

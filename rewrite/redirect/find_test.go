@@ -128,7 +128,7 @@ func TestRedirectToItselfEndsTheSearch(t *testing.T) {
 }
 
 func TestRefusals(t *testing.T) {
-	long := "/" + strings.Repeat("a", 50_000)
+	long := "/" + strings.Repeat("a", 500_000)
 	toLabel := redirect.Rule{Host: "{x}.example", To: "https://${x}.new.example/"}
 	for _, c := range []struct {
 		rule   redirect.Rule

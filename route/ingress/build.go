@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/sizes"
 )
 
 // Compiled holds the compiled parts of an Entry. It is immutable and safe for
@@ -161,14 +162,14 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 
 func (c *Cluster) rewrite() *rewrite.Options {
 	if c == nil {
-		return nil
+		return sizes.ForRules(nil)
 	}
-	return c.Rewrite
+	return sizes.ForRules(c.Rewrite)
 }
 
 func (c *Cluster) table() *route.Options {
 	if c == nil {
-		return nil
+		return sizes.ForRoutes(nil)
 	}
-	return c.Table
+	return sizes.ForRoutes(c.Table)
 }

@@ -28,9 +28,12 @@ type Cluster struct {
 	// not registered. A Dispatcher adds the built-in and registered names.
 	Known []string
 	// Domain is the cluster's DNS domain. The default is cluster.local.
-	Domain  string
-	Rewrite *rewrite.Options // for compiling rules, redirects and mappings
-	Table   *route.Options   // for the table that Build returns
+	Domain string
+	// Rewrite has the options for compiling rules, redirects and mappings, and Table those for the
+	// table that Build returns. Unless they set other sizes, a regular expression can have only 512
+	// bytes and 200 instructions, because the entries may come from many tenants.
+	Rewrite *rewrite.Options
+	Table   *route.Options
 
 	// Service looks up a Service. If it is nil, every Service is assumed to exist.
 	Service func(namespace, name string) (ServiceInfo, bool)

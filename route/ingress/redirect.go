@@ -16,6 +16,7 @@ import (
 	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/internal/sizes"
 )
 
 // A Redirect describes an HTTP redirect. Its target comes from exactly one of
@@ -50,7 +51,8 @@ type Redirect struct {
 	// decoded and other escapes in upper case. Each match is replaced by Template,
 	// as in Regexp.Expand. Captures and unmatched text keep the client's bytes. A
 	// URL that does not match or change is not redirected. If finding all matches
-	// could exceed RegexpLimits.Budget, the error is rewrite.ErrBudget.
+	// could exceed RegexpLimits.Budget, were every instruction to run at every byte, the error is
+	// rewrite.ErrBudget.
 	Pattern  string
 	Template string
 
@@ -196,21 +198,19 @@ func otherTarget(rules []rewrite.Rule, err error) string {
 }
 
 func (r *Redirector) compilePattern(from *Redirect, c *compiler) error {
-	var limits regex.Limits
-	if c.opts != nil {
-		limits = regex.Limits(c.opts.Regexp)
-	}
+	pricer := regex.Pricer{Limits: regex.Limits(sizes.ForRules(c.opts).Regexp)}
 	if len(from.Template) > maxTemplate {
 		return fmt.Errorf("its template has %d bytes: at most %d are allowed; write a shorter one", len(from.Template), maxTemplate)
 	}
-	parsed, err := limits.Parse(from.Pattern, false)
+	parsed, err := pricer.Parse(from.Pattern, false)
 	if err != nil {
 		return err
 	}
-	if r.allow, err = limits.Allowance(parsed, 0); err != nil || c.dry {
+	price, err := pricer.Price(parsed, 0)
+	if err != nil || c.dry {
 		return err
 	}
-	r.template = from.Template
+	r.allow, r.template = price.Allowance, from.Template
 	r.pattern, err = regexp.Compile(from.Pattern)
 	return err
 }

@@ -63,7 +63,8 @@ func TestNamedGroupsArePathValues(t *testing.T) {
 		{`/(?P<a>..)(?P<b>.*)$`, "/x%20y", "x%", "20y"},
 		{`/(?P<a>.*)`, "/" + long, long, "outer"},
 		{`/` + strings.Repeat("(a*)", 40) + `(?P<a>.*)`, "/b", "b", "outer"},
-		{`/` + strings.Repeat("(a*)", 40) + `(?P<a>.*)`, "/b" + long, "", "outer"},
+		{`/` + strings.Repeat("(a*)", 40) + `(?P<a>.*)`, "/b" + long, "b" + long, "outer"},
+		{`/(?P<a>(?:a{0,20}b|.)*)`, "/" + long, "", "outer"},
 		{`/(x)`, "/x", "", "outer"},
 	} {
 		for _, kind := range []route.PathType{route.Regex, route.RegexFirst} {

@@ -75,24 +75,27 @@ func TestLimitsNameEveryCountedAction(t *testing.T) {
 }
 
 func TestExampleOfTheMatchBudget(t *testing.T) {
-	const expr, longest = `^/users/([0-9]+)/posts/([0-9]+)$`, 10_081
-	require.Contains(t, read(t, "docs/reliability.md"), "`"+expr+"` has 26 instructions, so it accepts paths of up to 10,081 bytes")
-	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewritePath(expr, "/$1/$2")}}, nil)
-	apply := func(beginning string, length int) error {
-		u := rewrite.URL{Path: beginning + strings.Repeat("1", length-len(beginning))}
+	apply := func(expr, beginning, unit string, length int) error {
+		require.Contains(t, read(t, "docs/reliability.md"), "`"+expr+"`")
+		program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewritePath(expr, "/$1")}}, nil)
+		u := rewrite.URL{Path: beginning + strings.Repeat(unit, length-len(beginning))}
 		_, err := program.Apply(rewrite.AfterLocation, &u, nil)
 		return err
 	}
-	assert.NoError(t, apply("/users/7/posts/", longest))
-	assert.ErrorIs(t, apply("/users/7/posts/", longest+1), rewrite.ErrBudget)
-	assert.NoError(t, apply("/download/", 1<<20))
-	assert.NoError(t, apply("/users/7/files/", 1<<20))
+	const plain, costly = `^/users/([0-9]+)/posts/([0-9]+)$`, `([a-z]{1,255})\.html$`
+	assert.NoError(t, apply(plain, "/users/7/posts/", "1", 300_000))
+	assert.ErrorIs(t, apply(plain, "/users/7/posts/", "1", 400_000), rewrite.ErrBudget)
+	assert.NoError(t, apply(plain, "/download/", "1", 1<<20))
+	assert.NoError(t, apply(costly, "/", "a", 250))
+	assert.ErrorIs(t, apply(costly, "/", "a", 400), rewrite.ErrBudget)
 }
 
 func TestReadmeOnTheSizeOfExpressions(t *testing.T) {
-	const repeat = "[a-z]{1,100}"
-	require.Contains(t, read(t, "README.md"), "`"+repeat+"` is already too large")
-	for expr, fits := range map[string]bool{strings.Repeat("a", 190): true, strings.Repeat("a", 200): false, repeat: false} {
+	const repeat = "[a-z]{1,255}"
+	require.Contains(t, read(t, "README.md"), "`"+repeat+"`")
+	for expr, fits := range map[string]bool{
+		strings.Repeat("a", 2048): true, strings.Repeat("a", 2049): false, strings.Repeat("/"+repeat, 8): true, strings.Repeat("/"+repeat, 9): false,
+	} {
 		err := rewrite.Validate([]rewrite.Rule{{Action: rewrite.RewritePath(expr, "/")}}, nil)
 		assert.Equal(t, fits, err == nil, "%s: %v", expr, err)
 	}

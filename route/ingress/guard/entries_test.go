@@ -285,7 +285,7 @@ func TestHeavyEnforcingGuardsOfEntriesOpensNothingToOutsiders(t *testing.T) {
 }
 
 func TestPaddingDoesNotHideAnotherSpellingOfAGuardedPath(t *testing.T) {
-	padding := strings.Repeat("a", 30_000) + "/x.png"
+	padding := strings.Repeat("a", 600_000) + "/x.png"
 	for name, entries := range map[string]string{
 		"a guarded expression": `{path: "/admin/[a-z]+.*x?", path_type: Regex, upstream: "x:1", policies: [` + onlyOffice + `]}`,
 		"an open expression before the guard": `{path: /admin, upstream: "x:1", policies: [` + onlyOffice + `]},

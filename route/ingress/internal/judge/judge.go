@@ -10,14 +10,15 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/sizes"
 )
 
-// Options returns the options of c for package rewrite; nil if there are none.
+// Options returns the options of c for package rewrite.
 func Options(c *ingress.Cluster) *rewrite.Options {
 	if c == nil {
-		return nil
+		return sizes.ForRules(nil)
 	}
-	return c.Rewrite
+	return sizes.ForRules(c.Rewrite)
 }
 
 // Route returns the faults that a table finds in a route; nil if it takes it.
@@ -26,8 +27,11 @@ func Route(pattern route.Pattern, when route.Conditions, c *ingress.Cluster) rou
 	if c != nil {
 		opts = c.Table
 	}
-	err := route.Validate(pattern, when, opts)
+	err := route.Validate(pattern, when, sizes.ForRoutes(opts))
 	faults, _ := errors.AsType[route.RouteErrors](err)
+	for _, fault := range faults {
+		fault.Err = cause.ForManifest(fault.Err)
+	}
 	return faults
 }
 
@@ -51,9 +55,7 @@ func Rules(rules []rewrite.Rule, c *ingress.Cluster) error {
 	err := rewrite.Validate(rules, Options(c))
 	faults, _ := errors.AsType[rewrite.RuleErrors](err)
 	for _, fault := range faults {
-		if inGo, ok := fault.Err.(*cause.InGo); ok {
-			fault.Err = inGo.Err
-		}
+		fault.Err = cause.ForManifest(fault.Err)
 	}
 	return err
 }

@@ -12,18 +12,18 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// TestJudge: nobody's options are the defaults, and a cluster's count.
+// TestJudge: nobody's options have the small sizes, and a cluster's count.
 func TestJudge(t *testing.T) {
 	const path = "/[0-9]+"
 	regex := route.Pattern{Path: path, Type: route.Regex}
 	strict := rewrite.RegexpLimits{PatternBytes: 1}
 	c := &ingress.Cluster{Rewrite: &rewrite.Options{Regexp: strict}, Table: &route.Options{Regexp: strict}}
 	for _, none := range []*ingress.Cluster{nil, {}} {
-		assert.Nil(t, Options(none))
+		assert.Equal(t, rewrite.RegexpLimits{PatternBytes: 512, Instructions: 200}, Options(none).Regexp)
 		assert.Nil(t, Pattern(regex, none))
 		assert.Nil(t, Action(rewrite.RewritePath(path, "/"), none))
 	}
-	assert.Same(t, c.Rewrite, Options(c))
+	assert.Equal(t, rewrite.RegexpLimits{PatternBytes: 1, Instructions: 200}, Options(c).Regexp)
 	require.NotNil(t, Pattern(regex, c))
 	assert.Equal(t, "Pattern.Path", Pattern(regex, c).Field)
 	fault := Action(rewrite.RewritePath(path, "/"), c)
