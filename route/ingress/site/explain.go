@@ -176,8 +176,15 @@ func advantage(a, b route.Pattern) string {
 		return "a regular expression is tried before it"
 	case b.Type == route.Regex:
 		return "prefixes are tried before it"
+	case a.Type == route.Template && b.Type == route.Template && isTie(a, b):
+		return "a route with an equally specific path wins by its conditions or its order"
 	}
 	return "a more specific path wins"
+}
+
+// isTie reports whether a, which a table has tried before b, would lose if it were declared after it.
+func isTie(a, b route.Pattern) bool {
+	return route.Order([]route.Route[bool]{{Pattern: b}, {Pattern: a}}, nil)[0] == 0
 }
 
 // label returns the pattern of r, and its source if it has one.

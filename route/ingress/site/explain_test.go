@@ -91,3 +91,22 @@ func TestExplainTakesNoTurn(t *testing.T) {
 	}
 	assert.ElementsMatch(t, []int{0, 1}, picked)
 }
+
+func TestExplainTellsTiesOfTemplates(t *testing.T) {
+	for _, tt := range []struct{ first, second, reason string }{
+		{"/{a}.{b}", "/{a}-{b}", "an equally specific path wins by its conditions or its order"},
+		{"/{a}.{b}", "/{a}", "a more specific path wins"},
+		{"/{a}.{b}", "/x{a}", "a more specific path wins"},
+	} {
+		var entries []ingress.Entry
+		for _, path := range []string{tt.first, tt.second} {
+			entries = append(entries, ingress.Entry{
+				Pattern:  route.Pattern{Path: path, Type: route.Template},
+				Backends: []ingress.Backend{{Upstream: "web:80", Weight: 1}},
+			})
+		}
+		s, problems := site.New(entries, nil)
+		require.Empty(t, problems)
+		assert.Contains(t, s.Explain(site.Request{URL: rewrite.URL{Path: "/x.y-z"}}).String(), tt.reason)
+	}
+}
