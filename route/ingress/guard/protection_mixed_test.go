@@ -22,6 +22,7 @@ func TestAGuardOnAMixedSegmentHoldsInEverySpelling(t *testing.T) {
 		"/jobs/7": 200, "/jobs/7:view": 200, "/jobs/v7": 200, "/jobs/a%3Ab": 200, "/jobs/a%2Fb%3Aview": 200,
 		"/jobs/7:cancel": 403, "/jobs/7:c%61ncel": 403, "/jobs/v7:cancel": 403, "/jobs/7:view:cancel": 403, "/jobs/a%2Fb:cancel": 403,
 		"/jobs/7%3Acancel": 400, "/jobs/7%3acancel": 400, "/jobs/7:cancel;x": 400, "/jobs/a%2Fb%3Acancel": 400, "/jobs/v7%3Acancel": 400,
+		"/jobs/a%5Cb:cancel;x": 400, "/jobs/a%2Fb:cancel%0A": 400, "/jobs/..:cancel": 400, "/jobs/%2e%3Acancel": 400, "/jobs/..:view": 200, "/jobs/a.b": 200,
 	} {
 		assert.Equal(t, want, r.get(outsider, target).Code, target)
 	}
@@ -53,7 +54,7 @@ func TestAMixedSegmentIsAnExceptionOnlyIfItIsMoreSpecific(t *testing.T) {
 }
 
 func TestAGuardedTemplateInTheSyntaxOfAnotherRouterStaysClosed(t *testing.T) {
-	for _, guarded := range []string{"/admin/{rest}*", "/admin/${page}", "/admin/{page}+"} {
+	for _, guarded := range []string{"/admin/{rest}*", "/admin/${page}", "/admin/{page}+", "/admin/{rest}...", "/admin/{id}(.:format)", "/admin/{id} "} {
 		file := "- {upstream: 'x:1'}\n" + templateEntry(guarded, onlyOffice)
 		assert.Equal(t, []int{500, 200}, serveFile(t, file).statuses("/admin/keys", "/shop"), file)
 	}

@@ -4,6 +4,7 @@ package site
 // as /admin. Guards and limits both depend on them.
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -14,14 +15,18 @@ import (
 
 // spellings says which of the rarer ways to spell a URL matter to a set of routes.
 type spellings struct {
-	reserved string   // the characters in their paths that a client could escape
-	params   []string // the query parameters that they test
-	counts   bool     // one of them is an expression that counts characters; see spelling.Counts
+	reserved string                 // the characters in their paths that a client could escape
+	params   []string               // the query parameters that they test
+	counts   bool                   // one of them is an expression that counts characters; see spelling.Counts
+	mixed    spelling.MixedSegments // of their templates
 }
 
 func (p *spellings) addRoute(r *Route) {
 	p.counts = p.counts || r.counts
 	p.addReserved(r.Entry.Pattern.Path)
+	if r.Entry.Pattern.Type == route.Template {
+		p.mixed = p.mixed.Add(r.Entry.Pattern.Path)
+	}
 	for _, c := range r.Entry.When.Query {
 		p.addParam(c.Name)
 	}
@@ -30,6 +35,10 @@ func (p *spellings) addRoute(r *Route) {
 func (p *spellings) addAll(other *spellings) {
 	p.counts = p.counts || other.counts
 	p.addReserved(other.reserved)
+	if p.mixed == nil && other.mixed != nil {
+		p.mixed = spelling.MixedSegments{}
+	}
+	maps.Copy(p.mixed, other.mixed)
 	for _, name := range other.params {
 		p.addParam(name)
 	}
@@ -71,7 +80,7 @@ func (p *spellings) appendReadings(list []reading, u *rewrite.URL) []reading {
 		other.Path, other.RawQuery = path, query
 		list = append(list, reading{other, counted})
 	}
-	paths := spelling.Readings(u.Path, p.reserved)
+	paths := p.appendWithoutDotValues(spelling.Readings(u.Path, p.reserved), u.Path)
 	for _, path := range paths {
 		add(path, u.RawQuery, false)
 	}
@@ -89,6 +98,20 @@ func (p *spellings) appendReadings(list []reading, u *rewrite.URL) []reading {
 		}
 	}
 	return list
+}
+
+// appendWithoutDotValues adds to the readings of a path what they and the path are with plain values.
+func (p *spellings) appendWithoutDotValues(readings []string, path string) []string {
+	add := func(path string) {
+		if plain := p.mixed.WithoutDotValues(path); plain != path {
+			readings = append(readings, plain)
+		}
+	}
+	for _, reading := range readings {
+		add(reading)
+	}
+	add(path)
+	return readings
 }
 
 // match returns the route that r would get if its URL were as it is read, or nil. It runs no rules.

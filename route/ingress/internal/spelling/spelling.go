@@ -76,23 +76,40 @@ func Readings(p, reserved string) (list []string) {
 		return nil
 	}
 	// Java's servers drop path parameters, and those of Windows accept backslashes.
-	for _, form := range slices.Compact([]string{p, backslashes.Replace(parameters.ReplaceAllString(p, ""))}) {
+	bare := parameters.ReplaceAllString(p, "")
+	for _, form := range slices.Compact([]string{p, backslashes.Replace(bare), bare}) {
 		// A backend that routes before it decodes keeps a%2Fb as one segment.
 		if merged := mergeSlashes(form); merged != p {
 			list = append(list, merged)
 		}
-		// One that decodes each segment by itself reads a%2Fb%3Acancel as the segment a%2Fb:cancel.
-		decoded := Decode(form)
-		if inSegments := decode(form, reserved); inSegments != form && strings.Count(decoded, "/") > strings.Count(form, "/") {
-			list = append(list, mergeSlashes(inSegments))
-		}
 		// A backend may or may not resolve the dot-segments that decoding reveals.
+		decoded := Decode(form)
 		list = append(list, mergeSlashes(decoded), resolve(decoded))
-		if n := len(decoded) - len("%0A"); n > 0 && escapeAt(decoded, n) == '\n' {
-			list = append(list, resolve(decoded[:n])) // "$" matches before it in PCRE and Python
+		if line, ok := cutNewline(decoded); ok {
+			list = append(list, resolve(line))
+		}
+		if strings.Count(decoded, "/") == strings.Count(form, "/") {
+			continue
+		}
+		// One that decodes each segment by itself reads a%2Fb%3Acancel as the segment a%2Fb:cancel.
+		inSegments := mergeSlashes(decode(form, reserved))
+		if inSegments != mergeSlashes(form) {
+			list = append(list, inSegments)
+		}
+		if line, ok := cutNewline(inSegments); ok {
+			list = append(list, line)
 		}
 	}
 	return slices.Compact(list)
+}
+
+// cutNewline removes a final newline, before which "$" matches in PCRE and Python.
+func cutNewline(p string) (line string, ok bool) {
+	n := len(p) - len("%0A")
+	if n <= 0 || escapeAt(p, n) != '\n' {
+		return p, false
+	}
+	return p[:n], true
 }
 
 // Counts reports whether an expression may count arbitrary characters, as .{1,4} does.
