@@ -19,19 +19,23 @@ var methods = []string{"DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT
 // loadAPI returns a table with a route for each operation of an OpenAPI document.
 func loadAPI(document []byte) (*route.Table[route.Pattern], error) {
 	var api struct {
-		Paths map[string]map[string]any
+		Paths map[string]any
 	}
 	if err := json.Unmarshal(document, &api); err != nil {
 		return nil, err
 	}
 	var routes []route.Route[route.Pattern]
 	for _, path := range slices.Sorted(maps.Keys(api.Paths)) {
+		if strings.HasPrefix(path, "x-") {
+			continue // an extension
+		}
+		operations, _ := api.Paths[path].(map[string]any)
 		p := route.Pattern{Path: path, Type: route.Template}
 		if strings.HasSuffix(path, "/") {
 			p.Path += "{$}" // or else it would match all paths below
 		}
 		for _, method := range methods {
-			if api.Paths[path][strings.ToLower(method)] != nil {
+			if operations[strings.ToLower(method)] != nil {
 				routes = append(routes, route.Route[route.Pattern]{Pattern: p, When: route.Conditions{Methods: []string{method}}, Value: p})
 			}
 		}
@@ -71,7 +75,8 @@ func Example_openAPI() {
 		"/jobs/":                 {"get": {}, "post": {}},
 		"/jobs/{job-id}":         {"get": {}, "parameters": []},
 		"/jobs/{job-id}.json":    {"get": {}},
-		"/jobs/{job-id}:cancel":  {"post": {}}
+		"/jobs/{job-id}:cancel":  {"post": {}},
+		"x-owner":                "jobs"
 	}}`))
 	if err != nil {
 		log.Fatal(err)
