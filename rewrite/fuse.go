@@ -384,7 +384,7 @@ func tooManyRegexps(most int) error {
 
 var (
 	errTooManyTemplates = fmt.Errorf("more than %d path templates at this hook that one request may be compared with: "+
-		"make them consecutive Last rules that differ in their literal segments, or use routes to choose among them", maxTemplates)
+		"make them consecutive Last rules that differ in their literal segments, or in the first or last text of a segment, or use routes to choose among them", maxTemplates)
 	errTooManyPasses  = fmt.Errorf("query actions and Last rules alternate more than %d times at this hook: put the query actions together", maxPasses)
 	errTooManyOfAKind = fmt.Errorf("more than %d actions of this kind at this hook: write fewer, or use routes to choose among them", maxOfAKind)
 	errAddsTooMuch    = fmt.Errorf("the query parameters added at this hook exceed %d bytes: add fewer or shorter ones", maxText)

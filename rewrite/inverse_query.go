@@ -26,6 +26,9 @@ func (c *urlChange) undo(path, rawQuery string, lenient bool) (string, string) {
 			return c.pass(d, lenient)
 		}
 		d.path, d.query = c.source(values, d.query)
+		if d.path == "" && c.areOwn(values) { // the query has lost the spellings by which the path was split
+			d.path = c.before.path
+		}
 	}
 	result, scratch := d, &Scratch{lent: true}
 	match, err := c.sub.find(&result, scratch)
@@ -110,6 +113,17 @@ func (c *urlChange) solve(path, rawQuery string) (bindings, bool) {
 		}
 	}
 	return values, true
+}
+
+// areOwn reports whether the parameters of the path have the values that they had in this request.
+func (c *urlChange) areOwn(values bindings) bool {
+	own := c.sub.from.appendMatch(nil, c.before.path)
+	for group := 1; group <= int(c.sub.from.groups); group++ {
+		if asQuery(values[group]) != asQuery(c.before.path[own[2*group]:own[2*group+1]]) {
+			return false
+		}
+	}
+	return true
 }
 
 // source fills in the first template, and adds the pairs of q that the templates do not name.

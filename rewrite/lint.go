@@ -220,6 +220,9 @@ func foreignSyntax(template string) (offset int, remedy string) {
 	if sign == slip.Expression {
 		return offset, useRegex
 	}
+	if sign == slip.Beside {
+		return offset, slip.ForBeside
+	}
 	return offset, "write {name} for one segment, or {name...} for the rest of the path"
 }
 

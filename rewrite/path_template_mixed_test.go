@@ -127,6 +127,18 @@ func TestInverseOfMixedSegmentsAgainstReference(t *testing.T) {
 	}
 }
 
+func TestOwnLocationOfAMixedSegmentMapsBackFromTheQuery(t *testing.T) {
+	client := withPath("/x%3Ay:z")
+	upstream := client
+	result, _ := program(rewrite.RewriteURL("/{a}%3A{b}", "/s?a={a}&b={b}")).Apply(rewrite.AfterLocation, &upstream, nil)
+	v := rewrite.NewInverse(client, upstream, result)
+	for location, want := range map[string]string{"/s?a=x&b=y%3Az": client.Path, "/s?a=x&b=y": "/x%3Ay", "/s?a=w&b=y%3Az": "/s?a=w&b=y%3Az"} {
+		if got, _ := v.Location(location); got != want {
+			t.Errorf("%s becomes %s, want %s", location, got, want)
+		}
+	}
+}
+
 func TestLintOfMixedSegments(t *testing.T) {
 	for _, c := range []struct {
 		first, firstTo, second, secondTo string

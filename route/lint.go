@@ -101,6 +101,8 @@ func patternRemedy(p *Pattern) string {
 		return ""
 	case sign == slip.Expression:
 		return "give the route a path type for regular expressions" + slip.AsRegex(p.Path)
+	case sign == slip.Beside:
+		return slip.ForBeside
 	case p.Type == Template:
 		return "write {name} for one segment, or {name...} for the rest of the path"
 	case sign == slip.FinalWildcard && p.Type == Exact:

@@ -179,8 +179,9 @@ func TestShadowsOfMixedSegments(t *testing.T) {
 
 func TestLintOfMixedSegments(t *testing.T) {
 	for want, paths := range [][]string{
-		{"/{n}.json", "/{name}:cancel", "/{base}...{head}", "/f(a={a},b='{b}')", "/{a}+{b}", "/{id}/$ref", "/{lat},{lon}", "/a$/{$}", "/:nth-child", "/:{emoji}:"},
-		{"/${id}", "/:{id}", "/{path}*", "/{name}.*", "/*.{ext}", "/v*.{ext}", "/{path}+", "/{id}$", "/{id}(.*)"},
+		{"/{n}.json", "/{name}:cancel", "/{base}...{head}", "/f(a={a},b='{b}')", "/{a}+{b}", "/{id}/$ref", "/{lat},{lon}", "/a$/{$}", "/:nth-child", "/:{emoji}:", "/{w}*{h}", "/items[{i}]", "/{rest...}"},
+		{"/${id}", "/:{id}", "/{path}*", "/{name}.*", "/*.{ext}", "/v*.{ext}", "/{path}+", "/{id}$", "/{id}(.*)",
+			"/{rest}...", "/...{rest}", "/{id}(.:format)", "/{id}.:format", "/:{id}.json", "/[{id}]", "/<{id}>", "/{id} ", "/ {id}", "/{path}**"},
 	} {
 		for _, path := range paths {
 			table, err := route.NewTable(templateRoutes(path), nil)

@@ -122,6 +122,9 @@ func parseSegment(text string, last bool, seen map[string]bool) (Segment, *Error
 	return parseMixed(text, seen)
 }
 
+// beforePattern has what other routers write between a name and its pattern: {id:[0-9]+}, {name=jobs/*}.
+const beforePattern = ":="
+
 // parseWhole parses a segment that is one pair of braces.
 func parseWhole(text string, last bool, seen map[string]bool) (Segment, *Error) {
 	inner := text[1 : len(text)-1]
@@ -139,7 +142,7 @@ func parseWhole(text string, last bool, seen map[string]bool) (Segment, *Error) 
 
 // isForEnd reports whether the text between two braces is that of {name...} or {$}.
 func isForEnd(inner string) bool {
-	return inner == "$" || strings.HasSuffix(inner, "...") && !strings.Contains(inner, ":")
+	return inner == "$" || strings.HasSuffix(inner, "...") && !strings.ContainsAny(inner, beforePattern)
 }
 
 // parseMixed parses a segment that has a "{", and is not one pair of braces.
@@ -158,7 +161,7 @@ func parseMixed(segment string, seen map[string]bool) (Segment, *Error) {
 		at += len(written)
 		name, _, isClosed := strings.Cut(form[1:], "}")
 		switch {
-		case !isClosed && !strings.Contains(name, ":"): // a pattern may have a slash, which has ended the segment
+		case !isClosed && !strings.ContainsAny(name, beforePattern): // a pattern may have a slash, which has ended the segment
 			err = &Error{"a { without }", 0, "{name}, or %7B for a brace"}
 		case text == "" && parameters > 0:
 			err = &Error{"a parameter directly after another", 0, "text between the two, or one parameter for both"}
@@ -182,9 +185,9 @@ const NameRule = "a name of letters, digits, underscores and inner hyphens that 
 
 // declare adds the name of a parameter to seen. It reports errors at offsets from the brace before it.
 func declare(name string, seen map[string]bool) *Error {
-	switch colon := strings.IndexByte(name, ':'); {
-	case colon >= 0:
-		return &Error{"a parameter with a pattern", 1 + colon, "{name} or {name...}, or use a regular expression"}
+	switch pattern := strings.IndexAny(name, beforePattern); {
+	case pattern >= 0:
+		return &Error{"a parameter with a pattern", 1 + pattern, "{name} or {name...}, or use a regular expression"}
 	case !IsName(name):
 		return &Error{"the parameter name " + quote(name), 1, NameRule}
 	case seen[name]:

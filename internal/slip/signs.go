@@ -20,6 +20,7 @@ const (
 	FinalWildcard                 // /assets/*
 	Parameter                     // /users/:id and /users/*/files
 	Placeholder                   // /users/{id}
+	Beside                        // /files/{path}*, in a template
 )
 
 // InPath returns the sign that a literal path has, and its offset.
@@ -58,7 +59,7 @@ func placeholder(path string) int {
 }
 
 // InTemplate returns the sign that a path template has outside its braces, and its offset. The
-// sign is Expression or Parameter.
+// sign is Expression, Parameter or Beside.
 func InTemplate(template string) (sign Sign, offset int) {
 	if !mayHaveSign(template) {
 		return 0, -1
@@ -70,7 +71,7 @@ func InTemplate(template string) (sign Sign, offset int) {
 		return Parameter, i
 	}
 	if i := besideParameter(template); i >= 0 {
-		return Parameter, i
+		return Beside, i
 	}
 	return 0, -1
 }
@@ -78,7 +79,7 @@ func InTemplate(template string) (sign Sign, offset int) {
 // besideParameter returns the offset of text that shares a segment with a parameter, and that other
 // routers read as a part of it, or -1.
 func besideParameter(template string) int {
-	if !strings.ContainsAny(template, "*+$:") {
+	if !strings.ContainsAny(template, "*+$:[< ") && !strings.Contains(template, "...") {
 		return -1
 	}
 	match := foreignParameter().FindStringIndex(template)
@@ -89,12 +90,17 @@ func besideParameter(template string) int {
 }
 
 var foreignParameter = lazily(strings.Join([]string{
-	`\$\{[^$]`,             // /${id}
-	`/:\{[^${}]+\}(?:/|$)`, // /:{id}
-	`\}[^/]*\*`,            // /{path}* and /{name}.*
-	`\*[^/]*\{`,            // /v*.{ext}
-	`\}[+$](?:/|$)`,        // /{path}+ and /{id}$
+	`\$\{[^$]`,                             // /${id}
+	`/:\{[^${}]+\}(?:[^:]|$)`,              // /:{id}, but not /:{emoji}:
+	`\}(?:[*+$ ]|\.\*|\.\.\.|\*\*)(?:/|$)`, // /{path}*, /{name}.* and /{rest}...
+	`/(?: |\.\.\.)\{[^$]`,                  // /...{rest}
+	`\*\.\{`,                               // /v*.{ext}
+	`\}\(?\.:\w`,                           // /{id}(.:format)
+	`/(?:\[\{[^{}]+\}\]|<\{[^{}]+\}>)(?:/|$)`, // /[{id}] and /<{id}>
 }, "|"))
+
+// ForBeside is the remedy for the sign Beside.
+const ForBeside = "remove the text beside the parameter, and write {name...} for the rest of the path"
 
 // InName returns the sign that the name of a query parameter has, and its offset. The sign is
 // Expression or FinalWildcard.
