@@ -45,6 +45,7 @@ func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 type Budget struct {
 	matching int64 // for running expressions, in the unit of regex.Limits.Budget
 	steps    int   // for ruling them out; see Pass
+	rough    int64 // how much of matching may go to worst cases; see payRoughly
 }
 
 // NewBudget returns the budget of so many expressions. Filters get an eighth as many steps, because
@@ -53,12 +54,30 @@ func NewBudget(limits regex.Limits, expressions int) Budget {
 	const fewestSteps, mostSteps = 1 << 14, 1 << 24
 	each := int64(limits.OrDefaults().Budget)
 	total := each * min(int64(expressions), math.MaxInt64/each)
-	return Budget{total, int(min(max(total/8, fewestSteps), mostSteps))}
+	return Budget{matching: total, steps: int(min(max(total/8, fewestSteps), mostSteps)), rough: total / 64}
 }
 
 // Covers reports whether e and b can pay for the worst case of one search.
 func (b *Budget) Covers(e *Priced, path string) bool {
 	return len(path) < e.Allowance && (b == nil || e.WorstCase(len(path)) <= b.matching)
+}
+
+// payRoughly takes the worst case of one search from b, if b can spare that. An ordinary request runs
+// few expressions on a short path, and counting their work would add a tenth to its time.
+func (b *Budget) payRoughly(e *Priced, path string) bool {
+	if !b.Covers(e, path) {
+		return false
+	}
+	if b == nil {
+		return true
+	}
+	cost := e.WorstCase(len(path))
+	if cost > b.rough {
+		return false
+	}
+	b.rough -= cost
+	b.matching -= cost
+	return true
 }
 
 // A Query says what [Budget.AppendMatches] looks for.
@@ -76,6 +95,16 @@ type Query struct {
 // or b cannot pay. The request then has to be refused: if the expression were skipped, a client could
 // choose among rules by padding its path.
 func (b *Budget) AppendMatches(dst []int, e *Priced, q *Query) (_ []int, ok bool) {
+	if q.Room == nil && !q.All {
+		isPaid := b.payRoughly(e, q.Path)
+		if isPaid {
+			return e.AppendStringMatches(dst, q.Path, 1), true
+		}
+	}
+	return b.appendCounting(dst, e, q)
+}
+
+func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok bool) {
 	var m meter
 	m.limit, m.perMatch = workOf(int64(e.Budget)), workOfMatch+int64(e.Offsets())*workOfOffset+int64(q.Pieces)*workOfPiece
 	if b != nil {
