@@ -21,9 +21,6 @@ const (
 	maxSpelled = 2 * maxWidth // the new states of one expression after which it is no longer spelled out
 )
 
-// maxCopies bounds the states that counted repeats add to one expression. Further ones count as x*.
-const maxCopies = 256
-
 // A FilterBuilder collects the expressions of a Filter, which numbers them from 0. The zero value is
 // empty.
 //
@@ -35,7 +32,6 @@ type FilterBuilder struct {
 	items []item
 
 	statesBefore int // how many there were when the current expression began
-	copies       int // how many of repeated parts it has been given
 }
 
 // NewFilter returns a Filter for expressions in the syntax of package regexp. An invalid one is a
@@ -80,7 +76,7 @@ func (b *FilterBuilder) AddPrefix(text string, bySegment bool) {
 
 func (b *FilterBuilder) addTree(tree *syntax.Regexp, e *Priced) {
 	b.begin()
-	b.statesBefore, b.copies = len(b.leading), 0
+	b.statesBefore = len(b.leading)
 	end := b.join(b.follow([]*state{b.anywhere}, tree))
 	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e})
 }
@@ -111,12 +107,10 @@ func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 	case syntax.OpPlus:
 		at = b.followPlus(at, re.Sub[0])
 	case syntax.OpRepeat:
-		copies := 0
-		for ; copies < re.Min && b.copies < maxCopies; copies++ {
-			b.copies++
+		for range re.Min {
 			at = b.follow(at, re.Sub[0])
 		}
-		if re.Max != copies {
+		if re.Max != re.Min {
 			at = b.followEach(at, starState, alphabet(re))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
+	"github.com/readdress/readdress/route/ingress/internal/sizes"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
@@ -127,7 +128,7 @@ func areNested(a, b string) bool {
 
 // matches reports whether an expression matches a path. One that is invalid counts as matching.
 func matches(p route.Pattern, path string) bool {
-	table, err := route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: p.Path, Type: p.Type}}}, nil)
+	table, err := route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: p.Path, Type: p.Type}}}, sizes.ForRoutes(nil))
 	_, found := table.Lookup("", path)
 	return found || err != nil
 }

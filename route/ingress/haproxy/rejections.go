@@ -19,6 +19,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
+	"github.com/readdress/readdress/route/ingress/internal/sizes"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
@@ -289,7 +290,7 @@ func keepBehindNarrower(entries []ingress.Entry, pathOfPart map[int]route.Patter
 		}
 	}
 	for _, routes := range byHost {
-		table, _ := route.NewTable(routes, nil) // an invalid pattern is reported later
+		table, _ := route.NewTable(routes, sizes.ForRoutes(nil)) // an invalid pattern is reported later
 		step, first := 0, true
 		for _, pattern := range table.All() {
 			if hasPart[pattern] && !first {

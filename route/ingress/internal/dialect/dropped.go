@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/internal/sizes"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -64,7 +65,7 @@ func DroppedPatterns(host, path string, exact bool) []route.Pattern {
 	if covering.Type != route.TextPrefix {
 		return []route.Pattern{covering}
 	}
-	table, err := route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: path, Type: route.Regex}}}, nil)
+	table, err := route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: path, Type: route.Regex}}}, sizes.ForRoutes(nil))
 	_, matchesAllBelow := table.Lookup("", strings.TrimSuffix(covering.Path, "/")+"/~")
 	if err != nil || matchesAllBelow {
 		return []route.Pattern{covering}

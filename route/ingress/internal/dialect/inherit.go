@@ -16,6 +16,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/budget"
+	"github.com/readdress/readdress/route/ingress/internal/sizes"
 )
 
 // creditPerEntry is how many routes the hosts of an Ingress may inherit for each of its entries,
@@ -218,7 +219,7 @@ func (h *Hosts) pathsOf(host string) ownPaths {
 			routes = append(routes, route.Route[bool]{Pattern: route.Pattern{Path: e.Pattern.Path, Type: e.Pattern.Type}, When: e.When})
 		}
 	}
-	own.literals, _ = route.NewTable(routes, nil) // an invalid route covers nothing
+	own.literals, _ = route.NewTable(routes, sizes.ForRoutes(nil)) // an invalid route covers nothing
 	return own
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
+	"github.com/readdress/readdress/route/ingress/internal/sizes"
 )
 
 // IsDefault reports whether e serves the default backend of an Ingress.
@@ -34,7 +35,7 @@ func Impose(entries []ingress.Entry, order []int) {
 		routes[n] = route.Route[int]{Pattern: entries[i].Pattern, When: ofEqualRank(entries[i].When, i), Value: i}
 		rank[i] = len(declared) + n // a duplicate or an invalid route, which the table omits, keeps this
 	}
-	table, _ := route.NewTable(routes, nil)
+	table, _ := route.NewTable(routes, sizes.ForRoutes(nil))
 	next := 0
 	for _, i := range table.All() {
 		rank[i] = next

@@ -18,6 +18,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/sizes"
 	"github.com/readdress/readdress/route/ingress/internal/spelling"
 )
 
@@ -82,7 +83,7 @@ func (p *Path) LiteralSegments() int {
 func (p *Path) prepare() {
 	p.compile.Do(func() {
 		p.Beginning()
-		p.table, _ = route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: p.Of.Path, Type: p.Of.Type}}}, nil)
+		p.table, _ = route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: p.Of.Path, Type: p.Of.Type}}}, sizes.ForRoutes(nil))
 		if below := strings.TrimSuffix(p.samples[0], "/") + "/~"; p.matches(below) {
 			p.samples = append(p.samples, below)
 		}
@@ -192,7 +193,7 @@ func Decoded(p route.Pattern) (_ route.Pattern, ok bool) {
 	if IsLiteral(&p) || p.Type == route.Template {
 		written := p.Path
 		p.Path = spelling.Decode(written)
-		return p, p.Path != written && route.Validate(p, route.Conditions{}, nil) == nil
+		return p, p.Path != written && route.Validate(p, route.Conditions{}, sizes.ForRoutes(nil)) == nil
 	}
 	e, err := regex.Parse(p.Path)
 	if err != nil {
@@ -202,5 +203,5 @@ func Decoded(p route.Pattern) (_ route.Pattern, ok bool) {
 		return p, false
 	}
 	p.Path, p.Type = string(escape.AppendPath(nil, cmp.Or(e.Prefix(), "/"))), route.TextPrefix
-	return p, route.Validate(p, route.Conditions{}, nil) == nil
+	return p, route.Validate(p, route.Conditions{}, sizes.ForRoutes(nil)) == nil
 }
