@@ -61,6 +61,7 @@ func TestRegexpLimits(t *testing.T) {
 		{repeats + word(97), rewrite.RegexpLimits{Instructions: 4097}, ""},
 		{word(201), rewrite.RegexpLimits{Instructions: 200}, "at most 200"},
 		{word(9), rewrite.RegexpLimits{Instructions: 8}, "Options.Regexp.Instructions"},
+		{"(/[^/]{1,255}){1,4}", rewrite.RegexpLimits{}, "multiply to at most 1,000"},
 		{"(.*){1,1000}", rewrite.RegexpLimits{Instructions: 1000}, "smaller repeats"},
 		{deep, rewrite.RegexpLimits{PatternBytes: 1 << 20, Instructions: 1 << 20}, "nests too deeply"},
 		{"(?P<name>a)", rewrite.RegexpLimits{}, ""},
@@ -100,10 +101,10 @@ func TestRegexpBudget(t *testing.T) {
 			}
 		}
 	}
-	// With the default, that holds for the slowest expression too, which is refused as soon as it does not.
+	// With the default, that holds for the slowest expression too, which is refused on a longer path.
 	longest := 262144/instructionCount(t, slowest) - 1
 	p := program(rewrite.RewritePath(slowest, "/b"))
-	for length, want := range map[int]error{longest: nil, longest + 1: rewrite.ErrBudget} {
+	for length, want := range map[int]error{longest: nil, 8 * longest: rewrite.ErrBudget} {
 		if _, _, err := judge(t, p, rewrite.AfterLocation, withPath("/"+strings.Repeat("a", length-1))); err != want {
 			t.Errorf("a path of %d bytes: %v, want %v", length, err, want)
 		}

@@ -182,7 +182,7 @@ func TestExplainRefusals(t *testing.T) {
 		{"host too long", actions(rewrite.ReplaceHostSuffix("example.com", strings.Repeat("a.", 125)+"com")),
 			rewrite.Options{}, "/", rewrite.ErrHost, 0},
 		{"budget", actions(rewrite.SetHost("x.com"), rewrite.RewritePath("^/.*x$", "/")),
-			rewrite.Options{Regexp: rewrite.RegexpLimits{Budget: 100}}, "/" + long, rewrite.ErrBudget, 1},
+			rewrite.Options{Regexp: rewrite.RegexpLimits{Budget: 10}}, "/" + long, rewrite.ErrBudget, 1},
 		{"dot-segment", actions(rewrite.TrimPathText("/a")), rewrite.Options{}, "/a../b", rewrite.ErrDotSegment, -1},
 		{"dot-segment of an expression", actions(rewrite.ReplacePathRegex("x", "")), rewrite.Options{}, "/.x./a", rewrite.ErrDotSegment, -1},
 		{"escape cut in two", actions(rewrite.ReplacePathRegex("F", "")), rewrite.Options{}, "/a%2F", rewrite.ErrPath, -1},

@@ -37,7 +37,7 @@ func TestExpressionsOfAHookShareOneBudget(t *testing.T) {
 		"ten with those outside a list":    {slices.Concat(misses(2), end, misses(8)), rewrite.ErrBudget},
 		"certain misses outside a list":    {slices.Concat(numbered(10, formatted(`^/[a-z]+N`, "/wrong")), misses(9)), nil},
 		"one search of ReplacePathRegex":   {slices.Concat(actions(rewrite.ReplacePathRegex("a", "a"), rewrite.ReplacePathRegex("b", "b")), misses(8)), nil},
-		"all searches of ReplacePathRegex": {slices.Concat(numbered(2, func(string) rewrite.Action { return rewrite.ReplacePathRegex("([a-m])", "$1") }), misses(8)), rewrite.ErrBudget},
+		"all searches of ReplacePathRegex": {slices.Concat(numbered(2, func(string) rewrite.Action { return rewrite.ReplacePathRegex("([a-g])", "$1") }), misses(8)), rewrite.ErrBudget},
 	} {
 		list := slices.Concat(c.before, ruledOut, lastList(1, formatted(matchesLate, "/right")), misses(100))
 		limits := rewrite.RegexpLimits{Budget: instructionCount(t, missesLate) * (len(path) + 1)}
@@ -71,7 +71,8 @@ func TestHugeBudgetsDoNotOverflow(t *testing.T) {
 }
 
 func TestUnanchoredExpressionsInAListLetALongPathPass(t *testing.T) {
-	p, padding := program(lastList(500, formatted(`([^/]+)/page-N$`, "/$1"))...), "/"+strings.Repeat("k", 600_000)
+	small := &rewrite.Options{Regexp: rewrite.RegexpLimits{Budget: 5000}}
+	p, padding := rewrite.MustCompile(rulesOf(lastList(500, formatted(`([^/]+)/page-N$`, "/$1"))...), small), "/"+strings.Repeat("k", 100_000)
 	for end, want := range map[string]error{"": nil, "/page-7/": nil, "/page-7": rewrite.ErrBudget, "/p%61ge-7": rewrite.ErrBudget} {
 		_, _, err := judge(t, p, rewrite.AfterLocation, withPath(padding+end))
 		if err != want {

@@ -217,7 +217,10 @@ func TestExpressionsWithVeryLongBeginnings(t *testing.T) {
 // Padding gains a client nothing: a long path is refused in every spelling that the expression
 // could match, and goes on only if the miss is certain.
 func TestBudgetOfCertainMiss(t *testing.T) {
-	padding := strings.Repeat("a", 600_000)
+	padding := strings.Repeat("a", 100_000)
+	program := func(actions ...rewrite.Action) *rewrite.Program {
+		return rewrite.MustCompile(rulesOf(actions...), &rewrite.Options{Regexp: rewrite.RegexpLimits{Budget: 5000}})
+	}
 	for _, c := range []struct {
 		expr            string
 		refused, missed []string

@@ -230,7 +230,7 @@ func TestMappingsBudget(t *testing.T) {
 	if got, _ := v.Location("/x"); got != "/app/x" {
 		t.Errorf("got %s", got)
 	}
-	long := "/" + strings.Repeat("a", 2000)
+	long := "/" + strings.Repeat("a", 20_000)
 	if got, changed := v.Location(long); got != long || changed {
 		t.Errorf("a value beyond the budget became %.20s...", got)
 	}

@@ -44,7 +44,7 @@ type hookProgram struct {
 	touches          Changes
 	needsMachine     bool            // the walk in Apply cannot run it
 	leadingList      bool            // see hasLeadingList
-	listsExpressions bool            // otherwise it has too few expressions to use up its budget
+	listsExpressions bool            // otherwise its budget covers one search of each on an ordinary path
 	hasPatterns      bool            // it has an expression or a template, which need a Scratch
 	patternsUseQuery bool            // one of them reads or writes the query
 	spellsDots       bool            // a rule has a segment such as "..;" in its own text

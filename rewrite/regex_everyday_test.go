@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,6 +54,18 @@ func TestEverydayExpressionsServeLongPaths(t *testing.T) {
 					t.Errorf("%.60s on %.40s: got %.40s, %v", expr, path, got.Path, err)
 				}
 			}
+		}
+	}
+}
+
+func TestReplacementsShareTheBudgetOfTheirHook(t *testing.T) {
+	there, back := rewrite.ReplacePathRegex("a", "b"), rewrite.ReplacePathRegex("b", "a")
+	opts := &rewrite.Options{Regexp: rewrite.RegexpLimits{Budget: 4000}, MaxRegexps: 16}
+	for pairs, want := range map[int]error{1: nil, 8: rewrite.ErrBudget} {
+		p := rewrite.MustCompile(rulesOf(slices.Repeat(actions(there, back), pairs)...), opts)
+		_, err := p.Apply(rewrite.AfterLocation, &rewrite.URL{Path: "/" + strings.Repeat("a", 500)}, nil)
+		if err != want {
+			t.Errorf("%d pairs: error %v, want %v", pairs, err, want)
 		}
 	}
 }
@@ -144,9 +157,9 @@ func TestWorkOfOneExpressionEndsAtTheBudget(t *testing.T) {
 	})
 }
 
-// The base is the slowest expression of BenchmarkWorstList, on the longest path that needs no counting.
+// The base is the slowest expression that a search has found, on the longest path that is not counted.
 func BenchmarkWorstExpression(b *testing.B) {
-	base := cost.Repeat(applyingOnce(program(rewrite.RewritePath(slowest, "/")), "/"+strings.Repeat("a", 1300)))
+	base := cost.Repeat(applyingOnce(program(rewrite.RewritePath(`[ab]{1,50}\B{89}a\b\B`, "/")), "/"+strings.Repeat("a", 1284)+"b"))
 	for name, h := range hostile {
 		for _, n := range []int{250, 2_000, 30_000, 400_000} {
 			path := "/" + strings.Repeat(h.unit, n/len(h.unit))

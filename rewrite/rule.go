@@ -61,9 +61,9 @@ type RegexpLimits struct {
 	// and 510 for a class with {1,255}. The default is 4,096. Unless it is set, counted repeats can
 	// also add only 500,000 instructions to all expressions of one program, list or table.
 	Instructions int
-	// Budget limits the work of matching one expression against one path or value. A request that
-	// takes more is refused with [ErrBudget]. An ordinary expression takes a few units for each byte,
-	// and none takes more than its instructions for each byte and each match. The default is 262,144.
+	// Budget limits the work of matching. One expression may take eight budgets for a path or value,
+	// and all those of a hook as many as [Options].MaxRegexps. A request that takes more is refused
+	// with [ErrBudget]. A simple expression takes about one unit for each byte. The default is 262,144.
 	Budget int
 }
 

@@ -101,8 +101,11 @@ func (sub *substitution) findPaid(b *automata.Budget, d *draft, s *Scratch) (mat
 // findWithin is find for a pattern outside a list, which takes its cost from b.
 func (sub *substitution) findWithin(b *automata.Budget, hook *hookProgram, d *draft, s *Scratch) ([]int, error) {
 	e := sub.engine()
-	if e == nil || !hook.listsExpressions && len(d.path) < e.Ordinary() {
+	if e == nil {
 		return sub.find(d, s)
+	}
+	if !hook.listsExpressions && len(d.path) < e.Ordinary() { // ruling it out would not pay
+		return sub.findPaid(b, d, s)
 	}
 	verdict := b.Admit(e, d.path)
 	if verdict == automata.Skip {

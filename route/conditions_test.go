@@ -224,7 +224,7 @@ func TestBudgetCoversTheWorstCase(t *testing.T) {
 // A regular expression that a text is too long for ends the lookup: nothing
 // that comes after it is found instead.
 func TestBudget(t *testing.T) {
-	opts := &route.Options{TryNextHost: true, Regexp: rewrite.RegexpLimits{Budget: 1000}}
+	opts := &route.Options{TryNextHost: true, Regexp: rewrite.RegexpLimits{Budget: 100}}
 	long := "/" + fmt.Sprintf("%05000d", 0)
 	routes := []route.Route[int]{
 		{Pattern: route.Pattern{Host: "a", Path: "/admin|/0.*", Type: route.Regex}, Value: 1},

@@ -13,8 +13,7 @@ import (
 )
 
 // groupBudgets is how many budgets the groups of an expression may cost. Finding them takes more work than
-// the lookup, which does not even run an expression that matches every path. With the default budget,
-// /(?P<rest>.*) takes a path of several MiB.
+// the lookup, which does not even run an expression that matches every path.
 const groupBudgets = 64
 
 // namedGroups finds the groups of an expression that has names.
@@ -30,7 +29,7 @@ func newNamedGroups(e *expression, parsed *regex.Expr) (g *namedGroups, err erro
 		return nil, nil
 	}
 	g = &namedGroups{e.Priced, names}
-	g.re.Budget = min(e.Budget, math.MaxInt/groupBudgets) * groupBudgets
+	g.re.Budget = min(e.Budget, math.MaxInt/2/groupBudgets) * groupBudgets
 	if e.matchesAll {
 		g.re.Allowance = min(e.Allowance, math.MaxInt/groupBudgets) * groupBudgets
 		g.re.Regexp, err = automata.Compile("^" + regex.Enclose(parsed.String()))
@@ -58,8 +57,10 @@ func (g *namedGroups) find(path string) []inspect.Capture {
 	if !escape.IsNormal(path) {
 		path = string(escape.AppendNormal(make([]byte, 0, len(path)), path, false))
 	}
+	re := g.re
+	re.Budget += min(len(path), math.MaxInt/2) // the lookup may not have had to read it all
 	var ownLimit *automata.Budget
-	match, isPaid := ownLimit.AppendMatches(make([]int, 0, g.re.Offsets()), &g.re, &automata.Query{Path: path})
+	match, isPaid := ownLimit.AppendMatches(make([]int, 0, re.Offsets()), &re, &automata.Query{Path: path})
 	if !isPaid {
 		match = nil
 	}

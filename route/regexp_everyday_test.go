@@ -27,6 +27,7 @@ func TestEverydayConditionsServeLongHeaders(t *testing.T) {
 	}
 	for _, expr := range []string{
 		`.*sid=[0-9a-f]{64}.*`, `(?:.*; )?sid=[0-9a-f]{32,128}(?:;.*)?`, `(?i).*SID=[^;]{1,255}.*`, `.*session=.*sid=.*`, `(?i).*(?:bot|crawler|spider).*`,
+		`(?i).*(?:googlebot|bingbot|slurp|duckduckbot|baiduspider|yandex|sogou|exabot|facebot|semrush|seznam|ahrefs|applebot|mj12bot).*`,
 	} {
 		re := regexp.MustCompile("^(?:" + expr + ")$")
 		table := tableOfNumbered(t, beforeFallback(1, func(int) numbered {
@@ -35,6 +36,21 @@ func TestEverydayConditionsServeLongHeaders(t *testing.T) {
 		for _, value := range values {
 			got, _, err := table.Route(&rewrite.URL{Path: "/"}, &fakeRequest{headers: map[string]string{"Cookie": value}}, nil, nil)
 			if err != nil || (got == 0) != re.MatchString(value) {
+				t.Errorf("%s on %.40s: route %d, %v", expr, value, got, err)
+			}
+		}
+	}
+}
+
+func TestCountedRepeatsAnywhereInALongHeader(t *testing.T) {
+	cookies := filled("token="+filled("0f", 40)+"; ", 16<<10)
+	for expr, match := range map[string]string{`.*[0-9a-f]{64}.*`: filled("0f", 64), `.*[\w.+-]{1,64}@example\.com.*`: "me@example.com"} {
+		table := tableOfNumbered(t, beforeFallback(1, func(int) numbered {
+			return numbered{When: route.Conditions{Headers: one("Cookie", route.Matches, expr)}}
+		}), nil)
+		for value, matches := range map[string]bool{cookies: false, match + "; " + cookies: true, cookies + match: true} {
+			got, _, err := table.Route(&rewrite.URL{Path: "/"}, &fakeRequest{headers: map[string]string{"Cookie": value}}, nil, nil)
+			if err != nil || (got == 0) != matches {
 				t.Errorf("%s on %.40s: route %d, %v", expr, value, got, err)
 			}
 		}

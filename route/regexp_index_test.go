@@ -30,7 +30,7 @@ func TestIndexesAgreeWithExplain(t *testing.T) {
 				}
 			}
 		}
-		table, err := route.NewTable(routes, &route.Options{Regexp: rewrite.RegexpLimits{Budget: pick(r, []int{0, 8, 15, 30})}})
+		table, err := route.NewTable(routes, &route.Options{Regexp: rewrite.RegexpLimits{Budget: pick(r, []int{0, 1, 2, 4})}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -147,11 +147,11 @@ func TestLongPathIsRefusedIfTheFilterGivesUp(t *testing.T) {
 		patterns = append(patterns, route.Pattern{Path: fmt.Sprintf(`/(en|s%d)/(.+)/(.+)\.html$`, i), Type: route.Regex})
 	}
 	table := newTable(t, nil, patterns...)
-	for segments, refused := range map[int]bool{6_000: false, 40_000: true} {
+	for segments, refused := range map[int]bool{6_000: false, 400_000: true} {
 		u := rewrite.URL{Path: "/en" + strings.Repeat("/a", segments)}
 		_, _, err := table.Route(&u, nil, nil, nil)
 		first := slices.Collect(table.Explain(&u, nil))[0]
-		if (err == rewrite.ErrBudget) != refused || (first.Code == route.LostBudget) != refused {
+		if errors.Is(err, rewrite.ErrBudget) != refused || (first.Code == route.LostBudget) != refused {
 			t.Errorf("%d segments: error %v, explained as %s", segments, err, first.Code)
 		}
 	}

@@ -94,7 +94,7 @@ func TestRegexFirstBudget(t *testing.T) {
 		for i := range more {
 			patterns = append(patterns, route.Pattern{Path: fmt.Sprintf("/more%d", i)})
 		}
-		table := newTable(t, &route.Options{Regexp: rewrite.RegexpLimits{Budget: 1000}}, patterns...)
+		table := newTable(t, &route.Options{Regexp: rewrite.RegexpLimits{Budget: 100}}, patterns...)
 		wantLookup(t, table, "", "/a", "/ Prefix")
 		wantLookup(t, table, "", "/v1", "/v[0-9]a* RegexFirst")
 		wantLookup(t, table, "", long, long+" Exact")
@@ -177,10 +177,9 @@ func TestEveryPath(t *testing.T) {
 		for _, expr := range tt.exprs {
 			for _, pathType := range []route.PathType{route.Regex, route.RegexFirst} {
 				table := newTable(t, noBudget, route.Pattern{Path: expr, Type: pathType})
-				for _, path := range []string{"/", "/a", "/%61%2F", "//", "/" + strings.Repeat("b", 1<<16)} {
-					if _, ok := table.Lookup("", path); ok != tt.every {
-						t.Errorf("%q %v: found %.20q without a budget: %v", expr, pathType, path, ok)
-					}
+				paths := []string{"/", "/a", "/%61%2F", "//", "/" + strings.Repeat("b", 1<<16)}
+				if found := foundAmong(table, paths); (len(found) == len(paths)) != tt.every {
+					t.Errorf("%q %v: found %.20q without a budget", expr, pathType, found)
 				}
 				for _, path := range []string{"", "*", "a"} {
 					wantLookup(t, table, "", path, "")
@@ -188,6 +187,15 @@ func TestEveryPath(t *testing.T) {
 			}
 		}
 	}
+}
+
+func foundAmong[T any](table *route.Table[T], paths []string) (found []string) {
+	for _, path := range paths {
+		if _, ok := table.Lookup("", path); ok {
+			found = append(found, path)
+		}
+	}
+	return found
 }
 
 // What is found without a budget, package regexp finds: every expression of a
@@ -205,12 +213,14 @@ func TestEveryPathIsRegexp(t *testing.T) {
 		if err != nil {
 			continue // such as a)(b, which stands alone as little
 		}
-		if _, ok := table.Lookup("", "/"); !ok {
+		paths := []string{"/", "/a", "//", "/b", "/%2F", "/a/a", "/\n", "/-"}
+		found := foundAmong(table, paths)
+		if len(found) == len(paths) {
+			every++
+		} else {
 			others++
-			continue
 		}
-		every++
-		for _, path := range []string{"/", "/a", "//", "/b", "/%2F", "/a/a", "/\n", "/-"} {
+		for _, path := range found {
 			if !re.MatchString(path) {
 				t.Errorf("%q matches %q without package regexp, and not with it", expr, path)
 			}

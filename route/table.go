@@ -43,7 +43,7 @@ type Options struct {
 // running. Only if that pass would take as long as the slowest expression may, or meets
 // a byte outside ASCII, are all of them tried.
 //
-// If a regular expression takes more work than Options.Regexp.Budget allows, the lookup finds
+// If a regular expression takes more work than eight times Options.Regexp.Budget, the lookup finds
 // nothing. Falling through would let a client choose its route by padding its request.
 // All expressions of a lookup, of paths and of conditions, may take 64 times that budget
 // together. Thousands that fail early, or routes that share one, do not use it up.

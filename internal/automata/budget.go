@@ -22,12 +22,20 @@ type Priced struct {
 // WorstCase returns the most that one search in a text of that length is charged.
 func (e *Priced) WorstCase(length int) int64 { return int64(e.PerByte) * int64(length+1) }
 
+// ownBudgets is how many budgets one expression may take of those that a request has. Even then it
+// is done sooner than the slowest search whose worst case one budget covers.
+const ownBudgets = 8
+
+func (e *Priced) mostWork() int64 {
+	return workOf(min(int64(e.Budget), math.MaxInt64/ownBudgets) * ownBudgets)
+}
+
 // Match reports whether a string or some bytes contain a match of e, which must be anchored, and about
 // what that has cost. ok is false if the search was stopped, because it exceeds the budget of e.
 func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 	s := search[T]{text: text}
 	if len(text) >= e.Allowance {
-		s.limit = workOf(int64(e.Budget))
+		s.limit = e.mostWork()
 		result := s.find(e.Regexp, 0)
 		return result == matched, costOf(s.spent()), result != gaveUp && !s.isOver()
 	}
@@ -46,6 +54,9 @@ type Budget struct {
 	matching int64 // for running expressions, in the unit of regex.Limits.Budget
 	steps    int   // for ruling them out; see Pass
 	rough    int64 // how much of matching may go to worst cases; see payRoughly
+
+	isCautious bool
+	refund     int64 // what it has taken beyond the work while it was
 }
 
 // NewBudget returns the budget of so many expressions. Filters get an eighth as many steps, because
@@ -55,6 +66,16 @@ func NewBudget(limits regex.Limits, expressions int) Budget {
 	each := int64(limits.OrDefaults().Budget)
 	total := each * min(int64(expressions), math.MaxInt64/each)
 	return Budget{matching: total, steps: int(min(max(total/8, fewestSteps), mostSteps)), rough: total / 64}
+}
+
+// BeCautious makes b refuse, at no cost, every search whose worst case it does not cover. That suits a
+// caller who tries expressions that may turn out not to matter, and must not spend all on them.
+func (b *Budget) BeCautious() { b.isCautious = true }
+
+// Relax ends BeCautious. What has been run until then costs only its work.
+func (b *Budget) Relax() {
+	b.matching += b.refund
+	b.isCautious, b.refund = false, 0
 }
 
 // Covers reports whether e and b can pay for the worst case of one search.
@@ -106,7 +127,7 @@ func (b *Budget) AppendMatches(dst []int, e *Priced, q *Query) (_ []int, ok bool
 
 func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok bool) {
 	var m meter
-	m.limit, m.perMatch = workOf(int64(e.Budget)), workOfMatch+int64(e.Offsets())*workOfOffset+int64(q.Pieces)*workOfPiece
+	m.limit, m.perMatch = e.mostWork(), workOfMatch+int64(e.Offsets())*workOfOffset+int64(q.Pieces)*workOfPiece
 	if b != nil {
 		m.limit = min(m.limit, workOf(b.matching))
 	}
@@ -115,6 +136,8 @@ func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok boo
 		if q.All {
 			m.covered = e.Allowance / (len(q.Path) + 1)
 		}
+	} else if b != nil && b.isCautious {
+		return dst, false
 	}
 	m.spent = workOfCall + int64(len(q.Path))*workOfReading
 	n := 1
@@ -127,13 +150,23 @@ func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok boo
 		dst, ok = e.appendDecoded(dst, q, n, &m)
 	}
 	if b != nil {
-		cost, searches := costOf(m.spent), max(m.matches, 1)
-		if searches <= m.covered {
-			cost = min(cost, int64(searches)*e.WorstCase(len(q.Path)))
-		}
-		b.matching -= cost
+		b.pay(&m, e.WorstCase(len(q.Path)))
 	}
 	return dst, ok
+}
+
+// pay takes from b what m has counted, given the worst case of one search.
+func (b *Budget) pay(m *meter, worstCase int64) {
+	cost, searches := costOf(m.spent), max(m.matches, 1)
+	if searches <= m.covered {
+		most := int64(searches) * worstCase
+		cost = min(cost, most)
+		if b.isCautious {
+			b.refund += most - cost
+			cost = most
+		}
+	}
+	b.matching -= cost
 }
 
 // A Verdict says what to do about an expression.

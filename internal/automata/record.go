@@ -34,7 +34,7 @@ type choice struct {
 func (s *search[T]) findRecording(re *Regexp, from int) result {
 	states, most := int64(re.choices)*int64(len(s.text)+1), int64(maxStates)
 	if s.limit > 0 {
-		most = math.MaxInt32 // the limit bounds the record
+		most = max(most, min(s.limit, math.MaxInt32/8)*8) // as many bytes as the limit has work
 	}
 	clearing := states / 8 / bytesPerWork
 	if len(s.text) >= math.MaxInt32 || states > most || !s.affords(clearing+int64(len(s.text)-from)*workOfRecording) {

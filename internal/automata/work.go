@@ -24,11 +24,11 @@ const (
 const (
 	workOfCall      = 64
 	workOfMatch     = 24
-	workOfOffset    = 8 // for each one of a match, which has to be stored
-	workOfReading   = 2 // for each byte of the text, which the caller checks for escapes
-	workOfDecoding  = 4 // more for each, if it has some to decode
-	workOfRestoring = 2 // and more again for each offset of a match
-	workOfPiece     = 8 // see Query.Pieces
+	workOfOffset    = 24 // for each one of a match, which has to be stored
+	workOfReading   = 2  // for each byte of the text, which the caller checks for escapes
+	workOfDecoding  = 4  // more for each, if it has some to decode
+	workOfRestoring = 2  // and more again for each offset of a match
+	workOfPiece     = 8  // see Query.Pieces
 )
 
 // workPerUnit is how much work a unit of regex.Limits.Budget pays for.

@@ -68,10 +68,16 @@ func (l Limits) Parse(text string, fold bool) (*Expr, error) {
 	if err == nil {
 		return e, nil
 	}
-	if fault, ok := errors.AsType[*syntax.Error](err); ok && len(fault.Expr) > mostQuoted {
-		fault.Expr = quoted.Beginning(fault.Expr, mostQuoted) + "..."
+	remedy := "write a regular expression of Go's package regexp"
+	if fault, ok := errors.AsType[*syntax.Error](err); ok {
+		if len(fault.Expr) > mostQuoted {
+			fault.Expr = quoted.Beginning(fault.Expr, mostQuoted) + "..."
+		}
+		if fault.Code == syntax.ErrInvalidRepeatSize {
+			remedy += ", in which counts ascend, and nested ones multiply to at most 1,000"
+		}
 	}
-	return nil, fmt.Errorf("%s: %w: write a regular expression of Go's package regexp", quote(text), err)
+	return nil, fmt.Errorf("%s: %w: %s", quote(text), err, remedy)
 }
 
 // A Price says what matching an expression may cost.
@@ -109,7 +115,7 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	l, own := p.OrDefaults(), e.Instructions()
 	n := own + anchors
 	if n > l.Instructions {
-		return Price{}, raisable("Instructions", "%s compiles to %d instructions: at most %d; write a simpler expression or smaller repeats",
+		return Price{}, raisable("Instructions", "%s compiles to %d instructions: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}",
 			quote(e.text), n, l.Instructions)
 	}
 	if n <= small.Instructions || p.Instructions > 0 {
@@ -119,7 +125,7 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	if grown > maxGrowth {
 		err := cause.Unsupportedf("%s has counted repeats, which with those before it add over %d instructions: write + in place of {1,n}",
 			quote(e.text), maxGrowth)
-		return Price{}, &cause.InGo{Err: err, Remedy: "set Options.Regexp.Instructions, which is then the only limit"}
+		return Price{}, &cause.InGo{Err: err, Remedy: "set Options.Regexp.Instructions, which lifts this limit"}
 	}
 	p.grown = grown
 	perByte := n * n / small.Instructions

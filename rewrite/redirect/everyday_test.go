@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 )
 
@@ -28,6 +29,30 @@ func TestEverydayExpressionsWithTheDefaultLimits(t *testing.T) {
 		require.NoError(t, err, "%.40s", path)
 		assert.Equal(t, want, got.Location, "%.40s", path)
 	}
+}
+
+// The rules of a host are tried before those for any host, even if they come later.
+func TestLaterRulesDoNotUseUpTheBudgetOfAnEarlierOne(t *testing.T) {
+	later := redirect.Rule{Host: "h.example", Path: `([a-z0-9-]{1,60})\.html$`, Unless: []string{"^/old/"}, To: "/y"}
+	list := compile(t, append(rules{{Path: "^/old/", To: "/new"}}, slices.Repeat(rules{later}, 400)...), nil)
+	got, err := list.Find(rewrite.URL{Host: "h.example", Path: "/old/" + strings.Repeat("abcdefghij-klmnopqrs/", 150) + "a.html"})
+	require.NoError(t, err)
+	assert.Equal(t, "/new", got.Location)
+}
+
+func TestManyRulesOnALongPathCostOnlyTheirWork(t *testing.T) {
+	exempt := redirect.Rule{Path: `^/t/([a-z0-9-]{1,60})/`, Unless: []string{"^/t/a/"}, To: "/y"}
+	list := compile(t, append(slices.Repeat(rules{exempt}, 1000), redirect.Rule{Status: 410}), nil)
+	got, err := list.Find(request(t, "/t/a/"+strings.Repeat("b", 1500)))
+	require.NoError(t, err)
+	assert.Equal(t, 1000, got.Rule)
+}
+
+func TestNestedRepeatsRuleOutALongPath(t *testing.T) {
+	list := compile(t, rules{{Path: `(?:[0-9a-f]{2}){96}`, Status: 410}}, nil)
+	got, err := list.Find(request(t, "/"+strings.Repeat(strings.Repeat("a", 180)+"/", 40)))
+	require.NoError(t, err)
+	assert.Equal(t, -1, got.Rule)
 }
 
 func TestCountedRepeatsOfAListAreBoundedAsAWhole(t *testing.T) {

@@ -69,6 +69,7 @@ type search struct {
 	budget     automata.Budget
 	passedOver int
 
+	first int   // the earliest rule that may apply
 	best  int   // the earliest rule that applies or cannot be decided, or the number of rules
 	err   error // in the second case
 	match []int // of the Path of best
@@ -116,13 +117,26 @@ func (s *search) answer() (Answer, error) {
 }
 
 // findRule sets s.best.
+//
+// The rules of one group may lose to an earlier one of the next, so what is spent on them can be in
+// vain. A costly expression is therefore run only once all rules before it are known not to apply.
 func (s *search) findRule() {
 	l, u := s.list, &s.request
 	s.name = canonicalName(u.Host, &s.scratch)
 	s.isNormal = strings.IndexByte(u.Path, '%') < 0 || escape.IsNormal(u.Path)
 	s.budget, s.passedOver = l.limits.Budget, 0
-	s.best, s.err = len(l.rules), nil
-	l.hosts.visit(u.Scheme, s.name, s.tryGroup)
+	s.budget.BeCautious()
+	s.tryFrom(0)
+	if s.err == rewrite.ErrBudget {
+		s.budget.Relax()
+		s.tryFrom(s.best)
+	}
+}
+
+// tryFrom sets s.best, given that no rule before first applies.
+func (s *search) tryFrom(first int) {
+	s.first, s.best, s.err = first, len(s.list.rules), nil
+	s.list.hosts.visit(s.request.Scheme, s.name, s.tryGroup)
 }
 
 // tryGroup lets the rules of g that come before s.best take its place.
@@ -132,6 +146,9 @@ func (s *search) tryGroup(g *group) {
 		before, _ = slices.BinarySearch(g.rules, s.best)
 	}
 	g.paths.try(s.request.Path, before, &s.budget, func(i int, v automata.Verdict) bool {
+		if g.rules[i] < s.first {
+			return false
+		}
 		applies, err := s.tryRule(&s.list.rules[g.rules[i]], v)
 		if !applies && err == nil {
 			return false

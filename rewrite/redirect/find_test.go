@@ -128,7 +128,8 @@ func TestRedirectToItselfEndsTheSearch(t *testing.T) {
 }
 
 func TestRefusals(t *testing.T) {
-	long := "/" + strings.Repeat("a", 500_000)
+	long := "/" + strings.Repeat("a", 50_000)
+	small := rewrite.Options{Regexp: rewrite.RegexpLimits{Budget: 1000}}
 	toLabel := redirect.Rule{Host: "{x}.example", To: "https://${x}.new.example/"}
 	for _, c := range []struct {
 		rule   redirect.Rule
@@ -139,8 +140,8 @@ func TestRefusals(t *testing.T) {
 		{rule: redirect.Rule{Path: `^/a(.*)`, To: "/b/$1"}, target: "/a.%2e/c", want: rewrite.ErrDotSegment},
 		{rule: redirect.Rule{Path: `^/a(.*)`, To: "/b/$1"}, target: "/a..;/c", want: rewrite.ErrDotSegment},
 		{rule: redirect.Rule{Path: `^/(..)`, To: "/b/$1"}, target: "/%20", want: rewrite.ErrPath},
-		{rule: redirect.Rule{Path: `^/(a+)$`, To: "/b"}, target: long, want: rewrite.ErrBudget},
-		{rule: redirect.Rule{Unless: []string{`^/(a+)$`}, To: "/b"}, target: long, want: rewrite.ErrBudget},
+		{redirect.Rule{Path: `^/(a+)$`, To: "/b"}, small, long, rewrite.ErrBudget},
+		{redirect.Rule{Unless: []string{`^/(a+)$`}, To: "/b"}, small, long, rewrite.ErrBudget},
 		{redirect.Rule{Path: `^/a(.*)`, To: "$1$1/end"}, rewrite.Options{MaxLength: 8}, "/a/////", rewrite.ErrTooLong},
 		{redirect.Rule{To: "https://new.example/"}, rewrite.Options{MaxLength: 8}, "/", rewrite.ErrTooLong},
 		{toLabel, rewrite.Options{AllowedHosts: []string{"de.new.example"}}, "/", rewrite.ErrHost},

@@ -52,6 +52,15 @@ func TestPatternAgreesWithServeMux(t *testing.T) {
 	}
 }
 
+func TestNamedGroupsOfALongPathThatTheLookupDidNotRead(t *testing.T) {
+	p := route.Pattern{Path: `/u/(?P<id>[0-9]+)/`, Type: route.Regex}
+	table, err := route.NewTable([]route.Route[route.Pattern]{{Pattern: p, Value: p}}, &route.Options{Regexp: rewrite.RegexpLimits{Budget: 100}})
+	require.NoError(t, err)
+	_, r, err := routehttp.RouteWithPattern(table, nil, itself, nil, httptest.NewRequest("GET", "/u/42/"+strings.Repeat("a", 1<<20), nil))
+	require.NoError(t, err)
+	require.Equal(t, "42", r.PathValue("id"))
+}
+
 func TestNamedGroupsArePathValues(t *testing.T) {
 	long := strings.Repeat("a", 1<<20)
 	for _, c := range []struct{ expr, target, a, b string }{
@@ -64,7 +73,7 @@ func TestNamedGroupsArePathValues(t *testing.T) {
 		{`/(?P<a>.*)`, "/" + long, long, "outer"},
 		{`/` + strings.Repeat("(a*)", 40) + `(?P<a>.*)`, "/b", "b", "outer"},
 		{`/` + strings.Repeat("(a*)", 40) + `(?P<a>.*)`, "/b" + long, "b" + long, "outer"},
-		{`/(?P<a>(?:a{0,20}b|.)*)`, "/" + long, "", "outer"},
+		{`/(?P<a>(?:a{0,90}b|.)*)`, "/" + long, "", "outer"},
 		{`/(x)`, "/x", "", "outer"},
 	} {
 		for _, kind := range []route.PathType{route.Regex, route.RegexFirst} {

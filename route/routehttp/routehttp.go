@@ -61,8 +61,8 @@ func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite
 // Do not trust a value as the name of a file. It can contain a slash, and a group can be "..", as that
 // of /(?P<name>[^/]+)-[0-9]+ is for /..-1. A group that takes no part in the match is empty, and
 // one that begins or ends inside an escape has the digits or the "%" of that escape as they are.
-// An expression that matches every path refuses none, so its groups are empty for a path that would
-// cost more than 64 times its budget. For /(?P<rest>.*), that is several MiB by default.
+// An expression that matches every path refuses none, so its groups are empty if finding them takes
+// far more than its budget. That never happens to a simple one such as /(?P<rest>.*).
 //
 // Like ServeMux, it sets both in r itself as well as in the copy, because middleware such as
 // OpenTelemetry's reads the pattern from the request that it has passed on. It does so as soon as

@@ -83,18 +83,16 @@ func TestExampleOfTheMatchBudget(t *testing.T) {
 		return err
 	}
 	const plain, costly = `^/users/([0-9]+)/posts/([0-9]+)$`, `([a-z]{1,255})\.html$`
-	assert.NoError(t, apply(plain, "/users/7/posts/", "1", 300_000))
-	assert.ErrorIs(t, apply(plain, "/users/7/posts/", "1", 400_000), rewrite.ErrBudget)
-	assert.NoError(t, apply(plain, "/download/", "1", 1<<20))
-	assert.NoError(t, apply(costly, "/", "a", 250))
-	assert.ErrorIs(t, apply(costly, "/", "a", 400), rewrite.ErrBudget)
+	assert.NoError(t, apply(plain, "/users/7/posts/", "1", 2<<20))
+	assert.NoError(t, apply(costly, "/", "a", 1000))
+	assert.ErrorIs(t, apply(costly, "/", "a", 2000), rewrite.ErrBudget)
 }
 
 func TestReadmeOnTheSizeOfExpressions(t *testing.T) {
 	const repeat = "[a-z]{1,255}"
 	require.Contains(t, read(t, "README.md"), "`"+repeat+"`")
 	for expr, fits := range map[string]bool{
-		strings.Repeat("a", 2048): true, strings.Repeat("a", 2049): false, strings.Repeat("/"+repeat, 8): true, strings.Repeat("/"+repeat, 9): false,
+		strings.Repeat("a", 2048): true, strings.Repeat("a", 2049): false, strings.Repeat("/("+repeat+")", 7): true, strings.Repeat("/"+repeat, 9): false,
 	} {
 		err := rewrite.Validate([]rewrite.Rule{{Action: rewrite.RewritePath(expr, "/")}}, nil)
 		assert.Equal(t, fits, err == nil, "%s: %v", expr, err)

@@ -285,11 +285,11 @@ func TestHeavyEnforcingGuardsOfEntriesOpensNothingToOutsiders(t *testing.T) {
 }
 
 func TestPaddingDoesNotHideAnotherSpellingOfAGuardedPath(t *testing.T) {
-	padding := strings.Repeat("a", 600_000) + "/x.png"
+	padding := strings.Repeat("a", 400_000) + "/x.png"
 	for name, entries := range map[string]string{
-		"a guarded expression": `{path: "/admin/[a-z]+.*x?", path_type: Regex, upstream: "x:1", policies: [` + onlyOffice + `]}`,
+		"a guarded expression": `{path: "/admin/([a-z]-?)+.*x?", path_type: Regex, upstream: "x:1", policies: [` + onlyOffice + `]}`,
 		"an open expression before the guard": `{path: /admin, upstream: "x:1", policies: [` + onlyOffice + `]},
-			{path: "/admin/[a-z]+/.*[.]png", path_type: RegexFirst, upstream: "y:1"}`,
+			{path: "/admin/([a-z]-?)+/.*[.]png", path_type: RegexFirst, upstream: "y:1"}`,
 	} {
 		r := serveFile(t, `[{upstream: "x:1"}, `+entries+`]`)
 		assert.Equal(t, 400, r.get(outsider, "/admin/"+padding).Code, name)

@@ -107,8 +107,8 @@ func TestAnotherSpellingHoldsAConnection(t *testing.T) {
 }
 
 func TestPaddingDoesNotHideAnotherSpellingOfALimitedPath(t *testing.T) {
-	r := serveFile(t, `[{upstream: "x:1"}, {path: "/login/[a-z]+.*x?", path_type: RegexFirst, upstream: "x:1", policies: [`+perHour(1)+`]}]`)
-	padding := strings.Repeat("a", 600_000)
+	r := serveFile(t, `[{upstream: "x:1"}, {path: "/login/([a-z]-?)+.*x?", path_type: RegexFirst, upstream: "x:1", policies: [`+perHour(1)+`]}]`)
+	padding := strings.Repeat("a", 400_000)
 	assert.Equal(t, []int{400, 400, 200}, r.statuses("/login/"+padding, "//login/"+padding, "//cart/"+padding))
 }
 
