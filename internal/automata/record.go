@@ -101,7 +101,8 @@ func (s *search[T]) resume(in *inst, pos, arg int) result {
 // extendLater adds a pending choice in which the opLazyRun in also consumes the character at pos.
 // It does nothing if that character is not in the instruction's class.
 func (s *search[T]) extendLater(in *inst, pos int) {
-	if width := s.memberWidth(in, pos); width > 0 {
+	width := s.memberWidth(in, pos)
+	if width > 0 {
 		s.record.postpone(in, pos+width, 0)
 	}
 }

@@ -18,7 +18,10 @@ func TestTemplatesKeepTheirPaths(t *testing.T) {
 		return table
 	}
 	paths := texts.UpTo("/", []string{"/", "a", "%61", "+", "%2f"}, 5)
-	for text := range strings.SplitSeq(" / /{$} /a /%61/ /a/{$} /a/{r...} /{x} /a+/{x} /{x}/%2F /a/{x}/ /{x}/{$} /{x}/{y}/{r...}", " ") {
+	paths = append(paths, texts.UpTo("/", []string{".", "%2E", "a", "f", "%2f"}, 5)...)
+	const whole = " / /{$} /a /%61/ /a/{$} /a/{r...} /{x} /a+/{x} /{x}/%2F /a/{x}/ /{x}/{$} /{x}/{y}/{r...}"
+	const mixed = " /{x}.a /a{x}/ /{x}f /{x}.{y} /{x}+{y}%2F"
+	for text := range strings.SplitSeq(whole+mixed, " ") {
 		p := route.Pattern{Path: text, Type: route.Template}
 		require.NotEqual(t, route.Template, WithoutTemplate(p).Type)
 		original, converted := tableOf(p), tableOf(WithoutTemplate(p))
