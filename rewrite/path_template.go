@@ -64,7 +64,9 @@ func parsePattern(text string) (*pathPattern, map[string]int, error) {
 	add := func(name, form string) {
 		pattern.groups++
 		groups[name] = int(pattern.groups)
-		pattern.parts = append(pattern.parts, templatePart{Text: placeholder.Sharing(text, literal)}, templatePart{Text: form, Group: int(pattern.groups)})
+		pattern.parts = append(pattern.parts,
+			templatePart{Text: placeholder.Sharing(text, literal)},
+			templatePart{Text: form, Group: int(pattern.groups)})
 		literal = literal[:0]
 	}
 	for _, segment := range segments {
