@@ -147,9 +147,10 @@ var hostile = map[string]struct {
 
 func TestWorkOfOneExpressionEndsAtTheBudget(t *testing.T) {
 	c := cost.NewCounter(t)
+	opts := &rewrite.Options{Regexp: rewrite.RegexpLimits{Budget: 1 << 15}} // the shorter path uses it up
 	for name, h := range hostile {
 		c.Growth(name, 40_000, 160_000, 1.5, func(n int) func() {
-			return applyingOnce(program(h.action), "/"+strings.Repeat(h.unit, n/len(h.unit)))
+			return applyingOnce(rewrite.MustCompile(rulesOf(h.action), opts), "/"+strings.Repeat(h.unit, n/len(h.unit)))
 		})
 	}
 	c.Linear("replacing a literal", 200, func(n int) func() {
