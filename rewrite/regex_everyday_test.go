@@ -89,12 +89,16 @@ func TestReplacingServesLongPaths(t *testing.T) {
 
 func TestCountedSearchesDoNotAllocate(t *testing.T) {
 	testsize.SkipRace(t) // the record of a search is pooled
+	want := 0.0
+	if tagged(t, "purego") {
+		want = 1 // for the result
+	}
 	slug := strings.Repeat("a-1", 85)
 	for path, action := range map[string]rewrite.Action{
 		padded("/t/"+slug+"/", "a/", ""): rewrite.RewritePath(`^/t/([a-z0-9-]{1,255})/(.*)$`, "/$1/$2"),
 		padded("/", "word_", ""):         rewrite.ReplacePathRegex("_", "-"),
 	} {
-		if n := testing.AllocsPerRun(10, applyingOnce(program(action), path)); n != 0 {
+		if n := testing.AllocsPerRun(10, applyingOnce(program(action), path)); n != want {
 			t.Errorf("%v: %v allocations", action, n)
 		}
 	}
