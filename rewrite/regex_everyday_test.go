@@ -121,11 +121,19 @@ func TestCountedRepeatsAreBoundedAsAWhole(t *testing.T) {
 		return rulesOf(lastList(n, formatted(`^/N(?:ab){1000}(?:cd){1000}`, "/"))...)
 	}
 	faults, _ := errors.AsType[rewrite.RuleErrors](rewrite.Validate(large(140), nil))
-	if len(faults) == 0 || faults[0].Index != 131 || !strings.Contains(faults[0].Error(), "or set Options.Regexp.Instructions") {
+	if len(faults) == 0 || faults[0].Index != 5 || !strings.Contains(faults[0].Error(), "or set Options.Regexp.Instructions") {
 		t.Errorf("got %.300v", faults)
 	}
 	if err := rewrite.Validate(large(140), &rewrite.Options{Regexp: rewrite.RegexpLimits{Instructions: 4096}}); err != nil {
 		t.Errorf("with the option: %.300v", err)
+	}
+	everyday := rulesOf(lastList(2000, formatted(`^/pN/([a-z0-9-]{1,255})$`, "/"))...)
+	faults, _ = errors.AsType[rewrite.RuleErrors](rewrite.Validate(everyday, nil))
+	if len(faults) == 0 || faults[0].Index/100 != 15 {
+		t.Errorf("one repeat in each: %.300v", faults)
+	}
+	if err := rewrite.Validate(rulesOf(lastList(300, formatted("^/pN"+strings.Repeat(`/([^/]{1,255})`, 3), "/"))...), nil); err != nil {
+		t.Errorf("three repeats in each: %.300v", err)
 	}
 	spelledOut := lastList(1000, formatted("^/N/"+strings.Repeat("%D1%8F", 150)+`/(\d+)$`, "/"))
 	if err := rewrite.Validate(rulesOf(spelledOut...), nil); err != nil {

@@ -59,7 +59,8 @@ type RegexpLimits struct {
 	PatternBytes int
 	// Instructions limits the size of a compiled expression, which is about one for each character,
 	// and 510 for a class with {1,255}. The default is 4,096. Unless it is set, counted repeats can
-	// also add only 500,000 instructions to all expressions of one program, list or table.
+	// also add only 16,384 instructions to all expressions of one program, list or table, and 32 more
+	// for each byte of those, up to 500,000.
 	Instructions int
 	// Budget limits the work of matching. One expression may take eight budgets for a path or value,
 	// and all those of a hook as many as [Options].MaxRegexps. A request that takes more is refused

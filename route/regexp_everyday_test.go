@@ -90,7 +90,7 @@ func TestCountedRepeatsOfATableAreBoundedAsAWhole(t *testing.T) {
 	}
 	_, err := route.NewTable(routesWith(func(i int) string { return fmt.Sprint(i) }), nil)
 	faults, _ := errors.AsType[route.RouteErrors](err)
-	if len(faults) != 9 || !strings.Contains(faults[0].Error(), "or set Options.Regexp.Instructions") {
+	if len(faults) != 105 || !strings.Contains(faults[0].Error(), "or set Options.Regexp.Instructions") {
 		t.Errorf("%d faults: %.300v", len(faults), err)
 	}
 	if _, err := route.NewTable(routesWith(func(int) string { return "" }), nil); err != nil {

@@ -27,7 +27,14 @@ var small = Limits{PatternBytes: 512, Instructions: 200}
 // maxGrowth bounds what counted repeats add to all expressions of a program, list or table, so that a
 // short text cannot take much time and memory to compile. An expression has grown by the instructions
 // that it has beyond both a small one and twice its bytes.
-const maxGrowth = 500_000
+//
+// Below that, the growth is in proportion to the text of the expressions, as it is for small ones. A limit on
+// the length of a tenant's rules thus bounds their memory too.
+const (
+	maxGrowth     = 500_000
+	freeGrowth    = 16_384
+	growthPerByte = 32
+)
 
 // OrSmall returns l with a small size for each that is 0 or less.
 func (l Limits) OrSmall() Limits {
@@ -107,13 +114,14 @@ func (p *Price) Ordinary() int {
 // A Pricer applies Limits to the expressions of one program, list or table.
 type Pricer struct {
 	Limits
-	grown int // see maxGrowth
+	grown, bytes int // of the expressions so far; see maxGrowth
 }
 
 // Price returns the price of e with so many anchors around it, or an error if it is too large.
 func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	l, own := p.OrDefaults(), e.Instructions()
 	n := own + anchors
+	p.bytes += len(e.text)
 	if n > l.Instructions {
 		return Price{}, raisable("Instructions", "%s compiles to %d instructions: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}",
 			quote(e.text), n, l.Instructions)
@@ -122,9 +130,10 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 		return Price{Instructions: own, Budget: l.Budget, PerByte: own, Allowance: l.Budget / n}, nil
 	}
 	grown := p.grown + max(n-max(small.Instructions, 2*len(e.text)), 0)
-	if grown > maxGrowth {
+	most := min(freeGrowth+growthPerByte*min(p.bytes, maxGrowth), maxGrowth)
+	if grown > most {
 		err := cause.Unsupportedf("%s has counted repeats, which with those before it add over %d instructions: write + in place of {1,n}",
-			quote(e.text), maxGrowth)
+			quote(e.text), most)
 		return Price{}, &cause.InGo{Err: err, Remedy: "set Options.Regexp.Instructions, which lifts this limit"}
 	}
 	p.grown = grown
