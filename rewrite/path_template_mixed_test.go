@@ -186,7 +186,8 @@ func TestWorkOfMixedSiblings(t *testing.T) {
 		c.Growth("Apply "+format, 10, 10_000, 1.5, func(n int) func() {
 			p, s := program(siblings(n)...), new(rewrite.Scratch)
 			return func() {
-				for range 40 {
+				// Compile sorts the keys of a map, so its work varies by some 20,000 statements from run to run.
+				for range 10_000 {
 					p.Apply(rewrite.AfterLocation, &rewrite.URL{Path: path}, s)
 				}
 			}
