@@ -169,7 +169,12 @@ func (c *Counter) statements(t *testing.T, operation string) (total int64) {
 	return total
 }
 
+// allocated runs f with empty pools, and on one processor, because a sync.Pool keeps values for each.
+// Otherwise the result would depend on what has run before, and on the scheduler.
 func allocated(f func()) int64 {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	runtime.GC()
+	runtime.GC() // a pool outlives one collection
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	f()
