@@ -122,6 +122,9 @@ func (v value) appendTo(dst []byte, to component) []byte {
 	if v.from == inHost && to != inHost {
 		return escape.AppendLabel(dst, v.text)
 	}
+	if to == inPath {
+		return escape.AppendValueAsSegment(dst, v.text)
+	}
 	for i := 0; i < len(v.text); {
 		c, width := v.text[i], 1
 		if c == '%' {
@@ -130,14 +133,10 @@ func (v value) appendTo(dst []byte, to component) []byte {
 		switch {
 		case to == inHost:
 			dst = append(dst, lower(c))
-		case width > 1, to == inQuery && c != '%':
+		case width > 1, c != '%':
 			dst = append(dst, v.text[i:i+width]...)
-		case c == '+':
-			dst = append(dst, "%20"...)
-		case c == '/' || c == ';' || escape.Class[c]&escape.Path == 0: // some servers cut a segment at ";"
-			dst = escape.Append(dst, c)
 		default:
-			dst = append(dst, c)
+			dst = escape.Append(dst, c)
 		}
 		i += width
 	}

@@ -55,7 +55,7 @@ func (c *checker) conditionList(name string, in []Condition) []condition {
 		switch name {
 		case "Headers":
 			check("Name", checkToken(next.Name, "a header", "X-Canary"))
-			next.Name = headerName(next.Name)
+			next.Name = token.Canonical(next.Name)
 		case "Cookies":
 			what = "cookie"
 			check("Name", checkToken(next.Name, "a cookie", "session"))
@@ -122,22 +122,6 @@ func (b *builder) whenID(c conditions) uint32 {
 		b.when = append(b.when, c)
 	}
 	return id
-}
-
-// headerName returns name as net/http spells it, such as X-Canary.
-func headerName(name string) string {
-	b := []byte(name)
-	first := true
-	for i, c := range b {
-		switch {
-		case first && 'a' <= c && c <= 'z':
-			b[i] = c &^ 0x20
-		case !first && 'A' <= c && c <= 'Z':
-			b[i] = c | 0x20
-		}
-		first = c == '-'
-	}
-	return string(b)
 }
 
 // checkToken returns an error if s is not an HTTP token. The message calls s the

@@ -101,6 +101,12 @@ func (b *Budget) payRoughly(e *Priced, path string) bool {
 	return true
 }
 
+// PayForText takes from b what it costs to write and check a text of that length, and reports whether b had that.
+func (b *Budget) PayForText(length int) bool {
+	b.matching -= costOf(int64(length) * workOfWriting)
+	return b.matching >= 0
+}
+
 // A Query says what [Budget.AppendMatches] looks for.
 type Query struct {
 	Path string

@@ -74,6 +74,8 @@ type Pass struct {
 	// Thorough rules out all that the Filter can. Otherwise up to two expressions become candidates
 	// as soon as they are told apart from all others, because running them is as fast.
 	Thorough bool
+	// Verbatim is for a text such as a query, whose escapes the expressions see as they are.
+	Verbatim bool
 	// Steps bounds the work, and is reduced by what the pass uses. A step is a visit to a state, or
 	// the reading of a few bytes.
 	Steps int
@@ -131,10 +133,13 @@ func (f *Filter) Candidates(path string, p *Pass, yield func(index int) bool) {
 	var w walk[string] // a composite literal would be copied
 	w.filter, w.before, w.thorough = f, int32(min(p.Before, len(f.twins))), p.Thorough
 	w.steps, w.quickUntil = p.Steps, max(p.Steps-quickSteps, 0)
-	if isPlain(path) {
+	switch {
+	case p.Verbatim:
+		w.visitVerbatim(path)
+	case isPlain(path):
 		w.text = path
 		w.visit(f.start, 0)
-	} else {
+	default:
 		w.visitDecoded(path)
 	}
 	p.Steps, p.GaveUp, p.hasty = max(w.steps, 0), w.gaveUp, w.hasty

@@ -44,16 +44,32 @@ type progress struct {
 
 // isPlain reports whether path has neither an escape such as %61 nor a byte outside ASCII.
 func isPlain(path string) bool {
+	escapeAt := strings.IndexByte(path, '%')
+	return isASCII(path) && (escapeAt < 0 || escape.IsNormal(path[escapeAt:]))
+}
+
+func isASCII(text string) bool {
 	var all uint64
-	rest := path
+	rest := text
 	for ; len(rest) >= 8; rest = rest[8:] {
 		all |= load64(rest, 0)
 	}
 	for i := range len(rest) {
 		all |= uint64(rest[i])
 	}
-	escapeAt := strings.IndexByte(path, '%')
-	return all&0x8080808080808080 == 0 && (escapeAt < 0 || escape.IsNormal(path[escapeAt:]))
+	return all&0x8080808080808080 == 0
+}
+
+// visitVerbatim makes the whole pass for Pass.Verbatim.
+func (p *progress) visitVerbatim(text string) {
+	p.steps -= len(text) / (8 * bytesPerStep) // isASCII reads words
+	if p.steps < 0 || !isASCII(text) {
+		p.gaveUp = true
+		return
+	}
+	w := walk[string]{text, *p}
+	w.visit(p.filter.start, 0)
+	*p = w.progress
 }
 
 // visitDecoded makes the whole pass for a path that is not plain.

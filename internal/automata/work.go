@@ -28,6 +28,7 @@ const (
 	workOfReading   = 2  // for each byte of the text, which the caller checks for escapes
 	workOfDecoding  = 4  // more for each, if it has some to decode
 	workOfRestoring = 2  // and more again for each offset of a match
+	workOfWriting   = 8  // see Budget.PayForText
 	workOfPiece     = 8  // see Query.Pieces
 )
 

@@ -21,6 +21,29 @@ func AppendPathAsValue(dst []byte, text string) []byte {
 	return dst
 }
 
+// AppendValueAsSegment appends a piece of a query to a segment of a path. Its escapes stay, and a "%"
+// that starts none is data.
+func AppendValueAsSegment(dst []byte, text string) []byte { return appendValue(dst, text, false) }
+
+// AppendValueAsPath is like AppendValueAsSegment, but keeps slashes.
+func AppendValueAsPath(dst []byte, text string) []byte { return appendValue(dst, text, true) }
+
+func appendValue(dst []byte, text string, withSlashes bool) []byte {
+	for i := range len(text) {
+		c := text[i]
+		_, startsEscape := Octet(text, i)
+		switch {
+		case c == '+':
+			dst = append(dst, "%20"...)
+		case c == ';', c == '/' && !withSlashes, !startsEscape && Class[c]&Path == 0: // some servers cut a segment at ";"
+			dst = Append(dst, c)
+		default:
+			dst = append(dst, c)
+		}
+	}
+	return dst
+}
+
 // AppendQueryText escapes the bytes that are illegal in a query. It keeps "&"
 // and "=".
 func AppendQueryText(dst []byte, s string) []byte {

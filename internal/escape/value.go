@@ -4,7 +4,12 @@ package escape
 
 // FitsSegment reports whether a value of a query can become part of a path without changing
 // its structure, even for an upstream that decodes the path before it splits it.
-func FitsSegment(text string) bool {
+func FitsSegment(text string) bool { return fits(text, false) && DotSegment(text) == NoDot }
+
+// FitsPath is FitsSegment for a value that may have slashes. The caller has to look for dot-segments.
+func FitsPath(text string) bool { return fits(text, true) }
+
+func fits(text string, withSlashes bool) bool {
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		if c == '%' {
@@ -14,11 +19,41 @@ func FitsSegment(text string) bool {
 			}
 			c, i = octet, i+2
 		}
-		if c == '/' || c == '\\' || c < ' ' || c == 0x7F {
+		isControl := c < ' ' || c == 0x7F
+		if isControl || c == '\\' || c == '/' && !withSlashes {
 			return false
 		}
 	}
-	return DotSegment(text) == NoDot
+	return true
+}
+
+// CountDecodedDots returns how many segments of path any server could take for "." or "..". That includes
+// one that decodes the path first, reads a backslash as a slash, or cuts a segment at ";".
+func CountDecodedDots(path []byte) (n int) {
+	const other = 3 // stands for a segment that is no dot-segment, as three dots are
+	dots := 0
+	for i := 0; i <= len(path); i++ {
+		c := byte('/')
+		if i < len(path) {
+			c = path[i]
+		}
+		if c == '%' && i+2 < len(path) && IsHex(path[i+1]) && IsHex(path[i+2]) {
+			c, i = Unhex(path[i+1])<<4|Unhex(path[i+2]), i+2
+		}
+		isSlash := c == '/' || c == '\\'
+		if (isSlash || c == ';') && 0 < dots && dots < other {
+			n++
+		}
+		switch {
+		case isSlash:
+			dots = 0
+		case c == '.':
+			dots++
+		default:
+			dots = other
+		}
+	}
+	return n
 }
 
 // IsLabel reports whether text, decoded, is 1 to 63 letters, digits and inner hyphens.

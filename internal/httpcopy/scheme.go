@@ -5,6 +5,8 @@ package httpcopy
 import (
 	"net/http"
 	"strings"
+
+	"github.com/readdress/readdress/rewrite"
 )
 
 // BalancerEndedTLS reports whether a middleware has said that the client of a plain connection uses
@@ -25,6 +27,14 @@ func ClaimsHTTPS(r *http.Request) bool {
 
 // IsBalanced reports whether [BalancerEndedTLS] held for the request of w, or for an earlier one.
 func (w *Record) IsBalanced() bool { return w.has(isBalanced) }
+
+// BeforeBalancer returns a URL of the request of w as it was in front of a balancer that has ended TLS.
+func (w *Record) BeforeBalancer(u rewrite.URL) rewrite.URL {
+	if w.IsBalanced() {
+		u.Scheme, u.Host = "https", strings.TrimSuffix(u.Host, ":80")
+	}
+	return u
+}
 
 // SetSecureBackend tells w and its outer Records whether the https URLs in the response are those
 // of a backend, rather than those of the client.

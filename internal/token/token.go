@@ -26,6 +26,22 @@ func Bad(s string) int {
 	return -1
 }
 
+// Canonical returns the name of a header as net/http spells it, such as X-Canary.
+func Canonical(name string) string {
+	b := []byte(name)
+	first := true
+	for i, c := range b {
+		switch {
+		case first && 'a' <= c && c <= 'z':
+			b[i] = c &^ 0x20
+		case !first && 'A' <= c && c <= 'Z':
+			b[i] = c | 0x20
+		}
+		first = c == '-'
+	}
+	return string(b)
+}
+
 // CheckField reports what is wrong with a header field: RFC 9110, sections 5.1
 // and 5.5, and that its value is text.
 func CheckField(name, value string) error {

@@ -112,13 +112,7 @@ func inverseOfMount(m *httpcopy.Mount, to *httpcopy.Upstream) rewrite.Inverse {
 }
 
 // publicURL returns the client's URL as it was in front of a balancer that has ended TLS.
-func publicURL(w *httpcopy.Record) rewrite.URL {
-	u := w.Client()
-	if w.IsBalanced() {
-		u.Scheme, u.Host = "https", strings.TrimSuffix(u.Host, ":80")
-	}
-	return u
-}
+func publicURL(w *httpcopy.Record) rewrite.URL { return w.BeforeBalancer(w.Client()) }
 
 // withoutEdits returns the path that an upstream would have got in place of sent, had no handler
 // changed it between m and SetUpstream. Such a change must not be taken for a base path.
