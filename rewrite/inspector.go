@@ -49,12 +49,12 @@ func (inspector) Omits(v Inverse, kind MappingKind) bool { return v.omits(kind) 
 
 func (inspector) Limits(opts *Options) (inspect.Limits, RuleErrors) {
 	p := newPreparer(opts)
-	limits, allowed := regex.Limits(p.opts.Regexp), p.allowedHosts
+	limits := regex.Limits(p.opts.Regexp)
 	return inspect.Limits{
-		Regexp:     limits,
-		Budget:     automata.NewBudget(limits, p.opts.maxRegexps()),
-		MaxLength:  (&Program{maxLength: p.opts.MaxLength}).MaxLength(),
-		AllowsHost: func(host string) bool { return hostAllowed(host, allowed) },
+		Regexp:       limits,
+		Budget:       automata.NewBudget(limits, p.opts.maxRegexps()),
+		MaxLength:    (&Program{maxLength: p.opts.MaxLength}).MaxLength(),
+		AllowedHosts: p.allowedHosts,
 	}, p.errs
 }
 

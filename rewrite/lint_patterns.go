@@ -92,9 +92,24 @@ func (p *preparer) preparePattern(pattern inspect.Pattern) step {
 
 // checkPattern is checkArguments for a pattern.
 func (l *linter) checkPattern(s *step, names []string) {
-	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkRegex, func(l *linter, s *step) {
-		l.checkCaptures(s, s.expression(), names)
-	})
+	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, s.expression(), names) }
+	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, (*linter).checkRegex, (*linter).checkWildcard, checkCaptures)
+}
+
+// checkQuestionMark takes the place of checkRegex where that would advise a query action.
+func (l *linter) checkQuestionMark(s *step) {
+	text := s.action.args[0]
+	if strings.Contains(text, "?") && s.expression().NeedsQuestionMark() {
+		l.report(s, 0, strings.Index(text, `\?`), `can never match, because it sees the path without the query: write what follows the "?" in Query`)
+	}
+}
+
+// checkWildcard reports the syntax of _redirects and the like, which is a valid expression too.
+func (l *linter) checkWildcard(s *step) {
+	offset := regex.Wildcard(s.action.args[0])
+	if offset >= 0 {
+		l.report(s, 0, offset, `has no wildcard, because its "*" only repeats the slash: write (.*) for any text, or [^/]+ for one segment`)
+	}
 }
 
 // firstCovering returns the earliest step in the given chains that takes all paths of s, or nil.

@@ -79,7 +79,7 @@ func (l *linter) checkCaptures(s *step, expr *regex.Expr, names []string) {
 	}
 	inSegments := strings.ReplaceAll(text, "#", "/") // a redirect's fragment can begin with a reference too
 	if found, offset := (slip.Backslash | slip.Colon).Find(inSegments); offset >= 0 {
-		l.advise(s, 1, offset, "inserts "+found+" as literal text", captureAdvice(expr, found[1:]), useOwnSyntax)
+		l.advise(s, 1, offset, "inserts "+found+" as literal text", captureAdvice(expr, names, found[1:]), useOwnSyntax)
 	}
 	if offset, digits := longCapture(text); offset >= 0 {
 		remedy := fmt.Sprintf("write ${%s}%s to say so", digits[:1], digits[1:])
@@ -91,11 +91,11 @@ func (l *linter) checkCaptures(s *step, expr *regex.Expr, names []string) {
 	}
 }
 
-// captureAdvice says how to insert the group of expr with that name or number.
-func captureAdvice(expr *regex.Expr, group string) string {
+// captureAdvice says how to insert the group of expr with that name or number, or one of further names.
+func captureAdvice(expr *regex.Expr, names []string, group string) string {
 	n, err := strconv.Atoi(group)
 	switch {
-	case slices.Contains(expr.Names(), group):
+	case slices.Contains(expr.Names(), group), slices.Contains(names, group):
 		return "write ${" + group + "} for the capture"
 	case group == "0":
 		return "write $0 for the whole match"

@@ -4,15 +4,16 @@ package inspect
 
 import (
 	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/regex"
 )
 
 // Limits are rewrite.Options in the form that a request is checked against.
 type Limits struct {
-	Regexp     regex.Limits
-	Budget     automata.Budget // with which a request begins
-	MaxLength  int
-	AllowsHost func(host string) bool // that a request has chosen; without AllowedHosts, any valid name
+	Regexp       regex.Limits
+	Budget       automata.Budget // with which a request begins
+	MaxLength    int
+	AllowedHosts *hostname.AllowList // nil if the option is not set
 }
 
 // A Pattern is a valid expression of a rule that has further conditions, for the linter.

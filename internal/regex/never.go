@@ -37,6 +37,43 @@ func (e *Expr) NeverMatches() (reason string, offset int) {
 	return `no path has this form: write \$ for a dollar sign, %5E for a caret and %25 for a percent sign`, -1
 }
 
+// NeedsQuestionMark reports whether the cause that NeverMatches finds is a "?", which begins the query.
+func (e *Expr) NeedsQuestionMark() bool {
+	r, found := requiredEscape(e.tree)
+	return found && r == '?'
+}
+
+// MissesQueries returns the cause and a remedy if e plainly does not match the queries that it was
+// written for, and "" otherwise. offset is as for NeverMatches.
+func (e *Expr) MissesQueries() (problem string, offset int) {
+	if strings.HasPrefix(e.Prefix(), "?") {
+		return `begins with a "?", but it sees the query without that: write ^ for the beginning`, strings.Index(e.text, `\?`)
+	}
+	isAbsent := func(r rune) bool { return r <= ' ' || r >= 0x7f }
+	for _, part := range e.parts {
+		i := slices.IndexFunc(part.Rune, isAbsent)
+		if part.Op != syntax.OpLiteral || i < 0 {
+			continue
+		}
+		r, offset := e.asWritten(part.Rune[i])
+		spelling := string(escape.AppendQueryText(nil, string(r)))
+		if r == ' ' {
+			spelling = `(?:%20|\+)`
+		}
+		return fmt.Sprintf("can never match, because it sees the escaped query: write %s for %q", spelling, r), offset
+	}
+	return "", -1
+}
+
+// asWritten finds r in the text of e. Under (?i) the parser may have changed its case.
+func (e *Expr) asWritten(r rune) (written rune, offset int) {
+	offset = strings.IndexFunc(e.text, func(c rune) bool { return strings.EqualFold(string(c), string(r)) })
+	if offset < 0 {
+		return r, -1
+	}
+	return []rune(e.text[offset:])[0], offset
+}
+
 // plainlyMatches reports whether e is one of the usual expressions for which a path is
 // easy to see. The full search would take far longer than compiling them.
 func (e *Expr) plainlyMatches() bool {
@@ -75,11 +112,7 @@ func (e *Expr) explainEscape(r rune) (reason string, offset int) {
 	case '{':
 		return "braces are escaped in a path: write (?P<name>[^/]+) for a parameter, or %7B and %7D for braces", -1
 	}
-	// Under (?i) the parser may have changed the case of r.
-	offset = strings.IndexFunc(e.text, func(c rune) bool { return strings.EqualFold(string(c), string(r)) })
-	if offset >= 0 {
-		r = []rune(e.text[offset:])[0]
-	}
+	r, offset = e.asWritten(r)
 	if strings.ContainsRune(operators, r) {
 		offset = strings.Index(e.text, `\`+string(r))
 	}

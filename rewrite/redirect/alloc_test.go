@@ -5,9 +5,13 @@ package redirect_test
 // The race detector empties pools at random, and purego does not reuse a Scratch.
 
 import (
+	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
 func TestFindAllocatesOnlyTheLocation(t *testing.T) {
@@ -24,5 +28,24 @@ func TestFindAllocatesOnlyTheLocation(t *testing.T) {
 	} {
 		u := request(t, target)
 		assert.Equal(t, want, testing.AllocsPerRun(100, func() { list.Find(u) }), target)
+	}
+}
+
+func TestFindRequestAllocatesOnlyTheLocation(t *testing.T) {
+	list := compile(t, append(postsOf(100),
+		rules{
+			{Scheme: "http", Host: "{host...}", Path: `^/.*`, To: "https://${host}$0"},
+			{Host: "www.{domain...}", Path: `^/.*`, To: "https://${domain}$0"},
+			{Path: `^/log$`, Query: []string{`h=(?P<ref>[^&]+)`}, To: "/branch/$ref?ref=$ref"},
+			{Path: `^/page$`, Headers: map[string]string{"user-agent": "bot"}, UnlessHeaders: map[string]string{"Accept": "html"}, Status: 403},
+			{Path: `^/page$`, Headers: map[string]string{"Accept": "json"}, To: "/page.json"},
+		}...), nil)
+	r := &http.Request{Header: http.Header{"User-Agent": {"a bot"}, "Accept": {"text/html, application/json"}}}
+	for target, want := range map[string]float64{
+		"/?p=0": 0, "/?" + strings.Repeat("step=1&", 300): 0, "/log?h=a/..": 0, "/other": 0,
+		"/?p=77": 1, "http://[::1]/": 1, "https://WWW.a.example/": 1, "/log?h=a/b+c": 1, "/page": 1,
+	} {
+		u := request(t, target)
+		assert.Equal(t, want, testing.AllocsPerRun(100, func() { list.FindRequest(u, rewritehttp.Of(r)) }), target)
 	}
 }

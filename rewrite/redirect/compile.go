@@ -38,10 +38,13 @@ type List struct {
 	hosts  hostIndex
 	limits inspect.Limits
 
+	headers    []string // the names that any rule tests, in order
+	readsQuery bool     // some rule has a Query
+
 	maxPassedOver int // lower for the requests that Lint makes up
 }
 
-// A rule is a valid Rule, with the Status that it answers.
+// A rule is a valid Rule, with the Status that it answers. Its Query and headers are in conditions.
 type rule struct {
 	Rule
 	host   hostPattern
@@ -49,16 +52,19 @@ type rule struct {
 	path   *expression
 	unless *expressionSet // nil if there is no Unless
 	target *target        // nil if there is no To
+
+	conditions *conditions // nil if there are none on the query or headers
+	family     *family     // nil unless it is the first rule of one
 }
 
 // Compile validates rules and compiles them, in time linear in their size. The arguments are not
 // retained, and a nil opts uses safe defaults.
 //
 // The error is a [rewrite.RuleErrors] with every fault. The Index of each is that of the rule, and
-// its Param is the key of the field, such as "to" or "unless[1]".
+// its Param is the key of the field, such as "to", "unless[1]" or "headers[Accept]".
 func Compile(rules []Rule, opts *rewrite.Options) (*List, error) {
 	limits, faults := inrewrite.Limits(opts)
-	c := compiler{pricer: regex.Pricer{Limits: limits.Regexp}, faults: faults, known: map[string]*expression{}}
+	c := compiler{pricer: regex.Pricer{Limits: limits.Regexp}, faults: faults, known: map[expressionKey]*expression{}}
 	l := &List{
 		rules:         make([]rule, 0, min(len(rules), maxExpressions)),
 		hosts:         hostIndex{fixed: map[string][]*group{}},
@@ -92,9 +98,14 @@ type compiler struct {
 	pricer regex.Pricer
 	index  int // of the current rule
 	faults rewrite.RuleErrors
-	known  map[string]*expression // by their text, because many hosts have the same
+	known  map[expressionKey]*expression // many hosts have the same
 
 	expressions, size int
+}
+
+type expressionKey struct {
+	text       string
+	isVerbatim bool
 }
 
 func (c *compiler) isFull() bool { return c.expressions > maxExpressions || c.size > maxSize }
@@ -127,18 +138,21 @@ func (c *compiler) isReadable(field, text string) bool {
 // parse validates a rule. The result is usable only if no fault was recorded.
 func (c *compiler) parse(from Rule) rule {
 	r := rule{Rule: from}
-	r.Unless = slices.Clone(from.Unless)
+	r.Unless, r.Query, r.Headers, r.UnlessHeaders = slices.Clone(from.Unless), nil, nil, nil
 	if r.Scheme != "" && r.Scheme != "http" && r.Scheme != "https" {
 		c.check("scheme", r.Scheme, errors.New("is unknown: write http or https in lower case, or nothing for both"))
 	}
 	r.host = c.parseHost(r.Host)
-	var path *regex.Expr
-	r.path, path = c.parseExpression("path", r.Path)
+	names := captures{host: r.host}
+	r.path, names.path = c.parseExpression("path", r.Path, ofPath)
 	if len(r.Unless) > 0 {
 		r.unless = c.parseUnless(r.Unless)
 	}
+	if len(from.Query)+len(from.Headers)+len(from.UnlessHeaders) > 0 {
+		r.conditions, names.query = c.parseConditions(&from)
+	}
 	if r.To != "" {
-		r.target = c.parseTarget(r.To, r.DropQuery, captures{path, r.host})
+		r.target = c.parseTarget(r.To, r.DropQuery, names)
 		r.Status = cmp.Or(r.Status, 301)
 	}
 	if err := checkStatus(r.Status, r.To != ""); err != nil {
@@ -172,10 +186,7 @@ func (c *compiler) parseUnless(texts []string) *expressionSet {
 		if c.isFull() {
 			break
 		}
-		if text == "" {
-			c.check(unlessField(i), text, errors.New("matches every path, so the rule would never apply: remove it"))
-		}
-		e, _ := c.parseExpression(unlessField(i), text)
+		e, _ := c.parseExpression(unlessField(i), text, ofUnless)
 		set.list = append(set.list, e)
 	}
 	return set
@@ -184,27 +195,33 @@ func (c *compiler) parseUnless(texts []string) *expressionSet {
 func unlessField(i int) string { return "unless[" + strconv.Itoa(i) + "]" }
 
 // parseExpression returns nils after recording a fault.
-func (c *compiler) parseExpression(field, text string) (*expression, *regex.Expr) {
+func (c *compiler) parseExpression(field, text string, of *subject) (*expression, *regex.Expr) {
 	c.expressions++
+	if text == "" && of.ifEmpty != "" {
+		c.check(field, text, errors.New(of.ifEmpty))
+		return nil, nil
+	}
 	if !c.isReadable(field, text) {
 		return nil, nil
 	}
 	parsed, err := c.pricer.Parse(text, false)
 	if err != nil {
-		offset, explained := explainSyntax(text, err)
+		offset, explained := explainSyntax(text, err, of)
 		c.fail(field, offset, explained)
 		return nil, nil
 	}
-	e := c.known[text]
+	key := expressionKey{text, of.isVerbatim}
+	e := c.known[key]
 	if e == nil {
 		price, err := c.pricer.Price(parsed, 0)
 		if err != nil {
 			c.fail(field, -1, err)
 			return nil, nil
 		}
-		e = newExpression(parsed, price)
-		c.known[text] = e
+		e = newExpression(parsed, price, of)
+		c.known[key] = e
 	}
+	e.uses++
 	c.size += pieceSize * e.Instructions
 	for _, opening := range e.Openings.List {
 		c.size += len(opening.Text)
@@ -213,7 +230,7 @@ func (c *compiler) parseExpression(field, text string) (*expression, *regex.Expr
 }
 
 // explainSyntax returns err with its offset, and with a better remedy if the expression was written for PCRE.
-func explainSyntax(text string, err error) (offset int, _ error) {
+func explainSyntax(text string, err error, of *subject) (offset int, _ error) {
 	if _, isSyntax := errors.AsType[*syntax.Error](err); !isSyntax {
 		return -1, err
 	}
@@ -221,8 +238,8 @@ func explainSyntax(text string, err error) (offset int, _ error) {
 	switch rest := text[fault.Offset:]; {
 	case !fault.OnlyPCRE:
 	case strings.HasPrefix(rest, "(?!"), strings.HasPrefix(rest, "(?<!"):
-		err = fmt.Errorf("%s has a negative lookaround at offset %d, which RE2 lacks: remove it, and write the paths that it excludes in Unless",
-			quote(text), fault.Offset)
+		err = fmt.Errorf("%s has a negative lookaround at offset %d, which RE2 lacks: remove it, and %s",
+			quote(text), fault.Offset, of.ifNegative)
 	default:
 		err = fmt.Errorf("%s: %w", quote(text), fault.WithoutAdvice())
 	}
@@ -245,10 +262,21 @@ func checkStatus(status int, hasTarget bool) error {
 
 // build compiles the expressions of l. That takes most of the time, so it follows all the checks.
 func (c *compiler) build(l *List) {
+	families := findFamilies(l.rules)
 	for c.index = range l.rules {
 		r := &l.rules[c.index]
-		g := r.group
-		g.rules, g.paths.list = append(g.rules, c.index), append(g.paths.list, r.path)
+		f := families.of(r)
+		if f == nil || f.rules[0] == c.index {
+			g := r.group
+			g.rules, g.paths.list, r.family = append(g.rules, c.index), append(g.paths.list, r.path), f
+		}
+		if r.conditions != nil {
+			c.compileConditions(r.conditions)
+			l.headers, l.readsQuery = r.conditions.appendHeaderNames(l.headers), l.readsQuery || r.hasQuery()
+		}
+		if r.family != nil {
+			_, _ = f.queries.compile() // compileConditions reports the faults of each rule
+		}
 		if r.target != nil {
 			r.target.fixed = l.fixedLocation(r.target)
 		}
@@ -257,11 +285,18 @@ func (c *compiler) build(l *List) {
 			c.check(unlessField(i), r.Unless[i], err)
 		}
 	}
+	l.headers = slices.Clone(sortedSet(l.headers))
 	for _, g := range l.hosts.groups {
 		i, err := g.paths.compile()
 		c.index = g.rules[i]
 		c.check("path", l.rules[c.index].Path, err)
 	}
+}
+
+// sortedSet sorts names, and returns them without repetitions.
+func sortedSet(names []string) []string {
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 func quote(text string) string { return quoted.Text(text, 64) }

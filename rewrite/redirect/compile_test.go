@@ -41,6 +41,35 @@ func TestCompileReportsEveryFault(t *testing.T) {
 		{redirect.Rule{Status: 42}, "status", -1, "such as 404"},
 		{redirect.Rule{To: "/a", Status: 200}, "status", -1, "use package rewrite"},
 		{redirect.Rule{Host: "{a}.example", Path: "(?P<a>.)", To: "/$a"}, "to", 1, "both Host and Path"},
+		{redirect.Rule{Host: "{sub...}.old.example"}, "host", 0, "{name...} last"},
+		{redirect.Rule{Host: "{host...}:80"}, "host", 9, "matches every port"},
+		{redirect.Rule{Host: "www{host...}"}, "host", 3, "as the whole label"},
+		{redirect.Rule{Host: "{...}"}, "host", 0, "the parameter name"},
+		{redirect.Rule{Host: "a...}"}, "host", 1, "as the whole label"},
+		{redirect.Rule{Host: "{host...}", To: "https://${host}.cdn.example/"}, "to", 8, "write it last"},
+		{redirect.Rule{Host: "{host...}", To: "https://www${host}/"}, "to", 8, "the whole label"},
+		{redirect.Rule{Host: "{host...}", Path: "(.*)", To: "https://${host}.$1"}, "to", 16, "a capture of the path in its host"},
+		{redirect.Rule{Host: "{host}", To: "https://${host}/"}, "to", 8, "end Host with {domain...}"},
+		{redirect.Rule{Query: []string{"a", "b["}, To: "/$c"}, "query[1]", 1, "missing closing ]"},
+		{redirect.Rule{Query: []string{""}}, "query[0]", -1, "write ^$"},
+		{redirect.Rule{Query: []string{"^(?!a)"}}, "query[0]", 1, "an earlier rule"},
+		{redirect.Rule{Query: []string{"p=(.*)"}, To: "/$1"}, "to", 1, "${name} for a group (?P<name>...) of Query"},
+		{redirect.Rule{Query: []string{"(?P<a>.)", "(?P<a>.)"}, To: "/$a"}, "to", 1, "several groups of Query"},
+		{redirect.Rule{Query: []string{"(?P<a>.)"}, Path: "(?P<a>.)", To: "/$a"}, "to", 1, "both Path and Query"},
+		{redirect.Rule{Query: []string{"(?P<a>.)"}, Host: "{a...}", To: "/$a"}, "to", 1, "both Host and Query"},
+		{redirect.Rule{Query: []string{"(?P<a>.)"}, To: "https://${a}.new.example/"}, "to", 8, "a capture of the query in its host"},
+		{redirect.Rule{Headers: map[string]string{"Accept:": "a"}}, "headers", -1, "not the name of a header"},
+		{redirect.Rule{Headers: map[string]string{"accept": ""}}, "headers[accept]", -1, `write "." for any value`},
+		{redirect.Rule{Headers: map[string]string{"Accept": "^(?!a)"}}, "headers[Accept]", 1, "in UnlessHeaders"},
+		{redirect.Rule{UnlessHeaders: map[string]string{"Accept": "*/json"}}, "unlessHeaders[Accept]", 0, "missing argument"},
+		{redirect.Rule{Headers: map[string]string{"Accept": "(?P<a>.)"}, To: "/$a"}, "to", 1, "names no group"},
+		{to("https://new.example%{REQUEST_URI}"), "to", 19, "write $0 with the Path ^/.*"},
+		{to("https://%{HTTP_HOST}/"), "to", 8, "write ${host} with the Host {host...}"},
+		{to("https://$host/"), "to", 8, "write ${host} with the Host {host...}"},
+		{to("/a?%{QUERY_STRING}"), "to", 3, "the query is kept"},
+		{to("/a/$scheme"), "to", 3, "a rule for each Scheme"},
+		{to("/a/%{REMOTE_ADDR}"), "to", 3, "write fixed text"},
+		{to("/a/$arg_id"), "to", 3, "of Query"},
 		{to("www.new.example/$1"), "to", 0, "https:// before a host"},
 		{to("//new.example/"), "to", 0, "https: before it"},
 		{to("#top"), "to", 0, "no path"},
@@ -100,11 +129,34 @@ func TestLimitsOfAList(t *testing.T) {
 	}
 	_, err = redirect.Compile(list, nil)
 	assert.ErrorContains(t, err, "rule 64: host")
+
+	for i := range list {
+		list[i].Host = strings.Repeat("a.", i+1) + "{rest...}"
+	}
+	_, err = redirect.Compile(list, nil)
+	assert.ErrorContains(t, err, "rule 64: host")
+
+	_, err = redirect.Compile(rules{{Query: slices.Repeat([]string{"a"}, 250_000)}}, nil)
+	assert.ErrorContains(t, err, "divide it")
+}
+
+func TestCompileDoesNotRetainItsRules(t *testing.T) {
+	rule := redirect.Rule{Query: []string{"a"}, Headers: map[string]string{"Accept": "a"}, Status: 410}
+	list := compile(t, rules{rule}, nil)
+	rule.Query[0], rule.Headers["Accept"] = "[", "["
+	got, err := list.FindRequest(request(t, "/?a"), headers{"Accept": "a"})
+	require.NoError(t, err)
+	assert.Equal(t, 410, got.Status)
+	assert.Empty(t, list.Lint())
 }
 
 func TestRulesInJSONAndYAML(t *testing.T) {
-	const text = `{"scheme":"http","host":"a.example","path":"1.10","unless":["b"],"to":"/c#d","status":302,"dropQuery":true}`
-	want := redirect.Rule{Scheme: "http", Host: "a.example", Path: "1.10", Unless: []string{"b"}, To: "/c#d", Status: 302, DropQuery: true}
+	const text = `{"scheme":"http","host":"a.example","path":"1.10","unless":["b"],"to":"/c#d","status":302,"dropQuery":true,` +
+		`"query":["010"],"headers":{"X-Version":"1.10"},"unlessHeaders":{"Dnt":"true"}}`
+	want := redirect.Rule{
+		Scheme: "http", Host: "a.example", Path: "1.10", Unless: []string{"b"}, To: "/c#d", Status: 302, DropQuery: true,
+		Query: []string{"010"}, Headers: map[string]string{"X-Version": "1.10"}, UnlessHeaders: map[string]string{"Dnt": "true"},
+	}
 	asJSON, err := json.Marshal(want)
 	require.NoError(t, err)
 	assert.Equal(t, text, string(asJSON))

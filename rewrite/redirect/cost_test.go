@@ -2,6 +2,7 @@ package redirect_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -23,6 +24,66 @@ func siteOf(n int) (list rules) {
 		}
 	}
 	return list
+}
+
+// postsOf returns the rules for /?p=1 to /?p=n.
+func postsOf(n int) (list rules) {
+	for i := 1; i <= n; i++ {
+		list = append(list, redirect.Rule{Path: `^/$`, Query: []string{fmt.Sprintf(`(?:^|&)p=%d(?:&|$)`, i)}, To: fmt.Sprint("/post/", i), DropQuery: true})
+	}
+	return list
+}
+
+func TestWorkOfRulesWithAQuery(t *testing.T) {
+	c := cost.NewCounter(t)
+	for name, vary := range map[string]func(r *redirect.Rule, i int){
+		"one path":           func(*redirect.Rule, int) {},
+		"a common parameter": func(r *redirect.Rule, _ int) { r.Query = []string{"view=post", r.Query[0]} },
+		"one query":          func(r *redirect.Rule, i int) { r.Path, r.Query = fmt.Sprintf("^/(?:%d)?$", i), []string{"view=post"} },
+		"a header":           func(r *redirect.Rule, i int) { r.Headers = map[string]string{"Accept": fmt.Sprintf("^$|%d", i)} },
+	} {
+		listOf := func(n int) rules {
+			list := postsOf(n)
+			for i := range list {
+				vary(&list[i], i+1)
+			}
+			return list
+		}
+		c.Linear("Compile and Lint with "+name, 100, func(n int) func() {
+			list := listOf(n)
+			return func() { compile(t, list, nil).Lint() }
+		})
+		c.Growth("Find with "+name, 10, 1000, 2, func(n int) func() {
+			list := listOf(n)
+			path := strings.Trim(strings.NewReplacer("(?:", "", ")?", "").Replace(list[n-1].Path), "^$")
+			compiled, u := compile(t, list, nil), request(t, fmt.Sprint(path, "?view=post&p=", n))
+			return func() {
+				for range 2000 {
+					compiled.Find(u)
+				}
+			}
+		})
+	}
+}
+
+func TestAllConditionsShareOneBudget(t *testing.T) {
+	long := strings.Repeat("a", 50_000)
+	for name, rule := range map[string]redirect.Rule{
+		"Query":              {Query: []string{`^a*\B$`}}, // the filter ignores \B, so it cannot rule this out
+		"Headers":            {Headers: map[string]string{"Cookie": "^a*b"}},
+		"UnlessHeaders":      {UnlessHeaders: map[string]string{"Cookie": "^a*$"}},
+		"captures in a path": {Query: []string{"^(?P<q>a{1000})"}, To: "/" + strings.Repeat("$q", 1000), Headers: map[string]string{"Accept": "."}},
+	} {
+		find := func(n int) (redirect.Answer, error) {
+			list := compile(t, append(slices.Repeat(rules{rule}, n), redirect.Rule{Status: 410}), nil)
+			return list.FindRequest(request(t, "/?"+long), headers{"Cookie": long})
+		}
+		got, err := find(5)
+		require.NoError(t, err, name)
+		assert.Equal(t, 410, got.Status, name)
+		_, err = find(1000)
+		assert.ErrorIs(t, err, rewrite.ErrBudget, name)
+	}
 }
 
 func TestWorkGrowsWithTheRulesOnlyAtCompileTime(t *testing.T) {
@@ -73,5 +134,28 @@ func BenchmarkCompile(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		compile(b, list, nil)
+	}
+}
+
+// BenchmarkQuery asks for the last of the rules for /?p=N, and compares that with a loop over package regexp.
+func BenchmarkQuery(b *testing.B) {
+	for _, n := range []int{10, 1000} {
+		list, u := postsOf(n), request(b, fmt.Sprint("/?utm_source=feed&p=", n))
+		b.Run(fmt.Sprintf("rules=%d/by=readdress", n), func(b *testing.B) {
+			compiled := compile(b, list, nil)
+			b.ReportAllocs()
+			for b.Loop() {
+				compiled.Find(u)
+			}
+		})
+		b.Run(fmt.Sprintf("rules=%d/by=regexp", n), func(b *testing.B) {
+			var queries []*regexp.Regexp
+			for _, rule := range list {
+				queries = append(queries, regexp.MustCompile(rule.Query[0]))
+			}
+			for b.Loop() {
+				_ = slices.IndexFunc(queries, func(re *regexp.Regexp) bool { return re.MatchString(u.RawQuery) })
+			}
+		})
 	}
 }

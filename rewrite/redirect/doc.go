@@ -2,13 +2,17 @@
 // _redirects, vercel.json, .htaccess or the configuration of nginx.
 //
 // [Compile] turns the rules into a [List], and [List.Find] returns the status and Location of the
-// first rule that matches a URL. The caller writes the response. Expressions, captures and hosts
-// mean what they do in package rewrite, and are matched by the same automata.
+// first rule that matches a URL. [List.FindRequest] also looks at headers. The caller writes the
+// response, or leaves that to package redirecthttp. Expressions, captures and hosts mean what they do
+// in package rewrite, and are matched by the same automata.
 //
 // Nothing in the path or query of a request can change the scheme or host of a Location.
 //
-// A rule sees only the scheme, host and path. Conditions on files, headers or the query are left
-// to the caller, and the target of one rule is never matched against another.
+// Conditions on files or the method are left to the caller, and the target of one rule is never
+// matched against another.
+//
+// Rules are indexed by their Host, their Path and their Query, so a long list hardly slows a request
+// down. Those that differ only in their headers are tried one by one.
 //
 // # Limits
 //
@@ -19,7 +23,8 @@
 //   - A request is refused if it matches the Path of more than 16,384 rules whose other
 //     conditions then fail, so that no rule is ever skipped.
 //   - Hosts with the same number of labels can have at most 64 different arrangements of their
-//     parameters. {a}.shop.example and shop.{a}.example are two arrangements.
+//     parameters, and so can all hosts that end in {name...}. {a}.shop.example and shop.{a}.example
+//     are two arrangements.
 //
 // [limits of a list of rewrite rules]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#rules-and-routes
 package redirect

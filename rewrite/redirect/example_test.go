@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"net/http/httptest"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
 func ExampleList_Find() {
@@ -36,6 +38,30 @@ func ExampleList_Find() {
 	// {Rule:-1 Status:0 Location:} <nil>
 	// {Rule:2 Status:0 Location:} <nil>
 	// {Rule:3 Status:410 Location:} <nil>
+}
+
+func ExampleList_FindRequest() {
+	list, err := redirect.Compile([]redirect.Rule{
+		{Path: `^/log$`, Query: []string{`(?:^|&)h=(?P<branch>[^&]+)`}, To: "/commits/${branch}", DropQuery: true},
+		{Path: `^/log$`, Headers: map[string]string{"Accept": `application/atom\+xml`}, To: "/commits.atom", Status: 303},
+	}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, target := range []string{"/log?h=stable/2.0", "/log?h=../admin"} {
+		r := httptest.NewRequest("GET", target, nil)
+		r.Header.Set("Accept", "application/atom+xml")
+		u, _ := rewritehttp.URL(r)
+		err := new(rewrite.Input).Clean(&u, nil)
+		if err != nil {
+			log.Fatal(err) // a server would answer 400
+		}
+		answer, err := list.FindRequest(u, rewritehttp.Of(r))
+		fmt.Printf("%+v %v\n", answer, err)
+	}
+	// Output:
+	// {Rule:0 Status:301 Location:/commits/stable/2.0} <nil>
+	// {Rule:1 Status:303 Location:/commits.atom?h=../admin} <nil>
 }
 
 func ExampleCompile() {

@@ -9,13 +9,42 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// An expression is the Path of a rule, or one of its Unless.
+// An expression is a compiled regular expression, which all rules with the same text share.
 type expression struct {
 	automata.Priced
-	source string // changed to match escapes in either case
+	source string // for a path, changed to match escapes in either case
+	uses   int    // by the rules of the list
 }
 
-func newExpression(parsed *regex.Expr, price regex.Price) *expression {
+// A subject is the part of a request that an expression is matched against.
+type subject struct {
+	isVerbatim bool   // escapes such as %61 are not decoded
+	ifEmpty    string // why the empty expression is a mistake, with the remedy; or "" if it is none
+	ifNegative string // the remedy for a negative lookaround
+}
+
+var (
+	ofPath   = &subject{ifNegative: "write the paths that it excludes in Unless"}
+	ofUnless = &subject{ifEmpty: "matches every path, so the rule would never apply: remove it", ifNegative: ofPath.ifNegative}
+	ofQuery  = &subject{
+		isVerbatim: true,
+		ifEmpty:    "matches every query: remove it, or write ^$ for a request without one",
+		ifNegative: "answer the queries that it excludes with an earlier rule",
+	}
+	ofHeader = &subject{
+		isVerbatim: true,
+		ifEmpty:    `matches every value, even that of a missing header: write "." for any value, or ^$ for none`,
+		ifNegative: "write the values that it excludes in UnlessHeaders",
+	}
+)
+
+// anyOpening rules nothing out. The openings of an expression would be compared with decoded text.
+var anyOpening = &regex.Openings{List: []regex.Opening{{}}}
+
+func newExpression(parsed *regex.Expr, price regex.Price, of *subject) *expression {
+	if of.isVerbatim {
+		return &expression{Priced: automata.Priced{Openings: anyOpening, Price: price}, source: parsed.String()}
+	}
 	either, _ := parsed.EitherCase() // an escape that never matches is for Lint to report
 	return &expression{
 		Priced: automata.Priced{Openings: either.Openings(false), Price: price},
@@ -23,7 +52,22 @@ func newExpression(parsed *regex.Expr, price regex.Price) *expression {
 	}
 }
 
-// An expressionSet has a filter that finds the few of its expressions that may match a path.
+// compile builds e, unless a filter or another rule has done so.
+func (e *expression) compile() (err error) {
+	if e.Regexp == nil {
+		e.Regexp, err = automata.Compile(e.source)
+	}
+	return explainCompilation(err)
+}
+
+func explainCompilation(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("does not compile: %w: write a simpler expression", err)
+}
+
+// An expressionSet has a filter that finds the few of its expressions that may match a text.
 type expressionSet struct {
 	list   []*expression
 	filter *automata.Filter
@@ -35,7 +79,7 @@ func (s *expressionSet) compile() (offender int, err error) {
 	for i, e := range s.list {
 		err := b.Compile(&e.Priced, e.source)
 		if err != nil {
-			return i, fmt.Errorf("does not compile: %w: write a simpler expression", err)
+			return i, explainCompilation(err)
 		}
 	}
 	s.filter = b.Filter()

@@ -15,6 +15,14 @@ import (
 
 type rules = []redirect.Rule
 
+// headers is a redirect.Request.
+type headers map[string]string
+
+func (h headers) Header(name string) (string, bool) {
+	value, ok := h[name]
+	return value, ok
+}
+
 func compile(t testing.TB, list rules, opts *rewrite.Options) *redirect.List {
 	t.Helper()
 	l, err := redirect.Compile(list, opts)
@@ -144,6 +152,7 @@ func TestRefusals(t *testing.T) {
 		{redirect.Rule{Unless: []string{`^/(a+)$`}, To: "/b"}, small, long, rewrite.ErrBudget},
 		{redirect.Rule{Path: `^/a(.*)`, To: "$1$1/end"}, rewrite.Options{MaxLength: 8}, "/a/////", rewrite.ErrTooLong},
 		{redirect.Rule{To: "https://new.example/"}, rewrite.Options{MaxLength: 8}, "/", rewrite.ErrTooLong},
+		{redirect.Rule{Query: []string{`(?P<q>.*)`}, To: "$q/..$q?"}, rewrite.Options{MaxLength: 8}, "/?/////////", rewrite.ErrTooLong},
 		{toLabel, rewrite.Options{AllowedHosts: []string{"de.new.example"}}, "/", rewrite.ErrHost},
 	} {
 		got, err := compile(t, rules{c.rule, {Status: 410}}, &c.opts).Find(request(t, c.target))

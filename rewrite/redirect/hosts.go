@@ -3,7 +3,6 @@ package redirect
 // Finding the rules for a scheme and a host.
 
 import (
-	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -11,48 +10,15 @@ import (
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/placeholder"
 	"github.com/readdress/readdress/rewrite"
 )
 
-const (
-	anyLabel  = "*" // stands for a parameter in the key of a host
-	maxShapes = 64  // for one number of labels; a request costs a lookup for each
-)
-
-// A hostPattern is the Host of a rule.
-type hostPattern struct {
-	key     string         // canonical; empty for any host
-	labels  map[string]int // the position of each parameter, by its name
-	invalid bool
-}
-
-func parseHostPattern(text string) (hostPattern, error) {
-	if at := strings.IndexByte(text, '/'); at >= 0 {
-		return hostPattern{invalid: true}, placeholder.At("a slash", at, "the host alone, and the rest in Scheme and Path")
-	}
-	var names []string
-	parts, err := placeholder.ParseHostPattern(text, func(name string) (int, *placeholder.Error) {
-		fault := placeholder.CheckName(name, slices.Contains(names, name))
-		names = append(names, name)
-		return len(names), fault
-	})
-	h := hostPattern{invalid: err != nil}
-	if len(names) > 0 {
-		h.labels = make(map[string]int, len(names))
-	}
-	for _, part := range parts {
-		if part.Group > 0 {
-			h.labels[names[part.Group-1]] = strings.Count(h.key, ".")
-		}
-		h.key += cmp.Or(part.Text, anyLabel)
-	}
-	return h, err
-}
+// maxShapes is for one number of labels, and for all hosts that end in {name...}. A request costs a lookup for each.
+const maxShapes = 64
 
 // A shape has the hosts whose parameters are in the same positions.
 type shape struct {
-	isParameter []bool              // for each label
+	isParameter []bool              // for each label; a {name...} counts as one
 	onlyFirst   bool                // as in {lang}.old.example
 	groups      map[string][]*group // by the literal labels, each with a dot before it
 }
@@ -83,7 +49,7 @@ func (s *shape) find(name string) []*group {
 type group struct {
 	index  int // in hostIndex.groups
 	scheme string
-	rules  []int // ascending
+	rules  []int // ascending; only the first rule of a family
 	paths  expressionSet
 }
 
@@ -93,12 +59,13 @@ type hostIndex struct {
 	anyHost []*group
 	fixed   map[string][]*group // by the name
 	shapes  [][]*shape          // by the number of dots
+	open    []*shape            // those that end in {name...}
 }
 
 // groupOf returns the group for the conditions of a rule, which it adds if it is new.
 func (x *hostIndex) groupOf(scheme string, host hostPattern) (*group, error) {
 	table, key := x.fixed, host.key
-	if len(host.labels) > 0 {
+	if len(host.labels) > 0 && host.key != "" {
 		s, err := x.shapeOf(host)
 		if err != nil {
 			return nil, err
@@ -126,27 +93,43 @@ func (x *hostIndex) shapeOf(host hostPattern) (*shape, error) {
 	for len(x.shapes) <= dots {
 		x.shapes = append(x.shapes, nil)
 	}
-	for _, s := range x.shapes[dots] {
+	shapes, kind := &x.shapes[dots], fmt.Sprintf("of %d labels", dots+1)
+	if host.isOpen() {
+		shapes, kind = &x.open, "that end in {name...}"
+	}
+	for _, s := range *shapes {
 		if slices.Equal(s.isParameter, isParameter) {
 			return s, nil
 		}
 	}
-	if len(x.shapes[dots]) == maxShapes {
-		return nil, fmt.Errorf("is one kind too many: hosts of %d labels can have their parameters in %d sets of positions; divide the list",
-			dots+1, maxShapes)
+	if len(*shapes) == maxShapes {
+		return nil, fmt.Errorf("is one kind too many: hosts %s can have their parameters in %d sets of positions; divide the list", kind, maxShapes)
 	}
 	s := &shape{isParameter: isParameter, onlyFirst: dots > 0 && len(host.labels) == 1 && isParameter[0], groups: map[string][]*group{}}
-	x.shapes[dots] = append(x.shapes[dots], s)
+	*shapes = append(*shapes, s)
 	return s, nil
 }
 
 // visit calls f for each group whose conditions a scheme and a canonical name meet.
 func (x *hostIndex) visit(scheme, name string, f func(*group)) {
 	x.visitNamed(scheme, name, f)
+	if len(x.open) > 0 {
+		x.visitOpen(scheme, name, f)
+	}
 	visitForScheme(x.anyHost, scheme, f)
 }
 
-// visitNamed is visit without the groups for any host.
+// visitOpen is visit for the hosts such as www.{domain...}.
+func (x *hostIndex) visitOpen(scheme, name string, f func(*group)) {
+	labels := strings.Count(name, ".") + 1
+	for _, s := range x.open {
+		if len(s.isParameter) <= labels && name[0] != '[' {
+			visitForScheme(s.find(name), scheme, f)
+		}
+	}
+}
+
+// visitNamed is visit for the hosts with a fixed number of labels.
 func (x *hostIndex) visitNamed(scheme, name string, f func(*group)) {
 	if name == "" || len(x.groups) == len(x.anyHost) {
 		return

@@ -6,12 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -20,13 +19,16 @@ import (
 //
 //   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^/café,
 //     which matches no escaped path, or :splat and \1 in To, which are literal text;
+//   - a Path such as /news/*, whose star was meant as a wildcard;
+//   - a Query that begins with the "?", or needs a character that clients escape;
 //   - rules that never match because one earlier rule takes all their requests, or because one
 //     of their Unless plainly covers their Path;
 //   - $0 in a rule without a Path, and a To in a rule without any condition, which redirects the
 //     whole site. If that is meant, write the Path ^/;
-//   - loops between fixed addresses, once for each, at its first rule, and plain cases of a path that
-//     grows for ever, such as ^/docs/(.*) with /docs/en/$1. A redirect to another host is followed
-//     only if the Host of some rule matches that, and never to a port.
+//   - loops between fixed addresses, once for each, at its first rule, and plain cases of a path or
+//     host that grows for ever, such as ^/docs/(.*) with /docs/en/$1, or {host...} with www.${host}.
+//     A redirect to another host is followed only if the list evidently serves that too, and never
+//     to a port.
 //
 // It takes time about linear in the rules. Test the length of the result, because an error that
 // holds an empty RuleErrors is not nil.
@@ -34,7 +36,7 @@ func (l *List) Lint() rewrite.RuleErrors {
 	if l == nil {
 		return nil
 	}
-	found := slices.Concat(inrewrite.LintPatterns(l.patterns(), l.limits), l.findMissingPaths(), l.findLoops())
+	found := slices.Concat(inrewrite.LintPatterns(l.patterns(), l.limits), l.findMistakenQueries(), l.findMissingPaths(), l.findLoops())
 	slices.SortStableFunc(found, func(a, b *rewrite.RuleError) int { return a.Index - b.Index })
 	return found
 }
@@ -51,7 +53,7 @@ func (l *List) findMissingPaths() (found rewrite.RuleErrors) {
 		case slices.Contains(parts, placeholder.Part{Group: placeholder.WholeMatch}):
 			err := fmt.Errorf("%s inserts nothing for $0, because there is no Path: write the Path ^/.* to keep the whole path", quote(r.To))
 			found = append(found, &rewrite.RuleError{Index: i, Param: "to", Offset: -1, Err: err})
-		case r.Scheme == "" && r.Host == "" && len(r.Unless) == 0:
+		case r.Scheme == "" && r.Host == "" && len(r.Unless) == 0 && r.conditions == nil:
 			err := fmt.Errorf("the rule has no condition, so it redirects every request to %s: write its path, or path: '^/' if that is meant", quote(r.To))
 			found = append(found, &rewrite.RuleError{Index: i, Param: "path", Offset: -1, Err: err})
 		}
@@ -59,18 +61,35 @@ func (l *List) findMissingPaths() (found rewrite.RuleErrors) {
 	return found
 }
 
-// patterns returns all expressions of l.
+// findMistakenQueries reports the expressions of Query that cannot have been meant.
+func (l *List) findMistakenQueries() (found rewrite.RuleErrors) {
+	for i := range l.rules {
+		if !l.rules[i].hasQuery() {
+			continue
+		}
+		for j, e := range l.rules[i].conditions.query {
+			expr, _ := regex.Parse(e.source) // Compile has accepted it
+			problem, offset := expr.MissesQueries()
+			if problem != "" {
+				err := fmt.Errorf("%s %s", quote(e.source), problem)
+				found = append(found, &rewrite.RuleError{Index: i, Param: queryField(j), Offset: offset, Err: err})
+			}
+		}
+	}
+	return found
+}
+
+// patterns returns all expressions of l that are matched against the path.
 func (l *List) patterns() (patterns []inspect.Pattern) {
+	numbers := chainNumbers{}
 	for i := range l.rules {
 		r := &l.rules[i]
-		p := inspect.Pattern{
-			Rule: i, Field: "path", Expr: r.Path, TemplateField: "to", Template: r.To,
-			Names: slices.Collect(maps.Keys(r.host.labels)), Behind: l.chainsBefore(r),
-		}
-		if r.unless == nil {
-			p.Chain = chainOf(r.group, r.target.choosesHost())
-		}
-		patterns = append(patterns, p)
+		conditions := r.conditions.text()
+		patterns = append(patterns, inspect.Pattern{
+			Rule: i, Field: "path", Expr: r.Path, TemplateField: "to", Template: r.To, Names: r.names(),
+			Behind: numbers.before(r, conditions, &l.hosts),
+		})
+		patterns[len(patterns)-1].Chain = numbers.add(r, conditions)
 		for j, text := range r.Unless {
 			patterns = append(patterns, inspect.Pattern{Rule: i, Field: unlessField(j), Expr: text, Exempts: true})
 		}
@@ -78,27 +97,14 @@ func (l *List) patterns() (patterns []inspect.Pattern) {
 	return patterns
 }
 
-// chainOf numbers the rules of a group that hide later ones. Those that choose a host are apart,
-// because they decline labels such as a_b.
-func chainOf(g *group, choosesHost bool) int {
-	if choosesHost {
-		return 2*g.index + 2
-	}
-	return 2*g.index + 1
-}
-
-// chainsBefore returns the chains that are tried for every request that r could get.
-func (l *List) chainsBefore(r *rule) (chains []int) {
-	hasPlainLabels := true
-	for position, label := range strings.Split(r.host.key, ".") {
-		isChecked := r.target != nil && slices.Contains(r.target.host, placeholder.Part{Group: firstLabel + position})
-		hasPlainLabels = hasPlainLabels && (isChecked || escape.IsLabel(label))
-	}
-	l.hosts.visit(r.Scheme, r.host.key, func(g *group) { // only a parameter matches anyLabel
-		chains = append(chains, chainOf(g, false))
-		if hasPlainLabels {
-			chains = append(chains, chainOf(g, true))
+// names returns the names that the To of r can insert, apart from those of its Path.
+func (r *rule) names() []string {
+	names := slices.Collect(maps.Keys(r.host.labels))
+	if r.hasQuery() {
+		for _, e := range r.conditions.query {
+			expr, _ := regex.Parse(e.source)
+			names = append(names, expr.Names()...)
 		}
-	})
-	return chains
+	}
+	return names
 }

@@ -6,21 +6,69 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 )
 
 func TestLint(t *testing.T) {
 	const site, labelled = "old.example", "{x}.example"
+	var (
+		toHTTPS   = redirect.Rule{Scheme: "http", Host: "{host...}", Path: `^/.*`, To: "https://${host}$0"}
+		addWWW    = redirect.Rule{Host: "{host...}", Path: `^/.*`, To: "https://www.${host}$0"}
+		removeWWW = redirect.Rule{Host: "www.{domain...}", Path: `^/.*`, To: "https://${domain}$0"}
+		keepWWW   = redirect.Rule{Host: "www.{domain...}"}
+		html      = map[string]string{"Accept": "html"}
+		mobile    = map[string]string{"User-Agent": "Mobile"}
+		login     = map[string]string{"Cookie": "sid="}
+		p1, p2    = []string{`^p=1$`}, []string{`^p=2$`}
+	)
 	for name, c := range map[string]struct {
 		rules rules
 		want  string // an expression for all findings, or empty for none
 	}{
 		"escapes":        {rules{{Unless: []string{"^/café"}}}, `rule 0: unless\[0\]: .*write %C3%A9.*`},
-		"query":          {rules{{Path: `^/a\?b`}}, `rule 0: path: .*without the query.*`},
+		"query":          {rules{{Path: `^/a\?b`}}, `rule 0: path: .*without the query: .* in Query`},
 		"splat":          {rules{{Path: `^/a/(.*)`, To: "https://new.example/:splat#b"}}, `rule 0: to: .*:splat as literal text.*`},
 		"in a fragment":  {rules{{Path: `^/a/(.*)`, To: "/b#:splat"}}, `rule 0: to: .*:splat as literal text.*`},
 		"empty match":    {rules{{Host: site, To: "https://new.example$0"}}, `rule 0: to: .*there is no Path.*`},
 		"missing dollar": {rules{{Host: labelled, To: "https://new.test/{x}"}}, `rule 0: to: .*write \$\{x\}.*`},
+
+		"wildcard":              {rules{{Path: `/news/*`, To: "/blog/:splat"}}, `rule 0: path: [^\n]*write \(\.\*\) for any text[^\n]*`},
+		"wildcards further in":  {rules{{Path: `^/a/*/b$`, Unless: []string{`^\/a\/*\.png$`}}}, `rule 0: path: .*wildcard.*\n.*unless\[0\]: .*wildcard.*`},
+		"repeated slashes":      {rules{{Path: `^/a/*$`}, {Path: `^/b//*`}, {Path: `^/c/*(.+)`}, {Path: `^/d[/*]`}, {Path: `^/e/\*`}, {Path: `^/*`}}, ""},
+		"Query with its ?":      {rules{{Query: []string{`a`, `^\?p=1`}}}, `rule 0: query\[1\]: .*without that.*`},
+		"Query is not escaped":  {rules{{Query: []string{`(?i)^q=é`, `q=a b`, `q=a[ &]|é`}}}, `rule 0: query\[0\]: .*write %C3%A9.*\n.*query\[1\]: .*%20.*`},
+		"name of Query, colon":  {rules{{Path: `^/a$`, Query: []string{`id=(?P<id>.+)`}, To: "/b/:id"}}, `rule 0: to: .*write \$\{id\}.*`},
+		"name of Query, braces": {rules{{Path: `^/a$`, Query: []string{`id=(?P<id>.+)`}, To: "/b/{id}"}}, `rule 0: to: .*write \$\{id\}.*`},
+
+		"behind conditions":      {rules{{Query: p1}, {Headers: html}, {UnlessHeaders: html}, {Query: p2}, {}}, ""},
+		"behind the same Query":  {rules{{Path: `^/$`, Query: p1}, {Path: `^/$`, Query: p2}, {Path: `^/$`, Query: p1}}, `rule 2: .* of rule 0 .*`},
+		"hidden with conditions": {rules{{Path: `^/a`}, {Path: `^/a/b`, Query: p1, Headers: html}}, `rule 1: .* of rule 0 .*`},
+		"for declined queries":   {rules{{Path: `^/$`, Query: []string{`(?P<q>.+)`}, To: "/a/$q"}, {Path: `^/$`, Query: []string{`(?P<q>.+)`}}}, ""},
+		"behind every host":      {rules{{Host: "{host...}", Path: `^/.*`, To: "https://${host}$0"}, {Path: `^/a$`}}, `rule 1: .* of rule 0 .*`},
+		"behind www":             {rules{keepWWW, {Host: "www.a.b.example"}}, `rule 1: .* of rule 0 .*`},
+		"behind fewer labels":    {rules{{Host: "www.{tld}"}, {Host: "{a}.{b}.{rest...}"}, keepWWW, {Host: "{host...}"}}, ""},
+		"for IP addresses":       {rules{keepWWW, addWWW, {Host: "127.0.0.1"}, {Host: "[::1]"}, {Path: `^/a$`}}, ""},
+		"behind added labels":    {rules{keepWWW, addWWW, {Host: site}}, `rule 2: .* of rule 1 .*`},
+
+		"https and no www":         {rules{toHTTPS, removeWWW}, ""},
+		"https and www":            {rules{toHTTPS, keepWWW, addWWW}, ""},
+		"www for ever":             {rules{toHTTPS, addWWW}, `rule 1: to: .*the host grows.*`},
+		"www back and forth":       {rules{removeWWW, addWWW}, `rule 0: to: the redirects never end.*"https://www.any.example/".*`},
+		"www against a fixed host": {rules{{Host: site, To: "https://www.old.example/"}, removeWWW}, `rule 0: to: the redirects never end.*`},
+		"to a foreign www":         {rules{toHTTPS, {Path: `^/a$`, To: "https://www.new.example/a"}, removeWWW}, ""},
+		"https behind a balancer":  {rules{{Host: "{host...}", Path: `^/.*`, Headers: map[string]string{"X-Forwarded-Proto": "^http$"}, To: "https://${host}$0"}}, ""},
+
+		"loop of queries":      {rules{{Query: p1, To: "/?p=2?"}, {Query: p2, To: "/?p=1?"}}, `rule 0: .*"/\?p=1" \(rule 0\), "/\?p=2" \(rule 1\).*`},
+		"ended by a query":     {rules{{Path: `^/a$`, Query: []string{`^$`}, To: "/b"}, {Path: `^/b$`, To: "/a?done"}}, ""},
+		"exempted by a query":  {rules{{Path: `^/a$`, Query: []string{`b=1`}}, {Path: `^/a$`, To: "/a?b=1"}}, ""},
+		"query that is kept":   {rules{{Path: `^/$`, Query: []string{`p=1`}, To: "/?id=1"}}, `rule 0: .*set DropQuery.*`},
+		"growth by two rules":  {rules{{Path: `^/a$`, To: "/b?c"}, {Path: `^/b$`, To: "/a"}, {Query: p1}}, `rule 0: .*set DropQuery.*`},
+		"loop for one client":  {rules{{Path: `^/(.*)`, Headers: mobile, To: "/m/$1"}}, `rule 0: .*for a client that sends "User-Agent: Mobile".*`},
+		"host for one client":  {rules{{Host: "{host...}", Headers: mobile, To: "https://m.${host}/"}}, `rule 0: .*the host grows.*`},
+		"clients part ways":    {rules{{Path: `^/a$`, Headers: html, To: "/b"}, {Path: `^/b$`, UnlessHeaders: html, To: "/a"}}, ""},
+		"a cookie of one host": {rules{{Host: "{host...}", Headers: login, To: "https://app.${host}/"}}, ""},
+		"cookies of two hosts": {rules{{Host: site, UnlessHeaders: login, To: "https://b.example/"}, {Host: "b.example", To: "https://old.example/"}}, ""},
 
 		"no condition":           {rules{{Path: `^/a$`, To: "/b"}, {To: "/sale"}}, `rule 1: path: .*no condition.*path: '\^/'.*`},
 		"no condition, with $0":  {rules{{To: "https://new.example$0"}}, `rule 0: to: [^\n]*there is no Path[^\n]*`},
@@ -79,4 +127,10 @@ func ring(n int) (list rules) {
 		list = append(list, redirect.Rule{Path: fmt.Sprintf("^/%d$", i), To: fmt.Sprint("/", (i+1)%n)})
 	}
 	return list
+}
+
+func TestLintFollowsTheAllowedHosts(t *testing.T) {
+	list := rules{{Host: "{host...}", Path: `^/.*`, To: "https://www.${host}$0"}}
+	findings := compile(t, list, &rewrite.Options{AllowedHosts: []string{"*.shop.example"}}).Lint()
+	assert.ErrorContains(t, findings, "the host grows")
 }

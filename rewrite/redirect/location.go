@@ -23,14 +23,14 @@ func (s *search) location(t *target) (string, error) {
 		text = append(append(text, t.scheme...), "://"...)
 	}
 	hostStart := len(text)
-	text = s.appendParts(text, t.host, nil)
+	text = s.appendParts(text, t.host, &s.match, nil)
 	pathStart := len(text)
 	text = s.appendPath(text, t)
 	queryStart := len(text)
 	text = s.appendQuery(text, t)
 	queryEnd := len(text)
 	if t.hasFragment {
-		text = s.appendParts(append(text, '#'), t.fragment, appendFragment)
+		text = s.appendParts(append(text, '#'), t.fragment, &s.match, &intoFragment)
 	}
 	s.text = text
 	if len(text) > s.list.limits.MaxLength {
@@ -56,7 +56,7 @@ func (l *List) fixedLocation(t *target) string {
 	if t.scheme == "" || slices.ContainsFunc(slices.Concat(t.host, t.path, t.query, t.fragment), isPlaceholder) {
 		return ""
 	}
-	s := newSearch(l, rewrite.URL{})
+	s := newSearch(l, rewrite.URL{}, nil)
 	defer s.release()
 	location, _ := s.location(t) // a request gets the error
 	return location
@@ -65,7 +65,7 @@ func (l *List) fixedLocation(t *target) string {
 // appendPath appends the path of t, which begins with a slash whatever has been captured.
 func (s *search) appendPath(dst []byte, t *target) []byte {
 	start := len(dst)
-	dst = s.appendParts(dst, t.path, escape.AppendPath)
+	dst = s.appendParts(dst, t.path, &s.match, &intoPath)
 	slashes := 0
 	for start+slashes < len(dst) && dst[start+slashes] == '/' {
 		slashes++
@@ -84,7 +84,7 @@ func (s *search) appendPath(dst []byte, t *target) []byte {
 func (s *search) appendQuery(dst []byte, t *target) []byte {
 	separator := byte('?')
 	if len(t.query) > 0 {
-		own := s.appendParts(append(dst, '?'), t.query, escape.AppendPathAsValue)
+		own := s.appendParts(append(dst, '?'), t.query, &s.match, &intoQuery)
 		if len(own) > min(len(dst)+1, s.list.limits.MaxLength) {
 			dst, separator = own, '&'
 		}
@@ -95,19 +95,31 @@ func (s *search) appendQuery(dst []byte, t *target) []byte {
 	return escape.AppendQueryText(append(dst, separator), s.request.RawQuery)
 }
 
-// appendParts appends a component, in which appendCapture writes the captures of the path. It stops
-// at the first part that has made dst too long.
-func (s *search) appendParts(dst []byte, parts []placeholder.Part, appendCapture func([]byte, string) []byte) []byte {
+// An escaper writes the captures of the path and of the query into one component of a Location.
+type escaper struct{ path, query func([]byte, string) []byte }
+
+var (
+	intoPath     = escaper{escape.AppendPath, escape.AppendValueAsPath}
+	intoQuery    = escaper{escape.AppendPathAsValue, escape.AppendQueryText}
+	intoFragment = escaper{appendFragment, appendFragment}
+)
+
+// appendParts appends a component with the captures of m. It stops at the first part that has made dst too long.
+func (s *search) appendParts(dst []byte, parts []placeholder.Part, m *match, into *escaper) []byte {
 	for _, part := range parts {
 		switch {
 		case part.Group == 0:
 			dst = append(dst, part.Text...)
-		case part.Group >= firstLabel:
-			dst = escape.AppendLabel(dst, labelFor(part, s.name))
 		case part.Group == placeholder.WholeMatch:
-			dst = appendCapture(dst, s.request.Path[s.match[0]:s.match[1]])
+			dst = into.path(dst, s.request.Path[m.path[0]:m.path[1]])
+		case part.Group < firstLabel:
+			dst = into.path(dst, part.Value(s.request.Path, m.path))
+		case isOfQuery(part):
+			dst = into.query(dst, valueFor(part, s.request.RawQuery, m.query))
+		case into == nil: // a host, in which an IPv6 address keeps its brackets
+			dst = append(dst, labelsFor(part, s.name)...)
 		default:
-			dst = appendCapture(dst, part.Value(s.request.Path, s.match))
+			dst = escape.AppendLabel(dst, labelsFor(part, s.name))
 		}
 		if len(dst) > s.list.limits.MaxLength {
 			break
@@ -119,7 +131,7 @@ func (s *search) appendParts(dst []byte, parts []placeholder.Part, appendCapture
 // check refuses what Program.Apply would refuse in the result of a rewrite.
 func (s *search) check(t *target, host, path string) error {
 	switch {
-	case t.choosesHost() && !s.list.limits.AllowsHost(host):
+	case t.choosesHost() && !s.list.allowsHost(host):
 		return rewrite.ErrHost
 	case len(t.path) == 1 && t.path[0].Group == 0, !hasDotOrEscape(path):
 	case !escape.HasValidEscapes(path):
@@ -128,6 +140,14 @@ func (s *search) check(t *target, host, path string) error {
 		return rewrite.ErrDotSegment
 	}
 	return nil
+}
+
+// allowsHost reports whether a request may choose a host. Only one that it had itself can be an IP address.
+func (l *List) allowsHost(host string) bool {
+	if l.limits.AllowedHosts != nil {
+		return l.limits.AllowedHosts.Contains(host)
+	}
+	return hostname.Check(host)
 }
 
 // hasDotOrEscape reports whether path has an escape, or a segment that begins with a dot.

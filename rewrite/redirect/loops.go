@@ -3,14 +3,12 @@ package redirect
 // Following redirects through a List, to find those that never end.
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -31,28 +29,44 @@ const maxShownHops = 4
 
 var schemes = []string{"https", "http"}
 
-// A hop is a request without its query, which no rule looks at, and the rule that redirects it.
+// steadyHeaders are those that a client sends alike to every scheme and host.
+var steadyHeaders = []string{"Accept", "Accept-Encoding", "Accept-Language", "User-Agent"}
+
+// A hop is a request and the rule that redirects it. The URL has no query if no rule looks at that.
 type hop struct {
-	url  rewrite.URL
-	rule int
+	url        rewrite.URL
+	rule       int
+	isUnsteady bool // the rule depends on a header that may change with the origin, such as Cookie
+}
+
+// A visit is a request that has been followed.
+type visit struct {
+	url    rewrite.URL
+	client *client
 }
 
 // A walker follows redirects as a browser would.
 type walker struct {
 	list     *List
-	hops     int // that are left
-	followed map[rewrite.URL]bool
+	hops     int     // that are left
+	client   *client // of the current walk
+	followed map[visit]bool
 	reported map[int]bool
 	found    rewrite.RuleErrors
+
+	hasOpenHosts bool // some Host ends in a {name...}
 }
 
 func (l *List) findLoops() rewrite.RuleErrors {
 	thrifty := *l
 	thrifty.limits.Budget, thrifty.maxPassedOver = automata.NewBudget(l.limits.Regexp, 1), passedOverPerHop
 	thrifty.limits.MaxLength = min(l.limits.MaxLength, bytesPerHop)
-	w := walker{list: &thrifty, hops: hopsPerRule * len(l.rules), followed: map[rewrite.URL]bool{}, reported: map[int]bool{}}
+	w := walker{list: &thrifty, hops: hopsPerRule * len(l.rules), followed: map[visit]bool{}, reported: map[int]bool{}}
+	w.hasOpenHosts = slices.ContainsFunc(l.rules, func(r rule) bool { return r.host.isOpen() })
+	allowed := l.sampleAllowedHosts()
 	for i := range l.rules {
-		for _, u := range l.rules[i].samples() {
+		w.client = l.rules[i].sampleClient()
+		for _, u := range l.rules[i].samples(allowed) {
 			if !w.reported[i] {
 				w.walk(u)
 			}
@@ -61,76 +75,75 @@ func (l *List) findLoops() rewrite.RuleErrors {
 	return w.found
 }
 
-// samples returns a few requests that r probably redirects. They have no host if r has none.
-func (r *rule) samples() (urls []rewrite.URL) {
-	if r.target == nil {
-		return nil
-	}
-	expr, _ := regex.Parse(r.Path) // Compile has accepted it
-	u := rewrite.URL{Host: strings.ReplaceAll(r.host.key, anyLabel, "any")}
-	for _, path := range expr.Samples() {
-		u.Path = "/" + strings.TrimPrefix(path, "/")
-		for _, scheme := range schemes {
-			u.Scheme = cmp.Or(r.Scheme, scheme)
-			urls = append(urls, u)
-		}
-	}
-	return urls
-}
-
 // walk reports the loop that u leads into, unless an earlier walk has been there.
 func (w *walker) walk(u rewrite.URL) {
 	var trail []hop
 	uses := map[int]int{} // by rule
-	for !w.followed[u] {
-		rule, next, ok := w.follow(u)
+	for !w.followed[visit{u, w.client}] {
+		h, next, ok := w.follow(u)
 		if !ok || len(trail) >= freeHops && w.hops <= 0 {
 			return
 		}
-		uses[rule]++
-		if uses[rule] > maxRedirects {
-			first := slices.IndexFunc(trail, func(h hop) bool { return h.rule == rule })
-			w.report(rule, fmt.Errorf("the redirects from %v come back to this rule more than %d times, after which browsers give up: "+
-				"exempt its own targets with Unless", trail[first], maxRedirects))
+		trail = append(trail, h)
+		uses[h.rule]++
+		if uses[h.rule] > maxRedirects {
+			first := slices.IndexFunc(trail, func(earlier hop) bool { return earlier.rule == h.rule })
+			w.reportGrowth(trail[first:])
 			return
 		}
 		w.hops--
-		w.followed[u] = true
-		trail, u = append(trail, hop{u, rule}), next
+		w.followed[visit{u, w.client}] = true
+		u = next
 	}
 	if start := slices.IndexFunc(trail, func(h hop) bool { return h.url == u }); start >= 0 {
 		w.reportLoop(trail[start:])
 	}
 }
 
-// follow returns the rule that redirects u and the next request, if the list is certain to get that.
-func (w *walker) follow(u rewrite.URL) (rule int, next rewrite.URL, ok bool) {
+// follow returns the hop from u and the next request, if the list is certain to get that.
+func (w *walker) follow(u rewrite.URL) (h hop, next rewrite.URL, ok bool) {
+	h.url = u
 	err := new(rewrite.Input).Clean(&u, nil)
 	if err != nil {
-		return -1, next, false
+		return h, next, false
 	}
-	answer, _ := w.list.Find(u) // a refusal has no Location
+	answer, vary, _ := w.list.findVarying(u, w.client) // a refusal has no Location
 	location, _, _ := strings.Cut(answer.Location, "#")
 	next, err = rewrite.ParseTarget(u.Scheme, u.Host, location)
 	if location == "" || err != nil || portOf(next.Scheme, next.Host) != hostname.DefaultPort(next.Scheme) {
-		return -1, next, false
+		return h, next, false
 	}
+	h.rule = answer.Rule
+	h.isUnsteady = slices.ContainsFunc(vary, func(name string) bool { return !slices.Contains(steadyHeaders, name) })
 	next.Host, _ = hostname.Split(next.Host)
 	withQuery := next
-	next.RawQuery = ""
-	if next == u { // only a query that goes on growing makes this a loop
-		again, _ := w.list.Find(withQuery)
-		return answer.Rule, next, again.Location != ""
+	if !w.list.readsQuery {
+		next.RawQuery = ""
 	}
-	return answer.Rule, next, next.Host == u.Host || w.isNamed(next.Host)
+	if next == u { // only a query that goes on growing makes this a loop
+		again, _ := w.list.FindRequest(withQuery, w.client)
+		return h, next, again.Location != ""
+	}
+	return h, next, w.list.rules[h.rule].target.keepsDomain || w.servesToo(next.Host, u.Host)
 }
 
-// isNamed reports whether the Host of some rule matches a name.
-func (w *walker) isNamed(name string) (found bool) {
+// servesToo reports whether a list that gets the requests for one name evidently gets those for
+// another. That www.{domain...} matches it says too little, because many a foreign name begins so.
+func (w *walker) servesToo(other, name string) (found bool) {
+	if other == name || w.hasOpenHosts && (other == "www."+name || name == "www."+other) {
+		return true
+	}
 	for _, scheme := range schemes {
-		w.list.hosts.visitNamed(scheme, name, func(*group) { found = true })
+		w.list.hosts.visitNamed(scheme, other, func(*group) { found = true })
 	}
 	return found
+}
+
+// isCertain reports whether a client takes all of these hops, given that it takes the first.
+func isCertain(hops []hop) bool {
+	start := hops[0].url
+	leavesOrigin := slices.ContainsFunc(hops, func(h hop) bool { return h.url.Scheme != start.Scheme || h.url.Host != start.Host })
+	return !leavesOrigin || !slices.ContainsFunc(hops, func(h hop) bool { return h.isUnsteady })
 }
 
 // report adds a finding for a rule, unless it has one.
@@ -141,8 +154,37 @@ func (w *walker) report(rule int, err error) {
 	}
 }
 
+const remedyForQuery = "the query grows each time, so set DropQuery or redirect to another path"
+
+// reportGrowth reports the rule with which a trail both begins and ends, at ever new addresses.
+func (w *walker) reportGrowth(trail []hop) {
+	if !isCertain(trail) {
+		return
+	}
+	first, last := trail[0], trail[len(trail)-1]
+	start := len(trail) - 2 // of the last round
+	for trail[start].rule != first.rule {
+		start--
+	}
+	remedy := "exempt its own targets with Unless"
+	switch {
+	case len(last.url.Host) > len(trail[start].url.Host):
+		remedy = "the host grows each time, so exempt its own targets with an earlier rule that has only a Host, such as www.{domain...}"
+	case last.url.Path == trail[start].url.Path:
+		remedy = remedyForQuery
+	}
+	w.report(first.rule, fmt.Errorf("the redirects from %v%s come back to this rule more than %d times, after which browsers give up: %s",
+		first, w.client.clause(), maxRedirects, remedy))
+	for _, h := range trail[start:] {
+		w.reported[h.rule] = true // its own walk would find the same loop at other addresses
+	}
+}
+
 // reportLoop reports the first rule of a loop.
 func (w *walker) reportLoop(loop []hop) {
+	if !isCertain(loop) {
+		return
+	}
 	first := slices.MinFunc(loop, func(a, b hop) int { return a.rule - b.rule })
 	start := slices.Index(loop, first)
 	var way []string
@@ -154,9 +196,9 @@ func (w *walker) reportLoop(loop []hop) {
 	}
 	remedy := "redirect to an address that is served, or narrow one of these rules"
 	if len(loop) == 1 {
-		remedy = "the query grows each time, so set DropQuery or redirect to another path"
+		remedy = remedyForQuery
 	}
-	err := fmt.Errorf("the redirects never end, because they loop through %s: %s", strings.Join(way, ", "), remedy)
+	err := fmt.Errorf("the redirects never end%s, because they loop through %s: %s", w.client.clause(), strings.Join(way, ", "), remedy)
 	w.report(first.rule, err)
 }
 

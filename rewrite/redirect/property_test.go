@@ -1,19 +1,24 @@
 package redirect_test
 
-// Generated lists, compared with a plain loop over package regexp and with package url.
+// Generated lists, compared with a plain loop over package regexp.
 
 import (
 	"cmp"
+	"maps"
 	"math/rand/v2"
+	"net/netip"
+	"net/textproto"
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/inspect/inredirect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 )
@@ -35,148 +40,218 @@ func randomExpression(r *rand.Rand) string {
 	return pick(r, "^", "^", "(?i)^", "") + body() + "(" + body() + ")" + pick(r, "$", "$", "")
 }
 
+// Every expression of a Query has one group v, which only the last keeps.
+var (
+	queryExpressions = []string{`(?:^|&)p=(?P<v>1)(?:&|$)`, `(?:^|&)p=(?P<v>2)(?:&|$)`, `p=(?P<v>[^&]*)`, `(?i)H=(?P<v>[\w./%+]+)`, `^(?P<v>)$`, `(?P<v>%61)`, `^a(?P<v>.*)`}
+	queryPairs       = []string{"p=1", "p=2", "p=12", "p=a+b;c", "h=x/y", "h=..", "h=x%2F%2e/y", "h=.x", "p=%5c", "p=%", "%61", "a", "x=" + strings.Repeat("p", 300)}
+	headerNames      = []string{"Accept", "User-Agent"}
+	headerValues     = []string{"", "a", "B", "%61"}
+)
+
+func randomHeaders(r *rand.Rand) map[string]string {
+	all := map[string]string{}
+	for r.IntN(5) == 0 {
+		all[pick(r, "Accept", "accept", "User-Agent")] = pick(r, "a", "(?i)b", "^$", ".")
+	}
+	return all
+}
+
 func randomRule(r *rand.Rand) redirect.Rule {
 	rule := redirect.Rule{
-		Scheme: pick(r, "", "", "", "http", "https"), Host: pick(r, "", "", "a.old.example", "{x}.old.example", "a.{x}.example", "old.example"),
-		Path: randomExpression(r), DropQuery: r.IntN(4) == 0,
+		Scheme: pick(r, "", "", "", "http", "https"),
+		Host:   pick(r, "", "", "", "a.old.example", "{x}.old.example", "a.{x}.example", "old.example", "{d...}", "a.{d...}", "{x}.{d...}", "127.0.0.1"),
+		Path:   pick(r, randomExpression(r), randomExpression(r), "^(/a)"), DropQuery: r.IntN(4) == 0,
 	}
 	for r.IntN(3) == 0 {
 		rule.Unless = append(rule.Unless, randomExpression(r))
 	}
-	origins := []string{"", "", "https://old.example"}
+	origins, paths, queries := []string{"", "", "https://old.example"}, []string{"/a", "/b${1}", "${1}", "${0}"}, []string{"", "", "?q=${1}"}
 	if strings.Contains(rule.Host, "{x}") {
 		origins = append(origins, "https://${x}.old.example")
+	}
+	if strings.Contains(rule.Host, "{d...}") {
+		origins = append(origins, "https://${d}", "https://a.${d}")
+	}
+	rule.Headers, rule.UnlessHeaders = randomHeaders(r), randomHeaders(r)
+	if r.IntN(3) == 0 || rule.Path == "^(/a)" && r.IntN(4) > 0 { // so that many have the same host and Path
+		if r.IntN(4) == 0 {
+			rule.Query = append(rule.Query, strings.Replace(pick(r, queryExpressions...), "?P<v>", "", 1))
+		}
+		rule.Query = append(rule.Query, pick(r, queryExpressions...))
+		paths, queries = append(paths, "/c/${v}", "/c/.${v}/d"), append(queries, "?v=${v}")
 	}
 	if r.IntN(8) == 0 {
 		rule.Status = pick(r, 0, 410)
 	} else {
-		rule.To = pick(r, origins...) + pick(r, "/a", "/b${1}", "${1}", "${0}") + pick(r, "", "", "?q=${1}") + pick(r, "", "#${1}")
+		rule.To = pick(r, origins...) + pick(r, paths...) + pick(r, queries...) + pick(r, "", "#${1}")
 	}
 	return rule
 }
 
+// randomList returns rules of which some differ only in their Query and target.
+func randomList(r *rand.Rand) (list rules) {
+	for range 1 + r.IntN(24) {
+		rule := randomRule(r)
+		if len(rule.Query) > 0 && !strings.Contains(rule.To, "//$") && !strings.Contains(rule.To, ".$") {
+			rule.Scheme, rule.Host = "", ""
+		}
+		list = append(list, rule)
+	}
+	return list
+}
+
 func randomURL(r *rand.Rand) rewrite.URL {
+	pairs := make([]string, r.IntN(3))
+	for i := range pairs {
+		pairs[i] = pick(r, queryPairs...)
+	}
 	return rewrite.URL{
-		Scheme: pick(r, "http", "https"), Host: pick(r, "old.example", "a.old.example", "b.old.example", "_.old.example", "a.b.example"),
+		Scheme:   pick(r, "http", "https"),
+		Host:     pick(r, "old.example", "a.old.example", "b.old.example", "_.old.example", "a.b.example", "a", "127.0.0.1", "[::1]"),
 		Path:     cmp.Or(joined(r, 3, "/a", "/a", "/b", "/B", "/bb.html", "/c&d", "/"+strings.Repeat("b", 130))+pick(r, "", "/"), "/"),
-		RawQuery: pick(r, "", "p=1"),
+		RawQuery: strings.Join(pairs, "&"),
 	}
 }
 
 // A plainLoop is the slow reference for the rules and URLs above. It holds the compiled expressions.
 type plainLoop map[string]*regexp.Regexp
 
-func (p plainLoop) match(expr, text string) []string {
+func (p plainLoop) compiled(expr string) *regexp.Regexp {
 	if p[expr] == nil {
 		p[expr] = regexp.MustCompile(expr)
 	}
-	return p[expr].FindStringSubmatch(text)
+	return p[expr]
 }
 
-func (p plainLoop) find(list rules, u rewrite.URL) redirect.Answer {
-	for i, rule := range list {
-		host := p.match("^"+strings.NewReplacer(".", `\.`, "{x}", "([^.]+)").Replace(cmp.Or(rule.Host, u.Host))+"()$", u.Host)
-		path := p.match(rule.Path, u.Path)
-		isExempt := slices.ContainsFunc(rule.Unless, func(expr string) bool { return p.match(expr, u.Path) != nil })
-		switch {
-		case host == nil, path == nil, isExempt, cmp.Or(rule.Scheme, u.Scheme) != u.Scheme:
-			continue
-		case strings.Contains(rule.To, "${x}") && host[1] == "_":
-			continue
-		case rule.To == "":
-			return redirect.Answer{Rule: i, Status: rule.Status}
+func (p plainLoop) match(expr, text string) []string {
+	return p.compiled(expr).FindStringSubmatch(text)
+}
+
+// matchHost returns the parameters x and d.
+func (p plainLoop) matchHost(pattern, host string) (x, d string, ok bool) {
+	expr := strings.NewReplacer("{d...}", "(?P<d>.+)", ".", `\.`, "{x}", "(?P<x>[^.]+)").Replace(pattern)
+	re := p.compiled("^" + cmp.Or(expr, ".*") + "$")
+	match := re.FindStringSubmatchIndex(host)
+	return string(re.ExpandString(nil, "$x", host, match)), string(re.ExpandString(nil, "$d", host, match)), match != nil
+}
+
+// matchQuery returns the group v.
+func (p plainLoop) matchQuery(exprs []string, query string) (v string, ok bool) {
+	for _, expr := range exprs {
+		match := p.match(expr, query)
+		if match == nil {
+			return "", false
 		}
-		to := p.match(`^(https://.*example)?([^?#]*)\??([^#]*)(.*)`, rule.To)
-		expand := strings.NewReplacer("${x}", host[1], "${0}", path[0], "${1}", path[1]).Replace
-		query := strings.ReplaceAll(to[3], "${1}", url.QueryEscape(path[1]))
-		if !rule.DropQuery {
-			query = strings.Trim(query+"&"+u.RawQuery, "&")
-		}
-		location := expand(to[1]) + strings.TrimSuffix("/"+strings.TrimLeft(expand(to[2]), "/")+"?"+query, "?")
-		if location == u.String() || location == u.Location() {
-			return redirect.Answer{Rule: i}
-		}
-		return redirect.Answer{Rule: i, Status: 301, Location: location + expand(to[4])}
+		v = match[1]
 	}
-	return redirect.Answer{Rule: -1}
+	return v, true
 }
 
-func TestFindEqualsAPlainLoop(t *testing.T) {
-	r, loop, statuses := rand.New(rand.NewPCG(1, 2)), plainLoop{}, map[int]int{}
-	for range 300 {
-		var list rules
-		for range 1 + r.IntN(20) {
-			list = append(list, randomRule(r))
-		}
-		compiled := compile(t, list, nil)
-		findings := compiled.Lint()
-		for range 40 {
-			u := randomURL(r)
-			got, err := compiled.Find(u)
-			require.NoError(t, err)
-			require.Equal(t, loop.find(list, u), got, "%v in %+v", u, list)
-			statuses[got.Status]++
-
-			isCalledDead := slices.ContainsFunc(findings, func(e *rewrite.RuleError) bool { return e.Index == got.Rule && e.Param == "path" })
-			require.False(t, isCalledDead, "%v matches rule %d of %+v:\n%v", u, got.Rule, list, findings)
-		}
-	}
-	assert.Greater(t, min(statuses[0], statuses[301], statuses[410]), 200, "too few of one outcome: %v", statuses)
-}
-
-// twoCaptures takes the parts of a path before and after a hyphen.
-const twoCaptures = `^/?([^-]*)-?(.*)`
-
-// originFor returns the scheme and host to which a client is led, or "" if it gets no redirect.
-func originFor(t *testing.T, list *redirect.List, target string) string {
-	u, _ := rewrite.ParseTarget("https", "de.old.example", "/"+target)
-	input := rewrite.Input{DotSegments: rewrite.KeepDotSegments}
-	err := input.Clean(&u, nil)
-	answer, _ := list.Find(u)
-	if err != nil || answer.Location == "" {
-		return ""
-	}
-	base := url.URL{Scheme: u.Scheme, Host: u.Host}
-	to, err := base.Parse(strings.ReplaceAll(answer.Location, `\`, "/")) // as browsers read it
-	require.NoError(t, err, target)
-	require.Nil(t, to.User, target)
-	require.False(t, strings.HasPrefix(answer.Location, "//"), target)
-	return to.Scheme + "://" + to.Host
-}
-
-func TestNoRequestChangesTheOrigin(t *testing.T) {
-	r, redirected := rand.New(rand.NewPCG(3, 4)), 0
-	for _, c := range []struct{ written, want string }{
-		{"", "https://de.old.example"}, {"/", "https://de.old.example"}, {"http://new.example", "http://new.example"},
-		{"https://new.example:81", "https://new.example:81"}, {"https://${x}.new.example", "https://de.new.example"},
-	} {
-		for _, rest := range []string{"$0", "$1", "$2", "$1$2", "$1/$2", "$1:$2", "$1@$2", "$1?$2", "$1#$2"} {
-			list := compile(t, rules{{Host: "{x}.old.example", Path: twoCaptures, To: c.written + rest}}, nil)
-			for range 500 {
-				target := joined(r, 6, "/", "/", "-", `\`, ".", "..", "@", ":", "80", "other.example", "http:", "%2f", "%09", "?", "。")
-				if got := originFor(t, list, target); got != "" {
-					require.Equal(t, c.want, got, "%s for /%s", c.written+rest, target)
-					redirected++
-				}
+func (p plainLoop) meetsHeaders(rule redirect.Rule, sent headers) bool {
+	for mustMatch, exprs := range map[bool]map[string]string{true: rule.Headers, false: rule.UnlessHeaders} {
+		for name, expr := range exprs {
+			if p.compiled(expr).MatchString(sent[textproto.CanonicalMIMEHeaderKey(name)]) != mustMatch {
+				return false
 			}
 		}
 	}
-	assert.Greater(t, redirected, 10_000)
+	return true
 }
 
-// FuzzTarget checks that any To either fails to compile, or leads all requests to one origin.
-func FuzzTarget(f *testing.F) {
-	f.Add("https://${x}.new.example$1?a=$2#$0", ".other.example-@b")
-	f.Add("$2", "a-//other.example")
-	f.Fuzz(func(t *testing.T, to, target string) {
-		list, err := redirect.Compile(rules{{Host: "{x}.old.example", Path: twoCaptures, To: to}}, nil)
-		if err != nil {
-			return
+// answer returns what a rule answers to the requests for u that meet its conditions on headers.
+func (p plainLoop) answer(rule redirect.Rule, u rewrite.URL) (_ redirect.Answer, applies bool) {
+	x, d, hasHost := p.matchHost(rule.Host, u.Host)
+	v, hasQuery := p.matchQuery(rule.Query, u.RawQuery)
+	path := p.match(rule.Path, u.Path)
+	isExempt := slices.ContainsFunc(rule.Unless, func(expr string) bool { return p.match(expr, u.Path) != nil })
+	switch {
+	case !hasHost, !hasQuery, path == nil, isExempt, cmp.Or(rule.Scheme, u.Scheme) != u.Scheme:
+		return redirect.Answer{}, false
+	case rule.To == "":
+		return redirect.Answer{Status: rule.Status}, true
+	}
+	to := p.match(`^(https://(?:.*example|.*\{d\}))?([^?#]*)\??([^#]*)(.*)`, rule.To)
+	inPath := strings.NewReplacer("+", "%20", ";", "%3B").Replace(v)
+	expand := strings.NewReplacer("${x}", x, "${d}", d, "${0}", path[0], "${1}", path[1], "${v}", inPath).Replace
+	origin, newPath := expand(to[1]), "/"+strings.TrimLeft(expand(to[2]), "/")
+
+	_, err := netip.ParseAddr(strings.Trim(u.Host, "[]"))
+	changesAddress := err == nil && strings.Contains(to[1], "${d}") && origin != "https://"+u.Host
+	decoded, err := url.PathUnescape(newPath)
+	isUnfit := strings.Contains(to[2], "${v}") && (err != nil || p.match(`\\|/\.\.?(?:[/;]|$)`, decoded) != nil)
+	if changesAddress || isUnfit || strings.Contains(to[1], "${x}") && x == "_" {
+		return redirect.Answer{}, false
+	}
+
+	query := strings.NewReplacer("${1}", url.QueryEscape(path[1]), "${v}", v).Replace(to[3])
+	if !rule.DropQuery && u.RawQuery != "" {
+		query = strings.TrimPrefix(query+"&"+u.RawQuery, "&")
+	}
+	location := origin + strings.TrimSuffix(newPath+"?"+query, "?")
+	if location == u.String() || location == u.Location() {
+		return redirect.Answer{}, true
+	}
+	return redirect.Answer{Status: 301, Location: location + expand(to[4])}, true
+}
+
+// find also returns the headers of the rules that some request for u reaches.
+func (p plainLoop) find(list rules, u rewrite.URL, sent headers) (found redirect.Answer, vary []string) {
+	found.Rule = -1
+	for i, rule := range list {
+		answer, applies := p.answer(rule, u)
+		if !applies {
+			continue
 		}
-		list.Lint()
-		want, got := originFor(t, list, "a-b"), originFor(t, list, target)
-		if want != "" && got != "" {
-			assert.Equal(t, want, got)
+		if found.Rule < 0 && p.meetsHeaders(rule, sent) {
+			found, found.Rule = answer, i
 		}
-	})
+		names := slices.AppendSeq(slices.Collect(maps.Keys(rule.Headers)), maps.Keys(rule.UnlessHeaders))
+		if len(names) == 0 {
+			break
+		}
+		for _, name := range names {
+			vary = append(vary, textproto.CanonicalMIMEHeaderKey(name))
+		}
+	}
+	slices.Sort(vary)
+	return found, slices.Compact(vary)
+}
+
+func TestFindEqualsAPlainLoop(t *testing.T) {
+	r, loop, seen := rand.New(rand.NewPCG(1, 2)), plainLoop{}, map[string]int{}
+	for range 400 {
+		list := randomList(r)
+		compiled := compile(t, list, nil)
+		findings := compiled.Lint()
+		for range 40 {
+			u, sent := randomURL(r), headers{}
+			for _, name := range headerNames[:r.IntN(3)] {
+				sent[name] = pick(r, headerValues...)
+			}
+			want, wantVary := loop.find(list, u, sent)
+			got, err := compiled.FindRequest(u, sent)
+			require.NoError(t, err)
+			require.Equal(t, want, got, "%v with %v in %+v", u, sent, list)
+			got, vary, _ := inredirect.FindVarying(compiled, u, sent)
+			require.Equal(t, want, got)
+			require.Equal(t, wantVary, vary, "%v in %+v", u, list)
+			if len(sent) == 0 {
+				got, _ = compiled.Find(u)
+				require.Equal(t, want, got)
+			}
+
+			isCalledDead := slices.ContainsFunc(findings, func(e *rewrite.RuleError) bool {
+				return e.Index == got.Rule && e.Param == "path"
+			})
+			require.False(t, isCalledDead, "%v matches rule %d of %+v:\n%v", u, got.Rule, list, findings)
+			seen[strconv.Itoa(got.Status)]++
+			if got.Rule >= 0 {
+				seen["Query"] += min(len(list[got.Rule].Query), 1)
+				seen["Headers"] += min(len(list[got.Rule].Headers), 1)
+				seen["{d...}"] += strings.Count(list[got.Rule].To, "${d}")
+			}
+		}
+	}
+	assert.Len(t, seen, 6)
+	assert.Greater(t, slices.Min(slices.Collect(maps.Values(seen))), 200, "too few of one kind: %v", seen)
 }

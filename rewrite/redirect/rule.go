@@ -12,14 +12,15 @@ import (
 	"github.com/readdress/readdress/internal/yamlread"
 )
 
-// A Rule answers the requests that meet all of its conditions: Scheme, Host, Path and Unless.
-// An empty condition holds for every request.
+// A Rule answers the requests that meet all of its conditions, which are the fields other than To,
+// Status and DropQuery. An empty field holds for every request.
 type Rule struct {
 	// Scheme is "http" or "https".
 	Scheme string `json:"scheme,omitempty" yaml:"scheme,omitempty"`
 
 	// Host is written as in [rewrite.RewriteURL], and compared without case, port or final dot. A
-	// parameter matches one whole label, as in {lang}.old.example.
+	// parameter matches one whole label, as in {lang}.old.example. A final {name...} matches one
+	// or more, as in www.{domain...}, and {host...} alone matches every host and IP address.
 	Host string `json:"host,omitempty" yaml:"host,omitempty"`
 
 	// Path is a regular expression as in [rewrite.RewritePath]. It sees the escaped path without the
@@ -33,16 +34,22 @@ type Rule struct {
 	// converted. A To that begins with a slash or a capture stays on the request's host, and is
 	// written as by [rewrite.URL.Location].
 	//
-	// $1, ${1} and ${name} insert a capture of Path, $0 its whole match, and ${lang} a parameter of
-	// Host in lower case. Each is escaped for the component that it lands in. $$ is a dollar sign.
+	// $1 and ${1} insert a capture of Path, and $0 its whole match. ${name} inserts a named group of
+	// Path or Query, or a parameter of Host in lower case. Each is escaped for the component that it
+	// lands in. $$ is a dollar sign.
 	// A capture directly after the host begins the path, so https://new.example$1 always leads to
 	// new.example. As in a rewrite, a missing first slash is added, and if captures make the path
 	// begin with a "//" that the request's did not, that becomes one slash.
 	//
-	// Only a parameter of Host can go into the host, as a whole label before a fixed domain of at
-	// least two labels: https://${lang}.new.example/. Clients then choose any name below that domain,
-	// so it must be yours, and not one such as co.uk. Options.AllowedHosts is not needed, but applies if
-	// it is set. The rule does not match unless the label consists of letters, digits and inner hyphens.
+	// Only a parameter of Host can go into the host. A {name} goes there as a whole label before a fixed
+	// domain of at least two labels: https://${lang}.new.example/. Clients then choose any name below
+	// that domain, so it must be yours, and not one such as co.uk. The rule does not match unless
+	// the label consists of letters, digits and inner hyphens.
+	//
+	// A {name...} takes the place of that domain, as in https://${host}$0 and https://www.${host}$0.
+	// The request's port is dropped. If that would add or remove labels, the rule does not match an IP
+	// address or a request without a host. The client's Host header now chooses the whole name, so set
+	// Options.AllowedHosts unless only your own hosts can reach the list. It applies to both kinds.
 	To string `json:"to,omitempty" yaml:"to,omitempty"`
 
 	// Status is 301 (the default), 302, 303, 307 or 308 if there is a To. Without To, it is a status
@@ -53,6 +60,23 @@ type Rule struct {
 	// DropQuery leaves out the request's query, which otherwise follows that of To. As in
 	// RewritePath and nginx, a query of To that is empty or ends in "?" does the same.
 	DropQuery bool `json:"dropQuery,omitempty" yaml:"dropQuery,omitempty"`
+
+	// Query has regular expressions, all of which must match somewhere in the query. They see it as the
+	// client sent it, without the "?" and with its escapes, so write (?:^|&)p=42(?:&|$) for one
+	// parameter, and ^$ for no query at all.
+	//
+	// To can insert their named groups. Such a capture goes into the query as it is. In the path it is
+	// escaped as by [rewrite.RewriteURL], but keeps its slashes. The rule does not match if that would
+	// make a dot-segment, or insert a backslash, a control byte or an invalid escape, in any spelling.
+	Query []string `json:"query,omitempty" yaml:"query,omitempty"`
+
+	// Headers has a regular expression for each name of a header, all of which must match somewhere in
+	// its value. A missing header is empty, so "." asks for a value and ^$ for none. Names are compared
+	// without case, and there are no captures. Only [List.FindRequest] sees headers.
+	Headers map[string]string `json:"headers,omitempty" yaml:"headers,omitempty"`
+
+	// UnlessHeaders has expressions like Headers, none of which may match.
+	UnlessHeaders map[string]string `json:"unlessHeaders,omitempty" yaml:"unlessHeaders,omitempty"`
 }
 
 // fields is a Rule without its methods.

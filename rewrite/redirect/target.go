@@ -8,20 +8,8 @@ import (
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/placeholder"
-	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/slip"
 )
-
-// firstLabel is the group of a placeholder for the first label of the request's host. The other
-// labels follow. No expression is long enough to have so many groups.
-const firstLabel = maxField
-
-// labelFor returns the label of a name that such a placeholder stands for.
-func labelFor(p placeholder.Part, name string) string {
-	return hostname.Labels(name, p.Group-firstLabel, 1)
-}
 
 // A target is a parsed To. Its text is escaped.
 type target struct {
@@ -33,49 +21,33 @@ type target struct {
 
 	dropsQuery  bool
 	hasFragment bool
+	keepsDomain bool                 // its host ends in a {name...}
+	relabels    bool                 // and is not simply that of the request
+	movesQuery  bool                 // a capture of the query goes into its path
 	spelled     escape.ParameterDots // the segments such as "..;" in its own text
 }
 
 // choosesHost reports whether a label of the request goes into the host of t, which may be nil.
-// Fixed text is a single part.
-func (t *target) choosesHost() bool { return t != nil && len(t.host) > 1 }
+func (t *target) choosesHost() bool { return t != nil && t.scheme != "" && t.name == "" }
 
 // accepts reports whether the labels that t takes from the name of a host can go into another. t may be nil.
 func (t *target) accepts(name string) bool {
-	isUnfit := func(p placeholder.Part) bool {
-		return p.Group != 0 && !escape.IsLabel(labelFor(p, name))
+	if !t.choosesHost() {
+		return true
 	}
-	return !t.choosesHost() || !slices.ContainsFunc(t.host, isUnfit)
-}
-
-// captures are what a target can refer to.
-type captures struct {
-	path *regex.Expr // nil if it is invalid
-	host hostPattern
-}
-
-// number is a placeholder.Namer.
-func (c captures) number(name string) (int, *placeholder.Error) {
-	position, isLabel := c.host.labels[name]
-	switch {
-	case isLabel && c.path != nil && slices.Contains(c.path.Names(), name):
-		return 0, placeholder.At("capture "+quote(name)+", which both Host and Path have,", 0, "a different name for each")
-	case isLabel:
-		return firstLabel + position, nil
+	if t.relabels && (name == "" || hostname.IsIP(name)) {
+		return false
 	}
-	group, fault := placeholder.FindGroup(c.path, name)
-	switch {
-	case fault == nil || !pathtemplate.IsIdentifier(name):
-	case c.host.invalid: // it may be one of its parameters
-		return firstLabel, nil
-	case slip.IsNginxVariable(name):
-		fault.Remedy = "a fixed scheme and host, and $0 with the Path ^/.* for the whole path, since there are no variables of nginx here"
-	}
-	return group, fault
+	isUnfit := func(p placeholder.Part) bool { return isLabel(p) && !escape.IsLabel(labelsFor(p, name)) }
+	return !slices.ContainsFunc(t.host, isUnfit)
 }
 
 // parseTarget parses a To that is not empty.
 func parseTarget(text string, dropQuery bool, from captures) (*target, error) {
+	err := checkApacheVariables(text)
+	if err != nil {
+		return nil, err
+	}
 	p := targetParser{syntax: placeholder.Dollar(from.number)}
 	beforeFragment, fragment, hasFragment := strings.Cut(text, "#")
 	beforeQuery, query, _ := strings.Cut(beforeFragment, "?")
@@ -85,6 +57,8 @@ func parseTarget(text string, dropQuery bool, from captures) (*target, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.keepsDomain = slices.ContainsFunc(t.host, isRest)
+	t.relabels = t.keepsDomain && !from.host.isRebuiltBy(t.host)
 	err = p.parsePath(t, beforeQuery[pathStart:], pathStart)
 	if err != nil {
 		return nil, err
@@ -134,24 +108,30 @@ func (p targetParser) parseOrigin(t *target, text string) (pathStart int, err er
 	if err == nil {
 		t.host, err = p.parseHost(host)
 	}
-	if len(t.host) == 1 {
+	if len(t.host) == 1 && t.host[0].Group == 0 {
 		t.name, _ = hostname.Split(t.host[0].Text)
 	}
 	return base + len(host), placeholder.Shifted(err, base)
 }
 
-// cutHost returns the beginning of text up to its first slash or capture of the path.
+// cutHost returns the beginning of text up to its first slash, or capture of the path or query.
 func (p targetParser) cutHost(text string) (host string, err error) {
 	host, _, _ = strings.Cut(text, "/")
+	hasDomain := false
 	for at := 0; at < len(host); {
 		part, width, fault := p.syntax(host[at:])
 		switch {
 		case fault != nil:
 			return "", placeholder.Shifted(fault, at)
-		case part.Group == 0 || part.Group >= firstLabel:
+		case part.Group == 0, isLabel(part), isRest(part):
+			hasDomain = hasDomain || isRest(part)
 			at += max(width, 1)
-		case isUnfinished(host[:at], text[at+width:]):
-			return "", placeholder.At("a capture of the path in its host", at,
+		case isUnfinished(host[:at], text[at+width:], hasDomain):
+			source := "path"
+			if isOfQuery(part) {
+				source = "query"
+			}
+			return "", placeholder.At("a capture of the "+source+" in its host", at,
 				"a fixed host, or a parameter of Host such as ${lang}; if the capture begins the path, put a slash before it")
 		default:
 			return host[:at], nil
@@ -161,13 +141,13 @@ func (p targetParser) cutHost(text string) (host string, err error) {
 }
 
 // isUnfinished reports whether a capture between two texts was plainly meant as a part of the
-// host, as in www.$1, docs$1.example or www.shop$1.example/.
-func isUnfinished(before, after string) bool {
+// host, as in www.$1, docs$1.example or www.shop$1.example/. hasDomain says that before has a {name...}.
+func isUnfinished(before, after string, hasDomain bool) bool {
 	if before == "" || strings.ContainsAny(before[len(before)-1:], ".-:") {
 		return true
 	}
 	rest, _, hasPath := strings.Cut(after, "/")
-	isSingleLabel := !strings.ContainsAny(before, ".:")
+	isSingleLabel := !hasDomain && !strings.ContainsAny(before, ".:")
 	return strings.Contains(rest, ".") && (isSingleLabel || hasPath)
 }
 
@@ -176,7 +156,12 @@ func (p targetParser) parseHost(text string) ([]placeholder.Part, error) {
 	if text == "" {
 		return nil, placeholder.At("no host", 0, "one after the two slashes")
 	}
+	restAt := -1
 	parts, err := placeholder.ParseLabels(text, func(label string, offset int) (int, error) {
+		if restAt >= 0 {
+			return 0, placeholder.At("a parameter for several labels before the end of its host", restAt,
+				"it last, as in www.${host}, or a parameter for one label before a fixed domain")
+		}
 		if !strings.ContainsAny(label, "${}*") {
 			return 0, nil
 		}
@@ -184,14 +169,18 @@ func (p targetParser) parseHost(text string) ([]placeholder.Part, error) {
 		if width < len(label) {
 			return 0, placeholder.At("the label "+quote(label), offset, "fixed text, or ${name} as the whole label for a parameter of Host")
 		}
+		if isRest(part) {
+			restAt = offset
+		}
 		return part.Group, nil
 	})
 	if err != nil {
 		return nil, err
 	}
 	last := strings.LastIndexByte(text, '$')
-	if last >= 0 && strings.Count(parts[len(parts)-1].Text, ".") < 2 {
-		return nil, placeholder.At("a parameter that lets the client choose the domain", last, "a fixed domain after it, as in ${lang}.new.example")
+	if last >= 0 && restAt < 0 && strings.Count(parts[len(parts)-1].Text, ".") < 2 {
+		return nil, placeholder.At("a parameter that lets the client choose the domain", last,
+			"a fixed domain after it, as in ${lang}.new.example, or end Host with {domain...} to keep the request's")
 	}
 	return parts, nil
 }
@@ -202,6 +191,6 @@ func (p targetParser) parsePath(t *target, text string, base int) error {
 	if err != nil {
 		return err
 	}
-	t.path, t.spelled = parts, escape.CountParameterDots(masked)
+	t.path, t.spelled, t.movesQuery = parts, escape.CountParameterDots(masked), slices.ContainsFunc(parts, isOfQuery)
 	return placeholder.CheckDotSegments(masked, base)
 }

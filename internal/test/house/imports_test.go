@@ -89,13 +89,13 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "internal/inspect",
-		module: []string{"internal/automata", "internal/regex"},
+		module: []string{"internal/automata", "internal/hostname", "internal/regex"},
 		deny:   effects,
 		fix:    "rewrite imports this package: name public types in the packages below it",
 	},
 	{
 		pkg:    "internal/inspect/...",
-		module: []string{"internal/inspect", "rewrite", "route", "route/ingress", "route/ingress/dialects", "route/ingress/site"},
+		module: []string{"internal/inspect", "rewrite", "rewrite/redirect", "route", "route/ingress", "route/ingress/dialects", "route/ingress/site"},
 		deny:   effects,
 		fix:    "these packages only give types to an inspector: put the code into its owner",
 	},
@@ -117,6 +117,11 @@ var importRules = []importRule{
 		module: []string{"internal/...", "rewrite"},
 		deny:   effects,
 		fix:    "a list of redirects only decides: let the caller write the response",
+	},
+	{
+		pkg:    "rewrite/redirect/redirecthttp",
+		module: []string{"internal/httpcopy", "internal/inspect/inredirect", "rewrite", "rewrite/redirect", "rewrite/rewritehttp"},
+		fix:    "this adapter only writes the answer of a list: decide in rewrite/redirect",
 	},
 	{
 		pkg:    "rewrite/rewritehttp",

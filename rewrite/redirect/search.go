@@ -1,0 +1,223 @@
+package redirect
+
+// Finding the first rule that matches a request.
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// maxPassedOver is how many rules may match the path of one request without applying to it. The
+// budget alone does not bound them, because fixed addresses are free.
+const maxPassedOver = 16_384
+
+// A budgetError is ErrBudget with a cause other than the length of the path.
+type budgetError string
+
+const (
+	errPassedOver budgetError = "the path matches more than 16,384 rules whose other conditions then fail, which is the limit: merge those rules"
+	errConditions budgetError = "the query or a header is too long for the regular expressions, unless Options.Regexp.Budget is raised"
+)
+
+func (e budgetError) Error() string { return "redirect: " + string(e) }
+func (budgetError) Unwrap() error   { return rewrite.ErrBudget }
+
+// A search has the state and the working memory of one call of Find.
+type search struct {
+	list       *List
+	request    rewrite.URL
+	name       string // the canonical name of its host
+	isNormal   bool   // its path has no escape such as %61
+	budget     automata.Budget
+	passedOver int
+
+	first int   // the earliest rule that may apply
+	best  int   // the earliest rule that applies or cannot be decided, or the number of rules
+	err   error // in the second case
+	match match // of best
+
+	trial   match  // of the rule that is being tried
+	offsets []int  // of the latest match whose captures are not needed
+	text    []byte // the normal form of the path, or what is being written of a Location
+	scratch rewrite.Scratch
+	headers headerReader
+}
+
+// A match has the offsets of the captures of a rule.
+type match struct {
+	path  []int
+	query []int // those of each expression, one after the other
+}
+
+var searches = sync.Pool{New: func() any { return new(search) }}
+
+func newSearch(l *List, u rewrite.URL, r Request) *search {
+	s := searches.Get().(*search)
+	s.list, s.request, s.headers.request = l, u, r
+	s.name = canonicalName(u.Host, &s.scratch)
+	s.isNormal = strings.IndexByte(u.Path, '%') < 0 || escape.IsNormal(u.Path)
+	s.budget, s.passedOver = l.limits.Budget, 0
+	return s
+}
+
+// release returns s to the pool without its list and request, unless it has grown large.
+func (s *search) release() {
+	const maxKept = 64 << 10
+	s.list, s.request, s.name = nil, rewrite.URL{}, ""
+	s.scratch.Reuse()
+	s.headers.reset()
+	if cap(s.text) <= maxKept {
+		searches.Put(s)
+	}
+}
+
+// answer returns the answer of s.best.
+func (s *search) answer() (Answer, error) {
+	if s.best == len(s.list.rules) || s.err != nil {
+		return noAnswer, s.err
+	}
+	r := &s.list.rules[s.best]
+	if r.target == nil {
+		return Answer{Rule: s.best, Status: r.Status}, nil
+	}
+	location, err := s.location(r.target)
+	switch {
+	case err != nil:
+		return noAnswer, err
+	case location == "":
+		return Answer{Rule: s.best}, nil
+	}
+	return Answer{Rule: s.best, Status: r.Status, Location: location}, nil
+}
+
+// findFrom sets s.best to the earliest rule from first on.
+//
+// The rules of one group may lose to an earlier one of the next, so what is spent on them can be in
+// vain. A costly expression is therefore run only once all rules before it are known not to apply.
+func (s *search) findFrom(first int) {
+	s.budget.BeCautious()
+	s.tryFrom(first)
+	if s.err != nil && s.err != errPassedOver {
+		s.budget.Relax()
+		s.tryFrom(s.best)
+	}
+}
+
+// tryFrom sets s.best, given that no rule before first applies.
+func (s *search) tryFrom(first int) {
+	s.first, s.best, s.err = first, len(s.list.rules), nil
+	s.list.hosts.visit(s.request.Scheme, s.name, s.tryGroup)
+}
+
+// tryGroup lets the rules of g that come before s.best take its place.
+func (s *search) tryGroup(g *group) {
+	before := len(g.rules)
+	if s.best < g.rules[before-1] {
+		before, _ = slices.BinarySearch(g.rules, s.best)
+	}
+	g.paths.try(s.request.Path, before, &s.budget, func(i int, v automata.Verdict) bool {
+		index := g.rules[i]
+		if index > s.best { // a family has had an earlier one
+			return true
+		}
+		f := s.list.rules[index].family
+		if f == nil {
+			return s.tryRule(index, v)
+		}
+		s.tryFamily(f, v)
+		return false
+	})
+}
+
+// tryRule makes a rule for the request's scheme and host s.best if it applies or cannot be decided, and
+// reports whether it did. v is the verdict on its Path.
+func (s *search) tryRule(index int, v automata.Verdict) (isBest bool) {
+	if index < s.first {
+		return false
+	}
+	var err error
+	s.trial.path, err = s.findMatch(s.list.rules[index].path, v, s.trial.path)
+	applies := len(s.trial.path) > 0 && err == nil
+	if applies {
+		applies, err = s.meetsRest(index)
+		if !applies && err == nil {
+			err = s.passOver()
+		}
+	}
+	if !applies && err == nil {
+		return false
+	}
+	s.best, s.err = index, err
+	s.match, s.trial = s.trial, s.match
+	return true
+}
+
+// meetsRest reports whether a rule whose Path has matched applies.
+func (s *search) meetsRest(index int) (bool, error) {
+	r := &s.list.rules[index]
+	if !r.target.accepts(s.name) {
+		return false, nil
+	}
+	isExempt, err := s.matchesAny(r.unless)
+	if isExempt || err != nil {
+		return false, err
+	}
+	if r.conditions == nil {
+		return true, nil
+	}
+	isMet, err := s.meetsQuery(r)
+	if !isMet || len(r.conditions.headers) == 0 {
+		return isMet, err
+	}
+	return s.meetsHeaders(index)
+}
+
+// passOver counts a rule whose Path has matched in vain.
+func (s *search) passOver() error {
+	s.passedOver++
+	if s.passedOver > s.list.maxPassedOver {
+		return errPassedOver
+	}
+	return nil
+}
+
+// matchesAny reports whether an expression of set, which may be nil, matches the path.
+func (s *search) matchesAny(set *expressionSet) (matches bool, err error) {
+	if set == nil {
+		return false, nil
+	}
+	set.try(s.request.Path, len(set.list), &s.budget, func(i int, v automata.Verdict) bool {
+		s.offsets, err = s.findMatch(set.list[i], v, s.offsets)
+		matches = len(s.offsets) > 0 && err == nil
+		return matches || err != nil
+	})
+	return matches, err
+}
+
+// findMatch returns the offsets of the first match of e in the path, if any, in the memory of room.
+func (s *search) findMatch(e *expression, v automata.Verdict, room []int) ([]int, error) {
+	q := automata.Query{Path: s.request.Path}
+	if !s.isNormal {
+		s.text = slices.Grow(s.text[:0], len(q.Path))
+		q.Room = s.text
+	}
+	offsets, isPaid := s.budget.Payer(v).AppendMatches(slices.Grow(room[:0], e.Offsets()), &e.Priced, &q)
+	if !isPaid {
+		return offsets, rewrite.ErrBudget
+	}
+	return offsets, nil
+}
+
+// appendVerbatimMatch appends the offsets of the first match of e in the query or a header, if there is one.
+func (s *search) appendVerbatimMatch(dst []int, e *expression, text string) (_ []int, matches bool, err error) {
+	all, isPaid := s.budget.AppendMatches(slices.Grow(dst, e.Offsets()), &e.Priced, &automata.Query{Path: text})
+	if !isPaid {
+		return all, false, errConditions
+	}
+	return all, len(all) > len(dst), nil
+}
