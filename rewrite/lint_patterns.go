@@ -93,7 +93,8 @@ func (p *preparer) preparePattern(pattern inspect.Pattern) step {
 // checkPattern is checkArguments for a pattern.
 func (l *linter) checkPattern(s *step, names []string) {
 	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, s.expression(), names) }
-	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, (*linter).checkRegex, (*linter).checkWildcard, checkCaptures)
+	l.checkWildcard(s)
+	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, (*linter).checkRegex, checkCaptures)
 }
 
 // checkQuestionMark takes the place of checkRegex where that would advise a query action.

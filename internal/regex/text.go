@@ -30,15 +30,16 @@ func tokens(text string) iter.Seq2[int, string] {
 }
 
 // Wildcard returns the offset of a "*" after a slash that was plainly meant as a wildcard, as in /news/*,
-// /*/feed and /img/*.png, or -1. It leaves out /news/*$ and //*, with which people match repeated slashes.
+// /news/*/feed and /img/*.png, or -1. It leaves out the ways in which people match repeated slashes, such
+// as ^/*\.git, /news/*$, (.+)/*/$ and //*.
 func Wildcard(text string) int {
 	var before [2]string // the last two tokens
 	for at, token := range tokens(text) {
-		if token == "*" && isSlashToken(before[1]) && !isSlashToken(before[0]) {
+		followsFolder := LeadingName(before[0]) != "" && (before[1] == "/" || before[1] == `\/`)
+		if token == "*" && followsFolder {
 			rest := strings.TrimPrefix(text[at+1:], `\`)
-			endsFolder := rest == "" && before[0] != "" && before[0] != "^"
-			hasExtension := strings.HasPrefix(rest, ".") && LeadingName(rest[1:]) != ""
-			if endsFolder || hasExtension || strings.HasPrefix(rest, "/") {
+			goesOn := strings.HasPrefix(rest, ".") || strings.HasPrefix(rest, "/")
+			if rest == "" || goesOn && LeadingName(rest[1:]) != "" {
 				return at
 			}
 		}
@@ -46,8 +47,6 @@ func Wildcard(text string) int {
 	}
 	return -1
 }
-
-func isSlashToken(token string) bool { return token == "/" || token == `\/` }
 
 func tokenLen(s string) int {
 	switch s[0] {

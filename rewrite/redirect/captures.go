@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/placeholder"
@@ -46,6 +47,8 @@ type captures struct {
 	path  *regex.Expr // nil if it is invalid
 	host  hostPattern
 	query queryGroups
+
+	hasHeaders bool
 }
 
 // queryGroups has the named groups of a Query.
@@ -114,6 +117,8 @@ func (c captures) numberInPath(name string) (int, *placeholder.Error) {
 	isName := pathtemplate.IsIdentifier(name)
 	switch {
 	case fault == nil:
+	case c.host.isOpen() && name == c.host.rest+"...":
+		fault.Remedy = "${" + c.host.rest + "} without the dots"
 	case !isName && c.query.count > 0:
 		fault.Remedy += " of Path, or ${name} for a group (?P<name>...) of Query"
 	case !isName:
@@ -123,18 +128,29 @@ func (c captures) numberInPath(name string) (int, *placeholder.Error) {
 		return firstOfQuery + 1, nil
 	case slip.IsNginxVariable(name):
 		fault.Remedy = adviceForVariable(name) + ", since there are no variables of nginx here"
+	case c.hasHeaders:
+		fault.Remedy = "a name from Host, Path or Query, since the expressions of headers capture nothing"
 	}
 	return group, fault
 }
 
-// checkApacheVariables reports the first variable such as %{REQUEST_URI} in a To.
+// checkApacheVariables reports the first variable such as %{REQUEST_URI} or %1 in a To. Neither is a valid escape.
 func checkApacheVariables(text string) error {
-	before, rest, found := strings.Cut(text, "%{")
-	name, _, isClosed := strings.Cut(rest, "}")
-	if !found || !isClosed {
-		return nil
+	for at := range len(text) - 1 {
+		_, isEscape := escape.Octet(text, at)
+		if text[at] != '%' || isEscape {
+			continue
+		}
+		switch next := text[at+1]; {
+		case '1' <= next && next <= '9':
+			return placeholder.At("Apache's capture "+text[at:at+2], at,
+				"${name} for a group (?P<name>...) of Query or a parameter of Host, or %25 for a percent sign")
+		case next == '{':
+			name, _, _ := strings.Cut(text[at+2:], "}")
+			return placeholder.At("Apache's variable "+quote(name), at, adviceForVariable(name))
+		}
 	}
-	return placeholder.At("Apache's variable "+quote("%{"+name+"}"), len(before), adviceForVariable(name))
+	return nil
 }
 
 // adviceForVariable says what to write in place of a variable of nginx or Apache.

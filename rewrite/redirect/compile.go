@@ -150,6 +150,7 @@ func (c *compiler) parse(from Rule) rule {
 	}
 	if len(from.Query)+len(from.Headers)+len(from.UnlessHeaders) > 0 {
 		r.conditions, names.query = c.parseConditions(&from)
+		names.hasHeaders = r.hasHeaders()
 	}
 	if r.To != "" {
 		r.target = c.parseTarget(r.To, r.DropQuery, names)

@@ -23,6 +23,8 @@ type subject struct {
 	ifNegative string // the remedy for a negative lookaround
 }
 
+const matchesEveryValue = `matches every value, even that of a missing header: write "." for any value, or ^$ for none`
+
 var (
 	ofPath   = &subject{ifNegative: "write the paths that it excludes in Unless"}
 	ofUnless = &subject{ifEmpty: "matches every path, so the rule would never apply: remove it", ifNegative: ofPath.ifNegative}
@@ -33,7 +35,7 @@ var (
 	}
 	ofHeader = &subject{
 		isVerbatim: true,
-		ifEmpty:    `matches every value, even that of a missing header: write "." for any value, or ^$ for none`,
+		ifEmpty:    matchesEveryValue,
 		ifNegative: "write the values that it excludes in UnlessHeaders",
 	}
 )

@@ -42,7 +42,8 @@ type Request interface {
 func (l *List) Find(u rewrite.URL) (Answer, error) { return l.FindRequest(u, nil) }
 
 // FindRequest is like [List.Find] for a request with the headers of r, which may be nil. It asks r at
-// most once for each header, and only if the other conditions of a rule hold.
+// most once for each header, and only if the other conditions of a rule hold. It allocates as Find does,
+// apart from what r needs to join a repeated header.
 //
 // If a header decides the answer for a URL, every response for that URL has to name it in Vary, or a
 // cache gives it to the wrong clients. Package redirecthttp takes care of that.

@@ -31,6 +31,9 @@ func parseHostPattern(text string) (hostPattern, error) {
 	if at := strings.IndexByte(text, '/'); at >= 0 {
 		return hostPattern{invalid: true}, placeholder.At("a slash", at, "the host alone, and the rest in Scheme and Path")
 	}
+	if text == "*" {
+		return hostPattern{invalid: true}, placeholder.At("a wildcard", 0, "{host...} for every host")
+	}
 	text, isOpen, err := shortenRest(text)
 	if err != nil {
 		return hostPattern{invalid: true}, err

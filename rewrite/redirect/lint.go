@@ -20,7 +20,8 @@ import (
 //   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^/café,
 //     which matches no escaped path, or :splat and \1 in To, which are literal text;
 //   - a Path such as /news/*, whose star was meant as a wildcard;
-//   - a Query that begins with the "?", or needs a character that clients escape;
+//   - a Query that begins with the "?", or needs a character that clients escape, a header's
+//     expression that also matches a missing one, and Apache's ! and HTTP_ in either;
 //   - rules that never match because one earlier rule takes all their requests, or because one
 //     of their Unless plainly covers their Path;
 //   - $0 in a rule without a Path, and a To in a rule without any condition, which redirects the
@@ -36,7 +37,7 @@ func (l *List) Lint() rewrite.RuleErrors {
 	if l == nil {
 		return nil
 	}
-	found := slices.Concat(inrewrite.LintPatterns(l.patterns(), l.limits), l.findMistakenQueries(), l.findMissingPaths(), l.findLoops())
+	found := slices.Concat(inrewrite.LintPatterns(l.patterns(), l.limits), l.findMistakenConditions(), l.findMissingPaths(), l.findLoops())
 	slices.SortStableFunc(found, func(a, b *rewrite.RuleError) int { return a.Index - b.Index })
 	return found
 }
@@ -56,24 +57,6 @@ func (l *List) findMissingPaths() (found rewrite.RuleErrors) {
 		case r.Scheme == "" && r.Host == "" && len(r.Unless) == 0 && r.conditions == nil:
 			err := fmt.Errorf("the rule has no condition, so it redirects every request to %s: write its path, or path: '^/' if that is meant", quote(r.To))
 			found = append(found, &rewrite.RuleError{Index: i, Param: "path", Offset: -1, Err: err})
-		}
-	}
-	return found
-}
-
-// findMistakenQueries reports the expressions of Query that cannot have been meant.
-func (l *List) findMistakenQueries() (found rewrite.RuleErrors) {
-	for i := range l.rules {
-		if !l.rules[i].hasQuery() {
-			continue
-		}
-		for j, e := range l.rules[i].conditions.query {
-			expr, _ := regex.Parse(e.source) // Compile has accepted it
-			problem, offset := expr.MissesQueries()
-			if problem != "" {
-				err := fmt.Errorf("%s %s", quote(e.source), problem)
-				found = append(found, &rewrite.RuleError{Index: i, Param: queryField(j), Offset: offset, Err: err})
-			}
 		}
 	}
 	return found

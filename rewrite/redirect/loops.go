@@ -169,15 +169,16 @@ func (w *walker) reportGrowth(trail []hop) {
 	remedy := "exempt its own targets with Unless"
 	switch {
 	case len(last.url.Host) > len(trail[start].url.Host):
-		remedy = "the host grows each time, so exempt its own targets with an earlier rule that has only a Host, such as www.{domain...}"
+		remedy = "the host grows each time, so exempt its own targets with a rule before it that has only a Host, " +
+			"such as www.{domain...}, and put the two behind all others"
 	case last.url.Path == trail[start].url.Path:
 		remedy = remedyForQuery
+		for _, h := range trail[start+1 : len(trail)-1] {
+			w.reported[h.rule] = true // its own walk would find the same loop with another query
+		}
 	}
 	w.report(first.rule, fmt.Errorf("the redirects from %v%s come back to this rule more than %d times, after which browsers give up: %s",
 		first, w.client.clause(), maxRedirects, remedy))
-	for _, h := range trail[start:] {
-		w.reported[h.rule] = true // its own walk would find the same loop at other addresses
-	}
 }
 
 // reportLoop reports the first rule of a loop.
