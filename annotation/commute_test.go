@@ -3,7 +3,6 @@
 package annotation_test
 
 import (
-	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
@@ -40,7 +40,7 @@ var worldKeys = []string{
 
 // worldURLs has every path of up to four segments and every query of up to
 // three pairs of a small world, and random clean URLs.
-func worldURLs(random int) []rewrite.URL {
+func worldURLs(t *testing.T, random int) []rewrite.URL {
 	var urls []rewrite.URL
 	add := func(path, query string) {
 		urls = append(urls, rewrite.URL{Scheme: "http", Host: "x.com", Path: path, RawQuery: query})
@@ -53,7 +53,7 @@ func worldURLs(random int) []rewrite.URL {
 	for _, query := range texts.UpTo("", []string{"&", "&a=1", "&%61", "&b=", "&%zz=2", "&%25zz", "&c"}, 3) {
 		add("/a/b", strings.TrimPrefix(query, "&"))
 	}
-	r := rand.New(rand.NewPCG(1, 2))
+	r := testseed.Rand(t, 1, 2)
 	for range random {
 		urls = append(urls, rewritetest.CleanURL(r))
 	}
@@ -65,7 +65,7 @@ func worldURLs(random int) []rewrite.URL {
 // The second half also shows that the table is not stricter than it must be.
 func TestCommuteIsExact(t *testing.T) {
 	random := testsize.Of(t, 400, 2000)
-	urls := worldURLs(random)
+	urls := worldURLs(t, random)
 	for _, hosts := range []*rewrite.Options{{AllowAnyHost: true}, {AllowedHosts: []string{"x.com"}}} {
 		opts := &annotation.Options{Rewrite: hosts}
 		pairs, ties := 0, 0

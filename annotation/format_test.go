@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -92,7 +93,7 @@ func TestFormatFaults(t *testing.T) {
 // For every map that Parse accepts: the plan compiles, and its format gives
 // the same rules.
 func TestFormatProperty(t *testing.T) {
-	parameters := gopter.DefaultTestParameters()
+	parameters := gopter.DefaultTestParametersWithSeed(int64(testseed.Of(t, 1)))
 	parameters.MinSuccessfulTests = 3000
 	if testing.Short() {
 		parameters.MinSuccessfulTests = 300
@@ -101,7 +102,7 @@ func TestFormatProperty(t *testing.T) {
 	properties := gopter.NewProperties(parameters)
 	properties.Property("Parse(Format(plan)) has the rules of plan", prop.ForAll(func(seed uint64, tableOrder bool) bool {
 		opts := &annotation.Options{TableOrder: tableOrder, Rewrite: anyHost.Rewrite}
-		m := randomAnnotations(rand.New(rand.NewPCG(seed, 0)))
+		m := randomAnnotations(testseed.Rand(t, seed, 0))
 		plan, err := annotation.Parse(m, opts)
 		if err != nil {
 			checkErrors(t, m, err)

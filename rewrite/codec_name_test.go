@@ -2,12 +2,12 @@ package rewrite_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -19,7 +19,7 @@ func ExampleNewAction() {
 }
 
 func TestNewActionRoundTrip(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := testseed.Rand(t, 1, 2)
 	for range 1000 {
 		want := rewritetest.Action(r)
 		got, err := rewrite.NewAction(want.Op().String(), want.Args()...)

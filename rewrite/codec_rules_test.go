@@ -3,13 +3,13 @@ package rewrite_test
 import (
 	"encoding/json"
 	"errors"
-	"math/rand/v2"
 	"reflect"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -74,7 +74,7 @@ func TestParseRulesWithoutAList(t *testing.T) {
 
 // ParseRules reads what encoding/json writes, and as it reads it.
 func TestParseRulesAgainstUnmarshal(t *testing.T) {
-	r := rand.New(rand.NewPCG(6, 1))
+	r := testseed.Rand(t, 6, 1)
 	for range 2_000 {
 		text, err := json.MarshalIndent(rewritetest.Rules(r, r.IntN(6)), " ", "\t")
 		if err != nil {

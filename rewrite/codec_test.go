@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/everyop"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest/rewritegen"
@@ -104,7 +105,7 @@ func readBack(a rewrite.Action) error {
 // Whatever the parameters are, reading undoes writing.
 func TestFormsOfAnyAction(t *testing.T) {
 	testsize.SkipRace(t)
-	parameters := gopter.DefaultTestParametersWithSeed(1)
+	parameters := gopter.DefaultTestParametersWithSeed(int64(testseed.Of(t, 1)))
 	parameters.MinSuccessfulTests = 2000
 	properties := gopter.NewProperties(parameters)
 	properties.Property("an action", prop.ForAll(func(a rewrite.Action) (bool, error) {

@@ -4,11 +4,11 @@ package rewrite_test
 
 import (
 	"errors"
-	"math/rand/v2"
 	"reflect"
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -223,7 +223,7 @@ func TestExplainWithoutRules(t *testing.T) {
 // Whatever the rules, Explain's steps lead to what Apply makes, and only a
 // step that changed something says so.
 func TestExplainIsApply(t *testing.T) {
-	r := rand.New(rand.NewPCG(6, 6))
+	r := testseed.Rand(t, 6, 6)
 	for range randomRuns() {
 		p := rewrite.MustCompile(rewritetest.Rules(r, 1+r.IntN(6)), anyHost)
 		in := rewritetest.URL(r)

@@ -5,12 +5,12 @@ package rewrite_test
 
 import (
 	"errors"
-	"math/rand/v2"
 	"runtime"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -48,7 +48,7 @@ func count(code []string, op string) (n int) {
 
 // Set, add and strip are one join where no strip reaches beyond the constant.
 func TestSetAddStripIsOneInstruction(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 1))
+	r := testseed.Rand(t, 1, 1)
 	for i := range 100 {
 		var list []rewrite.Action
 		segments := 0 // of the constant
@@ -110,7 +110,7 @@ func TestTrimInAChainIsOneComparison(t *testing.T) {
 
 // Whatever the query actions are, the pairs are read once.
 func TestQueryChainIsOnePass(t *testing.T) {
-	r := rand.New(rand.NewPCG(2, 2))
+	r := testseed.Rand(t, 2, 2)
 	for i := range 50 {
 		var list []rewrite.Action
 		for len(list) < chainLength {
@@ -132,7 +132,7 @@ func TestQueryChainIsOnePass(t *testing.T) {
 
 // A chain of path actions writes the path once, whatever the actions are.
 func TestPathChainIsOneCopy(t *testing.T) {
-	r := rand.New(rand.NewPCG(3, 3))
+	r := testseed.Rand(t, 3, 3)
 	prefixes := []string{"/a", "/b", "/a/b", "/a/a"}
 	prefix := func() string { return prefixes[r.IntN(len(prefixes))] }
 	for i := range 200 {
@@ -313,7 +313,7 @@ func tooComplex(err error) bool {
 // by one. SetPath is left out: all before it would be dead. So is Last, which
 // would leave most of the list unused.
 func TestRandomLists(t *testing.T) {
-	r := rand.New(rand.NewPCG(4, 4))
+	r := testseed.Rand(t, 4, 4)
 	for i := range 20 {
 		var rules []rewrite.Rule
 		for len(rules) < 200 {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/everyop"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -109,7 +110,7 @@ func FuzzApply(f *testing.F) {
 }
 
 func TestApplyOfRandomPrograms(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := testseed.Rand(t, 1, 2)
 	for range randomRuns() {
 		rules := rewritetest.Rules(r, r.IntN(8))
 		p := rewrite.MustCompile(rules, &rewrite.Options{AllowAnyHost: true, MaxLength: []int{0, 0, 40}[r.IntN(3)]})
@@ -123,7 +124,7 @@ func TestApplyOfRandomPrograms(t *testing.T) {
 }
 
 func TestCleanOfRandomURLs(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := testseed.Rand(t, 1, 2)
 	for range randomRuns() {
 		in := rewrite.Input{
 			DotSegments: rewrite.DotSegments(r.IntN(3)), Normalize: r.IntN(2) > 0, MergeSlashes: r.IntN(2) > 0,

@@ -5,12 +5,12 @@ package rewrite_test
 import (
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -165,7 +165,7 @@ func followsTo(p *rewrite.Program, k knownRewrite, location string, goal rewrite
 }
 
 func TestALocationArrivesIfItCan(t *testing.T) {
-	r, outcomes := rand.New(rand.NewPCG(51, 3)), map[string]int{}
+	r, outcomes := testseed.Rand(t, 51, 3), map[string]int{}
 	for range 6000 {
 		rules := rewritetest.Rules(r, 1+r.IntN(4))
 		p := rewrite.MustCompile(rules, anyHost)

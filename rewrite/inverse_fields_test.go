@@ -4,13 +4,13 @@
 package rewrite_test
 
 import (
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -96,7 +96,7 @@ func TestHeavyInverseKeepsFields(t *testing.T) {
 		b := string([]byte{byte(c)})
 		texts = append(texts, b+"a", "a"+b+"a", "$1"+b)
 	}
-	r := rand.New(rand.NewPCG(14, 5))
+	r := testseed.Rand(t, 14, 5)
 	words := []string{"a", "/", ",", ";", " ", "'", `"`, "<", ">", "=", "url", "URL=", "%2C", "%3B", "$1", `\`}
 	for range optin.Sample(t, 1_000) {
 		text := ""

@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -104,7 +105,7 @@ func hasOwnInverseTest(r rewrite.Rule) bool {
 }
 
 func TestInverseRoundTrip(t *testing.T) {
-	r := rand.New(rand.NewPCG(7, 7))
+	r := testseed.Rand(t, 7, 7)
 	spliced := 0
 	for range randomRuns() {
 		rules := rewritetest.Rules(r, r.IntN(5))
@@ -148,7 +149,7 @@ func locations(r *rand.Rand, k knownRewrite) string {
 }
 
 func TestLocationAgainstReference(t *testing.T) {
-	r := rand.New(rand.NewPCG(8, 8))
+	r := testseed.Rand(t, 8, 8)
 	changed := 0
 	for range randomRuns() {
 		// The reference knows prefixes only.

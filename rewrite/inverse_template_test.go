@@ -1,11 +1,11 @@
 package rewrite_test
 
 import (
-	"math/rand/v2"
 	"net/url"
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -129,7 +129,7 @@ func TestPrefixWithAPathParameterIsNotMapped(t *testing.T) {
 
 // The upstream's own path maps back to the client's.
 func TestInverseOfRandomTemplates(t *testing.T) {
-	r := rand.New(rand.NewPCG(6, 6))
+	r := testseed.Rand(t, 6, 6)
 	mapped := 0
 	for range 4000 {
 		list := actions(randomTemplate(r), rewrite.AddPathPrefix("/a"), randomTemplate(r))[r.IntN(3):]

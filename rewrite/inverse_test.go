@@ -1,10 +1,10 @@
 package rewrite_test
 
 import (
-	"math/rand/v2"
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -71,7 +71,7 @@ func TestNewInverseOfAnything(t *testing.T) {
 		})
 	}
 
-	r := rand.New(rand.NewPCG(9, 9))
+	r := testseed.Rand(t, 9, 9)
 	for range randomRuns() {
 		p := rewrite.MustCompile(rewritetest.Rules(r, 2), anyHost)
 		u := rewritetest.CleanURL(r)

@@ -2,11 +2,11 @@ package rewrite_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -47,7 +47,7 @@ func TestLastEndsOnlyItsHook(t *testing.T) {
 // A hook that ends does what its rules up to that point do without Last, and no
 // rule that Lint reports as a whole ever matches.
 func TestLastOnRandomRules(t *testing.T) {
-	r := rand.New(rand.NewPCG(9, 9))
+	r := testseed.Rand(t, 9, 9)
 	ended := 0
 	for range 3000 {
 		rules := rulesOf(numbered(2+r.IntN(5), func(string) rewrite.Action {

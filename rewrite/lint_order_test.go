@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -62,7 +63,7 @@ func lintSource(r *rand.Rand) rewrite.Action {
 }
 
 func TestLintOrderAgainstBruteForce(t *testing.T) {
-	r, world := rand.New(rand.NewPCG(51, 1)), lintWorld()
+	r, world := testseed.Rand(t, 51, 1), lintWorld()
 	var sources []rewrite.Action
 	var matched [][]bool // by source and URL
 	for range 250 {

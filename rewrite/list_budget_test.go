@@ -5,7 +5,6 @@ package rewrite_test
 import (
 	"fmt"
 	"math"
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -96,7 +96,7 @@ func ownClass(number string) string {
 // On the longer paths, the filter runs out of steps. A request may then be refused, but it never gets
 // another rule than the loop gives it.
 func TestListsThatOverflowTheFilterAgainstRegexp(t *testing.T) {
-	r := rand.New(rand.NewPCG(79, 1))
+	r := testseed.Rand(t, 79, 1)
 	var loop []*regexp.Regexp
 	list := lastList(300, func(i string) rewrite.Action {
 		expr := []string{"^/", "^/a", "(?i)^/B", ""}[r.IntN(4)] + ownClass(i) + "+a[ab]*-" + i + "$"

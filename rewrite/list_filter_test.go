@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 )
@@ -43,7 +44,7 @@ func randomPath(r *rand.Rand, clean bool) string {
 }
 
 func TestHeavyListsOfExpressionsAgainstRegexp(t *testing.T) {
-	r, matched, missed := rand.New(rand.NewPCG(67, 1)), 0, 0
+	r, matched, missed := testseed.Rand(t, 67, 1), 0, 0
 	normal := func(path string) string { return string(escape.AppendNormal(nil, path, false)) }
 	for run := range optin.Sample(t, 300) {
 		clean := run%2 == 0
@@ -83,7 +84,7 @@ func TestHeavyListsOfExpressionsAgainstRegexp(t *testing.T) {
 
 // The rules of a leading list have shortcuts. They must give what the rules give one by one.
 func TestHeavyShortcutOfAList(t *testing.T) {
-	r := rand.New(rand.NewPCG(67, 2))
+	r := testseed.Rand(t, 67, 2)
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	breaker := rewrite.Last(rewrite.ReplaceHostSuffix("no.such", "x"))
 	for range optin.Sample(t, 300) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -35,7 +36,7 @@ func shortPath(r *rand.Rand) string {
 // An alternative that matches no path keeps an expression from being taken apart, and so leaves
 // it to the automaton.
 func TestHeavyLiteralsAgainstTheAutomaton(t *testing.T) {
-	r, listed, matched := rand.New(rand.NewPCG(52, 1)), 0, 0
+	r, listed, matched := testseed.Rand(t, 52, 1), 0, 0
 	for range optin.Sample(t, 1500) {
 		expr := fewPaths(r)
 		target := "/new"
@@ -99,7 +100,7 @@ func TestReplacePathRegexKeepsItsMeaningInAList(t *testing.T) {
 
 // judge compares the index with Explain, which runs the rules one by one.
 func TestHeavyTemplatesThatBeginWithAParameter(t *testing.T) {
-	r, matched := rand.New(rand.NewPCG(52, 2)), 0
+	r, matched := testseed.Rand(t, 52, 2), 0
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	for range optin.Sample(t, 150) {
 		var list []rewrite.Action

@@ -2,7 +2,6 @@ package rewrite_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"runtime"
 	"slices"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -56,7 +56,7 @@ func lastList(n int, action func(i string) rewrite.Action) []rewrite.Action {
 // Explain runs the rules one by one, so judge compares the index with that. The same rules
 // without the index must also report the same splice, and map responses in the same way.
 func TestHeavyListsOfRandomRules(t *testing.T) {
-	r, listed := rand.New(rand.NewPCG(11, 11)), 0
+	r, listed := testseed.Rand(t, 11, 11), 0
 	breaker := rewrite.Last(rewrite.ReplaceHostSuffix("no.such", "x"))
 	lists := optin.Sample(t, randomRuns()/4)
 	for range lists {

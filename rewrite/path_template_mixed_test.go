@@ -4,13 +4,13 @@ package rewrite_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/templatetest"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -51,7 +51,7 @@ func hasDotSegment(path string) bool {
 }
 
 func TestListsOfMixedSegmentsAgainstReference(t *testing.T) {
-	r, hits := rand.New(rand.NewPCG(100, 2)), 0
+	r, hits := testseed.Rand(t, 100, 2), 0
 	for range 150 {
 		var list []rewrite.Action
 		var refs []*templatetest.Reference
@@ -86,7 +86,7 @@ func TestListsOfMixedSegmentsAgainstReference(t *testing.T) {
 
 // A Location is mapped back exactly if a request for the result would get the same values.
 func TestInverseOfMixedSegmentsAgainstReference(t *testing.T) {
-	r, mapped, left := rand.New(rand.NewPCG(100, 3)), 0, 0
+	r, mapped, left := testseed.Rand(t, 100, 3), 0, 0
 	for range 3000 {
 		ref := templatetest.New("/public" + strings.TrimSuffix(templatetest.Template(r), "/"))
 		from, to := ref.Template, listing("/r", ref)

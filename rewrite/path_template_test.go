@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -144,7 +145,7 @@ func viaServeMux(from, to, target string) (path, query string, matched bool) {
 }
 
 func TestPathTemplatesAgainstServeMux(t *testing.T) {
-	r := rand.New(rand.NewPCG(5, 5))
+	r := testseed.Rand(t, 5, 5)
 	matches := 0
 	for range 3000 {
 		a := randomTemplate(r)

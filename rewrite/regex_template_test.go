@@ -1,13 +1,13 @@
 package rewrite_test
 
 import (
-	"math/rand/v2"
 	"net/url"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -48,7 +48,7 @@ func TestTemplatesOfPackageRegexp(t *testing.T) {
 }
 
 func TestHeavyReplacePathRegexAgainstReplaceAllString(t *testing.T) {
-	r, changed := rand.New(rand.NewPCG(68, 1)), 0
+	r, changed := testseed.Rand(t, 68, 1), 0
 	join := func(most int, pieces ...string) (text string) {
 		for range r.IntN(most + 1) {
 			text += pieces[r.IntN(len(pieces))]

@@ -3,11 +3,11 @@
 package rewrite_test
 
 import (
-	"math/rand/v2"
 	"reflect"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -108,7 +108,7 @@ func TestResultZero(t *testing.T) {
 
 // Then says of two runs what Splice says of one, whatever the programs.
 func TestHeavyResultThen(t *testing.T) {
-	r := rand.New(rand.NewPCG(5, 5))
+	r := testseed.Rand(t, 5, 5)
 	compile := func() *rewrite.Program {
 		rules := rewritetest.Rules(r, 1+r.IntN(3))
 		for i := range rules {

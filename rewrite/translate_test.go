@@ -1,7 +1,6 @@
 package rewrite_test
 
 import (
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,6 +10,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -66,7 +66,7 @@ func fitsOutline(flags, path, outline string) bool {
 }
 
 func TestTranslatedStepsAgreeWithApply(t *testing.T) {
-	r, changed := rand.New(rand.NewPCG(1, 2)), 0
+	r, changed := testseed.Rand(t, 1, 2), 0
 	for range 3000 {
 		rules := rewritetest.Rules(r, 1+r.IntN(4))
 		for i := range rules {

@@ -2,11 +2,11 @@ package rewrite_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"net/url"
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -61,7 +61,7 @@ func TestFollowingALocationArrivesAtItsURL(t *testing.T) {
 	for _, path := range texts.UpTo("/", []string{"/", `\`, ".", "%2e", "%2F", "a", ":", "@", ";", "\t"}, 4) {
 		urls = append(urls, rewrite.URL{Host: "other.example", Path: path, RawQuery: "to=//a/../b"})
 	}
-	r := rand.New(rand.NewPCG(80, 2))
+	r := testseed.Rand(t, 80, 2)
 	for range 5000 {
 		urls = append(urls, rewritetest.CleanURL(r))
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/templatetest"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -299,7 +300,7 @@ func hasMoreParameterDots(a, b meaning) bool {
 }
 
 func TestRewriteURLAgainstReference(t *testing.T) {
-	r, matches := rand.New(rand.NewPCG(5, 5)), 0
+	r, matches := testseed.Rand(t, 5, 5), 0
 	for range randomRuns() {
 		a := randomRewriteURL(r)
 		p := rewrite.MustCompile(rulesOf(a), anyHost)
@@ -398,7 +399,7 @@ func TestInverseOfRewriteURL(t *testing.T) {
 // A client that follows a mapped Location stays on its host, and the upstream then gets what it
 // asked for. The upstream's own URL is always mapped.
 func TestInverseLeadsToTheLocation(t *testing.T) {
-	r, others := rand.New(rand.NewPCG(6, 6)), 0
+	r, others := testseed.Rand(t, 6, 6), 0
 	for range randomRuns() {
 		rules := rulesOf(randomRewriteURL(r))
 		p := rewrite.MustCompile(rules, anyHost)

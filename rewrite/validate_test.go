@@ -2,11 +2,11 @@ package rewrite_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -31,7 +31,7 @@ func TestValidateAgreesWithCompile(t *testing.T) {
 		}
 		return want
 	}
-	r := rand.New(rand.NewPCG(1, 2))
+	r := testseed.Rand(t, 1, 2)
 	for range 500 {
 		agree(rewritetest.Rules(r, r.IntN(12)))
 	}

@@ -3,7 +3,6 @@ package route_test
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net/url"
 	"regexp"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -147,7 +147,7 @@ func TestConditionsThatFailAtOnceDoNotPayForALongHeader(t *testing.T) {
 
 // What a costly lookup remembers never changes its result.
 func TestCostlyLookupAgreesWithRegexp(t *testing.T) {
-	random := rand.New(rand.NewPCG(89, 5))
+	random := testseed.Rand(t, 89, 5)
 	join := func(pieces ...string) (text string) {
 		for range 3 {
 			text += pieces[random.IntN(len(pieces))]

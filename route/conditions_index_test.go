@@ -2,13 +2,13 @@ package route_test
 
 import (
 	"errors"
-	"math/rand/v2"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -17,7 +17,7 @@ import (
 // Many routes share a few paths, and most have Equals conditions on a few names.
 func TestHeavyIndexedConditionsAgainstReference(t *testing.T) {
 	testsize.SkipRace(t)
-	r := rand.New(rand.NewPCG(3, 8))
+	r := testseed.Rand(t, 3, 8)
 	equals := func(names ...string) (list []route.Condition) {
 		if r.IntN(2) == 0 {
 			list = append(list, route.Condition{Name: pick(r, names), Value: pick(r, append(values, "12", "2"))})

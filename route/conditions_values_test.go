@@ -2,11 +2,11 @@ package route_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -84,7 +84,7 @@ func TestLongHeaderIsNotAskedForByEveryRoute(t *testing.T) {
 
 // Padding makes a lookup keep the values, which must not change its result.
 func TestPaddingDoesNotChangeWhatConditionsRead(t *testing.T) {
-	random := rand.New(rand.NewPCG(98, 5))
+	random := testseed.Rand(t, 98, 5)
 	pick := func(texts ...string) string { return texts[random.IntN(len(texts))] }
 	for range 200 {
 		table := tableOfNumbered(t, beforeFallback(12, func(i int) numbered {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -288,7 +289,7 @@ func checkConflicts(t *testing.T, sound []route.Route[int], opts route.Options, 
 func TestRandomTables(t *testing.T) {
 	rounds := testsize.Of(t, 250, 400)
 	for seed := range uint64(rounds) {
-		r := rand.New(rand.NewPCG(seed, 1))
+		r := testseed.Rand(t, seed, 1)
 		routes := randomRoutes(r)
 		opts := route.Options{AnyDepthWildcard: r.IntN(2) == 0, TryNextHost: r.IntN(2) == 0}
 		check := checkTable(t, routes, opts)

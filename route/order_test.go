@@ -2,11 +2,11 @@ package route_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route"
 )
 
@@ -52,7 +52,7 @@ func ExampleOrder() {
 func TestFirstMatchInOrderIsWhatTheTableFinds(t *testing.T) {
 	opts := &route.Options{TryNextHost: true, AnyDepthWildcard: true}
 	for seed := range uint64(200) {
-		r := rand.New(rand.NewPCG(seed, 2))
+		r := testseed.Rand(t, seed, 2)
 		routes := randomRoutes(r)
 		table, _ := route.NewTable(routes, opts)
 		order := route.Order(routes, opts)

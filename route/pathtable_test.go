@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -27,7 +28,7 @@ func nestedPath(r *rand.Rand, most int) string {
 func TestNested(t *testing.T) {
 	methods := []string{"GET", "POST", "PUT"}
 	for seed := range testsize.Of[uint64](t, 20, 60) {
-		r := rand.New(rand.NewPCG(seed, 2))
+		r := testseed.Rand(t, seed, 2)
 		var routes []route.Route[int]
 		for i := range 150 {
 			p := route.Pattern{Host: "a", Path: nestedPath(r, 9), Type: route.PathType(r.IntN(3))}

@@ -3,12 +3,12 @@ package route_test
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -18,7 +18,7 @@ import (
 func TestIndexesAgreeWithExplain(t *testing.T) {
 	outcomes := map[error]int{}
 	for seed := range uint64(150) {
-		r := rand.New(rand.NewPCG(seed, 2))
+		r := testseed.Rand(t, seed, 2)
 		routes := randomRoutes(r)
 		for i := range routes {
 			p := &routes[i].Pattern

@@ -1,11 +1,11 @@
 package route_test
 
 import (
-	"math/rand/v2"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -19,7 +19,7 @@ var octets = [][]string{
 // However the configuration and the request spell a segment, every kind of route and of
 // rewrite matches exactly if the octets are the same.
 func TestAllPatternsAgreeOnEscapes(t *testing.T) {
-	rng := rand.New(rand.NewPCG(3, 7))
+	rng := testseed.Rand(t, 3, 7)
 	spell := func(word []int, most int) (text string) {
 		for _, i := range word {
 			text += octets[i][rng.IntN(min(most, len(octets[i])))]

@@ -6,13 +6,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/templatetest"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -72,7 +72,7 @@ func TestMixedSegmentsAgainstReference(t *testing.T) {
 	testsize.SkipRace(t)
 	hits, shadowed := 0, 0
 	for seed := range uint64(150) {
-		r := rand.New(rand.NewPCG(seed, 100))
+		r := testseed.Rand(t, seed, 100)
 		routes, refs := make([]route.Route[int], 1+r.IntN(60)), []*templatetest.Reference{}
 		for i := range routes {
 			routes[i] = route.Route[int]{Pattern: template(templatetest.Template(r)), Value: i}

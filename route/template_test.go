@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -68,7 +69,7 @@ func TestTemplatesAgainstServeMux(t *testing.T) {
 	testsize.SkipRace(t)
 	literals, hits := []string{"a", "b", "ab", "a-rather-long-literal-segment", "a-rather-l%6Fng-literal-segment", "%61", "a%2Fb", "a%2fb", "%C3%A9"}, 0
 	for seed := range uint64(200) {
-		r := rand.New(rand.NewPCG(seed, 3))
+		r := testseed.Rand(t, seed, 3)
 		var routes []route.Route[int]
 		mux, want := http.NewServeMux(), 0
 		for range r.IntN(80) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -122,7 +123,7 @@ func TestHeavyWithDoesNotDrift(t *testing.T) {
 		}
 	}
 	for _, s := range all {
-		f, rng := newFleet(t, nil, s.n, fleetWeights[s.weights]), rand.New(rand.NewPCG(uint64(s.n), uint64(s.picks)))
+		f, rng := newFleet(t, nil, s.n, fleetWeights[s.weights]), testseed.Rand(t, uint64(s.n), uint64(s.picks))
 		for k := range s.rounds {
 			fleetUpdates[s.updates](f, rng, k)
 			f.stay(s.picks)

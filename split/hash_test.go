@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"hash/fnv"
 	"math"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -306,7 +306,7 @@ func TestPickExceptDeviation(t *testing.T) {
 	t.Parallel()
 	lists, picks := testsize.Of(t, 12, 60), 100_000
 	for turns, bound := range map[int]float64{1: 4, 2: 8, 3: 8, 5: 8} {
-		rng := rand.New(rand.NewPCG(31, uint64(turns)))
+		rng := testseed.Rand(t, 31, uint64(turns))
 		worst := 0.0
 		for k := range lists {
 			weights := someWeights(rng, 2+rng.IntN(15), []int{2, 100, split.MaxWeight}[k%3])

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -117,7 +118,7 @@ func TestWithLeavers(t *testing.T) {
 			for n := 2; n <= 8; n++ {
 				worst := 0.0
 				for seed := range uint64(3) {
-					rng := rand.New(rand.NewPCG(seed, uint64(n)))
+					rng := testseed.Rand(t, seed, uint64(n))
 					r := newRun(t, nil, backends(someWeights(rng, n, 10)...))
 					for range updates {
 						r.stay(adversary(rng, r))
@@ -202,7 +203,7 @@ func TestHeavyWithLeaversWorst(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			for n := 2; n <= 8; n++ {
 				floor := float64(n-1) / 2
-				rng := rand.New(rand.NewPCG(7, uint64(n)))
+				rng := testseed.Rand(t, 7, uint64(n))
 				r := newRun(t, nil, backends(slices.Repeat([]uint32{1}, n)...))
 				for range updates {
 					r.stay(tt.adversary(rng, r))

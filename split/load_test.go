@@ -3,7 +3,6 @@ package split_test
 import (
 	"fmt"
 	"math"
-	"math/rand/v2"
 	"slices"
 	"strconv"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -81,8 +81,8 @@ func (p *pool) scan(turn int) (best int) {
 // simulate sends requests at random times, enough to keep 60% of the pool busy. A request takes
 // one unit of time on average, times slowdown on backend 0. It returns the 99th percentile of the
 // times to answer.
-func simulate(slowdown float64, pick func(p *pool, turn int) int) (p99 float64, peakLoad int) {
-	r, p, now := rand.New(rand.NewPCG(1, 2)), new(pool), 0.0
+func simulate(t *testing.T, slowdown float64, pick func(p *pool, turn int) int) (p99 float64, peakLoad int) {
+	r, p, now := testseed.Rand(t, 1, 2), new(pool), 0.0
 	for turn := range 20_000 {
 		now += r.ExpFloat64() / 12
 		for i := range p.ends {
@@ -104,9 +104,9 @@ func index(i int, _ error) int { return i }
 
 func TestSimulationWithASlowBackend(t *testing.T) {
 	picker := pickerOf(t, slices.Repeat([]uint32{1}, 20)...)
-	turns, _ := simulate(10, func(*pool, int) int { return index(picker.Pick()) })
-	two, twoPeak := simulate(10, func(p *pool, _ int) int { return index(picker.PickLeast(p.load)) })
-	all, _ := simulate(10, (*pool).scan)
+	turns, _ := simulate(t, 10, func(*pool, int) int { return index(picker.Pick()) })
+	two, twoPeak := simulate(t, 10, func(p *pool, _ int) int { return index(picker.PickLeast(p.load)) })
+	all, _ := simulate(t, 10, (*pool).scan)
 	t.Logf("99th percentile: round robin %.0f, PickLeast %.1f, full scan %.1f", turns, two, all)
 	assert.Less(t, two, turns/100)
 	assert.Less(t, two, 2*all)
@@ -117,9 +117,9 @@ func TestSimulationWithAHotKey(t *testing.T) {
 	testsize.SkipRace(t)
 	picker := pickerOf(t, slices.Repeat([]uint32{1}, 20)...)
 	run := func(name string, pick func(p *pool, turn int, h uint64) int) (p99, atHome float64) {
-		r := rand.New(rand.NewPCG(3, 4))
+		r := testseed.Rand(t, 3, 4)
 		others := 0.0
-		p99, peak := simulate(1, func(p *pool, turn int) int {
+		p99, peak := simulate(t, 1, func(p *pool, turn int) int {
 			if r.IntN(5) == 0 {
 				return pick(p, turn, split.Hash("hot"))
 			}
@@ -213,7 +213,7 @@ func TestLoadsFollowWeights(t *testing.T) {
 
 // PickBounded is PickExcept without the backends that the request would put over their bound.
 func TestPickBoundedAgainstReference(t *testing.T) {
-	r := rand.New(rand.NewPCG(5, 6))
+	r := testseed.Rand(t, 5, 6)
 	for _, weights := range loadWeights {
 		p := pickerOf(t, weights...)
 		for range 2_000 {

@@ -5,15 +5,16 @@ package split
 
 import (
 	"math/big"
-	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 // After balanceLags, the lags sum to 0, no subtree is more than 1/2 ahead, and
 // all backends that remain behind were lowered equally.
 func TestBalanceLags(t *testing.T) {
-	rng := rand.New(rand.NewPCG(51, 52))
+	rng := testseed.Rand(t, 51, 52)
 	for range 20_000 {
 		weights := make([]int64, 2+rng.IntN(8))
 		before := make([]int64, len(weights))
@@ -82,7 +83,7 @@ func TestTijdemanOwed(t *testing.T) {
 
 // leftCount is (t·left + offset)/total, rounded down and clamped to 0 to t.
 func TestLeftCount(t *testing.T) {
-	rng := rand.New(rand.NewPCG(53, 54))
+	rng := testseed.Rand(t, 53, 54)
 	for range 20_000 {
 		v := node{total: 2 + rng.Uint64N(1<<40)>>rng.IntN(38)}
 		v.left = 1 + rng.Uint64N(v.total-1)

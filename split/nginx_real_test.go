@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net/http"
 	"net/url"
 	"os"
@@ -20,6 +19,7 @@ import (
 	"time"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/split"
 )
 
@@ -151,7 +151,7 @@ func TestLiveNginxBuckets(t *testing.T) {
 		all = append(all, newBuckets(t, rows.list(), &split.BucketOptions{Gap: nginx.gap}))
 	}
 	ask := nginx.serve(t, v.Splits)
-	rng := rand.New(rand.NewPCG(11, 12))
+	rng := testseed.Rand(t, 11, 12)
 	const letters = "abcdefghijklmnopqrstuvwxyz0123456789-._~"
 	for n := range 2_000 {
 		key := "4znawu" // one of the largest hashes
@@ -191,7 +191,7 @@ func TestLiveNginxRejects(t *testing.T) {
 // nginx accepts 200 configurations with blocks for random weights and names.
 func TestLiveNginxAccepts(t *testing.T) {
 	nginx := findNginx(t)
-	rng := rand.New(rand.NewPCG(13, 14))
+	rng := testseed.Rand(t, 13, 14)
 	names := []string{"a", "my.route", "9c", "A-b", "long-name-of-a-route-as-some-tools-generate-it.v1", "x_y"}
 	for n := range 200 {
 		var rules []split.NginxRule

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -148,7 +149,7 @@ func TestAppendNginxErrors(t *testing.T) {
 // case is ignored.
 func TestInjectiveNames(t *testing.T) {
 	testsize.SkipRace(t)
-	rng := rand.New(rand.NewPCG(7, 8))
+	rng := testseed.Rand(t, 7, 8)
 	legal := regexp.MustCompile(`^\$[a-z][a-z0-9_]*$`)
 	parts := []string{"a", "b", "A", "-", "_", ".", "__", "_route_", "_rule_", "2d", "2e", "é", "0", "\x00", "r"}
 	text := func() (s string) {
@@ -192,7 +193,7 @@ func parseBlocks(t testing.TB, config string) (blocks [][]split.Row) {
 // row, and with a star every key has one, before 1.31.2 too: 4znawu has one of
 // the largest hashes.
 func TestAppendNginxAccepted(t *testing.T) {
-	rng := rand.New(rand.NewPCG(9, 10))
+	rng := testseed.Rand(t, 9, 10)
 	for range 5_000 {
 		list := randomBackends(rng)
 		for _, rows := range []split.Rows{split.Star, split.Percent} {

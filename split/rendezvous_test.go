@@ -5,7 +5,6 @@ package split_test
 import (
 	"fmt"
 	"math"
-	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -13,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/golden"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -60,7 +60,7 @@ func TestKeysStayOnTheirBackends(t *testing.T) {
 
 func TestRendezvousAgainstReference(t *testing.T) {
 	testsize.SkipRace(t)
-	r := rand.New(rand.NewPCG(52, 3))
+	r := testseed.Rand(t, 52, 3)
 	for _, w := range weighings {
 		for _, n := range []int{2, 3, 16, 256, 2000} {
 			p := podPicker(t, n, w.weight, r.Uint64())
@@ -90,7 +90,7 @@ func TestTheBoundNeverExceedsTheScore(t *testing.T) {
 		check(^(k << 23))
 		check(^(k<<23 | (1<<23 - 1)))
 	}
-	r := rand.New(rand.NewPCG(52, 4))
+	r := testseed.Rand(t, 52, 4)
 	for range 1_000_000 {
 		u := r.Uint64() >> r.IntN(64)
 		check(u)
@@ -101,7 +101,7 @@ func TestTheBoundNeverExceedsTheScore(t *testing.T) {
 // The numbers that PickHash compares are exact only in their first 31 bits, so half the lead has to do.
 func TestAClearLeadHasTheLowerScore(t *testing.T) {
 	const lead = split.ClearLead / 2
-	r := rand.New(rand.NewPCG(90, 4))
+	r := testseed.Rand(t, 90, 4)
 	for u := uint64(0); u < math.MaxUint64-2*lead; u += lead {
 		low := u + r.Uint64N(lead)
 		if split.NegLog2(low+lead) >= split.NegLog2(low) {

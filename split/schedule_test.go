@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -61,7 +62,7 @@ func holdDeviation(t *testing.T, weights []uint32) {
 func TestDeviationRandom(t *testing.T) {
 	t.Parallel()
 	lists := testsize.Of(t, 5_000, 100_000)
-	rng := rand.New(rand.NewPCG(1, 2))
+	rng := testseed.Rand(t, 1, 2)
 	for range lists {
 		holdDeviation(t, randomWeights(rng))
 	}
@@ -109,7 +110,7 @@ func TestTijdemanReference(t *testing.T) {
 	for n := 2; n <= 4; n++ {
 		compositions(n, 12, compare)
 	}
-	rng := rand.New(rand.NewPCG(3, 4))
+	rng := testseed.Rand(t, 3, 4)
 	for range 300 {
 		weights := make([]uint32, 2+rng.IntN(9))
 		for i := range weights {
@@ -121,7 +122,7 @@ func TestTijdemanReference(t *testing.T) {
 }
 
 func TestSmoothWRRReference(t *testing.T) {
-	rng := rand.New(rand.NewPCG(5, 6))
+	rng := testseed.Rand(t, 5, 6)
 	for range 500 {
 		weights := make([]uint32, 1+rng.IntN(10))
 		for i := range weights {
@@ -195,7 +196,7 @@ func TestRepresentation(t *testing.T) {
 }
 
 func TestDivisor(t *testing.T) {
-	rng := rand.New(rand.NewPCG(17, 18))
+	rng := testseed.Rand(t, 17, 18)
 	check := func(n, x uint64) {
 		if got := split.Mod(n, x); got != x%n {
 			t.Fatalf("%d mod %d is %d, got %d", x, n, x%n, got)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -48,7 +49,7 @@ func TestTreeDeviation(t *testing.T) {
 	}
 	for name, shape := range shapes {
 		t.Run(name, func(t *testing.T) {
-			rng := rand.New(rand.NewPCG(19, 20))
+			rng := testseed.Rand(t, 19, 20)
 			worst := make(map[int]float64)
 			for k := range lists {
 				n := []int{2, 3, 4, 8, 16, 24, 64}[k%7]

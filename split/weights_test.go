@@ -9,6 +9,7 @@ import (
 	"github.com/leanovate/gopter/gen"
 	"github.com/leanovate/gopter/prop"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/split"
 )
 
@@ -43,7 +44,7 @@ func judgePercentages(weights []uint32) string {
 }
 
 func TestPercentagesProperties(t *testing.T) {
-	properties := gopter.NewProperties(gopter.DefaultTestParametersWithSeed(21))
+	properties := gopter.NewProperties(gopter.DefaultTestParametersWithSeed(int64(testseed.Of(t, 21))))
 	for name, weight := range map[string]gopter.Gen{
 		"small":        gen.UInt32Range(0, 3),
 		"up to 1,000":  gen.UInt32Range(0, 1_000),

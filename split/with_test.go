@@ -2,11 +2,11 @@ package split_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
@@ -24,7 +24,7 @@ func TestHeavyWithDeviation(t *testing.T) {
 			for _, n := range []int{2, 3, 4, 5, 6, 8, 16, 64} {
 				worst := 0.0
 				for seed := range uint64(4) {
-					rng := rand.New(rand.NewPCG(seed, uint64(n)))
+					rng := testseed.Rand(t, seed, uint64(n))
 					r := newRun(t, nil, backends(someWeights(rng, n, 10)...))
 					for range updates / max(1, n/4) {
 						r.stay(adversary(rng, r))

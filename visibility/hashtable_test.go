@@ -5,10 +5,11 @@ package visibility
 
 import (
 	"maps"
-	"math/rand/v2"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 type keyed struct{ key, value int }
@@ -30,7 +31,7 @@ func TestTable(t *testing.T) {
 		"low bits":  func(key int) uint64 { return uint64(key) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			random := rand.New(rand.NewPCG(1, 2))
+			random := testseed.Rand(t, 1, 2)
 			current, want := newTable[keyed](), map[int]int{}
 			keys := 400
 			for round := range 40 {

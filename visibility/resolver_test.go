@@ -5,7 +5,6 @@ package visibility_test
 import (
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -196,14 +196,14 @@ func TestWarnings(t *testing.T) {
 
 // Resolve, which looks at few policies, against the rule as it is written.
 func TestResolveAgainstReference(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 9))
+	random := testseed.Rand(t, 1, 9)
 	for range 3_000 {
 		checkResolve(t, randomBytes(random, 600))
 	}
 }
 
 func FuzzResolve(f *testing.F) {
-	random := rand.New(rand.NewPCG(4, 2))
+	random := testseed.Rand(f, 4, 2)
 	for n := range 8 {
 		f.Add(randomBytes(random, 100*n))
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/visibility"
 )
@@ -255,7 +256,7 @@ func describe(x *visibility.Index) []string {
 }
 
 func TestSmallWorlds(t *testing.T) {
-	random := rand.New(rand.NewPCG(3, 5))
+	random := testseed.Rand(t, 3, 5)
 	worlds := testsize.Of(t, 75, 300)
 	for range worlds {
 		checkSmallWorld(t, randomBytes(random, 400))
@@ -271,7 +272,7 @@ func randomBytes(random *rand.Rand, n int) []byte {
 }
 
 func FuzzIndex(f *testing.F) {
-	random := rand.New(rand.NewPCG(7, 11))
+	random := testseed.Rand(f, 7, 11)
 	for n := range 20 { // from no change at all to several large ones
 		f.Add(randomBytes(random, 20*n))
 	}

@@ -17,6 +17,7 @@ import (
 	exportto "istio.io/istio/pkg/config/visibility"
 	"istio.io/istio/pkg/util/sets"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -100,7 +101,7 @@ var levelOf = map[model.ServiceVisibility]visibility.Level{
 }
 
 func TestResolve(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 1))
+	r := testseed.Rand(t, 1, 1)
 	seen := make(map[visibility.Level]int)
 	const configs, namespaces = 50_000, 20
 	for range configs {
@@ -139,7 +140,7 @@ func TestCompile(t *testing.T) {
 	}
 	values := []string{"", "a", "A-_.9", "-a", "a-", "_", "é", "a b", "a/b", long(63), long(64)}
 	operators := []visibility.Operator{"In", "NotIn", "Exists", "DoesNotExist", "in", "Gt", "=", ""}
-	r := rand.New(rand.NewPCG(4, 4))
+	r := testseed.Rand(t, 4, 4)
 	refused, accepted := 0, 0
 	try := func(s visibility.LabelSelector) {
 		c := &visibility.Config{Policies: []visibility.Policy{{MatchingRules: []visibility.MatchRule{{NamespaceSelector: &s}}}}}

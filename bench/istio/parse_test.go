@@ -24,6 +24,7 @@ import (
 	"istio.io/istio/pkg/util/protomarshal"
 	"istio.io/istio/pkg/workloadapi"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -149,7 +150,7 @@ func asOurs(m *mesh.ServiceEntryVisibility) {
 // TestParse holds ParseConfigLenient against the decoder of istiod, and
 // ParseConfig against ParseConfigLenient: it refuses what that warns of.
 func TestParse(t *testing.T) {
-	w := &writer{Rand: rand.New(rand.NewPCG(3, 3))}
+	w := &writer{Rand: testseed.Rand(t, 3, 3)}
 	outcomes := make(map[string]int)
 	for range 60_000 {
 		doc := w.meshConfig()

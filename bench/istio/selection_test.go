@@ -21,6 +21,7 @@ import (
 	"istio.io/istio/pkg/kube/krt"
 	"istio.io/istio/pkg/util/sets"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -184,7 +185,7 @@ func TestSelection(t *testing.T) {
 	for !store.HasSynced() || !virtual.HasSynced() {
 		time.Sleep(time.Millisecond)
 	}
-	r := rand.New(rand.NewPCG(2, 2))
+	r := testseed.Rand(t, 2, 2)
 	differ := make(map[string]int)
 	found, compared := 0, 0
 	for range 10_000 {

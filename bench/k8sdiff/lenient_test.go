@@ -183,7 +183,7 @@ func (g generator) mesh() string {
 }
 
 func TestLenient(t *testing.T) {
-	g := newGenerator(4)
+	g := newGenerator(t, 4)
 	refused, configured, warned := 0, 0, 0
 	for range *cases / 20 {
 		text := g.mesh()

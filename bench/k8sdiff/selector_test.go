@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -25,7 +26,7 @@ var cases = flag.Int("cases", 1_000_000, "how many selectors and label texts to 
 // match, and sometimes wrong.
 type generator struct{ *rand.Rand }
 
-func newGenerator(seed uint64) generator { return generator{rand.New(rand.NewPCG(seed, 2))} }
+func newGenerator(t *testing.T, seed uint64) generator { return generator{testseed.Rand(t, seed, 2)} }
 
 var (
 	keys      = []string{"a", "b", "kubernetes.io/metadata.name", "Team", "x-y_z.w"}
@@ -107,7 +108,7 @@ func toIstio(s *visibility.LabelSelector) *meshconfig.LabelSelector {
 }
 
 func TestSelectors(t *testing.T) {
-	g := newGenerator(1)
+	g := newGenerator(t, 1)
 	refused, matched := 0, 0
 	for range *cases {
 		s := g.selector()
@@ -138,7 +139,7 @@ func TestSelectors(t *testing.T) {
 
 // Texts on the edge of what a label's key or value may be.
 func TestLabelSyntax(t *testing.T) {
-	g := newGenerator(2)
+	g := newGenerator(t, 2)
 	const alphabet = "aaaaabzAZ09-_./é \n"
 	text := func(most int) string {
 		var b strings.Builder
@@ -183,7 +184,7 @@ func TestLabelSyntax(t *testing.T) {
 
 // Policies of many selectors, asked in order, as Istio asks them.
 func TestResolve(t *testing.T) {
-	g := newGenerator(3)
+	g := newGenerator(t, 3)
 	decided := 0
 	for range *cases / 10 {
 		c := &visibility.Config{DefaultVisibility: visibility.Namespace}

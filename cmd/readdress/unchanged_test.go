@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 var shorthand = strings.NewReplacer("N@", "nginx.ingress.kubernetes.io/", "T@", "traefik.ingress.kubernetes.io/")
@@ -293,7 +293,7 @@ func TestHeavyOnlyChangesElsewhereAreProved(t *testing.T) {
 	kinds, proved := slices.Sorted(maps.Keys(obstacles)), 0
 	seeds := optin.Sample(t, uint64(120))
 	for seed := range seeds {
-		rng := rand.New(rand.NewPCG(seed, 0))
+		rng := testseed.Rand(t, seed, 0)
 		var objects, hostOf []string
 		for i := range 5 { // the first two are obstacles
 			name, host := fmt.Sprint("app", i), hosts[rng.IntN(len(hosts))]

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -86,7 +87,7 @@ func TestEveryAction(t *testing.T) {
 				Compile:  &rewrite.Options{AllowedHosts: []string{"*.test"}},
 				Hosts:    []string{"shop.example", "Shop.Example:8080"},
 				Requests: 300,
-				Seed:     uint64(action.Op()),
+				Seed:     testseed.Of(t, uint64(action.Op())),
 			}))
 		})
 	}
@@ -96,7 +97,8 @@ func TestEveryAction(t *testing.T) {
 }
 
 func TestWithoutRules(t *testing.T) {
-	assert.NoError(t, rewritetest.CheckProxy(t.Context(), start(t, adapt(t, "readdress"+proxyTo(t, rewritetest.Echo))), nil, nil))
+	opts := &rewritetest.ProxyOptions{Seed: testseed.Of(t, 0)}
+	assert.NoError(t, rewritetest.CheckProxy(t.Context(), start(t, adapt(t, "readdress"+proxyTo(t, rewritetest.Echo))), nil, opts))
 }
 
 func TestReverseMapping(t *testing.T) {

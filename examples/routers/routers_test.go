@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/valyala/fasthttp"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -84,7 +85,7 @@ func TestReadmeTable(t *testing.T) {
 }
 
 func TestMatchesEngine(t *testing.T) {
-	opts := &rewritetest.ProxyOptions{Hosts: []string{"shop.example", "Shop.Example:8080", "[::1]"}}
+	opts := &rewritetest.ProxyOptions{Hosts: []string{"shop.example", "Shop.Example:8080", "[::1]"}, Seed: testseed.Of(t, 0)}
 	for _, rules := range [][]rewrite.Rule{stripAPI, everyComponent} {
 		for name, addr := range serveAll(t, rules) {
 			assert.NoError(t, rewritetest.CheckProxy(t.Context(), "http://"+addr, rules, opts), name)

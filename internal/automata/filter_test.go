@@ -2,13 +2,13 @@ package automata
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 const manySteps = 1 << 20
@@ -53,7 +53,7 @@ func checkFilter(t *testing.T, exprs []string, texts ...string) {
 }
 
 func TestFilterMissesNothing(t *testing.T) {
-	r := rand.New(rand.NewPCG(3, 4))
+	r := testseed.Rand(t, 3, 4)
 	for round := range 300 {
 		exprs := make([]string, r.IntN(12))
 		if round%25 == 0 {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 )
 
@@ -139,7 +140,7 @@ func randomTexts(r *rand.Rand) []string {
 }
 
 func TestAgainstRegexp(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := testseed.Rand(t, 1, 2)
 	for range 2000 {
 		compare(t, pick(r, "", "^", "a", "/a")+randomExpr(r, 1+r.IntN(3)), randomTexts(r)...)
 	}

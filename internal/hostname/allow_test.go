@@ -3,9 +3,10 @@ package hostname
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 func TestAllowList(t *testing.T) {
@@ -114,7 +115,7 @@ func refContains(entries []string, host string) bool {
 }
 
 func TestAllowListAgainstReference(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := testseed.Rand(t, 1, 2)
 	pick := func(s ...string) string { return s[r.IntN(len(s))] }
 	name := func() string {
 		s := pick("a", "b", "ab")

@@ -1,7 +1,6 @@
 package pathtemplate
 
 import (
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/test/templatetest"
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 // split returns the values that Split finds, or nil. It checks that ValueLen agrees.
@@ -86,7 +86,7 @@ func checkTemplate(t *testing.T, template, path string) (matches bool) {
 }
 
 func TestMatchingAgainstReference(t *testing.T) {
-	r, matches := rand.New(rand.NewPCG(100, 1)), 0
+	r, matches := testseed.Rand(t, 100, 1), 0
 	for range 4000 {
 		template := templatetest.Template(r)
 		if checkTemplate(t, template, templatetest.Path(r, template)) {

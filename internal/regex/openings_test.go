@@ -1,12 +1,12 @@
 package regex
 
 import (
-	"math/rand/v2"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 func openingsOf(t *testing.T, text string) (*Openings, *regexp.Regexp) {
@@ -83,7 +83,7 @@ func TestOpeningsAgreeWithRegexp(t *testing.T) {
 	pieces := strings.Fields(`/ / a a k S é \x{212A} \x{17F} \x{130} \x{FFFD} %2F %2[F] % 2 f /? a? (a|k) (/|$) (?:a/|S|) [aA] [kK] [ak]
 		[^/] .* .*? .+ a* a{2} $ $ ^ \b (?i) (?-i) |^/ | (?:^/a)?`)
 	texts := strings.Fields("/ / a a A k K s S é É \u212A \u017F \u0130 i \xff %2F %2f %61 %4B % 2 f F")
-	random := rand.New(rand.NewPCG(1, 2))
+	random := testseed.Rand(t, 1, 2)
 	join := func(text string, from []string, most int) string {
 		for range random.IntN(most + 1) {
 			text += from[random.IntN(len(from))]

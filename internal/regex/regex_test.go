@@ -1,7 +1,6 @@
 package regex_test
 
 import (
-	"math/rand/v2"
 	"regexp"
 	"regexp/syntax"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/texts"
 )
 
@@ -144,7 +144,7 @@ func allows(f regex.First, match string) bool {
 
 func TestHeavyRandomExpressions(t *testing.T) {
 	pieces := strings.Fields(`/ / /a a b . \. ( ) (?: (?i) | * + ? {2} {0,2} ^ $ \b [^/] [ab] (.*) .* (/|$) (/.*)? (a|) (a) \Q \E`)
-	r := rand.New(rand.NewPCG(1, 2))
+	r := testseed.Rand(t, 1, 2)
 	for range optin.Sample(t, 1500) {
 		text := ""
 		for range r.IntN(7) {

@@ -1,9 +1,10 @@
 package regex
 
 import (
-	"math/rand/v2"
 	"regexp"
 	"testing"
+
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 func TestWalkerSpells(t *testing.T) {
@@ -19,7 +20,7 @@ func TestWalkerSpells(t *testing.T) {
 
 // A Walker that denied a beginning of a matching path would leave a guard open.
 func TestWalkerAdmitsEveryBeginningOfAMatch(t *testing.T) {
-	random := rand.New(rand.NewPCG(98, 1))
+	random := testseed.Rand(t, 98, 1)
 	join := func(pieces ...string) string {
 		text := "/"
 		for range 4 {

@@ -3,7 +3,6 @@ package redirect_test
 // Generated requests, whose Locations package url resolves.
 
 import (
-	"math/rand/v2"
 	"net/url"
 	"strings"
 	"testing"
@@ -11,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 )
@@ -41,7 +41,7 @@ func originFor(t *testing.T, list *redirect.List, target string) string {
 }
 
 func TestNoRequestChangesTheOrigin(t *testing.T) {
-	r, redirected := rand.New(rand.NewPCG(3, 4)), 0
+	r, redirected := testseed.Rand(t, 3, 4), 0
 	for _, c := range []struct{ written, want string }{
 		{"", "https://de.old.example"}, {"/", "https://de.old.example"}, {"http://new.example", "http://new.example"},
 		{"https://new.example:81", "https://new.example:81"}, {"https://${x}.new.example", "https://de.new.example"},
@@ -62,7 +62,7 @@ func TestNoRequestChangesTheOrigin(t *testing.T) {
 }
 
 func TestNoQueryLeavesItsFolder(t *testing.T) {
-	r, redirected := rand.New(rand.NewPCG(5, 6)), 0
+	r, redirected := testseed.Rand(t, 5, 6), 0
 	for _, to := range []string{"/in/$q", "/in/$q/x", "/in/.$q", "/in/$q.", "/in/$q$q", "/in/$q;v=1", "/in/%2e$q"} {
 		list := compile(t, capturing(to), nil)
 		for range 2000 {
@@ -86,7 +86,7 @@ func TestNoQueryLeavesItsFolder(t *testing.T) {
 }
 
 func TestNoHostEscapesTheRedirectToHTTPS(t *testing.T) {
-	r, redirected := rand.New(rand.NewPCG(7, 8)), 0
+	r, redirected := testseed.Rand(t, 7, 8), 0
 	list := compile(t, rules{{Scheme: "http", Host: "{host...}", Path: `^/.*`, To: "https://${host}$0"}}, nil)
 	for range 20_000 {
 		name := pick(r, joined(r, 5, "a", "B", "_", "-", ".", ".", "1", "0x1", "xn--"), "127.0.0.1", "[::1]", "[0:0::FFFF:1.2.3.4]")

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/inspect/inredirect"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 )
@@ -218,7 +219,7 @@ func (p plainLoop) find(list rules, u rewrite.URL, sent headers) (found redirect
 }
 
 func TestFindEqualsAPlainLoop(t *testing.T) {
-	r, loop, seen := rand.New(rand.NewPCG(1, 2)), plainLoop{}, map[string]int{}
+	r, loop, seen := testseed.Rand(t, 1, 2), plainLoop{}, map[string]int{}
 	for range 400 {
 		list := randomList(r)
 		compiled := compile(t, list, nil)

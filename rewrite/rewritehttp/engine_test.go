@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -20,9 +21,10 @@ func TestAdaptersMatchEngine(t *testing.T) {
 	p, mux := rewrite.MustCompile(stripAPI, nil), http.NewServeMux()
 	mux.HandleFunc("/", rewritetest.Echo)
 	up := &url.URL{Scheme: "http", Host: serve(t, http.HandlerFunc(rewritetest.Echo))}
-	assert.NoError(t, rewritetest.CheckProxy(t.Context(), "http://"+serve(t, proxyTo(up, p)), stripAPI, nil))
+	opts := &rewritetest.ProxyOptions{Seed: testseed.Of(t, 0)}
+	assert.NoError(t, rewritetest.CheckProxy(t.Context(), "http://"+serve(t, proxyTo(up, p)), stripAPI, opts))
 
-	opts := &rewritetest.ProxyOptions{Input: &rewrite.Input{MergeSlashes: true}} // or ServeMux redirects
+	opts.Input = &rewrite.Input{MergeSlashes: true} // or ServeMux redirects
 	routed := serve(t, rewritehttp.Middleware(p, rewrite.AfterLocation, opts.Input, mux))
 	assert.NoError(t, rewritetest.CheckProxy(t.Context(), "http://"+routed, stripAPI, opts))
 }
@@ -49,6 +51,7 @@ func TestCheckProxyFindsMistakesByHand(t *testing.T) {
 			}})
 			err := rewritetest.CheckProxy(t.Context(), "http://"+proxy, stripAPI, &rewritetest.ProxyOptions{
 				Requests: 10_000,
+				Seed:     testseed.Of(t, 0),
 				Skip:     func(u rewrite.URL) bool { return !admit.Match(u.AppendTarget(nil)) },
 			})
 			var m *rewritetest.Mismatch

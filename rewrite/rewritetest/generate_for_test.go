@@ -20,7 +20,7 @@ func TestCleanURLForFindsWhatRulesLookFor(t *testing.T) {
 	} {
 		rules := []rewrite.Rule{{Action: action}}
 		p := rewrite.MustCompile(rules, nil)
-		r := source()
+		r := source(t)
 		changed := 0
 		const urls = 2_000
 		for range urls {
@@ -49,7 +49,7 @@ func TestCleanURLForFindsWhatRulesLookFor(t *testing.T) {
 func TestCleanURLForChains(t *testing.T) {
 	rules := []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Action: rewrite.TrimPathPrefix("/kiosk")}}
 	p := rewrite.MustCompile(rules, nil)
-	r := source()
+	r := source(t)
 	both := 0
 	for range 2_000 {
 		u := CleanURLFor(r, rules)
@@ -64,14 +64,14 @@ func TestCleanURLForChains(t *testing.T) {
 }
 
 func TestCleanURLForAnyRules(t *testing.T) {
-	r := source()
+	r := source(t)
 	for range 2_000 {
 		rules := append(Rules(r, r.IntN(4)), rewrite.Rule{}, rewrite.Rule{Action: rewrite.RewritePath("(", "")}, rewrite.Rule{Action: rewrite.TrimPathPrefix()})
 		if u := CleanURLFor(r, rules); !isClean(u, rewrite.RefuseDotSegments) {
 			t.Fatalf("%#v is not clean", u)
 		}
 	}
-	a, b := source(), source()
+	a, b := source(t), source(t)
 	for range 100 {
 		if CleanURLFor(a, nil) != CleanURLFor(b, nil) {
 			t.Fatal("equal sources make different URLs")
@@ -86,7 +86,7 @@ func TestCleanURLForHasWrittenNames(t *testing.T) {
 		rewrite.Last(rewrite.RewritePath(`^/accounts/([0-9]+)$`, "/bills?owner=$1")),
 	} {
 		rules := []rewrite.Rule{{Action: action}}
-		p, r, twice := rewrite.MustCompile(rules, nil), source(), 0
+		p, r, twice := rewrite.MustCompile(rules, nil), source(t), 0
 		for range 1000 {
 			u := CleanURLFor(r, rules)
 			_, _ = p.Apply(rewrite.AfterLocation, &u, nil)

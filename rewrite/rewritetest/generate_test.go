@@ -8,16 +8,17 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/everyop"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
 // draws is enough for every case of the generators to turn up many times.
 const draws = 20_000
 
-func source() *rand.Rand { return rand.New(rand.NewPCG(1, 2)) }
+func source(t *testing.T) *rand.Rand { return testseed.Rand(t, 1, 2) }
 
 func TestCleanURLIsClean(t *testing.T) {
-	r := source()
+	r := source(t)
 	for range draws {
 		u := CleanURL(r)
 		for _, dots := range []rewrite.DotSegments{rewrite.RefuseDotSegments, rewrite.KeepDotSegments, rewrite.ResolveDotSegments} {
@@ -53,7 +54,7 @@ func TestCleanURLReachesHardCases(t *testing.T) {
 		"no host":            func(u rewrite.URL) bool { return u.Host == "" },
 	}
 	seen := map[string]int{}
-	r := source()
+	r := source(t)
 	for range draws {
 		u := CleanURL(r)
 		for name, is := range hard {
@@ -71,7 +72,7 @@ func TestCleanURLReachesHardCases(t *testing.T) {
 
 func TestURLMeetsEveryRefusal(t *testing.T) {
 	seen := map[error]int{}
-	r := source()
+	r := source(t)
 	for range draws {
 		u := URL(r)
 		err := new(rewrite.Input).Clean(&u, nil)
@@ -86,7 +87,7 @@ func TestURLMeetsEveryRefusal(t *testing.T) {
 
 func TestActionCompilesAndIsOfEveryOp(t *testing.T) {
 	seen := map[rewrite.Op]int{}
-	r := source()
+	r := source(t)
 	for range draws {
 		a := Action(r)
 		seen[a.Op()]++
@@ -103,7 +104,7 @@ func TestActionCompilesAndIsOfEveryOp(t *testing.T) {
 
 func TestCleanURLForAimsAtEveryAction(t *testing.T) {
 	everyop.Run(t, func(t *testing.T, a rewrite.Action) {
-		r := source()
+		r := source(t)
 		for range 500 {
 			u := CleanURLFor(r, []rewrite.Rule{{Action: a}})
 			if everyop.Apply(u, a) != u {
@@ -119,7 +120,7 @@ func TestCleanURLForAimsAtEveryAction(t *testing.T) {
 func TestRulesMeetURLs(t *testing.T) {
 	seen := map[error]int{}
 	var changed [4]int
-	r := source()
+	r := source(t)
 	for range draws {
 		p := rewrite.MustCompile(Rules(r, 4), &rewrite.Options{AllowAnyHost: true})
 		u := CleanURL(r)
@@ -144,7 +145,7 @@ func TestRulesMeetURLs(t *testing.T) {
 }
 
 func TestGeneratorsHoldTheGuarantees(t *testing.T) {
-	r := source()
+	r := source(t)
 	for range draws {
 		p := rewrite.MustCompile(Rules(r, r.IntN(8)), &rewrite.Options{AllowAnyHost: true})
 		in := URL(r)
@@ -160,7 +161,7 @@ func TestGeneratorsHoldTheGuarantees(t *testing.T) {
 
 func TestGeneratorsAreReproducible(t *testing.T) {
 	draw := func() []any {
-		r := source()
+		r := source(t)
 		return []any{URL(r), CleanURL(r), Action(r), Rules(r, 5)}
 	}
 	if a, b := draw(), draw(); !reflect.DeepEqual(a, b) {
@@ -169,7 +170,7 @@ func TestGeneratorsAreReproducible(t *testing.T) {
 }
 
 func TestRulesCompileWithAllowedHosts(t *testing.T) {
-	r := source()
+	r := source(t)
 	for range draws / 10 {
 		_, err := rewrite.Compile(Rules(r, 5), &rewrite.Options{AllowedHosts: []string{"*.x.com"}})
 		var faults rewrite.RuleErrors

@@ -2,10 +2,10 @@ package rewritetest_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -19,7 +19,7 @@ func expressionList(n int) []rewrite.Rule {
 }
 
 func TestURLsReachEveryRuleOfALongList(t *testing.T) {
-	r, rules, reached := rand.New(rand.NewPCG(67, 3)), expressionList(100), map[int]bool{}
+	r, rules, reached := testseed.Rand(t, 67, 3), expressionList(100), map[int]bool{}
 	p := rewrite.MustCompile(rules, nil)
 	for range 4000 {
 		u := rewritetest.CleanURLFor(r, rules)
@@ -34,7 +34,7 @@ func TestURLsReachEveryRuleOfALongList(t *testing.T) {
 
 func TestWorkOnALongList(t *testing.T) {
 	cost.NewCounter(t).Growth("generating and checking", 500, 5000, 2, func(n int) func() {
-		r, rules := rand.New(rand.NewPCG(67, 4)), expressionList(n)
+		r, rules := testseed.Rand(t, 67, 4), expressionList(n)
 		p := rewrite.MustCompile(rules, nil)
 		return func() {
 			for range 50 {

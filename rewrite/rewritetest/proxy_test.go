@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -39,7 +40,7 @@ func TestCheckProxyShrinks(t *testing.T) {
 			}
 		})))
 		for seed := range uint64(2) {
-			err := rewritetest.CheckProxy(t.Context(), proxy, nil, &rewritetest.ProxyOptions{Hosts: []string{"h"}, Seed: seed})
+			err := rewritetest.CheckProxy(t.Context(), proxy, nil, &rewritetest.ProxyOptions{Hosts: []string{"h"}, Seed: testseed.Of(t, seed)})
 			require.Equal(t, &rewritetest.Mismatch{Host: "h", Target: "/%2F?+", Got: got, Want: "/%2F?+"}, err)
 		}
 	}
@@ -55,6 +56,7 @@ func TestCheckProxyOptions(t *testing.T) {
 		Compile:  &rewrite.Options{AllowedHosts: []string{"*.shop.example"}},
 		Hosts:    []string{"h"},
 		Requests: 100,
+		Seed:     testseed.Of(t, 0),
 	}
 	p := rewrite.MustCompile(rules, opts.Compile)
 	s := httptest.NewUnstartedServer(rewritehttp.Middleware(p, rewrite.BeforeLocation, opts.Input, rewritehttp.Middleware(p, rewrite.Forward, nil, echo)))

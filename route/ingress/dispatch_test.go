@@ -3,7 +3,6 @@ package ingress_test
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -221,8 +221,9 @@ func TestPrecedence(t *testing.T) {
 		}
 		return b.String()
 	}
+	random := testseed.Rand(t, 1, 2)
 	for range 20 {
-		rand.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
+		random.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
 		assert.Equal(t, "abcdeyz", names(d.Dispatch(list, nil)))
 	}
 }

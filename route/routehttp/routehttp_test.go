@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -13,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -107,7 +107,7 @@ func TestRouteWithoutRules(t *testing.T) {
 
 // With one route for everything, Route does what two nested Middlewares do.
 func TestRouteAgreesWithMiddleware(t *testing.T) {
-	rng := rand.New(rand.NewPCG(1, 2))
+	rng := testseed.Rand(t, 1, 2)
 	describe := func(r *http.Request) string {
 		h := http.Header{"Location": {r.URL.RequestURI()}, "Set-Cookie": {"a=1; Path=/"}}
 		rewritehttp.MapHeader(h, func() rewrite.Inverse { return rewritehttp.Inverse(r) })

@@ -8,7 +8,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -23,6 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/examples/controller/internal/testcluster"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/guard"
@@ -81,7 +81,7 @@ func TestTraefik(t *testing.T) {
 
 // generate starts the backends and returns all objects. The Gateway listens on port.
 func generate(t *testing.T, port int) string {
-	g := &generator{Rand: rand.New(rand.NewPCG(*seed, 0))}
+	g := &generator{Rand: testseed.Rand(t, *seed, 0)}
 	for _, name := range services {
 		b := testcluster.NewBackend(name, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if strings.HasPrefix(r.URL.Path, "/v1") {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 func plenty() *Budget { return new(Budget(1 << 30)) }
@@ -84,7 +85,7 @@ func randomSubstitution(t testing.TB, r *rand.Rand, depth int) substitution {
 func TestDivideAgreesWithRegexp(t *testing.T) {
 	texts := shortTexts()
 	for seed := range uint64(300) {
-		r := rand.New(rand.NewPCG(seed, 0))
+		r := testseed.Rand(t, seed, 0)
 		var exprs []*Regexp
 		var references []*regexp.Regexp
 		for range 3 {
@@ -126,7 +127,7 @@ func TestHeavyReplaceAgreesWithRegexp(t *testing.T) {
 }
 
 func checkReplace(t *testing.T, seed uint64) {
-	s := randomSubstitution(t, rand.New(rand.NewPCG(seed, 0)), 3)
+	s := randomSubstitution(t, testseed.Rand(t, seed, 0), 3)
 	for _, text := range shortTexts() {
 		var got []string
 		for _, m := range s.pieces {
@@ -144,7 +145,7 @@ func TestHeavyPairsAgreeWithRegexp(t *testing.T) {
 	domain, _ := mustCompile(t, `^[ab/]*$`).Split(All(), plenty())
 	texts, proofs := shortTexts(), 0
 	for seed := range uint64(1000) {
-		r := rand.New(rand.NewPCG(seed, 0))
+		r := testseed.Rand(t, seed, 0)
 		a, b := randomSubstitution(t, r, 2), randomSubstitution(t, r, 2)
 		if len(a.pieces) != 1 || len(b.pieces) != 1 {
 			continue

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"math/rand/v2"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,6 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 // TestJSON compares with what package yaml and encoding/json make of a document,
@@ -89,7 +90,7 @@ func TestLines(t *testing.T) {
 
 // TestOffset compares with counting characters from the beginning of the line.
 func TestOffset(t *testing.T) {
-	rng := rand.New(rand.NewPCG(1, 2))
+	rng := testseed.Rand(t, 1, 2)
 	pieces := []string{"a", "é", "漢", "\n", "\r\n", "\r", "\u2028", "\u0085", strings.Repeat("x", 70), strings.Repeat("é", 70)}
 	lineBreak := regexp.MustCompile("^(\r\n|[\r\n\u0085\u2028])")
 	for range 500 {

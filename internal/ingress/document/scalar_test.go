@@ -4,9 +4,10 @@ package document
 // once must be found from the value.
 
 import (
-	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 // marker is in each of these once.
@@ -95,7 +96,7 @@ func checkMarker(t *testing.T, document string) bool {
 
 // TestValuePositionRandom does so with scalars made of random pieces.
 func TestValuePositionRandom(t *testing.T) {
-	rng := rand.New(rand.NewPCG(1, 3))
+	rng := testseed.Rand(t, 1, 3)
 	pieces := []string{"a", "b c", " ", "  ", "é", "\t", "''", `\n`, `\"`, "\n  ", "\n   ", "\n\n  ", "\n    - x", "#", ":", "\r\n  "}
 	styles := []string{"key: %", "key: '%'", `key: "%"`, "key: |\n  %\n", "key: >\n  %\n", "key: |+\n  %\n\n", "key: >-\n  %\n\n", "a:\n - key: |\n    %\n"}
 	found := 0

@@ -1,7 +1,6 @@
 package document
 
 import (
-	"math/rand/v2"
 	"reflect"
 	"slices"
 	"strings"
@@ -9,6 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 // simpleTexts must all take the fast path.
@@ -66,7 +67,7 @@ func TestLazy(t *testing.T) {
 func TestSimple(t *testing.T) {
 	pieces := append(strings.Split(" \n\t\r:-#,?[]{}'\"\\|>&*!%@`~.0aé\u2028", ""),
 		"", "", "  ", "\n  ", ": ", "- ", " #", "\n#\n", "\n---", "\n...", "<<: ", "k: ", "&a ", "Null", strings.Repeat("k", 1024))
-	random := rand.New(rand.NewPCG(1, 2))
+	random := testseed.Rand(t, 1, 2)
 	for _, text := range simpleTexts {
 		require.True(t, checkSimple(t, text), "%q", text)
 		for range 2000 {

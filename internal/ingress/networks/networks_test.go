@@ -1,7 +1,6 @@
 package networks_test
 
 import (
-	"math/rand/v2"
 	"net/netip"
 	"slices"
 	"testing"
@@ -9,10 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/ingress/networks"
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 func TestCoversAgreesWithATestOfEachAddress(t *testing.T) {
-	rnd := rand.New(rand.NewPCG(1, 2))
+	rnd := testseed.Rand(t, 1, 2)
 	random := func() netip.Prefix {
 		return netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 0, 0, byte(rnd.IntN(32))}), 28+rnd.IntN(5))
 	}

@@ -1,9 +1,10 @@
 package cost
 
 import (
-	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 func TestWithinBoundsStatementsAndBytes(t *testing.T) {
@@ -40,7 +41,7 @@ func TestCounterTellsLinearFromQuadraticWork(t *testing.T) {
 		}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			r := rand.New(rand.NewPCG(1, 1))
+			r := testseed.Rand(t, 1, 1)
 			small, large := r.Perm(500), r.Perm(5000)
 			w := c.measure(t, func() { tt.run(small) }, func() { tt.run(large) })
 			if got := w[1].within(20, w[0]); got != tt.linear || w[0].Statements < 400 {

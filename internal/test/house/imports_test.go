@@ -57,6 +57,10 @@ var importRules = []importRule{
 		fix: "a test helper uses the standard library only: pass in what it needs",
 	},
 	{
+		pkg: "internal/test/testseed",
+		fix: "a test helper uses the standard library only: pass in what it needs",
+	},
+	{
 		pkg: "internal/test/golden",
 		fix: "a test helper uses the standard library only: pass in what it needs",
 	},

@@ -4,13 +4,13 @@ package livetest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -62,7 +62,7 @@ func TestLiveApacheRewrite(t *testing.T) {
 		}
 		return theirs, ours(rules[i].program, in, rules[i].name, target)
 	}
-	rng := rand.New(rand.NewPCG(27, 28))
+	rng := testseed.Rand(t, 27, 28)
 	starts := []string{"/api", "/api", "/api/", "/api/", "/apix", "/a", "/%61pi/", "/", "//api/", "/b/../api/", "/api."}
 	pieces := []string{"a", "bc", "/", "/", ".", "..", "/./", "/../", "%2F", "%2e", "%20", "%41", "%7E", "%25", "%3B", ";", "+", "$1",
 		"!", "'", ":", "@", "&", "=", ",", "%C3%A9", "~", "%zz", "[", "%5B", "*", "(", "x", "y", "1", "-", "_"}

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -108,7 +109,7 @@ func TestLiveNginxRedirect(t *testing.T) {
 	}
 	nginx := startNginx(t, addr, fmt.Sprintf("server {\nlisten %s;\nabsolute_redirect off;\nlocation /app/ {\nproxy_pass http://%s/;\n"+
 		"proxy_redirect http://%s/ /app/;\nproxy_redirect / /app/;\nproxy_cookie_path / /app/;\n}\n}\n", addr, upstream.addr, upstream.addr))
-	upstream.fill(rand.New(rand.NewPCG(29, 30)), requests(t))
+	upstream.fill(testseed.Rand(t, 29, 30), requests(t))
 	d := newDiffer(t, "nginx proxy_redirect", nginxBackKinds)
 	upstream.compare(t, nginx, "/app/", []rule{
 		{name: "Location", config: "proxy_redirect http://UP/ /app/; proxy_redirect / /app/"},
@@ -128,7 +129,7 @@ func TestLiveApacheReverse(t *testing.T) {
 	to.Host = upstream.addr
 	apache := startApache(t, addr, fmt.Sprintf("ProxyPass \"/app/\" \"http://%s/\"\nProxyPassReverse \"/app/\" \"http://%s/\"\n"+
 		"ProxyPassReverseCookiePath \"/\" \"/app/\"\n", upstream.addr, upstream.addr))
-	upstream.fill(rand.New(rand.NewPCG(31, 32)), requests(t))
+	upstream.fill(testseed.Rand(t, 31, 32), requests(t))
 	d := newDiffer(t, "Apache ProxyPassReverse", apacheBackKinds)
 	upstream.compare(t, apache, "/app/", []rule{
 		{name: "Location", config: "ProxyPassReverse /app/ http://UP/"},

@@ -4,13 +4,13 @@ package livetest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -57,7 +57,7 @@ func TestLiveHAProxy(t *testing.T) {
 		}
 		return theirs, ours(rules[i].program, in, rules[i].name, target)
 	}
-	rng := rand.New(rand.NewPCG(25, 26))
+	rng := testseed.Rand(t, 25, 26)
 	starts := []string{"/api", "/api", "/api/", "/api/", "/apix", "/a", "/%61pi/", "/", "//api/", "/b/../api/", "/api.", "/b", "/bb/b"}
 	pieces := []string{"a", "bc", "/", "/", ".", "..", "/./", "/../", "%2F", "%2e", "%20", "%41", "%25", "%3F", "%23",
 		";", "+", "$1", "!", "'", ":", "@", "&", "=", ",", "%C3%A9", "%00", "%0A", "~", "%zz", "%", `"`, "<", `\1`, "[", "|", "^", "é", "#"}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/haproxy"
 )
@@ -207,7 +208,7 @@ var communityKinds = []kind{
 
 func TestLiveHAProxyCommunity(t *testing.T) {
 	path := live.Find(t, "haproxy", "haproxy")
-	rng := rand.New(rand.NewPCG(33, 34))
+	rng := testseed.Rand(t, 33, 34)
 	h, dir, addr := communityIngresses(rng), t.TempDir(), live.ReserveAddr(t)
 	s := start(t, addr, dir, communityConfig(t, h, dir, addr, echo(t)), path, "-db", "-f", "%s")
 	compareIngress(t, s, h, haproxyTable(t, haproxy.Strict, h.list), rng, communityKinds)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/haproxy"
 )
@@ -134,7 +135,7 @@ func techConfig(t *testing.T, h *ingressHosts, dir, addr, upstream string) strin
 
 func TestLiveHAProxyTech(t *testing.T) {
 	path := live.Find(t, "haproxy", "haproxy")
-	rng := rand.New(rand.NewPCG(31, 32))
+	rng := testseed.Rand(t, 31, 32)
 	h, dir, addr := techIngresses(rng), t.TempDir(), live.ReserveAddr(t)
 	s := start(t, addr, dir, techConfig(t, h, dir, addr, echo(t)), path, "-db", "-f", "%s")
 	compareIngress(t, s, h, haproxyTable(t, haproxy.Compat, h.list), rng, nil)

@@ -5,13 +5,13 @@ package livetest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
@@ -142,7 +142,7 @@ func TestLiveNginxIngress(t *testing.T) {
 		t.Fatal(err)
 	}
 	conf := newControllerConf(addr, echo(t))
-	rng := rand.New(rand.NewPCG(33, 34))
+	rng := testseed.Rand(t, 33, 34)
 	var worlds []*world
 	refused := 0
 	for len(worlds) < 1+n/perWorld {

@@ -4,12 +4,12 @@ package livetest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -75,7 +75,7 @@ func TestLiveNginxLocations(t *testing.T) {
 		}
 		return theirs, "none"
 	}
-	rng := rand.New(rand.NewPCG(23, 24))
+	rng := testseed.Rand(t, 23, 24)
 	starts := []string{"/", "/api", "/api/", "/a/", "/a/b", "/b", "/image.", "/IMAGE.", "/%61pi", "//a", "/x/../a/b"}
 	pieces := []string{"a", "b", "/", "/", "v1", "1", "23", ".php", "png", "GIF", ".", "/./", "%2F", "%2e", "%31", "%20", "%0A", "x", "/c", "c/", "%70hp", "%3F", ";", "~", "-", "_", "é", "%00"}
 	d.run(rules, rng, starts, pieces, []string{"a", "/b", "="}, ask)

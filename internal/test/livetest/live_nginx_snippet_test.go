@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
@@ -63,7 +64,7 @@ func snippetWorld(rng *rand.Rand, host string) *world {
 }
 
 func TestLiveNginxSnippetBlocks(t *testing.T) {
-	addr, n, rng := live.ReserveAddr(t), requests(t), rand.New(rand.NewPCG(35, 36))
+	addr, n, rng := live.ReserveAddr(t), requests(t), testseed.Rand(t, 35, 36)
 	d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(&nginx.Options{Mode: nginx.Compat})})
 	if err != nil {
 		t.Fatal(err)

@@ -4,11 +4,11 @@ package livetest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -58,7 +58,7 @@ func TestLiveNginxRewrite(t *testing.T) {
 		}
 		return theirs, ours(rules[i].program, in, rules[i].name, target)
 	}
-	rng := rand.New(rand.NewPCG(21, 22))
+	rng := testseed.Rand(t, 21, 22)
 	starts := []string{"/api", "/api", "/api/", "/api/", "/apix", "/a", "/%61pi/", "/", "//api/", "/b/../api/", "/api."}
 	pieces := []string{"a", "bc", "/", "/", ".", "..", "/./", "/../", "%2F", "%2f", "%2e", "%20", "%41", "%7E", "%25", "%3F", "%23",
 		"%3B", ";", "+", "$", "$1", "!", "'", ":", "@", "&", "=", ",", "%C3%A9", "%00", "%0A", "~", "%5C", "%22", "[", "|", "^", "\xc3\xa9", "#"}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginxorg"
@@ -164,7 +165,7 @@ func f5Ours(s site, u rewrite.URL, answer string) string {
 
 func TestLiveNginxOrg(t *testing.T) {
 	addr, upstream, n := live.ReserveAddr(t), echo(t), requests(t)
-	rng := rand.New(rand.NewPCG(35, 36))
+	rng := testseed.Rand(t, 35, 36)
 	hosts := make([]*f5Host, 1+n/5)
 	var all []*ingress.Ingress
 	conf := []string{"server_names_hash_max_size 65536;"}

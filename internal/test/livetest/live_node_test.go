@@ -6,7 +6,6 @@ package livetest
 import (
 	"cmp"
 	"encoding/json"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -78,7 +78,7 @@ func TestLiveNodeHosts(t *testing.T) {
 			hosts = append(hosts, rest[:strings.IndexAny(rest+"/", "/?#\\")])
 		}
 	}
-	rng := rand.New(rand.NewPCG(33, 34))
+	rng := testseed.Rand(t, 33, 34)
 	pieces := []string{"a", "b.", ".", "-", "_", "xn--", "xn--bcher-kva", "bücher", "ß", "1", "0x7f", "127.0.0.1", ":80", ":0", ":65536", ":", "[::1]", "[::",
 		"%41", "%", "@", "A", "Ａ", "。", "\u00ad", "\u200d", "é", "e\u0301", "*", "256", "09", " ", "\t", "é.com", "example", "\\", "٠"}
 	for range 20 * requests(t) {
@@ -140,7 +140,7 @@ func TestLiveNodeDotSegments(t *testing.T) {
 			}
 		}
 	}
-	rng := rand.New(rand.NewPCG(35, 36))
+	rng := testseed.Rand(t, 35, 36)
 	pieces := []string{"/", "/", "/", ".", ".", "%2e", "%2E", "a", "b", "%2f", ";", "..", "%252e", "%5c", "%c0%ae", "~", "%00", "%20"}
 	for range 50 * requests(t) {
 		targets = append(targets, randomTarget(rng, []string{"/", "/a/", "/../"}, pieces, nil))

@@ -2,11 +2,11 @@ package soaktest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"runtime"
 	"strconv"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/split"
@@ -47,7 +47,7 @@ func TestMemoryIsFlat(t *testing.T) {
 
 	var s rewrite.Scratch
 	var buffer []byte
-	rng := rand.New(rand.NewPCG(42, 43))
+	rng := testseed.Rand(t, 42, 43)
 	handle := func(n int) {
 		buffer = strconv.AppendInt(append(buffer[:0], "h"...), int64(n), 10)
 		id := string(buffer[1:])

@@ -6,7 +6,6 @@ package soaktest
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"runtime"
 	"strconv"
@@ -14,6 +13,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/split"
@@ -131,7 +131,7 @@ func TestHotSwap(t *testing.T) {
 	var wg sync.WaitGroup
 	for w := range workers {
 		wg.Go(func() {
-			rng := rand.New(rand.NewPCG(41, uint64(w)))
+			rng := testseed.Rand(t, 41, uint64(w))
 			var s rewrite.Scratch
 			last := ""
 			for !done.Load() {

@@ -8,20 +8,21 @@ import (
 	"github.com/leanovate/gopter"
 	"github.com/leanovate/gopter/prop"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 	"github.com/readdress/readdress/rewrite/rewritetest/rewritegen"
 )
 
 // seeded makes a run reproducible.
-func seeded(runs int) *gopter.TestParameters {
-	p := gopter.DefaultTestParametersWithSeed(1)
+func seeded(t *testing.T, runs int) *gopter.TestParameters {
+	p := gopter.DefaultTestParametersWithSeed(int64(testseed.Of(t, 1)))
 	p.MinSuccessfulTests = runs
 	return p
 }
 
 func TestGuarantees(t *testing.T) {
-	properties := gopter.NewProperties(seeded(5000))
+	properties := gopter.NewProperties(seeded(t, 5000))
 	holds := func(c rewritegen.Compiled, in rewrite.URL) (bool, error) {
 		for _, h := range rewrite.Hooks() {
 			out := in
@@ -39,7 +40,7 @@ func TestGuarantees(t *testing.T) {
 
 // Clean and Apply are each done once the first time.
 func TestIdempotence(t *testing.T) {
-	properties := gopter.NewProperties(seeded(5000))
+	properties := gopter.NewProperties(seeded(t, 5000))
 	properties.Property("Clean", prop.ForAll(func(u rewrite.URL) bool {
 		if new(rewrite.Input).Clean(&u, nil) != nil {
 			return true
@@ -71,7 +72,7 @@ func TestShrinking(t *testing.T) {
 	fails := prop.ForAll(func(c rewritegen.Compiled, u rewrite.URL) bool {
 		return !(deletes(c) && strings.Contains(u.Path, "/a.b") && strings.Contains(u.RawQuery, "n%61me"))
 	}, rewritegen.Program(8, nil), rewritegen.CleanURL())
-	p := seeded(100_000)
+	p := seeded(t, 100_000)
 	p.MaxSize = 8
 	result := fails.Check(p)
 	if result.Status != gopter.TestFailed {

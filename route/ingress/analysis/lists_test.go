@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -225,13 +226,13 @@ func TestHeavyRegionsAgreeWithOneAutomaton(t *testing.T) {
 	for _, c := range []check{sites, {"lint", checkLint, 300}} {
 		var want []analysis.Verdict
 		for seed := range optin.Sample(t, c.tried(t)) {
-			verdict, _ := c.run(seed)
+			verdict, _ := c.run(testseed.Of(t, seed))
 			want = append(want, verdict)
 		}
 		t.Run(c.name, func(t *testing.T) {
 			analysis.TakeAllForLists(t)
 			for seed, verdict := range want {
-				got, err := c.run(uint64(seed))
+				got, err := c.run(testseed.Of(t, uint64(seed)))
 				require.NoError(t, err)
 				if verdict != analysis.Undecided {
 					require.Equal(t, verdict, got, "seed %d", seed)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/analysis"
 )
@@ -308,7 +309,7 @@ func TestPlantedFaultsInURLsAreNoticed(t *testing.T) {
 			analysis.SpoilSteps(t, c.spoil)
 			var err error
 			for seed := uint64(0); seed < c.seeds && err == nil; seed++ {
-				_, err = c.run(seed)
+				_, err = c.run(testseed.Of(t, seed))
 			}
 			require.ErrorContains(t, err, "a false proof")
 		})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/analysis"
@@ -254,7 +255,7 @@ func (c check) tried(t *testing.T) uint64 { return testsize.Of(t, c.seeds/5, c.s
 func (c check) verdicts(t *testing.T) map[analysis.Verdict]int {
 	verdicts := make(map[analysis.Verdict]int)
 	for seed := range c.tried(t) {
-		verdict, err := c.run(seed)
+		verdict, err := c.run(testseed.Of(t, seed))
 		if err != nil {
 			t.Error(err)
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -215,7 +216,7 @@ func someRequest(rng *rand.Rand) requestCase {
 // Each alternative has a table of its own, because in one table the best host
 // alone counts.
 func TestAlternativesAgainstEvaluation(t *testing.T) {
-	rng := rand.New(rand.NewPCG(1, 2))
+	rng := testseed.Rand(t, 1, 2)
 	said, held := 0, 0
 	for range 4000 {
 		text := someCondition(rng, 3)
@@ -257,7 +258,7 @@ func TestAlternativesAgainstEvaluation(t *testing.T) {
 }
 
 func TestWrittenConditionsAgainstEvaluation(t *testing.T) {
-	rng := rand.New(rand.NewPCG(3, 4))
+	rng := testseed.Rand(t, 3, 4)
 	written := 0
 	for range 1000 {
 		x, _ := parseCond(someCondition(rng, 2))

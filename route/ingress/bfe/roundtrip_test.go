@@ -5,7 +5,6 @@ package bfe
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -78,7 +78,7 @@ func checkRoundTrip(t testing.TB, e ingress.Entry) (said bool) {
 }
 
 func TestRoundTrip(t *testing.T) {
-	rng := rand.New(rand.NewPCG(5, 6))
+	rng := testseed.Rand(t, 5, 6)
 	pick := func(list ...string) string { return list[rng.IntN(len(list))] }
 	path := func() string {
 		return pick("/", "/foo", "/foo/", "/foo/bar", "/bar", "/a%20b", "/50%25", "/caf%C3%A9", "/x;y=1", "/a%2Fb", "/%41", "/a%3Fb", "/[1]")
@@ -155,7 +155,7 @@ func FuzzRoundTrip(f *testing.F) {
 // BFE takes the first rule that matches. Of the rules as they are written that
 // is the entry that a table finds, wherever it finds one.
 func TestWriteOrderAgainstTable(t *testing.T) {
-	rng := rand.New(rand.NewPCG(7, 8))
+	rng := testseed.Rand(t, 7, 8)
 	pick := func(list ...string) string { return list[rng.IntN(len(list))] }
 	found, lists := 0, testsize.Of(t, 750, 3000)
 	for range lists {

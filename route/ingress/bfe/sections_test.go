@@ -5,7 +5,6 @@ package bfe
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strconv"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -82,7 +82,7 @@ func entriesRun(t *testing.T, r requestCase, table *route.Table[*rewrite.Program
 
 // What is read of two sections without a problem does what BFE does.
 func TestSectionsAgainstEvaluation(t *testing.T) {
-	rng := rand.New(rand.NewPCG(11, 12))
+	rng := testseed.Rand(t, 11, 12)
 	conds := []string{
 		`default_t()`, `req_host_in("a.com")`, `req_host_in("x.a.com")`, "req_host_regmatch(`(?i)^[^.]+\\.a\\.com$`)",
 		`req_path_element_prefix_in("/foo", false)`, `req_path_element_prefix_in("/foo/bar", false)`, `req_path_in("/foo", false)`, `req_path_in("/", false)`,

@@ -4,13 +4,13 @@ package bfe_test
 
 import (
 	"encoding/json"
-	"math/rand/v2"
 	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -46,7 +46,7 @@ func inOrder(t *testing.T, entries []ingress.Entry) (order []int) {
 }
 
 func TestFirstMatchingWrittenRuleIsTheEntryThatATableFinds(t *testing.T) {
-	r := rand.New(rand.NewPCG(3, 4))
+	r := testseed.Rand(t, 3, 4)
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	for range testsize.Of(t, 750, 3000) {
 		var entries []ingress.Entry

@@ -2,7 +2,6 @@ package dialects_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"runtime"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
@@ -46,7 +46,7 @@ func TestHeavyProductsOfCRDsAreBounded(t *testing.T)   { checkProducts(t, crdPro
 // checkProducts holds routes and memory to a constant, plus a multiple of the input.
 func checkProducts(t *testing.T, products []product) {
 	optin.Heavy.Require(t)
-	random := rand.New(rand.NewPCG(43, 1))
+	random := testseed.Rand(t, 43, 1)
 	for _, p := range products {
 		n := 800 + random.IntN(testsize.Of(t, 200, 3000))
 		t.Run(p.of.class+"/"+p.name, func(t *testing.T) {
@@ -74,7 +74,7 @@ func checkProducts(t *testing.T, products []product) {
 // Both counts grow, so that their product would take a hundred times the work.
 func TestWorkIsLinearInAliasesAndPaths(t *testing.T) {
 	cost.NewCounter(t).Linear("Load", 100, func(n int) func() {
-		random := rand.New(rand.NewPCG(43, 2))
+		random := testseed.Rand(t, 43, 2)
 		var objects []string
 		for _, c := range []cluster{ingressNginx, community, kongProxy} {
 			c.objects = objects

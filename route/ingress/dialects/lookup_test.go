@@ -2,7 +2,6 @@ package dialects_test
 
 import (
 	"cmp"
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress/dialects"
 )
 
@@ -73,7 +73,7 @@ func (f *frontend) answer(scheme, host, path string) string {
 }
 
 func TestHAProxyIngressFindsTheSameServiceAsAModelOfItsMaps(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	random := testseed.Rand(t, 1, 2)
 	pick := func(list string) string { words := strings.Split(list, " "); return words[random.IntN(len(words))] }
 	for range 400 {
 		c, f := community, frontend{tls: make(map[string]bool), roots: make(map[string]string)}

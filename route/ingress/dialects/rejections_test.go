@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
@@ -164,8 +165,8 @@ func TestHeavyNoRejectedRequestReachesTheService(t *testing.T) {
 	for seed := range optin.Sample(t, testsize.Of[uint64](t, 600, 10_000)) {
 		when, opts := conditions[seed%uint64(len(conditions))], profiles[seed%uint64(len(profiles))]
 		opts.Enforce = admitAll
-		c := randomHAProxy(rand.New(rand.NewPCG(seed, 50)), "http-request deny if "+when.text)
-		without := randomHAProxy(rand.New(rand.NewPCG(seed, 50)), "")
+		c := randomHAProxy(testseed.Rand(t, seed, 50), "http-request deny if "+when.text)
+		without := randomHAProxy(testseed.Rand(t, seed, 50), "")
 		s, problems := dialects.Load(read(t, c.objects...), nil, &opts)
 		open, _ := dialects.Load(read(t, without.objects...), nil, &opts)
 		require.Empty(t, slices.Concat(blamed(problems, ingress.CodeRewriter), blamed(problems, ingress.CodeBadEntry)), "seed %d", seed)

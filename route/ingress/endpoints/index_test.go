@@ -3,7 +3,6 @@ package endpoints
 import (
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"net/netip"
 	"strings"
 	"testing"
@@ -11,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -84,7 +84,7 @@ func TestChanges(t *testing.T) {
 	var x Index
 	names, ports := []string{"a", "b", "c"}, []ingress.ServicePort{{Number: 80}}
 	exists, owners := make(map[string]bool), make([]string, len(names))
-	random := rand.New(rand.NewPCG(1, 2))
+	random := testseed.Rand(t, 1, 2)
 	for range 2000 {
 		i := random.IntN(len(names))
 		switch name := names[i]; random.IntN(4) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -187,7 +187,7 @@ func TestAttachChoosesTheSameRouteAsTheSpecification(t *testing.T) {
 	best := func(host string, among []int) int {
 		return slices.IndexFunc(matching[host], func(n int) bool { return slices.Contains(among, n) })
 	}
-	rng := rand.New(rand.NewPCG(1, 2))
+	rng := testseed.Rand(t, 1, 2)
 	for range 300 {
 		g, listeners := &gateway.Gateway{Name: "edge"}, rng.Perm(5)[:3]
 		for _, n := range listeners {

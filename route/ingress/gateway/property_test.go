@@ -17,6 +17,7 @@ import (
 	"github.com/leanovate/gopter/prop"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -139,11 +140,11 @@ func texts(entries []ingress.Entry) []string {
 
 // Routes that are read, written and read again are the same entries.
 func TestRoundTrip(t *testing.T) {
-	parameters := gopter.DefaultTestParametersWithSeed(1)
+	parameters := gopter.DefaultTestParametersWithSeed(int64(testseed.Of(t, 1)))
 	parameters.MinSuccessfulTests = 500
 	properties := gopter.NewProperties(parameters)
 	properties.Property("read, write, read", prop.ForAll(func(seed uint64) (bool, error) {
-		r := rand.New(rand.NewPCG(seed, 0))
+		r := testseed.Rand(t, seed, 0)
 		first := gateway.Translate([]*gateway.HTTPRoute{randomRoute(r, "one"), randomRoute(r, "two")}, nil)
 		if len(first.Problems) > 0 {
 			return false, &first.Problems[0]
@@ -178,7 +179,7 @@ func TestRoundTrip(t *testing.T) {
 // Whatever prefix rules an entry has: if Write has nothing to say, what is
 // written does the same to every path.
 func TestWrittenPathsAgree(t *testing.T) {
-	r := rand.New(rand.NewPCG(2, 3))
+	r := testseed.Rand(t, 2, 3)
 	plain := []string{"/", "/a", "/a/b", "/a/b/c", "/b", "/ab", "/x/"}
 	prefixes := append(slices.Clip(plain), "/%61") // which is another spelling of /a
 	action := func() rewrite.Action {
@@ -272,7 +273,7 @@ func TestAddedPrefixIsExact(t *testing.T) {
 // FuzzTranslate: whatever decodes makes entries that all build, and that can be
 // written without a panic.
 func FuzzTranslate(f *testing.F) {
-	r := rand.New(rand.NewPCG(4, 5))
+	r := testseed.Rand(f, 4, 5)
 	for range 20 {
 		text, err := json.Marshal(randomRoute(r, "seed"))
 		require.NoError(f, err)

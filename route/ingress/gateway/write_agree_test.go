@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -78,7 +79,7 @@ func randomEntries(r *rand.Rand) (entries []ingress.Entry) {
 }
 
 func TestWrittenRoutesAgree(t *testing.T) {
-	r := rand.New(rand.NewPCG(6, 7))
+	r := testseed.Rand(t, 6, 7)
 	said, lists := 0, testsize.Of(t, 4000, 8000)
 	for range lists {
 		entries := randomEntries(r)

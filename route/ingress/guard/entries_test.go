@@ -17,6 +17,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/guard"
@@ -255,7 +256,7 @@ func isWayAround(open, guarded randomEntry, host, path string, all []randomEntry
 func TestHeavyEnforcingGuardsOfEntriesOpensNothingToOutsiders(t *testing.T) {
 	opened, stopped, seeds := 0, 0, optin.Sample(t, testsize.Of(t, 1500, 20_000))
 	for seed := range uint64(seeds) {
-		list, file := randomFile(rand.New(rand.NewPCG(seed, 53)))
+		list, file := randomFile(testseed.Rand(t, seed, 53))
 		r, reference := serveFile(t, file), new(rig).serveEntries(readEntries(t, file), nil)
 		for _, host := range []string{"h", "x.h", "y.h", "other"} {
 			for _, path := range []string{"/", "/a", "/a/b", "/a/c"} {

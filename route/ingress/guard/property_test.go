@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
@@ -100,7 +101,7 @@ func promote(list []*ingress.Ingress, name string) []*ingress.Ingress {
 func TestHeavyEnforcingGuardsOpensNothingToOutsiders(t *testing.T) {
 	opened, seeds := 0, optin.Sample(t, testsize.Of(t, 750, 3000))
 	for seed := range uint64(seeds) {
-		r, list := randomIngresses(rand.New(rand.NewPCG(seed, 0)))
+		r, list := randomIngresses(testseed.Rand(t, seed, 0))
 		describe := func() string {
 			text, err := json.Marshal([]any{seed, r.mode, r.config, list})
 			require.NoError(t, err)

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -84,7 +85,7 @@ func kongChoice(routes []kongRoute, method, header, path string) (best kongRoute
 func TestRequestThatKongWouldGuardDoesNotReachTheGuardedService(t *testing.T) {
 	refused, predicted := 0, 0
 	for seed := range uint64(600) {
-		rnd := rand.New(rand.NewPCG(seed, 2))
+		rnd := testseed.Rand(t, seed, 2)
 		p, guards := newProxy(), seed%3 > 0
 		p.opts.Mode = pick(rnd, ingress.Strict, ingress.Compat)
 		var routes []kongRoute
@@ -157,7 +158,7 @@ func TestIngressOffersNoWayAroundTheGuardOfAnHTTPProxysHost(t *testing.T) {
 	const tls = "tls: {secretName: cert}"
 	open := 0
 	for seed := range uint64(400) {
-		rnd := rand.New(rand.NewPCG(seed, 3))
+		rnd := testseed.Rand(t, seed, 3)
 		p := randomProxy(rnd)
 		guard := pick(rnd, proxyAllowList, tls+", "+proxyAllowList, tls+", authorization: {extensionRef: {name: sso}}",
 			"tls: {secretName: cert, clientValidation: {caSecret: ca}}")
@@ -213,7 +214,7 @@ func TestGuardedPathOfAnHTTPProxyThatIsLeftOutIsNotForwarded(t *testing.T) {
 		{"", httpProxy("second", "virtualhost: {fqdn: h, tls: {}}, routes: ["+guarded+"]")},
 	}
 	for seed := range uint64(300) {
-		rnd := rand.New(rand.NewPCG(seed, 4))
+		rnd := testseed.Rand(t, seed, 4)
 		p, way := randomProxy(rnd), pick(rnd, ways...)
 		objects := append([]string{httpProxy("open", "virtualhost: {fqdn: h}, routes: ["+proxyRoute("prefix: /", "web", "")+"], "+way[0])}, way[1:]...)
 		if rnd.IntN(2) == 0 {
@@ -283,7 +284,7 @@ func TestOpenRouteIsForwardedOnlyIfKongRanksItAboveTheGuardedOne(t *testing.T) {
 func TestHTTPSForAHostWithoutCertificateDoesNotBypassAGuardedWildcard(t *testing.T) {
 	root := httpProxy("root", "virtualhost: {fqdn: '*.h', tls: {secretName: cert}, "+proxyAllowList+"}, routes: ["+proxyRoute("prefix: /", "web", "")+"]")
 	for seed := range uint64(20) {
-		p := randomProxy(rand.New(rand.NewPCG(seed, 5)))
+		p := randomProxy(testseed.Rand(t, seed, 5))
 		objects := []string{
 			root, object{name: "plain", class: "contour", host: "a.h", path: "/api"}.String(),
 			object{name: "secure", class: "contour", host: "b.h", path: "/api", more: "tls: [{hosts: [b.h], secretName: cert}]"}.String(),

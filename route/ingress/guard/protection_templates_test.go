@@ -4,7 +4,6 @@ package guard_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"net/url"
 	"path"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -73,7 +73,7 @@ func TestAGuardThatRewritesHoldsAgainstAnEscapedSlash(t *testing.T) {
 func TestHeavyNoHostOrSpellingOfAParameterLeadsToAGuardedPath(t *testing.T) {
 	seeds, refused, served := optin.Sample(t, testsize.Of[uint64](t, 250, 2000)), 0, 0
 	for seed := range seeds {
-		rnd := rand.New(rand.NewPCG(seed, 2))
+		rnd := testseed.Rand(t, seed, 2)
 		prefix, guarded := pick(rnd, "/p", "/p/a"), pick(rnd, "/a/b", "/p/a/b/b", "/p/a/@c/b")
 		strip := pick(rnd, "", "", ", strip_prefix: /p")
 		file := fmt.Sprintf(`[{host: h, upstream: "web.x:1"}, {host: h, path: "%s/{id}", path_type: Template, upstream: "own.x:1"%s},

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -123,7 +124,7 @@ func respell(rnd *rand.Rand, path string) string {
 func TestHeavyNoHostOrSpellingLeadsAnOutsiderToAGuardedService(t *testing.T) {
 	seeds, refused, open := optin.Sample(t, testsize.Of[uint64](t, 250, 1000)), 0, 0
 	for seed := range seeds {
-		rnd := rand.New(rand.NewPCG(seed, 1))
+		rnd := testseed.Rand(t, seed, 1)
 		p, usual := newProxy(), pick(rnd, syntaxes...)
 		p.opts.Mode, p.opts.Enforce = pick(rnd, ingress.Strict, ingress.Compat), pick(rnd, p.opts.Enforce, p.opts.Enforce, nil)
 		p.classes = values{"alb": pick(rnd, "nginx", "contour", "bfe", "kong")}

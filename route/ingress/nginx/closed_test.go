@@ -2,13 +2,13 @@ package nginx_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -157,7 +157,7 @@ func TestNoOtherRouteServesAClosedPath(t *testing.T) {
 // caller, and without. The requests that reach a guarded Ingress in the first translation must get
 // 500 in the second, and all other requests must keep their route.
 func TestClosedIsWhatWasGuarded(t *testing.T) {
-	r := rand.New(rand.NewPCG(5, 6))
+	r := testseed.Rand(t, 5, 6)
 	paths := []string{"Prefix /", "Prefix /a", "Exact /a", "Prefix /a/", "Prefix /a/b", "ImplementationSpecific /a(/|$)(.*)", "ImplementationSpecific /[ab]+", "ImplementationSpecific /a(.*)"}
 	hosts := []string{"h", "*.h", "a.h", ""}
 	inputs := texts("/ab", 4)

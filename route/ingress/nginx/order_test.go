@@ -2,13 +2,13 @@ package nginx_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
@@ -58,7 +58,7 @@ func strictRoutes() []routeOf {
 // Whatever paths a host has, a request goes where the model of routeOf says, although a table tries
 // prefixes before all regular expressions.
 func TestExactThenLongestPathWins(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := testseed.Rand(t, 1, 2)
 	pool, inputs := strictRoutes(), texts("/ab", 6)
 	rw := nginx.New(nil)
 	for range 400 {

@@ -2,7 +2,6 @@ package nginx_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
@@ -129,7 +129,7 @@ func when(ok bool, s string) string {
 
 // TestCompatIsTheController runs random hosts against the slow reference.
 func TestCompatIsTheController(t *testing.T) {
-	r := rand.New(rand.NewPCG(3, 4))
+	r := testseed.Rand(t, 3, 4)
 	paths := []string{"/", "/a", "/b", "/a/b", "/a/", "/A", "/ab"}
 	exprs := []string{"/ab?", "/a.b", "/a(/|$)(.*)", "/a/(.*)", "/(a|b)", "/a.*", "/[ab]/b", "/(.*)", "/a/?(.*)", "/b(.*)", "/(a)/(b)", "/a/(b+)$"}
 	targets := []string{"", "", "/x", "/$1", "/x/$2", "/a", "/$2$1"}

@@ -2,7 +2,6 @@ package nginx_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
@@ -36,7 +36,7 @@ func run(lines []line, path string) string {
 // TestLinesInOrder: of random lines those that end the others do so, or a problem
 // says that they do not.
 func TestLinesInOrder(t *testing.T) {
-	r := rand.New(rand.NewPCG(9, 10))
+	r := testseed.Rand(t, 9, 10)
 	exprs := []string{"^/a$", "^/b$", "^/a/(.*)$", "^/b/(.*)$", "^/ab", "^/b", "^/(a|b)$", "^/c/(.*)$", "^/c$", "a$", "(?i)^/A/(.*)$", "^/a/b$", "^/bb$"}
 	targets := []string{"/a", "/b", "/c", "/a/$1", "/b/$1", "/c/$1", "/c/a", "/bb", "/a/b", "/x$1"}
 	inputs := append(texts("/ab", 4), "/c", "/c/a", "/A/b", "/c/b")

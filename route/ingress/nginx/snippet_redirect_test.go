@@ -2,12 +2,12 @@ package nginx_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
@@ -89,7 +89,7 @@ func TestBranches(t *testing.T) {
 // TestRedirectsOfSome: of random Ingresses, the lines of one redirect the
 // requests that it would get, and no others.
 func TestRedirectsOfSome(t *testing.T) {
-	r := rand.New(rand.NewPCG(7, 8))
+	r := testseed.Rand(t, 7, 8)
 	paths := []string{"Prefix /", "Prefix /a", "Exact /a", "Prefix /a/", "Prefix /a/b", "ImplementationSpecific /a(/|$)(.*)", "ImplementationSpecific /[ab]+", "ImplementationSpecific /a(.*)"}
 	lines := []string{"^/a$", "^/a/b$", "^/a/a", "^/a/[ab]+$", "b$", "^/", "^/b"}
 	inputs := texts("/ab", 4)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"net/netip"
 	"reflect"
 	"strings"
@@ -12,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 // samples has a Spec of each kind, with every field set.
@@ -80,7 +81,7 @@ func TestEveryFieldIsDescribed(t *testing.T) {
 }
 
 func TestNetworksHaveOneText(t *testing.T) {
-	r, texts := rand.New(rand.NewPCG(1, 0)), make(map[uint16]string)
+	r, texts := testseed.Rand(t, 1, 0), make(map[uint16]string)
 	for range 5000 {
 		var n Networks
 		for range 1 + r.IntN(6) {

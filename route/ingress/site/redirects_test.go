@@ -4,7 +4,6 @@ package site_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"net/url"
 	"slices"
 	"strconv"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -250,7 +250,7 @@ func neverEnds(s *site.Site, at *url.URL, hosts []string) bool {
 }
 
 func TestHeavyLoopsAgainstBruteForce(t *testing.T) {
-	random := rand.New(rand.NewPCG(5, 4))
+	random := testseed.Rand(t, 5, 4)
 	pick := func(choices ...string) string { return choices[random.IntN(len(choices))] }
 	paths, looping := []string{"/a", "/b", "/c", "/a/b", "/b/c"}, 0
 	rounds := optin.Sample(t, 2000)

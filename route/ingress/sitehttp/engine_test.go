@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 	"github.com/readdress/readdress/route/ingress"
@@ -42,7 +43,7 @@ func TestHandlerMatchesEngine(t *testing.T) {
 				front := httptest.NewServer(sitehttp.New(s, opts))
 				defer front.Close()
 				require.NoError(t, rewritetest.CheckProxy(t.Context(), front.URL, slices.Concat(rules.entry, rules.backend),
-					&rewritetest.ProxyOptions{Hosts: []string{"shop.example", "Shop.Example.:8080", "[::1]"}}))
+					&rewritetest.ProxyOptions{Hosts: []string{"shop.example", "Shop.Example.:8080", "[::1]"}, Seed: testseed.Of(t, 0)}))
 			})
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/net/http2"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -43,7 +44,7 @@ func TestHeavySoak(t *testing.T) {
 		var actors sync.WaitGroup
 		repeat := func(act func(*rand.Rand), seed uint64) {
 			actors.Go(func() {
-				random := rand.New(rand.NewPCG(seed, 0))
+				random := testseed.Rand(t, seed, 0)
 				for start := time.Now(); time.Since(start) < duration || s.echoed.Load() < 50 && time.Since(start) < rig.patience; {
 					act(random)
 				}

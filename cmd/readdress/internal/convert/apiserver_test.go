@@ -54,7 +54,7 @@ func TestLiveAPIServerAcceptsOutput(t *testing.T) {
 	sources := []string{manyHosts(70, 1), manyHosts(1, 40)}
 	for name := range vocabularies {
 		for seed := range uint64(20) {
-			sources = append(sources, randomManifests(name, seed))
+			sources = append(sources, randomManifests(t, name, seed))
 		}
 	}
 	documents = nil

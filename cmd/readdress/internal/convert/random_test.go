@@ -4,8 +4,10 @@ package convert
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"strings"
+	"testing"
+
+	"github.com/readdress/readdress/internal/test/testseed"
 )
 
 // A dialect has groups of annotations that belong together. An "@" stands for its
@@ -66,8 +68,8 @@ const middlewares = `{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadat
 
 // randomManifests returns up to three objects, which mostly compete for one host.
 // Low seeds give one object, and the lowest no annotations.
-func randomManifests(name string, seed uint64) string {
-	r, d, text := rand.New(rand.NewPCG(seed, uint64(len(name)))), vocabularies[name], middlewares
+func randomManifests(t *testing.T, name string, seed uint64) string {
+	r, d, text := testseed.Rand(t, seed, uint64(len(name))), vocabularies[name], middlewares
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	for i := range 1 + r.IntN(min(3, 1+int(seed/4))) {
 		meta := fmt.Sprintf("name: web%d, namespace: %s", i, pick("default", "default", "default", "shop"))

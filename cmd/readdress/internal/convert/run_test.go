@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -47,13 +48,13 @@ func TestHeavyConvertAndDiffAgree(t *testing.T) {
 			t.Parallel()
 			complete := make([]int, len(outputs))
 			for seed := range seeds {
-				text, read := randomManifests(name, seed), &engine.Options{Compat: seed%2 == 1}
+				text, read := randomManifests(t, name, seed), &engine.Options{Compat: seed%2 == 1}
 				source := mustLoad(t, text, read)
 				for i, o := range outputs {
 					o.opts.requests = 300
 					r, err := Run(o.form, source, read, &o.opts)
 					require.NoError(t, err, text)
-					require.Empty(t, surprise(r), "seed %d to %s:\n%s\n%s", seed, o.form, text, r.Output)
+					require.Empty(t, surprise(t, r), "seed %d to %s:\n%s\n%s", seed, o.form, text, r.Output)
 					if !r.Incomplete {
 						complete[i]++
 					}
@@ -69,14 +70,14 @@ func TestHeavyConvertAndDiffAgree(t *testing.T) {
 }
 
 // surprise returns a difference that r does not account for, or "".
-func surprise(r *Result) string {
+func surprise(t *testing.T, r *Result) string {
 	c, named := r.parts[0], make(map[string]bool)
 	for _, p := range slices.Concat(c.problems, c.notices) {
 		object := p.Source.Object().String()
 		named[object] = named[object] || p.Severity != ingress.Note
 	}
 	d := diff.New(c.diff.A, c.diff.B)
-	for request := range diff.NewGenerator(d.A, d.B, 2).Requests(400) {
+	for request := range diff.NewGenerator(d.A, d.B, testseed.Of(t, 2)).Requests(400) {
 		if err := d.Compare(&request); err != nil {
 			return err.Error()
 		}

@@ -2,7 +2,6 @@ package convert
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"net/netip"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -239,7 +239,7 @@ func TestTraefikTarget(t *testing.T) {
 
 // The comparison cannot check this concession, because both sides have it.
 func TestAllowTheRest(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 0))
+	r := testseed.Rand(t, 1, 0)
 	address := func(last int) netip.Addr { return netip.AddrFrom4([4]byte{192, 0, 2, byte(last)}) }
 	networks := func(n int) (list policy.Networks) {
 		for range n {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/test/everyop"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -17,7 +18,7 @@ func TestGeneratorAimsAtEveryAction(t *testing.T) {
 	everyop.Run(t, func(t *testing.T, a rewrite.Action) {
 		entry := &ingress.Entry{Pattern: route.Pattern{Host: everyop.URL.Host}, Rules: []rewrite.Rule{{Action: a}}}
 		config := &engine.Config{Sites: []*engine.Site{{Route: &site.Route{Entry: entry}}}}
-		g := NewGenerator(config, config, 1)
+		g := NewGenerator(config, config, testseed.Of(t, 1))
 		for range 500 {
 			u, _ := rewrite.Parse(g.Next().URL)
 			if everyop.Apply(u, a) != u {
@@ -51,7 +52,7 @@ func TestGeneratorTellsActionsApart(t *testing.T) {
 			configs[i].Sites = []*engine.Site{{Route: &site.Route{Entry: &ingress.Entry{Rules: rules}}}}
 			programs[i] = rewrite.MustCompile(rules, nil)
 		}
-		g, differ := NewGenerator(&configs[0], &configs[1], 1), false
+		g, differ := NewGenerator(&configs[0], &configs[1], testseed.Of(t, 1)), false
 		for range 500 {
 			a, _ := rewrite.Parse(g.Next().URL)
 			b := a
@@ -71,7 +72,7 @@ func TestGeneratorReachesEveryRule(t *testing.T) {
 		e.Rules = append(e.Rules, rewrite.Rule{Action: rewrite.Last(rewrite.RewritePathTemplate(fmt.Sprintf("/%d/{id}/edit", i), "/{id}"))})
 	}
 	c := &engine.Config{Sites: []*engine.Site{{Route: &site.Route{Entry: e}}}}
-	g, matching, reached := NewGenerator(c, c, 1), regexp.MustCompile(`^/(\d+)/[^/]+/edit$`), map[string]bool{}
+	g, matching, reached := NewGenerator(c, c, testseed.Of(t, 1)), regexp.MustCompile(`^/(\d+)/[^/]+/edit$`), map[string]bool{}
 	for range g.Enough() {
 		u, _ := rewrite.Parse(g.Next().URL)
 		if m := matching.FindStringSubmatch(u.Path); m != nil {

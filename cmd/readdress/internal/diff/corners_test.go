@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -42,7 +43,7 @@ func TestCornersShowDifferencesWithEverySeed(t *testing.T) {
 	} {
 		a, b := withSnippet(t, snippets[0]), withSnippet(t, snippets[1])
 		for seed := range uint64(50) {
-			d, g := New(a, b), NewGenerator(a, b, seed)
+			d, g := New(a, b), NewGenerator(a, b, testseed.Of(t, seed))
 			for r := range g.Requests(len(g.routes) + len(g.corners)) {
 				require.NoError(t, d.Compare(&r))
 			}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -96,7 +97,7 @@ func TestDifferences(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			d := New(routes(t, c.a), routes(t, c.b))
-			g := NewGenerator(d.A, d.B, 1)
+			g := NewGenerator(d.A, d.B, testseed.Of(t, 1))
 			for range 1000 {
 				r := g.Next()
 				if err := d.Compare(&r); err != nil {

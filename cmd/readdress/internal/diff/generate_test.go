@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -72,7 +73,7 @@ spec:
 				}
 			}
 			d := New(sides[0], sides[1])
-			g := NewGenerator(d.A, d.B, 1)
+			g := NewGenerator(d.A, d.B, testseed.Of(t, 1))
 			for i := 0; i < 10_000 && d.Different == 0; i++ {
 				r := g.Next()
 				if err := d.Compare(&r); err != nil {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -232,7 +233,7 @@ func TestHeavyEveryLeafCounts(t *testing.T) {
 func checkEveryLeaf(t *testing.T, name string) {
 	var harmless, proved int
 	for seed := range uint64(2) {
-		text := generateCluster(rand.New(rand.NewPCG(seed, 0)), clusters[name])
+		text := generateCluster(testseed.Rand(t, seed, 0), clusters[name])
 		opts := engine.Options{Compat: true, Enforce: true, DropIn: name == "ingress-nginx" && seed == 0}
 		base := loadText(t, text, opts)
 		require.Equal(t, "proved", verdict(t, base, loadText(t, text, opts)), text)

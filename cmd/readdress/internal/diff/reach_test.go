@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -47,7 +48,7 @@ spec:
 	require.Len(t, c.Sites, 11, c.Problems)
 	for seed := range uint64(20) {
 		d := New(c, c)
-		for r := range NewGenerator(c, c, seed).Requests(len(c.Sites)) {
+		for r := range NewGenerator(c, c, testseed.Of(t, seed)).Requests(len(c.Sites)) {
 			require.NoError(t, d.Compare(&r))
 		}
 		for _, s := range c.Sites {

@@ -8,12 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
 
 func TestGeneratedPathsMatchTemplates(t *testing.T) {
-	g := NewGenerator(new(engine.Config), new(engine.Config), 1)
+	g := NewGenerator(new(engine.Config), new(engine.Config), testseed.Of(t, 1))
 	for _, template := range []string{"", "/{$}", "/a b/{id}", "/{a}/x/{b}/{rest...}", "/{a}/{$}"} {
 		p := route.Pattern{Path: template, Type: route.Template}
 		table, err := route.NewTable([]route.Route[int]{{Pattern: p}}, nil)
@@ -28,7 +29,7 @@ func TestGeneratedPathsMatchTemplates(t *testing.T) {
 }
 
 func TestGeneratedValuesCoverNegations(t *testing.T) {
-	g := NewGenerator(new(engine.Config), new(engine.Config), 1)
+	g := NewGenerator(new(engine.Config), new(engine.Config), testseed.Of(t, 1))
 	for _, test := range []route.Test{route.NotEquals, route.NotBeginsWith, route.NotMatches} {
 		c := route.Condition{Name: "a", Test: test, Value: "beta"}
 		table, err := route.NewTable([]route.Route[int]{{When: route.Conditions{Query: []route.Condition{c}}}}, nil)

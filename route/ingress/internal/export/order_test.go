@@ -1,13 +1,13 @@
 package export
 
 import (
-	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route"
 )
 
@@ -30,7 +30,7 @@ func TestWiderHosts(t *testing.T) {
 }
 
 func TestOverlapsAgainstAllPairs(t *testing.T) {
-	rng := rand.New(rand.NewPCG(1, 2))
+	rng := testseed.Rand(t, 1, 2)
 	texts := []string{"/", "/a", "/a/", "/ab", "/a/b", "/a/b/c", "/b"}
 	for range 500 {
 		index, scores := make(Overlaps), rng.Perm(6)

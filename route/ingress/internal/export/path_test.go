@@ -1,7 +1,6 @@
 package export
 
 import (
-	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -9,12 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/everyop"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
 
 func TestPathContainsEveryResult(t *testing.T) {
-	rng := rand.New(rand.NewPCG(3, 4))
+	rng := testseed.Rand(t, 3, 4)
 	texts := []string{"/", "/a", "/a/", "/ab", "/a/b", "/a/b/", "/b", "/%61", "/a%20b", "/b/a/b", "/a.com/b"}
 	pick := func() string { return texts[rng.IntN(len(texts))] }
 	actions := func() rewrite.Action {

@@ -1,7 +1,6 @@
 package snippet_test
 
 import (
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
@@ -9,11 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
 func TestRemaindersAgreeWithRegexp(t *testing.T) {
-	rng := rand.New(rand.NewPCG(1, 2))
+	rng := testseed.Rand(t, 1, 2)
 	join := func(pieces ...string) (text string) {
 		for range 1 + rng.IntN(4) {
 			text += pieces[rng.IntN(len(pieces))]
