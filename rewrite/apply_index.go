@@ -18,13 +18,10 @@ func (p *Program) ApplyIndex(h Hook, u *URL, s *Scratch) (r Result, index int, e
 		defer lentScratches.Put(s)
 	}
 	s.wantsRule, s.endedBy = true, 0
-	if hook := &p.hooks[h.index()]; !hook.needsMachine {
-		// The walk in Apply does not keep track of rules, so the machine compares the prefixes too.
-		m := machine{hook: hook, s: s, base: u.Path}
-		err = m.run(hook.start, u, nil)
-	}
-	if err == nil {
+	if hook := &p.hooks[h.index()]; hook.needsMachine {
 		r, err = p.Apply(h, u, s)
+	} else { // Apply would take the walk, which does not keep track of rules
+		r, err = hook.applyMachine(u, s, hook.start, 0, nil)
 	}
 	s.wantsRule = false
 	if err != nil {

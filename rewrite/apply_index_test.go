@@ -107,3 +107,13 @@ func TestApplyIndexWork(t *testing.T) {
 		})
 	}
 }
+
+func BenchmarkApplyIndexOfPrefixes(b *testing.B) {
+	p := program(lastList(4, func(i string) rewrite.Action { return rewrite.ReplacePathPrefix("/old/"+i, "/new") })...)
+	s := new(rewrite.Scratch)
+	b.ReportAllocs()
+	for b.Loop() {
+		s.Reuse()
+		p.ApplyIndex(rewrite.AfterLocation, &rewrite.URL{Path: "/old/3/page"}, s)
+	}
+}
