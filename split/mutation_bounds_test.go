@@ -22,6 +22,19 @@ func TestBucketsOfManyDigits(t *testing.T) {
 	}
 }
 
+// nginx takes digits, one point and at most two decimals. "/" and ":" are the neighbours of the digits.
+func TestBucketsTakeOnlyWhatNginxTakes(t *testing.T) {
+	for percent, isValid := range map[string]bool{
+		"10%": true, "9%": true, "1.%": true, ".5%": true, "0.01%": true, "12.34%": true,
+		"1.234%": false, "1.000%": false, "1.2.%": false, "1/%": false, "1:%": false, "-1%": false, "+1%": false, "1e1%": false, "1 %": false,
+	} {
+		_, err := split.NewBuckets([]split.Row{{Percent: percent, Value: "a"}}, nil)
+		if isValid && err != nil || !isValid && !errors.Is(err, split.ErrPercent) {
+			t.Errorf("%s: %v", percent, err)
+		}
+	}
+}
+
 // What is left may have the weight 1 in all.
 func TestPickExceptLeavesOne(t *testing.T) {
 	p, err := split.New([]split.Backend{{Name: "a", Weight: 5}, {Name: "b", Weight: 1}}, nil)

@@ -73,6 +73,27 @@ func TestResponseWriterMapsOnce(t *testing.T) {
 	}
 }
 
+// An empty copy sends no header, so the handler can still change it. The caller's function runs once even then.
+func TestResponseWriterAfterAnEmptyCopy(t *testing.T) {
+	change, err := rewritehttp.Rewrite(rules(rewrite.TrimPathPrefix("/api")), rewrite.AfterLocation, nil, read(t, "GET /api/x"))
+	require.NoError(t, err)
+	calls, w := 0, httptest.NewRecorder()
+	mapped := rewritehttp.NewResponseWriter(w, func() rewrite.Inverse {
+		calls++
+		return change.Inverse()
+	})
+	mapped.Header().Set("Set-Cookie", "a=1; Path=/x")
+	for range 2 {
+		_, err = mapped.ReadFrom(strings.NewReader(""))
+		require.NoError(t, err)
+	}
+	mapped.Header().Set("Location", "/error")
+	mapped.WriteHeader(http.StatusFound)
+
+	assert.Equal(t, http.Header{"Set-Cookie": {"a=1; Path=/api/x"}, "Location": {"/api/error"}}, w.Result().Header)
+	assert.Equal(t, 1, calls)
+}
+
 func TestResponseWriterEarlyHints(t *testing.T) {
 	var early int
 	ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{

@@ -1,6 +1,7 @@
 package routehttp_test
 
 import (
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -59,6 +60,34 @@ func TestNamedGroupsOfALongPathThatTheLookupDidNotRead(t *testing.T) {
 	_, r, err := routehttp.RouteWithPattern(table, nil, itself, nil, httptest.NewRequest("GET", "/u/42/"+strings.Repeat("a", 1<<20), nil))
 	require.NoError(t, err)
 	require.Equal(t, "42", r.PathValue("id"))
+}
+
+// A lookup never runs an expression that matches every path, so only its groups have a budget.
+func TestNamedGroupsOfAnExpressionThatMatchesEveryPath(t *testing.T) {
+	const slow = `/(?P<rest>(?:a{0,90}b|.)*)`
+	for _, c := range []struct {
+		expr, rest string
+		budget     int
+	}{
+		{`/(?P<rest>.*)`, "a/b/c", 0},
+		{`/(?P<rest>.*)\Q`, "a/b/c", 0},
+		{`/(?:%c3%a9/)?(?P<rest>.*)`, "a", 0},
+		{slow, strings.Repeat("a", 100_000), 0},
+		{slow, strings.Repeat("a", 1000), math.MaxInt},
+		// Within instructions × bytes, the groups are found whatever work that takes.
+		{`/(?P<rest>(?:[ab]{1,50}\B{87}ac|.)*)`, strings.Repeat("a", 600), 2000},
+	} {
+		p := route.Pattern{Path: c.expr, Type: route.Regex}
+		table, err := route.NewTable([]route.Route[route.Pattern]{{Pattern: p, Value: p}}, &route.Options{Regexp: rewrite.RegexpLimits{Budget: c.budget}})
+		require.NoError(t, err)
+		path := "/" + c.rest
+		if strings.Contains(c.expr, "%") {
+			path = "/%C3%A9" + path
+		}
+		_, r, err := routehttp.RouteWithPattern(table, nil, itself, nil, httptest.NewRequest("GET", path, nil))
+		require.NoError(t, err, c.expr)
+		assert.True(t, r.PathValue("rest") == c.rest, "%s with the budget %d: got %.20q", c.expr, c.budget, r.PathValue("rest"))
+	}
 }
 
 func TestNamedGroupsArePathValues(t *testing.T) {
