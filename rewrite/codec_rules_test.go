@@ -1,6 +1,7 @@
 package rewrite_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"reflect"
@@ -106,4 +107,46 @@ func TestParseRulesByteOrderMark(t *testing.T) {
 	require.Equal(t, []rewrite.Rule{{Action: rewrite.SetPath("/a"), Origin: rewrite.Origin{Offset: 4}}}, rules)
 	_, err = rewrite.ParseRules([]byte("\xFF\xFE[\x00]\x00"), "")
 	require.ErrorContains(t, err, "UTF-16: save it as UTF-8")
+}
+
+// FuzzParseRules checks that package json finds the same rules in a text, and that they can be written and read again.
+func FuzzParseRules(f *testing.F) {
+	r := testseed.Rand(f, 6, 2)
+	for n := range 8 {
+		text, err := json.Marshal(rewritetest.Rules(r, n))
+		require.NoError(f, err)
+		f.Add(text)
+	}
+	f.Add([]byte("\uFEFF" + `[{"hook": "Forward", "order": -1, "action": "Last(SetPath(\"/\u00e9\"))"}, {"action": {"dropQuery": 1}}]`))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		got, err := rewrite.ParseRules(data, "k")
+		text := bytes.TrimPrefix(data, []byte("\uFEFF"))
+		var want []rewrite.Rule
+		wantErr := json.Unmarshal(text, &want)
+		if err != nil {
+			require.Nil(t, got)
+			require.True(t, wantErr != nil || want == nil, "package json accepts it, but: %v", err) // want is nil for null
+			faults, _ := errors.AsType[rewrite.RuleErrors](err)
+			for _, fault := range faults {
+				require.Less(t, fault.Origin.Offset, len(data))
+			}
+			return
+		}
+		require.NoError(t, wantErr)
+		require.Len(t, got, len(want))
+		for i, rule := range got {
+			require.Equal(t, byte('{'), data[rule.Origin.Offset])
+			want[i].Origin = rewrite.Origin{Key: "k", Index: i, Offset: rule.Origin.Offset}
+			require.Equal(t, want[i], rule)
+		}
+
+		written, err := json.Marshal(want)
+		require.NoError(t, err)
+		again, err := rewrite.ParseRules(written, "k")
+		require.NoError(t, err, "%s", written)
+		for i := range again {
+			again[i].Origin = got[i].Origin
+		}
+		require.Equal(t, got, again)
+	})
 }

@@ -30,12 +30,15 @@ func checkFilter(t *testing.T, exprs []string, texts ...string) {
 		compiled[i], _ = regexp.Compile(expr)
 	}
 	for _, text := range texts {
-		var want []int
-		for i, re := range compiled {
-			if re == nil || re.Match(escape.AppendNormal(nil, text, false)) {
-				want = append(want, i)
+		matching := func(text []byte) (indexes []int) {
+			for i, re := range compiled {
+				if re == nil || re.Match(text) {
+					indexes = append(indexes, i)
+				}
 			}
+			return indexes
 		}
+		want := matching(escape.AppendNormal(nil, text, false))
 		check := func(got []int, before int) {
 			isMissing := func(i int) bool { return i < before && !slices.Contains(got, i) }
 			isOrderly := slices.IsSorted(append(got, before-1)) && len(slices.Compact(slices.Clone(got))) == len(got)
@@ -49,6 +52,8 @@ func checkFilter(t *testing.T, exprs []string, texts ...string) {
 		if a, b, ok := f.Quick(text); ok {
 			check(slices.Compact([]int{min(a, b), max(a, b)}), n)
 		}
+		want = matching([]byte(text))
+		check(candidatesOf(f, text, &Pass{Before: n, Steps: manySteps, Thorough: true, Verbatim: true}), n)
 	}
 }
 
