@@ -144,7 +144,7 @@ func TestHeavyPairsAgreeWithRegexp(t *testing.T) {
 	optin.Heavy.Require(t)
 	domain, _ := mustCompile(t, `^[ab/]*$`).Split(All(), plenty())
 	texts, proofs := shortTexts(), 0
-	for seed := range uint64(1000) {
+	for seed := range uint64(2000) { // about one pair in forty is proved equal
 		r := testseed.Rand(t, seed, 0)
 		a, b := randomSubstitution(t, r, 2), randomSubstitution(t, r, 2)
 		if len(a.pieces) != 1 || len(b.pieces) != 1 {

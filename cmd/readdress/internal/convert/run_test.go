@@ -46,8 +46,13 @@ func TestHeavyConvertAndDiffAgree(t *testing.T) {
 		require.Contains(t, vocabularies, name)
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			complete := make([]int, len(outputs))
-			for seed := range seeds {
+			neverComplete := make([]bool, len(outputs))
+			for i, o := range outputs {
+				neverComplete[i] = name != "nginxorg" || o.form != "annotations" // BFE has neither text prefixes nor wildcards of any depth
+			}
+			// Few manifests of some dialects can be converted completely, so it may take more to see one.
+			for seed := uint64(0); seed < seeds || slices.Contains(neverComplete, true); seed++ {
+				require.Less(t, seed, 20*seeds, "no output is complete, and naming everything would pass too")
 				text, read := randomManifests(t, name, seed), &engine.Options{Compat: seed%2 == 1}
 				source := mustLoad(t, text, read)
 				for i, o := range outputs {
@@ -56,13 +61,8 @@ func TestHeavyConvertAndDiffAgree(t *testing.T) {
 					require.NoError(t, err, text)
 					require.Empty(t, surprise(t, r), "seed %d to %s:\n%s\n%s", seed, o.form, text, r.Output)
 					if !r.Incomplete {
-						complete[i]++
+						neverComplete[i] = false
 					}
-				}
-			}
-			for i, o := range outputs {
-				if name != "nginxorg" || o.form != "annotations" { // BFE has neither text prefixes nor wildcards of any depth
-					assert.NotZero(t, complete[i], "naming everything would pass too")
 				}
 			}
 		})

@@ -20,7 +20,7 @@ import (
 )
 
 // A generator takes one alternative of each «a¦b» in these. Objects named spare have no route
-// that depends on them.
+// that depends on them. No setting has its default value, because leaving that out would change nothing.
 var clusters = map[string]string{
 	"ingress-nginx": `
 kind: Ingress
@@ -49,7 +49,7 @@ spec:
 ---
 kind: ConfigMap
 metadata: {name: ingress-nginx-controller}
-data: {allow-snippet-annotations: 'true', annotations-risk-level: Critical, global-allowed-response-headers: X-B, «use-gzip¦use-forwarded-headers¦hsts»: 'true', proxy-real-ip-cidr: 10.0.0.0/8}
+data: {allow-snippet-annotations: 'true', annotations-risk-level: Critical, global-allowed-response-headers: X-B, «use-gzip: 'true'¦use-forwarded-headers: 'true'¦hsts: 'false'», proxy-real-ip-cidr: 10.0.0.0/8}
 ---
 {kind: ConfigMap, metadata: {name: headers}, data: {X-B: c}}
 `,
