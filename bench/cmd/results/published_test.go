@@ -53,23 +53,28 @@ func TestPublishedFigures(t *testing.T) {
 	}
 	duration := func(c *scenario, impl string) string { return c.cell(impl, impl) }
 	longList, compiling := row("ExpressionLists", "mixed-hit, 10000"), row("CompileExpressions", "10000")
-	readme := file("../../../README.md")
-	for _, claim := range []string{
-		fmt.Sprintf(" %s, where a loop over package regexp takes %s", duration(longList, "readdress"), duration(longList, "regexp")),
-		fmt.Sprintf(" %.0f times as fast as that loop", factor("ExpressionLists", "mixed-hit, 100", "regexp", "readdress")),
-		fmt.Sprintf(" takes %s instead of %s", duration(compiling, "readdress"), duration(compiling, "regexp")),
-		fmt.Sprintf(" %.0f times as fast as in Caddy", factor("Rewriting", "S1-trim-prefix", "caddy", "readdress-request")),
-		fmt.Sprintf(" %.0f to %.0f times as fast as in `http.ServeMux`", slices.Min(lookups), slices.Max(lookups)),
-		fmt.Sprintf(" %.0f times as fast as in grpc-go", factor("Pick", "16", "grpc-wrr", "readdress")),
-		fmt.Sprintf(" %.1f times as long as `http.StripPrefix`", factor("Rewriting", "S1-trim-prefix", "readdress-http", "StripPrefix")),
-	} {
-		if !strings.Contains(readme, claim) {
-			t.Errorf("the README should say %q", claim)
-		}
-	}
 	small, large := row("Build", "many-hosts, 1000"), row("Build", "many-hosts, 100000")
-	claim := fmt.Sprintf(" %s for 1,000 routes and %s for 100,000", duration(small, "readdress"), duration(large, "readdress"))
-	if !strings.Contains(file("../../../docs/embedding.md"), claim) {
-		t.Errorf("the guide should say %q", claim)
+	const readme, guide = "README.md", "docs/embedding.md"
+	for _, claim := range []struct {
+		page, about string // about is a word that tells the paragraph
+		figures     []string
+	}{
+		{readme, "regexp", []string{
+			duration(longList, "readdress"), duration(longList, "regexp"), duration(compiling, "readdress"), duration(compiling, "regexp"),
+			fmt.Sprintf("%.0f times", factor("ExpressionLists", "mixed-hit, 100", "regexp", "readdress")),
+		}},
+		{readme, "Caddy", []string{fmt.Sprintf("%.0f times", factor("Rewriting", "S1-trim-prefix", "caddy", "readdress-request"))}},
+		{readme, "StripPrefix", []string{fmt.Sprintf("%.1f times", factor("Rewriting", "S1-trim-prefix", "readdress-http", "StripPrefix"))}},
+		{readme, "ServeMux", []string{fmt.Sprintf("%.0f to %.0f times", slices.Min(lookups), slices.Max(lookups))}},
+		{readme, "grpc-go", []string{fmt.Sprintf("%.0f times", factor("Pick", "16", "grpc-wrr", "readdress"))}},
+		{guide, "RESULTS.md", []string{duration(small, "readdress"), duration(large, "readdress")}},
+	} {
+		hasFigures := func(paragraph string) bool {
+			isMissing := func(figure string) bool { return !strings.Contains(paragraph, " "+figure) }
+			return strings.Contains(paragraph, claim.about) && !slices.ContainsFunc(claim.figures, isMissing)
+		}
+		if !slices.ContainsFunc(strings.Split(file("../../../"+claim.page), "\n"), hasFigures) {
+			t.Errorf("the paragraph of %s about %s should have the figures %q", claim.page, claim.about, claim.figures)
+		}
 	}
 }

@@ -40,7 +40,7 @@ func TestReport(t *testing.T) {
 	r.report(&b)
 	for _, want := range []string{
 		"| CPU | Test, 2 cores |",
-		"| | floor | readdress | other |",
+		"| backends | floor | readdress | other |",
 		"| 2 | 15 ns (0.5×) | 30 ns | 75 ns (2.5×) |",
 		"| 16 |  | 45 ns |  |",
 		"| memory | 1.5 µs | 2.0 µs |",
