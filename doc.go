@@ -16,8 +16,9 @@
 // They have no mutable global configuration, and use no goroutines, logging, clocks or I/O.
 // Compiled configuration is safe for concurrent use, so a reload is one atomic store.
 //
-// [github.com/readdress/readdress/rewrite/rewritehttp] and
-// [github.com/readdress/readdress/route/routehttp] adapt rewrites and routes to
+// [github.com/readdress/readdress/rewrite/rewritehttp],
+// [github.com/readdress/readdress/rewrite/redirect/redirecthttp] and
+// [github.com/readdress/readdress/route/routehttp] adapt these to
 // net/http, and [github.com/readdress/readdress/route/ingress] builds route
 // tables from Kubernetes objects. The readdress command runs the library on
 // manifest files.

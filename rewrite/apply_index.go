@@ -6,9 +6,8 @@ package rewrite
 // hook, in the slice that was compiled. A rule counts even if it has left the URL as it was. The index
 // is -1 if no Last rule has matched, and on error.
 //
-// It lets a proxy choose a backend, or a redirect service a status, without matching the URL again.
-// Redirect only if [Result.Changed] is not zero, or use package redirect, which checks that itself.
-// It allocates as Apply does, and hardly takes longer for a longer list.
+// It lets a proxy choose a backend without matching the URL again. It allocates as Apply does, and
+// hardly takes longer for a longer list. For redirects, use package redirect.
 func (p *Program) ApplyIndex(h Hook, u *URL, s *Scratch) (r Result, index int, err error) {
 	if u == nil || p.Touches(h) == 0 {
 		return Result{}, -1, nil

@@ -1,6 +1,7 @@
 package route_test
 
-// Routes that change all the time, as the guide shows them.
+// Routes that change all the time. Changes that arrive during one build are gathered into the next.
+// One goroutine with many changes should make them all before it builds.
 
 import (
 	"fmt"

@@ -20,8 +20,7 @@
 // and [WithInverse] or [With]. [Transport] runs per-backend rules on each attempt.
 //
 // [ModifyResponse] reverse-maps Location and Set-Cookie. Alternatively,
-// [SetForwarded] sends X-Forwarded-Prefix so that the upstream can build public
-// URLs itself. Using both can add the prefix twice.
+// [SetForwarded] lets the upstream build public URLs itself.
 //
 // In a framework with its own handler type, [Rewrite] changes the request in
 // place, and [ResponseWriter] or [MapHeader] reverse-maps the response.

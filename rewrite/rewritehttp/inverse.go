@@ -41,10 +41,16 @@ func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
 // Behind [Handler] or [Mount], it undoes the rewrite of the innermost one and any later rewrites.
 // The outer ones are left to their own handlers.
 //
-// The upstream's scheme becomes the client's. For a handler's request, which names no upstream, an https
-// URL stays https, because a balancer may have ended TLS. The exception is a handler that has called
-// SetUpstream for an https backend, unless the request has X-Forwarded-Proto: https. The package
-// documentation says how to tell that the client of a plain connection uses https.
+// The upstream's scheme becomes the client's, which the package documentation explains for a client
+// behind a balancer. If it is http, an https Location is mapped like this:
+//
+//   - That of an http backend, or of a handler in the same process, stays https, because a balancer may
+//     have ended TLS.
+//   - That of an https backend becomes http. If only a mount or a [ResponseWriter] maps it, after
+//     [SetUpstream], it stays https for a request with X-Forwarded-Proto: https. That includes one from
+//     the proxy's ErrorHandler.
+//   - A redirect to the request's own URL stays https, because http would make a loop. The proxy then
+//     has to listen for https as well.
 //
 // It also undoes a base path added by SetUpstream and the Forward rules run by
 // [Transport]. Paths are not mapped after an irreversible rule, or if there is

@@ -17,10 +17,9 @@ import (
 // [http.Flusher], [http.Hijacker] and [http.CloseNotifier] if the underlying writer does, but
 // not HTTP/2 server push.
 //
-// [Handler] and [Mount] have one built in. Pairs of a [Middleware] and a ResponseWriter can be nested
-// too, or have a proxy with [ModifyResponse] inside, and each prefix is put back once. The innermost
-// maps a value all the way to the client's URL, and the others skip it. If a middleware between them
-// caches responses or changes their paths, use Handler, which undoes only its own rewrite.
+// It is for frameworks in which you cannot use [Handler] or [Mount], which have one built in. If several
+// are nested, the innermost maps a value all the way to the client's URL and the others skip it, so no
+// middleware between them may cache responses or change their paths.
 //
 // Informational responses other than 101, trailers, and anything written to a
 // hijacked connection are not mapped.

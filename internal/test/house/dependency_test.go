@@ -34,7 +34,7 @@ func TestReadmeNamesEveryRequirement(t *testing.T) {
 func TestLinkedProgramGrowsAsTheReadmeStates(t *testing.T) {
 	inRoot(t)
 	optin.Linked.Require(t)
-	claim := regexp.MustCompile(`grows by about ([0-9.]+) MB`).FindStringSubmatch(read(t, "README.md"))
+	claim := regexp.MustCompile(`binary\D+([0-9.]+) MB`).FindStringSubmatch(read(t, "README.md"))
 	require.NotNil(t, claim)
 	megabytes, err := strconv.ParseFloat(claim[1], 64)
 	require.NoError(t, err)

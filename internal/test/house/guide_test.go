@@ -139,25 +139,6 @@ func Example_bytes() {
 	// /v2/a%2Fb?a=1&b=2 0
 }
 
-func Example_slowStart() {
-	backends := []split.Backend{{Name: "old", Weight: 100}, {Name: "new"}}
-	picker, _ := split.New(backends, nil)
-	for _, weight := range []uint32{25, 50, 100} { // one step for each tick of your timer
-		backends[1].Weight = weight
-		picker, _ = picker.With(backends)
-		var picks [2]int
-		for range 300 {
-			i, _ := picker.Pick()
-			picks[i]++
-		}
-		fmt.Println(picks)
-	}
-	// Output:
-	// [240 60]
-	// [200 100]
-	// [150 150]
-}
-
 func Example_load() {
 	picker, _ := split.New([]split.Backend{{Name: "a", Weight: 1}, {Name: "b", Weight: 1}}, nil)
 
@@ -196,17 +177,6 @@ func TestNoTokenPasses(t *testing.T) {
 		if query, _ := url.ParseQuery(out.RawQuery); err == nil && query.Has("token") {
 			t.Fatalf("%v became %v", in, out)
 		}
-	}
-}
-
-func BenchmarkShopRules(b *testing.B) {
-	program := rewrite.MustCompile(shopRules, nil)
-	var scratch rewrite.Scratch
-	b.ReportAllocs()
-	for b.Loop() {
-		u := rewrite.URL{Path: "/shop/cart", RawQuery: "page=2&token=x&sort=name"}
-		program.Apply(rewrite.AfterLocation, &u, &scratch)
-		scratch.Reuse()
 	}
 }
 

@@ -73,8 +73,8 @@ func TestManualBlocks(t *testing.T) {
 	for _, name := range []string{
 		"internal/test/house/guide_test.go", "internal/test/house/regexp_guide_test.go", "internal/test/house/redirect_guide_test.go",
 		"internal/test/house/mount_guide_test.go", "internal/test/house/architecture_test.go",
-		"route/ingress/sitehttp/example_test.go", "route/example_changes_test.go", "route/example_openapi_test.go",
-		"examples/proxy/main.go", "examples/redirects/main.go", "examples/compose/main_test.go",
+		"route/ingress/sitehttp/example_test.go", "route/example_openapi_test.go",
+		"examples/proxy/main.go", "examples/compose/main_test.go",
 	} {
 		sources.WriteString(read(t, name))
 	}
@@ -112,9 +112,10 @@ func runProgram(t *testing.T, source string) string {
 func TestReadmeHasItsCommandsOnTheFirstScreen(t *testing.T) {
 	readme := read(t, "README.md")
 	firstScreen := strings.Join(strings.Split(readme, "\n")[:40], "\n")
-	for _, command := range []string{"go run ./examples/compose", "go test ./..."} {
+	for _, command := range []string{"go get github.com/readdress/readdress/rewrite/rewritehttp", "go run ./examples/compose", "go test ./..."} {
 		assert.Contains(t, firstScreen, "```sh\n"+command+"\n```")
 	}
+	assert.Contains(t, firstScreen, "rewritehttp.Mount(")
 }
 
 func TestProgramOfSitehttpIsItsExample(t *testing.T) {
