@@ -90,8 +90,11 @@ func (k knownRewrite) location(value string) string {
 		return k.client.Scheme + "://" + k.client.Host + path + tail
 	}
 	if scheme != "" {
+		isClientsURL := oneSpelling(cmp.Or(path, "/")) == oneSpelling(k.client.Path) && m[7] == k.client.RawQuery
 		switch {
 		case k.client.Scheme == "":
+		case isClientsURL && asciiLower(scheme) == "https" && k.upstream.Scheme == "https" && k.client.Scheme == "http":
+			scheme = "https" // or the client would be sent where it has just been
 		case k.upstream.Scheme == "" || asciiLower(scheme) == k.upstream.Scheme:
 			scheme = k.client.Scheme
 		case asciiLower(scheme) != k.client.Scheme && hostAndPort.FindStringSubmatch(k.client.Host)[3] != "":

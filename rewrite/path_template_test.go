@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -160,9 +161,10 @@ func TestPathTemplatesAgainstServeMux(t *testing.T) {
 		}
 		path, query, matched := viaServeMux(a.Args()[0], a.Args()[1], in.Path)
 		got, _ := url.PathUnescape(out.Path)
+		makesDots := countSegments(path, ".") > 0 || escape.CountParameterDots(path).Exceeds(escape.CountParameterDots(in.Path))
 		switch {
 		case !matched && err == nil && out == in:
-		case matched && err == rewrite.ErrDotSegment && countSegments(path, ".") > 0:
+		case matched && err == rewrite.ErrDotSegment && makesDots:
 		case matched && err == nil && got == "/"+strings.TrimLeft(path, "/") && out.RawQuery == query:
 			matches++
 		default:

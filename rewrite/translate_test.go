@@ -16,14 +16,15 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
 
-// runTranslated applies steps with package regexp. It gives up at those that need more than the path.
+// runTranslated applies steps with package regexp. It gives up at those that need more than the path,
+// and at those that say that they have no translation.
 func runTranslated(steps []inspect.Step, path string) (string, bool) {
 	for _, s := range steps {
 		isConditional := s.URL.Host != nil || s.URL.Pairs != nil
 		op := rewrite.Op(s.Op)
 		needsMoreThanPaths := op == rewrite.OpHostFromPathPrefix || op == rewrite.OpLowerPath || op == rewrite.OpReplaceHostSuffix && s.Last
 		isNormal := string(escape.AppendNormal(nil, path, false)) == path
-		if isConditional || needsMoreThanPaths || !isNormal {
+		if isConditional || needsMoreThanPaths || !isNormal || s.Op == inspect.OpUnknown {
 			return "", false
 		}
 		matched := s.Paths == nil

@@ -33,15 +33,20 @@ func TestAdaptersMatchEngine(t *testing.T) {
 // has none. It reports one request, so each row admits only its kind of target.
 func TestCheckProxyFindsMistakesByHand(t *testing.T) {
 	up := &url.URL{Scheme: "http", Host: serve(t, http.HandlerFunc(rewritetest.Echo))}
+	// Each row is wide enough that on average a dozen generated targets or more have its mistake.
+	const (
+		segments = `(/(\w[\w.]*|[~:@=;,$]|%2[0Ff]|%25)+)*`
+		query    = `(\?([\w=&+/?~]|%[2-7]\d|%[2-7][A-F])*)?`
+	)
 	for _, row := range []struct {
 		admit, smallest string // regular expressions
 		right           int    // the snippet that has no such mistake
 	}{
-		{`^/api(/([a-z]|%2F)+)+$`, `^/api/%2F$`, 4},
-		{`^(/[a-z]+)+$`, `^/api[a-z]$`, 3},
-		{`^/(%61pi|a%70i|ap%69)(/(\w|%2[Ff])+)+/?(\?[\w=&+]*)?$`, `^/.{5}/%2[Ff]$`, 0},
-		{`^/api(/[a-z.]+)+/?$`, `^/api/\.$`, 0},
-		{`^/\?[a-z0-9=;]*$`, `^/\?;$`, 0},
+		{`^/api` + segments + `/\w*%2F\w*` + segments + `/?` + query + `$`, `^/api/%2F$`, 4},
+		{`^(/[a-z]+)+/?` + query + `$`, `^/api[a-z]$`, 3},
+		{`^/(%61pi|a%70i|ap%69)` + segments + `/\w*%2[Ff]\w*` + segments + `/?(\?.*)?$`, `^/.{5}/%2[Ff]$`, 0},
+		{`^/api(/[^?]*)?/\.\.?([/?].*)?$`, `^/api/\.$`, 0},
+		{`^/\?.*;`, `^/\?;$`, 0},
 	} {
 		admit := regexp.MustCompile(row.admit)
 		for i, edit := range byHand {

@@ -121,7 +121,8 @@ func TestRouteAgreesWithMiddleware(t *testing.T) {
 		u := rewritetest.CleanURLFor(rng, rules)
 		target := string(u.AppendTarget(nil))
 		parsed, parseErr := url.ParseRequestURI(target)
-		if err != nil || parseErr != nil || rules[0].Action.Op() == rewrite.OpSetScheme { // a request cannot carry a new scheme
+		setsScheme := rules[0].Action.Inner().Op() == rewrite.OpSetScheme // which a request cannot carry to the next Middleware
+		if err != nil || parseErr != nil || setsScheme {
 			continue
 		}
 		r := &http.Request{Host: u.Host, URL: parsed, RequestURI: target}

@@ -56,7 +56,7 @@ func announce(t testing.TB) {
 		return
 	}
 	t.Cleanup(func() { announced.Delete(t) })
-	t.Log("to repeat this test:", command(t.Name()))
+	t.Log("to repeat this test, at the top of the repository:", command(t.Name()))
 }
 
 // command returns a command for the top of the repository. It runs the whole test, whose subtests may share a generator.
