@@ -16,7 +16,7 @@ import (
 
 var methods = []string{"DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", "TRACE"}
 
-// loadAPI returns a table with a route for each operation of an OpenAPI document.
+// loadAPI returns a table with a route for each operation of an OpenAPI document in JSON.
 func loadAPI(document []byte) (*route.Table[route.Pattern], error) {
 	var api struct {
 		Paths map[string]any

@@ -78,9 +78,11 @@ func ExampleEach() {
 			rules, problems := c.Paths(in)
 			t := ingress.Translation{Problems: problems}
 			for _, p := range rules {
-				t.Entries = append(t.Entries, ingress.Entry{
-					Source: p.Source, Pattern: route.Pattern{Host: p.Host, Path: p.Path}, Backends: []ingress.Backend{p.Backend},
-				})
+				pattern := route.Pattern{Host: p.Host, Path: p.Path}
+				if p.Type == "Exact" {
+					pattern.Type = route.Exact
+				}
+				t.Entries = append(t.Entries, ingress.Entry{Source: p.Source, Pattern: pattern, Backends: []ingress.Backend{p.Backend}})
 			}
 			return t
 		})

@@ -9,8 +9,8 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-// A Rewriter translates the Ingresses of one dialect into entries, like
-// dekube's IngressRewriter. Its methods must be deterministic and safe for
+// A Rewriter translates the Ingresses of one dialect into entries.
+// Its methods must be deterministic and safe for
 // concurrent use, and must not modify or retain their arguments.
 //
 // A Rewriter may also implement Priority() int, which is the default for

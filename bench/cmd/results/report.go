@@ -30,9 +30,9 @@ var sections = []section{
 	{"Clean", "Cleaning a URL", "The URL is that of S1, and needs no repair. In `readdress-port`, its host has a port."},
 	{"Lists", "Finding a rule in a long list", "Each rule is a `Last` for one old address of a blog. Requests repeat `asked` addresses; 4,096 do not fit into the processor's cache. `expressions` have the form `^/old/?$`, and `languages` turn `/{lang}/old` into `/{lang}/new`. `map` is a Go map, without escapes, order or checks."},
 	{"ExpressionLists", "Rewriting by a list of regular expressions", "Each rule is a `Last`, in turn like `^/item-1/(\\d+)$` and `(?i)^/shop-1/([a-z]+)\\.aspx$`. Requests repeat ten addresses that are spread over the list. A `mixed` list follows a `TrimPathPrefix`, and also has a fixed address and a rule that begins with a variable segment, `^/([^/]+)/help.html$`. `regexp` tries one expression after the other, and expands the first match."},
-	{"CompileExpressions", "Compiling a list of regular expressions", "These are the same rules. `regexp` calls MustCompile for each."},
+	{"CompileExpressions", "Compiling a list of regular expressions", "These are the same rules, without the additions of a `mixed` list. `regexp` calls MustCompile for each."},
 	{"Redirects", "Answering from a list of redirects", "The rules of package `redirect` are in turn a page, a capture into a fragment with an `Unless`, and a whole host. Requests repeat ten addresses that are spread over the list. `regexp` compares the host, tries one expression after the other and expands the first match, without escaping or checks."},
-	{"Lookup", "Finding a route", "Requests are random, and one in fifty matches nothing. `many-hosts` has ten routes per host, five of them nested prefixes; `one-host` has all routes on one host; `exact` has ten exact paths per host. A cell is empty if the router cannot hold the table or is too slow."},
+	{"Lookup", "Finding a route", "[routing.go](routing/routing.go) generates the routes and the requests, of which one in fifty matches nothing. `many-hosts` has ten routes per host, five of them nested prefixes; `one-host` has all routes on one host; `exact` has ten exact paths per host. A cell is empty if the router cannot hold the table or is too slow."},
 	{"Templates", "Matching a path template", "Each router finds a random route of a REST API, such as `/v1/NAME/{id}/comments/{comment}`, and reads all of its parameters. Routes have up to three."},
 	{"APIs", "Routing a whole API", "Each router finds a random operation by its method and path, and reads all of its parameters. The APIs are generated, with 90 to 1,200 operations: `flat` has paths such as `/v1/NAME/{id}`, `groups` has `/apis/NAME.example.io/v1/namespaces/{namespace}/items/{name}`, `ranges` has `/repos/{owner}/{repo}/NAME/compare/{base}...{head}`, `extensions` has `{Sid}.json`, and `verbs` has `{id}:encrypt`. chi and echo are called below `ServeHTTP`. echo cannot match text such as `.json` after a parameter, so its handlers cut that off."},
 	{"Expressions", "Finding a route among regular expressions", "All expressions are on one host. `late` is `/api/v[0-9]+/NAME/(.*)`, `anywhere` is `/.*/NAME/.*`, and `nginx` is `/(?i)NAME(/|$)(.*)` with a priority for each. `regexp` runs one after the other."},
@@ -96,6 +96,9 @@ func (f *function) section(w io.Writer, s section) {
 	for _, c := range f.cases { // the quotient of two medians would hide how they fared in the same round
 		if x, ok := ratio(c.series("readdress-http"), c.series("StripPrefix")); ok {
 			fmt.Fprintf(w, "\nIn %s, `readdress-http` takes %.2f times as long as `StripPrefix`.\n", c.title(), x)
+			if x, ok := ratio(c.series("caddy"), c.series("readdress-request")); ok {
+				fmt.Fprintf(w, "`caddy` takes %.1f times as long as `readdress-request`.\n", x)
+			}
 		}
 		if x, ok := ratio(c.series("readdress"), c.series("readdress-parts")); ok {
 			fmt.Fprintf(w, "\nFor %s, `readdress` takes %.2f times as long as `readdress-parts`.\n", c.title(), x)
