@@ -273,7 +273,8 @@ func (c *compiler) build(l *List) {
 		}
 		if r.conditions != nil {
 			c.compileConditions(r.conditions)
-			l.headers, l.readsQuery = r.conditions.appendHeaderNames(l.headers), l.readsQuery || r.hasQuery()
+			l.headers = r.conditions.appendHeaderNames(l.headers)
+			l.readsQuery = l.readsQuery || r.hasQuery()
 		}
 		if r.family != nil {
 			_, _ = f.queries.compile() // compileConditions reports the faults of each rule

@@ -20,8 +20,9 @@ import (
 //   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^/café,
 //     which matches no escaped path, or :splat and \1 in To, which are literal text;
 //   - a Path such as /news/*, whose star was meant as a wildcard;
-//   - a Query that begins with the "?", or needs a character that clients escape, a header's
-//     expression that also matches a missing one, and Apache's ! and HTTP_ in either;
+//   - a Query that begins with the "?", or needs a character that clients escape;
+//   - an expression for a header that matches every value, and a name such as HTTP_ACCEPT;
+//   - a "!" before an expression for the query or a header, which does not negate it;
 //   - rules that never match because one earlier rule takes all their requests, or because one
 //     of their Unless plainly covers their Path;
 //   - $0 in a rule without a Path, and a To in a rule without any condition, which redirects the

@@ -37,6 +37,7 @@ type Rule struct {
 	// $1 and ${1} insert a capture of Path, and $0 its whole match. ${name} inserts a named group of
 	// Path or Query, or a parameter of Host in lower case. Each is escaped for the component that it
 	// lands in. $$ is a dollar sign.
+	//
 	// A capture directly after the host begins the path, so https://new.example$1 always leads to
 	// new.example. As in a rewrite, a missing first slash is added, and if captures make the path
 	// begin with a "//" that the request's did not, that becomes one slash.
@@ -47,9 +48,10 @@ type Rule struct {
 	// the label consists of letters, digits and inner hyphens.
 	//
 	// A {name...} takes the place of that domain, as in https://${host}$0 and https://www.${host}$0.
-	// The request's port is dropped. If that would add or remove labels, the rule does not match an IP
-	// address or a request without a host. The client's Host header now chooses the whole name, so set
-	// Options.AllowedHosts unless only your own hosts can reach the list. It applies to both kinds.
+	// The request's port is dropped. A rule that adds or removes labels matches neither an IP address
+	// nor a request without a host. The client's Host header chooses the whole name, so set
+	// Options.AllowedHosts unless only your own hosts can reach the list. If it is set, every new host
+	// with a parameter of either kind has to be in it.
 	To string `json:"to,omitempty" yaml:"to,omitempty"`
 
 	// Status is 301 (the default), 302, 303, 307 or 308 if there is a To. Without To, it is a status
