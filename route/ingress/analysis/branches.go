@@ -62,6 +62,7 @@ type branch struct {
 	reverse inspect.Reverse // how the paths in responses are mapped back
 	applied []string        // describes each step that has changed the path
 	lenient string          // "true" or "false" for the Step.Lenient of each applied substitution
+	merges  []int           // the length of applied wherever the end of a hook has dropped slashes; see endHook
 }
 
 // An endpoint is the scheme and the port of a URL.
@@ -140,11 +141,38 @@ var (
 
 // endHook does what Program.Apply does after the last rule of a hook, and goes on to the next hook.
 //
+// The slashes that it drops become a part of the prefix that is put back. A template in a later hook
+// can hide that from the path, so the paths that lose slashes before one get a branch of their own.
+func (r *runner) endHook(b branch, later chain) {
+	usesTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate }
+	if !b.mayLoseSlashes() || !later.has(usesTemplate) {
+		r.finishHook(b, later)
+		return
+	}
+	if doubled, ok := r.only(b, domain{with: "^//"}); ok {
+		doubled.merges = append(slices.Clip(b.merges), len(b.applied))
+		r.finishHook(doubled, later)
+	}
+	if single, ok := r.only(b, domain{without: "^//"}); ok {
+		r.finishHook(single, later)
+	}
+}
+
+func (b *branch) mayLoseSlashes() bool { return !b.doubled && !b.sealed && len(b.path) == 1 }
+
+// innerMerges returns the merges that a further change of the path has followed.
+func (b *branch) innerMerges() []int {
+	n, _ := slices.BinarySearch(b.merges, len(b.applied))
+	return b.merges[:n]
+}
+
+// finishHook is the rest of endHook.
+//
 // Apply refuses a path with new dot segments. Two sides that make the same path refuse alike, so
 // such paths need a branch of their own only if a later hook could change them again.
-func (r *runner) endHook(b branch, later chain) {
+func (r *runner) finishHook(b branch, later chain) {
 	b.query.endHook(len(later) == 0)
-	if !b.doubled && !b.sealed && len(b.path) == 1 {
+	if b.mayLoseSlashes() {
 		b.path = r.substitute(b.path[0], dropSlashes)
 	}
 	b.sealed, b.frozen = b.outline != "", b.outline != ""

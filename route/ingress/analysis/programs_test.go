@@ -278,6 +278,18 @@ func TestHeavyMostProgramsAreDecided(t *testing.T) {
 	}
 }
 
+// Both make /2 of /a//?q=2, but only one has dropped a slash before the template, and puts it back.
+func TestSlashesThatAHookDropsAreMappedBack(t *testing.T) {
+	rulesWith := func(second rewrite.Hook) []rewrite.Rule {
+		return []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/a")}, {Hook: second, Action: rewrite.RewriteURL("/?q={x}", "/{x}")}}
+	}
+	apart, together := rulesWith(rewrite.Forward), rulesWith(rewrite.AfterLocation)
+	require.Equal(t, analysis.Refuted, compareRules(apart, together).Verdict)
+
+	a, b := rewrite.MustCompile(apart, nil), rewrite.MustCompile(together, nil)
+	require.Equal(t, analysis.Proved, analysis.ComparePrograms(a, b, &analysis.Options{URLsOnly: true}).Verdict)
+}
+
 func TestLowerPathChangesAValueMovedFromTheQuery(t *testing.T) {
 	last, lower := lastURL("/docs?a=b&p={v}", "/docs/{v}"), rewrite.Rule{Action: rewrite.LowerPath()}
 	report := compareRules([]rewrite.Rule{last, lower}, []rewrite.Rule{{Action: last.Action.Inner()}, lower})

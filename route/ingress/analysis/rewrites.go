@@ -166,7 +166,8 @@ func reversedAlike(x, y *branch, q *question) bool {
 	keepsAuthority := x.name == hostName{} && x.endpoint == q.sides[0].start
 	allStepsKnown := x.rest == "" && !q.partial
 	nothingElse := len(x.applied) == 1 && keepsAuthority && allStepsKnown
-	return slices.Equal(x.applied, y.applied) && (x.lenient == y.lenient || nothingElse)
+	changeAlike := slices.Equal(x.applied, y.applied) && slices.Equal(x.innerMerges(), y.innerMerges())
+	return changeAlike && (x.lenient == y.lenient || nothingElse)
 }
 
 // allowedPaths returns example paths that are in both branches, and from which one of the branches
