@@ -238,6 +238,11 @@ func (l *location) writeSnippetRedirects() {
 	}
 }
 
+// hasLocation reports whether the host has that very path, to which nginx then adds no slash.
+func (s *server) hasLocation(path string) bool {
+	return s.paths[pathKey{path: path}] != nil || s.paths[pathKey{path: path, exact: true}] != nil
+}
+
 // writeSlashRedirect writes nginx's own redirect from /p to a location /p/.
 func (l *location) writeSlashRedirect() {
 	path, ok := strings.CutSuffix(l.text, "/")
@@ -245,14 +250,12 @@ func (l *location) writeSlashRedirect() {
 		return
 	}
 	s := l.s
-	exact := pathKey{path: path, exact: true}
-	hasOwnLocation := s.paths[pathKey{path: path}] != nil || s.paths[exact] != nil
-	if hasOwnLocation || s.snippet.redirectOf(normalize(path)) != nil {
+	if s.hasLocation(path) || s.snippet.redirectOf(normalize(path)) != nil {
 		return
 	}
 	l.o.quirk(&l.Report, ingress.Note, CodeSlashRedirect, atPath, path+" is redirected to "+l.text, "a Prefix matches both, and an Exact path only itself")
 	if l.o.addsSlash {
-		s.paths[exact] = l.p // an Exact and a Prefix /p/ share one redirect
+		s.paths[pathKey{path: path, exact: true}] = l.p // an Exact and a Prefix /p/ share one redirect
 		to := &ingress.Redirect{Status: 301, Rules: rules(atPath, rewrite.SetPath(l.text), rewrite.SetPort(""))}
 		l.emit(ingress.Entry{Pattern: l.exactly(path), Rules: s.rules(), Redirect: to}, "slash-redirect")
 	}

@@ -121,7 +121,8 @@ func keepReachable(sorted []*location) {
 // firstRedirect returns the directive that redirects a path of l, if any.
 func (l *location) firstRedirect(path string) *redirectLine {
 	for _, s := range l.s.snippetsOf(l.o) {
-		if s == l.o.locationSnippet && l.o.addsSlash && !l.allRegex() && path+"/" == l.text {
+		addsSlash := l.o.addsSlash && !l.allRegex() && path+"/" == l.text && !l.s.hasLocation(path)
+		if s == l.o.locationSnippet && addsSlash {
 			break // nginx adds the slash before it enters the location
 		}
 		if line := s.redirectOf(path); line != nil {

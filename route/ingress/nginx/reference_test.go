@@ -198,7 +198,11 @@ func (b built) answer(t *testing.T, u rewrite.URL) string {
 func show(list []*ingress.Ingress) string {
 	s := ""
 	for _, in := range list {
-		s += fmt.Sprintln(in.Name, in.Rules[0].Paths[0].Path, in.Rules[0].Paths[0].Type, in.Annotations)
+		s += in.Name
+		for _, p := range in.Rules[0].Paths {
+			s += fmt.Sprintf(" %s %s,", p.Path, p.Type)
+		}
+		s += fmt.Sprintln(" default backend:", in.Default != nil, in.Annotations)
 	}
 	return s
 }

@@ -86,6 +86,14 @@ func TestBranches(t *testing.T) {
 	}
 }
 
+// nginx adds no slash to /a if that is a path too, so the request gets as far as the snippet.
+func TestRedirectOfAPathBesideItsFolder(t *testing.T) {
+	list := []*ingress.Ingress{named("web", "h", values{"configuration-snippet": "rewrite ^/a$ https://e/ redirect;"}, "Prefix /a/", "Prefix /a")}
+	for _, mode := range []nginx.Mode{nginx.Strict, nginx.Compat} {
+		assert.Equal(t, "302 https://e/", ask(t, &nginx.Options{Mode: mode}, list, "http://h/a"), mode)
+	}
+}
+
 // TestRedirectsOfSome: of random Ingresses, the lines of one redirect the
 // requests that it would get, and no others.
 func TestRedirectsOfSome(t *testing.T) {
@@ -135,7 +143,7 @@ func TestRedirectsOfSome(t *testing.T) {
 					redirects++
 				}
 				if got := is.answer(t, u); got != want {
-					t.Fatalf("%s: %s; want %s\n%s", path, got, want, show(list))
+					t.Fatalf("%v, %s: %s from %v; want %s\n%s", mode, path, got, is.e.Source, want, show(list))
 				}
 			}
 		}
