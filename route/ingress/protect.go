@@ -156,12 +156,13 @@ func hasProtected(entries []Entry) bool {
 type candidate struct {
 	*Entry
 	overlap.Path
-	home     *hostRoutes       // the routes of its host, or nil if Protect has added the entry
-	isRival  func(*Entry) bool // set if it stands in for a guarded path with a mistake
-	rank     int               // its place in the order in which a table would try the host's routes
-	yieldsTo []*candidate      // the routes that have to be moved before it
-	placed   bool              // hostRoutes.sorted has begun to place it
-	ordered  bool              // hostRoutes.sorted has appended it to the new order
+	home     *hostRoutes         // the routes of its host, or nil if Protect has added the entry
+	isRival  func(*Entry) bool   // set if it stands in for a guarded path with a mistake
+	spares   map[*candidate]bool // for a stand-in, the open routes for its very path that keep their requests
+	rank     int                 // its place in the order in which a table would try the host's routes
+	yieldsTo []*candidate        // the routes that have to be moved before it
+	placed   bool                // hostRoutes.sorted has begun to place it
+	ordered  bool                // hostRoutes.sorted has appended it to the new order
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {

@@ -178,12 +178,13 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			return nil
 		}
 		key := h.matchOf(g)
-		detour, scheme := p.detour(h, g, standIns[key])
+		detour, scheme, meant := p.detour(h, g, standIns[key])
 		if detour == nil {
 			continue
 		}
 		if standIns[key] == nil {
 			standIns[key] = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
+			standIns[key].spares = meant
 			closed = append(closed, standIns[key])
 			p.detours[[2]string{h.name, g.Source.Namespace}]++
 			servedByOtherTable := h.sharesWith(g) && !g.isUnserved()
@@ -193,6 +194,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			}
 		}
 		standIns[key].standIn(g, detour)
+		delete(standIns[key].spares, detour) // it was meant to be open beside another guard, but not beside this one
 		if standIns[key].When.Scheme != scheme {
 			standIns[key].When.Scheme = "" // two guards of the path need it for different schemes
 		}
@@ -287,12 +289,12 @@ var otherScheme = map[string]string{"http": "https", "https": "http"}
 // passes over the routes that standIn, which may be nil, already keeps from that path.
 //
 // A broader route is a detour, unless h has a route for the very path of g that its author meant to
-// be open. Such a route gets the requests first, and is left alone. If it has that path only by
-// accident, it is itself the detour.
+// be open, and that gets the requests first. Such a route is left alone. If some requests pass it by, it
+// is among meant. If it has that path only by accident, it is itself the detour.
 //
 // If h has inherited g for only one scheme, the second result is the other scheme, which is the only
 // one that needs a stand-in.
-func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string) {
+func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, meant map[*candidate]bool) {
 	covered := make(map[string]bool) // the schemes for which h protects the path itself
 	var redirect *candidate          // a route that redirects all requests for the path
 	for r := range h.index().Near(g.Beginning()) {
@@ -306,7 +308,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		if r.Pattern.Path == g.Pattern.Path && r.isCopyOf(g) && h.matchOf(r) == h.matchOf(g) {
 			covered[r.When.Scheme] = true
 			if covered[""] || len(covered) > 1 {
-				return nil, ""
+				return nil, "", nil
 			}
 			if p.isInherited(r) {
 				scheme = otherScheme[r.When.Scheme]
@@ -316,12 +318,13 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	if standIn != nil && standIn.When.Scheme != "" {
 		standIn = nil // it covers only one scheme, and g may need the other
 	}
-	var broader, equal, accident *candidate
+	var broader, equal []*candidate
+	var accident *candidate
 	for r := range h.index().Near(g.Beginning()) {
 		if covered[r.When.Scheme] || !r.Exposes(g.Entry) {
 			continue
 		}
-		isClosedAlready := standIn != nil && r.Exposes(standIn.Entry)
+		isClosedAlready := standIn != nil && r.Exposes(standIn.Entry) && !standIn.spares[r]
 		isBehindRedirect := redirect != nil && redirect.surelyPrecedes(r)
 		if isClosedAlready || isBehindRedirect {
 			continue
@@ -329,18 +332,43 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		switch relation := g.Compare(&r.Path); {
 		case r.hasOwnPartsLike(g):
 		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g), r.isRivalOf(g):
-			broader = cmp.Or(broader, r)
+			broader = append(broader, r)
 		case relation == overlap.Apart, relation == overlap.Wider, r.isExceptionTo(g): // r is unrelated to g, or more specific
 		case h.isAccident(r, g):
 			accident = cmp.Or(accident, r)
 		default:
-			equal = r
+			equal = append(equal, r)
 		}
 	}
-	if equal != nil {
-		return accident, scheme
+	if accident != nil {
+		return accident, scheme, nil
 	}
-	return cmp.Or(accident, broader), scheme
+	reached := h.firstReached(broader, equal, g)
+	if reached != nil && equal != nil {
+		meant = make(map[*candidate]bool, len(equal))
+		for _, r := range equal {
+			meant[r] = true
+		}
+	}
+	return reached, scheme, meant
+}
+
+// firstReached returns the first of the broader routes that can get a request for the path of g in spite of
+// the equal ones, or nil. An equal route is passed by if the request fails its conditions. One that has
+// a guard of its own can also lose to a route that leads elsewhere.
+func (h *hostRoutes) firstReached(broader, equal []*candidate, g *candidate) *candidate {
+	isPartial := func(e *candidate) bool { return e.isConditional() && h.matchOf(e).when != h.matchOf(g).when }
+	complete := slices.DeleteFunc(slices.Clone(equal), isPartial)
+	for _, r := range broader {
+		keepsFromR := func(e *candidate) bool {
+			h.work++
+			return !r.WeakerThan(e.Entry) || e.surelyPrecedes(r) || e.outranks(r)
+		}
+		if h.work > maxWork || !slices.ContainsFunc(complete, keepsFromR) {
+			return r
+		}
+	}
+	return nil
 }
 
 // isPlainTwinOf reports whether r and g come from the same path of an object, and r serves it over

@@ -159,12 +159,12 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	}
 }
 
-// staysBehind reports whether g is inherited from a wider host, and so has to leave r its requests.
-// The controller tries the host's own routes first, and that opens nothing if r leads to another
-// Service, or if r was written for this host with the very path of g.
+// staysBehind reports whether g has to leave r its requests, because it is a stand-in that spares r, or
+// is inherited from a wider host. The controller then tries the host's own routes first, and that opens
+// nothing if r leads to another Service, or if r was written for this host with the very path of g.
 func (p *protector) staysBehind(g, r *candidate) bool {
 	if !p.isInherited(g) {
-		return false
+		return g.spares[r]
 	}
 	return !r.Exposes(g.Entry) || !p.isInherited(r) && g.Compare(&r.Path) == overlap.Same
 }
@@ -223,7 +223,7 @@ func (r *candidate) movesWith(c *candidate) bool {
 		return r.rank < c.rank || isOtherScheme
 	}
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
-	isSpared := c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
+	isSpared := c.spares[r] || c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
 	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart || isSpared)
 }
 

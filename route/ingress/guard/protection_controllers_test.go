@@ -115,6 +115,20 @@ func TestRequestThatKongWouldGuardDoesNotReachTheGuardedService(t *testing.T) {
 	assert.Greater(t, min(refused, predicted), 500, "too few requests were checked for the test to mean much")
 }
 
+// The guarded /admin has no host, and is for one header. Somebody has opened it on *.h, but only for GET.
+func TestOpenRouteWithAConditionOpensOnlyItsOwnRequests(t *testing.T) {
+	p := newProxy().apply(t,
+		object{name: "admin", class: "kong", host: "-", path: "/admin", annotations: []string{"konghq.com/plugins: login", "konghq.com/headers.x-a: one"}}.String(),
+		object{name: "reads", class: "kong", host: "*.h", path: "/admin", annotations: []string{"konghq.com/methods: GET"}}.String(),
+		object{name: "all", class: "kong", host: "*.h"}.String())
+	for request, want := range map[string]int{"POST /admin/x": 500, "GET /admin/x": 200, "POST /cart": 200} {
+		method, path, _ := strings.Cut(request, " ")
+		req := httptest.NewRequest(method, "http://a.h"+path, nil)
+		req.Header.Set("X-A", "one")
+		assert.Equal(t, want, p.do(req).Code, request)
+	}
+}
+
 func TestStrictModeClosesOnlyTheMethodAndServiceThatKongGuards(t *testing.T) {
 	writes := object{name: "writes", class: "kong", annotations: []string{"konghq.com/methods: POST", "konghq.com/plugins: login"}}
 	p := newProxy().apply(t, writes.String(),
