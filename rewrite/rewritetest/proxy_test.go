@@ -40,7 +40,9 @@ func TestCheckProxyShrinks(t *testing.T) {
 			}
 		})))
 		for seed := range uint64(2) {
-			err := rewritetest.CheckProxy(t.Context(), proxy, nil, &rewritetest.ProxyOptions{Hosts: []string{"h"}, Seed: testseed.Of(t, seed)})
+			// Few targets have both characters, and the search ends at the first one.
+			opts := &rewritetest.ProxyOptions{Hosts: []string{"h"}, Requests: 20_000, Seed: testseed.Of(t, seed)}
+			err := rewritetest.CheckProxy(t.Context(), proxy, nil, opts)
 			require.Equal(t, &rewritetest.Mismatch{Host: "h", Target: "/%2F?+", Got: got, Want: "/%2F?+"}, err)
 		}
 	}

@@ -271,9 +271,15 @@ func TestHeavyMostProgramsAreDecided(t *testing.T) {
 	for _, c := range []check{mixedPrograms, shortLists, longLists, movedRules} {
 		t.Run(c.name, func(t *testing.T) {
 			verdicts := c.verdicts(t)
-			pairs := verdicts[analysis.Proved] + verdicts[analysis.Refuted] + verdicts[analysis.Undecided]
-			require.Greater(t, verdicts[analysis.Proved], pairs/5)
-			require.Less(t, 100*verdicts[analysis.Undecided], 5*pairs)
+			enoughAreDecided := func() bool {
+				pairs := verdicts[analysis.Proved] + verdicts[analysis.Refuted] + verdicts[analysis.Undecided]
+				return verdicts[analysis.Proved] > pairs/5 && 100*verdicts[analysis.Undecided] < 5*pairs
+			}
+			// Up to 4 % of all pairs are undecided, so a small sample can pass 5 % by chance. It is then enlarged.
+			for n := c.tried(t); n < 4*c.seeds && !enoughAreDecided(); n *= 2 {
+				c.count(t, verdicts, n, 2*n)
+			}
+			require.True(t, enoughAreDecided(), "want over 20 %% proved and under 5 %% undecided, got %v", verdicts)
 		})
 	}
 }

@@ -254,7 +254,13 @@ func (c check) tried(t *testing.T) uint64 { return testsize.Of(t, c.seeds/5, c.s
 // verdicts runs the check, and counts its verdicts.
 func (c check) verdicts(t *testing.T) map[analysis.Verdict]int {
 	verdicts := make(map[analysis.Verdict]int)
-	for seed := range c.tried(t) {
+	c.count(t, verdicts, 0, c.tried(t))
+	return verdicts
+}
+
+// count adds the verdicts for the seeds from first up to end.
+func (c check) count(t *testing.T, verdicts map[analysis.Verdict]int, first, end uint64) {
+	for seed := first; seed < end; seed++ {
 		verdict, err := c.run(testseed.Of(t, seed))
 		if err != nil {
 			t.Error(err)
@@ -262,7 +268,6 @@ func (c check) verdicts(t *testing.T) map[analysis.Verdict]int {
 		verdicts[verdict]++
 	}
 	t.Log(verdicts)
-	return verdicts
 }
 
 var (
