@@ -25,6 +25,7 @@ func TestGatewayServiceBeforeServiceEntry(t *testing.T) {
 		{"and an entry is exported to the gateway", []visibility.Entry{kube, inner, other}, "kube"},
 		{"and an older Service is elsewhere", []visibility.Entry{kube, inner, foreign}, "foreign"},
 		{"the Service is the namespace's own", []visibility.Entry{exported(kube, "."), inner, foreign}, "kube"},
+		{"a younger Service is the namespace's own", []visibility.Entry{kube, exported(service("a", "own", 10, "x.net"), "."), inner}, "own"},
 		{"the gateway does not see the Service", []visibility.Entry{exported(kube, "b"), inner, foreign}, "inner"},
 		{"an older ServiceEntry is for everyone", []visibility.Entry{serviceEntry("a", "public", 0, "x.net"), inner}, "inner"},
 	} {

@@ -101,16 +101,16 @@ func (f *reference) choose(list []*visibility.Entry, client string) (e *visibili
 			visible = append(visible, e)
 		}
 	}
+	hasPublicService := false // no ServiceEntry comes before it for not being public
 	for _, e := range visible {
-		if e.Namespace != client {
+		isService := e.Kind == visibility.Service
+		if e.Namespace != client || hasPublicService && !isService {
 			continue
 		}
 		if f.opts.DataPlane != visibility.Gateway || !f.public(e) {
 			return e, true
 		}
-		if e.Kind == visibility.Service {
-			break // what is behind it does not come before it for not being public
-		}
+		hasPublicService = hasPublicService || isService
 	}
 	if client == "" { // what everyone sees first
 		for _, e := range visible {

@@ -281,7 +281,7 @@ func FuzzIndex(f *testing.F) {
 
 // One change and the inverse one are no change, whatever they are.
 func TestChangesCanBeUndone(t *testing.T) {
-	properties := gopter.NewProperties(nil)
+	properties := gopter.NewProperties(gopter.DefaultTestParametersWithSeed(int64(testseed.Of(t, 0))))
 	properties.Property("removing what was added leaves what was there", prop.ForAll(func(base, more []byte) bool {
 		s := stream(base)
 		c := s.changes()

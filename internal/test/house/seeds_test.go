@@ -23,7 +23,7 @@ var fixedSeeds = []string{
 }
 
 func TestGeneratedTestsTakeTheirSeedFromOnePlace(t *testing.T) {
-	ownGenerator := regexp.MustCompile(`rand\.New(PCG|Source)\(|gopter\.DefaultTestParameters(\(|WithSeed\(\d)`)
+	ownGenerator := regexp.MustCompile(`rand\.New(PCG|Source)\(|gopter\.DefaultTestParameters(\(|WithSeed\(\d)|gopter\.NewProperties\(nil`)
 	inRoot(t)
 	err := fs.WalkDir(os.DirFS("."), ".", func(name string, _ fs.DirEntry, err error) error {
 		base := path.Base(name)
