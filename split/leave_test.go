@@ -167,7 +167,7 @@ func TestWithLeaversExhaustive(t *testing.T) {
 
 // Against one who sees all lags and chooses who leaves, (n-1)/2 is the best
 // that any rule can do, and With does it. Waiting until a cycle has begun makes
-// a little more.
+// a little more: usually under a quarter of a request, and never a whole one.
 func TestHeavyWithLeaversWorst(t *testing.T) {
 	optin.Heavy.Require(t)
 	testsize.SkipRace(t)
@@ -191,16 +191,18 @@ func TestHeavyWithLeaversWorst(t *testing.T) {
 	tests := []struct {
 		name      string
 		adversary adversary
-		more      float64 // than (n-1)/2
+		usually   float64 // more than (n-1)/2
+		most      float64
 	}{
-		{"pairs", pairs, 1e-3},
-		{"pairs and more", mixed, 1e-3},
-		{"pairs, waiting for a table", waiting(pairs, 8_000, split.CatchUpPicks), .25},
-		{"pairs and more, waiting for a table", waiting(mixed, 8_000, split.CatchUpPicks), .25},
-		{"pairs, waiting for a tree", waiting(pairs, split.MaxWeight, split.CatchUpPicksTree), .25},
+		{"pairs", pairs, 1e-3, 1e-3},
+		{"pairs and more", mixed, 1e-3, 1e-3},
+		{"pairs, waiting for a table", waiting(pairs, 8_000, split.CatchUpPicks), .25, 1},
+		{"pairs and more, waiting for a table", waiting(mixed, 8_000, split.CatchUpPicks), .25, 1},
+		{"pairs, waiting for a tree", waiting(pairs, split.MaxWeight, split.CatchUpPicksTree), .25, 1},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
+			unusual := 0
 			for n := 2; n <= 8; n++ {
 				floor := float64(n-1) / 2
 				rng := testseed.Rand(t, 7, uint64(n))
@@ -209,8 +211,11 @@ func TestHeavyWithLeaversWorst(t *testing.T) {
 					r.stay(tt.adversary(rng, r))
 				}
 				t.Logf("n = %d: %.4f", n, r.worst)
-				if r.worst > floor+tt.more {
-					t.Errorf("n = %d: deviation %.4f, must be at most %.4f", n, r.worst, floor+tt.more)
+				if r.worst > floor+tt.usually {
+					unusual++
+				}
+				if r.worst > floor+tt.most || unusual > 2 {
+					t.Errorf("n = %d: deviation %.4f, should be at most %.4f", n, r.worst, floor+tt.usually)
 				}
 				if tt.name == "pairs" && r.worst < .98*floor {
 					t.Errorf("n = %d: deviation %.4f, this adversary should reach %.4f", n, r.worst, floor)

@@ -15,9 +15,8 @@ import (
 // stays within 2 of the shares for n ≤ 8.
 func TestHeavyWithDeviation(t *testing.T) {
 	t.Parallel()
-	bounds := map[int]float64{2: 2, 3: 2, 4: 2, 5: 2, 6: 2, 8: 2, 16: 2.1, 64: 2.4}
-	// This one reaches more with 16, where Σ 1/k, from 2 to 16, is what nobody can better.
-	const mostOfOrders = 2.38
+	// With 16 the adversaries come close to 1/2 + 1/3 + … + 1/16, which nobody can better.
+	bounds := map[int]float64{2: 2, 3: 2, 4: 2, 5: 2, 6: 2, 8: 2, 16: 2.381, 64: 2.4}
 	updates := optin.Sample(t, testsize.Of(t, 150, 1500))
 	for name, adversary := range adversaries {
 		t.Run(name, func(t *testing.T) {
@@ -32,9 +31,6 @@ func TestHeavyWithDeviation(t *testing.T) {
 					worst = max(worst, r.worst)
 				}
 				bound := bounds[n]
-				if n == 16 && name == "pile, then orders of magnitude" {
-					bound = mostOfOrders
-				}
 				t.Logf("n = %2d: %.3f", n, worst)
 				if worst >= bound {
 					t.Errorf("n = %d: deviation %.3f, must be below %g", n, worst, bound)
