@@ -170,47 +170,67 @@ func (h *hostRoutes) targets(yield func(Target) bool) {
 // there. The exceptions to such a path, such as an open /admin/logo below a guarded /admin, have to
 // stay open. So each gets a copy of the detour, and these copies precede the stand-ins.
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
-	var open, closed []*candidate
-	opened, standIns := make(map[match]bool), make(map[match]*candidate)
+	var open, closed, forGaps []*candidate
+	opened, standIns, closedGaps := make(map[match]bool), make(map[match]*candidate), make(map[gapKey]bool)
 	for g := range p.guardsNear(h) {
 		h.work++
 		if h.work > maxWork {
 			return nil
 		}
 		key := h.matchOf(g)
-		detour, scheme, meant := p.detour(h, g, standIns[key])
+		detour, scheme, gaps := p.detour(h, g, standIns[key])
+		for _, gap := range gaps {
+			if id := (gapKey{key, gap.broader}); !closedGaps[id] {
+				closedGaps[id] = true
+				forGaps = append(forGaps, p.closeGap(h, g, gap)...)
+			}
+		}
 		if detour == nil {
 			continue
 		}
 		if standIns[key] == nil {
 			standIns[key] = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
-			standIns[key].spares = meant
 			closed = append(closed, standIns[key])
-			p.detours[[2]string{h.name, g.Source.Namespace}]++
-			servedByOtherTable := h.sharesWith(g) && !g.isUnserved()
-			reportedForWiderHost := g.home != h && p.isInherited(detour)
-			if !servedByOtherTable && !reportedForWiderHost {
-				p.report(g, detour)
-			}
+			p.countStandIn(h, g, detour)
 		}
 		standIns[key].standIn(g, detour)
-		delete(standIns[key].spares, detour) // it was meant to be open beside another guard, but not beside this one
 		if standIns[key].When.Scheme != scheme {
 			standIns[key].When.Scheme = "" // two guards of the path need it for different schemes
 		}
+		for inner := range h.exceptionsTo(g, detour) {
+			if !opened[h.matchOf(inner)] {
+				open = append(open, h.repeat(inner, *detour.Entry))
+				opened[h.matchOf(inner)] = true
+			}
+		}
+	}
+	return slices.Concat(open, closed, forGaps)
+}
+
+// exceptionsTo iterates over the exceptions to g that h lacks, and whose requests detour may serve.
+func (h *hostRoutes) exceptionsTo(g, detour *candidate) iter.Seq[*candidate] {
+	return func(yield func(*candidate) bool) {
 		for inner := range g.home.index().Near(g.Beginning()) {
 			h.work++
 			if g.home == h {
 				continue // the exceptions to g are routes of h already
 			}
 			isOpenToDetour := inner.Exposes(g.Entry) && !detour.WeakerThan(inner.Entry)
-			if isOpenToDetour && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
-				open = append(open, h.repeat(inner, *detour.Entry))
-				opened[h.matchOf(inner)] = true
+			if isOpenToDetour && inner.isExceptionTo(g) && !yield(inner) {
+				return
 			}
 		}
 	}
-	return append(open, closed...)
+}
+
+// countStandIn counts a new stand-in for g against the limit, and warns of it if that is news.
+func (p *protector) countStandIn(h *hostRoutes, g, detour *candidate) {
+	p.detours[[2]string{h.name, g.Source.Namespace}]++
+	servedByOtherTable := h.sharesWith(g) && !g.isUnserved()
+	reportedForWiderHost := g.home != h && p.isInherited(detour)
+	if !servedByOtherTable && !reportedForWiderHost {
+		p.report(g, detour)
+	}
 }
 
 // standIn makes the stand-in c protect the Services of g from detour. One stand-in serves all
@@ -289,12 +309,12 @@ var otherScheme = map[string]string{"http": "https", "https": "http"}
 // passes over the routes that standIn, which may be nil, already keeps from that path.
 //
 // A broader route is a detour, unless h has a route for the very path of g that its author meant to
-// be open, and that gets the requests first. Such a route is left alone. If some requests pass it by, it
-// is among meant. If it has that path only by accident, it is itself the detour.
+// be open. Such a route gets the requests first, and is left alone. The third result then has the gaps
+// that it leaves. If it has that path only by accident, it is itself the detour.
 //
 // If h has inherited g for only one scheme, the second result is the other scheme, which is the only
 // one that needs a stand-in.
-func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, meant map[*candidate]bool) {
+func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, _ []gap) {
 	covered := make(map[string]bool) // the schemes for which h protects the path itself
 	var redirect *candidate          // a route that redirects all requests for the path
 	for r := range h.index().Near(g.Beginning()) {
@@ -324,7 +344,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		if covered[r.When.Scheme] || !r.Exposes(g.Entry) {
 			continue
 		}
-		isClosedAlready := standIn != nil && r.Exposes(standIn.Entry) && !standIn.spares[r]
+		isClosedAlready := standIn != nil && r.Exposes(standIn.Entry)
 		isBehindRedirect := redirect != nil && redirect.surelyPrecedes(r)
 		if isClosedAlready || isBehindRedirect {
 			continue
@@ -340,35 +360,13 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 			equal = append(equal, r)
 		}
 	}
-	if accident != nil {
+	switch {
+	case accident != nil, broader == nil:
 		return accident, scheme, nil
+	case equal == nil:
+		return broader[0], scheme, nil
 	}
-	reached := h.firstReached(broader, equal, g)
-	if reached != nil && equal != nil {
-		meant = make(map[*candidate]bool, len(equal))
-		for _, r := range equal {
-			meant[r] = true
-		}
-	}
-	return reached, scheme, meant
-}
-
-// firstReached returns the first of the broader routes that can get a request for the path of g in spite of
-// the equal ones, or nil. An equal route is passed by if the request fails its conditions. One that has
-// a guard of its own can also lose to a route that leads elsewhere.
-func (h *hostRoutes) firstReached(broader, equal []*candidate, g *candidate) *candidate {
-	isPartial := func(e *candidate) bool { return e.isConditional() && h.matchOf(e).when != h.matchOf(g).when }
-	complete := slices.DeleteFunc(slices.Clone(equal), isPartial)
-	for _, r := range broader {
-		keepsFromR := func(e *candidate) bool {
-			h.work++
-			return !r.WeakerThan(e.Entry) || e.surelyPrecedes(r) || e.outranks(r)
-		}
-		if h.work > maxWork || !slices.ContainsFunc(complete, keepsFromR) {
-			return r
-		}
-	}
-	return nil
+	return nil, "", p.findGaps(h, g, scheme, equal, broader)
 }
 
 // isPlainTwinOf reports whether r and g come from the same path of an object, and r serves it over

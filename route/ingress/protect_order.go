@@ -30,7 +30,7 @@ const (
 
 // isConditional reports whether e has a condition on more than the scheme.
 func (e *Entry) isConditional() bool {
-	return len(e.When.Methods)+len(e.When.Headers)+len(e.When.Cookies)+len(e.When.Query) > 0
+	return overlap.Size(&e.When) > 0
 }
 
 // within reports whether c is more specific than outer.
@@ -138,7 +138,7 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	rank := sync.OnceFunc(func() { p.rank(h.list, added) })
 	misordered := false
 	for _, g := range all {
-		if !g.isProtected() || h.work > maxWork {
+		if !g.isProtected() || g.isPinned || h.work > maxWork {
 			continue
 		}
 		for r := range index().Near(g.Beginning()) {
@@ -159,12 +159,12 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	}
 }
 
-// staysBehind reports whether g has to leave r its requests, because it is a stand-in that spares r, or
-// is inherited from a wider host. The controller then tries the host's own routes first, and that opens
-// nothing if r leads to another Service, or if r was written for this host with the very path of g.
+// staysBehind reports whether g is inherited from a wider host, and so has to leave r its requests.
+// The controller tries the host's own routes first, and that opens nothing if r leads to another
+// Service, or if r was written for this host with the very path of g.
 func (p *protector) staysBehind(g, r *candidate) bool {
 	if !p.isInherited(g) {
-		return g.spares[r]
+		return false
 	}
 	return !r.Exposes(g.Entry) || !p.isInherited(r) && g.Compare(&r.Path) == overlap.Same
 }
@@ -196,10 +196,10 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 				continue
 			}
 			c.placed = true
-			if moved && h.work <= maxWork {
+			if moved && !c.isPinned && h.work <= maxWork {
 				for r := range index.Near(c.Beginning()) {
 					h.work++
-					if !r.placed && r.movesWith(c) && !h.wouldOvertakeGuard(r, c, index) {
+					if !r.placed && !r.isPinned && r.movesWith(c) && !h.wouldOvertakeGuard(r, c, index) {
 						c.yieldsTo = append(c.yieldsTo, r)
 					}
 				}
@@ -223,7 +223,7 @@ func (r *candidate) movesWith(c *candidate) bool {
 		return r.rank < c.rank || isOtherScheme
 	}
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
-	isSpared := c.spares[r] || c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
+	isSpared := c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
 	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart || isSpared)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
 // The limits of a route together with the includes that lead to it.
@@ -142,23 +143,12 @@ func (m *match) tests() int { return len(m.when.Headers) + len(m.when.Query) }
 func contradiction(list []route.Condition, same func(a, b string) bool) string {
 	for i, a := range list {
 		for _, b := range list[:i] {
-			if same(a.Name, b.Name) && excludes(a, b) {
+			if same(a.Name, b.Name) && overlap.Excludes(a, b) {
 				return a.Name
 			}
 		}
 	}
 	return ""
-}
-
-// excludes reports whether two conditions on one name obviously cannot both hold.
-func excludes(a, b route.Condition) bool {
-	switch {
-	case isNegated(a) || isNegated(b):
-		return a.Test == b.Test.Not() && a.Value == b.Value
-	case a.Test == route.Equals && b.Test == route.Equals:
-		return a.Value != b.Value
-	}
-	return (a.Test == route.Absent) != (b.Test == route.Absent)
 }
 
 func (m *match) joinPath(f field, k kind, value string) *fault {

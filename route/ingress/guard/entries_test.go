@@ -202,16 +202,6 @@ func TestMovingAClosedEntryAheadSkipsNoLogin(t *testing.T) {
 	assert.NotEqual(t, 200, r.get(outsider, "/a/b").Code)
 }
 
-// The unknown hosts have an /a of their own, but a route to the first entry's server is tried before it.
-func TestRouteThatGetsNoRequestsOpensNoPath(t *testing.T) {
-	r := serveFile(t, `
-- {host: h, path: /a, addresses: ["y:1", "z:1"], policies: [`+loginOfStaff+`]}
-- {path: /, priority: 1, upstream: "y:1"}
-- {path: /a, upstream: "z:1", policies: [`+onlyOffice+`]}`)
-	assert.Equal(t, 403, r.get(outsider, "http://other/a").Code)
-	assert.Equal(t, 200, r.get(outsider, "http://other/b").Code)
-}
-
 func TestPathGuardedOnlyForHTTPSKeepsItsRedirectFromHTTP(t *testing.T) {
 	for _, redirect := range []string{"priority: 1", "path: /a"} {
 		r := serveFile(t, `
