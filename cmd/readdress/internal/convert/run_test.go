@@ -85,6 +85,7 @@ func surprise(t *testing.T, r *Result) string {
 	for _, g := range d.Groups() {
 		switch {
 		case isNotFound(g.A) && g.B == nil:
+		case r.Incomplete && isRefusedSpelling(example(d, g)):
 		case !r.Incomplete, g.A != nil && !named[g.A.Entry.Source.Object().String()]:
 			return "not named: " + example(d, g).String()
 		case g.A != nil && g.B != nil && exposes(g.B.Entry, g.A.Entry):
@@ -92,6 +93,13 @@ func surprise(t *testing.T, r *Result) string {
 		}
 	}
 	return ""
+}
+
+// isRefusedSpelling reports whether a path such as //api now gets 400. A rule that stays closed names no
+// Service in the output, so it stands for all of its namespace, and their routes refuse such spellings.
+func isRefusedSpelling(d Difference) bool {
+	_, rest, _ := strings.Cut(d.Request.URL, "://")
+	return d.Now == "400" && (strings.Contains(rest, "//") || strings.ContainsAny(rest, "%;"))
 }
 
 // manyHosts returns Ingresses with TLS in two namespaces, with the longest names.
