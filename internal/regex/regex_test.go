@@ -92,7 +92,7 @@ func checkExpr(t *testing.T, text string) {
 		return
 	}
 	const budget = 1 << 30
-	pricer := regex.Pricer{Limits: regex.Limits{Budget: budget}}
+	pricer := regex.Pricer{Limits: regex.Limits{Budget: budget, Instructions: 4096}} // with a size, the price is linear
 	price, err := pricer.Price(e, 1)
 	if err != nil {
 		return
@@ -155,7 +155,7 @@ func TestHeavyRandomExpressions(t *testing.T) {
 }
 
 func FuzzExpr(f *testing.F) {
-	for _, seed := range []string{`/a(?!b|c)`, `[`, `\`, `\Q`, `(?!`, `a++`, `(?!|`, `^/a(/|$)(.*)`, `/(a*|[[:alpha:]]){1,3}`, `/a(?i)*`} {
+	for _, seed := range []string{`/a(?!b|c)`, `[`, `\`, `\Q`, `(?!`, `a++`, `(?!|`, `^/a(/|$)(.*)`, `/(a*|[[:alpha:]]){1,3}`, `/a(?i)*`, `/a{300}`} {
 		f.Add(seed)
 	}
 	f.Fuzz(checkExpr)
