@@ -14,7 +14,7 @@ import (
 // protected. docs/architecture.md follows an example through it. For each host, Protect
 //
 //  1. closes the paths that are protected elsewhere, if a route of this host would take their
-//     requests to the same Service (protect_hosts.go and protect_gaps.go), and
+//     requests to the same Service (protect_hosts.go), and
 //  2. puts the host's protected routes before its broader ones (protect_order.go).
 //
 // protect_refused.go first adds what both steps need to know about the hosts that are not served
@@ -160,7 +160,6 @@ type candidate struct {
 	isRival  func(*Entry) bool // set if it stands in for a guarded path with a mistake
 	rank     int               // its place in the order in which a table would try the host's routes
 	yieldsTo []*candidate      // the routes that have to be moved before it
-	isPinned bool              // it is added for a gap, and is moved neither past other routes nor with them
 	placed   bool              // hostRoutes.sorted has begun to place it
 	ordered  bool              // hostRoutes.sorted has appended it to the new order
 }
@@ -176,10 +175,9 @@ type hostRoutes struct {
 	aliasOf []string // the hosts whose paths are repeated under this one
 
 	// These are filled when they are first needed.
-	indexed  *overlap.Index[*candidate]
-	leadsTo  map[Target]bool         // the targets of the valid backends
-	byPath   map[Source][]*candidate // by Source without its Part
-	isRanked bool                    // the routes have their ranks
+	indexed *overlap.Index[*candidate]
+	leadsTo map[Target]bool         // the targets of the valid backends
+	byPath  map[Source][]*candidate // by Source without its Part
 
 	work       int             // how many pairs of routes have been compared
 	copies     int             // how many routes have been added

@@ -170,67 +170,45 @@ func (h *hostRoutes) targets(yield func(Target) bool) {
 // there. The exceptions to such a path, such as an open /admin/logo below a guarded /admin, have to
 // stay open. So each gets a copy of the detour, and these copies precede the stand-ins.
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
-	var open, closed, forGaps []*candidate
-	opened, standIns, closedGaps := make(map[match]bool), make(map[match]*candidate), make(map[gapKey]bool)
+	var open, closed []*candidate
+	opened, standIns := make(map[match]bool), make(map[match]*candidate)
 	for g := range p.guardsNear(h) {
 		h.work++
 		if h.work > maxWork {
 			return nil
 		}
 		key := h.matchOf(g)
-		detour, scheme, gaps := p.detour(h, g, standIns[key])
-		for _, gap := range gaps {
-			if id := (gapKey{key, gap.broader}); !closedGaps[id] {
-				closedGaps[id] = true
-				forGaps = append(forGaps, p.closeGap(h, g, gap)...)
-			}
-		}
+		detour, scheme := p.detour(h, g, standIns[key])
 		if detour == nil {
 			continue
 		}
 		if standIns[key] == nil {
 			standIns[key] = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
 			closed = append(closed, standIns[key])
-			p.countStandIn(h, g, detour)
+			p.detours[[2]string{h.name, g.Source.Namespace}]++
+			servedByOtherTable := h.sharesWith(g) && !g.isUnserved()
+			reportedForWiderHost := g.home != h && p.isInherited(detour)
+			if !servedByOtherTable && !reportedForWiderHost {
+				p.report(g, detour)
+			}
 		}
 		standIns[key].standIn(g, detour)
 		if standIns[key].When.Scheme != scheme {
 			standIns[key].When.Scheme = "" // two guards of the path need it for different schemes
 		}
-		for inner := range h.exceptionsTo(g, detour) {
-			if !opened[h.matchOf(inner)] {
-				open = append(open, h.repeat(inner, *detour.Entry))
-				opened[h.matchOf(inner)] = true
-			}
-		}
-	}
-	return slices.Concat(open, closed, forGaps)
-}
-
-// exceptionsTo iterates over the exceptions to g that h lacks, and whose requests detour may serve.
-func (h *hostRoutes) exceptionsTo(g, detour *candidate) iter.Seq[*candidate] {
-	return func(yield func(*candidate) bool) {
 		for inner := range g.home.index().Near(g.Beginning()) {
 			h.work++
 			if g.home == h {
 				continue // the exceptions to g are routes of h already
 			}
 			isOpenToDetour := inner.Exposes(g.Entry) && !detour.WeakerThan(inner.Entry)
-			if isOpenToDetour && inner.isExceptionTo(g) && !yield(inner) {
-				return
+			if isOpenToDetour && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
+				open = append(open, h.repeat(inner, *detour.Entry))
+				opened[h.matchOf(inner)] = true
 			}
 		}
 	}
-}
-
-// countStandIn counts a new stand-in for g against the limit, and warns of it if that is news.
-func (p *protector) countStandIn(h *hostRoutes, g, detour *candidate) {
-	p.detours[[2]string{h.name, g.Source.Namespace}]++
-	servedByOtherTable := h.sharesWith(g) && !g.isUnserved()
-	reportedForWiderHost := g.home != h && p.isInherited(detour)
-	if !servedByOtherTable && !reportedForWiderHost {
-		p.report(g, detour)
-	}
+	return append(open, closed...)
 }
 
 // standIn makes the stand-in c protect the Services of g from detour. One stand-in serves all
@@ -309,12 +287,12 @@ var otherScheme = map[string]string{"http": "https", "https": "http"}
 // passes over the routes that standIn, which may be nil, already keeps from that path.
 //
 // A broader route is a detour, unless h has a route for the very path of g that its author meant to
-// be open. Such a route gets the requests first, and is left alone. The third result then has the gaps
-// that it leaves. If it has that path only by accident, it is itself the detour.
+// be open. Such a route gets the requests first, and is left alone. If it has that path only by
+// accident, it is itself the detour.
 //
 // If h has inherited g for only one scheme, the second result is the other scheme, which is the only
 // one that needs a stand-in.
-func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, _ []gap) {
+func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string) {
 	covered := make(map[string]bool) // the schemes for which h protects the path itself
 	var redirect *candidate          // a route that redirects all requests for the path
 	for r := range h.index().Near(g.Beginning()) {
@@ -328,7 +306,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		if r.Pattern.Path == g.Pattern.Path && r.isCopyOf(g) && h.matchOf(r) == h.matchOf(g) {
 			covered[r.When.Scheme] = true
 			if covered[""] || len(covered) > 1 {
-				return nil, "", nil
+				return nil, ""
 			}
 			if p.isInherited(r) {
 				scheme = otherScheme[r.When.Scheme]
@@ -338,8 +316,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	if standIn != nil && standIn.When.Scheme != "" {
 		standIn = nil // it covers only one scheme, and g may need the other
 	}
-	var broader, equal []*candidate
-	var accident *candidate
+	var broader, equal, accident *candidate
 	for r := range h.index().Near(g.Beginning()) {
 		if covered[r.When.Scheme] || !r.Exposes(g.Entry) {
 			continue
@@ -352,21 +329,18 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		switch relation := g.Compare(&r.Path); {
 		case r.hasOwnPartsLike(g):
 		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g), r.isRivalOf(g):
-			broader = append(broader, r)
+			broader = cmp.Or(broader, r)
 		case relation == overlap.Apart, relation == overlap.Wider, r.isExceptionTo(g): // r is unrelated to g, or more specific
 		case h.isAccident(r, g):
 			accident = cmp.Or(accident, r)
 		default:
-			equal = append(equal, r)
+			equal = r
 		}
 	}
-	switch {
-	case accident != nil, broader == nil:
-		return accident, scheme, nil
-	case equal == nil:
-		return broader[0], scheme, nil
+	if equal != nil {
+		return accident, scheme
 	}
-	return nil, "", p.findGaps(h, g, scheme, equal, broader)
+	return cmp.Or(accident, broader), scheme
 }
 
 // isPlainTwinOf reports whether r and g come from the same path of an object, and r serves it over

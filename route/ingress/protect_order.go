@@ -30,7 +30,7 @@ const (
 
 // isConditional reports whether e has a condition on more than the scheme.
 func (e *Entry) isConditional() bool {
-	return overlap.Size(&e.When) > 0
+	return len(e.When.Methods)+len(e.When.Headers)+len(e.When.Cookies)+len(e.When.Query) > 0
 }
 
 // within reports whether c is more specific than outer.
@@ -138,7 +138,7 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	rank := sync.OnceFunc(func() { p.rank(h.list, added) })
 	misordered := false
 	for _, g := range all {
-		if !g.isProtected() || g.isPinned || h.work > maxWork {
+		if !g.isProtected() || h.work > maxWork {
 			continue
 		}
 		for r := range index().Near(g.Beginning()) {
@@ -196,10 +196,10 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 				continue
 			}
 			c.placed = true
-			if moved && !c.isPinned && h.work <= maxWork {
+			if moved && h.work <= maxWork {
 				for r := range index.Near(c.Beginning()) {
 					h.work++
-					if !r.placed && !r.isPinned && r.movesWith(c) && !h.wouldOvertakeGuard(r, c, index) {
+					if !r.placed && r.movesWith(c) && !h.wouldOvertakeGuard(r, c, index) {
 						c.yieldsTo = append(c.yieldsTo, r)
 					}
 				}

@@ -26,6 +26,8 @@ type Controller struct {
 	Names []string
 	// Defaults are patterns for the keys of its ConfigMap whose whole effect entries show.
 	Defaults []string
+	// DropInDefaults are those for which that is so only if the proxy takes the controller's place.
+	DropInDefaults []string
 }
 
 // ACMEPath begins the paths of ACME challenges, which have to be open over http.
@@ -66,8 +68,9 @@ var All = []Controller{
 	{
 		Dialect: "nginx", Names: []string{"ingress-nginx"},
 		ID: "k8s.io/ingress-nginx", Prefixes: []string{"nginx.ingress.kubernetes.io/"}, Namesake: "nginxorg",
-		ConfigMaps: []string{"*ingress-nginx*-controller", "*nginx-ingress-controller", "nginx-configuration", "nginx-load-balancer*-conf"},
-		Defaults:   []string{"*list-source-range", "*ssl-redirect", "http-redirect-code", "proxy-body-size", "proxy-*-timeout", "hsts*"},
+		ConfigMaps:     []string{"*ingress-nginx*-controller", "*nginx-ingress-controller", "nginx-configuration", "nginx-load-balancer*-conf"},
+		Defaults:       []string{"*list-source-range", "*ssl-redirect", "http-redirect-code", "proxy-body-size", "proxy-*-timeout"},
+		DropInDefaults: []string{"hsts*"},
 	},
 	{
 		Dialect: "nginxorg", Names: []string{"nginx-ingress"},

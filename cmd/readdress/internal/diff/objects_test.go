@@ -171,6 +171,14 @@ func TestObjectsThatCount(t *testing.T) {
 	}
 }
 
+// The controller sends HSTS by default, but routes show that only with DropIn.
+func TestHSTSSettingsAreUnreadWithoutDropIn(t *testing.T) {
+	for _, data := range []string{"«hsts: 'false'¦»", "«hsts-max-age: '0'¦»", "«¦hsts-include-subdomains: 'false'»"} {
+		got := verdictOf(t, objectText("v1", "ConfigMap", "ingress-nginx-controller", "data: {"+data+"}"))
+		assert.Contains(t, got, "differs in data.hsts", data)
+	}
+}
+
 func TestObjectsThatAreHarmless(t *testing.T) {
 	around := edge + release("shop", "values: {a: b}") + strings.Replace(networkPolicy("web"), "«{}¦»", "", 1)
 	for _, text := range []string{

@@ -118,6 +118,9 @@ func (c *Config) Object(s ingress.Source) *manifests.Object {
 // Handled returns [Options.Handled].
 func (c *Config) Handled() []string { return c.opts.Handled }
 
+// IsDropIn returns [Options.DropIn].
+func (c *Config) IsDropIn() bool { return c.opts.DropIn }
+
 // ConfigMaps returns the ConfigMaps of the controllers, by dialect.
 func (c *Config) ConfigMaps() map[string]*ingress.ConfigMap {
 	found, _ := c.Set.ConfigMaps(c.opts.ConfigMaps) // the loader has reported the problems

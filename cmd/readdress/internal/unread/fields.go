@@ -84,7 +84,9 @@ func (x *Index) readsField(o *object, field, plain string) bool {
 		}
 	}
 	if key, ok := strings.CutPrefix(field, "data."); ok && o.configures != "" {
-		return matches(controllers.Of(o.configures).Defaults, key) && !x.isHandled(key)
+		c := controllers.Of(o.configures)
+		isShown := matches(c.Defaults, key) || x.config.IsDropIn() && matches(c.DropInDefaults, key)
+		return isShown && !x.isHandled(key)
 	}
 	return within(exactFields[o.Ref.Kind], plain) && !x.isHandled(strings.Split(plain, ".")...)
 }
