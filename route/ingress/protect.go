@@ -14,7 +14,7 @@ import (
 // protected. docs/architecture.md follows an example through it. For each host, Protect
 //
 //  1. closes the paths that are protected elsewhere, if a route of this host would take their
-//     requests to the same Service (protect_hosts.go), and
+//     requests to the same Service (protect_hosts.go and protect_gaps.go), and
 //  2. puts the host's protected routes before its broader ones (protect_order.go).
 //
 // protect_refused.go first adds what both steps need to know about the hosts that are not served
@@ -82,6 +82,11 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 		p.reorder(h, detours)
 		if h.work > maxWork || h.unchecked != nil {
 			p.closeHost(h)
+		}
+		for _, r := range h.list {
+			if !r.IsClosed() { // by closeHost, which its copies must not undo
+				detours = append(detours, r.forGaps...)
+			}
 		}
 		for _, d := range detours {
 			added = append(added, *d.Entry)
@@ -160,6 +165,7 @@ type candidate struct {
 	isRival  func(*Entry) bool // set if it stands in for a guarded path with a mistake
 	rank     int               // its place in the order in which a table would try the host's routes
 	yieldsTo []*candidate      // the routes that have to be moved before it
+	forGaps  []*candidate      // the added routes that are tried directly before it
 	placed   bool              // hostRoutes.sorted has begun to place it
 	ordered  bool              // hostRoutes.sorted has appended it to the new order
 }
@@ -175,11 +181,13 @@ type hostRoutes struct {
 	aliasOf []string // the hosts whose paths are repeated under this one
 
 	// These are filled when they are first needed.
-	indexed *overlap.Index[*candidate]
-	leadsTo map[Target]bool         // the targets of the valid backends
-	byPath  map[Source][]*candidate // by Source without its Part
+	indexed  *overlap.Index[*candidate]
+	leadsTo  map[Target]bool         // the targets of the valid backends
+	byPath   map[Source][]*candidate // by Source without its Part
+	isRanked bool                    // the routes have their ranks
 
 	work       int             // how many pairs of routes have been compared
+	gapWork    int             // the same in the search for gaps
 	copies     int             // how many routes have been added
 	unchecked  map[Target]bool // targets whose guards were skipped, because their namespace is past a limit
 	overBudget bool            // that limit was the route budget, and not maxDetours

@@ -11,7 +11,21 @@ import (
 // such as an open /admin for GET. That route is left alone. But requests that it does not get, such
 // as those with POST, can still reach the Service through a broader route. They are a gap.
 //
-// The remedy is a stand-in for just those requests, which is tried directly before the broader route.
+// The remedy is a stand-in with the conditions of both routes, which is tried directly before the broader
+// one. If that matches the whole path, the stand-in takes only requests that it would have got. No pattern
+// can express the part of a path that /.*\.php matches, so such a route is left to package analysis.
+
+// The search for gaps has a budget of its own, so that it never makes a host pass the other limits.
+const (
+	freeGapWork    = 64 * workPerCopy
+	gapWorkPerWork = 8 // by how much each comparison for the host raises it
+)
+
+// payForGaps charges work to that budget, and reports whether it has sufficed.
+func (h *hostRoutes) payForGaps(work int) bool {
+	h.gapWork += work
+	return h.gapWork <= freeGapWork+gapWorkPerWork*h.work
+}
 
 // A gap has the requests for the path of a protected route that reach a broader one.
 type gap struct {
@@ -25,20 +39,19 @@ func (p *protector) findGaps(h *hostRoutes, g *candidate, scheme string, equal, 
 	guarded := g.When
 	guarded.Scheme = scheme
 	for _, r := range broader {
-		if h.work > maxWork {
-			return nil
+		if !h.payForGaps(1) {
+			break
 		}
 		when, ok := overlap.Both(guarded, r.When)
-		spellsPath := r.Pattern.Path == g.Pattern.Path && overlap.IsLiteral(&r.Pattern) // as a Prefix beside an Exact path
-		if !ok || spellsPath {
+		spellsPath := r.Pattern.Path == g.Pattern.Path // as a Prefix beside an Exact path
+		if !ok || spellsPath || !r.Covers(&g.Path) {
 			continue
 		}
 		before, size := p.conditionsBefore(h, r, g, equal), overlap.Size(&when)
 		for _, c := range before {
 			size += overlap.Size(c)
 		}
-		h.work += max(1, len(when.Methods)) * size
-		if h.work <= maxWork && overlap.GetsPast(&when, before) {
+		if h.payForGaps(max(1, len(when.Methods))*size) && overlap.GetsPast(&when, before) {
 			gaps = append(gaps, gap{r, when})
 		}
 	}
@@ -50,24 +63,22 @@ func (p *protector) findGaps(h *hostRoutes, g *candidate, scheme string, equal, 
 func (p *protector) conditionsBefore(h *hostRoutes, r, g *candidate, equal []*candidate) (before []*route.Conditions) {
 	isMovedAhead := func(e *candidate) bool { return e.isProtected() && e.outranks(r) && !p.staysBehind(e, r) }
 	for _, e := range equal {
-		h.work++
-		if !r.WeakerThan(e.Entry) || e.surelyPrecedes(r) || isMovedAhead(e) {
-			before = append(before, &e.When)
+		h.gapWork++
+		if r.WeakerThan(e.Entry) && !e.surelyPrecedes(r) && !isMovedAhead(e) {
+			continue
 		}
-	}
-	isUnconditional := func(c *route.Conditions) bool { return overlap.Size(c) == 0 && c.Scheme == "" }
-	if i := slices.IndexFunc(before, isUnconditional); i >= 0 {
-		return before[i : i+1] // the usual case, which needs no table
+		if !e.isConditional() && e.When.Scheme == "" {
+			return []*route.Conditions{&e.When} // the usual case, which needs no table
+		}
+		before = append(before, &e.When)
 	}
 	if !h.isRanked {
 		p.rank(h.list, nil)
 		h.isRanked = true
 	}
 	for e := range h.index().Near(g.Beginning()) {
-		h.work++
-		relation := g.Compare(&e.Path)
-		hasWholePath := relation == overlap.Same || relation == overlap.Narrower
-		if hasWholePath && (e.rank < r.rank || isMovedAhead(e)) {
+		h.gapWork++
+		if (e.rank < r.rank || isMovedAhead(e)) && e.Covers(&g.Path) {
 			before = append(before, &e.When)
 		}
 	}
@@ -80,33 +91,48 @@ type gapKey struct {
 	broader *candidate
 }
 
-// closeGap returns the stand-in for a gap beside g. Before it come copies of the broader route, for the
-// requests that somebody meant to be open: the exceptions to g, and the routes of h that it hides.
-func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) (added []*candidate) {
+// closeGap gives the broader route a stand-in for a gap beside g. Before that come copies of the route, for
+// the requests that somebody meant to be open: the exceptions to g, and the routes of h that it hides.
+func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 	r := gap.broader
-	meant := slices.Collect(h.exceptionsTo(g, r))
+	var meant, guardedBelow []*candidate
+	if g.home != h {
+		for e := range g.home.index().Near(g.Beginning()) {
+			h.gapWork++
+			if e.isOpenExceptionTo(g, r) {
+				meant = append(meant, e)
+			}
+		}
+	}
 	for e := range h.index().Near(g.Beginning()) {
-		h.work++
+		h.gapWork++
 		isHidden := e.rank > r.rank && e.Exposes(g.Entry) && !r.WeakerThan(e.Entry)
 		if isHidden && (e.isExceptionTo(g) || g.Compare(&e.Path) == overlap.Same) {
 			meant = append(meant, e)
 		}
-	}
-	for _, e := range meant {
-		when, ok := overlap.Both(e.When, gap.when)
-		if ok {
-			added = append(added, h.repeat(e, *r.Entry).putBefore(r, when))
+		if e.isProtected() && len(e.Beginning()) > len(g.Beginning()) {
+			guardedBelow = append(guardedBelow, e)
 		}
 	}
-	standIn := h.repeat(g, Entry{Closed: CodeBypass}).putBefore(r, gap.when)
+	if !h.payForGaps((workPerCopy + len(guardedBelow)) * (len(meant) + 1)) {
+		return
+	}
+	for _, e := range meant {
+		// A later pass of Protect would take the copy for an exception to such a guard, too.
+		isGuarded := slices.ContainsFunc(guardedBelow, func(below *candidate) bool { return below.Covers(&e.Path) })
+		when, ok := overlap.Both(e.When, gap.when)
+		if ok && !isGuarded && r.Covers(&e.Path) {
+			r.putBefore(h.copyOf(e, *r.Entry), when)
+		}
+	}
+	standIn := h.copyOf(g, Entry{Closed: CodeBypass})
 	standIn.standIn(g, r)
-	p.countStandIn(h, g, r)
-	return append(added, standIn)
+	r.putBefore(standIn, gap.when)
+	p.report(h, g, r)
 }
 
 // putBefore gives c, which is a new route, its conditions and its place directly before r.
-func (c *candidate) putBefore(r *candidate, when route.Conditions) *candidate {
-	c.When, c.isPinned = when, true
-	r.yieldsTo = append(r.yieldsTo, c)
-	return c
+func (r *candidate) putBefore(c *candidate, when route.Conditions) {
+	c.When = when
+	r.forGaps = append(r.forGaps, c)
 }

@@ -171,14 +171,20 @@ func (h *hostRoutes) targets(yield func(Target) bool) {
 // stay open. So each gets a copy of the detour, and these copies precede the stand-ins.
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	var open, closed []*candidate
-	opened, standIns := make(map[match]bool), make(map[match]*candidate)
+	opened, standIns, closedGaps := make(map[match]bool), make(map[match]*candidate), make(map[gapKey]bool)
 	for g := range p.guardsNear(h) {
 		h.work++
 		if h.work > maxWork {
 			return nil
 		}
 		key := h.matchOf(g)
-		detour, scheme := p.detour(h, g, standIns[key])
+		detour, scheme, gaps := p.detour(h, g, standIns[key])
+		for _, gap := range gaps {
+			if id := (gapKey{key, gap.broader}); !closedGaps[id] {
+				closedGaps[id] = true
+				p.closeGap(h, g, gap)
+			}
+		}
 		if detour == nil {
 			continue
 		}
@@ -186,11 +192,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			standIns[key] = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
 			closed = append(closed, standIns[key])
 			p.detours[[2]string{h.name, g.Source.Namespace}]++
-			servedByOtherTable := h.sharesWith(g) && !g.isUnserved()
-			reportedForWiderHost := g.home != h && p.isInherited(detour)
-			if !servedByOtherTable && !reportedForWiderHost {
-				p.report(g, detour)
-			}
+			p.report(h, g, detour)
 		}
 		standIns[key].standIn(g, detour)
 		if standIns[key].When.Scheme != scheme {
@@ -201,14 +203,18 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			if g.home == h {
 				continue // the exceptions to g are routes of h already
 			}
-			isOpenToDetour := inner.Exposes(g.Entry) && !detour.WeakerThan(inner.Entry)
-			if isOpenToDetour && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
+			if inner.isOpenExceptionTo(g, detour) && !opened[h.matchOf(inner)] {
 				open = append(open, h.repeat(inner, *detour.Entry))
 				opened[h.matchOf(inner)] = true
 			}
 		}
 	}
 	return append(open, closed...)
+}
+
+// isOpenExceptionTo reports whether c is an exception to g whose requests detour may serve.
+func (c *candidate) isOpenExceptionTo(g, detour *candidate) bool {
+	return c.Exposes(g.Entry) && !detour.WeakerThan(c.Entry) && c.isExceptionTo(g)
 }
 
 // standIn makes the stand-in c protect the Services of g from detour. One stand-in serves all
@@ -227,7 +233,13 @@ func (c *candidate) standIn(g, detour *candidate) {
 	}
 }
 
-func (p *protector) report(g, detour *candidate) {
+// report warns of a new stand-in for g under h, if that is news.
+func (p *protector) report(h *hostRoutes, g, detour *candidate) {
+	servedByOtherTable := h.sharesWith(g) && !g.isUnserved()
+	reportedForWiderHost := g.home != h && p.isInherited(detour)
+	if servedByOtherTable || reportedForWiderHost {
+		return
+	}
 	code, remedy := CodeBypass, "serve the path there too, or narrow that route"
 	broader := fmt.Sprintf("the route %.128q", detour.Pattern)
 	if detour.isDefaultBackend() {
@@ -264,10 +276,15 @@ func (h *hostRoutes) matchOf(c *candidate) match {
 	return match{route.Pattern{Host: h.name, Path: c.Pattern.Path, Type: c.Pattern.Type}, when.Key()}
 }
 
-// repeat returns a new route for h, which has the path and conditions of c and does what e does. It
-// keeps the condition that e has on the scheme.
+// repeat is copyOf for a route that counts against the limits of h.
 func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
 	h.copies++
+	return h.copyOf(c, e)
+}
+
+// copyOf returns a new route for h, which has the path and conditions of c and does what e does. It
+// keeps the condition that e has on the scheme.
+func (h *hostRoutes) copyOf(c *candidate, e Entry) *candidate {
 	m, scheme := h.matchOf(c), e.When.Scheme
 	e.Source, e.Pattern, e.When = c.Source, m.pattern, c.When
 	e.When.Scheme = scheme
@@ -287,12 +304,12 @@ var otherScheme = map[string]string{"http": "https", "https": "http"}
 // passes over the routes that standIn, which may be nil, already keeps from that path.
 //
 // A broader route is a detour, unless h has a route for the very path of g that its author meant to
-// be open. Such a route gets the requests first, and is left alone. If it has that path only by
-// accident, it is itself the detour.
+// be open. Such a route gets the requests first, and is left alone. The third result then has the gaps
+// that it leaves. If it has that path only by accident, it is itself the detour.
 //
 // If h has inherited g for only one scheme, the second result is the other scheme, which is the only
 // one that needs a stand-in.
-func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string) {
+func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, _ []gap) {
 	covered := make(map[string]bool) // the schemes for which h protects the path itself
 	var redirect *candidate          // a route that redirects all requests for the path
 	for r := range h.index().Near(g.Beginning()) {
@@ -306,7 +323,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		if r.Pattern.Path == g.Pattern.Path && r.isCopyOf(g) && h.matchOf(r) == h.matchOf(g) {
 			covered[r.When.Scheme] = true
 			if covered[""] || len(covered) > 1 {
-				return nil, ""
+				return nil, "", nil
 			}
 			if p.isInherited(r) {
 				scheme = otherScheme[r.When.Scheme]
@@ -316,7 +333,8 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	if standIn != nil && standIn.When.Scheme != "" {
 		standIn = nil // it covers only one scheme, and g may need the other
 	}
-	var broader, equal, accident *candidate
+	var broader, equal []*candidate
+	var accident *candidate
 	for r := range h.index().Near(g.Beginning()) {
 		if covered[r.When.Scheme] || !r.Exposes(g.Entry) {
 			continue
@@ -329,18 +347,21 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		switch relation := g.Compare(&r.Path); {
 		case r.hasOwnPartsLike(g):
 		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g), r.isRivalOf(g):
-			broader = cmp.Or(broader, r)
+			broader = append(broader, r)
 		case relation == overlap.Apart, relation == overlap.Wider, r.isExceptionTo(g): // r is unrelated to g, or more specific
 		case h.isAccident(r, g):
 			accident = cmp.Or(accident, r)
 		default:
-			equal = r
+			equal = append(equal, r)
 		}
 	}
-	if equal != nil {
-		return accident, scheme
+	switch {
+	case accident != nil, broader == nil:
+		return accident, scheme, nil
+	case equal == nil:
+		return broader[0], scheme, nil
 	}
-	return cmp.Or(accident, broader), scheme
+	return nil, "", p.findGaps(h, g, scheme, equal, broader)
 }
 
 // isPlainTwinOf reports whether r and g come from the same path of an object, and r serves it over

@@ -30,7 +30,7 @@ const (
 
 // isConditional reports whether e has a condition on more than the scheme.
 func (e *Entry) isConditional() bool {
-	return len(e.When.Methods)+len(e.When.Headers)+len(e.When.Cookies)+len(e.When.Query) > 0
+	return overlap.Size(&e.When) > 0
 }
 
 // within reports whether c is more specific than outer.
@@ -131,7 +131,8 @@ func (g *candidate) needsNoReordering(r *candidate) bool {
 // added, or if a table would try a route before a protected one that outranks it.
 func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	all := append(slices.Clip(h.list), added...)
-	if h.work <= maxWork && (len(all) == 1 || !slices.ContainsFunc(all, (*candidate).isProtected)) {
+	hasGaps := slices.ContainsFunc(h.list, func(r *candidate) bool { return r.forGaps != nil })
+	if h.work <= maxWork && !hasGaps && (len(all) == 1 || !slices.ContainsFunc(all, (*candidate).isProtected)) {
 		return
 	}
 	index := sync.OnceValue(func() overlap.Index[*candidate] { return overlap.NewIndex(all) })
@@ -153,7 +154,7 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 			}
 		}
 	}
-	if misordered || len(added) > 0 {
+	if misordered || hasGaps || len(added) > 0 {
 		rank()
 		setPriorities(h.sorted(all, index()))
 	}
@@ -205,7 +206,7 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 				}
 			}
 			place(c.yieldsTo, true)
-			order = append(order, c)
+			order = append(append(order, c.forGaps...), c)
 			c.ordered = true
 		}
 	}

@@ -3,6 +3,7 @@ package guard_test
 // This file tests hosts that have a route of their own for a guarded path, which some requests pass by.
 
 import (
+	"fmt"
 	"net/http/httptest"
 	"slices"
 	"strings"
@@ -42,6 +43,7 @@ func TestOnlyRequestsThatReachTheBroaderRouteAreClosed(t *testing.T) {
 		{"a scheme gets past", []string{`path: /admin, upstream: "web:80", when: {scheme: https}`, all}, map[string]int{"POST /admin": 500}, true},
 		{"the broader route takes no POST", []string{reads, all + ", when: {methods: [GET]}"}, map[string]int{"POST /admin": 404}, false},
 		{"another backend takes it", []string{reads, `path: /admin, upstream: "writer:80"`, all}, map[string]int{"POST /admin": 200}, false},
+		{"an expression takes only a part", []string{reads, `path: '/.*\.php', path_type: Regex, upstream: "web:80"`}, map[string]int{"POST /admin": 404}, false},
 		{"two routes take everything", []string{beta, stable, all}, map[string]int{"POST /admin": 200}, false},
 		{
 			"another backend takes what the broader route does not",
@@ -68,4 +70,17 @@ func TestOnlyRequestsThatReachTheBroaderRouteAreClosed(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Comparing each guard with each pair of the host's routes would pass the limit, which closes the host.
+func TestManyTenantsDoNotCloseTheHost(t *testing.T) {
+	var file strings.Builder
+	for i := range 200 {
+		tenant := fmt.Sprintf(`upstream: "web:80", when: {headers: [{name: X-Tenant, value: t%d}]}`, i)
+		fmt.Fprintf(&file, "- {host: '*.example', path: /admin, %s, policies: [%s]}\n", tenant, onlyOffice)
+		fmt.Fprintf(&file, "- {host: shop.example, path: /admin, %s}\n- {host: shop.example, path: /, %[1]s}\n", tenant)
+	}
+	r := serveFile(t, file.String())
+	assert.Empty(t, r.Problems)
+	assert.Equal(t, 200, r.get(outsider, "http://shop.example/", "X-Tenant", "t7").Code)
 }

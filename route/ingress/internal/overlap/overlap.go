@@ -95,6 +95,14 @@ func (p *Path) matches(path string) bool {
 	return ok
 }
 
+// Covers reports whether p matches all typical requests of q.
+func (p *Path) Covers(q *Path) bool {
+	p.prepare()
+	q.prepare()
+	_, all := p.covers(q)
+	return all
+}
+
 // covers reports whether p matches some of the samples of q, and whether it matches all of them.
 func (p *Path) covers(q *Path) (some, all bool) {
 	first, last := p.matches(q.samples[0]), p.matches(q.samples[len(q.samples)-1])
