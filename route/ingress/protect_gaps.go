@@ -42,11 +42,11 @@ func (p *protector) findGaps(h *hostRoutes, g *candidate, scheme string, equal, 
 		if !h.payForGaps(1) {
 			break
 		}
-		when, ok := overlap.Both(guarded, r.When)
 		spellsPath := r.Pattern.Path == g.Pattern.Path // as a Prefix beside an Exact path
-		if !ok || spellsPath || !r.Covers(&g.Path) {
+		if spellsPath || !overlap.CanMeet(&guarded, &r.When) || !r.Covers(&g.Path) {
 			continue
 		}
+		when := overlap.Both(&guarded, &r.When)
 		before, size := p.conditionsBefore(h, r, g, equal), overlap.Size(&when)
 		for _, c := range before {
 			size += overlap.Size(c)
@@ -120,9 +120,8 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 	for _, e := range meant {
 		// A later pass of Protect would take the copy for an exception to such a guard, too.
 		isGuarded := slices.ContainsFunc(guardedBelow, func(below *candidate) bool { return below.Covers(&e.Path) })
-		when, ok := overlap.Both(e.When, gap.when)
-		if ok && !isGuarded && r.Covers(&e.Path) {
-			r.putBefore(h.copyOf(e, *r.Entry), when)
+		if !isGuarded && overlap.CanMeet(&e.When, &gap.when) && r.Covers(&e.Path) {
+			r.putBefore(h.copyOf(e, *r.Entry), overlap.Both(&e.When, &gap.when))
 		}
 	}
 	standIn := h.copyOf(g, Entry{Closed: CodeBypass})

@@ -251,16 +251,18 @@ func (h *hostRoutes) wouldOvertakeGuard(r, c *candidate, index overlap.Index[*ca
 // setPriorities gives the routes falling priorities, so that a table tries them in the given order.
 // Neighbours that a table already tries in that order share a priority.
 func setPriorities(order []*candidate) {
-	priority, previous := 0, 0
+	patterns := make([]route.Pattern, len(order))
 	for i, c := range order {
-		if i > 0 {
-			wereNeighbours := c.rank == order[i-1].rank+1 && c.Pattern.Priority == previous
-			eitherIsAdded := c.home == nil || order[i-1].home == nil
-			if !wereNeighbours || eitherIsAdded {
-				priority--
-			}
-		}
-		previous, c.Pattern.Priority = c.Pattern.Priority, priority
+		patterns[i] = c.Pattern
+	}
+	follows := func(i int) bool {
+		c, previous := order[i], order[i-1]
+		wereNeighbours := c.rank == previous.rank+1 && c.Pattern.Priority == previous.Pattern.Priority
+		eitherIsAdded := c.home == nil || previous.home == nil
+		return wereNeighbours && !eitherIsAdded
+	}
+	for i, priority := range overlap.Priorities(patterns, follows) {
+		order[i].Pattern.Priority = priority
 	}
 }
 

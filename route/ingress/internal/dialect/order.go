@@ -3,7 +3,6 @@ package dialect
 // This file is for controllers that try routes in another order than a table does.
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -19,9 +18,7 @@ import (
 func IsDefault(e *ingress.Entry) bool { return e.Source.Path < 0 && e.Source.Kind != "HTTPProxy" }
 
 // IsConditional reports whether e has a condition on more than the scheme.
-func IsConditional(e *ingress.Entry) bool {
-	return len(e.When.Methods)+len(e.When.Headers)+len(e.When.Cookies)+len(e.When.Query) > 0
-}
+func IsConditional(e *ingress.Entry) bool { return overlap.Size(&e.When) > 0 }
 
 // Impose makes a table try some entries of one host in the order in which their indexes are
 // given. Unlike [Prioritize], it also separates entries that differ only in their conditions.
@@ -41,12 +38,13 @@ func Impose(entries []ingress.Entry, order []int) {
 		rank[i] = next
 		next++
 	}
-	priority := 0
+	patterns := make([]route.Pattern, len(order))
 	for n, i := range order {
-		if n > 0 && rank[i] < rank[order[n-1]] {
-			priority--
-		}
-		entries[i].Pattern.Priority = priority
+		patterns[n] = entries[i].Pattern
+	}
+	follows := func(n int) bool { return rank[order[n]] > rank[order[n-1]] }
+	for n, priority := range overlap.Priorities(patterns, follows) {
+		entries[order[n]].Pattern.Priority = priority
 	}
 }
 
@@ -147,7 +145,7 @@ func overtakers(r *ingress.Entry, byHost guardsByHost, first func(g, r *ingress.
 			if compared > maxComparedGuards && !r.Policies.Guarded() || len(list) > maxClosedParts {
 				return nil, false
 			}
-			if !r.Exposes(g.Entry) || !canMeet(g.When, r.When) || !first(g.Entry, r) {
+			if !r.Exposes(g.Entry) || !overlap.CanMeet(&r.When, &g.When) || !first(g.Entry, r) {
 				continue
 			}
 			// Translation.Protect deals with guarded paths that are narrower, or equal under one host.
@@ -160,46 +158,12 @@ func overtakers(r *ingress.Entry, byHost guardsByHost, first func(g, r *ingress.
 	return list, true
 }
 
-// canMeet reports whether the schemes and the methods of a and b leave a request that has both.
-func canMeet(a, b route.Conditions) bool {
-	if a.Scheme != "" && b.Scheme != "" && a.Scheme != b.Scheme {
-		return false
-	}
-	return len(a.Methods) == 0 || len(b.Methods) == 0 || len(commonMethods(a, b)) > 0
-}
-
-func commonMethods(a, b route.Conditions) []string {
-	if len(a.Methods) == 0 {
-		return b.Methods
-	}
-	if len(b.Methods) == 0 {
-		return a.Methods
-	}
-	return slices.DeleteFunc(slices.Clone(a.Methods), func(m string) bool { return !slices.Contains(b.Methods, m) })
-}
-
 // closedPart returns a closed entry for the requests of r that also meet the conditions of g.
 func closedPart(r ingress.Entry, g *ingress.Entry) ingress.Entry {
-	r.When = route.Conditions{
-		Scheme:  cmp.Or(r.When.Scheme, g.When.Scheme),
-		Methods: commonMethods(r.When, g.When),
-		Headers: union(r.When.Headers, g.When.Headers),
-		Cookies: union(r.When.Cookies, g.When.Cookies),
-		Query:   union(r.When.Query, g.When.Query),
-	}
+	r.When = overlap.Both(&r.When, &g.When)
 	r.Policies = g.Policies
 	r.Close(ingress.CodeBypass)
 	return r
-}
-
-func union(a, b []route.Condition) []route.Condition {
-	all := slices.Clip(a)
-	for _, c := range b {
-		if !slices.Contains(a, c) {
-			all = append(all, c)
-		}
-	}
-	return all
 }
 
 func reportOvertaken(t *ingress.Translation, r, g *ingress.Entry) {

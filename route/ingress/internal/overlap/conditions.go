@@ -21,18 +21,43 @@ func Excludes(a, b route.Condition) bool {
 	return (a.Test == route.Absent) != (b.Test == route.Absent)
 }
 
-// Both returns the conditions that hold where a and b do. The second result is false if they have no
-// scheme or no method in common.
-func Both(a, b route.Conditions) (_ route.Conditions, ok bool) {
-	both := route.Conditions{
-		Scheme: cmp.Or(a.Scheme, b.Scheme), Methods: b.Methods,
-		Headers: slices.Concat(a.Headers, b.Headers), Cookies: slices.Concat(a.Cookies, b.Cookies), Query: slices.Concat(a.Query, b.Query),
+// CanMeet reports whether the schemes and the methods of a and b leave a request that has both.
+func CanMeet(a, b *route.Conditions) bool {
+	if a.Scheme != "" && b.Scheme != "" && a.Scheme != b.Scheme {
+		return false
 	}
-	if len(a.Methods) > 0 {
-		both.Methods = slices.DeleteFunc(slices.Clone(a.Methods), func(method string) bool { return !allows(&b, both.Scheme, method) })
+	return len(a.Methods) == 0 || len(b.Methods) == 0 || len(commonMethods(a, b)) > 0
+}
+
+// Both returns the conditions that hold where a and b do. [CanMeet] must be true for them.
+func Both(a, b *route.Conditions) route.Conditions {
+	return route.Conditions{
+		Scheme:  cmp.Or(a.Scheme, b.Scheme),
+		Methods: commonMethods(a, b),
+		Headers: union(a.Headers, b.Headers),
+		Cookies: union(a.Cookies, b.Cookies),
+		Query:   union(a.Query, b.Query),
 	}
-	sharesScheme := b.Scheme == "" || b.Scheme == both.Scheme
-	return both, sharesScheme && (len(a.Methods) == 0 || len(both.Methods) > 0)
+}
+
+func commonMethods(a, b *route.Conditions) []string {
+	if len(a.Methods) == 0 {
+		return b.Methods
+	}
+	if len(b.Methods) == 0 {
+		return a.Methods
+	}
+	return slices.DeleteFunc(slices.Clone(a.Methods), func(m string) bool { return !slices.Contains(b.Methods, m) })
+}
+
+func union(a, b []route.Condition) []route.Condition {
+	all := slices.Clip(a)
+	for _, c := range b {
+		if !slices.Contains(a, c) {
+			all = append(all, c)
+		}
+	}
+	return all
 }
 
 func allows(c *route.Conditions, scheme, method string) bool {

@@ -62,11 +62,11 @@ func TestConditionsAgreeWithTheTable(t *testing.T) {
 		for i := range want {
 			want[i] = want[i] && meetsB[i]
 		}
-		both, ok := overlap.Both(a, b)
-		if !ok {
+		if !overlap.CanMeet(&a, &b) {
 			require.NotContains(t, want, true, "%+v and %+v", a, b)
 			continue
 		}
+		both := overlap.Both(&a, &b)
 		require.Equal(t, want, meeting(t, both), "%+v and %+v", a, b)
 		if overlap.GetsPast(&both, []*route.Conditions{&first, &second}) {
 			continue

@@ -1,5 +1,5 @@
 // Package overlap decides which of two path patterns is more specific, whatever
-// their types and priorities are.
+// their types and priorities are. It also compares the conditions of routes, and turns an order into priorities.
 //
 // As a rule, the pattern with the longer literal beginning is more specific: /admin is more
 // specific than "/". The exception is an expression that spells the other pattern's prefix and picks
