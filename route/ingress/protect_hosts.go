@@ -212,9 +212,16 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	return append(open, closed...)
 }
 
-// isOpenExceptionTo reports whether c is an exception to g whose requests detour may serve.
+// isOpenExceptionTo reports whether c is an exception to g whose requests detour may serve. It is none if
+// its dialect has closed those that g matches, because the controller tries g first.
 func (c *candidate) isOpenExceptionTo(g, detour *candidate) bool {
-	return c.Exposes(g.Entry) && !detour.WeakerThan(c.Entry) && c.isExceptionTo(g)
+	if !c.Exposes(g.Entry) || detour.WeakerThan(c.Entry) || !c.isExceptionTo(g) {
+		return false
+	}
+	isClosedPart := func(s *candidate) bool {
+		return s.Closed == CodeBypass && s.Pattern.Path == c.Pattern.Path && s.Policies.Guarded() && s.Policies.Covers(g.Policies)
+	}
+	return !slices.ContainsFunc(c.home.routesOf(c.Source), isClosedPart)
 }
 
 // standIn makes the stand-in c protect the Services of g from detour. One stand-in serves all

@@ -129,6 +129,20 @@ func TestOpenRouteWithAConditionOpensOnlyItsOwnRequests(t *testing.T) {
 	}
 }
 
+// Kong tries the guard before the longer path, which is therefore no exception under a.h either.
+func TestOvertakenPathIsNoExceptionUnderAnotherHost(t *testing.T) {
+	const posts = "konghq.com/methods: POST"
+	p := newProxy().apply(t,
+		object{name: "api", class: "kong", host: "*.h", path: "/api", annotations: []string{posts, "konghq.com/headers.x-a: one", "konghq.com/plugins: login"}}.String(),
+		object{name: "v2", class: "kong", host: "*.h", path: "/api/v2", annotations: []string{posts}}.String(),
+		object{name: "all", class: "kong", host: "a.h"}.String())
+	for value, want := range map[string]int{"one": 500, "two": 200} {
+		req := httptest.NewRequest("POST", "http://a.h/api/v2", nil)
+		req.Header.Set("X-A", value)
+		assert.Equal(t, want, p.do(req).Code, value)
+	}
+}
+
 func TestStrictModeClosesOnlyTheMethodAndServiceThatKongGuards(t *testing.T) {
 	writes := object{name: "writes", class: "kong", annotations: []string{"konghq.com/methods: POST", "konghq.com/plugins: login"}}
 	p := newProxy().apply(t, writes.String(),
