@@ -292,7 +292,8 @@ func TestHeavyOnlyChangesElsewhereAreProved(t *testing.T) {
 	}
 	kinds, proved := slices.Sorted(maps.Keys(obstacles)), 0
 	seeds := optin.Sample(t, uint64(120))
-	for seed := range seeds {
+	for seed := uint64(0); seed < seeds || proved <= int(seeds/8); seed++ {
+		require.Less(t, seed, 3*seeds, "too few of the changes are elsewhere for the test to mean much")
 		rng := testseed.Rand(t, seed, 0)
 		var objects, hostOf []string
 		for i := range 5 { // the first two are obstacles
@@ -322,7 +323,6 @@ func TestHeavyOnlyChangesElsewhereAreProved(t *testing.T) {
 			proved++
 		}
 	}
-	assert.Greater(t, proved, int(seeds/8))
 }
 
 func TestHarmlessChangesMeetNoRoute(t *testing.T) {
