@@ -300,12 +300,13 @@ func TestPickExcept(t *testing.T) {
 }
 
 // Without a hash, the deviation of PickExcept grows logarithmically, whether the same backend is
-// skipped throughout or several take turns. The bounds hold for any weights: each is the discrepancy
+// skipped throughout or several take turns. Each bound for any weights is the discrepancy
 // of the multiples of the golden ratio that one turn gets, which is the error of the worst interval.
 func TestPickExceptDeviation(t *testing.T) {
 	t.Parallel()
 	lists, picks := testsize.Of(t, 12, 60), 100_000
-	for turns, bound := range map[int]float64{1: 5.54, 2: 7.91, 3: 8.1, 5: 11.14} {
+	usual, forAnyWeights := map[int]float64{1: 4, 2: 8, 3: 8, 5: 8}, map[int]float64{1: 5.54, 2: 7.91, 3: 8.1, 5: 11.14}
+	for turns, bound := range testseed.Either(t, usual, forAnyWeights) {
 		rng := testseed.Rand(t, 31, uint64(turns))
 		worst := 0.0
 		for k := range lists {

@@ -214,7 +214,7 @@ func TestHeavyWithLeaversWorst(t *testing.T) {
 				if r.worst > floor+tt.usually {
 					unusual++
 				}
-				if r.worst > floor+tt.most || unusual > 2 {
+				if r.worst > floor+tt.most || unusual > testseed.Either(t, 0, 2) {
 					t.Errorf("n = %d: deviation %.4f, should be at most %.4f", n, r.worst, floor+tt.usually)
 				}
 				if tt.name == "pairs" && r.worst < .98*floor {

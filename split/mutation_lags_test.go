@@ -45,7 +45,7 @@ func TestBalanceLags(t *testing.T) {
 		if sum > little { // the rounds have run out
 			unfinished++
 		}
-		if sum < -little || sum > 10*little || unfinished > 2 {
+		if sum < -little || sum > 10*little || unfinished > testseed.Either(t, 0, 2) {
 			t.Fatalf("%d with lags %d: %d, whose sum is %d", weights, before, lags, sum)
 		}
 		var by []int64

@@ -15,8 +15,9 @@ import (
 // stays within 2 of the shares for n ≤ 8.
 func TestHeavyWithDeviation(t *testing.T) {
 	t.Parallel()
-	// With 16 the adversaries come close to 1/2 + 1/3 + … + 1/16, which nobody can better.
-	bounds := map[int]float64{2: 2, 3: 2, 4: 2, 5: 2, 6: 2, 8: 2, 16: 2.381, 64: 2.4}
+	// With 16, some adversaries and seeds come close to 1/2 + 1/3 + … + 1/16, which nobody can better.
+	bounds := map[int]float64{2: 2, 3: 2, 4: 2, 5: 2, 6: 2, 8: 2, 16: testseed.Either(t, 2.1, 2.381), 64: 2.4}
+	mostOfOrders := testseed.Either(t, 2.38, 2.381)
 	updates := optin.Sample(t, testsize.Of(t, 150, 1500))
 	for name, adversary := range adversaries {
 		t.Run(name, func(t *testing.T) {
@@ -31,6 +32,9 @@ func TestHeavyWithDeviation(t *testing.T) {
 					worst = max(worst, r.worst)
 				}
 				bound := bounds[n]
+				if n == 16 && name == "pile, then orders of magnitude" {
+					bound = mostOfOrders
+				}
 				t.Logf("n = %2d: %.3f", n, worst)
 				if worst >= bound {
 					t.Errorf("n = %d: deviation %.3f, must be below %g", n, worst, bound)

@@ -293,7 +293,7 @@ func TestHeavyOnlyChangesElsewhereAreProved(t *testing.T) {
 	kinds, proved := slices.Sorted(maps.Keys(obstacles)), 0
 	seeds := optin.Sample(t, uint64(120))
 	for seed := uint64(0); seed < seeds || proved <= int(seeds/8); seed++ {
-		require.Less(t, seed, 3*seeds, "too few of the changes are elsewhere for the test to mean much")
+		require.Less(t, seed, testseed.Either(t, seeds, 3*seeds), "too few of the changes are elsewhere for the test to mean much")
 		rng := testseed.Rand(t, seed, 0)
 		var objects, hostOf []string
 		for i := range 5 { // the first two are obstacles

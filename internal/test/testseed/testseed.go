@@ -45,6 +45,16 @@ func Of(t testing.TB, usual uint64) uint64 {
 	return usual + n*stride
 }
 
+// Either returns usual if the seeds are the usual ones, and otherwise other. It lets a test hold the
+// code to what its own inputs are known to reach, and other inputs to a bound that holds for all.
+func Either[T any](t testing.TB, usual, other T) T {
+	t.Helper()
+	if Of(t, 0) == 0 {
+		return usual
+	}
+	return other
+}
+
 // announced has the running tests that have logged their command.
 var announced sync.Map
 

@@ -53,3 +53,10 @@ func TestVariableMustBeANumber(t *testing.T) {
 	testseed.Of(r, 1)
 	assert.Contains(t, r.lines[0], `READDRESS_SEED is "new": set it to a whole number`)
 }
+
+func TestEither(t *testing.T) {
+	for seed, want := range map[string]string{"": "usual", "0": "usual", "7": "other"} {
+		t.Setenv("READDRESS_SEED", seed)
+		assert.Equal(t, want, testseed.Either(t, "usual", "other"), seed)
+	}
+}

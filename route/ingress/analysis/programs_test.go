@@ -275,8 +275,8 @@ func TestHeavyMostProgramsAreDecided(t *testing.T) {
 				pairs := verdicts[analysis.Proved] + verdicts[analysis.Refuted] + verdicts[analysis.Undecided]
 				return verdicts[analysis.Proved] > pairs/5 && 100*verdicts[analysis.Undecided] < 5*pairs
 			}
-			// Up to 4 % of all pairs are undecided, so a small sample can pass 5 % by chance. It is then enlarged.
-			for n := c.tried(t); n < 4*c.seeds && !enoughAreDecided(); n *= 2 {
+			// Up to 4 % of all pairs are undecided, so another seed's sample can pass 5 % by chance. It is then enlarged.
+			for n := c.tried(t); n < testseed.Either(t, 0, 4*c.seeds) && !enoughAreDecided(); n *= 2 {
 				c.count(t, verdicts, n, 2*n)
 			}
 			require.True(t, enoughAreDecided(), "want over 20 %% proved and under 5 %% undecided, got %v", verdicts)

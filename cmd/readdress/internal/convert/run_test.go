@@ -52,7 +52,7 @@ func TestHeavyConvertAndDiffAgree(t *testing.T) {
 			}
 			// Few manifests of some dialects can be converted completely, so it may take more to see one.
 			for seed := uint64(0); seed < seeds || slices.Contains(neverComplete, true); seed++ {
-				require.Less(t, seed, 20*seeds, "no output is complete, and naming everything would pass too")
+				require.Less(t, seed, testseed.Either(t, seeds, 20*seeds), "no output is complete, and naming everything would pass too")
 				text, read := randomManifests(t, name, seed), &engine.Options{Compat: seed%2 == 1}
 				source := mustLoad(t, text, read)
 				for i, o := range outputs {
@@ -85,7 +85,7 @@ func surprise(t *testing.T, r *Result) string {
 	for _, g := range d.Groups() {
 		switch {
 		case isNotFound(g.A) && g.B == nil:
-		case r.Incomplete && isRefusedSpelling(example(d, g)):
+		case r.Incomplete && testseed.Either(t, false, true) && isRefusedSpelling(example(d, g)): // the usual seed has none
 		case !r.Incomplete, g.A != nil && !named[g.A.Entry.Source.Object().String()]:
 			return "not named: " + example(d, g).String()
 		case g.A != nil && g.B != nil && exposes(g.B.Entry, g.A.Entry):
