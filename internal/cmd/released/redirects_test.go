@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"net/http"
 	"os"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
 // The files have every key of a redirect.Rule in 5415fd1, and the answers are those of that release.
@@ -23,13 +25,7 @@ func TestStoredRedirects(t *testing.T) {
 		"https://shop.example/gone/kept":    {Rule: 3},
 		"https://shop.example/gone/x":       {Rule: 4, Status: 410},
 	}
-	for file, unmarshal := range map[string]func([]byte, any) error{"redirects.json": json.Unmarshal, "redirects.yaml": yaml.Unmarshal} {
-		data, err := os.ReadFile("testdata/" + file)
-		require.NoError(t, err)
-		var rules []redirect.Rule
-		require.NoError(t, unmarshal(data, &rules), file)
-		list, err := redirect.Compile(rules, nil)
-		require.NoError(t, err, file)
+	for file, list := range storedLists(t, "redirects") {
 		for target, want := range answers {
 			u, err := rewrite.Parse(target)
 			require.NoError(t, err)
@@ -38,4 +34,40 @@ func TestStoredRedirects(t *testing.T) {
 			assert.Equal(t, want, got, "%s: %s", file, target)
 		}
 	}
+}
+
+// The files have the keys that 6970817 has added, and the answers are those of that release.
+func TestStoredConditionsOfRedirects(t *testing.T) {
+	notFound := redirect.Answer{Rule: 2, Status: 404}
+	for file, list := range storedLists(t, "redirect-conditions") {
+		for _, c := range []struct {
+			path, query string
+			header      http.Header
+			want        redirect.Answer
+		}{
+			{"/index.php", "a=1&id=7", nil, redirect.Answer{Rule: 0, Status: 301, Location: "/posts/7"}},
+			{"/index.php", "id=x", nil, notFound},
+			{"/", "", http.Header{"Accept-Language": {"de-CH"}}, redirect.Answer{Rule: 1, Status: 302, Location: "/de/"}},
+			{"/", "", http.Header{"Accept-Language": {"de-CH"}, "Cookie": {"lang=en"}}, notFound},
+			{"/", "", nil, notFound},
+		} {
+			got, err := list.FindRequest(rewrite.URL{Path: c.path, RawQuery: c.query}, rewritehttp.Of(&http.Request{Header: c.header}))
+			require.NoError(t, err)
+			assert.Equal(t, c.want, got, "%s: %v", file, c)
+		}
+	}
+}
+
+// storedLists compiles the JSON and the YAML file of a name.
+func storedLists(t *testing.T, name string) map[string]*redirect.List {
+	lists := map[string]*redirect.List{}
+	for file, unmarshal := range map[string]func([]byte, any) error{name + ".json": json.Unmarshal, name + ".yaml": yaml.Unmarshal} {
+		data, err := os.ReadFile("testdata/" + file)
+		require.NoError(t, err)
+		var rules []redirect.Rule
+		require.NoError(t, unmarshal(data, &rules), file)
+		lists[file], err = redirect.Compile(rules, nil)
+		require.NoError(t, err, file)
+	}
+	return lists
 }
