@@ -22,8 +22,7 @@ type Priced struct {
 // WorstCase returns the most that one search in a text of that length is charged.
 func (e *Priced) WorstCase(length int) int64 { return int64(e.PerByte) * int64(length+1) }
 
-// ownBudgets is how many budgets one expression may take of those that a request has. Even then it
-// is done sooner than the slowest search whose worst case one budget covers.
+// ownBudgets is how many budgets one expression may take of those that a request has.
 const ownBudgets = 8
 
 func (e *Priced) mostWork() int64 {

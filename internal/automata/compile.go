@@ -27,6 +27,7 @@ const (
 	opCapture           // stores the position in offsets[slot], and undoes that if next fails
 	opEnd               // requires the end of the text
 	opAssert            // requires assertion
+	opJoin              // records a visit in the second attempt; see joins.go
 )
 
 // An inst is an instruction of a Regexp.
@@ -42,7 +43,7 @@ type inst struct {
 	// offsets need not be restored on backtracking, because a successful match overwrites them.
 	save   int32
 	slot   int32
-	choice int32 // numbers the instructions that can backtrack, from 1
+	choice int32 // numbers the instructions that can backtrack, from 1, and then the joins
 
 	next, alt  *inst
 	literal    string
@@ -95,6 +96,7 @@ func (re *Regexp) translate(tree *syntax.Regexp, prog *syntax.Prog) {
 	if beginsWithPlainText && !re.anchored && !re.hasOptional {
 		re.prefix, re.minLen = start.literal, start.minLen()
 	}
+	re.joins = t.addJoins()
 }
 
 func (t *translator) markMandatory(re *syntax.Regexp) {

@@ -13,7 +13,7 @@ import (
 // A record remembers where a search has been, and which choices it has yet to try. The first
 // attempt keeps its choices on the stack, but a long text can leave thousands of them open.
 type record struct {
-	visited []uint64 // a bit for each choice and position
+	visited []uint64 // a bit for each choice or join, and each position
 	pending []choice // the last is tried first
 }
 
@@ -41,7 +41,8 @@ func (s *search[T]) findRecording(re *Regexp, from int) result {
 		return gaveUp
 	}
 	s.surcharge += clearing
-	r, words := records.Get().(*record), int(states/64+1)
+	bits := states + int64(re.joins)*int64(len(s.text)+1) // there are no more joins than splits
+	r, words := records.Get().(*record), int(bits/64+1)
 	r.visited = slices.Grow(r.visited[:0], max(words, maxStates/64+1))[:words]
 	clear(r.visited)
 	r.pending = r.pending[:0]
@@ -107,7 +108,7 @@ func (s *search[T]) extendLater(in *inst, pos int) {
 	}
 }
 
-// visit records that the search has reached a choice at pos. It reports false if
+// visit records that the search has reached a choice or a join at pos. It reports false if
 // it has been there before.
 func (s *search[T]) visit(in *inst, pos int) bool {
 	state := uint(int(in.choice-1)*(len(s.text)+1) + pos)

@@ -10,8 +10,8 @@
 // the text, and keeps its open choices in pooled memory, which keeps its stack small.
 //
 // A search counts its work, and can be stopped at a limit; see [Budget]. In one that has no limit,
-// package regexp takes over, and may allocate, if the record would need more than 262,144 bits (one
-// for each choice in the expression and each position in the text), or if the expression compiles to
+// package regexp takes over, and may allocate, if the choices in the expression times the
+// positions in the text are more than 262,144, or if the expression compiles to
 // more than 32,768 instructions. Neither happens within the default limits.
 //
 // A [Filter] selects the few of many expressions that are worth running, and a
@@ -45,6 +45,7 @@ type Regexp struct {
 	groups      int
 	size        int // the instructions that package regexp compiles it to
 	choices     int // the number of instructions that can backtrack
+	joins       int // the number of opJoins
 
 	// Few expressions ever need the last two, so they are made from expr on first use.
 	expr     string

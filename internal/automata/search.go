@@ -247,6 +247,11 @@ func (s *search[T]) match(in *inst, pos int) result {
 			if in.assertion&^s.context(pos) != 0 {
 				return failed
 			}
+		case opJoin:
+			s.work -= workOfInstruction // it only saves work, and must not make a search exceed its limit
+			if s.record != nil && !s.visit(in, pos) {
+				return failed
+			}
 		}
 		in = in.next
 	}

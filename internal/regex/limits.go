@@ -92,8 +92,8 @@ type Price struct {
 	Instructions int
 	Budget       int // Limits.Budget
 	// PerByte is what a byte of the text is taken to cost at worst, when every instruction runs at it. A
-	// backtracking search may run some of them several times, and more often the more there are. Beyond
-	// a small expression it therefore grows with their square, unless the caller has set the size.
+	// search may run some of them several times, above all in a short text. So that large expressions
+	// are watched sooner, it grows with the square of their size, unless the caller has set that.
 	PerByte int
 	// Allowance is for how many searches × (bytes of the text + 1) the Budget covers that. Within
 	// it, nobody has to count.
