@@ -152,6 +152,33 @@ func heap() uint64 {
 	return m.HeapAlloc
 }
 
+// The limit on growth counts an expression once, so the filter of each host must not spell it out.
+func TestMemoryOfOneLargeExpressionOnManyHosts(t *testing.T) {
+	testsize.SkipRace(t)
+	const hosts, most = 100, 50_000
+	var patterns []route.Pattern
+	for i := range hosts {
+		host := fmt.Sprint("t", i)
+		patterns = append(patterns, route.Pattern{Host: host, Path: `/(?:\d\w\d\w){1000}`, Type: route.Regex})
+		for j := range 9 { // enough for a filter, and no two hosts have the same list
+			patterns = append(patterns, route.Pattern{Host: host, Path: fmt.Sprintf("/x%d/.+", i+j), Type: route.Regex})
+		}
+	}
+	before := heap()
+	table, err := route.NewTable(routesOf(patterns), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if each := (heap() - before) / hosts; each > most {
+		t.Errorf("%d bytes for each host, want at most %d", each, most)
+	}
+	for pairs, want := range map[int]bool{2000: true, 1999: false} {
+		if _, found := table.Lookup("t77", "/"+strings.Repeat("1a", pairs)); found != want {
+			t.Errorf("%d pairs: found is %t", pairs, found)
+		}
+	}
+}
+
 // What a table holds beside its text and its values, in bytes a route.
 func TestMemoryPerRoute(t *testing.T) {
 	testsize.SkipRace(t)

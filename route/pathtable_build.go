@@ -23,7 +23,7 @@ func (x *index) indexPaths() {
 	x.tags = make([]uint64, groups)
 	x.cells = make([]cell, groups*8)
 	x.parents = make([]uint32, groups*8)
-	filters := filterCache{}
+	filters := newFilterCache()
 	for h := range x.hostCount() {
 		switch host := &x.hosts[h]; {
 		case host.pathTable == 0:

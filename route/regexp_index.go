@@ -22,7 +22,14 @@ type expressionIndex struct {
 }
 
 // A filterCache lets hosts with the same list of expressions share a filter.
-type filterCache map[string]*automata.Filter
+type filterCache struct {
+	byList  map[string]*automata.Filter
+	repeats automata.Repeats
+}
+
+func newFilterCache() filterCache {
+	return filterCache{map[string]*automata.Filter{}, automata.Repeats{}}
+}
 
 func (x *index) indexExpressions(records []uint32, filters filterCache) expressionIndex {
 	if len(records) == 0 {
@@ -38,14 +45,14 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 			ei.ordinary = min(ei.ordinary, e.Ordinary())
 		}
 	}
-	ei.filter = filters[string(key)]
+	ei.filter = filters.byList[string(key)]
 	if ei.filter == nil {
-		sources := make([]string, len(records))
-		for i, at := range records {
-			sources[i] = x.exprs[x.records[at].path].anchored()
+		b := automata.FilterBuilder{Repeats: filters.repeats}
+		for _, at := range records {
+			b.Add(x.exprs[x.records[at].path].anchored())
 		}
-		ei.filter = automata.NewFilter(sources)
-		filters[string(key)] = ei.filter
+		ei.filter = b.Filter()
+		filters.byList[string(key)] = ei.filter
 	}
 	return ei
 }

@@ -5,6 +5,7 @@ package automata
 // class, so that (ab)* becomes [ab]*.
 
 import (
+	"math"
 	"regexp/syntax"
 	"slices"
 	"strings"
@@ -21,17 +22,29 @@ const (
 	maxSpelled = 2 * maxWidth // the new states of one expression after which it is no longer spelled out
 )
 
+// Repeats has the expressions whose counted repeats have taken many states in one of the Filters of a
+// list or table. The limit on growth counts such an expression once, however many hosts have it. So the
+// later Filters spell out only its first repetitions, and treat the others as a repeated class.
+type Repeats map[string]bool
+
+// modestStates returns how many states an expression may take in every Filter. That is enough for one
+// that has not grown in the sense of package regex.
+func modestStates(expr string) int { return max(256, 2*len(expr)) }
+
 // A FilterBuilder collects the expressions of a Filter, which numbers them from 0. The zero value is
 // empty.
 //
 // A state gets all its predecessors when it is created. It therefore stands for a fixed set of
 // texts, and any expression can share it.
 type FilterBuilder struct {
+	Repeats Repeats // nil unless several Filters can have the same expression
+
 	graph
 	ends  []*state // of each expression
 	items []item
 
 	statesBefore int // how many there were when the current expression began
+	mostStates   int // that it may add by counted repeats
 }
 
 // NewFilter returns a Filter for expressions in the syntax of package regexp. An invalid one is a
@@ -39,13 +52,18 @@ type FilterBuilder struct {
 func NewFilter(exprs []string) *Filter {
 	var b FilterBuilder
 	for _, expr := range exprs {
-		tree, err := syntax.Parse(expr, syntax.Perl)
-		if err != nil {
-			tree = &syntax.Regexp{Op: syntax.OpBeginText}
-		}
-		b.addTree(tree, nil)
+		b.Add(expr)
 	}
 	return b.Filter()
+}
+
+// Add adds an expression as [NewFilter] does.
+func (b *FilterBuilder) Add(expr string) {
+	tree, err := syntax.Parse(expr, syntax.Perl)
+	if err != nil {
+		tree = &syntax.Regexp{Op: syntax.OpBeginText}
+	}
+	b.addTree(expr, tree, nil)
 }
 
 // Compile adds an expression that a [Budget] has to pay for. It also sets e.Regexp, which
@@ -55,7 +73,7 @@ func (b *FilterBuilder) Compile(e *Priced, expr string) error {
 	if err != nil {
 		return err
 	}
-	b.addTree(tree, e)
+	b.addTree(expr, tree, e)
 	if e.Regexp == nil { // or another Filter has it too
 		e.Regexp, err = compile(expr, tree)
 	}
@@ -74,12 +92,21 @@ func (b *FilterBuilder) AddPrefix(text string, bySegment bool) {
 	b.ends, b.items = append(b.ends, end), append(b.items, item{prefix: text, bySegment: bySegment})
 }
 
-func (b *FilterBuilder) addTree(tree *syntax.Regexp, e *Priced) {
+func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 	b.begin()
-	b.statesBefore = len(b.leading)
+	b.statesBefore, b.mostStates = len(b.leading), math.MaxInt
+	if b.Repeats[expr] {
+		b.mostStates = modestStates(expr)
+	}
 	end := b.join(b.follow([]*state{b.anywhere}, tree))
 	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e})
+	if b.Repeats != nil && b.newStates() > modestStates(expr) {
+		b.Repeats[expr] = true
+	}
 }
+
+// newStates returns how many states the current expression has added.
+func (b *FilterBuilder) newStates() int { return len(b.leading) - b.statesBefore }
 
 // follow returns the states that are reached by matching re in one of the states at, which it may modify.
 func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
@@ -107,12 +134,7 @@ func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 	case syntax.OpPlus:
 		at = b.followPlus(at, re.Sub[0])
 	case syntax.OpRepeat:
-		for range re.Min {
-			at = b.follow(at, re.Sub[0])
-		}
-		if re.Max != re.Min {
-			at = b.followEach(at, starState, alphabet(re))
-		}
+		at = b.followRepeat(at, re)
 	}
 	return b.narrow(at, b.prefersLiterals)
 }
@@ -132,7 +154,7 @@ func (b *FilterBuilder) narrow(at []*state, avoid func(*state) bool) []*state {
 
 // maySpell reports whether the current expression can go on in so many spellings.
 func (b *FilterBuilder) maySpell(width int) bool {
-	return width <= maxWidth && len(b.leading)-b.statesBefore < maxSpelled
+	return width <= maxWidth && b.newStates() < maxSpelled
 }
 
 func (s *state) isCrowded() bool { return len(s.next)-int(s.literals) >= crowd }
@@ -196,6 +218,17 @@ func (b *FilterBuilder) followPlus(at []*state, body *syntax.Regexp) []*state {
 		return b.followEach(at, plusState, alphabet(body))
 	}
 	return b.followEach(b.follow(at, body), starState, alphabet(body))
+}
+
+func (b *FilterBuilder) followRepeat(at []*state, re *syntax.Regexp) []*state {
+	n := 0
+	for ; n < re.Min && b.newStates() < b.mostStates; n++ {
+		at = b.follow(at, re.Sub[0])
+	}
+	if n == re.Max {
+		return at
+	}
+	return b.followEach(at, starState, alphabet(re))
 }
 
 // Filter returns the Filter. b must not be used afterwards.

@@ -154,3 +154,27 @@ func TestSpellingsDoNotMultiplyALongExpression(t *testing.T) {
 		t.Errorf("%d states", f.states)
 	}
 }
+
+func TestLaterFiltersOfALargeRepeatAreSmallAndMissNothing(t *testing.T) {
+	for expr, text := range map[string]string{
+		`^/(?:\d\w\d\w){1000}`:         "/" + strings.Repeat("1a", 2000),
+		`^/(?:(?:ab){30}/){30}x{2}$`:   "/" + strings.Repeat(strings.Repeat("ab", 30)+"/", 30) + "xx",
+		`(?i)/(?:a|bc){400,500}\.png$`: "/x/" + strings.Repeat("aBC", 210) + ".png",
+	} {
+		repeats := Repeats{}
+		for i := range 3 {
+			b := FilterBuilder{Repeats: repeats}
+			b.Add(expr)
+			f := b.Filter()
+			if isSmall := f.states < 300; isSmall != (i > 0) {
+				t.Errorf("%s: filter %d has %d states", expr, i, f.states)
+			}
+			for path, want := range map[string]int{text: 1, "/other": 0} {
+				got := candidatesOf(f, path, &Pass{Before: 1, Steps: manySteps, Thorough: true})
+				if len(got) != want {
+					t.Errorf("%s: filter %d has the candidates %v for %.20s", expr, i, got, path)
+				}
+			}
+		}
+	}
+}

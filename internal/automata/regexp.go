@@ -114,7 +114,7 @@ func newAnchoredFilter(expr string) *Filter {
 		return nil
 	}
 	var b FilterBuilder
-	b.addTree(tree, nil)
+	b.addTree(expr, tree, nil)
 	return b.Filter()
 }
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/placeholder"
@@ -263,7 +264,7 @@ func checkStatus(status int, hasTarget bool) error {
 
 // build compiles the expressions of l. That takes most of the time, so it follows all the checks.
 func (c *compiler) build(l *List) {
-	families := findFamilies(l.rules)
+	families, repeats := findFamilies(l.rules), automata.Repeats{}
 	for c.index = range l.rules {
 		r := &l.rules[c.index]
 		f := families.of(r)
@@ -277,19 +278,19 @@ func (c *compiler) build(l *List) {
 			l.readsQuery = l.readsQuery || r.hasQuery()
 		}
 		if r.family != nil {
-			_, _ = f.queries.compile() // compileConditions reports the faults of each rule
+			_, _ = f.queries.compile(repeats) // compileConditions reports the faults of each rule
 		}
 		if r.target != nil {
 			r.target.fixed = l.fixedLocation(r.target)
 		}
 		if r.unless != nil {
-			i, err := r.unless.compile()
+			i, err := r.unless.compile(repeats)
 			c.check(unlessField(i), r.Unless[i], err)
 		}
 	}
 	l.headers = slices.Clone(sortedSet(l.headers))
 	for _, g := range l.hosts.groups {
-		i, err := g.paths.compile()
+		i, err := g.paths.compile(repeats)
 		c.index = g.rules[i]
 		c.check("path", l.rules[c.index].Path, err)
 	}

@@ -110,6 +110,26 @@ func TestWorkGrowsWithTheRulesOnlyAtCompileTime(t *testing.T) {
 	})
 }
 
+// The limit on growth counts an expression once, so its copies must not grow with its repeats.
+func TestWorkOfOneLargeExpressionInManyRules(t *testing.T) {
+	c := cost.NewCounter(t)
+	for name, ruleOf := range map[string]func(expr string, i int) redirect.Rule{
+		"hosts":  func(expr string, i int) redirect.Rule { return redirect.Rule{Host: fmt.Sprint("t", i), Path: expr} },
+		"Unless": func(expr string, _ int) redirect.Rule { return redirect.Rule{Unless: []string{expr}} },
+		"Query": func(expr string, i int) redirect.Rule {
+			return redirect.Rule{Path: fmt.Sprint("^/", i/3), Query: []string{expr}}
+		},
+	} {
+		c.Growth(name, 200, 1000, 2, func(repeats int) func() {
+			var list rules
+			for i := range 150 {
+				list = append(list, ruleOf(fmt.Sprintf(`^/(?:\d\w\d\w){%d}`, repeats), i))
+			}
+			return func() { compile(t, list, nil) }
+		})
+	}
+}
+
 func TestRulesThatArePassedOverAreBounded(t *testing.T) {
 	exempting := func(n int, path string) *redirect.List {
 		return compile(t, append(slices.Repeat(rules{{Path: path, Unless: []string{path}}}, n), redirect.Rule{Status: 410}), nil)

@@ -76,8 +76,8 @@ type expressionSet struct {
 }
 
 // compile builds the filter and the expressions. If one fails, it returns that one's index.
-func (s *expressionSet) compile() (offender int, err error) {
-	var b automata.FilterBuilder
+func (s *expressionSet) compile(repeats automata.Repeats) (offender int, err error) {
+	b := automata.FilterBuilder{Repeats: repeats}
 	for i, e := range s.list {
 		err := b.Compile(&e.Priced, e.source)
 		if err != nil {
