@@ -51,11 +51,11 @@ func TestRegexpLimits(t *testing.T) {
 		limits rewrite.RegexpLimits
 		says   string // empty: compiles
 	}{
-		{class(2048), rewrite.RegexpLimits{}, ""},
-		{class(2049), rewrite.RegexpLimits{}, "at most 2048"},
-		{class(2049), rewrite.RegexpLimits{PatternBytes: 2049}, ""},
+		{class(4096), rewrite.RegexpLimits{}, ""},
+		{class(4097), rewrite.RegexpLimits{}, "at most 4096"},
+		{class(4097), rewrite.RegexpLimits{PatternBytes: 4097}, ""},
 		{class(9), rewrite.RegexpLimits{PatternBytes: 8}, "Options.Regexp.PatternBytes"},
-		{class(2048), rewrite.RegexpLimits{PatternBytes: -1, Instructions: -1, Budget: -1}, ""},
+		{class(4096), rewrite.RegexpLimits{PatternBytes: -1, Instructions: -1, Budget: -1}, ""},
 		{repeats + word(96), rewrite.RegexpLimits{}, ""},
 		{repeats + word(97), rewrite.RegexpLimits{}, "at most 4096"},
 		{repeats + word(97), rewrite.RegexpLimits{Instructions: 4097}, ""},
@@ -212,7 +212,7 @@ func TestZeroRuleErrorHasText(t *testing.T) {
 
 func TestErrorsNameTheRemedyOfAProgram(t *testing.T) {
 	for want, action := range map[string]rewrite.Action{
-		"or raise Options.Regexp.PatternBytes": rewrite.RewritePath(strings.Repeat("a", 2049), "/"),
+		"or raise Options.Regexp.PatternBytes": rewrite.RewritePath(strings.Repeat("a", 4097), "/"),
 		"package rewrite/redirect":             rewrite.RewritePath("^/(.*)", "/glossary#$1"),
 	} {
 		_, err := rewrite.Compile([]rewrite.Rule{{Action: action}}, nil)

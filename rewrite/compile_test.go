@@ -91,7 +91,7 @@ var compileFaults = []struct {
 	{rewrite.RewritePath("a{1001}", "/"), "regex", "{1001}"},
 	{rewrite.RewritePath("(.*){1,1000}", "/"), "regex", "at most 4096"},
 	{rewrite.RewritePath(strings.Repeat("(", 250)+strings.Repeat(")", 250)+"{9}", "/"), "regex", "at most 4096"},
-	{rewrite.RewritePath("["+strings.Repeat("a", 2047)+"]", "/"), "regex", "at most 2048"},
+	{rewrite.RewritePath("["+strings.Repeat("a", 4095)+"]", "/"), "regex", "at most 4096"},
 	{rewrite.RewritePath("a", "/$"), "template", "write $$"},
 	{rewrite.RewritePath("a", "/$-"), "template", "$0 to $9"},
 	{rewrite.RewritePath("(a)", "/$0x"), "template", "write ${0} for the whole match"},

@@ -136,7 +136,7 @@ func TestCompileMappingsFaults(t *testing.T) {
 
 		{"expression", rewrite.Mapping{From: "~(", To: "/"}, "from", -1, "regular expression"},
 		{"expression of another language", rewrite.Mapping{From: "~*(?=a)", To: "/"}, "from", -1, "regular expression"},
-		{"expression, too long", rewrite.Mapping{From: "~" + strings.Repeat("a", 2049), To: "/"}, "from", -1, "at most 2048"},
+		{"expression, too long", rewrite.Mapping{From: "~" + strings.Repeat("a", 4097), To: "/"}, "from", -1, "at most 4096"},
 		{"expression, too costly", rewrite.Mapping{From: "~(abcde){900}", To: "/"}, "from", -1, "instructions"},
 		{"capture that is not there", rewrite.Mapping{From: "~^/(a)", To: "/$1/$2"}, "to", 4, "capture 2"},
 		{"whole match", rewrite.Mapping{From: "~^/a", To: "/b${0}"}, "to", 2, "parentheses"},

@@ -55,7 +55,7 @@ type Options struct {
 // RegexpLimits bounds the size of regular expressions, and the work of matching them. A field
 // that is not positive uses its default.
 type RegexpLimits struct {
-	// PatternBytes limits the length of an expression. The default is 2,048.
+	// PatternBytes limits the length of an expression. The default is 4,096.
 	PatternBytes int
 	// Instructions limits the size of a compiled expression, which is about one for each character,
 	// and 510 for a class with {1,255}. The default is 4,096. Unless it is set, counted repeats can

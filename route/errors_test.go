@@ -57,7 +57,7 @@ func TestErrors(t *testing.T) {
 		{path(route.Prefix, "/"+strings.Repeat("a", 1<<17)), `at most 65536`},
 		{path(route.Regex, "/a("), `missing closing )`},
 		{path(route.Regex, "/a)|(/b"), `unexpected )`},
-		{path(route.Regex, "/"+strings.Repeat("a", 2048)), `is 2049 bytes long: at most 2048; write a shorter expression, or raise Options.Regexp.PatternBytes`},
+		{path(route.Regex, "/"+strings.Repeat("a", 4096)), `is 4097 bytes long: at most 4096; write a shorter expression, or raise Options.Regexp.PatternBytes`},
 		{path(route.Regex, "/b/%61dmin"), `Pattern.Path: "/b/%61dmin" has %61 at offset 3, which nothing matches…'a': write a`},
 		{path(route.Regex, "/a%2F|/a%7e+"), `%7e at offset 8…write ~`},
 		{path(route.Regex, `/[%2F](\%2E|b)`), `%2E at offset 8…write \.`},
@@ -83,7 +83,7 @@ func TestErrors(t *testing.T) {
 		{when(route.Conditions{Query: one("", route.Equals, "1")}), `When.Query[0].Name: the name is empty: write a decoded query parameter name`},
 		{when(route.Conditions{Query: one("a", route.Absent, "1")}), `When.Query[0].Value: "1": Absent compares no value`},
 		{when(route.Conditions{Query: one("a", route.Matches, "(")}), `When.Query[0].Value: …missing closing )`},
-		{when(route.Conditions{Headers: one("a", route.Matches, strings.Repeat("a", 2049))}), `When.Headers[0].Value: "aaa…is 2049 bytes long: at most 2048; write a shorter expression, or raise Options.Regexp.PatternBytes`},
+		{when(route.Conditions{Headers: one("a", route.Matches, strings.Repeat("a", 4097))}), `When.Headers[0].Value: "aaa…is 4097 bytes long: at most 4096; write a shorter expression, or raise Options.Regexp.PatternBytes`},
 		{when(route.Conditions{Query: one("a", 99, "")}), `When.Query[0].Test: unknown Test(99)`},
 	} {
 		table, err := route.NewTable([]route.Route[int]{tt.route, {Pattern: route.Pattern{Host: "good", Path: "/good"}, Value: 1}}, nil)

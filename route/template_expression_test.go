@@ -17,7 +17,7 @@ func TestErrorOfATemplateShowsTheExpression(t *testing.T) {
 		{"/{id:^[0-9]+$}/x", `/(?P<id>[0-9]+)/x$`, "/7/x", "/a/x"},
 		// An expression would not help, or the template has a further mistake.
 		{template: "/{a}/{a}"}, {template: "/{1a}"}, {template: "/{a}.json?x=1"}, {template: "/{a}.json/{b"}, {template: "{a}.json"},
-		{template: "/a//{b}"}, {template: "/{a:(}"}, {template: "/{a:\n}"}, {template: "/{$}/a"}, {template: "/{a...}" + strings.Repeat("x", 2400)}, {template: "/{a}{b}"},
+		{template: "/a//{b}"}, {template: "/{a:(}"}, {template: "/{a:\n}"}, {template: "/{$}/a"}, {template: "/{a...}" + strings.Repeat("x", 5000)}, {template: "/{a}{b}"},
 	} {
 		err := route.Validate(route.Pattern{Path: c.template, Type: route.Template}, route.Conditions{}, nil)
 		if err == nil {

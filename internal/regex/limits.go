@@ -19,7 +19,7 @@ type Limits struct {
 }
 
 // The defaults. Rewrite's doc comments have the numbers too.
-var defaults = Limits{PatternBytes: 2048, Instructions: 4096, Budget: 1 << 18}
+var defaults = Limits{PatternBytes: 4096, Instructions: 4096, Budget: 1 << 18}
 
 // small has the default sizes for those who compile the expressions of many tenants.
 var small = Limits{PatternBytes: 512, Instructions: 200}

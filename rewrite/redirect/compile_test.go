@@ -33,7 +33,7 @@ func TestCompileReportsEveryFault(t *testing.T) {
 		{redirect.Rule{Host: "{a}.{a}.example"}, "host", 4, "a different name"},
 		{redirect.Rule{Path: `^/a/(?!b)(.*)`, To: "/$1"}, "path", 4, "in Unless"},
 		{redirect.Rule{Path: `^/a++`}, "path", 3, "possessive"},
-		{redirect.Rule{Path: strings.Repeat("a", 2049)}, "path", -1, "raise Options.Regexp.PatternBytes"},
+		{redirect.Rule{Path: strings.Repeat("a", 4097)}, "path", -1, "raise Options.Regexp.PatternBytes"},
 		{redirect.Rule{Path: `(abc){1000}`}, "path", -1, "raise Options.Regexp.Instructions"},
 		{redirect.Rule{Unless: []string{"a", "b["}}, "unless[1]", 1, "missing closing ]"},
 		{redirect.Rule{Unless: []string{""}}, "unless[0]", -1, "remove it"},

@@ -68,3 +68,18 @@ func TestCountedRepeatsOfAListAreBoundedAsAWhole(t *testing.T) {
 	_, err := redirect.Compile(list, nil)
 	assert.ErrorContains(t, err, "or set Options.Regexp.Instructions")
 }
+
+func TestListOfCrawlersCompilesWithTheDefaults(t *testing.T) {
+	var names []string
+	for i := range 350 {
+		names = append(names, fmt.Sprintf("%c%c-crawler", 'a'+i%26, 'a'+i/26))
+	}
+	agents := map[string]string{"User-Agent": "(?i)(" + strings.Join(names, "|") + ")"}
+	list := compile(t, rules{{Path: "^/", Headers: agents, Status: 403}}, nil)
+	browser := strings.Repeat("Mozilla/5.0 (X11; Linux x86_64) ", 16)
+	for agent, want := range map[string]int{browser: 0, browser + "CD-Crawler/1.0": 403} {
+		got, err := list.FindRequest(request(t, "/"), headers{"User-Agent": agent})
+		require.NoError(t, err)
+		assert.Equal(t, want, got.Status)
+	}
+}

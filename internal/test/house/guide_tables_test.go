@@ -92,7 +92,7 @@ func TestReadmeOnTheSizeOfExpressions(t *testing.T) {
 	const repeat = "[a-z]{1,255}"
 	require.Contains(t, read(t, "README.md"), "`"+repeat+"`")
 	for expr, fits := range map[string]bool{
-		strings.Repeat("a", 2048): true, strings.Repeat("a", 2049): false,
+		"[" + strings.Repeat("a", 4094) + "]": true, "[" + strings.Repeat("a", 4095) + "]": false,
 		strings.Repeat("/("+repeat+")", 7): true, strings.Repeat("/"+repeat, 9): false,
 	} {
 		err := rewrite.Validate([]rewrite.Rule{{Action: rewrite.RewritePath(expr, "/")}}, nil)
