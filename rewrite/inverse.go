@@ -80,9 +80,10 @@ type endpoint struct {
 //
 // A parameter of either host must have the same value as in the request, so the URL of another
 // tenant is unchanged. Where parameters share a segment, the earlier ones take as little as
-// they can, but the request's own path always maps to the one that the client sent. Other paths
-// are unchanged after RewritePathTemplate. After a RewriteURL that sets no host, a URL that
-// matches neither template is mapped as if the rule had not run.
+// they can, or else as much, if only that gives a result. The request's own path always maps to
+// the one that the client sent. Other paths are unchanged after RewritePathTemplate. After a
+// RewriteURL that sets no host, a URL that matches neither template is mapped as if the rule had
+// not run.
 //
 // # Locations that would lead elsewhere
 //

@@ -20,31 +20,45 @@ type urlChange struct {
 // request. The path is "" if there are none. lenient is as in a pathChange.
 func (c *urlChange) undo(path, rawQuery string, lenient bool) (string, string) {
 	d := draft{c.before.host, path, newQueryState(rawQuery)}
-	if !c.forward {
-		values, ok := c.solve(path, rawQuery)
-		if !ok {
+	if c.forward {
+		if !c.matches(&d) {
 			return c.pass(d, lenient)
 		}
-		d.path, d.query = c.source(values, d.query)
-		if d.path == "" && c.areOwn(values) { // the query has lost the spellings by which the path was split
-			d.path = c.before.path
+		result, _ := c.redo(d)
+		return result.path, result.query.text
+	}
+	for _, by := range splittings {
+		values, ok := c.solve(path, rawQuery, by)
+		if !ok {
+			continue
+		}
+		source := d
+		source.path, source.query = c.source(values, d.query)
+		if source.path == "" && c.areOwn(values) { // the query has lost the spellings by which the path was split
+			source.path = c.before.path
+		}
+		if _, arrives := c.redo(source); arrives {
+			return source.path, source.query.text
 		}
 	}
-	result, scratch := d, &Scratch{lent: true}
-	match, err := c.sub.find(&result, scratch)
-	matched := err == nil && len(match) > 0
-	if matched {
-		err = c.sub.replace(&result, match, "", c.hook, scratch)
-	}
-	switch {
-	case !matched && c.forward:
-		return c.pass(d, lenient)
-	case !matched || err != nil || result.query.tooLong || !equalFoldASCII(result.host, c.after.host):
+	if _, fitsTarget := c.solve(path, rawQuery, leastFirst); fitsTarget {
 		return "", ""
-	case c.forward:
-		d = result
 	}
-	return d.path, d.query.text
+	return c.pass(d, lenient)
+}
+
+// redo applies the rule to d. It returns the zero draft and false unless that leads to the host of this request.
+func (c *urlChange) redo(d draft) (draft, bool) {
+	scratch := &Scratch{lent: true}
+	match, err := c.sub.find(&d, scratch)
+	if err != nil || len(match) == 0 {
+		return draft{}, false
+	}
+	err = c.sub.replace(&d, match, "", c.hook, scratch)
+	if err != nil || d.query.tooLong || !equalFoldASCII(d.host, c.after.host) {
+		return draft{}, false
+	}
+	return d, true
 }
 
 // pass returns the path and query of d if the rule would leave them alone, so that the other
@@ -61,8 +75,8 @@ type bindings map[int]string
 
 // bind sets the parameters that a match of text has. It reports false if there is no match, or
 // if a parameter has a different value already. Those in hosts ignore case.
-func (c *urlChange) bind(values bindings, p *pathPattern, text string, from component) bool {
-	match := p.solve(text)
+func (c *urlChange) bind(values bindings, p *pathPattern, text string, from component, by splitting) bool {
+	match := p.solve(text, by)
 	for _, part := range p.parts {
 		if match == nil || part.Group == 0 {
 			continue
@@ -90,7 +104,7 @@ func (c *urlChange) inHost(group int) bool {
 }
 
 // solve returns the values with which the target has the given path and the pairs of rawQuery.
-func (c *urlChange) solve(path, rawQuery string) (bindings, bool) {
+func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) {
 	sub, values := c.sub, bindings{}
 	own := sub.appendURLMatch(sub.from.appendMatch(nil, c.before.path), &c.before)
 	ownPath := path == c.after.path // it could be split in several ways; see pathChange.undo
@@ -99,7 +113,7 @@ func (c *urlChange) solve(path, rawQuery string) (bindings, bool) {
 			values[group] = string(sub.valueOf(group, &c.before, own).appendTo(nil, inPath))
 		}
 	}
-	if !ownPath && !c.bind(values, sub.to, path, inPath) {
+	if !ownPath && !c.bind(values, sub.to, path, inPath, by) {
 		return nil, false
 	}
 	for _, pair := range sub.template.query.splitPairs() {
@@ -108,7 +122,7 @@ func (c *urlChange) solve(path, rawQuery string) (bindings, bool) {
 			pair.value[i].Text = escapeQuery(query.Decode(part.Text))
 		}
 		pattern := &pathPattern{pair.value, sub.to.groups, sub.to.rest}
-		if !found || !c.bind(values, pattern, escapeQuery(query.Decode(text)), inQuery) {
+		if !found || !c.bind(values, pattern, escapeQuery(query.Decode(text)), inQuery, by) {
 			return nil, false
 		}
 	}

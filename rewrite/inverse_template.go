@@ -281,16 +281,27 @@ func (c *pathChange) undo(path string) string {
 		// turns both /a and /a/ into /, and /{name}.{type} splits /v1.2.json in two ways.
 		return c.before
 	case c.from != nil:
-		if match := c.to.solve(path); match != nil && c.from.parts.size(match) <= defaultMaxLength {
-			return c.from.fill(func(group int) string { return templatePart{Group: group}.Value(path, match) })
-		}
-		if c.lenient && c.to.solve(path) == nil && c.from.solve(path) == nil {
-			return path
-		}
-		return ""
+		return c.undoTemplate(path)
 	}
 	prefix, rest, _ := movePath(path, c.inserted, c.removed)
 	return prefix + rest
+}
+
+func (c *pathChange) undoTemplate(path string) string {
+	for _, by := range splittings {
+		match := c.to.solve(path, by)
+		if match == nil || c.from.parts.size(match) > defaultMaxLength {
+			continue
+		}
+		source := c.from.fill(func(group int) string { return templatePart{Group: group}.Value(path, match) })
+		if source != "" {
+			return source
+		}
+	}
+	if c.lenient && c.to.solve(path, leastFirst) == nil && c.from.solve(path, leastFirst) == nil {
+		return path
+	}
+	return ""
 }
 
 // fill returns the path that p makes of the values of its parameters. It returns "" if a request for that
@@ -357,101 +368,4 @@ func (v *templateInverse) strict() *templateInverse {
 		changes[i].lenient = false
 	}
 	return &changes
-}
-
-// solve returns a match whose parameters make p expand to path, or nil. Unlike appendMatch, it is also
-// for a second template, whose parameters can repeat or touch, and take as little as they can. It never
-// backtracks.
-func (p *pathPattern) solve(path string) []int {
-	if p.isMixed() {
-		match := p.appendMatch(nil, path)
-		if len(match) == 0 {
-			return nil
-		}
-		return match
-	}
-	match := p.solveFrom(0, path, p.unknownMatch())
-	if match != nil || !p.beginsWithRest() {
-		return match
-	}
-	// An empty remainder leaves two slashes at the beginning, which Apply reduces to one.
-	match = p.unknownMatch()
-	match[2*p.rest], match[2*p.rest+1] = 0, 0
-	return p.solveFrom(2, path, match)
-}
-
-func (p *pathPattern) unknownMatch() []int { return slices.Repeat([]int{-1}, 2*(int(p.groups)+1)) }
-
-// beginsWithRest reports whether the remainder is all of the first segment, as in /{rest}/index.html.
-func (p *pathPattern) beginsWithRest() bool {
-	isFirst := len(p.parts) > 2 && p.parts[0].Text == "/" && p.rest > 0 && p.parts[1].Group == int(p.rest)
-	return isFirst && strings.HasPrefix(p.parts[2].Text, "/")
-}
-
-// solveFrom is solve for the parts from first on. It completes match, which has -1 for the parameters
-// that are not known yet.
-func (p *pathPattern) solveFrom(first int, path string, match []int) []int {
-	at := 0
-	for i := first; i < len(p.parts); i++ {
-		part := p.parts[i]
-		if part.Group == 0 || match[2*part.Group] >= 0 {
-			n, ok := escape.CutPrefix(path[at:], canonical(part.Value(path, match)), false)
-			if !ok {
-				return nil
-			}
-			at += n
-			continue
-		}
-		end := p.parameterEnd(i, path, at)
-		if end < 0 {
-			return nil
-		}
-		match[2*part.Group], match[2*part.Group+1] = at, end
-		at = end
-	}
-	if at < len(path) {
-		return nil
-	}
-	return match
-}
-
-// parameterEnd returns the first offset at which the parameter parts[i] can end
-// if it starts at path[start], or -1.
-func (p *pathPattern) parameterEnd(i int, path string, start int) int {
-	end, isRest := start, p.parts[i].Group == int(p.rest)
-	if isRest {
-		for range p.slashesInRest(path) {
-			end = min(segmentEnd(path, end)+1, len(path))
-		}
-	}
-	literal, after := "", p.parts[i+1:]
-	if len(after) > 0 && after[0].Group == 0 {
-		literal, after = after[0].Text, after[1:]
-	}
-	for {
-		n, ok := escape.CutPrefix(path[end:], literal, false)
-		hasValue := isRest || end > start // only the parameter for the rest may be empty
-		leavesNothingOver := len(after) > 0 || end+n == len(path)
-		if ok && hasValue && leavesNothingOver {
-			return end
-		}
-		if end == len(path) || path[end] == '/' {
-			return -1
-		}
-		_, width := escape.OctetAt(path, end)
-		end += width
-	}
-}
-
-// slashesInRest returns how many slashes the parameter p.rest must contain for p
-// to expand to path.
-func (p *pathPattern) slashesInRest(path string) int {
-	slashes, uses := strings.Count(path, "/"), 0
-	for _, part := range p.parts {
-		slashes -= strings.Count(part.Text, "/")
-		if part.Group == int(p.rest) {
-			uses++
-		}
-	}
-	return slashes / uses
 }

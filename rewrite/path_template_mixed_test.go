@@ -127,6 +127,57 @@ func TestInverseOfMixedSegmentsAgainstReference(t *testing.T) {
 	}
 }
 
+// If the second template has the segments of the first, in any order, all that the rule writes maps back.
+func TestInverseOfMixedSecondTemplates(t *testing.T) {
+	r, tried := testseed.Rand(t, 100, 4), 0
+	for range 2000 {
+		template := strings.TrimSuffix(strings.TrimSuffix(templatetest.Template(r), "{$}"), "/")
+		segments := strings.Split(template[1:], "/")
+		r.Shuffle(len(segments), func(i, j int) { segments[i], segments[j] = segments[j], segments[i] })
+		from, to := "/public"+template, "/r/"+strings.Join(segments, "/")
+		a := actions(rewrite.RewritePathTemplate(from, to), rewrite.RewriteURL(from, to), rewrite.RewriteURL("shop.example"+from, to))[r.IntN(3)]
+		ref, own := templatetest.New(from), templatetest.Path(r, from)
+		if _, ok := ref.Match(own); !ok {
+			continue
+		}
+		_, v := inverseAfter(own, "", actions(a))
+		for range 4 {
+			path := templatetest.Path(r, from)
+			want, ok := ref.Match(path)
+			if !ok {
+				continue
+			}
+			location, _ := inverseAfter(path, "", actions(a))
+			got, _ := v.Location(location)
+			if values, ok := ref.Match(got); !ok || !slices.Equal(values, want) {
+				t.Fatalf("%v: %s becomes %s, want %s", a, location, got, path)
+			}
+			tried++
+		}
+	}
+	if tried < 2000 {
+		t.Errorf("only %d Locations were tried", tried)
+	}
+}
+
+func TestNameWithADotMapsBack(t *testing.T) {
+	for _, c := range []struct{ from, to, location, want string }{
+		{"/{name}.{ext}", "/store/{name}.{ext}", "/store/app.min.js", "/app.min.js"},
+		{"/{name}.{ext}", "store.internal/s/{name}.{ext}", "//store.internal/s/app.min.js?v=1", "//shop.example/app.min.js?v=1"},
+		{"/{name}.{ext}", "/{ext}/{name}.{ext}", "/js/app.min.js", "/app.min.js"},
+		{"/{name}.{ext}", "/{ext}/{name}.{ext}", "/css/app.min.js", "/css/app.min.js"},
+		{"/{name}.{ext}", "/get?file={name}.{ext}", "/get?file=app.min.js", "/app.min.js"},
+		{"/{name}.{ext}", "/store/{name}-{ext}", "/store/a-b-c", "/a.b-c"}, // both ways have a result
+	} {
+		client := rewrite.URL{Scheme: "http", Host: "shop.example", Path: "/own.css"}
+		upstream := client
+		result, _ := program(rewrite.RewriteURL(c.from, c.to)).Apply(rewrite.AfterLocation, &upstream, nil)
+		if got, _ := rewrite.NewInverse(client, upstream, result).Location(c.location); got != c.want {
+			t.Errorf("%s: %s becomes %s, want %s", c.to, c.location, got, c.want)
+		}
+	}
+}
+
 func TestOwnLocationOfAMixedSegmentMapsBackFromTheQuery(t *testing.T) {
 	client := withPath("/x%3Ay:z")
 	upstream := client

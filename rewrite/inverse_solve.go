@@ -1,0 +1,151 @@
+package rewrite
+
+// Finding the values with which a template expands to a given path.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+)
+
+// A splitting says how the parameters of a second template divide a segment that they share.
+type splitting uint8
+
+const (
+	leastFirst splitting = iota // {name}.{type} reads a.tar.gz as a and tar.gz
+	mostFirst                   // it reads a.tar and gz, as a first template does
+)
+
+// splittings are in the order in which they are tried.
+var splittings = [...]splitting{leastFirst, mostFirst}
+
+// solve returns a match whose parameters make p expand to path, or nil. Unlike appendMatch, it is also
+// for a second template, whose parameters can repeat or touch. It never backtracks.
+func (p *pathPattern) solve(path string, by splitting) []int {
+	if p.isMixed() {
+		match := p.appendMatch(nil, path)
+		if len(match) == 0 {
+			return nil
+		}
+		return match
+	}
+	match := p.solveFrom(0, path, p.unknownMatch(), by)
+	if match != nil || !p.beginsWithRest() {
+		return match
+	}
+	// An empty remainder leaves two slashes at the beginning, which Apply reduces to one.
+	match = p.unknownMatch()
+	match[2*p.rest], match[2*p.rest+1] = 0, 0
+	return p.solveFrom(2, path, match, by)
+}
+
+func (p *pathPattern) unknownMatch() []int { return slices.Repeat([]int{-1}, 2*(int(p.groups)+1)) }
+
+// beginsWithRest reports whether the remainder is all of the first segment, as in /{rest}/index.html.
+func (p *pathPattern) beginsWithRest() bool {
+	isFirst := len(p.parts) > 2 && p.parts[0].Text == "/" && p.rest > 0 && p.parts[1].Group == int(p.rest)
+	return isFirst && strings.HasPrefix(p.parts[2].Text, "/")
+}
+
+// solveFrom is solve for the parts from first on. It completes match, which has -1 for the parameters
+// that are not known yet.
+func (p *pathPattern) solveFrom(first int, path string, match []int, by splitting) []int {
+	at := 0
+	for i := first; i < len(p.parts); i++ {
+		part := p.parts[i]
+		isOpen := part.Group > 0 && part.Group != int(p.rest) && match[2*part.Group] < 0
+		if isOpen && by == mostFirst {
+			fits := p.splitSegment(i, path, at, match)
+			if !fits {
+				return nil
+			}
+		}
+		if part.Group == 0 || match[2*part.Group] >= 0 {
+			n, ok := escape.CutPrefix(path[at:], canonical(part.Value(path, match)), false)
+			if !ok {
+				return nil
+			}
+			at += n
+			continue
+		}
+		end := p.parameterEnd(i, path, at)
+		if end < 0 {
+			return nil
+		}
+		match[2*part.Group], match[2*part.Group+1] = at, end
+		at = end
+	}
+	if at < len(path) {
+		return nil
+	}
+	return match
+}
+
+// splitSegment gives the unknown parameters from parts[i] to the end of its segment the values that a
+// first template would find at path[start]. It reports false if that would not match.
+func (p *pathPattern) splitSegment(i int, path string, start int, match []int) bool {
+	var form strings.Builder
+	var groups []int
+	for _, part := range p.parts[i:] {
+		if part.Group > 0 {
+			form.WriteString("{}")
+			groups = append(groups, part.Group)
+			continue
+		}
+		text, _, endsSegment := strings.Cut(part.Text, "/")
+		form.WriteString(text)
+		if endsSegment {
+			break
+		}
+	}
+	offsets := make([]int, 2*len(groups))
+	fits := splitAt(form.String(), path[:segmentEnd(path, start)], start, offsets)
+	for k, group := range groups {
+		if fits && match[2*group] < 0 {
+			match[2*group], match[2*group+1] = offsets[2*k], offsets[2*k+1]
+		}
+	}
+	return fits
+}
+
+// parameterEnd returns the first offset at which the parameter parts[i] can end
+// if it starts at path[start], or -1.
+func (p *pathPattern) parameterEnd(i int, path string, start int) int {
+	end, isRest := start, p.parts[i].Group == int(p.rest)
+	if isRest {
+		for range p.slashesInRest(path) {
+			end = min(segmentEnd(path, end)+1, len(path))
+		}
+	}
+	literal, after := "", p.parts[i+1:]
+	if len(after) > 0 && after[0].Group == 0 {
+		literal, after = after[0].Text, after[1:]
+	}
+	for {
+		n, ok := escape.CutPrefix(path[end:], literal, false)
+		hasValue := isRest || end > start // only the parameter for the rest may be empty
+		leavesNothingOver := len(after) > 0 || end+n == len(path)
+		if ok && hasValue && leavesNothingOver {
+			return end
+		}
+		if end == len(path) || path[end] == '/' {
+			return -1
+		}
+		_, width := escape.OctetAt(path, end)
+		end += width
+	}
+}
+
+// slashesInRest returns how many slashes the parameter p.rest must contain for p
+// to expand to path.
+func (p *pathPattern) slashesInRest(path string) int {
+	slashes, uses := strings.Count(path, "/"), 0
+	for _, part := range p.parts {
+		slashes -= strings.Count(part.Text, "/")
+		if part.Group == int(p.rest) {
+			uses++
+		}
+	}
+	return slashes / uses
+}
