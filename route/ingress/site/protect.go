@@ -110,9 +110,14 @@ func (s *Site) guardsHostFrom(g, r *Route) bool {
 // checkReadings returns an error if a backend may take the request for one of a route that is more
 // restricted than the chosen one.
 func (s *Site) checkReadings(d *Decision, r *Request) error {
-	chosen := d.Route
-	for _, read := range s.protected.readings(d) {
+	chosen, readings := d.Route, s.protected.readings(d)
+	if readings == nil {
+		return nil
+	}
+	routes := make([]*Route, len(readings))
+	for i, read := range readings {
 		g, err := s.match(read, r)
+		routes[i] = g
 		switch {
 		case err != nil:
 			return err
@@ -124,7 +129,7 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 			return errDisguised // g, such as a redirect to https, may stand in front of a protected route
 		}
 	}
-	return nil
+	return s.checkDots(d, readings, routes)
 }
 
 // reaches reports whether g forwards to every Service of r.

@@ -99,20 +99,25 @@ func (s *Site) protectsPath(own *Route, path string) bool {
 // If they strip /packages, then /packages/admin%2Fkeys reaches the Service as /admin%2Fkeys.
 func (s *Site) protectsRewritten(d *Decision) bool {
 	isProtected := func(path string) bool { return s.protectsPath(d.Route, path) }
-	rewritten := d.located
-	_, err := d.Route.program().Apply(rewrite.AfterLocation, &rewritten, nil)
+	return slices.ContainsFunc(d.Route.sentPaths(d.located), func(sent string) bool {
+		return sent != d.located.Path && slices.ContainsFunc(spelling.Readings(sent, s.protected.reserved), isProtected)
+	})
+}
+
+// sentPaths returns the paths that the backends of r get for a URL, unless the rules refuse it.
+func (r *Route) sentPaths(u rewrite.URL) (paths []string) {
+	_, err := r.program().Apply(rewrite.AfterLocation, &u, nil)
 	if err != nil {
-		return false // the request will be refused
+		return nil
 	}
-	for _, program := range d.Route.Compiled.Forward {
-		sent := rewritten
+	for _, program := range r.Compiled.Forward {
+		sent := u
 		_, err := program.Apply(rewrite.Forward, &sent, nil)
-		isChanged := err == nil && sent.Path != d.located.Path
-		if isChanged && slices.ContainsFunc(spelling.Readings(sent.Path, s.protected.reserved), isProtected) {
-			return true
+		if err == nil {
+			paths = append(paths, sent.Path)
 		}
 	}
-	return false
+	return slices.Compact(paths)
 }
 
 // protectedPaths has the paths of the protected routes of one Service, without hosts and conditions.

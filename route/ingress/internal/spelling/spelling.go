@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
 )
 
 // Reserved are the characters that a path can have both as they are and as escapes,
@@ -46,7 +48,7 @@ func decode(p, characters string) string {
 }
 
 // isAmbiguous reports whether p has a repeated slash, a path parameter, or an escape
-// of a slash, a backslash, a newline or one of the reserved characters.
+// of a slash, a backslash, a newline, a semicolon after ".." or one of the reserved characters.
 func isAmbiguous(p, reserved string) bool {
 	for i := strings.IndexByte(p, '%'); 0 <= i && i < len(p); i++ {
 		c := escapeAt(p, i)
@@ -54,12 +56,25 @@ func isAmbiguous(p, reserved string) bool {
 			continue
 		}
 		alwaysAmbiguous := c == '/' || c == '\\' || c == '\n'
-		if alwaysAmbiguous || strings.IndexByte(reserved, c) >= 0 {
+		endsDots := c == ';' && endsInParent(p[:i])
+		if alwaysAmbiguous || endsDots || strings.IndexByte(reserved, c) >= 0 {
 			return true
 		}
 	}
 	return strings.Contains(p, "//") || strings.IndexByte(p, ';') >= 0
 }
+
+// endsInParent reports whether the last segment of p is "..".
+func endsInParent(p string) bool {
+	end := p[max(len(p)-len("/%2E%2E"), 0):]
+	return escape.DotSegment(end[strings.LastIndexByte(end, '/')+1:]) == escape.TwoDot
+}
+
+// HasParent reports whether any backend may find a ".." segment in p.
+func HasParent(p string) bool { return strings.Contains(loosest(p)+"/", "/../") }
+
+// loosest returns p as it is read if one server decodes it, and the next drops its path parameters.
+func loosest(p string) string { return parameters.ReplaceAllString(backslashes.Replace(Decode(p)), "") }
 
 var (
 	parameters  = regexp.MustCompile(`;[^/]*`)
@@ -77,7 +92,7 @@ func Readings(p, reserved string) (list []string) {
 	}
 	// Java's servers drop path parameters, and those of Windows accept backslashes.
 	bare := parameters.ReplaceAllString(p, "")
-	for _, form := range slices.Compact([]string{p, backslashes.Replace(bare), bare}) {
+	for _, form := range slices.Compact([]string{p, backslashes.Replace(p), backslashes.Replace(bare), bare}) {
 		// A backend that routes before it decodes keeps a%2Fb as one segment.
 		if merged := mergeSlashes(form); merged != p {
 			list = append(list, merged)
@@ -99,6 +114,9 @@ func Readings(p, reserved string) (list []string) {
 		if line, ok := cutNewline(inSegments); ok {
 			list = append(list, line)
 		}
+	}
+	if HasParent(p) {
+		list = append(list, resolve(loosest(p)))
 	}
 	return slices.Compact(list)
 }
