@@ -74,6 +74,10 @@ func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) 
 		`path: "/jobs/:name/cancel", path_type: Template`,
 		`path: "/jobs/:name/cancel"`,
 		`path: "/jobs/{name}/cancel"`,
+		`path: "/jobs/<name>/cancel"`,
+		`path: "/jobs/<int:id>/cancel", path_type: Template`,
+		`path: "/jobs/<name>/cancel", path_type: RegexFirst`,
+		`path: "/jobs/<path:rest>", path_type: Exact`,
 		`path: "/jobs/*/cancel"`,
 		`path: "POST /jobs/{name}/cancel", path_type: Template`,
 		`path: " https://h/jobs/{name}/cancel", path_type: Template`,
@@ -123,6 +127,20 @@ func TestGuardedPathWithAMistakeSparesTemplatesOfAnotherShape(t *testing.T) {
 		"http://other/jobs/7/logs": 200, "http://other/jobs/7/cancel": 500,
 	} {
 		assert.Equal(t, want, r.get(outsider, url).Code, url)
+	}
+}
+
+func TestAngleBracketsAreAMistakeOnlyAsTheParameterOfAGuard(t *testing.T) {
+	const guarded = `, policies: [` + onlyOffice + `]`
+	for fields, want := range map[string]int{
+		`path: "/jobs/<int:id>/cancel"` + guarded:                              500,
+		`path: "/jobs/<int:id>/cancel"`:                                        200,
+		`path: "/jobs/%3Cid%3E/cancel"` + guarded:                              200,
+		`path: "/jobs/(?P<id>[0-9]+)/cancel", path_type: RegexFirst` + guarded: 403,
+	} {
+		r := serveFile(t, `[{upstream: "x:1"}, {path: "/jobs/{id}/logs", path_type: Template, upstream: "x:1"}, {upstream: "x:1", `+fields+`}]`)
+		assert.Equal(t, []int{want, 200}, r.statuses("/jobs/7/cancel", "/jobs/7/logs"), fields)
+		assert.Equal(t, want == 500, len(r.Problems) > 0, "%s: %v", fields, r.Problems)
 	}
 }
 

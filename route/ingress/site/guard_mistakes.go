@@ -14,8 +14,15 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// looksLikeAnotherType reports whether Lint has a finding for a valid pattern, such as /admin/*.
+// angleParameter matches a parameter as Flask and Django write it, such as <name> or <int:id>.
+var angleParameter = regexp.MustCompile(`<[^<>]+>`)
+
+// looksLikeAnotherType reports whether a valid pattern has such a parameter, or a finding of Lint, as
+// /admin/* has. In an expression, angle brackets may name a group, and Lint finds the others.
 func looksLikeAnotherType(p route.Pattern) bool {
+	if !isExpression(p) && angleParameter.MatchString(p.Path) {
+		return true
+	}
 	table, _ := route.NewTable([]route.Route[bool]{{Pattern: p}}, nil)
 	return len(table.Lint()) > 0
 }
@@ -46,7 +53,7 @@ func plainBeginning(p route.Pattern) string {
 	if isExpression(p) {
 		p.Path = regex.Beginning(p.Path)
 	}
-	if end := strings.IndexAny(p.Path, `{*:[(|^$\.?#`); end >= 0 {
+	if end := strings.IndexAny(p.Path, `{<*:[(|^$\.?#`); end >= 0 {
 		return p.Path[:end]
 	}
 	return p.Path
@@ -99,6 +106,7 @@ func (m *mistake) isRival(r *ingress.Entry) bool {
 var (
 	plainSegment = regexp.MustCompile(`^[\w~-]+$`)
 	oneSegment   = regexp.MustCompile(`^(?:[\w~:-]|\{[\w-]+\})(?:[\w~:.-]|\{[\w-]+\})*$`) // such as :id or {name}:cancel
+	angleSegment = regexp.MustCompile(`<(?:(?:int|float|str|string|slug|uuid):)?[\w-]+>`) // unlike <path:rest>, it has no slash
 )
 
 // fits reports whether the segments of a valid template may be those that the entry meant.
@@ -106,6 +114,7 @@ func (m *mistake) fits(template string) bool {
 	theirs, _ := pathtemplate.Parse(template)
 	kind := m.entry.Pattern.Type
 	for i, own := range m.segments {
+		own = angleSegment.ReplaceAllString(own, "{name}")
 		switch {
 		case !oneSegment.MatchString(own): // it may stand for any number of them, as * does
 			return true
