@@ -14,7 +14,7 @@ import (
 // protected. docs/architecture.md follows an example through it. For each host, Protect
 //
 //  1. closes the paths that are protected elsewhere, if a route of this host would take their
-//     requests to the same Service (protect_hosts.go and protect_gaps.go), and
+//     requests to the same Service (protect_hosts.go, protect_gaps.go and protect_alternatives.go), and
 //  2. puts the host's protected routes before its broader ones (protect_order.go).
 //
 // protect_refused.go first adds what both steps need to know about the hosts that are not served
@@ -161,13 +161,14 @@ func hasProtected(entries []Entry) bool {
 type candidate struct {
 	*Entry
 	overlap.Path
-	home     *hostRoutes       // the routes of its host, or nil if Protect has added the entry
-	isRival  func(*Entry) bool // set if it stands in for a guarded path with a mistake
-	rank     int               // its place in the order in which a table would try the host's routes
-	yieldsTo []*candidate      // the routes that have to be moved before it
-	forGaps  []*candidate      // the added routes that are tried directly before it
-	placed   bool              // hostRoutes.sorted has begun to place it
-	ordered  bool              // hostRoutes.sorted has appended it to the new order
+	home       *hostRoutes       // the routes of its host, or nil if Protect has added the entry
+	isRival    func(*Entry) bool // set if it stands in for a guarded path with a mistake
+	exceptions []*candidate      // to a stand-in, which seem to have its very path; see closePartialDetour
+	rank       int               // its place in the order in which a table would try the host's routes
+	yieldsTo   []*candidate      // the routes that have to be moved before it
+	forGaps    []*candidate      // the added routes that are tried directly before it
+	placed     bool              // hostRoutes.sorted has begun to place it
+	ordered    bool              // hostRoutes.sorted has appended it to the new order
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {

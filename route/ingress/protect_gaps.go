@@ -33,21 +33,28 @@ type gap struct {
 	when    route.Conditions // those of both routes
 }
 
-// findGaps returns the gaps that the routes of h for the very path of g leave to the broader ones.
-// scheme is empty, or the only one for which g needs a stand-in.
-func (p *protector) findGaps(h *hostRoutes, g *candidate, scheme string, equal, broader []*candidate) (gaps []gap) {
-	guarded := g.When
-	guarded.Scheme = scheme
-	for _, r := range broader {
+// An ownPath is a protected path for which a host has both routes of its own and broader ones.
+type ownPath struct {
+	g              *candidate
+	scheme         string // empty, or the only one for which g needs a stand-in
+	equal, broader []*candidate
+}
+
+// findGaps returns the gaps that the equal routes leave to the broader ones. path is that of own.g, or
+// one of its alternatives.
+func (p *protector) findGaps(h *hostRoutes, own ownPath, path *overlap.Path) (gaps []gap) {
+	guarded := own.g.When
+	guarded.Scheme = own.scheme
+	for _, r := range own.broader {
 		if !h.payForGaps(1) {
 			break
 		}
-		spellsPath := r.Pattern.Path == g.Pattern.Path // as a Prefix beside an Exact path
-		if spellsPath || !overlap.CanMeet(&guarded, &r.When) || !r.Covers(&g.Path) {
+		spellsPath := r.Pattern.Path == own.g.Pattern.Path // as a Prefix beside an Exact path
+		if spellsPath || !overlap.CanMeet(&guarded, &r.When) || !r.Covers(path) {
 			continue
 		}
 		when := overlap.Both(&guarded, &r.When)
-		before, size := p.conditionsBefore(h, r, g, equal), overlap.Size(&when)
+		before, size := p.conditionsBefore(h, r, path, own.equal), overlap.Size(&when)
 		for _, c := range before {
 			size += overlap.Size(c)
 		}
@@ -58,9 +65,9 @@ func (p *protector) findGaps(h *hostRoutes, g *candidate, scheme string, equal, 
 	return gaps
 }
 
-// conditionsBefore returns the conditions of the routes that keep requests for the path of g from r. One
+// conditionsBefore returns the conditions of the routes that keep requests for a path from r. One
 // of the equal routes counts even if it is tried after r, provided that it is no better guarded than r.
-func (p *protector) conditionsBefore(h *hostRoutes, r, g *candidate, equal []*candidate) (before []*route.Conditions) {
+func (p *protector) conditionsBefore(h *hostRoutes, r *candidate, path *overlap.Path, equal []*candidate) (before []*route.Conditions) {
 	isMovedAhead := func(e *candidate) bool { return e.isProtected() && e.outranks(r) && !p.staysBehind(e, r) }
 	for _, e := range equal {
 		h.gapWork++
@@ -76,9 +83,9 @@ func (p *protector) conditionsBefore(h *hostRoutes, r, g *candidate, equal []*ca
 		p.rank(h.list, nil)
 		h.isRanked = true
 	}
-	for e := range h.index().Near(g.Beginning()) {
+	for e := range h.index().Near(path.Beginning()) {
 		h.gapWork++
-		if (e.rank < r.rank || isMovedAhead(e)) && e.Covers(&g.Path) {
+		if (e.rank < r.rank || isMovedAhead(e)) && e.Covers(path) {
 			before = append(before, &e.When)
 		}
 	}

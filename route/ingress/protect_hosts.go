@@ -170,46 +170,76 @@ func (h *hostRoutes) targets(yield func(Target) bool) {
 // there. The exceptions to such a path, such as an open /admin/logo below a guarded /admin, have to
 // stay open. So each gets a copy of the detour, and these copies precede the stand-ins.
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
-	var open, closed []*candidate
-	opened, standIns, closedGaps := make(map[match]bool), make(map[match]*candidate), make(map[gapKey]bool)
+	added := additions{opened: make(map[match]bool), standIns: make(map[match]*candidate), gaps: make(map[gapKey]bool)}
+	var ownPaths []ownPath
 	for g := range p.guardsNear(h) {
 		h.work++
 		if h.work > maxWork {
 			return nil
 		}
-		key := h.matchOf(g)
-		detour, scheme, gaps := p.detour(h, g, standIns[key])
-		for _, gap := range gaps {
-			if id := (gapKey{key, gap.broader}); !closedGaps[id] {
-				closedGaps[id] = true
+		detour, scheme, own := p.detour(h, g, added.standIns[h.matchOf(g)])
+		if detour != nil {
+			p.closeDetour(h, g, detour, scheme, &added)
+		}
+		if own == nil {
+			continue
+		}
+		ownPaths = append(ownPaths, *own)
+		for _, gap := range p.findGaps(h, *own, &g.Path) {
+			isNew := added.markGap(h, g, gap)
+			if isNew {
 				p.closeGap(h, g, gap)
 			}
 		}
-		if detour == nil {
-			continue
+	}
+	h.gapWork = 0 // so that neither search uses up the budget of the other
+	for _, own := range ownPaths {
+		p.closeAlternatives(h, own, &added)
+	}
+	return append(added.open, added.closed...)
+}
+
+// additions are what closeDetours has added to one host so far.
+type additions struct {
+	open, closed []*candidate
+	opened       map[match]bool       // the matches of open
+	standIns     map[match]*candidate // closed, by their matches
+	gaps         map[gapKey]bool
+}
+
+// markGap records a gap beside g, and reports whether it is new.
+func (a *additions) markGap(h *hostRoutes, g *candidate, gap gap) bool {
+	key := gapKey{h.matchOf(g), gap.broader}
+	isNew := !a.gaps[key]
+	a.gaps[key] = true
+	return isNew
+}
+
+// closeDetour adds the stand-in for g, which it returns, and the copies for its exceptions.
+func (p *protector) closeDetour(h *hostRoutes, g, detour *candidate, scheme string, added *additions) *candidate {
+	key := h.matchOf(g)
+	standIn := added.standIns[key]
+	if standIn == nil {
+		standIn = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
+		added.standIns[key], added.closed = standIn, append(added.closed, standIn)
+		p.detours[[2]string{h.name, g.Source.Namespace}]++
+		p.report(h, g, detour)
+	}
+	standIn.standIn(g, detour)
+	if standIn.When.Scheme != scheme {
+		standIn.When.Scheme = "" // two guards of the path need it for different schemes
+	}
+	for inner := range g.home.index().Near(g.Beginning()) {
+		h.work++
+		if g.home == h {
+			continue // the exceptions to g are routes of h already
 		}
-		if standIns[key] == nil {
-			standIns[key] = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
-			closed = append(closed, standIns[key])
-			p.detours[[2]string{h.name, g.Source.Namespace}]++
-			p.report(h, g, detour)
-		}
-		standIns[key].standIn(g, detour)
-		if standIns[key].When.Scheme != scheme {
-			standIns[key].When.Scheme = "" // two guards of the path need it for different schemes
-		}
-		for inner := range g.home.index().Near(g.Beginning()) {
-			h.work++
-			if g.home == h {
-				continue // the exceptions to g are routes of h already
-			}
-			if inner.isOpenExceptionTo(g, detour) && !opened[h.matchOf(inner)] {
-				open = append(open, h.repeat(inner, *detour.Entry))
-				opened[h.matchOf(inner)] = true
-			}
+		if inner.isOpenExceptionTo(g, detour) && !added.opened[h.matchOf(inner)] {
+			added.open = append(added.open, h.repeat(inner, *detour.Entry))
+			added.opened[h.matchOf(inner)] = true
 		}
 	}
-	return append(open, closed...)
+	return standIn
 }
 
 // isOpenExceptionTo reports whether c is an exception to g whose requests detour may serve. It is none if
@@ -311,12 +341,12 @@ var otherScheme = map[string]string{"http": "https", "https": "http"}
 // passes over the routes that standIn, which may be nil, already keeps from that path.
 //
 // A broader route is a detour, unless h has a route for the very path of g that its author meant to
-// be open. Such a route gets the requests first, and is left alone. The third result then has the gaps
-// that it leaves. If it has that path only by accident, it is itself the detour.
+// be open. Such a route gets the requests first, and is left alone. The third result then has it, because
+// it may leave gaps. If it has that path only by accident, it is itself the detour.
 //
 // If h has inherited g for only one scheme, the second result is the other scheme, which is the only
 // one that needs a stand-in.
-func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, _ []gap) {
+func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, _ *ownPath) {
 	covered := make(map[string]bool) // the schemes for which h protects the path itself
 	var redirect *candidate          // a route that redirects all requests for the path
 	for r := range h.index().Near(g.Beginning()) {
@@ -368,7 +398,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	case equal == nil:
 		return broader[0], scheme, nil
 	}
-	return nil, "", p.findGaps(h, g, scheme, equal, broader)
+	return nil, "", &ownPath{g, scheme, equal, broader}
 }
 
 // isPlainTwinOf reports whether r and g come from the same path of an object, and r serves it over

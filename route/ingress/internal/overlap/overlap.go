@@ -34,6 +34,9 @@ type Path struct {
 	walked               *regex.Walker
 	samples              []string // request paths that stand for the pattern: /admin and /admin/~ for a Prefix /admin
 	table                *route.Table[bool]
+
+	divide       sync.Once
+	alternatives []*Path
 }
 
 // IsLiteral reports whether p is an exact path or a prefix.
@@ -101,6 +104,31 @@ func (p *Path) Covers(q *Path) bool {
 	q.prepare()
 	_, all := p.covers(q)
 	return all
+}
+
+// Alternatives returns a literal path for each alternative of an expression, such as /admin and /metrics
+// for /(admin|metrics). The typical requests of p itself are only those of the first.
+func (p *Path) Alternatives() []*Path {
+	p.divide.Do(func() {
+		if IsLiteral(p.Of) || p.Of.Type == route.Template {
+			return
+		}
+		e, err := regex.Parse(p.Of.Path)
+		if err != nil {
+			return
+		}
+		p.prepare()
+		for _, text := range e.Alternatives() {
+			pattern := route.Pattern{Path: text, Type: route.Exact}
+			if p.matches(asFolder(text) + "~") {
+				pattern.Type = route.TextPrefix
+			}
+			if p.matches(text) {
+				p.alternatives = append(p.alternatives, &Path{Of: &pattern})
+			}
+		}
+	})
+	return p.alternatives
 }
 
 // covers reports whether p matches some of the samples of q, and whether it matches all of them.
