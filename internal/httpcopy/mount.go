@@ -92,6 +92,12 @@ func (w *Record) Mount() *Mount {
 	return m
 }
 
+// IsOfMount reports whether w is the Record of a Mount, and not that of a later rewrite.
+func (w *Record) IsOfMount() bool {
+	m := w.Mount()
+	return m != nil && w == &m.Record
+}
+
 // IsLatestRewrite reports whether no rules but those of m, and those of the hook Forward, have led to w.
 func (m *Mount) IsLatestRewrite(w *Record) bool {
 	for w != nil && w.has(isForward) {

@@ -65,40 +65,48 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	if w == nil {
 		return rewrite.Inverse{}
 	}
-	upstream := rewrite.URL{Scheme: r.URL.Scheme, Host: httpcopy.Host(r), Path: httpcopy.EscapedPath(r.URL, "")}
-	if r.URL.Host != "" && r.URL.Host != upstream.Host {
+	if r.URL.Host != "" && r.URL.Host != httpcopy.Host(r) {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
-	client, isOwn, isProxied := w.Client(), w.OwnsURL(r), namesUpstream(r)
-	isCompleted := isOwn && strings.EqualFold(r.URL.Host, client.Host) // by the handler, to make links of it
-	x := inspect.Exchange{Record: w, InProcess: isCompleted || !isProxied}
-	switch {
-	case !x.InProcess:
-		client = publicURL(w)
-	case w.HasSecureBackend():
+	router, _ := r.Context().Value(httpcopy.RouterKey{}).(rewrite.Router)
+	isCompleted := w.OwnsURL(r) && strings.EqualFold(r.URL.Host, w.Client().Host) // by the handler, to make links of it
+	if namesUpstream(r) && !isCompleted {
+		return inverseOfProxy(w, r, aliases).WithRouter(router)
+	}
+	return inverseOfHandler(w, r, aliases).WithRouter(router)
+}
+
+// inverseOfProxy returns the inverse for a request that is sent to the upstream which its URL names.
+func inverseOfProxy(w *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
+	upstream := currentURL(r)
+	if w.IsOfMount() {
+		upstream.Path = withoutEdits(upstream.Path, w.Mount())
+	}
+	x := inspect.Exchange{Record: w, RestoresPrefix: restoresPrefix(w, upstream.Path)}
+	if w.Mount() != nil {
+		x.UpstreamPort = unusualPort(r.URL.Host)
+	}
+	return inrewrite.WithExchange(rewrite.NewInverse(publicURL(w), upstream, w.Result, aliases...), x)
+}
+
+// inverseOfHandler returns the inverse for the request of a handler in this process. If that handler is
+// a proxy, only what SetUpstream has recorded is known of its upstream.
+func inverseOfHandler(w *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
+	upstream := currentURL(r)
+	// A handler may change the path that it was given, as gin does to redirect to a final slash.
+	isEdited := w.OwnsURL(r) && !namesUpstream(r) && !strings.HasSuffix(upstream.Path, w.NewPath)
+	if isEdited || w.IsOfMount() {
+		upstream.Path = w.NewPath
+	}
+	x := inspect.Exchange{Record: w, InProcess: true, RestoresPrefix: restoresPrefix(w, upstream.Path)}
+	if w.HasSecureBackend() {
 		x.SecureBackend, upstream.Scheme = true, "" // any other came from the request line
 	}
-
-	mount := w.Mount()
-	switch isOfMount := mount != nil && w == &mount.Record; {
-	case isOfMount && x.InProcess:
-		upstream.Path = w.NewPath
-	case isOfMount:
-		upstream.Path = withoutEdits(upstream.Path, mount)
-	case isOwn && !isProxied && !strings.HasSuffix(upstream.Path, w.NewPath):
-		// The handler has changed the path that it was given, as gin does to redirect to a final slash.
-		upstream.Path = w.NewPath
-	}
-	if mount != nil && !x.InProcess {
-		x.UpstreamPort = unusualPort(r.URL.Host)
-	} else if to := mount.Upstream(); to != nil && !to.HasBase() { // or the mount would map it without the later rewrites
+	if to := w.Mount().Upstream(); to != nil && !to.HasBase() { // or the mount would map it without the later rewrites
 		aliases, x.UpstreamPort = append(slices.Clip(aliases), to.Address), unusualPort(to.Address)
 		upstream.Scheme = to.Scheme
 	}
-	x.RestoresPrefix = upstream.Path == client.Path && w.NewPath != client.Path
-
-	router, _ := r.Context().Value(httpcopy.RouterKey{}).(rewrite.Router)
-	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, w.Result, aliases...).WithRouter(router), x)
+	return inrewrite.WithExchange(rewrite.NewInverse(w.Client(), upstream, w.Result, aliases...), x)
 }
 
 // inverseOfMount returns the inverse for the writer of a Handler, whose request has gone to an upstream
@@ -115,6 +123,16 @@ func inverseOfMount(m *httpcopy.Mount, to *httpcopy.Upstream) rewrite.Inverse {
 		x.SecureBackend, x.RestoresPrefix = w.HasSecureBackend(), upstream.Path == client.Path
 	}
 	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, w.Result, aliases...), x)
+}
+
+// currentURL returns the scheme, Host header and path that r has now.
+func currentURL(r *http.Request) rewrite.URL {
+	return rewrite.URL{Scheme: r.URL.Scheme, Host: httpcopy.Host(r), Path: httpcopy.EscapedPath(r.URL, "")}
+}
+
+// restoresPrefix reports whether a base path in sent has put back what the rules of w had removed.
+func restoresPrefix(w *httpcopy.Record, sent string) bool {
+	return sent == w.Client().Path && sent != w.NewPath
 }
 
 // publicURL returns the client's URL as it was in front of a balancer that has ended TLS.
