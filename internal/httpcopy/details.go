@@ -13,8 +13,8 @@ import (
 type details struct {
 	scheme  string // of the client's connection
 	flags   flags
-	mapped  Mapped   // valid if earlier is set
-	earlier *details // before mapped was added
+	note    Note     // valid if earlier is set
+	earlier *details // before note was added
 }
 
 type flags uint8
@@ -29,7 +29,7 @@ const (
 
 var commonSchemes = [...]string{"http", "https", ""}
 
-// commonDetails has those without mapped values, by their scheme and flags.
+// commonDetails has those without notes, by their scheme and flags.
 var commonDetails = func() (all [len(commonSchemes)][combinations]details) {
 	for i, scheme := range commonSchemes {
 		for f := range combinations {

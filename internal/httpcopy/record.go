@@ -73,6 +73,20 @@ func (w *Record) Client() rewrite.URL {
 	return rewrite.URL{Scheme: w.loadDetails().scheme, Host: w.host, Path: w.path, RawQuery: w.query}
 }
 
+// Outer returns the Record that the request went through before w, or nil. It does not look past a [Mount].
+func (w *Record) Outer() *Record { return recordIn(w.Context) }
+
+// All iterates over w and all Records before it, even those past a Mount.
+func (w *Record) All(yield func(*Record) bool) {
+	for latest := w; latest != nil; latest = latest.Mount().Earlier() {
+		for record := latest; record != nil; record = record.Outer() {
+			if !yield(record) {
+				return
+			}
+		}
+	}
+}
+
 // OwnsURL reports whether r has the very URL of the copy that w made for a handler.
 func (w *Record) OwnsURL(r *http.Request) bool { return r.URL == &w.url && !w.has(isForward) }
 

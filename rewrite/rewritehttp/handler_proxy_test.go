@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -182,7 +183,7 @@ func TestEachAttemptOfAProxyIsMappedByItself(t *testing.T) {
 		for range 10 {
 			modifying(proxyThrough("http://web", pointTo("/login"))).ServeHTTP(httptest.NewRecorder(), r)
 		}
-		assert.Len(t, httpcopy.RecordOf(r).Mapped(), 2, "a Location and a cookie")
+		assert.Len(t, slices.Collect(httpcopy.RecordOf(r).Notes), 2, "a Location and a cookie")
 		modifying(proxyThrough("http://web", pointTo("/app/login"))).ServeHTTP(w, r)
 	})
 	for _, mount := range []http.Handler{rewritehttp.Mount("/app", retrying), mountAt("/app", retrying)} {

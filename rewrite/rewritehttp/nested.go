@@ -3,9 +3,9 @@ package rewritehttp
 // Undoing each rewrite once where several places map one response.
 //
 // The Inverse of a request leads all the way back to the client, or to the innermost Handler, because it
-// cannot know whether an outer handler will map the response too. So it leaves its results in the Records
-// on that way, and their Inverses skip them. Asking the outer writer instead would fail behind any
-// middleware whose own writer has no Unwrap method.
+// cannot know whether an outer handler will map the response too. So it leaves notes in the Records
+// on that way, and their Inverses skip its results. Asking the outer writer instead would fail behind any
+// middleware whose own writer has no Unwrap method. docs/architecture.md follows an example.
 
 import (
 	"strings"
@@ -29,11 +29,11 @@ const (
 type mapper struct {
 	inverse  rewrite.Inverse
 	place    place
-	record   *httpcopy.Record         // nil unless the Inverse is that of a request
-	mount    *httpcopy.Mount          // nil unless that request is behind a Handler
-	noted    map[httpcopy.Mapped]bool // the identities of the values that the Record has been told of
-	cancels  bool                     // the rewrites have led back to the client's path
-	restored string                   // the prefix, if a base path has put it back
+	record   *httpcopy.Record   // nil unless the Inverse is that of a request
+	mount    *httpcopy.Mount    // nil unless that request is behind a Handler
+	notes    httpcopy.NoteIndex // of the Record
+	cancels  bool               // the rewrites have led back to the client's path
+	restored string             // the prefix, if a base path has put it back
 }
 
 func newMapper(inverse rewrite.Inverse, at place) mapper {
@@ -50,56 +50,64 @@ func newMapper(inverse rewrite.Inverse, at place) mapper {
 	if x.RestoresPrefix {
 		m.restored = inverse.Prefix()
 	}
-	if mapped := record.Mapped(); mapped != nil {
-		m.noted = make(map[httpcopy.Mapped]bool, len(mapped))
-		for _, each := range mapped {
-			m.noted[identity(each)] = true
-		}
-	}
+	m.notes = record.IndexNotes()
 	return m
 }
 
 // mapValue returns the client's form of a value of h, and whether that differs.
 func (m *mapper) mapValue(h mappedHeader, value string) (string, bool) {
-	switch {
-	case m.isDone(h, value):
-		rest := m.inverse.Without(h.kind)
-		if m.place == inMount {
-			rest = rest.Without(rewrite.MapCookieDomain)
-		}
-		return h.method(rest, value)
-	case m.mount != nil && m.isPublic(h, value):
-		to, changed := h.method(m.inverse.Without(h.kind), value)
-		m.tellEveryone(h, to)
-		return to, changed
-	}
-	to, changed := h.method(m.inverse, value)
-	switch {
-	case m.record == nil:
-	case m.place == inMount:
-		if !changed && m.isOutsideBase(value) {
-			return h.method(inverseOfMount(m.mount, nil), value)
-		}
-	case m.mount != nil && m.mount.IsLatestRewrite(m.record):
-		if changed || inrewrite.IsDerived(m.inverse) { // the mount could not do better
-			m.tell(&m.mount.Record, h, to)
-		}
-	default:
-		m.tellUndone(h, value, to)
-	}
-	return to, changed
+	c := m.classify(h, value)
+	to := m.convert(h, c, value)
+	m.tellOuter(h, c, value, to)
+	return to, to != value
 }
 
-// isDone reports whether a value has been mapped further inside. What a proxy has noted in its own
-// Record is from an earlier attempt if a proxy reads it.
-func (m *mapper) isDone(h mappedHeader, value string) bool {
-	if m.noted == nil {
-		return false
+// A class says how much of a value is left to map.
+type class uint8
+
+const (
+	unmapped class = iota // it is as the upstream or the handler wrote it
+	done                  // it has been mapped further inside
+	verbatim              // it is meant for the client as it is
+)
+
+// classify is the first step of mapValue.
+func (m *mapper) classify(h mappedHeader, value string) class {
+	switch noted := m.notes.About(h.name, value); {
+	case noted.Has(httpcopy.Done), noted.Has(httpcopy.DoneByOwnProxy) && m.place != inProxy:
+		return done
+	case m.mount != nil && m.isVerbatim(h, value):
+		return verbatim
 	}
-	byLater := identity(httpcopy.Mapped{Header: h.name, Value: value})
-	byProxy := byLater
-	byProxy.ByOwnProxy = true
-	return m.noted[byLater] || m.place != inProxy && m.noted[byProxy]
+	return unmapped
+}
+
+// isVerbatim reports whether the caller has exempted a value with Inverse.Without, or whether it sends
+// the client back to the page that it came from.
+func (m *mapper) isVerbatim(h mappedHeader, value string) bool {
+	return inrewrite.Omits(m.inverse, h.kind) || value == m.mount.Referer && liesBelow(value, prefixOf(m.record))
+}
+
+// convert is the second step, which maps a value. Explicit mappings apply to every class.
+func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
+	switch {
+	case c == done && m.place == inMount:
+		to, _ = h.method(m.inverse.Without(h.kind).Without(rewrite.MapCookieDomain), value)
+	case c == done, c == verbatim:
+		to, _ = h.method(m.inverse.Without(h.kind), value)
+	default:
+		to = m.undo(h, value)
+	}
+	return to
+}
+
+// undo maps all of a value.
+func (m *mapper) undo(h mappedHeader, value string) string {
+	to, changed := h.method(m.inverse, value)
+	if !changed && m.place == inMount && m.isOutsideBase(value) {
+		to, _ = h.method(inverseOfMount(m.mount, nil), value)
+	}
+	return to
 }
 
 // isOutsideBase reports whether a value was left alone because it is not below the base path of the
@@ -110,18 +118,21 @@ func (m *mapper) isOutsideBase(value string) bool {
 	return to != nil && to.HasBase() && !needsNoChange
 }
 
-// isPublic reports whether a value is meant for the client as it is, either because the caller says so
-// with Inverse.Without, or because it sends the client back to the page that it came from.
-func (m *mapper) isPublic(h mappedHeader, value string) bool {
-	return inrewrite.Omits(m.inverse, h.kind) || value == m.mount.Referer && liesBelow(value, prefixOf(m.record))
-}
-
-// tellEveryone keeps all outer handlers from mapping a value, even those beyond the mount.
-func (m *mapper) tellEveryone(h mappedHeader, value string) {
-	for latest := m.record; latest != nil; latest = latest.Mount().Earlier() {
-		for record := latest; record != nil; record = record.Outer() {
-			m.tell(record, h, value)
+// tellOuter is the third step. It leaves notes on to, the result for a value.
+func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
+	switch {
+	case m.record == nil, c == done:
+	case c == verbatim:
+		for record := range m.record.All {
+			m.tellDone(record, h, to)
 		}
+	case m.place == inMount: // it has undone only its own rewrite
+	case m.mount != nil && m.mount.IsLatestRewrite(m.record):
+		if to != value || inrewrite.IsDerived(m.inverse) { // the mount could not do better
+			m.tellDone(&m.mount.Record, h, to)
+		}
+	default:
+		m.tellUndone(h, value, to)
 	}
 }
 
@@ -136,51 +147,25 @@ func (m *mapper) tellUndone(h mappedHeader, value, to string) {
 	if inrewrite.HasMappings(m.inverse) {
 		undone, _ = h.method(m.inverse.With(nil), value)
 	}
-	before := urlOf(h.name, value)
-	hasPrefixes := urlOf(h.name, undone) != before || liesBelow(before, m.restored)
+	before := httpcopy.URLOf(h.name, value)
+	hasPrefixes := httpcopy.URLOf(h.name, undone) != before || liesBelow(before, m.restored)
 	if hasPrefixes && m.place == inProxy {
-		m.tell(m.record, h, undone)
+		m.tellDone(m.record, h, undone)
 	}
 	for record := outer; record != nil && (hasPrefixes || m.cancels); record = record.Outer() {
-		m.tell(record, h, undone)
+		m.tellDone(record, h, undone)
 	}
 }
 
-// tell notes a value in a Record. It does not repeat itself if a caller maps many responses for one request.
-func (m *mapper) tell(record *httpcopy.Record, h mappedHeader, value string) {
-	isOwn := record == m.record
-	note := httpcopy.Mapped{Header: h.name, Value: value, ByOwnProxy: isOwn && m.place == inProxy}
-	isRepeated := isOwn && m.noted != nil && m.noted[identity(note)]
+// tellDone keeps the inverse of a Record from mapping a value. It does not repeat itself if a caller
+// maps many responses for one request.
+func (m *mapper) tellDone(record *httpcopy.Record, h mappedHeader, value string) {
+	kind, isOwn := httpcopy.Done, record == m.record
+	if isOwn && m.place == inProxy {
+		kind = httpcopy.DoneByOwnProxy
+	}
+	isRepeated := isOwn && m.notes.About(h.name, value).Has(kind)
 	if !isRepeated {
-		record.AddMapped(note)
+		record.AddNote(httpcopy.Note{Kind: kind, Header: h.name, Value: value})
 	}
-}
-
-// identity returns the part of a note by which an outer mount recognizes its value, even if a middleware
-// in between has added to a URL's query, or has signed a cookie or changed its other attributes.
-func identity(note httpcopy.Mapped) httpcopy.Mapped {
-	if note.Header != "Set-Cookie" {
-		note.Value, _, _ = strings.Cut(note.Value, "#")
-		note.Value, _, _ = strings.Cut(note.Value, "?")
-		return note
-	}
-	pair, _, _ := strings.Cut(note.Value, ";")
-	name, _, _ := strings.Cut(pair, "=")
-	note.Value = name + ";" + urlOf(note.Header, note.Value)
-	return note
-}
-
-// urlOf returns the Path of a cookie, and any other value as it is.
-func urlOf(header, value string) (path string) {
-	if header != "Set-Cookie" {
-		return value
-	}
-	_, attributes, _ := strings.Cut(value, ";")
-	for attribute := range strings.SplitSeq(attributes, ";") {
-		key, text, _ := strings.Cut(attribute, "=")
-		if strings.EqualFold(strings.TrimSpace(key), "path") {
-			path = strings.TrimSpace(text)
-		}
-	}
-	return path
 }
