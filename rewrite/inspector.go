@@ -41,6 +41,16 @@ func (inspector) WithExchange(v Inverse, x inspect.Exchange) Inverse {
 
 func (inspector) Exchange(v Inverse) inspect.Exchange { return v.exchange }
 
+func (inspector) KeepingPaths(v Inverse, asked URL) Inverse {
+	v.client.prefix, v.upstream.prefix, v.templates, v.derived = "", "", nil, true
+	v.path, v.query = asked.Path, asked.RawQuery
+	return v
+}
+
+func (inspector) FillingHost(host string) Inverse {
+	return Inverse{client: endpoint{host: host}, fillsHost: true}
+}
+
 func (inspector) IsDerived(v Inverse) bool { return v.derived }
 
 func (inspector) HasMappings(v Inverse) bool { return v.mappings != nil }

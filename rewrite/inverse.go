@@ -30,6 +30,7 @@ type Inverse struct {
 	templates *templateInverse // used instead of the prefixes if it is not nil
 	mappings  *Mappings
 	without   uint8 // a bit for each MappingKind that is not derived
+	fillsHost bool  // it does nothing but put client.host into URLs without a host
 
 	path, query string // that the client asked for
 	exchange    inspect.Exchange

@@ -69,6 +69,10 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		}
 	}
 	ref, ok := splitReference(value)
+	if ok && v.fillsHost {
+		lacksHost := ref.scheme != "" && ref.authority == ""
+		return urlPieces{ref.scheme, "://", v.client.host, "", ref.path, ref.tail}, lacksHost && hostname.Check(v.client.host)
+	}
 	if !ok || !v.derived || v.omits(MapLocation) {
 		return to, false
 	}

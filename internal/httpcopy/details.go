@@ -20,7 +20,7 @@ type details struct {
 type flags uint8
 
 const (
-	isBalanced       flags = 1 << iota // the client uses https, although its connection is plain
+	isBalanced       flags = 1 << iota // hasHTTPSInURL held for this request or an earlier one
 	isForward                          // the request was on its way to an upstream when it was copied
 	isBehindMount                      // an outer Record is that of a Mount
 	hasSecureBackend                   // see SetSecureBackend

@@ -49,7 +49,7 @@ func (m *Mount) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
 	m.Context, m.NewHost, m.Original = r.Context(), c.After.Host, r
 	var f flags
 	if r.URL.Scheme == "https" { // an earlier rule may have changed the host by which that is recognized
-		if earlier := m.Earlier(); earlier != nil && earlier.IsBalanced() {
+		if earlier := m.Earlier(); earlier != nil && earlier.has(isBalanced) {
 			f = isBalanced
 		}
 	}
@@ -61,7 +61,7 @@ type mountKey struct{}
 // Value implements context.Context.
 func (m *Mount) Value(key any) any {
 	switch key.(type) {
-	case recordKey, RouterKey:
+	case recordKey, RouterKey, publicKey:
 		return nil
 	case mountKey:
 		return m

@@ -19,11 +19,23 @@ const (
 	// DoneByOwnProxy is Done from a proxy that has used the Record's own inverse. If a proxy
 	// finds it, it is from an earlier attempt, and does not apply.
 	DoneByOwnProxy
+	// PublicPath says that the value has the client's own path, but perhaps not its scheme and host.
+	PublicPath
+	// HostFilled says that an inner mount has given the value its host, which has to become the
+	// client's even if the path cannot be mapped.
+	HostFilled
 )
 
 // AddNote leaves n for those who map the response with the inverse of w.
 func (w *Record) AddNote(n Note) {
 	w.updateDetails(func(d *details) details { return details{d.scheme, d.flags, n, d} })
+}
+
+// AddNoteToAll adds n to [Record.All].
+func (w *Record) AddNoteToAll(n Note) {
+	for record := range w.All {
+		record.AddNote(n)
+	}
 }
 
 // Notes iterates over what AddNote has been given.

@@ -53,7 +53,7 @@ func (w *Record) copyWith(parent context.Context, f flags, r *http.Request, c *C
 		}
 	}
 	namesUpstream := f&isForward != 0 || r.URL.Host != "" && r.URL.Host != c.Before.Host
-	if !namesUpstream && BalancerEndedTLS(r) {
+	if !namesUpstream && hasHTTPSInURL(r) {
 		f |= isBalanced
 	}
 	w.setDetails(c.Before.Scheme, f)
@@ -85,6 +85,14 @@ func (w *Record) All(yield func(*Record) bool) {
 			}
 		}
 	}
+}
+
+// First returns the outermost of [Record.All], which has the URL that the client has sent.
+func (w *Record) First() (first *Record) {
+	for record := range w.All {
+		first = record
+	}
+	return first
 }
 
 // OwnsURL reports whether r has the very URL of the copy that w made for a handler.

@@ -9,9 +9,9 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// BalancerEndedTLS reports whether a middleware has said that the client of a plain connection uses
-// https. It does so by setting r.URL.Scheme, and leaving r.URL.Host empty or equal to r.Host.
-func BalancerEndedTLS(r *http.Request) bool {
+// hasHTTPSInURL reports whether a middleware has given the URL of a plain connection the scheme https, and
+// no other host. Released programs and some libraries say in that way what rewritehttp.TrustHTTPS does.
+func hasHTTPSInURL(r *http.Request) bool {
 	if r.URL.Scheme != "https" || r.TLS != nil || ClaimsHTTPS(r) {
 		return false
 	}
@@ -25,8 +25,11 @@ func ClaimsHTTPS(r *http.Request) bool {
 	return r.TLS == nil && len(r.RequestURI) >= len(scheme) && strings.EqualFold(r.RequestURI[:len(scheme)], scheme)
 }
 
-// IsBalanced reports whether [BalancerEndedTLS] held for the request of w, or for an earlier one.
-func (w *Record) IsBalanced() bool { return w.has(isBalanced) }
+// IsBalanced reports whether the client of w uses https, although its connection is plain. The context
+// is searched only here, because most requests never need the answer.
+func (w *Record) IsBalanced() bool {
+	return w.has(isBalanced) || w.loadDetails().scheme != "https" && TrustsHTTPS(w.Context)
+}
 
 // BeforeBalancer returns a URL of the request of w as it was in front of a balancer that has ended TLS.
 func (w *Record) BeforeBalancer(u rewrite.URL) rewrite.URL {

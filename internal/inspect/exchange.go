@@ -12,6 +12,8 @@ type Exchange struct {
 	UpstreamPort string
 	// RestoresPrefix says that the upstream's base path is the very prefix that the rules have removed.
 	RestoresPrefix bool
+	// Public is the httpcopy.PublicKinds of the request. An Inverse only carries it.
+	Public uint8
 	// Record is the request's *httpcopy.Record, or nil. An Inverse only carries it.
 	Record any
 }

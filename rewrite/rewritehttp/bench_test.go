@@ -2,6 +2,7 @@ package rewritehttp_test
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
@@ -62,4 +63,18 @@ func BenchmarkHandler(b *testing.B) {
 		serving := func(h http.Handler) cost.Setup { return cost.Repeat(func() { h.ServeHTTP(nil, r) }) }
 		cost.Ratio(b, c.name, serving(http.StripPrefix("/api", next)), serving(middleware))
 	}
+}
+
+// BenchmarkTelling compares a mount that is told something with one that is not.
+func BenchmarkTelling(b *testing.B) {
+	app, w, r := pointTo("/login"), httptest.NewRecorder(), read(b, "GET /app/cart")
+	serving := func(h http.Handler) cost.Setup {
+		return cost.Repeat(func() {
+			clear(w.Header())
+			h.ServeHTTP(w, r)
+		})
+	}
+	mount := rewritehttp.Mount("/app", app)
+	cost.Ratio(b, "TrustHTTPS", serving(mount), serving(rewritehttp.TrustHTTPS(mount, always)))
+	cost.Ratio(b, "Public", serving(mount), serving(rewritehttp.Mount("/app", rewritehttp.Public(app))))
 }

@@ -5,8 +5,8 @@
 //
 //	mux.Handle("/app/", rewritehttp.Mount("/app", app))
 //
-// [Handler] does the same for any rules. The other functions are the parts for a proxy or a
-// framework of your own. A minimal proxy is:
+// [Handler] does the same for any rules, and [Public] exempts a handler that writes the client's own
+// paths. The other functions are the parts for a proxy or a framework of your own. A minimal proxy is:
 //
 //	proxy := &httputil.ReverseProxy{
 //		Rewrite:        func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, upstream) },
@@ -41,10 +41,8 @@
 // the request's URL.Scheme and URL.Host select. SetScheme therefore has no
 // effect here, except on which port a later SetPort treats as the default.
 //
-// Behind a balancer that ends TLS, a middleware that you trust can set r.URL.Scheme to "https" before
-// the rewrite, and leave r.URL.Host empty or equal to r.Host. Locations are then mapped back for a
-// client that uses https. [URL] and the choice of routes ignore that, and neither a header nor the
-// request line can claim it.
+// Behind a balancer that ends TLS, [TrustHTTPS] says that the client uses https. Neither a header nor
+// the request line can claim that.
 //
 // # Memory and concurrency
 //

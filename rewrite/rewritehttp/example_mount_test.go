@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -46,4 +47,48 @@ func ExamplePrefix() {
 	handler := rewritehttp.Mount("/shop", rewritehttp.Mount("/en", page))
 	handler.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/shop/en/cart", nil))
 	// Output: /cart links to /shop/en/login
+}
+
+// A login returns to a path that the browser has sent, and which therefore has the prefix.
+func ExamplePublic() {
+	login := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		next := r.FormValue("next")
+		if next != "/app/cart" && next != "/app/orders" { // Public does not check it
+			next = rewritehttp.Prefix(r) + "/"
+		}
+		http.SetCookie(w, &http.Cookie{Name: "user", Value: "ann", Path: "/"})
+		http.Redirect(w, r, next, http.StatusSeeOther)
+	})
+	app := http.NewServeMux()
+	app.Handle("POST /login", rewritehttp.Public(login))
+
+	w := httptest.NewRecorder()
+	rewritehttp.Mount("/app", app).ServeHTTP(w, httptest.NewRequest("POST", "/app/login?next=/app/cart", nil))
+	fmt.Println(w.Header().Get("Location"))
+	fmt.Println(w.Header().Get("Set-Cookie"))
+	// Output:
+	// /app/cart
+	// user=ann; Path=/app
+}
+
+// Only the load balancers may say that a client uses https.
+func ExampleTrustHTTPS() {
+	balancers := netip.MustParsePrefix("192.0.2.0/24")
+	isHTTPS := func(r *http.Request) bool {
+		peer, err := netip.ParseAddrPort(r.RemoteAddr)
+		return err == nil && balancers.Contains(peer.Addr()) && r.Header.Get("X-Forwarded-Proto") == "https"
+	}
+	app := http.RedirectHandler("http://example.com/login", http.StatusFound)
+	handler := rewritehttp.TrustHTTPS(rewritehttp.Mount("/app", app), isHTTPS)
+
+	for _, peer := range []string{"192.0.2.1:1234", "203.0.113.7:1234"} {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/app/cart", nil)
+		r.RemoteAddr = peer
+		r.Header.Set("X-Forwarded-Proto", "https")
+		handler.ServeHTTP(w, r)
+		fmt.Println(w.Header().Get("Location"))
+	}
+	// Output:
+	// https://example.com/app/login
+	// http://example.com/app/login
 }

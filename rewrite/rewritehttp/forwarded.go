@@ -28,11 +28,15 @@ var forwarded = []string{forwardedPrefix, forwardedHost, forwardedFor, forwarded
 // It always removes the client's own values from pr.Out, including alternative
 // spellings such as X_Forwarded_Prefix, so call it for every request if
 // upstreams trust these headers. It also removes alternative spellings of
-// X-Forwarded-For and X-Forwarded-Proto, but not those headers themselves.
+// X-Forwarded-For and X-Forwarded-Proto, but not those headers themselves. If [TrustHTTPS]
+// has said that the client uses https, it sets X-Forwarded-Proto to that.
 //
-// Call it after ProxyRequest.SetXForwarded, which would set the rewritten host.
+// Call it after ProxyRequest.SetXForwarded, which would set the rewritten host and the
+// scheme of the connection.
+//
 // If the upstream uses the prefix and you also use [ModifyResponse], [Handler] or [Mount],
-// delete X-Forwarded-Prefix afterwards so that it is not added twice.
+// delete X-Forwarded-Prefix afterwards so that it is not added twice. In a mount, you can
+// instead wrap the proxy in [Public].
 func SetForwarded(pr *httputil.ProxyRequest) {
 	header := pr.Out.Header
 	for name := range header {
@@ -40,6 +44,9 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 			slices.ContainsFunc(forwarded, func(own string) bool { return isAliasOf(name, own) }) {
 			delete(header, name)
 		}
+	}
+	if httpcopy.TrustsHTTPS(pr.Out.Context()) {
+		header.Set(forwardedProto, "https")
 	}
 	w := httpcopy.RecordOf(pr.Out)
 	if w == nil {
@@ -52,10 +59,7 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 	if prefix != "" && !strings.Contains(prefix, ",") {
 		header.Set(forwardedPrefix, prefix)
 	}
-	for w.Mount().Earlier() != nil {
-		w = w.Mount().Earlier()
-	}
-	if host := w.Client().Host; host != "" && !strings.Contains(host, ",") {
+	if host := w.First().Client().Host; host != "" && !strings.Contains(host, ",") {
 		header.Set(forwardedHost, host)
 	}
 }

@@ -27,6 +27,8 @@ import (
 // clients must not see their paths or hosts.
 //
 // A Location that equals the request's Referer is left alone if it already lies below the [Prefix].
+// An http or https Location with an empty host, such as https:///login, gets the client's host, because
+// a browser would take its first segment for one.
 //
 // next may be an [httputil.ReverseProxy]. If that calls [SetUpstream], the upstream's address and base
 // path are mapped back too. So is the client's host name with the upstream's scheme and port, of
@@ -35,8 +37,8 @@ import (
 // with an upgrade, whose header it writes itself. The Handler then leaves the upstream's headers to
 // that function.
 //
-// A backend that adds the prefix itself, as after [SetForwarded], would get it twice. Put
-// [Middleware] in front of it instead.
+// A backend that adds the prefix itself, as after [SetForwarded], would get it twice. Wrap its proxy in
+// [Public].
 //
 // [httputil.ReverseProxy]: https://pkg.go.dev/net/http/httputil#ReverseProxy
 func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...string) http.Handler {
@@ -88,7 +90,7 @@ func newExchange(w http.ResponseWriter, r *http.Request, c *Change, oldPath stri
 
 func (x *exchange) inverse() rewrite.Inverse { return inverseOfMount(&x.mount, x.mount.Upstream()) }
 
-func (*exchange) place() place { return inMount }
+func (x *exchange) finish(w *ResponseWriter) { w.mapHeader(inMount, x.inverse) }
 
 // requestURI returns the path and query of u. They are usually the end of old, which saves an allocation.
 func requestURI(u *rewrite.URL, old string) string {

@@ -230,6 +230,7 @@ func TestSchemeOfAnHTTPSLocation(t *testing.T) {
 		"with X-Forwarded-Proto":     {func(r *http.Request) { r.Header.Set("X-Forwarded-Proto", "HTTPS, http") }, 4},
 		"with an https request line": {func(r *http.Request) { *r = *read(t, "GET HTTPS://shop.example/api/v1/x") }, 3},
 		"TLS":                        {func(r *http.Request) { r.TLS = new(tls.ConnectionState) }, 7},
+		"TrustHTTPS":                 {func(r *http.Request) { *r = *behindTrust(r) }, 7},
 		"trusted scheme":             {func(r *http.Request) { r.URL.Scheme = "https" }, 7},
 		"trusted scheme and host":    {func(r *http.Request) { r.URL.Scheme, r.URL.Host = "https", r.Host }, 7},
 		"a URL for another host":     {func(r *http.Request) { r.URL.Scheme, r.URL.Host = "https", "web" }, -1},

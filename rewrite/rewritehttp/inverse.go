@@ -41,8 +41,8 @@ func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
 // Behind [Handler] or [Mount], it undoes the rewrite of the innermost one and any later rewrites.
 // The outer ones are left to their own handlers.
 //
-// The upstream's scheme becomes the client's, which the package documentation explains for a client
-// behind a balancer. If it is http, an https Location is mapped like this:
+// The upstream's scheme becomes the client's, which is that of the connection unless [TrustHTTPS]
+// says otherwise. If it is http, an https Location is mapped like this:
 //
 //   - That of an http backend, or of a handler in the same process, stays https, because a balancer may
 //     have ended TLS.
@@ -82,7 +82,7 @@ func inverseOfProxy(w *httpcopy.Record, r *http.Request, aliases []string) rewri
 	if w.IsOfMount() {
 		upstream.Path = withoutEdits(upstream.Path, w.Mount())
 	}
-	x := inspect.Exchange{Record: w, RestoresPrefix: restoresPrefix(w, upstream.Path)}
+	x := exchangeOf(w, r, upstream.Path)
 	if w.Mount() != nil {
 		x.UpstreamPort = unusualPort(r.URL.Host)
 	}
@@ -98,7 +98,11 @@ func inverseOfHandler(w *httpcopy.Record, r *http.Request, aliases []string) rew
 	if isEdited || w.IsOfMount() {
 		upstream.Path = w.NewPath
 	}
-	x := inspect.Exchange{Record: w, InProcess: true, RestoresPrefix: restoresPrefix(w, upstream.Path)}
+	if upstream.Scheme == "" && w.IsBalanced() {
+		upstream.Scheme = "https"
+	}
+	x := exchangeOf(w, r, upstream.Path)
+	x.InProcess = true
 	if w.HasSecureBackend() {
 		x.SecureBackend, upstream.Scheme = true, "" // any other came from the request line
 	}
@@ -130,9 +134,13 @@ func currentURL(r *http.Request) rewrite.URL {
 	return rewrite.URL{Scheme: r.URL.Scheme, Host: httpcopy.Host(r), Path: httpcopy.EscapedPath(r.URL, "")}
 }
 
-// restoresPrefix reports whether a base path in sent has put back what the rules of w had removed.
-func restoresPrefix(w *httpcopy.Record, sent string) bool {
-	return sent == w.Client().Path && sent != w.NewPath
+// exchangeOf returns what is known about r for both a proxy and a handler. sent is the upstream's path.
+func exchangeOf(w *httpcopy.Record, r *http.Request, sent string) inspect.Exchange {
+	x := inspect.Exchange{Record: w, RestoresPrefix: sent == w.Client().Path && sent != w.NewPath}
+	if w.Mount() != nil {
+		x.Public = uint8(httpcopy.PublicKinds(r))
+	}
+	return x
 }
 
 // publicURL returns the client's URL as it was in front of a balancer that has ended TLS.

@@ -61,6 +61,15 @@ func release(rewritten, r *http.Request, inherited *multipart.Form) {
 	}
 }
 
+// releaseUnchanged is release for a request that is r itself, or differs only in its context. Its Pattern
+// is what r would have had without the copy, and so replaces that of an outer router.
+func releaseUnchanged(passed, r *http.Request, inherited *multipart.Form) {
+	if passed.Pattern != r.Pattern {
+		r.Pattern = passed.Pattern
+	}
+	release(passed, r, inherited)
+}
+
 // Rewrite cleans and rewrites the URL as [Middleware] does, but changes r in
 // place and leaves the response to the caller. It is for frameworks that have
 // their own error handling, or that keep a pointer to the request. It sets the

@@ -19,8 +19,10 @@ import (
 //	mux.Handle("/app/", rewritehttp.Mount("/app", app))
 //
 // It is a [Handler] that removes the prefix, and so puts it back into redirects and cookies. For links
-// in pages, next can ask for the [Prefix]. The prefix is compared as by [rewrite.TrimPathPrefix], and
-// "" is the same as "/". Other paths get 404. Cookies do not get a prefix with a comma or a semicolon.
+// in pages, next can ask for the [Prefix]. If a handler's redirects have it already, wrap that in [Public].
+//
+// The prefix is compared as by [rewrite.TrimPathPrefix], and "" is the same as "/". Other paths get
+// 404. Cookies do not get a prefix with a comma or a semicolon.
 // For a policy other than the default [rewrite.Input], put a Handler without rules around the mount.
 //
 // It redirects /app to /app/, so that relative links work, and /app//x to /app/x, so that a second

@@ -32,6 +32,7 @@ type mapper struct {
 	record   *httpcopy.Record   // nil unless the Inverse is that of a request
 	mount    *httpcopy.Mount    // nil unless that request is behind a Handler
 	notes    httpcopy.NoteIndex // of the Record
+	public   httpcopy.Kinds     // what a Public around this place exempts
 	cancels  bool               // the rewrites have led back to the client's path
 	restored string             // the prefix, if a base path has put it back
 }
@@ -39,7 +40,7 @@ type mapper struct {
 func newMapper(inverse rewrite.Inverse, at place) mapper {
 	x := inrewrite.Exchange(inverse)
 	record, _ := x.Record.(*httpcopy.Record)
-	m := mapper{inverse: inverse, place: at, record: record, mount: record.Mount()}
+	m := mapper{inverse: inverse, place: at, record: record, mount: record.Mount(), public: httpcopy.Kinds(x.Public)}
 	if record == nil {
 		return m
 	}
@@ -66,18 +67,29 @@ func (m *mapper) mapValue(h mappedHeader, value string) (string, bool) {
 type class uint8
 
 const (
-	unmapped class = iota // it is as the upstream or the handler wrote it
-	done                  // it has been mapped further inside
-	verbatim              // it is meant for the client as it is
+	unmapped   class = iota // it is as the upstream or the handler wrote it
+	done                    // it has been mapped further inside
+	verbatim                // it is meant for the client as it is
+	publicPath              // only its scheme, host or domain are left
+	emptyHost               // it is unmapped and was written without a host, so it needs the client's even if its path stays
 )
 
 // classify is the first step of mapValue.
 func (m *mapper) classify(h mappedHeader, value string) class {
-	switch noted := m.notes.About(h.name, value); {
-	case noted.Has(httpcopy.Done), noted.Has(httpcopy.DoneByOwnProxy) && m.place != inProxy:
+	noted := m.notes.About(h.name, value)
+	isDone := noted.Has(httpcopy.Done) || noted.Has(httpcopy.DoneByOwnProxy) && m.place != inProxy
+	needsHost := m.place == inMount && lacksHost(h, value)
+	switch {
+	case isDone && needsHost: // its path has been exempted
+		return publicPath
+	case isDone:
 		return done
-	case m.mount != nil && m.isVerbatim(h, value):
+	case m.mount != nil && !needsHost && m.isVerbatim(h, value):
 		return verbatim
+	case m.public.Has(h.kind), noted.Has(httpcopy.PublicPath) && m.place != inProxy:
+		return publicPath
+	case needsHost, noted.Has(httpcopy.HostFilled) && m.place == inMount:
+		return emptyHost
 	}
 	return unmapped
 }
@@ -89,15 +101,33 @@ func (m *mapper) isVerbatim(h mappedHeader, value string) bool {
 }
 
 // convert is the second step, which maps a value. Explicit mappings apply to every class.
-func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
-	switch {
-	case c == done && m.place == inMount:
-		to, _ = h.method(m.inverse.Without(h.kind).Without(rewrite.MapCookieDomain), value)
-	case c == done, c == verbatim:
-		to, _ = h.method(m.inverse.Without(h.kind), value)
-	default:
-		to = m.undo(h, value)
+func (m *mapper) convert(h mappedHeader, c class, value string) string {
+	switch c {
+	case done, verbatim:
+		rest := m.inverse.Without(h.kind)
+		if c == done && m.place == inMount {
+			rest = rest.Without(rewrite.MapCookieDomain)
+		}
+		to, _ := h.method(rest, value)
+		return to
+	case publicPath:
+		return m.undoOrigin(h, value)
+	case emptyHost:
+		filled := withHost(h, value, m.mount.NewHost)
+		if to := m.undo(h, filled); to != filled {
+			return to
+		}
+		return m.undoOrigin(h, filled)
 	}
+	return m.undo(h, value)
+}
+
+// undoOrigin maps all of a value but its path.
+func (m *mapper) undoOrigin(h mappedHeader, value string) string {
+	if m.place == inMount {
+		value = withHost(h, value, m.mount.NewHost)
+	}
+	to, _ := h.method(inrewrite.KeepingPaths(m.inverse, m.record.First().Client()), value)
 	return to
 }
 
@@ -126,13 +156,33 @@ func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 		for record := range m.record.All {
 			m.tellDone(record, h, to)
 		}
+	case c == publicPath:
+		m.tellPublic(h, value, to)
+	case c == emptyHost:
+		m.record.AddNoteToAll(httpcopy.Note{Kind: httpcopy.HostFilled, Header: h.name, Value: to})
 	case m.place == inMount: // it has undone only its own rewrite
+	case m.mount != nil && to == value && lacksHost(h, value): // that is left to the mount
 	case m.mount != nil && m.mount.IsLatestRewrite(m.record):
 		if to != value || inrewrite.IsDerived(m.inverse) { // the mount could not do better
 			m.tellDone(&m.mount.Record, h, to)
 		}
 	default:
 		m.tellUndone(h, value, to)
+	}
+}
+
+// tellPublic keeps all outer handlers from mapping the path of to, and those up to the mount from
+// mapping its origin again.
+func (m *mapper) tellPublic(h mappedHeader, value, to string) {
+	if !m.notes.About(h.name, to).Has(httpcopy.PublicPath) {
+		m.record.AddNoteToAll(httpcopy.Note{Kind: httpcopy.PublicPath, Header: h.name, Value: to})
+	}
+	hasOrigin := m.place == inProxy || to != value // a writer may not know the upstream's address
+	if m.place == inMount || !hasOrigin {
+		return
+	}
+	for record := m.record; record != nil; record = record.Outer() {
+		m.tellDone(record, h, to)
 	}
 }
 

@@ -24,24 +24,20 @@ import (
 // Informational responses other than 101, trailers, and anything written to a
 // hijacked connection are not mapped.
 type ResponseWriter struct {
-	w       http.ResponseWriter
-	source  source // nil once the header is mapped
-	headers headerList
-	outer   http.Header // the values that are already meant for the client
+	w        http.ResponseWriter
+	finisher finisher // nil once the header is mapped
+	headers  headerList
+	outer    http.Header // the values that are already meant for the client
 }
 
-// A source gives a ResponseWriter its Inverse. A Handler would have to allocate a function for that.
-type source interface {
-	inverse() rewrite.Inverse
-	place() place
-}
+// A finisher does the work of a ResponseWriter just before the header is sent. A Handler would have to
+// allocate a function for that.
+type finisher interface{ finish(*ResponseWriter) }
 
-// An inverseFunc is the source of a writer that the caller has made.
+// An inverseFunc is the finisher of a writer that the caller has made.
 type inverseFunc func() rewrite.Inverse
 
-func (f inverseFunc) inverse() rewrite.Inverse { return f() }
-
-func (inverseFunc) place() place { return inWriter }
+func (f inverseFunc) finish(w *ResponseWriter) { w.mapHeader(inWriter, f) }
 
 // NewResponseWriter returns a ResponseWriter that writes to w. inverse and more
 // are as for [MapHeader]. Values that are already in w's header, such as a cookie
@@ -57,8 +53,8 @@ func NewResponseWriter(w http.ResponseWriter, inverse func() rewrite.Inverse, mo
 }
 
 // begin makes Finish map the values that are added from now on.
-func (w *ResponseWriter) begin(s source) {
-	w.source = s
+func (w *ResponseWriter) begin(f finisher) {
+	w.finisher = f
 	if w.headers.anyIn(w.Header()) {
 		w.outer = w.Header().Clone()
 	}
@@ -67,20 +63,24 @@ func (w *ResponseWriter) begin(s source) {
 // Finish maps the header unless that has been done. It is needed for handlers
 // that set a header and return without writing. It sends nothing.
 func (w *ResponseWriter) Finish() {
-	if w.source == nil {
+	if w.finisher == nil {
 		return
 	}
+	w.finisher.finish(w)
+	w.finisher = nil
+}
+
+func (w *ResponseWriter) mapHeader(at place, inverse func() rewrite.Inverse) {
 	header := w.Header()
-	w.headers.apply(header, w.outer, w.source.place(), func() rewrite.Inverse {
+	w.headers.apply(header, w.outer, at, func() rewrite.Inverse {
 		// A handler may assign the same slice to the header of every response.
 		for _, h := range w.headers {
 			if values, ok := header[h.name]; ok {
 				header[h.name] = slices.Clone(values)
 			}
 		}
-		return w.source.inverse()
+		return inverse()
 	})
-	w.source = nil
 }
 
 // Header returns the header of the underlying writer.
@@ -102,17 +102,17 @@ func (w *ResponseWriter) Write(b []byte) (int, error) {
 
 // ReadFrom copies r to the body, so that the server can still use sendfile.
 func (w *ResponseWriter) ReadFrom(r io.Reader) (int64, error) {
-	if w.source == nil {
+	if w.finisher == nil {
 		return io.Copy(w.w, r)
 	}
-	if f, isCallers := w.source.(inverseFunc); isCallers { // it has been promised a single call
-		w.source = inverseFunc(sync.OnceValue(f))
+	if f, isCallers := w.finisher.(inverseFunc); isCallers { // it has been promised a single call
+		w.finisher = inverseFunc(sync.OnceValue(f))
 	}
-	s := w.source
+	f := w.finisher
 	w.Finish()
 	n, err := io.Copy(w.w, r)
 	if n == 0 { // the header has not been sent, so the handler can still redirect to an error page
-		w.begin(s)
+		w.begin(f)
 	}
 	return n, err
 }

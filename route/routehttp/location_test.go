@@ -1,6 +1,7 @@
 package routehttp_test
 
 import (
+	"net/http"
 	"net/http/httptest"
 	"testing"
 
@@ -30,4 +31,20 @@ func TestTheUpstreamsOwnPathNeedsTheSameRoute(t *testing.T) {
 		got, _ := rewritehttp.Inverse(r).Location(own)
 		assert.Equal(t, c.want, got, name)
 	}
+}
+
+// The client's next request will come through the balancer too, and be routed as http again.
+func TestRoutesIgnoreTrustHTTPS(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewriteURL("/index.php?p={id}", "/posts/{id}")}}, nil)
+	table, err := route.NewTable([]route.Route[bool]{{When: route.Conditions{Scheme: "http"}}}, nil)
+	require.NoError(t, err)
+	var got string
+	proxy := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, r, err := routehttp.Route(table, func(bool) *rewrite.Program { return program }, nil, r)
+		require.NoError(t, err)
+		r.URL.Scheme, r.URL.Host = "http", "web"
+		got, _ = rewritehttp.Inverse(r).Location("http://web/posts/8?p=3")
+	})
+	rewritehttp.TrustHTTPS(proxy, func(*http.Request) bool { return true }).ServeHTTP(nil, httptest.NewRequest("GET", "/index.php?p=7", nil))
+	assert.Equal(t, "https://example.com/posts/8?p=3", got)
 }

@@ -19,17 +19,18 @@ func withRouter[T any](r *http.Request, c *httpcopy.Change, t *route.Table[T], r
 	both := &struct {
 		record httpcopy.Record
 		router router[T]
-	}{router: router[T]{r.Context(), t, rules, c.Before, httpcopy.BalancerEndedTLS(r)}}
+	}{router: router[T]{Context: r.Context(), table: t, rules: rules, routed: c.Before}}
+	both.router.record = &both.record
 	return both.record.Copy(&both.router, r, c, "")
 }
 
 // A router is the rewrite.Router of a request, and the context that carries it.
 type router[T any] struct {
 	context.Context
-	table      *route.Table[T]
-	rules      func(T) *rewrite.Program
-	routed     rewrite.URL
-	isBalanced bool // the client uses https, but its requests are routed as http
+	table  *route.Table[T]
+	rules  func(T) *rewrite.Program
+	routed rewrite.URL
+	record *httpcopy.Record
 }
 
 func (c *router[T]) Value(key any) any {
@@ -44,7 +45,7 @@ func (c *router[T]) String() string { return fmt.Sprint(c.Context) }
 
 // SameRoute implements rewrite.Router.
 func (c *router[T]) SameRoute(u rewrite.URL) bool {
-	if c.isBalanced {
+	if c.record.IsBalanced() { // the client uses https, but its requests are routed as http
 		u.Scheme = c.routed.Scheme
 	}
 	header := new(inspect.UnknownHeader)

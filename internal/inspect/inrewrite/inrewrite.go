@@ -14,6 +14,8 @@ var inspector = inspect.Find[interface {
 	WithFollower(rewrite.Inverse, inspect.Follower[rewrite.URL]) rewrite.Inverse
 	WithExchange(rewrite.Inverse, inspect.Exchange) rewrite.Inverse
 	Exchange(rewrite.Inverse) inspect.Exchange
+	KeepingPaths(rewrite.Inverse, rewrite.URL) rewrite.Inverse
+	FillingHost(string) rewrite.Inverse
 	IsDerived(rewrite.Inverse) bool
 	HasMappings(rewrite.Inverse) bool
 	Omits(rewrite.Inverse, rewrite.MappingKind) bool
@@ -56,6 +58,16 @@ func WithExchange(v rewrite.Inverse, x inspect.Exchange) rewrite.Inverse {
 
 // Exchange returns what WithExchange has put into v.
 func Exchange(v rewrite.Inverse) inspect.Exchange { return inspector.Exchange(v) }
+
+// KeepingPaths returns v for values that have the client's paths already. Unlike Inverse.Without, it still
+// maps schemes and hosts, even after an irreversible rule. asked is the URL that the client has sent.
+func KeepingPaths(v rewrite.Inverse, asked rewrite.URL) rewrite.Inverse {
+	return inspector.KeepingPaths(v, asked)
+}
+
+// FillingHost returns an Inverse that only gives host to the http and https URLs that have none. An
+// Inverse knows where the URLs are in each kind of header.
+func FillingHost(host string) rewrite.Inverse { return inspector.FillingHost(host) }
 
 // IsDerived reports whether v knows how the path was rewritten. If so, a URL that it leaves alone needs no mapping.
 func IsDerived(v rewrite.Inverse) bool { return inspector.IsDerived(v) }

@@ -7,6 +7,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"regexp"
 	"strconv"
 	"strings"
@@ -16,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -76,4 +79,23 @@ func TestArchitectureAnswersAsItsTableSays(t *testing.T) {
 		proxy.ServeHTTP(w, httptest.NewRequest("GET", "http://"+row[1], nil))
 		assert.Equal(t, row[2], strconv.Itoa(w.Code), row[1])
 	}
+}
+
+func TestArchitectureMapsALocationAsItSays(t *testing.T) {
+	backend := httptest.NewServer(http.StripPrefix("/v2", application()))
+	defer backend.Close()
+	var inProxy string
+	proxy := &httputil.ReverseProxy{
+		Rewrite: func(pr *httputil.ProxyRequest) {
+			rewritehttp.SetUpstream(pr, &url.URL{Scheme: "http", Host: backend.Listener.Addr().String(), Path: "/v2"})
+		},
+		ModifyResponse: func(res *http.Response) error {
+			err := rewritehttp.ModifyResponse(nil)(res)
+			inProxy = res.Header.Get("Location")
+			return err
+		},
+	}
+	h := rewritehttp.Mount("/shop", rewritehttp.Mount("/en", proxy))
+	assert.Equal(t, "https://shop.example/shop/en/login", follow(h, "https://shop.example/shop/en/to?url="+backend.URL+"/v2/login"))
+	assert.Equal(t, "https://shop.example/en/login", inProxy)
 }

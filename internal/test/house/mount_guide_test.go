@@ -125,15 +125,12 @@ func TestGuideTrustsABalancer(t *testing.T) {
 	backend := httptest.NewServer(application())
 	defer backend.Close()
 	mux, _ := mountProcess(backend.Listener.Addr().String())
-	trusting := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get("X-Forwarded-Proto") == "https" {
-			r.URL.Scheme = "https"
-		}
-		mux.ServeHTTP(w, r)
+	trusting := rewritehttp.TrustHTTPS(mux, func(r *http.Request) bool {
+		return r.Header.Get("X-Forwarded-Proto") == "https"
 	})
 	balancer := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.Header.Set("X-Forwarded-Proto", "https")
-		trusting(w, r)
+		trusting.ServeHTTP(w, r)
 	})
 	assert.Equal(t, "https://example.com/app/login", follow(balancer, "/app/to?url=http://example.com/login"))
 	assert.Equal(t, "http", get(balancer, "/app/proto").Body.String(), "SetXForwarded overwrites it")

@@ -48,15 +48,18 @@ type wrapped struct {
 	name, prefix string
 	handler      http.Handler
 	wholePattern bool // the outer request's Pattern has the prefix
+	isPublic     bool // the paths in responses do not
 }
 
 func wrap(app http.Handler) []wrapped {
 	byHand, mounted := Mount(rewrite.TrimPathPrefix("/v1"), app), rewritehttp.Mount("/v1", app)
 	return []wrapped{
-		{"Middleware", "/v1", byHand, false},
-		{"two Middlewares", "/api/v1", Mount(rewrite.TrimPathPrefix("/api"), byHand), false},
-		{"Mount", "/v1", mounted, true},
-		{"two Mounts", "/api/v1", rewritehttp.Mount("/api", mounted), true},
+		{"Middleware", "/v1", byHand, false, false},
+		{"two Middlewares", "/api/v1", Mount(rewrite.TrimPathPrefix("/api"), byHand), false, false},
+		{"Mount", "/v1", mounted, true, false},
+		{"two Mounts", "/api/v1", rewritehttp.Mount("/api", mounted), true, false},
+		{"TrustHTTPS", "/v1", rewritehttp.TrustHTTPS(mounted, func(*http.Request) bool { return true }), true, false},
+		{"Public", "/v1", rewritehttp.Mount("/v1", rewritehttp.Public(app, rewrite.MapLocation, rewrite.MapCookiePath)), true, true},
 	}
 }
 
@@ -65,11 +68,15 @@ func (w wrapped) expected(bare string) string {
 	if w.wholePattern {
 		bare = ownPattern.ReplaceAllString(bare, "${1}"+w.prefix+"/")
 	}
+	if w.isPublic {
+		return bare
+	}
 	return ownPath.ReplaceAllString(bare, "${1}"+w.prefix+"/")
 }
 
 // Compare checks that app, which has the routes that [Handlers] describes, behaves the same at the
-// root, in one mount and in two, over HTTP/1.1 and HTTP/2. It tries both [Mount] and rewritehttp.Mount.
+// root, in one mount and in two, over HTTP/1.1 and HTTP/2. It tries both [Mount] and rewritehttp.Mount,
+// and the latter with TrustHTTPS and with Public.
 func Compare(t *testing.T, app http.Handler) {
 	t.Setenv("TMPDIR", t.TempDir())
 	mounts := wrap(app)

@@ -21,8 +21,8 @@ import (
 // response of next, even if next replaces the header. For that, next gets a ResponseWriter that
 // supports what a [rewritehttp.ResponseWriter] does. For other URLs it gets the server's own.
 //
-// Behind a balancer that ends TLS, a middleware that you trust has to set r.URL.Scheme to "https", as
-// for [rewritehttp.Mount]. Otherwise every request counts as http, and a redirect to https never ends.
+// Behind a balancer that ends TLS, put [rewritehttp.TrustHTTPS] around it. Otherwise every request
+// counts as http, and a redirect to https never ends.
 func Handler(l *redirect.List, in *rewrite.Input, next http.Handler) http.Handler {
 	if next == nil {
 		next = http.NotFoundHandler()

@@ -81,6 +81,9 @@ func TestSchemeOfTheClient(t *testing.T) {
 		r.TLS = nil
 		assert.Equal(t, redirected, answer(handler, r), "%s: or such a request line", name)
 
+		trusting := rewritehttp.TrustHTTPS(handler, func(*http.Request) bool { return true })
+		assert.Equal(t, served, answer(trusting, get("/a")), "%s: behind TrustHTTPS", name)
+
 		for _, urlHost := range []string{"", "example.com:80"} {
 			r = get("/a")
 			r.Host, r.URL.Scheme, r.URL.Host = "example.com:80", "https", urlHost

@@ -1,0 +1,53 @@
+package routers_test
+
+// The rows about chi in the guide's table of symptoms and remedies.
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/go-chi/chi/v5"
+	chimiddleware "github.com/go-chi/chi/v5/middleware"
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+// throughChi sends a request to a router that has a middleware, and app at /app.
+func throughChi(middleware func(http.Handler) http.Handler, app http.Handler, target string) *httptest.ResponseRecorder {
+	router, w := chi.NewRouter(), httptest.NewRecorder()
+	router.Use(middleware)
+	router.Mount("/app", app)
+	router.ServeHTTP(w, httptest.NewRequest("GET", target, nil))
+	return w
+}
+
+func TestRemediesForRedirectSlashes(t *testing.T) {
+	app := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+	mount := rewritehttp.Mount("/app", app)
+	assert.Equal(t, "/app/", throughChi(chimiddleware.RedirectSlashes, mount, "/app").Header().Get("Location"))
+	assert.Equal(t, "/app", throughChi(chimiddleware.RedirectSlashes, mount, "/app/").Header().Get("Location"))
+
+	exempting := chimiddleware.Maybe(chimiddleware.RedirectSlashes, func(r *http.Request) bool { return r.URL.Path != "/app/" })
+	assert.Equal(t, http.StatusOK, throughChi(exempting, mount, "/app/").Code)
+
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/app")}}, nil)
+	assert.Equal(t, http.StatusOK, throughChi(chimiddleware.RedirectSlashes, rewritehttp.Handler(program, nil, app), "/app").Code)
+}
+
+func TestRemedyForThePatternOfChiInsideChi(t *testing.T) {
+	var ofRequest, ofChi string
+	measuring := func(next http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			next.ServeHTTP(w, r)
+			ofRequest, ofChi = r.Pattern, chi.RouteContext(r.Context()).RoutePattern()
+		})
+	}
+	inner := chi.NewRouter()
+	inner.Get("/u/{id}", func(http.ResponseWriter, *http.Request) {})
+	throughChi(measuring, rewritehttp.Mount("/app", inner), "/app/u/7")
+	assert.Equal(t, "/app/app/u/{id}", ofRequest)
+	assert.Equal(t, "/app/u/{id}", ofChi)
+}

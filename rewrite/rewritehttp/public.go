@@ -1,0 +1,99 @@
+package rewritehttp
+
+// Saying that a handler writes the client's own paths.
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// Public returns a handler that tells the enclosing mounts that next writes paths as the client sees
+// them, so that they get no prefix. That suits a login that returns to next=/app/cart, a redirect to a
+// sibling of the mount, and a proxy whose backend knows its public URL.
+//
+// Wrap single handlers and not a router, whose own redirects need the prefix. Public does not validate a
+// return address: next has to check one that comes from the client, as it would without a mount.
+//
+// kinds says which paths stay as they are written. Without any, it is MapLocation.
+//
+//   - [rewrite.MapLocation] stands for Location, Content-Location, Refresh, and the further headers
+//     that a mount or [ModifyResponse] maps.
+//   - [rewrite.MapCookiePath] stands for the Path of cookies. A handler outside Public then cannot
+//     delete such a cookie with the same Path, since its own gets the prefix.
+//
+// Schemes, hosts and cookie domains are still mapped, and explicit mappings still apply. So is all of a
+// value from a middleware outside Public, such as the cookie of a session. Inside Public, ModifyResponse
+// and a [ResponseWriter] keep the paths too if they use [Inverse], whereas a further mount adds its own
+// prefix. [Prefix] and [SetForwarded] are not affected. Outside a [Mount] or [Handler], as behind
+// [Middleware] alone, Public changes nothing in the response.
+//
+// next gets a writer that supports what a ResponseWriter does. Uploads and the request's Pattern are
+// treated as by [TrustHTTPS].
+//
+// Public panics if next is nil, or if it is given another kind.
+func Public(next http.Handler, kinds ...rewrite.MappingKind) http.Handler {
+	if next == nil {
+		panic("rewritehttp: Public: the handler is nil")
+	}
+	if len(kinds) == 0 {
+		kinds = []rewrite.MappingKind{rewrite.MapLocation}
+	}
+	for _, kind := range kinds {
+		if kind != rewrite.MapLocation && kind != rewrite.MapCookiePath {
+			panic(fmt.Sprintf("rewritehttp: Public: the kind %v has no path: pass MapLocation or MapCookiePath", kind))
+		}
+	}
+	return &public{next, httpcopy.KindsOf(kinds)}
+}
+
+type public struct {
+	next  http.Handler
+	kinds httpcopy.Kinds
+}
+
+func (p *public) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	record := httpcopy.RecordOf(r)
+	if record.Mount() == nil {
+		defer releaseUnchanged(r, r, r.MultipartForm)
+		p.next.ServeHTTP(w, r)
+		return
+	}
+	x := &publicExchange{record: record, kinds: p.kinds}
+	if len(w.Header()) > 0 {
+		x.outer = w.Header().Clone()
+	}
+	x.writer.w, x.writer.finisher = w, x
+	passed := httpcopy.WithPublic(r, p.kinds)
+	defer releaseUnchanged(passed, r, r.MultipartForm)
+	defer x.writer.Finish()
+	p.next.ServeHTTP(&x.writer, passed)
+}
+
+// A publicExchange is the state of one request in Public.
+type publicExchange struct {
+	writer ResponseWriter
+	record *httpcopy.Record
+	kinds  httpcopy.Kinds
+	outer  http.Header // the values that were there before the handler ran
+}
+
+// finish notes the values that the handler has written. Each outer writer has its own list of headers,
+// so any value that may have a path counts.
+func (x *publicExchange) finish(w *ResponseWriter) {
+	for name, values := range w.Header() {
+		kind := rewrite.MapLocation
+		if name == "Set-Cookie" {
+			kind = rewrite.MapCookiePath
+		}
+		for _, value := range values {
+			if x.kinds.Has(kind) && strings.Contains(value, "/") && !slices.Contains(x.outer[name], value) {
+				x.record.AddNoteToAll(httpcopy.Note{Kind: httpcopy.PublicPath, Header: name, Value: value})
+			}
+		}
+	}
+}
