@@ -1,101 +1,111 @@
 package regex
 
-// A sample for each alternative of an expression.
+// The alternatives of an expression, each with a sample.
 
 import (
+	"regexp"
 	"regexp/syntax"
 	"slices"
 	"strings"
 )
 
 const (
-	mostCombined = 64 // beyond so many texts, not all combinations of alternatives are made
+	mostCombined = 64 // beyond so many, not all combinations of alternatives are made
 	mostMembers  = 10 // of a class that counts as a list of alternatives, as (1|2) is parsed to [12]
 )
 
-// Alternatives returns texts that e probably matches, among which each alternative occurs, and each
-// optional part both occurs and is missing. A run such as .* stays empty, and text that ignores case is
-// in lower case.
-func (e *Expr) Alternatives() []string { return alternatives(e.tree) }
+// An Alternative is one way through an expression.
+type Alternative struct {
+	Expr   string // what is left of the expression; repeats and large classes stay whole, so several can share it
+	Sample string // a text that it probably matches, in lower case where it ignores case
+}
 
-func alternatives(re *syntax.Regexp) (texts []string) {
+// Alternatives returns ways through e, among which each alternative occurs, and each optional part both
+// occurs and is missing. A run such as .* stays empty in their samples.
+func (e *Expr) Alternatives() []Alternative { return alternatives(e.tree) }
+
+func alternatives(re *syntax.Regexp) (list []Alternative) {
 	switch re.Op {
 	case syntax.OpCharClass:
 		return someMembers(re)
-	case syntax.OpCapture, syntax.OpPlus:
+	case syntax.OpCapture:
 		return alternatives(re.Sub[0])
 	case syntax.OpQuest:
-		return repetitions(re.Sub[0], 0, 1)
+		return append([]Alternative{{}}, alternatives(re.Sub[0])...)
+	case syntax.OpPlus:
+		return repetitions(re, 1, 1)
 	case syntax.OpRepeat:
-		return repetitions(re.Sub[0], slices.Compact([]int{re.Min, max(re.Min, re.Max)})...)
+		return repetitions(re, re.Min, max(re.Min, re.Max))
 	case syntax.OpStar:
-		if len(re.Sub[0].Sub) == 0 {
-			return []string{""}
+		if len(re.Sub[0].Sub) > 0 {
+			return repetitions(re, 0, 1)
 		}
-		return repetitions(re.Sub[0], 0, 1)
 	case syntax.OpAlternate:
 		for _, sub := range re.Sub {
-			texts = append(texts, alternatives(sub)...)
+			list = append(list, alternatives(sub)...)
 		}
-		return texts
+		return list
 	case syntax.OpConcat:
-		texts = []string{""}
+		list = []Alternative{{}}
 		for _, sub := range re.Sub {
-			texts = combine(texts, alternatives(sub))
+			list = combine(list, alternatives(sub))
 		}
-		return texts
+		return list
 	}
-	text := string(appendSample(nil, re, 0))
-	if re.Flags&syntax.FoldCase != 0 {
-		text = strings.ToLower(text)
+	sample := string(appendSample(nil, re, 0))
+	if re.Op == syntax.OpLiteral && folds(re) {
+		sample = strings.ToLower(sample)
+		return []Alternative{{"(?i:" + regexp.QuoteMeta(sample) + ")", sample}}
 	}
-	return []string{text}
+	return []Alternative{{re.String(), sample}}
 }
 
 // someMembers returns the characters of paths in a small class, and two of those in a large one.
-func someMembers(class *syntax.Regexp) (members []string) {
+func someMembers(class *syntax.Regexp) (members []Alternative) {
+	ignoresCase := class.Flags&syntax.FoldCase != 0
 	for _, r := range pathRunes {
-		isOtherCase := class.Flags&syntax.FoldCase != 0 && 'A' <= r && r <= 'Z'
+		isOtherCase := ignoresCase && 'A' <= r && r <= 'Z'
 		if inClass(class.Rune, r) && !isOtherCase {
-			members = append(members, string(r))
+			members = append(members, alternatives(&syntax.Regexp{Op: syntax.OpLiteral, Rune: []rune{r}, Flags: class.Flags})...)
 		}
-	}
-	if len(members) > mostMembers {
-		return members[:2]
+		if len(members) > mostMembers {
+			whole := class.String()
+			return []Alternative{{whole, members[0].Sample}, {whole, members[1].Sample}}
+		}
 	}
 	return members
 }
 
-// repetitions returns the alternatives of re, repeated as often as each of counts says.
-func repetitions(re *syntax.Regexp, counts ...int) (texts []string) {
-	if slices.Max(counts) == 0 { // re compiles to nothing, so no limit has bounded its size
-		return []string{""}
+// repetitions returns a repeat with samples of its body, each taken the fewest and the most times.
+func repetitions(re *syntax.Regexp, fewest, most int) (list []Alternative) {
+	whole := re.String()
+	if most == 0 { // the body of {0} compiles to nothing, so no limit has bounded its size
+		return []Alternative{{Expr: whole}}
 	}
-	once := alternatives(re)
-	for _, n := range counts {
-		if n == 0 {
-			texts = append(texts, "")
-			continue
-		}
-		for _, text := range once {
-			texts = append(texts, strings.Repeat(text, n))
+	body := alternatives(re.Sub[0])
+	for _, n := range slices.Compact([]int{fewest, most}) {
+		for _, once := range body {
+			list = append(list, Alternative{whole, strings.Repeat(once.Sample, n)})
 		}
 	}
-	return texts
+	return slices.Compact(list)
 }
 
 // combine returns each of heads with each of tails, or with one of them if those would be too many.
-func combine(heads, tails []string) (texts []string) {
+func combine(heads, tails []Alternative) (list []Alternative) {
+	add := func(head, tail Alternative) {
+		list = append(list, Alternative{head.Expr + tail.Expr, head.Sample + tail.Sample})
+	}
 	if len(heads)*len(tails) > mostCombined {
 		for i := range max(len(heads), len(tails)) {
-			texts = append(texts, heads[i%len(heads)]+tails[i%len(tails)])
+			add(heads[i%len(heads)], tails[i%len(tails)])
 		}
-		return texts
+		return list
 	}
 	for _, head := range heads {
 		for _, tail := range tails {
-			texts = append(texts, head+tail)
+			add(head, tail)
 		}
 	}
-	return texts
+	return list
 }

@@ -9,10 +9,14 @@ import (
 )
 
 func TestAlternatives(t *testing.T) {
-	alternativesOf := func(expr string) []string {
+	alternativesOf := func(expr string) (samples []string) {
 		e, fault := Parse(expr)
 		require.Nil(t, fault)
-		return e.Alternatives()
+		for _, a := range e.Alternatives() {
+			assert.Regexp(t, "^"+a.Expr+"$", a.Sample)
+			samples = append(samples, a.Sample)
+		}
+		return samples
 	}
 	for expr, want := range map[string]string{
 		`/(admin|metrics).*`: "/admin /metrics",

@@ -161,14 +161,13 @@ func hasProtected(entries []Entry) bool {
 type candidate struct {
 	*Entry
 	overlap.Path
-	home       *hostRoutes       // the routes of its host, or nil if Protect has added the entry
-	isRival    func(*Entry) bool // set if it stands in for a guarded path with a mistake
-	exceptions []*candidate      // to a stand-in, which seem to have its very path; see closePartialDetour
-	rank       int               // its place in the order in which a table would try the host's routes
-	yieldsTo   []*candidate      // the routes that have to be moved before it
-	forGaps    []*candidate      // the added routes that are tried directly before it
-	placed     bool              // hostRoutes.sorted has begun to place it
-	ordered    bool              // hostRoutes.sorted has appended it to the new order
+	home     *hostRoutes       // the routes of its host, or nil if Protect has added the entry
+	isRival  func(*Entry) bool // set if it stands in for a guarded path with a mistake
+	rank     int               // its place in the order in which a table would try the host's routes
+	yieldsTo []*candidate      // the routes that have to be moved before it
+	forGaps  []*candidate      // the added routes that are tried directly before it
+	placed   bool              // hostRoutes.sorted has begun to place it
+	ordered  bool              // hostRoutes.sorted has appended it to the new order
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {
@@ -186,6 +185,8 @@ type hostRoutes struct {
 	leadsTo  map[Target]bool         // the targets of the valid backends
 	byPath   map[Source][]*candidate // by Source without its Part
 	isRanked bool                    // the routes have their ranks
+
+	closedGaps map[gapKey]bool
 
 	work       int             // how many pairs of routes have been compared
 	gapWork    int             // the same in the search for gaps

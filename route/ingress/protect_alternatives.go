@@ -3,6 +3,7 @@ package ingress
 import (
 	"slices"
 
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
@@ -11,58 +12,66 @@ import (
 // requests, but those for /metrics must not reach a broader route.
 
 // closeAlternatives closes those of own.g that the equal routes leave to a broader one.
-func (p *protector) closeAlternatives(h *hostRoutes, own ownPath, added *additions) {
+func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 	g := own.g
 	isWrittenAlike := func(e *candidate) bool { return e.Pattern.Path == g.Pattern.Path && !overlap.IsLiteral(&e.Pattern) }
 	if allOf(own.equal, isWrittenAlike) {
 		return
 	}
-	for _, path := range g.Alternatives() {
+	key := h.matchOf(g)
+	for _, a := range g.Alternatives() {
 		isPaid := h.payForGaps(len(own.equal))
 		if !isPaid {
 			return
 		}
-		if allOf(own.equal, func(e *candidate) bool { return e.Covers(path) }) {
+		if allOf(own.equal, func(e *candidate) bool { return e.Covers(a.Sample) }) {
 			continue // it fares like the first
 		}
-		for _, gap := range p.findGaps(h, h.ownPathOf(path, own), path) {
-			isNew := added.markGap(h, g, gap)
-			if !isNew {
+		for _, gap := range p.findGaps(h, h.ownPathOf(a, own), a.Sample) {
+			if h.closedGaps[gapKey{key, gap.broader}] {
 				continue
 			}
 			h.gapWork += len(g.Alternatives())
-			if allOf(g.Alternatives(), gap.broader.Covers) {
-				p.closeGap(h, g, gap)
-			} else {
-				p.closePartialDetour(h, own, gap.broader, added)
+			if part := p.partWithin(gap.broader, g, a); part != nil {
+				p.closeGap(h, part, gap)
 			}
 		}
 	}
 }
 
 // ownPathOf returns own with the routes that were written for one alternative as the equal ones.
-func (h *hostRoutes) ownPathOf(alternative *overlap.Path, own ownPath) ownPath {
-	own.equal = nil
-	for e := range h.index().Near(alternative.Beginning()) {
+func (h *hostRoutes) ownPathOf(a overlap.Alternative, own ownPath) ownPath {
+	result := ownPath{g: own.g, scheme: own.scheme}
+	isSame := func(other overlap.Alternative) bool { return other.Sample.Compare(a.Sample) == overlap.Same }
+	for e := range h.index().Near(a.Sample.Beginning()) {
 		h.gapWork++
-		if e.Exposes(own.g.Entry) && e.Covers(alternative) && !slices.Contains(own.broader, e) {
-			own.equal = append(own.equal, e)
+		if !e.Exposes(own.g.Entry) || !e.Covers(a.Sample) {
+			continue
+		}
+		h.gapWork += len(e.Alternatives())
+		if slices.Contains(own.broader, e) && !slices.ContainsFunc(e.Alternatives(), isSame) {
+			result.broader = append(result.broader, e)
+		} else {
+			result.equal = append(result.equal, e)
 		}
 	}
-	return own
+	return result
 }
 
-// closePartialDetour is for a broader route that matches only some alternatives, as /api does of
-// /(admin|api/keys). The stand-in for a gap could take the requests of the equal routes, so this adds an
-// ordinary one, to which they are exceptions.
-func (p *protector) closePartialDetour(h *hostRoutes, own ownPath, detour *candidate, added *additions) {
-	h.gapWork += workPerCopy
-	isNew := added.standIns[h.matchOf(own.g)] == nil
-	standIn := p.closeDetour(h, own.g, detour, own.scheme, added)
-	if isNew {
-		// With guards, a later pass of Protect would put it before those routes after all.
-		standIn.exceptions, standIn.Policies = own.equal, nil
+// partWithin returns as much of g as a stand-in can close without taking requests that r does not match.
+// That is g itself, or only the alternative a, as for /api beside /(admin|api/keys), or else nil.
+func (p *protector) partWithin(r, g *candidate, a overlap.Alternative) *candidate {
+	isWithin := func(other overlap.Alternative) bool { return r.Covers(other.Sample) }
+	if allOf(g.Alternatives(), isWithin) {
+		return g
 	}
+	part := *g.Entry
+	part.Pattern.Path = a.Expr
+	hasWholePart := allOf(g.Alternatives(), func(other overlap.Alternative) bool { return other.Expr != a.Expr || isWithin(other) })
+	if !hasWholePart || route.Validate(part.Pattern, route.Conditions{}, p.options) != nil {
+		return nil
+	}
+	return newCandidate(&part, g.home)
 }
 
 func allOf[T any](list []T, holds func(T) bool) bool {

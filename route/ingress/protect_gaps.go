@@ -102,6 +102,14 @@ type gapKey struct {
 // the requests that somebody meant to be open: the exceptions to g, and the routes of h that it hides.
 func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 	r := gap.broader
+	key := gapKey{h.matchOf(g), r}
+	if h.closedGaps[key] {
+		return
+	}
+	if h.closedGaps == nil {
+		h.closedGaps = make(map[gapKey]bool)
+	}
+	h.closedGaps[key] = true
 	var meant, guardedBelow []*candidate
 	if g.home != h {
 		for e := range g.home.index().Near(g.Beginning()) {

@@ -170,76 +170,51 @@ func (h *hostRoutes) targets(yield func(Target) bool) {
 // there. The exceptions to such a path, such as an open /admin/logo below a guarded /admin, have to
 // stay open. So each gets a copy of the detour, and these copies precede the stand-ins.
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
-	added := additions{opened: make(map[match]bool), standIns: make(map[match]*candidate), gaps: make(map[gapKey]bool)}
+	var open, closed []*candidate
 	var ownPaths []ownPath
+	opened, standIns := make(map[match]bool), make(map[match]*candidate)
 	for g := range p.guardsNear(h) {
 		h.work++
 		if h.work > maxWork {
 			return nil
 		}
-		detour, scheme, own := p.detour(h, g, added.standIns[h.matchOf(g)])
-		if detour != nil {
-			p.closeDetour(h, g, detour, scheme, &added)
+		key := h.matchOf(g)
+		detour, scheme, own := p.detour(h, g, standIns[key])
+		if own != nil {
+			ownPaths = append(ownPaths, *own)
+			for _, gap := range p.findGaps(h, *own, &g.Path) {
+				p.closeGap(h, g, gap)
+			}
 		}
-		if own == nil {
+		if detour == nil {
 			continue
 		}
-		ownPaths = append(ownPaths, *own)
-		for _, gap := range p.findGaps(h, *own, &g.Path) {
-			isNew := added.markGap(h, g, gap)
-			if isNew {
-				p.closeGap(h, g, gap)
+		if standIns[key] == nil {
+			standIns[key] = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
+			closed = append(closed, standIns[key])
+			p.detours[[2]string{h.name, g.Source.Namespace}]++
+			p.report(h, g, detour)
+		}
+		standIns[key].standIn(g, detour)
+		if standIns[key].When.Scheme != scheme {
+			standIns[key].When.Scheme = "" // two guards of the path need it for different schemes
+		}
+		for inner := range g.home.index().Near(g.Beginning()) {
+			h.work++
+			if g.home == h {
+				continue // the exceptions to g are routes of h already
+			}
+			if inner.isOpenExceptionTo(g, detour) && !opened[h.matchOf(inner)] {
+				open = append(open, h.repeat(inner, *detour.Entry))
+				opened[h.matchOf(inner)] = true
 			}
 		}
 	}
 	h.gapWork = 0 // so that neither search uses up the budget of the other
 	for _, own := range ownPaths {
-		p.closeAlternatives(h, own, &added)
+		p.closeAlternatives(h, own)
 	}
-	return append(added.open, added.closed...)
-}
-
-// additions are what closeDetours has added to one host so far.
-type additions struct {
-	open, closed []*candidate
-	opened       map[match]bool       // the matches of open
-	standIns     map[match]*candidate // closed, by their matches
-	gaps         map[gapKey]bool
-}
-
-// markGap records a gap beside g, and reports whether it is new.
-func (a *additions) markGap(h *hostRoutes, g *candidate, gap gap) bool {
-	key := gapKey{h.matchOf(g), gap.broader}
-	isNew := !a.gaps[key]
-	a.gaps[key] = true
-	return isNew
-}
-
-// closeDetour adds the stand-in for g, which it returns, and the copies for its exceptions.
-func (p *protector) closeDetour(h *hostRoutes, g, detour *candidate, scheme string, added *additions) *candidate {
-	key := h.matchOf(g)
-	standIn := added.standIns[key]
-	if standIn == nil {
-		standIn = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
-		added.standIns[key], added.closed = standIn, append(added.closed, standIn)
-		p.detours[[2]string{h.name, g.Source.Namespace}]++
-		p.report(h, g, detour)
-	}
-	standIn.standIn(g, detour)
-	if standIn.When.Scheme != scheme {
-		standIn.When.Scheme = "" // two guards of the path need it for different schemes
-	}
-	for inner := range g.home.index().Near(g.Beginning()) {
-		h.work++
-		if g.home == h {
-			continue // the exceptions to g are routes of h already
-		}
-		if inner.isOpenExceptionTo(g, detour) && !added.opened[h.matchOf(inner)] {
-			added.open = append(added.open, h.repeat(inner, *detour.Entry))
-			added.opened[h.matchOf(inner)] = true
-		}
-	}
-	return standIn
+	return append(open, closed...)
 }
 
 // isOpenExceptionTo reports whether c is an exception to g whose requests detour may serve. It is none if

@@ -35,9 +35,6 @@ func (e *Entry) isConditional() bool {
 
 // within reports whether c is more specific than outer.
 func (c *candidate) within(outer *candidate) bool {
-	if slices.Contains(outer.exceptions, c) {
-		return true
-	}
 	relation := c.Compare(&outer.Path)
 	return relation == overlap.Narrower || relation == overlap.Same && c.isConditional() && !outer.isConditional()
 }

@@ -45,11 +45,19 @@ func TestOwnRoutesForAllAlternativesNeedNoWarning(t *testing.T) {
 		`/(admin|metrics)`: {"/admin", "/metrics", "/"},
 		`/(admin|health)`:  {"'/(health|admin)', path_type: RegexFirst", "/"},
 		`/admin(/|$)(.*)`:  {"/admin", "/"},
+		`/(admin|status)`:  {"/admin", "'/(health|status)', path_type: RegexFirst", "/"},
 		`/admin/?.*`:       {"/admin", "/"},
 		`/admin/[^/]+$`:    {"'/admin/{id}', path_type: Template", "/"},
 	} {
 		assert.Empty(t, serveFile(t, guardedEverywhere(expr, routes...)).Problems, expr)
 	}
+}
+
+func TestClosingOneAlternativeLeavesTheOthersAlone(t *testing.T) {
+	file := guardedEverywhere(`/(?i)(admin|api/keys|metrics)`, "/admin", "/api") + "\n- {path: /metrics/pub, upstream: 'x:1'}"
+	targets := []string{"/api/KEYS", "/admin", "/metrics", "/metrics/pub"}
+	assert.Equal(t, []int{500, 200, 404, 404}, serveFile(t, file).statuses(targets...))
+	assert.Equal(t, []int{500, 200, 200, 200}, serveFile(t, file+"\n- {host: h, upstream: 'y:1'}").statuses(targets...))
 }
 
 func TestOrderOfAlternativesOpensNothing(t *testing.T) {

@@ -36,7 +36,7 @@ type Path struct {
 	table                *route.Table[bool]
 
 	divide       sync.Once
-	alternatives []*Path
+	alternatives []Alternative
 }
 
 // IsLiteral reports whether p is an exact path or a prefix.
@@ -106,9 +106,14 @@ func (p *Path) Covers(q *Path) bool {
 	return all
 }
 
-// Alternatives returns a literal path for each alternative of an expression, such as /admin and /metrics
-// for /(admin|metrics). The typical requests of p itself are only those of the first.
-func (p *Path) Alternatives() []*Path {
+// An Alternative is a part of an expression, as /metrics is of /(admin|metrics).
+type Alternative struct {
+	Expr   string // as in regex.Alternative
+	Sample *Path  // a literal path within it
+}
+
+// Alternatives returns those of an expression. The typical requests of p itself are only those of the first.
+func (p *Path) Alternatives() []Alternative {
 	p.divide.Do(func() {
 		if IsLiteral(p.Of) || p.Of.Type == route.Template {
 			return
@@ -118,13 +123,13 @@ func (p *Path) Alternatives() []*Path {
 			return
 		}
 		p.prepare()
-		for _, text := range e.Alternatives() {
-			pattern := route.Pattern{Path: text, Type: route.Exact}
-			if p.matches(asFolder(text) + "~") {
+		for _, a := range e.Alternatives() {
+			pattern := route.Pattern{Path: a.Sample, Type: route.Exact}
+			if p.matches(asFolder(a.Sample) + "~") {
 				pattern.Type = route.TextPrefix
 			}
-			if p.matches(text) {
-				p.alternatives = append(p.alternatives, &Path{Of: &pattern})
+			if p.matches(a.Sample) {
+				p.alternatives = append(p.alternatives, Alternative{a.Expr, &Path{Of: &pattern}})
 			}
 		}
 	})
