@@ -92,7 +92,11 @@ func Readings(p, reserved string) (list []string) {
 	}
 	// Java's servers drop path parameters, and those of Windows accept backslashes.
 	bare := parameters.ReplaceAllString(p, "")
-	for _, form := range slices.Compact([]string{p, backslashes.Replace(p), backslashes.Replace(bare), bare}) {
+	forms := []string{p, backslashes.Replace(bare), bare}
+	if slashed := backslashes.Replace(p); strings.Count(slashed, "/") > strings.Count(forms[1], "/") {
+		forms = append(forms, slashed) // a backslash has been dropped with a parameter
+	}
+	for _, form := range slices.Compact(forms) {
 		// A backend that routes before it decodes keeps a%2Fb as one segment.
 		if merged := mergeSlashes(form); merged != p {
 			list = append(list, merged)
