@@ -217,11 +217,24 @@ func (b *Budget) Select(f *Filter, path string, pass *Pass, try func(index int, 
 		case e == nil || pass.isHasty(i):
 			verdict = Free
 		case pass.GaveUp || !b.Covers(e, path):
-			verdict = e.byOpenings(path)
+			verdict = b.admitCostly(&f.items[i], path, pass)
 		}
 		return verdict == Skip || !try(i, verdict)
 	})
 	b.steps = max(b.steps-(given-pass.Steps), 0) // try may have made passes of its own
+}
+
+// admitCostly decides on a candidate that may exceed the budget, or that its pass has not checked.
+func (b *Budget) admitCostly(it *item, path string, pass *Pass) Verdict {
+	verdict := it.priced.byOpenings(path)
+	if verdict != Pay || it.exact == nil || b.steps == 0 {
+		return verdict
+	}
+	isRuledOut := it.exact.rulesOut(path, pass.Verbatim, &b.steps)
+	if isRuledOut {
+		return Skip
+	}
+	return Pay
 }
 
 // Payer returns the Budget that pays for an expression with the given verdict.

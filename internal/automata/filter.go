@@ -29,6 +29,7 @@ type Filter struct {
 // An item has what FilterBuilder.Compile or AddPrefix were given.
 type item struct {
 	priced    *Priced // nil if it is free
+	exact     *Filter // nil unless this one has left out some of its repetitions; see Repeats
 	prefix    string  // in lower case
 	bySegment bool
 }
@@ -154,6 +155,17 @@ func (f *Filter) Candidates(path string, p *Pass, yield func(index int) bool) {
 	if w.memory != nil {
 		w.memory.release()
 	}
+}
+
+// rulesOut reports whether the only expression of f cannot match text. The arguments are as in a Pass.
+func (f *Filter) rulesOut(text string, verbatim bool, steps *int) bool {
+	pass, ruledOut := Pass{Before: 1, Thorough: true, Verbatim: verbatim, Steps: *steps}, true
+	f.Candidates(text, &pass, func(int) bool {
+		ruledOut = false
+		return false
+	})
+	*steps = pass.Steps
+	return ruledOut
 }
 
 // yieldAll yields the candidates of a pass that has given up. No budget bounds the prefixes among them,

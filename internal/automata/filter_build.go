@@ -25,7 +25,9 @@ const (
 // Repeats has the expressions whose counted repeats have taken many states in one of the Filters of a
 // list or table. The limit on growth counts such an expression once, however many hosts have it. So the
 // later Filters spell out only its first repetitions, and treat the others as a repeated class.
-type Repeats map[string]bool
+//
+// The values are exact Filters of one expression each, which those share. They are nil until one is needed.
+type Repeats map[string]*Filter
 
 // modestStates returns how many states an expression may take in every Filter. That is enough for one
 // that has not grown in the sense of package regex.
@@ -95,13 +97,17 @@ func (b *FilterBuilder) AddPrefix(text string, bySegment bool) {
 func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 	b.begin()
 	b.statesBefore, b.mostStates = len(b.leading), math.MaxInt
-	if b.Repeats[expr] {
+	exact, isCopy := b.Repeats[expr]
+	if isCopy {
 		b.mostStates = modestStates(expr)
 	}
+	if isCopy && exact == nil && e != nil {
+		exact = NewFilter([]string{expr})
+	}
 	end := b.join(b.follow([]*state{b.anywhere}, tree))
-	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e})
-	if b.Repeats != nil && b.newStates() > modestStates(expr) {
-		b.Repeats[expr] = true
+	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e, exact: exact})
+	if isCopy || b.Repeats != nil && b.newStates() > modestStates(expr) {
+		b.Repeats[expr] = exact
 	}
 }
 

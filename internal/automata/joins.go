@@ -4,12 +4,17 @@ package automata
 // the instructions between two of those for each way that leads to them: a{1,500}\B{1000} has 500 ways
 // into the same 1,000 assertions. So the places where ways meet are recorded too.
 
+import "slices"
+
 // maxRepeated is how many instructions a search may repeat behind such a place. Ordinary expressions
 // seldom have more there, and so do not pay for an opJoin.
 const maxRepeated = 3
 
 // addJoins puts an opJoin before each instruction that needs one, and returns how many it has added.
 func (t *translator) addJoins() int {
+	if !slices.ContainsFunc(t.insts, func(in *inst) bool { return in != nil && in.op == opSplit }) {
+		return 0
+	}
 	var links []**inst
 	for _, in := range t.insts {
 		if in != nil && in.next.beginsLongStretch() {

@@ -96,16 +96,7 @@ func (re *Regexp) fallback() *regexp.Regexp { return re.standard.get(regexp.Must
 // steps is as in a [Pass].
 func (re *Regexp) RulesOut(path string, steps *int) bool {
 	f := re.filter.get(newAnchoredFilter, re.expr)
-	if f == nil {
-		return false
-	}
-	pass, ruledOut := Pass{Before: 1, Thorough: true, Steps: *steps}, true
-	f.Candidates(path, &pass, func(int) bool {
-		ruledOut = false
-		return false
-	})
-	*steps = pass.Steps
-	return ruledOut
+	return f != nil && f.rulesOut(path, false, steps)
 }
 
 func newAnchoredFilter(expr string) *Filter {

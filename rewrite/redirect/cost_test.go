@@ -130,6 +130,18 @@ func TestWorkOfOneLargeExpressionInManyRules(t *testing.T) {
 	}
 }
 
+func TestEveryCopyOfALargeExpressionIsRuledOut(t *testing.T) {
+	const expr = `^/.*[a-z]{400}$`
+	list := compile(t, rules{{Host: "a", Path: expr, Status: 410}, {Host: "b", Path: expr, Status: 410}}, nil)
+	for _, host := range []string{"a", "b"} {
+		for path, want := range map[string]int{strings.Repeat("/"+strings.Repeat("a", 290), 20): 0, "/" + strings.Repeat("a", 400): 410} {
+			got, err := list.Find(rewrite.URL{Host: host, Path: path})
+			require.NoError(t, err, host)
+			assert.Equal(t, want, got.Status, host)
+		}
+	}
+}
+
 func TestRulesThatArePassedOverAreBounded(t *testing.T) {
 	exempting := func(n int, path string) *redirect.List {
 		return compile(t, append(slices.Repeat(rules{{Path: path, Unless: []string{path}}}, n), redirect.Rule{Status: 410}), nil)
