@@ -3,6 +3,7 @@ package ingress
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/route"
@@ -72,6 +73,7 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
 	own, byName := groupByHost(t.Entries, rivals)
 	foreign, _ := groupByHost(others, nil)
+	p.withoutRoot = sync.OnceValue(func() map[string][]*hostRoutes { return hostsWithoutRoot(foreign) })
 	p.inherited = findAliases(t.Entries, byName)
 	p.indexGuards(slices.Concat(own, foreign))
 	refused := findRefusedHosts(others)
@@ -241,6 +243,8 @@ type protector struct {
 	limit     int64                     // the most that a namespace may have spent
 	detours   map[[2]string]int         // the number of stand-ins, by host and by the namespace of the guard
 	problems  []Problem
+
+	withoutRoot func() map[string][]*hostRoutes // hostsWithoutRoot of the other tables
 }
 
 type guardKey struct {

@@ -98,7 +98,7 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 		for to := range h.targets {
 			for _, host := range hosts {
 				for _, g := range p.guards[guardKey{host, to}] {
-					if h.triesFirst(g) {
+					if p.triesFirst(h, g) {
 						continue
 					}
 					if g.home != h && p.isPastLimit(h, g.Source.Namespace) {
@@ -120,8 +120,8 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 
 // triesFirst reports whether the requests for h meet g itself, so that they have no detour around it.
 // A guard for one scheme does not count, because the requests with the other scheme pass it by.
-func (h *hostRoutes) triesFirst(g *candidate) bool {
-	inEarlierTable := h.sharesWith(g) && g.Source.Kind == "Ingress" // Ingresses are asked first
+func (p *protector) triesFirst(h *hostRoutes, g *candidate) bool {
+	inEarlierTable := h.sharesWith(g) && g.Source.Kind == "Ingress" && !p.isHidden(h, g) // Ingresses are asked first
 	isTried := (g.home == h || inEarlierTable) && !g.isUnserved()
 	guardsOneScheme := g.When.Scheme != "" && g.Policies.Guarded()
 	return isTried && !guardsOneScheme
@@ -247,7 +247,8 @@ func (c *candidate) standIn(g, detour *candidate) {
 
 // report warns of a new stand-in for g under h, if that is news.
 func (p *protector) report(h *hostRoutes, g, detour *candidate) {
-	servedByOtherTable := h.sharesWith(g) && !g.isUnserved()
+	isHidden := h.sharesWith(g) && g.Source.Kind == "Ingress" && p.isHidden(h, g)
+	servedByOtherTable := h.sharesWith(g) && !g.isUnserved() && !isHidden
 	reportedForWiderHost := g.home != h && p.isInherited(detour)
 	if servedByOtherTable || reportedForWiderHost {
 		return
@@ -256,6 +257,9 @@ func (p *protector) report(h *hostRoutes, g, detour *candidate) {
 	broader := fmt.Sprintf("the route %.128q", detour.Pattern)
 	if detour.isDefaultBackend() {
 		broader = "a default backend"
+	}
+	if isHidden {
+		remedy = "that affects only the narrower hosts with Ingresses of their own, so " + remedy
 	}
 	if g.isUnserved() {
 		code, remedy = CodeDropped, "correct what keeps the path from being served"

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
@@ -61,11 +62,51 @@ func (l *loader) addProtected(entries []ingress.Entry) {
 			}
 		}
 	}
+	l.addHiding(entries)
+}
+
+// addHiding adds to l.hiding what the Ingresses match whose hosts hide a wider one with a guard. The
+// requests that they do not match go on to the later tables without meeting that guard.
+func (l *loader) addHiding(entries []ingress.Entry) {
+	guarded := make(map[string]bool)
+	for i := range entries {
+		if e := &entries[i]; e.Source.Kind == "Ingress" && e.Policies.Guarded() {
+			guarded[dialect.HostKey(e.Pattern.Host)] = true
+		}
+	}
+	if len(guarded) == 0 {
+		return
+	}
+	l.hiding = make(map[string][]*ingress.Entry)
+	for i := range entries {
+		host := dialect.HostKey(entries[i].Pattern.Host)
+		for wider := range hostname.Wider(host) {
+			if wider != host && guarded[wider] {
+				l.hiding[wider] = append(l.hiding[wider], &entries[i])
+			}
+		}
+	}
+}
+
+// hidingFor returns those of l.hiding that concern the hosts of a later table, with only what they match.
+func (l *loader) hidingFor(entries []ingress.Entry) (list []ingress.Entry) {
+	seen := make(map[string]bool)
+	for i := 0; i < len(entries) && len(l.hiding) > 0 && entries[0].Source.Kind != "Ingress"; i++ {
+		host := dialect.HostKey(entries[i].Pattern.Host)
+		if seen[host] {
+			continue
+		}
+		seen[host] = true
+		for _, e := range l.hiding[host] {
+			list = append(list, ingress.Entry{Source: e.Source, Pattern: e.Pattern, When: e.When})
+		}
+	}
+	return list
 }
 
 // around returns the paths outside a table that its entries must not expose: all of l.unserved,
 // and the entries in l.protected that come from another kind of object and lead into a namespace
-// to which the table leads too.
+// to which the table leads too. It adds the paths that can hide those.
 func (l *loader) around(entries []ingress.Entry) []ingress.Entry {
 	if len(entries) == 0 {
 		return nil
@@ -87,5 +128,5 @@ func (l *loader) around(entries []ingress.Entry) []ingress.Entry {
 			}
 		}
 	}
-	return list
+	return append(list, l.hidingFor(entries)...)
 }

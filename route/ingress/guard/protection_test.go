@@ -197,6 +197,12 @@ func TestOtherRoutesOfferNoWayAroundAGuard(t *testing.T) {
 		"the guarded path of a wildcard answers 500 on an open host below it": {
 			[]string{object{host: "shop.h"}.String(), guarded(object{host: "*.h", path: "/admin"})},
 			map[string]int{"http://shop.h/": 200, "http://shop.h/admin": 500}},
+		"a host that hides the guarded path of a wildcard does not leave it to an HTTPRoute": {
+			[]string{
+				guarded(object{host: "*.h", path: "/admin"}), object{class: "HTTPRoute", host: "*.h"}.String(),
+				object{name: "a", host: "a.h", path: "/pub"}.String(), object{name: "b", host: "b.h", path: "/admin"}.String(),
+			},
+			map[string]int{"http://a.h/admin": 500, "http://a.h/cart": 200, "http://b.h/admin": 200, "http://c.h/admin": 403}},
 		"a guarded expression gets its requests although an open prefix matches them": {
 			[]string{object{class: "traefik", path: "/api"}.String(), guarded(object{path: "/.*/actuator", regex: true, annotations: useRegex})},
 			map[string]int{"/api/x": 200, "/api/actuator": 403}},

@@ -26,6 +26,7 @@ type protection struct {
 	spellings
 	tables   int                                // how many tables have such routes
 	services map[ingress.Target]*protectedPaths // by target, but only for the Site's own table
+	guarded  map[route.Pattern]bool             // the placeOf each guarded route of that table
 }
 
 // protect checks the route that the table of from has found for a request. It replaces the route if a
@@ -49,6 +50,9 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 			// route might have matched, so the lookup is repeated to refuse the request.
 			u := d.Client
 			g, _, miss := part.table.Route(&u, r.Header, nil, nil)
+			if miss == nil && from.hasOriginalOf(g) {
+				return true
+			}
 			if miss == nil && g.redirectsHTTP() && g.hides(d.Route) {
 				u.Scheme = "https" // the guard is on the route to which g redirects
 				g, _, miss = part.table.Route(&u, r.Header, nil, nil)
@@ -60,6 +64,19 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 		})
 	}
 	return err
+}
+
+// hasOriginalOf reports whether g only stands in for a route that the table of s has for the same host.
+// That table has then decided by itself which of its routes may get those requests.
+func (s *Site) hasOriginalOf(g *Route) bool {
+	return g.Entry.Closed == ingress.CodeBypass && g.Entry.Source.Kind == "Ingress" && s.protected.guarded[placeOf(g)]
+}
+
+// placeOf returns the pattern of r without its priority.
+func placeOf(r *Route) route.Pattern {
+	p := r.Entry.Pattern
+	p.Priority = 0
+	return p
 }
 
 // overrules reports whether g is protected, and has to get a request that r, of an earlier table,
@@ -159,6 +176,10 @@ func (r *Route) exposedTargets() []ingress.Target {
 func (s *Site) addProtected(r *Route) {
 	if s.protected.tables == 0 {
 		s.protected.tables, s.protected.services = 1, make(map[ingress.Target]*protectedPaths)
+		s.protected.guarded = make(map[route.Pattern]bool)
+	}
+	if r.Entry.Policies.Guarded() && r.Entry.Closed != ingress.CodeBypass {
+		s.protected.guarded[placeOf(r)] = true
 	}
 	s.protected.addRoute(r)
 	for _, to := range r.targets() {

@@ -1,0 +1,70 @@
+package ingress
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
+)
+
+// This file finds the guards of Ingresses that a request can miss on its way to a later table. The table
+// of Ingresses stays with one host. So if it has no /admin for a.example, a request for that passes the
+// guarded /admin of *.example by, and an HTTPRoute for *.example can get it.
+
+// isHidden reports whether that can happen to g, which belongs to an Ingress for the same host as h.
+func (p *protector) isHidden(h *hostRoutes, g *candidate) bool {
+	isWide := h.name == "" || h.name[0] == '*'
+	if !isWide || !g.Policies.Guarded() {
+		return false
+	}
+	paths := []*overlap.Path{&g.Path}
+	for _, a := range g.Alternatives() {
+		paths = append(paths, a.Sample)
+	}
+	for _, narrower := range p.withoutRoot()[h.name] {
+		for _, path := range paths {
+			isPassedOn, work := narrower.passesOn(path, &g.When)
+			h.work += work
+			if isPassedOn || h.work > maxWork {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// hostsWithoutRoot returns the hosts whose Ingresses leave some paths to later tables, by the wider hosts
+// that they hide.
+func hostsWithoutRoot(hosts []*hostRoutes) map[string][]*hostRoutes {
+	below, root := make(map[string][]*hostRoutes), &overlap.Path{Of: &route.Pattern{Path: "/"}}
+	for _, h := range hosts {
+		if h.name == "" || !slices.ContainsFunc(h.list, (*candidate).isServedIngress) {
+			continue
+		}
+		if isPassedOn, _ := h.passesOn(root, new(route.Conditions)); !isPassedOn {
+			continue
+		}
+		below[""] = append(below[""], h)
+		if label, parent, ok := strings.Cut(h.name, "."); ok && label != "*" {
+			below["*."+parent] = append(below["*."+parent], h)
+		}
+	}
+	return below
+}
+
+// passesOn reports whether the Ingresses of h may have no route for a request, and how much it has compared.
+func (h *hostRoutes) passesOn(path *overlap.Path, when *route.Conditions) (_ bool, work int) {
+	var taken []*route.Conditions
+	for r := range h.index().Near(path.Beginning()) {
+		work++
+		if r.isServedIngress() && r.Covers(path) {
+			taken = append(taken, &r.When)
+		}
+	}
+	return overlap.GetsPast(when, taken), work
+}
+
+func (c *candidate) isServedIngress() bool {
+	return (c.Source.Kind == "Ingress" || c.Source.Kind == KindController) && !c.isUnserved()
+}
