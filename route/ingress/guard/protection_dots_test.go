@@ -15,9 +15,12 @@ import (
 )
 
 func TestDotsDoNotLeaveTheOnlyPublicPath(t *testing.T) {
-	for _, mode := range []ingress.Mode{ingress.Strict, ingress.Compat} {
+	for _, c := range []struct {
+		mode   ingress.Mode
+		dropIn bool
+	}{{ingress.Strict, false}, {ingress.Compat, false}, {ingress.Compat, true}} {
 		p := newProxy()
-		p.opts.Mode = mode
+		p.opts.Mode, p.opts.DropIn = c.mode, c.dropIn
 		p.apply(t, object{path: "/webhook"}.String(), object{name: "staff", host: "staff", path: "/admin", annotations: []string{officeOnly}}.String())
 		for _, dots := range []string{"..%2F", "%2e%2E%2f", "..%5C", "..;/", "..;v=1/", "..%3B/", "..;%2F", "a%2F..%2F..%2F", "a;%5C..%5C..%5C"} {
 			assert.Equal(t, 400, p.get(outsider, "/webhook/"+dots+"admin").Code, dots)
@@ -44,6 +47,7 @@ func TestOnlyDotsThatLeadToAGuardAreRefused(t *testing.T) {
 		{"within the public path", webhook + "}", "/webhook/b/..%2Fa", 200},
 		{"to another public path", webhook + `}, {host: h, path: /a, upstream: "x:1"}`, "/webhook/..%2Fa", 200},
 		{"behind the same guard", webhook + guarded + "}", "/webhook/..%2Fa", 200},
+		{"beside another guard", webhook + guarded + `}, {host: staff, path: /b, upstream: "x:1", policies: [` + loginOfStaff + `]}`, "/webhook/..%2Fa", 200},
 		{"another backend", `{host: h, path: /webhook, upstream: "y:1"}`, "/webhook/..%2Fa", 200},
 		{"an escaped slash", template, "/webhook/a%2Fb", 200},
 		{"other dots", template, "/webhook/.%2Fa..b%2F...%2Fc", 200},

@@ -3,6 +3,7 @@ package site
 // This file says which readings of a request neither guards nor limits need to look at.
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"sync"
@@ -75,24 +76,42 @@ func (r *Route) addresses() map[address]bool {
 }
 
 // protectsPath reports whether a protected route of a Service of own matches path, under any host.
-// Decoding may have left path ambiguous, as with /admin;/keys, so its own readings count too.
 func (s *Site) protectsPath(own *Route, path string) bool {
 	if s.protected.tables == 0 {
 		return false
 	}
+	forms := s.formsOf(path)
+	for paths := range s.protectedPathsOf(own) {
+		if slices.ContainsFunc(forms, paths.mayMatch) {
+			return true
+		}
+	}
+	return false
+}
+
+// formsOf returns a reading with its own readings, because decoding may have left it ambiguous, as
+// with /admin;/keys.
+func (s *Site) formsOf(path string) []string {
 	forms := append(spelling.Readings(path, s.protected.reserved), path)
 	if s.protected.counts {
 		forms = append(forms, spelling.Counted(path))
 	}
-	targets := own.exposedTargets()
-	for part := range s.walk {
-		for _, to := range targets {
-			if slices.ContainsFunc(forms, part.protected.services[to].mayMatch) {
-				return true
+	return forms
+}
+
+// protectedPathsOf iterates over those of the Services of own, in all tables.
+func (s *Site) protectedPathsOf(own *Route) iter.Seq[*protectedPaths] {
+	return func(yield func(*protectedPaths) bool) {
+		targets := own.exposedTargets()
+		for part := range s.walk {
+			for _, to := range targets {
+				paths := part.protected.services[to]
+				if paths != nil && !yield(paths) {
+					return
+				}
 			}
 		}
 	}
-	return false
 }
 
 // protectsRewritten is protectsPath for the readings of what the route's rules make of the path.
@@ -130,11 +149,8 @@ type protectedPaths struct {
 	err   error
 }
 
-// mayMatch reports whether one of the paths matches, or whether that cannot be decided. p may be nil.
+// mayMatch reports whether one of the paths matches, or whether that cannot be decided.
 func (p *protectedPaths) mayMatch(path string) bool {
-	if p == nil {
-		return false
-	}
 	p.build.Do(func() {
 		routes := make([]route.Route[bool], len(p.routes))
 		for i, r := range p.routes {
