@@ -21,7 +21,7 @@ type Alternative struct {
 }
 
 // Alternatives returns ways through e, among which each alternative occurs, and each optional part both
-// occurs and is missing. A run such as .* stays empty in their samples.
+// occurs and is missing.
 func (e *Expr) Alternatives() []Alternative { return alternatives(e.tree) }
 
 func alternatives(re *syntax.Regexp) (list []Alternative) {
@@ -37,9 +37,7 @@ func alternatives(re *syntax.Regexp) (list []Alternative) {
 	case syntax.OpRepeat:
 		return repetitions(re, re.Min, max(re.Min, re.Max))
 	case syntax.OpStar:
-		if len(re.Sub[0].Sub) > 0 {
-			return repetitions(re, 0, 1)
-		}
+		return repetitions(re, 0, 1)
 	case syntax.OpAlternate:
 		for _, sub := range re.Sub {
 			list = append(list, alternatives(sub)...)

@@ -19,7 +19,7 @@ func TestAlternatives(t *testing.T) {
 		return samples
 	}
 	for expr, want := range map[string]string{
-		`/(admin|metrics).*`: "/admin /metrics",
+		`/(admin|metrics).*`: "/admin /admina /metrics /metricsa",
 		`/v(1|2)/(ab|cd)$`:   "/v1/ab /v1/cd /v2/ab /v2/cd",
 		`/(api/)?admin`:      "/admin /api/admin",
 		`/(x/)*[^/]+`:        "/a /0 /x/a /x/0",

@@ -18,8 +18,11 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 	if allOf(own.equal, isWrittenAlike) {
 		return
 	}
-	key := h.matchOf(g)
-	for _, a := range g.Alternatives() {
+	key, list := h.matchOf(g), g.Alternatives()
+	if a, ok := g.InCapitals(); ok && g.Source.Kind != "Ingress" { // whose controller may ignore case unasked
+		list = append(slices.Clip(list), a)
+	}
+	for _, a := range list {
 		isPaid := h.payForGaps(len(own.equal))
 		if !isPaid {
 			return
@@ -33,6 +36,7 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 			}
 			h.gapWork += len(g.Alternatives())
 			if part := p.partWithin(gap.broader, g, a); part != nil {
+				gap.isOfAlternative = true
 				p.closeGap(h, part, gap)
 			}
 		}
@@ -42,14 +46,16 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 // ownPathOf returns own with the routes that were written for one alternative as the equal ones.
 func (h *hostRoutes) ownPathOf(a overlap.Alternative, own ownPath) ownPath {
 	result := ownPath{g: own.g, scheme: own.scheme}
-	isSame := func(other overlap.Alternative) bool { return other.Sample.Compare(a.Sample) == overlap.Same }
+	spellsIt := func(other overlap.Alternative) bool {
+		return other.Sample.Covers(a.Sample) && own.g.Covers(other.Sample)
+	}
 	for e := range h.index().Near(a.Sample.Beginning()) {
 		h.gapWork++
 		if !e.Exposes(own.g.Entry) || !e.Covers(a.Sample) {
 			continue
 		}
 		h.gapWork += len(e.Alternatives())
-		if slices.Contains(own.broader, e) && !slices.ContainsFunc(e.Alternatives(), isSame) {
+		if slices.Contains(own.broader, e) && !slices.ContainsFunc(e.Alternatives(), spellsIt) {
 			result.broader = append(result.broader, e)
 		} else {
 			result.equal = append(result.equal, e)
@@ -61,17 +67,20 @@ func (h *hostRoutes) ownPathOf(a overlap.Alternative, own ownPath) ownPath {
 // partWithin returns as much of g as a stand-in can close without taking requests that r does not match.
 // That is g itself, or only the alternative a, as for /api beside /(admin|api/keys), or else nil.
 func (p *protector) partWithin(r, g *candidate, a overlap.Alternative) *candidate {
-	isWithin := func(other overlap.Alternative) bool { return r.Covers(other.Sample) }
-	if allOf(g.Alternatives(), isWithin) {
+	if r.coversAlternatives(g) {
 		return g
 	}
 	part := *g.Entry
 	part.Pattern.Path = a.Expr
-	hasWholePart := allOf(g.Alternatives(), func(other overlap.Alternative) bool { return other.Expr != a.Expr || isWithin(other) })
+	hasWholePart := a.Expr != g.Pattern.Path && allOf(g.Alternatives(), func(other overlap.Alternative) bool { return other.Expr != a.Expr || r.Covers(other.Sample) })
 	if !hasWholePart || route.Validate(part.Pattern, route.Conditions{}, p.options) != nil {
 		return nil
 	}
 	return newCandidate(&part, g.home)
+}
+
+func (r *candidate) coversAlternatives(c *candidate) bool {
+	return allOf(c.Alternatives(), func(a overlap.Alternative) bool { return r.Covers(a.Sample) })
 }
 
 func allOf[T any](list []T, holds func(T) bool) bool {

@@ -31,6 +31,8 @@ func (h *hostRoutes) payForGaps(work int) bool {
 type gap struct {
 	broader *candidate
 	when    route.Conditions // those of both routes
+
+	isOfAlternative bool // see closeAlternatives
 }
 
 // An ownPath is a protected path for which a host has both routes of its own and broader ones.
@@ -59,7 +61,7 @@ func (p *protector) findGaps(h *hostRoutes, own ownPath, path *overlap.Path) (ga
 			size += overlap.Size(c)
 		}
 		if h.payForGaps(max(1, len(when.Methods))*size) && overlap.GetsPast(&when, before) {
-			gaps = append(gaps, gap{r, when})
+			gaps = append(gaps, gap{broader: r, when: when})
 		}
 	}
 	return gaps
@@ -135,7 +137,8 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 	for _, e := range meant {
 		// A later pass of Protect would take the copy for an exception to such a guard, too.
 		isGuarded := slices.ContainsFunc(guardedBelow, func(below *candidate) bool { return below.Covers(&e.Path) })
-		if !isGuarded && overlap.CanMeet(&e.When, &gap.when) && r.Covers(&e.Path) {
+		isWithin := r.Covers(&e.Path) && (!gap.isOfAlternative || r.coversAlternatives(e))
+		if !isGuarded && overlap.CanMeet(&e.When, &gap.when) && isWithin {
 			r.putBefore(h.copyOf(e, *r.Entry), overlap.Both(&e.When, &gap.when))
 		}
 	}

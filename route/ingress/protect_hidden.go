@@ -15,12 +15,16 @@ import (
 // isHidden reports whether that can happen to g, which belongs to an Ingress for the same host as h.
 func (p *protector) isHidden(h *hostRoutes, g *candidate) bool {
 	isWide := h.name == "" || h.name[0] == '*'
-	if !isWide || !g.Policies.Guarded() {
+	if !isWide || !g.Policies.Guarded() || p.withoutRoot()[h.name] == nil {
 		return false
 	}
 	paths := []*overlap.Path{&g.Path}
 	for _, a := range g.Alternatives() {
 		paths = append(paths, a.Sample)
+	}
+	paths = slices.DeleteFunc(paths, func(path *overlap.Path) bool { return !h.wouldExpose(g, path) })
+	if len(paths) == 0 {
+		return false
 	}
 	for _, narrower := range p.withoutRoot()[h.name] {
 		for _, path := range paths {
@@ -29,6 +33,17 @@ func (p *protector) isHidden(h *hostRoutes, g *candidate) bool {
 			if isPassedOn || h.work > maxWork {
 				return true
 			}
+		}
+	}
+	return false
+}
+
+// wouldExpose reports whether a route of h takes path to the Service of g, without being an exception to g.
+func (h *hostRoutes) wouldExpose(g *candidate, path *overlap.Path) bool {
+	for r := range h.index().Near(path.Beginning()) {
+		h.work++
+		if r.Exposes(g.Entry) && r.Covers(path) && !r.isExceptionTo(g) {
+			return true
 		}
 	}
 	return false

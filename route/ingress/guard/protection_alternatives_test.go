@@ -27,6 +27,8 @@ func TestOwnRouteOpensOnlyItsAlternative(t *testing.T) {
 		{`/(admin|metrics)`, "/admin", "/", "/metrics"},
 		{`/admin|/metrics$`, "/admin", "/", "/metrics"},
 		{`/(?i)(admin|audit)(/|$)(.*)`, "/admin", "/", "/audit/x"},
+		{`/admin.*`, "/admin", "/", "/administrator"},
+		{`/(?i)admin`, "/admin", "/", "/Admin"},
 		{`/v[12]/admin`, "/v1/admin", "/", "/v2/admin"},
 		{`/(api/)?admin`, "/admin", "/", "/api/admin"},
 		{`/users/\d+`, "/users/0", "/users", "/users/7"},
@@ -46,7 +48,7 @@ func TestOwnRoutesForAllAlternativesNeedNoWarning(t *testing.T) {
 		`/(admin|health)`:  {"'/(health|admin)', path_type: RegexFirst", "/"},
 		`/admin(/|$)(.*)`:  {"/admin", "/"},
 		`/(admin|status)`:  {"/admin", "'/(health|status)', path_type: RegexFirst", "/"},
-		`/admin/?.*`:       {"/admin", "/"},
+		`/admin(/.*)?`:     {"/admin", "/"},
 		`/admin/[^/]+$`:    {"'/admin/{id}', path_type: Template", "/"},
 	} {
 		assert.Empty(t, serveFile(t, guardedEverywhere(expr, routes...)).Problems, expr)

@@ -136,6 +136,13 @@ func (p *Path) Alternatives() []Alternative {
 	return p.alternatives
 }
 
+// InCapitals returns a typical request of p in capitals as an Alternative, if p ignores case.
+func (p *Path) InCapitals() (_ Alternative, ok bool) {
+	p.prepare()
+	text := strings.ToUpper(p.samples[0])
+	return Alternative{p.Of.Path, &Path{Of: &route.Pattern{Path: text, Type: route.Exact}}}, p.folds && p.matches(text)
+}
+
 // covers reports whether p matches some of the samples of q, and whether it matches all of them.
 func (p *Path) covers(q *Path) (some, all bool) {
 	first, last := p.matches(q.samples[0]), p.matches(q.samples[len(q.samples)-1])
