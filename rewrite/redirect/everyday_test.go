@@ -76,7 +76,7 @@ func TestListOfCrawlersCompilesWithTheDefaults(t *testing.T) {
 	}
 	agents := map[string]string{"User-Agent": "(?i)(" + strings.Join(names, "|") + ")"}
 	list := compile(t, rules{{Path: "^/", Headers: agents, Status: 403}}, nil)
-	browser := strings.Repeat("Mozilla/5.0 (X11; Linux x86_64) ", 16)
+	browser := strings.Repeat("Mozilla/5.0 (X11; Linux x86_64) ", 80)
 	for agent, want := range map[string]int{browser: 0, browser + "CD-Crawler/1.0": 403} {
 		got, err := list.FindRequest(request(t, "/"), headers{"User-Agent": agent})
 		require.NoError(t, err)
