@@ -51,6 +51,15 @@ func (inspector) FillingHost(host string) Inverse {
 	return Inverse{client: endpoint{host: host}, fillsHost: true}
 }
 
+func (inspector) WithFinalHost(v Inverse, host string) Inverse {
+	v.aliases = append(slices.Clip(v.aliases), host)
+	v.client.host, v.upstream.scheme = host, ""
+	if v.client.scheme != "https" {
+		v.client.scheme = ""
+	}
+	return v
+}
+
 func (inspector) IsDerived(v Inverse) bool { return v.derived }
 
 func (inspector) HasMappings(v Inverse) bool { return v.mappings != nil }

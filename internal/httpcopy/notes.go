@@ -21,8 +21,7 @@ const (
 	DoneByOwnProxy
 	// PublicPath says that the value has the client's own path, but perhaps not its scheme and host.
 	PublicPath
-	// HostFilled says that an inner mount has given the value its host, which has to become the
-	// client's even if the path cannot be mapped.
+	// HostFilled says that the value was written without a host, and has been given the client's.
 	HostFilled
 )
 

@@ -6,24 +6,35 @@ package rewritehttp
 import (
 	"strings"
 
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 )
 
-// withHost returns a value of h with host in each http or https URL that has none.
-func withHost(h mappedHeader, value, host string) string {
-	if !mayLackHost(h, value) {
-		return value
+// fillHost gives the client's host to the URLs in a value that have none. It returns that host if it has
+// done so, or if a place further inside has. Outside a mount, it leaves them as they are.
+func (m *mapper) fillHost(h mappedHeader, value string, noted httpcopy.NoteKind) (filled, host string) {
+	wasFilled := noted.Has(httpcopy.HostFilled)
+	if !wasFilled && (m.mount == nil || !mayLackHost(h, value)) {
+		return value, ""
 	}
-	filled, _ := h.method(inrewrite.FillingHost(host), value)
-	if filled == "" { // it is invalid, and mapping will remove it
-		return value
+	host = m.record.BeforeBalancer(m.record.First().Client()).Host
+	filled, changed := h.method(inrewrite.FillingHost(host), value)
+	if filled == "" || !changed && !wasFilled { // an invalid value is removed later
+		return value, ""
 	}
-	return filled
+	return filled, host
 }
 
-// lacksHost reports whether withHost has something to do.
-func lacksHost(h mappedHeader, value string) bool { return withHost(h, value, "host") != value }
+// mapFilled takes the last two steps of mapValue for the results of fillHost. A rule may have changed the
+// host since, so this and the outer places have to be told that the URL is still theirs to map.
+func (m mapper) mapFilled(h mappedHeader, c class, value, host string) string {
+	m.inverse, m.filledHost = inrewrite.WithFinalHost(m.inverse, host), host
+	to := m.convert(h, c, value)
+	m.tellOuter(h, c, value, to)
+	m.record.AddNoteToAll(httpcopy.Note{Kind: httpcopy.HostFilled, Header: h.name, Value: to})
+	return to
+}
 
 // mayLackHost is a quick test that rules out ordinary values.
 func mayLackHost(h mappedHeader, value string) bool {

@@ -35,6 +35,8 @@ func TestMountFillsInAnEmptyHost(t *testing.T) {
 		"a proxy with a base path":     {mount(proxyThrough("http://web/base", app)), "/a"},
 		"ModifyResponse":               {mount(modifying(proxyThrough("http://web", app))), "/a"},
 		"ModifyResponse in Public":     {mount(rewritehttp.Public(modifying(proxyThrough("http://web", app)))), ""},
+		"another host outside":         {behindRules(mount(app), rewrite.SetHost("internal")), "/a"},
+		"a writer inside":              {mount(mountAt("/a", app)), "/a/a"},
 		"Without":                      {mount(mount(exempting)), ""},
 	} {
 		r := read(t, "GET /a/a/x")

@@ -98,7 +98,7 @@ func inverseOfHandler(w *httpcopy.Record, r *http.Request, aliases []string) rew
 	if isEdited || w.IsOfMount() {
 		upstream.Path = w.NewPath
 	}
-	if upstream.Scheme == "" && w.IsBalanced() {
+	if upstream.Scheme == "" && r.TLS == nil && httpcopy.TrustsHTTPS(w) { // it decides which port is the default
 		upstream.Scheme = "https"
 	}
 	x := exchangeOf(w, r, upstream.Path)

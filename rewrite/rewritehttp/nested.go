@@ -35,6 +35,8 @@ type mapper struct {
 	public   httpcopy.Kinds     // what a Public around this place exempts
 	cancels  bool               // the rewrites have led back to the client's path
 	restored string             // the prefix, if a base path has put it back
+
+	filledHost string // set only in mapFilled
 }
 
 func newMapper(inverse rewrite.Inverse, at place) mapper {
@@ -57,7 +59,12 @@ func newMapper(inverse rewrite.Inverse, at place) mapper {
 
 // mapValue returns the client's form of a value of h, and whether that differs.
 func (m *mapper) mapValue(h mappedHeader, value string) (string, bool) {
-	c := m.classify(h, value)
+	noted := m.notes.About(h.name, value)
+	c := m.classify(h, value, noted)
+	if filled, host := m.fillHost(h, value, noted); host != "" {
+		to := m.mapFilled(h, c, filled, host)
+		return to, to != value
+	}
 	to := m.convert(h, c, value)
 	m.tellOuter(h, c, value, to)
 	return to, to != value
@@ -71,25 +78,20 @@ const (
 	done                    // it has been mapped further inside
 	verbatim                // it is meant for the client as it is
 	publicPath              // only its scheme, host or domain are left
-	emptyHost               // it is unmapped and was written without a host, so it needs the client's even if its path stays
 )
 
 // classify is the first step of mapValue.
-func (m *mapper) classify(h mappedHeader, value string) class {
-	noted := m.notes.About(h.name, value)
-	isDone := noted.Has(httpcopy.Done) || noted.Has(httpcopy.DoneByOwnProxy) && m.place != inProxy
-	needsHost := m.place == inMount && lacksHost(h, value)
+func (m *mapper) classify(h mappedHeader, value string, noted httpcopy.NoteKind) class {
+	if m.place == inProxy { // these are from an earlier attempt
+		noted &^= httpcopy.DoneByOwnProxy | httpcopy.PublicPath
+	}
 	switch {
-	case isDone && needsHost: // its path has been exempted
-		return publicPath
-	case isDone:
+	case noted.Has(httpcopy.Done), noted.Has(httpcopy.DoneByOwnProxy):
 		return done
-	case m.mount != nil && !needsHost && m.isVerbatim(h, value):
+	case m.mount != nil && m.isVerbatim(h, value):
 		return verbatim
-	case m.public.Has(h.kind), noted.Has(httpcopy.PublicPath) && m.place != inProxy:
+	case m.public.Has(h.kind), noted.Has(httpcopy.PublicPath):
 		return publicPath
-	case needsHost, noted.Has(httpcopy.HostFilled) && m.place == inMount:
-		return emptyHost
 	}
 	return unmapped
 }
@@ -101,42 +103,31 @@ func (m *mapper) isVerbatim(h mappedHeader, value string) bool {
 }
 
 // convert is the second step, which maps a value. Explicit mappings apply to every class.
-func (m *mapper) convert(h mappedHeader, c class, value string) string {
-	switch c {
-	case done, verbatim:
-		rest := m.inverse.Without(h.kind)
-		if c == done && m.place == inMount {
-			rest = rest.Without(rewrite.MapCookieDomain)
-		}
-		to, _ := h.method(rest, value)
-		return to
-	case publicPath:
-		return m.undoOrigin(h, value)
-	case emptyHost:
-		filled := withHost(h, value, m.mount.NewHost)
-		if to := m.undo(h, filled); to != filled {
-			return to
-		}
-		return m.undoOrigin(h, filled)
+func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
+	switch {
+	case c == unmapped:
+		to = m.undo(h, value)
+	case c == publicPath:
+		to, _ = h.method(inrewrite.KeepingPaths(m.inverse, m.record.First().Client()), value)
+	case c == done && m.place == inMount:
+		to, _ = h.method(m.inverse.Without(h.kind).Without(rewrite.MapCookieDomain), value)
+	default:
+		to, _ = h.method(m.inverse.Without(h.kind), value)
 	}
-	return m.undo(h, value)
-}
-
-// undoOrigin maps all of a value but its path.
-func (m *mapper) undoOrigin(h mappedHeader, value string) string {
-	if m.place == inMount {
-		value = withHost(h, value, m.mount.NewHost)
-	}
-	to, _ := h.method(inrewrite.KeepingPaths(m.inverse, m.record.First().Client()), value)
 	return to
 }
 
 // undo maps all of a value.
 func (m *mapper) undo(h mappedHeader, value string) string {
 	to, changed := h.method(m.inverse, value)
-	if !changed && m.place == inMount && m.isOutsideBase(value) {
-		to, _ = h.method(inverseOfMount(m.mount, nil), value)
+	if changed || m.place != inMount || !m.isOutsideBase(value) {
+		return to
 	}
+	inProcess := inverseOfMount(m.mount, nil)
+	if m.filledHost != "" {
+		inProcess = inrewrite.WithFinalHost(inProcess, m.filledHost)
+	}
+	to, _ = h.method(inProcess, value)
 	return to
 }
 
@@ -158,10 +149,7 @@ func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 		}
 	case c == publicPath:
 		m.tellPublic(h, value, to)
-	case c == emptyHost:
-		m.record.AddNoteToAll(httpcopy.Note{Kind: httpcopy.HostFilled, Header: h.name, Value: to})
 	case m.place == inMount: // it has undone only its own rewrite
-	case m.mount != nil && to == value && lacksHost(h, value): // that is left to the mount
 	case m.mount != nil && m.mount.IsLatestRewrite(m.record):
 		if to != value || inrewrite.IsDerived(m.inverse) { // the mount could not do better
 			m.tellDone(&m.mount.Record, h, to)

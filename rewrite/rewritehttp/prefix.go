@@ -17,8 +17,8 @@ import (
 // It includes a prefix that a [Middleware] has removed, but not one of http.StripPrefix.
 //
 // It is for links in pages, as in Prefix(r) + "/login". Do not add it to redirects or cookies, since
-// each mount puts its own prefix back. It never begins with "//", but a rule such as StripPathSegments lets the client choose
-// it, so escape it for HTML like any other text.
+// each mount puts its own prefix back, unless [Public] has exempted them. It never begins with "//", but a
+// rule such as StripPathSegments lets the client choose it, so escape it for HTML like any other text.
 func Prefix(r *http.Request) string { return prefixOf(httpcopy.RecordOf(r)) }
 
 // prefixOf follows the root of the handler behind w outwards, one mount after the other. Joining their

@@ -16,8 +16,9 @@ import (
 // them, so that they get no prefix. That suits a login that returns to next=/app/cart, a redirect to a
 // sibling of the mount, and a proxy whose backend knows its public URL.
 //
-// Wrap single handlers and not a router, whose own redirects need the prefix. Public does not validate a
-// return address: next has to check one that comes from the client, as it would without a mount.
+// Wrap single handlers and not a router, whose own redirects need the prefix. next has to write every path
+// whole, as in Prefix(r) + "/login", because http.Redirect resolves a relative one against the path without
+// the prefix. Public does not validate a return address: next has to check one that comes from the client.
 //
 // kinds says which paths stay as they are written. Without any, it is MapLocation.
 //
@@ -26,14 +27,17 @@ import (
 //   - [rewrite.MapCookiePath] stands for the Path of cookies. A handler outside Public then cannot
 //     delete such a cookie with the same Path, since its own gets the prefix.
 //
-// Schemes, hosts and cookie domains are still mapped, and explicit mappings still apply. So is all of a
-// value from a middleware outside Public, such as the cookie of a session. Inside Public, ModifyResponse
-// and a [ResponseWriter] keep the paths too if they use [Inverse], whereas a further mount adds its own
-// prefix. [Prefix] and [SetForwarded] are not affected. Outside a [Mount] or [Handler], as behind
-// [Middleware] alone, Public changes nothing in the response.
+// Schemes, hosts and cookie domains are still mapped, and explicit mappings still apply. A value from a
+// middleware outside Public, such as the cookie of a session, is mapped as usual. So is one of next if such
+// a middleware changes its host or path, or copies it to another header. Cookies are told apart by their
+// name and Path.
 //
-// next gets a writer that supports what a ResponseWriter does. Uploads and the request's Pattern are
-// treated as by [TrustHTTPS].
+// ModifyResponse and a [ResponseWriter] keep the paths too if they use the function [Inverse], but not with
+// [Change.Inverse]. A mount inside Public adds its own prefix. [Prefix] and [SetForwarded] are not affected.
+// Outside a [Mount] or [Handler], as behind [Middleware] alone, Public changes nothing in the response.
+//
+// next gets a writer that supports what a ResponseWriter does. When it returns, the original request gets
+// the Pattern that it has set, and the temporary files of an upload are removed.
 //
 // Public panics if next is nil, or if it is given another kind.
 func Public(next http.Handler, kinds ...rewrite.MappingKind) http.Handler {

@@ -17,7 +17,8 @@ import (
 // URL and TLS fields are not changed, and [URL] and the choice of routes still go by the connection.
 //
 // When next returns, the original request gets the Pattern that next has set, and the temporary files of
-// an upload are removed, as by [Middleware]. A request for which isHTTPS is true costs one allocation.
+// an upload are removed, as by [Middleware]. A request for which isHTTPS is true is copied, in one
+// allocation, so outer handlers see neither the path values nor the parsed form of next.
 //
 // TrustHTTPS panics if an argument is nil.
 func TrustHTTPS(next http.Handler, isHTTPS func(*http.Request) bool) http.Handler {

@@ -16,6 +16,7 @@ var inspector = inspect.Find[interface {
 	Exchange(rewrite.Inverse) inspect.Exchange
 	KeepingPaths(rewrite.Inverse, rewrite.URL) rewrite.Inverse
 	FillingHost(string) rewrite.Inverse
+	WithFinalHost(rewrite.Inverse, string) rewrite.Inverse
 	IsDerived(rewrite.Inverse) bool
 	HasMappings(rewrite.Inverse) bool
 	Omits(rewrite.Inverse, rewrite.MappingKind) bool
@@ -68,6 +69,12 @@ func KeepingPaths(v rewrite.Inverse, asked rewrite.URL) rewrite.Inverse {
 // FillingHost returns an Inverse that only gives host to the http and https URLs that have none. An
 // Inverse knows where the URLs are in each kind of header.
 func FillingHost(host string) rewrite.Inverse { return inspector.FillingHost(host) }
+
+// WithFinalHost returns v for the results of FillingHost. It maps their paths, keeps their host, and never
+// turns https into http.
+func WithFinalHost(v rewrite.Inverse, host string) rewrite.Inverse {
+	return inspector.WithFinalHost(v, host)
+}
 
 // IsDerived reports whether v knows how the path was rewritten. If so, a URL that it leaves alone needs no mapping.
 func IsDerived(v rewrite.Inverse) bool { return inspector.IsDerived(v) }

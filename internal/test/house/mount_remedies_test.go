@@ -90,6 +90,19 @@ func TestRemedyForAMiddlewareThatEditsTheHost(t *testing.T) {
 	assert.Equal(t, want, follow(editing(behindRedirects(t, byHand)), target))
 }
 
+func TestRemediesForAnEmptyHost(t *testing.T) {
+	router := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { w.Header().Set("Location", r.URL.String()+"/") })
+	settingScheme := func(next http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.URL.Scheme = "https"
+			next.ServeHTTP(w, r)
+		})
+	}
+	assert.Equal(t, "https:///docs/", follow(settingScheme(router), "/docs"))
+	assert.Equal(t, "https://example.com/docs/", follow(settingScheme(rewritehttp.Handler(nil, nil, router)), "/docs"))
+	assert.Equal(t, "/docs/", follow(rewritehttp.TrustHTTPS(router, func(*http.Request) bool { return true }), "/docs"))
+}
+
 func TestRemediesForARuleThatRemovesFinalSlashes(t *testing.T) {
 	app, rule := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), redirect.Rule{Path: "^(/.+)/$", To: "$1"}
 	looping := behindRedirects(t, mountHandler(app), rule)
