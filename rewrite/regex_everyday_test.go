@@ -172,7 +172,7 @@ func TestWorkOfOneExpressionEndsAtTheBudget(t *testing.T) {
 
 // The base is the slowest expression that a search has found, on the longest path that is not counted.
 func BenchmarkWorstExpression(b *testing.B) {
-	base := cost.Repeat(applyingOnce(program(rewrite.RewritePath(`[ab]{1,50}\B{89}a\b\B`, "/")), "/"+strings.Repeat("a", 1284)+"b"))
+	base := cost.Repeat(applyingOnce(program(rewrite.RewritePath(`\B{1,92}?(?:\B\B\B)+\b\B`, "/")), "/"+strings.Repeat("a", 1341)))
 	for name, h := range hostile {
 		for _, n := range []int{250, 2_000, 30_000, 400_000} {
 			path := "/" + strings.Repeat(h.unit, n/len(h.unit))
