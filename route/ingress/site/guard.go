@@ -182,8 +182,8 @@ func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, index
 			addStandIn(e, wider, true)
 			v.report(i, ingress.Problem{
 				Code: ingress.CodeDropped, Status: statusInternalError, Origin: rewrite.Origin{Key: "path"},
-				Detail: fmt.Sprintf("the guard would miss the paths that this seems to mean, so those that begin with %.64q answer 500: "+
-					"correct path or path_type", wider.Path),
+				Detail: fmt.Sprintf("the guard would miss the paths that this seems to mean, so those that begin with %.64q answer 500: %s",
+					wider.Path, remedyForType(p)),
 			})
 		case !isValid:
 			addStandIn(e, p, false)

@@ -17,14 +17,26 @@ import (
 // angleParameter matches a parameter as Flask and Django write it, such as <name> or <int:id>.
 var angleParameter = regexp.MustCompile(`<[^<>]+>`)
 
-// looksLikeAnotherType reports whether a valid pattern has such a parameter, or a finding of Lint, as
-// /admin/* has. In an expression, angle brackets may name a group, and Lint finds the others.
+// hasAngleParameter is false for an expression, in which angle brackets may name a group. Lint finds the others.
+func hasAngleParameter(p route.Pattern) bool {
+	return !isExpression(p) && angleParameter.MatchString(p.Path)
+}
+
+// looksLikeAnotherType reports whether a valid pattern has such a parameter, or a finding of Lint, as /admin/* has.
 func looksLikeAnotherType(p route.Pattern) bool {
-	if !isExpression(p) && angleParameter.MatchString(p.Path) {
+	if hasAngleParameter(p) {
 		return true
 	}
 	table, _ := route.NewTable([]route.Route[bool]{{Pattern: p}}, nil)
 	return len(table.Lint()) > 0
+}
+
+// remedyForType says what to do about such a pattern. A finding of Lint has its own advice.
+func remedyForType(p route.Pattern) string {
+	if hasAngleParameter(p) {
+		return "write {name} in place of <name>, and set path_type to Template"
+	}
+	return "correct path or path_type"
 }
 
 // withValidHost returns p for all hosts if its own is invalid.
