@@ -1,6 +1,7 @@
 package ingress
 
 import (
+	"path"
 	"slices"
 
 	"github.com/readdress/readdress/route"
@@ -47,7 +48,8 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 func (h *hostRoutes) ownPathOf(a overlap.Alternative, own ownPath) ownPath {
 	result := ownPath{g: own.g, scheme: own.scheme}
 	spellsIt := func(other overlap.Alternative) bool {
-		return other.Sample.Covers(a.Sample) && own.g.Covers(other.Sample)
+		isSameText := path.Clean(other.Sample.Beginning()) == path.Clean(a.Sample.Beginning())
+		return other.Sample.Covers(a.Sample) && (isSameText || own.g.Covers(other.Sample))
 	}
 	for e := range h.index().Near(a.Sample.Beginning()) {
 		h.gapWork++

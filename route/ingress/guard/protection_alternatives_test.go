@@ -48,6 +48,7 @@ func TestOwnRoutesForAllAlternativesNeedNoWarning(t *testing.T) {
 		`/(admin|health)`:  {"'/(health|admin)', path_type: RegexFirst", "/"},
 		`/admin(/|$)(.*)`:  {"/admin", "/"},
 		`/(admin|status)`:  {"/admin", "'/(health|status)', path_type: RegexFirst", "/"},
+		`/(a1|b2)/?$`:      {"/a1, path_type: Exact", "'/(a1|b2)', path_type: Regex"},
 		`/admin(/.*)?`:     {"/admin", "/"},
 		`/admin/[^/]+$`:    {"'/admin/{id}', path_type: Template", "/"},
 	} {
