@@ -74,7 +74,8 @@ func (p *protector) partWithin(r, g *candidate, a overlap.Alternative) *candidat
 	}
 	part := *g.Entry
 	part.Pattern.Path = a.Expr
-	hasWholePart := a.Expr != g.Pattern.Path && allOf(g.Alternatives(), func(other overlap.Alternative) bool { return other.Expr != a.Expr || r.Covers(other.Sample) })
+	leavesRoute := func(other overlap.Alternative) bool { return other.Expr == a.Expr && !r.Covers(other.Sample) }
+	hasWholePart := a.Expr != g.Pattern.Path && !slices.ContainsFunc(g.Alternatives(), leavesRoute)
 	if !hasWholePart || route.Validate(part.Pattern, route.Conditions{}, p.options) != nil {
 		return nil
 	}

@@ -32,7 +32,7 @@ type gap struct {
 	broader *candidate
 	when    route.Conditions // those of both routes
 
-	isOfAlternative bool // see closeAlternatives
+	isOfAlternative bool // closeAlternatives has found it, so exceptions are judged by all their alternatives too
 }
 
 // An ownPath is a protected path for which a host has both routes of its own and broader ones.
