@@ -37,7 +37,7 @@ func TestManyWaysIntoOneStretchTakeFewSteps(t *testing.T) {
 
 func TestGeneratedRepeatsTakeFewStepsAndMatchLikeRegexp(t *testing.T) {
 	r, joins := testseed.Rand(t, 1, 7), 0
-	for range 300 {
+	for range 800 {
 		expr := ""
 		for range 2 + r.IntN(3) {
 			unit := pick(r, "a", "ab", "[ab]", `\B`, "(a)", "()", "a*", "a+?", `a|\B`, "(a)|.b", "(?i)a")
