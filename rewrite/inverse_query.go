@@ -32,6 +32,7 @@ func (c *urlChange) undo(path, rawQuery string, lenient bool) (string, string) {
 		if !ok {
 			continue
 		}
+		lenient = lenient && by != leastFirst // such a URL fits the target, so it is none that the rule has left alone
 		source := d
 		source.path, source.query = c.source(values, d.query)
 		if source.path == "" && c.areOwn(values) { // the query has lost the spellings by which the path was split
@@ -40,9 +41,6 @@ func (c *urlChange) undo(path, rawQuery string, lenient bool) (string, string) {
 		if _, arrives := c.redo(source); arrives {
 			return source.path, source.query.text
 		}
-	}
-	if _, fitsTarget := c.solve(path, rawQuery, leastFirst); fitsTarget {
-		return "", ""
 	}
 	return c.pass(d, lenient)
 }

@@ -288,9 +288,14 @@ func (c *pathChange) undo(path string) string {
 }
 
 func (c *pathChange) undoTemplate(path string) string {
+	mayPass := c.lenient
 	for _, by := range splittings {
 		match := c.to.solve(path, by)
-		if match == nil || c.from.parts.size(match) > defaultMaxLength {
+		if match == nil {
+			continue
+		}
+		mayPass = mayPass && by != leastFirst // as in urlChange.undo
+		if c.from.parts.size(match) > defaultMaxLength {
 			continue
 		}
 		source := c.from.fill(func(group int) string { return templatePart{Group: group}.Value(path, match) })
@@ -298,7 +303,7 @@ func (c *pathChange) undoTemplate(path string) string {
 			return source
 		}
 	}
-	if c.lenient && c.to.solve(path, leastFirst) == nil && c.from.solve(path, leastFirst) == nil {
+	if mayPass && c.from.solve(path, leastFirst) == nil {
 		return path
 	}
 	return ""
