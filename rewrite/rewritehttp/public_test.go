@@ -107,6 +107,36 @@ func TestValuesFromOutsidePublicAreMapped(t *testing.T) {
 	assert.Equal(t, want, responseHeader(rewritehttp.Mount("/a", session), read(t, "GET /a/x")))
 }
 
+func TestWhatPublicDoesNotKeep(t *testing.T) {
+	app := rewritehttp.Public(pointTo("/x"))
+	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{{From: "/x", To: "/y"}}, nil)
+	require.NoError(t, err)
+	proxy := proxyThrough("http://web", pointTo("/x"))
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+		return rewritehttp.Inverse(res.Request).With(mappings)
+	})
+	for name, c := range map[string]struct {
+		serve        http.HandlerFunc
+		header, want string
+	}{
+		"an explicit mapping": {rewritehttp.Public(proxy).ServeHTTP, "Location", "/y"},
+		"a relative redirect": {rewritehttp.Public(http.RedirectHandler("x", http.StatusFound)).ServeHTTP, "Location", "/b/x"},
+		"a copy in another header": {func(w http.ResponseWriter, r *http.Request) {
+			app.ServeHTTP(w, r)
+			w.Header().Set("Content-Location", w.Header().Get("Location"))
+		}, "Content-Location", "/a/x"},
+		"Change.Inverse": {func(w http.ResponseWriter, r *http.Request) {
+			change, err := rewritehttp.Rewrite(rules(rewrite.TrimPathPrefix("/b")), rewrite.AfterLocation, nil, r)
+			require.NoError(t, err)
+			mapped := rewritehttp.NewResponseWriter(w, change.Inverse)
+			defer mapped.Finish()
+			app.ServeHTTP(mapped, r)
+		}, "Location", "/a/b/x"},
+	} {
+		assert.Equal(t, c.want, responseHeader(rewritehttp.Mount("/a", c.serve), read(t, "GET /a/b/c")).Get(c.header), name)
+	}
+}
+
 func TestPublicKeepsTheCookieOfAnUpgrade(t *testing.T) {
 	res := &http.Response{StatusCode: http.StatusSwitchingProtocols, Header: http.Header{"Set-Cookie": {"id=1; Path=/"}}}
 	proxy := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
