@@ -41,7 +41,7 @@ func (s *search[T]) findRecording(re *Regexp, from int) result {
 		return gaveUp
 	}
 	s.surcharge += clearing
-	bits := states + int64(re.joins)*int64(len(s.text)+1) // there are no more joins than splits
+	bits := states + int64(re.joins)*int64(len(s.text)+1) // joins must not make a search exceed its limit
 	r, words := records.Get().(*record), int(bits/64+1)
 	r.visited = slices.Grow(r.visited[:0], max(words, maxStates/64+1))[:words]
 	clear(r.visited)
