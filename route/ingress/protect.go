@@ -73,6 +73,7 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
 	own, byName := groupByHost(t.Entries, rivals)
 	foreign, _ := groupByHost(others, nil)
+	p.hosts = byName
 	p.withoutRoot = sync.OnceValue(func() map[string][]*hostRoutes { return hostsWithoutRoot(foreign) })
 	p.inherited = findAliases(t.Entries, byName)
 	p.indexGuards(slices.Concat(own, foreign))
@@ -244,6 +245,7 @@ type protector struct {
 	detours   map[[2]string]int         // the number of stand-ins, by host and by the namespace of the guard
 	problems  []Problem
 
+	hosts       map[string]*hostRoutes          // of the table, by name
 	withoutRoot func() map[string][]*hostRoutes // hostsWithoutRoot of the other tables
 }
 

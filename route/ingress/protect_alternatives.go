@@ -32,7 +32,7 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 			continue // it fares like the first
 		}
 		for _, gap := range p.findGaps(h, h.ownPathOf(a, own), a.Sample) {
-			if h.closedGaps[gapKey{key, gap.broader}] {
+			if h.closedGaps[gapKey{key, gap.broader}] || h.isExcepted(g, a, gap) {
 				continue
 			}
 			h.gapWork += len(g.Alternatives())
@@ -66,20 +66,52 @@ func (h *hostRoutes) ownPathOf(a overlap.Alternative, own ownPath) ownPath {
 	return result
 }
 
+// isExcepted reports whether the exceptions to g leave nothing of an alternative to close in a gap.
+func (h *hostRoutes) isExcepted(g *candidate, a overlap.Alternative, gap gap) bool {
+	var open []*route.Conditions
+	for e := range g.home.index().Near(a.Sample.Beginning()) {
+		h.gapWork++
+		if g.home != h && e.Covers(a.Sample) && e.isOpenExceptionTo(g, gap.broader) {
+			open = append(open, &e.When)
+		}
+	}
+	return !overlap.GetsPast(&gap.when, open)
+}
+
+// partsWithin returns the alternatives of an open expression e that lie within g.
+func (p *protector) partsWithin(g, e *candidate) (parts []*candidate) {
+	seen := make(map[string]bool)
+	for _, a := range e.Alternatives() {
+		if seen[a.Expr] || !g.Covers(a.Sample) {
+			continue
+		}
+		seen[a.Expr] = true
+		if part := p.onlyPart(e, a, g); part != nil {
+			parts = append(parts, part)
+		}
+	}
+	return parts
+}
+
 // partWithin returns as much of g as a stand-in can close without taking requests that r does not match.
 // That is g itself, or only the alternative a, as for /api beside /(admin|api/keys), or else nil.
 func (p *protector) partWithin(r, g *candidate, a overlap.Alternative) *candidate {
 	if r.coversAlternatives(g) {
 		return g
 	}
-	part := *g.Entry
+	return p.onlyPart(g, a, r)
+}
+
+// onlyPart returns c with only its alternative a, or nil unless outer matches all of that.
+func (p *protector) onlyPart(c *candidate, a overlap.Alternative, outer *candidate) *candidate {
+	part := *c.Entry
 	part.Pattern.Path = a.Expr
-	leavesRoute := func(other overlap.Alternative) bool { return other.Expr == a.Expr && !r.Covers(other.Sample) }
-	hasWholePart := a.Expr != g.Pattern.Path && !slices.ContainsFunc(g.Alternatives(), leavesRoute)
-	if !hasWholePart || route.Validate(part.Pattern, route.Conditions{}, p.options) != nil {
+	isOutside := func(other overlap.Alternative) bool { return other.Expr == a.Expr && !outer.Covers(other.Sample) }
+	isWithin := a.Expr != c.Pattern.Path && !slices.ContainsFunc(c.Alternatives(), isOutside)
+	if !isWithin || route.Validate(part.Pattern, route.Conditions{}, p.options) != nil {
 		return nil
 	}
-	return newCandidate(&part, g.home)
+	return newCandidate(&part, c.home)
 }
 
 func (r *candidate) coversAlternatives(c *candidate) bool {

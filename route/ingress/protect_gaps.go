@@ -127,6 +127,10 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 		if isHidden && (e.isExceptionTo(g) || g.Compare(&e.Path) == overlap.Same) {
 			meant = append(meant, e)
 		}
+		if isHidden && gap.isOfAlternative {
+			h.gapWork += len(e.Alternatives())
+			meant = append(meant, p.partsWithin(g, e)...)
+		}
 		if e.isProtected() && len(e.Beginning()) > len(g.Beginning()) {
 			guardedBelow = append(guardedBelow, e)
 		}

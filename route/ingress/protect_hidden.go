@@ -28,9 +28,11 @@ func (p *protector) isHidden(h *hostRoutes, g *candidate) bool {
 	}
 	for _, narrower := range p.withoutRoot()[h.name] {
 		for _, path := range paths {
-			isPassedOn, work := narrower.passesOn(path, &g.When)
-			h.work += work
-			if isPassedOn || h.work > maxWork {
+			taken := h.takenUnder(narrower, path, (*candidate).isServedIngress)
+			if own := p.hosts[narrower.name]; own != nil { // the table of h tries that host first, too
+				taken = append(taken, h.takenUnder(own, path, func(*candidate) bool { return true })...)
+			}
+			if overlap.GetsPast(&g.When, taken) || h.work > maxWork {
 				return true
 			}
 		}
@@ -57,7 +59,8 @@ func hostsWithoutRoot(hosts []*hostRoutes) map[string][]*hostRoutes {
 		if h.name == "" || !slices.ContainsFunc(h.list, (*candidate).isServedIngress) {
 			continue
 		}
-		if isPassedOn, _ := h.passesOn(root, new(route.Conditions)); !isPassedOn {
+		taken := h.takenUnder(h, root, (*candidate).isServedIngress)
+		if !overlap.GetsPast(new(route.Conditions), taken) {
 			continue
 		}
 		below[""] = append(below[""], h)
@@ -68,16 +71,15 @@ func hostsWithoutRoot(hosts []*hostRoutes) map[string][]*hostRoutes {
 	return below
 }
 
-// passesOn reports whether the Ingresses of h may have no route for a request, and how much it has compared.
-func (h *hostRoutes) passesOn(path *overlap.Path, when *route.Conditions) (_ bool, work int) {
-	var taken []*route.Conditions
-	for r := range h.index().Near(path.Beginning()) {
-		work++
-		if r.isServedIngress() && r.Covers(path) {
+// takenUnder returns the conditions under which some routes of a host get a path. It charges the work to h.
+func (h *hostRoutes) takenUnder(host *hostRoutes, path *overlap.Path, counts func(*candidate) bool) (taken []*route.Conditions) {
+	for r := range host.index().Near(path.Beginning()) {
+		h.work++
+		if counts(r) && r.Covers(path) {
 			taken = append(taken, &r.When)
 		}
 	}
-	return overlap.GetsPast(when, taken), work
+	return taken
 }
 
 func (c *candidate) isServedIngress() bool {

@@ -259,7 +259,7 @@ func (p *protector) report(h *hostRoutes, g, detour *candidate) {
 		broader = "a default backend"
 	}
 	if isHidden {
-		remedy = "that affects only the narrower hosts with Ingresses of their own, so " + remedy
+		remedy = "a narrower host with Ingresses of its own does not try this one, so " + remedy
 	}
 	if g.isUnserved() {
 		code, remedy = CodeDropped, "correct what keeps the path from being served"

@@ -26,7 +26,7 @@ type protection struct {
 	spellings
 	tables   int                                // how many tables have such routes
 	services map[ingress.Target]*protectedPaths // by target, but only for the Site's own table
-	guarded  map[route.Pattern]bool             // the placeOf each guarded route of that table
+	guarded  map[ingress.Source][]string        // the hosts of its guarded routes, by pathOf
 }
 
 // protect checks the route that the table of from has found for a request. It replaces the route if a
@@ -66,17 +66,24 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 	return err
 }
 
-// hasOriginalOf reports whether g only stands in for a route that the table of s has for the same host.
-// That table has then decided by itself which of its routes may get those requests.
+// hasOriginalOf reports whether g only stands in for a guarded Ingress path in the table of s, either under
+// the same host or for a gap beside an expression. That table has then decided by itself which of its
+// routes may get those requests.
 func (s *Site) hasOriginalOf(g *Route) bool {
-	return g.Entry.Closed == ingress.CodeBypass && g.Entry.Source.Kind == "Ingress" && s.protected.guarded[placeOf(g)]
+	e := g.Entry
+	if e.Closed != ingress.CodeBypass || e.Source.Kind != "Ingress" {
+		return false
+	}
+	hosts := s.protected.guarded[pathOf(e)]
+	closesGap := isExpression(e.Pattern) && !e.Policies.Guarded()
+	return hosts != nil && closesGap || slices.Contains(hosts, e.Pattern.Host)
 }
 
-// placeOf returns the pattern of r without its priority.
-func placeOf(r *Route) route.Pattern {
-	p := r.Entry.Pattern
-	p.Priority = 0
-	return p
+// pathOf returns the path of an object that e comes from.
+func pathOf(e *ingress.Entry) ingress.Source {
+	path := e.Source
+	path.Part = ""
+	return path
 }
 
 // overrules reports whether g is protected, and has to get a request that r, of an earlier table,
@@ -176,10 +183,11 @@ func (r *Route) exposedTargets() []ingress.Target {
 func (s *Site) addProtected(r *Route) {
 	if s.protected.tables == 0 {
 		s.protected.tables, s.protected.services = 1, make(map[ingress.Target]*protectedPaths)
-		s.protected.guarded = make(map[route.Pattern]bool)
+		s.protected.guarded = make(map[ingress.Source][]string)
 	}
 	if r.Entry.Policies.Guarded() && r.Entry.Closed != ingress.CodeBypass {
-		s.protected.guarded[placeOf(r)] = true
+		path := pathOf(r.Entry)
+		s.protected.guarded[path] = append(s.protected.guarded[path], r.Entry.Pattern.Host)
 	}
 	s.protected.addRoute(r)
 	for _, to := range r.targets() {
