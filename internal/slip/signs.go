@@ -28,11 +28,8 @@ func InPath(path string) (sign Sign, offset int) {
 	if !mayHaveSign(path) {
 		return 0, -1
 	}
-	if i := regexIdiom(path); i >= 0 {
+	if i := expression(path); i >= 0 {
 		return Expression, i
-	}
-	if i := strings.Index(path, "/*."); i >= 0 {
-		return Expression, i + 1
 	}
 	if strings.HasSuffix(path, "*") {
 		return FinalWildcard, len(path) - 1
@@ -44,6 +41,17 @@ func InPath(path string) (sign Sign, offset int) {
 		return Placeholder, i
 	}
 	return 0, -1
+}
+
+// expression returns the offset of the sign Expression, or -1.
+func expression(path string) int {
+	if i := regexIdiom(path); i >= 0 {
+		return i
+	}
+	if i := strings.Index(path, "/*."); i >= 0 {
+		return i + len("/")
+	}
+	return -1
 }
 
 // MayBeLiteral reports whether a path has no other signs than colons and stars, as the real
@@ -64,8 +72,8 @@ func InTemplate(template string) (sign Sign, offset int) {
 	if !mayHaveSign(template) {
 		return 0, -1
 	}
-	if sign, i := InPath(template); sign == Expression {
-		return sign, i
+	if i := expression(template); i >= 0 {
+		return Expression, i
 	}
 	if i := routerParameter(template); i >= 0 {
 		return Parameter, i
@@ -79,7 +87,7 @@ func InTemplate(template string) (sign Sign, offset int) {
 // besideParameter returns the offset of text that shares a segment with a parameter, and that other
 // routers read as a part of it, or -1.
 func besideParameter(template string) int {
-	if !strings.ContainsAny(template, "*+$:[< ") && !strings.Contains(template, "...") {
+	if !mayHaveForeignParameter(template) {
 		return -1
 	}
 	match := foreignParameter().FindStringIndex(template)
@@ -87,6 +95,22 @@ func besideParameter(template string) int {
 		return -1
 	}
 	return match[0]
+}
+
+// mayHaveForeignParameter is a quick test for foreignParameter. It rules out the ordinary templates of
+// APIs, such as /{id}:cancel, /{base}...{head} and /{id}/$count.
+func mayHaveForeignParameter(template string) bool {
+	if strings.ContainsAny(template, "*+[< ") {
+		return true
+	}
+	hasColon := strings.Contains(template, ":") && containsOneOf(template, "/:{", ".:")
+	hasDollar := strings.Contains(template, "$") && containsOneOf(template, "${", "}$")
+	hasDots := strings.Contains(template, "...") && (containsOneOf(template, "/...", ".../") || strings.HasSuffix(template, "..."))
+	return hasColon || hasDollar || hasDots
+}
+
+func containsOneOf(text, a, b string) bool {
+	return strings.Contains(text, a) || strings.Contains(text, b)
 }
 
 var foreignParameter = lazily(strings.Join([]string{
@@ -163,7 +187,8 @@ var regexIdioms = lazily(strings.Join([]string{
 
 // regexIdiom returns the offset of the first of regexIdioms in text, or -1.
 func regexIdiom(text string) int {
-	if !mayHaveSign(text) {
+	mayHaveIdiom := strings.ContainsAny(text, `^|[\*+`) || strings.HasSuffix(text, "$")
+	if !mayHaveIdiom {
 		return -1
 	}
 	if match := regexIdioms().FindStringIndex(text); match != nil {
@@ -175,6 +200,9 @@ func regexIdiom(text string) int {
 // routerParameter returns the offset of a segment such as :id, * or *rest, which many routers read
 // as a parameter, or -1.
 func routerParameter(path string) int {
+	if !containsOneOf(path, ":", "*") {
+		return -1
+	}
 	offset := 0
 	for segment := range strings.SplitSeq(path, "/") {
 		name, hasColon := strings.CutPrefix(segment, ":")

@@ -1,6 +1,11 @@
 package slip
 
-import "testing"
+import (
+	"strings"
+	"testing"
+
+	"github.com/readdress/readdress/internal/test/testseed"
+)
 
 func TestInPath(t *testing.T) {
 	for sign, paths := range map[Sign][]string{
@@ -32,6 +37,26 @@ func TestParameterInRegex(t *testing.T) {
 	} {
 		if got := ParameterInRegex(expr); got != want {
 			t.Errorf("%s: got %d, want %d", expr, got, want)
+		}
+	}
+}
+
+// The quick tests keep nothing from the expressions that those would find.
+func TestQuickTests(t *testing.T) {
+	random := testseed.Rand(t, 1, 9)
+	pieces := append(strings.Fields(`/ / / {a} {a} {a} {$} ab .ab . ... : $ * + ^ | ( ) [ ] < > \ \d 0-9`), " ")
+	for range 100_000 {
+		text := ""
+		for range 1 + random.IntN(6) {
+			text += pieces[random.IntN(len(pieces))]
+		}
+		if regexIdioms().MatchString(text) != (regexIdiom(text) >= 0) || foreignParameter().MatchString(text) != (besideParameter(text) >= 0) {
+			t.Fatalf("a quick test hides the sign of %q", text)
+		}
+	}
+	for _, template := range []string{"/{id}:cancel", "/{base}...{head}", "/{id}/$count", "/a/{$}", "/{rest...}"} {
+		if mayHaveForeignParameter(template) {
+			t.Errorf("%s is left to the expression", template)
 		}
 	}
 }
