@@ -51,7 +51,7 @@ func scanPath(path string) uint8 {
 			bits |= pathBits[path[i]]
 		}
 	}
-	if bits == pathDot && !strings.Contains(path, "/.") {
+	if bits == pathDot && !hasSlashDot(path) {
 		return 0
 	}
 	return bits
@@ -62,9 +62,27 @@ func pathBits8(p string) uint8 {
 		pathBits[p[4]] | pathBits[p[5]] | pathBits[p[6]] | pathBits[p[7]]
 }
 
+// hasSlashDot is a faster strings.Contains(path, "/."), which every path with a file extension needs.
+func hasSlashDot(path string) bool {
+	if len(path) <= 8 {
+		return strings.Contains(path, "/.")
+	}
+	found := slashDots(load64(path, len(path)-9), load64(path, len(path)-8))
+	for ; len(path) > 9; path = path[8:] {
+		found |= slashDots(load64(path, 0), load64(path, 1))
+	}
+	return found != 0
+}
+
+// slashDots returns a non-zero value if, at any of the eight places, first has a slash and second a dot.
+func slashDots(first, second uint64) uint64 {
+	differences := (first ^ '/'*ones) | (second ^ '.'*ones)
+	return (differences - ones) &^ differences & highs
+}
+
 // mayHaveDots reports whether a segment of path may be a dot-segment.
 func mayHaveDots(path string) bool {
-	return strings.Contains(path, "/.") || strings.Contains(path, "/%2")
+	return hasSlashDot(path) || strings.Contains(path, "/%2")
 }
 
 // load64 reads eight bytes of s at i. The compiler makes it one load.
