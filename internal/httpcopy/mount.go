@@ -3,10 +3,13 @@ package httpcopy
 // Copies that are made by a handler that maps the response back itself.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"sync/atomic"
+
+	"github.com/readdress/readdress/rewrite"
 )
 
 // A Mount is the state of a request in rewritehttp.Handler. It is the parent context of its Record,
@@ -104,4 +107,14 @@ func (m *Mount) IsLatestRewrite(w *Record) bool {
 		w = w.Outer()
 	}
 	return w == &m.Record
+}
+
+// SentURL returns the URL in the client's request line, which outer handlers may have rewritten since.
+// A redirect takes its query from there, because an outer rule may have added a secret.
+func SentURL(r *http.Request) rewrite.URL {
+	for m := RecordOf(r).Mount(); m != nil; m = m.Earlier().Mount() {
+		r = m.Original
+	}
+	u, _ := rewrite.ParseTarget("", "", cmp.Or(r.RequestURI, r.URL.RequestURI())) // it has been accepted before
+	return u
 }

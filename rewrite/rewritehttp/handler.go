@@ -54,7 +54,7 @@ func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...s
 			return
 		}
 		x, rewritten := newExchange(w, r, &c, oldPath, headers)
-		defer release(rewritten, r, r.MultipartForm)
+		defer httpcopy.Release(rewritten, r, r.MultipartForm)
 		defer x.writer.Finish()
 		next.ServeHTTP(&x.writer, rewritten)
 	})

@@ -1,7 +1,6 @@
 package rewritehttp
 
 import (
-	"mime/multipart"
 	"net/http"
 	"strings"
 
@@ -45,29 +44,9 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 			return
 		}
 		rewritten := c.copyOf(r, oldPath)
-		defer release(rewritten, r, r.MultipartForm)
+		defer httpcopy.Release(rewritten, r, r.MultipartForm)
 		next.ServeHTTP(w, rewritten)
 	})
-}
-
-// release ends the use of a rewritten copy of r. inherited is the form that r had when it was copied.
-func release(rewritten, r *http.Request, inherited *multipart.Form) {
-	if rewritten.Pattern != "" && r.Pattern == "" {
-		r.Pattern = rewritten.Pattern
-	}
-	// Handing the form back would not do, because r may itself be a copy that the server never sees.
-	if form := rewritten.MultipartForm; form != nil && form != inherited {
-		_ = form.RemoveAll() // as in net/http, there is nobody to tell
-	}
-}
-
-// releaseUnchanged is release for a request that is r itself, or differs only in its context. Its Pattern
-// is what r would have had without the copy, and so replaces that of an outer router.
-func releaseUnchanged(passed, r *http.Request, inherited *multipart.Form) {
-	if passed.Pattern != r.Pattern {
-		r.Pattern = passed.Pattern
-	}
-	release(passed, r, inherited)
 }
 
 // Rewrite cleans and rewrites the URL as [Middleware] does, but changes r in

@@ -94,12 +94,12 @@ func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	m.next.ServeHTTP(&x.writer, rewritten)
 }
 
-// release is like the function of that name, but hands back the whole route.
+// release is like httpcopy.Release, but hands back the whole route.
 func (m *mount) release(rewritten, r *http.Request, inherited *multipart.Form) {
 	if path := strings.IndexByte(rewritten.Pattern, '/'); path >= 0 { // a method and a host may precede it
 		r.Pattern = rewritten.Pattern[:path] + m.prefix + rewritten.Pattern[path:]
 	}
-	release(rewritten, r, inherited)
+	httpcopy.Release(rewritten, r, inherited)
 }
 
 // withOneSlash returns the Location for a path that does not have exactly one slash behind the prefix,
@@ -110,19 +110,10 @@ func withOneSlash(r *http.Request, path string, cut int) string {
 	if rest != "" && !strings.HasPrefix(rest, "//") {
 		return ""
 	}
-	target, sent := prefix+"/"+strings.TrimLeft(rest, "/"), sentURL(r)
+	target, sent := prefix+"/"+strings.TrimLeft(rest, "/"), httpcopy.SentURL(r)
 	if sent.Path == target || rest == "" && strings.HasSuffix(sent.Path, "/") {
 		return ""
 	}
-	sent.Path = target // the query stays the client's, because an outer rule may have added a secret
+	sent.Path = target
 	return sent.Location()
-}
-
-// sentURL returns the URL in the client's request line, which outer handlers may have rewritten since.
-func sentURL(r *http.Request) rewrite.URL {
-	for m := httpcopy.RecordOf(r).Mount(); m != nil; m = m.Earlier().Mount() {
-		r = m.Original
-	}
-	u, _ := rewrite.ParseTarget("", "", cmp.Or(r.RequestURI, r.URL.RequestURI())) // it has been accepted before
-	return u
 }

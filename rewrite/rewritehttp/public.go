@@ -63,7 +63,7 @@ type public struct {
 func (p *public) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	record := httpcopy.RecordOf(r)
 	if record.Mount() == nil {
-		defer releaseUnchanged(r, r, r.MultipartForm)
+		defer httpcopy.ReleaseUnchanged(r, r, r.MultipartForm)
 		p.next.ServeHTTP(w, r)
 		return
 	}
@@ -73,7 +73,7 @@ func (p *public) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	x.writer.w, x.writer.finisher = w, x
 	passed := httpcopy.WithPublic(r, p.kinds)
-	defer releaseUnchanged(passed, r, r.MultipartForm)
+	defer httpcopy.ReleaseUnchanged(passed, r, r.MultipartForm)
 	defer x.writer.Finish()
 	p.next.ServeHTTP(&x.writer, passed)
 }

@@ -33,7 +33,7 @@ func TrustHTTPS(next http.Handler, isHTTPS func(*http.Request) bool) http.Handle
 		if isHTTPS(r) {
 			passed = httpcopy.WithTrustedHTTPS(r)
 		}
-		defer releaseUnchanged(passed, r, r.MultipartForm)
+		defer httpcopy.ReleaseUnchanged(passed, r, r.MultipartForm)
 		next.ServeHTTP(w, passed)
 	})
 }
