@@ -33,10 +33,10 @@ func (c *checker) conditions(w *Conditions) conditions {
 		cookies: c.conditionList("Cookies", w.Cookies),
 		query:   c.conditionList("Query", w.Query),
 	}
-	isStandard := !slices.ContainsFunc(methods, func(m string) bool { return methodBit(m) == 0 })
+	isStandard := !slices.ContainsFunc(methods, func(m string) bool { return token.MethodBit(m) == 0 })
 	if isStandard && w.Scheme == "" && len(w.Headers)+len(w.Cookies)+len(w.Query) == 0 {
 		for _, m := range methods {
-			compiled.onlyMethods |= methodBit(m)
+			compiled.onlyMethods |= token.MethodBit(m)
 		}
 	}
 	return compiled

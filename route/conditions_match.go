@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -19,31 +20,7 @@ type conditions struct {
 	query   []condition
 
 	// onlyMethods has the bit of each method if all are standard ones, and there is no other condition.
-	onlyMethods methodSet
-}
-
-// A methodSet has a bit for each of the standard methods.
-type methodSet uint8
-
-// methodBit returns the bit of a method, or 0 for one that has none.
-func methodBit(method string) methodSet {
-	switch method {
-	case "GET":
-		return 1 << 0
-	case "HEAD":
-		return 1 << 1
-	case "POST":
-		return 1 << 2
-	case "PUT":
-		return 1 << 3
-	case "PATCH":
-		return 1 << 4
-	case "DELETE":
-		return 1 << 5
-	case "OPTIONS":
-		return 1 << 6
-	}
-	return 0
+	onlyMethods token.Methods
 }
 
 type condition struct {
@@ -56,7 +33,8 @@ type condition struct {
 type request struct {
 	scheme, query string
 	r             Request
-	pathOnly      bool // as in Table.Lookup, only routes without conditions match
+	pathOnly      bool          // as in Table.Lookup, only routes without conditions match
+	otherMethods  token.Methods // of the routes that have been passed over for their methods; see inroute.Finder
 	budget        budget
 	read          int         // how many bytes of the headers and the query have been read
 	values        *keptValues // nil until that is over maxReread
@@ -96,7 +74,7 @@ func (x *index) chooseMember(members []member, mi *memberIndex, req *request) (i
 	if mi != nil && mi.canSkip(x, req) {
 		return mi.choose(x, members, req)
 	}
-	var method methodSet // of the request, once a route has asked for it
+	var method token.Methods // of the request, once a route has asked for it
 	for i, m := range members {
 		if m.when == 0 {
 			return i, nil
@@ -104,11 +82,12 @@ func (x *index) chooseMember(members []member, mi *memberIndex, req *request) (i
 		when := &x.when[m.when]
 		if when.onlyMethods != 0 && req.r != nil { // the routes of an API
 			if method == 0 {
-				method = methodBit(req.r.Method())
+				method = token.MethodBit(req.r.Method())
 			}
 			if when.onlyMethods&method != 0 {
 				return i, nil
 			}
+			req.otherMethods |= when.onlyMethods
 			continue
 		}
 		lost, _, err := x.firstFailure(when, req)
@@ -126,6 +105,7 @@ func (x *index) firstFailure(c *conditions, req *request) (lost Code, at int, er
 		return LostScheme, 0, nil
 	}
 	if len(c.methods) > 0 && !c.hasMethod(req.r) {
+		req.otherMethods |= token.AnyMethod
 		return LostMethod, 0, nil
 	}
 	for i := range c.headers {

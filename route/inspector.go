@@ -2,6 +2,7 @@ package route
 
 import (
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -14,6 +15,7 @@ func init() { inspect.Register(inspector{}) }
 type anyTable interface {
 	matchIndex(rewrite.URL, Request) int
 	captures(expr, path string) []inspect.Capture
+	finder() any
 }
 
 func (inspector) MatchIndex(table any, u rewrite.URL, r Request) int {
@@ -40,4 +42,20 @@ func (t *Table[T]) captures(expr, path string) []inspect.Capture {
 		return nil
 	}
 	return t.index.groups[expr].find(path)
+}
+
+func (inspector) Finder(table any) any { return table.(anyTable).finder() }
+
+func (t *Table[T]) finder() any {
+	return func(scheme, host, path, query string, r Request) (value T, others token.Methods, err error) {
+		if t.empty() {
+			return value, 0, nil
+		}
+		req := request{scheme: scheme, query: query, r: r}
+		i, err := t.index.find(host, path, &req)
+		if i < 0 || err != nil {
+			return value, req.otherMethods, err
+		}
+		return t.values[i], 0, nil
+	}
 }

@@ -3,12 +3,61 @@ package routehttp_test
 import (
 	"fmt"
 	"log"
+	"net/http"
 	"net/http/httptest"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/routehttp"
 )
+
+func ExampleNewHandler() {
+	users := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { fmt.Println("user", r.PathValue("id")) })
+	app := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { fmt.Println("app", r.URL.Path) })
+
+	handler, err := routehttp.NewHandler(nil,
+		routehttp.On("GET /users/{id}", users),
+		routehttp.On("*.shop.example/app/", rewritehttp.Mount("/app", app)),
+	)
+	if err != nil {
+		log.Fatal(err) // names every faulty route, counting from 0
+	}
+
+	for _, target := range []string{"/users/ann%20lee", "/app/cart", "/app", "/app/../users/7"} {
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequest("GET", "http://eu.shop.example"+target, nil))
+		if w.Code != http.StatusOK {
+			fmt.Println(w.Code, w.Header()["Location"])
+		}
+	}
+	// Output:
+	// user ann lee
+	// app /cart
+	// 307 [/app/]
+	// 400 []
+}
+
+func ExampleOn() {
+	stable := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { fmt.Println("stable") })
+	canary := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { fmt.Println("canary") })
+
+	beta := routehttp.On("/api/", canary)
+	beta.When.Headers = []route.Condition{{Name: "X-Canary", Value: "always"}}
+	handler, err := routehttp.NewHandler(nil, routehttp.On("/api/", stable), beta)
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	for _, value := range []string{"never", "always"} {
+		r := httptest.NewRequest("GET", "/api/cart", nil)
+		r.Header.Set("X-Canary", value)
+		handler.ServeHTTP(httptest.NewRecorder(), r)
+	}
+	// Output:
+	// stable
+	// canary
+}
 
 func ExampleRoute() {
 	type service struct {
@@ -64,19 +113,19 @@ func ExampleRouteWithPattern() {
 	// Output: /v2/users/ann%20lee /users/{id} ann lee
 }
 
-// A template cannot have text beside a parameter, or after {path...}. An expression can.
+// A template cannot restrict a parameter, or have text after {path...}. An expression can.
 func ExampleRouteWithPattern_namedGroups() {
-	reports := route.Pattern{Path: `/reports/(?P<name>[^/]+)\.json$`, Type: route.Regex}
+	reports := route.Pattern{Path: `/reports/(?P<name>.+)/edit$`, Type: route.Regex}
 	table, err := route.NewTable([]route.Route[route.Pattern]{{Pattern: reports, Value: reports}}, nil)
 	if err != nil {
 		log.Fatal(err)
 	}
 	pattern := func(p route.Pattern) route.Pattern { return p }
 
-	_, r, err := routehttp.RouteWithPattern(table, nil, pattern, nil, httptest.NewRequest("GET", "/reports/may%202026.json", nil))
+	_, r, err := routehttp.RouteWithPattern(table, nil, pattern, nil, httptest.NewRequest("GET", "/reports/sales/may%202026/edit", nil))
 	if err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println(r.PathValue("name"))
-	// Output: may 2026
+	// Output: sales/may 2026
 }

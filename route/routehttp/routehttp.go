@@ -1,18 +1,22 @@
 // Package routehttp routes and rewrites net/http requests with a [route.Table].
 //
-// It is for a proxy whose rules depend on the route. One that runs the same rules
-// on every request needs only [rewritehttp.Middleware]. examples/proxy is a whole
-// program with weighted backends and a reload.
+// [NewHandler] serves a set of routes, as an [http.ServeMux] does:
+//
+//	handler, err := routehttp.NewHandler(nil,
+//		routehttp.On("GET /users/{id}", users),
+//		routehttp.On("/app/", rewritehttp.Mount("/app", proxy)),
+//	)
+//
+// [Route] is for a proxy that keeps a table of its own, whose routes have rules instead
+// of handlers. examples/proxy is a whole program with weighted backends and a reload.
 package routehttp
 
 import (
 	"cmp"
 	"errors"
 	"net/http"
-	"net/url"
 
 	"github.com/readdress/readdress/internal/httpcopy"
-	"github.com/readdress/readdress/internal/inspect/inroute"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route"
@@ -92,7 +96,9 @@ func RouteWithPattern[T any](
 		return none, nil, err
 	}
 	if pattern != nil {
-		setPattern(r, t, pattern(value), u.Path)
+		p := pattern(value)
+		r.Pattern = p.Host + cmp.Or(p.Path, "/")
+		setPathValues(r, t, &p, u.Path)
 	}
 	if rules != nil {
 		after, err := rules(value).Apply(rewrite.AfterLocation, &u, nil)
@@ -102,28 +108,6 @@ func RouteWithPattern[T any](
 		result = result.Then(after)
 	}
 	return value, withRouter(r, &httpcopy.Change{Before: client, After: u, Result: result}, t, rules), nil
-}
-
-// setPattern records in r that p, a pattern of t, has matched a clean path.
-func setPattern[T any](r *http.Request, t *route.Table[T], p route.Pattern, path string) {
-	r.Pattern = p.Host + cmp.Or(p.Path, "/")
-	for name, escaped := range p.Params(path) {
-		r.SetPathValue(name, decoded(escaped))
-	}
-	if p.Type == route.Regex || p.Type == route.RegexFirst {
-		for _, c := range inroute.Captures(t, p.Path, path) {
-			r.SetPathValue(c.Name, decoded(c.Text))
-		}
-	}
-}
-
-// decoded decodes a part of a clean path. It returns a group that ends inside an escape as it is.
-func decoded(escaped string) string {
-	value, err := url.PathUnescape(escaped)
-	if err != nil {
-		return escaped
-	}
-	return value
 }
 
 // Status returns the status with which a proxy answers err: 404 if there is no

@@ -99,7 +99,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "internal/inspect/...",
-		module: []string{"internal/inspect", "rewrite", "rewrite/redirect", "route", "route/ingress", "route/ingress/dialects", "route/ingress/site"},
+		module: []string{"internal/inspect", "internal/token", "rewrite", "rewrite/redirect", "route", "route/ingress", "route/ingress/dialects", "route/ingress/site"},
 		deny:   effects,
 		fix:    "these packages only give types to an inspector: put the code into its owner",
 	},
@@ -158,9 +158,9 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/routehttp",
-		module: []string{"internal/httpcopy", "internal/inspect", "internal/inspect/inroute", "rewrite", "rewrite/rewritehttp", "route"},
+		module: []string{"internal/escape", "internal/httpcopy", "internal/inspect", "internal/inspect/inroute", "internal/token", "rewrite", "rewrite/rewritehttp", "route"},
 		deny:   []string{"log/...", "os/..."},
-		fix:    "routehttp only finds and rewrites a request: leave picking, proxying and logging to the caller",
+		fix:    "routehttp only routes and rewrites a request: leave picking, proxying and logging to the caller",
 	},
 	{
 		pkg: "route/ingress/analysis",

@@ -1,0 +1,116 @@
+package routehttp_test
+
+// The request that the handler of a route gets, and what it costs.
+
+import (
+	"bytes"
+	"fmt"
+	"mime/multipart"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route/routehttp"
+)
+
+func TestOnlyAChangedURLIsCopied(t *testing.T) {
+	var got *http.Request
+	keep := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { got = r })
+	h := newHandler(t, nil, routehttp.On("GET example.com/{a...}", keep))
+	for target, want := range map[string]string{
+		"/a%2fb%40?x": "/a%2fb%40?x", "/a%2Fb|": "/a%2Fb%7C", "/a?é": "/a?%C3%A9", "http://example.com": "http://example.com/",
+	} {
+		r := request("GET " + target)
+		before := *r.URL
+		h.ServeHTTP(nil, r)
+		assert.Equal(t, want, got.URL.String())
+		assert.Equal(t, want == target, got == r, target)
+		assert.Equal(t, before, *r.URL)
+		for _, each := range []*http.Request{r, got} {
+			assert.Equal(t, "GET example.com/{a...}", each.Pattern)
+			assert.Equal(t, got.URL.Path[1:], each.PathValue("a"))
+		}
+	}
+}
+
+func TestPatternOfACopyIsHandedBack(t *testing.T) {
+	app := newHandler(t, nil, on("GET /tags/{a}")...)
+	r := request("GET /app/tags/a|b")
+	answer(newHandler(t, nil, routehttp.On("/app/", rewritehttp.Mount("/app", app))), r)
+	assert.Equal(t, "GET /app/tags/{a}", r.Pattern)
+}
+
+func TestUploadsOfACopyAreRemovedAfterAPanic(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("TMPDIR", dir)
+	assertFiles := func(want int) {
+		files, err := os.ReadDir(dir)
+		require.NoError(t, err)
+		assert.Len(t, files, want)
+	}
+	upload := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		require.NoError(t, r.ParseMultipartForm(0))
+		assertFiles(1)
+		panic(http.ErrAbortHandler)
+	})
+	h := newHandler(t, &routehttp.Options{NotFound: upload}, routehttp.On("/files/", upload))
+	for _, target := range []string{"/files/a|b", "/other/a|b"} {
+		var body bytes.Buffer
+		form := multipart.NewWriter(&body)
+		file, err := form.CreateFormFile("file", "a.txt")
+		require.NoError(t, err)
+		fmt.Fprint(file, "text")
+		require.NoError(t, form.Close())
+		r := httptest.NewRequest("POST", target, &body)
+		r.Header.Set("Content-Type", form.FormDataContentType())
+		assert.PanicsWithValue(t, http.ErrAbortHandler, func() { h.ServeHTTP(nil, r) })
+		assertFiles(0)
+	}
+}
+
+func TestAllocsOfAHandler(t *testing.T) {
+	routes := on("GET shop.example/a/b", "/static/", "/dir/{$}", "/u/{a}/{b}.json", "/@me", "/")
+	for i := range routes {
+		routes[i].Value = http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+	}
+	h := newHandler(t, nil, routes...)
+	for target, want := range map[string]float64{
+		"http://shop.example/a/b?c": 0, "/static/a.css": 0, "/dir/": 0, "/@me": 0,
+		"/u/7/a%20b.json": 2, "/u/7/a%2Fb.json": 3, "/%40me": 1, "/other": 1,
+	} {
+		sent, r := request("GET "+target), new(http.Request)
+		got := testing.AllocsPerRun(100, func() {
+			*r = *sent
+			h.ServeHTTP(nil, r)
+		})
+		assert.Equal(t, want, got, target)
+	}
+}
+
+func TestWorkOfAHandler(t *testing.T) {
+	many := func(n int) (routes []handlerRoute) {
+		for i := range n {
+			routes = append(routes, on(fmt.Sprintf("GET /@%d/{a}/", i), fmt.Sprintf("HEAD /@%d/{a}:b", i))...)
+		}
+		return routes
+	}
+	serving := func(routes int, line string) func() {
+		h, r := newHandler(t, nil, many(routes)...), request(line)
+		return func() {
+			for range 100 {
+				answer(h, r)
+			}
+		}
+	}
+	c := cost.NewCounter(t)
+	c.Linear("building", 200, func(n int) func() { return func() { newHandler(t, nil, many(n)...) } })
+	c.Growth("more routes", 10, 1000, 2, func(n int) func() { return serving(n, "PUT /%407/x") })
+	c.Linear("a longer path", 300, func(n int) func() { return serving(10, "PUT /%407"+strings.Repeat("/%40", n)) })
+}

@@ -1,0 +1,101 @@
+package routehttp
+
+// Building a routeSet, and reporting the faults of its routes.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/readdress/readdress/internal/inspect/inroute"
+	"github.com/readdress/readdress/route"
+)
+
+// newRouteSet returns the set of the given routes, or a route.RouteErrors.
+func newRouteSet(given []route.Route[http.Handler], opts route.Options) (*routeSet, error) {
+	opts.TryNextHost = true
+	s := &routeSet{directoryDepths: map[int]bool{}, methods: methodsOf(given)}
+	entries := headFirst(given)
+	endpoints := make([]endpoint, len(entries))
+	routes := make([]route.Route[*endpoint], len(entries))
+	for i, entry := range entries {
+		r, e := &given[entry.index], &endpoints[i]
+		*e = newEndpoint(r, &opts)
+		if e.isDirectory {
+			s.directoryDepths[e.depth] = true
+		}
+		routes[i] = route.Route[*endpoint]{Pattern: e.pattern, When: r.When, Value: e}
+		if entry.kind == headCopy {
+			routes[i].When.Methods = []string{http.MethodHead}
+		}
+	}
+
+	table, err := route.NewTable(routes, &opts)
+	invalid, _ := errors.AsType[route.RouteErrors](err)
+	faults := slices.Concat(invalidRoutes(given, entries, invalid), duplicates(entries, endpoints, table.Conflicts()), nilHandlers(given))
+	if len(faults) > 0 {
+		slices.SortStableFunc(faults, func(a, b *route.RouteError) int { return cmp.Compare(a.Index, b.Index) })
+		return nil, faults
+	}
+	s.table, s.lookUp = table, inroute.NewFinder(table)
+	s.spellings = newSpellingGroups(routes, &opts)
+	if len(s.spellings) > 0 {
+		setRanks(table)
+	}
+	return s, nil
+}
+
+// methodsOf returns the methods that routes name and that can be served, sorted.
+func methodsOf(routes []route.Route[http.Handler]) []string {
+	methods := map[string]bool{}
+	for i := range routes {
+		for _, method := range routes[i].When.Methods {
+			methods[method] = true
+		}
+	}
+	delete(methods, http.MethodConnect)
+	return slices.Sorted(maps.Keys(methods))
+}
+
+// invalidRoutes gives the errors of a table the caller's indexes.
+func invalidRoutes(given []route.Route[http.Handler], entries []entry, ofTable route.RouteErrors) (faults route.RouteErrors) {
+	for _, fault := range ofTable {
+		entry := entries[fault.Index]
+		if entry.kind == headCopy {
+			continue // the original has the same fault
+		}
+		fault.Index = entry.index
+		if fault.Field == "Pattern.Path" && lacksPath(given[entry.index].Pattern) {
+			fault.Err = errNoPath
+		}
+		faults = append(faults, fault)
+	}
+	return faults
+}
+
+func duplicates(entries []entry, endpoints []endpoint, conflicts []route.Conflict) (faults route.RouteErrors) {
+	for _, c := range conflicts {
+		winner, loser := entries[c.Winner], entries[c.Loser]
+		if winner.kind == headCopy || loser.kind == headCopy {
+			continue
+		}
+		err := fmt.Errorf("%.128q is never chosen, because route %d, %.128q, matches the same requests: remove one, or give it a condition",
+			endpoints[c.Loser].text, winner.index, endpoints[c.Winner].text)
+		faults = append(faults, &route.RouteError{Index: loser.index, Field: "Pattern", Err: err})
+	}
+	return faults
+}
+
+var errNilHandler = errors.New("the handler is nil: give the route one, such as http.NotFoundHandler()")
+
+func nilHandlers(given []route.Route[http.Handler]) (faults route.RouteErrors) {
+	for i := range given {
+		if isNil(given[i].Value) {
+			faults = append(faults, &route.RouteError{Index: i, Field: "Value", Err: errNilHandler})
+		}
+	}
+	return faults
+}
