@@ -2,7 +2,7 @@ package routing
 
 import "testing"
 
-var peers = []Peer{Floor, Readdress, ServeMux}
+var peers = []Peer{Floor, Readdress, ReaddressHTTP, ServeMux}
 
 func BenchmarkLookup(b *testing.B) {
 	for _, p := range peers {
@@ -18,12 +18,10 @@ func BenchmarkBuild(b *testing.B) {
 
 func BenchmarkTemplates(b *testing.B) {
 	BenchTemplates(b, ReaddressTemplates)
-	BenchTemplates(b, ServeMuxTemplates)
 }
 
 func TestTemplates(t *testing.T) {
 	CheckTemplates(t, ReaddressTemplates)
-	CheckTemplates(t, ServeMuxTemplates)
 }
 
 func BenchmarkAPIs(b *testing.B) { BenchAPIs(b, ReaddressAPIs) }
@@ -34,4 +32,19 @@ func TestPeers(t *testing.T) {
 	for _, p := range peers {
 		t.Run(p.Name, func(t *testing.T) { Check(t, p) })
 	}
+}
+
+func TestServe(t *testing.T) {
+	CheckServe(t, ReaddressHandler)
+	CheckServe(t, ServeMuxHandler)
+}
+
+func BenchmarkServe(b *testing.B) {
+	BenchServe(b, ReaddressHandler)
+	BenchServe(b, ServeMuxHandler)
+}
+
+func BenchmarkBuildHandler(b *testing.B) {
+	BenchBuildHandler(b, ReaddressHandler)
+	BenchBuildHandler(b, ServeMuxHandler)
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/routehttp"
 )
 
 // Readdress is package route.
@@ -35,6 +36,27 @@ func newTable(tb testing.TB, patterns []route.Pattern, asked []Lookup) Find {
 		}
 		return int(index)
 	}
+}
+
+// ReaddressHTTP is routehttp.NewHandler, which does the same job as the peers that are handlers.
+var ReaddressHTTP = Peer{Name: "readdress-http", New: newHandler, Most: Any(100_000)}
+
+func handlerOf(tb testing.TB, routes []route.Route[http.Handler]) http.Handler {
+	h, err := routehttp.NewHandler(nil, routes...)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return h
+}
+
+func newHandler(tb testing.TB, patterns []route.Pattern, asked []Lookup) Find {
+	return ServeHTTP(asked, func(handle func(int) http.HandlerFunc) http.Handler {
+		routes := make([]route.Route[http.Handler], len(patterns))
+		for i, p := range patterns {
+			routes[i] = route.Route[http.Handler]{Pattern: p, Value: handle(i)}
+		}
+		return handlerOf(tb, routes)
+	})
 }
 
 // ServeMux is that of net/http. It compares each new pattern that ends in a

@@ -5,7 +5,6 @@ package routing
 import (
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"regexp"
 	"strconv"
 	"strings"
@@ -98,25 +97,5 @@ var ReaddressTemplates = TemplatePeer{"readdress", func(tb testing.TB, templates
 			size += len(value)
 		}
 		return int(found), size
-	}
-}}
-
-// ServeMuxTemplates is the ServeMux of net/http.
-var ServeMuxTemplates = TemplatePeer{"ServeMux", func(_ testing.TB, templates []string) FindParams {
-	mux, index, size := http.NewServeMux(), 0, 0
-	for i, template := range templates {
-		names := parameter.FindAllStringSubmatch(template, -1)
-		mux.HandleFunc(template, func(_ http.ResponseWriter, r *http.Request) {
-			index, size = i, 0
-			for _, name := range names {
-				size += len(r.PathValue(name[1]))
-			}
-		})
-	}
-	r, w := Request(), NewDiscard()
-	return func(path string) (int, int) {
-		Ask(r, &Lookup{Host: "api.example.com", Path: path})
-		mux.ServeHTTP(w, r)
-		return index, size
 	}
 }}

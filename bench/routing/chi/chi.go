@@ -70,3 +70,15 @@ var APIs = routing.APIPeer{Name: "chi", New: func(_ testing.TB, operations []rou
 		return template, size
 	}
 }}
+
+// Handler is the whole of chi's ServeHTTP.
+var Handler = routing.HandlerPeer{Name: "chi", Prepare: func(_ testing.TB, operations []routing.Operation, got *routing.Served) func() http.Handler {
+	handlers := routing.Readers(operations, got, chi.URLParam)
+	return func() http.Handler {
+		mux := chi.NewMux()
+		for i, o := range operations {
+			mux.Method(o.Method, o.Path, handlers[i])
+		}
+		return mux
+	}
+}}

@@ -5,6 +5,7 @@
 package echo
 
 import (
+	"net/http"
 	"regexp"
 	"strings"
 	"testing"
@@ -17,33 +18,56 @@ import (
 // parameter matches one with the text that echo takes for a part of it, which is the second group.
 var parameter = regexp.MustCompile(`\{([^}]*)\}([^/:\\]*)`)
 
+// prepare is HandlerPeer.Prepare with echo's own type.
+func prepare(operations []routing.Operation, got *routing.Served) (build func() *echo.Echo) {
+	paths, handlers := make([]string, len(operations)), make([]echo.HandlerFunc, len(operations))
+	for i, o := range operations {
+		paths[i] = parameter.ReplaceAllString(strings.ReplaceAll(o.Path, ":", `\:`), ":$1")
+		handlers[i] = reader(o.Path, got)
+	}
+	return func() *echo.Echo {
+		e := echo.New()
+		for i, o := range operations {
+			e.Add(o.Method, paths[i], handlers[i])
+		}
+		return e
+	}
+}
+
+// reader returns the handler of a template.
+func reader(template string, got *routing.Served) echo.HandlerFunc {
+	separator := "" // in the last value, which is where these APIs have one
+	for _, match := range parameter.FindAllStringSubmatch(template, -1) {
+		separator, _, _ = strings.Cut(match[2], "{")
+	}
+	return func(c echo.Context) error {
+		values := c.ParamValues()
+		for _, value := range values {
+			got.Size += len(value)
+		}
+		if separator != "" && strings.Contains(values[len(values)-1], separator) {
+			got.Size -= len(separator)
+		}
+		got.Template = template
+		return nil
+	}
+}
+
 // APIs is echo with methods and parameters. It calls Find with one context, which does less than ServeHTTP.
 var APIs = routing.APIPeer{Name: "echo", New: func(_ testing.TB, operations []routing.Operation) routing.FindOperation {
-	e := echo.New()
-	found, size := "", 0
-	for _, o := range operations {
-		separator := "" // in the last value, which is where these APIs have one
-		for _, match := range parameter.FindAllStringSubmatch(o.Path, -1) {
-			separator, _, _ = strings.Cut(match[2], "{")
-		}
-		path := parameter.ReplaceAllString(strings.ReplaceAll(o.Path, ":", `\:`), ":$1")
-		e.Add(o.Method, path, func(c echo.Context) error {
-			values := c.ParamValues()
-			for _, value := range values {
-				size += len(value)
-			}
-			if separator != "" && strings.Contains(values[len(values)-1], separator) {
-				size -= len(separator)
-			}
-			found = o.Path
-			return nil
-		})
-	}
+	got := new(routing.Served)
+	e := prepare(operations, got)()
 	router, c := e.Router(), e.NewContext(routing.Request(), routing.NewDiscard())
 	return func(method, path string) (string, int) {
-		found, size = "", 0
+		*got = routing.Served{}
 		router.Find(method, path, c)
-		_ = c.Handler()(c) // without a route, found stays empty
-		return found, size
+		_ = c.Handler()(c) // without a route, got stays empty
+		return got.Template, got.Size
 	}
+}}
+
+// Handler is the whole of echo's ServeHTTP.
+var Handler = routing.HandlerPeer{Name: "echo", Prepare: func(_ testing.TB, operations []routing.Operation, got *routing.Served) func() http.Handler {
+	build := prepare(operations, got)
+	return func() http.Handler { return build() }
 }}

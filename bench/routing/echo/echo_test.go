@@ -9,3 +9,9 @@ import (
 func TestAPIs(t *testing.T) { routing.CheckAPIs(t, APIs) }
 
 func BenchmarkAPIs(b *testing.B) { routing.BenchAPIs(b, APIs) }
+
+func TestServe(t *testing.T) { routing.CheckServe(t, Handler) }
+
+func BenchmarkServe(b *testing.B) { routing.BenchServe(b, Handler) }
+
+func BenchmarkBuildHandler(b *testing.B) { routing.BenchBuildHandler(b, Handler) }
