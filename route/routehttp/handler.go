@@ -4,6 +4,7 @@ package routehttp
 
 import (
 	"net/http"
+	"reflect"
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
@@ -32,8 +33,9 @@ type Options struct {
 //
 // Invalid routes, duplicates as in [route.Table.Conflicts], and nil handlers are reported in a
 // [route.RouteErrors], by their indexes in routes. The handler then answers every request with 500,
-// because the route that is missing might be a guard. Text such as /admin/* or /users/:id is valid
-// but literal, as in a ServeMux. To find that, build a table of the routes and call [route.Table.Lint].
+// because the route that is missing might be a guard. Some mistakes are valid: /admin/* and /users/:id
+// are literal text, as in a ServeMux, and a [route.Regex] always loses to a route for /. To find those,
+// build a table of the routes, and call [route.Table.Lint] and [route.Table.Shadows].
 //
 // The handler is safe for concurrent use. Later changes to opts or routes do not affect it.
 //
@@ -43,39 +45,45 @@ type Options struct {
 //
 //   - If no route of the request's host matches, wildcard hosts are tried, and then the routes without a host.
 //   - A path that has "//" after cleaning is redirected to the one with single slashes. /admin is redirected
-//     to /admin/, unless it has a route of its own. A regular expression counts as that if it does not
-//     match /admin/ too. These redirects have the status 307, and keep the client's host, escapes and query.
+//     to /admin/, unless it has a route of its own. A regular expression causes no such redirect, so write
+//     that guard as /admin(/|$). Redirects have the status 307, and keep the client's host and query, and
+//     the escapes of the cleaned path.
 //   - A literal segment matches however its punctuation is escaped, so /%40me/ and /@me/ are the same
-//     pattern. Regular expressions and text beside a parameter, as in /{id}:cancel, match only their own spelling.
+//     pattern. Regular expressions, text beside a parameter, as in /{id}:cancel, and the prefix of a
+//     Mount match only their own spelling.
 //   - A route for HEAD wins a tie with one for GET.
 //   - If only other methods have a route, the answer is 405, with those methods in Allow.
 //
 // A URL that Input refuses gets 400, as does a request that is too much work for a regular
 // expression. It reaches neither another route nor NotFound.
 //
-// Neither this handler nor a ServeMux takes %2F for a slash, but a file server does. If one is beside
-// a guard, set [rewrite.Input].Strict, which refuses /admin%2Fsecret. A proxy belongs inside
-// [rewritehttp.Mount] or [rewritehttp.Handler], which record what is needed to map its responses back.
+// Neither this handler nor a ServeMux takes %2F for a slash, but a file server does, as do many backends
+// of a proxy. If one is beside a guard, set [rewrite.Input].Strict, which refuses /admin%2Fsecret.
+//
+// A proxy belongs inside [rewritehttp.Mount] or [rewritehttp.Handler], which map its responses back.
 //
 // # Differences from ServeMux
 //
-//   - Dot-segments, invalid hosts and the method CONNECT get 400.
+//   - Dot-segments, other invalid URLs and the method CONNECT get 400. An empty path is served as /.
 //   - Hosts are compared without their case, port and final dot, in patterns too.
-//   - Patterns that overlap, such as /a/{x} and /{y}/b, are accepted.
+//   - Patterns that overlap are accepted, and the leftmost literal segment decides. So /pub/ gets
+//     /pub/admin/, unless the guard /{tenant}/admin/ has a higher Priority.
+//   - Patterns with "?", "#", "//", a dot-segment, or a stray "%" or "}" are errors.
 //   - The path values of an outer ServeMux stay, unless the route has one of the same name.
-//   - Escapes are never lost or doubled in a redirect, and a segment that is only %2F is no final slash.
+//   - Escapes are always kept. A ServeMux decodes or doubles them in its redirects, and does take %2F
+//     for a slash if it is a whole segment, or if the path has a byte such as "|".
 //
 // # The request
 //
 // The request's Pattern, such as "GET shop.example/users/{id}", and its path values are set in the
-// caller's request. [RouteWithPattern] describes the values. A route with several methods gives
-// Pattern that of the request.
+// caller's request. [RouteWithPattern] describes the values. If a route has several methods, Pattern
+// names that of the request.
 //
 // The request is copied only if cleaning changes its URL. When the route's handler returns or panics,
-// the caller's request then gets the Pattern of the copy, and the files of an upload are removed.
+// the caller's request then gets the Pattern of the copy, and the copy's uploaded files are removed.
 //
-// A request for a fixed path costs no allocation. Path values cost two for their map, and at most one for
-// each value with an escape. Trying the path with a final slash or in another spelling costs one.
+// A request for a fixed path costs no allocation. Up to eight path values cost two for their map, and at
+// most one for each with an escape. Trying the path with a final slash or in another spelling costs one.
 func NewHandler(opts *Options, routes ...route.Route[http.Handler]) (http.Handler, error) {
 	if opts == nil {
 		opts = new(Options)
@@ -94,9 +102,10 @@ func NewHandler(opts *Options, routes ...route.Route[http.Handler]) (http.Handle
 	return h, nil
 }
 
+// isNil is also true for a nil pointer or function, on which the first request would panic.
 func isNil(h http.Handler) bool {
-	f, isFunc := h.(http.HandlerFunc)
-	return h == nil || isFunc && f == nil
+	v := reflect.ValueOf(h)
+	return h == nil || (v.Kind() == reflect.Pointer || v.Kind() == reflect.Func) && v.IsNil()
 }
 
 type handler struct {

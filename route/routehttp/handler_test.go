@@ -87,6 +87,9 @@ func TestOn(t *testing.T) {
 		_, err := routehttp.NewHandler(nil, r)
 		assert.ErrorContains(t, err, "does not end in a path")
 	}
+	_, err := routehttp.NewHandler(nil, routehttp.On("GET https://shop.example/", (*http.ServeMux)(nil)))
+	assert.ErrorContains(t, err, "remove the scheme")
+	assert.ErrorContains(t, err, "the handler is nil")
 }
 
 func TestFaultyRoutesServeNothing(t *testing.T) {
@@ -135,6 +138,18 @@ func TestFinalSlashWithOtherTypes(t *testing.T) {
 		"GET /prefix": "/prefix", "GET /exact": "/exact", "GET /regex": "/regex$", "GET /text": "/text",
 		"GET /e": "307 /e/", "GET /t": "307 /t/", "GET /p": "/p/", "GET /r": "404", "PUT /r": "404",
 	})
+}
+
+func TestAnExpressionHidesNoDirectory(t *testing.T) {
+	h := newHandler(t, nil, append(on("/", "/admin/", "/@me/", "/both/"), ofType(route.RegexFirst, "/both/?$"), ofType(route.RegexFirst, "/.*/$"))...)
+	assertAnswers(t, h, map[string]string{"GET /admin": "307 /admin/", "GET /%40me": "307 /%40me/", "GET /both": "/both/?$", "GET /other": "/"})
+}
+
+func TestOverlappingGuardNeedsAPriority(t *testing.T) {
+	routes := on("/{a}/admin/", "/pub/")
+	assertAnswers(t, newHandler(t, nil, routes...), map[string]string{"GET /pub/admin/": "/pub/"})
+	routes[0].Pattern.Priority = 1
+	assertAnswers(t, newHandler(t, nil, routes...), map[string]string{"GET /pub/admin/": "/{a}/admin/ a=pub", "GET /pub/admin": "307 /pub/admin/"})
 }
 
 func TestRedirectsBehindARewrite(t *testing.T) {

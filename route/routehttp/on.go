@@ -43,10 +43,14 @@ func On(pattern string, h http.Handler) route.Route[http.Handler] {
 	return r
 }
 
-// errNoPath replaces the error of package route for such a pattern, which would advise against a method and a host.
-var errNoPath = errors.New(`the pattern does not end in a path: write one such as "GET /users/{id}" or "shop.example/", with %20 for a space in it`)
-
-// lacksPath reports whether p is what On makes of a pattern without a path.
-func lacksPath(p route.Pattern) bool {
-	return p.Type == route.Template && p.Path != "" && !strings.Contains(p.Path, "/")
+// causeInNotation returns the cause of a fault of p. For two mistakes in the notation of On, it
+// replaces that of package route, which would mislead.
+func causeInNotation(p route.Pattern, fault *route.RouteError) error {
+	switch {
+	case fault.Field == "Pattern.Path" && p.Type == route.Template && !strings.Contains(p.Path, "/"):
+		return errors.New(`the pattern does not end in a path: write one such as "GET /users/{id}" or "shop.example/", with %20 for a space in it`)
+	case fault.Field == "Pattern.Host" && (p.Host == "http:" || p.Host == "https:"):
+		return errors.New(`the pattern is a URL: remove the scheme and its "//", and set When.Scheme to match only one`)
+	}
+	return fault.Err
 }

@@ -86,7 +86,7 @@ func TestDifferencesFromServeMux(t *testing.T) {
 		assert.NotEqual(t, want, answer(mux, request(line)), line)
 	}
 	// A later ServeMux may well agree on these.
-	assertAnswers(t, h, map[string]string{"GET /u/a%2Fb": "307 /u/a%2Fb/", "GET //a%20b": "307 /a%20b", "GET /dir/%2F": "/"})
+	assertAnswers(t, h, map[string]string{"GET /u/a%2Fb": "307 /u/a%2Fb/", "GET //a%20b": "307 /a%20b", "GET /dir/%2F": "/", "GET /u%2F|/": "/"})
 
 	mux.Handle("/o/{a}/{b}", newHandler(t, nil, on("/o/{b}/y", "/{c}/x/y")...))
 	assertAnswers(t, mux, map[string]string{"GET /o/x/y": "/o/{b}/y a=x b=x"})

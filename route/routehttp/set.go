@@ -15,6 +15,7 @@ import (
 type routeSet struct {
 	table           *route.Table[*endpoint]
 	lookUp          inroute.Finder[*endpoint] // of table
+	lookUpDirectory inroute.Finder[*endpoint] // of the directories alone; nil if there is no expression
 	spellings       []spellingGroup
 	directoryDepths map[int]bool // of the endpoints that are directories
 	methods         []string     // all that have a route, sorted
@@ -30,7 +31,7 @@ type match struct {
 
 // resolve returns the route for u, or the directory whose path it is but for the final slash.
 func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
-	m, err := s.find(u, u.Path, r)
+	m, err := s.find(s.lookUp, u, u.Path, r)
 	if err != nil || m.endpoint != nil && !m.endpoint.isOpen || strings.HasSuffix(u.Path, "/") {
 		return m, err
 	}
@@ -38,7 +39,11 @@ func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 	if !s.directoryDepths[depth] {
 		return m, nil
 	}
-	withSlash, err := s.find(u, u.Path+"/", r)
+	withSlash, err := s.find(s.lookUp, u, u.Path+"/", r)
+	if e := withSlash.endpoint; e != nil && e != m.endpoint && isExpression(e.pattern.Type) {
+		// An expression causes no redirect, but must not hide the directory that guards the path.
+		withSlash, err = s.find(s.lookUpDirectory, u, withSlash.path, r)
+	}
 	if err != nil {
 		return match{}, err
 	}
@@ -53,8 +58,8 @@ func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 }
 
 // find returns the best route for u with the given path, in any spelling of its literal segments.
-func (s *routeSet) find(u *rewrite.URL, path string, r route.Request) (match, error) {
-	e, others, err := s.lookUp(u.Scheme, u.Host, path, u.RawQuery, r)
+func (s *routeSet) find(lookUp inroute.Finder[*endpoint], u *rewrite.URL, path string, r route.Request) (match, error) {
+	e, others, err := lookUp(u.Scheme, u.Host, path, u.RawQuery, r)
 	best := match{endpoint: e, path: path, others: others}
 	if err != nil || len(s.spellings) == 0 || !hasEscapedPunctuation(path) {
 		return best, err

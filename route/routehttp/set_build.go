@@ -41,11 +41,22 @@ func newRouteSet(given []route.Route[http.Handler], opts route.Options) (*routeS
 		return nil, faults
 	}
 	s.table, s.lookUp = table, inroute.NewFinder(table)
+	s.lookUpDirectory = newDirectoryFinder(routes, &opts)
 	s.spellings = newSpellingGroups(routes, &opts)
 	if len(s.spellings) > 0 {
 		setRanks(table)
 	}
 	return s, nil
+}
+
+// newDirectoryFinder returns routeSet.lookUpDirectory for valid routes.
+func newDirectoryFinder(routes []route.Route[*endpoint], opts *route.Options) inroute.Finder[*endpoint] {
+	if !slices.ContainsFunc(routes, func(r route.Route[*endpoint]) bool { return isExpression(r.Pattern.Type) }) {
+		return nil
+	}
+	directories := slices.DeleteFunc(slices.Clone(routes), func(r route.Route[*endpoint]) bool { return !r.Value.isDirectory })
+	table, _ := route.NewTable(directories, opts)
+	return inroute.NewFinder(table)
 }
 
 // methodsOf returns the methods that routes name and that can be served, sorted.
@@ -68,9 +79,7 @@ func invalidRoutes(given []route.Route[http.Handler], entries []entry, ofTable r
 			continue // the original has the same fault
 		}
 		fault.Index = entry.index
-		if fault.Field == "Pattern.Path" && lacksPath(given[entry.index].Pattern) {
-			fault.Err = errNoPath
-		}
+		fault.Err = causeInNotation(given[entry.index].Pattern, fault)
 		faults = append(faults, fault)
 	}
 	return faults
