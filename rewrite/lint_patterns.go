@@ -97,11 +97,13 @@ func (l *linter) checkPattern(s *step, names []string) {
 	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, (*linter).checkRegex, checkCaptures)
 }
 
-// checkQuestionMark takes the place of checkRegex where that would advise a query action.
+// checkQuestionMark reports a query in a path. It comes before checkRegex, which would advise a query action.
 func (l *linter) checkQuestionMark(s *step) {
 	text := s.action.args[0]
 	if strings.Contains(text, "?") && s.expression().NeedsQuestionMark() {
 		l.report(s, 0, strings.Index(text, `\?`), `can never match, because it sees the path without the query: write what follows the "?" in Query`)
+	} else if offset := regex.PastedQuery(text); offset >= 0 {
+		l.report(s, 0, offset, `sees the path without the query, and its "?" only makes one character optional: write what follows the "?" in Query`)
 	}
 }
 

@@ -63,7 +63,7 @@ func TestLintArguments(t *testing.T) {
 		{expr(`^/users/{id}`), -1, "(?P<name>"},
 		{expr(`^api/`), -1, `write "^/"`},
 		{expr(`^https?://a\.example/`), -1, "only the path"},
-		{expr(`^$`), -1, `write "^/"`},
+		{expr(`^$`), -1, `write "^/$"`},
 		{expr(`^/%7Ebob`), 2, "write ~"},
 		{expr(`^/odata/$metadata`), -1, `write \$`},
 		{expr(`^/100%/`), -1, "%25"},

@@ -40,6 +40,8 @@ func TestLint(t *testing.T) {
 		{"/users/{id}", route.Regex, "(?P<name>"},
 		{"/users/:id", route.Regex, "write [^/]+"},
 		{"/users/:id$", route.Regex, "write [^/]+"},
+		{"/blog/:path*", route.Regex, ".* for the rest"},
+		{"/blog/:path*", route.Template, "{name...}"},
 		{"/users/[0-9]+", route.Prefix, "regular expressions"},
 		{`/users/\d+`, route.Prefix, "regular expressions"},
 		{`/old\.html$`, route.Exact, "regular expressions"},

@@ -24,7 +24,11 @@ func (e *Expr) NeverMatches() (reason string, offset int) {
 		return "", -1
 	}
 	if e.Anchored() && !e.First().Slash {
-		return `it sees only the path, which starts with a slash: write "^/"`, -1
+		remedy := `write "^/" in place of the "^"`
+		if len(e.parts) == 1 && e.EndAnchored() { // ^$, as in .htaccess
+			remedy = `write "^/$" for the home page`
+		}
+		return "it sees only the path, which starts with a slash: " + remedy, -1
 	}
 	if r, found := requiredEscape(e.tree); found {
 		return e.explainEscape(r)

@@ -105,6 +105,12 @@ func (e *Expr) FoldedPrefix() string {
 	return text
 }
 
+// IsFixed reports whether every match of e is its FoldedPrefix, and may be followed by anything.
+func (e *Expr) IsFixed() bool {
+	_, all := literalPrefix(e.parts, true)
+	return all
+}
+
 // literalPrefix returns the text that parts begin with, and whether that is all
 // of them.
 func literalPrefix(parts []*syntax.Regexp, fold bool) (text string, all bool) {

@@ -48,6 +48,33 @@ func Wildcard(text string) int {
 	return -1
 }
 
+// PastedQuery returns the offset of a "?" that was plainly meant to begin a query, as in /index\.php?id=7
+// and /?from=app, or -1. It leaves out the ways in which people make a part of a name optional, such as
+// /user_?id=7, /(?:old)?id=7, /a;items?id=7 and /colou?r=red.
+func PastedQuery(text string) int {
+	previous := ""
+	for at, token := range tokens(text) {
+		if token == ";" || token == "=" {
+			break // this path has parameters of its own
+		}
+		mayEndPath := previous == "/" || previous == `\/` || previous != "_" && LeadingName(previous) != ""
+		if token == "?" && mayEndPath && beginsWithPair(text[at+1:]) {
+			if isEitherSpelling := strings.HasSuffix(text[:at+2], "ou?r"); !isEitherSpelling {
+				return at
+			}
+		}
+		previous = token
+	}
+	return -1
+}
+
+// beginsWithPair reports whether text begins like id=7 or page-id=7.
+func beginsWithPair(text string) bool {
+	name, _, hasValue := strings.Cut(text[:min(len(text), maxName)], "=")
+	name = strings.ReplaceAll(name, "-", "_")
+	return hasValue && name != "" && name[0] != '_' && LeadingName(name) == name
+}
+
 func tokenLen(s string) int {
 	switch s[0] {
 	case '[':

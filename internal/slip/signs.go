@@ -138,9 +138,9 @@ func InName(name string) (sign Sign, offset int) {
 	return 0, -1
 }
 
-// ParameterInRegex returns the offset of a segment such as :id in a regular expression, or -1. An
-// expression that ends in "$" is often one real address, such as ^/css/:hover$, so there only the
-// usual names of parameters count.
+// ParameterInRegex returns the offset of a segment such as :id or :path* in a regular expression, or -1.
+// An expression that ends in "$" is often one real address, such as ^/css/:hover$, so there only the
+// usual names of parameters count, and words that nobody would end with a repeated letter.
 func ParameterInRegex(expr string) int {
 	if !strings.Contains(expr, "/:") {
 		return -1
@@ -156,11 +156,18 @@ func ParameterInRegex(expr string) int {
 }
 
 // ForColon is the remedy for what ParameterInRegex finds.
-const ForColon = `write [^/]+ for a parameter, or \: for a colon`
+const ForColon = `write [^/]+ for a parameter, .* for the rest of the path, or \: for a colon`
+
+const (
+	usualName = `(?:\w+(?:_id|Id|ID|_name|Name)|id|uuid|slug|splat|name|path|rest|user|username|locale|version|page|key|token|year|file)`
+	// withModifier matches :path*, :post+ and :id?, but not :tags? and :o+, in which the operator may be meant.
+	withModifier = `/:(?:` + usualName + `[*+?]|[A-Za-z]\w\w+[*+])(?:[/$]|$)`
+)
 
 var (
-	colonSegment   = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)`)
-	usualParameter = lazily(`/:(?:\w+(?:_id|Id|ID|_name|Name)|id|uuid|slug|splat|name|path|rest|user|username|locale|version|page|key|token|year|file)[/$(]`)
+	colonSegment      = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)|/:[A-Za-z]\w+[a-rt-z]\?(?:/|$)|` + withModifier) // a final s? is a plural
+	usualParameter    = lazily(`/:` + usualName + `[/$(]|` + withModifier)
+	repeatedParameter = lazily(`^` + usualName + `[*+]$`) // in a literal path, where a name such as :google+ may be real
 )
 
 // lazily compiles an expression when it is first needed, which it never is in most programs.
@@ -197,7 +204,7 @@ func regexIdiom(text string) int {
 	return -1
 }
 
-// routerParameter returns the offset of a segment such as :id, * or *rest, which many routers read
+// routerParameter returns the offset of a segment such as :id, :path+, * or *rest, which many routers read
 // as a parameter, or -1.
 func routerParameter(path string) int {
 	if !containsOneOf(path, ":", "*") {
@@ -206,7 +213,7 @@ func routerParameter(path string) int {
 	offset := 0
 	for segment := range strings.SplitSeq(path, "/") {
 		name, hasColon := strings.CutPrefix(segment, ":")
-		if hasColon && pathtemplate.IsIdentifier(name) || strings.HasPrefix(segment, "*") {
+		if hasColon && (pathtemplate.IsIdentifier(name) || repeatedParameter().MatchString(name)) || strings.HasPrefix(segment, "*") {
 			return offset
 		}
 		offset += len(segment) + 1

@@ -15,11 +15,11 @@ func TestInPath(t *testing.T) {
 			"/v[1-9]", "/[a-zA-Z0-9_-]+", `/[\w-]+`, "/img/*.png",
 		},
 		FinalWildcard: {"/assets/*", "/assets*"},
-		Parameter:     {"/users/:id", "/users/*/files", "/files/*rest"},
+		Parameter:     {"/users/:id", "/users/*/files", "/files/*rest", "/blog/:path+", "/:path*/edit"},
 		Placeholder:   {"/users/{id}", "/v{n}/a"},
 		0: {
 			"", "/", "/c++", "/a[1]", "/a[]", "/a[1-2]", "/wiki/Special:Export", "/wiki/Foo+[draft]+bar", "/x^2", "/a|b", "/price$",
-			"/odata/$metadata", `/docs\draft`, `/a\..\b`, "/a{", "/a*b", "/café(2)", "/rev[12]", "/[2010-9]", "/:-)",
+			"/odata/$metadata", `/docs\draft`, `/a\..\b`, "/a{", "/a*b", "/café(2)", "/rev[12]", "/[2010-9]", "/:-)", "/:c++", "/:google+",
 		},
 	} {
 		for _, path := range paths {
@@ -34,6 +34,8 @@ func TestParameterInRegex(t *testing.T) {
 	for expr, want := range map[string]int{
 		"^/a/:id$": 4, "/a/:id": 3, "/:a/b": 1, `/a/:id(\d+)`: 3, "/:-/:id": 4,
 		"/(?:a|b)": -1, "/a:list$": -1, "[/:a]": -1, `^/css/\:hover$`: -1, "/:1": -1, "^/css/:hover$": -1, "^/a/:userId/b$": 4,
+		"/a/:path*": 3, "/a/:path+/b": 3, "/a/:path?$": 3, "/a/:post*$": 3, "/:lang?/a": 1,
+		"/:tags?": -1, "/:o+$": -1, "/::?before": -1, "/:hover?$": -1, "/:?id": -1, "[/:path*]": -1, `/:path\*`: -1, "/:colou?r": -1,
 	} {
 		if got := ParameterInRegex(expr); got != want {
 			t.Errorf("%s: got %d, want %d", expr, got, want)

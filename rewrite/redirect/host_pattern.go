@@ -16,6 +16,10 @@ const (
 	endOfRest = "...}" // of a {name...}
 )
 
+// forAnyDepth ends the remedy for a Host that seems meant for all subdomains.
+const forAnyDepth = `; subdomains of any depth need a condition on the Host header instead, ` +
+	`such as headers: {Host: '(?i)\.old\.example\.?(?::\d+)?$'}`
+
 // A hostPattern is the Host of a rule.
 type hostPattern struct {
 	key     string         // canonical; empty for any host, which includes {host...}
@@ -33,6 +37,9 @@ func parseHostPattern(text string) (hostPattern, error) {
 	}
 	if text == "*" {
 		return hostPattern{invalid: true}, placeholder.At("a wildcard", 0, "{host...} for every host")
+	}
+	if strings.HasPrefix(strings.TrimLeft(text, "*"), ".") { // nginx reads .old.example as a wildcard too
+		return hostPattern{invalid: true}, placeholder.At("a wildcard", 0, "{name} for one label"+forAnyDepth)
 	}
 	text, isOpen, err := shortenRest(text)
 	if err != nil {
@@ -78,7 +85,7 @@ func shortenRest(text string) (_ string, isOpen bool, _ error) {
 		return "", false, placeholder.At("a port", len(before)+len(endOfRest), "the host without it, which matches every port")
 	}
 	return "", false, placeholder.At("a parameter for several labels before its end", max(strings.LastIndexByte(before, '{'), 0),
-		"{name} for one label, or {name...} last, as in www.{domain...}")
+		"{name} for one label, or {name...} last, as in www.{domain...}"+forAnyDepth)
 }
 
 // isRebuiltBy reports whether the host of a target has the very name that h has matched.

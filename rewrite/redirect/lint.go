@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
@@ -19,14 +20,14 @@ import (
 //
 //   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^/café,
 //     which matches no escaped path, or :splat and \1 in To, which are literal text;
-//   - a Path such as /news/*, whose star was meant as a wildcard;
+//   - a Path such as /news/*, whose star was meant as a wildcard, or one with a query, such as /a?id=7;
 //   - a Query that begins with the "?", or needs a character that clients escape;
 //   - an expression for a header that matches every value, and a name such as HTTP_ACCEPT;
 //   - a "!" before an expression for the query or a header, which does not negate it;
 //   - rules that never match because one earlier rule takes all their requests, or because one
 //     of their Unless plainly covers their Path;
-//   - $0 in a rule without a Path, and a To in a rule without any condition, which redirects the
-//     whole site. If that is meant, write the Path ^/;
+//   - $0 in a rule without a Path, or with only a fixed beginning such as ^/admin/, where it lacks the rest;
+//   - a To in a rule without any condition, which redirects the whole site. If that is meant, write the Path ^/;
 //   - loops between fixed addresses, once for each, at its first rule, and plain cases of a path or
 //     host that grows for ever, such as ^/docs/(.*) with /docs/en/$1, or {host...} with www.${host}.
 //     A redirect to another host is followed only if the list evidently serves that too, and never
@@ -43,24 +44,38 @@ func (l *List) Lint() rewrite.RuleErrors {
 	return found
 }
 
-// findMissingPaths reports the rules that seem to have lost their Path, and send all pages of a site to one.
+// findMissingPaths reports the rules that seem to have lost their Path or its end, and so send many pages to one.
 func (l *List) findMissingPaths() (found rewrite.RuleErrors) {
 	for i := range l.rules {
 		r := &l.rules[i]
-		if r.Path != "" || r.target == nil {
+		if r.target == nil {
 			continue
 		}
 		parts := slices.Concat(r.target.path, r.target.query, r.target.fragment)
+		insertsMatch := slices.Contains(parts, placeholder.Part{Group: placeholder.WholeMatch})
 		switch {
-		case slices.Contains(parts, placeholder.Part{Group: placeholder.WholeMatch}):
+		case insertsMatch && r.Path == "":
 			err := fmt.Errorf("%s inserts nothing for $0, because there is no Path: write the Path ^/.* to keep the whole path", quote(r.To))
 			found = append(found, &rewrite.RuleError{Index: i, Param: "to", Offset: -1, Err: err})
-		case r.Scheme == "" && r.Host == "" && len(r.Unless) == 0 && r.conditions == nil:
+		case insertsMatch && isFixedBeginning(r.Path):
+			err := fmt.Errorf("%s sends all pages below %s to one address, because $0 is only what that has matched: "+
+				"end the Path with .* to keep the whole path, or with $ for one page", quote(r.To), quote(r.Path))
+			found = append(found, &rewrite.RuleError{Index: i, Param: "to", Offset: -1, Err: err})
+		case r.Path == "" && r.Scheme == "" && r.Host == "" && len(r.Unless) == 0 && r.conditions == nil:
 			err := fmt.Errorf("the rule has no condition, so it redirects every request to %s: write its path, or path: '^/' if that is meant", quote(r.To))
 			found = append(found, &rewrite.RuleError{Index: i, Param: "path", Offset: -1, Err: err})
 		}
 	}
 	return found
+}
+
+// isFixedBeginning reports whether an expression is only the text with which paths begin. That is
+// false for the name of a file, as in ^/robots\.txt, which has no pages below it.
+func isFixedBeginning(text string) bool {
+	expr, _ := regex.Parse(text) // Compile has accepted it
+	beginning := expr.FoldedPrefix()
+	isFile := strings.LastIndexByte(beginning, '.') > strings.LastIndexByte(beginning, '/')
+	return expr.IsFixed() && !isFile && (beginning == "" || beginning[0] == '/')
 }
 
 // patterns returns all expressions of l that are matched against the path.

@@ -140,3 +140,35 @@ func TestLintFollowsTheAllowedHosts(t *testing.T) {
 	findings := compile(t, list, &rewrite.Options{AllowedHosts: []string{"*.shop.example"}}).Lint()
 	assert.ErrorContains(t, findings, "the host grows")
 }
+
+func TestLintOfAPathFromAnotherServer(t *testing.T) {
+	for advice, paths := range map[string][]string{
+		`write "^/$"`:     {`^$`, `(?i)^$`},
+		"in Query":        {`^/index\.php?id=7$`, `/?from=app`, `^\/a\/?page-id=(\d+)`, `^/v2?utm_source=a&b=c`},
+		"Path with .*":    {`^`, `^/`, `^/admin/`, `(?i)^/admin`, `/v1\.2/`, `^/(admin)/`},
+		".* for the rest": {`^/blog/:path*`, `^/blog/:path+$`, `^/blog/:path?/feed$`},
+		"": {
+			`^/$`, `^/.*`, `^/admin$`, `^/robots\.txt`, `^/(?:en|de)/`, `^/p/\d+`, `^/a\.html?$`, `^/css/:hover$`,
+			`^/colou?r=red$`, `^/user_?id=7$`, `^/(?:old)?id=7$`, `^/a;items?id=7$`, `^/.*?id=7$`, `^/tags?=a$`, `^/[a?b=]$`, `^/\d?x=1$`, `^/items?_id=7$`,
+		},
+	} {
+		for _, path := range paths {
+			list, err := redirect.Compile(rules{{Path: path, To: "https://new.example$0"}}, nil)
+			assert.NoError(t, err)
+			found := list.Lint()
+			if advice == "" {
+				assert.Empty(t, found, path)
+				continue
+			}
+			assert.Len(t, found, 1, path)
+			assert.ErrorContains(t, found, advice, path)
+		}
+	}
+}
+
+func TestErrorForSubdomainsOfAnyDepth(t *testing.T) {
+	for _, host := range []string{"*.old.example", "**.old.example", ".old.example", "{sub...}.old.example"} {
+		_, err := redirect.Compile(rules{{Host: host}}, nil)
+		assert.ErrorContains(t, err, "a condition on the Host header", host)
+	}
+}

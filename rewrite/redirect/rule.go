@@ -21,6 +21,7 @@ type Rule struct {
 	// Host is written as in [rewrite.RewriteURL], and compared without case, port or final dot. A
 	// parameter matches one whole label, as in {lang}.old.example. A final {name...} matches one
 	// or more, as in www.{domain...}, and {host...} alone matches every host and IP address.
+	// For subdomains of any depth, test the Host header in Headers instead.
 	Host string `json:"host,omitempty" yaml:"host,omitempty"`
 
 	// Path is a regular expression as in [rewrite.RewritePath]. It sees the escaped path without the

@@ -68,6 +68,20 @@ func TestExpressionThatCannotMatchAGuardedPathIsNoDetour(t *testing.T) {
 	assert.Empty(t, r.Problems)
 }
 
+func TestOnlyAMistakenOperatorClosesAGuardedExpression(t *testing.T) {
+	const file = `
+- {path: '%s', path_type: RegexFirst, upstream: "x:1", policies: [%s]}
+- {path: /, upstream: "x:1"}`
+	for expr, isClosed := range map[string]bool{
+		"/a/:path*": true, "/a/:path+$": true, "/a/:id?": true,
+		"/a/:tags?": false, "/a/::?before$": false, "/a/items?id=7": false, "/a/(?:path)+": false,
+	} {
+		r := serveFile(t, fmt.Sprintf(file, expr, onlyOffice))
+		assert.Equal(t, isClosed, r.get(outsider, "/a/b").Code == 500, expr)
+		assert.Equal(t, isClosed, len(r.Problems) > 0, expr)
+	}
+}
+
 func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) {
 	mistakes := []string{
 		`path: "/jobs/{name/cancel", path_type: Template`,
