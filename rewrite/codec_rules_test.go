@@ -19,12 +19,13 @@ import (
 func TestParseRulesFaults(t *testing.T) {
 	const good = `{"action":{"setPath":"/a"}}`
 	for _, text := range []string{
-		`[` + good + `, Z{"order": 1}]`,
+		`[` + good + `, {"order": 1Z}]`, // a field is missing where its rule ends
 		`[Z7]`,
 		`[Znull, ` + good + `]`,
 		` [ ` + good + ` , {"action": {"setPath": Z7}} ]`,
 		`[{"hook": Z"forward", "action": {"setPath": "/a"}}, {"order": Z1.5, "action": {"setPath": "/a"}}, ` + good + `, {"action": {Z"fly": true}}]`,
-		`[{"action":{"setPath":"/é"}}, {"action": {"setPath": ["/a", "/b"]}, Z"x": 1}]`,
+		`[{"action":{"setPath":"/é"}}, {"action": {Z"setPath": ["/a", "/b"]}, "x": 1}]`, // only the first fault of a rule
+		`[{"action":{"setPath":"/é"}}, {"action": {"setPath": "/a"}, Z"x": 1}]`,
 	} {
 		var want []int
 		for rest, at := text, 0; ; {
@@ -40,9 +41,6 @@ func TestParseRulesFaults(t *testing.T) {
 		if !ok || rules != nil {
 			t.Errorf("%s: %v, error %v", text, rules, err)
 			continue
-		}
-		if strings.HasPrefix(text, "[{\"action\":{\"setPath\":\"/é\"}}") || strings.Contains(text, `, Z{"order"`) {
-			want[0] = faults[0].Origin.Offset // of the end of the rule, or of its second parameter
 		}
 		var got []int
 		for _, f := range faults {
