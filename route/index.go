@@ -32,7 +32,7 @@ type index struct {
 	tags       []uint64 // by group of eight cells: one byte of the hash of each
 	cells      []cell
 	parents    []uint32 // by cell: the next best cell that matches its path, plus 1; 0 if none does
-	mixed      []mixedHost
+	merged     []mergedHost
 	lists      []uint32 // lists of records, each preceded by its length
 	nodes      []node   // the trees of templates
 	endings    []ending // the trees of their mixed segments

@@ -12,7 +12,7 @@ import (
 
 func TestIndexHasNoPointers(t *testing.T) {
 	// What grows with different conditions, expressions and mistakes, not with routes.
-	few := map[string]bool{"when": true, "exprs": true, "mixed": true, "slips": true}
+	few := map[string]bool{"when": true, "exprs": true, "merged": true, "slips": true}
 	arrays := 0
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[index]()) {
 		array := f.Type

@@ -1,7 +1,7 @@
 package route
 
 // Finding the route for a request. The records of a small host are scanned in order
-// of precedence. Other hosts have a pathTable, and perhaps a mixedHost.
+// of precedence. Other hosts have a pathTable, and perhaps a mergedHost.
 
 import (
 	"strings"
@@ -44,8 +44,8 @@ func (x *index) findInHost(h int32, path string, req *request) (int32, error) {
 	host := &x.hosts[h]
 	if host.pathTable != 0 {
 		pt := &x.pathTables[host.pathTable-1]
-		if pt.mixed != 0 {
-			return x.findMixed(pt, host.longestPath(), path, req)
+		if pt.merged != 0 {
+			return x.findMerged(pt, host.longestPath(), path, req)
 		}
 		route, err := x.findHashed(pt, host.longestPath(), path, req)
 		if route >= 0 {

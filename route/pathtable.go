@@ -21,7 +21,7 @@ type pathTable struct {
 	firstGroup   uint32 // the hashed cells are in the groups from here up to rootGroup
 	rootGroup    uint32 // holds the Prefix and TextPrefix "/", which match every path
 	root         uint32 // the best cell of rootGroup, plus 1; 0 if it is empty
-	mixed        uint32 // index in index.mixed, plus 1; 0 if the host is not mixed
+	merged       uint32 // index in index.merged, plus 1; 0 if the host is not merged
 	prefixDepths uint64 // bit min(n, 63) is set if a Prefix has n slashes
 	textLengths  uint64 // bit n%64 is set if a TextPrefix has n bytes
 	hasExact     bool
@@ -32,7 +32,7 @@ type pathTable struct {
 type cell struct {
 	path        uint32
 	sizeAndType uint32
-	target      uint32 // in a mixed host, a list of records instead
+	target      uint32 // in a merged host, a list of records instead
 }
 
 // findHashed is findInHost for the records in a pathTable. longest is the length of

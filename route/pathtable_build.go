@@ -11,7 +11,7 @@ import (
 func (x *index) indexPaths() {
 	groups := uint32(0)
 	for h := range x.hostCount() {
-		if host := &x.hosts[h]; host.regexTail-host.first > fewRecords || x.isMixed(h) {
+		if host := &x.hosts[h]; host.regexTail-host.first > fewRecords || x.isMerged(h) {
 			last := groups + x.groupsFor(h)
 			x.pathTables = append(x.pathTables, pathTable{firstGroup: groups, rootGroup: last})
 			host.pathTable, groups = uint32(len(x.pathTables)), last+1
@@ -27,8 +27,8 @@ func (x *index) indexPaths() {
 	for h := range x.hostCount() {
 		switch host := &x.hosts[h]; {
 		case host.pathTable == 0:
-		case x.isMixed(h):
-			x.indexMixed(&x.pathTables[host.pathTable-1], h, filters)
+		case x.isMerged(h):
+			x.indexMerged(&x.pathTables[host.pathTable-1], h, filters)
 		default:
 			for at := host.regexTail; at > host.first; at-- { // backwards, so that parents come first
 				r := &x.records[at-1]

@@ -64,10 +64,10 @@ func (ei *expressionIndex) newPass(path string, steps int) automata.Pass {
 // filterGivesUp reports whether host h has a filter, and that cannot decide on path.
 func (x *index) filterGivesUp(h int32, path string) bool {
 	table := x.hosts[h].pathTable
-	if table == 0 || x.pathTables[table-1].mixed == 0 {
+	if table == 0 || x.pathTables[table-1].merged == 0 {
 		return false
 	}
-	ei := &x.mixed[x.pathTables[table-1].mixed-1].expressions
+	ei := &x.merged[x.pathTables[table-1].merged-1].expressions
 	pass := ei.newPass(path, filterSteps)
 	if ei.filter != nil {
 		ei.filter.Candidates(path, &pass, func(int) bool { return false })

@@ -1,6 +1,6 @@
 package route
 
-// Lookups on "mixed" hosts. A host is mixed if it has templates, a family or many regular
+// Lookups on "merged" hosts. A host is merged if it has templates, a family or many regular
 // expressions, or if it has many paths and its priorities or RegexFirst routes mean that the longest
 // match need not win. Literal paths, templates and expressions each have an index that yields records
 // in ascending order, which is their order of precedence, and the lookup merges the three.
@@ -13,10 +13,10 @@ import (
 
 const noRecord = math.MaxUint32
 
-// A mixedHost holds the indexes of a mixed host's templates and regular expressions. Its literal
+// A mergedHost holds the indexes of a merged host's templates and regular expressions. Its literal
 // paths are in the host's pathTable, where each cell refers to a list of the records with that
 // path, one for each priority.
-type mixedHost struct {
+type mergedHost struct {
 	expressions   expressionIndex
 	templates     uint32 // the root of their tree, or 0
 	hasLiterals   bool
@@ -24,8 +24,8 @@ type mixedHost struct {
 	onlyTemplates bool // all records are templates, and none is in a family
 }
 
-// isMixed reports whether a host needs a mixedHost.
-func (x *index) isMixed(h int32) bool {
+// isMerged reports whether a host needs a mergedHost.
+func (x *index) isMerged(h int32) bool {
 	var count [len(pathTypeNames)]int
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
 		if x.families[at] != nil {
@@ -40,8 +40,8 @@ func (x *index) isMixed(h int32) bool {
 	return host.regexTail-host.first > fewRecords && (count[RegexFirst] > 0 || x.priority(host.first) != x.priority(host.regexTail-1))
 }
 
-// indexMixed builds the indexes of a host, whose hash table pt is still empty.
-func (x *index) indexMixed(pt *pathTable, h int32, filters filterCache) {
+// indexMerged builds the indexes of a host, whose hash table pt is still empty.
+func (x *index) indexMerged(pt *pathTable, h int32, filters filterCache) {
 	var literals, templates, expressions []uint32
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
 		if x.followsInFamily(at) {
@@ -56,14 +56,14 @@ func (x *index) indexMixed(pt *pathTable, h int32, filters filterCache) {
 			literals = append(literals, at)
 		}
 	}
-	x.mixed = append(x.mixed, mixedHost{
+	x.merged = append(x.merged, mergedHost{
 		expressions:   x.indexExpressions(expressions, filters),
 		templates:     x.indexTemplates(templates),
 		hasLiterals:   len(literals) > 0,
 		onePriority:   len(literals) > 0 && x.priority(literals[0]) == x.priority(literals[len(literals)-1]),
 		onlyTemplates: len(templates) == len(x.recordsOf(h)), // which lack all but the first of a family
 	})
-	pt.mixed = uint32(len(x.mixed))
+	pt.merged = uint32(len(x.merged))
 
 	key := func(at uint32) uint64 {
 		r := &x.records[at]
@@ -96,10 +96,10 @@ func (x *index) nextInList(list, from uint32) uint32 {
 	return noRecord
 }
 
-// findMixed is findInHost for a mixed host. Regular expressions cost the most, so they
+// findMerged is findInHost for a merged host. Regular expressions cost the most, so they
 // are left alone until one of them outranks the next match of another kind.
-func (x *index) findMixed(pt *pathTable, longest uint32, path string, req *request) (int32, error) {
-	host := &x.mixed[pt.mixed-1]
+func (x *index) findMerged(pt *pathTable, longest uint32, path string, req *request) (int32, error) {
+	host := &x.merged[pt.merged-1]
 	if host.onlyTemplates {
 		return x.findTemplate(host.templates, path, req)
 	}
@@ -119,7 +119,7 @@ func (x *index) findMixed(pt *pathTable, longest uint32, path string, req *reque
 	return x.mergeExpressions(&m, req)
 }
 
-// findTemplate is findMixed for a host that has nothing to merge with its templates, as that of an API.
+// findTemplate is findMerged for a host that has nothing to merge with its templates, as that of an API.
 func (x *index) findTemplate(root uint32, path string, req *request) (int32, error) {
 	for from := uint32(0); ; {
 		at := x.nextTemplate(root, path, from, noRecord)
@@ -137,7 +137,7 @@ func (x *index) findTemplate(root uint32, path string, req *request) (int32, err
 // A matchCursor visits the records that match a path, other than regular
 // expressions, in order of precedence.
 type matchCursor struct {
-	host   *mixedHost
+	host   *mergedHost
 	path   string
 	chain  uint32 // the cell of the longest literal match that is left, plus 1
 	record uint32 // the current one, or noRecord after the last
