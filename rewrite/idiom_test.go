@@ -291,3 +291,22 @@ func wantAllPaths(t *testing.T, paths []string, spliced bool, steps ...pathStep)
 		}
 	}
 }
+
+// An alternative that is no slash is no segment boundary, so the expression is
+// none of the idioms.
+func TestIdiomsNeedTheSlash(t *testing.T) {
+	for _, c := range []struct{ regex, in, want string }{
+		{`^/p(x|$)(.*)`, "/px1", "/1"},
+		{`^/p(x|$)(.*)`, "/p/1", "/p/1"},
+		{`^/p(ab|$)(.*)`, "/pab1", "/1"},
+		{`^/p(ab|$)(.*)`, "/p/1", "/p/1"},
+		{`^/p(//|$)(.*)`, "/p//1", "/1"},
+		{`^/p(//|$)(.*)`, "/p/1", "/p/1"},
+	} {
+		p := program(rewrite.RewritePath(c.regex, "/$2"))
+		out, _, err := judge(t, p, rewrite.AfterLocation, rewrite.URL{Path: c.in})
+		if err != nil || out.Path != c.want {
+			t.Errorf("%s on %s: %s, %v, want %s", c.regex, c.in, out.Path, err, c.want)
+		}
+	}
+}

@@ -137,3 +137,18 @@ func TestCommaInPrefix(t *testing.T) {
 		t.Errorf("Set-Cookie %q", got)
 	}
 }
+
+// Without "=", what looks like url= is the URL.
+func TestRefreshWithoutEquals(t *testing.T) {
+	m, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapLocation, From: "/", To: "/app/"}}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for in, want := range map[string]string{
+		"0;url=/x": "0;url=/app/x", "0;url//x": "0;url//x", "0;url": "0;url", "0;url ": "0;url ", "0;url /x": "0;url /x", "0;ur=/x": "0;ur=/x",
+	} {
+		if got, _ := (rewrite.Inverse{}).With(m).Refresh(in); got != want {
+			t.Errorf("%q: %q, want %q", in, got, want)
+		}
+	}
+}

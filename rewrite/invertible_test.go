@@ -124,3 +124,16 @@ func TestInvertibleOfChains(t *testing.T) {
 		}
 	}
 }
+
+// Invertible names rules and not bytes.
+func TestInvertibleHasNoOffset(t *testing.T) {
+	var faults rewrite.RuleErrors
+	if err := program(rewrite.SetPath("/a"), rewrite.RewritePath("b+", "/a")).Invertible(); !errors.As(err, &faults) {
+		t.Fatal(err)
+	}
+	for _, fault := range faults {
+		if fault.Offset != -1 {
+			t.Errorf("%v: offset %d", fault, fault.Offset)
+		}
+	}
+}

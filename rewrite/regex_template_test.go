@@ -127,3 +127,34 @@ func TestLintOfTheFormsOfPackageRegexp(t *testing.T) {
 		}
 	}
 }
+
+// A query part that is one capture, wherever the capture begins and however long
+// it is.
+func TestTemplateQueryOfOneCapture(t *testing.T) {
+	for _, c := range []struct{ regex, in, want string }{
+		{`^(/a)$`, "/a", "%2Fa"},
+		{`^(/)$`, "/", "%2F"},
+		{`^/(a)$`, "/a", "a"},
+		{`^/(b)?a$`, "/a", ""},
+	} {
+		out, _, err := judge(t, program(rewrite.RewritePath(c.regex, "/x?$1")), rewrite.AfterLocation, rewrite.URL{Path: c.in})
+		if err != nil || out.Path != "/x" || strings.TrimPrefix(out.RawQuery, "?") != c.want {
+			t.Errorf("%s on %s: %v, %v, want %q", c.regex, c.in, out, err, c.want)
+		}
+	}
+}
+
+// "$$" is a dollar sign, in the path and in the query of a template.
+func TestTemplateDollars(t *testing.T) {
+	for _, c := range []struct{ template, path, query string }{
+		{"/b$$1", "/b$1", ""},
+		{"/$$", "/$", ""},
+		{"/$$$1", "/$x", ""},
+		{"/b?k=$$1", "/b", "k=$1"},
+	} {
+		out, _, err := judge(t, program(rewrite.RewritePath("^/a(.*)$", c.template)), rewrite.AfterLocation, rewrite.URL{Path: "/ax"})
+		if query := strings.ReplaceAll(out.RawQuery, "%24", "$"); err != nil || out.Path != c.path || query != c.query {
+			t.Errorf("%s: %v, %v, want %s?%s", c.template, out, err, c.path, c.query)
+		}
+	}
+}

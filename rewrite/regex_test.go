@@ -56,3 +56,17 @@ func TestNamedCaptures(t *testing.T) {
 		t.Errorf("mapped to %s, %v", got, err)
 	}
 }
+
+// What a regular expression makes is as long as it may be, and no longer.
+func TestRegexpAtMaxLength(t *testing.T) {
+	for _, a := range []rewrite.Action{rewrite.RewritePath("^/a(b*)$", "/cc$1"), rewrite.ReplacePathRegex("a(b*)$", "cc$1")} {
+		for most, want := range map[int]error{5: nil, 4: rewrite.ErrTooLong} {
+			p := rewrite.MustCompile([]rewrite.Rule{{Action: a}}, &rewrite.Options{MaxLength: most})
+			in := rewrite.URL{Path: "/abb"}
+			out, _, err := judge(t, p, rewrite.AfterLocation, in)
+			if err != want || err == nil && out.Path != "/ccbb" || err != nil && out != in {
+				t.Errorf("%v with %d bytes: %v, %v", a, most, out, err)
+			}
+		}
+	}
+}

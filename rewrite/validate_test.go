@@ -1,6 +1,7 @@
 package rewrite_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -42,6 +43,25 @@ func TestValidateAgreesWithCompile(t *testing.T) {
 			if n > 100 {
 				t.Fatalf("%v never reaches a limit", a.Op())
 			}
+		}
+	}
+}
+
+// A parameter that is not text is one fault, whatever it is for.
+func TestNoTextIsOneFault(t *testing.T) {
+	const bad = "\xff"
+	for _, a := range []rewrite.Action{
+		rewrite.SetHost(bad), rewrite.SetHostname(bad), rewrite.SetPort(bad), rewrite.ReplaceHostSuffix(bad, "b.example"),
+		rewrite.ReplaceHostSuffix("a.example", bad), rewrite.SetPath(bad), rewrite.AddPathPrefix(bad), rewrite.TrimPathPrefix(bad),
+		rewrite.TrimPathText(bad), rewrite.ReplacePathPrefix(bad, "/a"), rewrite.ReplacePathPrefix("/a", bad), rewrite.ReplacePathText(bad, "/a"),
+		rewrite.RewritePath(bad, "/a"), rewrite.RewritePath("^/a", bad), rewrite.ReplacePathRegex(bad, "/a"), rewrite.AddQuery(bad, ""),
+		rewrite.AddQuery("a", bad), rewrite.SetQuery(bad, ""), rewrite.DeleteQuery(bad), rewrite.KeepQuery(bad), rewrite.RenameQuery(bad, "a"),
+		rewrite.SetScheme(bad),
+	} {
+		_, err := rewrite.Compile([]rewrite.Rule{{Action: a}}, nil)
+		var faults rewrite.RuleErrors
+		if !errors.As(err, &faults) || len(faults) != 1 {
+			t.Errorf("%v: %v", a, err)
 		}
 	}
 }

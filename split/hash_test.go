@@ -366,3 +366,16 @@ func TestPickExceptExhausted(t *testing.T) {
 		}
 	}
 }
+
+// What is left may have the weight 1 in all.
+func TestPickExceptLeavesOne(t *testing.T) {
+	p, err := split.New([]split.Backend{{Name: "a", Weight: 5}, {Name: "b", Weight: 1}}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 20 {
+		if i, err := p.PickExcept(0, func(i int) bool { return i == 0 }); i != 1 || err != nil {
+			t.Fatalf("%d, %v", i, err)
+		}
+	}
+}

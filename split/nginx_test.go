@@ -246,3 +246,35 @@ func TestNginxErrorsGiveAdvice(t *testing.T) {
 		}
 	}
 }
+
+// A percentage with more digits than fit into 64 bits is none.
+func TestBucketsOfManyDigits(t *testing.T) {
+	for _, percent := range []string{strings.Repeat("9", 20) + "%", "1" + strings.Repeat("0", 19) + "%", "9223372036854775808%"} {
+		_, err := split.NewBuckets([]split.Row{{Percent: "10%", Value: "a"}, {Percent: percent, Value: "b"}}, nil)
+		if !errors.Is(err, split.ErrPercent) {
+			t.Errorf("%s: %v", percent, err)
+		}
+	}
+}
+
+// nginx takes digits, one point and at most two decimals. "/" and ":" are the neighbours of the digits.
+func TestBucketsTakeOnlyWhatNginxTakes(t *testing.T) {
+	for percent, isValid := range map[string]bool{
+		"10%": true, "9%": true, "1.%": true, ".5%": true, "0.01%": true, "12.34%": true,
+		"1.234%": false, "1.000%": false, "1.2.%": false, "1/%": false, "1:%": false, "-1%": false, "+1%": false, "1e1%": false, "1 %": false,
+	} {
+		_, err := split.NewBuckets([]split.Row{{Percent: percent, Value: "a"}}, nil)
+		if isValid && err != nil || !isValid && !errors.Is(err, split.ErrPercent) {
+			t.Errorf("%s: %v", percent, err)
+		}
+	}
+}
+
+// The last row that has a share is "*", however small the share is.
+func TestAppendNginxSmallestShare(t *testing.T) {
+	rules := []split.NginxRule{{Namespace: "n", Route: "r", Backends: []split.Backend{{Name: "a", Weight: 9_999}, {Name: "b", Weight: 1}}}}
+	got, _, err := split.AppendNginx(nil, rules, nil)
+	if err != nil || !strings.Contains(string(got), "    99.99% a;\n    * b; # 0.01%\n") {
+		t.Errorf("%v\n%s", err, got)
+	}
+}

@@ -267,3 +267,19 @@ func TestAllocations(t *testing.T) {
 		}
 	}
 }
+
+// A phase counts modulo the cycle, up to the largest.
+func TestCursorAtTheLargestPhase(t *testing.T) {
+	for _, weights := range [][]uint32{{3, 2, 1}, {1, 1, 1}, {1_000_000, 999_999, 1}} {
+		p := newPicker(t, nil, weights...)
+		const phase = math.MaxUint64
+		far, near := p.Cursor(phase), p.Cursor(phase%p.Cycle())
+		for range 20 {
+			a, errA := far.Pick()
+			b, errB := near.Pick()
+			if a != b || errA != nil || errB != nil {
+				t.Fatalf("%v: %d, %v and %d, %v", weights, a, errA, b, errB)
+			}
+		}
+	}
+}

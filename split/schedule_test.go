@@ -214,3 +214,18 @@ func TestDivisor(t *testing.T) {
 		}
 	}
 }
+
+// SmoothWRR takes a step for each backend and slot, which a table of Tijdeman
+// does not.
+func TestRepresentationOfMany(t *testing.T) {
+	weights := make([]uint32, 300)
+	for i := range weights {
+		weights[i] = 200
+	}
+	weights[0] = 199
+	for schedule, want := range map[split.Schedule]string{split.Tijdeman: "table", split.SmoothWRR: "tree"} {
+		if got := split.Representation(newPicker(t, &split.Options{Schedule: schedule}, weights...)); got != want {
+			t.Errorf("schedule %d: %s, want %s", schedule, got, want)
+		}
+	}
+}

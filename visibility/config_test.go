@@ -416,3 +416,10 @@ func TestParseConfigByteOrderMark(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, c.ApplyToSidecars)
 }
+
+// The first number behind the levels is none.
+func TestLevelBehindTheLast(t *testing.T) {
+	assert.Equal(t, "Level(4)", (visibility.Public + 1).String())
+	_, err := (visibility.Public + 1).MarshalText()
+	assert.Error(t, err)
+}

@@ -388,3 +388,50 @@ func TestNewIndexKeepsNothing(t *testing.T) {
 	labels["a"]["level"] = "NONE"
 	assert.Equal(t, before, describe(x))
 }
+
+// What an index has none of is looked for all the same.
+func TestIndexOfOneSort(t *testing.T) {
+	hosts, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{
+		{Ref: visibility.Ref{Namespace: "n", Name: "e"}, Hosts: []string{"a.example"}},
+	}, nil)
+	assert.NoError(t, err)
+	addresses, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{
+		{Ref: visibility.Ref{Namespace: "n", Name: "e"}, Hosts: []string{"*.example"}, Addresses: []netip.Prefix{netip.MustParsePrefix("10.0.0.1/32")}},
+	}, nil)
+	assert.NoError(t, err)
+	empty, err := visibility.NewIndex(visibility.Off(), nil, nil, nil)
+	assert.NoError(t, err)
+	for name, x := range map[string]*visibility.Index{"hosts": hosts, "addresses": addresses, "empty": empty} {
+		_, ok := x.LookupAddr(netip.MustParseAddr("10.0.0.1"), "n")
+		assert.Equal(t, name == "addresses", ok, name)
+		_, ok = x.LookupHost("a.example", "n")
+		assert.Equal(t, name != "empty", ok, name)
+		_, ok = x.LookupHost("b.c", "n")
+		assert.False(t, ok, name)
+	}
+}
+
+// A namespace has at most the 63 bytes of a DNS label.
+func TestLongestNamespace(t *testing.T) {
+	for n, good := range map[int]bool{63: true, 64: false} {
+		namespace := strings.Repeat("n", n)
+		x, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{{
+			Ref:   visibility.Ref{Namespace: namespace, Name: "e"},
+			Hosts: []string{"a.example"},
+		}}, nil)
+		assert.Equal(t, good, err == nil, "%d: %v", n, err)
+		_, found := x.LookupHost("a.example", "other")
+		assert.Equal(t, good, found, n)
+	}
+}
+
+// A hyphen at either end makes no namespace.
+func TestHyphensOfNamespaces(t *testing.T) {
+	for namespace, good := range map[string]bool{"a-b": true, "a": true, "-a": false, "a-": false, "-": false} {
+		_, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{{
+			Ref:   visibility.Ref{Namespace: namespace, Name: "e"},
+			Hosts: []string{"a.example"},
+		}}, nil)
+		assert.Equal(t, good, err == nil, "%s: %v", namespace, err)
+	}
+}

@@ -339,3 +339,22 @@ func TestCompileKeepsNothing(t *testing.T) {
 	c.DefaultExportTo[0] = "*"
 	assert.Equal(t, before, say())
 }
+
+// More keys than Resolve remembers, each asked for by one policy.
+func TestManyKeys(t *testing.T) {
+	var c visibility.Config
+	key := func(i int) string { return fmt.Sprintf("key%d", i) }
+	for i := range 40 {
+		s := &visibility.LabelSelector{MatchLabels: map[string]string{key(i): "v", "all": "v"}}
+		c.Policies = append(c.Policies, visibility.Policy{Visibility: visibility.Namespace, MatchingRules: []visibility.MatchRule{{NamespaceSelector: s}}})
+	}
+	r, err := visibility.Compile(&c)
+	assert.NoError(t, err)
+	for i := range c.Policies {
+		level, policy := r.Resolve(map[string]string{key(i): "v", "all": "v", key(i + 1): "w"})
+		assert.Equal(t, visibility.Namespace, level)
+		assert.Equal(t, i, policy)
+	}
+	_, policy := r.Resolve(map[string]string{"all": "v", key(39): "w", key(1): "w"})
+	assert.Equal(t, -1, policy)
+}

@@ -117,3 +117,14 @@ func TestIndexReportsExportTo(t *testing.T) {
 	_, err = visibility.NewIndex(visibility.Off(), nil, entries, nil)
 	assert.NoError(t, err, "ambient ignores exportTo")
 }
+
+// An owner without a name has no namespace to show an entry to.
+func TestScopeOfNoOwner(t *testing.T) {
+	r, err := visibility.Compile(&visibility.Config{DefaultVisibility: visibility.Namespace, ApplyToSidecars: true})
+	assert.NoError(t, err)
+	for _, exportTo := range [][]string{nil, {"*"}, {"."}} {
+		s := r.Scope(visibility.Namespace, "", exportTo)
+		assert.Equal(t, "~", s.String(), exportTo)
+		assert.False(t, s.Allows(""), exportTo)
+	}
+}

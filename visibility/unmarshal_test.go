@@ -78,3 +78,14 @@ func TestMeshWithoutVisibilitySetsOnlyItsExportDefault(t *testing.T) {
 		}
 	}
 }
+
+// Protobuf's numbers of an enum have 32 bits.
+func TestLargestLevelNumber(t *testing.T) {
+	for text, good := range map[string]bool{"2147483647": true, "2147483648": false, "-2147483648": true, "-2147483649": false} {
+		c, _, err := visibility.ParseConfigLenient([]byte(`{"defaultVisibility":` + text + `}`))
+		assert.Equal(t, good, err == nil, "%s: %v", text, err)
+		if good {
+			assert.Equal(t, visibility.Public, c.DefaultVisibility, text)
+		}
+	}
+}
