@@ -85,7 +85,7 @@ func surprise(t *testing.T, r *Result) string {
 	for _, g := range d.Groups() {
 		switch {
 		case isNotFound(g.A) && g.B == nil:
-		case r.Incomplete && testseed.Either(t, false, true) && isRefusedSpelling(example(d, g)): // the usual seed has none
+		case r.Incomplete && isRefusedSpelling(d, g):
 		case !r.Incomplete, g.A != nil && !named[g.A.Entry.Source.Object().String()]:
 			return "not named: " + example(d, g).String()
 		case g.A != nil && g.B != nil && exposes(g.B.Entry, g.A.Entry):
@@ -95,11 +95,38 @@ func surprise(t *testing.T, r *Result) string {
 	return ""
 }
 
-// isRefusedSpelling reports whether a path such as //api now gets 400. A rule that stays closed names no
-// Service in the output, so it stands for all of its namespace, and their routes refuse such spellings.
-func isRefusedSpelling(d Difference) bool {
-	_, rest, _ := strings.Cut(d.Request.URL, "://")
-	return d.Now == "400" && (strings.Contains(rest, "//") || strings.ContainsAny(rest, "%;"))
+// isRefusedSpelling reports whether a path such as //api now gets 400, for the reason that the next test shows.
+func isRefusedSpelling(d *diff.Diff, g *diff.Group) bool {
+	e := example(d, g)
+	_, rest, _ := strings.Cut(e.Request.URL, "://")
+	isUnusual := strings.Contains(rest, "//") || strings.ContainsAny(rest, "%;")
+	hasClosedRule := slices.ContainsFunc(d.B.Sites, func(s *engine.Site) bool { return s.Entry.IsClosed() })
+	return isUnusual && e.Now == "400" && hasClosedRule
+}
+
+// A guard that cannot be converted becomes a rule without a Service, which may stand for any in its namespace.
+// So it is right that their routes refuse an unusual spelling, until somebody has completed the output.
+func TestAClosedRuleMakesItsNamespaceRefuseSpellings(t *testing.T) {
+	source := mustLoad(t, `
+{kind: Ingress, metadata: {name: a, annotations: {nginx.org/basic-auth-secret: users}}, spec: {ingressClassName: nginxorg, rules: [
+  {host: a.example, http: {paths: [{path: /api, pathType: Exact, backend: {service: {name: admin, port: {number: 80}}}}]}}]}}
+---
+{kind: Ingress, metadata: {name: b}, spec: {ingressClassName: nginxorg, rules: [{host: b.example, http: {paths: [
+  {path: /api, pathType: Exact, backend: {service: {name: api, port: {number: 80}}}},
+  {path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}`, nil)
+	r, err := Run("httproute", source, new(engine.Options), &outputs[0].opts)
+	require.NoError(t, err)
+	assert.True(t, r.Incomplete)
+	output, err := r.Load()
+	require.NoError(t, err)
+
+	unusual := &engine.Request{URL: "http://b.example//api"}
+	assert.Contains(t, describe(source, unusual), "web:80")
+	assert.Equal(t, "400", describe(output, unusual))
+	for _, path := range []string{"/api", "//cart"} {
+		request := &engine.Request{URL: "http://b.example" + path}
+		assert.Equal(t, describe(source, request), describe(output, request))
+	}
 }
 
 // manyHosts returns Ingresses with TLS in two namespaces, with the longest names.
