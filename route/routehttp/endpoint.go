@@ -4,11 +4,13 @@ package routehttp
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
 
@@ -24,7 +26,7 @@ type endpoint struct {
 	hasValues   bool // it may have parameters or named groups
 	isOpen      bool // it may match paths with more segments than its own
 	isDirectory bool // the shortest path that it matches ends in a slash
-	depth       int  // the number of slashes in that path
+	depth       int  // of a directory: the number of slashes in that path
 
 	rank  rank                          // set only if there are spellingGroups
 	alone func() *route.Table[struct{}] // has only the regular expression of the route; nil for other types
@@ -47,7 +49,7 @@ func newEndpoint(r *route.Route[http.Handler], opts *route.Options) endpoint {
 	case route.TextPrefix:
 		e.isOpen, e.isDirectory = true, endsInSlash
 	case route.Prefix:
-		e.isOpen, path = true, strings.TrimSuffix(path, "/")
+		e.isOpen = true
 	case route.Regex, route.RegexFirst:
 		e.hasValues, e.isOpen, e.alone = true, true, lazyTable(path, opts)
 	}
@@ -101,8 +103,8 @@ func (e *endpoint) isWholeTemplate() bool { return e.pattern.Type == route.Templ
 // of that very path, rather than of all below a shorter one.
 func (e *endpoint) isOwnRoute(path string) bool {
 	if e.alone != nil {
-		_, matchesMore := e.alone().Lookup("", path+"/")
-		return !matchesMore
+		_, _, err := e.alone().Route(&rewrite.URL{Path: path + "/"}, nil, nil, nil)
+		return errors.Is(err, route.ErrNoRoute)
 	}
-	return !e.isDirectory && e.depth == strings.Count(path, "/")
+	return !e.isDirectory && decodedLen(path) == decodedLen(strings.TrimSuffix(e.pattern.Path, "/"))
 }

@@ -131,11 +131,11 @@ func TestGuardBesideAnOpenRoute(t *testing.T) {
 }
 
 func TestFinalSlashWithOtherTypes(t *testing.T) {
-	h := newHandler(t, nil, append(on("/prefix/", "/exact/", "/regex/", "/text/"),
+	h := newHandler(t, nil, append(on("/prefix/", "/exact/", "/regex/", "/text/", "/texts/"),
 		ofType(route.Prefix, "/prefix"), ofType(route.Exact, "/exact"), ofType(route.Regex, "/regex$"), ofType(route.TextPrefix, "/text"),
 		ofType(route.Exact, "/e/"), ofType(route.TextPrefix, "/t/"), ofType(route.Prefix, "/p/"), ofType(route.Regex, "/r/", "GET"))...)
 	assertAnswers(t, h, map[string]string{
-		"GET /prefix": "/prefix", "GET /exact": "/exact", "GET /regex": "/regex$", "GET /text": "/text",
+		"GET /prefix": "/prefix", "GET /exact": "/exact", "GET /regex": "/regex$", "GET /%74ext": "/text", "GET /texts": "307 /texts/",
 		"GET /e": "307 /e/", "GET /t": "307 /t/", "GET /p": "/p/", "GET /r": "404", "PUT /r": "404",
 	})
 }
