@@ -36,14 +36,14 @@
 //  1. Get the escaped URL with rewritehttp.URL or rewrite.ParseTarget.
 //  2. Validate it with rewrite.Input.Clean.
 //  3. Apply the BeforeLocation rules, which may change the route.
-//  4. Find the route in a route.Table, and send its redirect if it has one.
+//  4. Find the route in a route.Table.
 //  5. Apply the AfterLocation rules.
 //  6. For each attempt, pick a backend with a split.Picker and apply the
 //     Forward rules to a copy of the URL.
 //  7. Reverse-map the response with rewritehttp.ModifyResponse or
 //     rewrite.NewInverse.
 //
-// With net/http, routehttp.Route takes the first five steps, apart from the redirect. If
+// With net/http, routehttp.Route takes the first five steps. If
 // validation or a rewrite fails, the URL is unchanged and the proxy responds with 400 Bad
 // Request. See examples/compose for the five packages in one short program, examples/proxy
 // for a proxy on httputil.ReverseProxy, and examples/rawproxy for one on raw connections.

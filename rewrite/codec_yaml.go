@@ -34,6 +34,11 @@ type (
 // such as sigs.k8s.io/yaml, loses that text, so there an unquoted number is an error.
 //
 // The key origin, which these libraries write, is read too.
+//
+// A struct that embeds a Rule inherits this method, which does not read the struct's own keys. To keep all
+// keys side by side, declare a type without it, such as "type Fields rewrite.Rule", and embed that with
+// the tag yaml:",inline". It knows only the names of its Go fields, in lower case, so tell the library to
+// refuse other keys, as Decoder.KnownFields does. An [Action] always needs a named field.
 func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

@@ -14,6 +14,19 @@ import (
 // If rules are invalid, or exceed the [limits] that bound the work for a request, the error is
 // a [RuleErrors] that lists every problem.
 //
+// # Limits of a hook
+//
+// A hook can have [Options].MaxRegexps regular expressions, and 64 templates that one request may be
+// compared with; see [Last] for long lists. Two kinds of either are so cheap that they do not count:
+//
+//   - Those that only replace a prefix, such as ^/old/(.*?)$ with /new/$1.
+//   - Those that match at most 16 fixed paths, such as (?i)^/old/?$. Such a rule does count if it also
+//     matches a host or a query, or if it writes a query and is not wrapped in Last.
+//
+// A hook can also have 64 groups of query actions between Last rules, and compile to 8,192 instructions
+// with 8 MiB of constants. To get past these limits, divide the rules among routes. A template of
+// [RewriteURL] can have 32 query parameters.
+//
 // [limits]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#rules-and-routes
 func Compile(rules []Rule, opts *Options) (*Program, error) {
 	p := newPreparer(opts)

@@ -213,6 +213,26 @@ func SetScheme(scheme string) Action { return newAction(OpSetScheme, scheme) }
 // A match counts even if it changes nothing. Actions without a condition, such as SetPath,
 // always match. Last of a query action does not compile.
 //
+// # Limits of lists
+//
+// Consecutive Last rules form a list if together they have eight or more prefixes, templates or regular
+// expressions. A hook can have 128 lists, with 250,000 such patterns and 32 MiB in all. That counts
+// the arguments, the fixed paths and literal beginnings of expressions, and 8 bytes for each instruction
+// of an expression and each piece of a template.
+//
+// A list can have any number of expressions within that. One pass over the path chooses the few that may
+// match, and only those are charged to the budget. If the pass rules out nothing, a request costs less
+// than twice as much as 64 of the slowest single expressions.
+//
+// The limit of 64 templates does apply, but those that the index tells apart count as one, such as
+// /shop/{id}/page1 and /shop/{id}/page2, or {lang}.brand1.example/ and {lang}.brand2.example/. Texts
+// around the parameters of a segment, as in /{name}.ext1, count once for each length. Templates count
+// separately if they differ only in the text between two parameters, or in the name of a query parameter.
+//
+// A compiled prefix, template or expression for one fixed path takes 330 to 750 bytes, and each further
+// fixed path up to 170. Another expression takes about 2,500, or more if it begins with alternatives, and
+// a large one 150 to 300 for each instruction.
+//
 // [Long lists]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#long-lists-of-rules
 func Last(a Action) Action {
 	if a.op == 0 || a.op == OpLast {

@@ -292,7 +292,7 @@ func TestMemoryOfLargeExpressions(t *testing.T) {
 	list, before := lastList(n, formatted(`^/i-N/([a-z0-9-]{1,63})$`, "/$1")), liveHeap()
 	p := program(list...)
 	if each := (liveHeap() - before) / n / instructions; each > 170 {
-		t.Errorf("%d bytes for each instruction, but docs/reliability.md says about 150", each)
+		t.Errorf("%d bytes for each instruction, but the documentation of Last says about 150", each)
 	}
 	runtime.KeepAlive([]any{list, p})
 }

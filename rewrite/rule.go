@@ -60,11 +60,12 @@ type RegexpLimits struct {
 	// Instructions limits the size of a compiled expression, which is about one for each character,
 	// and 510 for a class with {1,255}. The default is 4,096. Unless it is set, counted repeats can
 	// also add only 16,384 instructions to all expressions of one program, list or table, and 32 more
-	// for each byte of those, up to 500,000.
+	// for each byte of those, up to 500,000. The first 200 instructions of each expression are free.
 	Instructions int
 	// Budget limits the work of matching. One expression may take eight budgets for a path or value,
 	// and all those of a hook as many as [Options].MaxRegexps. A request that takes more is refused
 	// with [ErrBudget]. A simple expression takes about one unit for each byte. The default is 262,144.
+	// A mapping back cannot refuse a response, so one that exceeds its budget is passed over.
 	Budget int
 }
 

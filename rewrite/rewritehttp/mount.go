@@ -23,7 +23,9 @@ import (
 //
 // The prefix is compared as by [rewrite.TrimPathPrefix], and "" is the same as "/". Other paths get
 // 404. Cookies do not get a prefix with a comma or a semicolon.
-// For a policy other than the default [rewrite.Input], put a Handler without rules around the mount.
+//
+// A mount always cleans the URL with the default [rewrite.Input]. For a stricter policy, put a Handler without
+// rules around it. For a laxer one, such as KeepDotSegments, use a Handler with TrimPathPrefix in its place.
 //
 // It redirects /app to /app/, so that relative links work, and /app//x to /app/x, so that a second
 // slash gets nobody past the guard that an outer router has for /app/x. These redirects have the status

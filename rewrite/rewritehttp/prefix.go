@@ -13,8 +13,8 @@ import (
 )
 
 // Prefix returns the prefix that has been removed from the client's path, through all enclosing mounts
-// and without a final slash. It is escaped as the client wrote it, and is empty outside a mount.
-// It includes a prefix that a [Middleware] has removed, but not one of http.StripPrefix.
+// and without a final slash. It is escaped as the client wrote it, and is empty if none has been removed.
+// It includes a prefix that a [Middleware] has removed, even outside a mount, but not one of http.StripPrefix.
 //
 // It is for links in pages, as in Prefix(r) + "/login". Do not add it to redirects or cookies, since
 // each mount puts its own prefix back, unless [Public] has exempted them. It never begins with "//", but a

@@ -43,11 +43,9 @@ func TestLinkedProgramGrowsAsTheReadmeStates(t *testing.T) {
 import "net/http"
 func main() { http.ListenAndServe("127.0.0.1:8080", http.StripPrefix("/api", http.NotFoundHandler())) }`)
 	rewriting := strippedSize(t, `package main
-import ("net/http"; "`+modulePath+`/rewrite"; "`+modulePath+`/rewrite/rewritehttp")
-func main() {
-	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}}, nil)
-	http.ListenAndServe("127.0.0.1:8080", rewritehttp.Middleware(program, rewrite.AfterLocation, nil, http.NotFoundHandler()))
-}`)
+import ("net/http"; "`+modulePath+`/rewrite/rewritehttp")
+func main() { http.ListenAndServe("127.0.0.1:8080", rewritehttp.Mount("/api", http.NotFoundHandler())) }`)
+	t.Logf("a mount adds %.0f bytes", rewriting-plain)
 	assert.InEpsilon(t, megabytes*1e6, rewriting-plain, 0.2) // platforms and releases of Go differ a little
 }
 

@@ -28,8 +28,9 @@ import (
 )
 
 const (
-	guidePage   = "docs/embedding.md"
-	entriesPage = "docs/entries.md"
+	guidePage     = "docs/embedding.md"
+	redirectsPage = "docs/redirects.md"
+	entriesPage   = "docs/entries.md"
 )
 
 // manualRows returns the rows of the tables in a section of a page. A row has the
@@ -84,6 +85,7 @@ func TestExampleOfTheMatchBudget(t *testing.T) {
 	}
 	const plain, costly = `^/users/([0-9]+)/posts/([0-9]+)$`, `([a-z]{1,255})\.html$`
 	assert.NoError(t, apply(plain, "/users/7/posts/", "1", 2<<20))
+	assert.NoError(t, apply(plain, "/users/%37/posts/", "1", 128<<10), "an escape adds the work of decoding")
 	assert.NoError(t, apply(costly, "/", "a", 1000))
 	assert.ErrorIs(t, apply(costly, "/", "a", 2000), rewrite.ErrBudget)
 }
@@ -200,6 +202,13 @@ func withReaddress(expr, template, target string) string {
 func TestGuideComparesWithPackageRegexp(t *testing.T) {
 	rows := manualRows(t, guidePage, "Coming from package regexp or StripPrefix")
 	require.NotEmpty(t, rows)
+	rows = append(rows, [][][]string{ // the rarer ones, which the guide leaves to the doc comments
+		{{`/t-([a-z])`}, {"?t=$1"}, {"/t-a/x/t-b"}, {"%3Ft=a/x%3Ft=b"}, {"/x?t=a&t=b"}},
+		{{`/a/([a-z])`}, {"/b?q=$1"}, {"/a/x1"}, {"/b%3Fq=x1"}, {"/b1?q=x"}},
+		{{`^/(a)$`}, {"/b$10"}, {"/a"}, {"/b"}, {"/ba0"}},
+		{{`^/a-(.*)`}, {"/b/$1/c"}, {"/a-..;"}, {"/b/..;/c"}, {"400"}},
+		{{`^/([a-z]+){1,1000}$`}, {"/b/$1"}, {"/a"}, {"/b/a"}, {"error"}},
+	}...)
 	for _, row := range rows {
 		expr, template, target := row[0][0], row[1][0], row[2][0]
 		assert.Equal(t, row[3][0], withRegexp(expr, template, target), "%s with package regexp", expr)

@@ -7,7 +7,6 @@ import (
 	"log"
 	"math/rand/v2"
 	"net/url"
-	"sync/atomic"
 	"testing"
 
 	"github.com/readdress/readdress/annotation"
@@ -137,28 +136,6 @@ func Example_bytes() {
 	fmt.Println(string(dst), allocations)
 	// Output:
 	// /v2/a%2Fb?a=1&b=2 0
-}
-
-func Example_load() {
-	picker, _ := split.New([]split.Backend{{Name: "a", Weight: 1}, {Name: "b", Weight: 1}}, nil)
-
-	var inFlight [2]atomic.Int32
-	load := func(i int) int { return int(inFlight[i].Load()) }
-
-	i, err := picker.PickLeast(load)
-	if err != nil {
-		log.Fatal(err) // a proxy would answer 500
-	}
-	inFlight[i].Add(1)
-	defer inFlight[i].Add(-1) // when the response has ended
-
-	fmt.Print(i)
-	for range 3 { // while that request lasts
-		i, _ := picker.PickLeast(load)
-		fmt.Print(" ", i)
-	}
-	// Output:
-	// 0 1 1 1
 }
 
 var shopRules = []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Action: rewrite.DeleteQuery("token")}}

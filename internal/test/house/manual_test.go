@@ -38,7 +38,7 @@ type block struct {
 // manualBlocks returns the blocks of the pages that show code. The block after a whole program
 // is that program's output. The program that is a server is left to internal/test/livetest.
 func manualBlocks(t *testing.T) (programs, others []block) {
-	for _, page := range []string{"README.md", guidePage, entriesPage, "docs/gateway.md", "docs/architecture.md"} {
+	for _, page := range []string{"README.md", guidePage, redirectsPage, entriesPage, "docs/gateway.md", "docs/architecture.md"} {
 		found := codeBlock.FindAllStringSubmatch(read(t, page), -1)
 		require.NotEmpty(t, found, page)
 		for i := 0; i < len(found); i++ {
@@ -93,7 +93,7 @@ func TestManualBlocks(t *testing.T) {
 	}
 	for name, page := range map[string]string{
 		"examples/proxy/routes.yaml":       guidePage,
-		"examples/redirects/redirects.csv": guidePage,
+		"examples/redirects/redirects.csv": redirectsPage,
 		"examples/gateway/entries.yaml":    entriesPage,
 	} {
 		assert.True(t, strings.Contains(read(t, page), "\n"+read(t, name)+"```"), "%s does not show %s as it is", page, name)

@@ -1,6 +1,6 @@
 package house_test
 
-// The guide's section on redirects: its code, its file and its table.
+// The page on redirects: its code, its file and its tables.
 
 import (
 	"fmt"
@@ -35,12 +35,6 @@ func withRedirects(file []byte, next http.Handler) (http.Handler, error) {
 	return redirecthttp.Handler(list, nil, next), nil
 }
 
-func redirectSection(t *testing.T) string {
-	_, section, _ := strings.Cut(read(t, guidePage), "\n## Redirect by rules\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	return section
-}
-
 // redirectAnswer returns the status and any Location that a file of rules gives to a request.
 // header is empty, or a line such as "Accept: text/html".
 func redirectAnswer(t *testing.T, file, target, header string) string {
@@ -55,7 +49,7 @@ func redirectAnswer(t *testing.T, file, target, header string) string {
 }
 
 func TestGuideServesItsFileOfRedirects(t *testing.T) {
-	file := codeBlock.FindStringSubmatch(redirectSection(t))[2]
+	file := codeBlock.FindStringSubmatch(read(t, redirectsPage))[2]
 	for target, want := range map[string]string{
 		"http://de.old.example/a?b=1":      "301 https://de.old.example/a?b=1",
 		"https://de.old.example/a%3Fb?c=1": "301 https://de.new.example/a%3Fb?c=1",
@@ -78,11 +72,22 @@ func TestGuideServesItsFileOfRedirects(t *testing.T) {
 
 func TestGuideTranslatesRedirects(t *testing.T) {
 	lastCells := regexp.MustCompile("(?m)\\| `([^`]+)` \\| `([^`]+)`(?: with `([^`]+)`)? \\| `([^`]+)` \\|$")
-	rows := lastCells.FindAllStringSubmatch(redirectSection(t), -1)
-	require.Len(t, rows, strings.Count(redirectSection(t), "` |\n"), "rows that end in an answer")
+	rows := lastCells.FindAllStringSubmatch(read(t, redirectsPage), -1)
+	require.Len(t, rows, strings.Count(read(t, redirectsPage), "` |\n"), "rows that end in an answer")
 	require.NotEmpty(t, rows)
 	for _, row := range rows {
 		rule := strings.ReplaceAll(row[1], `\|`, "|") // a table needs that escape
 		assert.Equal(t, row[4], redirectAnswer(t, "- "+rule, row[2], row[3]), rule)
+
+		var parsed redirect.Rule
+		require.NoError(t, yaml.Unmarshal([]byte(rule), &parsed))
+		list, err := redirect.Compile([]redirect.Rule{parsed}, nil)
+		require.NoError(t, err)
+		assert.Empty(t, list.Lint(), rule)
 	}
+}
+
+func TestARuleCannotPutAURLIntoOneParameter(t *testing.T) {
+	const rule = `- {path: '^/a$', query: ['(?P<q>.+)'], to: '/login?next=$0%3F${q}', dropQuery: true}`
+	assert.Equal(t, "301 /login?next=%2Fa%3Fb=1&c=2", redirectAnswer(t, rule, "/a?b=1&c=2", ""))
 }
