@@ -39,18 +39,25 @@ func TestPublishedFigures(t *testing.T) {
 		t.Fatalf("raw.txt has no row %s in %s", title, name)
 		return nil
 	}
-	factor := func(name, title, peer, ours string) float64 {
+	factor := func(name, title, dividend, divisor string) float64 {
 		c := row(name, title)
-		x, ok := ratio(c.series(peer), c.series(ours))
+		x, ok := ratio(c.series(dividend), c.series(divisor))
 		if !ok {
-			t.Fatalf("raw.txt does not compare %s with %s in %s, %s", peer, ours, name, title)
+			t.Fatalf("raw.txt does not compare %s with %s in %s, %s", dividend, divisor, name, title)
 		}
 		return x
 	}
-	var lookups []float64
-	for _, shape := range []string{"many-hosts", "one-host", "exact"} {
-		lookups = append(lookups, factor("Lookup", shape+", 1000", "ServeMux", "readdress"))
+	// span returns the range of the library's time divided by a peer's, over some rows.
+	span := func(name, ours, peer string, titles ...string) string {
+		var factors []float64
+		for _, title := range titles {
+			factors = append(factors, factor(name, title, ours, peer))
+		}
+		low, high := fmt.Sprintf("%.1f", slices.Min(factors)), fmt.Sprintf("%.1f", slices.Max(factors))
+		return strings.Join(slices.Compact([]string{low, high}), " to ") + " |"
 	}
+	ofServeMux := []string{"parameters, flat", "parameters, groups"}
+	ofAll := append([]string{"parameters, ranges", "parameters, extensions", "parameters, verbs"}, ofServeMux...)
 	duration := func(c *scenario, impl string) string { return c.cell(impl, impl) }
 	longList, compiling := row("ExpressionLists", "mixed-hit, 10000"), row("CompileExpressions", "10000")
 	small, large := row("Build", "many-hosts, 1000"), row("Build", "many-hosts, 100000")
@@ -63,10 +70,13 @@ func TestPublishedFigures(t *testing.T) {
 			duration(longList, "readdress"), duration(longList, "regexp"), duration(compiling, "readdress"), duration(compiling, "regexp"),
 			fmt.Sprintf("%.0f times", factor("ExpressionLists", "mixed-hit, 100", "regexp", "readdress")),
 		}},
-		{readme, "Caddy", []string{fmt.Sprintf("%.0f times", factor("Rewriting", "S1-trim-prefix", "caddy", "readdress-request"))}},
-		{readme, "StripPrefix", []string{fmt.Sprintf("%.1f times", factor("Rewriting", "S1-trim-prefix", "readdress-http", "StripPrefix"))}},
-		{readme, "ServeMux", []string{fmt.Sprintf("%.0f to %.0f times", slices.Min(lookups), slices.Max(lookups))}},
-		{readme, "grpc-go", []string{fmt.Sprintf("%.0f times", factor("Pick", "16", "grpc-wrr", "readdress"))}},
+		{readme, "StripPrefix", []string{span("Mount", "readdress", "StripPrefix", "curl", "browser")}},
+		{readme, "fixed path", []string{span("Serve", "readdress-http", "ServeMux", "fixed, flat", "fixed, groups")}},
+		{readme, "parameters | `http.ServeMux`", []string{span("Serve", "readdress-http", "ServeMux", ofServeMux...)}},
+		{readme, "| chi", []string{span("Serve", "readdress-http", "chi", ofAll...)}},
+		{readme, "| echo", []string{span("Serve", "readdress-http", "echo", ofAll...)}},
+		{readme, "round robin", []string{span("Pick", "readdress", "mutex-swrr", "16")}},
+		{readme, "`Clean`", []string{duration(row("Rewriting", "S1-trim-prefix"), "readdress-clean")}},
 		{guide, "RESULTS.md", []string{duration(small, "readdress"), duration(large, "readdress")}},
 	} {
 		hasFigures := func(paragraph string) bool {
