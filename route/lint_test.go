@@ -51,6 +51,7 @@ func TestLint(t *testing.T) {
 
 		{"/users/%7Bid%7D", route.Prefix, ""},
 		{"/a[1]", route.Prefix, ""},
+		{"/:google+", route.Template, ""},
 		{"/wiki/Special:Export", route.Prefix, ""},
 		{"/v1/books:list", route.Exact, ""},
 		{"/c++/café(2)", route.Prefix, ""},

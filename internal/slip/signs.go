@@ -78,10 +78,25 @@ func InTemplate(template string) (sign Sign, offset int) {
 	if i := routerParameter(template); i >= 0 {
 		return Parameter, i
 	}
+	if i := repeatedParameter(template); i >= 0 {
+		return Parameter, i
+	}
 	if i := besideParameter(template); i >= 0 {
 		return Beside, i
 	}
 	return 0, -1
+}
+
+// repeatedParameter returns the offset of a segment such as :path*, or -1. Only the usual names count, since
+// :google+ may be real. InPath does not ask, because Mount would then refuse prefixes that it has accepted.
+func repeatedParameter(template string) int {
+	if !strings.Contains(template, ":") || !strings.ContainsAny(template, "*+") {
+		return -1
+	}
+	if match := usualRepeat().FindStringIndex(template); match != nil {
+		return match[0] + len("/")
+	}
+	return -1
 }
 
 // besideParameter returns the offset of text that shares a segment with a parameter, and that other
@@ -165,9 +180,9 @@ const (
 )
 
 var (
-	colonSegment      = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)|/:[A-Za-z]\w+[a-rt-z]\?(?:/|$)|` + withModifier) // a final s? is a plural
-	usualParameter    = lazily(`/:` + usualName + `[/$(]|` + withModifier)
-	repeatedParameter = lazily(`^` + usualName + `[*+]$`) // in a literal path, where a name such as :google+ may be real
+	colonSegment   = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)|/:[A-Za-z]\w+[a-rt-z]\?(?:/|$)|` + withModifier) // a final s? is a plural
+	usualParameter = lazily(`/:` + usualName + `[/$(]|` + withModifier)
+	usualRepeat    = lazily(`/:` + usualName + `[*+](?:/|$)`)
 )
 
 // lazily compiles an expression when it is first needed, which it never is in most programs.
@@ -204,7 +219,7 @@ func regexIdiom(text string) int {
 	return -1
 }
 
-// routerParameter returns the offset of a segment such as :id, :path+, * or *rest, which many routers read
+// routerParameter returns the offset of a segment such as :id, * or *rest, which many routers read
 // as a parameter, or -1.
 func routerParameter(path string) int {
 	if !containsOneOf(path, ":", "*") {
@@ -213,7 +228,7 @@ func routerParameter(path string) int {
 	offset := 0
 	for segment := range strings.SplitSeq(path, "/") {
 		name, hasColon := strings.CutPrefix(segment, ":")
-		if hasColon && (pathtemplate.IsIdentifier(name) || repeatedParameter().MatchString(name)) || strings.HasPrefix(segment, "*") {
+		if hasColon && pathtemplate.IsIdentifier(name) || strings.HasPrefix(segment, "*") {
 			return offset
 		}
 		offset += len(segment) + 1

@@ -15,11 +15,11 @@ func TestInPath(t *testing.T) {
 			"/v[1-9]", "/[a-zA-Z0-9_-]+", `/[\w-]+`, "/img/*.png",
 		},
 		FinalWildcard: {"/assets/*", "/assets*"},
-		Parameter:     {"/users/:id", "/users/*/files", "/files/*rest", "/blog/:path+", "/:path*/edit"},
+		Parameter:     {"/users/:id", "/users/*/files", "/files/*rest"},
 		Placeholder:   {"/users/{id}", "/v{n}/a"},
 		0: {
 			"", "/", "/c++", "/a[1]", "/a[]", "/a[1-2]", "/wiki/Special:Export", "/wiki/Foo+[draft]+bar", "/x^2", "/a|b", "/price$",
-			"/odata/$metadata", `/docs\draft`, `/a\..\b`, "/a{", "/a*b", "/café(2)", "/rev[12]", "/[2010-9]", "/:-)", "/:c++", "/:google+",
+			"/odata/$metadata", `/docs\draft`, `/a\..\b`, "/a{", "/a*b", "/café(2)", "/rev[12]", "/[2010-9]", "/:-)", "/:c++", "/:path+",
 		},
 	} {
 		for _, path := range paths {

@@ -38,7 +38,7 @@ func parseHostPattern(text string) (hostPattern, error) {
 	if text == "*" {
 		return hostPattern{invalid: true}, placeholder.At("a wildcard", 0, "{host...} for every host")
 	}
-	if strings.HasPrefix(strings.TrimLeft(text, "*"), ".") { // nginx reads .old.example as a wildcard too
+	if text != "." && strings.HasPrefix(strings.TrimLeft(text, "*"), ".") { // nginx reads .old.example as a wildcard too
 		return hostPattern{invalid: true}, placeholder.At("a wildcard", 0, "{name} for one label"+forAnyDepth)
 	}
 	text, isOpen, err := shortenRest(text)

@@ -5,6 +5,7 @@ package redirect
 import (
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -57,7 +58,7 @@ func (l *List) findMissingPaths() (found rewrite.RuleErrors) {
 		case insertsMatch && r.Path == "":
 			err := fmt.Errorf("%s inserts nothing for $0, because there is no Path: write the Path ^/.* to keep the whole path", quote(r.To))
 			found = append(found, &rewrite.RuleError{Index: i, Param: "to", Offset: -1, Err: err})
-		case insertsMatch && isFixedBeginning(r.Path):
+		case insertsMatch && r.To != "$0" && isFixedBeginning(r.Path): // $0 alone can only be meant to cut the path
 			err := fmt.Errorf("%s sends all pages below %s to one address, because $0 is only what that has matched: "+
 				"end the Path with .* to keep the whole path, or with $ for one page", quote(r.To), quote(r.Path))
 			found = append(found, &rewrite.RuleError{Index: i, Param: "to", Offset: -1, Err: err})
@@ -70,11 +71,12 @@ func (l *List) findMissingPaths() (found rewrite.RuleErrors) {
 }
 
 // isFixedBeginning reports whether an expression is only the text with which paths begin. That is
-// false for the name of a file, as in ^/robots\.txt, which has no pages below it.
+// false for the name of a file, as in ^/robots\.txt or ^/\.well-known/webfinger, which has no pages below it.
 func isFixedBeginning(text string) bool {
 	expr, _ := regex.Parse(text) // Compile has accepted it
-	beginning := expr.FoldedPrefix()
-	isFile := strings.LastIndexByte(beginning, '.') > strings.LastIndexByte(beginning, '/')
+	beginning := strings.ToLower(expr.FoldedPrefix())
+	folder, name := path.Split(beginning)
+	isFile := strings.Contains(name, ".") || folder == "/.well-known/" && name != ""
 	return expr.IsFixed() && !isFile && (beginning == "" || beginning[0] == '/')
 }
 

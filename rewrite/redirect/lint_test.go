@@ -77,6 +77,7 @@ func TestLint(t *testing.T) {
 		"cookies of two hosts": {rules{{Host: site, UnlessHeaders: login, To: "https://b.example/"}, {Host: "b.example", To: "https://old.example/"}}, ""},
 
 		"no condition":           {rules{{Path: `^/a$`, To: "/b"}, {To: "/sale"}}, `rule 1: path: .*no condition.*path: '\^/'.*`},
+		"cut on purpose":         {rules{{Path: `^/app/`, To: "$0"}}, ""},
 		"no condition, with $0":  {rules{{To: "https://new.example$0"}}, `rule 0: to: [^\n]*there is no Path[^\n]*`},
 		"every path on purpose":  {rules{{Path: `^/`, To: "https://new.example/"}}, ""},
 		"any one condition":      {rules{{Scheme: "http", To: "https://a.test/"}, {Host: site, To: "https://a.test/"}, {Unless: []string{"^/a"}, To: "/a"}}, ""},
@@ -148,7 +149,7 @@ func TestLintOfAPathFromAnotherServer(t *testing.T) {
 		"Path with .*":    {`^`, `^/`, `^/admin/`, `(?i)^/admin`, `/v1\.2/`, `^/(admin)/`},
 		".* for the rest": {`^/blog/:path*`, `^/blog/:path+$`, `^/blog/:path?/feed$`},
 		"": {
-			`^/$`, `^/.*`, `^/admin$`, `^/robots\.txt`, `^/(?:en|de)/`, `^/p/\d+`, `^/a\.html?$`, `^/css/:hover$`,
+			`^/$`, `^/.*`, `^/admin$`, `^/robots\.txt`, `^/\.well-known/webfinger`, `^/(?:en|de)/`, `^/p/\d+`, `^/a\.html?$`, `^/css/:hover$`,
 			`^/colou?r=red$`, `^/user_?id=7$`, `^/(?:old)?id=7$`, `^/a;items?id=7$`, `^/.*?id=7$`, `^/tags?=a$`, `^/[a?b=]$`, `^/\d?x=1$`, `^/items?_id=7$`,
 		},
 	} {
