@@ -128,7 +128,9 @@ func BenchBuildHandler(b *testing.B, p HandlerPeer) {
 }
 
 // ReaddressHandler is routehttp.NewHandler.
-var ReaddressHandler = HandlerPeer{Name: "readdress-http", Prepare: func(tb testing.TB, operations []Operation, got *Served) func() http.Handler {
+var ReaddressHandler = HandlerPeer{Name: "readdress-http", Prepare: prepareHandler}
+
+func prepareHandler(tb testing.TB, operations []Operation, got *Served) func() http.Handler {
 	handlers := Readers(operations, got, (*http.Request).PathValue)
 	return func() http.Handler {
 		routes := make([]route.Route[http.Handler], len(operations))
@@ -137,7 +139,7 @@ var ReaddressHandler = HandlerPeer{Name: "readdress-http", Prepare: func(tb test
 		}
 		return handlerOf(tb, routes)
 	}
-}}
+}
 
 // ServeMuxHandler is the ServeMux of net/http, which cannot have text beside a parameter.
 var ServeMuxHandler = HandlerPeer{Name: "ServeMux", Shapes: []string{"flat", "groups"},

@@ -72,7 +72,9 @@ var APIs = routing.APIPeer{Name: "chi", New: func(_ testing.TB, operations []rou
 }}
 
 // Handler is the whole of chi's ServeHTTP.
-var Handler = routing.HandlerPeer{Name: "chi", Prepare: func(_ testing.TB, operations []routing.Operation, got *routing.Served) func() http.Handler {
+var Handler = routing.HandlerPeer{Name: "chi", Prepare: prepareHandler}
+
+func prepareHandler(_ testing.TB, operations []routing.Operation, got *routing.Served) func() http.Handler {
 	handlers := routing.Readers(operations, got, chi.URLParam)
 	return func() http.Handler {
 		mux := chi.NewMux()
@@ -81,4 +83,4 @@ var Handler = routing.HandlerPeer{Name: "chi", Prepare: func(_ testing.TB, opera
 		}
 		return mux
 	}
-}}
+}

@@ -67,7 +67,9 @@ var APIs = routing.APIPeer{Name: "echo", New: func(_ testing.TB, operations []ro
 }}
 
 // Handler is the whole of echo's ServeHTTP.
-var Handler = routing.HandlerPeer{Name: "echo", Prepare: func(_ testing.TB, operations []routing.Operation, got *routing.Served) func() http.Handler {
+var Handler = routing.HandlerPeer{Name: "echo", Prepare: prepareHandler}
+
+func prepareHandler(_ testing.TB, operations []routing.Operation, got *routing.Served) func() http.Handler {
 	build := prepare(operations, got)
 	return func() http.Handler { return build() }
-}}
+}
