@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 )
 
 // A patternChain has the patterns with the same inspect.Pattern.Chain.
@@ -94,7 +95,7 @@ func (p *preparer) preparePattern(pattern inspect.Pattern) step {
 func (l *linter) checkPattern(s *step, names []string) {
 	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, s.expression(), names) }
 	l.checkWildcard(s)
-	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, (*linter).checkRegex, checkCaptures)
+	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, (*linter).checkRegex, (*linter).checkColon, checkCaptures)
 }
 
 // checkQuestionMark reports a query in a path. It comes before checkRegex, which would advise a query action.
@@ -104,6 +105,14 @@ func (l *linter) checkQuestionMark(s *step) {
 		l.report(s, 0, strings.Index(text, `\?`), `can never match, because it sees the path without the query: write what follows the "?" in Query`)
 	} else if offset := regex.PastedQuery(text); offset >= 0 {
 		l.report(s, 0, offset, `sees the path without the query, and its "?" only makes one character optional: write what follows the "?" in Query`)
+	}
+}
+
+// checkColon reports the parameters of Vercel and Firebase that checkRegex is not sure enough of.
+func (l *linter) checkColon(s *step) {
+	offset := slip.LikelyParameter(s.action.args[0])
+	if offset >= 0 {
+		l.report(s, 0, offset, "has no parameter, because a colon is literal text: "+slip.ForColon)
 	}
 }
 

@@ -93,10 +93,7 @@ func repeatedParameter(template string) int {
 	if !strings.Contains(template, ":") || !strings.ContainsAny(template, "*+") {
 		return -1
 	}
-	if match := usualRepeat().FindStringIndex(template); match != nil {
-		return match[0] + len("/")
-	}
-	return -1
+	return segmentOffset(usualRepeat(), template)
 }
 
 // besideParameter returns the offset of text that shares a segment with a parameter, and that other
@@ -155,7 +152,7 @@ func InName(name string) (sign Sign, offset int) {
 
 // ParameterInRegex returns the offset of a segment such as :id or :path* in a regular expression, or -1.
 // An expression that ends in "$" is often one real address, such as ^/css/:hover$, so there only the
-// usual names of parameters count, and words that nobody would end with a repeated letter.
+// usual names of parameters count. The same holds before an operator, which may be meant, as in /:zzz+.
 func ParameterInRegex(expr string) int {
 	if !strings.Contains(expr, "/:") {
 		return -1
@@ -164,25 +161,40 @@ func ParameterInRegex(expr string) int {
 	if strings.HasSuffix(expr, "$") {
 		segment = usualParameter
 	}
-	if match := segment().FindStringIndex(expr); match != nil {
-		return match[0] + len("/")
-	}
-	return -1
+	return segmentOffset(segment(), expr)
 }
 
-// ForColon is the remedy for what ParameterInRegex finds.
+// LikelyParameter is like ParameterInRegex for any word before an operator, as in :post* and :lang?. It
+// can be wrong, so it is only for lists of redirects, where a finding closes no route and fails no command.
+func LikelyParameter(expr string) int {
+	if !strings.Contains(expr, "/:") {
+		return -1
+	}
+	return segmentOffset(wordWithOperator(), expr)
+}
+
+// segmentOffset returns the offset after the slash with which a match of re begins, or -1.
+func segmentOffset(re *regexp.Regexp, text string) int {
+	match := re.FindStringIndex(text)
+	if match == nil {
+		return -1
+	}
+	return match[0] + len("/")
+}
+
+// ForColon is the remedy for what ParameterInRegex and LikelyParameter find.
 const ForColon = `write [^/]+ for a parameter, .* for the rest of the path, or \: for a colon`
 
 const (
-	usualName = `(?:\w+(?:_id|Id|ID|_name|Name)|id|uuid|slug|splat|name|path|rest|user|username|locale|version|page|key|token|year|file)`
-	// withModifier matches :path*, :post+ and :id?, but not :tags? and :o+, in which the operator may be meant.
-	withModifier = `/:(?:` + usualName + `[*+?]|[A-Za-z]\w\w+[*+])(?:[/$]|$)`
+	usualName    = `(?:\w+(?:_id|Id|ID|_name|Name)|id|uuid|slug|splat|name|path|rest|user|username|locale|version|page|key|token|year|file)`
+	withModifier = `/:` + usualName + `[*+?](?:[/$]|$)`
 )
 
 var (
-	colonSegment   = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)|/:[A-Za-z]\w+[a-rt-z]\?(?:/|$)|` + withModifier) // a final s? is a plural
-	usualParameter = lazily(`/:` + usualName + `[/$(]|` + withModifier)
-	usualRepeat    = lazily(`/:` + usualName + `[*+](?:/|$)`)
+	colonSegment     = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)|` + withModifier)
+	usualParameter   = lazily(`/:` + usualName + `[/$(]|` + withModifier)
+	usualRepeat      = lazily(`/:` + usualName + `[*+](?:/|$)`)
+	wordWithOperator = lazily(`/:[A-Za-z]\w+(?:\w[*+](?:[/$]|$)|[a-rt-z]\?(?:/|$))`) // a final s? is a plural
 )
 
 // lazily compiles an expression when it is first needed, which it never is in most programs.

@@ -34,7 +34,7 @@ func TestParameterInRegex(t *testing.T) {
 	for expr, want := range map[string]int{
 		"^/a/:id$": 4, "/a/:id": 3, "/:a/b": 1, `/a/:id(\d+)`: 3, "/:-/:id": 4,
 		"/(?:a|b)": -1, "/a:list$": -1, "[/:a]": -1, `^/css/\:hover$`: -1, "/:1": -1, "^/css/:hover$": -1, "^/a/:userId/b$": 4,
-		"/a/:path*": 3, "/a/:path+/b": 3, "/a/:path?$": 3, "/a/:post*$": 3, "/:lang?/a": 1,
+		"/a/:path*": 3, "/a/:path+/b": 3, "/a/:path?$": 3, "/:zzz+$": -1, "/:all?": -1,
 		"/:tags?": -1, "/:o+$": -1, "/::?before": -1, "/:hover?$": -1, "/:?id": -1, "[/:path*]": -1, `/:path\*`: -1, "/:colou?r": -1,
 	} {
 		if got := ParameterInRegex(expr); got != want {
@@ -59,6 +59,14 @@ func TestQuickTests(t *testing.T) {
 	for _, template := range []string{"/{id}:cancel", "/{base}...{head}", "/{id}/$count", "/a/{$}", "/{rest...}"} {
 		if mayHaveForeignParameter(template) {
 			t.Errorf("%s is left to the expression", template)
+		}
+	}
+}
+
+func TestLikelyParameter(t *testing.T) {
+	for expr, want := range map[string]int{"/a/:post*$": 3, "/:lang?/a": 1, "/:tags?": -1, "/:o+$": -1, "/:hover?$": -1, "[/:post*]": -1} {
+		if got := LikelyParameter(expr); got != want {
+			t.Errorf("%s: got %d, want %d", expr, got, want)
 		}
 	}
 }

@@ -147,7 +147,7 @@ func TestLintOfAPathFromAnotherServer(t *testing.T) {
 		`write "^/$"`:     {`^$`, `(?i)^$`},
 		"in Query":        {`^/index\.php?id=7$`, `/?from=app`, `^\/a\/?page-id=(\d+)`, `^/v2?utm_source=a&b=c`},
 		"Path with .*":    {`^`, `^/`, `^/admin/`, `(?i)^/admin`, `/v1\.2/`, `^/(admin)/`},
-		".* for the rest": {`^/blog/:path*`, `^/blog/:path+$`, `^/blog/:path?/feed$`},
+		".* for the rest": {`^/blog/:path*`, `^/blog/:path+$`, `^/blog/:post*$`, `^/blog/:path?/feed$`},
 		"": {
 			`^/$`, `^/.*`, `^/admin$`, `^/robots\.txt`, `^/\.well-known/webfinger`, `^/(?:en|de)/`, `^/p/\d+`, `^/a\.html?$`, `^/css/:hover$`,
 			`^/colou?r=red$`, `^/user_?id=7$`, `^/(?:old)?id=7$`, `^/a;items?id=7$`, `^/.*?id=7$`, `^/tags?=a$`, `^/[a?b=]$`, `^/\d?x=1$`, `^/items?_id=7$`,

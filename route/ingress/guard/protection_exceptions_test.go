@@ -74,6 +74,7 @@ func TestOnlyAMistakenOperatorClosesAGuardedExpression(t *testing.T) {
 - {path: /, upstream: "x:1"}`
 	for expr, isClosed := range map[string]bool{
 		"/a/:path*": true, "/a/:path+$": true, "/a/:id?": true,
+		"/a/:zzz+$": false, "/a/:all?": false, "/a/:google+": false,
 		"/a/:tags?": false, "/a/::?before$": false, "/a/items?id=7": false, "/a/(?:path)+": false,
 	} {
 		r := serveFile(t, fmt.Sprintf(file, expr, onlyOffice))
