@@ -133,7 +133,7 @@ const (
 	assumeOrdinary = "requests have a host and a path, and are within the length limits"
 	assumePorts    = "they arrive on port 80, 443 or that of a listener"
 	assumeHostPort = "their Host header names no port but the one on which they arrive"
-	assumeSpelling = "they do not disguise a guarded or closed path, as //admin and /admin%2Fx do, which the proxy has to refuse"
+	assumeSpelling = "they do not disguise a guarded or closed path, as //admin, /admin%2Fx and the hidden dots of /x/..%2Fy may, which the proxy has to refuse"
 	assumeCounted  = "they do not disguise a path that has a limit, as //login does, which the proxy has to count"
 	assumeCookies  = "cookies are sent as browsers write them, and no name twice"
 	assumeBrowser  = "cross-origin requests come from browsers"

@@ -1,9 +1,12 @@
 package guard_test
 
-// This file tests paths whose hidden ".." leaves the part of a backend that a host publishes.
+// This file tests paths with a hidden "..", which may leave the part of a backend that a route publishes.
 
 import (
 	"fmt"
+	"net/url"
+	"path"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -21,20 +24,27 @@ func TestDotsDoNotLeaveTheOnlyPublicPath(t *testing.T) {
 	}{{ingress.Strict, false}, {ingress.Compat, false}, {ingress.Compat, true}} {
 		p := newProxy()
 		p.opts.Mode, p.opts.DropIn = c.mode, c.dropIn
-		p.apply(t, object{path: "/webhook"}.String(), object{name: "staff", host: "staff", path: "/admin", annotations: []string{officeOnly}}.String())
+		p.apply(t,
+			object{path: "/webhook"}.String(),
+			object{name: "blog", path: "/blog", service: "blog"}.String(),
+			object{name: "staff", host: "staff", path: "/admin", annotations: []string{officeOnly}}.String(),
+		)
 		for _, dots := range []string{"..%2F", "%2e%2E%2f", "..%5C", "..;/", "..;v=1/", "..%3B/", "..;%2F", "a%2F..%2F..%2F", "a;%5C..%5C..%5C"} {
 			assert.Equal(t, 400, p.get(outsider, "/webhook/"+dots+"admin").Code, dots)
-			assert.Equal(t, 200, p.get(outsider, "/webhook/"+dots+"other").Code, dots)
+			assert.Equal(t, 400, p.get(outsider, "/webhook/"+dots+"other").Code, dots)
+			assert.Equal(t, 200, p.get(outsider, "/blog/a/"+dots+"other").Code, dots)
 		}
 	}
 }
 
-func TestOnlyDotsThatLeadToAGuardAreRefused(t *testing.T) {
+func TestHiddenDotsAreRefusedBesideAGuard(t *testing.T) {
 	const (
 		guarded  = `, policies: [` + onlyOffice + `]`
 		webhook  = `{host: h, path: /webhook, upstream: "x:1"`
 		template = `{host: h, path: "/webhook/{id}", path_type: Template, upstream: "x:1"}`
 		public   = `{host: h, upstream: "x:1", rules: [{action: {addPathPrefix: /public}}]}`
+		images   = `{host: h, path: /img, path_type: TextPrefix, `
+		cut      = `action: {replacePathText: [/img, /public/]}`
 	)
 	for _, c := range []struct {
 		name, routes, target string
@@ -42,19 +52,61 @@ func TestOnlyDotsThatLeadToAGuardAreRefused(t *testing.T) {
 	}{
 		{"a fixed response for the other paths", webhook + `}, {host: h, response: {status: 200}}`, "/webhook/..%2Fa", 400},
 		{"out of an added prefix", public, "/..%2Fa", 400},
+		{"within an added prefix", public, "/b/..%2Fa", 400},
 		{"to a route that would add a prefix", webhook + "}, " + public, "/webhook/..%2Fa", 400},
-		{"within an added prefix", public, "/b/..%2Fa", 200},
+		{"to another public path", webhook + `}, {host: h, path: /a, upstream: "x:1"}`, "/webhook/..%2Fa", 400},
+		{"behind only one of two guards", webhook + guarded + `}, {host: staff, path: /b, upstream: "x:1", policies: [` + loginOfStaff + `]}`, "/webhook/..%2Fa", 400},
+
+		{"made a segment by the route", images + `upstream: "x:1", rules: [{` + cut + `}]}`, "/img..%2Fa", 400},
+		{"made a segment, without a reading", images + `upstream: "x:1", rules: [{` + cut + `}]}`, "/img..%3B/a", 400},
+		{"made a segment by one backend", images + `backends: [{upstream: "x:1"}, {upstream: "x:1", forward_rules: [{hook: Forward, ` + cut + `}]}]}`, "/img..%2Fa", 400},
+		{"made a segment before the lookup", images + `upstream: "x:1", rules: [{hook: BeforeLocation, ` + cut + `}]}, {host: h, upstream: "x:1"}`, "/img..%2Fa", 400},
+		{"removed before the lookup", webhook + `, rules: [{hook: BeforeLocation, action: {setPath: /webhook}}]}`, "/webhook/b/..%2Fa", 400},
+		{"past a rule that would rewrite the resolved path", webhook + `, rules: [{action: {replacePathPrefix: [/webhook/a, /b]}}]}`, "/webhook/b/..%2Fa", 400},
+		{"past such a rule before the lookup", webhook + `, rules: [{hook: BeforeLocation, action: {replacePathPrefix: [/webhook/a, /b]}}]}`, "/webhook/b/..%2Fa", 400},
+
 		{"within the public path", webhook + "}", "/webhook/b/..%2Fa", 200},
-		{"to another public path", webhook + `}, {host: h, path: /a, upstream: "x:1"}`, "/webhook/..%2Fa", 200},
+		{"out of it and back", webhook + "}", "/webhook/%2e%2E%2fwebhook%2fa%20b", 200},
+		{"with a rule for the query", webhook + `, rules: [{action: {deleteQuery: [a]}}]}`, "/webhook/b/..%2Fa", 200},
+		{"with a path parameter", webhook + "}", "/webhook/b/..%2Fa;v=1", 400},
+		{"with an escaped semicolon", webhook + "}", "/webhook/b/..%2Fa%3bv", 400},
+		{"with a backslash", webhook + "}", "/webhook/b/..%2Fa%5cb", 400},
+		{"with an empty segment", webhook + "}", "/webhook/b/%2F..%2Fa", 400},
+		{"with an escaped percent sign", webhook + "}", "/webhook/b/..%2Fa%25", 400},
+		{"ending in the public path", webhook + "}", "/webhook/b%2F..", 200},
+		{"ending outside it without a slash", `{host: h, path: /webhook/, path_type: TextPrefix, upstream: "x:1"}`, "/webhook/b%2F..", 400},
+
 		{"behind the same guard", webhook + guarded + "}", "/webhook/..%2Fa", 200},
-		{"beside another guard", webhook + guarded + `}, {host: staff, path: /b, upstream: "x:1", policies: [` + loginOfStaff + `]}`, "/webhook/..%2Fa", 200},
 		{"another backend", `{host: h, path: /webhook, upstream: "y:1"}`, "/webhook/..%2Fa", 200},
+		{"another backend with rules", images + `upstream: "y:1", rules: [{` + cut + `}]}`, "/img..%2Fa", 200},
 		{"an escaped slash", template, "/webhook/a%2Fb", 200},
 		{"other dots", template, "/webhook/.%2Fa..b%2F...%2Fc", 200},
+		{"other dots behind a rewrite", public, "/a..b/c../..d%2Fe", 200},
 	} {
 		r := serveFile(t, `[{host: staff, upstream: "x:1"`+guarded+`}, `+c.routes+`]`)
 		assert.Equal(t, c.want, r.get(insider, c.target).Code, c.name)
 	}
+}
+
+func TestWhichRoutesMakeHiddenDotsARisk(t *testing.T) {
+	const public = `{host: h, path: /img, upstream: "x:1", rules: [{action: {replacePathPrefix: [/img, /public]}}]}`
+	for other, want := range map[string]int{
+		`{host: h, path: /admin, response: {status: 403}}`:                          400,
+		`{host: H., path: /admin, response: {status: 404}}`:                         400,
+		`{host: staff, path: /admin, backends: [{upstream: "x:1", invalid: true}]}`: 400,
+		`{host: staff, path: /admin, backends: [{upstream: "y:1", invalid: true}]}`: 200,
+		`{host: staff, path: /admin, response: {status: 403}}`:                      200,
+		`{response: {status: 404}}`:                                                 200,
+		`{host: h, path: /health, response: {status: 200}}`:                         200,
+		`{host: h, path: /admin, upstream: "y:1", policies: [` + onlyOffice + `]}`:  200,
+	} {
+		assert.Equal(t, []int{want}, serveFile(t, "["+public+", "+other+"]").statuses("/img/a/..%2Fb"), other)
+	}
+}
+
+func TestFinalDotsAreAlsoReadWithoutASlash(t *testing.T) {
+	r := serveFile(t, `[{upstream: "x:1"}, {path: /keys, path_type: Exact, upstream: "x:1", policies: [`+onlyOffice+`]}]`)
+	assert.Equal(t, []int{400, 400, 400, 200, 200}, r.statuses("/keys%2F.", "/keys/a%2F..", "/keys/.;v=1", "/keys/a%2F.", "/keys%2F.%2F"))
 }
 
 func TestASemicolonDoesNotHideABackslash(t *testing.T) {
@@ -62,38 +114,58 @@ func TestASemicolonDoesNotHideABackslash(t *testing.T) {
 	assert.Equal(t, []int{400, 200}, r.statuses("/jobs/7;%5Ccancel", "/jobs/7;%5Clogs"))
 }
 
-// In each random file, a host without a / publishes /p of a backend that another host guards.
+// servers returns the paths that different servers, alone or one behind another, take a target for.
+func servers(target string) (paths []string) {
+	decode := func(p string) string {
+		decoded, _ := url.PathUnescape(p)
+		return decoded
+	}
+	dropParameters := func(p string) string { return pathParameter.ReplaceAllString(p, "") }
+	keepEmptySegments := func(p string) string { return (&url.URL{Path: "/"}).ResolveReference(&url.URL{Path: p}).Path }
+	return []string{
+		path.Clean(decode(target)),
+		asBackendReads(target),
+		keepEmptySegments(decode(target)),
+		path.Clean(decode(dropParameters(target))),
+		path.Clean(dropParameters(decode(target))),
+		path.Clean(dropParameters(path.Clean(decode(target)))),
+	}
+}
+
+var pathParameter = regexp.MustCompile(`;[^/]*`)
+
+// In each random file, a host publishes /p of a backend, whose /a another host guards.
 func TestHostWithoutARootPublishesNoGuardedPath(t *testing.T) {
 	rnd, refused, served := testseed.Rand(t, 1, 107), 0, 0
 	for range 100 {
-		guarded, added := pick(rnd, "/", "/a/", "/a/b/", "/b/a/"), pick(rnd, "", "", "/b")
-		rules := ""
-		if added != "" {
-			rules = "{action: {addPathPrefix: " + added + "}}"
-		}
-		file := fmt.Sprintf(`[{host: h, path: /p/, path_type: %s, upstream: "x:1", rules: [%s]},
-			{host: staff, path: %s, path_type: %s, upstream: "x:1", policies: [%s]}]`,
-			pick(rnd, "Prefix", "TextPrefix", "Regex", "Template"), rules, guarded, pick(rnd, "Prefix", "Regex", "Template"), onlyOffice)
+		rules := pick(rnd, "", "", "",
+			"rules: [{action: {addPathPrefix: /b}}]",
+			"rules: [{action: {replacePathText: [/p, /b/]}}]",
+			"rules: [{action: {replacePathRegex: ['^/p/?(.*)', '/b/$1']}}]",
+			"forward_rules: [{hook: Forward, action: {replacePathText: [/p, /b/]}}]",
+		)
+		file := fmt.Sprintf(`[{host: h, path: /p, path_type: %s, upstream: "x:1", %s},
+			{host: staff, path: /a/, path_type: %s, upstream: "x:1", policies: [%s]}]`,
+			pick(rnd, "Prefix", "TextPrefix", "Regex"), rules, pick(rnd, "Prefix", "Regex", "Template"), onlyOffice)
 		r := serveFile(t, file)
-		isExposed := func(prefix, target string) bool {
-			read := asBackendReads(prefix + target)
-			return strings.HasPrefix(read, guarded) && !strings.HasPrefix(read, prefix+"/p/")
-		}
-		for range 40 {
-			target, slash := "/p/", pick(rnd, "%2F", "%2f", "%5C")
+		for range 60 {
+			target := pick(rnd, "/p/", "/p/", "/p")
 			for range 1 + rnd.IntN(4) {
-				target += pick(rnd, "a", "%61", "b", "p", "..", "..", ".%2e", ".") + slash
+				target += pick(rnd, "a", "%61", "b", "b", "p", "..", "..", ".%2e", ".", "") + pick(rnd, "%2F", "%2F", "%2f", "/", "%5C", ";/", "%3B/")
 			}
-			target += "x"
-			switch status := r.get(outsider, target).Code; {
-			case isExposed(added, target):
-				require.Equal(t, 400, status, "%s: %s", target, file)
+			if r.get(outsider, target+"x").Code != 200 {
 				refused++
-			case !isExposed("", target):
-				require.Equal(t, 200, status, "%s: %s", target, file)
+				continue
+			}
+			sent := r.forwarded.URL.EscapedPath()
+			for _, read := range servers(sent) {
+				require.False(t, strings.HasPrefix(read, "/a/"), "%s is sent as %s, and read as %s: %s", target, sent, read, file)
+			}
+			if strings.Contains(sent, "%2F..%2F") {
 				served++
 			}
 		}
 	}
-	assert.Greater(t, min(refused, served), 100, "too few requests were checked for the test to mean much")
+	assert.Greater(t, refused, 1000, "too few requests were refused for the test to mean much")
+	assert.Positive(t, served, "the exception was never tried")
 }

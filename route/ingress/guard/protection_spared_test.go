@@ -18,8 +18,10 @@ func TestStandInForAnAlternativeSparesAnEarlierTable(t *testing.T) {
 		object{class: "HTTPRoute", name: "all", host: "a.h"}.String(),
 		object{class: "HTTPRoute", name: "admin", host: "a.h", path: "/admin"}.String(),
 	)
-	assert.Equal(t, 200, p.get(outsider, "http://a.h/metrics").Code)
-	assert.Equal(t, "api", p.backend())
+	for _, path := range []string{"/metrics", "/metrics/a%2Fb", "//metrics"} {
+		assert.Equal(t, 200, p.get(outsider, "http://a.h"+path).Code, path)
+		assert.Equal(t, "api", p.backend(), path)
+	}
 }
 
 func TestHiddenGuardSparesAHostWithItsOwnHTTPRoute(t *testing.T) {

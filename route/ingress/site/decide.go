@@ -119,6 +119,10 @@ func (d *Decision) Response() *ingress.Response {
 // /admin;x are refused rather than given to a broader route, because many backends
 // would take them for it. So is /%40corp for /@corp. Checking such a path allocates.
 //
+// A hidden "..", as in /img/..%2Fadmin, is refused before and after the rules if the backend has a
+// closed route, or a guard that the request's route lacks. Only a route without path rules serves
+// it, and only if the dots plainly stay within that route.
+//
 // Decide does not apply the route's policies. A route with a guard is closed unless the
 // caller has given it an enforcer or handles it, and then the caller must apply it. The same
 // holds for [Decision.OtherLimits].
@@ -139,6 +143,9 @@ func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewri
 	err := s.locate(d, r, scratch)
 	if err == nil {
 		err = d.apply(r, scratch)
+		if err == nil && d.Status == 0 && s.protected.tables > 0 {
+			err = s.checkRewrittenDots(d)
+		}
 		if d.Route.templates != nil {
 			d.expand(r, client)
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -17,7 +18,7 @@ import (
 //
 //   - A protected route in a later table matches too, and overrules the route that was found.
 //   - The request is disguised: a backend may read it as one for a protected path, as it may read
-//     //admin as /admin. It is refused.
+//     //admin as /admin. It is refused. So is a hidden "..", which protect_dots.go is about.
 
 var errDisguised = fmt.Errorf("site: a backend may take this for another spelling of a guarded or closed path: %w", rewrite.ErrRefused)
 
@@ -27,13 +28,20 @@ type protection struct {
 	tables   int                                // how many tables have such routes
 	services map[ingress.Target]*protectedPaths // by target, but only for the Site's own table
 	guarded  map[ingress.Source][]string        // the hosts of its guarded routes, by pathOf
+	refusing []string                           // the hosts of its routes with a fixed response that refuses
+
+	neighbours *sync.Map // what hasStricterNeighbour has found for each *Route, in all tables
 }
 
 // protect checks the route that the table of from has found for a request. It replaces the route if a
-// protected one overrules it, and returns errDisguised if the request is disguised.
+// protected one overrules it, and returns an error if the request is disguised.
 func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scratch) error {
 	err := s.overrule(d, r, from, scratch)
 	if err != nil || !d.Route.forwards {
+		return err
+	}
+	err = s.checkClientDots(d, r)
+	if err != nil {
 		return err
 	}
 	return s.checkReadings(d, r)
@@ -46,24 +54,37 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 			if part == from || part.protected.tables == 0 {
 				return true
 			}
-			// Any error other than ErrNoRoute means that the path is too long for an expression. That
-			// route might have matched, so the lookup is repeated to refuse the request.
-			u := d.Client
-			g, _, miss := part.table.Route(&u, r.Header, nil, nil)
-			if miss == nil && from.hasOriginalOf(g) {
-				return true
-			}
-			if miss == nil && g.redirectsHTTP() && g.hides(d.Route) {
-				u.Scheme = "https" // the guard is on the route to which g redirects
-				g, _, miss = part.table.Route(&u, r.Header, nil, nil)
-			}
-			if miss != route.ErrNoRoute && (miss != nil || g.overrules(d.Route) || part.guardsHostFrom(g, d.Route)) {
+			// After an error, a protected route might have matched, so the lookup is repeated to refuse the request.
+			g, miss := part.overruling(d.Route, from, d.Client, r.Header)
+			if g != nil || miss != nil {
 				err = part.lookup(d, r, scratch)
 			}
 			return err == nil
 		})
 	}
 	return err
+}
+
+// overruling returns the protected route in the table of s that takes a request from r, which the table
+// of from has found for it, or nil. The error says that the path is too long for an expression.
+func (s *Site) overruling(r *Route, from *Site, u rewrite.URL, header route.Request) (*Route, error) {
+	g, _, err := s.table.Route(&u, header, nil, nil)
+	if err == nil && from.hasOriginalOf(g) {
+		return nil, nil
+	}
+	if err == nil && g.redirectsHTTP() && g.hides(r) {
+		u.Scheme = "https" // the guard is on the route to which g redirects
+		g, _, err = s.table.Route(&u, header, nil, nil)
+	}
+	switch {
+	case err == route.ErrNoRoute:
+		return nil, nil
+	case err != nil:
+		return nil, err
+	case g.overrules(r) || s.guardsHostFrom(g, r):
+		return g, nil
+	}
+	return nil, nil
 }
 
 // hasOriginalOf reports whether g only stands in for a guarded Ingress path in the table of s, either under
@@ -134,14 +155,9 @@ func (s *Site) guardsHostFrom(g, r *Route) bool {
 // checkReadings returns an error if a backend may take the request for one of a route that is more
 // restricted than the chosen one.
 func (s *Site) checkReadings(d *Decision, r *Request) error {
-	chosen, readings := d.Route, s.protected.readings(d)
-	if readings == nil {
-		return nil
-	}
-	routes := make([]*Route, len(readings))
-	for i, read := range readings {
+	chosen := d.Route
+	for _, read := range s.protected.readings(d) {
 		g, err := s.match(read, r)
-		routes[i] = g
 		switch {
 		case err != nil:
 			return err
@@ -153,7 +169,7 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 			return errDisguised // g, such as a redirect to https, may stand in front of a protected route
 		}
 	}
-	return s.checkDots(d, readings, routes)
+	return nil
 }
 
 // reaches reports whether g forwards to every Service of r.
@@ -183,7 +199,10 @@ func (r *Route) exposedTargets() []ingress.Target {
 func (s *Site) addProtected(r *Route) {
 	if s.protected.tables == 0 {
 		s.protected.tables, s.protected.services = 1, make(map[ingress.Target]*protectedPaths)
-		s.protected.guarded = make(map[ingress.Source][]string)
+		s.protected.guarded, s.protected.neighbours = make(map[ingress.Source][]string), new(sync.Map)
+	}
+	if r.Entry.Response.Refuses() {
+		s.protected.refusing = append(s.protected.refusing, r.host())
 	}
 	if r.Entry.Policies.Guarded() && r.Entry.Closed != ingress.CodeBypass {
 		path := pathOf(r.Entry)

@@ -1,70 +1,130 @@
 package site
 
-// This file refuses a request whose hidden ".." leads out of all that its host publishes of a Service,
-// and into a path that is protected elsewhere. Looking up the readings of /webhook/..%2Fadmin cannot show
-// that, because the host may have no route for /admin.
+// This file refuses a path with a hidden "..", such as /img/..%2Fadmin, if its backend has anything
+// to protect. Servers resolve such dots in too many ways to predict where they lead, and they may
+// lead to a path for which the request's host has no route at all.
 
 import (
+	"fmt"
 	"slices"
-	"strings"
+	"sync"
 
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/spelling"
 )
 
-// checkDots returns errDisguised for such a request. routes has the route of each reading, or nil.
-func (s *Site) checkDots(d *Decision, readings []reading, routes []*Route) error {
-	own := d.Route
-	if !spelling.HasParent(d.located.Path) {
+var errHiddenDots = fmt.Errorf(`site: a hidden ".." may lead to a guarded or closed path of the backend: %w`, rewrite.ErrRefused)
+
+// checkClientDots refuses such dots in the path that the client has sent, or by which its route was found.
+func (s *Site) checkClientDots(d *Decision, r *Request) error {
+	isRewritten := d.located.Path != d.Client.Path
+	hasDots := spelling.HasParent(d.Client.Path) || isRewritten && spelling.HasParent(d.located.Path)
+	if !hasDots || !s.hasStricterNeighbour(d.Route) {
 		return nil
 	}
-	published := make(map[string]bool) // the paths that the Service would get for the plain spellings
-	for i, read := range readings {
-		switch g := routes[i]; {
-		case read.counted:
-		case g != nil && g.reaches(own):
-			for _, sent := range g.sentPaths(read.url) {
-				published[sent] = true
-			}
-		case s.exposes(own, read.url.Path):
-			return errDisguised
-		}
+	if isRewritten || !s.staysInRoute(d, r) {
+		return errHiddenDots
 	}
-	// After a rewrite, the dots lead elsewhere: they can also leave a prefix that it has added.
-	isExposed := func(path string) bool {
-		return !spelling.HasParent(path) && !published[path] && s.exposes(own, path)
+	return nil
+}
+
+// staysInRoute is the one exception, for links such as /guide/..%2Fimg%2Fa.png. If all backends resolve
+// the dots alike, and the result gets the same route, the client could have asked for that path itself.
+func (s *Site) staysInRoute(d *Decision, r *Request) bool {
+	own := d.Route
+	if own.rewritesPath() || changesPath(own.program(), rewrite.BeforeLocation) {
+		return false
 	}
-	for _, sent := range own.sentPaths(d.located) {
-		if spelling.HasParent(sent) && slices.ContainsFunc(spelling.Readings(sent, s.protected.reserved), isExposed) {
-			return errDisguised
+	paths, isCertain := spelling.Resolved(d.located.Path)
+	getsAnotherRoute := func(path string) bool {
+		read := reading{url: d.located}
+		read.url.Path = path
+		g, err := s.match(read, r)
+		return err != nil || g != own
+	}
+	return isCertain && !slices.ContainsFunc(paths, getsAnotherRoute)
+}
+
+// scratches keep checkRewrittenDots from allocating for callers who have no Scratch.
+var scratches = sync.Pool{New: func() any { return new(rewrite.Scratch) }}
+
+// checkRewrittenDots refuses such dots in what the rules make of the path. They need not have been
+// a segment before: /img..%2Fadmin may become /public/..%2Fadmin. The rules of all backends are
+// tried, so that the answer does not depend on the pick.
+func (s *Site) checkRewrittenDots(d *Decision) error {
+	own := d.Route
+	isRewritten := d.Rewritten.Path != d.located.Path
+	if isRewritten && spelling.HasParent(d.Rewritten.Path) && s.hasStricterNeighbour(own) {
+		return errHiddenDots
+	}
+	if !own.backendRewrites || !s.hasStricterNeighbour(own) {
+		return nil
+	}
+	scratch := scratches.Get().(*rewrite.Scratch)
+	defer scratches.Put(scratch)
+	for _, program := range own.Compiled.Forward {
+		scratch.Reuse()
+		sent := d.Rewritten
+		_, err := program.Apply(rewrite.Forward, &sent, scratch)
+		if err == nil && spelling.HasParent(sent.Path) { // after an error, nothing is sent
+			return errHiddenDots
 		}
 	}
 	return nil
 }
 
-// exposes is a protectsPath that leaves out the routes whose guards own has too, and those that lead to
-// no Service. No budget would bound matching each route by itself, so that goes by their beginnings.
-func (s *Site) exposes(own *Route, path string) bool {
-	forms := s.formsOf(path)
-	folded := make([]string, len(forms))
-	for i, form := range forms {
-		folded[i] = spelling.Folded(form)
+// hasStricterNeighbour reports whether a backend of own has a route, under any host, that is closed or has a
+// guard which own lacks. A fixed refusal names no backend, so it counts for all routes of its host.
+//
+// The answer is computed on first use, since doing that for all routes would take quadratic time.
+func (s *Site) hasStricterNeighbour(own *Route) bool {
+	if known, ok := s.protected.neighbours.Load(own); ok {
+		return known.(bool)
 	}
-	isStricter := func(g *Route) bool {
-		beginsAlike := func(form string) bool { return strings.HasPrefix(form, g.path.Beginning()) }
-		mayMatch := g.rewritesPath() || slices.ContainsFunc(folded, beginsAlike)
-		return mayMatch && g.mayHaveService() && own.Entry.WeakerThan(g.Entry)
-	}
+	found := s.sharesBackendWithGuard(own) || s.sharesHostWithRefusal(own)
+	s.protected.neighbours.Store(own, found)
+	return found
+}
+
+func (s *Site) sharesBackendWithGuard(own *Route) bool {
+	isStricter := func(g *Route) bool { return g.mayHaveService() && own.Entry.WeakerThan(g.Entry) }
 	for paths := range s.protectedPathsOf(own) {
-		if slices.ContainsFunc(paths.routes, isStricter) && slices.ContainsFunc(forms, paths.mayMatch) {
+		if slices.ContainsFunc(paths.routes, isStricter) {
 			return true
 		}
 	}
 	return false
 }
 
-// mayHaveService is false for a route that only answers by itself, such as nginx's default location. A
-// closed one may have lost the name of its Service.
+// mayHaveService is false for a route that only answers by itself, such as nginx's default location or
+// a fixed response. Any other closed one may have lost the name of its Service.
 func (g *Route) mayHaveService() bool {
-	return g.Entry.Closed != "" || slices.ContainsFunc(g.targets(), func(to ingress.Target) bool { return to.Name != "" })
+	mayHaveLostName := g.Entry.Closed != "" && g.Entry.Response == nil
+	return mayHaveLostName || slices.ContainsFunc(g.targets(), func(to ingress.Target) bool { return to.Name != "" })
 }
+
+// sharesHostWithRefusal reports whether one host can have both own and a fixed refusal among its routes.
+// A wider or narrower host counts unless a single table keeps the two apart.
+func (s *Site) sharesHostWithRefusal(own *Route) bool {
+	if !own.forwards {
+		return false
+	}
+	host := own.host()
+	isRelated := func(other string) bool { return hostname.IsWider(host, other) || hostname.IsWider(other, host) }
+	for part := range s.walk {
+		refusing := part.protected.refusing
+		if slices.Contains(refusing, host) {
+			return true
+		}
+		if slices.ContainsFunc(refusing, isRelated) && (part.tryNextHost || !slices.Contains(part.routes, own)) {
+			return true
+		}
+	}
+	return false
+}
+
+// host returns the host of the route's pattern in canonical form.
+func (r *Route) host() string { return route.Pattern{Host: r.Entry.Pattern.Host}.Canonical().Host }

@@ -4,6 +4,7 @@ package site
 // as /admin. Guards and limits both depend on them.
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -119,17 +120,20 @@ func (p *spellings) appendWithoutDotValues(readings []string, path string) []str
 // The error says that the reading is too long for an expression. The request then has to be refused,
 // as its plain spelling would be, or a client could pad a path to hide the route that it is for.
 func (s *Site) match(read reading, r *Request) (best *Route, err error) {
+	var from *Site // whose table has the first route
 	s.eachTable(&Request{read.url, r.Header, r.Port}, func(part *Site) bool {
-		if best != nil && part.protected.tables == 0 {
-			return true
-		}
-		g, _, miss := part.table.Route(&read.url, r.Header, nil, nil)
 		switch {
-		case miss == route.ErrNoRoute:
-		case miss != nil:
-			err = miss
-		case best == nil || g.overrules(best):
-			best = g
+		case from == nil:
+			best, _, err = part.table.Route(&read.url, r.Header, nil, nil)
+			if err == route.ErrNoRoute {
+				err = nil
+			} else {
+				from = part
+			}
+		case part.protected.tables > 0:
+			var g *Route
+			g, err = part.overruling(best, from, read.url, r.Header)
+			best = cmp.Or(g, best)
 		}
 		return err == nil
 	})

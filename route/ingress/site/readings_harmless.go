@@ -80,23 +80,17 @@ func (s *Site) protectsPath(own *Route, path string) bool {
 	if s.protected.tables == 0 {
 		return false
 	}
-	forms := s.formsOf(path)
+	// Decoding may have left the path ambiguous, as with /admin;/keys.
+	forms := append(spelling.Readings(path, s.protected.reserved), path)
+	if s.protected.counts {
+		forms = append(forms, spelling.Counted(path))
+	}
 	for paths := range s.protectedPathsOf(own) {
 		if slices.ContainsFunc(forms, paths.mayMatch) {
 			return true
 		}
 	}
 	return false
-}
-
-// formsOf returns a reading with its own readings, because decoding may have left it ambiguous, as
-// with /admin;/keys.
-func (s *Site) formsOf(path string) []string {
-	forms := append(spelling.Readings(path, s.protected.reserved), path)
-	if s.protected.counts {
-		forms = append(forms, spelling.Counted(path))
-	}
-	return forms
 }
 
 // protectedPathsOf iterates over those of the Services of own, in all tables.
@@ -166,9 +160,9 @@ func (p *protectedPaths) mayMatch(path string) bool {
 
 // rewritesPath reports whether a backend of r may get another path than the one that r has matched.
 func (r *Route) rewritesPath() bool {
-	touched := r.program().Touches(rewrite.AfterLocation)
-	for _, program := range r.Compiled.Forward {
-		touched |= program.Touches(rewrite.Forward)
-	}
-	return touched&rewrite.PathChanged != 0
+	return r.backendRewrites || changesPath(r.program(), rewrite.AfterLocation)
+}
+
+func changesPath(p *rewrite.Program, h rewrite.Hook) bool {
+	return p.Touches(h)&rewrite.PathChanged != 0
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"sync"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -62,6 +63,8 @@ type Route struct {
 	protected bool // it is guarded or closed
 	counts    bool // it is protected or limited, and its expression counts characters, as .{1,4} does
 	bare      bool // it comes from OfProgram
+
+	backendRewrites bool // the rules of one of its backends may change the path
 }
 
 func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
@@ -127,7 +130,7 @@ func OfProgram(p *rewrite.Program) *Site {
 	r := &Route{
 		Entry:     &ingress.Entry{Backends: []ingress.Backend{{Weight: 1}}},
 		Compiled:  &ingress.Compiled{Program: p, Forward: []*rewrite.Program{p}},
-		upstreams: []string{""}, forwards: true, bare: true,
+		upstreams: []string{""}, forwards: true, bare: true, backendRewrites: changesPath(p, rewrite.Forward),
 	}
 	r.path = &overlap.Path{Of: &r.Entry.Pattern}
 	table, _ := route.NewTable([]route.Route[*Route]{{Value: r}}, nil) // the zero Pattern is valid
@@ -150,6 +153,7 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 		r.templates = &templates{parseTemplates(e.RequestTemplates, claims(e.Policies)), parseTemplates(e.ResponseTemplates, nil)}
 	}
 	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.Protection() >= ingress.AllInvalid
+	r.backendRewrites = slices.ContainsFunc(compiled.Forward, func(p *rewrite.Program) bool { return changesPath(p, rewrite.Forward) })
 	r.limits = appliedLimits(r)
 	if r.protected || len(r.limits) > 0 {
 		r.counts = !overlap.IsLiteral(&e.Pattern) && spelling.Counts(e.Pattern.Path)
@@ -190,6 +194,7 @@ func Select(choose func(port int, host string) int, sites ...*Site) *Site {
 // than once for it.
 func Switch(choose func(Request) int, sites ...*Site) *Site {
 	s := &Site{parts: slices.Clone(sites), choose: choose}
+	s.protected.neighbours = new(sync.Map)
 	for _, part := range sites {
 		if part == nil {
 			continue

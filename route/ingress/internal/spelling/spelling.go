@@ -105,9 +105,9 @@ func Readings(p, reserved string) (list []string) {
 		}
 		// A backend may or may not resolve the dot-segments that decoding reveals.
 		decoded := Decode(form)
-		list = append(list, mergeSlashes(decoded), resolve(decoded))
+		list = appendResolved(append(list, mergeSlashes(decoded)), decoded)
 		if line, ok := cutNewline(decoded); ok {
-			list = append(list, resolve(line))
+			list = appendResolved(list, line)
 		}
 		if strings.Count(decoded, "/") == strings.Count(form, "/") {
 			continue
@@ -122,7 +122,7 @@ func Readings(p, reserved string) (list []string) {
 		}
 	}
 	if HasParent(p) {
-		list = append(list, resolve(loosest(p)))
+		list = appendResolved(list, loosest(p))
 	}
 	return slices.Compact(list)
 }
@@ -153,12 +153,33 @@ func mergeSlashes(p string) string {
 	return p
 }
 
-// resolve is path.Clean, except that a directory keeps its final slash.
-func resolve(p string) string {
-	if _, last := path.Split(p); last == "" || last == "." || last == ".." {
-		return strings.TrimSuffix(path.Clean(p), "/") + "/"
+// appendResolved adds p without its dot-segments and repeated slashes. A directory keeps its final slash.
+// Backends disagree on whether a path that ends in a dot-segment is one, so that is added in both forms.
+func appendResolved(list []string, p string) []string {
+	clean := path.Clean(p)
+	directory := strings.TrimSuffix(clean, "/") + "/"
+	switch _, last := path.Split(p); last {
+	case "":
+		return append(list, directory)
+	case ".", "..":
+		return append(list, directory, clean)
 	}
-	return path.Clean(p)
+	return append(list, clean)
+}
+
+// Resolved returns the paths to which the dot-segments of p can lead. That is not certain if p has
+// anything else on which backends disagree: a path parameter, a backslash, an empty segment, or an
+// escape that is still one after decoding.
+func Resolved(p string) (list []string, isCertain bool) {
+	decoded := decode(p, "/.;")
+	for _, disputed := range []string{";", `\`, "%5C", "%5c", "//", "%25"} {
+		if strings.Contains(decoded, disputed) {
+			return nil, false
+		}
+	}
+	list = appendResolved(list, decoded)
+	// Plain dots, which rewrite.KeepDotSegments lets through, lead elsewhere if %2F is not decoded.
+	return appendResolved(list, decode(p, ".")), true
 }
 
 // Query returns query as nginx and some backends read the parameters with the given
