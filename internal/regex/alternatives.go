@@ -7,6 +7,7 @@ import (
 	"regexp/syntax"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 const (
@@ -67,7 +68,7 @@ func someMembers(class *syntax.Regexp) (members []Alternative) {
 			members = append(members, alternatives(&syntax.Regexp{Op: syntax.OpLiteral, Rune: []rune{r}, Flags: class.Flags})...)
 		}
 		if len(members) > mostMembers {
-			whole := class.String()
+			whole := textForPaths(class)
 			return []Alternative{{whole, members[0].Sample}, {whole, members[1].Sample}}
 		}
 	}
@@ -76,7 +77,7 @@ func someMembers(class *syntax.Regexp) (members []Alternative) {
 
 // repetitions returns a repeat with samples of its body, each taken the fewest and the most times.
 func repetitions(re *syntax.Regexp, fewest, most int) (list []Alternative) {
-	whole := re.String()
+	whole := textForPaths(re)
 	if most == 0 { // the body of {0} compiles to nothing, so no limit has bounded its size
 		return []Alternative{{Expr: whole}}
 	}
@@ -106,4 +107,35 @@ func combine(heads, tails []Alternative) (list []Alternative) {
 		}
 	}
 	return list
+}
+
+// textForPaths returns an expression that matches the same escaped paths as re. It is much quicker than
+// re.String, which takes milliseconds to look up the other cases of all letters in a class such as [^/].
+func textForPaths(re *syntax.Regexp) string {
+	const gapBeyondASCII = `\x80-\x{10fffe}]` // which withASCIIClasses leaves at the end of a negated class
+	return strings.ReplaceAll(withASCIIClasses(re).String(), gapBeyondASCII, "]")
+}
+
+// withASCIIClasses returns a copy of re whose classes are cut to ASCII. A negated class also keeps
+// the last rune, so that it is still printed as one: users see this text in problems.
+func withASCIIClasses(re *syntax.Regexp) *syntax.Regexp {
+	cut := *re
+	cut.Sub = nil
+	for _, sub := range re.Sub {
+		cut.Sub = append(cut.Sub, withASCIIClasses(sub))
+	}
+	if re.Op != syntax.OpCharClass {
+		return &cut
+	}
+	cut.Rune = nil
+	for bounds := range slices.Chunk(re.Rune, 2) {
+		if bounds[0] <= unicode.MaxASCII {
+			cut.Rune = append(cut.Rune, bounds[0], min(bounds[1], unicode.MaxASCII))
+		}
+	}
+	hasGap := len(cut.Rune) > 2
+	if hasGap && cut.Rune[0] == 0 && inClass(re.Rune, unicode.MaxRune) {
+		cut.Rune = append(cut.Rune, unicode.MaxRune, unicode.MaxRune)
+	}
+	return &cut
 }
