@@ -223,6 +223,9 @@ func foreignSyntax(template string) (offset int, remedy string) {
 	if sign == slip.Beside {
 		return offset, slip.ForBeside
 	}
+	if sign == slip.FinalWildcard { // lists of old addresses have real ones, such as /JavaScript/function*
+		return -1, ""
+	}
 	return offset, "write {name} for one segment, or {name...} for the rest of the path"
 }
 

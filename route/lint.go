@@ -19,10 +19,10 @@ import (
 //     /search\?q= (the query is not part of the path);
 //   - literal paths written as patterns, such as the Prefixes /assets/*, /users/{id} and
 //     /users/[0-9]+, which match only that very text;
-//   - templates and expressions in the syntax of other routers, such as /users/:id.
+//   - templates and expressions in the syntax of other routers, such as /users/:id and /admin*.
 //
 // An Exact path with a colon or a star, such as /CSS/:hover, is reported although it may be a real
-// address.
+// address. So is a template that ends in a star.
 //
 // Test the length of the list before you return it as an error, which would never be nil.
 // [Table.Shadows] finds the routes that others keep from matching.
@@ -63,7 +63,7 @@ type pathSlip struct {
 
 // noteSlip keeps the finding of Lint for a path in the wrong syntax, if there is one.
 func (b *builder) noteSlip(route uint32, p *Pattern) {
-	remedy := patternRemedy(p)
+	sign, remedy := patternRemedy(p)
 	if remedy == "" {
 		return
 	}
@@ -76,26 +76,32 @@ func (b *builder) noteSlip(route uint32, p *Pattern) {
 		cause, inManifest = "a colon is literal text", remedy
 	}
 	finding := slip.Finding{Problem: quote(p.Path) + " can never match as a pattern, because " + cause, Remedy: remedy, InManifest: inManifest}
-	if p.Type == Exact && slip.MayBeLiteral(p.Path) {
+	mayBeLiteral := func(problem string) slip.Finding {
 		const ifMeant = "if a pattern is meant, "
-		finding = slip.Finding{
-			Problem: quote(p.Path) + " matches only this very text", Remedy: ifMeant + remedy, InManifest: ifMeant + inManifest, MayBeLiteral: true,
-		}
+		return slip.Finding{Problem: quote(p.Path) + problem, Remedy: ifMeant + remedy, InManifest: ifMeant + inManifest, MayBeLiteral: true}
+	}
+	if p.Type == Exact && slip.MayBeLiteral(p.Path) {
+		finding = mayBeLiteral(" matches only this very text")
+	} else if p.Type == Template && sign == slip.FinalWildcard {
+		finding = mayBeLiteral(" matches only paths that end in a star")
 	}
 	b.slips = append(b.slips, pathSlip{route, finding})
 }
 
 // patternRemedy says how to write a path that is in the syntax of another type, or returns "".
-func patternRemedy(p *Pattern) string {
-	var sign slip.Sign
+func patternRemedy(p *Pattern) (sign slip.Sign, remedy string) {
 	switch {
 	case p.Type == Template:
 		sign, _ = slip.InTemplate(p.Path)
 	case !p.Type.isRegex():
 		sign, _ = slip.InPath(p.Path)
 	case slip.ParameterInRegex(p.Path) >= 0:
-		return slip.ForColon
+		return slip.Parameter, slip.ForColon
 	}
+	return sign, remedyFor(sign, p)
+}
+
+func remedyFor(sign slip.Sign, p *Pattern) string {
 	switch {
 	case sign == 0:
 		return ""
@@ -103,6 +109,8 @@ func patternRemedy(p *Pattern) string {
 		return "give the route a path type for regular expressions" + slip.AsRegex(p.Path)
 	case sign == slip.Beside:
 		return slip.ForBeside
+	case p.Type == Template && sign == slip.FinalWildcard:
+		return "write /{name...} in place of the star, with another route for the path itself; a real star is %2A"
 	case p.Type == Template:
 		return "write {name} for one segment, or {name...} for the rest of the path"
 	case sign == slip.FinalWildcard && p.Type == Exact:

@@ -67,7 +67,7 @@ func placeholder(path string) int {
 }
 
 // InTemplate returns the sign that a path template has outside its braces, and its offset. The
-// sign is Expression, Parameter or Beside.
+// sign is any but Placeholder.
 func InTemplate(template string) (sign Sign, offset int) {
 	if !mayHaveSign(template) {
 		return 0, -1
@@ -83,6 +83,9 @@ func InTemplate(template string) (sign Sign, offset int) {
 	}
 	if i := besideParameter(template); i >= 0 {
 		return Beside, i
+	}
+	if strings.HasSuffix(template, "*") {
+		return FinalWildcard, len(template) - 1
 	}
 	return 0, -1
 }

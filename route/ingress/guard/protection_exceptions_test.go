@@ -188,3 +188,10 @@ func TestGuardedPathWithAMistakeSparesAPrefixOfAnotherService(t *testing.T) {
 		assert.Equal(t, "y:1", r.forwarded.URL.Host, url)
 	}
 }
+
+func TestGuardedTemplateThatEndsInAStarClosesItsBeginning(t *testing.T) {
+	const file = `[{upstream: "x:1"}, {path: "%s", path_type: Template, upstream: "x:1", policies: [` + onlyOffice + `]}]`
+	paths := []string{"/admin", "/admin/users", "/administrator", "/shop"}
+	assert.Equal(t, []int{500, 500, 500, 200}, serveFile(t, fmt.Sprintf(file, "/admin*")).statuses(paths...))
+	assert.Equal(t, []int{200, 200, 200, 200}, serveFile(t, fmt.Sprintf(file, "/admin%2A")).statuses(paths...))
+}
