@@ -62,10 +62,12 @@ func parseTemplate(template string) (canonical, outline string, err error) {
 }
 
 // templateError describes the error of an invalid template, with the expression that does what it asks for.
-// It advises RegexFirst, because a Regex would lose to a route for "/", as a template does not.
+// It advises RegexFirst, because a Regex would lose to a route for "/", as a template does not. But
+// that type also wins against /admin/, as a parameter does not.
 func templateError(template string, err error) error {
 	if expr := expressionFor(template); expr != "" {
-		return fmt.Errorf("%s %w; with the type RegexFirst, this path is %s", quote(template), err, expr)
+		const advice = "an expression wins against the fixed paths and guards that it overlaps, so give those a higher Priority"
+		return fmt.Errorf("%s %w; %s; with the type RegexFirst, this path is %s", quote(template), err, advice, expr)
 	}
 	return fmt.Errorf("%s %w", quote(template), err)
 }

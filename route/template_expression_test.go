@@ -38,3 +38,20 @@ func TestErrorOfATemplateShowsTheExpression(t *testing.T) {
 		}
 	}
 }
+
+func TestAdvisedExpressionSparesAGuardWithAHigherPriority(t *testing.T) {
+	err := route.Validate(route.Pattern{Path: "/{user:[a-z]+}/{repo}", Type: route.Template}, route.Conditions{}, nil)
+	advice, expr, _ := strings.Cut(err.Error(), "with the type RegexFirst, this path is ")
+	if !strings.Contains(advice, "give those a higher Priority") {
+		t.Errorf("%v\nwant advice on the Priority", err)
+	}
+	for priority, want := range []string{"repository", "guard"} {
+		table, _ := route.NewTable([]route.Route[string]{
+			{Pattern: route.Pattern{Path: "/admin/", Type: route.Template, Priority: priority}, Value: "guard"},
+			{Pattern: route.Pattern{Path: expr, Type: route.RegexFirst}, Value: "repository"},
+		}, nil)
+		if got, _ := table.Lookup("", "/admin/users"); got != want {
+			t.Errorf("with the priority %d, /admin/users goes to %q, want %q", priority, got, want)
+		}
+	}
+}

@@ -54,6 +54,9 @@ type Options struct {
 //   - A route for HEAD wins a tie with one for GET.
 //   - If only other methods have a route, the answer is 405, with those methods in Allow.
 //
+// Unlike a parameter, a [route.RegexFirst] is tried before all patterns of [On]. So /[a-z]+/[^/]+$ takes
+// /admin/users from the guard /admin/. Give the fixed paths and guards that it overlaps a higher Priority.
+//
 // A URL that Input refuses gets 400, as does a request that is too much work for a regular
 // expression. It reaches neither another route nor NotFound.
 //
