@@ -53,3 +53,8 @@
   now:
     compat haproxy-snippet.yaml GET http://shop.example/cart: 200 from shop.default.svc.cluster.local:80 for GET shop.example/cart
     strict haproxy-snippet.yaml GET http://shop.example/cart: 200 from shop.default.svc.cluster.local:80 for GET shop.example/cart
+
+- why: The rewrite made the dots a segment, which a backend could resolve to its guarded /admin.
+  releases: [b09b852]
+  now:
+    compat guard-beside-rewrite.yaml GET http://files.example/get..%2Fadmin: "400"
