@@ -6,6 +6,7 @@ import (
 
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -15,6 +16,7 @@ type Layout = inspect.Layout[site.Site, site.Route, site.Request, site.Listener,
 var inspector = inspect.Find[interface {
 	LayoutOf(*site.Site) Layout
 	ExplainBriefly(*site.Site, netip.Addr, site.Request) *site.Explanation
+	AddGuards(*site.Site, map[ingress.Target][]*ingress.Entry)
 }]()
 
 // LayoutOf returns the Layout of s. A proof has to cover all tables and listeners, whereas the
@@ -26,3 +28,7 @@ func LayoutOf(s *site.Site) Layout { return inspector.LayoutOf(s) }
 func ExplainBriefly(s *site.Site, client netip.Addr, r site.Request) *site.Explanation {
 	return inspector.ExplainBriefly(s, client, r)
 }
+
+// AddGuards tells a Site that site.New has just made about the guarded entries of its whole configuration.
+// Hidden dots can lead to their paths too, even if they are in another Site, or were rejected and are in none.
+func AddGuards(s *site.Site, all map[ingress.Target][]*ingress.Entry) { inspector.AddGuards(s, all) }

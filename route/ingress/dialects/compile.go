@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
@@ -80,6 +81,8 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 		}
 	}
 
+	l.guards = l.guardsByTarget()
+
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes, owners: l.owners}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
 	entries, last := l.cutDefaultServer(ingresses.Entries)
@@ -124,10 +127,11 @@ type loader struct {
 	cluster   ingress.Cluster
 	unserved  []ingress.Entry // guarded paths that are in no table
 	protected map[tableKey][]*ingress.Entry
-	hiding    map[string][]*ingress.Entry // by the wider host; see addHiding
-	assumed   map[ingress.Source]bool     // the Ingresses that were given a class
-	releaseOf map[ingress.Source]*release // of the Ingresses whose class has one
-	owners    owners                      // empty without Options.HostOwners
+	guards    map[ingress.Target][]*ingress.Entry // the guarded ones among both
+	hiding    map[string][]*ingress.Entry         // by the wider host; see addHiding
+	assumed   map[ingress.Source]bool             // the Ingresses that were given a class
+	releaseOf map[ingress.Source]*release         // of the Ingresses whose class has one
+	owners    owners                              // empty without Options.HostOwners
 
 	// What the objects translate to.
 	ingresses *ingress.Result
@@ -292,8 +296,14 @@ func (l *loader) ingressCluster(r *ingress.Result) *ingress.Cluster {
 
 func (l *loader) compile(entries, outside []ingress.Entry, c *ingress.Cluster) (*site.Site, []ingress.Problem) {
 	t := l.finish(entries, outside, c)
-	s, problems := site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.input()})
+	s, problems := l.newSite(t.Entries, c)
 	return s, append(t.Problems, problems...)
+}
+
+func (l *loader) newSite(entries []ingress.Entry, c *ingress.Cluster) (*site.Site, []ingress.Problem) {
+	s, problems := site.New(entries, &site.Options{Cluster: c, Input: l.opts.input()})
+	insite.AddGuards(s, l.guards)
+	return s, problems
 }
 
 // merged returns a new map with the elements of both, where those of b win.

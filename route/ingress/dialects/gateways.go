@@ -63,7 +63,7 @@ func (l *loader) compileGateways(attached []gateway.AttachedGateway) (gateways [
 			listener := &g.Listeners[i]
 			t := l.finish(listener.Entries, listener.Outside, c)
 			var found []ingress.Problem
-			compiled.Sites[i], found = site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.input()})
+			compiled.Sites[i], found = l.newSite(t.Entries, c)
 			listener.Entries = t.Entries
 			for _, p := range slices.Concat(t.Problems, found, compiled.httpsLoops(i)) {
 				if key := (finding{p.Code, p.Source, cmp.Or(p.Related...)}); !reported[key] { // a route can have several listeners

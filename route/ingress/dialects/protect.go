@@ -65,6 +65,27 @@ func (l *loader) addProtected(entries []ingress.Entry) {
 	l.addHiding(entries)
 }
 
+// guardsByTarget indexes the guarded entries of l.unserved and l.protected.
+func (l *loader) guardsByTarget() map[ingress.Target][]*ingress.Entry {
+	index := make(map[ingress.Target][]*ingress.Entry)
+	add := func(e *ingress.Entry) {
+		for i := 0; i < len(e.Backends) && e.Policies.Guarded(); i++ {
+			for _, to := range e.Backends[i].Targets(e.Source) {
+				index[to] = append(index[to], e)
+			}
+		}
+	}
+	for i := range l.unserved {
+		add(&l.unserved[i])
+	}
+	for _, list := range l.protected {
+		for _, e := range list {
+			add(e)
+		}
+	}
+	return index
+}
+
 // addHiding adds to l.hiding what the Ingresses match whose hosts hide a wider one with a guard. The
 // requests that they do not match go on to the later tables without meeting that guard.
 func (l *loader) addHiding(entries []ingress.Entry) {

@@ -109,6 +109,27 @@ func TestFinalDotsAreAlsoReadWithoutASlash(t *testing.T) {
 	assert.Equal(t, []int{400, 400, 400, 200, 200}, r.statuses("/keys%2F.", "/keys/a%2F..", "/keys/.;v=1", "/keys/a%2F.", "/keys%2F.%2F"))
 }
 
+func TestDotsDoNotLeadToAGuardedPathThatIsNotServed(t *testing.T) {
+	for name, staff := range map[string]object{
+		"rejected":  {annotations: []string{officeOnly, prefix + "ssl-redirect: false"}},
+		"unclaimed": {class: "internal", annotations: []string{officeOnly}},
+	} {
+		staff.name, staff.host, staff.path = "staff", "staff", "/admin"
+		p := newProxy().apply(t, staff.String(), object{path: "/webhook"}.String())
+		for path, want := range map[string]int{"/webhook/..%2Fadmin": 400, "/webhook/a/..%2Fb": 200} {
+			assert.Equal(t, want, p.get(outsider, path).Code, "%s: %s", name, path)
+		}
+	}
+}
+
+// nginx decodes these paths, and a Tomcat behind it drops their first segment.
+func TestASegmentThatIsOnlyAParameterHidesNoGuard(t *testing.T) {
+	r := serveFile(t, `[{upstream: "x:1"}, {path: /admin, upstream: "x:1", policies: [`+onlyOffice+`]}]`)
+	for _, segment := range []string{";%2F", ".;%2F", ";x%2F", "%3B/", ".%3b/"} {
+		assert.Equal(t, []int{400, 200}, r.statuses("/"+segment+"admin/k", "/"+segment+"shop/k"), segment)
+	}
+}
+
 func TestASemicolonDoesNotHideABackslash(t *testing.T) {
 	r := serveFile(t, `[{upstream: "x:1"}, {path: "/jobs/{id}/cancel", path_type: Template, upstream: "x:1", policies: [`+onlyOffice+`]}]`)
 	assert.Equal(t, []int{400, 200}, r.statuses("/jobs/7;%5Ccancel", "/jobs/7;%5Clogs"))

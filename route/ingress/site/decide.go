@@ -143,7 +143,7 @@ func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewri
 	err := s.locate(d, r, scratch)
 	if err == nil {
 		err = d.apply(r, scratch)
-		if err == nil && d.Status == 0 && s.protected.tables > 0 {
+		if err == nil && d.Status == 0 && s.protected.exists() {
 			err = s.checkRewrittenDots(d)
 		}
 		if d.Route.templates != nil {
@@ -165,7 +165,7 @@ func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewri
 // locate finds the route, and sees to it that no protected one and no limit is bypassed.
 func (s *Site) locate(d *Decision, r *Request, scratch *rewrite.Scratch) error {
 	from, err := s.find(d, r, scratch)
-	if err == nil && s.protected.tables > 0 {
+	if err == nil && s.protected.exists() {
 		err = s.protect(d, r, from, scratch)
 	}
 	if err == nil && s.limited != nil && d.Route.forwards {

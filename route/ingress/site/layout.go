@@ -35,7 +35,7 @@ func (s *Site) layout() (l layout) {
 		}
 		l.Listeners = append(l.Listeners, part.listeners...)
 		l.Opaque = l.Opaque || part.choose != nil && part.listeners == nil
-		l.Protected = l.Protected || part.protected.tables > 0
+		l.Protected = l.Protected || part.protected.exists()
 		l.Limited = l.Limited || part.limited != nil
 	}
 	l.Locate = func(r Request) *Route {

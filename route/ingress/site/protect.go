@@ -30,8 +30,11 @@ type protection struct {
 	guarded  map[ingress.Source][]string        // the hosts of its guarded routes, by pathOf
 	refusing []string                           // the hosts of its routes with a fixed response that refuses
 
-	neighbours *sync.Map // what hasStricterNeighbour has found for each *Route, in all tables
+	neighbours *sync.Map // what hasStricterNeighbour has found for each *Route
 }
+
+// exists reports whether the Site has anything to protect, in its own tables or elsewhere.
+func (p *protection) exists() bool { return p.neighbours != nil }
 
 // protect checks the route that the table of from has found for a request. It replaces the route if a
 // protected one overrules it, and returns an error if the request is disguised.
@@ -41,7 +44,7 @@ func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scr
 		return err
 	}
 	err = s.checkClientDots(d, r)
-	if err != nil {
+	if err != nil || s.protected.tables == 0 {
 		return err
 	}
 	return s.checkReadings(d, r)

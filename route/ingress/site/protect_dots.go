@@ -90,20 +90,22 @@ func (s *Site) hasStricterNeighbour(own *Route) bool {
 }
 
 func (s *Site) sharesBackendWithGuard(own *Route) bool {
-	isStricter := func(g *Route) bool { return g.mayHaveService() && own.Entry.WeakerThan(g.Entry) }
+	isStricter := func(e *ingress.Entry) bool { return mayHaveService(e) && own.Entry.WeakerThan(e) }
 	for paths := range s.protectedPathsOf(own) {
-		if slices.ContainsFunc(paths.routes, isStricter) {
+		if slices.ContainsFunc(paths.routes, func(g *Route) bool { return isStricter(g.Entry) }) {
 			return true
 		}
 	}
-	return false
+	isGuardedElsewhere := func(to ingress.Target) bool { return slices.ContainsFunc(own.allGuards[to], isStricter) }
+	return slices.ContainsFunc(own.exposedTargets(), isGuardedElsewhere)
 }
 
-// mayHaveService is false for a route that only answers by itself, such as nginx's default location or
+// mayHaveService is false for an entry that only answers by itself, such as nginx's default location or
 // a fixed response. Any other closed one may have lost the name of its Service.
-func (g *Route) mayHaveService() bool {
-	mayHaveLostName := g.Entry.Closed != "" && g.Entry.Response == nil
-	return mayHaveLostName || slices.ContainsFunc(g.targets(), func(to ingress.Target) bool { return to.Name != "" })
+func mayHaveService(e *ingress.Entry) bool {
+	mayHaveLostName := e.Closed != "" && e.Response == nil
+	isNamed := func(b ingress.Backend) bool { return b.Target(e.Source).Name != "" || len(b.Addresses) > 0 }
+	return mayHaveLostName || slices.ContainsFunc(e.Backends, isNamed)
 }
 
 // sharesHostWithRefusal reports whether one host can have both own and a fixed refusal among its routes.

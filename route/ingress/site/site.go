@@ -64,7 +64,8 @@ type Route struct {
 	counts    bool // it is protected or limited, and its expression counts characters, as .{1,4} does
 	bare      bool // it comes from OfProgram
 
-	backendRewrites bool // the rules of one of its backends may change the path
+	backendRewrites bool                                // the rules of one of its backends may change the path
+	allGuards       map[ingress.Target][]*ingress.Entry // see insite.AddGuards
 }
 
 func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
@@ -194,10 +195,12 @@ func Select(choose func(port int, host string) int, sites ...*Site) *Site {
 // than once for it.
 func Switch(choose func(Request) int, sites ...*Site) *Site {
 	s := &Site{parts: slices.Clone(sites), choose: choose}
-	s.protected.neighbours = new(sync.Map)
 	for _, part := range sites {
 		if part == nil {
 			continue
+		}
+		if part.protected.exists() && !s.protected.exists() {
+			s.protected.neighbours = new(sync.Map)
 		}
 		s.protected.tables += part.protected.tables
 		s.protected.addAll(&part.protected.spellings)

@@ -47,8 +47,9 @@ func decode(p, characters string) string {
 	return string(out)
 }
 
-// isAmbiguous reports whether p has a repeated slash, a path parameter, or an escape
-// of a slash, a backslash, a newline, a semicolon after ".." or one of the reserved characters.
+// isAmbiguous reports whether p has a repeated slash, a path parameter, a dot-segment, or an escape of
+// a slash, a backslash, a newline or one of the reserved characters. So is that of a semicolon if
+// dropping its parameter would leave no name.
 func isAmbiguous(p, reserved string) bool {
 	for i := strings.IndexByte(p, '%'); 0 <= i && i < len(p); i++ {
 		c := escapeAt(p, i)
@@ -56,18 +57,28 @@ func isAmbiguous(p, reserved string) bool {
 			continue
 		}
 		alwaysAmbiguous := c == '/' || c == '\\' || c == '\n'
-		endsDots := c == ';' && endsInParent(p[:i])
-		if alwaysAmbiguous || endsDots || strings.IndexByte(reserved, c) >= 0 {
+		hasNoName := c == ';' && endsWithoutName(p[:i])
+		if alwaysAmbiguous || hasNoName || strings.IndexByte(reserved, c) >= 0 {
 			return true
 		}
 	}
-	return strings.Contains(p, "//") || strings.IndexByte(p, ';') >= 0
+	return strings.Contains(p, "//") || strings.IndexByte(p, ';') >= 0 || hasDotSegment(p)
 }
 
-// endsInParent reports whether the last segment of p is "..".
-func endsInParent(p string) bool {
+// hasDotSegment can only be true for a path that was cleaned with rewrite.KeepDotSegments.
+func hasDotSegment(p string) bool {
+	if !strings.Contains(p, "/.") && !strings.Contains(p, "/%2") {
+		return false
+	}
+	one, two := escape.CountDots(p)
+	return one+two > 0
+}
+
+// endsWithoutName reports whether the last segment of p is empty, "." or "..".
+func endsWithoutName(p string) bool {
 	end := p[max(len(p)-len("/%2E%2E"), 0):]
-	return escape.DotSegment(end[strings.LastIndexByte(end, '/')+1:]) == escape.TwoDot
+	last := end[strings.LastIndexByte(end, '/')+1:]
+	return last == "" || escape.DotSegment(last) != escape.NoDot
 }
 
 // HasParent reports whether any backend may find a ".." segment in p.
@@ -121,7 +132,7 @@ func Readings(p, reserved string) (list []string) {
 			list = append(list, line)
 		}
 	}
-	if HasParent(p) {
+	if HasParent(p) || strings.Contains(Decode(p), ";") {
 		list = appendResolved(list, loosest(p))
 	}
 	return slices.Compact(list)
