@@ -19,7 +19,8 @@
 // [github.com/readdress/readdress/rewrite/rewritehttp],
 // [github.com/readdress/readdress/rewrite/redirect/redirecthttp] and
 // [github.com/readdress/readdress/route/routehttp] adapt these to
-// net/http, and [github.com/readdress/readdress/route/ingress] builds route
+// net/http. Among them, only rewritehttp.NewProxy and its transport open connections, start
+// timers or log. [github.com/readdress/readdress/route/ingress] builds route
 // tables from Kubernetes objects. The readdress command runs the library on
 // manifest files.
 //
@@ -43,8 +44,9 @@
 //  7. Reverse-map the response with rewritehttp.ModifyResponse or
 //     rewrite.NewInverse.
 //
-// With net/http, routehttp.Route takes the first five steps. If
-// validation or a rewrite fails, the URL is unchanged and the proxy responds with 400 Bad
-// Request. See examples/compose for the five packages in one short program, examples/proxy
-// for a proxy on httputil.ReverseProxy, and examples/rawproxy for one on raw connections.
+// With net/http, routehttp.Route takes the first five steps. Once you have picked a backend,
+// its rewritehttp.NewProxy takes the rest. If validation or a rewrite fails, the URL is
+// unchanged and the proxy responds with 400 Bad Request. See examples/compose for the five
+// packages in one short program, examples/proxy for a whole proxy on net/http, and
+// examples/rawproxy for one on raw connections.
 package readdress

@@ -1,18 +1,22 @@
 // Proxy is a reverse proxy with routes, rules and weighted backends from a YAML file.
 // It leaves out backends whose /healthz fails, and reads the file again on SIGHUP.
+// On SIGTERM, it gives open requests 30 seconds to finish.
 package main
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"log"
 	"net"
 	"net/http"
-	"net/http/httputil"
 	"net/url"
 	"os"
 	"os/signal"
+	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -26,6 +30,12 @@ import (
 	"github.com/readdress/readdress/split"
 )
 
+const (
+	healthInterval = time.Second
+	healthTimeout  = time.Second
+	shutdownLimit  = 30 * time.Second
+)
+
 // A service is one route of the file, and what is compiled from it.
 type service struct {
 	route.Pattern `yaml:",inline"`
@@ -35,14 +45,22 @@ type service struct {
 
 	program *rewrite.Program
 	picker  atomic.Pointer[split.Picker]
+	proxies []http.Handler // one for each backend
 }
+
+func (s *service) rules() *rewrite.Program { return s.program }
 
 var table atomic.Pointer[route.Table[*service]]
 
 func serve(w http.ResponseWriter, r *http.Request) {
-	s, rewritten, err := routehttp.Route(table.Load(), func(s *service) *rewrite.Program { return s.program }, nil, r)
+	routes := table.Load()
+	s, rewritten, err := routehttp.Route(routes, (*service).rules, nil, r)
+	if mergingChangesRoute(routes, r, s) {
+		err = rewrite.ErrRefused
+	}
 	if err != nil {
-		fail(w, r, err)
+		status := routehttp.Status(err)
+		http.Error(w, http.StatusText(status), status)
 		return
 	}
 	i, err := s.picker.Load().Pick()
@@ -50,21 +68,18 @@ func serve(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	proxy := httputil.ReverseProxy{
-		Rewrite: func(pr *httputil.ProxyRequest) {
-			rewritehttp.SetUpstream(pr, &url.URL{Scheme: "http", Host: s.Backends[i].Name})
-			pr.SetXForwarded()
-		},
-		Transport:      rewritehttp.Transport(func(*http.Request) *rewrite.Program { return s.program }, nil),
-		ModifyResponse: rewritehttp.ModifyResponse(nil),
-		ErrorHandler:   fail,
-	}
-	proxy.ServeHTTP(w, rewritten)
+	s.proxies[i].ServeHTTP(w, rewritten)
 }
 
-func fail(w http.ResponseWriter, r *http.Request, err error) {
-	log.Printf("%s %q: %v", r.Method, r.RequestURI, err)
-	http.Error(w, http.StatusText(routehttp.Status(err)), routehttp.Status(err))
+// mergingChangesRoute reports whether r would not get the route found if its slashes were merged. Many
+// backends merge them, and would serve /api//admin past a route for /api/admin. Others need "//" as it is.
+// If yours also take %2F for a slash, give Route an Input that is Strict.
+func mergingChangesRoute(routes *route.Table[*service], r *http.Request, found *service) bool {
+	if !strings.Contains(r.URL.Path, "//") {
+		return false
+	}
+	merged, _, _ := routehttp.Route(routes, (*service).rules, &rewrite.Input{MergeSlashes: true}, r)
+	return merged != found
 }
 
 // load replaces the table, unless the file has an error.
@@ -77,25 +92,17 @@ func load(name string) error {
 	var services []service
 	decoder := yaml.NewDecoder(file)
 	decoder.KnownFields(true)
-	if err := decoder.Decode(&services); err != nil {
+	err = decoder.Decode(&services)
+	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	var routes []route.Route[*service]
 	for i := range services {
 		s := &services[i]
-		program, ruleErr := rewrite.Compile(s.Rules, nil)
-		picker, weightErr := split.New(s.Backends, nil)
-		if err := errors.Join(ruleErr, weightErr); err != nil {
+		err := s.compile(func(warning any) { log.Printf("%s: %v: %v", name, s.Pattern, warning) })
+		if err != nil {
 			return fmt.Errorf("%s: %v: %w", name, s.Pattern, err)
 		}
-		if len(s.Backends) > 0 && picker.Cycle() == 0 {
-			return fmt.Errorf("%s: %v: give a backend a weight of 1 or more", name, s.Pattern)
-		}
-		for _, warning := range program.Lint() {
-			log.Printf("%s: %v: %v", name, s.Pattern, warning)
-		}
-		s.program = program
-		s.check(picker)
 		routes = append(routes, route.Route[*service]{Pattern: s.Pattern, When: s.When, Value: s})
 	}
 	t, err := route.NewTable(routes, nil)
@@ -105,43 +112,139 @@ func load(name string) error {
 	for _, warning := range t.Lint() {
 		log.Printf("%s: %v", name, warning)
 	}
+	for _, duplicate := range t.Conflicts() {
+		log.Printf("%s: %v", name, duplicate)
+	}
+	checkHealth(t)
 	table.Store(t)
 	return nil
 }
 
-// check continues picker with the healthy backends, or with all if none is healthy.
-func (s *service) check(picker *split.Picker) {
-	client := http.Client{Timeout: time.Second}
-	picker, _ = picker.With(split.Renormalize(s.Backends, func(i int) bool { // load has checked the weights
-		res, err := client.Get("http://" + s.Backends[i].Name + "/healthz")
-		return err == nil && res.Body.Close() == nil && res.StatusCode < 500
-	}))
+// compile fills in the program, the picker and the proxies of s.
+func (s *service) compile(warn func(any)) error {
+	program, ruleErr := rewrite.Compile(s.Rules, nil)
+	picker, weightErr := split.New(s.Backends, nil)
+	err := errors.Join(ruleErr, weightErr)
+	if err != nil {
+		return err
+	}
+	if len(s.Backends) > 0 && picker.Cycle() == 0 {
+		return errors.New("give a backend a weight of 1 or more")
+	}
+	for _, warning := range program.Lint() {
+		warn(warning)
+	}
+	s.program = program
 	s.picker.Store(picker)
+	for i, b := range s.Backends {
+		var proxy http.Handler = http.HandlerFunc(badGateway)
+		if isAddress(b.Name) {
+			proxy = rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: b.Name})
+		} else if !b.Invalid {
+			warn(fmt.Sprintf("backend %d counts as down, because its name is no address: write a host and a port, such as 127.0.0.1:9001", i))
+		}
+		s.proxies = append(s.proxies, proxy)
+	}
+	return nil
+}
+
+// isAddress rules out a URL, and the names on which NewProxy would panic.
+func isAddress(name string) bool { return name != "" && !strings.ContainsAny(name, "/@") }
+
+func badGateway(w http.ResponseWriter, _ *http.Request) {
+	http.Error(w, http.StatusText(http.StatusBadGateway), http.StatusBadGateway)
+}
+
+// checkHealth continues each picker with its healthy backends, or with all if none is healthy. It asks
+// each backend once, and all of them at once, so that frozen ones cost only one timeout.
+func checkHealth(routes *route.Table[*service]) {
+	var asking sync.WaitGroup
+	healthy := make(map[string]*bool)
+	for _, s := range routes.All() {
+		for _, b := range s.Backends {
+			if healthy[b.Name] == nil {
+				answer := new(bool)
+				healthy[b.Name] = answer
+				asking.Go(func() { *answer = isAddress(b.Name) && isHealthy(b.Name) })
+			}
+		}
+	}
+	asking.Wait()
+	for _, s := range routes.All() {
+		backends := split.Renormalize(s.Backends, func(i int) bool { return *healthy[s.Backends[i].Name] })
+		picker, _ := s.picker.Load().With(backends) // compile has checked the weights
+		s.picker.Store(picker)
+	}
+}
+
+// healthClient takes the same way as the requests, and does not let a backend send it elsewhere.
+var healthClient = http.Client{
+	Transport:     rewritehttp.NewProxyTransport(),
+	Timeout:       healthTimeout,
+	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+}
+
+func isHealthy(address string) bool {
+	res, err := healthClient.Get("http://" + address + "/healthz")
+	if err != nil {
+		return false
+	}
+	defer res.Body.Close()
+	io.CopyN(io.Discard, res.Body, 4<<10) // or the connection would not be used again
+	return res.StatusCode < http.StatusInternalServerError
+}
+
+// shutDown stops the server, and waits for its open requests. Shutdown alone would not wait for WebSockets.
+func shutDown(server *http.Server, requests *sync.WaitGroup) {
+	time.AfterFunc(shutdownLimit, func() { log.Fatalf("some requests were still open after %v", shutdownLimit) })
+	err := server.Shutdown(context.Background())
+	if err != nil {
+		log.Print(err)
+	}
+	requests.Wait()
 }
 
 func main() {
 	name := flag.String("routes", "routes.yaml", "the `file` of routes")
 	address := flag.String("listen", "localhost:8080", "the `address` to listen on")
 	flag.Parse()
-	hangup := make(chan os.Signal, 1)
+	hangup, terminate := make(chan os.Signal, 1), make(chan os.Signal, 1)
 	signal.Notify(hangup, syscall.SIGHUP)
+	signal.Notify(terminate, syscall.SIGTERM)
 	listener, err := net.Listen("tcp", *address)
-	if err := errors.Join(err, load(*name)); err != nil {
+	err = errors.Join(err, load(*name))
+	if err != nil {
 		log.Fatal(err)
 	}
 	log.Printf("process %d is listening on %v", os.Getpid(), listener.Addr())
-	server := http.Server{Handler: http.HandlerFunc(serve), ReadHeaderTimeout: 10 * time.Second}
-	go func() { log.Fatal(server.Serve(listener)) }()
+
+	var requests sync.WaitGroup
+	server := &http.Server{
+		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			requests.Add(1)
+			defer requests.Done()
+			serve(w, r)
+		}),
+		ReadHeaderTimeout: 10 * time.Second,
+		IdleTimeout:       2 * time.Minute, // longer than most load balancers keep an idle connection
+	}
+	failed := make(chan error, 1)
+	go func() { failed <- server.Serve(listener) }()
 	for {
 		select {
+		case err := <-failed:
+			log.Fatal(err)
+		case <-terminate:
+			log.Print("finishing the open requests")
+			shutDown(server, &requests)
+			return
 		case <-hangup:
-			if err := load(*name); err != nil {
+			err := load(*name)
+			if err != nil {
 				log.Print("keeping the old routes: ", err)
 			}
-		case <-time.After(time.Second):
-			for _, s := range table.Load().All() {
-				s.check(s.picker.Load())
-			}
+		case <-time.After(healthInterval):
+			checkHealth(table.Load())
 		}
 	}
 }

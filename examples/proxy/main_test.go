@@ -19,12 +19,16 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/split"
 )
 
 // TestMain lets the test binary stand in for the proxy.
 func TestMain(m *testing.M) {
 	if os.Getenv("RUN_AS_PROXY") != "" {
 		main()
+		return
 	}
 	m.Run()
 }
@@ -37,11 +41,13 @@ type world struct {
 	process    *os.Process
 	log        *bufio.Scanner
 	canaryDown atomic.Bool
+	waiting    chan chan struct{} // a request for /wait sends a channel, and is answered when that is closed
+	exited     func() error
 }
 
 func start(t *testing.T) *world {
 	t.Parallel()
-	w := &world{T: t, file: filepath.Join(t.TempDir(), "routes.yaml")}
+	w := &world{T: t, file: filepath.Join(t.TempDir(), "routes.yaml"), waiting: make(chan chan struct{})}
 	text, err := os.ReadFile("routes.yaml")
 	require.NoError(t, err)
 	w.routes = strings.NewReplacer("127.0.0.1:9001", w.backend("stable"), "127.0.0.1:9002", w.backend("canary")).Replace(string(text))
@@ -51,6 +57,7 @@ func start(t *testing.T) *world {
 	stderr, err := cmd.StderrPipe()
 	require.NoError(t, err)
 	require.NoError(t, cmd.Start())
+	w.exited = cmd.Wait
 	t.Cleanup(func() { cmd.Wait() }) // the test's context has ended it
 	w.process, w.log = cmd.Process, bufio.NewScanner(stderr)
 	w.url = "http://" + w.logged("listening on ")
@@ -71,6 +78,10 @@ func (w *world) backend(name string) (address string) {
 		case r.URL.Path == "/login":
 			out.Header().Set("Set-Cookie", "session=1; Path=/cart; Domain="+r.Host)
 			http.Redirect(out, r, "http://"+r.Host+"/home", http.StatusFound)
+		case r.URL.Path == "/wait":
+			release := make(chan struct{})
+			w.waiting <- release
+			<-release
 		case r.URL.Path == "/crash":
 			panic(http.ErrAbortHandler)
 		default:
@@ -159,16 +170,12 @@ func TestLocationAndCookiesAreMappedBack(t *testing.T) {
 
 func TestFailures(t *testing.T) {
 	w := start(t)
-	w.reload(w.routes + `
+	w.apply(w.routes + `
 - path: /empty
 - path: /dots
   rules: [{hook: Forward, action: {rewritePath: ['^/dots/x(.*)', '/$1']}}]
   backends: [{name: 127.0.0.1:1, weight: 1}]
-- path: /{id}
 `)
-	w.logged("route 5")
-	w.reload("") // reloads run in turn, so the first has ended when this one fails
-	w.logged("keeping the old routes")
 	for target, want := range map[string]int{"/apix": 404, "/api/../admin": 400, "/dots/x../a": 400, "/empty": 500, "/api/crash": 502} {
 		res, _ := w.get(target)
 		assert.Equal(t, want, res.StatusCode, target)
@@ -204,6 +211,104 @@ func TestReload(t *testing.T) {
 
 	w.reload(strings.Replace(w.routes, "trimPathPrefix: /api", "trimPathPrefix: /api/*", 1))
 	w.logged("can never match")
+}
+
+// apply reloads the proxy, and waits until the routes are in use.
+func (w *world) apply(routes string) {
+	w.reload(routes + "\n- path: /{applied}\n")
+	w.logged("{applied}")
+	w.reload("") // reloads run in turn, so the first has ended when this one fails
+	w.logged("keeping the old routes")
+}
+
+func TestSlashesMayNotChangeTheRoute(t *testing.T) {
+	w := start(t)
+	w.apply(w.routes + "- path: /api/admin")
+	for target, want := range map[string]int{"/api/admin": 500, "/api//admin": 400, "/v1//admin": 400, "//api": 400, "//other": 404} {
+		res, _ := w.get(target)
+		assert.Equal(t, want, res.StatusCode, target)
+	}
+	_, body := w.get("/api/fetch/http://a.example/", "always")
+	assert.Equal(t, "canary shop.example/fetch/http://a.example/ for 127.0.0.1", body)
+}
+
+func TestDuplicatesAreReported(t *testing.T) {
+	w := start(t)
+	w.reload(w.routes + "- path: /api\n")
+	assert.Contains(t, w.logged("route 3 is never chosen"), "route 1")
+}
+
+func TestABackendWithoutAnAddressCountsAsDown(t *testing.T) {
+	w := start(t)
+	routes := fmt.Sprintf(`
+- {path: /none, backends: [{weight: 1}, {name: "ann:secret@h:1", weight: 1}, {name: "http://h:1", weight: 1}]}
+- {path: /some, backends: [{weight: 1}, {name: %q, weight: 1}]}
+- {path: /invalid, backends: [{weight: 1, invalid: true}]}`, w.backend("stable"))
+	w.reload(routes)
+	assert.NotContains(t, w.logged("backend 1 counts as down"), "secret")
+	w.apply(routes)
+	for range 3 {
+		for target, want := range map[string]int{"/none": 502, "/some": 200, "/invalid": 500} {
+			res, _ := w.get(target)
+			assert.Equal(t, want, res.StatusCode, target)
+		}
+	}
+}
+
+// No backend answers before all have been asked, so checks in turn would find only the last one healthy.
+func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
+	const count = 5
+	var asked atomic.Int32
+	everyoneAsked := make(chan struct{})
+	backends := []split.Backend{{Name: "", Weight: 1}} // it is down, so that the healthy ones are told apart
+	for range count {
+		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			if asked.Add(1) == count {
+				close(everyoneAsked)
+			}
+			select {
+			case <-everyoneAsked:
+			case <-r.Context().Done():
+			}
+		}))
+		defer server.Close()
+		backends = append(backends, split.Backend{Name: server.Listener.Addr().String(), Weight: 1})
+	}
+	var routes []route.Route[*service]
+	for _, path := range []string{"/a", "/b"} {
+		s := &service{Backends: backends}
+		require.NoError(t, s.compile(func(any) {}))
+		routes = append(routes, route.Route[*service]{Pattern: route.Pattern{Path: path}, Value: s})
+	}
+	both, err := route.NewTable(routes, nil)
+	require.NoError(t, err)
+	defer func(timeout time.Duration) { healthClient.Timeout = timeout }(healthClient.Timeout)
+	healthClient.Timeout = time.Minute // for a busy machine
+
+	checkHealth(both)
+	assert.EqualValues(t, count, asked.Load())
+	for _, r := range routes {
+		assert.EqualValues(t, count, r.Value.picker.Load().Cycle())
+	}
+}
+
+func TestSIGTERMLetsOpenRequestsFinish(t *testing.T) {
+	w := start(t)
+	status := make(chan int, 1)
+	go func() {
+		defer close(status)
+		res, err := http.Get(w.url + "/api/wait")
+		if assert.NoError(t, err) {
+			res.Body.Close()
+			status <- res.StatusCode
+		}
+	}()
+	release := <-w.waiting
+	require.NoError(t, w.process.Signal(syscall.SIGTERM))
+	w.logged("finishing the open requests")
+	close(release)
+	assert.Equal(t, http.StatusOK, <-status)
+	assert.NoError(t, w.exited())
 }
 
 func TestAnInvalidFileStopsTheStart(t *testing.T) {

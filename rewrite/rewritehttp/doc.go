@@ -6,19 +6,18 @@
 //	mux.Handle("/app/", rewritehttp.Mount("/app", app))
 //
 // [Handler] does the same for any rules, and [Public] exempts a handler that writes the client's own
-// paths. The other functions are the parts for a proxy or a framework of your own. A minimal proxy is:
+// paths. If the application is another server, [NewProxy] is the handler:
 //
-//	proxy := &httputil.ReverseProxy{
-//		Rewrite:        func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, upstream) },
-//		ModifyResponse: rewritehttp.ModifyResponse(nil),
-//	}
-//	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy)
+//	mux.Handle("/app/", rewritehttp.Mount("/app", rewritehttp.NewProxy(target)))
+//
+// The other functions are the parts for a proxy or a framework of your own.
 //
 // [Middleware] runs a fixed program. A gateway that chooses the program by
 // route calls Route of package routehttp. With a router of its own, it takes the
 // steps itself: [URL], [rewrite.Input.Clean], its lookup, [rewrite.Program.Apply],
 // and [WithInverse] or [With]. [Transport] runs per-backend rules on each attempt.
 //
+// [SetUpstream] and [NewProxyTransport] take a request to its upstream, and
 // [ModifyResponse] reverse-maps Location and Set-Cookie. Alternatively,
 // [SetForwarded] lets the upstream build public URLs itself.
 //
@@ -48,6 +47,8 @@
 //
 // The strings of a rewritten request are on the heap, not in a Scratch, because net/http may read a request for
 // as long as its response is open (see [http.RoundTripper]).
+//
+// Only NewProxy and NewProxyTransport open connections, start timers or log.
 //
 // All functions are safe for concurrent use on different requests. [URL],
 // [With] and [Of] are also safe on the same request.

@@ -23,10 +23,8 @@ func ExampleModifyResponse() {
 		{Action: rewrite.TrimPathPrefix("/app")},
 	}, nil)
 
-	proxy := &httputil.ReverseProxy{
-		Rewrite:        func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, upstream) },
-		ModifyResponse: rewritehttp.ModifyResponse(nil),
-	}
+	proxy := rewritehttp.NewProxy(upstream)
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(nil, "HX-Redirect") // the default, with one more header
 	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy)
 
 	w := httptest.NewRecorder()

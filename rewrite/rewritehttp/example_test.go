@@ -1,7 +1,6 @@
 package rewritehttp_test
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
-	"github.com/readdress/readdress/split"
 )
 
 // echo is an upstream that answers with what it was asked for.
@@ -48,13 +46,7 @@ func Example() {
 	if err != nil {
 		log.Fatal(err) // every fault of every rule
 	}
-	proxy := &httputil.ReverseProxy{
-		Rewrite: func(pr *httputil.ProxyRequest) {
-			rewritehttp.SetUpstream(pr, upstream) // a *url.URL
-		},
-		ModifyResponse: rewritehttp.ModifyResponse(nil), // redirects and cookies, to the client's URLs
-	}
-	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy)
+	handler := rewritehttp.Handler(program, nil, rewritehttp.NewProxy(upstream)) // upstream is a *url.URL
 
 	get(handler, "/api/a%2Fb?x=1;y=2")
 	get(handler, "/apix")
@@ -88,7 +80,7 @@ func ExampleURL() {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		fmt.Fprintln(w, u) // a proxy's ServeHTTP(w, rewritehttp.With(r, u))
+		fmt.Fprintln(w, u) // the example of WithInverse goes on to a backend
 	}
 	get(http.HandlerFunc(handler), "http://a.example/x%2Fy")
 	get(http.HandlerFunc(handler), "http://b.example/x%2Fy")
@@ -120,14 +112,19 @@ func ExampleApply() {
 }
 
 // The path of the target comes first, as with ProxyRequest.SetURL; the Host
-// header stays.
+// header stays. This proxy is built by hand; most programs want NewProxy.
 func ExampleSetUpstream() {
 	upstream := start(echo).JoinPath("v1")
-	proxy := &httputil.ReverseProxy{Rewrite: func(pr *httputil.ProxyRequest) {
-		rewritehttp.SetUpstream(pr, upstream)
-		pr.SetXForwarded()
-	}}
-	get(proxy, "/a%2Fb")
+	proxy := &httputil.ReverseProxy{
+		Rewrite: func(pr *httputil.ProxyRequest) {
+			rewritehttp.SetUpstream(pr, upstream)
+			pr.SetXForwarded()
+			rewritehttp.SetForwarded(pr)
+		},
+		Transport: rewritehttp.NewProxyTransport(),
+	}
+	handler := rewritehttp.Handler(nil, nil, proxy) // it cleans the URL, which could otherwise leave /v1
+	get(handler, "/a%2Fb")
 	// Output:
 	// 200 GET example.com/v1/a%2Fb
 }
@@ -192,65 +189,13 @@ func ExampleTransport() {
 			{Hook: rewrite.Forward, Action: rewrite.SetHost("blue.internal")},
 		}, nil),
 	}
-	transport := rewritehttp.Transport(func(r *http.Request) *rewrite.Program {
+	proxy := rewritehttp.NewProxy(instance)
+	proxy.Transport = rewritehttp.Transport(func(r *http.Request) *rewrite.Program {
 		return programs[r.URL.Host]
-	}, nil)
-	proxy := &httputil.ReverseProxy{
-		Rewrite:   func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, instance) },
-		Transport: transport,
-		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
-			if errors.Is(err, rewrite.ErrRefused) {
-				http.Error(w, err.Error(), http.StatusBadRequest)
-				return
-			}
-			http.Error(w, "upstream failed", http.StatusBadGateway)
-		},
-	}
+	}, proxy.Transport)
 	get(proxy, "/users")
 	// Output:
 	// 200 GET blue.internal/blue/users
-}
-
-// What chooses an instance, and another one if that fails, stands before
-// Transport, which runs the rules of each.
-func ExampleTransport_retry() {
-	const gone = "127.0.0.1:1" // nothing listens there
-	instances := []string{gone, start(echo).Host}
-	programs := map[string]*rewrite.Program{
-		instances[0]: rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/blue")}}, nil),
-		instances[1]: rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/green")}}, nil),
-	}
-	picker, err := split.New([]split.Backend{{Name: "blue", Weight: 90}, {Name: "green", Weight: 10}}, nil)
-	if err != nil {
-		fmt.Println(err)
-		return
-	}
-	once := rewritehttp.Transport(func(r *http.Request) *rewrite.Program { return programs[r.URL.Host] }, nil)
-	retry := func(r *http.Request) (*http.Response, error) {
-		var failed error
-		tried := make([]bool, len(instances))
-		i, err := picker.Pick()
-		for ; err == nil; i, err = picker.PickExcept(0, func(i int) bool { return tried[i] }) {
-			tried[i] = true
-			out := r.Clone(r.Context())
-			out.URL.Host = instances[i]
-			res, err := once.RoundTrip(out)
-			if err == nil || r.Body != nil || errors.Is(err, rewrite.ErrRefused) {
-				return res, err // a body can be sent once
-			}
-			failed = errors.Join(failed, err)
-		}
-		return nil, errors.Join(failed, err)
-	}
-	proxy := &httputil.ReverseProxy{
-		Rewrite: func(pr *httputil.ProxyRequest) {
-			rewritehttp.SetUpstream(pr, &url.URL{Scheme: "http"}) // retry knows the instance
-		},
-		Transport: roundTripper(retry), // whose method RoundTrip calls it
-	}
-	get(proxy, "/users")
-	// Output:
-	// 200 GET example.com/green/users
 }
 
 // In a client: the connection goes where the URL says.

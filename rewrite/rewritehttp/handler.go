@@ -3,6 +3,7 @@ package rewritehttp
 // Rewriting a request and mapping its response back, in one handler.
 
 import (
+	"context"
 	"maps"
 	"net/http"
 
@@ -30,9 +31,11 @@ import (
 // An http or https Location with an empty host, such as https:///login, gets the client's host, because
 // a browser would take its first segment for one.
 //
-// next may be an [httputil.ReverseProxy]. If that calls [SetUpstream], the upstream's address and base
-// path are mapped back too. So is the client's host name with the upstream's scheme and port, of
-// which nginx builds its redirects, unless that port is 80 or 443. A proxy needs [ModifyResponse] only
+// next may be a [NewProxy], which runs the Forward rules of p, and whose responses are mapped once.
+//
+// It may also be an [httputil.ReverseProxy] of your own. If that calls [SetUpstream], the upstream's address and
+// base path are mapped back too. So is the client's host name with the upstream's scheme and port, of
+// which nginx builds its redirects, unless that port is 80 or 443. Such a proxy needs [ModifyResponse] only
 // if it finds its upstream in another way, runs Forward rules, adjusts the mapping, or gets cookies
 // with an upgrade, whose header it writes itself. The Handler then leaves the upstream's headers to
 // that function.
@@ -53,7 +56,8 @@ func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...s
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		x, rewritten := newExchange(w, r, &c, oldPath, headers)
+		x, parent := newExchange(r.Context(), p)
+		rewritten := x.begin(parent, w, r, &c, oldPath, headers)
 		defer httpcopy.Release(rewritten, r, r.MultipartForm)
 		defer x.writer.Finish()
 		next.ServeHTTP(&x.writer, rewritten)
@@ -73,10 +77,22 @@ type exchange struct {
 	writer ResponseWriter
 }
 
-// newExchange returns the state for a change to r, and the request for the next handler.
-func newExchange(w http.ResponseWriter, r *http.Request, c *Change, oldPath string, headers headerList) (*exchange, *http.Request) {
-	x := new(exchange)
-	rewritten := x.mount.Copy(r, (*httpcopy.Change)(c), oldPath)
+// newExchange returns an empty exchange, and the parent of its context. If p has Forward rules, that
+// tells NewProxy to run them, and is part of the same allocation.
+func newExchange(ctx context.Context, p *rewrite.Program) (x *exchange, parent context.Context) {
+	if !httpcopy.HasForwardRules(p) {
+		return new(exchange), ctx
+	}
+	both := &struct {
+		exchange exchange
+		run      httpcopy.HookRun
+	}{run: httpcopy.HookRun{Context: ctx, Program: p, Hook: rewrite.AfterLocation}}
+	return &both.exchange, &both.run
+}
+
+// begin records a change to r, and returns the request for the next handler.
+func (x *exchange) begin(parent context.Context, w http.ResponseWriter, r *http.Request, c *Change, oldPath string, headers headerList) *http.Request {
+	rewritten := x.mount.Copy(parent, r, (*httpcopy.Change)(c), oldPath)
 	rewritten.RequestURI = requestURI(&c.After, r.RequestURI)
 	if httpcopy.ClaimsHTTPS(r) { // without the request line, it would look like the word of a middleware
 		rewritten.URL.Scheme, rewritten.URL.Host = "", ""
@@ -85,7 +101,7 @@ func newExchange(w http.ResponseWriter, r *http.Request, c *Change, oldPath stri
 
 	x.writer.w, x.writer.headers = w, headers
 	x.writer.begin(x)
-	return x, rewritten
+	return rewritten
 }
 
 func (x *exchange) inverse() rewrite.Inverse { return inverseOfMount(&x.mount, x.mount.Upstream()) }

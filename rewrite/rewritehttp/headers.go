@@ -24,6 +24,11 @@ import (
 //
 // more names further headers to map: Link, or any header whose value is a URL,
 // such as HX-Redirect. Early hints bypass ModifyResponse and are not mapped.
+//
+// [NewProxy] has this function already. A proxy that you build by hand needs it even inside a mount if
+// a backend sets a cookie as it upgrades a connection, since that header passes no writer. If such a proxy
+// calls ProxyRequest.SetURL, and its backend builds redirects from X-Forwarded-Host, as Flask does, give
+// Inverse the public host as an alias, with the port that clients use.
 func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string) func(*http.Response) error {
 	if inverse == nil {
 		inverse = func(res *http.Response) rewrite.Inverse {

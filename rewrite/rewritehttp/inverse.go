@@ -36,7 +36,8 @@ func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
 // Inverse returns the inverse of all rewrites applied to r, which is the request of a handler
 // behind [Middleware], ProxyRequest.Out after [SetUpstream], or Response.Request. The
 // upstream's names are r.Host, r.URL.Host and the host[:port] aliases. If r did
-// not pass through Middleware or [WithInverse], the result is the zero Inverse.
+// not pass through Middleware or [WithInverse], the result is the zero Inverse. A request that
+// [NewProxy] has sent always has one, with the further names that are listed there.
 //
 // Behind [Handler] or [Mount], it undoes the rewrite of the innermost one and any later rewrites.
 // The outer ones are left to their own handlers.
@@ -53,7 +54,7 @@ func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
 //     has to listen for https as well.
 //
 // It also undoes a base path added by SetUpstream and the Forward rules run by
-// [Transport]. Paths are not mapped after an irreversible rule, or if there is
+// NewProxy or [Transport]. Paths are not mapped after an irreversible rule, or if there is
 // a base path and Forward rules removed more than had been added or matched a
 // path template.
 //
@@ -70,7 +71,7 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	}
 	router, _ := r.Context().Value(httpcopy.RouterKey{}).(rewrite.Router)
 	isCompleted := w.OwnsURL(r) && strings.EqualFold(r.URL.Host, w.Client().Host) // by the handler, to make links of it
-	if namesUpstream(r) && !isCompleted {
+	if namesUpstream(r) && !isCompleted || httpcopy.ProxiedOf(r) != nil {
 		return inverseOfProxy(w, r, aliases).WithRouter(router)
 	}
 	return inverseOfHandler(w, r, aliases).WithRouter(router)
@@ -83,8 +84,12 @@ func inverseOfProxy(w *httpcopy.Record, r *http.Request, aliases []string) rewri
 		upstream.Path = withoutEdits(upstream.Path, w.Mount())
 	}
 	x := exchangeOf(w, r, upstream.Path)
-	if w.Mount() != nil {
+	isMounted, isOfNewProxy := w.Mount() != nil, httpcopy.ProxiedOf(r) != nil
+	if isMounted || isOfNewProxy {
 		x.UpstreamPort = unusualPort(r.URL.Host)
+	}
+	if isMounted && isOfNewProxy { // which has sent that host in X-Forwarded-Host
+		aliases = append(slices.Clip(aliases), w.First().Client().Host)
 	}
 	return inrewrite.WithExchange(rewrite.NewInverse(publicURL(w), upstream, w.Result, aliases...), x)
 }

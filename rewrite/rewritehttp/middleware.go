@@ -13,8 +13,8 @@ import (
 // Middleware returns a handler that cleans each request's URL with in, applies
 // the rules of p for hook h, and passes a rewritten copy of the request to
 // next. The copy is made by [WithInverse], so [ModifyResponse] works. To run
-// two hooks, nest two handlers with BeforeLocation outermost; use [Transport]
-// for Forward. Rules of a hook that nothing runs have no effect, which
+// two hooks, nest two handlers with BeforeLocation outermost. Forward is run by
+// [NewProxy] or [Transport]. Rules of a hook that nothing runs have no effect, which
 // [rewrite.Program.LintFor] reports.
 //
 // A rejected URL gets 400 Bad Request with the error text, and next is not
@@ -36,6 +36,7 @@ import (
 // The copy costs one allocation. Any single action adds at most one for its result,
 // and a new path with escapes one more for its decoded form.
 func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http.Handler) http.Handler {
+	concernsProxy := httpcopy.HasForwardRules(p) && (h == rewrite.AfterLocation || h == rewrite.Forward)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var c Change
 		oldPath, err := c.compute(p, h, in, r)
@@ -43,10 +44,24 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		rewritten := c.copyOf(r, oldPath)
+		var rewritten *http.Request
+		if concernsProxy {
+			rewritten = c.copyWithHookRun(r, oldPath, p, h)
+		} else {
+			rewritten = c.copyOf(r, oldPath)
+		}
 		defer httpcopy.Release(rewritten, r, r.MultipartForm)
 		next.ServeHTTP(w, rewritten)
 	})
+}
+
+// copyWithHookRun is like copyOf, and tells NewProxy in the same allocation that a hook of p has run.
+func (c *Change) copyWithHookRun(r *http.Request, oldPath string, p *rewrite.Program, h rewrite.Hook) *http.Request {
+	both := &struct {
+		record httpcopy.Record
+		run    httpcopy.HookRun
+	}{run: httpcopy.HookRun{Context: r.Context(), Program: p, Hook: h}}
+	return both.record.Copy(&both.run, r, (*httpcopy.Change)(c), oldPath)
 }
 
 // Rewrite cleans and rewrites the URL as [Middleware] does, but changes r in
@@ -58,8 +73,8 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 // 400 Bad Request.
 //
 // Rewrite records nothing in the request's context, which [SetUpstream],
-// [SetForwarded] and [Inverse] rely on. Use Middleware in front of an
-// httputil.ReverseProxy.
+// [SetForwarded], [Inverse] and the Forward rules of [NewProxy] rely on. Use Middleware
+// in front of an httputil.ReverseProxy.
 func Rewrite(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, r *http.Request) (c Change, err error) {
 	oldPath, err := c.compute(p, h, in, r)
 	if err != nil {

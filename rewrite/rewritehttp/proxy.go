@@ -1,129 +1,198 @@
 package rewritehttp
 
+// A whole reverse proxy, and what it makes of a request.
+
 import (
+	"io"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 
-// SetUpstream routes pr.Out to target, like ProxyRequest.SetURL: it sets the
-// scheme and address and prepends target's path and query, preserving escapes.
-// Unlike SetURL it keeps the Host header. target is not modified.
+// NewProxy returns a reverse proxy to target. It takes the place of [httputil.NewSingleHostReverseProxy]:
 //
-// It also restores the query that [Middleware] or [With] produced, from which
-// httputil has dropped parameters it cannot parse, such as "a=1;b=2". Edit
-// Out's query only after this call, and note that URL.Query may not show all of
-// it. The query is not restored if pr.In did not come from With, if pr.Out did,
-// or if [Apply] ran query rules on pr.Out.
+//	mux.Handle("/app/", rewritehttp.Mount("/app", rewritehttp.NewProxy(target)))
 //
-// A [Handler] or [Mount] around the proxy learns of target, and maps its URLs back.
+// It copies target, and panics unless that is an http or https URL with a host and without user
+// information. It does not balance, retry or check health. For a canary, pick a backend in a handler,
+// and call that backend's proxy.
 //
-// Forward rules in [Transport] see the joined path, and target's host if
-// Out.Host is empty. To avoid that, use a target without a path and add the
-// prefix with a rule.
-func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
-	out := pr.Out.URL
-	if httpcopy.FromSameCopy(pr.In, pr.Out) {
-		out.RawQuery = pr.In.URL.RawQuery
+// # The request
+//
+// The request is sent as by [SetUpstream]: it gets target's path and query in front of its own, and keeps
+// its escapes, its exact query and its Host. A virtual host therefore needs a [rewrite.SetHost] rule.
+//
+// Unless [Mount], [Handler], [Middleware] or routehttp.Route has cleaned the URL, the proxy does so with
+// the default [rewrite.Input]. If the request's Form has been parsed, it then drops the parameters that
+// package url could not parse, since no check of the Form has seen them. It also cleans a path that has
+// changed since one of those handlers. The path may lack its first slash, as after [http.StripPrefix].
+//
+// That Input takes ..%2F for a name, but nginx and many other servers resolve it. To keep clients below
+// target's path on such a server, put a Handler with Input.Strict in front.
+//
+// The proxy then runs the Forward rules of each program whose AfterLocation rules have been run by a
+// Handler, a Middleware or routehttp.Route, the outermost first. They see target's path in front of the
+// request's. Each program runs once, so neither a Middleware for Forward nor a [Transport] repeats it.
+//
+// An offer to upgrade to h2c is withdrawn, because the requests in that tunnel would pass no rule or
+// guard. Other upgrades, such as WebSockets, are passed on.
+//
+// # Forwarding headers
+//
+// The client's Forwarded header is dropped, and these are replaced in all their spellings:
+//
+//   - X-Forwarded-For is the address of the connection. For a request that [TrustHTTPS] believes, that
+//     is appended to the balancer's list.
+//   - X-Forwarded-Proto is the scheme of the connection, or https for such a request.
+//   - X-Forwarded-Host is the client's host inside a Mount or Handler, and otherwise the Host of the
+//     request that the proxy was given.
+//   - X-Forwarded-Prefix is sent only inside a [Public] for Locations, where no mount adds the prefix again.
+//
+// Others, such as X-Real-IP, pass as the client has sent them.
+//
+// # The response
+//
+// It is mapped back by [ModifyResponse] with [Inverse]. That also recognizes a host name of the request
+// with target's port, as nginx writes it, unless the port is 80 or 443. Inside a mount, it recognizes the
+// client's host as well.
+//
+// If there is no response, the client gets the text of one of these statuses:
+//
+//   - 400 if the URL or a rewrite was refused. Such a request is never sent.
+//   - 413 for an [http.MaxBytesError].
+//   - 499 if the request's context was canceled, as it is when the client has left.
+//   - 504 for a timeout.
+//   - 502 for anything else.
+//
+// Only the last two are logged, to the proxy's ErrorLog and without the query.
+//
+// # Adjusting it
+//
+// Set the fields of the result before it serves requests. A replacement for Rewrite or ModifyResponse has
+// to call the old function, unless the latter is another result of this package's ModifyResponse. An
+// ErrorHandler of your own gets a refusal as an error that matches [rewrite.ErrRefused], or else finds it
+// with [context.Cause] of its request's context.
+//
+// All proxies share their buffers and one [NewProxyTransport], so even a proxy for each request leaks
+// nothing. To change a setting of the connections, set Transport to a NewProxyTransport of your own.
+func NewProxy(target *url.URL) *httputil.ReverseProxy {
+	if fault := faultOfTarget(target); fault != "" {
+		panic("rewritehttp: NewProxy: " + fault) // without the target, which may hold a password
 	}
-	if target.RawQuery != "" && out.RawQuery != "" {
-		out.RawQuery = target.RawQuery + "&" + out.RawQuery
-	} else {
-		out.RawQuery += target.RawQuery
+	upstream := *target
+	proxy := &httputil.ReverseProxy{
+		Rewrite:        func(pr *httputil.ProxyRequest) { prepare(pr, &upstream) },
+		ModifyResponse: unlessRefused(ModifyResponse(nil)),
+		Transport:      sharedTransport{},
+		BufferPool:     sharedBuffers{},
 	}
-	base := httpcopy.EscapedPath(target, "")
-	httpcopy.SetPath(out, joinPaths(base, httpcopy.EscapedPath(out, "")))
-	out.Scheme, out.Host = target.Scheme, target.Host
-	noteUpstream(pr, base)
+	proxy.ErrorHandler = func(w http.ResponseWriter, r *http.Request, err error) { answerError(w, r, err, proxy.ErrorLog) }
+	return proxy
 }
 
-// noteUpstream tells the writers around a proxy where the request goes, since they never see pr.Out.
-func noteUpstream(pr *httputil.ProxyRequest, base string) {
-	w, out := httpcopy.RecordOf(pr.Out), pr.Out.URL
-	if w == nil {
+// faultOfTarget says why NewProxy cannot use target, or returns "".
+func faultOfTarget(target *url.URL) string {
+	const remedy = ": pass a URL such as http://127.0.0.1:9001"
+	switch {
+	case target == nil:
+		return "the target is nil" + remedy
+	case target.Scheme != "http" && target.Scheme != "https":
+		return "the target's scheme is neither http nor https" + remedy
+	case target.Host == "":
+		return "the target has no host" + remedy
+	case target.User != nil || strings.Contains(target.Host, "@"):
+		return "the target has user information, which would not be sent: set the Authorization header instead"
+	}
+	return ""
+}
+
+// prepare is the proxy's Rewrite function. It changes pr.Out in place, in case a caller's own function,
+// which wraps this one, holds that pointer.
+func prepare(pr *httputil.ProxyRequest, target *url.URL) {
+	err := cleanUnlessDone(pr)
+	if err != nil {
+		makeUnsendable(pr.Out, err)
 		return
 	}
-	w.SetSecureBackend(out.Scheme == "https" && publicURL(w).Scheme != "https" && !isForwardedFromHTTPS(pr.In))
-	if m := w.Mount(); m != nil {
-		path := httpcopy.EscapedPath(out, "")
-		m.SetUpstream(&httpcopy.Upstream{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: path})
-	}
-}
-
-// isForwardedFromHTTPS reads a header that any client can send. So it may only keep a URL from
-// becoming http, and must never make one https.
-func isForwardedFromHTTPS(r *http.Request) bool {
-	first, _, _ := strings.Cut(r.Header.Get(forwardedProto), ",")
-	return strings.EqualFold(strings.TrimSpace(first), "https")
-}
-
-// joinPaths joins two escaped paths at one slash.
-func joinPaths(base, path string) string {
-	base = strings.TrimSuffix(base, "/")
-	if base != "" && base[0] != '/' {
-		base = "/" + base
-	}
-	if path[0] != '/' {
-		base += "/"
-	}
-	return base + path
-}
-
-// Transport returns a RoundTripper that applies Forward rules to a copy of each
-// request and passes it to next, or to http.DefaultTransport if next is nil.
-// forward returns the program for the request's backend and may be called
-// concurrently. If that is nil or has no Forward rules, the request is passed
-// on unchanged. Retry logic should wrap this RoundTripper and set URL.Host for
-// each attempt.
-//
-// It does not clean the URL. The response's Request is the copy, and
-// CloseIdleConnections is forwarded to next.
-//
-// If the rewrite is rejected, it closes the body and returns an error that
-// matches [rewrite.ErrRefused]. ReverseProxy.ErrorHandler should then respond
-// with 400, not 502.
-func Transport(forward func(*http.Request) *rewrite.Program, next http.RoundTripper) http.RoundTripper {
-	if next == nil {
-		next = http.DefaultTransport
-	}
-	return &transport{forward, next}
-}
-
-type transport struct {
-	forward func(*http.Request) *rewrite.Program
-	next    http.RoundTripper
-}
-
-func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
-	p := t.forward(r)
-	if p.Touches(rewrite.Forward) == 0 {
-		return t.next.RoundTrip(r)
-	}
-	u, err := URL(r)
-	before := u
-	var result rewrite.Result
-	if err == nil {
-		result, err = p.Apply(rewrite.Forward, &u, nil)
-	}
+	SetUpstream(pr, target)
+	err = runForwardRules(pr.Out)
 	if err != nil {
-		if r.Body != nil {
-			r.Body.Close()
-		}
-		return nil, err
+		makeUnsendable(pr.Out, err)
+		return
 	}
-	if httpcopy.RecordOf(r) != nil {
-		return t.next.RoundTrip(new(httpcopy.Record).CopyForward(r, &httpcopy.Change{Before: before, After: u, Result: result}))
-	}
-	return t.next.RoundTrip(With(r, u))
+	replaceForwarded(pr)
+	withdrawH2C(pr.Out.Header)
+	letTransportEndStream(pr)
 }
 
-// CloseIdleConnections is what http.Client.CloseIdleConnections calls.
-func (t *transport) CloseIdleConnections() {
-	if c, ok := t.next.(interface{ CloseIdleConnections() }); ok {
-		c.CloseIdleConnections()
+// cleanUnlessDone sees to it that pr.Out has a Record and a clean path, which cannot leave a base path.
+func cleanUnlessDone(pr *httputil.ProxyRequest) error {
+	u, err := URL(pr.In)
+	if err != nil {
+		return err
+	}
+	record := httpcopy.RecordOf(pr.In)
+	if record != nil && u.Path == record.NewPath {
+		return nil
+	}
+	if !strings.HasPrefix(u.Path, "/") {
+		u.Path = "/" + u.Path
+	}
+	if pr.In.Form != nil {
+		u.RawQuery = pr.Out.URL.RawQuery // from which httputil has dropped what Form lacks
+	}
+	err = new(rewrite.Input).Clean(&u, nil)
+	if err != nil {
+		return err
+	}
+	if record != nil {
+		httpcopy.SetPath(pr.Out.URL, u.Path)
+		return nil
+	}
+	*pr.Out = *WithInverse(pr.Out, u, u, rewrite.Result{})
+	return nil
+}
+
+// runForwardRules runs those that are due, and marks out as a request of NewProxy.
+func runForwardRules(out *http.Request) error {
+	due, done := httpcopy.ForwardPrograms(out)
+	for _, p := range due {
+		rewritten, err := withForwardRules(p, out)
+		if err != nil {
+			return err
+		}
+		*out = *rewritten
+	}
+	*out = *out.WithContext(&httpcopy.Proxied{Context: out.Context(), Forwarded: append(due, done...)})
+	return nil
+}
+
+// withdrawH2C removes an offer to upgrade to HTTP/2. httputil has left at most one Upgrade header.
+func withdrawH2C(header http.Header) {
+	offers := header["Upgrade"]
+	if len(offers) == 0 {
+		return
+	}
+	isH2C := func(offer string) bool { return strings.EqualFold(strings.TrimSpace(offer), "h2c") }
+	if slices.ContainsFunc(strings.Split(offers[0], ","), isH2C) {
+		delete(header, "Upgrade")
+		delete(header, "Connection")
+	}
+}
+
+// letTransportEndStream lets the transport close the body of an HTTP/2 request. httputil prevents that,
+// because closing blocks in HTTP/1. But only that ends a read from a silent client, for which the transport
+// waits, so a gRPC stream would hang whenever its server ends first.
+func letTransportEndStream(pr *httputil.ProxyRequest) {
+	if pr.In.ProtoMajor >= 2 && pr.Out.Body != nil {
+		pr.Out.Body = struct {
+			io.Reader
+			io.Closer
+		}{pr.Out.Body, pr.In.Body}
 	}
 }

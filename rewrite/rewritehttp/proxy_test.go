@@ -1,8 +1,10 @@
 package rewritehttp_test
 
+// What NewProxy sends to its backend, and how it maps the response.
+
 import (
+	"crypto/tls"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -10,248 +12,227 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/routehttp"
 )
 
-// proxyTo is the usual proxy: rules in front, everything sent to target.
-func proxyTo(target *url.URL, p *rewrite.Program) http.Handler {
-	return rewritehttp.Middleware(p, rewrite.AfterLocation, nil, &httputil.ReverseProxy{
-		Rewrite: func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, target) },
-	})
+// newProxy returns a NewProxy whose backend is in memory.
+func newProxy(upstream string, backend http.HandlerFunc) *httputil.ReverseProxy {
+	target, _ := url.Parse(upstream)
+	proxy := rewritehttp.NewProxy(target)
+	proxy.Transport = inMemory{backend}
+	return proxy
 }
 
-// Byte for byte, from a client's socket to an upstream's.
-func TestProxyOnTheWire(t *testing.T) {
-	up := newUpstream(t)
-	addr := serve(t, proxyTo(up.url, rules(rewrite.TrimPathPrefix("/api"))))
-	for _, c := range []struct{ target, want string }{ // want empty: 400, and nothing sent
-		{"/", "/"},
-		{"/api", "/"},
-		{"/api?", "/?"},
-		{"/api?x=1", "/?x=1"},
-		{"/api/a%2Fb", "/a%2Fb"},
-		{"/api/a%2fb", "/a%2fb"},
-		{"/%61pi/a%2Fb", "/a%2Fb"},
-		{"/api/%252e%252e/b", "/%252e%252e/b"},
-		{"/api/b%00.php", "/b%00.php"},
-		{"/api/x%0d%0aSet-Cookie:y", "/x%0d%0aSet-Cookie:y"},
-		{"/api/b%3Fc%23d", "/b%3Fc%23d"},
-		{"/api/%c0%ae%c0%ae/b", "/%c0%ae%c0%ae/b"},
-		{"/api/caf%C3%A9/é", "/caf%C3%A9/%C3%A9"},
-		{`/api/a%2Fb\c|`, "/a%2Fb%5Cc%7C"},
-		{"/api/!$&'()*+,;=:@[]-._~", "/!$&'()*+,;=:@[]-._~"},
-		{"/api//other.example/x", "/other.example/x"},
-		{"//other.example/x", "//other.example/x"},
-		{"/apix/y", "/apix/y"},
-		{"/api../admin", "/api../admin"},
-		{"/api%2f..%2fadmin", "/api%2f..%2fadmin"},
-		{"/api/../admin", ""},
-		{"/api/%2E%2e/admin", ""},
-		{"/api/a#b", ""},
-		{"http://shop.example/api/a%2Fb?x", "/a%2Fb?x"},
-		{"http:foo", ""},
-		{"/api/x?a=1;b=2&c=%zz&d", "/x?a=1;b=2&c=%zz&d"},
-		{"/api/x??&&%74=+;", "/x??&&%74=+;"},
+func showTarget(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Host, r.URL.RequestURI()) }
+
+// forwardRules returns a program with only those.
+func forwardRules(actions ...rewrite.Action) *rewrite.Program { return forward(actions...)(nil) }
+
+func TestNewProxyPanicsWithoutShowingTheTarget(t *testing.T) {
+	for want, target := range map[string]*url.URL{
+		"is nil":                 nil,
+		"neither http nor https": {Scheme: "secret", Opaque: "9001"},
+		"has no host":            {Scheme: "http", Path: "/secret"},
+		"has user information":   {Scheme: "https", Host: "web", User: url.UserPassword("ann", "secret")},
+		"would not be sent":      {Scheme: "https", Host: "ann:secret@web"},
 	} {
-		t.Run(c.target, func(t *testing.T) {
-			status, _ := send(t, addr, c.target)
-			m, ok := up.got()
-			if c.want == "" {
-				if ok || status != 400 {
-					t.Errorf("status %d, upstream got %v", status, m)
-				}
-				return
-			}
-			if want := (message{c.want, "shop.example"}); status != 200 || m != want {
-				t.Errorf("status %d, upstream got %v, want %v", status, m, want)
-			}
+		func() {
+			defer func() {
+				message := fmt.Sprint(recover())
+				assert.Contains(t, message, want)
+				assert.NotContains(t, message, "secret")
+			}()
+			rewritehttp.NewProxy(target)
+		}()
+	}
+}
+
+func TestNewProxyCopiesTheTarget(t *testing.T) {
+	target := &url.URL{Scheme: "http", Host: "web", Path: "/site"}
+	proxy := rewritehttp.NewProxy(target)
+	proxy.Transport = inMemory{http.HandlerFunc(showTarget)}
+	target.Path = "/other"
+	assert.Equal(t, "shop.example/site/a", outcome(proxy, read(t, "GET /a")))
+}
+
+func TestNewProxyCleansWhatNoHandlerHas(t *testing.T) {
+	proxy := newProxy("http://web/site?k=1", showTarget)
+	parsing := func(next http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.ParseForm()
+			next.ServeHTTP(w, r)
 		})
 	}
-}
-
-func TestProxyHost(t *testing.T) {
-	up := newUpstream(t)
-	for name, c := range map[string]struct {
-		p          *rewrite.Program
-		head, want string
-	}{
-		"the client's": {nil, "GET / HTTP/1.1\r\nHost: Shop.example:81\r\n", "Shop.example:81"},
-		"set":          {rules(rewrite.SetHost("b.example:8080")), "GET / HTTP/1.1\r\nHost: shop.example\r\n", "b.example:8080"},
-		"absolute":     {nil, "GET http://a.example/ HTTP/1.1\r\nHost: shop.example\r\n", "a.example"},
-		"absolute set": {rules(rewrite.SetHost("b.example")), "GET http://a.example/ HTTP/1.1\r\nHost: shop.example\r\n", "b.example"},
-		"none":         {nil, "GET / HTTP/1.0\r\n", up.url.Host},
-	} {
-		t.Run(name, func(t *testing.T) {
-			status, _ := sendHead(t, serve(t, proxyTo(up.url, c.p)), c.head+"Connection: close\r\n\r\n")
-			if m, _ := up.got(); status != 200 || m != (message{"/", c.want}) {
-				t.Errorf("status %d, upstream got %v, want host %s", status, m, c.want)
-			}
-		})
-	}
-}
-
-// Over HTTP/2 and TLS, with a body, which the copies of the request share.
-func TestProxyHTTP2(t *testing.T) {
-	up := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		fmt.Fprint(w, r.Host, " ", r.RequestURI, " ")
-		io.Copy(w, r.Body)
-	}))
-	defer up.Close()
-	target, err := url.Parse(up.URL)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var seen rewrite.URL
-	proxy := proxyTo(target, rules(rewrite.TrimPathPrefix("/api"), rewrite.SetHost("b.example")))
-	s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.ProtoMajor != 2 {
-			t.Errorf("protocol %s", r.Proto)
-		}
-		seen, _ = rewritehttp.URL(r)
-		proxy.ServeHTTP(w, r)
-	}))
-	s.EnableHTTP2 = true
-	s.StartTLS()
-	defer s.Close()
-	res, err := s.Client().Post(s.URL+"/api/a%2Fb?x=1;y", "text/plain", strings.NewReader("the body"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer res.Body.Close()
-	if got, err := io.ReadAll(res.Body); err != nil || string(got) != "b.example /a%2Fb?x=1;y the body" {
-		t.Errorf("%s, %v", got, err)
-	}
-	if want := s.URL + "/api/a%2Fb?x=1;y"; seen.String() != want {
-		t.Errorf("URL is %s, want %s", seen, want)
-	}
-}
-
-func TestSetUpstreamJoins(t *testing.T) {
-	for _, c := range []struct{ target, path, want string }{
-		{"http://b.example", "/x", "/x"},
-		{"http://b.example/", "/x", "/x"},
-		{"http://b.example/v1", "/x", "/v1/x"},
-		{"http://b.example/v1/", "/x", "/v1/x"},
-		{"http://b.example/v1", "/", "/v1/"},
-		{"http://b.example/v1//", "/x", "/v1//x"},
-		{"http://b.example/v1", "//x", "/v1//x"},
-		{"http://b.example/v%2F1", "/a%2fb", "/v%2F1/a%2fb"},
-		{"http://b.example/caf%C3%A9!", "/%61", "/caf%C3%A9!/%61"},
-		{"http://b.example/my app", "/a%2F..%2F..%2Fadmin", "/my%20app/a%2F..%2F..%2Fadmin"}, // url.Parse keeps the space
-		{"http://b.example/b|c", "/a%2Fb", "/b%7Cc/a%2Fb"},
-		{"http://b.example?k=1", "/x", "/x?k=1"},
-		{"http://b.example?k=1", "/x?y=2", "/x?k=1&y=2"},
-		{"http://b.example", "/x?y=2", "/x?y=2"},
-		{"http://b.example", "/x?", "/x?"},
-	} {
-		t.Run(c.target+c.path, func(t *testing.T) {
-			target, err := url.Parse(c.target)
-			if err != nil {
-				t.Fatal(err)
-			}
-			before := *target
-			in := read(t, "GET "+c.path)
-			pr := &httputil.ProxyRequest{In: in, Out: in.Clone(t.Context())}
-			rewritehttp.SetUpstream(pr, target)
-			if got := pr.Out.URL.RequestURI(); got != c.want || pr.Out.URL.Scheme != "http" || pr.Out.URL.Host != "b.example" || pr.Out.Host != "shop.example" {
-				t.Errorf("got %s, Host %s, want %s", pr.Out.URL, pr.Out.Host, c.want)
-			}
-			std := &httputil.ProxyRequest{In: in, Out: in.Clone(t.Context())}
-			std.SetURL(target)
-			if got := std.Out.URL.RequestURI(); got != c.want {
-				t.Errorf("SetURL has %s, want %s", got, c.want)
-			}
-			if *target != before || in.URL.RequestURI() != c.path {
-				t.Error("target or In was modified")
-			}
-		})
-	}
-	// A target made by hand may lack the slash, which String would supply.
-	in := read(t, "GET /x")
-	in.URL.Path = "x"
-	pr := &httputil.ProxyRequest{In: in, Out: in.Clone(t.Context())}
-	rewritehttp.SetUpstream(pr, &url.URL{Scheme: "http", Host: "b.example", Path: "v1"})
-	if got := pr.Out.URL.RequestURI(); got != "/v1/x" {
-		t.Errorf("got %s", got)
-	}
-}
-
-// Whose query is sent: that of the last rewriting, never one that a rule has
-// already judged and cut.
-func TestSetUpstreamQuery(t *testing.T) {
-	const dirty = "a=1;b=2&c=%zz&d&e=5"
-	keepE := rules(rewrite.KeepQuery("e"))
-	none := rules(rewrite.SetHost("b.example"))
-	apply := func(p *rewrite.Program) func(*httputil.ProxyRequest) {
-		return func(pr *httputil.ProxyRequest) {
-			if _, err := rewritehttp.Apply(p, rewrite.AfterLocation, pr.Out); err != nil {
-				panic(err)
-			}
-		}
-	}
-	with := func(p *rewrite.Program) func(*httputil.ProxyRequest) {
-		return func(pr *httputil.ProxyRequest) {
-			u, err := rewritehttp.URL(pr.In)
-			if err == nil {
-				_, err = p.Apply(rewrite.AfterLocation, &u, nil)
-			}
-			if err != nil {
-				panic(err)
-			}
-			pr.Out = rewritehttp.With(pr.Out, u)
-		}
-	}
-	middleware := func(p *rewrite.Program) func(http.Handler) http.Handler {
-		return func(next http.Handler) http.Handler {
-			return rewritehttp.Middleware(p, rewrite.AfterLocation, nil, next)
-		}
-	}
-	plain := func(next http.Handler) http.Handler { return next }
-	idle := func(*httputil.ProxyRequest) {}
+	keeping := rewritehttp.Handler(nil, &rewrite.Input{DotSegments: rewrite.KeepDotSegments}, proxy)
 	for _, c := range []struct {
-		name   string
-		query  string
-		before func(http.Handler) http.Handler
-		in     func(*httputil.ProxyRequest) // in Rewrite, before SetUpstream
-		want   string
+		handler    http.Handler
+		line, want string
 	}{
-		{"Middleware", dirty, middleware(none), idle, dirty},
-		{"Middleware cuts", dirty, middleware(keepE), idle, "e=5"},
-		{"Middleware, then a copy", dirty, func(next http.Handler) http.Handler {
-			return middleware(none)(http.StripPrefix("/x", next))
-		}, idle, dirty},
-		{"With in Rewrite", dirty, plain, with(none), dirty},
-		{"With in Rewrite cuts", dirty, plain, with(keepE), "e=5"},
-		{"Middleware and With", dirty, middleware(none), with(none), dirty},
-		// What httputil leaves of the query is what the rules leave of it, so
-		// that the strings do not tell whether the rules ran.
-		{"With cuts what httputil cut", "a=1;b=2&e=5", plain, with(keepE), "e=5"},
-		{"Middleware, With cuts what httputil cut", "a=1;b=2&e=5", middleware(none), with(keepE), "e=5"},
-		{"Apply cuts what httputil cut", "a=1;b=2&e=5", plain, apply(keepE), "e=5"},
-		{"Middleware, Apply cuts what httputil cut", "a=1;b=2&e=5", middleware(none), apply(keepE), "e=5"},
-		{"Middleware, Apply without query rules", dirty, middleware(none), apply(none), dirty},
-		// Nobody has judged the query: as with SetURL.
-		{"neither", "a=1;b=2&e=5", plain, idle, "e=5"},
-		{"Middleware, edited by hand", dirty, middleware(none), func(pr *httputil.ProxyRequest) {
-			pr.Out.URL.RawQuery = "k=v"
-		}, dirty},
-		{"edited by hand", dirty, plain, func(pr *httputil.ProxyRequest) {
-			pr.Out.URL.RawQuery = "k=v"
-		}, "k=v"},
+		{proxy, "GET /a%2Fb|c?x=1;y=%zz", "shop.example/site/a%2Fb%7Cc?k=1&x=1;y=%zz"},
+		{proxy, "GET http://other.example/a", "other.example/site/a?k=1"},
+		{proxy, "GET /%2e%2e/private", "400"},
+		{proxy, "OPTIONS *", "400"},
+		{proxy, "CONNECT other.example:443", "400"},
+		{parsing(proxy), "GET /a?x=1;admin=1&z=3", "shop.example/site/a?k=1&z=3"},
+		{http.StripPrefix("/app/", proxy), "GET /app/a%2Fb", "shop.example/site/a%2Fb?k=1"},
+		{http.StripPrefix("/app", proxy), "GET /app", "shop.example/site/?k=1"},
+		{http.StripPrefix("/app", proxy), "GET /app../private", "400"},
+		{rewritehttp.Mount("/m", http.StripPrefix("/app", proxy)), "GET /m/app../private", "400"},
+		{rewritehttp.Mount("/m", http.StripPrefix("/app/", proxy)), "GET /m/app/a?x;y", "shop.example/site/a?k=1&x;y"},
+		{keeping, "GET /a/../b|c", "shop.example/site/a/../b%7Cc?k=1"},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			up := newUpstream(t)
-			addr := serve(t, c.before(&httputil.ReverseProxy{Rewrite: func(pr *httputil.ProxyRequest) {
-				c.in(pr)
-				rewritehttp.SetUpstream(pr, up.url)
-			}}))
-			status, _ := send(t, addr, "/x/y?"+c.query)
-			m, _ := up.got()
-			got, err := url.ParseRequestURI(m.target)
-			if err != nil || status != 200 || got.RawQuery != c.want {
-				t.Errorf("status %d, upstream got %s, want query %s", status, m.target, c.want)
-			}
-		})
+		assert.Equal(t, c.want, outcome(c.handler, read(t, c.line)), c.line)
+	}
+}
+
+func TestNewProxyLeavesTheCallersRequestAlone(t *testing.T) {
+	r := read(t, "GET /a|b?x;y").WithContext(t.Context())
+	r.Header.Set("X_Forwarded_For", "203.0.113.9")
+	before := r.Clone(r.Context())
+	outcome(newProxy("http://web/site", showTarget), r)
+	assert.Equal(t, before, r)
+}
+
+func TestNewProxyReplacesTheForwardingHeaders(t *testing.T) {
+	proxy := newProxy("http://web", func(w http.ResponseWriter, r *http.Request) {
+		for name := range r.Header {
+			assert.NotContains(t, name, "_")
+		}
+		for _, name := range []string{"X-Forwarded-For", "X-Forwarded-Proto", "X-Forwarded-Host", "X-Forwarded-Prefix", "Forwarded"} {
+			fmt.Fprint(w, r.Header[name])
+		}
+	})
+	renaming := rules(rewrite.TrimPathPrefix("/app"), rewrite.SetHost("web.internal"))
+	const usual = "[192.0.2.1][http][shop.example][][]"
+	for name, c := range map[string]struct {
+		handler http.Handler
+		want    string
+	}{
+		"alone":                    {proxy, usual},
+		"in a mount":               {rewritehttp.Mount("/app", proxy), usual},
+		"in a Handler":             {rewritehttp.Handler(renaming, nil, proxy), usual},
+		"behind a Middleware":      {rewritehttp.Middleware(renaming, rewrite.AfterLocation, nil, proxy), "[192.0.2.1][http][web.internal][][]"},
+		"in Public":                {rewritehttp.Mount("/app", rewritehttp.Public(proxy)), "[192.0.2.1][http][shop.example][/app][]"},
+		"in Public and two mounts": {rewritehttp.Mount("/app", rewritehttp.Mount("/en", rewritehttp.Public(proxy))), "[192.0.2.1][http][shop.example][/app/en][]"},
+		"in Public for cookies":    {rewritehttp.Mount("/app", rewritehttp.Public(proxy, rewrite.MapCookiePath)), usual},
+		"in a mount in Public":     {rewritehttp.Mount("/app", rewritehttp.Public(rewritehttp.Mount("/en", proxy))), usual},
+		"trusted":                  {rewritehttp.TrustHTTPS(proxy, always), "[claimed, again, 192.0.2.1][https][shop.example][][]"},
+	} {
+		r := read(t, "GET /app/en/x")
+		r.RemoteAddr = "192.0.2.1:1234"
+		for _, header := range []string{"X-Forwarded-For", "X-Forwarded-Proto", "X-Forwarded-Host", "X-Forwarded-Prefix", "Forwarded"} {
+			r.Header[header] = []string{"claimed", "again"}
+			r.Header[strings.ReplaceAll(header, "-", "_")] = []string{"claimed", "again"}
+		}
+		assert.Equal(t, c.want, outcome(c.handler, r), name)
+	}
+
+	r := read(t, "GET /")
+	r.TLS = new(tls.ConnectionState)
+	assert.Equal(t, "[][https][shop.example][][]", outcome(proxy, r), "over TLS, from an unknown address")
+}
+
+func TestNewProxyWithdrawsOnlyTheUpgradeToH2C(t *testing.T) {
+	proxy := newProxy("http://web", func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, r.Header["Connection"], r.Header["Upgrade"])
+	})
+	for offer, want := range map[string]string{"h2c": "[] []", "websocket, H2C": "[] []", "websocket": "[Upgrade] [websocket]"} {
+		r := read(t, "GET /")
+		r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {offer}}
+		assert.Equal(t, want, outcome(proxy, r), offer)
+	}
+}
+
+func TestNewProxyRunsForwardRulesOnce(t *testing.T) {
+	a, b := forwardRules(rewrite.AddPathPrefix("/a")), forwardRules(rewrite.AddPathPrefix("/b"))
+	proxy := newProxy("http://web", showTarget)
+	transporting := func(p *rewrite.Program) http.Handler {
+		proxy := newProxy("http://web", showTarget)
+		proxy.Transport = rewritehttp.Transport(func(*http.Request) *rewrite.Program { return p }, proxy.Transport)
+		return proxy
+	}
+	handler := func(p *rewrite.Program, next http.Handler) http.Handler { return rewritehttp.Handler(p, nil, next) }
+	middleware := func(p *rewrite.Program, h rewrite.Hook, next http.Handler) http.Handler {
+		return rewritehttp.Middleware(p, h, nil, next)
+	}
+	table, err := route.NewTable([]route.Route[*rewrite.Program]{{Value: b}}, nil)
+	require.NoError(t, err)
+	routed := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, out, err := routehttp.Route(table, func(p *rewrite.Program) *rewrite.Program { return p }, nil, r)
+		require.NoError(t, err)
+		proxy.ServeHTTP(w, out)
+	})
+	for name, c := range map[string]struct {
+		handler http.Handler
+		want    string
+	}{
+		"Handler":                      {handler(a, proxy), "/a/x"},
+		"Middleware":                   {middleware(a, rewrite.AfterLocation, proxy), "/a/x"},
+		"only BeforeLocation":          {middleware(a, rewrite.BeforeLocation, proxy), "/x"},
+		"Route":                        {routed, "/b/x"},
+		"outermost first":              {handler(a, rewritehttp.Mount("/", routed)), "/b/a/x"},
+		"one program twice":            {handler(a, handler(b, handler(a, proxy))), "/b/a/x"},
+		"run by an inner Middleware":   {handler(a, middleware(a, rewrite.Forward, proxy)), "/a/x"},
+		"run by an outer Middleware":   {middleware(a, rewrite.Forward, handler(a, proxy)), "/a/x"},
+		"also in a Transport":          {handler(a, transporting(a)), "/a/x"},
+		"in a Middleware and that":     {middleware(a, rewrite.Forward, transporting(a)), "/a/x"},
+		"another one in a Transport":   {handler(a, transporting(b)), "/b/a/x"},
+		"with a base path":             {handler(a, newProxy("http://web/site", showTarget)), "/a/site/x"},
+		"with a proxy as its upstream": {handler(a, newProxy("http://web", proxy.ServeHTTP)), "/a/x"},
+	} {
+		assert.Equal(t, "shop.example"+c.want+"?p;q", outcome(c.handler, read(t, "GET /x?p;q")), name)
+	}
+}
+
+func TestForwardRulesCostAHandlerNoAllocation(t *testing.T) {
+	p, r, w := forwardRules(rewrite.AddPathPrefix("/a")), read(t, "GET /x"), httptest.NewRecorder()
+	next := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+	for _, h := range []http.Handler{rewritehttp.Handler(p, nil, next), rewritehttp.Middleware(p, rewrite.AfterLocation, nil, next)} {
+		assert.Equal(t, 1.0, testing.AllocsPerRun(100, func() { h.ServeHTTP(w, r) }))
+	}
+}
+
+func TestNewProxyMapsResponsesBack(t *testing.T) {
+	strip, rename := rewrite.Rule{Action: rewrite.TrimPathPrefix("/app")}, rewrite.SetHost("web.internal")
+	alone := func(proxy http.Handler) http.Handler { return proxy }
+	mounted := func(proxy http.Handler) http.Handler { return rewritehttp.Mount("/app", proxy) }
+	public := func(proxy http.Handler) http.Handler { return mounted(rewritehttp.Public(proxy)) }
+	trusted := func(proxy http.Handler) http.Handler { return rewritehttp.TrustHTTPS(mounted(proxy), always) }
+	handling := func(more rewrite.Rule) func(http.Handler) http.Handler {
+		return func(proxy http.Handler) http.Handler {
+			return rewritehttp.Handler(rewrite.MustCompile([]rewrite.Rule{strip, more}, nil), nil, proxy)
+		}
+	}
+	renaming, forwarding := handling(rewrite.Rule{Action: rename}), handling(rewrite.Rule{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/v2")})
+	middleware := func(proxy http.Handler) http.Handler {
+		return rewritehttp.Middleware(rewrite.MustCompile([]rewrite.Rule{strip, {Action: rename}}, nil), rewrite.AfterLocation, nil, proxy)
+	}
+	for _, c := range []struct {
+		around                   func(http.Handler) http.Handler
+		upstream, location, want string
+	}{
+		{alone, "http://web:9001/site", "http://web:9001/site/a", "http://shop.example/a"},
+		{alone, "http://web:9001", "http://shop.example:9001/docs/", "http://shop.example/docs/"},
+		{alone, "http://web:9001", "http://sso.example:9001/auth", "http://sso.example:9001/auth"},
+		{alone, "http://shop.example/site", "/site/a", "/a"},
+		{middleware, "http://web:9001", "http://web.internal:9001/docs/", "http://shop.example/app/docs/"},
+		{mounted, "http://web:9001", "/app/a", "/app/app/a"},
+		{mounted, "http://web:9001/app", "/app/a", "/app/a"},
+		{mounted, "https://web:9001", "https://shop.example:9001/docs/", "http://shop.example/app/docs/"},
+		{public, "http://web:9001", "http://shop.example:9001/app/a", "http://shop.example/app/a"},
+		{trusted, "http://web:9001", "http://shop.example:9001/a", "https://shop.example/app/a"},
+		{trusted, "http://web:9001", "https://shop.example/a", "https://shop.example/app/a"},
+		{renaming, "http://web:9001", "http://web.internal/a", "http://shop.example/app/a"},
+		{renaming, "http://web:9001", "http://shop.example/a", "http://shop.example/app/a"},
+		{forwarding, "http://web:9001", "/v2/a", "/app/a"},
+	} {
+		proxy := newProxy(c.upstream, http.RedirectHandler(c.location, http.StatusFound).ServeHTTP)
+		assert.Equal(t, "302 "+c.want, outcome(c.around(proxy), read(t, "GET /app/x")), "%s from %s", c.location, c.upstream)
 	}
 }

@@ -34,6 +34,7 @@ import (
 //
 // ModifyResponse and a [ResponseWriter] keep the paths too if they use the function [Inverse], but not with
 // [Change.Inverse]. A mount inside Public adds its own prefix. [Prefix] and [SetForwarded] are not affected.
+// With MapLocation, a [NewProxy] tells its backend the prefix in X-Forwarded-Prefix.
 // Outside a [Mount] or [Handler], as behind [Middleware] alone, Public changes nothing in the response.
 //
 // next gets a writer that supports what a ResponseWriter does. When it returns, the original request gets

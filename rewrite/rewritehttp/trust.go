@@ -16,6 +16,9 @@ import (
 // that uses https, package redirecthttp matches that scheme, and [SetForwarded] sends it. The request's
 // URL and TLS fields are not changed, and [URL] and the choice of routes still go by the connection.
 //
+// [NewProxy] takes such a request for one from the balancer. It sends X-Forwarded-Proto: https, and appends
+// to X-Forwarded-For instead of replacing it. So a client that isHTTPS believes can also claim any address.
+//
 // When next returns, the original request gets the Pattern that next has set, and the temporary files of
 // an upload are removed, as by [Middleware]. A request for which isHTTPS is true is copied, in one
 // allocation, so outer handlers see neither the path values nor the parsed form of next.

@@ -63,7 +63,8 @@ type Options struct {
 // Neither this handler nor a ServeMux takes %2F for a slash, but a file server does, as do many backends
 // of a proxy. If one is beside a guard, set [rewrite.Input].Strict, which refuses /admin%2Fsecret.
 //
-// A proxy belongs inside [rewritehttp.Mount] or [rewritehttp.Handler], which map its responses back.
+// A proxy other than [rewritehttp.NewProxy] belongs inside [rewritehttp.Mount] or [rewritehttp.Handler],
+// which map its responses back.
 //
 // # Differences from ServeMux
 //

@@ -4,7 +4,7 @@
 //
 //	handler, err := routehttp.NewHandler(nil,
 //		routehttp.On("GET /users/{id}", users),
-//		routehttp.On("/app/", rewritehttp.Mount("/app", proxy)),
+//		routehttp.On("/app/", rewritehttp.Mount("/app", rewritehttp.NewProxy(target))),
 //	)
 //
 // [Route] is for a proxy that keeps a table of its own, whose routes have rules instead
@@ -30,7 +30,7 @@ import (
 //
 // Route returns the value and a rewritten copy of r. The copy is made by
 // [rewritehttp.WithInverse], so [rewritehttp.ModifyResponse] can map the response
-// back. Forward rules are left to [rewritehttp.Transport]. r is not modified.
+// back. Forward rules are left to [rewritehttp.NewProxy] or [rewritehttp.Transport]. r is not modified.
 // A Location keeps the upstream's own path only if the same route of t takes that, and
 // no condition on a header or the method is involved; see [rewrite.NewInverse].
 //
@@ -100,19 +100,21 @@ func RouteWithPattern[T any](
 		r.Pattern = p.Host + cmp.Or(p.Path, "/")
 		setPathValues(r, t, &p, u.Path)
 	}
+	var program *rewrite.Program
 	if rules != nil {
-		after, err := rules(value).Apply(rewrite.AfterLocation, &u, nil)
+		program = rules(value)
+		after, err := program.Apply(rewrite.AfterLocation, &u, nil)
 		if err != nil {
 			return none, nil, err
 		}
 		result = result.Then(after)
 	}
-	return value, withRouter(r, &httpcopy.Change{Before: client, After: u, Result: result}, t, rules), nil
+	return value, withRouter(r, &httpcopy.Change{Before: client, After: u, Result: result}, program, t, rules), nil
 }
 
 // Status returns the status with which a proxy answers err: 404 if there is no
 // route, 400 if the URL or its rewrite was refused, and 502 for anything else.
-// Use it in the ErrorHandler of an httputil.ReverseProxy too, which gets the
+// Use it in the ErrorHandler of an httputil.ReverseProxy that you build by hand too, which gets the
 // refusals of Forward rules among the failures of the upstream.
 //
 // It does not know the errors of package split, which are the caller's to answer: with 500 if

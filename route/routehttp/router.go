@@ -3,8 +3,6 @@ package routehttp
 // Remembering the table that routed a request, so that its Inverse can ask where a Location leads.
 
 import (
-	"context"
-	"fmt"
 	"net/http"
 
 	"github.com/readdress/readdress/internal/httpcopy"
@@ -15,18 +13,20 @@ import (
 )
 
 // withRouter is like rewritehttp.WithInverse, and gives the request's Inverse a Router in the same allocation.
-func withRouter[T any](r *http.Request, c *httpcopy.Change, t *route.Table[T], rules func(T) *rewrite.Program) *http.Request {
+// p is the program whose AfterLocation rules have run, or nil.
+func withRouter[T any](r *http.Request, c *httpcopy.Change, p *rewrite.Program, t *route.Table[T], rules func(T) *rewrite.Program) *http.Request {
+	run := httpcopy.HookRun{Context: r.Context(), Program: p, Hook: rewrite.AfterLocation}
 	both := &struct {
 		record httpcopy.Record
 		router router[T]
-	}{router: router[T]{Context: r.Context(), table: t, rules: rules, routed: c.Before}}
+	}{router: router[T]{HookRun: run, table: t, rules: rules, routed: c.Before}}
 	both.router.record = &both.record
 	return both.record.Copy(&both.router, r, c, "")
 }
 
 // A router is the rewrite.Router of a request, and the context that carries it.
 type router[T any] struct {
-	context.Context
+	httpcopy.HookRun
 	table  *route.Table[T]
 	rules  func(T) *rewrite.Program
 	routed rewrite.URL
@@ -37,11 +37,8 @@ func (c *router[T]) Value(key any) any {
 	if key == (httpcopy.RouterKey{}) {
 		return c
 	}
-	return c.Context.Value(key)
+	return c.HookRun.Value(key)
 }
-
-// String keeps a handler that logs its context from logging the table.
-func (c *router[T]) String() string { return fmt.Sprint(c.Context) }
 
 // SameRoute implements rewrite.Router.
 func (c *router[T]) SameRoute(u rewrite.URL) bool {

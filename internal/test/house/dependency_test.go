@@ -39,25 +39,36 @@ func TestLinkedProgramGrowsAsTheReadmeStates(t *testing.T) {
 	megabytes, err := strconv.ParseFloat(claim[1], 64)
 	require.NoError(t, err)
 
-	plain := strippedSize(t, `package main
+	plain := stripped(t, `package main
 import "net/http"
 func main() { http.ListenAndServe("127.0.0.1:8080", http.StripPrefix("/api", http.NotFoundHandler())) }`)
-	rewriting := strippedSize(t, `package main
+	rewriting := stripped(t, `package main
 import ("net/http"; "`+modulePath+`/rewrite/rewritehttp")
 func main() { http.ListenAndServe("127.0.0.1:8080", rewritehttp.Mount("/api", http.NotFoundHandler())) }`)
-	t.Logf("a mount adds %.0f bytes", rewriting-plain)
-	assert.InEpsilon(t, megabytes*1e6, rewriting-plain, 0.2) // platforms and releases of Go differ a little
+	added := len(rewriting) - len(plain)
+	t.Logf("a mount adds %d bytes", added)
+	assert.InEpsilon(t, megabytes*1e6, added, 0.2) // platforms and releases of Go differ a little
 }
 
-// strippedSize builds a program without symbols, and returns its size in bytes.
-func strippedSize(t *testing.T, source string) float64 {
+func TestLinkedMountHasNoTransport(t *testing.T) {
+	inRoot(t)
+	optin.Linked.Require(t)
+	const proof = "net/http.(*Transport).dialConn" // the names of functions stay in a stripped binary
+	for handler, want := range map[string]bool{`http.NotFoundHandler()`: false, `rewritehttp.NewProxy(nil)`: true} {
+		binary := stripped(t, `package main
+import ("net/http"; "`+modulePath+`/rewrite/rewritehttp")
+func main() { http.ListenAndServe("127.0.0.1:8080", rewritehttp.Mount("/api", `+handler+`)) }`)
+		assert.Equal(t, want, strings.Contains(binary, proof), handler)
+	}
+}
+
+// stripped builds a program without symbols, and returns its bytes.
+func stripped(t *testing.T, source string) string {
 	t.Helper()
 	dir := t.TempDir()
 	file, binary := filepath.Join(dir, "main.go"), filepath.Join(dir, "main")
 	require.NoError(t, os.WriteFile(file, []byte(source), 0o600))
 	out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, file).CombinedOutput()
 	require.NoError(t, err, string(out))
-	info, err := os.Stat(binary)
-	require.NoError(t, err)
-	return float64(info.Size())
+	return read(t, binary)
 }

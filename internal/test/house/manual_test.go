@@ -72,7 +72,8 @@ func TestManualBlocks(t *testing.T) {
 	var sources strings.Builder
 	for _, name := range []string{
 		"internal/test/house/guide_test.go", "internal/test/house/regexp_guide_test.go", "internal/test/house/redirect_guide_test.go",
-		"internal/test/house/mount_guide_test.go", "internal/test/house/mount_remedies_test.go", "internal/test/house/architecture_test.go",
+		"internal/test/house/mount_guide_test.go", "internal/test/house/mount_remedies_test.go", "internal/test/house/proxy_guide_test.go",
+		"internal/test/house/architecture_test.go",
 		"route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go", "route/routehttp/example_openapi_test.go",
 		"examples/proxy/main.go", "examples/compose/main_test.go",
 	} {

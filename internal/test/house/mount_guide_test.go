@@ -24,11 +24,8 @@ func mountHandler(app http.Handler) http.Handler {
 }
 
 func mountProcess(address string) (*http.ServeMux, *httputil.ReverseProxy) {
-	mux := http.NewServeMux()
-	proxy := &httputil.ReverseProxy{Rewrite: func(pr *httputil.ProxyRequest) {
-		rewritehttp.SetUpstream(pr, &url.URL{Scheme: "http", Host: address})
-		pr.SetXForwarded()
-	}}
+	mux, target := http.NewServeMux(), &url.URL{Scheme: "http", Host: address}
+	proxy := rewritehttp.NewProxy(target)
 	mux.Handle("/app/", rewritehttp.Mount("/app", proxy))
 	return mux, proxy
 }
@@ -133,7 +130,7 @@ func TestGuideTrustsABalancer(t *testing.T) {
 		trusting.ServeHTTP(w, r)
 	})
 	assert.Equal(t, "https://example.com/app/login", follow(balancer, "/app/to?url=http://example.com/login"))
-	assert.Equal(t, "http", get(balancer, "/app/proto").Body.String(), "SetXForwarded overwrites it")
+	assert.Equal(t, "https", get(balancer, "/app/proto").Body.String())
 }
 
 func TestGuideMapsTheDestinationOfWebDAV(t *testing.T) {

@@ -56,6 +56,7 @@ func TestRemedyForAnotherHostName(t *testing.T) {
 	assert.Equal(t, "http://www.shop.example/app/cart", follow(behindRedirects(t, mountHandler(application()), rule), "/app/cart"))
 }
 
+// These are in the comments of SetUpstream and ModifyResponse.
 func TestRemediesForAProxyWithSetURL(t *testing.T) {
 	backend := httptest.NewServer(application())
 	defer backend.Close()

@@ -30,3 +30,16 @@ func TestLiveMountedProxyBeforeNginx(t *testing.T) {
 		)
 	}
 }
+
+// Both servers redirect /docs to an absolute URL. nginx writes its own port, and so does Apache if it is told to.
+func TestLiveNewProxyBeforeNginxAndApache(t *testing.T) {
+	nginx, apache := live.ReserveAddr(t), live.ReserveAddr(t)
+	const text = "0123456789"
+	startNginx(t, nginx, fmt.Sprintf("server {\nlisten %s;\nlocation = /docs { return 301 /docs/; }\nlocation /docs/ { return 200 %s; }\n}\n", nginx, text))
+	startApache(t, apache, "UseCanonicalPhysicalPort On\nRewriteEngine On\nRewriteRule ^/docs$ /docs/ [R=301]\nErrorDocument 404 "+`"page `+text+`"`+"\n")
+	for _, addr := range []string{nginx, apache} {
+		_, port, _ := net.SplitHostPort(addr)
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "localhost:" + port})
+		mounttest.Browse(t, proxy, mounttest.Visit{Target: "/docs", Shows: text})
+	}
+}

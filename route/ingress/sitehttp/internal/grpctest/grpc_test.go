@@ -1,4 +1,4 @@
-// Package grpctest puts sitehttp between a real gRPC client and server. It is a
+// Package grpctest puts sitehttp and rewritehttp.NewProxy between a real gRPC client and server. It is a
 // module of its own, so that the library does not depend on gRPC.
 package grpctest
 
@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -24,6 +25,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -40,19 +42,46 @@ type client struct {
 	server *grpc.Server
 }
 
-// bothPaths runs test against a server whose every method is serve: with default
-// options, and with an http.Transport.
-func bothPaths(t *testing.T, serve func(grpc.ServerStream) error, test func(*testing.T, client), options ...grpc.ServerOption) {
+// A proxyTo returns the server of a proxy to an address.
+type proxyTo func(t *testing.T, address string) *http.Server
+
+// gateways has sitehttp with default options, and with an http.Transport.
+func gateways() map[string]proxyTo {
 	h2c := &http.Transport{Protocols: new(http.Protocols)}
 	h2c.Protocols.SetUnencryptedHTTP2(true)
-	for name, opts := range map[string]*sitehttp.Options{"default": nil, "transport": {Transport: h2c}} {
+	with := func(opts *sitehttp.Options) proxyTo {
+		return func(t *testing.T, address string) *http.Server {
+			backend := ingress.Backend{Upstream: address, Protocol: ingress.GRPC, Weight: 1}
+			s, problems := site.New([]ingress.Entry{{Backends: []ingress.Backend{backend}}}, nil)
+			require.Empty(t, problems)
+			return sitehttp.NewServer(sitehttp.New(s, opts))
+		}
+	}
+	return map[string]proxyTo{"default": with(nil), "transport": with(&sitehttp.Options{Transport: h2c})}
+}
+
+// allProxies adds rewritehttp.NewProxy to the gateways.
+func allProxies() map[string]proxyTo {
+	all := gateways()
+	all["NewProxy"] = func(_ *testing.T, address string) *http.Server {
+		h2c := new(http.Protocols)
+		h2c.SetUnencryptedHTTP2(true)
+		transport := rewritehttp.NewProxyTransport()
+		transport.Protocols = h2c
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: address})
+		proxy.Transport = transport
+		return &http.Server{Handler: rewritehttp.Mount("/", proxy), Protocols: h2c}
+	}
+	return all
+}
+
+// through runs test with each proxy, against a server whose every method is serve.
+func through(t *testing.T, proxies map[string]proxyTo, serve func(grpc.ServerStream) error, test func(*testing.T, client), options ...grpc.ServerOption) {
+	for name, newProxy := range proxies {
 		t.Run(name, func(t *testing.T) {
 			server := grpc.NewServer(append(options, grpc.UnknownServiceHandler(func(_ any, s grpc.ServerStream) error { return serve(s) }))...)
 			defer server.Stop()
-			backend := ingress.Backend{Upstream: start(t, server.Serve), Protocol: ingress.GRPC, Weight: 1}
-			s, problems := site.New([]ingress.Entry{{Backends: []ingress.Backend{backend}}}, nil)
-			require.Empty(t, problems)
-			proxy := sitehttp.NewServer(sitehttp.New(s, opts))
+			proxy := newProxy(t, start(t, server.Serve))
 			defer proxy.Close()
 
 			conn, err := grpc.NewClient("passthrough:///"+start(t, proxy.Serve), grpc.WithTransportCredentials(insecure.NewCredentials()))
@@ -104,7 +133,7 @@ func ping(t *testing.T, s grpc.ClientStream, text string) {
 }
 
 func TestUnary(t *testing.T) {
-	bothPaths(t, echo, func(t *testing.T, c client) {
+	through(t, allProxies(), echo, func(t *testing.T, c client) {
 		ctx := metadata.AppendToOutgoingContext(c.ctx, "id-bin", "\x00\xff")
 		for _, size := range []int{0, 10, 3 << 20} {
 			var got payload
@@ -119,7 +148,7 @@ func TestUnary(t *testing.T) {
 }
 
 func TestStreamingBothWays(t *testing.T) {
-	bothPaths(t, echo, func(t *testing.T, c client) {
+	through(t, allProxies(), echo, func(t *testing.T, c client) {
 		s := c.stream(t)
 		header, _ := s.Header()
 		require.NotNil(t, header, "headers arrive before any message is sent")
@@ -138,7 +167,7 @@ func TestErrorStatus(t *testing.T) {
 		"after headers": func(s grpc.ServerStream) error { s.SendHeader(nil); return refusal },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bothPaths(t, serve, func(t *testing.T, c client) {
+			through(t, allProxies(), serve, func(t *testing.T, c client) {
 				for range 50 { // the response races with the request's body
 					require.ErrorIs(t, c.Invoke(c.ctx, method, new(payload), new(payload)), refusal)
 					require.ErrorIs(t, c.stream(t).RecvMsg(new(payload)), refusal)
@@ -149,9 +178,9 @@ func TestErrorStatus(t *testing.T) {
 }
 
 func TestCancellation(t *testing.T) {
-	contexts := make(chan context.Context, 2)
+	contexts := make(chan context.Context, 3)
 	serve := func(s grpc.ServerStream) error { contexts <- s.Context(); return echo(s) }
-	bothPaths(t, serve, func(t *testing.T, c client) {
+	through(t, allProxies(), serve, func(t *testing.T, c client) {
 		var cancel func()
 		c.ctx, cancel = context.WithCancel(c.ctx)
 		ping(t, c.stream(t), "one")
@@ -165,7 +194,7 @@ func TestCancellation(t *testing.T) {
 }
 
 func TestServerStops(t *testing.T) {
-	bothPaths(t, echo, func(t *testing.T, c client) {
+	through(t, allProxies(), echo, func(t *testing.T, c client) {
 		s := c.stream(t)
 		ping(t, s, "one")
 		c.server.Stop()
@@ -174,7 +203,7 @@ func TestServerStops(t *testing.T) {
 	})
 }
 
-// These servers keep turning calls away unprocessed, with GOAWAY or REFUSED_STREAM.
+// These servers keep turning calls away unprocessed, with GOAWAY or REFUSED_STREAM. NewProxy does not retry.
 func TestUnprocessedCalls(t *testing.T) {
 	const callers, calls = 16, 100
 	for name, option := range map[string]grpc.ServerOption{
@@ -183,7 +212,7 @@ func TestUnprocessedCalls(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var processed atomic.Int32
-			bothPaths(t, func(s grpc.ServerStream) error {
+			through(t, gateways(), func(s grpc.ServerStream) error {
 				var m payload
 				processed.Add(1)
 				return errors.Join(s.RecvMsg(&m), s.SendMsg(&m))

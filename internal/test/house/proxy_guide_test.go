@@ -1,0 +1,119 @@
+package house_test
+
+// The guide's section on proxies.
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/split"
+)
+
+// answering returns a server, not yet started, that answers with a part of each request.
+func answering(t *testing.T, part func(*http.Request) string) *httptest.Server {
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, part(r)) }))
+	t.Cleanup(server.Close)
+	return server
+}
+
+func started(server *httptest.Server) *url.URL {
+	server.Start()
+	return &url.URL{Scheme: "http", Host: server.Listener.Addr().String()}
+}
+
+func TestGuideProxiesInOneCall(t *testing.T) {
+	mux, target := http.NewServeMux(), started(answering(t, func(r *http.Request) string { return r.Host + r.RequestURI }))
+	mux.Handle("/", rewritehttp.NewProxy(target))
+	assert.Equal(t, "example.com/a%2Fb?x;y", get(mux, "/a%2Fb?x;y").Body.String())
+	assert.Equal(t, http.StatusBadRequest, get(mux, "/%2e%2e/a").Code)
+}
+
+func TestGuideHasACanary(t *testing.T) {
+	named := func(name string) *url.URL { return started(answering(t, func(*http.Request) string { return name })) }
+	mux, stable, canary := http.NewServeMux(), named("stable"), named("canary")
+
+	proxies := []http.Handler{rewritehttp.NewProxy(stable), rewritehttp.NewProxy(canary)}
+	picker, err := split.New([]split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		i, err := picker.Pick()
+		if err != nil { // no backend has a weight
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		proxies[i].ServeHTTP(w, r)
+	})
+
+	answers := make(map[string]int)
+	for range 20 {
+		answers[get(mux, "/").Body.String()]++
+	}
+	assert.Equal(t, map[string]int{"stable": 18, "canary": 2}, answers)
+}
+
+func TestGuideProxiesToAVirtualHost(t *testing.T) {
+	mux, target := http.NewServeMux(), started(answering(t, func(r *http.Request) string { return r.Host }))
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.SetHost(target.Host)}}, nil)
+	mux.Handle("/", rewritehttp.Handler(program, nil, rewritehttp.NewProxy(target)))
+	assert.Equal(t, target.Host, get(mux, "/").Body.String())
+}
+
+func TestGuideAdjustsAProxy(t *testing.T) {
+	backend, roots := answering(t, func(r *http.Request) string { return r.Header.Get("X-Tenant") }), x509.NewCertPool()
+	backend.StartTLS()
+	roots.AddCert(backend.Certificate())
+	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "https", Host: backend.Listener.Addr().String()})
+
+	transport := rewritehttp.NewProxyTransport()
+	transport.ResponseHeaderTimeout = 30 * time.Second
+	transport.TLSClientConfig = &tls.Config{RootCAs: roots}
+	proxy.Transport = transport
+
+	prepare := proxy.Rewrite
+	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
+		prepare(pr)
+		pr.Out.Header.Set("X-Tenant", "acme")
+	}
+
+	assert.Equal(t, "acme", get(proxy, "/").Body.String())
+	assert.Equal(t, http.StatusBadRequest, get(proxy, "/../a").Code)
+}
+
+func TestGuideSpeaksH2C(t *testing.T) {
+	backend, front := answering(t, func(r *http.Request) string { return r.Proto }), httptest.NewUnstartedServer(nil)
+	defer front.Close()
+	transport, server := rewritehttp.NewProxyTransport(), front.Config
+	defer transport.CloseIdleConnections()
+
+	transport.Protocols = new(http.Protocols)
+	transport.Protocols.SetUnencryptedHTTP2(true) // and no HTTP/1, so use it only for such backends
+
+	server.Protocols = new(http.Protocols)
+	server.Protocols.SetUnencryptedHTTP2(true)
+	server.Protocols.SetHTTP1(true)
+
+	backend.Config.Protocols = transport.Protocols
+	proxy := rewritehttp.NewProxy(started(backend))
+	proxy.Transport, server.Handler = transport, proxy
+	res, err := (&http.Client{Transport: transport}).Get(started(front).String())
+	require.NoError(t, err)
+	defer res.Body.Close()
+	body, _ := io.ReadAll(res.Body)
+	assert.Equal(t, "HTTP/2.0 HTTP/2.0", res.Proto+" "+string(body))
+}

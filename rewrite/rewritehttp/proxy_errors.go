@@ -1,0 +1,82 @@
+package rewritehttp
+
+// What NewProxy answers if it has no response.
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log"
+	"net"
+	"net/http"
+	"net/url"
+
+	"github.com/readdress/readdress/rewrite"
+)
+
+// statusClientLeft is nginx's status for that. Writing none would show up as 200 in logs and metrics.
+const statusClientLeft = 499
+
+// makeUnsendable keeps a refused request from its upstream. A Rewrite function cannot return an error,
+// and the caller may have replaced the transport.
+//
+// An http.Transport returns the cause of a canceled context, provided that the URL has a scheme and a
+// host. In case another transport ignores the context, nothing can listen on that port, and net/http
+// writes no target with a control byte, even to another address.
+func makeUnsendable(out *http.Request, refusal error) {
+	ctx, cancel := context.WithCancelCause(out.Context())
+	cancel(refusal)
+	*out = *out.WithContext(ctx)
+	out.URL = &url.URL{Scheme: "http", Host: "127.0.0.1:0", Opaque: "\x00"}
+}
+
+// refusalOf returns what makeUnsendable was given for r, or nil. r may be nil.
+func refusalOf(r *http.Request) error {
+	if r == nil {
+		return nil
+	}
+	if cause := context.Cause(r.Context()); errors.Is(cause, rewrite.ErrRefused) {
+		return cause
+	}
+	return nil
+}
+
+// unlessRefused discards what a transport such as a cache has answered to a refused request.
+func unlessRefused(modify func(*http.Response) error) func(*http.Response) error {
+	return func(res *http.Response) error {
+		if refusal := refusalOf(res.Request); refusal != nil {
+			return refusal
+		}
+		return modify(res)
+	}
+}
+
+// answerError is the proxy's ErrorHandler. logger may be nil.
+func answerError(w http.ResponseWriter, r *http.Request, err error, logger *log.Logger) {
+	status := statusOfError(r, err)
+	if status >= http.StatusInternalServerError {
+		if withURL, ok := errors.AsType[*url.Error](err); ok { // a transport that uses a Client would show the query
+			err = withURL.Err
+		}
+		sent := url.URL{Scheme: r.URL.Scheme, Host: r.URL.Host, Path: r.URL.Path, RawPath: r.URL.RawPath}
+		cmp.Or(logger, log.Default()).Printf("rewritehttp: %d for %s %.256q: %v", status, r.Method, sent.String(), err)
+	}
+	http.Error(w, cmp.Or(http.StatusText(status), "Client Closed Request"), status)
+}
+
+// statusOfError also asks the context, since a transport may report its end as any error.
+func statusOfError(r *http.Request, err error) int {
+	_, isTooLarge := errors.AsType[*http.MaxBytesError](err)
+	failure, isOfNetwork := errors.AsType[net.Error](err)
+	switch ended := r.Context().Err(); {
+	case errors.Is(err, rewrite.ErrRefused), refusalOf(r) != nil:
+		return http.StatusBadRequest
+	case isTooLarge:
+		return http.StatusRequestEntityTooLarge
+	case ended == context.Canceled:
+		return statusClientLeft
+	case ended == context.DeadlineExceeded, isOfNetwork && failure.Timeout():
+		return http.StatusGatewayTimeout
+	}
+	return http.StatusBadGateway
+}

@@ -1,0 +1,66 @@
+package rewritehttp
+
+// The connections and buffers of NewProxy.
+
+import (
+	"net"
+	"net/http"
+	"sync"
+	"time"
+)
+
+// NewProxyTransport returns a new transport with the settings that a reverse proxy needs:
+//
+//   - It ignores HTTP_PROXY and HTTPS_PROXY. A forward proxy would go by the Host header, and so
+//     let the client choose the destination.
+//   - It asks for no compression that the client has not asked for, and decompresses nothing.
+//   - It allows 10 seconds each for dialing and for the TLS handshake. It waits for a response for as
+//     long as the client does, so set ResponseHeaderTimeout if you want a limit.
+//   - It keeps up to 1,024 idle connections to each host, for a minute. [http.DefaultTransport] keeps
+//     two, and so dials for most requests under load.
+//   - It speaks HTTP/2 over TLS, even if you set TLSClientConfig. For a plain gRPC backend, set Protocols.
+//   - It gives a backend one second to refuse an upload with "Expect: 100-continue" before the body is sent.
+//
+// The proxies of [NewProxy] share one already. Make your own to change a setting, and then use it for
+// all your proxies and across reloads, because each has its own idle connections.
+func NewProxyTransport() *http.Transport {
+	return &http.Transport{
+		DialContext:           (&net.Dialer{Timeout: 10 * time.Second}).DialContext,
+		TLSHandshakeTimeout:   10 * time.Second,
+		DisableCompression:    true,
+		MaxIdleConnsPerHost:   1024,
+		IdleConnTimeout:       time.Minute,
+		ForceAttemptHTTP2:     true,
+		ExpectContinueTimeout: time.Second,
+	}
+}
+
+// sharedTransport hides the transport of all proxies, so that nobody can change it for the others.
+type sharedTransport struct{}
+
+// shared has no initializer, which would link the transport into programs that have no proxy.
+var shared struct {
+	once      sync.Once
+	transport *http.Transport
+}
+
+func (sharedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	shared.once.Do(func() { shared.transport = NewProxyTransport() })
+	return shared.transport.RoundTrip(r)
+}
+
+// A buffer has the size that httputil would allocate for each response.
+type buffer [32 << 10]byte
+
+// sharedBuffers is the httputil.BufferPool of all proxies.
+type sharedBuffers struct{}
+
+var buffers = sync.Pool{New: func() any { return new(buffer) }}
+
+func (sharedBuffers) Get() []byte { return buffers.Get().(*buffer)[:] }
+
+func (sharedBuffers) Put(b []byte) {
+	if len(b) == len(buffer{}) {
+		buffers.Put((*buffer)(b))
+	}
+}

@@ -1,0 +1,81 @@
+package rewritehttp
+
+// Sending a request to an upstream.
+
+import (
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+
+	"github.com/readdress/readdress/internal/httpcopy"
+)
+
+// SetUpstream routes pr.Out to target, like ProxyRequest.SetURL: it sets the
+// scheme and address and prepends target's path and query, preserving escapes.
+// Unlike SetURL it keeps the Host header. target is not modified.
+//
+// It is a part for a proxy that you build by hand; [NewProxy] is a whole one. Give yours a
+// [NewProxyTransport], because the default transport obeys HTTP_PROXY, and a forward proxy would
+// connect to the Host that the client has chosen.
+//
+// It also restores the query that [Middleware] or [With] produced, from which
+// httputil has dropped parameters it cannot parse, such as "a=1;b=2". Edit
+// Out's query only after this call, and note that URL.Query may not show all of
+// it. The query is not restored if pr.In did not come from With, if pr.Out did,
+// or if [Apply] ran query rules on pr.Out.
+//
+// A [Handler] or [Mount] around the proxy learns of target, and maps its URLs back. If a redirect
+// still shows the backend's address or base path, the proxy has called neither this nor [ModifyResponse],
+// as httputil.NewSingleHostReverseProxy does not.
+//
+// Forward rules in [Transport] see the joined path, and target's host if
+// Out.Host is empty. To avoid that, use a target without a path and add the
+// prefix with a rule.
+func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
+	out := pr.Out.URL
+	if httpcopy.FromSameCopy(pr.In, pr.Out) {
+		out.RawQuery = pr.In.URL.RawQuery
+	}
+	if target.RawQuery != "" && out.RawQuery != "" {
+		out.RawQuery = target.RawQuery + "&" + out.RawQuery
+	} else {
+		out.RawQuery += target.RawQuery
+	}
+	base := httpcopy.EscapedPath(target, "")
+	httpcopy.SetPath(out, joinPaths(base, httpcopy.EscapedPath(out, "")))
+	out.Scheme, out.Host = target.Scheme, target.Host
+	noteUpstream(pr, base)
+}
+
+// noteUpstream tells the writers around a proxy where the request goes, since they never see pr.Out.
+func noteUpstream(pr *httputil.ProxyRequest, base string) {
+	w, out := httpcopy.RecordOf(pr.Out), pr.Out.URL
+	if w == nil {
+		return
+	}
+	w.SetSecureBackend(out.Scheme == "https" && publicURL(w).Scheme != "https" && !isForwardedFromHTTPS(pr.In))
+	if m := w.Mount(); m != nil {
+		path := httpcopy.EscapedPath(out, "")
+		m.SetUpstream(&httpcopy.Upstream{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: path})
+	}
+}
+
+// isForwardedFromHTTPS reads a header that any client can send. So it may only keep a URL from
+// becoming http, and must never make one https.
+func isForwardedFromHTTPS(r *http.Request) bool {
+	first, _, _ := strings.Cut(r.Header.Get(forwardedProto), ",")
+	return strings.EqualFold(strings.TrimSpace(first), "https")
+}
+
+// joinPaths joins two escaped paths at one slash.
+func joinPaths(base, path string) string {
+	base = strings.TrimSuffix(base, "/")
+	if base != "" && base[0] != '/' {
+		base = "/" + base
+	}
+	if path[0] != '/' {
+		base += "/"
+	}
+	return base + path
+}
