@@ -29,6 +29,8 @@ var pool = sync.Pool{New: func() any { return new(buffers) }}
 //
 // Afterwards, route on ctx.URI().PathOriginal(). ctx.Path() is decoded and then
 // normalized, so it turns /public/..%2Fadmin into /admin.
+//
+// It runs only the hook AfterLocation, so check the program with LintFor.
 func rewriteRequest(program *rewrite.Program, ctx *fasthttp.RequestCtx, b *buffers) (c change, err error) {
 	s, header, scheme := &b.scratch, &ctx.Request.Header, "http"
 	if ctx.IsTLS() {
@@ -40,6 +42,9 @@ func rewriteRequest(program *rewrite.Program, ctx *fasthttp.RequestCtx, b *buffe
 		return c, err
 	}
 	u.Scheme = scheme // whatever an absolute target claims
+	if u.Host == "" { // fasthttp would then take the first segment of //x/admin for the host
+		return c, rewrite.ErrHost
+	}
 	err = new(rewrite.Input).Clean(&u, s)
 	if err != nil {
 		return c, err
@@ -55,6 +60,9 @@ func rewriteRequest(program *rewrite.Program, ctx *fasthttp.RequestCtx, b *buffe
 	ctx.Request.SetRequestURIBytes(b.target)
 	ctx.Request.UseHostHeader = true
 	ctx.URI().DisablePathNormalizing = true
+	if string(ctx.URI().PathOriginal()) != u.Path { // older versions also do so if the target has "://" further on
+		return c, rewrite.ErrTarget
+	}
 	return c, nil
 }
 
@@ -89,8 +97,10 @@ func addUnlessRefused(header *fasthttp.ResponseHeader, name, value string) {
 	}
 }
 
-// newFastProxy forwards rewritten requests to an upstream, and maps its responses back. A complete
-// proxy would also remove hop-by-hop headers and set timeouts.
+// newFastProxy forwards rewritten requests to an upstream, and maps its responses back. It shows
+// where the two functions go, and is no complete proxy. It does not stream: it holds each body in memory,
+// so events and WebSockets do not work. Nor does it remove hop-by-hop headers, replace X-Forwarded-For, or
+// set timeouts. For a proxy to copy, use rewritehttp.NewProxy with net/http.
 func newFastProxy(program *rewrite.Program, upstream string) fasthttp.RequestHandler {
 	client := &fasthttp.HostClient{Addr: upstream, DisablePathNormalizing: true} // or %2F is sent as a slash
 	aliases := []string{upstream}

@@ -112,3 +112,25 @@ func TestFasthttpNormalizesPath(t *testing.T) {
 	assert.Equal(t, "/admin", string(ctx.Path()))
 	assert.Equal(t, "/public/..%2Fadmin", string(ctx.URI().PathOriginal()))
 }
+
+// Without a Host header, fasthttp reads //x/admin as the host x and the path /admin.
+func TestFasthttpPassesNoRuleByTakingASegmentForTheHost(t *testing.T) {
+	upstream := httptest.NewServer(http.HandlerFunc(rewritetest.Echo))
+	defer upstream.Close()
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.ReplacePathPrefix("/admin", "/login")}}, nil)
+	server := fasthttp.Server{Handler: newFastProxy(program, upstream.Listener.Addr().String())}
+	for head, want := range map[string]string{
+		"GET //x/admin HTTP/1.0":                                 "^HTTP/1.. 400",
+		"GET //x/admin?u=:// HTTP/1.0\r\nHost: shop.example":     "shop.example //x/admin",
+		"GET //x/admin HTTP/1.0\r\nHost: shop.example":           "shop.example //x/admin",
+		"GET /admin?u=http://a/b HTTP/1.0\r\nHost: shop.example": `shop.example /login\?u=http://a/b`,
+	} {
+		client, conn := net.Pipe()
+		go server.ServeConn(conn)
+		_, err := io.WriteString(client, head+"\r\n\r\n")
+		require.NoError(t, err)
+		answer, err := io.ReadAll(client)
+		require.NoError(t, err)
+		assert.Regexp(t, want, string(answer), head)
+	}
+}
