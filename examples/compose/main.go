@@ -22,12 +22,11 @@ type service struct {
 	picker   *split.Picker
 }
 
+func (s *service) rules() *rewrite.Program { return s.program }
+
 // newTable compiles the routes for a proxy that runs in the given namespace.
-func newTable(namespace string) *route.Table[*service] {
-	plan := must(annotation.Parse(map[string]string{
-		annotation.DefaultPrefix + "path-prefix-trim": `[{"params": "/api"}]`,
-		annotation.DefaultPrefix + "query-delete":     `[{"params": ["token"]}]`,
-	}, nil))
+func newTable(namespace string, annotations map[string]string) *route.Table[*service] {
+	plan := must(annotation.Parse(annotations, nil))
 	resolver := must(visibility.Compile(visibility.NamespaceOnly()))
 	mesh := must(visibility.NewIndex(resolver, nil, []visibility.Entry{
 		{Ref: visibility.Ref{Namespace: "shop", Name: "api"}, Hosts: []string{"v1.internal", "v2.internal"}},
@@ -44,30 +43,41 @@ func newTable(namespace string) *route.Table[*service] {
 	}}, nil))
 }
 
-// decide rewrites u and returns its backend. Requests can share the table.
+// decide rewrites u and returns its backend. It runs all three hooks, since an annotation can name
+// any of them. Requests can share the table.
 func decide(table *route.Table[*service], u *rewrite.URL) (backend string, err error) {
-	if err := new(rewrite.Input).Clean(u, nil); err != nil {
+	err = new(rewrite.Input).Clean(u, nil)
+	if err != nil {
 		return "", err // answer 400
 	}
-	s, ok := table.Lookup(u.Host, u.Path)
-	if !ok {
-		return "", route.ErrNoRoute // answer 404
+	s, _, err := table.Route(u, nil, (*service).rules, nil) // runs BeforeLocation
+	if err != nil {
+		return "", err // answer 404 for route.ErrNoRoute, and otherwise 400
 	}
-	if _, err := s.program.Apply(rewrite.AfterLocation, u, nil); err != nil {
+	_, err = s.program.Apply(rewrite.AfterLocation, u, nil)
+	if err != nil {
 		return "", err // answer 400
 	}
 	i, err := s.picker.Pick()
 	if err != nil {
 		return "", err // answer 500
 	}
+	_, err = s.program.Apply(rewrite.Forward, u, nil)
+	if err != nil {
+		return "", err // answer 400
+	}
 	return s.backends[i].Name, nil
 }
 
 func main() {
-	table := newTable("shop")
+	table := newTable("shop", map[string]string{
+		annotation.DefaultPrefix + "path-prefix-trim": `[{"params": "/api"}]`,
+		annotation.DefaultPrefix + "query-delete":     `[{"params": ["token"]}]`,
+	})
 	for _, path := range []string{"/api/cart", "/api/a%2Fb", "/api", "/apix", "/api/../admin"} {
 		u := rewrite.URL{Scheme: "http", Host: "shop.example", Path: path, RawQuery: "token=x&page=2"}
-		if backend, err := decide(table, &u); err != nil {
+		backend, err := decide(table, &u)
+		if err != nil {
 			fmt.Println(path, "fails:", err)
 		} else {
 			fmt.Println(path, "goes to", backend, "as", u)
