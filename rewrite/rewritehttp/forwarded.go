@@ -3,6 +3,7 @@ package rewritehttp
 // The X-Forwarded headers, which tell an upstream the original URL.
 
 import (
+	"net"
 	"net/http"
 	"net/http/httputil"
 	"slices"
@@ -46,43 +47,58 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 	if httpcopy.TrustsHTTPS(out.Context()) {
 		out.Header.Set(forwardedProto, "https")
 	}
-	if w := httpcopy.RecordOf(out); w != nil {
-		setUnlessList(out.Header, forwardedPrefix, removedPrefix(w, out))
-		setUnlessList(out.Header, forwardedHost, w.First().Client().Host)
+	w := httpcopy.RecordOf(out)
+	if w == nil {
+		return
+	}
+	if prefix := unlessList(removedPrefix(w, out)); prefix != "" {
+		out.Header.Set(forwardedPrefix, prefix)
+	}
+	if host := unlessList(w.First().Client().Host); host != "" {
+		out.Header.Set(forwardedHost, host)
 	}
 }
 
-// replaceForwarded sets the headers as NewProxy describes. pr.Out has a Record.
+// replaceForwarded sets the headers as NewProxy describes. pr.Out has a Record. It does not call
+// SetXForwarded, which takes three allocations, and would have to be corrected afterwards.
 func replaceForwarded(pr *httputil.ProxyRequest) {
-	out := pr.Out
-	removeClaims(out.Header)
-	isTrusted := httpcopy.TrustsHTTPS(out.Context())
-	if isTrusted {
-		out.Header[forwardedFor] = pr.In.Header[forwardedFor] // to which SetXForwarded appends
+	in, header, w := pr.In, pr.Out.Header, httpcopy.RecordOf(pr.Out)
+	removeClaims(header)
+	values := make([]string, 0, len(forwarded))
+	set := func(name, value string) {
+		if value != "" {
+			values = append(values, value)
+			header[name] = slices.Clip(values[len(values)-1:])
+		}
 	}
-	pr.SetXForwarded()
-	if isTrusted {
-		out.Header.Set(forwardedProto, "https")
+
+	peer, _, _ := net.SplitHostPort(in.RemoteAddr) // or "", as for a Unix socket
+	isTrusted := httpcopy.TrustsHTTPS(in.Context())
+	if earlier := in.Header[forwardedFor]; isTrusted && len(earlier) > 0 && peer != "" {
+		peer = strings.Join(earlier, ", ") + ", " + peer
 	}
-	w := httpcopy.RecordOf(out)
+	set(forwardedFor, peer)
+	if isTrusted || in.TLS != nil {
+		set(forwardedProto, "https")
+	} else {
+		set(forwardedProto, "http")
+	}
 	if w.Mount() == nil {
+		set(forwardedHost, in.Host)
 		return
 	}
-	if host := w.First().Client().Host; host != pr.In.Host || strings.Contains(host, ",") {
-		delete(out.Header, forwardedHost)
-		setUnlessList(out.Header, forwardedHost, host)
-	}
-	if httpcopy.PublicKinds(out).Has(rewrite.MapLocation) {
-		setUnlessList(out.Header, forwardedPrefix, removedPrefix(w, out))
+	set(forwardedHost, unlessList(w.First().Client().Host))
+	if httpcopy.PublicKinds(in).Has(rewrite.MapLocation) {
+		set(forwardedPrefix, unlessList(removedPrefix(w, pr.Out)))
 	}
 }
 
 // removeClaims removes all spellings of the forwarded headers, except for the usual ones of
-// X-Forwarded-For and X-Forwarded-Proto, which httputil removes and SetXForwarded sets.
+// X-Forwarded-For and X-Forwarded-Proto, which httputil has removed and the caller may have set.
 func removeClaims(header http.Header) {
 	for name := range header {
-		if name != forwardedFor && name != forwardedProto &&
-			slices.ContainsFunc(forwarded, func(own string) bool { return isAliasOf(name, own) }) {
+		mayBeClaim := name != "" && name[0]|0x20 == 'x' && name != forwardedFor && name != forwardedProto
+		if mayBeClaim && slices.ContainsFunc(forwarded, func(own string) bool { return isAliasOf(name, own) }) {
 			delete(header, name)
 		}
 	}
@@ -96,11 +112,12 @@ func removedPrefix(w *httpcopy.Record, out *http.Request) string {
 	return Inverse(out).Prefix()
 }
 
-// setUnlessList sets a header, unless the value is empty or an upstream would read it as several.
-func setUnlessList(header http.Header, name, value string) {
-	if value != "" && !strings.Contains(value, ",") {
-		header.Set(name, value)
+// unlessList returns value, or "" if an upstream would read it as several.
+func unlessList(value string) string {
+	if strings.Contains(value, ",") {
+		return ""
 	}
+	return value
 }
 
 // isAliasOf reports whether an upstream could confuse name with header. Servers

@@ -32,7 +32,7 @@ func makeUnsendable(out *http.Request, refusal error) {
 
 // refusalOf returns what makeUnsendable was given for r, or nil. r may be nil.
 func refusalOf(r *http.Request) error {
-	if r == nil {
+	if r == nil || r.Context().Err() == nil {
 		return nil
 	}
 	if cause := context.Cause(r.Context()); errors.Is(cause, rewrite.ErrRefused) {
