@@ -129,8 +129,9 @@ func addCells(rows [][]cell, binary, output string) [][]cell {
 // apart. Every other round runs them in the opposite order.
 func measureRow(ctx context.Context, raw *bytes.Buffer, row []cell, set settings) error {
 	start := time.Now()
+	needsAllRounds := strings.HasPrefix(row[0].name, "BenchmarkLoad/") // its rounds are long, but also noisy
 	for round := range set.rounds {
-		if round >= fewestRounds && time.Since(start) > rowTime {
+		if round >= fewestRounds && time.Since(start) > rowTime && !needsAllRounds {
 			break
 		}
 		for _, c := range row {

@@ -71,6 +71,8 @@ func TestPublishedFigures(t *testing.T) {
 			fmt.Sprintf("%.0f times", factor("ExpressionLists", "mixed-hit, 100", "regexp", "readdress")),
 		}},
 		{readme, "StripPrefix", []string{span("Mount", "readdress", "StripPrefix", "curl", "browser")}},
+		{readme, "`NewSingleHostReverseProxy`", []string{span("Load", "readdress", "standard", "64")}},
+		{readme, "transport and buffers", []string{span("Load", "readdress", "standard-tuned", "64")}},
 		{readme, "fixed path", []string{span("Serve", "readdress-http", "ServeMux", "fixed, flat", "fixed, groups")}},
 		{readme, "parameters | `http.ServeMux`", []string{span("Serve", "readdress-http", "ServeMux", ofServeMux...)}},
 		{readme, "| chi", []string{span("Serve", "readdress-http", "chi", ofAll...)}},

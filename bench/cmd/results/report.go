@@ -51,6 +51,7 @@ var sections = []section{
 	{"Selector", "Matching label selectors", "`one-label` is `level=PUBLIC`. `no-match` is the selector of `five-requirements` on a namespace that fails it. [selectors.go](visible/selectors.go) has them all."},
 	{"Annotations", "Parsing annotations", "The rows have that many [annotations](parsing/annotations.go). `encoding-json` only decodes the values; readdress also validates them."},
 	{"Dialects", "Translating manifests", "Times are per object, for 1,000 objects that each strip a prefix. For scale, `encoding-json` decodes the same object."},
+	{"Load", "A whole proxy under load", "The figure is the CPU time of the proxy's process for one request, including the kernel's. In each round, 64 clients send 6,400 requests over loopback and keep their connections, and the backend answers with 1,000 bytes. Clients and backend run in another process. `readdress` is `Mount` with `NewProxy`, and `standard` is `StripPrefix` with `NewSingleHostReverseProxy`. `standard-tuned` gives that the transport and the buffer pool of NewProxy, which account for all of the gain. Only readdress validates the URL, maps responses back, and sends X-Forwarded-Host and X-Forwarded-Proto. The ratio to `standard-tuned` varies by about 0.05 between runs."},
 	{"Proxy", "Proxying a request", "`httputil.ReverseProxy` forwards a request rewritten as in S11, over loopback or in memory. `none` does not rewrite. Only readdress validates the URL, and `readdress-gateway` also finds one of 1,000 routes. `caddy` is Caddy's rewriting handlers before the same proxy, with the context that its server makes for each request."},
 	{"Added", "Latency added by a rewrite", "The same requests alternate with `none`; the figure is the median difference."},
 }
@@ -102,8 +103,10 @@ func (f *function) section(w io.Writer, s section) {
 				fmt.Fprintf(w, "`caddy` takes %.1f times as long as `readdress-request`.\n", x)
 			}
 		}
-		if x, ok := ratio(c.series("readdress"), c.series("readdress-parts")); ok {
-			fmt.Fprintf(w, "\nFor %s, `readdress` takes %.2f times as long as `readdress-parts`.\n", c.title(), x)
+		for _, peer := range []string{"readdress-parts", "standard", "standard-tuned"} {
+			if x, ok := ratio(c.series("readdress"), c.series(peer)); ok {
+				fmt.Fprintf(w, "\nFor %s, `readdress` takes %.2f times as long as `%s`.\n", c.title(), x, peer)
+			}
 		}
 	}
 }
