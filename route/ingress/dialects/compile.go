@@ -127,7 +127,7 @@ type loader struct {
 	cluster   ingress.Cluster
 	unserved  []ingress.Entry // guarded paths that are in no table
 	protected map[tableKey][]*ingress.Entry
-	guards    map[ingress.Target][]*ingress.Entry // the guarded ones among both
+	guards    map[ingress.Target][]*ingress.Entry // see guardsByTarget
 	hiding    map[string][]*ingress.Entry         // by the wider host; see addHiding
 	assumed   map[ingress.Source]bool             // the Ingresses that were given a class
 	releaseOf map[ingress.Source]*release         // of the Ingresses whose class has one

@@ -147,9 +147,6 @@ func cutNewline(p string) (line string, ok bool) {
 	return p[:n], true
 }
 
-// Folded returns p in lower case, and without needless escapes such as %61.
-func Folded(p string) string { return strings.ToLower(string(escape.AppendNormal(nil, p, true))) }
-
 // Counts reports whether an expression may count arbitrary characters, as .{1,4} does.
 // An escape is three of them to a route, and one to a backend.
 func Counts(expr string) bool { return oneOfAny.MatchString(expr) }
