@@ -110,7 +110,7 @@ func remedyFor(sign slip.Sign, p *Pattern) string {
 	case sign == slip.Beside:
 		return slip.ForBeside
 	case p.Type == Template && sign == slip.FinalWildcard:
-		return "write /{name...} in place of the star, with another route for the path itself; a real star is %2A"
+		return "write /{name...} in place of the star, with another route for the path itself"
 	case p.Type == Template:
 		return "write {name} for one segment, or {name...} for the rest of the path"
 	case sign == slip.FinalWildcard && p.Type == Exact:

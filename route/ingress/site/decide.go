@@ -121,7 +121,8 @@ func (d *Decision) Response() *ingress.Response {
 //
 // A hidden "..", as in /img/..%2Fadmin, is refused before and after the rules if the backend has a
 // closed route, or a guard that the request's route lacks. Only a route without path rules serves
-// it, and only if the dots plainly stay within that route.
+// it, and only if the dots plainly stay within that route. Beside such a guard, Decide therefore
+// tries the path rules of each of the route's backends.
 //
 // Decide does not apply the route's policies. A route with a guard is closed unless the
 // caller has given it an enforcer or handles it, and then the caller must apply it. The same

@@ -67,7 +67,7 @@ func isAmbiguous(p, reserved string) bool {
 
 // hasDotSegment can only be true for a path that was cleaned with rewrite.KeepDotSegments.
 func hasDotSegment(p string) bool {
-	if !strings.Contains(p, "/.") && !strings.Contains(p, "/%2") {
+	if !strings.Contains(p, "./") && !strings.HasSuffix(p, ".") && !strings.Contains(p, "%2") {
 		return false
 	}
 	one, two := escape.CountDots(p)
@@ -83,7 +83,8 @@ func endsWithoutName(p string) bool {
 
 // HasParent reports whether any backend may find a ".." segment in p.
 func HasParent(p string) bool {
-	return escape.CountDecodedDots([]byte(p)) > 0 && strings.Contains(loosest(p)+"/", "/../")
+	mayHaveDots := strings.Contains(p, "..") || strings.Contains(p, "%2") // which is much quicker to tell
+	return mayHaveDots && escape.CountDecodedDots([]byte(p)) > 0 && strings.Contains(loosest(p)+"/", "/../")
 }
 
 // loosest returns p as it is read if one server decodes it, and the next drops its path parameters.
