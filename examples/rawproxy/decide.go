@@ -13,15 +13,17 @@ import (
 )
 
 // load compiles Ingresses. Those with problems do not keep the others from being
-// served.
-func load(ingresses []*ingress.Ingress) (*site.Site, []ingress.Problem, error) {
+// served. dropped are the guarded paths of those that could not be decoded.
+func load(ingresses []*ingress.Ingress, dropped []ingress.Entry) (*site.Site, []ingress.Problem, error) {
 	d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: bfe.New(nil)})
 	if err != nil {
 		return nil, nil, err
 	}
 	result := d.Dispatch(ingresses, nil)
-	s, problems := site.New(result.Entries, nil)
-	return s, append(result.Problems, problems...), nil
+	t := ingress.Translation{Entries: result.Entries, Problems: result.Problems, Outside: dropped}
+	t.Protect(nil, nil) // or a broader route would serve those paths
+	s, problems := site.New(t.Entries, nil)
+	return s, append(t.Problems, problems...), nil
 }
 
 // decide fills in d, and returns what to forward or a Status to answer with. Only

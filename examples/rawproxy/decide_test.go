@@ -3,12 +3,14 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -18,7 +20,7 @@ func demoRoutes(t testing.TB) *site.Site {
 	if err := json.Unmarshal(demo, &ingresses); err != nil {
 		t.Fatal(err)
 	}
-	table, problems, err := load(ingresses)
+	table, problems, err := load(ingresses, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,6 +78,30 @@ func TestDecideAllocates(t *testing.T) {
 		})
 		if allocs != 0 {
 			t.Errorf("%s: %v allocations", target, allocs)
+		}
+	}
+}
+
+func TestNoBroaderRouteServesARejectedGuardedPath(t *testing.T) {
+	const manifest = `
+kind: Ingress
+metadata: {name: %s, annotations: {%s}}
+spec: {ingressClassName: bfe, rules: [{host: h, http: {paths: [{path: %s, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}
+`
+	const mistaken = "nginx.ingress.kubernetes.io/auth-url: 'http://sso', nginx.ingress.kubernetes.io/ssl-redirect: false"
+	var set manifests.Set
+	err := set.Read("shop.yaml", strings.NewReader(fmt.Sprintf(manifest+"---"+manifest, "web", "", "/", "admin", mistaken, "/admin")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	table, _, err := load(set.Ingresses(), set.Dropped())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for target, want := range map[string]int{"/": 0, "/admin": 500} {
+		h := head{line: [3]string{"GET", target, "HTTP/1.1"}, host: "h"}
+		if got := decide(table, new(site.Decision), &h, nil).Status; got != want {
+			t.Errorf("%s: got the status %d, want %d", target, got, want)
 		}
 	}
 }

@@ -11,12 +11,14 @@
 // and without allocating, headers.go applies the header changes and the reverse
 // mapping, and proxy.go forwards it.
 //
-// As an example, it omits TLS, protocol upgrades, upstream and body timeouts,
-// upstream keep-alive and X-Forwarded-For. A route with a setting that it cannot
-// apply answers 501.
+// It is for reading, and not fit for production; for that, use rewritehttp.NewProxy or
+// package sitehttp. It omits TLS, protocol upgrades, upstream keep-alive, and timeouts for
+// upstreams and bodies, so a frozen upstream holds its connections. It passes on the
+// client's own X-Forwarded headers. A route with a setting that it cannot apply answers 501.
 package main
 
 import (
+	"bytes"
 	_ "embed"
 	"errors"
 	"flag"
@@ -81,7 +83,12 @@ func run(listen, manifest string, upstreams map[string]string) error {
 	if len(objects) > 0 && len(ingresses) == 0 {
 		return fmt.Errorf("%s: none of its objects is a valid Ingress", file)
 	}
-	routes, problems, err := load(ingresses)
+	var set manifests.Set
+	err = set.Read(file, bytes.NewReader(data))
+	if err != nil {
+		return err
+	}
+	routes, problems, err := load(ingresses, set.Dropped())
 	if err != nil {
 		return err
 	}
