@@ -50,6 +50,6 @@ func main() {
 		log.Fatalf("%s has errors:\n%v", *file, err)
 	}
 	log.Printf("listening on %s to redirect from %s to %s", *address, list.From, list.To)
-	server := http.Server{Addr: *address, Handler: handler(table), ReadHeaderTimeout: 10 * time.Second}
+	server := http.Server{Addr: *address, Handler: handler(table), ReadTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute}
 	log.Fatal(server.ListenAndServe())
 }

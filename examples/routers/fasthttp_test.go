@@ -66,13 +66,18 @@ func rewriteRequest(program *rewrite.Program, ctx *fasthttp.RequestCtx, b *buffe
 	return c, nil
 }
 
-// mapResponse puts the client's URLs back into Location and the cookies.
+// mapResponse puts the client's URLs back into redirects and cookies.
 func mapResponse(header *fasthttp.ResponseHeader, inverse rewrite.Inverse) {
-	location, changed := inverse.Location(string(header.Peek(fasthttp.HeaderLocation)))
-	if changed {
-		header.Del(fasthttp.HeaderLocation)
-		addUnlessRefused(header, fasthttp.HeaderLocation, location)
+	mapValue := func(name string, method func(rewrite.Inverse, string) (string, bool)) {
+		value, changed := method(inverse, string(header.Peek(name)))
+		if changed {
+			header.Del(name)
+			addUnlessRefused(header, name, value)
+		}
 	}
+	mapValue("Location", rewrite.Inverse.Location)
+	mapValue("Content-Location", rewrite.Inverse.Location)
+	mapValue("Refresh", rewrite.Inverse.Refresh)
 	if len(header.Peek(fasthttp.HeaderSetCookie)) > 0 { // other responses need not allocate
 		mapCookies(header, inverse)
 	}
@@ -103,6 +108,9 @@ func addUnlessRefused(header *fasthttp.ResponseHeader, name, value string) {
 // set timeouts. For a proxy to copy, use rewritehttp.NewProxy with net/http.
 func newFastProxy(program *rewrite.Program, upstream string) fasthttp.RequestHandler {
 	client := &fasthttp.HostClient{Addr: upstream, DisablePathNormalizing: true} // or %2F is sent as a slash
+	client.RetryIfErr = func(r *fasthttp.Request, attempts int, _ error) (resetTimeout, retry bool) {
+		return false, attempts == 1 && (r.Header.IsGet() || r.Header.IsHead()) // or a PUT is sent five times
+	}
 	aliases := []string{upstream}
 	return func(ctx *fasthttp.RequestCtx) {
 		b := pool.Get().(*buffers)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/labstack/echo/v4"
@@ -133,4 +134,29 @@ func TestFasthttpPassesNoRuleByTakingASegmentForTheHost(t *testing.T) {
 		require.NoError(t, err)
 		assert.Regexp(t, want, string(answer), head)
 	}
+}
+
+func TestFasthttpRepeatsOnlyAGetAndMapsRefresh(t *testing.T) {
+	var crashes atomic.Int32
+	upstream := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/crash" {
+			crashes.Add(1)
+			panic(http.ErrAbortHandler)
+		}
+		w.Header().Set("Refresh", "0; url=/done")
+	}))
+	defer upstream.Close()
+	proxy := newFastProxy(rewrite.MustCompile(stripAPI, nil), upstream.Listener.Addr().String())
+	send := func(method, path string) *fasthttp.Response {
+		ctx := new(fasthttp.RequestCtx)
+		ctx.Request.Header.SetMethod(method)
+		ctx.Request.SetRequestURI("http://shop.example" + path)
+		proxy(ctx)
+		return &ctx.Response
+	}
+	for method, want := range map[string]int32{"GET": 2, "PUT": 1, "POST": 1} {
+		assert.Equal(t, http.StatusBadGateway, send(method, "/api/crash").StatusCode())
+		assert.Equal(t, want, crashes.Swap(0), method)
+	}
+	assert.Equal(t, "0; url=/api/done", string(send("GET", "/api/").Header.Peek("Refresh")))
 }
