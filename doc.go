@@ -19,8 +19,8 @@
 // [github.com/readdress/readdress/rewrite/rewritehttp],
 // [github.com/readdress/readdress/rewrite/redirect/redirecthttp] and
 // [github.com/readdress/readdress/route/routehttp] adapt these to
-// net/http. Among them, only rewritehttp.NewProxy and its transport open connections, start
-// timers or log. [github.com/readdress/readdress/route/ingress] builds route
+// net/http. Among them, only NewProxy and the transports of rewritehttp open connections,
+// start timers or log. [github.com/readdress/readdress/route/ingress] builds route
 // tables from Kubernetes objects. The readdress command runs the library on
 // manifest files.
 //

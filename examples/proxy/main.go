@@ -8,7 +8,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"log"
 	"net"
 	"net/http"
@@ -50,11 +49,14 @@ type service struct {
 
 func (s *service) rules() *rewrite.Program { return s.program }
 
-var table atomic.Pointer[route.Table[*service]]
+var (
+	table atomic.Pointer[route.Table[*service]]
+	input rewrite.Input // how URLs are cleaned
+)
 
 func serve(w http.ResponseWriter, r *http.Request) {
 	routes := table.Load()
-	s, rewritten, err := routehttp.Route(routes, (*service).rules, nil, r)
+	s, rewritten, err := routehttp.Route(routes, (*service).rules, &input, r)
 	if mergingChangesRoute(routes, r, s) {
 		err = rewrite.ErrRefused
 	}
@@ -73,12 +75,13 @@ func serve(w http.ResponseWriter, r *http.Request) {
 
 // mergingChangesRoute reports whether r would not get the route found if its slashes were merged. Many
 // backends merge them, and would serve /api//admin past a route for /api/admin. Others need "//" as it is.
-// If yours also take %2F for a slash, give Route an Input that is Strict.
 func mergingChangesRoute(routes *route.Table[*service], r *http.Request, found *service) bool {
 	if !strings.Contains(r.URL.Path, "//") {
 		return false
 	}
-	merged, _, _ := routehttp.Route(routes, (*service).rules, &rewrite.Input{MergeSlashes: true}, r)
+	merging := input
+	merging.MergeSlashes = true
+	merged, _, _ := routehttp.Route(routes, (*service).rules, &merging, r)
 	return merged != found
 }
 
@@ -95,6 +98,11 @@ func load(name string) error {
 	err = decoder.Decode(&services)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
+	}
+	var rest any
+	_ = decoder.Decode(&rest) // it stays nil at the end of the file
+	if rest != nil {
+		log.Printf("%s: the routes after --- are ignored: remove that line", name)
 	}
 	var routes []route.Route[*service]
 	for i := range services {
@@ -138,8 +146,8 @@ func (s *service) compile(warn func(any)) error {
 	s.picker.Store(picker)
 	for i, b := range s.Backends {
 		var proxy http.Handler = http.HandlerFunc(badGateway)
-		if isAddress(b.Name) {
-			proxy = rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: b.Name})
+		if target := targetOf(b.Name); target != nil {
+			proxy = rewritehttp.NewProxy(target)
 		} else if !b.Invalid {
 			warn(fmt.Sprintf("backend %d counts as down, because its name is no address: write a host and a port, such as 127.0.0.1:9001", i))
 		}
@@ -148,8 +156,17 @@ func (s *service) compile(warn func(any)) error {
 	return nil
 }
 
-// isAddress rules out a URL, and the names on which NewProxy would panic.
-func isAddress(name string) bool { return name != "" && !strings.ContainsAny(name, "/@") }
+// targetOf returns the URL of a backend, or nil if its name is no address. NewProxy would panic on that.
+func targetOf(name string) *url.URL {
+	if strings.HasPrefix(name, ":") {
+		name = "localhost" + name
+	}
+	target := &url.URL{Scheme: "http", Host: name}
+	if target.Hostname() == "" || strings.ContainsAny(name, "/@?# ") {
+		return nil
+	}
+	return target
+}
 
 func badGateway(w http.ResponseWriter, _ *http.Request) {
 	http.Error(w, http.StatusText(http.StatusBadGateway), http.StatusBadGateway)
@@ -165,7 +182,7 @@ func checkHealth(routes *route.Table[*service]) {
 			if healthy[b.Name] == nil {
 				answer := new(bool)
 				healthy[b.Name] = answer
-				asking.Go(func() { *answer = isAddress(b.Name) && isHealthy(b.Name) })
+				asking.Go(func() { *answer = isHealthy(targetOf(b.Name)) })
 			}
 		}
 	}
@@ -177,20 +194,19 @@ func checkHealth(routes *route.Table[*service]) {
 	}
 }
 
-// healthClient takes the same way as the requests, and does not let a backend send it elsewhere.
-var healthClient = http.Client{
-	Transport:     rewritehttp.NewProxyTransport(),
-	Timeout:       healthTimeout,
-	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-}
+// healthClient ignores HTTP_PROXY, as the proxies do. It keeps no connection, which could be the only one
+// that a small backend serves at a time.
+var healthClient = http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: healthTimeout}
 
-func isHealthy(address string) bool {
-	res, err := healthClient.Get("http://" + address + "/healthz")
+func isHealthy(target *url.URL) bool {
+	if target == nil {
+		return false
+	}
+	res, err := healthClient.Get(target.String() + "/healthz")
 	if err != nil {
 		return false
 	}
-	defer res.Body.Close()
-	io.CopyN(io.Discard, res.Body, 4<<10) // or the connection would not be used again
+	res.Body.Close()
 	return res.StatusCode < http.StatusInternalServerError
 }
 
@@ -207,6 +223,7 @@ func shutDown(server *http.Server, requests *sync.WaitGroup) {
 func main() {
 	name := flag.String("routes", "routes.yaml", "the `file` of routes")
 	address := flag.String("listen", "localhost:8080", "the `address` to listen on")
+	flag.BoolVar(&input.Strict, "strict", false, "refuse %2F, backslashes and ..; in paths, for backends that take them for syntax")
 	flag.Parse()
 	hangup, terminate := make(chan os.Signal, 1), make(chan os.Signal, 1)
 	signal.Notify(hangup, syscall.SIGHUP)

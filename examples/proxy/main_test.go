@@ -45,7 +45,7 @@ type world struct {
 	exited     func() error
 }
 
-func start(t *testing.T) *world {
+func start(t *testing.T, flags ...string) *world {
 	t.Parallel()
 	w := &world{T: t, file: filepath.Join(t.TempDir(), "routes.yaml"), waiting: make(chan chan struct{})}
 	text, err := os.ReadFile("routes.yaml")
@@ -54,6 +54,7 @@ func start(t *testing.T) *world {
 	require.NoError(t, os.WriteFile(w.file, []byte(w.routes), 0o600))
 
 	cmd := command(t, w.file)
+	cmd.Args = append(cmd.Args, flags...)
 	stderr, err := cmd.StderrPipe()
 	require.NoError(t, err)
 	require.NoError(t, cmd.Start())
@@ -232,6 +233,17 @@ func TestSlashesMayNotChangeTheRoute(t *testing.T) {
 	assert.Equal(t, "canary shop.example/fetch/http://a.example/ for 127.0.0.1", body)
 }
 
+func TestStrictRefusesAnEscapedSlash(t *testing.T) {
+	res, _ := start(t, "-strict").get("/api/admin%2F")
+	assert.Equal(t, http.StatusBadRequest, res.StatusCode)
+}
+
+func TestASecondDocumentIsReported(t *testing.T) {
+	w := start(t)
+	w.reload(w.routes + "---\n- path: /api/admin\n")
+	assert.Contains(t, w.logged("the routes after ---"), "ignored")
+}
+
 func TestDuplicatesAreReported(t *testing.T) {
 	w := start(t)
 	w.reload(w.routes + "- path: /api\n")
@@ -241,14 +253,15 @@ func TestDuplicatesAreReported(t *testing.T) {
 func TestABackendWithoutAnAddressCountsAsDown(t *testing.T) {
 	w := start(t)
 	routes := fmt.Sprintf(`
-- {path: /none, backends: [{weight: 1}, {name: "ann:secret@h:1", weight: 1}, {name: "http://h:1", weight: 1}]}
+- {path: /none, backends: [{weight: 1}, {name: "ann:secret@h:1", weight: 1}, {name: "http://h:1", weight: 1}, {name: "[]:1", weight: 1}]}
+- {path: /port, backends: [{name: "%s", weight: 1}]}
 - {path: /some, backends: [{weight: 1}, {name: %q, weight: 1}]}
-- {path: /invalid, backends: [{weight: 1, invalid: true}]}`, w.backend("stable"))
+- {path: /invalid, backends: [{weight: 1, invalid: true}]}`, strings.TrimPrefix(w.backend("stable"), "127.0.0.1"), w.backend("stable"))
 	w.reload(routes)
 	assert.NotContains(t, w.logged("backend 1 counts as down"), "secret")
 	w.apply(routes)
 	for range 3 {
-		for target, want := range map[string]int{"/none": 502, "/some": 200, "/invalid": 500} {
+		for target, want := range map[string]int{"/none": 502, "/some": 200, "/port": 200, "/invalid": 500} {
 			res, _ := w.get(target)
 			assert.Equal(t, want, res.StatusCode, target)
 		}
@@ -263,6 +276,7 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 	backends := []split.Backend{{Name: "", Weight: 1}} // it is down, so that the healthy ones are told apart
 	for range count {
 		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			assert.True(t, r.Close, "a check must not occupy a connection")
 			if asked.Add(1) == count {
 				close(everyoneAsked)
 			}

@@ -10,6 +10,7 @@ import (
 )
 
 // handlerWithBackends passes each request to the backend at the position of the Last rule that matches.
+// Only the rules of AfterLocation run, even before a NewProxy, so check the program with LintFor.
 func handlerWithBackends(program *rewrite.Program, backends []http.Handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		client, err := rewritehttp.URL(r)
@@ -46,6 +47,9 @@ func ExampleWithInverse() {
 		{Action: rewrite.Last(rewrite.ReplacePathRegex(`^/users/(?P<id>[0-9]+)$`, "/people/$id"))},
 		{Action: rewrite.Last(rewrite.ReplacePathRegex(`^/old/`, "/new/"))},
 	}, nil)
+	for _, warning := range program.LintFor(rewrite.AfterLocation) {
+		fmt.Println(warning)
+	}
 	named := func(name string) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) { fmt.Fprintln(w, name, "gets", r.URL.Path) }
 	}

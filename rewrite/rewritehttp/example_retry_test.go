@@ -1,6 +1,7 @@
 package rewritehttp_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"time"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -24,19 +26,19 @@ type retrier struct {
 }
 
 func (t *retrier) RoundTrip(r *http.Request) (*http.Response, error) {
-	var failures error
+	var failure error
 	tried := make([]bool, len(t.instances))
 	i, err := t.picker.Pick()
 	for err == nil {
 		tried[i] = true
-		res, failure := t.attempt(r, t.instances[i].Name)
+		var res *http.Response
+		res, failure = t.attempt(r, t.instances[i].Name)
 		if failure == nil || !mayRepeat(r, failure) {
 			return res, failure
 		}
-		failures = errors.Join(failures, failure)
 		i, err = t.picker.PickExcept(0, func(i int) bool { return tried[i] })
 	}
-	return nil, errors.Join(failures, err)
+	return nil, cmp.Or(failure, err)
 }
 
 func (t *retrier) attempt(r *http.Request, address string) (*http.Response, error) {
@@ -45,7 +47,11 @@ func (t *retrier) attempt(r *http.Request, address string) (*http.Response, erro
 	if r.Body != nil {
 		out.Body = io.NopCloser(r.Body) // a failed dial closes it, although nothing has been read
 	}
-	return t.once.RoundTrip(out)
+	res, err := t.once.RoundTrip(out)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", address, err)
+	}
+	return res, nil
 }
 
 // mayRepeat reports whether a failed request cannot have been executed, or may be executed twice.
@@ -79,8 +85,10 @@ func ExampleTransport_retry() {
 	}
 	rulesOf := func(r *http.Request) *rewrite.Program { return programs[r.URL.Host] }
 
+	transport := rewritehttp.NewProxyTransport()
+	transport.ResponseHeaderTimeout = 30 * time.Second                     // or a frozen instance would never fail
 	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "users"}) // the retrier replaces the host
-	proxy.Transport = &retrier{instances, picker, rewritehttp.Transport(rulesOf, rewritehttp.NewProxyTransport())}
+	proxy.Transport = &retrier{instances, picker, rewritehttp.Transport(rulesOf, transport)}
 
 	w := httptest.NewRecorder()
 	proxy.ServeHTTP(w, httptest.NewRequest("GET", "/users", nil))

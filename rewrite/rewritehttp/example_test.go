@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"strings"
 	"sync/atomic"
 
 	"github.com/readdress/readdress/rewrite"
@@ -120,6 +121,10 @@ func ExampleSetUpstream() {
 			rewritehttp.SetUpstream(pr, upstream)
 			pr.SetXForwarded()
 			rewritehttp.SetForwarded(pr)
+			if !strings.EqualFold(pr.Out.Header.Get("Upgrade"), "websocket") { // h2c would be a tunnel past all rules
+				pr.Out.Header.Del("Upgrade")
+				pr.Out.Header.Del("Connection")
+			}
 		},
 		Transport: rewritehttp.NewProxyTransport(),
 	}

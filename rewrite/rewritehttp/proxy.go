@@ -40,7 +40,8 @@ import (
 // request's. Each program runs once, so neither a Middleware for Forward nor a [Transport] repeats it.
 //
 // An offer to upgrade to h2c is withdrawn, because the requests in that tunnel would pass no rule or
-// guard. Other upgrades, such as WebSockets, are passed on.
+// guard. Other upgrades are passed on. If an https backend speaks HTTP/2, net/http can upgrade only to
+// WebSocket, so for a protocol such as SPDY, set the Protocols of a transport to HTTP/1 alone.
 //
 // # Forwarding headers
 //
@@ -52,14 +53,16 @@ import (
 //   - X-Forwarded-Host is the client's host inside a Mount or Handler, and otherwise the Host of the
 //     request that the proxy was given.
 //   - X-Forwarded-Prefix is sent only inside a [Public] for Locations, where no mount adds the prefix again.
+//     No Mount or Handler may stand between the two.
 //
-// Others, such as X-Real-IP, pass as the client has sent them.
+// Others, such as X-Real-IP and X-Forwarded-Port, pass as the client has sent them.
 //
 // # The response
 //
 // It is mapped back by [ModifyResponse] with [Inverse]. That also recognizes a host name of the request
 // with target's port, as nginx writes it, unless the port is 80 or 443. Inside a mount, it recognizes the
-// client's host as well.
+// client's host as well. Outside one, if a backend builds redirects from X-Forwarded-Host, set its Host
+// at AfterLocation and not at Forward, so that the two headers agree.
 //
 // If there is no response, the client gets the text of one of these statuses:
 //
@@ -103,7 +106,7 @@ func faultOfTarget(target *url.URL) string {
 		return "the target is nil" + remedy
 	case target.Scheme != "http" && target.Scheme != "https":
 		return "the target's scheme is neither http nor https" + remedy
-	case target.Host == "":
+	case target.Hostname() == "":
 		return "the target has no host" + remedy
 	case target.User != nil || strings.Contains(target.Host, "@"):
 		return "the target has user information, which would not be sent: set the Authorization header instead"

@@ -39,6 +39,7 @@ func TestNewProxyPanicsWithoutShowingTheTarget(t *testing.T) {
 		"is nil":                 nil,
 		"neither http nor https": {Scheme: "secret", Opaque: "9001"},
 		"has no host":            {Scheme: "http", Path: "/secret"},
+		"target has no host":     {Scheme: "http", Host: ":9001"},
 		"has user information":   {Scheme: "https", Host: "web", User: url.UserPassword("ann", "secret")},
 		"would not be sent":      {Scheme: "https", Host: "ann:secret@web"},
 	} {

@@ -17,7 +17,8 @@ import (
 //
 // It is a part for a proxy that you build by hand; [NewProxy] is a whole one. Give yours a
 // [NewProxyTransport], because the default transport obeys HTTP_PROXY, and a forward proxy would
-// connect to the Host that the client has chosen.
+// connect to the Host that the client has chosen. Also remove an "Upgrade: h2c" from pr.Out, or a backend
+// that accepts it gets further requests that no rule has seen.
 //
 // It also restores the query that [Middleware] or [With] produced, from which
 // httputil has dropped parameters it cannot parse, such as "a=1;b=2". Edit

@@ -29,6 +29,9 @@ func loadAPI(document []byte, next http.Handler) (http.Handler, error) {
 			continue // an extension
 		}
 		operations, _ := api.Paths[path].(map[string]any)
+		if operations["$ref"] != nil {
+			return nil, fmt.Errorf("%s is a reference: bundle the document with its references resolved", path)
+		}
 		if end := strings.IndexAny(path, "#?"); end >= 0 {
 			path = path[:end]
 		}

@@ -40,6 +40,7 @@ func TestGuideProxiesInOneCall(t *testing.T) {
 	mux.Handle("/", rewritehttp.NewProxy(target))
 	assert.Equal(t, "example.com/a%2Fb?x;y", get(mux, "/a%2Fb?x;y").Body.String())
 	assert.Equal(t, http.StatusBadRequest, get(mux, "/%2e%2e/a").Code)
+	assert.Equal(t, http.StatusBadRequest, get(rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, mux), "/..%2Fsecret").Code)
 }
 
 func TestGuideHasACanary(t *testing.T) {
@@ -98,20 +99,22 @@ func TestGuideAdjustsAProxy(t *testing.T) {
 func TestGuideSpeaksH2C(t *testing.T) {
 	backend, front := answering(t, func(r *http.Request) string { return r.Proto }), httptest.NewUnstartedServer(nil)
 	defer front.Close()
-	transport, server := rewritehttp.NewProxyTransport(), front.Config
-	defer transport.CloseIdleConnections()
+	backend.Config.Protocols = new(http.Protocols)
+	backend.Config.Protocols.SetUnencryptedHTTP2(true)
+	proxy, server := rewritehttp.NewProxy(started(backend)), front.Config
 
-	transport.Protocols = new(http.Protocols)
-	transport.Protocols.SetUnencryptedHTTP2(true) // and no HTTP/1, so use it only for such backends
+	h2c := rewritehttp.NewProxyTransport()
+	h2c.Protocols = new(http.Protocols)
+	h2c.Protocols.SetUnencryptedHTTP2(true) // and no HTTP/1, so use it only for such backends
+	proxy.Transport = h2c
 
 	server.Protocols = new(http.Protocols)
 	server.Protocols.SetUnencryptedHTTP2(true)
 	server.Protocols.SetHTTP1(true)
 
-	backend.Config.Protocols = transport.Protocols
-	proxy := rewritehttp.NewProxy(started(backend))
-	proxy.Transport, server.Handler = transport, proxy
-	res, err := (&http.Client{Transport: transport}).Get(started(front).String())
+	defer h2c.CloseIdleConnections()
+	server.Handler = proxy
+	res, err := (&http.Client{Transport: h2c}).Get(started(front).String())
 	require.NoError(t, err)
 	defer res.Body.Close()
 	body, _ := io.ReadAll(res.Body)

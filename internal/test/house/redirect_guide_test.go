@@ -25,7 +25,7 @@ func withRedirects(file []byte, next http.Handler) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, err := redirect.Compile(rules, nil)
+	list, err := redirect.Compile(rules, nil) // with ${host} in a target, consider AllowedHosts
 	if err != nil {
 		return nil, err // names every faulty rule, counting from 0
 	}
