@@ -125,7 +125,7 @@ func TestDotsDoNotLeadToAGuardedPathThatIsNotServed(t *testing.T) {
 // nginx decodes these paths, and a Tomcat behind it drops their first segment.
 func TestASegmentThatIsOnlyAParameterHidesNoGuard(t *testing.T) {
 	r := serveFile(t, `[{upstream: "x:1"}, {path: /admin, upstream: "x:1", policies: [`+onlyOffice+`]}]`)
-	for _, segment := range []string{";%2F", ".;%2F", ";x%2F", "%3B/", ".%3b/"} {
+	for _, segment := range []string{";%2F", ".;%2F", ";x%2F", ";%5Cx%2F", "%3B/", ".%3b/"} {
 		assert.Equal(t, []int{400, 200}, r.statuses("/"+segment+"admin/k", "/"+segment+"shop/k"), segment)
 	}
 }

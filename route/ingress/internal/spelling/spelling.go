@@ -133,8 +133,10 @@ func Readings(p, reserved string) (list []string) {
 			list = append(list, line)
 		}
 	}
-	if HasParent(p) || strings.Contains(Decode(p), ";") {
+	// One server may decode the path, and the next drop its parameters, which a backslash may or may not end.
+	if decoded := Decode(p); strings.Contains(decoded, ";") {
 		list = appendResolved(list, loosest(p))
+		list = appendResolved(list, parameters.ReplaceAllString(decoded, ""))
 	}
 	return slices.Compact(list)
 }
