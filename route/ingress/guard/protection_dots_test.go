@@ -130,6 +130,22 @@ func TestASegmentThatIsOnlyAParameterHidesNoGuard(t *testing.T) {
 	}
 }
 
+func TestSuchASegmentIsServedIfItPassesNoGuardOfItsBackend(t *testing.T) {
+	const guarded = `, policies: [` + onlyOffice + `]}`
+	r := serveFile(t, `[{upstream: "x:1"}, {path: /docs/, path_type: Exact, upstream: "y:1"}, {path: /private, response: {status: 403}},
+		{path: /admin, upstream: "x:1"`+guarded+`, {path: /wiki, upstream: "y:1"`+guarded+`]`)
+	assert.Equal(t, []int{200, 200, 400, 400}, r.statuses("/docs/%3Bx", "/%3B/wiki", "/%3B/admin", "/%3B/private"))
+}
+
+// The manual names these, with their remedies.
+func TestSpellingsWithoutDotsThatStayOpen(t *testing.T) {
+	const file = `[{host: h, upstream: "x:1"}, {host: h, path: /admin, response: {status: %d}},
+		{host: staff, path: /admin, upstream: "x:1", policies: [` + onlyOffice + `]}]`
+	paths := []string{"/admin%2Fk", "//admin", "/admin;x", "/admin%3B/k"}
+	assert.Equal(t, []int{200, 200, 200, 200}, serveFile(t, fmt.Sprintf(file, 200)).statuses(paths...))
+	assert.Equal(t, []int{400, 400, 400, 200}, serveFile(t, fmt.Sprintf(file, 403)).statuses(paths...))
+}
+
 func TestASemicolonDoesNotHideABackslash(t *testing.T) {
 	r := serveFile(t, `[{upstream: "x:1"}, {path: "/jobs/{id}/cancel", path_type: Template, upstream: "x:1", policies: [`+onlyOffice+`]}]`)
 	assert.Equal(t, []int{400, 200}, r.statuses("/jobs/7;%5Ccancel", "/jobs/7;%5Clogs"))

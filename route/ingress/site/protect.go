@@ -165,6 +165,8 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 		case err != nil:
 			return err
 		case g == nil, g == chosen:
+		case read.rare && !g.Entry.Response.Refuses() && !s.protectsPath(chosen, read.url.Path):
+			// So few backends read it this way that it counts only if it would get past a guard of this one.
 		case g.protected && chosen.Entry.WeakerThan(g.Entry):
 			return errDisguised
 		case g.protected, read.counted:

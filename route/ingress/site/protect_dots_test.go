@@ -68,7 +68,7 @@ func TestKeptDotSegmentsDoNotLeaveTheirRoute(t *testing.T) {
 
 func TestKeptDotSegmentsHideNoGuard(t *testing.T) {
 	keep := site.Options{Input: &rewrite.Input{DotSegments: rewrite.KeepDotSegments}}
-	s := siteOf(t, keep, `{host: h, upstream: "x:1"}`, strings.Replace(guardedElsewhere, "staff", "h", 1))
+	s := siteOf(t, keep, `{host: h, upstream: "x:1"}`, `{host: h, path: /shop, upstream: "y:1"}`, strings.Replace(guardedElsewhere, "staff", "h", 1))
 	for path, want := range map[string]int{"/./admin": 400, "/%2e/admin": 400, "/a/../admin": 400, "/./shop": 0, "/.well-known": 0} {
 		assert.Equal(t, want, statusOf(s, path), path)
 	}

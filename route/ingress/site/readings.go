@@ -63,6 +63,7 @@ func (p *spellings) addParam(name string) {
 type reading struct {
 	url     rewrite.URL
 	counted bool // its path comes from spelling.Counted, and means something only to a route that counts
+	rare    bool // it comes from spelling.RareReadings
 }
 
 // readings returns the other ways to read the request of d, before and after its BeforeLocation
@@ -76,12 +77,21 @@ func (p *spellings) readings(d *Decision) []reading {
 }
 
 func (p *spellings) appendReadings(list []reading, u *rewrite.URL) []reading {
+	list = p.appendVariants(list, u, spelling.Readings(u.Path, p.reserved), false)
+	if paths := spelling.RareReadings(u.Path); paths != nil {
+		list = p.appendVariants(list, u, paths, true)
+	}
+	return list
+}
+
+// appendVariants adds some readings of the path of u, and those that the routes' own spellings make of them.
+func (p *spellings) appendVariants(list []reading, u *rewrite.URL, paths []string, rare bool) []reading {
 	add := func(path, query string, counted bool) {
 		other := *u
 		other.Path, other.RawQuery = path, query
-		list = append(list, reading{other, counted})
+		list = append(list, reading{other, counted, rare})
 	}
-	paths := p.appendWithoutDotValues(spelling.Readings(u.Path, p.reserved), u.Path)
+	paths = p.appendWithoutDotValues(paths, u.Path)
 	for _, path := range paths {
 		add(path, u.RawQuery, false)
 	}

@@ -47,9 +47,8 @@ func decode(p, characters string) string {
 	return string(out)
 }
 
-// isAmbiguous reports whether p has a repeated slash, a path parameter, a dot-segment, or an escape of
-// a slash, a backslash, a newline or one of the reserved characters. So is that of a semicolon if
-// dropping its parameter would leave no name.
+// isAmbiguous reports whether p has a repeated slash, a path parameter, or an escape
+// of a slash, a backslash, a newline, a semicolon after ".." or one of the reserved characters.
 func isAmbiguous(p, reserved string) bool {
 	for i := strings.IndexByte(p, '%'); 0 <= i && i < len(p); i++ {
 		c := escapeAt(p, i)
@@ -57,28 +56,18 @@ func isAmbiguous(p, reserved string) bool {
 			continue
 		}
 		alwaysAmbiguous := c == '/' || c == '\\' || c == '\n'
-		hasNoName := c == ';' && endsWithoutName(p[:i])
-		if alwaysAmbiguous || hasNoName || strings.IndexByte(reserved, c) >= 0 {
+		endsDots := c == ';' && endsInParent(p[:i])
+		if alwaysAmbiguous || endsDots || strings.IndexByte(reserved, c) >= 0 {
 			return true
 		}
 	}
-	return strings.Contains(p, "//") || strings.IndexByte(p, ';') >= 0 || hasDotSegment(p)
+	return strings.Contains(p, "//") || strings.IndexByte(p, ';') >= 0
 }
 
-// hasDotSegment can only be true for a path that was cleaned with rewrite.KeepDotSegments.
-func hasDotSegment(p string) bool {
-	if !strings.Contains(p, "./") && !strings.HasSuffix(p, ".") && !strings.Contains(p, "%2") {
-		return false
-	}
-	one, two := escape.CountDots(p)
-	return one+two > 0
-}
-
-// endsWithoutName reports whether the last segment of p is empty, "." or "..".
-func endsWithoutName(p string) bool {
+// endsInParent reports whether the last segment of p is "..".
+func endsInParent(p string) bool {
 	end := p[max(len(p)-len("/%2E%2E"), 0):]
-	last := end[strings.LastIndexByte(end, '/')+1:]
-	return last == "" || escape.DotSegment(last) != escape.NoDot
+	return escape.DotSegment(end[strings.LastIndexByte(end, '/')+1:]) == escape.TwoDot
 }
 
 // HasParent reports whether any backend may find a ".." segment in p.
@@ -133,10 +122,8 @@ func Readings(p, reserved string) (list []string) {
 			list = append(list, line)
 		}
 	}
-	// One server may decode the path, and the next drop its parameters, which a backslash may or may not end.
-	if decoded := Decode(p); strings.Contains(decoded, ";") {
+	if HasParent(p) {
 		list = appendResolved(list, loosest(p))
-		list = appendResolved(list, parameters.ReplaceAllString(decoded, ""))
 	}
 	return slices.Compact(list)
 }
