@@ -79,6 +79,13 @@ func (w *world) backend(name string) (address string) {
 		case r.URL.Path == "/login":
 			out.Header().Set("Set-Cookie", "session=1; Path=/cart; Domain="+r.Host)
 			http.Redirect(out, r, "http://"+r.Host+"/home", http.StatusFound)
+		case r.URL.Path == "/prefix":
+			fmt.Fprint(out, r.Header.Get("X-Forwarded-Prefix"))
+		case r.URL.Path == "/socket":
+			conn, buffered, _ := http.NewResponseController(out).Hijack()
+			defer conn.Close()
+			io.WriteString(conn, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
+			io.Copy(conn, buffered)
 		case r.URL.Path == "/wait":
 			release := make(chan struct{})
 			w.waiting <- release
@@ -115,7 +122,7 @@ func (w *world) get(target string, canary ...string) (*http.Response, string) {
 	r, err := http.NewRequest("GET", w.url+target, nil)
 	require.NoError(w, err)
 	r.Host = "shop.example"
-	r.Header = http.Header{"X-Forwarded-For": {"203.0.113.1"}, "X-Canary": canary}
+	r.Header = http.Header{"X-Forwarded-For": {"203.0.113.1"}, "X-Forwarded-Prefix": {"/outer"}, "X-Canary": canary}
 	res, err := http.DefaultTransport.RoundTrip(r)
 	require.NoError(w, err)
 	defer res.Body.Close()
@@ -233,9 +240,17 @@ func TestSlashesMayNotChangeTheRoute(t *testing.T) {
 	assert.Equal(t, "canary shop.example/fetch/http://a.example/ for 127.0.0.1", body)
 }
 
-func TestStrictRefusesAnEscapedSlash(t *testing.T) {
-	res, _ := start(t, "-strict").get("/api/admin%2F")
+func TestThePrefixOfAnOuterProxyIsPassedOn(t *testing.T) {
+	_, prefix := start(t).get("/api/prefix")
+	assert.Equal(t, "/outer", prefix)
+}
+
+func TestStrictRefusesAnEscapedSlashAndDropsThePrefix(t *testing.T) {
+	w := start(t, "-strict")
+	res, _ := w.get("/api/admin%2F")
 	assert.Equal(t, http.StatusBadRequest, res.StatusCode)
+	_, prefix := w.get("/api/prefix")
+	assert.Empty(t, prefix)
 }
 
 func TestASecondDocumentIsReported(t *testing.T) {
@@ -322,6 +337,24 @@ func TestSIGTERMLetsOpenRequestsFinish(t *testing.T) {
 	w.logged("finishing the open requests")
 	close(release)
 	assert.Equal(t, http.StatusOK, <-status)
+	assert.NoError(t, w.exited())
+}
+
+func TestSIGTERMWaitsForAWebSocket(t *testing.T) {
+	w := start(t)
+	r, err := http.NewRequest("GET", w.url+"/api/socket", nil)
+	require.NoError(t, err)
+	r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"websocket"}}
+	res, err := http.DefaultTransport.RoundTrip(r)
+	require.NoError(t, err)
+	require.NoError(t, w.process.Signal(syscall.SIGTERM))
+	w.logged("finishing the open requests")
+	for range 1000 { // a proxy that does not wait would be gone long before the last
+		io.WriteString(res.Body.(io.Writer), "x")
+		_, err = res.Body.Read(make([]byte, 1))
+		require.NoError(t, err)
+	}
+	res.Body.Close()
 	assert.NoError(t, w.exited())
 }
 
