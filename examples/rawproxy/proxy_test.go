@@ -229,6 +229,18 @@ func TestManifestFaults(t *testing.T) {
 	}
 }
 
+func TestAnEmptyListIsAManifest(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "empty.json")
+	err := os.WriteFile(file, []byte("[]"), 0o666)
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = run("127.0.0.1:-1", file, nil) // that address ends it after loading
+	if _, isOfListening := errors.AsType[*net.OpError](err); !isOfListening {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestUntilEOF(t *testing.T) {
 	conn, r := dial(t, start(t, func(w http.ResponseWriter, _ *http.Request) {
 		conn, _, _ := w.(http.Hijacker).Hijack()
