@@ -47,9 +47,9 @@ func (m *Mount) Upstream() *Upstream {
 	return m.upstream.Load()
 }
 
-// Copy is [Record.Copy] for the Record of m.
-func (m *Mount) Copy(parent context.Context, r *http.Request, c *Change, oldPath string) *http.Request {
-	m.Context, m.NewHost, m.Original = parent, c.After.Host, r
+// Copy is [Record.Copy] for the Record of m, whose Context has to be set.
+func (m *Mount) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
+	m.NewHost, m.Original = c.After.Host, r
 	var f flags
 	if r.URL.Scheme == "https" { // an earlier rule may have changed the host by which that is recognized
 		if earlier := m.Earlier(); earlier != nil && earlier.has(isBalanced) {

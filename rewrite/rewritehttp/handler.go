@@ -56,8 +56,8 @@ func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...s
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		x, parent := newExchange(r.Context(), p)
-		rewritten := x.begin(parent, w, r, &c, oldPath, headers)
+		x := newExchange(r.Context(), p)
+		rewritten := x.begin(w, r, &c, oldPath, headers)
 		defer httpcopy.Release(rewritten, r, r.MultipartForm)
 		defer x.writer.Finish()
 		next.ServeHTTP(&x.writer, rewritten)
@@ -77,22 +77,25 @@ type exchange struct {
 	writer ResponseWriter
 }
 
-// newExchange returns an empty exchange, and the parent of its context. If p has Forward rules, that
-// tells NewProxy to run them, and is part of the same allocation.
-func newExchange(ctx context.Context, p *rewrite.Program) (x *exchange, parent context.Context) {
+// newExchange returns an exchange whose context derives from ctx. If p has Forward rules, that context
+// also tells NewProxy to run them, in the same allocation.
+func newExchange(ctx context.Context, p *rewrite.Program) *exchange {
 	if !httpcopy.HasForwardRules(p) {
-		return new(exchange), ctx
+		x := new(exchange)
+		x.mount.Context = ctx
+		return x
 	}
 	both := &struct {
 		exchange exchange
 		run      httpcopy.HookRun
 	}{run: httpcopy.HookRun{Context: ctx, Program: p, Hook: rewrite.AfterLocation}}
-	return &both.exchange, &both.run
+	both.exchange.mount.Context = &both.run
+	return &both.exchange
 }
 
 // begin records a change to r, and returns the request for the next handler.
-func (x *exchange) begin(parent context.Context, w http.ResponseWriter, r *http.Request, c *Change, oldPath string, headers headerList) *http.Request {
-	rewritten := x.mount.Copy(parent, r, (*httpcopy.Change)(c), oldPath)
+func (x *exchange) begin(w http.ResponseWriter, r *http.Request, c *Change, oldPath string, headers headerList) *http.Request {
+	rewritten := x.mount.Copy(r, (*httpcopy.Change)(c), oldPath)
 	rewritten.RequestURI = requestURI(&c.After, r.RequestURI)
 	if httpcopy.ClaimsHTTPS(r) { // without the request line, it would look like the word of a middleware
 		rewritten.URL.Scheme, rewritten.URL.Host = "", ""

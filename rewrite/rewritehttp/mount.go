@@ -89,8 +89,8 @@ func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusTemporaryRedirect)
 		return
 	}
-	x := new(exchange)
-	rewritten := x.begin(r.Context(), w, r, &c, oldPath, m.headers)
+	x := newExchange(r.Context(), m.program)
+	rewritten := x.begin(w, r, &c, oldPath, m.headers)
 	rewritten.Pattern = "" // so that what it has afterwards is from next
 	defer m.release(rewritten, r, r.MultipartForm)
 	defer x.writer.Finish()

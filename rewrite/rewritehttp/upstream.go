@@ -28,7 +28,7 @@ import (
 //
 // A [Handler] or [Mount] around the proxy learns of target, and maps its URLs back. If a redirect
 // still shows the backend's address or base path, the proxy has called neither this nor [ModifyResponse],
-// as httputil.NewSingleHostReverseProxy does not.
+// which is so for httputil.NewSingleHostReverseProxy.
 //
 // Forward rules in [Transport] see the joined path, and target's host if
 // Out.Host is empty. To avoid that, use a target without a path and add the

@@ -109,7 +109,9 @@ func RouteWithPattern[T any](
 		}
 		result = result.Then(after)
 	}
-	return value, withRouter(r, &httpcopy.Change{Before: client, After: u, Result: result}, program, t, rules), nil
+	change := httpcopy.Change{Before: client, After: u, Result: result}
+	run := httpcopy.HookRun{Context: r.Context(), Program: program, Hook: rewrite.AfterLocation}
+	return value, withRouter(r, &change, router[T]{HookRun: run, table: t, rules: rules, routed: client}), nil
 }
 
 // Status returns the status with which a proxy answers err: 404 if there is no

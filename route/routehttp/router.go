@@ -13,13 +13,11 @@ import (
 )
 
 // withRouter is like rewritehttp.WithInverse, and gives the request's Inverse a Router in the same allocation.
-// p is the program whose AfterLocation rules have run, or nil.
-func withRouter[T any](r *http.Request, c *httpcopy.Change, p *rewrite.Program, t *route.Table[T], rules func(T) *rewrite.Program) *http.Request {
-	run := httpcopy.HookRun{Context: r.Context(), Program: p, Hook: rewrite.AfterLocation}
+func withRouter[T any](r *http.Request, c *httpcopy.Change, own router[T]) *http.Request {
 	both := &struct {
 		record httpcopy.Record
 		router router[T]
-	}{router: router[T]{HookRun: run, table: t, rules: rules, routed: c.Before}}
+	}{router: own}
 	both.router.record = &both.record
 	return both.record.Copy(&both.router, r, c, "")
 }
