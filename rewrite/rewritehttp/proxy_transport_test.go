@@ -60,11 +60,15 @@ func TestNobodyCanChangeTheTransportOfOthers(t *testing.T) {
 	assert.NotSame(t, rewritehttp.NewProxyTransport(), rewritehttp.NewProxyTransport())
 }
 
-func TestProxyTransportHasNoForwardProxyAndNoLimitOnTheWait(t *testing.T) {
+func TestProxyTransportHasTheDocumentedSettings(t *testing.T) {
 	transport := rewritehttp.NewProxyTransport()
 	assert.Nil(t, transport.Proxy)
 	assert.Zero(t, transport.ResponseHeaderTimeout)
 	assert.Zero(t, transport.MaxIdleConns)
+	assert.Equal(t, 1024, transport.MaxIdleConnsPerHost)
+	assert.Equal(t, time.Minute, transport.IdleConnTimeout)
+	assert.Equal(t, 10*time.Second, transport.TLSHandshakeTimeout)
+	assert.Equal(t, time.Second, transport.ExpectContinueTimeout)
 }
 
 func TestProxyTransportSpeaksHTTP2WithOwnRoots(t *testing.T) {
@@ -79,6 +83,29 @@ func TestProxyTransportSpeaksHTTP2WithOwnRoots(t *testing.T) {
 	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "https", Host: backend.Listener.Addr().String()})
 	proxy.Transport = transport
 	assert.Equal(t, "HTTP/2.0", outcome(proxy, read(t, "GET /")))
+}
+
+func TestOtherUpgradesOverTLSNeedHTTP1(t *testing.T) {
+	backend := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, r.Header.Get("Upgrade"))
+	}))
+	backend.TLS = &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
+	backend.EnableHTTP2 = true
+	backend.StartTLS()
+	defer backend.Close()
+	onlyHTTP1 := new(http.Protocols)
+	onlyHTTP1.SetHTTP1(true)
+	for protocols, want := range map[*http.Protocols]string{nil: "502", onlyHTTP1: "SPDY/3.1"} {
+		transport := rewritehttp.NewProxyTransport()
+		transport.Protocols, transport.TLSClientConfig = protocols, &tls.Config{RootCAs: x509.NewCertPool()}
+		transport.TLSClientConfig.RootCAs.AddCert(backend.Certificate())
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "https", Host: backend.Listener.Addr().String()})
+		proxy.Transport = transport
+		r := read(t, "GET /")
+		r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"SPDY/3.1"}}
+		assert.Equal(t, want, outcome(proxy, r))
+		transport.CloseIdleConnections()
+	}
 }
 
 func TestProxyBuffersAreReused(t *testing.T) {
