@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20261231194612-25c55d9f11ca
+	github.com/readdress/readdress v0.0.0-20261231195812-8fb338b91c80
 	github.com/stretchr/testify v1.12.1
 )
 
