@@ -49,15 +49,14 @@ func NamespaceOnly() *Config {
 }
 
 // RootNamespace is like [NamespaceOnly], but entries in the named namespace are
-// Public. It selects on the immutable label kubernetes.io/metadata.name.
-// Kubernetes sets that label, but this package does not: include it in the labels
-// given to [NewIndex] or [Resolver.Resolve].
+// Public. It selects on the immutable label kubernetes.io/metadata.name, which an
+// [Index] supplies. If you call [Resolver.Resolve] yourself, include it in the labels.
 func RootNamespace(name string) *Config {
 	c := NamespaceOnly()
 	c.Policies = []Policy{{
 		Visibility: Public,
 		MatchingRules: []MatchRule{{NamespaceSelector: &LabelSelector{
-			MatchLabels: map[string]string{"kubernetes.io/metadata.name": name},
+			MatchLabels: map[string]string{nameLabel: name},
 		}}},
 	}}
 	return c

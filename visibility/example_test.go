@@ -17,15 +17,6 @@ const meshConfig = `{"spec": {"meshConfig": {"serviceEntryVisibility": {
 	}]
 }}}}`
 
-// namespaces are the labels of each namespace, as Kubernetes sets them.
-func namespaces(names ...string) map[string]map[string]string {
-	labels := make(map[string]map[string]string)
-	for _, name := range names {
-		labels[name] = map[string]string{"kubernetes.io/metadata.name": name}
-	}
-	return labels
-}
-
 // example returns an index of three teams' entries for one host.
 func example() *visibility.Index {
 	resolver, err := visibility.Compile(visibility.RootNamespace("istio-system"))
@@ -47,7 +38,7 @@ func example() *visibility.Index {
 		Hosts:   []string{"raw.github.com"},
 		Created: 300,
 	}}
-	index, err := visibility.NewIndex(resolver, namespaces("istio-system", "team-a", "team-b"), entries, nil)
+	index, err := visibility.NewIndex(resolver, nil, entries, nil)
 	if err != nil {
 		panic(err)
 	}
@@ -67,7 +58,7 @@ func Example() {
 			return
 		}
 	}
-	index, err := visibility.NewIndex(resolver, namespaces("istio-system", "team-a"), []visibility.Entry{
+	index, err := visibility.NewIndex(resolver, nil, []visibility.Entry{
 		{Ref: visibility.Ref{Namespace: "team-a", Name: "example"}, Hosts: []string{"example.com"}},
 		{Ref: visibility.Ref{Namespace: "istio-system", Name: "api"}, Hosts: []string{"api.example.com"}},
 	}, nil)

@@ -67,20 +67,23 @@ type Index struct {
 	prefixes      [2]keyLengths // lengths of the IPv4 and IPv6 prefixes, except single addresses
 }
 
-// A namespace holds the labels and entries of a Kubernetes namespace, and
-// exists while it has either. It is immutable.
+// A namespace holds the visibility and the entries of a Kubernetes namespace. It
+// exists while it is labelled or has entries, and is immutable.
 type namespace struct {
-	name    string
-	labels  map[string]string
-	level   Level // visibility of its ServiceEntries
-	policy  int   // index of the policy that set level, or -1
-	records *table[record]
+	name     string
+	labelled bool  // the caller has given its labels
+	level    Level // visibility of its ServiceEntries
+	policy   int   // index of the policy that set level, or -1
+	records  *table[record]
 }
 
-// NewIndex indexes entries, which may be in any order. namespaces maps each
-// namespace to its labels; a missing one has no labels. Only opts is retained,
+// NewIndex indexes entries, which may be in any order. Only opts is retained,
 // and it may be nil. Do not pass entries from namespaces that
 // discoverySelectors exclude.
+//
+// namespaces maps each namespace to its labels. As in Kubernetes, every namespace
+// also has its name in the label kubernetes.io/metadata.name, unless you give that
+// label yourself. A namespace that the map lacks has no other label.
 //
 // Invalid and duplicate entries are reported in an [Errors], and the returned
 // index contains the rest. The index is nil only if opts is invalid. On a data

@@ -12,6 +12,9 @@ const (
 	maxLabelPrefix = 253 // longest prefix of a label key, in bytes
 )
 
+// nameLabel is the label in which Kubernetes repeats the name of every namespace.
+const nameLabel = "kubernetes.io/metadata.name"
+
 // checkLabelKey validates a label key, which has the form [prefix/]name.
 func checkLabelKey(key string) error {
 	name := key

@@ -4,6 +4,7 @@
 package visibility_test
 
 import (
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -129,7 +130,9 @@ func (f *reference) level(e *visibility.Entry) visibility.Level {
 	if e.Kind == visibility.Service {
 		return visibility.Public
 	}
-	l, _ := f.resolver.Resolve(f.namespaces[e.Namespace])
+	labels := map[string]string{nameLabel: e.Namespace}
+	maps.Copy(labels, f.namespaces[e.Namespace])
+	l, _ := f.resolver.Resolve(labels)
 	return l
 }
 

@@ -108,7 +108,8 @@ func compilePolicy(p *Policy, path string, errs *Errors) policy {
 // given labels, and the index of the deciding policy in Config.Policies, or -1
 // for the default. Pass nil for an unknown namespace; NotIn and DoesNotExist
 // then match. It does not apply to Kubernetes Services, which are always
-// Public.
+// Public. Unlike an [Index], it does not know the namespace's name, so include the
+// label kubernetes.io/metadata.name if policies select by that.
 //
 // It does not allocate. With more than a few policies, the cost depends only on
 // the labels and the policies that mention them.

@@ -137,6 +137,7 @@ func checkSmallWorld(t *testing.T, data []byte) {
 			{NamespaceSelector: &visibility.LabelSelector{MatchLabels: map[string]string{"level": l.String()}}},
 		}})
 	}
+	config.Policies = append(config.Policies, visibility.RootNamespace("a").Policies...)
 	resolver, err := visibility.Compile(config)
 	require.NoError(t, err)
 	if s.below(16) == 15 {

@@ -12,7 +12,8 @@ import (
 
 // Changes is a batch of updates for [Index.With].
 type Changes struct {
-	// Namespaces holds new or relabelled namespaces. Nil labels remove one.
+	// Namespaces holds new or relabelled namespaces. Nil labels remove one, which leaves
+	// it only the label with its name; see [NewIndex].
 	Namespaces map[string]map[string]string
 	// Remove lists deleted entries. Unknown Refs are ignored.
 	Remove []Ref
@@ -109,8 +110,8 @@ func (e *edit) remove(ref Ref) {
 // policy, the records of its ServiceEntries are replaced.
 func (e *edit) relabel(name string, labels map[string]string) {
 	before := e.ensureNamespace(name)
-	after := &namespace{name: name, labels: maps.Clone(labels), records: before.records}
-	after.level, after.policy = e.resolver.Resolve(labels)
+	after := &namespace{name: name, labelled: labels != nil, records: before.records}
+	after.level, after.policy = e.resolver.Resolve(withNameLabel(name, labels))
 	e.namespaces.replace(e.hashName(name), before, after)
 	if after.level == before.level && after.policy == before.policy {
 		return
@@ -126,13 +127,23 @@ func (e *edit) relabel(name string, labels map[string]string) {
 	}
 }
 
-// ensureNamespace returns the named namespace, creating it without labels if
-// necessary.
+// withNameLabel returns the labels that a namespace has in a cluster. It does not
+// change the caller's map.
+func withNameLabel(name string, labels map[string]string) map[string]string {
+	if _, given := labels[nameLabel]; given {
+		return labels
+	}
+	all := map[string]string{nameLabel: name}
+	maps.Copy(all, labels)
+	return all
+}
+
+// ensureNamespace returns the named namespace, creating it if necessary.
 func (e *edit) ensureNamespace(name string) *namespace {
 	ns := e.namespace(name)
 	if ns == nil {
 		ns = &namespace{name: name, records: newTable[record]()}
-		ns.level, ns.policy = e.resolver.Resolve(nil)
+		ns.level, ns.policy = e.resolver.Resolve(withNameLabel(name, nil))
 		e.namespaces.replace(e.hashName(name), nil, ns)
 	}
 	return ns
@@ -164,7 +175,7 @@ func (e *edit) apply(relabelled map[string]map[string]string) {
 		}
 	}
 	for name, ns := range namespaces {
-		if ns.labels == nil && ns.records.len == 0 {
+		if !ns.labelled && ns.records.len == 0 {
 			e.namespaces.replace(e.hashName(name), ns, nil)
 		}
 	}

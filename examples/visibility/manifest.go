@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"strings"
 	"time"
@@ -134,16 +135,12 @@ func (m *manifest) configure(config []byte, at manifests.Position) (err error) {
 	return nil
 }
 
-// label notes the labels of a namespace, and the one that Kubernetes gives it.
+// label notes that a namespace exists, and adds to its labels.
 func (m *manifest) label(name string, labels map[string]string) {
-	all := m.namespaces[name]
-	if all == nil {
-		all = map[string]string{"kubernetes.io/metadata.name": name}
-		m.namespaces[name] = all
+	if m.namespaces[name] == nil {
+		m.namespaces[name] = make(map[string]string)
 	}
-	for key, value := range labels {
-		all[key] = value
-	}
+	maps.Copy(m.namespaces[name], labels)
 }
 
 // noteSidecars tells of the objects that can hide more than the answers say.

@@ -65,11 +65,7 @@ func NewMesh(config []byte, set *manifests.Set, plane visibility.DataPlane) (*Me
 	}
 	namespaces := make(map[string]map[string]string)
 	for _, o := range set.OfKind("", "Namespace") {
-		labels := map[string]string{"kubernetes.io/metadata.name": o.Ref.Name}
-		for k, v := range o.Labels {
-			labels[k] = v
-		}
-		namespaces[o.Ref.Name] = labels
+		namespaces[o.Ref.Name] = o.Labels
 	}
 	var entries []visibility.Entry
 	var objects []*manifests.Object // of the entries
