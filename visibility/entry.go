@@ -61,10 +61,16 @@ type Entry struct {
 	Hosts []string
 	// Addresses are virtual IPs or ranges; see [ParseAddress]. Host bits are
 	// ignored, and IPv4-mapped IPv6 addresses are treated as IPv4.
+	//
+	// If a ServiceEntry has no spec.addresses, pass the values of its status.addresses,
+	// which Istio has allocated. Otherwise [Index.LookupAddr] and [Index.LookupDNS] do
+	// not find it. Istio allocates them for each host, whereas here all addresses of
+	// an entry belong to all its hosts.
 	Addresses []netip.Prefix
 	// ExportTo is the object's exportTo list; see [Resolver.Scope].
 	ExportTo []string
-	// Created is the creation time, in any unit. Smaller is older.
+	// Created is the creation time, in any unit. Smaller is older. An object that has
+	// not been applied yet will be the newest, so give it math.MaxInt64.
 	Created int64
 }
 

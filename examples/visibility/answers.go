@@ -20,7 +20,8 @@ import (
 	"github.com/readdress/readdress/visibility"
 )
 
-// A row is one service, as a data plane knows it.
+// A row is one host of a service, as a data plane knows it. VIPs are those of the whole
+// entry, even if Istio has allocated some of them to its other hosts.
 type row struct {
 	Namespace  string   `json:"namespace" yaml:"namespace"`
 	Name       string   `json:"name" yaml:"name"`

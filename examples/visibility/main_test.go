@@ -78,6 +78,15 @@ func TestManifests(t *testing.T) {
 		{"exportTo that Istio refuses", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], exportTo: ['*', b, b]}\n", "who",
 			"m.yaml:1:1: warning: Istio refuses ServiceEntry a/x: exportTo[2]: \"b\" is written twice: remove one\n" +
 				"m.yaml:1:1: warning: Istio refuses ServiceEntry a/x: exportTo: \"*\" cannot be combined with other items: write it alone\n"},
+		{"allocated address", entry + "status: {addresses: [{value: x}, {host: x.net, value: 240.240.0.7}]}\n",
+			"explain 240.240.0.7 a", "240.240.0.7 from a: ServiceEntry a/x"},
+		{"allocated address beside one in the spec", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\n" +
+			"spec: {hosts: [x.net], addresses: [10.0.0.1]}\nstatus: {addresses: [{host: x.net, value: 240.240.0.7}]}\n",
+			"explain 240.240.0.7 a", "unknown traffic"},
+		{"status that cannot be read", entry + "status: pending\n", "explain x.net a", "own-namespace"},
+		{"an entry without a timestamp is the newest",
+			"kind: ServiceEntry\nmetadata: {name: x, namespace: b, creationTimestamp: 2026-01-01T00:00:00Z}\nspec: {hosts: [x.net]}\n" + entry,
+			"explain x.net c", "x.net from c: ServiceEntry b/x"},
 		{"default namespace", "kind: ServiceEntry\nmetadata: {name: x}\nspec: {hosts: [x.net]}\n", "services", "default"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

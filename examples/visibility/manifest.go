@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
+	"net/netip"
 	"os"
 	"strings"
 	"time"
@@ -98,6 +100,9 @@ func (m *manifest) add(o *manifests.Object) error {
 	if err != nil {
 		return m.fault(o.Position(), err)
 	}
+	if e.Kind == visibility.ServiceEntry && len(e.Addresses) == 0 {
+		e.Addresses = allocatedAddresses(o)
+	}
 	m.label(e.Namespace, nil)
 	m.entries = append(m.entries, e)
 	m.places = append(m.places, o.Position())
@@ -181,6 +186,7 @@ func (o *object) entry(ref ingress.ObjectRef, annotations map[string]string) (vi
 		Ref:      visibility.Ref{Namespace: ref.Namespace, Name: ref.Name},
 		Hosts:    o.Spec.Hosts,
 		ExportTo: o.Spec.ExportTo,
+		Created:  math.MaxInt64, // without a timestamp it is yet to be applied, and so the newest
 	}
 	if text := o.Metadata.CreationTimestamp; text != "" {
 		created, err := time.Parse(time.RFC3339, text)
@@ -216,6 +222,22 @@ func (o *object) entry(ref ingress.ObjectRef, annotations map[string]string) (vi
 		e.Addresses = append(e.Addresses, address)
 	}
 	return e, nil
+}
+
+// allocatedAddresses returns the addresses that Istio has given a ServiceEntry. Like istiod,
+// it skips what it cannot read.
+func allocatedAddresses(o *manifests.Object) (addresses []netip.Prefix) {
+	var fields struct {
+		Status struct{ Addresses []struct{ Value string } }
+	}
+	_ = o.Decode(&fields)
+	for _, allocated := range fields.Status.Addresses {
+		address, err := visibility.ParseAddress(allocated.Value)
+		if err == nil && address.IsSingleIP() {
+			addresses = append(addresses, address)
+		}
+	}
+	return addresses
 }
 
 // index makes the index of a manifest and says what is surprising in it.

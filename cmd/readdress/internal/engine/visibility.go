@@ -201,7 +201,26 @@ func (m *Mesh) entry(set *manifests.Set, o *manifests.Object) (visibility.Entry,
 		}
 		e.Addresses = append(e.Addresses, prefix)
 	}
+	if len(e.Addresses) == 0 {
+		e.Addresses = allocatedAddresses(o)
+	}
 	return e, true
+}
+
+// allocatedAddresses returns the addresses that Istio has given a ServiceEntry. Like istiod,
+// it skips what it cannot read, because the author of an object does not write its status.
+func allocatedAddresses(o *manifests.Object) (addresses []netip.Prefix) {
+	var from struct {
+		Status struct{ Addresses []struct{ Value string } }
+	}
+	_ = o.Decode(&from)
+	for _, allocated := range from.Status.Addresses {
+		address, err := visibility.ParseAddress(allocated.Value)
+		if err == nil && address.IsSingleIP() {
+			addresses = append(addresses, address)
+		}
+	}
+	return addresses
 }
 
 // Explain adds to x whether a client may see the host that was asked for and
@@ -216,7 +235,7 @@ func (m *Mesh) Explain(x *Explanation, host string, addresses []string, client s
 			continue
 		}
 		seen[h] = true
-		if addr, err := netip.ParseAddr(h); err == nil {
+		if addr, err := netip.ParseAddr(strings.Trim(h, "[]")); err == nil {
 			ref, ok := m.index.LookupAddr(addr, client)
 			v := Visibility{Host: h, Client: client, DataPlane: m.plane, Sidecars: m.sidecars, Visible: ok, Reason: string(visibility.Absent)}
 			if ok {
