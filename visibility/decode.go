@@ -35,7 +35,9 @@ import (
 // and unknown or numeric levels are errors, because dropping them could expose
 // hidden services. Elsewhere unknown fields are ignored, unless they are
 // misspelled or misplaced visibility settings, including any in spec.values.
-// Other Kubernetes objects are errors.
+// Other Kubernetes objects are errors. So are Istio's ConfigMap without its kind, as
+// a typed client returns it, and the data of one, if the text under mesh names a
+// setting that is read here. Convert that text to JSON, and pass the result.
 //
 // The error is an [Errors]. Selectors are validated by [Compile]. Parsing takes
 // linear time.
@@ -154,6 +156,9 @@ func (d *decoder) document(data []byte) *Config {
 		d.checkMisspelled("", top, withProtoNames(fieldMesh))
 		d.checkMisplaced("", top, "spec", fieldMesh)
 		c = d.mesh("", top)
+	}
+	if c == nil {
+		d.rejectConfigMaps(top)
 	}
 	if c == nil && d.exportTo == nil {
 		d.rejectOtherSections("", top, maxSections)

@@ -1,0 +1,55 @@
+package visibility_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/visibility"
+)
+
+// configMapsWithoutKind are documents with the text of a mesh configuration, by the path of that.
+var configMapsWithoutKind = map[string]string{
+	"mesh":               `{"mesh":%q,"meshNetworks":"networks: {}"}`,
+	"data.mesh":          `{"metadata":{"name":"istio"},"data":{"mesh":%q}}`,
+	"items[1].data.mesh": `{"metadata":{},"items":[{"data":{"a":"b"}},{"data":{"mesh":%q}},7]}`,
+}
+
+// errorsOfAllReaders returns the error of each function that reads a configuration.
+func errorsOfAllReaders(document []byte) []error {
+	_, strict := visibility.ParseConfig(document)
+	_, _, lenient := visibility.ParseConfigLenient(document)
+	_, exportTo := visibility.ParseDefaultExportTo(document)
+	return []error{strict, lenient, exportTo, json.Unmarshal(document, new(visibility.Config)), yaml.Unmarshal(document, new(visibility.Config))}
+}
+
+func TestConfigMapWithoutKindIsRefused(t *testing.T) {
+	for text, setting := range map[string]string{
+		"serviceEntryVisibility:\n  defaultVisibility: NAMESPACE\n": "serviceEntryVisibility",
+		"rootNamespace: a\ndefaultServiceExportTo: [.]":             "defaultServiceExportTo",
+		`{"service_entry_visibility": {}}`:                          "service_entry_visibility",
+		"serviceEntryVisiblity: {defaultVisibility: NONE}":          "defaultVisibility",
+	} {
+		for path, form := range configMapsWithoutKind {
+			for _, err := range errorsOfAllReaders(fmt.Appendf(nil, form, text)) {
+				assert.ErrorContains(t, err, "visibility: "+path+": "+setting+" is inside the text of a ConfigMap")
+				assert.ErrorContains(t, err, "pass only that text")
+			}
+		}
+	}
+}
+
+func TestMeshTextWithoutSettingsIsIgnored(t *testing.T) {
+	documents := []string{`{"mesh":true,"data":[],"items":{"a":1}}`, `{"note":"serviceEntryVisibility is off"}`}
+	for _, form := range configMapsWithoutKind {
+		documents = append(documents, fmt.Sprintf(form, "defaultVirtualServiceExportTo: [.]"))
+	}
+	for _, document := range documents {
+		for _, err := range errorsOfAllReaders([]byte(document)) {
+			assert.NoError(t, err, document)
+		}
+	}
+}
