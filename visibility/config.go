@@ -149,9 +149,12 @@ type configForm struct {
 }
 
 // UnmarshalYAML reads what [ParseConfig] does, with a library such as go.yaml.in/yaml/v3.
-// Labels keep their text, so 1.10 and true need no quotes. It also reads what such a library
-// writes, which has the names of the Go fields in lower case. It treats errors, and a mesh without
+// Labels keep their text, so 1.10 and true need no quotes. It treats errors, and a mesh without
 // serviceEntryVisibility, as [Config.UnmarshalJSON] does.
+//
+// It also reads what such a library writes, which has the names of the Go fields in lower case.
+// A nil DefaultExportTo is written there as an empty list, so in that form an empty list means
+// unset. To store a Config that exports to nobody, give it the item "~".
 //
 // Read the [advice on YAML] before you embed a Config in a struct.
 //
@@ -161,9 +164,9 @@ func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	if err != nil {
 		return err
 	}
-	type fields Config // without this method
-	if plain := fields(*c); len(n.Members) > 0 && n.Fits(reflect.TypeFor[fields](), yamlread.GoNames) && unmarshal(&plain) == nil {
-		*c = Config(plain)
+	decoded, ok := decodeGoNames(*c, n, unmarshal)
+	if ok {
+		*c = decoded
 		return nil
 	}
 	err = n.Decode(reflect.TypeFor[configForm](), nil, c.UnmarshalJSON)
@@ -172,4 +175,18 @@ func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 		return n.AdviseEmbedder(err, "visibility.Config")
 	}
 	return err
+}
+
+// decodeGoNames returns c with the fields that n sets, if n has the form that a YAML library writes.
+func decodeGoNames(c Config, n *yamlread.Node, unmarshal func(any) error) (_ Config, ok bool) {
+	type fields Config // without the method UnmarshalYAML
+	if len(n.Members) == 0 || !n.Fits(reflect.TypeFor[fields](), yamlread.GoNames) {
+		return c, false
+	}
+	err := unmarshal((*fields)(&c))
+	setsExportTo := slices.ContainsFunc(n.Members, func(m yamlread.Member) bool { return m.Name == "defaultexportto" })
+	if setsExportTo && len(c.DefaultExportTo) == 0 {
+		c.DefaultExportTo = nil
+	}
+	return c, err == nil
 }

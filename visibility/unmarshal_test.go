@@ -79,6 +79,26 @@ func TestMeshWithoutVisibilitySetsOnlyItsExportDefault(t *testing.T) {
 	}
 }
 
+func TestExportDefaultSurvivesAYAMLLibrary(t *testing.T) {
+	for _, exportTo := range [][]string{nil, {"~"}, {".", "b"}} {
+		config := visibility.NamespaceOnly()
+		config.DefaultExportTo = exportTo
+		written, err := yaml.Marshal(config)
+		require.NoError(t, err)
+
+		got := visibility.Config{DefaultExportTo: []string{"earlier"}}
+		require.NoError(t, yaml.Unmarshal(written, &got))
+		assert.Equal(t, exportTo, got.DefaultExportTo, "%s", written)
+		assert.Equal(t, visibility.Namespace, got.DefaultVisibility)
+	}
+}
+
+func TestYAMLWithoutAnExportDefaultKeepsAnEmptyOne(t *testing.T) {
+	config := visibility.Config{DefaultExportTo: []string{}}
+	require.NoError(t, yaml.Unmarshal([]byte("applytosidecars: true"), &config))
+	assert.Equal(t, visibility.Config{ApplyToSidecars: true, DefaultExportTo: []string{}}, config)
+}
+
 // Protobuf's numbers of an enum have 32 bits.
 func TestLargestLevelNumber(t *testing.T) {
 	for text, good := range map[string]bool{"2147483647": true, "2147483648": false, "-2147483648": true, "-2147483649": false} {
