@@ -24,7 +24,8 @@ type Config struct {
 	// Policies are evaluated in order, and the first match wins.
 	Policies []Policy
 	// DefaultExportTo is the mesh's defaultServiceExportTo, used for entries
-	// without exportTo. Nil means "*", and a non-nil empty slice means nobody.
+	// without exportTo. Nil means "*". A non-nil empty slice means nobody, unlike in
+	// istiod, and gets the warning [EmptyExportDefault]; write "~" instead.
 	DefaultExportTo []string
 }
 

@@ -53,7 +53,7 @@ func ParseConfig(data []byte) (*Config, error) {
 // ParseDefaultExportTo returns defaultServiceExportTo, for [Off]. It accepts
 // the same input and returns the same errors as [ParseConfig], whether or not
 // visibility is configured. The result is nil if the field is absent, and
-// non-nil but empty if it exports to nobody.
+// non-nil but empty for an empty list; see [EmptyExportDefault].
 func ParseDefaultExportTo(data []byte) ([]string, error) {
 	d := decoder{}
 	d.document(data)
@@ -74,7 +74,8 @@ func ParseDefaultExportTo(data []byte) ([]string, error) {
 //
 // Wrong types, unknown level names and fractional numbers are still errors, as
 // in istiod, which also validates fields that are not read here. Visibility
-// settings in spec.values are an error, although Istio accepts them.
+// settings in spec.values are an error, although Istio accepts them. An empty
+// defaultServiceExportTo is not read as istiod does either; see [EmptyExportDefault].
 func ParseConfigLenient(data []byte) (*Config, []Warning, error) {
 	d := decoder{lenient: true}
 	c := d.document(data)

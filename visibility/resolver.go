@@ -68,8 +68,8 @@ func Compile(c *Config) (*Resolver, error) {
 
 // Off returns the Resolver for a mesh without a visibility configuration:
 // everything is Public, exportTo applies and there are no conditions.
-// defaultExportTo comes from [ParseDefaultExportTo]. Nil means "*", a non-nil
-// empty slice means nobody, and invalid items match nobody.
+// defaultExportTo comes from [ParseDefaultExportTo]. Nil means "*", and invalid items
+// match nobody. A non-nil empty slice means nobody, and gets the warning [EmptyExportDefault].
 func Off(defaultExportTo ...string) *Resolver {
 	r := &Resolver{valid: true, defaultLevel: Public, defaultExportTo: []string{exportPublic}}
 	if defaultExportTo != nil {
@@ -80,6 +80,7 @@ func Off(defaultExportTo ...string) *Resolver {
 			return len(errs) > before
 		})
 	}
+	r.warnings = lintExportDefault(defaultExportTo)
 	return r
 }
 

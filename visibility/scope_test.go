@@ -128,3 +128,20 @@ func TestScopeOfNoOwner(t *testing.T) {
 		assert.False(t, s.Allows(""), exportTo)
 	}
 }
+
+func TestOnlyAnEmptyExportDefaultGetsAWarning(t *testing.T) {
+	resolvers := func(exportTo []string) []*visibility.Resolver {
+		return []*visibility.Resolver{visibility.Off(exportTo...), mustCompile(t, &visibility.Config{DefaultExportTo: exportTo})}
+	}
+	for _, r := range resolvers([]string{}) {
+		assert.Equal(t, "~", r.Scope(visibility.Public, "shop", nil).String())
+		require.Len(t, r.Warnings(), 1)
+		assert.Regexp(t, `^defaultServiceExportTo: .*\["~"\].*\["\*"\].*\(empty-export-default\)$`, r.Warnings()[0].String())
+	}
+	for _, exportTo := range [][]string{nil, {"~"}, {"*"}} {
+		for _, r := range resolvers(exportTo) {
+			assert.Empty(t, r.Warnings(), "%q", exportTo)
+		}
+	}
+	assert.Empty(t, visibility.Off("not a name").Warnings(), "the list is empty only after Off has dropped that item")
+}

@@ -26,6 +26,10 @@ const (
 	// NoneReachesSidecars: sidecars and gateways ignore the visibility NONE and only
 	// use exportTo. Fix: set applyToSidecars: true.
 	NoneReachesSidecars WarningCode = "none-reaches-sidecars"
+	// EmptyExportDefault: defaultServiceExportTo is an empty list, which means nobody
+	// here, whereas istiod reads it as unset and exports to everyone. Fix: write ["~"]
+	// for nobody or ["*"] for everyone.
+	EmptyExportDefault WarningCode = "empty-export-default"
 	// UnknownField: an unknown field is dropped by istiod and ParseConfigLenient;
 	// ParseConfig rejects it. Fix: correct the name.
 	UnknownField WarningCode = "unknown-field"
@@ -57,8 +61,8 @@ func (w Warning) String() string {
 	return fmt.Sprintf("%s: %s (%s)", w.Path, w.Detail, w.Code)
 }
 
-// Warnings returns the warnings for r's Config, in input order. The caller must
-// not modify the slice.
+// Warnings returns the warnings for what [Compile] or [Off] was given, in input
+// order. The caller must not modify the slice.
 func (r *Resolver) Warnings() []Warning {
 	if r == nil {
 		return nil
@@ -120,7 +124,16 @@ func lint(c *Config, r *Resolver) []Warning {
 		warn(NoneReachesSidecars, nonePath,
 			"sidecars and gateways use only exportTo and still see these entries: write applyToSidecars: true to hide them there too")
 	}
-	return list
+	return append(list, lintExportDefault(c.DefaultExportTo)...)
+}
+
+// lintExportDefault returns the warnings for a mesh's defaultServiceExportTo.
+func lintExportDefault(exportTo []string) []Warning {
+	if exportTo == nil || len(exportTo) > 0 {
+		return nil
+	}
+	return []Warning{{EmptyExportDefault, fieldExportTo,
+		`the empty list exports to nobody here, but istiod reads it as everyone: write ["~"] for nobody or ["*"] for everyone`}}
 }
 
 // catchAll returns the index and level of the first policy that matches every

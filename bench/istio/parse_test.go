@@ -192,8 +192,19 @@ func TestParse(t *testing.T) {
 		if !proto.Equal(theirs(lenient), want) || !slices.Equal(lenient.DefaultExportTo, decoded.DefaultServiceExportTo) {
 			t.Fatalf("%s\n%+v, istiod reads %v and %q", doc, lenient, want, decoded.DefaultServiceExportTo)
 		}
+		// slices.Equal takes nil for empty, but nil exports to everyone and empty to nobody.
+		differs := (lenient.DefaultExportTo == nil) != (decoded.DefaultServiceExportTo == nil)
+		warned := slices.ContainsFunc(visibility.Off(lenient.DefaultExportTo...).Warnings(), func(w visibility.Warning) bool {
+			return w.Code == visibility.EmptyExportDefault
+		})
+		if differs != warned {
+			t.Fatalf("%s\n%#v, istiod reads %#v, warned: %t", doc, lenient.DefaultExportTo, decoded.DefaultServiceExportTo, warned)
+		}
+		if differs {
+			outcomes["read with an empty export default"]++
+		}
 	}
-	for _, outcome := range []string{"refused", "warned of", "read"} {
+	for _, outcome := range []string{"refused", "warned of", "read", "read with an empty export default"} {
 		if outcomes[outcome] < 5000 {
 			t.Errorf("%d documents were %s: the cases say little", outcomes[outcome], outcome)
 		}

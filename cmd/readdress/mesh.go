@@ -36,8 +36,12 @@ func loadWarnings(env *environment, file string, set *manifests.Set, lenient boo
 		return nil, nil, err
 	}
 	config, warnings, err := visibility.ParseConfigLenient(d.JSON)
-	if err != nil || config == nil {
-		return warnings, d, mesh.Locate(d, err)
+	if err != nil {
+		return nil, d, mesh.Locate(d, err)
+	}
+	if config == nil {
+		exportTo, _ := visibility.ParseDefaultExportTo(d.JSON) // it is strict, and gives nil for what only istiod accepts
+		return append(warnings, visibility.Off(exportTo...).Warnings()...), d, nil
 	}
 	r, err := visibility.Compile(config)
 	if err != nil {

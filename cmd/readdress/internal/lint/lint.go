@@ -138,8 +138,12 @@ func aboutKey(p *ingress.Problem) bool {
 func Visibility(d *document.Single, list []visibility.Warning, fields []string) []Diagnostic {
 	var out []Diagnostic
 	for _, w := range list {
+		level := ingress.Warning
+		if w.Code == visibility.EmptyExportDefault {
+			level = ingress.Note // to istiod it is the same as no setting, so the mesh may well be right
+		}
 		out = append(out, Diagnostic{
-			At: manifests.Position(d.Locate(w.Path, fields...)), Level: ingress.Warning, Code: visibilityPrefix + string(w.Code),
+			At: manifests.Position(d.Locate(w.Path, fields...)), Level: level, Code: visibilityPrefix + string(w.Code),
 			Key: w.Path, Detail: w.Detail,
 		})
 	}

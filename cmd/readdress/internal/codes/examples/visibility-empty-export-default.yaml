@@ -1,0 +1,2 @@
+# readdress lint -visibility mesh.yaml
+defaultServiceExportTo: []
