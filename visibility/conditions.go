@@ -27,7 +27,9 @@ type Condition struct {
 	Message string
 }
 
-// A Waypoint identifies a waypoint proxy that an entry refers to.
+// A Waypoint identifies a waypoint proxy that an entry refers to. If the reference
+// has no namespace, as with the label istio.io/use-waypoint alone, set Namespace to
+// the entry's own. An empty one counts as another namespace.
 type Waypoint struct{ Namespace, Name string }
 
 // String returns namespace/name.
@@ -45,6 +47,8 @@ var (
 // entries only one in their own namespace, and None entries none. Call it for
 // canary waypoints too. It does not check that the waypoint exists or is ready,
 // or that the entry is exported to the waypoint's namespace.
+//
+// For a reference without a namespace, pass ref.Namespace; see [Waypoint].
 func (x *Index) BindWaypoint(ref Ref, namespace string) error {
 	r := x.record(ref)
 	switch {
