@@ -17,5 +17,8 @@
 // [CheckProxy] compares a running proxy with the engine. The examples include a
 // fuzz target and a benchmark to copy.
 //
+// A seed repeats its inputs only within one version of this package, because the
+// generators learn further cases.
+//
 // Package rewritegen has the same generators for gopter.
 package rewritetest

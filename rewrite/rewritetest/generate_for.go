@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"regexp/syntax"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
@@ -14,9 +15,15 @@ import (
 
 // CleanURLFor is like [CleanURL], but three URLs in four are built to match or
 // nearly match the given rules, using their prefixes, path patterns, hosts, host
-// suffixes and the query names that they read or write. One in five of those has an escaped letter. If
-// rules is empty or does not compile, it is the same as CleanURL. Of a long list it reads a
+// suffixes and the query names that they read or write. Some of those paths have an escaped
+// letter, are in upper case, or have text before or after what a rule looks for, which reveals
+// an expression without its ^ or $. Others have what two rules look for, in either order.
+//
+// If rules is empty or does not compile, it is the same as CleanURL. Of a long list it reads a
 // random stretch, so its time does not grow with the list.
+//
+// The same seed may give other URLs in another version of this package. To keep a URL
+// that has found a mistake, write it into a test.
 func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	plain := CleanURL(r)
 	if oneIn(r, 4) || plain.Path == "*" {
@@ -28,31 +35,14 @@ func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	}
 	w := wordsOf(r, rules)
 	u := plain
-	if len(w.prefixes) > 0 {
-		first := r.IntN(len(w.prefixes))
-		u.Path = prependPrefix(r, w.prefixes[first], pick(r, []string{"", "", "x"})+u.Path)
-		if first > 0 && oneIn(r, 3) { // what an earlier rule takes stands before it
-			u.Path = prependPrefix(r, w.prefixes[r.IntN(first)], u.Path)
-		}
-	}
-	if len(w.wholes) > 0 && oneIn(r, 2) {
-		u.Path = pick(r, w.wholes)
-	}
 	for n := 0; len(w.names) > n && n < 2 && !oneIn(r, 4); n++ { // two, for rules that bring names together
-		pair := varySpelling(r, pick(r, w.names)) + pick(r, []string{"", "=", "=1", "=a%20b"})
-		if u.RawQuery != "" {
-			pair = pick(r, []string{pair + "&" + u.RawQuery, u.RawQuery + "&" + pair})
-		}
-		u.RawQuery, u.ForceQuery = pair, false
+		addPairs(r, &u, varySpelling(r, pick(r, w.names))+pick(r, []string{"", "=", "=1", "=a%20b"}))
 	}
 	if len(w.suffixes) > 0 && !oneIn(r, 4) {
 		u.Host = pick(r, []string{"", "w.", "a.b."}) + pick(r, w.suffixes) + pick(r, []string{"", "", ".", ":8080"})
 	}
-	if len(w.urls) > 0 && oneIn(r, 2) {
-		whole := pick(r, w.urls)
-		u.Host, u.Path = cmp.Or(whole.Host, u.Host), whole.Path
-		u.RawQuery = strings.Trim(pick(r, []string{whole.RawQuery + "&" + u.RawQuery, u.RawQuery + "&" + whole.RawQuery}), "&")
-		u.ForceQuery = u.ForceQuery && u.RawQuery == ""
+	if len(w.samples) > 0 {
+		useSamples(r, &u, w.samples)
 	}
 	// The words are as people write them, and need not be fit for a URL.
 	if new(rewrite.Input).Clean(&u, nil) != nil {
@@ -64,13 +54,63 @@ func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 // mostRulesRead is how many rules CleanURLFor reads for one URL.
 const mostRulesRead = 64
 
-// words is what rules look for, in the order of the rules.
+// useSamples makes u match or nearly match one of the samples, sometimes below another.
+func useSamples(r *rand.Rand, u *rewrite.URL, samples []sample) {
+	inner := pick(r, samples)
+	inner.addHostAndQuery(r, u)
+	if inner.isPrefix {
+		u.Path = prependPrefix(r, inner.path, pick(r, []string{"", "", "x"})+u.Path)
+	} else {
+		u.Path = varySpelling(r, inner.path)
+	}
+	others := slices.DeleteFunc(slices.Clone(samples), func(s sample) bool { return s.path == inner.path })
+	switch {
+	case oneIn(r, 4):
+		u.Path = nearMiss(r, u.Path)
+	case len(others) > 0 && r.IntN(5) < 2:
+		// One rule may remove the outer path, and so uncover the inner one for an earlier or a later rule.
+		outer := pick(r, others)
+		outer.addHostAndQuery(r, u)
+		u.Path = prependPrefix(r, outer.path, u.Path)
+	}
+}
+
+// nearMiss returns a path in upper case, or with text before or after it.
+func nearMiss(r *rand.Rand, path string) string {
+	segment := "/" + pick(r, plainSegments)
+	return pick(r, []string{
+		strings.ToUpper(path),
+		segment + path, segment + path, "/x" + strings.TrimPrefix(path, "/"),
+		path + segment, path + "/", path + "x",
+	})
+}
+
+// words is what rules look for.
 type words struct {
-	prefixes []string      // of paths
-	wholes   []string      // paths
-	names    []string      // of the query, escaped
-	suffixes []string      // of hosts
-	urls     []rewrite.URL // without a scheme, and perhaps without a host
+	samples  []sample
+	names    []string // of the query, escaped
+	suffixes []string // of hosts
+}
+
+// A sample is a path that a rule looks for, with the host and the query if it needs those too.
+type sample struct {
+	host, path, query string
+	isPrefix          bool // any path may follow
+}
+
+func (s sample) addHostAndQuery(r *rand.Rand, u *rewrite.URL) {
+	u.Host = cmp.Or(s.host, u.Host)
+	if s.query != "" {
+		addPairs(r, u, s.query)
+	}
+}
+
+// addPairs puts pairs before or after the query of u.
+func addPairs(r *rand.Rand, u *rewrite.URL, pairs string) {
+	if u.RawQuery != "" {
+		pairs = pick(r, []string{pairs + "&" + u.RawQuery, u.RawQuery + "&" + pairs})
+	}
+	u.RawQuery, u.ForceQuery = pairs, false
 }
 
 func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
@@ -83,20 +123,20 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 		switch action.Op() {
 		case rewrite.OpTrimPathPrefix, rewrite.OpTrimPathText:
 			for _, prefix := range args {
-				w.prefixes = append(w.prefixes, rooted(prefix))
+				w.samples = append(w.samples, sample{path: rooted(prefix), isPrefix: true})
 			}
 		case rewrite.OpReplacePathPrefix, rewrite.OpReplacePathText:
-			w.prefixes = append(w.prefixes, rooted(args[0]))
+			w.samples = append(w.samples, sample{path: rooted(args[0]), isPrefix: true})
 		case rewrite.OpRewritePath, rewrite.OpReplacePathRegex:
 			if re, err := syntax.Parse(args[0], syntax.Perl); err == nil {
-				w.wholes = append(w.wholes, rooted(sampleMatch(r, re.Simplify())))
+				w.samples = append(w.samples, sample{path: rooted(sampleMatch(r, re.Simplify()))})
 			}
 			w.addWrittenNames(args[1])
 		case rewrite.OpRewritePathTemplate:
-			w.wholes = append(w.wholes, varySpelling(r, fillTemplate(r, args[0])))
+			w.samples = append(w.samples, sample{path: fillTemplate(r, args[0])})
 			w.addWrittenNames(args[1])
 		case rewrite.OpRewriteURL:
-			w.urls = append(w.urls, fillURL(r, args[0]))
+			w.samples = append(w.samples, fillURL(r, args[0]))
 			w.addWrittenNames(args[1])
 		case rewrite.OpDeleteQueryPrefix:
 			for _, prefix := range args {
@@ -106,6 +146,9 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 			w.names = append(w.names, nameEscaper.Replace(args[0]))
 		case rewrite.OpDeleteQuery, rewrite.OpKeepQuery, rewrite.OpRenameQuery:
 			for _, name := range args {
+				if strings.HasSuffix(name, "_") || strings.HasSuffix(name, "-") { // it may be meant as a prefix
+					name += pick(r, []string{"", "x"})
+				}
 				w.names = append(w.names, nameEscaper.Replace(name))
 			}
 		case rewrite.OpReplaceHostSuffix:
@@ -154,28 +197,28 @@ func fillTemplate(r *rand.Rand, template string) string {
 	})
 }
 
-// fillURL returns a URL that matches the first template of RewriteURL, except that some values
-// do not fit into another component.
-func fillURL(r *rand.Rand, template string) (u rewrite.URL) {
+// fillURL returns a sample that matches the first template of RewriteURL, except that some hosts
+// have a further label, and some values do not fit into another component.
+func fillURL(r *rand.Rand, template string) (s sample) {
 	fill := func(text string, values ...string) string {
 		return wildcard.ReplaceAllStringFunc(text, func(string) string { return pick(r, values) })
 	}
 	template, query, _ := strings.Cut(template, "?")
 	host, path, _ := strings.Cut(template, "/")
 	if host != "" {
-		u.Host = fill(host, "a", "www", "A-1", "a_b") + pick(r, []string{"", "", ".", ":8080"})
+		s.host = pick(r, []string{"", "", "", "", "w."}) + fill(host, "a", "www", "A-1", "a_b") + pick(r, []string{"", "", ".", ":8080"})
 	}
-	u.Path = varySpelling(r, fillTemplate(r, "/"+path))
-	u.RawQuery = fill(query, "a", "7", "%41b", "a", "7", "a+b", "a%26b=c;d?", "..", "%2e", "..%2Fa", "a/b", "%5C", "%00", "%zz", "")
-	return u
+	s.path = fillTemplate(r, "/"+path)
+	s.query = fill(query, "a", "7", "%41b", "a", "7", "a+b", "a%26b=c;d?", "..", "%2e", "..%2Fa", "a/b", "%5C", "%00", "%zz", "")
+	return s
 }
 
 // nameEscaper escapes what would end a name, or be decoded.
 var nameEscaper = strings.NewReplacer("%", "%25", "&", "%26", "=", "%3D", "+", "%2B", "#", "%23", " ", "+")
 
-// prependPrefix joins prefix and path, dropping a final slash of prefix.
+// prependPrefix joins prefix and path, dropping the final slashes of prefix.
 func prependPrefix(r *rand.Rand, prefix, path string) string {
-	return varySpelling(r, strings.TrimSuffix(prefix, "/")) + path
+	return varySpelling(r, strings.TrimRight(prefix, "/")) + path
 }
 
 // rooted returns s with one slash in front.
@@ -195,6 +238,9 @@ func sampleMatch(r *rand.Rand, re *syntax.Regexp) string {
 	var b strings.Builder
 	switch re.Op {
 	case syntax.OpLiteral:
+		if re.Flags&syntax.FoldCase != 0 && oneIn(r, 2) { // the parser has made it upper case
+			return strings.ToLower(string(re.Rune))
+		}
 		b.WriteString(string(re.Rune))
 	case syntax.OpCharClass:
 		b.WriteByte(sampleClass(r, re.Rune))

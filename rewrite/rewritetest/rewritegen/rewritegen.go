@@ -23,8 +23,9 @@ func URL() gopter.Gen { return generator(rewritetest.URL, shrinkURL) }
 // to clean URLs.
 func CleanURL() gopter.Gen { return generator(rewritetest.CleanURL, shrinkURL) }
 
-// CleanURLFor generates a rewrite.URL like rewritetest.CleanURLFor. It shrinks
-// only to clean URLs.
+// CleanURLFor generates a rewrite.URL like rewritetest.CleanURLFor, so a seed may give
+// other URLs in another version. It shrinks only to clean URLs. Some mistakes show in fewer than
+// one URL in a hundred, so raise gopter's MinSuccessfulTests from 100 to several thousand.
 func CleanURLFor(rules []rewrite.Rule) gopter.Gen {
 	return generator(func(r *rand.Rand) rewrite.URL { return rewritetest.CleanURLFor(r, rules) }, shrinkURL)
 }
