@@ -95,7 +95,8 @@ func (p *preparer) preparePattern(pattern inspect.Pattern) step {
 func (l *linter) checkPattern(s *step, names []string) {
 	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, s.expression(), names) }
 	l.checkWildcard(s)
-	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, (*linter).checkRegex, (*linter).checkColon, checkCaptures)
+	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, (*linter).checkRegex, (*linter).checkColon,
+		checkCaptures, (*linter).checkNumberedColon)
 }
 
 // checkQuestionMark reports a query in a path. It comes before checkRegex, which would advise a query action.
@@ -113,6 +114,14 @@ func (l *linter) checkColon(s *step) {
 	offset := slip.LikelyParameter(s.action.args[0])
 	if offset >= 0 {
 		l.report(s, 0, offset, "has no parameter, because a colon is literal text: "+slip.ForColon)
+	}
+}
+
+// checkNumberedColon reports Firebase's reference to a group, as in /:1.
+func (l *linter) checkNumberedColon(s *step) {
+	group, offset := slip.LowestNumberedColon(s.action.args[1])
+	if offset >= 0 && group <= s.expression().Groups() {
+		l.report(s, 1, offset, fmt.Sprintf("inserts :%d as literal text: write ${%[1]d} for the capture, or %%3A for a colon", group))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 )
 
@@ -25,9 +26,7 @@ var references = regexp.MustCompile(`(\\[0-9])|(?:^|[/=])(:[A-Za-z_]\w*)|(\$[0-9
 
 // Find returns the first of the references in kinds, and its offset.
 func (kinds Reference) Find(text string) (found string, offset int) {
-	// The colon of a scheme is no reason to search, since a list can have 100,000 URLs.
-	hasColon := strings.HasPrefix(text, ":") || strings.Contains(text, "/:") || strings.Contains(text, "=:")
-	if !hasColon && !strings.ContainsAny(text, `\${`) {
+	if !hasLeadingColon(text) && !strings.ContainsAny(text, `\${`) {
 		return "", -1
 	}
 	for _, match := range references.FindAllStringSubmatchIndex(text, -1) {
@@ -38,6 +37,31 @@ func (kinds Reference) Find(text string) (found string, offset int) {
 		}
 	}
 	return "", -1
+}
+
+// numberedColon matches :1 at the beginning of a segment, a query value or a fragment.
+var numberedColon = regexp.MustCompile(`[/=#]:([1-9][0-9]?)\b`)
+
+// LowestNumberedColon returns the lowest group to which text refers as Firebase does, as in /:1,
+// and the offset of that colon, or -1.
+func LowestNumberedColon(text string) (group, offset int) {
+	offset = -1
+	if !hasLeadingColon(text) && !strings.Contains(text, "#:") {
+		return group, offset
+	}
+	for _, match := range numberedColon.FindAllStringSubmatchIndex(text, -1) {
+		n, _ := strconv.Atoi(text[match[2]:match[3]])
+		if offset < 0 || n < group {
+			group, offset = n, match[2]-len(":")
+		}
+	}
+	return group, offset
+}
+
+// hasLeadingColon reports whether a segment or a query value begins with a colon. That of a
+// scheme is no reason to search, since a list can have 100,000 URLs.
+func hasLeadingColon(text string) bool {
+	return strings.HasPrefix(text, ":") || strings.Contains(text, "/:") || strings.Contains(text, "=:")
 }
 
 // A Finding is the cause of an error from a Lint method, with two remedies. The authors of Ingresses

@@ -21,6 +21,7 @@ import (
 //
 //   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^/café,
 //     which matches no escaped path, or :splat and \1 in To, which are literal text;
+//   - Firebase's /:1 in To, if Path has such a group;
 //   - a Path such as /news/*, whose star was meant as a wildcard, or one with a query, such as /a?id=7;
 //   - a Query that begins with the "?", or needs a character that clients escape;
 //   - an expression for a header that matches every value, and a name such as HTTP_ACCEPT;
@@ -29,6 +30,7 @@ import (
 //     of their Unless plainly covers their Path;
 //   - $0 in a rule without a Path, or with only a fixed beginning such as ^/admin/, where it lacks the rest;
 //   - a To in a rule without any condition, which redirects the whole site. If that is meant, write the Path ^/;
+//   - a rule for an exact path and a query that always leads to the request's own URL, for lack of DropQuery;
 //   - loops between fixed addresses, once for each, at its first rule, and plain cases of a path or
 //     host that grows for ever, such as ^/docs/(.*) with /docs/en/$1, or {host...} with www.${host}.
 //     A redirect to another host is followed only if the list evidently serves that too, and never
@@ -40,7 +42,10 @@ func (l *List) Lint() rewrite.RuleErrors {
 	if l == nil {
 		return nil
 	}
-	found := slices.Concat(inrewrite.LintPatterns(l.patterns(), l.limits), l.findMistakenConditions(), l.findMissingPaths(), l.findLoops())
+	found := slices.Concat(
+		inrewrite.LintPatterns(l.patterns(), l.limits),
+		l.findMistakenConditions(), l.findMissingPaths(), l.findKeptQueries(), l.findLoops(),
+	)
 	slices.SortStableFunc(found, func(a, b *rewrite.RuleError) int { return a.Index - b.Index })
 	return found
 }

@@ -33,6 +33,23 @@ func TestLint(t *testing.T) {
 		"empty match":    {rules{{Host: site, To: "https://new.example$0"}}, `rule 0: to: .*there is no Path.*`},
 		"missing dollar": {rules{{Host: labelled, To: "https://new.test/{x}"}}, `rule 0: to: .*write \$\{x\}.*`},
 
+		"numbered colon":         {rules{{Path: `^/(a(/.*)?)`, To: "https://new.example/:1"}}, `rule 0: to: .*:1 as literal text: write \$\{1\}.*`},
+		"before an extension":    {rules{{Path: `^/(a)/(.*)`, To: "/:9/$1/:2.html"}}, `rule 0: to: .*write \$\{2\}.*`},
+		"in a query or fragment": {rules{{Path: `^/a/(.*)`, To: "/c?q=:1"}, {Path: `^/b/(.*)`, To: "/c#:1"}}, `rule 0: .*:1 as.*\n.*rule 1: .*:1 as.*`},
+		"colon without a group":  {rules{{Path: `^/a$`, To: "/c/:1"}, {Path: `^/b/(.*)`, To: "/c/:2/:0/:10/$1"}}, ""},
+		"other colons":           {rules{{Path: `^/a/(.*)`, To: "http://[::1]:1/1:1/:1st/%3A1/$1?ip=::1"}}, ""},
+
+		"own URL":                 {rules{{Path: `^/$`, Query: p1, To: "/"}}, `rule 0: to: .*never redirects: set DropQuery.*`},
+		"own URL by captures":     {rules{{Path: `^/(a|b)$`, Query: p1, To: "/$1"}, {Path: `^/c/?$`, Query: p1, To: "$0"}}, `rule 0: .*DropQuery.*\n.*rule 1: .*DropQuery.*`},
+		"own URL and a fragment":  {rules{{Path: `^/caf%C3%A9$`, Query: []string{`p=(?P<p>\d)`}, Headers: html, To: "/café#$p"}}, `rule 0: .*never redirects.*`},
+		"own absolute URL":        {rules{{Scheme: "https", Host: site, Path: `^/$`, Query: p1, To: "https://old.example"}}, `rule 0: .*never redirects.*`},
+		"own URL on any host":     {rules{{Scheme: "https", Host: "{host...}", Path: `^/$`, Query: p1, To: "https://${host}/"}}, `rule 0: .*never redirects.*`},
+		"query is dropped":        {rules{{Path: `^/$`, Query: p1, To: "/", DropQuery: true}, {Path: `^/$`, Query: p2, To: "/?"}}, ""},
+		"query goes elsewhere":    {rules{{Path: `^/$`, Query: p1, To: "/a"}, {Path: `^/$`, Query: []string{`q=(?P<q>.*)`}, To: "/$q"}}, ""},
+		"query on another origin": {rules{{Host: site, Path: `^/$`, Query: p1, To: "https://old.example/"}, {Path: `^/$`, Query: p2, To: "https://b.example/"}}, ""},
+		"query on several paths":  {rules{{Path: `^/a/?$`, Query: p1, To: "/a/"}, {Path: `^/b`, Query: p1, To: "/b"}, {Query: p2, To: "/"}}, ""},
+		"no query to drop":        {rules{{Path: `^/$`, Query: []string{`^$`}, To: "/"}}, ""},
+
 		"wildcard":              {rules{{Path: `/news/*`, To: "/blog/:splat"}}, `rule 0: path: .*write \(\.\*\) for any text.*\n.*to: .*:splat.*`},
 		"wildcards further in":  {rules{{Path: `^/a/*/b$`, Unless: []string{`^\/a\/*\.png$`}}}, `rule 0: path: .*wildcard.*\n.*unless\[0\]: .*wildcard.*`},
 		"repeated slashes":      {rules{{Path: `^/a/*$`}, {Path: `^/b//*`}, {Path: `^/c/*(.+)`}, {Path: `^/d[/*]`}, {Path: `^/e/\*`}, {Path: `^/*`}}, ""},

@@ -18,9 +18,9 @@ func (r *rule) samples(allowed []string) (urls []rewrite.URL) {
 	if r.target == nil {
 		return nil
 	}
-	hosts := []string{strings.ReplaceAll(r.host.key, anyLabel, "any")}
+	hosts := []string{r.sampleHost()}
 	if r.host.isOpen() {
-		hosts = append([]string{cmp.Or(hosts[0], "any") + ".example"}, allowed...)
+		hosts = append(hosts, allowed...)
 	}
 	expr, _ := regex.Parse(r.Path) // Compile has accepted it
 	u, paths := rewrite.URL{RawQuery: r.sampleQuery()}, expr.Samples()
@@ -34,6 +34,15 @@ func (r *rule) samples(allowed []string) (urls []rewrite.URL) {
 		}
 	}
 	return urls
+}
+
+// sampleHost returns a name that the Host of r matches, or "" if it has none.
+func (r *rule) sampleHost() string {
+	name := strings.ReplaceAll(r.host.key, anyLabel, "any")
+	if r.host.isOpen() {
+		return cmp.Or(name, "any") + ".example"
+	}
+	return name
 }
 
 func (r *rule) sampleQuery() string {
