@@ -2,6 +2,8 @@ package term
 
 import (
 	"bytes"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"unicode"
@@ -105,9 +107,21 @@ func TestColours(t *testing.T) {
 	}
 }
 
-// TestNilProgress wants the progress of what is no terminal to do nothing.
+// A file is no terminal, so it gets the nil Progress, which writes nothing.
 func TestNilProgress(t *testing.T) {
-	var p *Progress
+	out, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer out.Close()
+	p := NewProgress(out, 100)
+	if p != nil {
+		t.Fatalf("a file has the Progress %+v", p)
+	}
 	p.Show(1024, "lines", 1)
 	p.Clear()
+	written, err := os.ReadFile(out.Name())
+	if err != nil || len(written) > 0 {
+		t.Errorf("the file has %q, %v", written, err)
+	}
 }
