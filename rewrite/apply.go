@@ -24,9 +24,9 @@ package rewrite
 //   - An unchanged component keeps the same string, and the parts of a
 //     component that no action touches keep their bytes.
 //   - The path starts with "/" and is valid on the wire. A new leading "//" is
-//     reduced to one slash. A result with more dot-segments than the original
-//     yields ErrDotSegment. Those with a path parameter, such as "..;", count too,
-//     unless the text of a rule that has matched spells them out.
+//     reduced to one slash, but only after the hook's last rule. A result with more
+//     dot-segments than the original yields ErrDotSegment. Those with a path parameter,
+//     such as "..;", count too, unless the text of a rule that has matched spells them out.
 //   - Text added to the path or query is escaped, and the host is valid.
 //   - The path "*" and its query are left alone.
 //

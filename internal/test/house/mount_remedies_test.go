@@ -36,6 +36,16 @@ func TestRemedyForTheClientsOwnPaths(t *testing.T) {
 	}
 }
 
+// This one is in the caller's checklist in SECURITY.md.
+func TestRemedyForARuleThatMissesADoubleSlash(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.TrimPathPrefix("/app")}, {Action: rewrite.ReplacePathPrefix("/admin", "/moved")},
+	}, nil)
+	app := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.URL.Path) })
+	assert.Equal(t, "/admin", get(rewritehttp.Handler(program, nil, app), "/app//admin").Body.String())
+	assert.Equal(t, "/moved", get(rewritehttp.Handler(program, &rewrite.Input{MergeSlashes: true}, app), "/app//admin").Body.String())
+}
+
 func TestRemedyForFurtherHeaders(t *testing.T) {
 	for name, format := range map[string]string{"HX-Redirect": "%s/login", "Link": "<%s/2>; rel=next"} {
 		app := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set(name, fmt.Sprintf(format, "")) })
