@@ -16,18 +16,21 @@
 // They have no mutable global configuration, and use no goroutines, logging, clocks or I/O.
 // Compiled configuration is safe for concurrent use, so a reload is one atomic store.
 //
-// [github.com/readdress/readdress/rewrite/rewritehttp],
-// [github.com/readdress/readdress/rewrite/redirect/redirecthttp] and
-// [github.com/readdress/readdress/route/routehttp] adapt these to
-// net/http. Among them, only NewProxy and the transports of rewritehttp open connections,
-// start timers or log. [github.com/readdress/readdress/route/ingress] builds route
-// tables from Kubernetes objects. The readdress command runs the library on
-// manifest files.
+// # Where to start
 //
-// [github.com/readdress/readdress/route/ingress/site] combines routing, rewriting
-// and picking into one decision, and
-// [github.com/readdress/readdress/route/ingress/sitehttp] serves that as a complete
-// reverse proxy. Start there to embed a gateway.
+// With net/http, start from one of these functions, or read the [guide]:
+//
+//   - [github.com/readdress/readdress/rewrite/rewritehttp.Mount] serves a handler below a
+//     prefix, and gives its redirects and cookies that prefix back.
+//   - [github.com/readdress/readdress/rewrite/rewritehttp.NewProxy] forwards requests to a backend.
+//   - [github.com/readdress/readdress/route/routehttp.NewHandler] serves a set of routes.
+//   - [github.com/readdress/readdress/rewrite/redirect/redirecthttp.Handler] serves a list of redirects.
+//
+// In these adapters, only NewProxy and the transports of rewritehttp open connections,
+// start timers or log.
+//
+// The packages below route/ingress and the readdress command are a gateway and a tool that are
+// built on the library. The core packages and their adapters do not import them.
 //
 // # Handling a request
 //
@@ -49,4 +52,6 @@
 // unchanged and the proxy responds with 400 Bad Request. See examples/compose for the five
 // packages in one short program, examples/proxy for a whole proxy on net/http, and
 // examples/rawproxy for one on raw connections.
+//
+// [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md
 package readdress

@@ -9,12 +9,15 @@ import (
 )
 
 // Invertible returns nil if an [Inverse] can undo every rule of p, as it can for a nil or zero
-// Program. Otherwise it returns a [RuleErrors] with the rules after which only an explicit
-// [Mapping] maps the paths of a response:
+// Program. Otherwise it returns a [RuleErrors] with the rules after which you cannot rely on
+// the paths of a response being mapped, unless you write an explicit [Mapping]:
 //
-//   - SetPath, TrimPathText and ReplacePathText.
+//   - SetPath.
+//   - TrimPathText and ReplacePathText, which are undone only for the requests in which they
+//     replace whole segments. TrimPathText("/api") is undone for /api/x, but not for /apix.
 //   - A regular expression, unless it only removes, replaces or adds a literal prefix of whole
-//     segments. ^/old/(.*) does, but the prefix of ^/old(.*) can end inside a segment.
+//     segments. ^/old/(.*) does, but the prefix of ^/old(.*) can end inside a segment, and
+//     /old/(.*) can match further in.
 //   - A template whose result lacks a parameter. For RewritePathTemplate, only the path counts.
 //   - A RewriteURL that reads a query value which earlier actions replace.
 //   - LowerPath after a rule that inserts upper-case letters.

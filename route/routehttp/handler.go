@@ -69,6 +69,8 @@ type Options struct {
 // # Differences from ServeMux
 //
 //   - Dot-segments, other invalid URLs and the method CONNECT get 400. An empty path is served as /.
+//   - An invalid Host gets 400 too. That includes a port alone, such as :8080, which a client
+//     sends for a URL that was built from a listener's address.
 //   - Hosts are compared without their case, port and final dot, in patterns too.
 //   - Patterns that overlap are accepted, and the leftmost literal segment decides. So /pub/ gets
 //     /pub/admin/, unless the guard /{tenant}/admin/ has a higher Priority.
@@ -82,6 +84,10 @@ type Options struct {
 // The request's Pattern, such as "GET shop.example/users/{id}", and its path values are set in the
 // caller's request. [RouteWithPattern] describes the values. If a route has several methods, Pattern
 // names that of the request.
+//
+// Nested routers share their path values, even across a shallow copy of the request, so the inner
+// one writes to a map that handlers outside it read. Do not put an [http.TimeoutHandler] between
+// them, because it lets both run at once. Put it around the outermost router or the innermost handler.
 //
 // The request is copied only if cleaning changes its URL. When the route's handler returns or panics,
 // the caller's request then gets the Pattern of the copy, and the copy's uploaded files are removed.

@@ -11,6 +11,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -113,4 +114,24 @@ func TestWorkOfAHandler(t *testing.T) {
 	c.Linear("building", 200, func(n int) func() { return func() { newHandler(t, nil, many(n)...) } })
 	c.Growth("more routes", 10, 1000, 2, func(n int) func() { return serving(n, "PUT /%407/x") })
 	c.Linear("a longer path", 300, func(n int) func() { return serving(10, "PUT /%407"+strings.Repeat("/%40", n)) })
+}
+
+func TestHostWithOnlyAPortIsRefused(t *testing.T) {
+	handler, err := routehttp.NewHandler(nil, routehttp.On("/", http.NotFoundHandler()))
+	require.NoError(t, err)
+	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil)
+	r.Host = ":8080"
+	handler.ServeHTTP(w, r)
+	assert.Equal(t, http.StatusBadRequest, w.Code)
+}
+
+// This is why NewHandler's comment advises against a TimeoutHandler between two routers.
+func TestNestedRoutersShareTheirPathValues(t *testing.T) {
+	inner, err := routehttp.NewHandler(nil, routehttp.On("/acme/{id}", http.NotFoundHandler()))
+	require.NoError(t, err)
+	outer, err := routehttp.NewHandler(nil, routehttp.On("/{tenant}/", http.TimeoutHandler(inner, time.Hour, "")))
+	require.NoError(t, err)
+	r := httptest.NewRequest("GET", "/acme/7", nil)
+	outer.ServeHTTP(httptest.NewRecorder(), r)
+	assert.Equal(t, "7", r.PathValue("id"))
 }

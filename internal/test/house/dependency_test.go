@@ -17,9 +17,9 @@ import (
 	"github.com/readdress/readdress/internal/test/optin"
 )
 
-func TestReadmeNamesEveryRequirement(t *testing.T) {
+func TestManualNamesEveryRequirement(t *testing.T) {
 	inRoot(t)
-	readme := read(t, "README.md")
+	page := read(t, "docs/reliability.md")
 	requirements := regexp.MustCompile(`(?m)^\t(\S+) v`).FindAllStringSubmatch(read(t, "go.mod"), -1)
 	require.NotEmpty(t, requirements)
 	for _, requirement := range requirements {
@@ -27,7 +27,7 @@ func TestReadmeNamesEveryRequirement(t *testing.T) {
 		if !strings.HasPrefix(name, "x/") {
 			name = filepath.Base(name)
 		}
-		assert.Contains(t, readme, name)
+		assert.Contains(t, page, name)
 	}
 }
 

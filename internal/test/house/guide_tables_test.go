@@ -37,7 +37,7 @@ const (
 // code spans of each cell. Rows whose first cell has none, such as headings, are left out.
 // Two spans that are joined by "with" count as one, of two lines.
 func manualRows(t *testing.T, page, heading string) (rows [][][]string) {
-	const together = "<with>"
+	const together, bar = "<with>", "<bar>"
 	_, section, found := strings.Cut(read(t, page), "\n## "+heading+"\n")
 	require.True(t, found, heading)
 	section, _, _ = strings.Cut(section, "\n## ")
@@ -46,8 +46,9 @@ func manualRows(t *testing.T, page, heading string) (rows [][][]string) {
 			continue
 		}
 		var row [][]string
-		for _, cell := range strings.Split(line, "|")[1:] {
+		for _, cell := range strings.Split(strings.ReplaceAll(line, `\|`, bar), "|")[1:] {
 			var spans []string
+			cell = strings.ReplaceAll(cell, bar, "|")
 			cell = strings.ReplaceAll(cell, "` with `", together)
 			for _, span := range codeSpan.FindAllString(cell, -1) {
 				spans = append(spans, strings.ReplaceAll(strings.Trim(span, "`"), together, "\n"))

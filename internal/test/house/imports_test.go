@@ -312,7 +312,7 @@ func TestCoreImportsNothingOfIngressOrTests(t *testing.T) {
 		t.Fatal(err)
 	}
 	for path := range strings.FieldsSeq(string(out)) {
-		if matchesAny([]string{"internal/ingress/...", "internal/test/..."}, relative(path)) {
+		if matchesAny([]string{"route/ingress/...", "cmd/...", "internal/ingress/...", "internal/test/..."}, relative(path)) {
 			t.Errorf("a core package depends on %s: move what it needs to a folder directly below internal", path)
 		}
 	}

@@ -119,6 +119,17 @@ func TestReadmeHasItsCommandsOnTheFirstScreen(t *testing.T) {
 	assert.Contains(t, firstScreen, "rewritehttp.Mount(")
 }
 
+func TestIndexOfExamplesHasEachOfThem(t *testing.T) {
+	index := read(t, "examples/README.md")
+	examples, err := os.ReadDir("examples")
+	require.NoError(t, err)
+	for _, example := range examples {
+		if example.IsDir() {
+			assert.Contains(t, index, "| ["+example.Name()+"](")
+		}
+	}
+}
+
 func TestProgramOfSitehttpIsItsExample(t *testing.T) {
 	program := regexp.MustCompile("(?m)(^//\t.*\n)+").FindString(read(t, "route/ingress/sitehttp/doc.go"))
 	program = regexp.MustCompile("(?m)^//").ReplaceAllString(program, "")
