@@ -17,7 +17,7 @@ var settingNames = withProtoNames(fieldVisibility, fieldExportTo, "defaultVisibi
 // rejectConfigMaps records an error if an object with these fields is a ConfigMap with
 // visibility settings, the data of one, or a list that has one.
 func (d *decoder) rejectConfigMaps(top []member) {
-	d.rejectMeshText("", top)
+	d.rejectData("", top)
 	d.rejectConfigMap("", top)
 	for _, m := range top {
 		if m.Name != "items" {
@@ -33,21 +33,35 @@ func (d *decoder) rejectConfigMaps(top []member) {
 }
 
 func (d *decoder) rejectConfigMap(path string, fields []member) {
-	d.rejectMeshText(joinPath(path, "data"), d.nestedMembers(path, fields, "data"))
+	for _, name := range []string{"data", "Data"} { // the second comes from a struct without tags
+		d.rejectData(joinPath(path, name), d.nestedMembers(path, fields, name))
+	}
 }
 
-// rejectMeshText records an error if the data of a ConfigMap has a text under mesh that
-// names a setting. The text is YAML, which this package does not parse.
-func (d *decoder) rejectMeshText(path string, data []member) {
+// rejectData records an error if the data of a ConfigMap has a setting under mesh.
+func (d *decoder) rejectData(path string, data []member) {
 	for _, m := range data {
-		if m.Name != "mesh" || m.Value.Kind() != jsonread.String {
+		if m.Name != "mesh" {
 			continue
 		}
-		text := m.Value.Text()
-		i := slices.IndexFunc(settingNames, func(name string) bool { return strings.Contains(text, name) })
+		i := slices.IndexFunc(settingNames, func(name string) bool { return namesSetting(m.Value, name) })
 		if i >= 0 {
 			d.errs.addf(joinPath(path, m.Name),
-				"%s is inside the text of a ConfigMap, where it is not read: pass only that text, converted from YAML to JSON", settingNames[i])
+				"%s is not read inside a ConfigMap: pass only the value of mesh, converted from YAML to JSON", settingNames[i])
 		}
 	}
+}
+
+// namesSetting reports whether a mesh configuration has a setting. It is a text in YAML, which this
+// package does not parse, or an object if the caller has converted that in its place.
+func namesSetting(mesh jsonread.Value, name string) bool {
+	if mesh.Kind() == jsonread.String {
+		return strings.Contains(mesh.Text(), name)
+	}
+	for _, m := range mesh.Members() {
+		if m.Name == name && !isNull(m.Value) {
+			return true
+		}
+	}
+	return false
 }

@@ -15,6 +15,7 @@ import (
 var configMapsWithoutKind = map[string]string{
 	"mesh":               `{"mesh":%q,"meshNetworks":"networks: {}"}`,
 	"data.mesh":          `{"metadata":{"name":"istio"},"data":{"mesh":%q}}`,
+	"Data.mesh":          `{"Data":{"mesh":%q}}`,
 	"items[1].data.mesh": `{"metadata":{},"items":[{"data":{"a":"b"}},{"data":{"mesh":%q}},7]}`,
 }
 
@@ -35,15 +36,21 @@ func TestConfigMapWithoutKindIsRefused(t *testing.T) {
 	} {
 		for path, form := range configMapsWithoutKind {
 			for _, err := range errorsOfAllReaders(fmt.Appendf(nil, form, text)) {
-				assert.ErrorContains(t, err, "visibility: "+path+": "+setting+" is inside the text of a ConfigMap")
-				assert.ErrorContains(t, err, "pass only that text")
+				assert.ErrorContains(t, err, "visibility: "+path+": "+setting+" is not read inside a ConfigMap")
+				assert.ErrorContains(t, err, "pass only the value of mesh")
 			}
 		}
 	}
 }
 
+func TestConfigMapWithAConvertedTextIsRefused(t *testing.T) {
+	for _, err := range errorsOfAllReaders([]byte(`{"data":{"mesh":{"serviceEntryVisibility":{"defaultVisibility":"NONE"}}}}`)) {
+		assert.ErrorContains(t, err, "data.mesh: serviceEntryVisibility is not read inside a ConfigMap")
+	}
+}
+
 func TestMeshTextWithoutSettingsIsIgnored(t *testing.T) {
-	documents := []string{`{"mesh":true,"data":[],"items":{"a":1}}`, `{"note":"serviceEntryVisibility is off"}`}
+	documents := []string{`{"mesh":true,"data":[],"items":{"a":1}}`, `{"mesh":{"enabled":true}}`, `{"note":"serviceEntryVisibility is off"}`}
 	for _, form := range configMapsWithoutKind {
 		documents = append(documents, fmt.Sprintf(form, "defaultVirtualServiceExportTo: [.]"))
 	}
