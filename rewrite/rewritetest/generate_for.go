@@ -17,7 +17,8 @@ import (
 // nearly match the given rules, using their prefixes, path patterns, hosts, host
 // suffixes and the query names that they read or write. Some of those paths have an escaped
 // letter, are in upper case, or have text before or after what a rule looks for, which reveals
-// an expression without its ^ or $. Others have what two rules look for, in either order.
+// an expression without its ^ or $. Others have what two rules look for, in either order, or
+// are what one rule turns into the input of another.
 //
 // If rules is empty or does not compile, it is the same as CleanURL. Of a long list it reads a
 // random stretch, so its time does not grow with the list.
@@ -38,11 +39,14 @@ func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	for n := 0; len(w.names) > n && n < 2 && !oneIn(r, 4); n++ { // two, for rules that bring names together
 		addPairs(r, &u, varySpelling(r, pick(r, w.names))+pick(r, []string{"", "=", "=1", "=a%20b"}))
 	}
-	if len(w.suffixes) > 0 && !oneIn(r, 4) {
-		u.Host = pick(r, []string{"", "w.", "a.b."}) + pick(r, w.suffixes) + pick(r, []string{"", "", ".", ":8080"})
-	}
 	if len(w.samples) > 0 {
 		useSamples(r, &u, w.samples)
+	}
+	if len(w.suffixes) > 0 && oneIn(r, 2) { // the other half keeps the host of a sample
+		u.Host = pick(r, []string{"", "w.", "a.b."}) + pick(r, w.suffixes).old + pick(r, []string{"", "", ".", ":8080"})
+	}
+	if len(w.suffixes) > 0 && oneIn(r, 3) {
+		u.Host = pick(r, w.suffixes).undo(u.Host)
 	}
 	// The words are as people write them, and need not be fit for a URL.
 	if new(rewrite.Input).Clean(&u, nil) != nil {
@@ -56,30 +60,40 @@ const mostRulesRead = 64
 
 // useSamples makes u match or nearly match one of the samples, sometimes below another.
 func useSamples(r *rand.Rand, u *rewrite.URL, samples []sample) {
-	inner := pick(r, samples)
+	inner, others := takeSample(r, samples)
 	inner.addHostAndQuery(r, u)
 	if inner.isPrefix {
-		u.Path = prependPrefix(r, inner.path, pick(r, []string{"", "", "x"})+u.Path)
+		u.Path = prependPrefix(inner.path, pick(r, []string{"", "", "x"})+u.Path)
 	} else {
-		u.Path = varySpelling(r, inner.path)
+		u.Path = inner.path
 	}
-	others := slices.DeleteFunc(slices.Clone(samples), func(s sample) bool { return s.path == inner.path })
 	switch {
 	case oneIn(r, 4):
 		u.Path = nearMiss(r, u.Path)
 	case len(others) > 0 && r.IntN(5) < 2:
-		// One rule may remove the outer path, and so uncover the inner one for an earlier or a later rule.
-		outer := pick(r, others)
+		// One rule may remove or replace the outer path, and so make the inner one for an earlier or a later rule.
+		outer, _ := takeSample(r, others)
 		outer.addHostAndQuery(r, u)
-		u.Path = prependPrefix(r, outer.path, u.Path)
+		u.Path = prependPrefix(outer.path, strings.TrimPrefix(u.Path, outer.becomes))
 	}
 }
 
-// nearMiss returns a path in upper case, or with text before or after it.
+// takeSample removes one of the samples. It first chooses between prefixes and whole paths, so that
+// one prefix among many expressions is not rare.
+func takeSample(r *rand.Rand, samples []sample) (taken sample, others []sample) {
+	r.Shuffle(len(samples), func(i, j int) { samples[i], samples[j] = samples[j], samples[i] })
+	wantsPrefix := oneIn(r, 2)
+	i := max(0, slices.IndexFunc(samples, func(s sample) bool { return s.isPrefix == wantsPrefix }))
+	taken = samples[i]
+	return taken, slices.Delete(samples, i, i+1)
+}
+
+// nearMiss returns a path in upper case, without its first segment, or with text before or after it.
 func nearMiss(r *rand.Rand, path string) string {
 	segment := "/" + pick(r, plainSegments)
+	_, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	return pick(r, []string{
-		strings.ToUpper(path),
+		strings.ToUpper(path), "/" + rest,
 		segment + path, segment + path, "/x" + strings.TrimPrefix(path, "/"),
 		path + segment, path + "/", path + "x",
 	})
@@ -89,13 +103,26 @@ func nearMiss(r *rand.Rand, path string) string {
 type words struct {
 	samples  []sample
 	names    []string // of the query, escaped
-	suffixes []string // of hosts
+	suffixes []suffix
+}
+
+// A suffix is the end of a host that a rule replaces.
+type suffix struct{ old, new string }
+
+// undo returns the host that the rule turns into the given one, or else that one itself.
+func (s suffix) undo(host string) string {
+	labels, found := strings.CutSuffix(host, s.new)
+	if !found {
+		return host
+	}
+	return labels + s.old
 }
 
 // A sample is a path that a rule looks for, with the host and the query if it needs those too.
 type sample struct {
 	host, path, query string
-	isPrefix          bool // any path may follow
+	isPrefix          bool   // any path may follow
+	becomes           string // the fixed text with which the rule's new path begins
 }
 
 func (s sample) addHostAndQuery(r *rand.Rand, u *rewrite.URL) {
@@ -123,20 +150,22 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 		switch action.Op() {
 		case rewrite.OpTrimPathPrefix, rewrite.OpTrimPathText:
 			for _, prefix := range args {
-				w.samples = append(w.samples, sample{path: rooted(prefix), isPrefix: true})
+				w.samples = append(w.samples, sample{path: varySpelling(r, rooted(prefix)), isPrefix: true})
 			}
 		case rewrite.OpReplacePathPrefix, rewrite.OpReplacePathText:
-			w.samples = append(w.samples, sample{path: rooted(args[0]), isPrefix: true})
+			w.samples = append(w.samples, sample{path: varySpelling(r, rooted(args[0])), isPrefix: true, becomes: fixedBeginning(args[1])})
 		case rewrite.OpRewritePath, rewrite.OpReplacePathRegex:
 			if re, err := syntax.Parse(args[0], syntax.Perl); err == nil {
-				w.samples = append(w.samples, sample{path: rooted(sampleMatch(r, re.Simplify()))})
+				w.samples = append(w.samples, sample{path: rooted(sampleMatch(r, re.Simplify())), becomes: fixedBeginning(args[1])})
 			}
 			w.addWrittenNames(args[1])
 		case rewrite.OpRewritePathTemplate:
-			w.samples = append(w.samples, sample{path: fillTemplate(r, args[0])})
+			w.samples = append(w.samples, sample{path: varySpelling(r, fillTemplate(r, args[0])), becomes: fixedBeginning(args[1])})
 			w.addWrittenNames(args[1])
 		case rewrite.OpRewriteURL:
-			w.samples = append(w.samples, fillURL(r, args[0]))
+			s := fillURL(r, args[0])
+			s.becomes = fixedBeginning(args[1])
+			w.samples = append(w.samples, s)
 			w.addWrittenNames(args[1])
 		case rewrite.OpDeleteQueryPrefix:
 			for _, prefix := range args {
@@ -152,10 +181,17 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 				w.names = append(w.names, nameEscaper.Replace(name))
 			}
 		case rewrite.OpReplaceHostSuffix:
-			w.suffixes = append(w.suffixes, strings.TrimPrefix(args[0], "."))
+			w.suffixes = append(w.suffixes, suffix{old: strings.TrimPrefix(args[0], "."), new: strings.TrimPrefix(args[1], ".")})
 		}
 	}
 	return w
+}
+
+// fixedBeginning returns the text before the first placeholder or the query of a replacement,
+// without a final slash.
+func fixedBeginning(replacement string) string {
+	end := strings.IndexAny(replacement+"?", "${?")
+	return strings.TrimSuffix(replacement[:end], "/")
 }
 
 // placeholder matches a capture or a parameter in a replacement, and an escaped dollar sign.
@@ -208,7 +244,7 @@ func fillURL(r *rand.Rand, template string) (s sample) {
 	if host != "" {
 		s.host = pick(r, []string{"", "", "", "", "w."}) + fill(host, "a", "www", "A-1", "a_b") + pick(r, []string{"", "", ".", ":8080"})
 	}
-	s.path = fillTemplate(r, "/"+path)
+	s.path = varySpelling(r, fillTemplate(r, "/"+path))
 	s.query = fill(query, "a", "7", "%41b", "a", "7", "a+b", "a%26b=c;d?", "..", "%2e", "..%2Fa", "a/b", "%5C", "%00", "%zz", "")
 	return s
 }
@@ -217,8 +253,8 @@ func fillURL(r *rand.Rand, template string) (s sample) {
 var nameEscaper = strings.NewReplacer("%", "%25", "&", "%26", "=", "%3D", "+", "%2B", "#", "%23", " ", "+")
 
 // prependPrefix joins prefix and path, dropping the final slashes of prefix.
-func prependPrefix(r *rand.Rand, prefix, path string) string {
-	return varySpelling(r, strings.TrimRight(prefix, "/")) + path
+func prependPrefix(prefix, path string) string {
+	return strings.TrimRight(prefix, "/") + path
 }
 
 // rooted returns s with one slash in front.

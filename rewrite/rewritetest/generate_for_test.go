@@ -2,6 +2,7 @@ package rewritetest
 
 import (
 	"net/url"
+	"slices"
 	"testing"
 
 	"github.com/readdress/readdress/rewrite"
@@ -96,6 +97,38 @@ func TestCleanURLForHasWrittenNames(t *testing.T) {
 		}
 		if twice < 20 {
 			t.Errorf("%v: %d of 1,000 URLs end with two owners", action, twice)
+		}
+	}
+}
+
+func TestOtherRulesDoNotCrowdOutAPrefixOrAHostSuffix(t *testing.T) {
+	pages := slices.Repeat([]rewrite.Rule{{Action: rewrite.RewriteURL("shop.example/cart", "/basket")}}, 40)
+	for _, action := range []rewrite.Action{rewrite.TrimPathText("/kiosk"), rewrite.ReplaceHostSuffix("old.example", "new.example")} {
+		alone := []rewrite.Rule{{Action: action}}
+		p, rules, r, changed := rewrite.MustCompile(alone, nil), slices.Concat(pages, alone), source(t), 0
+		for range 1000 {
+			u := CleanURLFor(r, rules)
+			result, _ := p.Apply(rewrite.AfterLocation, &u, nil)
+			if result.Changed() != 0 {
+				changed++
+			}
+		}
+		if changed < 150 {
+			t.Errorf("%v: %d of 1,000 URLs change", action, changed)
+		}
+	}
+}
+
+// Users compare their rules with package regexp, which does not decode letters.
+func TestSampleOfAnExpressionKeepsItsSpelling(t *testing.T) {
+	rules := []rewrite.Rule{{Action: rewrite.RewritePath(`^/users$`, "/u")}}
+	p, r := rewrite.MustCompile(rules, nil), source(t)
+	for range 1000 {
+		in := CleanURLFor(r, rules)
+		out := in
+		_, _ = p.Apply(rewrite.AfterLocation, &out, nil)
+		if out != in && in.Path != "/users" {
+			t.Fatalf("%v matches", in)
 		}
 	}
 }

@@ -73,6 +73,8 @@ func before(a, b rewrite.Action, holds property) mistake {
 var (
 	denyAdmin = rewrite.ReplacePathPrefix("/admin", "/denied")
 	trimShop  = rewrite.TrimPathPrefix("/shop")
+	moveFeed  = rewrite.RewritePath(`^/new/feed$`, "/rss")
+	noFeed    = neverSends(path, `^/new/feed$`)
 	noAdmin   = neverSends(path, `^/admin(/|$)`)
 )
 
@@ -102,6 +104,20 @@ var mistakes = map[string]mistake{
 	"prefix before LowerPath":     before(denyAdmin, rewrite.LowerPath(), noAdmin),
 	"expression before a prefix":  before(rewrite.RewritePath(`(?i)^/admin(/|$)`, "/denied"), trimShop, noAdmin),
 	"template before a prefix":    before(rewrite.RewritePathTemplate("/admin/", "/denied"), trimShop, neverSends(path, `^/admin/`)),
+
+	"page before its folder's renaming": before(moveFeed, rewrite.ReplacePathPrefix("/old", "/new"), noFeed),
+	"page before a renaming expression": before(moveFeed, rewrite.RewritePath(`^/old/(.*)`, "/new/$1"), noFeed),
+	"page before an added prefix":       before(moveFeed, rewrite.AddPathPrefix("/new"), noFeed),
+	"host before its domain's renaming": before(
+		rewrite.ReplaceHostSuffix("blog.new.example", "blog.example"), rewrite.ReplaceHostSuffix("old.example", "new.example"),
+		neverSends(host, `^blog\.new\.example$`)),
+
+	"the same prefix twice": {
+		[]rewrite.Rule{{Action: trimShop}, {Action: trimShop}}, []rewrite.Rule{{Action: rewrite.Last(trimShop)}, {Action: trimShop}},
+		func(in, out rewrite.URL) bool {
+			return strings.Count(path(in), "shop") <= strings.Count(path(out), "shop")+1
+		},
+	},
 
 	"template without {$}": instead(
 		rewrite.RewritePathTemplate("/docs/", "/start"), rewrite.RewritePathTemplate("/docs/{$}", "/start"), changesOnly(path, `^/docs/$`)),
