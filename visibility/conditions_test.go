@@ -245,3 +245,10 @@ func TestBindWaypoint(t *testing.T) {
 		assert.Equal(t, tt.want, err, "%v %s %s", tt.kind, tt.owner, tt.waypoint)
 	}
 }
+
+func TestWaypointNeedsItsNamespace(t *testing.T) {
+	entry := serviceEntry("shop", "db", 1, "db.example")
+	x := mustIndex(t, mustCompile(t, visibility.NamespaceOnly()), nil, nil, entry)
+	assert.ErrorIs(t, x.BindWaypoint(entry.Ref, ""), visibility.ErrCrossNamespaceWaypoint)
+	assert.NoError(t, x.BindWaypoint(entry.Ref, entry.Namespace))
+}

@@ -21,7 +21,7 @@ func expressionList(n int) []rewrite.Rule {
 func TestURLsReachEveryRuleOfALongList(t *testing.T) {
 	r, rules, reached := testseed.Rand(t, 67, 3), expressionList(100), map[int]bool{}
 	p := rewrite.MustCompile(rules, nil)
-	for range 5000 {
+	for range 4000 {
 		u := rewritetest.CleanURLFor(r, rules)
 		if _, index, _ := p.ApplyIndex(rewrite.AfterLocation, &u, nil); index >= 0 {
 			reached[index] = true

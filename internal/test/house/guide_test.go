@@ -189,3 +189,12 @@ func Example_visibility() {
 	// team-a true ServiceEntry team-a/db own-namespace
 	// team-b false none hidden-namespace
 }
+
+func TestGuideOnTheSyntaxThatLintDoesNotKnow(t *testing.T) {
+	for _, path := range []string{"/users/<id>", "/users/[id]"} {
+		table, err := route.NewTable([]route.Route[int]{{Pattern: route.Pattern{Path: path, Type: route.Template}}}, nil)
+		if err != nil || len(table.Lint()) > 0 {
+			t.Errorf("the guide says that %s passes in silence: %v, %v", path, err, table.Lint())
+		}
+	}
+}
