@@ -49,7 +49,11 @@ func LowestNumberedColon(text string) (group, offset int) {
 	if !hasLeadingColon(text) && !strings.Contains(text, "#:") {
 		return group, offset
 	}
+	usesCaptures := strings.Contains(text, "$")
 	for _, match := range numberedColon.FindAllStringSubmatchIndex(text, -1) {
+		if usesCaptures && text[match[0]] != '/' { // a value such as range=:1 is then likely meant
+			continue
+		}
 		n, _ := strconv.Atoi(text[match[2]:match[3]])
 		if offset < 0 || n < group {
 			group, offset = n, match[2]-len(":")

@@ -37,7 +37,7 @@ func TestLint(t *testing.T) {
 		"before an extension":    {rules{{Path: `^/(a)/(.*)`, To: "/:9/$1/:2.html"}}, `rule 0: to: .*write \$\{2\}.*`},
 		"in a query or fragment": {rules{{Path: `^/a/(.*)`, To: "/c?q=:1"}, {Path: `^/b/(.*)`, To: "/c#:1"}}, `rule 0: .*:1 as.*\n.*rule 1: .*:1 as.*`},
 		"colon without a group":  {rules{{Path: `^/a$`, To: "/c/:1"}, {Path: `^/b/(.*)`, To: "/c/:2/:0/:10/$1"}}, ""},
-		"other colons":           {rules{{Path: `^/a/(.*)`, To: "http://[::1]:1/1:1/:1st/%3A1/$1?ip=::1"}}, ""},
+		"other colons":           {rules{{Path: `^/a/(.*)`, To: "http://[::1]:1/1:1/:1st/%3A1/$1?ip=::1&range=:1"}}, ""},
 
 		"own URL":                 {rules{{Path: `^/$`, Query: p1, To: "/"}}, `rule 0: to: .*never redirects: set DropQuery.*`},
 		"own URL by captures":     {rules{{Path: `^/(a|b)$`, Query: p1, To: "/$1"}, {Path: `^/c/?$`, Query: p1, To: "$0"}}, `rule 0: .*DropQuery.*\n.*rule 1: .*DropQuery.*`},
