@@ -158,10 +158,8 @@ func (d *decoder) document(data []byte) *Config {
 		d.checkMisplaced("", top, "spec", fieldMesh)
 		c = d.mesh("", top)
 	}
-	if c == nil {
-		d.rejectConfigMaps(top)
-	}
 	if c == nil && d.exportTo == nil {
+		d.rejectConfigMaps(top)
 		d.rejectOtherSections("", top, maxSections)
 	}
 	return c

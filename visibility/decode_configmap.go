@@ -17,7 +17,8 @@ var settingNames = withProtoNames(fieldVisibility, fieldExportTo, "defaultVisibi
 // rejectConfigMaps records an error if an object with these fields is a ConfigMap with
 // visibility settings, the data of one, or a list that has one.
 func (d *decoder) rejectConfigMaps(top []member) {
-	d.rejectData("", top)
+	// At the top, only a text counts, because the values of any Helm chart can have a section named mesh.
+	d.rejectData("", slices.DeleteFunc(slices.Clone(top), func(m member) bool { return m.Value.Kind() != jsonread.String }))
 	d.rejectConfigMap("", top)
 	for _, m := range top {
 		if m.Name != "items" {
@@ -56,7 +57,10 @@ func (d *decoder) rejectData(path string, data []member) {
 // package does not parse, or an object if the caller has converted that in its place.
 func namesSetting(mesh jsonread.Value, name string) bool {
 	if mesh.Kind() == jsonread.String {
-		return strings.Contains(mesh.Text(), name)
+		return slices.ContainsFunc(strings.Split(mesh.Text(), "\n"), func(line string) bool {
+			isComment := strings.HasPrefix(strings.TrimSpace(line), "#")
+			return !isComment && strings.Contains(line, name)
+		})
 	}
 	for _, m := range mesh.Members() {
 		if m.Name == name && !isNull(m.Value) {

@@ -50,9 +50,9 @@ func TestConfigMapWithAConvertedTextIsRefused(t *testing.T) {
 }
 
 func TestMeshTextWithoutSettingsIsIgnored(t *testing.T) {
-	documents := []string{`{"mesh":true,"data":[],"items":{"a":1}}`, `{"mesh":{"enabled":true}}`, `{"note":"serviceEntryVisibility is off"}`}
+	documents := []string{`{"mesh":true,"data":[],"items":{"a":1}}`, `{"mesh":{"defaultVisibility":"internal"}}`, `{"note":"serviceEntryVisibility is off"}`}
 	for _, form := range configMapsWithoutKind {
-		documents = append(documents, fmt.Sprintf(form, "defaultVirtualServiceExportTo: [.]"))
+		documents = append(documents, fmt.Sprintf(form, "defaultVirtualServiceExportTo: [.]\n # serviceEntryVisibility: {}"))
 	}
 	for _, document := range documents {
 		for _, err := range errorsOfAllReaders([]byte(document)) {
