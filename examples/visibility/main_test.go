@@ -78,6 +78,9 @@ func TestManifests(t *testing.T) {
 		{"exportTo that Istio refuses", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], exportTo: ['*', b, b]}\n", "who",
 			"m.yaml:1:1: warning: Istio refuses ServiceEntry a/x: exportTo[2]: \"b\" is written twice: remove one\n" +
 				"m.yaml:1:1: warning: Istio refuses ServiceEntry a/x: exportTo: \"*\" cannot be combined with other items: write it alone\n"},
+		{"ConfigMap without its kind", "data: {mesh: 'serviceEntryVisibility: {defaultVisibility: NONE}'}\n" + entry, "explain x.net a", "hidden-none"},
+		{"data of a ConfigMap", "mesh: 'serviceEntryVisibility: {defaultVisibility: NONE}'\n" + entry, "explain x.net a", "hidden-none"},
+		{"name of a mesh", "mesh: prod\nserviceEntryVisibility: {defaultVisibility: NONE}\n" + entry, "explain x.net a", "hidden-none"},
 		{"allocated address", entry + "status: {addresses: [{value: x}, {host: x.net, value: 240.240.0.7}]}\n",
 			"explain 240.240.0.7 a", "240.240.0.7 from a: ServiceEntry a/x"},
 		{"allocated address beside one in the spec", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\n" +

@@ -61,6 +61,7 @@ type object struct {
 		Labels, Annotations map[string]any // only checked to be objects
 	}
 	Data struct{ Mesh *string }
+	Mesh any // a text if the object is only the data of a ConfigMap
 	Spec struct {
 		Hosts, Addresses, ExportTo, ClusterIPs []string
 		ClusterIP                              string
@@ -83,13 +84,16 @@ func (m *manifest) add(o *manifests.Object) error {
 	if err := o.Decode(&fields); err != nil {
 		return err
 	}
+	meshText, isText := fields.Mesh.(string)
 	switch kind, at := o.Ref.Kind, o.Position(); {
 	case kind == "" && fields.APIVersion != "":
 		return fmt.Errorf("%v: the object has an apiVersion and no kind: write its kind", at)
+	case kind == "ConfigMap", kind == "" && fields.Data.Mesh != nil:
+		return m.configureFromText(fields.Data.Mesh, o.Locate("data.mesh"))
+	case kind == "" && isText && hasUnreadMesh(o.JSON):
+		return m.configureFromText(&meshText, o.Locate("mesh"))
 	case kind == "" || kind == "IstioOperator":
 		return m.configure(o.JSON, at)
-	case kind == "ConfigMap":
-		return m.configureFromText(fields.Data.Mesh, o.Locate("data.mesh"))
 	case o.Ref.Name == "":
 		return fmt.Errorf("%v: the %s has no name: write metadata.name", at, kind)
 	case kind == "Namespace":
@@ -107,6 +111,13 @@ func (m *manifest) add(o *manifests.Object) error {
 	m.entries = append(m.entries, e)
 	m.places = append(m.places, o.Position())
 	return nil
+}
+
+// hasUnreadMesh reports whether an object has settings under mesh, and not just a mesh's name.
+func hasUnreadMesh(object []byte) bool {
+	_, _, err := visibility.ParseConfigLenient(object)
+	fault, ok := errors.AsType[*visibility.Error](err)
+	return ok && fault.Path == "mesh"
 }
 
 // configureFromText reads data.mesh of a ConfigMap, if it has one.

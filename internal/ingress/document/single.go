@@ -72,8 +72,18 @@ func (d *Single) Text(path ...string) string { return d.root.Get(path...).Text()
 
 // Inner returns the document at a path, or nil if there is none. It may be written as
 // a string, as in a ConfigMap. Its positions are those in the file of d.
-func (d *Single) Inner(path ...string) (*Single, error) {
-	n := d.root.Get(path...)
+func (d *Single) Inner(path ...string) (*Single, error) { return d.inner(d.root.Get(path...)) }
+
+// InnerAt is like Inner for a path such as items[0].data.
+func (d *Single) InnerAt(path string) (*Single, error) {
+	_, n, whole := Follow(path, d.root)
+	if !whole {
+		return nil, nil
+	}
+	return d.inner(n)
+}
+
+func (d *Single) inner(n *Node) (*Single, error) {
 	if n == nil {
 		return nil, nil
 	}

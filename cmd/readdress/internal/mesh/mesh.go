@@ -4,6 +4,7 @@ package mesh
 import (
 	"cmp"
 	"errors"
+	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/ingress/document"
@@ -39,6 +40,8 @@ func Parse(name string, data []byte) (*document.Single, error) {
 	}
 	var inner *document.Single
 	switch d.Text("kind") {
+	case "":
+		inner, err = inConfigMapWithoutKind(d)
 	case "ConfigMap":
 		inner, err = d.Inner("data", "mesh")
 	case "HelmRelease":
@@ -48,6 +51,17 @@ func Parse(name string, data []byte) (*document.Single, error) {
 		}
 	}
 	return cmp.Or(inner, d), err
+}
+
+// inConfigMapWithoutKind returns the mesh configuration in such a ConfigMap or its data, or nil.
+// Package visibility recognizes it, but reads no YAML, and so only says where it is.
+func inConfigMapWithoutKind(d *document.Single) (*document.Single, error) {
+	_, _, err := visibility.ParseConfigLenient(d.JSON)
+	faults, _ := errors.AsType[visibility.Errors](err)
+	if len(faults) != 1 || !strings.HasSuffix("."+faults[0].Path, ".mesh") {
+		return nil, nil
+	}
+	return d.InnerAt(faults[0].Path)
 }
 
 // Locate turns the errors of the configuration in d into joined [document.Error]
