@@ -11,46 +11,24 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A HookRun is a context which says that a hook of a program has run on its request. A Record has no
-// room for it, so its callers allocate the two together.
-type HookRun struct {
-	context.Context
-	Program *rewrite.Program
-	Hook    rewrite.Hook // AfterLocation or Forward
-}
-
-type hookRunKey struct{}
-
-// Value implements context.Context.
-func (c *HookRun) Value(key any) any {
-	if key == (hookRunKey{}) {
-		return c
-	}
-	return c.Context.Value(key)
-}
-
-// String keeps a handler that logs its context from logging the program.
-func (c *HookRun) String() string { return fmt.Sprint(c.Context) }
-
-func hookRunIn(ctx context.Context) *HookRun {
-	run, _ := ctx.Value(hookRunKey{}).(*HookRun)
-	return run
-}
-
-// HasForwardRules reports whether a HookRun of p is worth having. p may be nil.
+// HasForwardRules reports whether p has any. p may be nil.
 func HasForwardRules(p *rewrite.Program) bool { return p.Touches(rewrite.Forward) != 0 }
 
 // ForwardPrograms returns the programs with Forward rules whose AfterLocation has run on r, each once and
 // the outermost first. They are due unless their Forward rules have run too, and are then done.
 func ForwardPrograms(r *http.Request) (due, done []*rewrite.Program) {
-	for run := hookRunIn(r.Context()); run != nil; run = hookRunIn(run.Context) {
+	earlierProxy := ProxiedOf(r)
+	for rec := range RecordOf(r).All {
+		if earlierProxy != nil && rec == earlierProxy.Record { // it has run the rules from here on
+			break
+		}
 		switch {
-		case !HasForwardRules(run.Program):
-		case run.Hook == rewrite.Forward:
-			done = append(done, run.Program)
-		default:
-			due = slices.DeleteFunc(due, func(inner *rewrite.Program) bool { return inner == run.Program })
-			due = append(due, run.Program)
+		case !HasForwardRules(rec.Program):
+		case rec.Hook == rewrite.Forward:
+			done = append(done, rec.Program)
+		case rec.Hook == rewrite.AfterLocation:
+			due = slices.DeleteFunc(due, func(inner *rewrite.Program) bool { return inner == rec.Program })
+			due = append(due, rec.Program)
 		}
 	}
 	slices.Reverse(due)
@@ -60,18 +38,16 @@ func ForwardPrograms(r *http.Request) (due, done []*rewrite.Program) {
 // A Proxied is the context of a request that rewritehttp.NewProxy has prepared.
 type Proxied struct {
 	context.Context
+	Record    *Record            // the latest one of that request
 	Forwarded []*rewrite.Program // whose Forward rules have run
 }
 
 type proxiedKey struct{}
 
-// Value implements context.Context. It hides the HookRuns, whose rules a further proxy must not run again.
+// Value implements context.Context.
 func (c *Proxied) Value(key any) any {
-	switch key.(type) {
-	case proxiedKey:
+	if key == (proxiedKey{}) {
 		return c
-	case hookRunKey:
-		return nil
 	}
 	return c.Context.Value(key)
 }

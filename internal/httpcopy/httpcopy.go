@@ -1,5 +1,14 @@
 // Package httpcopy gives an http.Request, or a copy of it, a rewritten URL. Packages rewritehttp and
 // routehttp share it, so that each can make its copy in one allocation.
+//
+// What is known about a request travels in its context, under five keys:
+//
+//   - copyKey finds the latest copy, whether or not that remembers its rewrite.
+//   - recordKey finds the latest [Record], which leads to the earlier ones and to their Mounts.
+//   - proxiedKey finds the [Proxied] of a request that rewritehttp.NewProxy has prepared.
+//   - trustKey is there if rewritehttp.TrustHTTPS has believed the request.
+//   - publicKey has the [Kinds] of rewritehttp.Public. They are meant for the mounts around that
+//     handler, so a Mount inside it hides them.
 package httpcopy
 
 import (

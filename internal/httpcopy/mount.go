@@ -4,18 +4,15 @@ package httpcopy
 
 import (
 	"cmp"
-	"context"
-	"fmt"
 	"net/http"
 	"sync/atomic"
 
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A Mount is the state of a request in rewritehttp.Handler. It is the parent context of its Record,
-// and hides the earlier Records. So its rewrite is not combined with theirs, and can be undone alone.
+// A Mount is the state of a request in rewritehttp.Handler. Its Record has no outer one, so its
+// rewrite is not combined with the earlier ones, and can be undone alone.
 type Mount struct {
-	context.Context
 	Record   Record
 	Original *http.Request // of which Record has the copy
 
@@ -47,66 +44,41 @@ func (m *Mount) Upstream() *Upstream {
 	return m.upstream.Load()
 }
 
-// Copy is [Record.Copy] for the Record of m, whose Context has to be set.
+// Copy is [Record.Copy] for the Record of m.
 func (m *Mount) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
-	m.NewHost, m.Original = c.After.Host, r
-	var f flags
+	m.NewHost, m.Original, m.Record.mount = c.After.Host, r, m
 	if r.URL.Scheme == "https" { // an earlier rule may have changed the host by which that is recognized
-		if earlier := m.Earlier(); earlier != nil && earlier.has(isBalanced) {
-			f = isBalanced
-		}
+		earlier := RecordOf(r)
+		m.Record.hadHTTPS = earlier != nil && earlier.hadHTTPS
 	}
-	return m.Record.copyWith(m, f, r, c, oldPath)
+	return m.Record.Copy(r, c, oldPath)
 }
 
-type mountKey struct{}
-
-// Value implements context.Context.
-func (m *Mount) Value(key any) any {
-	switch key.(type) {
-	case recordKey, RouterKey, publicKey:
-		return nil
-	case mountKey:
-		return m
-	}
-	return m.Context.Value(key)
-}
-
-// String keeps a handler that logs its context from logging the request and its headers.
-func (m *Mount) String() string { return fmt.Sprint(m.Context) }
-
-// Earlier returns the latest Record that m hides, or nil. m may be nil.
+// Earlier returns the latest Record before m, or nil. m may be nil.
 func (m *Mount) Earlier() *Record {
 	if m == nil {
 		return nil
 	}
-	return recordIn(m.Context)
+	return m.Record.previous()
 }
 
-// Mount returns the latest Mount that the request of w went through, or nil. w may be nil.
-func (w *Record) Mount() *Mount {
-	if w == nil {
+// Mount returns the latest Mount that the request of rec went through, or nil. rec may be nil.
+func (rec *Record) Mount() *Mount {
+	if rec == nil {
 		return nil
 	}
-	m, isParent := w.Context.(*Mount)
-	if !isParent && w.has(isBehindMount) {
-		m, _ = w.Context.Value(mountKey{}).(*Mount)
-	}
-	return m
+	return rec.mount
 }
 
-// IsOfMount reports whether w is the Record of a Mount, and not that of a later rewrite.
-func (w *Record) IsOfMount() bool {
-	m := w.Mount()
-	return m != nil && w == &m.Record
-}
+// IsOfMount reports whether rec is the Record of a Mount, and not that of a later rewrite.
+func (rec *Record) IsOfMount() bool { return rec.mount != nil && rec == &rec.mount.Record }
 
-// IsLatestRewrite reports whether no rules but those of m, and those of the hook Forward, have led to w.
-func (m *Mount) IsLatestRewrite(w *Record) bool {
-	for w != nil && w.has(isForward) {
-		w = w.Outer()
+// IsLatestRewrite reports whether no rules but those of m, and those of the hook Forward, have led to rec.
+func (m *Mount) IsLatestRewrite(rec *Record) bool {
+	for rec != nil && rec.isForward {
+		rec = rec.Outer()
 	}
-	return w == &m.Record
+	return rec == &m.Record
 }
 
 // SentURL returns the URL in the client's request line, which outer handlers may have rewritten since.

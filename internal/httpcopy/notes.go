@@ -25,22 +25,32 @@ const (
 	HostFilled
 )
 
-// AddNote leaves n for those who map the response with the inverse of w.
-func (w *Record) AddNote(n Note) {
-	w.updateDetails(func(d *details) details { return details{d.scheme, d.flags, n, d} })
+// A noteList is immutable, and has the latest note first.
+type noteList struct {
+	note    Note
+	earlier *noteList
+}
+
+// AddNote leaves n for those who map the response with the inverse of rec.
+func (rec *Record) AddNote(n Note) {
+	list := &noteList{note: n}
+	for stored := false; !stored; {
+		list.earlier = rec.notes.Load()
+		stored = rec.notes.CompareAndSwap(list.earlier, list)
+	}
 }
 
 // AddNoteToAll adds n to [Record.All].
-func (w *Record) AddNoteToAll(n Note) {
-	for record := range w.All {
+func (rec *Record) AddNoteToAll(n Note) {
+	for record := range rec.All {
 		record.AddNote(n)
 	}
 }
 
 // Notes iterates over what AddNote has been given.
-func (w *Record) Notes(yield func(Note) bool) {
-	for d := w.loadDetails(); d.earlier != nil; d = d.earlier {
-		if !yield(d.note) {
+func (rec *Record) Notes(yield func(Note) bool) {
+	for list := rec.notes.Load(); list != nil; list = list.earlier {
+		if !yield(list.note) {
 			return
 		}
 	}
@@ -49,9 +59,9 @@ func (w *Record) Notes(yield func(Note) bool) {
 // A NoteIndex finds the notes of one Record by their values.
 type NoteIndex map[identity]NoteKind
 
-// IndexNotes indexes those that w has now. It allocates only if there are any.
-func (w *Record) IndexNotes() (all NoteIndex) {
-	for n := range w.Notes {
+// IndexNotes indexes those that rec has now. It allocates only if there are any.
+func (rec *Record) IndexNotes() (all NoteIndex) {
+	for n := range rec.Notes {
 		if all == nil {
 			all = NoteIndex{}
 		}

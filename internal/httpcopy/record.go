@@ -17,104 +17,117 @@ type Change struct {
 }
 
 // A Record is the context of a copy that remembers its rewrite. Allocating is most of what a
-// middleware costs, so it holds the request itself, and only as much of the client's URL as
-// an inverse needs, which fits into the allocator's size class of 576 bytes.
+// middleware costs, so it holds the request itself.
 type Record struct {
 	copyContext
-	request           http.Request
-	host, path, query string // of the client
-	details           atomic.Pointer[details]
-	NewPath           string // kept apart from the URL, which a handler may change
-	Result            rewrite.Result
+	request http.Request
+
+	// The caller may set these before it makes the copy.
+	Router  rewrite.Router   // if it is nil, it becomes that of the outer Record
+	Program *rewrite.Program // whose rules have run, or nil
+	Hook    rewrite.Hook     // the last one of Program that has run
+
+	isForward bool // the request was on its way to an upstream when it was copied
+	hadHTTPS  bool // hasHTTPSInURL held for this request or an earlier one
+
+	// Only these change once the copy has been made. They are atomic, because a handler behind
+	// http.TimeoutHandler may still be mapping its header while an outer one reads them.
+	hasSecureBackend atomic.Bool
+	notes            atomic.Pointer[noteList]
+
+	mount   *Mount      // the latest one that the request went through, or nil
+	Client  rewrite.URL // before the rewrites of this Record and its outer ones
+	NewPath string      // kept apart from the URL, which a handler may change
+	Result  rewrite.Result
 }
 
-// Copy implements rewritehttp.WithInverse in the memory of w, which becomes the context of the
-// copy and derives from parent. It may modify c. oldPath is as for [SetURL].
-func (w *Record) Copy(parent context.Context, r *http.Request, c *Change, oldPath string) *http.Request {
-	return w.copyWith(parent, 0, r, c, oldPath)
+// Copy implements rewritehttp.WithInverse in the memory of rec, which becomes the context of the
+// copy. oldPath is as for [SetURL].
+func (rec *Record) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
+	rec.Context, rec.url = r.Context(), *r.URL
+	rec.Client, rec.NewPath, rec.Result = c.Before, c.After.Path, c.Result
+	if outer := rec.Outer(); outer != nil {
+		rec.inherit(outer)
+	}
+	namesUpstream := rec.isForward || r.URL.Host != "" && r.URL.Host != rec.Client.Host
+	if !namesUpstream && hasHTTPSInURL(r) {
+		rec.hadHTTPS = true
+	}
+	rec.request = *r.WithContext(rec) // inlined, so this copy stays on the stack
+	rec.request.URL = &rec.url
+	SetURL(&rec.request, &c.After, oldPath)
+	return &rec.request
 }
 
 // CopyForward is like Copy for a request that is about to be sent, whose URL names the upstream.
-func (w *Record) CopyForward(r *http.Request, c *Change) *http.Request {
-	return w.copyWith(r.Context(), isForward, r, c, "")
+func (rec *Record) CopyForward(r *http.Request, c *Change) *http.Request {
+	rec.isForward = true
+	return rec.Copy(r, c, "")
 }
 
-func (w *Record) copyWith(parent context.Context, f flags, r *http.Request, c *Change, oldPath string) *http.Request {
-	if before := recordIn(parent); before != nil {
-		if _, _, ok := c.Result.Splice(); !ok || c.Before.Path == EscapedPath(&before.url, "") {
-			c.Result = before.Result.Then(c.Result)
-		} else {
-			c.Result = before.Result
-		}
-		c.Before = before.Client()
-		f |= before.loadDetails().flags & (isBalanced | hasSecureBackend)
-		if before.Mount() != nil {
-			f |= isBehindMount
-		}
+// inherit makes rec, which has only its own rewrite, include those of outer.
+func (rec *Record) inherit(outer *Record) {
+	_, _, isSplice := rec.Result.Splice()
+	if !isSplice || rec.Client.Path == EscapedPath(&outer.url, "") {
+		rec.Result = outer.Result.Then(rec.Result)
+	} else {
+		rec.Result = outer.Result
 	}
-	namesUpstream := f&isForward != 0 || r.URL.Host != "" && r.URL.Host != c.Before.Host
-	if !namesUpstream && hasHTTPSInURL(r) {
-		f |= isBalanced
+	rec.Client, rec.mount, rec.hadHTTPS = outer.Client, outer.mount, outer.hadHTTPS
+	rec.hasSecureBackend.Store(outer.HasSecureBackend())
+	if rec.Router == nil {
+		rec.Router = outer.Router
 	}
-	w.setDetails(c.Before.Scheme, f)
-	w.Context = parent
-	w.url = *r.URL
-	w.host, w.path, w.query = c.Before.Host, c.Before.Path, c.Before.RawQuery
-	w.NewPath, w.Result = c.After.Path, c.Result
-	w.request = *r.WithContext(w) // inlined, so this copy stays on the stack
-	r = &w.request
-	r.URL = &w.url
-	SetURL(r, &c.After, oldPath)
-	return r
 }
 
-// Client returns the URL before the first rewrite.
-func (w *Record) Client() rewrite.URL {
-	return rewrite.URL{Scheme: w.loadDetails().scheme, Host: w.host, Path: w.path, RawQuery: w.query}
+// previous returns the Record that the request went through before rec, or nil.
+func (rec *Record) previous() *Record { return recordIn(rec.Context) }
+
+// Outer is like previous, but does not look past a [Mount].
+func (rec *Record) Outer() *Record {
+	if rec.IsOfMount() {
+		return nil
+	}
+	return rec.previous()
 }
 
-// Outer returns the Record that the request went through before w, or nil. It does not look past a [Mount].
-func (w *Record) Outer() *Record { return recordIn(w.Context) }
-
-// All iterates over w and all Records before it, even those past a Mount.
-func (w *Record) All(yield func(*Record) bool) {
-	for latest := w; latest != nil; latest = latest.Mount().Earlier() {
-		for record := latest; record != nil; record = record.Outer() {
-			if !yield(record) {
-				return
-			}
+// All iterates over rec and all Records before it, even those past a Mount. rec may be nil.
+func (rec *Record) All(yield func(*Record) bool) {
+	for ; rec != nil; rec = rec.previous() {
+		if !yield(rec) {
+			return
 		}
 	}
 }
 
 // First returns the outermost of [Record.All], which has the URL that the client has sent.
-func (w *Record) First() (first *Record) {
-	for record := range w.All {
+func (rec *Record) First() (first *Record) {
+	for record := range rec.All {
 		first = record
 	}
 	return first
 }
 
-// OwnsURL reports whether r has the very URL of the copy that w made for a handler.
-func (w *Record) OwnsURL(r *http.Request) bool { return r.URL == &w.url && !w.has(isForward) }
+// OwnsURL reports whether r has the very URL of the copy that rec made for a handler.
+func (rec *Record) OwnsURL(r *http.Request) bool { return r.URL == &rec.url && !rec.isForward }
 
 type recordKey struct{}
 
 // Value implements context.Context.
-func (w *Record) Value(key any) any {
-	if key == (recordKey{}) {
-		return w
+func (rec *Record) Value(key any) any {
+	switch {
+	case key == recordKey{}:
+		return rec
+	case key == publicKey{} && rec.IsOfMount():
+		return nil
 	}
-	return w.copyContext.Value(key)
+	return rec.copyContext.Value(key)
 }
 
 // RecordOf returns the latest Record that r went through, or nil.
 func RecordOf(r *http.Request) *Record { return recordIn(r.Context()) }
 
 func recordIn(ctx context.Context) *Record {
-	w, _ := ctx.Value(recordKey{}).(*Record)
-	return w
+	rec, _ := ctx.Value(recordKey{}).(*Record)
+	return rec
 }
-
-// RouterKey is the key under which a context has the rewrite.Router of its request.
-type RouterKey struct{}

@@ -25,34 +25,27 @@ func ClaimsHTTPS(r *http.Request) bool {
 	return r.TLS == nil && len(r.RequestURI) >= len(scheme) && strings.EqualFold(r.RequestURI[:len(scheme)], scheme)
 }
 
-// IsBalanced reports whether the client of w uses https, although its connection is plain. The context
+// IsBalanced reports whether the client of rec uses https, although its connection is plain. The context
 // is searched only here, because most requests never need the answer.
-func (w *Record) IsBalanced() bool {
-	return w.has(isBalanced) || w.loadDetails().scheme != "https" && TrustsHTTPS(w.Context)
+func (rec *Record) IsBalanced() bool {
+	return rec.hadHTTPS || rec.Client.Scheme != "https" && TrustsHTTPS(rec.Context)
 }
 
-// BeforeBalancer returns a URL of the request of w as it was in front of a balancer that has ended TLS.
-func (w *Record) BeforeBalancer(u rewrite.URL) rewrite.URL {
-	if w.IsBalanced() {
+// BeforeBalancer returns a URL of the request of rec as it was in front of a balancer that has ended TLS.
+func (rec *Record) BeforeBalancer(u rewrite.URL) rewrite.URL {
+	if rec.IsBalanced() {
 		u.Scheme, u.Host = "https", strings.TrimSuffix(u.Host, ":80")
 	}
 	return u
 }
 
-// SetSecureBackend tells w and its outer Records whether the https URLs in the response are those
+// SetSecureBackend tells rec and its outer Records whether the https URLs in the response are those
 // of a backend, rather than those of the client.
-func (w *Record) SetSecureBackend(isSecure bool) {
-	for ; w != nil && w.HasSecureBackend() != isSecure; w = w.Outer() {
-		w.updateDetails(func(old *details) details {
-			d := *old
-			d.flags &^= hasSecureBackend
-			if isSecure {
-				d.flags |= hasSecureBackend
-			}
-			return d
-		})
+func (rec *Record) SetSecureBackend(isSecure bool) {
+	for ; rec != nil && rec.HasSecureBackend() != isSecure; rec = rec.Outer() {
+		rec.hasSecureBackend.Store(isSecure)
 	}
 }
 
 // HasSecureBackend returns what SetSecureBackend was last given.
-func (w *Record) HasSecureBackend() bool { return w.has(hasSecureBackend) }
+func (rec *Record) HasSecureBackend() bool { return rec.hasSecureBackend.Load() }

@@ -12,7 +12,7 @@ import (
 
 type (
 	trustKey  struct{}
-	publicKey struct{} // a Mount hides it, because it is meant for the outer ones
+	publicKey struct{}
 )
 
 // WithTrustedHTTPS returns a copy of r for which [TrustsHTTPS] is true.

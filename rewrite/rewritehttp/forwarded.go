@@ -47,14 +47,14 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 	if httpcopy.TrustsHTTPS(out.Context()) {
 		out.Header.Set(forwardedProto, "https")
 	}
-	w := httpcopy.RecordOf(out)
-	if w == nil {
+	rec := httpcopy.RecordOf(out)
+	if rec == nil {
 		return
 	}
-	if prefix := unlessList(removedPrefix(w, out)); prefix != "" {
+	if prefix := unlessList(removedPrefix(rec, out)); prefix != "" {
 		out.Header.Set(forwardedPrefix, prefix)
 	}
-	if host := unlessList(w.First().Client().Host); host != "" {
+	if host := unlessList(rec.First().Client.Host); host != "" {
 		out.Header.Set(forwardedHost, host)
 	}
 }
@@ -62,7 +62,7 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 // replaceForwarded sets the headers as NewProxy describes. pr.Out has a Record. It does not call
 // SetXForwarded, which takes three allocations, and would have to be corrected afterwards.
 func replaceForwarded(pr *httputil.ProxyRequest) {
-	in, header, w := pr.In, pr.Out.Header, httpcopy.RecordOf(pr.Out)
+	in, header, rec := pr.In, pr.Out.Header, httpcopy.RecordOf(pr.Out)
 	removeClaims(header)
 	values := make([]string, 0, len(forwarded))
 	set := func(name, value string) {
@@ -83,13 +83,13 @@ func replaceForwarded(pr *httputil.ProxyRequest) {
 	} else {
 		set(forwardedProto, "http")
 	}
-	if w.Mount() == nil {
+	if rec.Mount() == nil {
 		set(forwardedHost, in.Host)
 		return
 	}
-	set(forwardedHost, unlessList(w.First().Client().Host))
+	set(forwardedHost, unlessList(rec.First().Client.Host))
 	if httpcopy.PublicKinds(in).Has(rewrite.MapLocation) {
-		set(forwardedPrefix, unlessList(removedPrefix(w, pr.Out)))
+		set(forwardedPrefix, unlessList(removedPrefix(rec, pr.Out)))
 	}
 }
 
@@ -104,10 +104,10 @@ func removeClaims(header http.Header) {
 	}
 }
 
-// removedPrefix returns what the rules have removed from the path of out, whose Record is w.
-func removedPrefix(w *httpcopy.Record, out *http.Request) string {
-	if w.Mount().Earlier() != nil { // the Inverse ends at the innermost mount
-		return prefixOf(w)
+// removedPrefix returns what the rules have removed from the path of out, whose Record is rec.
+func removedPrefix(rec *httpcopy.Record, out *http.Request) string {
+	if rec.Mount().Earlier() != nil { // the Inverse ends at the innermost mount
+		return prefixOf(rec)
 	}
 	return Inverse(out).Prefix()
 }

@@ -3,7 +3,6 @@ package rewritehttp
 // Rewriting a request and mapping its response back, in one handler.
 
 import (
-	"context"
 	"maps"
 	"net/http"
 
@@ -56,7 +55,8 @@ func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...s
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		x := newExchange(r.Context(), p)
+		x := new(exchange)
+		x.mount.Record.Program, x.mount.Record.Hook = p, rewrite.AfterLocation
 		rewritten := x.begin(w, r, &c, oldPath, headers)
 		defer httpcopy.Release(rewritten, r, r.MultipartForm)
 		defer x.writer.Finish()
@@ -71,26 +71,10 @@ func (c *Change) then(p *rewrite.Program, h rewrite.Hook) error {
 	return err
 }
 
-// An exchange has all that a Handler needs for one request, in one allocation of 704 bytes.
+// An exchange has all that a Handler needs for one request, in one allocation.
 type exchange struct {
 	mount  httpcopy.Mount
 	writer ResponseWriter
-}
-
-// newExchange returns an exchange whose context derives from ctx. If p has Forward rules, that context
-// also tells NewProxy to run them, in the same allocation.
-func newExchange(ctx context.Context, p *rewrite.Program) *exchange {
-	if !httpcopy.HasForwardRules(p) {
-		x := new(exchange)
-		x.mount.Context = ctx
-		return x
-	}
-	both := &struct {
-		exchange exchange
-		run      httpcopy.HookRun
-	}{run: httpcopy.HookRun{Context: ctx, Program: p, Hook: rewrite.AfterLocation}}
-	both.exchange.mount.Context = &both.run
-	return &both.exchange
 }
 
 // begin records a change to r, and returns the request for the next handler.

@@ -25,12 +25,7 @@ import (
 // results are combined if r's URL has not changed in between, or if the new
 // result is not a prefix replacement (see [rewrite.Result.Splice]).
 func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) *http.Request {
-	return (&Change{client, u, result}).copyOf(r, "")
-}
-
-// copyOf is WithInverse. It may modify c. oldPath is as for httpcopy.SetURL.
-func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
-	return new(httpcopy.Record).Copy(r.Context(), r, (*httpcopy.Change)(c), oldPath)
+	return new(httpcopy.Record).Copy(r, &httpcopy.Change{Before: client, After: u, Result: result}, "")
 }
 
 // Inverse returns the inverse of all rewrites applied to r, which is the request of a handler
@@ -62,76 +57,75 @@ func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
 //
 //	to, ok := rewritehttp.Inverse(pr.Out).Destination(pr.Out.Header.Get("Destination"))
 func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
-	w := httpcopy.RecordOf(r)
-	if w == nil {
+	rec := httpcopy.RecordOf(r)
+	if rec == nil {
 		return rewrite.Inverse{}
 	}
 	if r.URL.Host != "" && r.URL.Host != httpcopy.Host(r) {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
-	router, _ := r.Context().Value(httpcopy.RouterKey{}).(rewrite.Router)
-	isCompleted := w.OwnsURL(r) && strings.EqualFold(r.URL.Host, w.Client().Host) // by the handler, to make links of it
+	isCompleted := rec.OwnsURL(r) && strings.EqualFold(r.URL.Host, rec.Client.Host) // by the handler, to make links of it
 	if namesUpstream(r) && !isCompleted || httpcopy.ProxiedOf(r) != nil {
-		return inverseOfProxy(w, r, aliases).WithRouter(router)
+		return inverseOfProxy(rec, r, aliases).WithRouter(rec.Router)
 	}
-	return inverseOfHandler(w, r, aliases).WithRouter(router)
+	return inverseOfHandler(rec, r, aliases).WithRouter(rec.Router)
 }
 
 // inverseOfProxy returns the inverse for a request that is sent to the upstream which its URL names.
-func inverseOfProxy(w *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
+func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
 	upstream := currentURL(r)
-	if w.IsOfMount() {
-		upstream.Path = withoutEdits(upstream.Path, w.Mount())
+	if rec.IsOfMount() {
+		upstream.Path = withoutEdits(upstream.Path, rec.Mount())
 	}
-	x := exchangeOf(w, r, upstream.Path)
-	isMounted, isOfNewProxy := w.Mount() != nil, httpcopy.ProxiedOf(r) != nil
+	x := exchangeOf(rec, r, upstream.Path)
+	isMounted, isOfNewProxy := rec.Mount() != nil, httpcopy.ProxiedOf(r) != nil
 	if isMounted || isOfNewProxy {
 		x.UpstreamPort = unusualPort(r.URL.Host)
 	}
 	if isMounted && isOfNewProxy { // which has sent that host in X-Forwarded-Host
-		aliases = append(slices.Clip(aliases), w.First().Client().Host)
+		aliases = append(slices.Clip(aliases), rec.First().Client.Host)
 	}
-	return inrewrite.WithExchange(rewrite.NewInverse(publicURL(w), upstream, w.Result, aliases...), x)
+	return inrewrite.WithExchange(rewrite.NewInverse(publicURL(rec), upstream, rec.Result, aliases...), x)
 }
 
 // inverseOfHandler returns the inverse for the request of a handler in this process. If that handler is
 // a proxy, only what SetUpstream has recorded is known of its upstream.
-func inverseOfHandler(w *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
+func inverseOfHandler(rec *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
 	upstream := currentURL(r)
 	// A handler may change the path that it was given, as gin does to redirect to a final slash.
-	isEdited := w.OwnsURL(r) && !namesUpstream(r) && !strings.HasSuffix(upstream.Path, w.NewPath)
-	if isEdited || w.IsOfMount() {
-		upstream.Path = w.NewPath
+	isEdited := rec.OwnsURL(r) && !namesUpstream(r) && !strings.HasSuffix(upstream.Path, rec.NewPath)
+	if isEdited || rec.IsOfMount() {
+		upstream.Path = rec.NewPath
 	}
-	if upstream.Scheme == "" && r.TLS == nil && httpcopy.TrustsHTTPS(w) { // it decides which port is the default
+	if upstream.Scheme == "" && r.TLS == nil && httpcopy.TrustsHTTPS(rec) { // it decides which port is the default
 		upstream.Scheme = "https"
 	}
-	x := exchangeOf(w, r, upstream.Path)
+	x := exchangeOf(rec, r, upstream.Path)
 	x.InProcess = true
-	if w.HasSecureBackend() {
+	if rec.HasSecureBackend() {
 		x.SecureBackend, upstream.Scheme = true, "" // any other came from the request line
 	}
-	if to := w.Mount().Upstream(); to != nil && !to.HasBase() { // or the mount would map it without the later rewrites
+	if to := rec.Mount().Upstream(); to != nil && !to.HasBase() { // or the mount would map it without the later rewrites
 		aliases, x.UpstreamPort = append(slices.Clip(aliases), to.Address), unusualPort(to.Address)
 		upstream.Scheme = to.Scheme
 	}
-	return inrewrite.WithExchange(rewrite.NewInverse(w.Client(), upstream, w.Result, aliases...), x)
+	return inrewrite.WithExchange(rewrite.NewInverse(rec.Client, upstream, rec.Result, aliases...), x)
 }
 
 // inverseOfMount returns the inverse for the writer of a Handler, whose request has gone to an upstream
 // unless to is nil. It reads nothing of the request, which the next handler may have changed, or may
 // still be changing behind http.TimeoutHandler.
 func inverseOfMount(m *httpcopy.Mount, to *httpcopy.Upstream) rewrite.Inverse {
-	w := &m.Record
-	client, upstream := publicURL(w), rewrite.URL{Host: m.NewHost, Path: w.NewPath}
-	x := inspect.Exchange{Record: w, InProcess: true}
+	rec := &m.Record
+	client, upstream := publicURL(rec), rewrite.URL{Host: m.NewHost, Path: rec.NewPath}
+	x := inspect.Exchange{Record: rec, InProcess: true}
 	var aliases []string
 	if to != nil {
-		upstream.Scheme, upstream.Path = to.Scheme, joinPaths(to.Base, w.NewPath)
+		upstream.Scheme, upstream.Path = to.Scheme, joinPaths(to.Base, rec.NewPath)
 		aliases, x.UpstreamPort = []string{to.Address, to.Host}, unusualPort(to.Address)
-		x.SecureBackend, x.RestoresPrefix = w.HasSecureBackend(), upstream.Path == client.Path
+		x.SecureBackend, x.RestoresPrefix = rec.HasSecureBackend(), upstream.Path == client.Path
 	}
-	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, w.Result, aliases...), x)
+	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, rec.Result, aliases...), x)
 }
 
 // currentURL returns the scheme, Host header and path that r has now.
@@ -140,16 +134,16 @@ func currentURL(r *http.Request) rewrite.URL {
 }
 
 // exchangeOf returns what is known about r for both a proxy and a handler. sent is the upstream's path.
-func exchangeOf(w *httpcopy.Record, r *http.Request, sent string) inspect.Exchange {
-	x := inspect.Exchange{Record: w, RestoresPrefix: sent == w.Client().Path && sent != w.NewPath}
-	if w.Mount() != nil {
+func exchangeOf(rec *httpcopy.Record, r *http.Request, sent string) inspect.Exchange {
+	x := inspect.Exchange{Record: rec, RestoresPrefix: sent == rec.Client.Path && sent != rec.NewPath}
+	if rec.Mount() != nil {
 		x.Public = uint8(httpcopy.PublicKinds(r))
 	}
 	return x
 }
 
 // publicURL returns the client's URL as it was in front of a balancer that has ended TLS.
-func publicURL(w *httpcopy.Record) rewrite.URL { return w.BeforeBalancer(w.Client()) }
+func publicURL(rec *httpcopy.Record) rewrite.URL { return rec.BeforeBalancer(rec.Client) }
 
 // withoutEdits returns the path that an upstream would have got in place of sent, had no handler
 // changed it between m and SetUpstream. Such a change must not be taken for a base path.

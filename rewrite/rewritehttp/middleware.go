@@ -36,7 +36,6 @@ import (
 // The copy costs one allocation. Any single action adds at most one for its result,
 // and a new path with escapes one more for its decoded form.
 func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http.Handler) http.Handler {
-	concernsProxy := httpcopy.HasForwardRules(p) && (h == rewrite.AfterLocation || h == rewrite.Forward)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var c Change
 		oldPath, err := c.compute(p, h, in, r)
@@ -44,24 +43,11 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		var rewritten *http.Request
-		if concernsProxy {
-			rewritten = c.copyWithHookRun(r, oldPath, p, h)
-		} else {
-			rewritten = c.copyOf(r, oldPath)
-		}
+		rec := &httpcopy.Record{Program: p, Hook: h}
+		rewritten := rec.Copy(r, (*httpcopy.Change)(&c), oldPath)
 		defer httpcopy.Release(rewritten, r, r.MultipartForm)
 		next.ServeHTTP(w, rewritten)
 	})
-}
-
-// copyWithHookRun is like copyOf, and tells NewProxy in the same allocation that a hook of p has run.
-func (c *Change) copyWithHookRun(r *http.Request, oldPath string, p *rewrite.Program, h rewrite.Hook) *http.Request {
-	both := &struct {
-		record httpcopy.Record
-		run    httpcopy.HookRun
-	}{run: httpcopy.HookRun{Context: r.Context(), Program: p, Hook: h}}
-	return both.record.Copy(&both.run, r, (*httpcopy.Change)(c), oldPath)
 }
 
 // Rewrite cleans and rewrites the URL as [Middleware] does, but changes r in

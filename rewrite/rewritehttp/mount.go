@@ -89,7 +89,7 @@ func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusTemporaryRedirect)
 		return
 	}
-	x := newExchange(r.Context(), m.program)
+	x := new(exchange)
 	rewritten := x.begin(w, r, &c, oldPath, m.headers)
 	rewritten.Pattern = "" // so that what it has afterwards is from next
 	defer m.release(rewritten, r, r.MultipartForm)

@@ -49,7 +49,7 @@ func newMapper(inverse rewrite.Inverse, at place) mapper {
 	if at == anywhere && !x.InProcess {
 		m.place = inProxy
 	}
-	m.cancels = record.Result.Changed()&rewrite.PathChanged != 0 && record.NewPath == record.Client().Path
+	m.cancels = record.Result.Changed()&rewrite.PathChanged != 0 && record.NewPath == record.Client.Path
 	if x.RestoresPrefix {
 		m.restored = inverse.Prefix()
 	}
@@ -108,7 +108,7 @@ func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
 	case c == unmapped:
 		to = m.undo(h, value)
 	case c == publicPath:
-		to, _ = h.method(inrewrite.KeepingPaths(m.inverse, m.record.First().Client()), value)
+		to, _ = h.method(inrewrite.KeepingPaths(m.inverse, m.record.First().Client), value)
 	case c == done && m.place == inMount:
 		to, _ = h.method(m.inverse.Without(h.kind).Without(rewrite.MapCookieDomain), value)
 	default:

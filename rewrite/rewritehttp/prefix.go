@@ -21,13 +21,13 @@ import (
 // rule such as StripPathSegments lets the client choose it, so escape it for HTML like any other text.
 func Prefix(r *http.Request) string { return prefixOf(httpcopy.RecordOf(r)) }
 
-// prefixOf follows the root of the handler behind w outwards, one mount after the other. Joining their
+// prefixOf follows the root of the handler behind rec outwards, one mount after the other. Joining their
 // prefixes would be wrong where an outer rule has added what an inner one removes.
-func prefixOf(w *httpcopy.Record) (prefix string) {
-	for ; w != nil; w = w.Mount().Earlier() {
-		v := latestKnownInverse(w)
+func prefixOf(rec *httpcopy.Record) (prefix string) {
+	for ; rec != nil; rec = rec.Mount().Earlier() {
+		v := latestKnownInverse(rec)
 		root, isMapped := v.Location(prefix + "/")
-		if !isMapped && prefix == "" && w.Mount() != nil {
+		if !isMapped && prefix == "" && rec.Mount() != nil {
 			root = v.Prefix() // it was replaced by another
 		}
 		isPath := strings.HasPrefix(root, "/") && !strings.Contains(root, "?")
@@ -39,10 +39,10 @@ func prefixOf(w *httpcopy.Record) (prefix string) {
 	return prefix
 }
 
-// latestKnownInverse returns the inverse for the paths of w, without any last rewrites that cannot be undone.
-func latestKnownInverse(w *httpcopy.Record) (v rewrite.Inverse) {
-	for ; w != nil && !inrewrite.IsDerived(v); w = w.Outer() {
-		v = rewrite.NewInverse(w.Client(), rewrite.URL{Path: w.NewPath}, w.Result)
+// latestKnownInverse returns the inverse for the paths of rec, without any last rewrites that cannot be undone.
+func latestKnownInverse(rec *httpcopy.Record) (v rewrite.Inverse) {
+	for ; rec != nil && !inrewrite.IsDerived(v); rec = rec.Outer() {
+		v = rewrite.NewInverse(rec.Client, rewrite.URL{Path: rec.NewPath}, rec.Result)
 	}
 	return v
 }

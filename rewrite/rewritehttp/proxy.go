@@ -171,7 +171,7 @@ func runForwardRules(out *http.Request) error {
 		}
 		*out = *rewritten
 	}
-	*out = *out.WithContext(&httpcopy.Proxied{Context: out.Context(), Forwarded: append(due, done...)})
+	*out = *out.WithContext(&httpcopy.Proxied{Context: out.Context(), Record: httpcopy.RecordOf(out), Forwarded: append(due, done...)})
 	return nil
 }
 

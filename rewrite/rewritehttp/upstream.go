@@ -51,12 +51,12 @@ func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 
 // noteUpstream tells the writers around a proxy where the request goes, since they never see pr.Out.
 func noteUpstream(pr *httputil.ProxyRequest, base string) {
-	w, out := httpcopy.RecordOf(pr.Out), pr.Out.URL
-	if w == nil {
+	rec, out := httpcopy.RecordOf(pr.Out), pr.Out.URL
+	if rec == nil {
 		return
 	}
-	w.SetSecureBackend(out.Scheme == "https" && publicURL(w).Scheme != "https" && !isForwardedFromHTTPS(pr.In))
-	if m := w.Mount(); m != nil {
+	rec.SetSecureBackend(out.Scheme == "https" && publicURL(rec).Scheme != "https" && !isForwardedFromHTTPS(pr.In))
+	if m := rec.Mount(); m != nil {
 		path := httpcopy.EscapedPath(out, "")
 		m.SetUpstream(&httpcopy.Upstream{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: path})
 	}

@@ -109,9 +109,9 @@ func RouteWithPattern[T any](
 		}
 		result = result.Then(after)
 	}
-	change := httpcopy.Change{Before: client, After: u, Result: result}
-	run := httpcopy.HookRun{Context: r.Context(), Program: program, Hook: rewrite.AfterLocation}
-	return value, withRouter(r, &change, router[T]{HookRun: run, table: t, rules: rules, routed: client}), nil
+	own := &router[T]{table: t, rules: rules, routed: client}
+	own.record.Router, own.record.Program, own.record.Hook = own, program, rewrite.AfterLocation
+	return value, own.record.Copy(r, &httpcopy.Change{Before: client, After: u, Result: result}, ""), nil
 }
 
 // Status returns the status with which a proxy answers err: 404 if there is no

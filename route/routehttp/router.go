@@ -3,8 +3,6 @@ package routehttp
 // Remembering the table that routed a request, so that its Inverse can ask where a Location leads.
 
 import (
-	"net/http"
-
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inroute"
@@ -12,30 +10,12 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-// withRouter is like rewritehttp.WithInverse, and gives the request's Inverse a Router in the same allocation.
-func withRouter[T any](r *http.Request, c *httpcopy.Change, own router[T]) *http.Request {
-	both := &struct {
-		record httpcopy.Record
-		router router[T]
-	}{router: own}
-	both.router.record = &both.record
-	return both.record.Copy(&both.router, r, c, "")
-}
-
-// A router is the rewrite.Router of a request, and the context that carries it.
+// A router is the rewrite.Router of a request. It holds the request's Record to save an allocation.
 type router[T any] struct {
-	httpcopy.HookRun
+	record httpcopy.Record
 	table  *route.Table[T]
 	rules  func(T) *rewrite.Program
 	routed rewrite.URL
-	record *httpcopy.Record
-}
-
-func (c *router[T]) Value(key any) any {
-	if key == (httpcopy.RouterKey{}) {
-		return c
-	}
-	return c.HookRun.Value(key)
 }
 
 // SameRoute implements rewrite.Router.
