@@ -1,17 +1,12 @@
 package rewritehttp
 
-// A whole reverse proxy, and what it makes of a request.
+// A whole reverse proxy, and its contract.
 
 import (
-	"io"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
-	"slices"
 	"strings"
-
-	"github.com/readdress/readdress/internal/httpcopy"
-	"github.com/readdress/readdress/rewrite"
 )
 
 // NewProxy returns a reverse proxy to target. It takes the place of [httputil.NewSingleHostReverseProxy]:
@@ -112,90 +107,4 @@ func faultOfTarget(target *url.URL) string {
 		return "the target has user information, which would not be sent: set the Authorization header instead"
 	}
 	return ""
-}
-
-// prepare is the proxy's Rewrite function. It changes pr.Out in place, in case a caller's own function,
-// which wraps this one, holds that pointer.
-func prepare(pr *httputil.ProxyRequest, target *url.URL) {
-	err := cleanUnlessDone(pr)
-	if err != nil {
-		makeUnsendable(pr.Out, err)
-		return
-	}
-	SetUpstream(pr, target)
-	err = runForwardRules(pr.Out)
-	if err != nil {
-		makeUnsendable(pr.Out, err)
-		return
-	}
-	replaceForwarded(pr)
-	withdrawH2C(pr.Out.Header)
-	letTransportEndStream(pr)
-}
-
-// cleanUnlessDone sees to it that pr.Out has a Record and a clean path, which cannot leave a base path.
-func cleanUnlessDone(pr *httputil.ProxyRequest) error {
-	u, err := URL(pr.In)
-	if err != nil {
-		return err
-	}
-	record := httpcopy.RecordOf(pr.In)
-	if record != nil && u.Path == record.NewPath {
-		return nil
-	}
-	if !strings.HasPrefix(u.Path, "/") {
-		u.Path = "/" + u.Path
-	}
-	if pr.In.Form != nil {
-		u.RawQuery = pr.Out.URL.RawQuery // from which httputil has dropped what Form lacks
-	}
-	err = new(rewrite.Input).Clean(&u, nil)
-	if err != nil {
-		return err
-	}
-	if record != nil {
-		httpcopy.SetPath(pr.Out.URL, u.Path)
-		return nil
-	}
-	*pr.Out = *WithInverse(pr.Out, u, u, rewrite.Result{})
-	return nil
-}
-
-// runForwardRules runs those that are due, and marks out as a request of NewProxy.
-func runForwardRules(out *http.Request) error {
-	due, done := httpcopy.ForwardPrograms(out)
-	for _, p := range due {
-		rewritten, err := withForwardRules(p, out)
-		if err != nil {
-			return err
-		}
-		*out = *rewritten
-	}
-	*out = *out.WithContext(&httpcopy.Proxied{Context: out.Context(), Record: httpcopy.RecordOf(out), Forwarded: append(due, done...)})
-	return nil
-}
-
-// withdrawH2C removes an offer to upgrade to HTTP/2. httputil has left at most one Upgrade header.
-func withdrawH2C(header http.Header) {
-	offers := header["Upgrade"]
-	if len(offers) == 0 {
-		return
-	}
-	isH2C := func(offer string) bool { return strings.EqualFold(strings.TrimSpace(offer), "h2c") }
-	if slices.ContainsFunc(strings.Split(offers[0], ","), isH2C) {
-		delete(header, "Upgrade")
-		delete(header, "Connection")
-	}
-}
-
-// letTransportEndStream lets the transport close the body of an HTTP/2 request. httputil prevents that,
-// because closing blocks in HTTP/1. But only that ends a read from a silent client, for which the transport
-// waits, so a gRPC stream would hang whenever its server ends first.
-func letTransportEndStream(pr *httputil.ProxyRequest) {
-	if pr.In.ProtoMajor >= 2 && pr.Out.Body != nil {
-		pr.Out.Body = struct {
-			io.Reader
-			io.Closer
-		}{pr.Out.Body, pr.In.Body}
-	}
 }

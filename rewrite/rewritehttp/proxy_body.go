@@ -1,0 +1,53 @@
+package rewritehttp
+
+// How the transport of NewProxy reads and closes the body of a request.
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httputil"
+)
+
+// wrapBody gives pr.Out the body that suits the client's protocol.
+func wrapBody(pr *httputil.ProxyRequest) {
+	switch body := pr.Out.Body; {
+	case body == nil, body == http.NoBody:
+	case pr.In.ProtoMajor >= 2:
+		pr.Out.Body = http2Body{Reader: body, Closer: pr.In.Body}
+	default:
+		pr.Out.Body = &http1Body{ReadCloser: body, length: pr.Out.ContentLength}
+	}
+}
+
+// An http2Body lets the transport close the client's body. httputil prevents that, because closing blocks
+// in HTTP/1. But only that ends a read from a silent client, for which the transport waits, so a gRPC
+// stream would hang whenever its server ends first.
+type http2Body struct {
+	io.Reader
+	io.Closer
+}
+
+// An http1Body remembers its end. The transport reads once more after the last byte, and the server closes
+// the body when the response begins. If that comes first, the read would fail, and the transport would cut
+// off the response. See https://go.dev/issue/40747.
+type http1Body struct {
+	io.ReadCloser
+	length   int64 // as the request declares it, or -1
+	read     int64
+	hasEnded bool
+}
+
+func (b *http1Body) Read(p []byte) (int, error) {
+	if b.hasEnded {
+		return 0, io.EOF
+	}
+	n, err := b.ReadCloser.Read(p)
+	b.read += int64(n)
+	// The server returns EOF together with the last byte, but a middleware's reader may not pass that on.
+	if b.read == b.length && errors.Is(err, http.ErrBodyReadAfterClose) {
+		err = io.EOF
+	}
+	b.hasEnded = err == io.EOF
+	return n, err
+}

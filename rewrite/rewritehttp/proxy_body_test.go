@@ -1,0 +1,41 @@
+package rewritehttp_test
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/iotest"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// The transport here reads some bytes, and then again after the server has closed the body.
+func TestNewProxyRemembersTheEndOfABody(t *testing.T) {
+	closed := iotest.ErrReader(http.ErrBodyReadAfterClose)
+	for name, c := range map[string]struct {
+		first, then io.Reader
+		length      int64
+		want        error
+	}{
+		"EOF with the last byte":      {iotest.DataErrReader(strings.NewReader("12345")), closed, 5, io.EOF},
+		"the same, in chunks":         {iotest.DataErrReader(strings.NewReader("12345")), closed, -1, io.EOF},
+		"EOF has been held back":      {strings.NewReader("12345"), closed, 5, io.EOF},
+		"closed before its end":       {strings.NewReader("12345"), closed, 6, http.ErrBodyReadAfterClose},
+		"closed between chunks":       {strings.NewReader("12345"), closed, -1, http.ErrBodyReadAfterClose},
+		"longer than it has declared": {strings.NewReader("12345"), strings.NewReader("6"), 5, nil},
+		"another error at its end":    {strings.NewReader("12345"), iotest.ErrReader(assert.AnError), 5, assert.AnError},
+	} {
+		body := &struct{ io.Reader }{c.first}
+		proxy := newProxy("http://web", func(w http.ResponseWriter, r *http.Request) {
+			io.CopyN(w, r.Body, 5)
+			body.Reader = c.then
+			_, err := r.Body.Read(make([]byte, 1))
+			assert.Equal(t, c.want, err, name)
+		})
+		r := httptest.NewRequest("POST", "/", body)
+		r.ContentLength = c.length
+		assert.Equal(t, "12345", outcome(proxy, r), name)
+	}
+}
