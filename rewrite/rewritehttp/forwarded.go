@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httputil"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -72,12 +73,12 @@ func replaceForwarded(pr *httputil.ProxyRequest) {
 		}
 	}
 
-	peer, _, _ := net.SplitHostPort(in.RemoteAddr) // or "", as for a Unix socket
 	isTrusted := httpcopy.TrustsHTTPS(in.Context())
-	if earlier := in.Header[forwardedFor]; isTrusted && len(earlier) > 0 && peer != "" {
-		peer = strings.Join(earlier, ", ") + ", " + peer
+	addresses := peerOf(in)
+	if isTrusted {
+		addresses = joinLists(strings.Join(in.Header[forwardedFor], ", "), addresses)
 	}
-	set(forwardedFor, peer)
+	set(forwardedFor, addresses)
 	if isTrusted || in.TLS != nil {
 		set(forwardedProto, "https")
 	} else {
@@ -91,6 +92,29 @@ func replaceForwarded(pr *httputil.ProxyRequest) {
 	if httpcopy.PublicKinds(in).Has(rewrite.MapLocation) {
 		set(forwardedPrefix, unlessList(removedPrefix(rec, pr.Out)))
 	}
+}
+
+// peerOf returns the address from which r has come, or "" if there is none, as on a Unix socket.
+// A middleware such as chi's RealIP leaves it without a port, and may have copied it from a header.
+func peerOf(r *http.Request) string {
+	host, _, err := net.SplitHostPort(r.RemoteAddr)
+	if err == nil {
+		return host
+	}
+	bare := strings.Trim(r.RemoteAddr, "[]")
+	_, err = netip.ParseAddr(bare)
+	if err != nil {
+		return ""
+	}
+	return unlessList(bare) // the zone of an IPv6 address can be any text
+}
+
+// joinLists joins two values of a header, either of which may be empty.
+func joinLists(a, b string) string {
+	if a == "" || b == "" {
+		return a + b
+	}
+	return a + ", " + b
 }
 
 // removeClaims removes all spellings of the forwarded headers, except for the usual ones of

@@ -42,8 +42,8 @@ import (
 //
 // The client's Forwarded header is dropped, and these are replaced in all their spellings:
 //
-//   - X-Forwarded-For is the address of the connection. For a request that [TrustHTTPS] believes, that
-//     is appended to the balancer's list.
+//   - X-Forwarded-For is the address in RemoteAddr, which need not have a port. For a request that
+//     [TrustHTTPS] believes, the balancer's list precedes it. On a Unix socket, there is only that list.
 //   - X-Forwarded-Proto is the scheme of the connection, or https for such a request.
 //   - X-Forwarded-Host is the client's host inside a Mount or Handler, and otherwise the Host of the
 //     request that the proxy was given.

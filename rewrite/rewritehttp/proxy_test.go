@@ -137,6 +137,27 @@ func TestNewProxyReplacesTheForwardingHeaders(t *testing.T) {
 	r := read(t, "GET /")
 	r.TLS = new(tls.ConnectionState)
 	assert.Equal(t, "[][https][shop.example][][]", outcome(proxy, r), "over TLS, from an unknown address")
+
+	list := []string{"198.51.100.1", "198.51.100.2"}
+	for _, c := range []struct {
+		remoteAddr         string
+		claimed            []string
+		untrusted, trusted string
+	}{
+		{"192.0.2.1:1234", nil, "192.0.2.1", "192.0.2.1"},
+		{"192.0.2.1:1234", []string{""}, "192.0.2.1", "192.0.2.1"},
+		{"192.0.2.1", list, "192.0.2.1", "198.51.100.1, 198.51.100.2, 192.0.2.1"},
+		{"2001:db8::1", nil, "2001:db8::1", "2001:db8::1"},
+		{"[2001:db8::1]", nil, "2001:db8::1", "2001:db8::1"},
+		{"fe80::1%eth0, 192.0.2.9", nil, "", ""},
+		{"@", list, "", "198.51.100.1, 198.51.100.2"},
+		{"/run/balancer.sock", nil, "", ""},
+	} {
+		r := read(t, "GET /")
+		r.RemoteAddr, r.Header["X-Forwarded-For"] = c.remoteAddr, c.claimed
+		assert.Equal(t, "["+c.untrusted+"][http][shop.example][][]", outcome(proxy, r), c.remoteAddr)
+		assert.Equal(t, "["+c.trusted+"][https][shop.example][][]", outcome(rewritehttp.TrustHTTPS(proxy, always), r), c.remoteAddr)
+	}
 }
 
 func TestNewProxyWithdrawsOnlyTheUpgradeToH2C(t *testing.T) {
