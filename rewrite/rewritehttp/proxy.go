@@ -76,6 +76,9 @@ import (
 // ErrorHandler of your own gets a refusal as an error that matches [rewrite.ErrRefused], or else finds it
 // with [context.Cause] of its request's context.
 //
+// Leave Director nil, or every request gets 502. Setting Rewrite to nil instead would remove all checks.
+// Set headers in a Rewrite that calls the old one, and change the path by a mount or rules.
+//
 // All proxies share their buffers and one [NewProxyTransport], so even a proxy for each request leaks
 // nothing. To change a setting of the connections, set Transport to a NewProxyTransport of your own.
 func NewProxy(target *url.URL) *httputil.ReverseProxy {
@@ -89,7 +92,7 @@ func NewProxy(target *url.URL) *httputil.ReverseProxy {
 		Transport:      sharedTransport{},
 		BufferPool:     sharedBuffers{},
 	}
-	proxy.ErrorHandler = func(w http.ResponseWriter, r *http.Request, err error) { answerError(w, r, err, proxy.ErrorLog) }
+	proxy.ErrorHandler = func(w http.ResponseWriter, r *http.Request, err error) { answerError(proxy, w, r, err) }
 	return proxy
 }
 

@@ -9,6 +9,7 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"net/http/httputil"
 	"net/url"
 
 	"github.com/readdress/readdress/rewrite"
@@ -51,15 +52,23 @@ func unlessRefused(modify func(*http.Response) error) func(*http.Response) error
 	}
 }
 
-// answerError is the proxy's ErrorHandler. logger may be nil.
-func answerError(w http.ResponseWriter, r *http.Request, err error, logger *log.Logger) {
+// errDirector replaces the error of httputil, which invites setting Rewrite to nil.
+var errDirector = errors.New("a proxy of NewProxy cannot have a Director, and needs its Rewrite to check requests: " +
+	"leave Director nil, set headers in a Rewrite that calls the old one, and change the path by a mount or rules")
+
+// answerError is the ErrorHandler of proxy.
+func answerError(proxy *httputil.ReverseProxy, w http.ResponseWriter, r *http.Request, err error) {
+	//lint:ignore SA1019 Callers still set this field.
+	if proxy.Director != nil && proxy.Rewrite != nil {
+		err = errDirector
+	}
 	status := statusOfError(r, err)
 	if status >= http.StatusInternalServerError {
 		if withURL, ok := errors.AsType[*url.Error](err); ok { // a transport that uses a Client would show the query
 			err = withURL.Err
 		}
 		sent := url.URL{Scheme: r.URL.Scheme, Host: r.URL.Host, Path: r.URL.Path, RawPath: r.URL.RawPath}
-		cmp.Or(logger, log.Default()).Printf("rewritehttp: %d for %s %.256q: %v", status, r.Method, sent.String(), err)
+		cmp.Or(proxy.ErrorLog, log.Default()).Printf("rewritehttp: %d for %s %.256q: %v", status, r.Method, sent.String(), err)
 	}
 	http.Error(w, cmp.Or(http.StatusText(status), "Client Closed Request"), status)
 }

@@ -51,6 +51,22 @@ func TestNewProxyAnswersAndLogsErrors(t *testing.T) {
 	}
 }
 
+func TestNewProxyLogsTheRemedyForADirector(t *testing.T) {
+	var logged strings.Builder
+	proxy := newProxy("http://web", nil)
+	proxy.Transport = roundTripper(func(*http.Request) (*http.Response, error) { return nil, io.EOF })
+	proxy.ErrorLog = log.New(&logged, "", 0)
+	//lint:ignore SA1019 This is the mistake.
+	proxy.Director = func(*http.Request) {}
+	assert.Equal(t, "502", outcome(proxy, read(t, "GET /a")))
+	assert.Contains(t, logged.String(), "leave Director nil, set headers in a Rewrite that calls the old one")
+	assert.NotContains(t, logged.String(), "exactly one of")
+
+	proxy.Rewrite = nil
+	assert.Equal(t, "502", outcome(proxy, read(t, "GET /a")))
+	assert.Contains(t, logged.String(), "EOF", "with only a Director, the error is that of the backend")
+}
+
 func TestNewProxyAnswers413ForALimitedBody(t *testing.T) {
 	backend := serve(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) }))
 	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: backend})
