@@ -108,6 +108,9 @@ func (rec *Record) First() (first *Record) {
 	return first
 }
 
+// Query returns the query of the copy that rec has made.
+func (rec *Record) Query() string { return rec.url.RawQuery }
+
 // OwnsURL reports whether r has the very URL of the copy that rec made for a handler.
 func (rec *Record) OwnsURL(r *http.Request) bool { return r.URL == &rec.url && !rec.isForward }
 

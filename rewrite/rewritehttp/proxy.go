@@ -23,9 +23,8 @@ import (
 // its escapes, its exact query and its Host. A virtual host therefore needs a [rewrite.SetHost] rule.
 //
 // Unless [Mount], [Handler], [Middleware] or routehttp.Route has cleaned the URL, the proxy does so with
-// the default [rewrite.Input]. If the request's Form has been parsed, it then drops the parameters that
-// package url could not parse, since no check of the Form has seen them. It also cleans a path that has
-// changed since one of those handlers. The path may lack its first slash, as after [http.StripPrefix].
+// the default [rewrite.Input]. It also cleans a path that has changed since one of those handlers. The path
+// may lack its first slash, as after [http.StripPrefix].
 //
 // That Input takes ..%2F for a name, but nginx and many other servers resolve it. To keep clients below
 // target's path on such a server, put a Handler with Input.Strict in front.
@@ -37,6 +36,16 @@ import (
 // An offer to upgrade to h2c is withdrawn, because the requests in that tunnel would pass no rule or
 // guard. Other upgrades are passed on. If an https backend speaks HTTP/2, net/http can upgrade only to
 // WebSocket, so for a protocol such as SPDY, set the Protocols of a transport to HTTP/1 alone.
+//
+// # Behind a parsed form
+//
+// A guard that calls FormValue or ParseForm does not see the pairs that package url cannot parse, such as
+// x=1;admin=1. If the form has been parsed and the client's query has such a pair, the backend gets what
+// httputil leaves of the rewritten query: the pairs that do parse, sorted and escaped anew. The proxy cannot
+// know of a guard that calls URL.Query, or that parses a copy of the request which it does not pass on.
+//
+// Behind a parsed form, a query is refused if it has more pairs than package url parses, before or after any
+// rules. That limit is 10,000 by default.
 //
 // # Forwarding headers
 //

@@ -16,13 +16,7 @@ import (
 // prepare is the proxy's Rewrite function. It changes pr.Out in place, in case a caller's own function,
 // which wraps this one, holds that pointer.
 func prepare(pr *httputil.ProxyRequest, target *url.URL) {
-	err := cleanUnlessDone(pr)
-	if err != nil {
-		makeUnsendable(pr.Out, err)
-		return
-	}
-	SetUpstream(pr, target)
-	err = runForwardRules(pr.Out)
+	err := prepareURL(pr, target)
 	if err != nil {
 		makeUnsendable(pr.Out, err)
 		return
@@ -32,7 +26,24 @@ func prepare(pr *httputil.ProxyRequest, target *url.URL) {
 	wrapBody(pr)
 }
 
-// cleanUnlessDone sees to it that pr.Out has a Record and a clean path, which cannot leave a base path.
+// prepareURL gives pr.Out the URL that the backend gets. An error is a refusal.
+func prepareURL(pr *httputil.ProxyRequest, target *url.URL) error {
+	err := cleanUnlessDone(pr)
+	if err != nil {
+		return err
+	}
+	if !formMayLackPairs(pr.In) {
+		restoreQuery(pr)
+	}
+	sendTo(pr, target)
+	err = runForwardRules(pr.Out)
+	if err != nil {
+		return err
+	}
+	return checkPairCount(pr)
+}
+
+// cleanUnlessDone sees to it that pr.Out has a Record and a clean path.
 func cleanUnlessDone(pr *httputil.ProxyRequest) error {
 	u, err := URL(pr.In)
 	if err != nil {
@@ -45,7 +56,7 @@ func cleanUnlessDone(pr *httputil.ProxyRequest) error {
 	if !strings.HasPrefix(u.Path, "/") {
 		u.Path = "/" + u.Path
 	}
-	if pr.In.Form != nil {
+	if pr.In.Form != nil || formMayLackPairs(pr.In) {
 		u.RawQuery = pr.Out.URL.RawQuery // from which httputil has dropped what Form lacks
 	}
 	err = new(rewrite.Input).Clean(&u, nil)

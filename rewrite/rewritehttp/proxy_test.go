@@ -64,12 +64,6 @@ func TestNewProxyCopiesTheTarget(t *testing.T) {
 
 func TestNewProxyCleansWhatNoHandlerHas(t *testing.T) {
 	proxy := newProxy("http://web/site?k=1", showTarget)
-	parsing := func(next http.Handler) http.Handler {
-		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			r.ParseForm()
-			next.ServeHTTP(w, r)
-		})
-	}
 	keeping := rewritehttp.Handler(nil, &rewrite.Input{DotSegments: rewrite.KeepDotSegments}, proxy)
 	for _, c := range []struct {
 		handler    http.Handler

@@ -24,7 +24,8 @@ import (
 // httputil has dropped parameters it cannot parse, such as "a=1;b=2". Edit
 // Out's query only after this call, and note that URL.Query may not show all of
 // it. The query is not restored if pr.In did not come from With, if pr.Out did,
-// or if [Apply] ran query rules on pr.Out.
+// or if [Apply] ran query rules on pr.Out. Unlike NewProxy, it restores the query even if a
+// guard has checked the request's Form, which lacks those parameters.
 //
 // A [Handler] or [Mount] around the proxy learns of target, and maps its URLs back. If a redirect
 // still shows the backend's address or base path, the proxy has called neither this nor [ModifyResponse],
@@ -34,10 +35,20 @@ import (
 // Out.Host is empty. To avoid that, use a target without a path and add the
 // prefix with a rule.
 func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
-	out := pr.Out.URL
+	restoreQuery(pr)
+	sendTo(pr, target)
+}
+
+// restoreQuery gives pr.Out the exact query of pr.In, under the conditions that SetUpstream names.
+func restoreQuery(pr *httputil.ProxyRequest) {
 	if httpcopy.FromSameCopy(pr.In, pr.Out) {
-		out.RawQuery = pr.In.URL.RawQuery
+		pr.Out.URL.RawQuery = pr.In.URL.RawQuery
 	}
+}
+
+// sendTo is SetUpstream with the query that pr.Out has.
+func sendTo(pr *httputil.ProxyRequest, target *url.URL) {
+	out := pr.Out.URL
 	if target.RawQuery != "" && out.RawQuery != "" {
 		out.RawQuery = target.RawQuery + "&" + out.RawQuery
 	} else {
