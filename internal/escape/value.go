@@ -27,35 +27,6 @@ func fits(text string, withSlashes bool) bool {
 	return true
 }
 
-// CountDecodedDots returns how many segments of path any server could take for "." or "..". That includes
-// one that decodes the path first, reads a backslash as a slash, or cuts a segment at ";".
-func CountDecodedDots(path []byte) (n int) {
-	const other = 3 // stands for a segment that is no dot-segment, as three dots are
-	dots := 0
-	for i := 0; i <= len(path); i++ {
-		c := byte('/')
-		if i < len(path) {
-			c = path[i]
-		}
-		if c == '%' && i+2 < len(path) && IsHex(path[i+1]) && IsHex(path[i+2]) {
-			c, i = Unhex(path[i+1])<<4|Unhex(path[i+2]), i+2
-		}
-		isSlash := c == '/' || c == '\\'
-		if (isSlash || c == ';') && 0 < dots && dots < other {
-			n++
-		}
-		switch {
-		case isSlash:
-			dots = 0
-		case c == '.':
-			dots++
-		default:
-			dots = other
-		}
-	}
-	return n
-}
-
 // IsLabel reports whether text, decoded, is 1 to 63 letters, digits and inner hyphens.
 func IsLabel(text string) bool {
 	n, last := 0, byte('-')

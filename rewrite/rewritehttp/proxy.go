@@ -26,9 +26,6 @@ import (
 // the default [rewrite.Input]. It also cleans a path that has changed since one of those handlers. The path
 // may lack its first slash, as after [http.StripPrefix].
 //
-// That Input takes ..%2F for a name, but nginx and many other servers resolve it. To keep clients below
-// target's path on such a server, put a Handler with Input.Strict in front.
-//
 // The proxy then runs the Forward rules of each program whose AfterLocation rules have been run by a
 // Handler, a Middleware or routehttp.Route, the outermost first. They see target's path in front of the
 // request's. Each program runs once, so neither a Middleware for Forward nor a [Transport] repeats it.
@@ -36,6 +33,21 @@ import (
 // An offer to upgrade to h2c is withdrawn, because the requests in that tunnel would pass no rule or
 // guard. Other upgrades are passed on. If an https backend speaks HTTP/2, net/http can upgrade only to
 // WebSocket, so for a protocol such as SPDY, set the Protocols of a transport to HTTP/1 alone.
+//
+// # Hidden dots
+//
+// The default Input takes /..%2Fsecret, /..%5Csecret and /..;/secret for ordinary paths, but servers such as
+// nginx and Tomcat find a ".." segment in some of them. If target has a path other than "/", a request
+// with such a hidden segment, after the mounts and their rules, is refused in two cases:
+//
+//   - It has more ".." segments than plain segments at its start. A plain segment is neither empty nor a
+//     dot-segment, and has no ";", backslash or escaped slash in any spelling. So
+//     /guide/..%2Fimg%2Fa.png is served, as is /group%2Fproject, which has no dots.
+//   - A Forward rule changes its path. That includes a request in which this rule creates the segment.
+//
+// This keeps clients below target's path on a server that decodes a path once. It does not cover the
+// prefixes of routes and rules, the rules in a [Transport], or a plain ".." under [rewrite.KeepDotSegments].
+// If you rely on such a prefix, put a Handler with Input.Strict in front.
 //
 // # Behind a parsed form
 //

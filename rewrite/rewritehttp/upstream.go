@@ -46,18 +46,19 @@ func restoreQuery(pr *httputil.ProxyRequest) {
 	}
 }
 
-// sendTo is SetUpstream with the query that pr.Out has.
-func sendTo(pr *httputil.ProxyRequest, target *url.URL) {
+// sendTo is SetUpstream with the query that pr.Out has. It returns the escaped paths that it has joined.
+func sendTo(pr *httputil.ProxyRequest, target *url.URL) (base, path string) {
 	out := pr.Out.URL
 	if target.RawQuery != "" && out.RawQuery != "" {
 		out.RawQuery = target.RawQuery + "&" + out.RawQuery
 	} else {
 		out.RawQuery += target.RawQuery
 	}
-	base := httpcopy.EscapedPath(target, "")
-	httpcopy.SetPath(out, joinPaths(base, httpcopy.EscapedPath(out, "")))
+	base, path = httpcopy.EscapedPath(target, ""), httpcopy.EscapedPath(out, "")
+	httpcopy.SetPath(out, joinPaths(base, path))
 	out.Scheme, out.Host = target.Scheme, target.Host
 	noteUpstream(pr, base)
+	return base, path
 }
 
 // noteUpstream tells the writers around a proxy where the request goes, since they never see pr.Out.

@@ -129,7 +129,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "rewrite/rewritehttp",
-		module: []string{"internal/hostname", "internal/httpcopy", "internal/inspect", "internal/inspect/inrewrite", "rewrite"},
+		module: []string{"internal/escape", "internal/hostname", "internal/httpcopy", "internal/inspect", "internal/inspect/inrewrite", "rewrite"},
 		fix:    "the net/http adapter knows rewrite and the standard library only",
 	},
 	{

@@ -3,9 +3,12 @@ package livetest
 import (
 	"fmt"
 	"net"
+	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/internal/test/mounttest"
@@ -42,4 +45,17 @@ func TestLiveNewProxyBeforeNginxAndApache(t *testing.T) {
 		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "localhost:" + port})
 		mounttest.Browse(t, proxy, mounttest.Visit{Target: "/docs", Shows: text})
 	}
+}
+
+func TestLiveHiddenDotsStayBelowTheTargetOnNginx(t *testing.T) {
+	addr := live.ReserveAddr(t)
+	nginx := startNginx(t, addr, fmt.Sprintf("server {\nlisten %s;\nreturn 200 \"echo $uri\";\n}\n", addr))
+	front := httptest.NewServer(rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: addr, Path: "/public"}))
+	defer front.Close()
+	proxy := &server{t: t, addr: front.Listener.Addr().String()}
+	for _, target := range []string{"/..%2Fsecret", "//%2e%2e%2fsecret", "/.%2F..%2Fsecret", "/guide/..%2F..%2Fsecret"} {
+		assert.Equal(t, "/secret", nginx.answer("shop.example", "/public"+target))
+		assert.Equal(t, "400", proxy.answer("shop.example", target))
+	}
+	assert.Equal(t, "/public/img/a.png", proxy.answer("shop.example", "/guide/..%2Fimg%2Fa.png"))
 }

@@ -71,10 +71,7 @@ func endsInParent(p string) bool {
 }
 
 // HasParent reports whether any backend may find a ".." segment in p.
-func HasParent(p string) bool {
-	mayHaveDots := strings.Contains(p, "..") || strings.Contains(p, "%2") // which is much quicker to tell
-	return mayHaveDots && escape.CountDecodedDots([]byte(p)) > 0 && strings.Contains(loosest(p)+"/", "/../")
-}
+func HasParent(p string) bool { return escape.CountParents(p) > 0 }
 
 // loosest returns p as it is read if one server decodes it, and the next drops its path parameters.
 func loosest(p string) string { return parameters.ReplaceAllString(backslashes.Replace(Decode(p)), "") }
