@@ -88,7 +88,7 @@ func ExampleInverse_Link() {
 	// </app/page/2>; rel=next, <https://cdn.example/a.css>; rel=preload true
 }
 
-// Destination is a header of requests, so it goes the other way.
+// Destination is a header of requests, so it goes the other way. If the result is false, refuse the request.
 func ExampleInverse_Destination() {
 	inverse := inverseOf(trimApp, cart)
 	fmt.Println(inverse.Destination("https://shop.example/app/copy"))

@@ -2,7 +2,11 @@ package rewrite
 
 // Mapping the Refresh, Link and Destination headers.
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+)
 
 // Refresh reverse-maps the URL in a Refresh header, such as "5;
 // url=https://host/path", by the rules of [Inverse.Location]. It accepts the
@@ -150,20 +154,31 @@ func nextLink(value string, from int) (at extent, next int) {
 // request's rewrite. Explicit mappings are ignored. A value that needs no
 // change is returned as is.
 //
-// It returns false if the host is not the client's or the path is outside the
-// rewritten prefix. Respond with 502 then (section 9.8.5), because the upstream
-// could mistake the value for one of its own URLs.
+// It returns false if the host is not the client's, or if the path is outside the
+// rewritten prefix or does not fit a template that has rewritten the request. It also does
+// for a path that has a ".." segment, even a hidden one as in /..%2Fa, together with "//",
+// a backslash, ";" or an escaped slash, since servers disagree on where that leads.
+//
+// If it returns false, refuse the request with 502 (section 9.8.5). Do not pass the value on,
+// because the upstream could mistake it for one of its own URLs.
 func (v Inverse) Destination(value string) (string, bool) {
-	if !v.derived || hasControl(value) {
+	ref, _ := splitReference(value) // mapURL refuses what is none
+	if !v.derived || hasControl(value) || hasDisputedParent(ref.path) {
 		return "", false
 	}
 	forward := Inverse{client: v.upstream, upstream: v.client, derived: true, templates: v.templates.reversed()}
 	to, ok := forward.mapURL(value)
 	switch {
-	case !ok:
+	case !ok, hasDisputedParent(to[pieceRest]): // a template can turn /v..;/a into /..;/a
 		return "", false
 	case to.equal(value):
 		return value, true
 	}
 	return to.join("", ""), true
+}
+
+// hasDisputedParent reports whether path has a ".." segment that a server may resolve differently
+// from escapesRoot, which counts segments as a browser does.
+func hasDisputedParent(path string) bool {
+	return escape.CountParents(path) > 0 && (strings.Contains(path, "//") || escape.HasDisputedSeparator(path))
 }

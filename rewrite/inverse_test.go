@@ -130,6 +130,8 @@ func TestInverseDestination(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	template := requestTo(t, program(rewrite.RewriteURL("/files/v{n}/{name}", "/tenant1/{n}/{name}")), "/files/v1/a")
+	withQuery := requestTo(t, program(rewrite.RewriteURL("/files/{name}?v={n}", "/tenant1/{n}/{name}")), "/files/a?v=1")
 	for _, c := range []struct {
 		k        knownRewrite
 		in, want string // want empty: refused
@@ -146,6 +148,22 @@ func TestInverseDestination(t *testing.T) {
 		{k, "https://other.example/files/b.txt", ""},
 		{k, "/files/../tenant2/b.txt", ""},
 		{k, "/files/x/%2e%2e/../tenant2", ""},
+		{k, "/files//../tenant2", ""},
+		{k, "https://dav.example/files/..%2ftenant2", ""},
+		{k, `/files/a\b/../../tenant2`, ""},
+		{k, "/files/%2e.%5Ctenant2", ""},
+		{k, "/files/..;/tenant2", ""},
+		{k, "/files/%3Bx/../tenant2", ""},
+		{k, "/files/%2F/../tenant2", ""},
+		{k, "/files/a/../b", "/tenant1/a/../b"},
+		{k, "https://dav.example/files/a/../b?c;d//", "http://up.internal:8080/tenant1/a/../b?c;d//"},
+		{k, "/files/a//b;c%2Fd..e/./f", "/tenant1/a//b;c%2Fd..e/./f"},
+		{template, "/files/v2/b", "/tenant1/2/b"},
+		{template, "/files/v..;/tenant2", ""},
+		{template, "/files/v..%2Ftenant2/b", ""},
+		{template, "/tenant2/b", ""},
+		{withQuery, "/files/b?v=2", "/tenant1/2/b"},
+		{withQuery, "/tenant2/b", ""},
 		{k, "/filesx", ""},
 		{k, "b.txt", ""},
 		{k, "", ""},

@@ -53,9 +53,20 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 // a base path and Forward rules removed more than had been added or matched a
 // path template.
 //
-// To map the WebDAV Destination header, call this in ReverseProxy.Rewrite:
+// To map the Destination header of a WebDAV request, call this in a handler behind the rewrite, and
+// refuse the request if the result is false:
 //
-//	to, ok := rewritehttp.Inverse(pr.Out).Destination(pr.Out.Header.Get("Destination"))
+//	if value := r.Header.Get("Destination"); value != "" {
+//		to, ok := rewritehttp.Inverse(r).Destination(value)
+//		if !ok {
+//			http.Error(w, "invalid Destination", http.StatusBadGateway)
+//			return
+//		}
+//		r.Header.Set("Destination", to)
+//	}
+//
+// A handler does not know the scheme and path of a proxy's target. To map those too, make the call in the
+// proxy's Transport instead, on a clone of its request, and return an error for false.
 func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	rec := httpcopy.RecordOf(r)
 	if rec == nil {

@@ -252,3 +252,15 @@ func TestNewProxyMapsResponsesBack(t *testing.T) {
 		assert.Equal(t, "302 "+c.want, outcome(c.around(proxy), read(t, "GET /app/x")), "%s from %s", c.location, c.upstream)
 	}
 }
+
+func TestTransportOfAProxyCanMapTheDestination(t *testing.T) {
+	proxy := newProxy("https://web/alice", func(w http.ResponseWriter, r *http.Request) {
+		to, ok := rewritehttp.Inverse(r).Destination(r.Header.Get("Destination"))
+		fmt.Fprint(w, to, " ", ok)
+	})
+	for value, want := range map[string]string{"http://shop.example/dav/b": "https://shop.example/alice/b true", "/dav//../bob": " false"} {
+		r := read(t, "COPY /dav/a")
+		r.Header.Set("Destination", value)
+		assert.Equal(t, want, outcome(rewritehttp.Mount("/dav", proxy), r))
+	}
+}

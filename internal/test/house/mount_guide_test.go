@@ -136,14 +136,27 @@ func TestGuideTrustsABalancer(t *testing.T) {
 func TestGuideMapsTheDestinationOfWebDAV(t *testing.T) {
 	mapping := func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			to, ok := rewritehttp.Inverse(r).Destination(r.Header.Get("Destination"))
-			assert.True(t, ok)
-			r.Header.Set("Destination", to)
+			if value := r.Header.Get("Destination"); value != "" {
+				to, ok := rewritehttp.Inverse(r).Destination(value)
+				if !ok {
+					http.Error(w, "invalid Destination", http.StatusBadGateway)
+					return
+				}
+				r.Header.Set("Destination", to)
+			}
 			next.ServeHTTP(w, r)
 		})
 	}
-	r := httptest.NewRequest("MOVE", "/out/dav/a", nil)
-	r.Header.Set("Destination", "http://example.com/out/dav/b")
-	rewritehttp.Mount("/out", mapping(rewritehttp.Mount("/dav", mapping(http.NotFoundHandler())))).ServeHTTP(httptest.NewRecorder(), r)
-	assert.Equal(t, "http://example.com/b", r.Header.Get("Destination"))
+	show := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Header.Get("Destination")) })
+	mounted := rewritehttp.Mount("/out", mapping(rewritehttp.Mount("/dav", mapping(show))))
+	for value, want := range map[string]string{
+		"http://example.com/out/dav/b": "http://example.com/b",
+		"/out/dav/..%2Fb":              "invalid Destination\n",
+		"":                             "",
+	} {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("MOVE", "/out/dav/a", nil)
+		r.Header.Set("Destination", value)
+		mounted.ServeHTTP(w, r)
+		assert.Equal(t, want, w.Body.String())
+	}
 }
