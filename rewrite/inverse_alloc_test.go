@@ -22,6 +22,7 @@ var inverseCases = []struct {
 	{"other host", "Location", "https://idp.example.com/login?next=/", "https://idp.example.com/login?next=/"},
 	{"other address", "Location", "https://[2001:db8::2]:8080/", "https://[2001:db8::2]:8080/"},
 	{"leads out", "Location", "/../x", "/../x"},
+	{"leads out after an empty segment", "Location", "/a//../../../x", "/a//../../../x"},
 	{"stays in for a browser", "Location", "/a//../../x", "/api/a//../../x"},
 	{"refused", "Location", "/\r\n", ""},
 	{"refresh", "Refresh", "5; url=/users", "5; url=/api/users"},

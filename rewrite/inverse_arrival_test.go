@@ -55,6 +55,10 @@ func TestLocationArrives(t *testing.T) {
 			"/b/special?q=é":  "/b/special?q=é",
 			"/b/x/../special": "/a/x/../special",
 		}},
+		"it would arrive one digit off": {rulesOf(last(rewrite.ReplacePathPrefix("/a/v1", "/b/v2")), moved), "/a/page", map[string]string{
+			"/b/v1": "/b/v1",
+			"/b/v2": "/a/v2",
+		}},
 		"a hook that left the request alone would take it": {
 			[]rewrite.Rule{{Hook: rewrite.BeforeLocation, Action: special}, {Action: moved}}, "/a/page",
 			map[string]string{"/b/other": "/a/other", "/b/special": "/b/special"},

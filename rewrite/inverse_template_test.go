@@ -36,6 +36,7 @@ func TestInverseOfATemplate(t *testing.T) {
 		{"/f/{id}/{rest}", "Refresh", "1; url=/f/8/", "1; url=/users/8/files/"},
 		{"/f/{id}/{rest}", "Set-Cookie", "a=1; Path=/f/7", "a=1; Path=/users/7/files"},
 		{"/f/{id}/{rest}", "Set-Cookie", "a=1; Path=/", ""},
+		{"/f/{id}/{rest}", "Set-Cookie", "a=1; Path=/f/7,8", ""},
 		{"/f/{id}/{rest}?user={id}", "Location", "/f/8/b", "/users/8/files/b"},
 		{"/f/{rest}?user={id}", "Location", "/f/b?user=8", ""},
 		{"/{rest}/by/{id}", "Location", "/b/by/c/by/8", "/users/8/files/b/by/c"},

@@ -386,7 +386,9 @@ func TestInverseOfRewriteURL(t *testing.T) {
 			if want == "" {
 				want = value
 			}
-			if got, _ := methods[header](k.inverse(), value); got != want {
+			v := k.inverse()
+			v.Destination(k.client.Path) // it goes the other way, and must leave v as it is
+			if got, _ := methods[header](v, value); got != want {
 				t.Errorf("%v: %s became %q, want %q", c.list, line, got, want)
 			}
 		}

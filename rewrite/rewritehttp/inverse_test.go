@@ -179,6 +179,7 @@ func TestModifyResponseHeaders(t *testing.T) {
 		}, http.Header{
 			"Set-Cookie": {"b=2; Path=/app"},
 		}},
+		{"refused before a mapped one", nil, http.Header{"Set-Cookie": {"a=\x00", "b=2; Path=/"}}, http.Header{"Set-Cookie": {"b=2; Path=/app"}}},
 		{"none", nil, http.Header{"Server": {"x"}}, http.Header{"Server": {"x"}}},
 		{"empty", nil, http.Header{"Location": {""}, "Set-Cookie": {}}, http.Header{"Location": {""}, "Set-Cookie": {}}},
 	} {

@@ -201,6 +201,7 @@ func TestPrefix(t *testing.T) {
 		"a tenant":                   {handler(showURI, rewrite.StripPathSegments(2)), "/t/acm%65/x", "/t/acm%65"},
 		"replaced":                   {handler(showURI, rewrite.ReplacePathPrefix("/api", "/v2")), "/api/x", "/api"},
 		"not matched":                {handler(showURI, rewrite.TrimPathPrefix("/api")), "/x", ""},
+		"the root has a query":       {handler(showURI, rewrite.RewriteURL("/i?p=home", "/")), "/i?p=home", ""},
 		"like a host":                {handler(showURI, rewrite.StripPathSegments(2)), "//other.example/x", ""},
 	} {
 		_, prefix, _ := strings.Cut(outcome(c.handler, read(t, "GET "+c.target)), " in ")
