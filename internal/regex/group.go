@@ -48,7 +48,7 @@ type Group struct {
 	Literal            string // the text that it captures in every match; "" if that varies
 	Any                bool   // it is (.*), outside all other groups
 	Leading            bool   // every match begins with it
-	AfterSlash         bool   // it follows a slash or (/|$)
+	AfterSlash         bool   // it follows a slash or the end of the path, as after (/|$)
 	AfterOptionalSlash bool   // it follows /?
 }
 
@@ -67,12 +67,13 @@ func (e *Expr) Group(n int) Group {
 		return Group{First: First{Empty: true}}
 	}
 	var before *syntax.Regexp
-	re, optional := e.tree, false
+	re, optional, afterSlash := e.tree, false, false
 	for re.Op != syntax.OpCapture || re.Cap != n {
 		// Groups are numbered from left to right.
 		i := slices.IndexFunc(re.Sub, func(sub *syntax.Regexp) bool { return sub.MaxCap() >= n })
 		if re.Op == syntax.OpConcat && i > 0 && re.Sub[i-1].Op != syntax.OpBeginText {
 			before = re.Sub[i-1]
+			afterSlash = endsWithSlash(afterSlash, re.Sub[:i]...)
 		}
 		optional = optional || re.Op != syntax.OpConcat && re.Op != syntax.OpCapture
 		re = re.Sub[i]
@@ -83,16 +84,28 @@ func (e *Expr) Group(n int) Group {
 		g.Literal = text
 	}
 	if before != nil {
-		g.AfterSlash, g.AfterOptionalSlash = endsWithSlash(before), isOptionalSlash(before)
+		g.AfterSlash, g.AfterOptionalSlash = afterSlash, isOptionalSlash(before)
 	}
 	return g
 }
 
-// endsWithSlash reports whether every match of re plainly ends with a slash or at
-// the end of the path.
-func endsWithSlash(re *syntax.Regexp) bool {
-	for re.Op == syntax.OpCapture || re.Op == syntax.OpConcat {
-		re = re.Sub[len(re.Sub)-1]
+// endsWithSlash reports whether every match of a sequence plainly ends after a slash or at
+// the end of the path. afterSlash says whether the match begins at such a place.
+func endsWithSlash(afterSlash bool, sequence ...*syntax.Regexp) bool {
+	for _, re := range sequence {
+		switch re.Op {
+		case syntax.OpEmptyMatch:
+		case syntax.OpLiteral:
+			afterSlash = re.Rune[len(re.Rune)-1] == '/'
+		case syntax.OpCapture, syntax.OpConcat:
+			afterSlash = endsWithSlash(afterSlash, re.Sub...)
+		case syntax.OpAlternate:
+			afterSlash = !slices.ContainsFunc(re.Sub, func(sub *syntax.Regexp) bool { return !endsWithSlash(afterSlash, sub) })
+		case syntax.OpQuest, syntax.OpStar, syntax.OpPlus, syntax.OpRepeat:
+			afterSlash = (afterSlash || needsText(re)) && endsWithSlash(afterSlash, re.Sub...)
+		default:
+			afterSlash = isEnd(re)
+		}
 	}
-	return re.Op == syntax.OpLiteral && re.Rune[len(re.Rune)-1] == '/' || isBoundary(re)
+	return afterSlash
 }

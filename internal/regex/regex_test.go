@@ -51,6 +51,21 @@ func TestRisksOfTheLastGroup(t *testing.T) {
 		`/a(/|$)(.*)`: {},
 		`/(\d+/)(.*)`: {},
 		`/v([0-9]+)`:  {},
+
+		`/a($|/)(.*)`:      {},
+		`/a(?:\z|[/])(.*)`: {},
+		`/a(/+|$)(.*)`:     {},
+		`/a(/$|/|$)(.*)`:   {},
+		`/a((/)|($))(.*)`:  {},
+		`/(a/|b/)(.*)`:     {},
+		`/a/(b/)?(.*)`:     {},
+		`/a/{1,2}(.*)`:     {},
+		`/a($|/|-)(.*)`:    {true, true},
+		`/a($|/)?(.*)`:     {true, true},
+		`/a(b/)*(.*)`:      {true, true},
+		`/a(b/){0,2}(.*)`:  {true, true},
+		`/a/(b)?(.*)`:      {true, true},
+		`/a(/|\b)(.*)`:     {true, true},
 	} {
 		e := parse(t, text)
 		assert.Equal(t, want.dot, e.Group(e.Groups()).DotSegment(), text)

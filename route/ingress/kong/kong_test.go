@@ -120,6 +120,7 @@ func TestCaptures(t *testing.T) {
 		`/~/a\((b)`:          "",
 		`/~/a\Q(\E(b)`:       "",
 		`/~/a()`:             kong.CodeCapture,
+		`/~/a(?:$|/)(.*)`:    "",
 		`/~/a/?(b)`:          "",
 		`/~/a/?(.*)`:         kong.CodeOptionalSlash,
 		`/~/(?P<n>a)(b)`:     "",

@@ -226,6 +226,19 @@ func TestOneTarget(t *testing.T) {
 	}
 }
 
+func TestOtherSpellingsOfASegmentBoundary(t *testing.T) {
+	problems := func(path, target string) []ingress.Problem {
+		return nginx.New(nil).Rewrite([]*ingress.Ingress{made(values{"rewrite-target": target}, path)}, nil).Problems
+	}
+	for _, path := range []string{"/p($|/)(.*)", "/(p|q)(?:$|/)(.*)", "/p(/+|$)(.*)"} {
+		for _, p := range problems(path, "/$2") {
+			assert.Equal(t, ingress.Note, p.Severity, "%s: %v", path, p)
+		}
+	}
+	doubled := find(t, problems("/p($|/)(.+)", "/$1$2"), nginx.CodeDoubleSlash)
+	assert.NotContains(t, doubled.Detail, "(/|$)", "the path already has a boundary")
+}
+
 // TestSurprises: each of the five surprising behaviours has a code, a warning in
 // Compat and at least a note in Strict.
 func TestSurprises(t *testing.T) {

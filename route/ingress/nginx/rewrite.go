@@ -199,7 +199,7 @@ func (l *location) doubleSlashRemedy(to target, n int) string {
 		return fmt.Sprintf("it only holds the slash before %s, so write %.64s", rest, corrected)
 	case isSeparator:
 		return fmt.Sprintf("it only holds the slash before %s, so write %.64s", rest, strings.ReplaceAll(to.text, slash, rest))
-	case strings.Contains(l.text, "(/|$)"):
+	case strings.Contains(l.text, "(/|$)"), strings.Contains(l.text, "($|/)"):
 		return "remove that one"
 	}
 	return "remove that one, or " + separatorRemedy(n)
