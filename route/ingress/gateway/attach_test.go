@@ -139,6 +139,16 @@ func TestInvalidListenerReportsWhyAndServesNothing(t *testing.T) {
 	}
 }
 
+func TestListenersForOtherImplementationsAreNoMistake(t *testing.T) {
+	for protocol, isMistake := range map[string]bool{
+		"TLS": false, "TCP": false, "UDP": false, "HBONE": false, "istio.io/PROXY": false, "hbone": true, "HTTP/2": true,
+	} {
+		a := attach(t, nil, edge("{name: mesh, port: 15008, protocol: "+protocol+"}"))
+		assert.Equal(t, isMistake, a.Problems != nil, protocol)
+		assert.Equal(t, "Accepted:UnsupportedProtocol", faultsIn(a.Gateways[0].Listeners[0].Conditions), protocol)
+	}
+}
+
 func TestClientCertificatesCloseHTTPS(t *testing.T) {
 	const g = `{kind: Gateway, metadata: {name: edge}, spec: {tls: {frontend: {default: {validation: {}}}}, listeners: [` + plainListener + `, {name: a, protocol: HTTPS, port: 443}]}}`
 	a := attach(t, nil, g, edgeRoute)

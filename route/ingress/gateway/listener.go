@@ -129,8 +129,8 @@ func (l *AttachedListener) check(at field, all []AttachedListener, c *ingress.Cl
 		valid = unmet(accepted, conflict.Reason, "%s", conflict.Message)
 	}
 	l.down = !valid.holds() || !refs.holds()
-	// Listeners for other kinds of routes are no mistake.
-	if l.down && !slices.Contains([]string{"TLS", "TCP", "UDP"}, l.Protocol) {
+	// Listeners for other kinds of routes are no mistake. The last two are those of Istio's waypoints.
+	if l.down && !slices.Contains([]string{"TLS", "TCP", "UDP", "HBONE", "istio.io/PROXY"}, l.Protocol) {
 		p := at.Error(CodeListener, at.origin(), "%s; the listener serves nothing", cmp.Or(valid.Message, refs.Message))
 		if valid.holds() && refs.Reason == "InvalidCertificateRef" { // another implementation may know its kind
 			p.Nature = ingress.Unsupported
