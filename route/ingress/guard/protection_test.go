@@ -123,7 +123,10 @@ func respell(rnd *rand.Rand, path string) string {
 // refusing everything does not pass, open paths in simple clusters have to answer 200.
 func TestHeavyNoHostOrSpellingLeadsAnOutsiderToAGuardedService(t *testing.T) {
 	seeds, refused, open := optin.Sample(t, testsize.Of[uint64](t, 250, 1000)), 0, 0
-	for seed := range seeds {
+	// Few clusters are simple, so a sample that happens to lack them is extended.
+	checkedEnough := func() bool { return min(refused/50, open) > int(seeds/2) }
+	for seed := uint64(0); seed < seeds || !checkedEnough(); seed++ {
+		require.Less(t, seed, 5*seeds, "too few requests were checked for the test to mean much: %d refused, %d open", refused, open)
 		rnd := testseed.Rand(t, seed, 1)
 		p, usual := newProxy(), pick(rnd, syntaxes...)
 		p.opts.Mode, p.opts.Enforce = pick(rnd, ingress.Strict, ingress.Compat), pick(rnd, p.opts.Enforce, p.opts.Enforce, nil)
@@ -165,7 +168,6 @@ func TestHeavyNoHostOrSpellingLeadsAnOutsiderToAGuardedService(t *testing.T) {
 			}
 		}
 	}
-	assert.Greater(t, min(refused/50, open), int(seeds/2), "too few requests were checked for the test to mean much")
 }
 
 func TestOtherRoutesOfferNoWayAroundAGuard(t *testing.T) {
