@@ -116,6 +116,7 @@ func TestRedirectToItselfEndsTheSearch(t *testing.T) {
 		{"/docs/#top", "/docs/?a=1", true},
 		{"/%7Eé", "/~%c3%a9", true},
 		{"/a?q='?", "/a?q=%27", true},
+		{"/a?x=b?", "/a?x=%62", true},
 		{"https://old.example:443", "https://OLD.example/", true},
 		{"https://${x}.old.example/", "https://de.old.example:443/", true},
 		{"/docs/", "/docs", false},
