@@ -192,10 +192,14 @@ func TestRefusalForABudget(t *testing.T) {
 func TestHeadWinsATie(t *testing.T) {
 	routes := append(on("GET /a", "HEAD /a", "GET /{a}.{b}", "HEAD /{a}-{b}", "GET /two", "GET /dir/x", "HEAD /dir/"),
 		ofType(route.Template, "/two", "HEAD", "PUT"), ofType(route.Regex, "/r$", "GET", "HEAD"), ofType(route.Regex, "/r$", "HEAD"))
+	get, head := ofType(route.Regex, "/h$", "GET", "HEAD"), ofType(route.Regex, "/h$", "HEAD")
+	get.Pattern.Host, head.Pattern.Host = "Shop.example", "shop.example"
+	routes = append(routes, get, head)
 	for range 2 {
 		assertAnswers(t, newHandler(t, nil, routes...), map[string]string{
 			"HEAD /a": "HEAD /a", "GET /a": "GET /a", "HEAD /x.y-z": "HEAD /{a}-{b} a=x.y b=z", "HEAD /r": "HEAD /r$",
 			"HEAD /two": "HEAD /two", "PUT /two": "PUT /two", "HEAD /dir/x": "GET /dir/x",
+			"HEAD http://shop.example/h": "HEAD shop.example/h$",
 		})
 		slices.Reverse(routes)
 	}
