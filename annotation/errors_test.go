@@ -118,6 +118,7 @@ func TestCaret(t *testing.T) {
 		{"the whole value", "null", -1, "null\n^^^^\n"},
 		{"beyond the end", "[", 9, "[\n ^\n"},
 		{"no value", "", 0, ""},
+		{"an empty first line", "\n[", -1, "\n^\n"},
 		{"a line in the middle", "[\n  {x}\n]", 5, "  {x}\n   ^\n"},
 		{"the end of a line", "[\n  {\n]", 5, "  {\n   ^\n"},
 		{"a tab", "\t[\tx", 3, " [ x\n   ^\n"},
