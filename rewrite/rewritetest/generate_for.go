@@ -17,7 +17,8 @@ import (
 // nearly match the given rules, using their prefixes, path patterns, hosts, host
 // suffixes and the query names that they read or write. Some of those paths have an escaped
 // letter, are in upper case, or have text before or after what a rule looks for, which reveals
-// an expression without its ^ or $. Others have what two rules look for, in either order, or
+// an expression without its ^ or $. Some are a bare prefix, such as /shop for ^/shop/(.*), or
+// have a hyphen in a word. Others have what two rules look for, in either order, or
 // are what one rule turns into the input of another.
 //
 // If rules is empty or does not compile, it is the same as CleanURL. Of a long list it reads a
@@ -62,9 +63,12 @@ const mostRulesRead = 64
 func useSamples(r *rand.Rand, u *rewrite.URL, samples []sample) {
 	inner, others := takeSample(r, samples)
 	inner.addHostAndQuery(r, u)
-	if inner.isPrefix {
+	switch {
+	case oneIn(r, 10):
+		u.Path = firstSegments(r, inner.path)
+	case inner.isPrefix:
 		u.Path = prependPrefix(inner.path, pick(r, []string{"", "", "x"})+u.Path)
-	} else {
+	default:
 		u.Path = inner.path
 	}
 	switch {
@@ -88,6 +92,12 @@ func takeSample(r *rand.Rand, samples []sample) (taken sample, others []sample) 
 	return taken, slices.Delete(samples, i, i+1)
 }
 
+// firstSegments returns one, several or all of the segments with which a rooted path begins.
+func firstSegments(r *rand.Rand, path string) string {
+	segments := strings.Split(strings.TrimPrefix(path, "/"), "/")
+	return "/" + strings.Join(segments[:1+r.IntN(len(segments))], "/")
+}
+
 // nearMiss returns a path in upper case, without its first segment, or with text before or after it.
 func nearMiss(r *rand.Rand, path string) string {
 	segment := "/" + pick(r, plainSegments)
@@ -95,7 +105,7 @@ func nearMiss(r *rand.Rand, path string) string {
 	return pick(r, []string{
 		strings.ToUpper(path), "/" + rest,
 		segment + path, segment + path, "/x" + strings.TrimPrefix(path, "/"),
-		path + segment, path + "/", path + "x",
+		path + segment, path + "/", path + "x", path + "-x",
 	})
 }
 
@@ -229,7 +239,7 @@ func fillTemplate(r *rand.Rand, template string) string {
 		case strings.HasSuffix(param, "...}"):
 			return pick(r, []string{"", "a", "a/b/", "/a", "a%2Fb/c&d"})
 		}
-		return pick(r, []string{"a", "7", "%61pi", "a&b=c", "a+b", "a%2Fb", "%3F%23", "...", "a.b-c", "..;"})
+		return pick(r, []string{"a", "7", "%61pi", "a&b=c", "a+b", "a%2Fb", "%3F%23", "...", "a-b", "a.b-c", "..;"})
 	})
 }
 
@@ -294,7 +304,11 @@ func sampleMatch(r *rand.Rand, re *syntax.Regexp) string {
 		case syntax.OpQuest:
 			times = r.IntN(2)
 		}
-		for range times {
+		for i := range times {
+			continuesWord := i == 1 && re.Sub[0].Op == syntax.OpCharClass
+			if continuesWord && oneIn(r, 8) {
+				b.WriteByte('-') // slugs have hyphens, which a class such as \w lacks
+			}
 			for _, sub := range re.Sub {
 				b.WriteString(sampleMatch(r, sub))
 			}

@@ -46,6 +46,23 @@ func TestCleanURLForFindsWhatRulesLookFor(t *testing.T) {
 	}
 }
 
+func TestCleanURLForHasTheBarePrefix(t *testing.T) {
+	for _, action := range []rewrite.Action{
+		rewrite.TrimPathPrefix("/my/shop"), rewrite.TrimPathPrefix("/kiosk", "my/shop/"), rewrite.TrimPathText("/my/shop"),
+		rewrite.ReplacePathPrefix("/my/shop", "/"), rewrite.ReplacePathText("/my/shop/", "/"),
+		rewrite.RewritePath(`^/my/shop/(.+)/(\d+)$`, "/$1"), rewrite.ReplacePathRegex(`^/my/shop/`, "/"),
+		rewrite.RewritePathTemplate("/my/shop/{id}", "/{id}"), rewrite.RewriteURL("shop.example/my/shop/{rest...}", "/{rest}"),
+	} {
+		rules, r, found := []rewrite.Rule{{Action: action}}, source(t), false
+		for i := 0; i < 5000 && !found; i++ {
+			found = CleanURLFor(r, rules).Path == "/my/shop"
+		}
+		if !found {
+			t.Errorf("%v: none of 5,000 paths is /my/shop", action)
+		}
+	}
+}
+
 // Two rules, of which the second looks at what the first has left.
 func TestCleanURLForChains(t *testing.T) {
 	rules := []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Action: rewrite.TrimPathPrefix("/kiosk")}}

@@ -68,6 +68,8 @@ func TestCheckProxyOptions(t *testing.T) {
 	opts.TLSConfig = s.Client().Transport.(*http.Transport).TLSClientConfig
 	require.NoError(t, rewritetest.CheckProxy(t.Context(), s.URL, rules, opts))
 
+	// A near miss such as /A.SHOP.EXAMPLE fails too, and could be the shortest failure.
+	opts.Skip = func(u rewrite.URL) bool { return !strings.HasPrefix(u.Path, "/a.shop.example") }
 	rules[0].Action = rewrite.ReplaceHostSuffix("shop.example", "test")
 	want := &rewritetest.Mismatch{Host: "h", Target: "/a.shop.example/", Got: "a.shop.example/", Want: "a.test/"}
 	require.Equal(t, want, rewritetest.CheckProxy(t.Context(), s.URL, rules, opts))

@@ -95,6 +95,14 @@ var mistakes = map[string]mistake{
 		rewrite.RewritePath(`^/admin$`, "/denied"), rewrite.RewritePath(`^/admin/?$`, "/denied"), neverSends(path, `^/admin/?$`)),
 	"case forgotten": instead(
 		rewrite.RewritePath(`^/admin$`, "/denied"), rewrite.RewritePath(`(?i)^/admin$`, "/denied"), neverSends(path, `(?i)^/admin$`)),
+	"bare prefix forgotten": instead(
+		rewrite.RewritePath(`^/admin/(.*)$`, "/denied/$1"), denyAdmin, neverSends(path, `^/admin$`)),
+	"bare prefix forgotten by a template": instead(
+		rewrite.RewritePathTemplate("/admin/{rest...}", "/denied/{rest}"), denyAdmin, neverSends(path, `^/admin$`)),
+	"hyphen forgotten": instead(
+		rewrite.RewritePath(`^/blog/(\w+)$`, "/posts/$1"), rewrite.RewritePath(`^/blog/([\w-]+)$`, "/posts/$1"), neverSends(path, `^/blog/\w+-\w+$`)),
+	"hyphen forgotten before other text": instead(
+		rewrite.RewritePath(`^/(\w+)\.php$`, "/$1"), rewrite.RewritePath(`^/([\w-]+)\.php$`, "/$1"), neverSends(path, `^/\w+-\w+\.php$`)),
 	"text for a prefix": instead(rewrite.TrimPathText("/shop"), trimShop, changesOnly(path, `^/shop(/|$)`)),
 
 	"prefix before a prefix":      before(denyAdmin, trimShop, noAdmin),
