@@ -56,7 +56,8 @@
 // or Helm values or a HelmRelease with meshConfig, which may be below istiod or pilot. The data
 // plane ambient, which stands for ztunnel and not for waypoints, ignores exportTo, while
 // sidecar and gateway obey it. Among competing ServiceEntries the oldest wins, and one without
-// a creationTimestamp counts as the newest.
+// a creationTimestamp counts as the newest. The mesh's discoverySelectors are not applied, and
+// a note on standard error says so if it has any.
 //
 // # Play
 //

@@ -4,6 +4,7 @@ package mesh
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
@@ -62,6 +63,31 @@ func inConfigMapWithoutKind(d *document.Single) (*document.Single, error) {
 		return nil, nil
 	}
 	return d.InnerAt(faults[0].Path)
+}
+
+// SelectorsNote qualifies the answers for a configuration for which [HasSelectors] is true.
+const SelectorsNote = "discoverySelectors are not taken into account: leave out the objects of the namespaces that they exclude"
+
+// HasSelectors reports whether a configuration has discoverySelectors. It looks at every
+// depth, because each form of the configuration has them in another place.
+func HasSelectors(n *document.Node) bool {
+	for key, value := range n.Members() {
+		switch key.Text() {
+		case "discoverySelectors", "discovery_selectors":
+			if value.Item(0) != nil {
+				return true
+			}
+		case "mesh": // Parse leaves this text in a ConfigMap that has neither a kind nor visibility settings.
+			inner, err := document.ParseSingle("", []byte(value.Text()))
+			if err == nil && HasSelectors(inner.Get()) {
+				return true
+			}
+		}
+		if HasSelectors(value) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(slices.Collect(n.Items()), HasSelectors)
 }
 
 // Locate turns the errors of the configuration in d into joined [document.Error]

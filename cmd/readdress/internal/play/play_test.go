@@ -199,3 +199,12 @@ func TestEnforcement(t *testing.T) {
 	q.View, q.Enforce = "migrate", "on"
 	assert.Equal(t, 500, ask(t, s, q).Migrated.Status, "the HTTPRoutes have no guard")
 }
+
+func TestDiscoverySelectorsGetANote(t *testing.T) {
+	mesh := File{"mesh.yaml", "meshConfig:\n  serviceEntryVisibility: {}\n  discoverySelectors: [{matchLabels: {a: b}}]\n"}
+	var reply Reply
+	require.NoError(t, new(Session).answer(marshal(t, query("h/", mesh)), &reply))
+	require.Len(t, reply.Diagnostics, 1)
+	assert.Equal(t, 3, reply.Diagnostics[0].At.Line)
+	assert.Contains(t, reply.Diagnostics[0].Detail, "discoverySelectors")
+}

@@ -186,7 +186,12 @@ func (c *compiled) loadMesh(files []File) (warnings []lint.Diagnostic, err error
 	if c.mesh, err = engine.NewMesh(d.JSON, c.config.Set, visibility.DataPlane(plane)); err != nil {
 		return nil, mesh.Locate(d, err)
 	}
-	return lint.Visibility(d, c.mesh.Resolver.Warnings(), mesh.Fields), nil
+	warnings = lint.Visibility(d, c.mesh.Resolver.Warnings(), mesh.Fields)
+	if mesh.HasSelectors(d.Get()) {
+		at := manifests.Position(d.Locate("discoverySelectors", mesh.Fields...))
+		warnings = append(warnings, lint.Diagnostic{At: at, Level: ingress.Note, Detail: mesh.SelectorsNote})
+	}
+	return warnings, nil
 }
 
 // fail keeps the first of the errors joined in err, and adds a diagnostic for each
