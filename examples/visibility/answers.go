@@ -184,6 +184,7 @@ func diff(m *manifest, opts *visibility.IndexOptions, before, after string, stdo
 		if err != nil {
 			return err
 		}
+		n.noteIgnored(stderr)
 		if n.configured == (manifests.Position{}) {
 			n.config, n.exportTo, n.configured = m.config, m.exportTo, m.configured
 		}

@@ -9,6 +9,9 @@
 // ServiceEntries, Services and the mesh configuration, which may be bare or in
 // an IstioOperator or istiod's ConfigMap. The files for diff may contain only
 // the configuration, and then take their objects from -f.
+//
+// Sidecar objects and discoverySelectors are not applied. If a file has any, a
+// note on standard error says so.
 package main
 
 import (
@@ -83,7 +86,7 @@ func run(args []string, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	m.noteSidecars(stderr)
+	m.noteIgnored(stderr)
 	switch command {
 	case "diff":
 		return diff(m, &opts, args[1], args[2], stdout, stderr)

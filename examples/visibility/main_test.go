@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -103,6 +104,32 @@ func TestManifests(t *testing.T) {
 				t.Errorf("got\n%swant %s in it", &out, tt.want)
 			}
 		})
+	}
+}
+
+func TestNoteOnDiscoverySelectors(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "empty.yaml", "")
+	for _, form := range []string{
+		"%s", "{serviceEntryVisibility: {}, %s}", "meshConfig: {%s}", "istiod: {pilot: {meshConfig: {%s}}}",
+		"{kind: IstioOperator, spec: {meshConfig: {%s}}}", "{kind: IstioOperator, spec: {values: {meshConfig: {%s}}}}",
+		"{kind: ConfigMap, data: {mesh: '%s'}}", "data: {mesh: '%s'}", "mesh: '%s'",
+	} {
+		for setting, want := range map[string]bool{
+			"discoverySelectors: [{matchLabels: {a: b}}]": true, "discovery_selectors: [{matchLabels: {a: b}}]": true,
+			"discoverySelectors: []": false, "discoverySelectors: null": false, "ingressClass: discoverySelectors": false,
+		} {
+			text := fmt.Sprintf(form, setting)
+			writeFile(t, "m.yaml", text)
+			for _, args := range []string{"-f m.yaml who", "-f m.yaml services", "diff empty.yaml m.yaml", "-f m.yaml diff empty.yaml empty.yaml"} {
+				var stdout, stderr bytes.Buffer
+				err := run(strings.Fields(args), &stdout, &stderr)
+				notedOnce := strings.Count(stderr.String(), "note: discoverySelectors") == 1
+				if err != nil || notedOnce != want {
+					t.Errorf("%s, with %s: %v, stderr %q", args, text, err, &stderr)
+				}
+			}
+		}
 	}
 }
 

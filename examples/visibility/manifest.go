@@ -29,6 +29,7 @@ type manifest struct {
 	entries    []visibility.Entry
 	places     []manifests.Position // of the entries
 	sidecars   []*manifests.Object
+	selective  bool // the configuration has discoverySelectors
 }
 
 // read reads a file, or the demonstration.
@@ -141,7 +142,7 @@ func (m *manifest) configure(config []byte, at manifests.Position) (err error) {
 	if m.configured != (manifests.Position{}) {
 		return fmt.Errorf("%v: there is a configuration already, in line %d: keep one", at, m.configured.Line)
 	}
-	m.configured = at
+	m.configured, m.selective = at, hasSelectors(config)
 	if m.config, err = visibility.ParseConfig(config); err != nil {
 		return m.fault(at, err)
 	}
@@ -149,6 +150,32 @@ func (m *manifest) configure(config []byte, at manifests.Position) (err error) {
 		return m.fault(at, err)
 	}
 	return nil
+}
+
+// hasSelectors reports whether a configuration has discoverySelectors. It looks at every
+// depth, because each form of the configuration has them in another place.
+func hasSelectors(config []byte) bool {
+	var fields map[string]any
+	return json.Unmarshal(config, &fields) == nil && hasSelectorsBelow("", fields)
+}
+
+func hasSelectorsBelow(name string, value any) bool {
+	switch value := value.(type) {
+	case []any:
+		return len(value) > 0 && (name == "discoverySelectors" || name == "discovery_selectors")
+	case string:
+		if name == "mesh" { // the data of a ConfigMap
+			documents, _ := manifests.Parse(name, []byte(value))
+			return len(documents) > 0 && hasSelectors(documents[0].JSON)
+		}
+	case map[string]any:
+		for name, field := range value {
+			if hasSelectorsBelow(name, field) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // label notes that a namespace exists, and adds to its labels.
@@ -159,8 +186,11 @@ func (m *manifest) label(name string, labels map[string]string) {
 	maps.Copy(m.namespaces[name], labels)
 }
 
-// noteSidecars tells of the objects that can hide more than the answers say.
-func (m *manifest) noteSidecars(stderr io.Writer) {
+// noteIgnored tells of the settings and objects that can hide more than the answers say.
+func (m *manifest) noteIgnored(stderr io.Writer) {
+	if m.selective {
+		fmt.Fprintf(stderr, "%v: note: discoverySelectors are not taken into account: leave out the objects of the namespaces that they exclude\n", m.configured)
+	}
 	for _, o := range m.sidecars {
 		fmt.Fprintf(stderr, "%v: note: %v is not taken into account, and can hide further hosts from sidecars\n", o.Position(), o.Source())
 	}
