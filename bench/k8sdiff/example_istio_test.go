@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"log"
+	"maps"
 	"math"
 	"net/netip"
+	"slices"
 
 	meshconfig "istio.io/api/mesh/v1alpha1"
 	networking "istio.io/api/networking/v1"
@@ -44,6 +46,36 @@ func resolverOf(mesh *meshconfig.MeshConfig) (*visibility.Resolver, error) {
 	}
 	config.DefaultExportTo = exportTo
 	return visibility.Compile(config)
+}
+
+// discovered returns the entries that istiod sees: those whose namespace matches one of the mesh's
+// discoverySelectors, or all if it has none. Call it again when the mesh or a namespace's labels change.
+func discovered(mesh *meshconfig.MeshConfig, namespaces map[string]map[string]string, entries []visibility.Entry) ([]visibility.Entry, error) {
+	var selectors []*visibility.Selector
+	for i, from := range mesh.GetDiscoverySelectors() {
+		to := visibility.LabelSelector{MatchLabels: from.GetMatchLabels()}
+		for _, e := range from.GetMatchExpressions() {
+			requirement := visibility.Requirement{Key: e.GetKey(), Operator: visibility.Operator(e.GetOperator()), Values: e.GetValues()}
+			to.MatchExpressions = append(to.MatchExpressions, requirement)
+		}
+		selector, err := visibility.CompileSelector(&to)
+		if err != nil {
+			return nil, fmt.Errorf("discoverySelectors[%d]: %w", i, err)
+		}
+		selectors = append(selectors, selector)
+	}
+	if len(selectors) == 0 {
+		return entries, nil
+	}
+	var seen []visibility.Entry
+	for _, entry := range entries {
+		labels := map[string]string{"kubernetes.io/metadata.name": entry.Namespace} // Kubernetes adds this label
+		maps.Copy(labels, namespaces[entry.Namespace])
+		if slices.ContainsFunc(selectors, func(s *visibility.Selector) bool { return s.Matches(labels) }) {
+			seen = append(seen, entry)
+		}
+	}
+	return seen, nil
 }
 
 // entryOf converts a ServiceEntry.
@@ -89,13 +121,16 @@ func waypointOf(se *serviceEntry, namespaceLabels map[string]string) (_ visibili
 	return visibility.Waypoint{}, false
 }
 
-// From the types of istio.io/api to an Index. Copy the three functions above.
+// From the types of istio.io/api to an Index. Copy the four functions above.
 func Example_fromIstioTypes() {
 	mesh := &meshconfig.MeshConfig{
 		ServiceEntryVisibility: &meshconfig.ServiceEntryVisibility{DefaultVisibility: meshconfig.ServiceEntryVisibility_NAMESPACE},
 		DefaultServiceExportTo: []string{".", "billing"},
+		DiscoverySelectors:     []*meshconfig.LabelSelector{{MatchLabels: map[string]string{"mesh": "on"}}},
 	}
-	namespaces := map[string]map[string]string{"shop": {"istio.io/use-waypoint": "egress"}} // the labels of each
+	namespaces := map[string]map[string]string{ // the labels of each
+		"shop": {"mesh": "on", "istio.io/use-waypoint": "egress"}, "billing": {"mesh": "on"}, "lab": {"mesh": "on"},
+	}
 	rates := &serviceEntry{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "rates"},
 		Spec:       networking.ServiceEntry{Hosts: []string{"rates.example"}, Resolution: networking.ServiceEntry_DNS},
@@ -110,7 +145,10 @@ func Example_fromIstioTypes() {
 	if err != nil {
 		log.Fatal(err) // a controller would report it, and go on with the other entries
 	}
-	entries := []visibility.Entry{entry}
+	entries, err := discovered(mesh, namespaces, []visibility.Entry{entry})
+	if err != nil {
+		log.Fatal(err) // a controller would keep the last good selectors, as istiod does
+	}
 
 	// ztunnel obeys the visibility, and sidecars obey exportTo.
 	ztunnel, err := visibility.NewIndex(resolver, namespaces, entries, nil)

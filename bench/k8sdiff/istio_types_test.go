@@ -58,6 +58,40 @@ func TestResolverOfRefusesAnUnknownLevel(t *testing.T) {
 	}
 }
 
+func TestDiscoveredEntries(t *testing.T) {
+	namespaces := map[string]map[string]string{"shop": {"mesh": "a"}, "lab": {"mesh": "b"}}
+	var entries []visibility.Entry
+	for _, namespace := range []string{"shop", "lab", "bare"} {
+		entries = append(entries, visibility.Entry{Ref: visibility.Ref{Namespace: namespace}})
+	}
+	for _, tt := range []struct {
+		selectors, want string
+		fails           bool
+	}{
+		{"[]", "shop lab bare", false},
+		{"[{}]", "shop lab bare", false},
+		{"[{matchLabels: {mesh: a}}]", "shop", false},
+		{"[{matchLabels: {mesh: a}}, {matchLabels: {kubernetes.io/metadata.name: bare}}]", "shop bare", false},
+		{"[{matchExpressions: [{key: mesh, operator: NotIn, values: [a]}]}]", "lab bare", false},
+		{"[{matchLabels: {mesh: a}, matchExpressions: [{key: team, operator: Exists}]}]", "", false},
+		{"[{}, {matchExpressions: [{key: mesh, operator: Equals}]}]", "", true},
+	} {
+		mesh := new(meshconfig.MeshConfig)
+		err := protomarshal.ApplyYAML("discoverySelectors: "+tt.selectors, mesh)
+		if err != nil {
+			t.Fatal(err)
+		}
+		seen, err := discovered(mesh, namespaces, entries)
+		var got []string
+		for _, entry := range seen {
+			got = append(got, entry.Namespace)
+		}
+		if strings.Join(got, " ") != tt.want || (err != nil) != tt.fails {
+			t.Errorf("%s: got %v, %v", tt.selectors, got, err)
+		}
+	}
+}
+
 func TestEntryOfPrefersTheAddressesOfTheSpec(t *testing.T) {
 	se := new(serviceEntry)
 	se.Status.Addresses = []*networking.ServiceEntryAddress{{Value: "pending"}, {Value: "240.240.0.7"}, {Value: "2001:2::7"}}
