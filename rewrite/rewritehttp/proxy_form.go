@@ -18,8 +18,8 @@ var errTooManyPairs = fmt.Errorf("rewritehttp: the query has more pairs than pac
 // hasParsedForm also asks PostForm, because a rule that changes the query discards Form.
 func hasParsedForm(r *http.Request) bool { return r.Form != nil || r.PostForm != nil }
 
-// formMayLackPairs reports whether the form of r has been parsed, although the client's own query does not
-// parse. The current query cannot tell, since a rule may write a semicolon that the backend needs.
+// formMayLackPairs reports whether r has a parsed form that may lack pairs of the client. The current
+// query cannot tell, since a rule may write a semicolon that the backend needs.
 func formMayLackPairs(r *http.Request) bool {
 	if !hasParsedForm(r) {
 		return false
@@ -27,8 +27,12 @@ func formMayLackPairs(r *http.Request) bool {
 	if !parses(httpcopy.SentURL(r).RawQuery) {
 		return true
 	}
-	first := httpcopy.RecordOf(r).First() // an outer middleware may have taken the URL from a header
-	return first != nil && !parses(first.Client.RawQuery)
+	// A middleware may have taken the query from elsewhere, such as a header.
+	first := httpcopy.RecordOf(r).First()
+	if first == nil {
+		return r.Form != nil // as in httputil
+	}
+	return !parses(first.Client.RawQuery)
 }
 
 // checkPairCount refuses a request with a parsed form if its query has had too many pairs at any step.

@@ -63,6 +63,7 @@ func TestNewProxySendsNoPairThatAParsedFormLacks(t *testing.T) {
 		{mounted, "/app/?z=2&x=1;admin=1", "/?z=2"},
 		{parsing(rewritehttp.Mount("/app", proxy)), "/app/?z=é&x=1;admin=1", "/?z=%C3%A9"},
 		{editing(mounted, func(r *http.Request) { r.URL.RawQuery = "z=2&x=1;admin=1" }), "/app/", "/?z=2"},
+		{editing(parsing(proxy), func(r *http.Request) { r.URL.RawQuery = "z=2&x=1;admin=1" }), "/", "/?z=2"},
 		{http.AllowQuerySemicolons(mounted), "/app/?z=2;x=1", "/?z=2&x=1"},
 		{behindRules(rewritehttp.Mount("/", parsing(proxy)), gitweb), "/log/shop", "/git?p=shop;a=log"},
 		{rewritehttp.Mount("/app", parsing(newProxy("http://web?k;l", showTarget))), "/app/?x;y", "/?k;l"},

@@ -28,11 +28,12 @@ func prepare(pr *httputil.ProxyRequest, target *url.URL) {
 
 // prepareURL gives pr.Out the URL that the backend gets. An error is a refusal.
 func prepareURL(pr *httputil.ProxyRequest, target *url.URL) error {
-	err := cleanUnlessDone(pr)
+	keepsQuery := !formMayLackPairs(pr.In)
+	err := cleanUnlessDone(pr, keepsQuery)
 	if err != nil {
 		return err
 	}
-	if !formMayLackPairs(pr.In) {
+	if keepsQuery {
 		restoreQuery(pr)
 	}
 	base, path := sendTo(pr, target)
@@ -50,7 +51,7 @@ func prepareURL(pr *httputil.ProxyRequest, target *url.URL) error {
 }
 
 // cleanUnlessDone sees to it that pr.Out has a Record and a clean path.
-func cleanUnlessDone(pr *httputil.ProxyRequest) error {
+func cleanUnlessDone(pr *httputil.ProxyRequest, keepsQuery bool) error {
 	u, err := URL(pr.In)
 	if err != nil {
 		return err
@@ -62,7 +63,7 @@ func cleanUnlessDone(pr *httputil.ProxyRequest) error {
 	if !strings.HasPrefix(u.Path, "/") {
 		u.Path = "/" + u.Path
 	}
-	if pr.In.Form != nil || formMayLackPairs(pr.In) {
+	if !keepsQuery {
 		u.RawQuery = pr.Out.URL.RawQuery // from which httputil has dropped what Form lacks
 	}
 	err = new(rewrite.Input).Clean(&u, nil)
