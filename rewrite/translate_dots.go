@@ -89,7 +89,7 @@ func mayCompleteDots(before string, g regex.Group) bool {
 	case !g.Other: // it is empty, or begins with a slash
 		return false
 	case strings.HasSuffix(before, "/"):
-		return g.Dot && !g.AfterSlash
+		return g.Dot && (!g.AfterSlash || g.Repeated)
 	}
 	return strings.Trim(segment, dotBytes) == ""
 }

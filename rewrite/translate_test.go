@@ -112,6 +112,9 @@ func TestDotEffectsAreUpperBounds(t *testing.T) {
 			list = append(list, rewrite.RewritePathTemplate("/{x}/{y...}", supplied(to)))
 		}
 	}
+	for _, expr := range []string{`^/a($|/)(.*)`, `^/a(/+|$)(.*)`, `^/(a/)?(.*)`, `^/(a)?(.*)`, `^(/)(..)+`, `^($|/)(..){2}`} {
+		list = append(list, rewrite.RewritePath(expr, "/$2"))
+	}
 	paths := texts.UpTo("/", []string{"/", ".", "a", ";"}, 5)
 	seen := map[inspect.DotEffect]int{}
 	for _, action := range list {

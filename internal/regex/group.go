@@ -50,6 +50,7 @@ type Group struct {
 	Leading            bool   // every match begins with it
 	AfterSlash         bool   // it follows a slash or the end of the path, as after (/|$)
 	AfterOptionalSlash bool   // it follows /?
+	Repeated           bool   // it is inside *, + or {n}, where the last three hold only for the first repetition
 }
 
 // DotSegment reports whether the capture can begin with a dot in the middle of a
@@ -67,7 +68,8 @@ func (e *Expr) Group(n int) Group {
 		return Group{First: First{Empty: true}}
 	}
 	var before *syntax.Regexp
-	re, optional, afterSlash := e.tree, false, false
+	var optional, repeated, afterSlash bool
+	re := e.tree
 	for re.Op != syntax.OpCapture || re.Cap != n {
 		// Groups are numbered from left to right.
 		i := slices.IndexFunc(re.Sub, func(sub *syntax.Regexp) bool { return sub.MaxCap() >= n })
@@ -76,9 +78,10 @@ func (e *Expr) Group(n int) Group {
 			afterSlash = endsWithSlash(afterSlash, re.Sub[:i]...)
 		}
 		optional = optional || re.Op != syntax.OpConcat && re.Op != syntax.OpCapture
+		repeated = repeated || re.Op == syntax.OpStar || re.Op == syntax.OpPlus || re.Op == syntax.OpRepeat
 		re = re.Sub[i]
 	}
-	g := Group{First: first(re), Any: isAny(re) && slices.Contains(e.parts, re), Leading: before == nil && !optional}
+	g := Group{First: first(re), Any: isAny(re) && slices.Contains(e.parts, re), Repeated: repeated, Leading: before == nil && !optional}
 	g.Empty = g.Empty || optional
 	if text, all := literalPrefix(re.Sub, false); all && !optional {
 		g.Literal = text
