@@ -11,11 +11,13 @@ import (
 
 // wrapBody gives pr.Out the body that suits the client's protocol.
 func wrapBody(pr *httputil.ProxyRequest) {
-	switch body := pr.Out.Body; {
+	body := pr.Out.Body
+	_, isBuffered := body.(io.Seeker) // by the caller, whose transport may need that method
+	switch {
 	case body == nil, body == http.NoBody:
 	case pr.In.ProtoMajor >= 2:
 		pr.Out.Body = http2Body{Reader: body, Closer: pr.In.Body}
-	default:
+	case !isBuffered:
 		pr.Out.Body = &http1Body{ReadCloser: body, length: pr.Out.ContentLength}
 	}
 }
@@ -38,14 +40,13 @@ type http1Body struct {
 	hasEnded bool
 }
 
+// Read goes on reading after the end, because a caller may have buffered the body and rewound it.
 func (b *http1Body) Read(p []byte) (int, error) {
-	if b.hasEnded {
-		return 0, io.EOF
-	}
 	n, err := b.ReadCloser.Read(p)
 	b.read += int64(n)
 	// The server returns EOF together with the last byte, but a middleware's reader may not pass that on.
-	if b.read == b.length && errors.Is(err, http.ErrBodyReadAfterClose) {
+	isComplete := b.hasEnded || b.read == b.length
+	if isComplete && errors.Is(err, http.ErrBodyReadAfterClose) {
 		err = io.EOF
 	}
 	b.hasEnded = err == io.EOF

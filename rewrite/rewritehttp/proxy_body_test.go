@@ -4,6 +4,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -22,6 +23,7 @@ func TestNewProxyRemembersTheEndOfABody(t *testing.T) {
 		"EOF with the last byte":      {iotest.DataErrReader(strings.NewReader("12345")), closed, 5, io.EOF},
 		"the same, in chunks":         {iotest.DataErrReader(strings.NewReader("12345")), closed, -1, io.EOF},
 		"EOF has been held back":      {strings.NewReader("12345"), closed, 5, io.EOF},
+		"rewound after its end":       {iotest.DataErrReader(strings.NewReader("12345")), strings.NewReader("12345"), -1, nil},
 		"closed before its end":       {strings.NewReader("12345"), closed, 6, http.ErrBodyReadAfterClose},
 		"closed between chunks":       {strings.NewReader("12345"), closed, -1, http.ErrBodyReadAfterClose},
 		"longer than it has declared": {strings.NewReader("12345"), strings.NewReader("6"), 5, nil},
@@ -38,4 +40,15 @@ func TestNewProxyRemembersTheEndOfABody(t *testing.T) {
 		r.ContentLength = c.length
 		assert.Equal(t, "12345", outcome(proxy, r), name)
 	}
+}
+
+func TestNewProxyLeavesABufferedBodySeekable(t *testing.T) {
+	in := httptest.NewRequest("POST", "/", strings.NewReader("12345"))
+	out := in.Clone(t.Context())
+	out.Body = struct {
+		io.ReadSeeker
+		io.Closer
+	}{strings.NewReader("12345"), in.Body}
+	newProxy("http://web", nil).Rewrite(&httputil.ProxyRequest{In: in, Out: out})
+	assert.Implements(t, (*io.Seeker)(nil), out.Body)
 }
