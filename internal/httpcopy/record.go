@@ -27,8 +27,9 @@ type Record struct {
 	Program *rewrite.Program // whose rules have run, or nil
 	Hook    rewrite.Hook     // the last one of Program that has run
 
-	isForward bool // the request was on its way to an upstream when it was copied
-	hadHTTPS  bool // hasHTTPSInURL held for this request or an earlier one
+	FollowsForm bool // the form of the request had been parsed when it was copied
+	isForward   bool // the request was on its way to an upstream when it was copied
+	hadHTTPS    bool // hasHTTPSInURL held for this request or an earlier one
 
 	// Only these change once the copy has been made. They are atomic, because a handler behind
 	// http.TimeoutHandler may still be mapping its header while an outer one reads them.
@@ -44,7 +45,7 @@ type Record struct {
 // Copy implements rewritehttp.WithInverse in the memory of rec, which becomes the context of the
 // copy. oldPath is as for [SetURL].
 func (rec *Record) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
-	rec.Context, rec.url = r.Context(), *r.URL
+	rec.Context, rec.url, rec.FollowsForm = r.Context(), *r.URL, HasParsedForm(r)
 	rec.Client, rec.NewPath, rec.Result = c.Before, c.After.Path, c.Result
 	if outer := rec.Outer(); outer != nil {
 		rec.inherit(outer)

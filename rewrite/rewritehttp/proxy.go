@@ -57,14 +57,19 @@ import (
 // know of a guard that calls URL.Query, or that parses a copy of the request which it does not pass on.
 //
 // Behind a parsed form, a query is refused if it has more pairs than package url parses, before or after any
-// rules. That limit is 10,000 by default.
+// rules. That limit is 10,000 by default. It is also refused if a [rewrite.RewriteURL] behind the guard has
+// escaped the value of a pair that does not parse, as in turning ?id=7; into /users/7%3B. The proxy cannot
+// notice that after [Rewrite], [Apply] or [With], which record nothing.
+//
+// Parsing also consumes a body that is a form, so the guard has to put that back, as for any proxy.
 //
 // # Forwarding headers
 //
 // The client's Forwarded header is dropped, and these are replaced in all their spellings:
 //
 //   - X-Forwarded-For is the address in RemoteAddr, which need not have a port. For a request that
-//     [TrustHTTPS] believes, the balancer's list precedes it. On a Unix socket, there is only that list.
+//     [TrustHTTPS] believes, the balancer's list precedes it. Without an address, as on a Unix socket,
+//     there is only that list.
 //   - X-Forwarded-Proto is the scheme of the connection, or https for such a request.
 //   - X-Forwarded-Host is the client's host inside a Mount or Handler, and otherwise the Host of the
 //     request that the proxy was given.

@@ -13,15 +13,15 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-var errTooManyPairs = fmt.Errorf("rewritehttp: the query has more pairs than package url parses: %w", rewrite.ErrTooLong)
-
-// hasParsedForm also asks PostForm, because a rule that changes the query discards Form.
-func hasParsedForm(r *http.Request) bool { return r.Form != nil || r.PostForm != nil }
+var (
+	errTooManyPairs = fmt.Errorf("rewritehttp: the query has more pairs than package url parses: %w", rewrite.ErrTooLong)
+	errUnseenValue  = fmt.Errorf("rewritehttp: a rule has used a pair that package url cannot parse: %w", rewrite.ErrQuery)
+)
 
 // formMayLackPairs reports whether r has a parsed form that may lack pairs of the client. The current
 // query cannot tell, since a rule may write a semicolon that the backend needs.
 func formMayLackPairs(r *http.Request) bool {
-	if !hasParsedForm(r) {
+	if !httpcopy.HasParsedForm(r) {
 		return false
 	}
 	if !parses(httpcopy.SentURL(r).RawQuery) {
@@ -35,27 +35,56 @@ func formMayLackPairs(r *http.Request) bool {
 	return !parses(first.Client.RawQuery)
 }
 
-// checkPairCount refuses a request with a parsed form if its query has had too many pairs at any step.
-// Package url then parses none, so a guard has seen nothing, and even a rule's pair would be dropped.
-func checkPairCount(pr *httputil.ProxyRequest) error {
-	if !hasParsedForm(pr.In) {
+// checkParsedForm refuses a request with a parsed form if dropping pairs would not be enough.
+func checkParsedForm(pr *httputil.ProxyRequest) error {
+	if !httpcopy.HasParsedForm(pr.In) {
 		return nil
 	}
-	most := mostSeparators(httpcopy.SentURL(pr.In).RawQuery, pr.In.URL.RawQuery, pr.Out.URL.RawQuery)
-	for rec := range httpcopy.RecordOf(pr.In).All {
-		most = max(most, mostSeparators(rec.Client.RawQuery, rec.Query()))
-	}
-	if !parses(strings.Repeat("&", most)) { // the limit is not exported, and GODEBUG can change it
+	if hasTooManyPairs(httpcopy.SentURL(pr.In).RawQuery, pr.In.URL.RawQuery, pr.Out.URL.RawQuery) {
 		return errTooManyPairs
+	}
+	for rec := range httpcopy.RecordOf(pr.In).All {
+		if hasTooManyPairs(rec.Client.RawQuery, rec.Query()) {
+			return errTooManyPairs
+		}
+		if rec.FollowsForm && mayHaveEscapedPair(rec) {
+			return errUnseenValue
+		}
 	}
 	return nil
 }
 
-func mostSeparators(queries ...string) (most int) {
+// hasTooManyPairs reports whether one of the queries has more than package url allows. That then parses
+// none, so a guard sees nothing, and even a rule's pair is lost.
+func hasTooManyPairs(queries ...string) bool {
+	separators := 0
 	for _, query := range queries {
-		most = max(most, strings.Count(query, "&"))
+		separators = max(separators, strings.Count(query, "&"))
 	}
-	return most
+	return !parses(strings.Repeat("&", separators)) // the limit is not exported, and GODEBUG can change it
+}
+
+// mayHaveEscapedPair reports whether a template may have taken its value from a pair that does not parse.
+// RewriteURL removes the pair and escapes the value, so ?id=7; can become /users/7%3B, which nothing drops.
+func mayHaveEscapedPair(rec *httpcopy.Record) bool {
+	_, _, isWithoutTemplate := rec.Result.Splice()
+	if isWithoutTemplate {
+		return false
+	}
+	result := strings.ToUpper(rec.NewPath + rec.Query())
+	if !strings.Contains(result, "%3B") && !strings.Contains(result, "%25") {
+		return false
+	}
+	isKept := map[string]bool{}
+	for pair := range strings.SplitSeq(rec.Query(), "&") {
+		isKept[pair] = true
+	}
+	for pair := range strings.SplitSeq(rec.Client.RawQuery, "&") {
+		if !isKept[pair] && !parses(pair) {
+			return true
+		}
+	}
+	return false
 }
 
 func parses(query string) bool {

@@ -90,9 +90,29 @@ func TestNewProxyRefusesMorePairsThanAFormCanHave(t *testing.T) {
 	}
 	assertLimit(10_000, parsing(proxy), "alone")
 	assertLimit(9_999, parsing(rewritehttp.Handler(forwardRules(adding), nil, proxy)), "a Forward rule")
+	assertLimit(9_999, parsing(forwarding(new(*proxy), adding)), "a rule in Transport")
 
 	t.Setenv("GODEBUG", "urlmaxqueryparams=100")
 	assert.Equal(t, "400", outcome(parsing(proxy), withPairs(101)))
 	t.Setenv("GODEBUG", "urlmaxqueryparams=0")
 	assert.Equal(t, "204", outcome(parsing(proxy), withPairs(20_000)))
+}
+
+func TestNewProxyRefusesAValueThatARuleHasTakenPastAGuard(t *testing.T) {
+	proxy := newProxy("http://web", showTarget)
+	p := rules(rewrite.RewriteURL("/u?id={id}", "/users/{id}"), rewrite.RewriteURL("/s?q={q}", "/s?term={q}"), rewrite.DeleteQuery("ad"))
+	guarded := parsing(rewritehttp.Handler(p, nil, proxy))
+	for target, want := range map[string]string{
+		"/u?id=7;":         "400",
+		"/u?id=7;&id=8":    "400",
+		"/s?q=7%":          "400",
+		"/s?q=7;":          "shop.example/s",
+		"/u?id=7%3B&x=1;y": "shop.example/users/7%3B",
+		"/u?id=7&ad=50%":   "shop.example/users/7",
+		"/a%25?ad=50%":     "shop.example/a%25",
+	} {
+		assert.Equal(t, want, outcome(guarded, read(t, "GET "+target)), target)
+	}
+	seeing := rewritehttp.Handler(p, nil, parsing(proxy))
+	assert.Equal(t, "shop.example/s?term=7%25", outcome(seeing, read(t, "GET /s?q=7%")))
 }

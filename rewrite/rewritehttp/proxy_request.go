@@ -47,7 +47,7 @@ func prepareURL(pr *httputil.ProxyRequest, target *url.URL) error {
 			return err
 		}
 	}
-	return checkPairCount(pr)
+	return checkParsedForm(pr)
 }
 
 // cleanUnlessDone sees to it that pr.Out has a Record and a clean path.

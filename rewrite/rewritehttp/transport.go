@@ -72,6 +72,10 @@ func withForwardRules(p *rewrite.Program, r *http.Request) (*http.Request, error
 	if err != nil {
 		return nil, err
 	}
+	mustParse := httpcopy.HasParsedForm(r) && httpcopy.ProxiedOf(r) != nil // NewProxy has counted too early for these rules
+	if mustParse && hasTooManyPairs(u.RawQuery) {
+		return nil, errTooManyPairs
+	}
 	if httpcopy.RecordOf(r) == nil {
 		return With(r, u), nil
 	}
