@@ -146,12 +146,9 @@ func explainVisibility(env *environment, c *engine.Config, x *engine.Explanation
 		return fmt.Errorf("-visibility requires manifests, and %s is a rule file", c.Rules.Name)
 	}
 	engine.CheckExportTo(c.Set)
-	m, d, err := loadMesh(env, file, c.Set, visibility.DataPlane(slices.Index(engine.DataPlanes(), plane)))
+	m, _, err := loadMesh(env, file, c.Set, visibility.DataPlane(slices.Index(engine.DataPlanes(), plane)))
 	if err != nil {
 		return err
-	}
-	if mesh.HasSelectors(d.Get()) {
-		say(env.stderr, "%s: %s", file, mesh.SelectorsNote)
 	}
 	return mesh.Explain(m, c, x, r, client)
 }

@@ -55,5 +55,9 @@ func readMesh(env *environment, file string) (*document.Single, error) {
 	if err != nil {
 		return nil, err
 	}
-	return mesh.Parse(file, data)
+	d, err := mesh.Parse(file, data)
+	if err == nil && mesh.HasSelectors(d.Get()) {
+		say(env.stderr, "%s: %s", file, mesh.SelectorsNote)
+	}
+	return d, err
 }
