@@ -154,10 +154,13 @@ func nextLink(value string, from int) (at extent, next int) {
 // request's rewrite. Explicit mappings are ignored. A value that needs no
 // change is returned as is.
 //
-// It returns false if the host is not the client's, or if the path is outside the
-// rewritten prefix or does not fit a template that has rewritten the request. It also does
-// for a path that has a ".." segment, even a hidden one as in /..%2Fa, together with "//",
-// a backslash, ";" or an escaped slash, since servers disagree on where that leads.
+// It returns false in these cases:
+//
+//   - The value is a relative path, or its host is not the client's.
+//   - It is outside the rewritten prefix, or does not fit a template that has changed the request's path.
+//   - The rewrite cannot be mapped back, or v is the zero Inverse.
+//   - Its path has a ".." segment, even a hidden one as in /..%2Fa, together with "//", a backslash,
+//     ";" or an escaped slash. Servers disagree on where that leads.
 //
 // If it returns false, refuse the request with 502 (section 9.8.5). Do not pass the value on,
 // because the upstream could mistake it for one of its own URLs.

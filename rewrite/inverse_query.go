@@ -21,6 +21,9 @@ type urlChange struct {
 func (c *urlChange) undo(path, rawQuery string, lenient bool) (string, string) {
 	d := draft{c.before.host, path, newQueryState(rawQuery)}
 	if c.forward {
+		if !c.matches(&d) {
+			return c.pass(d, lenient)
+		}
 		result, _ := c.redo(d)
 		return result.path, result.query.text
 	}

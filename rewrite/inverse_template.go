@@ -221,8 +221,8 @@ func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 }
 
 // reversed returns the inverse of v, which maps the client's paths to the
-// upstream's. It is never lenient, or a client could name any path of the upstream.
-// It returns nil if v is nil.
+// upstream's. Only a rule that keeps the path stays lenient, or a client could name any
+// path of the upstream. It returns nil if v is nil.
 func (v *templateInverse) reversed() *templateInverse {
 	if v == nil {
 		return nil
@@ -233,7 +233,8 @@ func (v *templateInverse) reversed() *templateInverse {
 			c.url = new(*c.url)
 			c.url.forward = true
 		}
-		out = append(out, pathChange{url: c.url, from: c.to, to: c.from, removed: c.inserted, inserted: c.removed, before: c.after, after: c.before})
+		keepsPath := c.url != nil && slices.Equal(c.url.sub.from.parts, c.url.sub.template.path)
+		out = append(out, pathChange{c.url, c.to, c.from, c.inserted, c.removed, c.after, c.before, c.lenient && keepsPath})
 	}
 	return &out
 }

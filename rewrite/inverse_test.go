@@ -131,6 +131,7 @@ func TestInverseDestination(t *testing.T) {
 		t.Fatal(err)
 	}
 	template := requestTo(t, program(rewrite.RewriteURL("/files/v{n}/{name}", "/tenant1/{n}/{name}")), "/files/v1/a")
+	onlyQuery := requestTo(t, program(rewrite.RewriteURL("/files/{p...}?v={n}", "/files/{p}?version={n}")), "/files/a?v=1")
 	withQuery := requestTo(t, program(rewrite.RewriteURL("/files/{name}?v={n}", "/tenant1/{n}/{name}")), "/files/a?v=1")
 	for _, c := range []struct {
 		k        knownRewrite
@@ -164,6 +165,7 @@ func TestInverseDestination(t *testing.T) {
 		{template, "/tenant2/b", ""},
 		{withQuery, "/files/b?v=2", "/tenant1/2/b"},
 		{withQuery, "/tenant2/b", ""},
+		{onlyQuery, "/files/b", "/files/b"},
 		{k, "/filesx", ""},
 		{k, "b.txt", ""},
 		{k, "", ""},
