@@ -53,7 +53,7 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 // a base path and Forward rules removed more than had been added or matched a
 // path template.
 //
-// To map the Destination header of a WebDAV request, call this in a handler behind the rewrite, and
+// To map the Destination header of a WebDAV request, call this once inside each Mount or Handler, and
 // refuse the request if the result is false:
 //
 //	if value := r.Header.Get("Destination"); value != "" {
@@ -65,8 +65,9 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 //		r.Header.Set("Destination", to)
 //	}
 //
-// A handler does not know the scheme and path of a proxy's target. To map those too, make the call in the
-// proxy's Transport instead, on a clone of its request, and return an error for false.
+// A handler knows neither the path of a proxy's target nor its Forward rules, so its result would lie
+// outside them. With a proxy, the innermost call therefore has to move into the proxy's Transport. Set the
+// header there on a clone of the request, and return an error if the result is false.
 func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	rec := httpcopy.RecordOf(r)
 	if rec == nil {

@@ -263,4 +263,12 @@ func TestTransportOfAProxyCanMapTheDestination(t *testing.T) {
 		r.Header.Set("Destination", value)
 		assert.Equal(t, want, outcome(rewritehttp.Mount("/dav", proxy), r))
 	}
+
+	inner := rewritehttp.Handler(forwardRules(rewrite.AddPathPrefix("/users")), nil, proxy)
+	outer := rewritehttp.Mount("/dav", editing(inner, func(r *http.Request) {
+		to, ok := rewritehttp.Inverse(r).Destination("/dav/b")
+		require.True(t, ok)
+		r.Header.Set("Destination", to)
+	}))
+	assert.Equal(t, "/users/alice/b true", outcome(outer, read(t, "COPY /dav/a")))
 }

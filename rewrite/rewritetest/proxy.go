@@ -57,7 +57,9 @@ func (m *Mismatch) Error() string {
 // invalid, and sends each on its own HTTP/1.1 connection. The upstream must
 // receive exactly the target that results from Input.Clean and all hooks in
 // order. The Host header is compared only if a rule may change it. Where the
-// engine rejects a URL, the proxy must respond with 400.
+// engine rejects a URL, the proxy must respond with 400. Use [ProxyOptions].Skip for
+// requests that it treats differently on purpose, as rewritehttp.NewProxy may those with
+// hidden dots or with a query that does not parse.
 //
 // If requests differ, CheckProxy takes the shortest, removes bytes from it for as
 // long as it still differs, and returns it as a [*Mismatch]. Any other error
