@@ -20,7 +20,8 @@ import (
 // # The request
 //
 // The request is sent as by [SetUpstream]: it gets target's path and query in front of its own, and keeps
-// its escapes, its exact query and its Host. A virtual host therefore needs a [rewrite.SetHost] rule.
+// its escapes, its Host and, unless its form has been parsed, its exact query. A virtual host therefore
+// needs a [rewrite.SetHost] rule.
 //
 // Unless [Mount], [Handler], [Middleware] or routehttp.Route has cleaned the URL, the proxy does so with
 // the default [rewrite.Input]. It also cleans a path that has changed since one of those handlers. The path
