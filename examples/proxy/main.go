@@ -164,6 +164,9 @@ func newProxy(target *url.URL) http.Handler {
 	prepare := proxy.Rewrite
 	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
 		prepare(pr)
+		if pr.Out.Context().Err() != nil { // the request has been refused, or the client has left
+			return
+		}
 		if prefix := pr.In.Header["X-Forwarded-Prefix"]; prefix != nil && !input.Strict {
 			pr.Out.Header["X-Forwarded-Prefix"] = prefix
 		}

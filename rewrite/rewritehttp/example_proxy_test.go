@@ -30,7 +30,7 @@ func ExampleNewProxy_virtualHost() {
 	// Output: 200 GET wiki.internal/pages
 }
 
-// A function that replaces Rewrite calls the old one first.
+// A function that replaces Rewrite calls the old one first, and leaves a refused request alone.
 func ExampleNewProxy_header() {
 	proxy := rewritehttp.NewProxy(start(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintln(w, r.Header.Get("X-Tenant"))
@@ -38,6 +38,9 @@ func ExampleNewProxy_header() {
 	prepare := proxy.Rewrite
 	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
 		prepare(pr)
+		if pr.Out.Context().Err() != nil {
+			return
+		}
 		pr.Out.Header.Set("X-Tenant", "acme")
 	}
 	get(proxy, "/")
