@@ -13,18 +13,24 @@ import (
 // program is not installed, the test fails with the name of its Debian package.
 func Find(t testing.TB, program, debianPackage string) string {
 	t.Helper()
-	return find(t, program, "Debian: apt-get install "+debianPackage)
+	return find(t, optin.Live, program, "Debian: apt-get install "+debianPackage)
 }
 
 // FindConda is like Find for a program that comes from conda-forge.
 func FindConda(t testing.TB, program, packages string) string {
 	t.Helper()
-	return find(t, program, "micromamba create -p DIR -c conda-forge "+packages+", then add DIR/bin to PATH")
+	return find(t, optin.Live, program, "micromamba create -p DIR -c conda-forge "+packages+", then add DIR/bin to PATH")
 }
 
-func find(t testing.TB, program, install string) string {
+// FindApp is like Find, but makes the test one of [optin.Apps].
+func FindApp(t testing.TB, program, debianPackage string) string {
 	t.Helper()
-	optin.Live.Require(t)
+	return find(t, optin.Apps, program, "Debian: apt-get install "+debianPackage)
+}
+
+func find(t testing.TB, group optin.Group, program, install string) string {
+	t.Helper()
+	group.Require(t)
 	for _, name := range []string{program, "/usr/sbin/" + program} {
 		if path, err := exec.LookPath(name); err == nil {
 			return path

@@ -17,7 +17,12 @@ import (
 // startApache runs httpd with more in its configuration.
 func startApache(t *testing.T, addr, more string) *server {
 	t.Helper()
-	path := live.Find(t, "apache2", "apache2")
+	return startApacheAt(t, live.Find(t, "apache2", "apache2"), addr, more)
+}
+
+// startApacheAt is like startApache, for a test that has found the program's path itself.
+func startApacheAt(t *testing.T, path, addr, more string) *server {
+	t.Helper()
 	dir := t.TempDir()
 	var config strings.Builder
 	fmt.Fprintf(&config, "ServerRoot %s\nDefaultRuntimeDir %s\nPidFile %s/pid\nErrorLog /dev/stderr\nServerName localhost\nListen %s\nLogLevel crit\n", dir, dir, dir, addr)

@@ -30,6 +30,9 @@ var (
 
 	// Linked is the tests that build a program other than that of their own package.
 	Linked = Group{word: "Linked", variable: "READDRESS_LINK", step: "linked"}
+
+	// Apps is the tests that put a real application, such as Fossil, behind a proxy.
+	Apps = Group{word: "Apps", variable: "READDRESS_APPS", step: "apps"}
 )
 
 // Require skips the test unless its group is requested.
@@ -58,7 +61,7 @@ func (g Group) requestedFor(t testing.TB) bool {
 	if !strings.HasPrefix(name, "Test") || !strings.Contains(name, g.word) {
 		t.Fatalf("the step %s of .ci/run would miss %s: it runs the tests with %q in their name", g.step, name, g.word)
 	}
-	for _, other := range []Group{Heavy, Work, Live, Linked} {
+	for _, other := range []Group{Heavy, Work, Live, Linked, Apps} {
 		if other != g && strings.Contains(name, other.word) {
 			t.Fatalf("%s is named for the steps %s and %s of .ci/run: put it into one group", name, g.step, other.step)
 		}

@@ -28,7 +28,7 @@ func (t *namedTest) stop(format string, args []any) {
 
 // request sets one variable to 1, and clears the others.
 func request(t *testing.T, variable string) {
-	for _, name := range []string{Heavy.variable, Work.variable, Live.variable, Linked.variable, "READDRESS_EXHAUSTIVE"} {
+	for _, name := range []string{Heavy.variable, Work.variable, Live.variable, Linked.variable, Apps.variable, "READDRESS_EXHAUSTIVE"} {
 		t.Setenv(name, "")
 		if name == variable {
 			t.Setenv(name, "1")
@@ -45,6 +45,8 @@ func TestRequire(t *testing.T) {
 		{Live, "TestLiveNginx", "", "skipped: set READDRESS_LIVE=1, or run .ci/run live"},
 		{Live, "TestLiveNginx", "READDRESS_LINK", "skipped"},
 		{Live, "TestLiveNginx", "READDRESS_EXHAUSTIVE", "skipped"},
+		{Apps, "TestAppsFossil", "READDRESS_APPS", "ran"},
+		{Apps, "TestAppsFossil", "READDRESS_LIVE", "skipped"},
 		{Work, "TestApplyWork/pairs", "READDRESS_COUNT", "ran"},
 		{Work, "TestApplyWork", "READDRESS_EXHAUSTIVE", "ran"},
 		{Heavy, "TestHeavyLists", "READDRESS_EXHAUSTIVE", "ran"},
