@@ -33,6 +33,8 @@ jobs:
             steps: bench benchmarks proxies
           - name: poison
             steps: poison
+          - name: apps
+            steps: apps
     # .ci/run installs Debian's servers and browser, for which it has to be root on Debian.
     container:
       image: golang:1.26-bookworm

@@ -29,6 +29,7 @@ import (
 
 const (
 	guidePage     = "docs/embedding.md"
+	proxiesPage   = "docs/proxies.md"
 	redirectsPage = "docs/redirects.md"
 	entriesPage   = "docs/entries.md"
 )

@@ -48,6 +48,20 @@ func TestLinksFromDocCommentsToTheManual(t *testing.T) {
 	}
 }
 
+// Releases link to sections of the guide that are now on another page.
+func TestAnchorsOfTheGuideLeadToThePageOnProxies(t *testing.T) {
+	guide := read(t, guidePage)
+	for _, anchor := range []string{
+		"an-application-in-another-process", "a-proxy-with-routes-and-a-canary", "a-canary", "routes-from-a-file",
+		"keep-users-on-their-side-and-raise-the-share", "adjust-the-proxy", "the-scheme-of-a-location",
+	} {
+		beforeLink := regexp.MustCompile(`<a id="` + anchor + `">[^(]*\(proxies\.md#`)
+		if !beforeLink.MatchString(guide) {
+			t.Errorf("%s lacks the anchor %s before a link to %s", guidePage, anchor, proxiesPage)
+		}
+	}
+}
+
 // parsePages returns all Markdown files of the repository, by name.
 func parsePages(t *testing.T) map[string]document {
 	docs := make(map[string]document)

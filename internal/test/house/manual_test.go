@@ -36,9 +36,9 @@ type block struct {
 }
 
 // manualBlocks returns the blocks of the pages that show code. The block after a whole program
-// is that program's output. The program that is a server is left to internal/test/livetest.
+// is that program's output. Those that listen on a port are left to internal/test/livetest.
 func manualBlocks(t *testing.T) (programs, others []block) {
-	for _, page := range []string{"README.md", guidePage, redirectsPage, entriesPage, "docs/gateway.md", "docs/architecture.md"} {
+	for _, page := range []string{"README.md", guidePage, proxiesPage, redirectsPage, entriesPage, "docs/gateway.md", "docs/architecture.md"} {
 		found := codeBlock.FindAllStringSubmatch(read(t, page), -1)
 		require.NotEmpty(t, found, page)
 		for i := 0; i < len(found); i++ {
@@ -46,7 +46,7 @@ func manualBlocks(t *testing.T) (programs, others []block) {
 			switch {
 			case !strings.HasPrefix(b.text, "package main\n"):
 				others = append(others, b)
-			case !strings.Contains(b.text, "sitehttp.NewServer"):
+			case !strings.Contains(b.text, "localhost:8080"):
 				i++
 				b.output = found[i][2]
 				programs = append(programs, b)
@@ -73,7 +73,7 @@ func TestManualBlocks(t *testing.T) {
 	for _, name := range []string{
 		"internal/test/house/guide_test.go", "internal/test/house/regexp_guide_test.go", "internal/test/house/redirect_guide_test.go",
 		"internal/test/house/mount_guide_test.go", "internal/test/house/mount_remedies_test.go", "internal/test/house/proxy_guide_test.go",
-		"internal/test/house/architecture_test.go",
+		"internal/test/house/proxy_migration_test.go", "internal/test/house/architecture_test.go", "internal/test/livetest/apps_webdav_test.go",
 		"route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go", "route/routehttp/example_openapi_test.go",
 		"examples/proxy/main.go", "examples/compose/main_test.go",
 	} {
@@ -93,7 +93,7 @@ func TestManualBlocks(t *testing.T) {
 		}
 	}
 	for name, page := range map[string]string{
-		"examples/proxy/routes.yaml":       guidePage,
+		"examples/proxy/routes.yaml":       proxiesPage,
 		"examples/redirects/redirects.csv": redirectsPage,
 		"examples/gateway/entries.yaml":    entriesPage,
 	} {

@@ -54,6 +54,13 @@ func application() http.Handler {
 	return app
 }
 
+// startApplication returns the URL of a server for application.
+func startApplication(t *testing.T) *url.URL {
+	server := httptest.NewUnstartedServer(application())
+	t.Cleanup(server.Close)
+	return started(server)
+}
+
 func get(h http.Handler, target string) *httptest.ResponseRecorder {
 	w := httptest.NewRecorder()
 	h.ServeHTTP(w, httptest.NewRequest("GET", target, nil))
@@ -95,19 +102,6 @@ func TestGuideMountsAnApplication(t *testing.T) {
 	}
 }
 
-func TestGuideGivesABackendAnAlias(t *testing.T) {
-	backend := httptest.NewServer(application())
-	defer backend.Close()
-	mux, proxy := mountProcess(backend.Listener.Addr().String())
-	assert.Equal(t, "http://example.com/app/login", follow(mux, "/app/to?url="+backend.URL+"/login"))
-	const target = "/app/to?url=http://shop.example:8080/login"
-	assert.Equal(t, "http://shop.example:8080/login", follow(mux, target))
-	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
-		return rewritehttp.Inverse(res.Request, "shop.example:8080")
-	})
-	assert.Equal(t, "http://example.com/app/login", follow(mux, target))
-}
-
 func TestGuideMountsATenant(t *testing.T) {
 	mux, app := http.NewServeMux(), application()
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.StripPathSegments(2)}}, nil)
@@ -116,21 +110,6 @@ func TestGuideMountsATenant(t *testing.T) {
 	assert.Equal(t, "/t/acme", get(mux, "/t/acme/prefix").Body.String())
 	assert.Equal(t, "/t/acme/docs/", follow(mux, "/t/acme/docs"))
 	assert.Equal(t, "cart=1; Path=/t/acme", get(mux, "/t/acme/cart").Header().Get("Set-Cookie"))
-}
-
-func TestGuideTrustsABalancer(t *testing.T) {
-	backend := httptest.NewServer(application())
-	defer backend.Close()
-	mux, _ := mountProcess(backend.Listener.Addr().String())
-	trusting := rewritehttp.TrustHTTPS(mux, func(r *http.Request) bool {
-		return r.Header.Get("X-Forwarded-Proto") == "https"
-	})
-	balancer := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r.Header.Set("X-Forwarded-Proto", "https")
-		trusting.ServeHTTP(w, r)
-	})
-	assert.Equal(t, "https://example.com/app/login", follow(balancer, "/app/to?url=http://example.com/login"))
-	assert.Equal(t, "https", get(balancer, "/app/proto").Body.String())
 }
 
 func TestGuideMapsTheDestinationOfWebDAV(t *testing.T) {

@@ -1,6 +1,7 @@
 package house_test
 
-// The guide's section on proxies.
+// The page on proxies. Its section on NewSingleHostReverseProxy is in proxy_migration_test.go, and
+// internal/test/livetest tries its handlers with real applications.
 
 import (
 	"crypto/tls"
@@ -10,7 +11,6 @@ import (
 	"log"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
 	"net/url"
 	"testing"
 	"time"
@@ -43,6 +43,16 @@ func TestGuideProxiesInOneCall(t *testing.T) {
 	assert.Equal(t, http.StatusBadRequest, get(rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, mux), "/..%2Fsecret").Code)
 }
 
+func TestGuideKeepsClientsBelowThePrefix(t *testing.T) {
+	mux, proxy := http.NewServeMux(), rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
+	mux.Handle("/app/", rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy))
+	assert.Equal(t, "/app/cart?next=%2F", get(mux, "/app/cart?next=%2F").Body.String())
+	for _, target := range []string{"/app/..;/", "/app/..%2F", "/app/admin%2F"} {
+		assert.Equal(t, target, get(proxy, target).Body.String())
+		assert.Equal(t, http.StatusBadRequest, get(mux, target).Code, target)
+	}
+}
+
 func TestGuideHasACanary(t *testing.T) {
 	named := func(name string) *url.URL { return started(answering(t, func(*http.Request) string { return name })) }
 	mux, stable, canary := http.NewServeMux(), named("stable"), named("canary")
@@ -68,15 +78,21 @@ func TestGuideHasACanary(t *testing.T) {
 	assert.Equal(t, map[string]int{"stable": 18, "canary": 2}, answers)
 }
 
-func TestGuideProxiesToAVirtualHost(t *testing.T) {
-	mux, target := http.NewServeMux(), started(answering(t, func(r *http.Request) string { return r.Host }))
-	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.SetHost(target.Host)}}, nil)
-	mux.Handle("/", rewritehttp.Handler(program, nil, rewritehttp.NewProxy(target)))
-	assert.Equal(t, target.Host, get(mux, "/").Body.String())
+func TestGuideGivesABackendAnAlias(t *testing.T) {
+	backend := httptest.NewServer(application())
+	defer backend.Close()
+	mux, proxy := mountProcess(backend.Listener.Addr().String())
+	assert.Equal(t, "http://example.com/app/login", follow(mux, "/app/to?url="+backend.URL+"/login"))
+	const target = "/app/to?url=http://shop.example:8080/login"
+	assert.Equal(t, "http://shop.example:8080/login", follow(mux, target))
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+		return rewritehttp.Inverse(res.Request, "shop.example:8080")
+	})
+	assert.Equal(t, "http://example.com/app/login", follow(mux, target))
 }
 
 func TestGuideAdjustsAProxy(t *testing.T) {
-	backend, roots := answering(t, func(r *http.Request) string { return r.Header.Get("X-Tenant") }), x509.NewCertPool()
+	backend, roots := answering(t, func(r *http.Request) string { return r.RequestURI }), x509.NewCertPool()
 	backend.StartTLS()
 	roots.AddCert(backend.Certificate())
 	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "https", Host: backend.Listener.Addr().String()})
@@ -86,13 +102,7 @@ func TestGuideAdjustsAProxy(t *testing.T) {
 	transport.TLSClientConfig = &tls.Config{RootCAs: roots}
 	proxy.Transport = transport
 
-	prepare := proxy.Rewrite
-	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
-		prepare(pr)
-		pr.Out.Header.Set("X-Tenant", "acme")
-	}
-
-	assert.Equal(t, "acme", get(proxy, "/").Body.String())
+	assert.Equal(t, "/a", get(proxy, "/a").Body.String())
 	assert.Equal(t, http.StatusBadRequest, get(proxy, "/../a").Code)
 }
 

@@ -1,6 +1,6 @@
 package livetest
 
-// The manual's proxy on entries, and its table of actions beside those of other servers.
+// The manual's two servers, and its table of actions beside those of other servers.
 
 import (
 	"fmt"
@@ -36,6 +36,22 @@ func firstBlock(t *testing.T, section, language string) string {
 	return block
 }
 
+// startMain builds and starts the main.go in dir.
+func startMain(t *testing.T, addr, dir string) *server {
+	program := filepath.Join(dir, "proxy")
+	out, err := exec.Command("go", "build", "-o", program, filepath.Join(dir, "main.go")).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return start(t, addr, dir, "", program)
+}
+
+func TestLinkedFirstProxyOfTheManual(t *testing.T) {
+	optin.Linked.Require(t)
+	section, dir, addr := manualSection(t, "proxies.md", "Choose a handler"), t.TempDir(), live.ReserveAddr(t)
+	source := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t)).Replace(firstBlock(t, section, "go"))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o600))
+	assert.Equal(t, "http://shop.example/a%2Fb?x=1", startMain(t, addr, dir).answer("shop.example", "/app/a%2Fb?x=1"))
+}
+
 func TestLinkedGuideProxyOnEntries(t *testing.T) {
 	optin.Linked.Require(t)
 	section, dir, addr := manualSection(t, "entries.md", "A small proxy"), t.TempDir(), live.ReserveAddr(t)
@@ -44,11 +60,7 @@ func TestLinkedGuideProxyOnEntries(t *testing.T) {
 	for name, language := range map[string]string{"entries.yaml": "yaml", "main.go": "go"} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(addresses.Replace(firstBlock(t, section, language))), 0o600))
 	}
-	program := filepath.Join(dir, "proxy")
-	out, err := exec.Command("go", "build", "-o", program, filepath.Join(dir, "main.go")).CombinedOutput()
-	require.NoError(t, err, "%s", out)
-
-	proxy := start(t, addr, dir, "", program)
+	proxy := startMain(t, addr, dir)
 	for range 20 {
 		assert.Equal(t, "http://shop.example/a%2Fb?x=1", proxy.answer("shop.example", "/api/a%2Fb?x=1"))
 	}

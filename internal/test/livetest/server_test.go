@@ -1,5 +1,6 @@
 // Package livetest compares the library with real servers on loopback: nginx, HAProxy,
-// Apache, and node as a judge of URLs. It also builds and runs the guide's servers.
+// Apache, and node as a judge of URLs. It also builds and runs the manual's servers, and puts
+// real applications behind its proxies.
 package livetest
 
 import (

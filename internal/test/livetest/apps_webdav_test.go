@@ -1,0 +1,118 @@
+package livetest
+
+// What docs/proxies.md says about WebDAV, with that of Apache.
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+type webDAV struct{ next http.RoundTripper }
+
+func (t webDAV) RoundTrip(r *http.Request) (*http.Response, error) {
+	if value := r.Header.Get("Destination"); value != "" {
+		to, ok := rewritehttp.Inverse(r).Destination(value)
+		if !ok {
+			return nil, errors.New("invalid Destination")
+		}
+		r = r.Clone(r.Context())
+		r.Header.Set("Destination", to)
+	}
+	return t.next.RoundTrip(r)
+}
+
+// startWebDAV starts an Apache that has WebDAV in the folders /app and /other.
+func startWebDAV(t *testing.T) *url.URL {
+	apache, addr := live.FindApp(t, "apache2", "apache2"), live.ReserveAddr(t)
+	root, err := os.MkdirTemp("", "webdav") // Apache may run as another user, who cannot enter t.TempDir
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, os.RemoveAll(root)) })
+	for _, name := range []string{".", "app", "other"} {
+		require.NoError(t, os.MkdirAll(filepath.Join(root, name), 0o777))
+		require.NoError(t, os.Chmod(filepath.Join(root, name), 0o777))
+	}
+	startApacheAt(t, apache, addr, fmt.Sprintf(`
+LoadModule dav_module /usr/lib/apache2/modules/mod_dav.so
+LoadModule dav_fs_module /usr/lib/apache2/modules/mod_dav_fs.so
+DocumentRoot %[1]s
+DavLockDB %[1]s/locks
+<LocationMatch ^/(app|other)/>
+Dav On
+</LocationMatch>
+`, root))
+	return &url.URL{Scheme: "http", Host: addr}
+}
+
+// putAndMove uploads a file, and returns the status of moving it to a path.
+func putAndMove(v *visitor, to string) int {
+	v.t.Helper()
+	require.Less(v.t, v.send("PUT", "/app/a.txt", nil, "text").status, 300)
+	return v.send("MOVE", "/app/a.txt", fields{"Destination": v.origin + to}, "").status
+}
+
+func TestAppsWebDAVHasTheSecondRow(t *testing.T) {
+	proxy := rewritehttp.NewProxy(startWebDAV(t))
+	for path, handler := range map[string]http.Handler{
+		"/app/plain.txt":  secondRow(proxy),
+		"/app/strict.txt": rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy),
+	} {
+		v := visit(t, httptest.NewServer(belowApp(handler)))
+		assert.Equal(t, http.StatusCreated, putAndMove(v, path))
+		assert.Equal(t, "text", v.get(path).body)
+		assert.Contains(t, v.send("PROPFIND", "/app/", fields{"Depth": "1"}, "").body, "<D:href>"+path+"</D:href>")
+	}
+}
+
+func TestAppsWebDAVFailsWithTheOtherRows(t *testing.T) {
+	proxy := rewritehttp.NewProxy(startWebDAV(t))
+	for _, handler := range []http.Handler{firstRow(proxy), thirdRow(proxy)} {
+		v := visit(t, httptest.NewServer(belowApp(handler)))
+		assert.Equal(t, http.StatusMethodNotAllowed, v.send("PUT", "/app/a.txt", nil, "text").status)
+	}
+}
+
+func TestAppsWebDAVBehindTLSNeedsItsTransport(t *testing.T) {
+	target := startWebDAV(t)
+	atRoot := visit(t, httptest.NewTLSServer(rewritehttp.NewProxy(target)))
+	assert.Equal(t, http.StatusBadGateway, putAndMove(atRoot, "/app/b.txt"))
+
+	proxy := rewritehttp.NewProxy(target)
+	proxy.Transport = webDAV{rewritehttp.NewProxyTransport()}
+	trusting := httptest.NewServer(rewritehttp.TrustHTTPS(proxy, func(*http.Request) bool { return true }))
+	defer trusting.Close()
+	balancer := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: trusting.Listener.Addr().String()})
+	for path, endsTLS := range map[string]http.Handler{"/app/direct.txt": proxy, "/app/balanced.txt": balancer} {
+		v := visit(t, httptest.NewTLSServer(endsTLS))
+		assert.Equal(t, http.StatusCreated, putAndMove(v, path))
+		assert.Equal(t, "text", v.get(path).body)
+	}
+}
+
+func TestAppsWebDAVStaysBelowThePathOfTheTarget(t *testing.T) {
+	target := startWebDAV(t)
+	unconfined := visit(t, httptest.NewServer(belowApp(rewritehttp.NewProxy(target))))
+	assert.Equal(t, http.StatusCreated, putAndMove(unconfined, "/other/b.txt"))
+
+	target.Path = "/app"
+	proxy := rewritehttp.NewProxy(target)
+	proxy.Transport = webDAV{rewritehttp.NewProxyTransport()}
+	v := visit(t, httptest.NewTLSServer(belowApp(rewritehttp.Mount("/app", proxy))))
+	for _, outside := range []string{"/other/c.txt", "/app/../other/c.txt", "/app//../other/c.txt", "/app/..%2Fother/c.txt"} {
+		assert.Equal(t, http.StatusBadGateway, putAndMove(v, outside), outside)
+	}
+	assert.Equal(t, http.StatusCreated, putAndMove(v, "/app/c.txt"))
+	assert.Equal(t, "text", v.get("/app/c.txt").body)
+}
