@@ -6,9 +6,8 @@
 //	mux.Handle("/app/", rewritehttp.Mount("/app", app))
 //
 // [Handler] does the same for any rules, and [Public] exempts a handler that writes the client's own
-// paths. If the application is another server, [NewProxy] is the handler:
-//
-//	mux.Handle("/app/", rewritehttp.Mount("/app", rewritehttp.NewProxy(target)))
+// paths. If the application is another server, [NewProxy] forwards to it, and the manual helps you
+// [choose a handler] for that.
 //
 // The other functions are the parts for a proxy or a framework of your own.
 //
@@ -23,6 +22,29 @@
 //
 // In a framework with its own handler type, [Rewrite] changes the request in
 // place, and [ResponseWriter] or [MapHeader] reverse-maps the response.
+//
+// # Ways to rewrite a request
+//
+// The table says whether each way cleans the URL, maps the response back, leaves the Forward rules of its
+// program to NewProxy, and honors a Public behind it. "By proxy" means that this happens only if the
+// request goes on to a NewProxy.
+//
+//	Way              Cleans    Maps back  Forward rules  Public
+//	Mount            yes       yes        no             yes
+//	Handler          yes       yes        by proxy       yes
+//	Middleware       yes       by proxy   by proxy       no
+//	routehttp.Route  yes       by proxy   by proxy       no
+//	WithInverse      no        by proxy   no             no
+//	Rewrite          yes       no         no             no
+//	Apply            by proxy  no         no             no
+//	With             by proxy  no         no             no
+//
+// A Mount has no Forward rules, and a Middleware leaves them to the proxy only if its own hook is
+// AfterLocation. Clean the URL yourself before WithInverse, Apply and With. After the last two, the proxy
+// cleans only the result, when your routes and rules have already seen the URL.
+//
+// To use Public behind Middleware, WithInverse or routehttp.Route, put Handler(nil, in, next) around
+// them. Give it the same Input, since it cleans the URL first.
 //
 // # Preserving bytes
 //
@@ -52,4 +74,6 @@
 //
 // All functions are safe for concurrent use on different requests. [URL],
 // [With] and [Of] are also safe on the same request.
+//
+// [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
 package rewritehttp

@@ -39,8 +39,7 @@ import (
 // with an upgrade, whose header it writes itself. The Handler then leaves the upstream's headers to
 // that function.
 //
-// A backend that adds the prefix itself, as after [SetForwarded], would get it twice. Wrap its proxy in
-// [Public].
+// A backend that adds the prefix itself, as after [SetForwarded], would get it twice. See [Public].
 //
 // [httputil.ReverseProxy]: https://pkg.go.dev/net/http/httputil#ReverseProxy
 func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...string) http.Handler {

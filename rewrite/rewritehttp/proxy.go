@@ -9,9 +9,13 @@ import (
 	"strings"
 )
 
-// NewProxy returns a reverse proxy to target. It takes the place of [httputil.NewSingleHostReverseProxy]:
+// NewProxy returns a reverse proxy to target:
 //
-//	mux.Handle("/app/", rewritehttp.Mount("/app", rewritehttp.NewProxy(target)))
+//	mux.Handle("/", rewritehttp.NewProxy(target))
+//
+// Below a prefix, some applications need a [Mount] around it, and some a [Public] too, so first
+// [choose a handler]. That page also translates code for [httputil.NewSingleHostReverseProxy], since
+// swapping the constructor is often not enough.
 //
 // It copies target, and panics unless that is an http or https URL with a host and without user
 // information. It does not balance, retry or check health. For a canary, pick a backend in a handler,
@@ -25,7 +29,8 @@ import (
 //
 // Unless [Mount], [Handler], [Middleware] or routehttp.Route has cleaned the URL, the proxy does so with
 // the default [rewrite.Input]. It also cleans a path that has changed since one of those handlers. The path
-// may lack its first slash, as after [http.StripPrefix].
+// may lack its first slash, as after [http.StripPrefix]. It does not clean a URL that was given to
+// [WithInverse], whose caller has to do that.
 //
 // The proxy then runs the Forward rules of each program whose AfterLocation rules have been run by a
 // Handler, a Middleware or routehttp.Route, the outermost first. They see target's path in front of the
@@ -104,10 +109,13 @@ import (
 // with [context.Cause] of its request's context.
 //
 // Leave Director nil, or every request gets 502. Setting Rewrite to nil instead would remove all checks.
-// Set headers in a Rewrite that calls the old one, and change the path by a mount or rules.
+// Set headers in a Rewrite that calls the old one, and change the path by a mount or rules. If the old
+// function has refused the request, the context of Out is canceled, and yours has to return at once.
 //
 // All proxies share their buffers and one [NewProxyTransport], so even a proxy for each request leaks
 // nothing. To change a setting of the connections, set Transport to a NewProxyTransport of your own.
+//
+// [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
 func NewProxy(target *url.URL) *httputil.ReverseProxy {
 	if fault := faultOfTarget(target); fault != "" {
 		panic("rewritehttp: NewProxy: " + fault) // without the target, which may hold a password

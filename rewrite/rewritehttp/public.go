@@ -13,8 +13,9 @@ import (
 )
 
 // Public returns a handler that tells the enclosing mounts that next writes paths as the client sees
-// them, so that they get no prefix. That suits a login that returns to next=/app/cart, a redirect to a
-// sibling of the mount, and a proxy whose backend knows its public URL.
+// them, so that they get no prefix. That suits a login that returns to next=/app/cart, and a redirect to a
+// sibling of the mount. It also suits a proxy whose backend expects /cart but writes /app/cart. Other backends
+// that know their prefix need no mount at all, so see how to [choose a handler].
 //
 // Wrap single handlers and not a router, whose own redirects need the prefix. next has to write every path
 // whole, as in Prefix(r) + "/login", because http.Redirect resolves a relative one against the path without
@@ -41,6 +42,8 @@ import (
 // the Pattern that it has set, and the temporary files of an upload are removed.
 //
 // Public panics if next is nil, or if it is given another kind.
+//
+// [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
 func Public(next http.Handler, kinds ...rewrite.MappingKind) http.Handler {
 	if next == nil {
 		panic("rewritehttp: Public: the handler is nil")
