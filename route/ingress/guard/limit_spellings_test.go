@@ -199,6 +199,15 @@ func TestRemediesForSpellingsThatAreNotCovered(t *testing.T) {
 	}
 }
 
+// This row of that table needs two hosts.
+func TestRemedyForAnEscapedSlashUnderAnotherHost(t *testing.T) {
+	const entries = `{host: h, path: "/pub/{a}", path_type: Template, upstream: "x:1"},
+		{host: staff, path: "/pub/{a}/k", path_type: Template, upstream: "x:1", policies: [` + onlyOffice + `]}`
+	targets := []string{"/pub/x", "/pub/x%2Fk", "/pub/team%2Fapp"}
+	assert.Equal(t, []int{200, 200, 200}, serveFile(t, `[`+entries+`]`).statuses(targets...))
+	assert.Equal(t, []int{200, 400, 400}, serveFile(t, `[`+entries+`, {host: h, path: /, response: {status: 404}}]`).statuses(targets...))
+}
+
 func TestARequestThatMiddlewareHandsToAnotherRoutePassesAllItsPolicies(t *testing.T) {
 	g, r := new(countingGuard), new(rig)
 	s, _ := site.New(readEntries(t, withLogin("", perHour(3)+","+perHour(3))), &site.Options{Guard: g})
