@@ -240,6 +240,18 @@ func TestSlashesMayNotChangeTheRoute(t *testing.T) {
 	assert.Equal(t, "canary shop.example/fetch/http://a.example/ for 127.0.0.1", body)
 }
 
+// This is the remedy in docs/upgrading-gateway.md.
+func TestARouteWithTwoSlashesHasToMatchOneToo(t *testing.T) {
+	w := start(t)
+	backends := fmt.Sprintf("backends: [{name: %q, weight: 1}]", w.backend("fetch"))
+	w.apply(w.routes + `- {path: "/old/https://", type: RegexFirst, ` + backends + "}\n" +
+		`- {path: "/fetch/https:/+", type: RegexFirst, ` + backends + "}")
+	res, _ := w.get("/old/https://a.example/")
+	assert.Equal(t, http.StatusBadRequest, res.StatusCode)
+	_, body := w.get("/fetch/https://a.example/")
+	assert.Equal(t, "fetch shop.example/fetch/https://a.example/ for 127.0.0.1", body)
+}
+
 func TestThePrefixOfAnOuterProxyIsPassedOn(t *testing.T) {
 	_, prefix := start(t).get("/api/prefix")
 	assert.Equal(t, "/outer", prefix)

@@ -61,6 +61,16 @@ func manualRows(t *testing.T, page, heading string) (rows [][][]string) {
 	return rows
 }
 
+func TestUpgradingListsEachReleaseInOrder(t *testing.T) {
+	commits := regexp.MustCompile(`\b[0-9a-f]{40}\b`).FindAllString(read(t, ".ci/run"), -1)
+	slices.Reverse(commits)
+	rows := regexp.MustCompile("(?m)^\\| `v.+` \\| (\\w+) \\|$").FindAllStringSubmatch(read(t, "docs/upgrading.md"), -1)
+	require.Len(t, rows, len(commits))
+	for i, row := range rows {
+		assert.Equal(t, commits[i][:7], row[1])
+	}
+}
+
 func TestGuideNamesEveryAction(t *testing.T) {
 	guide := read(t, guidePage)
 	for _, op := range everyop.All() {
