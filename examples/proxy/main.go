@@ -1,6 +1,6 @@
 // Proxy is a reverse proxy with routes, rules and weighted backends from a YAML file.
-// It leaves out backends whose /healthz fails, and reads the file again on SIGHUP.
-// On SIGTERM, it gives open requests 30 seconds to finish.
+// It leaves out backends whose /healthz has no answer or a status of 500 or more.
+// It reads the file again on SIGHUP. On SIGTERM, it gives open requests 30 seconds to finish.
 package main
 
 import (

@@ -21,8 +21,6 @@ import (
 // work that keeps the context also keeps the request from being collected. As after With, the
 // caller has to remove the files of an upload.
 //
-// u must be clean, because [NewProxy] does not clean it again.
-//
 // If r already came from WithInverse, the original client URL is kept. The two
 // results are combined if r's URL has not changed in between, or if the new
 // result is not a prefix replacement (see [rewrite.Result.Splice]).

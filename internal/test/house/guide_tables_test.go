@@ -64,10 +64,15 @@ func manualRows(t *testing.T, page, heading string) (rows [][][]string) {
 func TestUpgradingListsEachReleaseInOrder(t *testing.T) {
 	commits := regexp.MustCompile(`\b[0-9a-f]{40}\b`).FindAllString(read(t, ".ci/run"), -1)
 	slices.Reverse(commits)
-	rows := regexp.MustCompile("(?m)^\\| `v.+` \\| (\\w+) \\|$").FindAllStringSubmatch(read(t, "docs/upgrading.md"), -1)
+	rows := regexp.MustCompile("(?m)^\\| `(v.+)` \\| (\\w+) \\|$").FindAllStringSubmatch(read(t, "docs/upgrading.md"), -1)
 	require.Len(t, rows, len(commits))
 	for i, row := range rows {
-		assert.Equal(t, commits[i][:7], row[1])
+		version, release := row[1], row[2]
+		assert.Equal(t, commits[i][:7], release)
+		if strings.HasPrefix(version, "v0.0.0-") { // a release without a tag
+			assert.Regexp(t, `^v0\.0\.0-\d{14}-`+commits[i][:12]+`$`, version)
+			assert.True(t, i == 0 || version < rows[i-1][1], "%s is out of order", version)
+		}
 	}
 }
 

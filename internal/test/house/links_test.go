@@ -51,13 +51,18 @@ func TestLinksFromDocCommentsToTheManual(t *testing.T) {
 // Releases link to sections of the guide that are now on another page.
 func TestAnchorsOfTheGuideLeadToThePageOnProxies(t *testing.T) {
 	guide := read(t, guidePage)
-	for _, anchor := range []string{
-		"an-application-in-another-process", "a-proxy-with-routes-and-a-canary", "a-canary", "routes-from-a-file",
-		"keep-users-on-their-side-and-raise-the-share", "adjust-the-proxy", "the-scheme-of-a-location",
+	for anchor, section := range map[string]string{
+		"an-application-in-another-process":            "choose-a-handler",
+		"a-proxy-with-routes-and-a-canary":             "choose-a-handler",
+		"a-canary":                                     "a-canary",
+		"keep-users-on-their-side-and-raise-the-share": "keep-users-on-their-side-and-raise-the-share",
+		"routes-from-a-file":                           "routes-from-a-file",
+		"adjust-the-proxy":                             "adjust-the-proxy",
+		"the-scheme-of-a-location":                     "redirects-and-cookies",
 	} {
-		beforeLink := regexp.MustCompile(`<a id="` + anchor + `">[^(]*\(proxies\.md#`)
+		beforeLink := regexp.MustCompile(`<a id="` + anchor + `">[^(]*\(proxies\.md#` + section + `\)`)
 		if !beforeLink.MatchString(guide) {
-			t.Errorf("%s lacks the anchor %s before a link to %s", guidePage, anchor, proxiesPage)
+			t.Errorf("%s lacks the anchor %s before a link to proxies.md#%s", guidePage, anchor, section)
 		}
 	}
 }

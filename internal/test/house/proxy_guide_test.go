@@ -44,12 +44,15 @@ func TestGuideProxiesInOneCall(t *testing.T) {
 }
 
 func TestGuideKeepsClientsBelowThePrefix(t *testing.T) {
-	mux, proxy := http.NewServeMux(), rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
-	mux.Handle("/app/", rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy))
-	assert.Equal(t, "/app/cart?next=%2F", get(mux, "/app/cart?next=%2F").Body.String())
-	for _, target := range []string{"/app/..;/", "/app/..%2F", "/app/admin%2F"} {
-		assert.Equal(t, target, get(proxy, target).Body.String())
-		assert.Equal(t, http.StatusBadRequest, get(mux, target).Code, target)
+	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
+	for target, strictStatus := range map[string]int{
+		"/app/..;/": 400, "/app/..%2F": 400, "/app/admin%2F": 400, "/app/@scope%2Fname": 400,
+		"/app/cart?next=%2F": 200, "/app/admin;x/": 200,
+	} {
+		var handler http.Handler = proxy
+		assert.Equal(t, target, get(handler, target).Body.String())
+		handler = rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy)
+		assert.Equal(t, strictStatus, get(handler, target).Code, target)
 	}
 }
 

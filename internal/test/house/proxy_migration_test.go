@@ -102,11 +102,11 @@ func TestAnAssignedHostBecomesARule(t *testing.T) {
 		{proxy, "/app/login", ""},
 		{rewritehttp.Mount("/app", rewritehttp.Public(proxy, rewrite.MapLocation, rewrite.MapCookiePath)), "/app/login", "/app"},
 	} {
-		mux, handler := http.NewServeMux(), row.handler
+		handler := row.handler
 		program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.SetHost(target.Host)}}, nil)
-		mux.Handle("/app/", rewritehttp.Handler(program, nil, handler)) // the handler from the table
+		handler = rewritehttp.Handler(program, nil, handler)
 
-		header := get(mux, "/app/?to="+row.writes).Header()
+		header := get(handler, "/app/?to="+row.writes).Header()
 		assert.Equal(t, target.Host, header.Get("Seen-Host"), i)
 		assert.Equal(t, row.prefix, header.Get("Seen-Prefix"), i)
 		assert.Equal(t, "http://example.com/app/login", header.Get("Location"), i)

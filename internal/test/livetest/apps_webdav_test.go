@@ -90,7 +90,7 @@ func TestAppsWebDAVBehindTLSNeedsItsTransport(t *testing.T) {
 	assert.Equal(t, http.StatusBadGateway, putAndMove(atRoot, "/app/b.txt"))
 
 	proxy := rewritehttp.NewProxy(target)
-	proxy.Transport = webDAV{rewritehttp.NewProxyTransport()}
+	proxy.Transport = webDAV{proxy.Transport}
 	trusting := httptest.NewServer(rewritehttp.TrustHTTPS(proxy, func(*http.Request) bool { return true }))
 	defer trusting.Close()
 	balancer := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: trusting.Listener.Addr().String()})
@@ -108,11 +108,18 @@ func TestAppsWebDAVStaysBelowThePathOfTheTarget(t *testing.T) {
 
 	target.Path = "/app"
 	proxy := rewritehttp.NewProxy(target)
-	proxy.Transport = webDAV{rewritehttp.NewProxyTransport()}
-	v := visit(t, httptest.NewTLSServer(belowApp(rewritehttp.Mount("/app", proxy))))
-	for _, outside := range []string{"/other/c.txt", "/app/../other/c.txt", "/app//../other/c.txt", "/app/..%2Fother/c.txt"} {
-		assert.Equal(t, http.StatusBadGateway, putAndMove(v, outside), outside)
+	proxy.Transport = webDAV{proxy.Transport}
+	withHost := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/app")}, {Action: rewrite.SetHost(target.Host)}}, nil)
+	for path, front := range map[string]*httptest.Server{
+		"/app/plain.txt": httptest.NewServer(rewritehttp.Mount("/app", proxy)),
+		"/app/tls.txt":   httptest.NewTLSServer(rewritehttp.Mount("/app", proxy)),
+		"/app/host.txt":  httptest.NewTLSServer(rewritehttp.Handler(withHost, nil, proxy)),
+	} {
+		v := visit(t, front)
+		for _, outside := range []string{"/other/c.txt", "/app/../other/c.txt", "/app//../other/c.txt", "/app/..%2Fother/c.txt"} {
+			assert.Equal(t, http.StatusBadGateway, putAndMove(v, outside), outside)
+		}
+		assert.Equal(t, http.StatusCreated, putAndMove(v, path))
+		assert.Equal(t, "text", v.get(path).body)
 	}
-	assert.Equal(t, http.StatusCreated, putAndMove(v, "/app/c.txt"))
-	assert.Equal(t, "text", v.get("/app/c.txt").body)
 }
