@@ -1,5 +1,5 @@
 // Package live finds the real programs, such as nginx, that tests compare with,
-// and addresses for them to listen on.
+// and addresses for them to listen on, and starts them.
 package live
 
 import (

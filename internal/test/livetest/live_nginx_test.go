@@ -15,14 +15,7 @@ import (
 // startNginx runs nginx with servers in its http block.
 func startNginx(t *testing.T, addr, servers string) *server {
 	t.Helper()
-	path := live.Find(t, "nginx", "nginx-light")
-	dir := t.TempDir()
-	config := "daemon off;\nmaster_process off;\npid " + dir + "/pid;\nerror_log stderr;\n" +
-		"events { worker_connections 64; }\nhttp {\naccess_log off;\nserver_names_hash_bucket_size 128;\n"
-	for _, temp := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
-		config += fmt.Sprintf("%s_temp_path %s/%s;\n", temp, dir, temp)
-	}
-	return start(t, addr, dir, config+servers+"}\n", path, "-p", dir, "-c", "%s", "-e", "stderr")
+	return &server{t, addr, live.StartNginx(t, addr, servers, live.Find(t, "nginx", "nginx-light"))}
 }
 
 // nginxRules are pairs of a regular expression and a replacement, as a rewrite

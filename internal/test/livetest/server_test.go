@@ -5,20 +5,18 @@ package livetest
 
 import (
 	"bufio"
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
+
+	"github.com/readdress/readdress/internal/test/live"
 )
 
 // requests is how many requests a server is sent.
@@ -35,12 +33,7 @@ func requests(t *testing.T) int {
 	return n
 }
 
-// attributes are those of a server's process, where there is anything to say.
-var attributes *syscall.SysProcAttr
-
-// patience is how long a server may take to listen, and to answer: a minute is
-// long on the busiest machine, and one that has ended is not waited for.
-const patience = time.Minute
+const patience = live.Patience
 
 // A server is a running program that listens on addr.
 type server struct {
@@ -49,56 +42,10 @@ type server struct {
 	process *os.Process // nil unless it comes from start
 }
 
-// start writes config to a file of dir, runs the program on it until the test
-// ends, and waits until it listens on addr. %s in args is the file.
+// start is live.Start for a server that the test sends requests to.
 func start(t *testing.T, addr, dir, config, path string, args ...string) *server {
 	t.Helper()
-	file := filepath.Join(dir, "server.conf")
-	if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for i := range args {
-		args[i] = strings.ReplaceAll(args[i], "%s", file)
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	cmd := exec.CommandContext(ctx, path, args...)
-	cmd.Dir = dir
-	cmd.SysProcAttr = attributes
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
-	cmd.WaitDelay = 5 * time.Second
-	var output strings.Builder
-	cmd.Stdout, cmd.Stderr = &output, &output
-	if err := cmd.Start(); err != nil {
-		cancel()
-		t.Fatal(err)
-	}
-	ended := make(chan struct{})
-	go func() {
-		cmd.Wait() // an interrupted program may end with any status
-		close(ended)
-	}()
-	t.Cleanup(func() {
-		cancel()
-		<-ended
-		if t.Failed() {
-			t.Logf("%s ended with %v, and printed:\n%s", path, cmd.ProcessState, output.String())
-		}
-	})
-	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
-		conn, err := net.Dial("tcp", addr)
-		if err == nil {
-			conn.Close()
-			return &server{t, addr, cmd.Process}
-		}
-		select {
-		case <-ended:
-		default:
-			if time.Now().Before(deadline) {
-				continue
-			}
-		}
-		t.Fatalf("%s does not listen: %v\n%s", path, err, config)
-	}
+	return &server{t, addr, live.Start(t, addr, dir, config, path, args...)}
 }
 
 // get sends a request, byte for byte, and returns the answer and its body.
