@@ -14,7 +14,7 @@ import (
 // such as "|", makes it discard RawPath and thus decode every %2F.
 func EscapedPath(u *url.URL, target string) string {
 	switch {
-	case u.RawPath != "" && decodesTo(u.RawPath, u.Path):
+	case u.RawPath != "" && DecodesTo(u.RawPath, u.Path):
 		return u.RawPath
 	case u.Path == "":
 		return "/"
@@ -22,7 +22,7 @@ func EscapedPath(u *url.URL, target string) string {
 	case commonClasses(u.Path)&unescapedByte != 0:
 		return u.Path
 	default:
-		if wire, _ := rewrite.ParseTarget("", "", target); hasDefaultEscaping(wire.Path) && decodesTo(wire.Path, u.Path) {
+		if wire, _ := rewrite.ParseTarget("", "", target); hasDefaultEscaping(wire.Path) && DecodesTo(wire.Path, u.Path) {
 			return wire.Path
 		}
 	}
@@ -80,7 +80,7 @@ func SetPath(u *url.URL, escaped string) {
 	if n := strings.Count(escaped, "%"); n > 0 {
 		// Cutting a prefix is the usual case: the old Path then ends in the
 		// new one, which needs no memory of its own.
-		if size := len(escaped) - 2*n; 0 <= size && size <= len(u.Path) && decodesTo(escaped, u.Path[len(u.Path)-size:]) {
+		if size := len(escaped) - 2*n; 0 <= size && size <= len(u.Path) && DecodesTo(escaped, u.Path[len(u.Path)-size:]) {
 			decoded = u.Path[len(u.Path)-size:]
 		} else if d, err := url.PathUnescape(escaped); err == nil {
 			decoded = d
@@ -104,8 +104,8 @@ func escapeIllegal(escaped string) string {
 	return string(out)
 }
 
-// decodesTo reports whether escaped is well-formed and stands for path.
-func decodesTo(escaped, path string) bool {
+// DecodesTo reports whether escaped is well-formed and stands for path.
+func DecodesTo(escaped, path string) bool {
 	for {
 		n := strings.IndexByte(escaped, '%')
 		if n < 0 || n > len(path) || escaped[:n] != path[:n] {

@@ -7,7 +7,7 @@
 //
 // [Handler] does the same for any rules, and [Public] exempts a handler that writes the client's own
 // paths. If the application is another server, [NewProxy] forwards to it, and the manual helps you
-// [choose a handler] for that.
+// [choose a handler] for that. [GuardExcept] and [Guard] put a login in front of a part of it.
 //
 // The other functions are the parts for a proxy or a framework of your own.
 //

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -41,6 +42,9 @@ import (
 // An ordinary request costs one allocation, and one more if next sets a Pattern.
 func Mount(prefix string, next http.Handler, more ...string) http.Handler {
 	program, err := compilePrefix(cmp.Or(prefix, "/"))
+	if isPattern(err) {
+		err = fmt.Errorf("%w; Mount takes a literal prefix, and Handler any rules", err)
+	}
 	if err == nil && next == nil {
 		err = errors.New("the handler is nil")
 	}
@@ -60,9 +64,15 @@ func compilePrefix(prefix string) (*rewrite.Program, error) {
 		return nil, faults[0].Err
 	}
 	if findings := program.Lint(); len(findings) > 0 {
-		return nil, fmt.Errorf("%w; Mount takes a literal prefix, and Handler any rules", findings[0].Err)
+		return nil, findings[0].Err
 	}
 	return program, nil
+}
+
+// isPattern reports whether compilePrefix has refused a prefix such as /app/*.
+func isPattern(err error) bool {
+	_, ok := errors.AsType[*slip.Finding](err)
+	return ok
 }
 
 type mount struct {

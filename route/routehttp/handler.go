@@ -4,10 +4,10 @@ package routehttp
 
 import (
 	"net/http"
-	"reflect"
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/nilcheck"
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -60,8 +60,9 @@ type Options struct {
 // A URL that Input refuses gets 400, as does a request that is too much work for a regular
 // expression. It reaches neither another route nor NotFound.
 //
-// Neither this handler nor a ServeMux takes %2F for a slash, but a file server does, as do many backends
-// of a proxy. If one is beside a guard, set [rewrite.Input].Strict, which refuses /admin%2Fsecret.
+// A route does not protect pages that the handler of an open route can serve too. A file server or the
+// backend of a proxy may find them under /admin%2Fsecret or /Admin/, so put [rewritehttp.GuardExcept]
+// or [rewritehttp.Guard] around such a handler.
 //
 // A proxy other than [rewritehttp.NewProxy] belongs inside [rewritehttp.Mount] or [rewritehttp.Handler],
 // which map its responses back.
@@ -106,16 +107,10 @@ func NewHandler(opts *Options, routes ...route.Route[http.Handler]) (http.Handle
 	if opts.Input != nil {
 		h.input = *opts.Input
 	}
-	if !isNil(opts.NotFound) {
+	if !nilcheck.IsNil(opts.NotFound) {
 		h.notFound = opts.NotFound
 	}
 	return h, nil
-}
-
-// isNil is also true for a nil pointer or function, on which the first request would panic.
-func isNil(h http.Handler) bool {
-	v := reflect.ValueOf(h)
-	return h == nil || (v.Kind() == reflect.Pointer || v.Kind() == reflect.Func) && v.IsNil()
 }
 
 type handler struct {

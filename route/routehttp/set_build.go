@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/internal/inspect/inroute"
+	"github.com/readdress/readdress/internal/nilcheck"
 	"github.com/readdress/readdress/route"
 )
 
@@ -102,7 +103,7 @@ var errNilHandler = errors.New("the handler is nil: give the route one, such as 
 
 func nilHandlers(given []route.Route[http.Handler]) (faults route.RouteErrors) {
 	for i := range given {
-		if isNil(given[i].Value) {
+		if nilcheck.IsNil(given[i].Value) {
 			faults = append(faults, &route.RouteError{Index: i, Field: "Value", Err: errNilHandler})
 		}
 	}

@@ -70,6 +70,10 @@ var importRules = []importRule{
 		fix:    "this test helper compares any handler: keep frameworks in examples/routers",
 	},
 	{
+		pkg: "internal/test/guardtest",
+		fix: "a test helper uses the standard library only: pass in what it needs",
+	},
+	{
 		pkg:    "internal/test/everyop",
 		module: []string{"rewrite"},
 		fix:    "this test helper only lists actions: put the test into the package that it is about",
@@ -128,9 +132,12 @@ var importRules = []importRule{
 		fix:    "this adapter only writes the answer of a list: decide in rewrite/redirect",
 	},
 	{
-		pkg:    "rewrite/rewritehttp",
-		module: []string{"internal/escape", "internal/hostname", "internal/httpcopy", "internal/inspect", "internal/inspect/inrewrite", "rewrite"},
-		fix:    "the net/http adapter knows rewrite and the standard library only",
+		pkg: "rewrite/rewritehttp",
+		module: []string{
+			"internal/escape", "internal/hostname", "internal/httpcopy", "internal/inspect", "internal/inspect/inrewrite",
+			"internal/nilcheck", "internal/placeholder", "internal/slip", "rewrite",
+		},
+		fix: "the net/http adapter knows rewrite and the standard library only",
 	},
 	{
 		pkg:    "rewrite/rewritetest",
@@ -158,7 +165,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/routehttp",
-		module: []string{"internal/escape", "internal/httpcopy", "internal/inspect", "internal/inspect/inroute", "internal/token", "rewrite", "rewrite/rewritehttp", "route"},
+		module: []string{"internal/escape", "internal/httpcopy", "internal/inspect", "internal/inspect/inroute", "internal/nilcheck", "internal/token", "rewrite", "rewrite/rewritehttp", "route"},
 		deny:   []string{"log/...", "os/..."},
 		fix:    "routehttp only routes and rewrites a request: leave picking, proxying and logging to the caller",
 	},

@@ -1,0 +1,122 @@
+package rewritehttp
+
+// Putting a check, such as a login, in front of a part of a backend.
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/readdress/readdress/internal/nilcheck"
+	"github.com/readdress/readdress/internal/placeholder"
+)
+
+// Guard puts check, a middleware such as a login, in front of the paths of next that are at or below one
+// of the prefixes, however a client spells them:
+//
+//	handler = rewritehttp.Mount("/app", rewritehttp.Guard(proxy, requireLogin, "/admin"))
+//
+// A request meets the check when in doubt, and later versions may check more. For the prefix /admin,
+// which is the same as /admin/:
+//
+//	Checked  /admin  /admin/users  /Admin/  /%61dmin/  //admin  /;x/admin  /admin.json  /img/..%2Fa
+//	Passed   /  /administrator  /docs/admin  /@scope%2Fname  /cart;jsessionid=1
+//
+// Prefer [GuardExcept], because Guard cannot know a page's other names, such as /index.php/admin.
+//
+// Put it directly around the proxy, and write the paths that arrive there. Inside a [Mount], they lack
+// the mount's prefix. The path of a proxy's target is added later, and Forward rules run later too.
+// The manual has [more advice].
+//
+// Guard calls check(next) once, and gives each request either to the result or to next. It changes and
+// refuses nothing, does not allocate, and takes time linear in the path for each prefix.
+//
+// It panics if next, check or the result of check is nil, if there is no prefix, or if one is empty or
+// would make Mount panic, as /admin/* does. It also panics for a prefix that has ";", or that has or needs
+// an escape, such as /café, because servers accept too many spellings of those.
+//
+// [more advice]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#guard-a-part-of-a-backend
+func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ...string) http.Handler {
+	guarded, err := parseGuardedPrefixes(prefixes)
+	if err != nil {
+		panic(fmt.Errorf("rewritehttp: Guard: %w", err))
+	}
+	return newGuard("Guard", next, check, guarded.exempts)
+}
+
+// GuardExcept puts check, a middleware such as a login, in front of all paths of next but the open ones:
+//
+//	handler = rewritehttp.GuardExcept(proxy, requireLogin, "/{$}", "/login", "/static/")
+//
+// As in a ServeMux, a path that ends in a slash opens everything below it, and /{$} at the end opens only
+// the path with that slash. Only the listed spelling is open, and a listed /café stands for /caf%C3%A9.
+// A request meets the check when in doubt, and later versions may check more. For the list above:
+//
+//	Checked  /admin  /login/  /Login  /static  /%73tatic/a  /static%2Fa  /static/..;/admin
+//	Passed   /  /?page=2  /login  /static/  /static/a%2Fb
+//
+// Place it as described for [Guard]. Requests for open paths skip the check, so if that sets a header
+// such as X-User, remove the client's own further out.
+//
+// GuardExcept calls check(next) once, and gives each request either to the result or to next. It changes
+// and refuses nothing, does not allocate, and takes time linear in the path and the list.
+//
+// It panics if next, check or the result of check is nil, or if a path is empty or would make [Mount] panic,
+// apart from a final /{$}. It also panics for "/", and for a list such as "/app/" and "/app/login", whose
+// first path opens more than its author can have meant. Write /{$} or /app/{$} for a front page.
+func GuardExcept(next http.Handler, check func(http.Handler) http.Handler, open ...string) http.Handler {
+	paths, err := parseOpenPaths(open)
+	if err != nil {
+		panic(fmt.Errorf("rewritehttp: GuardExcept: %w", err))
+	}
+	return newGuard("GuardExcept", next, check, paths.exempts)
+}
+
+// newGuard returns a handler that checks all requests but those that are certainly exempt. Its panics
+// name the function that was called.
+func newGuard(function string, next http.Handler, check func(http.Handler) http.Handler, exempts func(*http.Request) bool) http.Handler {
+	checked, err := applyCheck(check, next)
+	if err != nil {
+		panic(fmt.Errorf("rewritehttp: %s: %w", function, err))
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if mayLeadAnywhere(r) || !exempts(r) {
+			checked.ServeHTTP(w, r)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+func applyCheck(check func(http.Handler) http.Handler, next http.Handler) (http.Handler, error) {
+	if nilcheck.IsNil(next) {
+		return nil, errors.New("the handler is nil: pass the one to protect, such as a proxy")
+	}
+	if check == nil {
+		return nil, errors.New("check is nil: pass a middleware, such as one that requires a login")
+	}
+	checked := check(next)
+	if nilcheck.IsNil(checked) {
+		return nil, errors.New("check has returned nil: return a handler that calls the given one for the requests that may pass")
+	}
+	return checked, nil
+}
+
+// faultOfLiteralPath says why Mount would refuse a path, in words that follow the quoted path, or returns
+// "". It leaves out the remedy, which would be one for rules.
+func faultOfLiteralPath(path string) string {
+	if path == "" || path[0] != '/' {
+		return "does not begin with a slash"
+	}
+	_, err := compilePrefix(path)
+	if err == nil {
+		return ""
+	}
+	if at, ok := errors.AsType[*placeholder.Error](err); ok {
+		return fmt.Sprintf("has %s at offset %d", at.Found, at.Offset)
+	}
+	if isPattern(err) {
+		return "is written as a pattern"
+	}
+	return "is invalid (" + err.Error() + ")"
+}

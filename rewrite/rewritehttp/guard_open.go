@@ -1,0 +1,103 @@
+package rewritehttp
+
+// The open paths of GuardExcept.
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/httpcopy"
+)
+
+type openPath struct {
+	text       string // as it was listed
+	escaped    string // without {$}
+	opensBelow bool
+
+	// decoded is the URL.Path of a request in this spelling, if package url gives that no RawPath, and is
+	// otherwise empty. Comparing it saves the allocation of URL.EscapedPath.
+	decoded string
+}
+
+type openPaths []openPath
+
+func parseOpenPaths(texts []string) (openPaths, error) {
+	var paths openPaths
+	for _, text := range texts {
+		p, err := parseOpenPath(text)
+		if err != nil {
+			return nil, err
+		}
+		paths = append(paths, p)
+	}
+	return paths, paths.checkNesting()
+}
+
+func parseOpenPath(text string) (openPath, error) {
+	if text == "/" {
+		return openPath{}, errors.New(`the path "/" would open everything: write /{$} for the front page alone`)
+	}
+	literal := text
+	if strings.HasSuffix(text, "/{$}") {
+		literal = strings.TrimSuffix(text, "{$}")
+	}
+	if fault := faultOfLiteralPath(literal); fault != "" {
+		return openPath{}, fmt.Errorf("the path %.128q %s: write a literal path, such as /login for one page, "+
+			"/static/ for everything below that, or /{$} for the front page", text, fault)
+	}
+	p := openPath{text: text, escaped: string(escape.AppendPath(nil, literal)), opensBelow: strings.HasSuffix(text, "/")}
+	var parsed url.URL
+	httpcopy.SetPath(&parsed, p.escaped)
+	if parsed.RawPath == "" {
+		p.decoded = parsed.Path
+	}
+	return p, nil
+}
+
+// checkNesting refuses a path that another one opens already. Their author has taken /app/ for one page.
+func (paths openPaths) checkNesting() error {
+	folders := make(map[string]string) // from the escaped path to the listed one
+	for _, p := range paths {
+		if p.opensBelow {
+			folders[p.escaped] = p.text
+		}
+	}
+	for _, p := range paths {
+		end := 0
+		for segment := range strings.SplitAfterSeq(p.escaped, "/") {
+			end += len(segment)
+			folder, isListed := folders[p.escaped[:end]]
+			isItself := p.opensBelow && end == len(p.escaped)
+			if isListed && !isItself {
+				return fmt.Errorf("the path %.128q opens everything below it, including %.128q: "+
+					"write %.128q for that page alone, or else remove the longer path", folder, p.text, folder+"{$}")
+			}
+		}
+	}
+	return nil
+}
+
+func (paths openPaths) exempts(r *http.Request) bool {
+	for _, p := range paths {
+		if p.opens(r.URL) {
+			return true
+		}
+	}
+	return false
+}
+
+// opens does not call u.EscapedPath, which turns /static%2Fa| into /static/a%7C. A proxy keeps that %2F.
+func (p openPath) opens(u *url.URL) bool {
+	if u.RawPath != "" {
+		return p.matches(u.RawPath, p.escaped)
+	}
+	return p.decoded != "" && p.matches(u.Path, p.decoded)
+}
+
+func (p openPath) matches(path, listed string) bool {
+	return path == listed || p.opensBelow && strings.HasPrefix(path, listed)
+}

@@ -1,0 +1,129 @@
+package rewritehttp
+
+// The prefixes of Guard, and the paths that a server might read as one of them.
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/escape"
+)
+
+// A guardedPrefix is ASCII in lower case.
+type guardedPrefix struct {
+	whole  string // without a final slash
+	ending string // its last segment, or the last maxEnding bytes of that
+}
+
+// maxEnding bounds the work of a search for each byte of a path. A shorter ending can only match more.
+const maxEnding = 32
+
+type guardedPrefixes []guardedPrefix
+
+func parseGuardedPrefixes(texts []string) (guardedPrefixes, error) {
+	if len(texts) == 0 {
+		return nil, errors.New("there is no prefix: name one, such as /admin, or use GuardExcept to check every path")
+	}
+	var prefixes guardedPrefixes
+	for _, text := range texts {
+		if fault := faultOfLiteralPath(text); fault != "" {
+			return nil, fmt.Errorf("the prefix %.128q %s: write a literal path such as /admin, which also guards everything below it", text, fault)
+		}
+		needsEscape := string(escape.AppendPath(nil, text)) != text
+		if needsEscape || strings.ContainsAny(text, "%;") {
+			return nil, fmt.Errorf(`the prefix %.128q has ";", or has or needs an escape, so it has too many spellings: `+
+				"guard a shorter prefix, or list the open paths with GuardExcept", text)
+		}
+		whole := strings.ToLower(strings.TrimSuffix(text, "/"))
+		lastSegment := strings.LastIndexByte(whole, '/') + 1
+		prefixes = append(prefixes, guardedPrefix{whole, whole[max(lastSegment, len(whole)-maxEnding):]})
+	}
+	return prefixes, nil
+}
+
+func (prefixes guardedPrefixes) exempts(r *http.Request) bool {
+	for _, p := range prefixes {
+		if p.mayCover(r.URL.Path) {
+			return false
+		}
+	}
+	return true
+}
+
+// mayCover reports whether some server might read a decoded path as p, or as below it. It predicts no server,
+// but relies on what all have in common: with no ".." to follow, a plain segment stays what and where it is.
+func (p guardedPrefix) mayCover(path string) bool {
+	if beginsWithName(path, p.whole) {
+		return true
+	}
+	rest := fromFirstOtherSegment(path, p.whole)
+	segment, _, _ := strings.Cut(rest, "/")
+	if !mayBeDroppedOrDivided(segment) {
+		return false
+	}
+	maySpellAnything := strings.Contains(rest, "%") // to a server that decodes it again
+	return maySpellAnything || containsName(rest, p.ending)
+}
+
+// mayBeDroppedOrDivided reports whether some server takes a segment for another one, for none, or for several.
+func mayBeDroppedOrDivided(segment string) bool {
+	var (
+		mayBeMerged      = segment == ""                   // as by nginx, and //x can also be read as a host
+		mayLoseDots      = strings.HasSuffix(segment, ".") // "." is resolved, and Windows reads "app." as "app"
+		mayBeTrimmed     = strings.Contains(segment, " ")  // as by Windows, and by Spring's older matcher
+		mayHaveParameter = strings.Contains(segment, ";")  // which Tomcat removes
+		mayHaveSeparator = strings.Contains(segment, `\`)  // for Windows, and for the URL parsers of Node.js
+		mayBeDecoded     = strings.Contains(segment, "%")  // again, as behind a second proxy
+	)
+	return mayBeMerged || mayLoseDots || mayBeTrimmed || mayHaveParameter || mayHaveSeparator || mayBeDecoded
+}
+
+// fromFirstOtherSegment returns path from the first segment on in which it differs from prefix.
+func fromFirstOtherSegment(path, prefix string) string {
+	for segment := range strings.SplitAfterSeq(prefix, "/") {
+		rest, isSame := cutFolded(path, segment)
+		if !isSame || !strings.HasSuffix(segment, "/") { // the last one differs in what follows it
+			break
+		}
+		path = rest
+	}
+	return path
+}
+
+func containsName(text, name string) bool {
+	for i := range text {
+		if beginsWithName(text[i:], name) {
+			return true
+		}
+	}
+	return false
+}
+
+// beginsWithName reports whether text begins with name, and not with a longer one such as name-2. Anything
+// else may end the name for some server: Rails reads /admin.json as /admin, and Tomcat does so with /admin;x.
+func beginsWithName(text, name string) bool {
+	rest, ok := cutFolded(text, name)
+	return ok && (rest == "" || !continuesName(rest[0]))
+}
+
+func continuesName(c byte) bool {
+	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || c == '-' || c == '_'
+}
+
+// cutFolded is strings.CutPrefix for a prefix of ASCII in lower case, and a text in any case. Going through
+// the upper case covers the servers that compare in either: Fastify can read the Kelvin sign as "k", and
+// the upper case of the long s is "S".
+func cutFolded(text, prefix string) (rest string, ok bool) {
+	for i := range len(prefix) {
+		c, width := utf8.DecodeRuneInString(text)
+		if unicode.ToLower(unicode.ToUpper(c)) != rune(prefix[i]) {
+			return "", false
+		}
+		text = text[width:]
+	}
+	return text, true
+}
