@@ -46,14 +46,36 @@ func TestGuideProxiesInOneCall(t *testing.T) {
 func TestGuideKeepsClientsBelowThePrefix(t *testing.T) {
 	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
 	for target, strictStatus := range map[string]int{
-		"/app/..;/": 400, "/app/..%2F": 400, "/app/admin%2F": 400, "/app/@scope%2Fname": 400,
-		"/app/cart?next=%2F": 200, "/app/admin;x/": 200,
+		"/app/..;/": 400, "/app/..%2F": 400, "/app/@scope%2Fname": 400, "/app/cart?next=%2F": 200,
 	} {
 		var handler http.Handler = proxy
 		assert.Equal(t, target, get(handler, target).Body.String())
 		handler = rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy)
 		assert.Equal(t, strictStatus, get(handler, target).Code, target)
 	}
+}
+
+func TestGuideGuardsAPartOfABackend(t *testing.T) {
+	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
+	requireLogin := func(http.Handler) http.Handler { return http.RedirectHandler("/login", http.StatusFound) }
+	var handler http.Handler
+
+	handler = rewritehttp.GuardExcept(proxy, requireLogin, "/{$}", "/login", "/static/")
+	assert.Equal(t, "/login", follow(handler, "/admin/"))
+	assert.Equal(t, "/static/a%2Fb", get(handler, "/static/a%2Fb").Body.String())
+
+	handler = rewritehttp.Mount("/app", rewritehttp.Guard(proxy, requireLogin, "/admin"))
+	for _, target := range []string{"/app/admin/", "/app/Admin/", "/app/admin%2F", "/app/admin;x/"} {
+		assert.Equal(t, "/app/login", follow(handler, target), target)
+	}
+	assert.Equal(t, "/index.php/admin", get(handler, "/app/index.php/admin").Body.String())
+
+	withOuterPrefix := rewritehttp.Mount("/app", rewritehttp.Guard(proxy, requireLogin, "/app/admin"))
+	assert.Equal(t, "/admin/", get(withOuterPrefix, "/app/admin/").Body.String())
+
+	program := rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.ReplacePathPrefix("/staff", "/admin")}}, nil)
+	withForwardRule := rewritehttp.Handler(program, nil, rewritehttp.Guard(proxy, requireLogin, "/admin"))
+	assert.Equal(t, "/admin/", get(withForwardRule, "/staff/").Body.String())
 }
 
 func TestGuideHasACanary(t *testing.T) {
