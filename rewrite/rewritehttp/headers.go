@@ -25,6 +25,9 @@ import (
 // more names further headers to map: Link, or any header whose value is a URL,
 // such as HX-Redirect. Early hints bypass ModifyResponse and are not mapped.
 //
+// If a response has X-Content-Type-Options: nosniff and no Content-Type, and net/http would guess one from
+// its body, it gets an empty type instead. Otherwise a file that a user has uploaded could become text/html.
+//
 // [NewProxy] has this function already. A proxy that you build by hand needs it even inside a mount if
 // a backend sets a cookie as it upgrades a connection, since that header passes no writer. If such a proxy
 // calls ProxyRequest.SetURL, and its backend builds redirects from X-Forwarded-Host, as Flask does, give
@@ -40,6 +43,7 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 	}
 	headers := mappedHeaders(more)
 	return func(res *http.Response) error {
+		preventSniffing(res)
 		headers.apply(res.Header, nil, inProxy, func() rewrite.Inverse { return inverse(res) })
 		if res.StatusCode == http.StatusSwitchingProtocols && res.Request != nil {
 			mapForOuterMounts(res)

@@ -89,7 +89,8 @@ import (
 // It is mapped back by [ModifyResponse] with [Inverse]. That also recognizes a host name of the request
 // with target's port, as nginx writes it, unless the port is 80 or 443. Inside a mount, it recognizes the
 // client's host as well. Outside one, if a backend builds redirects from X-Forwarded-Host, set its Host
-// at AfterLocation and not at Forward, so that the two headers agree.
+// at AfterLocation and not at Forward, so that the two headers agree. ModifyResponse also keeps net/http
+// from guessing a Content-Type against the backend's nosniff.
 //
 // If there is no response, the client gets the text of one of these statuses:
 //

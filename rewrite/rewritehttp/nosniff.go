@@ -1,0 +1,38 @@
+package rewritehttp
+
+// Keeping net/http from guessing a type where the backend has forbidden that.
+
+import (
+	"net/http"
+	"strings"
+)
+
+// preventSniffing gives res an empty Content-Type if a guess could turn an upload into a page. A nil value,
+// which would do in a handler, is lost when httputil copies the header.
+func preventSniffing(res *http.Response) {
+	if forbidsSniffing(res.Header) && wouldBeSniffed(res) {
+		res.Header["Content-Type"] = []string{""}
+	}
+}
+
+// forbidsSniffing reads only the first option, as browsers do.
+func forbidsSniffing(header http.Header) bool {
+	options := header["X-Content-Type-Options"]
+	if len(options) == 0 {
+		return false
+	}
+	first, _, _ := strings.Cut(options[0], ",")
+	return strings.EqualFold(strings.Trim(first, " \t"), "nosniff")
+}
+
+// wouldBeSniffed reports whether the server of net/http would guess a type for res. Other responses stay
+// as they are, because the empty type of a 304 or of an answer to HEAD could replace one in a cache.
+func wouldBeSniffed(res *http.Response) bool {
+	var (
+		hasType    = len(res.Header["Content-Type"]) > 0
+		isEncoded  = res.Header.Get("Content-Encoding") != ""
+		allowsBody = res.StatusCode >= http.StatusOK && res.StatusCode != http.StatusNoContent && res.StatusCode != http.StatusNotModified
+		isEmpty    = res.Header.Get("Content-Length") == "0" || res.Request != nil && res.Request.Method == http.MethodHead
+	)
+	return !hasType && !isEncoded && allowsBody && !isEmpty
+}

@@ -1,0 +1,92 @@
+package rewritehttp_test
+
+import (
+	"cmp"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+// frontOf starts a server for h, which speaks HTTP/2 if asked to.
+func frontOf(t *testing.T, h http.Handler, http2 bool) *httptest.Server {
+	front := httptest.NewUnstartedServer(h)
+	front.EnableHTTP2 = http2
+	front.StartTLS()
+	t.Cleanup(front.Close)
+	return front
+}
+
+// backendOf starts a server for h, and returns its URL.
+func backendOf(t *testing.T, h http.HandlerFunc) *url.URL {
+	backend := httptest.NewServer(h)
+	t.Cleanup(backend.Close)
+	return &url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}
+}
+
+func TestNewProxyGuessesNoTypeAgainstNosniff(t *testing.T) {
+	const options, page = "X-Content-Type-Options", "<html><script>alert(1)</script>"
+	nosniff, empty, guessed := []string{"nosniff"}, []string{""}, []string{"text/html; charset=utf-8"}
+	cases := map[string]struct {
+		method string
+		status int
+		header http.Header
+		want   []string
+	}{
+		"untyped":       {header: http.Header{options: nosniff}, want: empty},
+		"an-error":      {status: 404, header: http.Header{options: nosniff}, want: empty},
+		"first-option":  {header: http.Header{options: {"NoSniff\t, other", "other"}}, want: empty},
+		"second-option": {header: http.Header{options: {"other, nosniff", "nosniff"}}, want: guessed},
+		"no-option":     {want: guessed},
+		"typed":         {header: http.Header{options: nosniff, "Content-Type": {"image/png"}}, want: []string{"image/png"}},
+		"encoded":       {header: http.Header{options: nosniff, "Content-Encoding": {"br"}}},
+		"no-bytes":      {header: http.Header{options: nosniff, "Content-Length": {"0"}}},
+		"no-content":    {status: 204, header: http.Header{options: nosniff}},
+		"not-modified":  {status: 304, header: http.Header{options: nosniff}},
+		"head":          {method: "HEAD", header: http.Header{options: nosniff}},
+	}
+	target := backendOf(t, func(w http.ResponseWriter, r *http.Request) {
+		c := cases[r.URL.Path[1:]]
+		w.Header()["Content-Type"] = nil
+		maps.Copy(w.Header(), c.header)
+		w.WriteHeader(cmp.Or(c.status, http.StatusOK))
+		io.WriteString(w, page)
+	})
+	withAlias := rewritehttp.NewProxy(target)
+	withAlias.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+		return rewritehttp.Inverse(res.Request, "shop.example:8080")
+	})
+	for _, front := range []*httptest.Server{
+		frontOf(t, rewritehttp.Mount("/app", rewritehttp.NewProxy(target)), false),
+		frontOf(t, rewritehttp.Mount("/app", withAlias), true),
+	} {
+		for name, c := range cases {
+			r, err := http.NewRequest(c.method, front.URL+"/app/"+name, nil)
+			require.NoError(t, err)
+			res, err := front.Client().Do(r)
+			require.NoError(t, err, name)
+			res.Body.Close()
+			assert.Equal(t, c.want, res.Header["Content-Type"], "%s over %s", name, res.Proto)
+		}
+	}
+}
+
+// The upgrade page says so.
+func TestAPresetTypeGainsAnEmptySecondValue(t *testing.T) {
+	proxy := rewritehttp.NewProxy(backendOf(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header()["Content-Type"], w.Header()["X-Content-Type-Options"] = nil, []string{"nosniff"}
+		io.WriteString(w, "{}")
+	}))
+	w := httptest.NewRecorder()
+	w.Header().Set("Content-Type", "application/json")
+	proxy.ServeHTTP(w, read(t, "GET /"))
+	assert.Equal(t, []string{"application/json", ""}, w.Header()["Content-Type"])
+}
