@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httputil"
+	"sync/atomic"
 )
 
 // wrapBody gives pr.Out the body that suits the client's protocol.
@@ -16,7 +17,7 @@ func wrapBody(pr *httputil.ProxyRequest) {
 	switch {
 	case body == nil, body == http.NoBody:
 	case pr.In.ProtoMajor >= 2:
-		pr.Out.Body = http2Body{Reader: body, Closer: pr.In.Body}
+		pr.Out.Body = &http2Body{reader: body, client: pr.In.Body}
 	case !isBuffered:
 		pr.Out.Body = &http1Body{ReadCloser: body, length: pr.Out.ContentLength}
 	}
@@ -25,9 +26,31 @@ func wrapBody(pr *httputil.ProxyRequest) {
 // An http2Body lets the transport close the client's body. httputil prevents that, because closing blocks
 // in HTTP/1. But only that ends a read from a silent client, for which the transport waits, so a gRPC
 // stream would hang whenever its server ends first.
+//
+// Closing takes effect only with the first read. A transport also closes the body after a failed dial, and
+// the caller may then give the request to another backend.
 type http2Body struct {
-	io.Reader
-	io.Closer
+	reader io.Reader
+	client io.Closer
+
+	// The two methods can run at once. Each sets its flag before it reads the other, so one of them sees both.
+	hasBeenRead, isClosed atomic.Bool
+}
+
+func (b *http2Body) Read(p []byte) (int, error) {
+	b.hasBeenRead.Store(true)
+	if b.isClosed.Load() {
+		b.client.Close() // the read then reports that
+	}
+	return b.reader.Read(p)
+}
+
+func (b *http2Body) Close() error {
+	b.isClosed.Store(true)
+	if !b.hasBeenRead.Load() {
+		return nil
+	}
+	return b.client.Close()
 }
 
 // An http1Body remembers its end. The transport reads once more after the last byte, and the server closes

@@ -5,11 +5,16 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
+	"net/url"
 	"strings"
 	"testing"
 	"testing/iotest"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
 // The transport here reads some bytes, and then again after the server has closed the body.
@@ -51,4 +56,44 @@ func TestNewProxyLeavesABufferedBodySeekable(t *testing.T) {
 	}{strings.NewReader("12345"), in.Body}
 	newProxy("http://web", nil).Rewrite(&httputil.ProxyRequest{In: in, Out: out})
 	assert.Implements(t, (*io.Seeker)(nil), out.Body)
+}
+
+func TestASecondBackendGetsTheBodyAfterAFailedDial(t *testing.T) {
+	down := &url.URL{Scheme: "http", Host: live.ReserveAddr(t)}
+	second := rewritehttp.NewProxy(backendOf(t, func(w http.ResponseWriter, r *http.Request) { io.Copy(w, r.Body) }))
+	failingOver := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		first := rewritehttp.NewProxy(down)
+		first.ErrorHandler = func(http.ResponseWriter, *http.Request, error) { second.ServeHTTP(w, r) }
+		first.ServeHTTP(w, r)
+	})
+	for _, http2 := range []bool{false, true} {
+		front := frontOf(t, failingOver, http2)
+		res, err := front.Client().Post(front.URL, "text/plain", strings.NewReader("one book"))
+		require.NoError(t, err)
+		body, err := io.ReadAll(res.Body)
+		res.Body.Close()
+		require.NoError(t, err)
+		assert.Equal(t, "one book", string(body), res.Proto)
+	}
+}
+
+// The client here stays silent, so a read ends only if its body is closed.
+func TestClosingEndsAReadFromAnHTTP2Client(t *testing.T) {
+	for _, closesFirst := range []bool{false, true} {
+		silent, client := io.Pipe()
+		in := httptest.NewRequest("POST", "/", silent)
+		in.ProtoMajor = 2
+		out := in.Clone(t.Context())
+		newProxy("http://web", nil).Rewrite(&httputil.ProxyRequest{In: in, Out: out})
+		if closesFirst {
+			out.Body.Close()
+		} else {
+			go func() {
+				io.WriteString(client, "a") // which returns once it has been read
+				out.Body.Close()
+			}()
+		}
+		_, err := io.ReadAll(out.Body)
+		assert.ErrorIs(t, err, io.ErrClosedPipe)
+	}
 }
