@@ -82,11 +82,31 @@ func (m *Mount) IsLatestRewrite(rec *Record) bool {
 }
 
 // SentURL returns the URL in the client's request line, which outer handlers may have rewritten since.
-// A redirect takes its query from there, because an outer rule may have added a secret.
+// Without a request line, it returns the URL that r had in front of all mounts.
 func SentURL(r *http.Request) rewrite.URL {
+	r = beforeMounts(r)
+	u, _ := rewrite.ParseTarget("", "", cmp.Or(r.RequestURI, r.URL.RequestURI())) // it has been accepted before
+	return u
+}
+
+// URLForRedirect is like SentURL, but its query is the client's even under CGI, FastCGI and Lambda, which
+// leave RequestURI empty. An outer rule may have added a secret, which a Location must not show.
+//
+// A guard cannot rely on that query, because r may merely share the context of the recorded request.
+func URLForRedirect(r *http.Request) rewrite.URL {
+	u, first := SentURL(r), RecordOf(r).First()
+	if first == nil || first.IsOfMount() { // whose original request SentURL has read
+		return u
+	}
+	if beforeMounts(r).RequestURI == "" && first.request.RequestURI == "" {
+		u.RawQuery, u.ForceQuery = first.Client.RawQuery, first.Client.ForceQuery
+	}
+	return u
+}
+
+func beforeMounts(r *http.Request) *http.Request {
 	for m := RecordOf(r).Mount(); m != nil; m = m.Earlier().Mount() {
 		r = m.Original
 	}
-	u, _ := rewrite.ParseTarget("", "", cmp.Or(r.RequestURI, r.URL.RequestURI())) // it has been accepted before
-	return u
+	return r
 }

@@ -123,7 +123,7 @@ func withOneSlash(r *http.Request, path string, cut int) string {
 	if rest != "" && !strings.HasPrefix(rest, "//") {
 		return ""
 	}
-	target, sent := prefix+"/"+strings.TrimLeft(rest, "/"), httpcopy.SentURL(r)
+	target, sent := prefix+"/"+strings.TrimLeft(rest, "/"), httpcopy.URLForRedirect(r)
 	if sent.Path == target || rest == "" && strings.HasSuffix(sent.Path, "/") {
 		return ""
 	}

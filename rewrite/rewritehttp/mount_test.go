@@ -95,10 +95,35 @@ func TestMountNeverRedirectsToTheClientsOwnURL(t *testing.T) {
 
 func TestMountDoesNotShowWhatAnOuterRuleHasAddedToTheQuery(t *testing.T) {
 	mount, secret := rewritehttp.Mount("/app", showURI), rewrite.SetQuery("key", "secret")
-	for _, h := range []http.Handler{behindRules(mount, secret), rewritehttp.Handler(rules(secret), nil, mount)} {
-		assert.Equal(t, "307 /app/", outcome(h, read(t, "GET /app")))
-		assert.Equal(t, "307 /app/x?a=1", outcome(h, read(t, "GET /app//x?a=1")))
+	for _, h := range []http.Handler{
+		behindRules(mount, secret),
+		rewritehttp.Handler(rules(secret), nil, mount),
+		behindRules(rewritehttp.Mount("/", behindRules(mount, secret)), secret),
+	} {
+		asCGI := editing(h, func(r *http.Request) { r.RequestURI = "" })
+		for _, h := range []http.Handler{h, asCGI} {
+			assert.Equal(t, "307 /app/", outcome(h, read(t, "GET /app")))
+			assert.Equal(t, "307 /app/?", outcome(h, read(t, "GET /app?")))
+			assert.Equal(t, "307 /app/x?a=1", outcome(h, read(t, "GET /app//x?a=1")))
+		}
 	}
+}
+
+// A handler of batches makes requests of its own, with the context of the client's.
+func TestARequestThatSharesAContextKeepsItsOwnQuery(t *testing.T) {
+	batch := func(next http.Handler, target, requestURI string) http.Handler {
+		return behindRules(http.HandlerFunc(func(w http.ResponseWriter, outer *http.Request) {
+			r := read(t, "GET "+target).WithContext(outer.Context())
+			r.RequestURI = requestURI
+			next.ServeHTTP(w, r)
+		}), rewrite.AddQuery("v", "2"))
+	}
+	mount, ofCGI := rewritehttp.Mount("/app", showURI), read(t, "GET /batch?n=2")
+	ofCGI.RequestURI = ""
+	assert.Equal(t, "307 /app/?a=1", outcome(batch(mount, "/app?a=1", ""), read(t, "GET /batch?n=2")))
+	assert.Equal(t, "307 /app/?a=1", outcome(batch(mount, "/app?a=1", "/app?a=1"), ofCGI))
+	guarded := parsing(newProxy("http://web", showTarget))
+	assert.Equal(t, "shop.example/x", outcome(batch(guarded, "/x?x=1;admin=1", ""), ofCGI))
 }
 
 func TestHandlerGivesAMountAnotherPolicy(t *testing.T) {

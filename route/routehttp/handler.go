@@ -218,7 +218,7 @@ func (methods allowOnly) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 type redirectTo string
 
 func (path redirectTo) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	target := httpcopy.SentURL(r)
+	target := httpcopy.URLForRedirect(r)
 	target.Path = string(path)
 	w.Header().Set("Location", target.Location())
 	w.WriteHeader(http.StatusTemporaryRedirect)

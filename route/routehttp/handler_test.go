@@ -156,6 +156,13 @@ func TestRedirectsBehindARewrite(t *testing.T) {
 	secret := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.AddQuery("key", "secret")}}, nil)
 	h := rewritehttp.Handler(secret, nil, rewritehttp.Mount("/app", newHandler(t, nil, on("/dir/")...)))
 	assertAnswers(t, h, map[string]string{"GET /app/dir?a=1": "307 /app/dir/?a=1", "GET /app/dir//x": "307 /app/dir/x"})
+
+	behindRule := rewritehttp.Middleware(secret, rewrite.AfterLocation, nil, newHandler(t, nil, on("/dir/")...))
+	asCGI := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.RequestURI = ""
+		behindRule.ServeHTTP(w, r)
+	})
+	assertAnswers(t, asCGI, map[string]string{"GET /dir?a=1": "307 /dir/?a=1", "GET /dir//x": "307 /dir/x"})
 }
 
 func TestOptionsOfAHandler(t *testing.T) {
