@@ -27,6 +27,7 @@ func TestHiddenDotsNeedAsManyPlainSegments(t *testing.T) {
 		"/a?b=/..%2F..%2F":        true,
 		"/..%2Fsecret":            false,
 		"/%2e%2E%2fsecret":        false,
+		"/%2E%2E%2Fsecret":        false,
 		"/..;/secret":             false,
 		"/..%3Bx/secret":          false,
 		`/..\secret`:              false,

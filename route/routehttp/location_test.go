@@ -30,6 +30,11 @@ func TestTheUpstreamsOwnPathNeedsTheSameRoute(t *testing.T) {
 		require.NoError(t, err)
 		got, _ := rewritehttp.Inverse(r).Location(own)
 		assert.Equal(t, c.want, got, name)
+
+		u, err := rewritehttp.URL(r)
+		require.NoError(t, err)
+		got, _ = rewritehttp.Inverse(rewritehttp.WithInverse(r, u, u, rewrite.Result{})).Location(own)
+		assert.Equal(t, c.want, got, "%s, behind a later rewrite", name)
 	}
 }
 
