@@ -57,15 +57,9 @@ import (
 //
 // # Behind a parsed form
 //
-// A guard that calls FormValue or ParseForm does not see the pairs that package url cannot parse, such as
-// x=1;admin=1. If the form has been parsed and the client's query has such a pair, the backend gets what
-// httputil leaves of the rewritten query: the pairs that do parse, sorted and escaped anew. The proxy cannot
-// know of a guard that calls URL.Query, or that parses a copy of the request which it does not pass on.
-//
-// Behind a parsed form, a query is refused if it has more pairs than package url parses, before or after any
-// rules. That limit is 10,000 by default. It is also refused if a [rewrite.RewriteURL] behind the guard has
-// escaped the value of a pair that does not parse, as in turning ?id=7; into /users/7%3B. The proxy cannot
-// notice that after [Rewrite], [Apply] or [With], which record nothing.
+// A form lacks the pairs that package url cannot parse, such as x=1;admin=1, so a guard that reads it has to
+// call ParseForm first, and refuse the request if that fails. Otherwise the proxy may drop pairs, sorting
+// and escaping the rest anew, or answer 400, but it does not notice every pair that the guard has missed.
 //
 // Parsing also consumes a body that is a form, so the guard has to put that back, as for any proxy.
 //

@@ -66,6 +66,7 @@ func hasTooManyPairs(queries ...string) bool {
 
 // mayHaveEscapedPair reports whether a template may have taken its value from a pair that does not parse.
 // RewriteURL removes the pair and escapes the value, so ?id=7; can become /users/7%3B, which nothing drops.
+// It misses a template that keeps the pair, and takes actions such as LowerPath and SetPath for templates.
 func mayHaveEscapedPair(rec *httpcopy.Record) bool {
 	_, _, isWithoutTemplate := rec.Result.Splice()
 	if isWithoutTemplate {
