@@ -76,7 +76,9 @@ func ExampleTrustHTTPS() {
 	balancers := netip.MustParsePrefix("192.0.2.0/24")
 	isHTTPS := func(r *http.Request) bool {
 		peer, err := netip.ParseAddrPort(r.RemoteAddr)
-		return err == nil && balancers.Contains(peer.Addr()) && r.Header.Get("X-Forwarded-Proto") == "https"
+		fromBalancer := err == nil && balancers.Contains(peer.Addr())
+		proto := r.Header.Get("X-Forwarded-Proto")
+		return fromBalancer && (proto == "https" || proto == "wss") // Traefik sends wss for a WebSocket
 	}
 	app := http.RedirectHandler("http://example.com/login", http.StatusFound)
 	handler := rewritehttp.TrustHTTPS(rewritehttp.Mount("/app", app), isHTTPS)

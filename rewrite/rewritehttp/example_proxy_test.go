@@ -2,9 +2,11 @@ package rewritehttp_test
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
+	"strings"
 	"time"
 
 	"github.com/readdress/readdress/rewrite"
@@ -41,6 +43,8 @@ func ExampleNewProxy_header() {
 		if pr.Out.Context().Err() != nil {
 			return
 		}
+		// PHP and WSGI would read a client's X_Tenant as X-Tenant. Spare the names that your backend needs.
+		maps.DeleteFunc(pr.Out.Header, func(name string, _ []string) bool { return strings.ContainsAny(name, "_.") })
 		pr.Out.Header.Set("X-Tenant", "acme")
 	}
 	get(proxy, "/")

@@ -5,6 +5,7 @@ package house_test
 import (
 	"context"
 	"errors"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -36,7 +37,7 @@ func thenRewriting(proxy *httputil.ReverseProxy, more func(*httputil.ProxyReques
 }
 
 func TestADirectorsHeadersMoveIntoRewrite(t *testing.T) {
-	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.Header.Get("X-Script-Name") })))
+	proxy := rewritehttp.NewProxy(started(answering(t, scriptNames)))
 
 	prepare := proxy.Rewrite
 	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
@@ -44,11 +45,42 @@ func TestADirectorsHeadersMoveIntoRewrite(t *testing.T) {
 		if pr.Out.Context().Err() != nil {
 			return
 		}
+		maps.DeleteFunc(pr.Out.Header, func(name string, _ []string) bool { return strings.ContainsAny(name, "_.") })
 		pr.Out.Header.Set("X-Script-Name", "/app")
 	}
 
 	assert.Equal(t, "/app", get(proxy, "/").Body.String())
 	assert.Equal(t, http.StatusBadRequest, get(proxy, "/a/../x").Code)
+	for name, value := range map[string]string{"X-Script-Name": "/x", "X_script_name": "/x", "X.script-Name": "/x", "Connection": "X-Script-Name"} {
+		assert.Equal(t, "/app", bodyWithHeader(proxy, http.Header{name: {value}}), name)
+	}
+}
+
+// scriptNames joins the headers that PHP reads as X-Script-Name.
+func scriptNames(r *http.Request) (values string) {
+	for name := range r.Header {
+		if strings.EqualFold(strings.NewReplacer("-", "_", ".", "_").Replace(name), "X_SCRIPT_NAME") {
+			values += r.Header.Get(name)
+		}
+	}
+	return values
+}
+
+func bodyWithHeader(h http.Handler, header http.Header) string {
+	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil)
+	r.Header = header
+	h.ServeHTTP(w, r)
+	return w.Body.String()
+}
+
+func TestAClientCanRemoveOrDoubleAHeaderThatIsSetBeforeTheProxy(t *testing.T) {
+	proxy := rewritehttp.NewProxy(started(answering(t, scriptNames)))
+	setting := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Set("X-Script-Name", "/app")
+		proxy.ServeHTTP(w, r)
+	})
+	assert.Equal(t, "/app", bodyWithHeader(setting, http.Header{}))
+	assert.Equal(t, "/x", bodyWithHeader(setting, http.Header{"Connection": {"X-Script-Name"}, "X_script_name": {"/x"}}))
 }
 
 func TestADirectorsPathBecomesAMount(t *testing.T) {
@@ -152,11 +184,13 @@ func TestOnlyTheBalancersHeadersAreKept(t *testing.T) {
 		peer, err := netip.ParseAddrPort(r.RemoteAddr)
 		return err == nil && balancers.Contains(peer.Addr())
 	}
-	trusting := rewritehttp.TrustHTTPS(mux, func(r *http.Request) bool {
-		return fromBalancer(r) && r.Header.Get("X-Forwarded-Proto") == "https"
-	})
+	isHTTPS := func(r *http.Request) bool {
+		proto := r.Header.Get("X-Forwarded-Proto")
+		return fromBalancer(r) && (proto == "https" || proto == "wss") // Traefik sends wss for a WebSocket
+	}
+	trusting := rewritehttp.TrustHTTPS(mux, isHTTPS)
 	thenRewriting(proxy, func(pr *httputil.ProxyRequest) {
-		if fromBalancer(pr.In) && pr.In.Header.Get("X-Forwarded-Proto") != "https" {
+		if fromBalancer(pr.In) && !isHTTPS(pr.In) {
 			list := slices.Concat(pr.In.Header["X-Forwarded-For"], pr.Out.Header["X-Forwarded-For"])
 			pr.Out.Header.Set("X-Forwarded-For", strings.Join(list, ", "))
 		}
@@ -164,6 +198,9 @@ func TestOnlyTheBalancersHeadersAreKept(t *testing.T) {
 
 	for _, tt := range []struct{ peer, claimed, scheme, list string }{
 		{"192.0.2.1", "https", "https", "203.0.113.7, 192.0.2.1"},
+		{"192.0.2.1", "wss", "https", "203.0.113.7, 192.0.2.1"},
+		{"192.0.2.1", "ws", "http", "203.0.113.7, 192.0.2.1"},
+		{"198.51.100.1", "wss", "http", "198.51.100.1"},
 		{"192.0.2.1", "http", "http", "203.0.113.7, 192.0.2.1"},
 		{"192.0.2.1", "", "http", "203.0.113.7, 192.0.2.1"},
 		{"198.51.100.1", "https", "http", "198.51.100.1"},
