@@ -96,6 +96,13 @@ func TestWriteStaysClosed(t *testing.T) {
 	assert.Equal(t, []ingress.Code{gateway.CodeApproximate}, codes(problems))
 	require.Len(t, routes, 1)
 	assert.Empty(t, routes[0].Rules[0].BackendRefs)
+	assert.NotContains(t, problems[0].Detail, "guard")
+
+	e.Close(ingress.CodeUnenforced)
+	_, problems = gateway.Write([]ingress.Entry{e}, nil)
+	require.Len(t, problems, 1)
+	assert.Equal(t, ingress.Note, problems[0].Severity)
+	assert.Contains(t, problems[0].Detail, "stays closed because of "+string(ingress.CodeUnenforced))
 }
 
 // The Host of a request is its URL's, and to remove it would be refused.

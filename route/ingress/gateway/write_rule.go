@@ -53,10 +53,7 @@ func (d *draft) backendRefs(rewritten bool) (refs []BackendRef) {
 	}
 	if d.isClosed() {
 		if _, err := reference(&d.Backends[0]); err == nil && d.Response == nil {
-			d.warn(CodeApproximate, "all backends are invalid, so the rule has none and answers 500: a path with an unsupported guard stays closed")
-			if d.Closed != "" { // the problem that has closed it is the one to act on
-				d.warnings[len(d.warnings)-1].Severity = ingress.Note
-			}
+			d.reportNoBackends()
 		}
 		return nil
 	}
@@ -68,6 +65,16 @@ func (d *draft) backendRefs(rewritten bool) (refs []BackendRef) {
 		refs[0].Weight = nil
 	}
 	return refs
+}
+
+func (d *draft) reportNoBackends() {
+	const fact = "all backends are invalid, so the rule has none and answers 500: "
+	if d.Closed == "" {
+		d.warn(CodeApproximate, fact+"correct them in the source")
+		return
+	}
+	d.warn(CodeApproximate, fact+"the path stays closed because of %s", d.Closed)
+	d.warnings[len(d.warnings)-1].Severity = ingress.Note // that problem is the one to act on
 }
 
 func (d *draft) backendRef(b *ingress.Backend, rewritten bool) BackendRef {

@@ -232,7 +232,7 @@ func TestWriteWarnings(t *testing.T) {
 			e.RequestHeaders = []ingress.HeaderOp{{Name: "a", Value: "1"}, {Op: ingress.AddHeader, Name: "A", Value: "2"}}
 		}, gateway.CodeElsewhere, "added after it was set"},
 		"many headers": {func(e *ingress.Entry) { e.RequestHeaders = headers(17) }, gateway.CodeElsewhere, "h16 is one too many"},
-		"invalid":      {func(e *ingress.Entry) { e.Backends[0].Invalid = true }, gateway.CodeApproximate, "stays closed"},
+		"invalid":      {func(e *ingress.Entry) { e.Backends[0].Invalid = true }, gateway.CodeApproximate, "answers 500: correct them"},
 		"one invalid": {func(e *ingress.Entry) {
 			e.Backends = append(e.Backends, e.Backends[0])
 			e.Backends[0].Invalid = true
