@@ -190,6 +190,12 @@ func convert(t *testing.T, source string, addrs []string) (output, summary strin
 	return output, stderr.String()
 }
 
+// endpointSlice leads a port of a Service to one on loopback, which a slice of type IPv4 could not.
+func (g *generator) endpointSlice(service, portName string, port int) {
+	g.object("discovery.k8s.io/v1", "EndpointSlice", service+", labels: {kubernetes.io/service-name: "+service+"}",
+		"addressType: FQDN, ports: [{name: %s, port: %d}], endpoints: [{addresses: [127.0.0.1], conditions: {ready: true}}]", portName, port)
+}
+
 // prerequisites starts a backend, and returns the objects that the output refers to.
 func prerequisites(t *testing.T) string {
 	var g generator
@@ -199,9 +205,7 @@ func prerequisites(t *testing.T) string {
 	}))
 	t.Cleanup(b.Close)
 	g.object("v1", "Service", "web", "spec: {clusterIP: None, ports: [{name: http, port: 80}]}")
-	// A slice of type IPv4 cannot have a loopback address.
-	g.object("discovery.k8s.io/v1", "EndpointSlice", "web, labels: {kubernetes.io/service-name: web}",
-		"addressType: FQDN, ports: [{name: http, port: %d}], endpoints: [{addresses: [127.0.0.1], conditions: {ready: true}}]", b.Port)
+	g.endpointSlice("web", "http", b.Port)
 	hash := sha1.Sum([]byte("sesame"))
 	g.object("v1", "Secret", "users", "stringData: {auth: 'ann:{SHA}%s'}", base64.StdEncoding.EncodeToString(hash[:]))
 

@@ -94,6 +94,30 @@ func TestDropInReadsServicesAsTheController(t *testing.T) {
 	}
 }
 
+func TestOnlyAPredictionOfIngressNginxGivesAnExternalNameEveryPort(t *testing.T) {
+	const external, withTarget = "{type: ExternalName, externalName: a.example}", "{ports: [{port: 81, targetPort: 80}]}"
+	predicting := dialects.Options{Mode: ingress.Compat, RefuseLikeController: true}
+	for _, c := range []struct {
+		class, spec string
+		opts        dialects.Options
+		hasPort     bool
+	}{
+		{"nginx", external, predicting, true},
+		{"nginx", "{type: ExternalName, externalName: a.example, ports: [{port: 81}]}", predicting, true},
+		{"nginx", external, dialects.Options{Mode: ingress.Compat}, false},
+		{"nginx", external, dialects.Options{RefuseLikeController: true}, false},
+		{"nginx", "{}", predicting, false},
+		{"traefik", external, predicting, false},
+		{"traefik", withTarget, predicting, false},
+	} {
+		set := new(manifests.Set)
+		text := strings.Replace(fmt.Sprintf(annotatedIngress, "", c.class, "/", "web"), "{ports: [{port: 80}]}", c.spec, 1)
+		require.NoError(t, set.Read("shop.yaml", strings.NewReader(text)))
+		_, problems := dialects.Load(set, nil, &c.opts)
+		assert.Equal(t, c.hasPort, !slices.ContainsFunc(problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeUnknownPort }), "%+v", c)
+	}
+}
+
 func ExampleObjects_Certificates() {
 	offering := func(name string, year int) *ingress.Ingress {
 		tls := []ingress.TLS{{Hosts: []string{"shop.example"}, Secret: name + "-tls"}}

@@ -51,11 +51,21 @@ func clusterOf(set *manifests.Set, c *ingress.Cluster, opts *Options) *ingress.C
 }
 
 // ClusterOf returns set.Cluster(), whose Services have the further ports that ingress-nginx
-// accepts if opts, which may be nil, sets DropIn.
+// accepts if opts, which may be nil, sets DropIn. In Compat with RefuseLikeController, they only
+// say which are ExternalNames, since no other dialect may see those ports.
 func ClusterOf(set *manifests.Set, opts *Options) *ingress.Cluster {
 	c := set.Cluster()
-	if c.Service != nil && opts != nil && opts.DropIn {
+	switch declared := c.Service; {
+	case declared == nil || opts == nil:
+	case opts.DropIn:
 		c.Service = set.LenientService
+	case opts.Mode == ingress.Compat && opts.RefuseLikeController:
+		c.Service = func(namespace, name string) (ingress.ServiceInfo, bool) {
+			info, ok := declared(namespace, name)
+			lenient, _ := set.LenientService(namespace, name)
+			info.External = lenient.External
+			return info, ok
+		}
 	}
 	return c
 }

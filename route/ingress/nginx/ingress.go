@@ -170,11 +170,11 @@ func (o *object) repairBackends(first int) {
 		ref := ingress.BackendRef{Service: b.Service.Name, Port: b.Service.Port}
 		unchecked, _ := withoutLookups.Resolve(b.Service.Namespace, ref)
 		switch {
-		case b.Service.Name == "" && o.lenientBackends:
+		case b.Service.Name == "" && o.resourcesAreNotFound:
 			b.InvalidStatus = 404
 			outcomes[at] = repair{status: 404}
 		case unchecked.Invalid:
-		case info.External && b.Service.Port != 0 && o.lenientBackends:
+		case info.External && b.Service.Port != 0 && o.externalHasAnyPort:
 			*b = unchecked
 			outcomes[at] = repair{}
 		case !exists && o.canary != nil && o.skipsMissingCanary:

@@ -37,6 +37,7 @@ type Options struct {
 	// working Ingress offline. Set it to predict the controller; DropIn implies it.
 	// Snippets then need the permission of the ConfigMap, if there is one, and spec.tls
 	// redirects a host that it does not list whether or not that has a certificate.
+	// A Service that the Cluster marks as External then has every port, as in the controller.
 	RefuseLikeController bool
 	// HasCertificate reports whether the proxy answers a TLS handshake for a host, if
 	// only with a default certificate. Only the Name, Source and Secrets of its argument

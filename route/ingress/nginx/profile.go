@@ -45,7 +45,8 @@ type profile struct {
 	forwardingDefaults    bool // retries, buffering, cookie attributes, and no derived reverse mapping
 	unverifiedUpstreams   bool // unless proxy-ssl-verify is set
 	autoHTTP              bool // the backend protocol AUTO_HTTP is applied
-	lenientBackends       bool // an ExternalName has every port, and a resource answers 404
+	externalHasAnyPort    bool // an ExternalName Service is reached on a port that it does not list
+	resourcesAreNotFound  bool // a backend that is a resource answers 404
 	requiresCustomHeaders bool // they need the ConfigMap's permission, and a fault closes the paths
 	closedStatus          int  // 0 for 500
 	// Guards.
@@ -87,6 +88,7 @@ func (r *rewriter) profile() profile {
 	if r.Mode == Compat || r.DropIn {
 		p.forwardingDefaults, p.hostWideCertificate, p.skipsMissingCanary = true, true, true
 	}
+	p.externalHasAnyPort = r.Mode == Compat && r.RefuseLikeController || r.DropIn
 	if r.DropIn {
 		p.replaceController()
 	}
@@ -110,7 +112,7 @@ func (p *profile) followRouting() {
 func (p *profile) replaceController() {
 	p.notesNormalisation, p.validatesPathTypes = false, false
 	p.snippets, p.closedStatus = alwaysGated, 503
-	p.unverifiedUpstreams, p.autoHTTP, p.lenientBackends, p.requiresCustomHeaders = true, true, true, true
+	p.unverifiedUpstreams, p.autoHTTP, p.resourcesAreNotFound, p.requiresCustomHeaders = true, true, true, true
 	p.guardsUnrouted, p.lenientPasswords, p.cachesAuth, p.unverifiedClients = true, true, true, true
 	p.appliesGlobals, p.servesHealth, p.setsCiphers, p.passesTLSThrough = true, true, true, true
 }

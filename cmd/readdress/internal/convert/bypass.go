@@ -112,10 +112,14 @@ func (c *conversion) entries() ([]ingress.Entry, []gateway.Extra) {
 // policiesToWrite leaves out the policies that have a finding already, because they are
 // unsupported or handled, and all those of a route that forwards nothing.
 func policiesToWrite(e *ingress.Entry) policy.List {
-	if r := e.Redirect; r != nil && r.Pattern == "" && r.FromQuery == "" || e.IsClosed() {
+	if alwaysRedirects(e) || e.IsClosed() {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(e.Policies), func(p policy.Policy) bool { return p.Enforcer == nil })
+}
+
+func alwaysRedirects(e *ingress.Entry) bool {
+	return e.Redirect != nil && e.Redirect.Pattern == "" && e.Redirect.FromQuery == ""
 }
 
 // repairBypasses takes the next step for each route that gets requests of a protected one

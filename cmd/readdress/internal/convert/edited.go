@@ -74,6 +74,7 @@ func (c *conversion) against(edited *engine.Config) (err error) {
 	c.checkTwins()
 	c.checkGateways()
 	c.checkListeners(usual)
+	c.checkBackends(edited.Set, c.set)
 	return c.addFindings()
 }
 

@@ -49,7 +49,8 @@ type conversion struct {
 	sites   []*engine.Site                // those of source that are written
 	guards  map[*engine.Site]*engine.Site // see guardsOf
 	repairs map[*engine.Site]repair
-	notices []ingress.Problem // all but those of the writer
+	refused map[*engine.Site]bool // the routes of diff.A with a backend that the target does not reach
+	notices []ingress.Problem     // all but those of the writer
 	*output
 	diff  *diff.Diff     // of the source, as it is verified, and the output
 	usual *engine.Config // the output with the API's order of hosts
@@ -102,6 +103,7 @@ func (c *conversion) run() (err error) {
 	c.nameDifferences()
 	c.listFeatures()
 	c.remarkPorts()
+	c.checkBackends(c.set)
 	return c.addFindings()
 }
 

@@ -100,6 +100,9 @@ func (r *Result) Verdicts() []*Verdict {
 			for _, object := range owners(s) {
 				v := verdict(object)
 				compared[v] = compared[v] || c.diff.Reached(s)
+				if c.refused[s] { // the finding names the route's source, but not its canaries
+					review(v, string(CodeTarget))
+				}
 				hasInvalidBackend := slices.ContainsFunc(s.Entry.Backends, func(b ingress.Backend) bool { return b.Invalid })
 				if s.Entry.Redirect == nil && len(v.Review) == 0 && hasInvalidBackend {
 					review(v, "it answers 500")

@@ -27,7 +27,9 @@ type target struct {
 	apiVersion, kind string   // of the objects that its ExtensionRef filters name
 	lacks            []string // names of features
 	// resolves reports whether it finds the object of such a filter.
-	resolves    func(namespace, name string) bool
+	resolves func(namespace, name string) bool
+	// refuses says why it would not forward to a backend, and what to do, or returns "".
+	refuses     func(b *ingress.Backend, service ingress.ServiceInfo) string
 	concessions []concession
 	// ifGuarded and ifSecure are the remarks on an output with guards, and with certificates.
 	ifGuarded, ifSecure string

@@ -25,6 +25,7 @@ var traefikTarget = target{
 		"HTTPRouteCORS", "HTTPRouteRequestMirror", "HTTPRouteRequestTimeout", "HTTPRouteBackendTimeout", statusFeature(303), statusFeature(307), statusFeature(308),
 	},
 	resolves:  controllers.TraefikFinds,
+	refuses:   traefikRefuses,
 	ifGuarded: "set http.encodedCharacters.allowEncodedSlash: false on Traefik's entry points, or a request such as /admin%2Fx passes a guarded /admin",
 	ifSecure:  "while the Secret of a certificate is missing, Traefik drops its listener, and https requests get 404 instead of a default certificate",
 	concessions: []concession{

@@ -1,0 +1,68 @@
+package convert
+
+// The Services that the new proxy may not reach as the old one did. A comparison cannot find them,
+// because the output has no Services.
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+// checkBackends warns of those that the target refuses, and remarks on the others. A Service is
+// taken from the first of the sets that has it.
+func (c *conversion) checkBackends(sets ...*manifests.Set) {
+	if c.form == "bfe-data" {
+		return
+	}
+	refuses := c.opts.target().refuses
+	c.refused = make(map[*engine.Site]bool)
+	var external []string
+	for _, s := range c.diff.A.Sites {
+		for _, b := range forwardedTo(s.Entry) {
+			service := serviceIn(sets, b.Service)
+			if refuses != nil {
+				c.reportRefusal(s, refuses(&b, service))
+			} else if service.External {
+				external = append(external, b.Service.Namespace+"/"+b.Service.Name)
+			}
+		}
+	}
+	if len(external) > 0 {
+		const most, text = 3, "many proxies follow no ExternalName Service, or only to a port that it lists: check that the new one reaches %s"
+		c.result.remark(fmt.Sprintf(text, listSome(external, most)))
+	}
+}
+
+// reportRefusal reports why the implementation would not serve a route, unless the reason is empty.
+func (c *conversion) reportRefusal(s *engine.Site, reason string) {
+	switch {
+	case reason == "":
+	case c.opts.Target == "": // only the name of the class suggests it
+		c.result.remark(reason)
+	default:
+		c.warn(CodeTarget, s.Entry.Source, "%s", reason)
+		c.refused[s] = true
+	}
+}
+
+// forwardedTo returns the backends of e that get requests.
+func forwardedTo(e *ingress.Entry) []ingress.Backend {
+	if alwaysRedirects(e) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(e.Backends), func(b ingress.Backend) bool { return b.Invalid || b.Weight == 0 })
+}
+
+// serviceIn returns the zero value if no set has the Service.
+func serviceIn(sets []*manifests.Set, s ingress.Service) ingress.ServiceInfo {
+	for _, set := range sets {
+		if info, ok := set.LenientService(s.Namespace, s.Name); ok {
+			return info
+		}
+	}
+	return ingress.ServiceInfo{}
+}

@@ -1,0 +1,64 @@
+package convert
+
+// The Services to which Traefik's provider for the Gateway API does not forward.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// traefikRefuses says why Traefik would answer 500 for a backend, and what to do, or returns "".
+func traefikRefuses(b *ingress.Backend, service ingress.ServiceInfo) string {
+	name := b.Service.Namespace + "/" + b.Service.Name
+	if service.External {
+		return fmt.Sprintf("Traefik answers 500 for Service %s, because it is an ExternalName: "+
+			"route to the Service that it stands for, or replace it with a Service that has an EndpointSlice", name)
+	}
+	if b.Scheme == "https" { // the writer asks for a BackendTLSPolicy, which Traefik prefers to all that follows
+		return ""
+	}
+	port := portOf(b.Service, service)
+	reason := whyNotPlain(port)
+	if reason == "" {
+		return ""
+	}
+	remedy := "http"
+	if b.Protocol == ingress.HTTP2 || b.Protocol == ingress.GRPC {
+		remedy = "kubernetes.io/h2c"
+	}
+	return fmt.Sprintf("Traefik answers 500 for port %d of Service %s, because %s: set appProtocol: %s on that port, and include the Service in the files",
+		port.Number, name, reason, remedy)
+}
+
+// whyNotPlain says why Traefik would not forward to a port without TLS, or returns "".
+func whyNotPlain(port ingress.ServicePort) string {
+	const usesTLS = "the backend is plain, and Traefik uses TLS for "
+	switch strings.ToLower(port.AppProtocol) {
+	case "":
+	case "http", "kubernetes.io/h2c", "kubernetes.io/ws":
+		return ""
+	case "https", "kubernetes.io/wss":
+		return usesTLS + "the appProtocol " + port.AppProtocol
+	default:
+		return fmt.Sprintf("it does not know the appProtocol %.64q", port.AppProtocol)
+	}
+	switch {
+	case port.Number == ports["https"]:
+		return usesTLS + "that number"
+	case strings.HasPrefix(port.Name, "https"):
+		return usesTLS + "a port whose name begins with https"
+	}
+	return ""
+}
+
+// portOf returns the port that a backend names, or what the backend says of it if the Service is not known.
+func portOf(s ingress.Service, service ingress.ServiceInfo) ingress.ServicePort {
+	i := slices.IndexFunc(service.Ports, func(p ingress.ServicePort) bool { return p.Number == s.Port })
+	if i < 0 {
+		return ingress.ServicePort{Name: s.PortName, Number: s.Port}
+	}
+	return service.Ports[i]
+}
