@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"testing"
 
+	"github.com/gin-gonic/gin"
 	"github.com/go-chi/chi/v5"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -96,6 +97,18 @@ func checkGuards(t *testing.T, addr string) {
 			assert.Empty(t, leaks(h, targets), "%s behind %s", name, router)
 		}
 	}
+}
+
+func TestAGuardHasToWrapGinWhole(t *testing.T) {
+	gin.SetMode(gin.ReleaseMode)
+	newEngine := func(middleware ...gin.HandlerFunc) http.Handler {
+		engine := gin.New()
+		engine.Use(middleware...).GET(secretPage, func(c *gin.Context) { c.String(http.StatusOK, secretText) })
+		return engine
+	}
+	adapted := gin.WrapH(rewritehttp.Guard(http.NotFoundHandler(), refuseAll, "/app/admin"))
+	assert.Equal(t, secretText, bodyOf(newEngine(adapted), secretPage))
+	assert.Empty(t, bodyOf(rewritehttp.Guard(newEngine(), refuseAll, "/app/admin"), secretPage))
 }
 
 func TestMountOfChiKeepsItsPrefixForAGuard(t *testing.T) {

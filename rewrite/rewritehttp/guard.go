@@ -22,11 +22,13 @@ import (
 //	Checked  /admin  /admin/users  /Admin/  /%61dmin/  //admin  /;x/admin  /admin.json  /img/..%2Fa
 //	Passed   /  /administrator  /docs/admin  /@scope%2Fname  /cart;jsessionid=1
 //
-// Prefer [GuardExcept], because Guard cannot know a page's other names, such as /index.php/admin.
+// Prefer [GuardExcept], because Guard cannot know a page's other names, such as /index.php/admin. For
+// that reason, guard a folder and not a file such as /admin/index.html, which is also served as /admin/.
 //
 // Put it directly around the proxy, and write the paths that arrive there. Inside a [Mount], they lack
 // the mount's prefix. The path of a proxy's target is added later, and Forward rules run later too.
-// The manual has [more advice].
+// A path without its first slash, as http.StripPrefix can leave it, is always checked. The manual has
+// [more advice].
 //
 // Guard calls check(next) once, and gives each request either to the result or to next. It changes and
 // refuses nothing, does not allocate, and takes time linear in the path for each prefix.
@@ -52,11 +54,12 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 // the path with that slash. Only the listed spelling is open, and a listed /café stands for /caf%C3%A9.
 // A request meets the check when in doubt, and later versions may check more. For the list above:
 //
-//	Checked  /admin  /login/  /Login  /static  /%73tatic/a  /static%2Fa  /static/..;/admin
+//	Checked  /admin  /login/  /Login  /login;jsessionid=1  /static  /%73tatic/a  /static/..;/admin
 //	Passed   /  /?page=2  /login  /static/  /static/a%2Fb
 //
 // Place it as described for [Guard]. Requests for open paths skip the check, so if that sets a header
-// such as X-User, remove the client's own further out.
+// such as X-User, remove the client's own further out, together with spellings such as X_User. A client can
+// also have a proxy drop that header, unless it is set in the proxy's Rewrite, as in an Example of [NewProxy].
 //
 // GuardExcept calls check(next) once, and gives each request either to the result or to next. It changes
 // and refuses nothing, does not allocate, and takes time linear in the path and the list.
@@ -106,7 +109,7 @@ func applyCheck(check func(http.Handler) http.Handler, next http.Handler) (http.
 // "". It leaves out the remedy, which would be one for rules.
 func faultOfLiteralPath(path string) string {
 	if path == "" || path[0] != '/' {
-		return "does not begin with a slash"
+		return "does not begin with a slash (a guard applies to all methods and hosts)"
 	}
 	_, err := compilePrefix(path)
 	if err == nil {

@@ -31,18 +31,24 @@ func parseGuardedPrefixes(texts []string) (guardedPrefixes, error) {
 	var prefixes guardedPrefixes
 	for _, text := range texts {
 		if fault := faultOfLiteralPath(text); fault != "" {
-			return nil, fmt.Errorf("the prefix %.128q %s: write a literal path such as /admin, which also guards everything below it", text, fault)
+			return nil, fmt.Errorf("the prefix %.128q %s: write a literal path such as /admin, which also guards "+
+				"everything below it, or list the open paths with GuardExcept", text, fault)
 		}
-		needsEscape := string(escape.AppendPath(nil, text)) != text
-		if needsEscape || strings.ContainsAny(text, "%;") {
-			return nil, fmt.Errorf(`the prefix %.128q has ";", or has or needs an escape, so it has too many spellings: `+
-				"guard a shorter prefix, or list the open paths with GuardExcept", text)
+		if i := strings.IndexFunc(text, hasManySpellings); i >= 0 {
+			c, _ := utf8.DecodeRuneInString(text[i:])
+			return nil, fmt.Errorf("the prefix %.128q has %q at offset %d, which servers accept in too many spellings: "+
+				"write it without that, guard a shorter prefix, or list the open paths with GuardExcept", text, c, i)
 		}
 		whole := strings.ToLower(strings.TrimSuffix(text, "/"))
 		lastSegment := strings.LastIndexByte(whole, '/') + 1
 		prefixes = append(prefixes, guardedPrefix{whole, whole[max(lastSegment, len(whole)-maxEnding):]})
 	}
 	return prefixes, nil
+}
+
+// hasManySpellings is true for ";", and for whatever begins or needs an escape.
+func hasManySpellings(c rune) bool {
+	return c == ';' || c >= utf8.RuneSelf || escape.Class[c]&escape.Path == 0
 }
 
 func (prefixes guardedPrefixes) exempts(r *http.Request) bool {

@@ -162,8 +162,8 @@ func TestGuardsPanicOnMistakes(t *testing.T) {
 			{showURI, nil, "/a", "check is nil: pass"},
 			{showURI, returning(nil), "/a", "check has returned nil: return"},
 			{showURI, returning(http.HandlerFunc(nil)), "/a", "check has returned nil: return"},
-			{showURI, requireLogin, "", `"" does not begin with a slash: write`},
-			{showURI, requireLogin, "GET /a", "does not begin with a slash: write"},
+			{showURI, requireLogin, "", `"" does not begin with a slash`},
+			{showURI, requireLogin, "GET /a", "all methods and hosts): write"},
 			{showURI, requireLogin, "/a/*", `"/a/*" is written as a pattern: write`},
 			{showURI, requireLogin, "/{tenant}/a", "as a pattern"},
 			{showURI, requireLogin, "/t/:tenant", "as a pattern"},
@@ -189,8 +189,12 @@ func TestGuardsPanicOnMistakes(t *testing.T) {
 func TestGuardPanicsOnAPrefixWithManySpellings(t *testing.T) {
 	assert.Contains(t, panicOf(func() { rewritehttp.Guard(showURI, requireLogin) }), "there is no prefix: name one")
 	assert.Panics(t, func() { rewritehttp.Guard(showURI, requireLogin, "/a/{$}") })
-	for _, prefix := range []string{"/a;b", "/my files", "/my%20files", "/café", "/%61", `/a\b`} {
-		assert.Contains(t, panicOf(func() { rewritehttp.Guard(showURI, requireLogin, prefix) }), "guard a shorter prefix", prefix)
+	for prefix, found := range map[string]string{
+		"/a;b": "';' at offset 2", "/admin ": "' ' at offset 6", "/my%20files": "'%' at", "/café": "'é' at", `/a\b`: `'\\' at`,
+	} {
+		message := panicOf(func() { rewritehttp.Guard(showURI, requireLogin, prefix) })
+		assert.Contains(t, message, found)
+		assert.Contains(t, message, "guard a shorter prefix")
 	}
 }
 

@@ -60,10 +60,12 @@ func TestGuideGuardsAPartOfABackend(t *testing.T) {
 	requireLogin := func(http.Handler) http.Handler { return http.RedirectHandler("/login", http.StatusFound) }
 	var handler http.Handler
 
+	// Open only the front page, /login, and everything below /static/.
 	handler = rewritehttp.GuardExcept(proxy, requireLogin, "/{$}", "/login", "/static/")
 	assert.Equal(t, "/login", follow(handler, "/admin/"))
 	assert.Equal(t, "/static/a%2Fb", get(handler, "/static/a%2Fb").Body.String())
 
+	// Or protect only /app/admin, and everything below it.
 	handler = rewritehttp.Mount("/app", rewritehttp.Guard(proxy, requireLogin, "/admin"))
 	for _, target := range []string{"/app/admin/", "/app/Admin/", "/app/admin%2F", "/app/admin;x/"} {
 		assert.Equal(t, "/app/login", follow(handler, target), target)
