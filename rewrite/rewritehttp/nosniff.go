@@ -4,6 +4,7 @@ package rewritehttp
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 )
 
@@ -25,14 +26,18 @@ func forbidsSniffing(header http.Header) bool {
 	return strings.EqualFold(strings.Trim(first, " \t"), "nosniff")
 }
 
-// wouldBeSniffed reports whether the server of net/http would guess a type for res. Other responses stay
+// compressions are the encodings whose bytes look like no page. The server of net/http guesses for no
+// encoding, but packages cgi and fcgi do so even for "identity".
+var compressions = []string{"br", "deflate", "gzip", "zstd"}
+
+// wouldBeSniffed reports whether net/http might guess a type from the content of res. Other responses stay
 // as they are, because the empty type of a 304 or of an answer to HEAD could replace one in a cache.
 func wouldBeSniffed(res *http.Response) bool {
 	var (
-		hasType    = len(res.Header["Content-Type"]) > 0
-		isEncoded  = res.Header.Get("Content-Encoding") != ""
-		allowsBody = res.StatusCode >= http.StatusOK && res.StatusCode != http.StatusNoContent && res.StatusCode != http.StatusNotModified
-		isEmpty    = res.Header.Get("Content-Length") == "0" || res.Request != nil && res.Request.Method == http.MethodHead
+		hasType      = len(res.Header["Content-Type"]) > 0
+		isCompressed = slices.Contains(compressions, res.Header.Get("Content-Encoding"))
+		allowsBody   = res.StatusCode >= http.StatusOK && res.StatusCode != http.StatusNoContent && res.StatusCode != http.StatusNotModified
+		isEmpty      = res.Header.Get("Content-Length") == "0" || res.Request != nil && res.Request.Method == http.MethodHead
 	)
-	return !hasType && !isEncoded && allowsBody && !isEmpty
+	return !hasType && !isCompressed && allowsBody && !isEmpty
 }

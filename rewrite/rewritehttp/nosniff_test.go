@@ -48,6 +48,7 @@ func TestNewProxyGuessesNoTypeAgainstNosniff(t *testing.T) {
 		"no-option":     {want: guessed},
 		"typed":         {header: http.Header{options: nosniff, "Content-Type": {"image/png"}}, want: []string{"image/png"}},
 		"encoded":       {header: http.Header{options: nosniff, "Content-Encoding": {"br"}}},
+		"identity":      {header: http.Header{options: nosniff, "Content-Encoding": {"identity"}}, want: empty},
 		"no-bytes":      {header: http.Header{options: nosniff, "Content-Length": {"0"}}},
 		"no-content":    {status: 204, header: http.Header{options: nosniff}},
 		"not-modified":  {status: 304, header: http.Header{options: nosniff}},
