@@ -64,6 +64,13 @@ func listing(opts *nginx.Options, list ...*ingress.Ingress) string {
 	return out.String()
 }
 
+func TestAnExternalNameHasEveryPortAsAnUnusedDefaultBackend(t *testing.T) {
+	in := toService("external", nil)
+	in.Default = &ingress.BackendRef{Service: "external", Port: 8080}
+	assert.NotContains(t, listing(compatMode, in), "has no port")
+	assert.Contains(t, listing(&nginx.Options{Mode: nginx.Compat}, in), "has no port 8080")
+}
+
 func TestDefaultsOfEachMode(t *testing.T) {
 	in := toService("web", nil)
 	assert.Equal(t, "h/ to web\n", listing(nil, in))

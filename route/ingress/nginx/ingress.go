@@ -39,9 +39,11 @@ func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out 
 		o.Apply(o)
 		o.readVerbatim()
 		o.addBareHosts(in, first)
+	}
+	o.repairBackends(first) // while the default backend, which may have a problem, is still among the paths
+	if !canary.Bool() {
 		o.scopeDefaultBackend(in, out.Problems[first:])
 	}
-	o.repairBackends(first)
 	if o.appliesGlobals {
 		o.addDefaults()
 		o.checkWords(in.Annotations)
