@@ -75,6 +75,7 @@ type Options struct {
 	// RefuseLikeController makes Compat refuse what the real controller would refuse,
 	// even where that takes a working route offline. Set it to predict a controller, as
 	// the readdress tool does. DropIn implies it for ingress-nginx alone. By default such routes are served.
+	// It also lets ingress-nginx reach an ExternalName Service on a port that this does not list.
 	// [nginx.Options], [bfe.Options] and the packages [traefik], [nginxorg], [haproxy] and [contour] list the cases.
 	RefuseLikeController bool
 	// HasCertificate tells which hosts can be redirected to https; see [nginx.Options].

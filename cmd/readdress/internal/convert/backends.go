@@ -20,20 +20,28 @@ func (c *conversion) checkBackends(sets ...*manifests.Set) {
 	}
 	refuses := c.opts.target().refuses
 	c.refused = make(map[*engine.Site]bool)
-	var external []string
+	var external, unlisted []string
 	for _, s := range c.diff.A.Sites {
 		for _, b := range forwardedTo(s.Entry) {
-			service := serviceIn(sets, b.Service)
+			service, name := serviceIn(sets, b.Service), b.Service.Namespace+"/"+b.Service.Name
 			if refuses != nil {
 				c.reportRefusal(s, refuses(&b, service))
 			} else if service.External {
-				external = append(external, b.Service.Namespace+"/"+b.Service.Name)
+				external = append(external, name)
+				if _, isListed := portOf(b.Service, service); !isListed {
+					unlisted = append(unlisted, fmt.Sprintf("%d to %s", b.Service.Port, name))
+				}
 			}
 		}
 	}
-	if len(external) > 0 {
-		const most, text = 3, "many proxies follow no ExternalName Service, or only to a port that it lists: check that the new one reaches %s"
-		c.result.remark(fmt.Sprintf(text, listSome(external, most)))
+	c.remarkSome("many proxies do not follow an ExternalName Service: check that the new one reaches ", external)
+	c.remarkSome("unlike ingress-nginx, the new proxy may answer 500 for a port that an ExternalName Service does not list: add ", unlisted)
+}
+
+func (c *conversion) remarkSome(text string, names []string) {
+	const most = 3
+	if len(names) > 0 {
+		c.result.remark(text + listSome(names, most))
 	}
 }
 
@@ -65,4 +73,13 @@ func serviceIn(sets []*manifests.Set, s ingress.Service) ingress.ServiceInfo {
 		}
 	}
 	return ingress.ServiceInfo{}
+}
+
+// portOf returns the port that a backend names. If the Service does not list that, it has only what the backend says.
+func portOf(s ingress.Service, service ingress.ServiceInfo) (port ingress.ServicePort, isListed bool) {
+	i := slices.IndexFunc(service.Ports, func(p ingress.ServicePort) bool { return p.Number == s.Port })
+	if i < 0 {
+		return ingress.ServicePort{Name: s.PortName, Number: s.Port}, false
+	}
+	return service.Ports[i], true
 }

@@ -43,7 +43,7 @@ func TestBackendsThatTraefikRefuses(t *testing.T) {
 		{"number: 80", `@force-ssl-redirect: "true"`, externalName + ", ports: [{port: 80}]", "it is an ExternalName"},
 		{"number: 443", "@backend-protocol: HTTPS", externalName, "it is an ExternalName"},
 		{"number: 443", "", "ports: [{port: 443, targetPort: 8080}]", "TLS for that number: set appProtocol: http on"},
-		{"number: 443", "", "", "TLS for that number"},
+		{"number: 443", "", "", "unless it has that, and include the Service in the files"},
 		{"number: 443", "@backend-protocol: GRPC", "ports: [{port: 443}]", "set appProtocol: kubernetes.io/h2c"},
 		{"number: 80", "", "ports: [{name: https, port: 80}]", "whose name begins with https"},
 		{"name: https-web", "", "ports: [{name: https-web, port: 8080}]", "whose name begins with https"},
@@ -73,7 +73,8 @@ func TestWithoutATargetSuchBackendsGetOnlyANote(t *testing.T) {
 		class      Name
 		spec, want string
 	}{
-		{"", externalName, "check that the new one reaches default/web"},
+		{"", externalName + ", ports: [{port: 443}]", "check that the new one reaches default/web"},
+		{"", externalName, "does not list: add 443 to default/web"},
 		{"traefik", externalName, "it is an ExternalName"},
 		{"traefik", "ports: [{port: 443}]", "Traefik uses TLS"},
 		{"", "ports: [{port: 443}]", ""},
@@ -82,11 +83,10 @@ func TestWithoutATargetSuchBackendsGetOnlyANote(t *testing.T) {
 		r := mustRun(t, toPort("number: 443", "", c.spec), engine.Options{Compat: true}, opts)
 		assert.Equal(t, Proved, r.Worst(r.Verdicts()), "%v: %v", c, r.Findings)
 		assert.Contains(t, string(r.Output), "backendRefs:", c)
-		note := slices.IndexFunc(r.Remarks, func(text string) bool { return strings.Contains(text, "default/web") })
-		if c.want == "" {
-			assert.Negative(t, note, c)
-		} else if assert.GreaterOrEqual(t, note, 0, c) {
-			assert.Contains(t, r.Remarks[note], c.want)
+		if notes := strings.Join(r.Remarks, "\n"); c.want == "" {
+			assert.NotContains(t, notes, "default/web", c)
+		} else {
+			assert.Contains(t, notes, c.want, c)
 		}
 	}
 }

@@ -4,7 +4,6 @@ package convert
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
@@ -20,17 +19,19 @@ func traefikRefuses(b *ingress.Backend, service ingress.ServiceInfo) string {
 	if b.Scheme == "https" { // the writer asks for a BackendTLSPolicy, which Traefik prefers to all that follows
 		return ""
 	}
-	port := portOf(b.Service, service)
+	port, isListed := portOf(b.Service, service)
 	reason := whyNotPlain(port)
 	if reason == "" {
 		return ""
 	}
-	remedy := "http"
+	remedy := "set appProtocol: http on that port"
 	if b.Protocol == ingress.HTTP2 || b.Protocol == ingress.GRPC {
-		remedy = "kubernetes.io/h2c"
+		remedy = "set appProtocol: kubernetes.io/h2c on that port"
 	}
-	return fmt.Sprintf("Traefik answers 500 for port %d of Service %s, because %s: set appProtocol: %s on that port, and include the Service in the files",
-		port.Number, name, reason, remedy)
+	if !isListed {
+		remedy += " unless it has that, and include the Service in the files"
+	}
+	return fmt.Sprintf("Traefik answers 500 for port %d of Service %s, because %s: %s", port.Number, name, reason, remedy)
 }
 
 // whyNotPlain says why Traefik would not forward to a port without TLS, or returns "".
@@ -52,13 +53,4 @@ func whyNotPlain(port ingress.ServicePort) string {
 		return usesTLS + "a port whose name begins with https"
 	}
 	return ""
-}
-
-// portOf returns the port that a backend names, or what the backend says of it if the Service is not known.
-func portOf(s ingress.Service, service ingress.ServiceInfo) ingress.ServicePort {
-	i := slices.IndexFunc(service.Ports, func(p ingress.ServicePort) bool { return p.Number == s.Port })
-	if i < 0 {
-		return ingress.ServicePort{Name: s.PortName, Number: s.Port}
-	}
-	return service.Ports[i]
 }
