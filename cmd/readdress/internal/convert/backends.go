@@ -29,7 +29,7 @@ func (c *conversion) checkBackends(sets ...*manifests.Set) {
 			} else if service.External {
 				external = append(external, name)
 				if _, isListed := portOf(b.Service, service); !isListed {
-					unlisted = append(unlisted, fmt.Sprintf("%d to %s", b.Service.Port, name))
+					unlisted = append(unlisted, fmt.Sprintf("port %d to %s", b.Service.Port, name))
 				}
 			}
 		}

@@ -74,7 +74,7 @@ func TestWithoutATargetSuchBackendsGetOnlyANote(t *testing.T) {
 		spec, want string
 	}{
 		{"", externalName + ", ports: [{port: 443}]", "check that the new one reaches default/web"},
-		{"", externalName, "does not list: add 443 to default/web"},
+		{"", externalName, "does not list: add port 443 to default/web"},
 		{"traefik", externalName, "it is an ExternalName"},
 		{"traefik", "ports: [{port: 443}]", "Traefik uses TLS"},
 		{"", "ports: [{port: 443}]", ""},
