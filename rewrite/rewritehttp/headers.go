@@ -44,6 +44,7 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 	}
 	headers := mappedHeaders(more)
 	return func(res *http.Response) error {
+		claimBody(res.Request)
 		preventSniffing(res)
 		headers.apply(res.Header, nil, inProxy, func() rewrite.Inverse { return inverse(res) })
 		if res.StatusCode == http.StatusSwitchingProtocols && res.Request != nil {

@@ -27,30 +27,46 @@ func wrapBody(pr *httputil.ProxyRequest) {
 // in HTTP/1. But only that ends a read from a silent client, for which the transport waits, so a gRPC
 // stream would hang whenever its server ends first.
 //
-// Closing takes effect only with the first read. A transport also closes the body after a failed dial, and
-// the caller may then give the request to another backend.
+// Closing takes effect only with the first read, or with a response. A transport also closes the body after
+// a failed dial, and the caller may then give the request to another backend.
 type http2Body struct {
 	reader io.Reader
 	client io.Closer
 
-	// The two methods can run at once. Each sets its flag before it reads the other, so one of them sees both.
-	hasBeenRead, isClosed atomic.Bool
+	// claim and Close can run at once. Each sets its flag before it reads the other, so one of them sees both.
+	isClaimed, isClosed atomic.Bool
+}
+
+// claim says that no other backend will get the body.
+func (b *http2Body) claim() {
+	b.isClaimed.Store(true)
+	if b.isClosed.Load() {
+		b.client.Close() // a read would report a failure
+	}
 }
 
 func (b *http2Body) Read(p []byte) (int, error) {
-	b.hasBeenRead.Store(true)
-	if b.isClosed.Load() {
-		b.client.Close() // the read then reports that
-	}
+	b.claim()
 	return b.reader.Read(p)
 }
 
 func (b *http2Body) Close() error {
 	b.isClosed.Store(true)
-	if !b.hasBeenRead.Load() {
+	if !b.isClaimed.Load() {
 		return nil
 	}
 	return b.client.Close()
+}
+
+// claimBody is for a request that has got its response. An upload that stays open and unread would hold
+// the window of the client's connection, and stall the other uploads on it.
+func claimBody(r *http.Request) {
+	if r == nil {
+		return
+	}
+	if body, ok := r.Body.(*http2Body); ok {
+		body.claim()
+	}
 }
 
 // An http1Body remembers its end. The transport reads once more after the last byte, and the server closes

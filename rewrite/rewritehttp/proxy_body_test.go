@@ -97,3 +97,31 @@ func TestClosingEndsAReadFromAnHTTP2Client(t *testing.T) {
 		assert.ErrorIs(t, err, io.ErrClosedPipe)
 	}
 }
+
+// closeCounter is a body that tells whether it has been closed.
+type closeCounter struct {
+	io.Reader
+	closes int
+}
+
+func (c *closeCounter) Close() error {
+	c.closes++
+	return nil
+}
+
+// An unread upload holds the window of its HTTP/2 connection, so others would wait until the response has ended.
+func TestAResponseLetsClosingTakeEffectWithoutARead(t *testing.T) {
+	for name, c := range map[string]struct{ closes, want int }{"closed": {1, 1}, "still open": {0, 0}} {
+		upload := &closeCounter{Reader: strings.NewReader("unread")}
+		proxy := newProxy("http://web", func(_ http.ResponseWriter, r *http.Request) {
+			for range c.closes {
+				r.Body.Close()
+			}
+			assert.Zero(t, upload.closes, name)
+		})
+		r := httptest.NewRequest("POST", "/", upload)
+		r.ProtoMajor = 2
+		proxy.ServeHTTP(httptest.NewRecorder(), r)
+		assert.Equal(t, c.want, upload.closes, name)
+	}
+}
