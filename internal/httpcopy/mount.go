@@ -95,10 +95,7 @@ func SentURL(r *http.Request) rewrite.URL {
 // A guard cannot rely on that query, because r may merely share the context of the recorded request.
 func URLForRedirect(r *http.Request) rewrite.URL {
 	u, first := SentURL(r), RecordOf(r).First()
-	if first == nil || first.IsOfMount() { // whose original request SentURL has read
-		return u
-	}
-	if beforeMounts(r).RequestURI == "" && first.request.RequestURI == "" {
+	if first != nil && first.request.RequestURI == "" && beforeMounts(r).RequestURI == "" {
 		u.RawQuery, u.ForceQuery = first.Client.RawQuery, first.Client.ForceQuery
 	}
 	return u
