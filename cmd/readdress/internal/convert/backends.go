@@ -23,14 +23,18 @@ func (c *conversion) checkBackends(sets ...*manifests.Set) {
 	var external, unlisted []string
 	for _, s := range c.diff.A.Sites {
 		for _, b := range forwardedTo(s.Entry) {
-			service, name := serviceIn(sets, b.Service), b.Service.Namespace+"/"+b.Service.Name
+			service := serviceIn(sets, b.Service)
 			if refuses != nil {
 				c.reportRefusal(s, refuses(&b, service))
-			} else if service.External {
-				external = append(external, name)
-				if _, isListed := portOf(b.Service, service); !isListed {
-					unlisted = append(unlisted, fmt.Sprintf("port %d to %s", b.Service.Port, name))
-				}
+				continue
+			}
+			if !service.External {
+				continue
+			}
+			name := b.Service.Namespace + "/" + b.Service.Name
+			external = append(external, name)
+			if _, isListed := portOf(b.Service, service); !isListed {
+				unlisted = append(unlisted, fmt.Sprintf("port %d to %s", b.Service.Port, name))
 			}
 		}
 	}
