@@ -53,6 +53,7 @@ func TestGuardChecksEverySpellingOfAPrefix(t *testing.T) {
 	for _, tt := range []struct{ name, prefixes, checked, passed string }{
 		{"itself", "/app/admin", "/app/admin /app/admin/ /app/admin/k?a http://b/app/admin", "/ /app /app/ /app/admi /admin /app/docs/admin /?/app/admin"},
 		{"final slash", "/admin/", "/admin /admin/k", "/admins/"},
+		{"a file", "/admin/index.html", "/admin/index.html", "/admin/"},
 		{"root", "/", "/ /a //", ""},
 		{"several", "/.git /v1.0/keys /~ann", "/.git/config /./.git /v1.0/keys /%7Eann", "/.github /.well-known/a /v1.1/keys /v1x0/keys"},
 		{"case", "/App/kiss", "/app/KISS /app/%E2%84%AAiss /app/k%C4%B0ss /app/k%C4%B1ss /app/ki%C5%BFs /APP//%E2%84%AAiss", "/app/k%C3%ADss /app/k%FFss"},

@@ -26,8 +26,8 @@ func forbidsSniffing(header http.Header) bool {
 	return strings.EqualFold(strings.Trim(first, " \t"), "nosniff")
 }
 
-// compressions are the encodings whose bytes look like no page. The server of net/http guesses for no
-// encoding, but packages cgi and fcgi do so even for "identity".
+// compressions are the encodings whose bytes look like no page. Any Content-Encoding keeps the server
+// of net/http from guessing, but packages cgi and fcgi guess even with "identity".
 var compressions = []string{"br", "deflate", "gzip", "zstd"}
 
 // wouldBeSniffed reports whether net/http might guess a type from the content of res. Other responses stay

@@ -91,3 +91,14 @@ func TestAPresetTypeGainsAnEmptySecondValue(t *testing.T) {
 	proxy.ServeHTTP(w, read(t, "GET /"))
 	assert.Equal(t, []string{"application/json", ""}, w.Header()["Content-Type"])
 }
+
+func TestNosniffOfTheCallerCountsIfItIsAddedFirst(t *testing.T) {
+	res := &http.Response{StatusCode: http.StatusOK, Header: http.Header{}}
+	modify := rewritehttp.ModifyResponse(nil)
+	require.NoError(t, modify(res))
+	assert.NotContains(t, res.Header, "Content-Type")
+
+	res.Header.Set("X-Content-Type-Options", "nosniff")
+	require.NoError(t, modify(res))
+	assert.Equal(t, []string{""}, res.Header["Content-Type"])
+}

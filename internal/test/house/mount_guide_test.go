@@ -54,12 +54,14 @@ func application() http.Handler {
 	return app
 }
 
-// startApplication returns the URL of a server for application.
-func startApplication(t *testing.T) *url.URL {
-	server := httptest.NewUnstartedServer(application())
+// serving returns the URL of a server for h.
+func serving(t *testing.T, h http.HandlerFunc) *url.URL {
+	server := httptest.NewUnstartedServer(h)
 	t.Cleanup(server.Close)
 	return started(server)
 }
+
+func startApplication(t *testing.T) *url.URL { return serving(t, application().ServeHTTP) }
 
 func get(h http.Handler, target string) *httptest.ResponseRecorder {
 	w := httptest.NewRecorder()

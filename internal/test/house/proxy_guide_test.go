@@ -75,6 +75,10 @@ func TestGuideGuardsAPartOfABackend(t *testing.T) {
 	withOuterPrefix := rewritehttp.Mount("/app", rewritehttp.Guard(proxy, requireLogin, "/app/admin"))
 	assert.Equal(t, "/admin/", get(withOuterPrefix, "/app/admin/").Body.String())
 
+	target := started(answering(t, func(r *http.Request) string { return r.RequestURI }))
+	withTargetsPath := rewritehttp.Guard(rewritehttp.NewProxy(target.JoinPath("api")), requireLogin, "/api/keys")
+	assert.Equal(t, "/api/keys", get(withTargetsPath, "/keys").Body.String())
+
 	program := rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.ReplacePathPrefix("/staff", "/admin")}}, nil)
 	withForwardRule := rewritehttp.Handler(program, nil, rewritehttp.Guard(proxy, requireLogin, "/admin"))
 	assert.Equal(t, "/admin/", get(withForwardRule, "/staff/").Body.String())

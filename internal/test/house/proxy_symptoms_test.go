@@ -5,8 +5,6 @@ package house_test
 import (
 	"io"
 	"net/http"
-	"net/http/httptest"
-	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -16,12 +14,6 @@ import (
 
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
-
-func serving(t *testing.T, h http.HandlerFunc) *url.URL {
-	server := httptest.NewUnstartedServer(h)
-	t.Cleanup(server.Close)
-	return started(server)
-}
 
 // upload asks for a 100, as curl does with a large body. It needs a real server, since a recorder keeps the first status.
 func upload(t *testing.T, h http.Handler, path string) *http.Response {
