@@ -27,9 +27,7 @@ func frontOf(t *testing.T, h http.Handler, http2 bool) *httptest.Server {
 
 // backendOf starts a server for h, and returns its URL.
 func backendOf(t *testing.T, h http.HandlerFunc) *url.URL {
-	backend := httptest.NewServer(h)
-	t.Cleanup(backend.Close)
-	return &url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}
+	return &url.URL{Scheme: "http", Host: serve(t, h)}
 }
 
 func TestNewProxyGuessesNoTypeAgainstNosniff(t *testing.T) {
