@@ -1,8 +1,7 @@
 package rewrite_test
 
-// The benchmarks. Each scenario runs as a hand-written floor and as Apply with
-// a reused Scratch, a default Scratch and none; BenchmarkRatio compares the
-// first two. Every iteration includes the reset of the URL.
+// The benchmarks. Each scenario runs with a reused Scratch, a default Scratch and none, and every
+// iteration includes the reset of the URL. bench/rewriting compares them with hand-written code.
 
 import (
 	"fmt"
@@ -20,28 +19,6 @@ type scenario struct {
 	name    string
 	in      rewrite.URL
 	actions []rewrite.Action
-	floor   floor
-}
-
-// usual is the URL of most scenarios; the functions return it with another
-// path or query.
-var usual = rewrite.URL{
-	Scheme:   "http",
-	Host:     "www.example.com",
-	Path:     "/api/v1/users/12345/orders",
-	RawQuery: "lang=en&user=bob&trace=0af7651916cd43dd",
-}
-
-func withPath(path string) rewrite.URL {
-	u := usual
-	u.Path = path
-	return u
-}
-
-func withQuery(query string) rewrite.URL {
-	u := usual
-	u.RawQuery = query
-	return u
 }
 
 // twentyPairs has user as its last pair but one, so that a reader from the
@@ -52,31 +29,23 @@ const twentyPairs = "id=881203&locale=en-GB&page=3&per_page=50&sort=created&orde
 	"&format=json&fields=id,name,total,currency,status,created,updated&user=bob" +
 	"&trace=0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331"
 
-var fiveActions = []rewrite.Action{
-	rewrite.SetHost("backend.internal"),
-	rewrite.TrimPathPrefix("/api"),
-	rewrite.AddPathPrefix("/v2"),
-	rewrite.RenameQuery("user", "uid"),
-	rewrite.KeepQuery("uid"),
-}
-
 var scenarios = []scenario{
-	{"S1-trim-prefix", usual, actions(rewrite.TrimPathPrefix("/api")), floorTrimPrefix},
-	{"S2-add-prefix", usual, actions(rewrite.AddPathPrefix("/v2")), floorAddPrefix},
-	{"S3-set-path", usual, actions(rewrite.SetPath("/status/health")), floorSetPath},
-	{"S4-set-host", usual, actions(rewrite.SetHost("backend.internal")), floorSetHost},
-	{"S5-host-from-path", withPath("/backend.example.com/v1/users"), actions(rewrite.HostFromPathPrefix()), floorHostFromPathPrefix},
-	{"S6-add-pair", usual, actions(rewrite.AddQuery("debug", "1")), floorAddQuery},
-	{"S7-delete-key", usual, actions(rewrite.DeleteQuery("user")), floorDeleteQuery},
-	{"S8-rename-key", usual, actions(rewrite.RenameQuery("user", "uid")), floorRenameQuery},
-	{"S9-keep-key", usual, actions(rewrite.KeepQuery("user")), floorKeepQuery},
-	{"S10-regex-idiom", usual, actions(rewrite.RewritePath(`^/api/(.*)$`, "/$1")), floorRegexPrefix},
-	{"S11-chain-of-five", usual, fiveActions, floorChain},
-	{"S12-twenty-pairs", withQuery(twentyPairs), actions(rewrite.DeleteQuery("user")), floorDeleteQuery},
-	{"S13-absent-key", usual, actions(rewrite.DeleteQuery("token")), floorDeleteAbsent},
-	{"S14-trim-escaped", withPath("/api/v1/users/12345%2Forders"), actions(rewrite.TrimPathPrefix("/api")), floorTrimPrefix},
-	{"H1-keep-one", hostileKeep(1024), actions(rewrite.KeepQuery("user")), floorKeepQuery},
-	{"H2-delete-repeated", hostileDelete(2048), actions(rewrite.DeleteQuery("a")), floorDeleteRepeated},
+	{"S1-trim-prefix", usual, actions(rewrite.TrimPathPrefix("/api"))},
+	{"S2-add-prefix", usual, actions(rewrite.AddPathPrefix("/v2"))},
+	{"S3-set-path", usual, actions(rewrite.SetPath("/status/health"))},
+	{"S4-set-host", usual, actions(rewrite.SetHost("backend.internal"))},
+	{"S5-host-from-path", withPath("/backend.example.com/v1/users"), actions(rewrite.HostFromPathPrefix())},
+	{"S6-add-pair", usual, actions(rewrite.AddQuery("debug", "1"))},
+	{"S7-delete-key", usual, actions(rewrite.DeleteQuery("user"))},
+	{"S8-rename-key", usual, actions(rewrite.RenameQuery("user", "uid"))},
+	{"S9-keep-key", usual, actions(rewrite.KeepQuery("user"))},
+	{"S10-regex-idiom", usual, actions(rewrite.RewritePath(`^/api/(.*)$`, "/$1"))},
+	{"S11-chain-of-five", usual, fiveActions},
+	{"S12-twenty-pairs", withQuery(twentyPairs), actions(rewrite.DeleteQuery("user"))},
+	{"S13-absent-key", usual, actions(rewrite.DeleteQuery("token"))},
+	{"S14-trim-escaped", withPath("/api/v1/users/12345%2Forders"), actions(rewrite.TrimPathPrefix("/api"))},
+	{"H1-keep-one", hostileKeep(1024), actions(rewrite.KeepQuery("user"))},
+	{"H2-delete-repeated", hostileDelete(2048), actions(rewrite.DeleteQuery("a"))},
 }
 
 // hostileKeep has n distinct pairs of eight bytes, the last of them named user.
@@ -91,63 +60,6 @@ func hostileKeep(n int) rewrite.URL {
 // hostileDelete has n pairs named a and one that is not.
 func hostileDelete(n int) rewrite.URL {
 	return withQuery(strings.Repeat("a=1&", n) + "b=2")
-}
-
-func actions(a ...rewrite.Action) []rewrite.Action { return a }
-
-// program compiles actions for AfterLocation. HostFromPathPrefix may set the
-// one host that S5 names.
-func program(actions ...rewrite.Action) *rewrite.Program {
-	rules := make([]rewrite.Rule, len(actions))
-	for i, a := range actions {
-		rules[i].Action = a
-	}
-	return rewrite.MustCompile(rules, &rewrite.Options{AllowedHosts: []string{"backend.example.com"}})
-}
-
-func runFloor(f floor, in rewrite.URL) cost.Setup {
-	return func() func(int) {
-		u, buf := new(rewrite.URL), make([]byte, 0, 64<<10)
-		return func(n int) {
-			for range n {
-				*u = in
-				f(u, buf)
-			}
-		}
-	}
-}
-
-// runReuse is Apply as the ratios measure it.
-func runReuse(list []rewrite.Action, in rewrite.URL) cost.Setup {
-	return func() func(int) {
-		p, u, s := program(list...), new(rewrite.URL), new(rewrite.Scratch)
-		return func(n int) {
-			for range n {
-				*u = in
-				s.Reuse()
-				p.Apply(rewrite.AfterLocation, u, s)
-			}
-		}
-	}
-}
-
-// runDefault never calls Reuse.
-func runDefault(list []rewrite.Action, in rewrite.URL) cost.Setup {
-	return func() func(int) { return applyWith(new(rewrite.Scratch), list, in) }
-}
-
-func runNil(list []rewrite.Action, in rewrite.URL) cost.Setup {
-	return func() func(int) { return applyWith(nil, list, in) }
-}
-
-func applyWith(s *rewrite.Scratch, list []rewrite.Action, in rewrite.URL) func(n int) {
-	p, u := program(list...), new(rewrite.URL)
-	return func(n int) {
-		for range n {
-			*u = in
-			p.Apply(rewrite.AfterLocation, u, s)
-		}
-	}
 }
 
 // runClean cleans and then applies list.
@@ -181,9 +93,7 @@ func bench(b *testing.B, name string, f cost.Setup) {
 }
 
 func BenchmarkApply(b *testing.B) {
-	bench(b, "reset-only", runFloor(floorNothing, usual))
 	for _, c := range scenarios {
-		bench(b, c.name+"/floor", runFloor(c.floor, c.in))
 		bench(b, c.name+"/reuse", runReuse(c.actions, c.in))
 		bench(b, c.name+"/default", runDefault(c.actions, c.in))
 		bench(b, c.name+"/nil", runNil(c.actions, c.in))
@@ -194,9 +104,6 @@ func BenchmarkClean(b *testing.B) {
 	bench(b, "clean-url", runClean(nil, usual))
 	bench(b, "clean-url+S11", runClean(fiveActions, usual))
 }
-
-// The regular expression that is no prefix in disguise.
-const unrecognised, unrecognisedTemplate = `^/api/v([0-9]+)/users/([0-9]+)/(.*)$`, "/u/$2/$3"
 
 func runFind(pattern, path string) cost.Setup {
 	return func() func(int) {
@@ -296,30 +203,8 @@ func BenchmarkChain(b *testing.B) {
 	}
 }
 
-// The floors are fair only if they do what Apply does.
-func TestFloorsAgreeWithApply(t *testing.T) {
-	repeated := map[string]rewrite.URL{
-		"S8-rename-key":      withQuery("user=a&x=1&user=b&superuser=c&user=d"),
-		"S11-chain-of-five":  withQuery("uid=0&user=a&x=1&user=b&superuser=c"),
-		"H2-delete-repeated": withQuery("b=1&a=2&c=3&a=4"),
-	}
-	if n := len(usual.Path); n != 26 {
-		t.Errorf("the usual path has %d bytes, not 26", n)
-	}
-	if n := len(usual.RawQuery); n != 39 {
-		t.Errorf("the usual query has %d bytes, not 39", n)
-	}
-	if n, pairs := len(twentyPairs), strings.Count(twentyPairs, "&")+1; n != 379 || pairs != 20 {
-		t.Errorf("the long query has %d bytes in %d pairs, not 379 in 20", n, pairs)
-	}
-	for _, c := range scenarios {
-		t.Run(c.name, func(t *testing.T) {
-			checkFloor(t, c, c.in)
-			if in, ok := repeated[c.name]; ok {
-				checkFloor(t, c, in)
-			}
-		})
-	}
+// The lengths of a chain can be compared only if they do the same job.
+func TestChainsHaveOneOutcomeAtEveryLength(t *testing.T) {
 	for _, c := range chains {
 		t.Run(c.name, func(t *testing.T) {
 			want := applied(t, program(c.build(c.sizes[0])...), usual)
@@ -332,23 +217,4 @@ func TestFloorsAgreeWithApply(t *testing.T) {
 			}
 		})
 	}
-}
-
-func checkFloor(t testing.TB, c scenario, in rewrite.URL) {
-	t.Helper()
-	u := in
-	if !c.floor(&u, make([]byte, 0, 64<<10)) {
-		t.Fatalf("%s: the floor refuses %v", c.name, in)
-	}
-	if got := applied(t, program(c.actions...), in); got != u {
-		t.Errorf("%s: Apply makes %v, the floor %v", c.name, got, u)
-	}
-}
-
-func applied(t testing.TB, p *rewrite.Program, u rewrite.URL) rewrite.URL {
-	t.Helper()
-	if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != nil {
-		t.Fatal(err)
-	}
-	return u
 }

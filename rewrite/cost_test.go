@@ -1,7 +1,6 @@
 package rewrite_test
 
-// How the cost of Compile, Clean and Apply grows, and how it compares with
-// hand-written code.
+// How the cost of Compile, Clean and Apply grows.
 
 import (
 	"fmt"
@@ -15,16 +14,9 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// BenchmarkRatio compares the engine with hand-written code for the same job, and
+// BenchmarkRatio compares a rewrite by a regular expression with the search of package regexp, and
 // long chains of actions with short ones that have the same effect.
 func BenchmarkRatio(b *testing.B) {
-	for _, c := range scenarios {
-		checkFloor(b, c, c.in)
-		cost.Ratio(b, c.name, runFloor(c.floor, c.in), runReuse(c.actions, c.in))
-	}
-	cost.Ratio(b, "clean", runFloor(floorChain, usual), runClean(nil, usual))
-	cost.Ratio(b, "clean+S11", runFloor(floorChain, usual), runClean(fiveActions, usual))
-
 	regex := actions(rewrite.RewritePath(unrecognised, unrecognisedTemplate))
 	if got, want := applied(b, program(regex...), usual).Path, "/u/12345/orders"; got != want {
 		b.Fatalf("path %s, want %s", got, want)
@@ -37,12 +29,6 @@ func BenchmarkRatio(b *testing.B) {
 			cost.Ratio(b, fmt.Sprintf("%s/%d to %d", c.name, n, first), runReuse(c.build(first), usual), runReuse(c.build(n), usual))
 		}
 	}
-}
-
-// applying returns a function that applies the actions to u many times.
-func applying(u rewrite.URL, list ...rewrite.Action) func() {
-	loop := runReuse(list, u)()
-	return func() { loop(1_000) }
 }
 
 // The work for a request is linear in the URL and hardly depends on the number

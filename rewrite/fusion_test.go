@@ -160,15 +160,6 @@ func TestPathChainIsOneCopy(t *testing.T) {
 	}
 }
 
-// numbered returns n actions.
-func numbered(n int, action func(i string) rewrite.Action) []rewrite.Action {
-	list := make([]rewrite.Action, n)
-	for i := range list {
-		list[i] = action(strconv.Itoa(i))
-	}
-	return list
-}
-
 // numberedTexts returns n texts, prefix and a number.
 func numberedTexts(n int, prefix string) []string {
 	list := make([]string, n)

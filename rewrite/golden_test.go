@@ -23,15 +23,6 @@ type goldenCase struct {
 	opts  *rewrite.Options
 }
 
-// rulesOf returns one rule for each action, at AfterLocation.
-func rulesOf(actions ...rewrite.Action) []rewrite.Rule {
-	list := make([]rewrite.Rule, len(actions))
-	for i, a := range actions {
-		list[i].Action = a
-	}
-	return list
-}
-
 var goldenCases = []goldenCase{
 	// Single actions: path.
 	{name: "set", rules: rulesOf(rewrite.SetPath("/status"))},

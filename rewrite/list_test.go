@@ -49,10 +49,6 @@ func oldAddress(i int) rewrite.URL {
 	return rewrite.URL{Host: fmt.Sprint("h", i, ".example"), Path: fmt.Sprint("/old/", i, "/a.html"), RawQuery: fmt.Sprint("p=", i, "&view=post")}
 }
 
-func lastList(n int, action func(i string) rewrite.Action) []rewrite.Action {
-	return numbered(n, func(i string) rewrite.Action { return rewrite.Last(action(i)) })
-}
-
 // Explain runs the rules one by one, so judge compares the index with that. The same rules
 // without the index must also report the same splice, and map responses in the same way.
 func TestHeavyListsOfRandomRules(t *testing.T) {
