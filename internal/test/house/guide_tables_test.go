@@ -107,9 +107,9 @@ func TestExampleOfTheMatchBudget(t *testing.T) {
 	assert.ErrorIs(t, apply(costly, "/", "a", 2000), rewrite.ErrBudget)
 }
 
-func TestReadmeOnTheSizeOfExpressions(t *testing.T) {
+func TestLimitsOnTheSizeOfExpressions(t *testing.T) {
 	const repeat = "[a-z]{1,255}"
-	require.Contains(t, read(t, "README.md"), "`"+repeat+"`")
+	require.Contains(t, read(t, "docs/reliability.md"), "`"+repeat+"`")
 	for expr, fits := range map[string]bool{
 		"[" + strings.Repeat("a", 4094) + "]": true, "[" + strings.Repeat("a", 4095) + "]": false,
 		strings.Repeat("/("+repeat+")", 7): true, strings.Repeat("/"+repeat, 9): false,

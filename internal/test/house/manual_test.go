@@ -36,20 +36,24 @@ type block struct {
 }
 
 // manualBlocks returns the blocks of the pages that show code. The block after a whole program
-// is that program's output. Those that listen on a port are left to internal/test/livetest.
+// is that program's output. Programs that listen on a port, and the README's proxy, are left to
+// internal/test/livetest.
 func manualBlocks(t *testing.T) (programs, others []block) {
 	for _, page := range []string{"README.md", guidePage, proxiesPage, redirectsPage, entriesPage, "docs/gateway.md", "docs/architecture.md"} {
 		found := codeBlock.FindAllStringSubmatch(read(t, page), -1)
 		require.NotEmpty(t, found, page)
 		for i := 0; i < len(found); i++ {
 			b := block{page: page, language: found[i][1], text: found[i][2]}
-			switch {
-			case !strings.HasPrefix(b.text, "package main\n"):
-				others = append(others, b)
-			case !strings.Contains(b.text, "localhost:8080"):
+			isProgram, listens := strings.HasPrefix(b.text, "package main\n"), strings.Contains(b.text, "localhost:8080")
+			if listens && (isProgram || page == "README.md") {
+				continue
+			}
+			if isProgram {
 				i++
 				b.output = found[i][2]
 				programs = append(programs, b)
+			} else {
+				others = append(others, b)
 			}
 		}
 	}
@@ -75,7 +79,7 @@ func TestManualBlocks(t *testing.T) {
 		"internal/test/house/mount_guide_test.go", "internal/test/house/mount_remedies_test.go", "internal/test/house/proxy_guide_test.go",
 		"internal/test/house/proxy_migration_test.go", "internal/test/house/architecture_test.go", "internal/test/livetest/apps_webdav_test.go",
 		"route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go", "route/routehttp/example_openapi_test.go",
-		"examples/proxy/main.go", "examples/compose/main_test.go",
+		"examples/proxy/main.go",
 	} {
 		sources.WriteString(read(t, name))
 	}
@@ -116,7 +120,9 @@ func TestReadmeHasItsCommandsOnTheFirstScreen(t *testing.T) {
 	for _, command := range []string{"go get github.com/readdress/readdress/rewrite/rewritehttp", "go run ./examples/compose", "go test ./..."} {
 		assert.Contains(t, firstScreen, "```sh\n"+command+"\n```")
 	}
-	assert.Contains(t, firstScreen, "rewritehttp.Mount(")
+	for _, call := range []string{"rewrite.MustCompile(", "rewritehttp.NewProxy(", "rewritehttp.Handler(", "http.ListenAndServe("} {
+		assert.Contains(t, firstScreen, call)
+	}
 }
 
 func TestIndexOfExamplesHasEachOfThem(t *testing.T) {

@@ -55,6 +55,17 @@ func TestGuideKeepsClientsBelowThePrefix(t *testing.T) {
 	}
 }
 
+func TestReadmeGuardsAllButTheListedPaths(t *testing.T) {
+	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
+	requireLogin := func(http.Handler) http.Handler { return http.RedirectHandler("/login", http.StatusFound) }
+	guarded := rewritehttp.GuardExcept(proxy, requireLogin, "/login", "/static/")
+	for target, status := range map[string]int{
+		"/login": 200, "/static/a.css": 200, "/": 302, "/admin": 302, "/static/..%2Fadmin": 302,
+	} {
+		assert.Equal(t, status, get(guarded, target).Code, target)
+	}
+}
+
 func TestGuideGuardsAPartOfABackend(t *testing.T) {
 	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
 	requireLogin := func(http.Handler) http.Handler { return http.RedirectHandler("/login", http.StatusFound) }

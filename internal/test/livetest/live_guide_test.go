@@ -1,6 +1,6 @@
 package livetest
 
-// The manual's two servers, and its table of actions beside those of other servers.
+// The manual's servers, and its table of actions beside those of other servers.
 
 import (
 	"fmt"
@@ -42,6 +42,33 @@ func startMain(t *testing.T, addr, dir string) *server {
 	out, err := exec.Command("go", "build", "-o", program, filepath.Join(dir, "main.go")).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	return start(t, addr, dir, "", program)
+}
+
+func TestLinkedProxyOfTheReadme(t *testing.T) {
+	optin.Linked.Require(t)
+	text, err := os.ReadFile("../../../README.md")
+	require.NoError(t, err)
+	opening, _, _ := strings.Cut(string(text), "\n## ")
+
+	const rewritePackage = "github.com/readdress/readdress/rewrite"
+	source := "package main\n"
+	for _, name := range []string{"log", "net/http", "net/url", rewritePackage, rewritePackage + "/rewritehttp"} {
+		source += fmt.Sprintf("import %q\n", name)
+	}
+	dir, addr := t.TempDir(), live.ReserveAddr(t)
+	addresses := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t))
+	source += "func main() {\n" + addresses.Replace(firstBlock(t, opening, "go")) + "}\n"
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o600))
+	proxy := startMain(t, addr, dir)
+
+	row := regexp.MustCompile("`'localhost:8080(.+)'` \\| The (?:backend gets `|proxy answers )([^`.]+)")
+	rows := row.FindAllStringSubmatch(opening, -1)
+	require.Len(t, rows, 3)
+	for _, cells := range rows {
+		target, result := cells[1], cells[2]
+		assert.Equal(t, result, strings.TrimPrefix(proxy.answer("shop.example", target), "http://shop.example"), target)
+	}
+	assert.Equal(t, "http://shop.example/other", proxy.answer("shop.example", "/other"))
 }
 
 func TestLinkedFirstProxyOfTheManual(t *testing.T) {
