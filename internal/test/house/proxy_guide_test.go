@@ -63,6 +63,7 @@ func TestReadmeGuardsAllButTheListedPaths(t *testing.T) {
 		"/login": 200, "/static/a.css": 200, "/": 302, "/admin": 302, "/static/..%2Fadmin": 302,
 	} {
 		assert.Equal(t, status, get(guarded, target).Code, target)
+		assert.Equal(t, status, get(rewritehttp.Mount("/app", guarded), "/app"+target).Code, target)
 	}
 }
 
