@@ -42,6 +42,21 @@ func TestOwnRouteOpensOnlyItsAlternative(t *testing.T) {
 	}
 }
 
+// This is the remedy in docs/policies.md.
+func TestRepeatedGuardCoversWhatAHostLeavesOpen(t *testing.T) {
+	for _, c := range []struct{ expr, broader, target string }{
+		{`/admin`, "/", "/administrator"},
+		{`/(admin|metrics)`, `'/.*\.php', path_type: Regex`, "/metrics/x.php"},
+	} {
+		before := serveFile(t, guardedEverywhere(c.expr, "/admin", c.broader))
+		assert.Equal(t, 200, before.get(outsider, c.target).Code, c)
+
+		repeated := fmt.Sprintf("'%s', path_type: RegexFirst, policies: [%s]", c.expr, onlyOffice)
+		after := serveFile(t, guardedEverywhere(c.expr, "/admin", c.broader, repeated))
+		assert.Equal(t, 403, after.get(outsider, c.target).Code, c)
+	}
+}
+
 func TestOwnRoutesForAllAlternativesNeedNoWarning(t *testing.T) {
 	for expr, routes := range map[string][]string{
 		`/(admin|metrics)`: {"/admin", "/metrics", "/"},
