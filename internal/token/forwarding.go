@@ -7,7 +7,8 @@ import "bytes"
 func IsForwarding(folded []byte) bool {
 	switch string(folded) {
 	case "forwarded", "x-real-ip", "x-client-ip", "client-ip", "true-client-ip", "x-cluster-client-ip", "cf-connecting-ip",
-		"x-scheme", "x-url-scheme", "front-end-https", "x-original-uri", "x-original-host", "x-original-method", "x-replaced-path":
+		"x-scheme", "x-url-scheme", "front-end-https", "x-original-uri", "x-original-host", "x-original-method", "x-replaced-path",
+		"script-name", "x-script-name":
 		return true
 	}
 	return bytes.HasPrefix(folded, []byte("x-forwarded")) || bytes.HasPrefix(folded, []byte("x-original-forwarded"))

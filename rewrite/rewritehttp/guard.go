@@ -22,6 +22,9 @@ import (
 //	Checked  /admin  /admin/users  /Admin/  /%61dmin/  //admin  /;x/admin  /admin.json  /img/..%2Fa
 //	Passed   /  /administrator  /docs/admin  /@scope%2Fname  /cart;jsessionid=1
 //
+// Some backends cut the value of a header from the path. So every request with SCRIPT_NAME is checked.
+// With X-Script-Name, a path is also checked if, once decoded, it contains a prefix's last segment or a "%".
+//
 // Prefer [GuardExcept], because Guard cannot know a page's other names, such as /index.php/admin. For
 // that reason, guard a folder and not a file such as /admin/index.html, which is also served as /admin/.
 //
@@ -31,7 +34,7 @@ import (
 // [more advice].
 //
 // Guard calls check(next) once, and gives each request either to the result or to next. It changes and
-// refuses nothing, does not allocate, and takes time linear in the path for each prefix.
+// refuses nothing, does not allocate, and takes time linear in the header, and in the path for each prefix.
 //
 // It panics if next, check or the result of check is nil, if there is no prefix, or if one is empty or
 // would make Mount panic, as /admin/* does. It also panics for a prefix that has ";", or that has or needs
@@ -57,12 +60,16 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 //	Checked  /admin  /login/  /Login  /login;jsessionid=1  /static  /%73tatic/a  /static/..;/admin
 //	Passed   /  /?page=2  /login  /static/  /static/a%2Fb
 //
+// An open path is checked too if the request has the header SCRIPT_NAME, or an X-Script-Name that contains
+// the listed path's last segment, unless that is {$}. A backend can still cut /static from an open
+// /static/admin/, so set or delete both headers in the proxy's Rewrite.
+//
 // Place it as described for [Guard]. Requests for open paths skip the check, so if that sets a header
 // such as X-User, remove the client's own further out, together with spellings such as X_User. A client can
 // also have a proxy drop that header, unless it is set in the proxy's Rewrite, as in an Example of [NewProxy].
 //
 // GuardExcept calls check(next) once, and gives each request either to the result or to next. It changes
-// and refuses nothing, does not allocate, and takes time linear in the path and the list.
+// and refuses nothing, does not allocate, and takes time linear in the path, the header and the list.
 //
 // It panics if next, check or the result of check is nil, or if a path is empty or would make [Mount] panic,
 // apart from a final /{$}. It also panics for "/", and for a list such as "/app/" and "/app/login", whose
@@ -75,15 +82,20 @@ func GuardExcept(next http.Handler, check func(http.Handler) http.Handler, open 
 	return newGuard("GuardExcept", next, check, paths.exempts)
 }
 
+// An exemption reports whether r may skip the check. An outer proxy often sets X-Script-Name on all
+// requests, so that header alone must not close the open pages.
+type exemption func(r *http.Request, hasXScriptName bool) bool
+
 // newGuard returns a handler that checks all requests but those that are certainly exempt. Its panics
 // name the function that was called.
-func newGuard(function string, next http.Handler, check func(http.Handler) http.Handler, exempts func(*http.Request) bool) http.Handler {
+func newGuard(function string, next http.Handler, check func(http.Handler) http.Handler, exempts exemption) http.Handler {
 	checked, err := applyCheck(check, next)
 	if err != nil {
 		panic(fmt.Errorf("rewritehttp: %s: %w", function, err))
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if mayLeadAnywhere(r) || !exempts(r) {
+		hasScriptName, hasXScriptName := findScriptNames(r.Header)
+		if hasScriptName || mayLeadAnywhere(r) || !exempts(r, hasXScriptName) {
 			checked.ServeHTTP(w, r)
 			return
 		}

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
@@ -21,6 +23,9 @@ type openPath struct {
 	// decoded is the URL.Path of a request in this spelling, if package url gives that no RawPath, and is
 	// otherwise empty. Comparing it saves the allocation of URL.EscapedPath.
 	decoded string
+
+	// lastSegment is escaped and decoded, since a backend may compare either. It is empty for {$}.
+	lastSegment []string
 }
 
 type openPaths []openPath
@@ -55,6 +60,9 @@ func parseOpenPath(text string) (openPath, error) {
 	if parsed.RawPath == "" {
 		p.decoded = parsed.Path
 	}
+	if literal == text {
+		p.lastSegment = slices.Compact([]string{path.Base(p.escaped), path.Base(parsed.Path)})
+	}
 	return p, nil
 }
 
@@ -81,13 +89,17 @@ func (paths openPaths) checkNesting() error {
 	return nil
 }
 
-func (paths openPaths) exempts(r *http.Request) bool {
+func (paths openPaths) exempts(r *http.Request, hasXScriptName bool) bool {
 	for _, p := range paths {
 		if p.opens(r.URL) {
-			return true
+			return !hasXScriptName || !p.mayBeCutOff(r.Header)
 		}
 	}
 	return false
+}
+
+func (p openPath) mayBeCutOff(header http.Header) bool {
+	return slices.ContainsFunc(p.lastSegment, func(segment string) bool { return xScriptNameContains(header, segment) })
 }
 
 // opens does not call u.EscapedPath, which turns /static%2Fa| into /static/a%7C. A proxy keeps that %2F.
@@ -98,6 +110,6 @@ func (p openPath) opens(u *url.URL) bool {
 	return p.decoded != "" && p.matches(u.Path, p.decoded)
 }
 
-func (p openPath) matches(path, listed string) bool {
-	return path == listed || p.opensBelow && strings.HasPrefix(path, listed)
+func (p openPath) matches(requested, listed string) bool {
+	return requested == listed || p.opensBelow && strings.HasPrefix(requested, listed)
 }

@@ -51,9 +51,9 @@ func hasManySpellings(c rune) bool {
 	return c == ';' || c >= utf8.RuneSelf || escape.Class[c]&escape.Path == 0
 }
 
-func (prefixes guardedPrefixes) exempts(r *http.Request) bool {
+func (prefixes guardedPrefixes) exempts(r *http.Request, hasXScriptName bool) bool {
 	for _, p := range prefixes {
-		if p.mayCover(r.URL.Path) {
+		if p.mayCover(r.URL.Path) || hasXScriptName && p.mayEndIn(r.URL.Path) {
 			return false
 		}
 	}
@@ -68,11 +68,13 @@ func (p guardedPrefix) mayCover(path string) bool {
 	}
 	rest := fromFirstOtherSegment(path, p.whole)
 	segment, _, _ := strings.Cut(rest, "/")
-	if !mayBeDroppedOrDivided(segment) {
-		return false
-	}
-	maySpellAnything := strings.Contains(rest, "%") // to a server that decodes it again
-	return maySpellAnything || containsName(rest, p.ending)
+	return mayBeDroppedOrDivided(segment) && p.mayEndIn(rest)
+}
+
+// mayEndIn reports whether some server might find the last segment of p anywhere in a decoded text.
+func (p guardedPrefix) mayEndIn(text string) bool {
+	maySpellAnything := strings.Contains(text, "%") // to a server that decodes it again
+	return maySpellAnything || containsName(text, p.ending)
 }
 
 // mayBeDroppedOrDivided reports whether some server takes a segment for another one, for none, or for several.

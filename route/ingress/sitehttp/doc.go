@@ -29,7 +29,8 @@
 //
 // Backends receive X-Forwarded-For, X-Forwarded-Host, X-Forwarded-Port,
 // X-Forwarded-Proto and X-Real-IP. Unless the peer is in Options.TrustedProxies,
-// its own Forwarded, X-Forwarded-* and similar headers are removed. Spellings
+// its own Forwarded, X-Forwarded-* and similar headers are removed, including
+// SCRIPT_NAME and X-Script-Name, which some backends cut from the path. Spellings
 // such as X_Forwarded_For, and X-Original-URL, X-Rewrite-URL and Proxy, are
 // removed from every request. Options.Forwarded narrows what a trusted proxy may
 // pass, and adds a request ID.

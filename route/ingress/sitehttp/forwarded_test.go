@@ -92,6 +92,32 @@ func TestForwarded(t *testing.T) {
 	})
 }
 
+func TestScriptNamesComeOnlyFromTrustedPeersAndRoutes(t *testing.T) {
+	peer := []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")}
+	own := []ingress.HeaderOp{{Name: "SCRIPT_NAME", Value: "/own"}, {Name: "X-Script-Name", Value: "/own"}}
+	bothPaths(t, func(rig *testRig) {
+		addr, seen := rig.recorder(ok(""))
+		for _, tt := range []struct {
+			rules                   ingress.Forwarded
+			ops                     []ingress.HeaderOp
+			scriptName, xScriptName string
+		}{
+			{ingress.Forwarded{}, nil, "", ""},
+			{ingress.Forwarded{}, own, "/own", "/own"},
+			{ingress.Forwarded{TrustedProxies: peer}, nil, "/a", "/b"},
+			{ingress.Forwarded{TrustedProxies: peer}, own, "/own", "/own"},
+			{ingress.Forwarded{TrustedProxies: peer, Pass: []string{"SCRIPT_NAME"}}, nil, "/a", ""},
+			{ingress.Forwarded{TrustedProxies: peer, Pass: []string{"X-Script-Name"}}, nil, "", "/b"},
+		} {
+			e := api(addr)
+			e.RequestHeaders = tt.ops
+			p := rig.proxy(sitehttp.Options{Forwarded: tt.rules}, e)
+			p.ask("http://site.test/api/x", "SCRIPT_NAME: /a", "X-Script-Name: /b", "X_Script_Name: /c", "api_key: 1")
+			rig.expect(receive(rig, seen), message{"Script_name": tt.scriptName, "X-Script-Name": tt.xScriptName, "X_script_name": "", "Api_key": "1"})
+		}
+	})
+}
+
 func TestSecureResponses(t *testing.T) {
 	newRig(t).simulate("HSTS and cookies", func(rig *testRig) {
 		e := api(rig.backend(replies(ok("", "Strict-Transport-Security: max-age=1"))).addr)

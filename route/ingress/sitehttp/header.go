@@ -105,7 +105,8 @@ func passes(name string, trusted bool) bool {
 		return false
 	}
 	if token.IsForwarding(folded) {
-		return trusted && strings.EqualFold(name, string(folded))
+		isUsualSpelling := strings.EqualFold(name, string(folded)) || strings.EqualFold(name, "SCRIPT_NAME")
+		return trusted && isUsualSpelling
 	}
 	return !isHopByHop(name)
 }
