@@ -22,6 +22,9 @@ import (
 //	Checked  /admin  /admin/users  /Admin/  /%61dmin/  //admin  /;x/admin  /admin.json  /img/..%2Fa
 //	Passed   /  /administrator  /docs/admin  /@scope%2Fname  /cart;jsessionid=1
 //
+// Dots and "$" at the end of a prefix are ignored, unless its last segment has nothing else. So /admin.v1.
+// guards /admin.v1.Users/Delete, and /metrics$ is the same as /metrics.
+//
 // Some backends cut the value of a header from the path. So every request with SCRIPT_NAME is checked.
 // With X-Script-Name, a path is also checked if, once decoded, it contains a prefix's last segment or a "%".
 //

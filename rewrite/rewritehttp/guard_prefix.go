@@ -3,9 +3,11 @@ package rewritehttp
 // The prefixes of Guard, and the paths that a server might read as one of them.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
+	"path"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -39,11 +41,16 @@ func parseGuardedPrefixes(texts []string) (guardedPrefixes, error) {
 			return nil, fmt.Errorf("the prefix %.128q has %q at offset %d, which servers accept in too many spellings: "+
 				"write it without that, guard a shorter prefix, or list the open paths with GuardExcept", text, c, i)
 		}
-		whole := strings.ToLower(strings.TrimSuffix(text, "/"))
-		lastSegment := strings.LastIndexByte(whole, '/') + 1
-		prefixes = append(prefixes, guardedPrefix{whole, whole[max(lastSegment, len(whole)-maxEnding):]})
+		prefixes = append(prefixes, newGuardedPrefix(text))
 	}
 	return prefixes, nil
+}
+
+func newGuardedPrefix(text string) guardedPrefix {
+	folder, segment := path.Split(strings.ToLower(strings.TrimSuffix(text, "/")))
+	// As parts of the name, the final dot of a gRPC package and the anchor of an expression would miss their pages.
+	name := cmp.Or(strings.TrimRight(segment, ".$"), segment)
+	return guardedPrefix{whole: folder + name, ending: name[max(0, len(name)-maxEnding):]}
 }
 
 // hasManySpellings is true for ";", and for whatever begins or needs an escape.
