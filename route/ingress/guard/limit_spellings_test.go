@@ -185,8 +185,6 @@ func TestALimitIsWrappedOnceAndServesOtherRoutesToo(t *testing.T) {
 // These are the rows of "Spellings that are not covered" in docs/policies.md.
 func TestRemediesForSpellingsThatAreNotCovered(t *testing.T) {
 	for _, c := range []struct{ target, usual, remedy string }{
-		{"/login%3Bx", `path: /login`, `path: /login, path_type: TextPrefix`},
-		{"/login%3Bx", `path: /login`, `path: "/(?i)login", path_type: RegexFirst`},
 		{"/LOGIN", `path: /login`, `path: "/(?i)login", path_type: RegexFirst`},
 		{"/?a=c&a=b", `when: {query: [{name: a, value: b}]}`, `when: {query: [{name: a, test: Present}]}`},
 	} {

@@ -137,13 +137,27 @@ func TestSuchASegmentIsServedIfItPassesNoGuardOfItsBackend(t *testing.T) {
 	assert.Equal(t, []int{200, 200, 400, 400}, r.statuses("/docs/%3Bx", "/%3B/wiki", "/%3B/admin", "/%3B/private"))
 }
 
+func TestAnEscapedSemicolonIsReadLikeAPlainOne(t *testing.T) {
+	const guarded = `upstream: "x:1", policies: [` + onlyOffice + `]}`
+	for _, semicolon := range []string{";", "%3B", "%3b"} {
+		r := serveFile(t, `[{upstream: "x:1"}, {path: /admin, `+guarded+`]`)
+		assert.Equal(t, []int{400, 400, 200}, r.statuses("/admin"+semicolon+"x/keys", "/admin"+semicolon, "/a"+semicolon+"b.pdf"), semicolon)
+
+		r = serveFile(t, `[{path: '/.*\.pdf$', path_type: RegexFirst, upstream: "x:1"}, {path: /, `+guarded+`]`)
+		assert.Equal(t, []int{200, 400}, r.statuses("/a.pdf", "/a"+semicolon+"b.pdf"), semicolon)
+
+		r = serveFile(t, `[{upstream: "x:1"}, {path: /login, upstream: "x:1", policies: [`+perHour(1)+`]}]`)
+		assert.Equal(t, []int{200, 429}, r.statuses("/login"+semicolon+"x", "/login"+semicolon+"x"), semicolon)
+	}
+}
+
 // The manual names these, with their remedies.
 func TestSpellingsWithoutDotsThatStayOpen(t *testing.T) {
 	const file = `[{host: h, upstream: "x:1"}, {host: h, path: /admin, response: {status: %d}},
 		{host: staff, path: /admin, upstream: "x:1", policies: [` + onlyOffice + `]}]`
 	paths := []string{"/admin%2Fk", "//admin", "/admin;x", "/admin%3B/k"}
 	assert.Equal(t, []int{200, 200, 200, 200}, serveFile(t, fmt.Sprintf(file, 200)).statuses(paths...))
-	assert.Equal(t, []int{400, 400, 400, 200}, serveFile(t, fmt.Sprintf(file, 403)).statuses(paths...))
+	assert.Equal(t, []int{400, 400, 400, 400}, serveFile(t, fmt.Sprintf(file, 403)).statuses(paths...))
 }
 
 func TestASemicolonDoesNotHideABackslash(t *testing.T) {

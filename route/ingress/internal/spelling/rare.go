@@ -3,15 +3,11 @@ package spelling
 // Readings that take two servers, or an Input that keeps dot-segments.
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
 )
-
-// namelessParameter matches an escaped path parameter without which its segment would be empty or ".".
-var namelessParameter = regexp.MustCompile(`(?i)/(?:\.|%2e)?%3b`)
 
 // RareReadings returns the paths beyond [Readings] that a few set-ups take p for. For an ordinary path it
 // returns nil without allocating.
@@ -21,7 +17,7 @@ func RareReadings(p string) (list []string) {
 	}
 	// One server may decode the path, and the next drop its parameters, which a backslash may or may not end.
 	hasSemicolon := strings.Contains(p, ";") || strings.Contains(p, "%3B") || strings.Contains(p, "%3b")
-	if hasSemicolon && (isAmbiguous(p, "") || namelessParameter.MatchString(p)) {
+	if hasSemicolon {
 		list = appendResolved(list, loosest(p))
 		list = appendResolved(list, parameters.ReplaceAllString(Decode(p), ""))
 	}
