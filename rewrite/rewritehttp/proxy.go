@@ -39,6 +39,8 @@ import (
 // An offer to upgrade to h2c is withdrawn, because the requests in that tunnel would pass no rule or
 // guard. Other upgrades are passed on. If an https backend speaks HTTP/2, net/http can upgrade only to
 // WebSocket, so for a protocol such as SPDY, set the Protocols of a transport to HTTP/1 alone.
+// An offer with a body is sent with "Connection: Upgrade, close" and is the last request of its connection,
+// because a backend that declines it may read the body as another request.
 //
 // # Hidden dots
 //

@@ -23,6 +23,7 @@ func prepare(pr *httputil.ProxyRequest, target *url.URL) {
 	}
 	replaceForwarded(pr)
 	withdrawH2C(pr.Out.Header)
+	closeAfterOffer(pr.Out)
 	wrapBody(pr)
 }
 
@@ -108,5 +109,13 @@ func withdrawH2C(header http.Header) {
 	if slices.ContainsFunc(strings.Split(offers[0], ","), isH2C) {
 		delete(header, "Upgrade")
 		delete(header, "Connection")
+	}
+}
+
+// closeAfterOffer keeps a backend from reading the body of a declined upgrade as another request.
+func closeAfterOffer(out *http.Request) {
+	header, closes := httpcopy.CloseAfterOffer(out.Header, out.ContentLength != 0)
+	if closes {
+		out.Header["Connection"], out.Close = header["Connection"], true
 	}
 }

@@ -18,7 +18,8 @@ import (
 // It is a part for a proxy that you build by hand; [NewProxy] is a whole one. Give yours a
 // [NewProxyTransport], because the default transport obeys HTTP_PROXY, and a forward proxy would
 // connect to the Host that the client has chosen. Also remove an "Upgrade: h2c" from pr.Out, or a backend
-// that accepts it gets further requests that no rule has seen.
+// that accepts it gets further requests that no rule has seen. Some backends also read the body of a declined
+// upgrade as a request, so if an offer has one, set pr.Out.Close and "Connection: Upgrade, close".
 //
 // It also restores the query that [Middleware] or [With] produced, from which
 // httputil has dropped parameters it cannot parse, such as "a=1;b=2". Edit

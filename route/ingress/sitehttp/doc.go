@@ -99,7 +99,8 @@
 // Handler holds all connections itself, so nothing is repeated without its knowledge. An HTTP/1.1
 // connection is reused only if its last response was read to the end, nothing has arrived since,
 // and the backend's Keep-Alive timeout is not near. One that has carried NTLM or Negotiate
-// credentials serves no other client.
+// credentials serves no other client. An offer to upgrade that has a body is the last request of its
+// connection, because a backend that declines it may read the body as another request.
 //
 // On Linux, the kernel moves a response of more than 128 KiB from socket to socket if it has
 // a Content-Length, both sides use HTTP/1 without TLS, and nothing wraps the ResponseWriter or

@@ -45,6 +45,7 @@ type exchange struct {
 
 	// These serve HTTP/1 backends.
 	wire      []byte // the encoded request, and then the head of the response
+	closes    bool   // the request is the last of its connection
 	reply     http.Response
 	replyBody replyBody
 }

@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"golang.org/x/net/http/httpguts"
+
+	"github.com/readdress/readdress/internal/httpcopy"
 )
 
 func (x *exchange) sendHTTP1(ctx context.Context) (o outcome) {
@@ -53,6 +55,7 @@ func (x *exchange) encode() error {
 	if !httpguts.ValidHeaderFieldName(method) || !httpguts.ValidHostHeader(host) {
 		return fmt.Errorf("sitehttp: invalid method %q or host %q", method, host)
 	}
+	header, x.closes = httpcopy.CloseAfterOffer(header, x.r.ContentLength != 0)
 	b := append(append(x.wire[:0], method...), ' ')
 	b = append(x.target.URL.AppendTarget(b), " HTTP/1.1\r\n"...)
 	b, err := appendFields(appendField(b, "Host", host), header)
@@ -100,7 +103,7 @@ func appendField(b []byte, name, value string) []byte {
 // exchangeOn sends the request and reads up to the body of the final response.
 // Closing that body releases c.
 func (x *exchange) exchangeOn(ctx context.Context, c *conn) (*http.Response, error) {
-	x.replyBody = replyBody{conn: c}
+	x.replyBody = replyBody{conn: c, last: x.closes}
 	if x.upload != nil || c.raw == nil { // a hidden socket need not have deadlines
 		t := x.newTrip(ctx)
 		return t.result(x.exchangeWithin(t, c))

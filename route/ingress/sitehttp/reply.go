@@ -122,6 +122,7 @@ type replyBody struct {
 	remaining int64          // of the body or chunk; negative if it ends with the connection
 	next      part           // follows those bytes
 	keep      bool           // the backend expects another request
+	last      bool           // it must not get one, whatever it expects
 
 	pump *pump      // nil without an upload
 	sent chan error // the pump's result
@@ -262,7 +263,7 @@ func (b *replyBody) readTrailer() error {
 }
 
 func (b *replyBody) Close() error {
-	reusable := b.keep && b.done()
+	reusable := b.keep && !b.last && b.done()
 	if reusable {
 		reusable = b.requestEnded()
 	}

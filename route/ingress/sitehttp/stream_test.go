@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
@@ -235,6 +236,39 @@ func TestUpgradeWithBody(t *testing.T) {
 			b := rig.backend(func(w *wire, _ message) { go w.send(response(101, offer)); w.rest() })
 			rig.expect(rig.proxyTo(b.addr).do(post(offer, chunked)+chunk("a")), message{"status": "408"})
 		})
+	})
+}
+
+// The mock backend ignores "close".
+func TestDeclinedUpgradeWithBodyEndsItsConnection(t *testing.T) {
+	fixedOffer := []ingress.HeaderOp{{Name: "Connection", Value: "upgrade"}, {Name: "Upgrade", Value: "tcp"}}
+	bothPaths(t, func(rig *testRig) {
+		for name, tt := range map[string]struct {
+			request    string
+			ops        []ingress.HeaderOp
+			connection string
+			conns      int
+		}{
+			"short":                     {upload("GET", "{}", offer), nil, "Upgrade, close", 2},
+			"long":                      {upload("POST", kilobytes(300), offer), nil, "Upgrade, close", 2},
+			"chunks":                    {post(offer, chunked) + chunk("a") + lastChunk, nil, "Upgrade, close", 2},
+			"the route sets Connection": {upload("POST", "{}", offer), fixedOffer[:1], "upgrade, close", 2},
+			"the route offers":          {upload("POST", "{}"), fixedOffer, "upgrade, close", 2},
+			"no body":                   {post(offer, length(0)), nil, "Upgrade", 1},
+			"withdrawn":                 {upload("POST", "{}", "Connection: Upgrade", "Upgrade: h2c"), nil, "", 1},
+		} {
+			rig.simulate(name, func(rig *testRig) {
+				b := rig.backend(func(w *wire, r message) { replies(ok(r["Connection"]))(w, r) })
+				e := api(b.addr)
+				e.RequestHeaders = tt.ops
+				client := rig.proxy(sitehttp.Options{}, e).dial()
+				rig.expect(client.do(tt.request), message{"status": "200", "body": tt.connection})
+				for range 2 {
+					rig.expect(client.do(get()), message{"status": "200"})
+				}
+				assert.EqualValues(rig, tt.conns, b.conns.Load())
+			})
+		}
 	})
 }
 

@@ -59,7 +59,7 @@ type tracer struct {
 }
 
 func (tr *tracer) RoundTrip(r *http.Request) (*http.Response, error) {
-	r.Close = tr.closes
+	r.Close = r.Close || tr.closes
 	if tr.addsBody && (r.Body == nil || r.Body == http.NoBody) {
 		r.Body, r.TransferEncoding = io.NopCloser(http.NoBody), nil
 	}
