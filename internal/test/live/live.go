@@ -19,13 +19,23 @@ func Find(t testing.TB, program, debianPackage string) string {
 // FindConda is like Find for a program that comes from conda-forge.
 func FindConda(t testing.TB, program, packages string) string {
 	t.Helper()
-	return find(t, optin.Live, program, "micromamba create -p DIR -c conda-forge "+packages+", then add DIR/bin to PATH")
+	return find(t, optin.Live, program, fromConda(packages))
 }
 
 // FindApp is like Find, but makes the test one of [optin.Apps].
 func FindApp(t testing.TB, program, debianPackage string) string {
 	t.Helper()
 	return find(t, optin.Apps, program, "Debian: apt-get install "+debianPackage)
+}
+
+// FindCondaApp is like FindConda, but makes the test one of [optin.Apps].
+func FindCondaApp(t testing.TB, program, packages string) string {
+	t.Helper()
+	return find(t, optin.Apps, program, fromConda(packages))
+}
+
+func fromConda(packages string) string {
+	return "micromamba create -p DIR -c conda-forge " + packages + ", then add DIR/bin to PATH"
 }
 
 func find(t testing.TB, group optin.Group, program, install string) string {
