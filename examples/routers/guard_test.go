@@ -87,10 +87,12 @@ func checkGuards(t *testing.T, addr string) {
 		t.Logf("%d of %d spellings pass a plain route of %s", len(leaked), len(targets), router)
 	}
 	for name, guarded := range map[string]routes{
-		"Guard":                  {"/": rewritehttp.Guard(proxy, refuseAll, "/app/admin")},
-		"GuardExcept":            {"/": rewritehttp.GuardExcept(proxy, refuseAll, "/app/{$}", "/app/static/")},
-		"Guard in a mount":       {"/app/": rewritehttp.Mount("/app", rewritehttp.Guard(belowApp, refuseAll, "/admin"))},
-		"GuardExcept in a mount": {"/app/": rewritehttp.Mount("/app", rewritehttp.GuardExcept(belowApp, refuseAll, "/{$}", "/static/"))},
+		"Guard":                      {"/": rewritehttp.Guard(proxy, refuseAll, "/app/admin")},
+		"GuardExcept":                {"/": rewritehttp.GuardExcept(proxy, refuseAll, "/app/{$}", "/app/static/")},
+		"Guard around a mount":       {"/app/": rewritehttp.Guard(rewritehttp.Mount("/app", belowApp), refuseAll, "/app/admin")},
+		"GuardExcept around a mount": {"/app/": rewritehttp.GuardExcept(rewritehttp.Mount("/app", belowApp), refuseAll, "/app/{$}", "/app/static/")},
+		"Guard in a mount":           {"/app/": rewritehttp.Mount("/app", rewritehttp.Guard(belowApp, refuseAll, "/admin"))},
+		"GuardExcept in a mount":     {"/app/": rewritehttp.Mount("/app", rewritehttp.GuardExcept(belowApp, refuseAll, "/{$}", "/static/"))},
 	} {
 		for router, h := range guarded.routers(t) {
 			assert.Equal(t, openText, bodyOf(h, openPage), "%s behind %s", name, router)

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -23,11 +24,11 @@ func printStatuses(handler http.Handler, targets ...string) {
 	}
 }
 
-// Inside a mount, the prefix to guard lacks that of the mount.
+// A guard goes around a mount, so its paths have the mount's prefix.
 func ExampleGuard() {
 	proxy := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}) // or a NewProxy
 
-	handler := rewritehttp.Mount("/app", rewritehttp.Guard(proxy, requireLogin, "/admin"))
+	handler := rewritehttp.Guard(rewritehttp.Mount("/app", proxy), requireLogin, "/app/admin")
 
 	printStatuses(handler, "/app/admin/", "/app/Admin/", "/app/%61dmin/", "/app/;x/admin", "/app/cart", "/app/@scope%2Fname")
 	// Output:
@@ -43,28 +44,45 @@ func ExampleGuard() {
 func ExampleGuard_withAnOpenPage() {
 	proxy := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}) // or a NewProxy
 
-	exceptLoginPage := func(next http.Handler) http.Handler {
-		return rewritehttp.GuardExcept(next, requireLogin, "/admin/login")
+	exceptStatus := func(next http.Handler) http.Handler {
+		return rewritehttp.GuardExcept(next, requireLogin, "/admin/status")
 	}
-	handler := rewritehttp.Guard(proxy, exceptLoginPage, "/admin")
+	handler := rewritehttp.Guard(proxy, exceptStatus, "/admin")
 
-	printStatuses(handler, "/cart", "/admin/login", "/admin/users")
+	printStatuses(handler, "/cart", "/admin/status", "/admin/users")
 	// Output:
 	// 200 /cart
-	// 200 /admin/login
+	// 200 /admin/status
 	// 401 /admin/users
 }
 
+// Your own login page has a route beside the guard, and is not listed.
 func ExampleGuardExcept() {
 	proxy := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}) // or a NewProxy
 
-	handler := rewritehttp.GuardExcept(proxy, requireLogin, "/{$}", "/login", "/static/")
+	mux := http.NewServeMux()
+	mux.HandleFunc("/login", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "a form") })
+	mux.Handle("/app/", rewritehttp.GuardExcept(rewritehttp.Mount("/app", proxy), requireLogin, "/app/{$}", "/app/static/"))
 
-	printStatuses(handler, "/", "/login", "/static/app.css", "/orders", "/static/..;/orders")
+	printStatuses(mux, "/login", "/app/", "/app/static/app.css", "/app/orders", "/app/static/..;/orders")
 	// Output:
-	// 200 /
 	// 200 /login
-	// 200 /static/app.css
-	// 401 /orders
-	// 401 /static/..;/orders
+	// 200 /app/
+	// 200 /app/static/app.css
+	// 401 /app/orders
+	// 401 /app/static/..;/orders
+}
+
+// Other rules run first, in a Middleware, and the guard lists the paths that they produce.
+func ExampleGuardExcept_behindRules() {
+	proxy := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}) // or a NewProxy
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.ReplacePathPrefix("/api", "/v2")}}, nil)
+
+	guarded := rewritehttp.GuardExcept(proxy, requireLogin, "/v2/status")
+	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, guarded)
+
+	printStatuses(handler, "/api/status", "/api/orders")
+	// Output:
+	// 200 /api/status
+	// 401 /api/orders
 }

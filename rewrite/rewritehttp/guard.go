@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"github.com/readdress/readdress/internal/nilcheck"
 	"github.com/readdress/readdress/internal/placeholder"
@@ -14,7 +15,8 @@ import (
 // Guard puts check, a middleware such as a login, in front of the paths of next that are at or below one
 // of the prefixes, however a client spells them:
 //
-//	handler = rewritehttp.Mount("/app", rewritehttp.Guard(proxy, requireLogin, "/admin"))
+//	app := rewritehttp.Mount("/app", proxy)
+//	mux.Handle("/app/", rewritehttp.Guard(app, requireLogin, "/app/admin"))
 //
 // A request meets the check when in doubt, and later versions may check more. For the prefix /admin,
 // which is the same as /admin/:
@@ -31,10 +33,14 @@ import (
 // Prefer [GuardExcept], because Guard cannot know a page's other names, such as /index.php/admin. For
 // that reason, guard a folder and not a file such as /admin/index.html, which is also served as /admin/.
 //
-// Put it directly around the proxy, and write the paths that arrive there. Inside a [Mount], they lack
-// the mount's prefix. The path of a proxy's target is added later, and Forward rules run later too.
-// A path without its first slash, as http.StripPrefix can leave it, is always checked. The manual has
-// [more advice].
+// A guard goes on every route to its backend: around a [Mount], behind other rules, and before a pick among
+// backends. It lists the paths that arrive there. Run those rules in a [Middleware], because a Mount or
+// [Handler] around the guard would map the login's redirect and cookie. A Middleware runs one hook, ignores
+// [Public], and leaves the address to return to in RequestURI.
+//
+// The path of a proxy's target is added behind the guard, and Forward rules run there too. A path without
+// its first slash, as http.StripPrefix can leave it, is always checked. The check itself must exempt no path,
+// extension or method. The manual has [more advice], and a whole login.
 //
 // Guard calls check(next) once, and gives each request either to the result or to next. It changes and
 // refuses nothing, does not allocate, and takes time linear in the header, and in the path for each prefix.
@@ -43,7 +49,7 @@ import (
 // would make Mount panic, as /admin/* does. It also panics for a prefix that has ";", or that has or needs
 // an escape, such as /café, because servers accept too many spellings of those.
 //
-// [more advice]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#guard-a-part-of-a-backend
+// [more advice]: https://github.com/readdress/readdress/blob/main/docs/logins.md
 func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ...string) http.Handler {
 	guarded, err := parseGuardedPrefixes(prefixes)
 	if err != nil {
@@ -54,28 +60,31 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 
 // GuardExcept puts check, a middleware such as a login, in front of all paths of next but the open ones:
 //
-//	handler = rewritehttp.GuardExcept(proxy, requireLogin, "/{$}", "/login", "/static/")
+//	mux.Handle("/login", loginPage)
+//	mux.Handle("/", rewritehttp.GuardExcept(proxy, requireLogin, "/{$}", "/about", "/static/"))
 //
 // As in a ServeMux, a path that ends in a slash opens everything below it, and /{$} at the end opens only
 // the path with that slash. Only the listed spelling is open, and a listed /café stands for /caf%C3%A9.
 // A request meets the check when in doubt, and later versions may check more. For the list above:
 //
-//	Checked  /admin  /login/  /Login  /login;jsessionid=1  /static  /%73tatic/a  /static/..;/admin
-//	Passed   /  /?page=2  /login  /static/  /static/a%2Fb
+//	Checked  /admin  /about/  /About  /about;jsessionid=1  /static  /%73tatic/a  /static/..;/admin
+//	Passed   /  /?page=2  /about  /static/  /static/a%2Fb
 //
 // An open path is checked too if the request has the header SCRIPT_NAME, or an X-Script-Name that contains
 // the listed path's last segment, unless that is {$}. A backend can still cut /static from an open
 // /static/admin/, so set or delete both headers in the proxy's Rewrite.
 //
-// Place it as described for [Guard]. Requests for open paths skip the check, so if that sets a header
-// such as X-User, remove the client's own further out, together with spellings such as X_User. A client can
-// also have a proxy drop that header, unless it is set in the proxy's Rewrite, as in an Example of [NewProxy].
+// Place it as described for [Guard], and never list the prefix of a [Mount] as open. Your own login pages get
+// routes beside the guard, for each host, and are not listed.
+//
+// Requests for open paths skip the check, so set an identity header such as X-User in the proxy's Rewrite, as
+// in an Example of [NewProxy]. Remove the client's own there, together with spellings such as X_User.
 //
 // GuardExcept calls check(next) once, and gives each request either to the result or to next. It changes
 // and refuses nothing, does not allocate, and takes time linear in the path, the header and the list.
 //
 // It panics if next, check or the result of check is nil, or if a path is empty or would make [Mount] panic,
-// apart from a final /{$}. It also panics for "/", and for a list such as "/app/" and "/app/login", whose
+// apart from a final /{$}. It also panics for "/", and for a list such as "/app/" and "/app/about", whose
 // first path opens more than its author can have meant. Write /{$} or /app/{$} for a front page.
 func GuardExcept(next http.Handler, check func(http.Handler) http.Handler, open ...string) http.Handler {
 	paths, err := parseOpenPaths(open)
@@ -137,4 +146,12 @@ func faultOfLiteralPath(path string) string {
 		return "is written as a pattern"
 	}
 	return "is invalid (" + err.Error() + ")"
+}
+
+// warningForWildcard ends the message for a path such as /*.css, whose author might next test for it in the check.
+func warningForWildcard(path string) string {
+	if !strings.Contains(path, "*") {
+		return ""
+	}
+	return "; do not exempt a path or an extension in the check instead, since PHP serves /admin.php/a.css as /admin.php"
 }

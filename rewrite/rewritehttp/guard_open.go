@@ -51,8 +51,8 @@ func parseOpenPath(text string) (openPath, error) {
 		literal = strings.TrimSuffix(text, "{$}")
 	}
 	if fault := faultOfLiteralPath(literal); fault != "" {
-		return openPath{}, fmt.Errorf("the path %.128q %s: write a literal path, such as /login for one page, "+
-			"/static/ for everything below that, or /{$} for the front page", text, fault)
+		return openPath{}, fmt.Errorf("the path %.128q %s: write a literal path, such as /about for one page, "+
+			"/static/ for everything below that, or /{$} for the front page%s", text, fault, warningForWildcard(text))
 	}
 	p := openPath{text: text, escaped: string(escape.AppendPath(nil, literal)), opensBelow: strings.HasSuffix(text, "/")}
 	var parsed url.URL

@@ -121,7 +121,7 @@ func TestGuardsCheckWhatTheirCommentsSay(t *testing.T) {
 	tables := regexp.MustCompile(`//\tChecked (.*)\n//\tPassed (.*)`).FindAllStringSubmatch(string(source), -1)
 	require.Len(t, tables, 2)
 	assertChecks(t, rewritehttp.Guard, "/admin", tables[0][1], tables[0][2])
-	assertChecks(t, rewritehttp.GuardExcept, "/{$} /login /static/", tables[1][1], tables[1][2])
+	assertChecks(t, rewritehttp.GuardExcept, "/{$} /about /static/", tables[1][1], tables[1][2])
 }
 
 func TestGuardsWrapOnceAndPassOnTheSameRequest(t *testing.T) {
@@ -169,6 +169,8 @@ func TestGuardsPanicOnMistakes(t *testing.T) {
 			{showURI, requireLogin, "", `"" does not begin with a slash`},
 			{showURI, requireLogin, "GET /a", "all methods and hosts): write"},
 			{showURI, requireLogin, "/a/*", `"/a/*" is written as a pattern: write`},
+			{showURI, requireLogin, "/*.css", "do not exempt a path or an extension in the check"},
+			{showURI, requireLogin, "*.css", "do not exempt a path or an extension in the check"},
 			{showURI, requireLogin, "/{tenant}/a", "as a pattern"},
 			{showURI, requireLogin, "/t/:tenant", "as a pattern"},
 			{showURI, requireLogin, "/a{$}", "as a pattern"},

@@ -62,7 +62,7 @@ type Options struct {
 //
 // A route does not protect pages that the handler of an open route can serve too. A file server or the
 // backend of a proxy may find them under /admin%2Fsecret or /Admin/, so put [rewritehttp.GuardExcept]
-// or [rewritehttp.Guard] around such a handler.
+// or [rewritehttp.Guard] on every route to such a handler.
 //
 // A proxy other than [rewritehttp.NewProxy] belongs inside [rewritehttp.Mount] or [rewritehttp.Handler],
 // which map its responses back.

@@ -39,7 +39,7 @@ type block struct {
 // is that program's output. Programs that listen on a port, and the README's proxy, are left to
 // internal/test/livetest.
 func manualBlocks(t *testing.T) (programs, others []block) {
-	for _, page := range []string{"README.md", guidePage, proxiesPage, redirectsPage, entriesPage, "docs/gateway.md", "docs/architecture.md"} {
+	for _, page := range []string{"README.md", guidePage, proxiesPage, "docs/logins.md", redirectsPage, entriesPage, "docs/gateway.md", "docs/architecture.md"} {
 		found := codeBlock.FindAllStringSubmatch(read(t, page), -1)
 		require.NotEmpty(t, found, page)
 		for i := 0; i < len(found); i++ {
@@ -79,7 +79,7 @@ func TestManualBlocks(t *testing.T) {
 		"internal/test/house/mount_guide_test.go", "internal/test/house/mount_remedies_test.go", "internal/test/house/proxy_guide_test.go",
 		"internal/test/house/proxy_migration_test.go", "internal/test/house/architecture_test.go", "internal/test/livetest/apps_webdav_test.go",
 		"route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go", "route/routehttp/example_openapi_test.go",
-		"examples/proxy/main.go",
+		"examples/proxy/main.go", "examples/routers/login/main.go", "internal/test/house/login_guide_test.go",
 	} {
 		sources.WriteString(read(t, name))
 	}

@@ -55,47 +55,6 @@ func TestGuideKeepsClientsBelowThePrefix(t *testing.T) {
 	}
 }
 
-func TestReadmeGuardsAllButTheListedPaths(t *testing.T) {
-	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
-	requireLogin := func(http.Handler) http.Handler { return http.RedirectHandler("/login", http.StatusFound) }
-	guarded := rewritehttp.GuardExcept(proxy, requireLogin, "/login", "/static/")
-	for target, status := range map[string]int{
-		"/login": 200, "/static/a.css": 200, "/": 302, "/admin": 302, "/static/..%2Fadmin": 302,
-	} {
-		assert.Equal(t, status, get(guarded, target).Code, target)
-		assert.Equal(t, status, get(rewritehttp.Mount("/app", guarded), "/app"+target).Code, target)
-	}
-}
-
-func TestGuideGuardsAPartOfABackend(t *testing.T) {
-	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
-	requireLogin := func(http.Handler) http.Handler { return http.RedirectHandler("/login", http.StatusFound) }
-	var handler http.Handler
-
-	// Open only the front page, /login, and everything below /static/.
-	handler = rewritehttp.GuardExcept(proxy, requireLogin, "/{$}", "/login", "/static/")
-	assert.Equal(t, "/login", follow(handler, "/admin/"))
-	assert.Equal(t, "/static/a%2Fb", get(handler, "/static/a%2Fb").Body.String())
-
-	// Or protect only /app/admin, and everything below it.
-	handler = rewritehttp.Mount("/app", rewritehttp.Guard(proxy, requireLogin, "/admin"))
-	for _, target := range []string{"/app/admin/", "/app/Admin/", "/app/admin%2F", "/app/admin;x/"} {
-		assert.Equal(t, "/app/login", follow(handler, target), target)
-	}
-	assert.Equal(t, "/index.php/admin", get(handler, "/app/index.php/admin").Body.String())
-
-	withOuterPrefix := rewritehttp.Mount("/app", rewritehttp.Guard(proxy, requireLogin, "/app/admin"))
-	assert.Equal(t, "/admin/", get(withOuterPrefix, "/app/admin/").Body.String())
-
-	target := started(answering(t, func(r *http.Request) string { return r.RequestURI }))
-	withTargetsPath := rewritehttp.Guard(rewritehttp.NewProxy(target.JoinPath("api")), requireLogin, "/api/keys")
-	assert.Equal(t, "/api/keys", get(withTargetsPath, "/keys").Body.String())
-
-	program := rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.ReplacePathPrefix("/staff", "/admin")}}, nil)
-	withForwardRule := rewritehttp.Handler(program, nil, rewritehttp.Guard(proxy, requireLogin, "/admin"))
-	assert.Equal(t, "/admin/", get(withForwardRule, "/staff/").Body.String())
-}
-
 func TestGuideHasACanary(t *testing.T) {
 	named := func(name string) *url.URL { return started(answering(t, func(*http.Request) string { return name })) }
 	mux, stable, canary := http.NewServeMux(), named("stable"), named("canary")
