@@ -7,8 +7,10 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/iotest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -77,6 +79,60 @@ func TestASecondBackendGetsTheBodyAfterAFailedDial(t *testing.T) {
 	}
 }
 
+// Clone shares the body as httputil does in Go 1.27, so this holds with every version.
+func TestATransportCannotCloseAnUnreadBodyOfTheCaller(t *testing.T) {
+	type incomparable struct {
+		io.ReadCloser
+		_ []byte
+	}
+	type seekable struct {
+		io.ReadCloser
+		io.Seeker
+	}
+	upload := &closeCounter{Reader: strings.NewReader("one book")}
+	for _, body := range []io.ReadCloser{upload, incomparable{ReadCloser: upload}, seekable{ReadCloser: upload}} {
+		in := httptest.NewRequest("POST", "/", body)
+		out := in.Clone(t.Context())
+		newProxy("http://web", nil).Rewrite(&httputil.ProxyRequest{In: in, Out: out})
+		out.Body.Close()
+		assert.Zero(t, upload.closes, "%T", body)
+
+		_, couldSeek := body.(io.Seeker)
+		_, canSeek := out.Body.(io.Seeker)
+		assert.Equal(t, couldSeek, canSeek, "%T", body)
+	}
+}
+
+// A reportingBody calls a function when it is closed.
+type reportingBody struct {
+	io.Reader
+	report func()
+}
+
+func (b reportingBody) Close() error {
+	b.report()
+	return nil
+}
+
+func TestASubstitutedBodyIsClosedInTheEnd(t *testing.T) {
+	for name, target := range map[string]*url.URL{"up": backendOf(t, showTarget), "down": {Scheme: "http", Host: live.ReserveAddr(t)}} {
+		for _, http2 := range []bool{false, true} {
+			var isClosed atomic.Bool
+			proxy := rewritehttp.NewProxy(target)
+			prepare := proxy.Rewrite
+			proxy.Rewrite = func(pr *httputil.ProxyRequest) {
+				pr.Out.Body = reportingBody{strings.NewReader("two pens"), func() { isClosed.Store(true) }}
+				prepare(pr)
+			}
+			front := frontOf(t, proxy, http2)
+			res, err := front.Client().Post(front.URL, "text/plain", strings.NewReader("one book"))
+			require.NoError(t, err)
+			res.Body.Close()
+			require.Eventually(t, isClosed.Load, live.Patience, time.Millisecond, "%s over %s", name, res.Proto)
+		}
+	}
+}
+
 // The client here stays silent, so a read ends only if its body is closed.
 func TestClosingEndsAReadFromAnHTTP2Client(t *testing.T) {
 	for _, closesFirst := range []bool{false, true} {
@@ -121,7 +177,13 @@ func TestAResponseLetsClosingTakeEffectWithoutARead(t *testing.T) {
 		})
 		r := httptest.NewRequest("POST", "/", upload)
 		r.ProtoMajor = 2
+		closes, modify := -1, proxy.ModifyResponse
+		proxy.ModifyResponse = func(res *http.Response) error {
+			err := modify(res)
+			closes = upload.closes // httputil may close it again in the end
+			return err
+		}
 		proxy.ServeHTTP(httptest.NewRecorder(), r)
-		assert.Equal(t, c.want, upload.closes, name)
+		assert.Equal(t, c.want, closes, name)
 	}
 }
