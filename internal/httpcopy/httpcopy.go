@@ -50,12 +50,16 @@ func SetURL(r *http.Request, u *rewrite.URL, oldPath string) {
 	if r.URL.RawQuery != u.RawQuery {
 		r.URL.RawQuery = u.RawQuery
 		r.Form = nil
+		RefreshQuery(r)
 	}
 	r.URL.ForceQuery = u.ForceQuery
 }
 
-// HasParsedForm reports whether a handler has parsed the form of r, even if SetURL has since discarded Form.
-func HasParsedForm(r *http.Request) bool { return r.Form != nil || r.PostForm != nil }
+// HasParsedForm reports whether a handler has parsed the form of r or only its query, even if SetURL has
+// since discarded Form.
+func HasParsedForm(r *http.Request) bool {
+	return r.Form != nil || r.PostForm != nil || hasParsedQuery(r)
+}
 
 // A copyContext is the context of a request made by this package, by which it
 // recognizes the request and its copies. It holds the request's URL to save an

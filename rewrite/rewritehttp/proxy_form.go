@@ -30,7 +30,8 @@ func formMayLackPairs(r *http.Request) bool {
 	// A middleware may have taken the query from elsewhere, such as a header.
 	first := httpcopy.RecordOf(r).First()
 	if first == nil {
-		return r.Form != nil // as in httputil
+		ruleHasDiscardedForm := r.Form == nil && r.PostForm != nil
+		return !ruleHasDiscardedForm // otherwise as in httputil
 	}
 	return !parses(first.Client.RawQuery)
 }
@@ -40,11 +41,11 @@ func checkParsedForm(pr *httputil.ProxyRequest) error {
 	if !httpcopy.HasParsedForm(pr.In) {
 		return nil
 	}
-	if hasTooManyPairs(httpcopy.SentURL(pr.In).RawQuery, pr.In.URL.RawQuery, pr.Out.URL.RawQuery) {
+	if hasTooManyPairs(pr.In, httpcopy.SentURL(pr.In).RawQuery, pr.In.URL.RawQuery, pr.Out.URL.RawQuery) {
 		return errTooManyPairs
 	}
 	for rec := range httpcopy.RecordOf(pr.In).All {
-		if hasTooManyPairs(rec.Client.RawQuery, rec.Query()) {
+		if hasTooManyPairs(pr.In, rec.Client.RawQuery, rec.Query()) {
 			return errTooManyPairs
 		}
 		if rec.FollowsForm && mayHaveEscapedPair(rec) {
@@ -54,14 +55,15 @@ func checkParsedForm(pr *httputil.ProxyRequest) error {
 	return nil
 }
 
-// hasTooManyPairs reports whether one of the queries has more than package url allows. That then parses
+// hasTooManyPairs reports whether one of the queries has more than r may have. Package url then parses
 // none, so a guard sees nothing, and even a rule's pair is lost.
-func hasTooManyPairs(queries ...string) bool {
+func hasTooManyPairs(r *http.Request, queries ...string) bool {
 	separators := 0
 	for _, query := range queries {
 		separators = max(separators, strings.Count(query, "&"))
 	}
-	return !parses(strings.Repeat("&", separators)) // the limit is not exported, and GODEBUG can change it
+	_, err := httpcopy.ParseQuery(r, strings.Repeat("&", separators)) // GODEBUG and the server can change the limit
+	return err != nil
 }
 
 // mayHaveEscapedPair reports whether a template may have taken its value from a pair that does not parse.

@@ -73,7 +73,7 @@ func withForwardRules(p *rewrite.Program, r *http.Request) (*http.Request, error
 		return nil, err
 	}
 	mustParse := httpcopy.HasParsedForm(r) && httpcopy.ProxiedOf(r) != nil // NewProxy has counted too early for these rules
-	if mustParse && hasTooManyPairs(u.RawQuery) {
+	if mustParse && hasTooManyPairs(r, u.RawQuery) {
 		return nil, errTooManyPairs
 	}
 	if httpcopy.RecordOf(r) == nil {
