@@ -3,8 +3,10 @@ package house_test
 // Rows of the table of symptoms on the page on proxies. Each test shows the symptom, and then its remedy.
 
 import (
+	"go/build"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -52,8 +54,9 @@ func TestRemediesForAnInformationalResponse(t *testing.T) {
 		return mapBack(res)
 	}
 
+	sinceGo128 := slices.Contains(build.Default.ReleaseTags, "go1.28")
 	for _, path := range []string{"/file", "/hints"} {
-		assert.Empty(t, upload(t, withMiddleware, path).Header.Get(policy), path)
+		assert.Equal(t, sinceGo128, upload(t, withMiddleware, path).Header.Get(policy) == value, path)
 		assert.Equal(t, http.StatusOK, upload(t, http.TimeoutHandler(plain, time.Minute, ""), path).StatusCode, path)
 
 		res := upload(t, mended, path)

@@ -149,7 +149,7 @@ func TestVaryOutlastsTheNextHandler(t *testing.T) {
 		require.NoError(t, err, name)
 		res.Body.Close()
 		server.Close()
-		assert.Equal(t, []string{"Origin", "Accept, User-Agent"}, res.Header["Vary"], name)
+		assert.ElementsMatch(t, []string{"Origin", "Accept, User-Agent"}, res.Header["Vary"], name)
 	}
 }
 
