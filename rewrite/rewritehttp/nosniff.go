@@ -1,6 +1,6 @@
 package rewritehttp
 
-// Keeping net/http from guessing a type where the backend has forbidden that.
+// Keeping net/http and middleware from guessing a type where the backend has forbidden that.
 
 import (
 	"net/http"
@@ -8,11 +8,14 @@ import (
 	"strings"
 )
 
-// preventSniffing gives res an empty Content-Type if a guess could turn an upload into a page. A nil value,
-// which would do in a handler, is lost when httputil copies the header.
+// unknownType is what browsers read as no Content-Type. A nil value is lost when httputil copies the
+// header, and compressing middleware replaces an empty one with a guess.
+const unknownType = "*/*"
+
+// preventSniffing gives res that type if a guess could turn an upload into a page.
 func preventSniffing(res *http.Response) {
 	if forbidsSniffing(res.Header) && wouldBeSniffed(res) {
-		res.Header["Content-Type"] = []string{""}
+		res.Header["Content-Type"] = []string{unknownType}
 	}
 }
 
@@ -31,10 +34,10 @@ func forbidsSniffing(header http.Header) bool {
 var compressions = []string{"br", "deflate", "gzip", "zstd"}
 
 // wouldBeSniffed reports whether net/http might guess a type from the content of res. Other responses stay
-// as they are, because the empty type of a 304 or of an answer to HEAD could replace one in a cache.
+// as they are, because the type of a 304 or of an answer to HEAD could replace one in a cache.
 func wouldBeSniffed(res *http.Response) bool {
 	var (
-		hasType      = len(res.Header["Content-Type"]) > 0
+		hasType      = strings.Join(res.Header["Content-Type"], "") != ""
 		isCompressed = slices.Contains(compressions, res.Header.Get("Content-Encoding"))
 		allowsBody   = res.StatusCode >= http.StatusOK && res.StatusCode != http.StatusNoContent && res.StatusCode != http.StatusNotModified
 		isEmpty      = res.Header.Get("Content-Length") == "0" || res.Request != nil && res.Request.Method == http.MethodHead

@@ -32,21 +32,22 @@ func backendOf(t *testing.T, h http.HandlerFunc) *url.URL {
 
 func TestNewProxyGuessesNoTypeAgainstNosniff(t *testing.T) {
 	const options, page = "X-Content-Type-Options", "<html><script>alert(1)</script>"
-	nosniff, empty, guessed := []string{"nosniff"}, []string{""}, []string{"text/html; charset=utf-8"}
+	nosniff, unknown, guessed := []string{"nosniff"}, []string{"*/*"}, []string{"text/html; charset=utf-8"}
 	cases := map[string]struct {
 		method string
 		status int
 		header http.Header
 		want   []string
 	}{
-		"untyped":       {header: http.Header{options: nosniff}, want: empty},
-		"an-error":      {status: 404, header: http.Header{options: nosniff}, want: empty},
-		"first-option":  {header: http.Header{options: {"NoSniff\t, other", "other"}}, want: empty},
+		"untyped":       {header: http.Header{options: nosniff}, want: unknown},
+		"an-error":      {status: 404, header: http.Header{options: nosniff}, want: unknown},
+		"first-option":  {header: http.Header{options: {"NoSniff\t, other", "other"}}, want: unknown},
 		"second-option": {header: http.Header{options: {"other, nosniff", "nosniff"}}, want: guessed},
 		"no-option":     {want: guessed},
 		"typed":         {header: http.Header{options: nosniff, "Content-Type": {"image/png"}}, want: []string{"image/png"}},
+		"empty-type":    {header: http.Header{options: nosniff, "Content-Type": {""}}, want: unknown},
 		"encoded":       {header: http.Header{options: nosniff, "Content-Encoding": {"br"}}},
-		"identity":      {header: http.Header{options: nosniff, "Content-Encoding": {"identity"}}, want: empty},
+		"identity":      {header: http.Header{options: nosniff, "Content-Encoding": {"identity"}}, want: unknown},
 		"no-bytes":      {header: http.Header{options: nosniff, "Content-Length": {"0"}}},
 		"no-content":    {status: 204, header: http.Header{options: nosniff}},
 		"not-modified":  {status: 304, header: http.Header{options: nosniff}},
@@ -79,7 +80,7 @@ func TestNewProxyGuessesNoTypeAgainstNosniff(t *testing.T) {
 }
 
 // The upgrade page says so.
-func TestAPresetTypeGainsAnEmptySecondValue(t *testing.T) {
+func TestAPresetTypeGainsASecondValue(t *testing.T) {
 	proxy := rewritehttp.NewProxy(backendOf(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header()["Content-Type"], w.Header()["X-Content-Type-Options"] = nil, []string{"nosniff"}
 		io.WriteString(w, "{}")
@@ -87,7 +88,7 @@ func TestAPresetTypeGainsAnEmptySecondValue(t *testing.T) {
 	w := httptest.NewRecorder()
 	w.Header().Set("Content-Type", "application/json")
 	proxy.ServeHTTP(w, read(t, "GET /"))
-	assert.Equal(t, []string{"application/json", ""}, w.Header()["Content-Type"])
+	assert.Equal(t, []string{"application/json", "*/*"}, w.Header()["Content-Type"])
 }
 
 func TestNosniffOfTheCallerCountsIfItIsAddedFirst(t *testing.T) {
@@ -98,5 +99,5 @@ func TestNosniffOfTheCallerCountsIfItIsAddedFirst(t *testing.T) {
 
 	res.Header.Set("X-Content-Type-Options", "nosniff")
 	require.NoError(t, modify(res))
-	assert.Equal(t, []string{""}, res.Header["Content-Type"])
+	assert.Equal(t, []string{"*/*"}, res.Header["Content-Type"])
 }
