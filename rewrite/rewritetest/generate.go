@@ -48,7 +48,7 @@ func oneIn(r *rand.Rand, n int) bool { return r.IntN(n) == 0 }
 // CleanURL returns a random URL that the zero Input accepts unchanged, with any
 // setting of DotSegments.
 //
-// One in fifty has the path "*". Other paths have up to five segments, half
+// One in fifty has the path "*" and no query. Other paths have up to five segments, half
 // from the vocabulary of [Action] and half edge cases: empty segments, escapes,
 // ";", near misses of dot-segments, and host names. Queries have up to six
 // parameters, including empty, repeated and undecodable ones. Hosts may be
@@ -62,6 +62,9 @@ func CleanURL(r *rand.Rand) rewrite.URL {
 		RawQuery: cleanQuery(r),
 	}
 	u.ForceQuery = u.RawQuery == "" && oneIn(r, 4)
+	if u.Path == "*" { // no such request has a query, so rules would not touch one
+		u.RawQuery, u.ForceQuery = "", false
+	}
 	return u
 }
 
