@@ -9,12 +9,10 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// checkBackends warns of those that the target refuses, and remarks on the others. A Service is
-// taken from the first of the sets that has it.
-func (c *conversion) checkBackends(sets ...*manifests.Set) {
+// checkBackends warns of those that the target refuses, and remarks on the others.
+func (c *conversion) checkBackends() {
 	if c.form == "bfe-data" {
 		return
 	}
@@ -23,7 +21,7 @@ func (c *conversion) checkBackends(sets ...*manifests.Set) {
 	var external, unlisted []string
 	for _, s := range c.diff.A.Sites {
 		for _, b := range forwardedTo(s.Entry) {
-			service := serviceIn(sets, b.Service)
+			service := c.service(b.Service)
 			if refuses != nil {
 				c.reportRefusal(s, refuses(&b, service))
 				continue
@@ -40,6 +38,7 @@ func (c *conversion) checkBackends(sets ...*manifests.Set) {
 	}
 	c.remarkSome("many proxies do not follow an ExternalName Service: check that the new one reaches ", external)
 	c.remarkSome("unlike ingress-nginx, the new proxy may answer 500 for a port that an ExternalName Service does not list: add ", unlisted)
+	c.remarkHTTP2()
 }
 
 func (c *conversion) remarkSome(text string, names []string) {
@@ -69,14 +68,13 @@ func forwardedTo(e *ingress.Entry) []ingress.Backend {
 	return slices.DeleteFunc(slices.Clone(e.Backends), func(b ingress.Backend) bool { return b.Invalid || b.Weight == 0 })
 }
 
-// serviceIn returns the zero value if no set has the Service.
-func serviceIn(sets []*manifests.Set, s ingress.Service) ingress.ServiceInfo {
-	for _, set := range sets {
-		if info, ok := set.LenientService(s.Namespace, s.Name); ok {
-			return info
-		}
+// service returns a Service of the output, or else of the source, or else the zero value.
+func (c *conversion) service(s ingress.Service) ingress.ServiceInfo {
+	info, ok := c.edited.LenientService(s.Namespace, s.Name)
+	if !ok {
+		info, _ = c.set.LenientService(s.Namespace, s.Name)
 	}
-	return ingress.ServiceInfo{}
+	return info
 }
 
 // portOf returns the port that a backend names. If the Service does not list that, it has only what the backend says.

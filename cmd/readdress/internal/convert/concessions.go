@@ -36,6 +36,7 @@ func (c *conversion) concede(e *ingress.Entry) {
 	if c.form != "httproute" {
 		return
 	}
+	c.leaveProtocolsToPorts(e)
 	own := anyImplementation
 	if t, ok := targets[c.opts.Target]; ok {
 		own = t.concessions

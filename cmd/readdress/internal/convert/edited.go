@@ -58,6 +58,7 @@ func Against(source, edited *engine.Config, read *engine.Options, target Target,
 
 // against sets c.diff for the HTTPRoutes of edited, and adds the findings about the source.
 func (c *conversion) against(edited *engine.Config) (err error) {
+	c.edited = edited.Set
 	if c.source, err = c.reference(); err != nil {
 		return err
 	}
@@ -74,7 +75,7 @@ func (c *conversion) against(edited *engine.Config) (err error) {
 	c.checkTwins()
 	c.checkGateways()
 	c.checkListeners(usual)
-	c.checkBackends(edited.Set, c.set)
+	c.checkBackends()
 	return c.addFindings()
 }
 

@@ -40,10 +40,12 @@ type conversion struct {
 	form   string
 	class  string // of its Ingresses, if each class has a part
 	set    *manifests.Set
+	edited *manifests.Set // the output that [Against] was given; empty for [Run], which writes no Services
 	read   engine.Options
 	opts   Options
 
 	guessedPorts map[ingress.Source]bool
+	newlyHTTP2   []string // see remarkHTTP2
 
 	source  *engine.Config
 	sites   []*engine.Site                // those of source that are written
@@ -77,6 +79,7 @@ func Run(form string, source *engine.Config, read *engine.Options, opts *Options
 func newResult(form string, source *engine.Config, read *engine.Options, opts *Options) *Result {
 	r := &Result{source: source}
 	whole := conversion{result: r, form: form, set: source.Set, read: *read, opts: *opts, guessedPorts: guessedPorts(source)}
+	whole.edited = new(manifests.Set)
 	whole.read.Enforce = read.Enforce || opts.Target != ""
 	whole.read.AlwaysHTTPS = true // no manifest has asked for routes that are limited to http
 	r.parts = whole.byClass(source)
@@ -103,7 +106,7 @@ func (c *conversion) run() (err error) {
 	c.nameDifferences()
 	c.listFeatures()
 	c.remarkPorts()
-	c.checkBackends(c.set)
+	c.checkBackends()
 	return c.addFindings()
 }
 

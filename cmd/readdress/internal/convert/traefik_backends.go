@@ -25,8 +25,8 @@ func traefikRefuses(b *ingress.Backend, service ingress.ServiceInfo) string {
 		return ""
 	}
 	remedy := "set appProtocol: http on that port"
-	if b.Protocol == ingress.HTTP2 || b.Protocol == ingress.GRPC {
-		remedy = "set appProtocol: kubernetes.io/h2c on that port"
+	if expectsHTTP2(b) {
+		remedy = "set appProtocol: " + h2c + " on that port"
 	}
 	if !isListed {
 		remedy += " unless it has that, and include the Service in the files"
@@ -39,7 +39,7 @@ func whyNotPlain(port ingress.ServicePort) string {
 	const usesTLS = "the backend is plain, and Traefik uses TLS for "
 	switch strings.ToLower(port.AppProtocol) {
 	case "":
-	case "http", "kubernetes.io/h2c", "kubernetes.io/ws":
+	case "http", h2c, "kubernetes.io/ws":
 		return ""
 	case "https", "kubernetes.io/wss":
 		return usesTLS + "the appProtocol " + port.AppProtocol
