@@ -9,7 +9,8 @@ import "github.com/readdress/readdress/route/ingress"
 const (
 	// CodeRegexPrefix: ingress-nginx matches a regular expression as a case-insensitive
 	// prefix, so /foo also matches /FOObar. Strict mode is case-sensitive. Fix: end the
-	// path with "$", or with "(/|$)" for a segment boundary.
+	// path with "$", or with "(/|$)" for a segment boundary. Begin a guarded path with
+	// "/(?i)", so that Strict mode guards it in any letter case too.
 	CodeRegexPrefix ingress.Code = "nginx-regex-prefix" // traits: Quirk
 	// CodeHostWide: in Compat mode, one path with use-regex or rewrite-target turns
 	// every path of its host into a regular expression, even in other Ingresses.

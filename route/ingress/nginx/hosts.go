@@ -61,6 +61,7 @@ func newPlan(objects, canaries []*object) *plan {
 		slices.SortStableFunc(h.locations, compare)
 		prioritize(h.locations)
 		keepReachable(h.locations)
+		h.lintLetterCase()
 	}
 	return p
 }
@@ -131,12 +132,12 @@ func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule
 // shadows it. Such a location is kept, because older would otherwise serve that Service without
 // the guards. older may be nil.
 func (l *location) guardsAgainst(older *ingress.PathRule) bool {
-	if older == nil {
-		return false
-	}
-	a, b := l.p.Backend.Service, older.Backend.Service
-	sameService := a.Namespace == b.Namespace && a.Name == b.Name
-	return sameService && (l.Policies.Guarded() || l.o.locationSnippet.withholds())
+	return older != nil && sameService(l.p, older) && (l.Policies.Guarded() || l.o.locationSnippet.withholds())
+}
+
+func sameService(p, q *ingress.PathRule) bool {
+	a, b := p.Backend.Service, q.Backend.Service
+	return a.Namespace == b.Namespace && a.Name == b.Name
 }
 
 // appendDefaultLocation adds the default location of s (see [server.hasDefaultLocation]). No

@@ -238,7 +238,12 @@ func (l *location) lintRegex(meant bool) {
 	}
 	if bounded := l.shape != nil && l.shape.Tail == regex.SegmentTail; meant && !bounded {
 		_, toEnd := l.expr.Rest()
-		l.o.quirk(&l.Report, warnIf(!toEnd), CodeRegexPrefix, atPath, "the expression ignores letter case and matches a prefix unless it ends in $", "letter case matters")
+		switch {
+		case !l.expr.IgnoresCase():
+			l.o.quirk(&l.Report, warnIf(!toEnd), CodeRegexPrefix, atPath, "the expression ignores letter case and matches a prefix unless it ends in $", "letter case matters")
+		case !toEnd:
+			l.Add(warnIf(l.o.notesQuirks), CodeRegexPrefix, atPath, "the expression matches a prefix: end it with $ unless that is meant")
+		}
 	}
 	if l.shape != nil && l.shape.Tail == regex.OptionalSlashTail {
 		l.Warn(CodeOptionalSlash, atPath, "path %.64s also matches %selse: write %[2]s(/|$)(.*) and $2", l.text, l.shape.Prefix)

@@ -9,7 +9,8 @@ package nginx
 //     and area.go. globals.go reads the keys of the ConfigMap that concern all Ingresses.
 //  2. Make a plan (hosts.go). server.go collects what the Ingresses of a host share. location.go
 //     decides which requests a path matches, decide.go, rewrite.go and clauses.go what happens to
-//     them, and order.go in which order the paths are tried.
+//     them, and order.go in which order the paths are tried. lettercase.go finds the guards that
+//     Strict weakens.
 //  3. Write the plan as entries (entries.go, emit.go, emit_clauses.go). default_server.go adds the
 //     routes for unknown hosts, and the global settings.
 //

@@ -50,7 +50,7 @@ func (l *location) targetRules() []rewrite.Rule {
 // lintFixedTarget reports a target without captures, unless the path of l is meant to match only itself.
 func (l *location) lintFixedTarget(t *setting) {
 	switch {
-	case l.pattern.Type == route.Exact, l.shape != nil && pathType(l.shape) == route.Exact:
+	case l.matchesOnePath():
 	case l.p.Type == "Exact" && !looksRegex(l.text):
 		l.Note(CodeRegexPrefix, atPath, "the controller matches this Exact path as an expression, so all paths that begin with %.64s become %.64s: "+
 			"to prevent that, use ImplementationSpecific and end the path with $", l.text, t.Text)
@@ -61,6 +61,15 @@ func (l *location) lintFixedTarget(t *setting) {
 		}
 		l.Warn(CodeNoCapture, t.Origin(), "the target has no capture, so every path that matches %.64s becomes %.64s: %s", l.text, t.Text, remedy)
 	}
+}
+
+// matchesOnePath reports whether l matches a single path, letter case aside.
+func (l *location) matchesOnePath() bool {
+	if l.expr == nil {
+		return l.pattern.Type == route.Exact
+	}
+	shape, ok := l.expr.Shape()
+	return ok && pathType(&shape) == route.Exact
 }
 
 // lintEqualTarget reports a target that equals the path of l. It can still rewrite what is below
