@@ -11,7 +11,8 @@
 // the configuration, and then take their objects from -f.
 //
 // Sidecar objects and discoverySelectors are not applied. If a file has any, a
-// note on standard error says so.
+// note on standard error says so. There is also a note for a configuration of
+// an unknown kind, and for a group or kind in the wrong letter case.
 package main
 
 import (

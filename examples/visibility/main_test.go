@@ -133,6 +133,31 @@ func TestNoteOnDiscoverySelectors(t *testing.T) {
 	}
 }
 
+func TestNoteOnSkippedObjects(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "empty.yaml", "")
+	for _, tt := range []struct{ manifest, want string }{
+		{"{kind: IstioOperater, spec: {meshConfig: {serviceEntryVisibility: {}}}}", `m.yaml:1:1: note: "IstioOperater" is skipped`},
+		{"{apiVersion: v1, kind: ConfgMap, data: {mesh: 'defaultServiceExportTo: [.]'}}", "may be shown as public"},
+		{"{kind: MeshConfig, service_entry_visibility: {}}", "may be shown as public"},
+		{"{apiVersion: v1, kind: Configmap, data: {mesh: 'serviceEntryVisibility: {}'}}", "as in ConfigMap"},
+		{"{apiVersion: Networking.istio.io/v1, kind: ServiceEntry}", "as in networking.istio.io/ServiceEntry"},
+		{"{apiVersion: networking.istio.io/v1, kind: VirtualService}", ""},
+		{"{apiVersion: serving.knative.dev/v1, kind: Service}", ""},
+		{"{kind: Pod, metadata: {labels: {mesh: prod, about: serviceEntryVisibility}}}", ""},
+	} {
+		writeFile(t, "m.yaml", tt.manifest)
+		for _, args := range []string{"-f m.yaml services", "diff empty.yaml m.yaml"} {
+			var stdout, stderr bytes.Buffer
+			err := run(strings.Fields(args), &stdout, &stderr)
+			isNeedless := tt.want == "" && stderr.Len() > 0
+			if err != nil || isNeedless || !strings.Contains(stderr.String(), tt.want) {
+				t.Errorf("%s, with %s: %v, stderr %q, want %q", args, tt.manifest, err, &stderr, tt.want)
+			}
+		}
+	}
+}
+
 func TestFaults(t *testing.T) {
 	for _, tt := range []struct{ name, manifest, want string }{
 		{"YAML", "a: [", "m.yaml:1:1: this is not YAML: "},

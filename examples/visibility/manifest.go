@@ -11,6 +11,7 @@ import (
 	"math"
 	"net/netip"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +30,7 @@ type manifest struct {
 	entries    []visibility.Entry
 	places     []manifests.Position // of the entries
 	sidecars   []*manifests.Object
+	skipped    []*manifests.Object
 	selective  bool // the configuration has discoverySelectors
 }
 
@@ -69,16 +71,24 @@ type object struct {
 	}
 }
 
-// add reads one object. Kinds that say nothing about visibility are skipped.
+// kinds are the groups and kinds that say something about visibility.
+var kinds = []string{
+	"/", "/ConfigMap", "/Namespace", "/Service",
+	"/IstioOperator", "install.istio.io/IstioOperator", "operator.istio.io/IstioOperator",
+	"/ServiceEntry", "networking.istio.io/ServiceEntry",
+	"/Sidecar", "networking.istio.io/Sidecar",
+}
+
+func kindOf(o *manifests.Object) string { return o.Ref.Group + "/" + o.Ref.Kind }
+
+// add reads one object, or skips it if it is of none of the kinds.
 func (m *manifest) add(o *manifests.Object) error {
-	switch o.Ref.Group + "/" + o.Ref.Kind {
-	case "/", "/ConfigMap", "/Namespace", "/Service":
-	case "/IstioOperator", "install.istio.io/IstioOperator", "operator.istio.io/IstioOperator":
-	case "/ServiceEntry", "networking.istio.io/ServiceEntry":
-	case "/Sidecar", "networking.istio.io/Sidecar":
-		m.sidecars = append(m.sidecars, o)
+	switch {
+	case !slices.Contains(kinds, kindOf(o)):
+		m.skipped = append(m.skipped, o)
 		return nil
-	default:
+	case o.Ref.Kind == "Sidecar":
+		m.sidecars = append(m.sidecars, o)
 		return nil
 	}
 	var fields object
@@ -142,7 +152,7 @@ func (m *manifest) configure(config []byte, at manifests.Position) (err error) {
 	if m.configured != (manifests.Position{}) {
 		return fmt.Errorf("%v: there is a configuration already, in line %d: keep one", at, m.configured.Line)
 	}
-	m.configured, m.selective = at, hasSelectors(config)
+	m.configured, m.selective = at, hasField(config, isSelectors)
 	if m.config, err = visibility.ParseConfig(config); err != nil {
 		return m.fault(at, err)
 	}
@@ -152,25 +162,35 @@ func (m *manifest) configure(config []byte, at manifests.Position) (err error) {
 	return nil
 }
 
-// hasSelectors reports whether a configuration has discoverySelectors. It looks at every
-// depth, because each form of the configuration has them in another place.
-func hasSelectors(config []byte) bool {
-	var fields map[string]any
-	return json.Unmarshal(config, &fields) == nil && hasSelectorsBelow("", fields)
+// A fieldTest reports whether a field of a configuration is the one that is looked for.
+type fieldTest func(name string, value any) bool
+
+func isSelectors(name string, value any) bool {
+	list, _ := value.([]any)
+	return len(list) > 0 && (name == "discoverySelectors" || name == "discovery_selectors")
 }
 
-func hasSelectorsBelow(name string, value any) bool {
+func isVisibility(name string, _ any) bool {
+	return slices.Contains([]string{"serviceEntryVisibility", "service_entry_visibility", "defaultServiceExportTo", "default_service_export_to"}, name)
+}
+
+// hasField reports whether a configuration has such a field. It looks at every
+// depth, because each form of the configuration has its settings in another place.
+func hasField(config []byte, test fieldTest) bool {
+	var fields map[string]any
+	return json.Unmarshal(config, &fields) == nil && hasFieldBelow("", fields, test)
+}
+
+func hasFieldBelow(name string, value any, test fieldTest) bool {
 	switch value := value.(type) {
-	case []any:
-		return len(value) > 0 && (name == "discoverySelectors" || name == "discovery_selectors")
 	case string:
 		if name == "mesh" { // the data of a ConfigMap
 			documents, _ := manifests.Parse(name, []byte(value))
-			return len(documents) > 0 && hasSelectors(documents[0].JSON)
+			return len(documents) > 0 && hasField(documents[0].JSON, test)
 		}
 	case map[string]any:
 		for name, field := range value {
-			if hasSelectorsBelow(name, field) {
+			if test(name, field) || hasFieldBelow(name, field, test) {
 				return true
 			}
 		}
@@ -193,6 +213,23 @@ func (m *manifest) noteIgnored(stderr io.Writer) {
 	}
 	for _, o := range m.sidecars {
 		fmt.Fprintf(stderr, "%v: note: %v is not taken into account, and can hide further hosts from sidecars\n", o.Position(), o.Source())
+	}
+	for _, o := range m.skipped {
+		noteSkipped(o, stderr)
+	}
+}
+
+// noteSkipped tells of a skipped object that was probably meant to be read.
+func noteSkipped(o *manifests.Object, stderr io.Writer) {
+	written := strings.TrimPrefix(kindOf(o), "/")
+	meant := slices.IndexFunc(kinds, func(kind string) bool { return strings.EqualFold(kind, kindOf(o)) })
+	switch {
+	case meant >= 0:
+		fmt.Fprintf(stderr, "%v: note: %q is skipped, because letter case counts in apiVersion and kind: spell them as in %s\n",
+			o.Position(), written, strings.TrimPrefix(kinds[meant], "/"))
+	case hasField(o.JSON, isVisibility):
+		fmt.Fprintf(stderr, "%v: note: %q is skipped with its settings for visibility, so entries may be shown as public: "+
+			"write the apiVersion and kind of a ConfigMap or an IstioOperator\n", o.Position(), written)
 	}
 }
 
