@@ -30,6 +30,7 @@ func newRoutes(list sheet.List, faults []error) ([]route.Route[redirect], []erro
 	var routes []route.Route[redirect]
 	for _, r := range list.Rows {
 		logInvisible(r)
+		logAccent(r)
 		logParameter(r)
 		if next, err := newRoute(r); err != nil {
 			faults = append(faults, fmt.Errorf("line %d: %w", r.Line, err))
@@ -52,6 +53,18 @@ func logInvisible(r sheet.Row) {
 	found := invisible.FindString(r.From + r.To)
 	if found != "" {
 		log.Printf("line %d: an address has the invisible character %+q: remove it, or write %s if it is meant", r.Line, found, url.PathEscape(found))
+	}
+}
+
+// separateAccent matches a combining accent, or a voicing mark of Japanese, as in the file names of a Mac.
+var separateAccent = regexp.MustCompile(`[\x{0300}-\x{036F}\x{3099}\x{309A}]`)
+
+// logAccent warns of one in an address. It is not joined to its letter, because that gives another URL.
+func logAccent(r sheet.Row) {
+	found := separateAccent.FindString(r.From + r.To)
+	if found != "" {
+		log.Printf("line %d: an address has the accent %+q apart from its letter, while most links have the two as one character: "+
+			"type that letter again, or write %s if it is meant", r.Line, found, url.PathEscape(found))
 	}
 }
 

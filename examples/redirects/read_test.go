@@ -296,6 +296,16 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
+func TestASeparateAccentIsNamedAndKept(t *testing.T) {
+	ask, logged := load(t, "/cafe\u0301,/b")
+	assert.Contains(t, logged, `line 1: an address has the accent "\u0301" apart from its letter`)
+	assert.Equal(t, "301 /b", ask("/cafe%CC%81"))
+	assert.Equal(t, "404", ask("/caf%C3%A9"))
+
+	_, logged = load(t, "/cafe%CC%81,/b\n/caf\u00E9,/b\n/\u0E14\u0E35,/b")
+	assert.NotContains(t, logged, "accent")
+}
+
 func TestFaultyFiles(t *testing.T) {
 	for file, want := range map[string]string{
 		"from,from,to\n/a,/b,/c":                `line 1: the columns "from" and "from" both name the old address`,

@@ -64,7 +64,7 @@ func (e *Expr) MissesQueries() (problem string, offset int) {
 		if r == ' ' {
 			spelling = `(?:%20|\+)`
 		}
-		return fmt.Sprintf("can never match, because it sees the escaped query: write %s for %q", spelling, r), offset
+		return "can never match, because it sees the escaped query: " + e.escapeRemedy(r, spelling), offset
 	}
 	return "", -1
 }
@@ -120,7 +120,26 @@ func (e *Expr) explainEscape(r rune) (reason string, offset int) {
 	if strings.ContainsRune(operators, r) {
 		offset = strings.Index(e.text, `\`+string(r))
 	}
-	return fmt.Sprintf("it sees the escaped path: write %s for %q", escape.AppendPath(nil, string(r)), r), offset
+	return "it sees the escaped path: " + e.escapeRemedy(r, string(escape.AppendPath(nil, string(r)))), offset
+}
+
+// escapeRemedy says to write spelling for r. It also names a separate accent anywhere in e, because
+// escaping that would end the warning, and e would still miss most links.
+func (e *Expr) escapeRemedy(r rune, spelling string) string {
+	const joinAccent = "an accent is saved apart from its letter, while most links have the two as one character, so type that letter again and escape it"
+	switch {
+	case isSeparateAccent(r):
+		return fmt.Sprintf("%s, or write %s for %+q if it is meant", joinAccent, spelling, r)
+	case strings.ContainsFunc(e.text, isSeparateAccent):
+		return fmt.Sprintf("write %s for %q; besides, %s", spelling, r, joinAccent)
+	}
+	return fmt.Sprintf("write %s for %q", spelling, r)
+}
+
+// isSeparateAccent reports whether r is a combining accent, or a voicing mark of Japanese. The marks
+// of scripts such as Thai are left out, because they are always separate.
+func isSeparateAccent(r rune) bool {
+	return '\u0300' <= r && r <= '\u036F' || r == '\u3099' || r == '\u309A'
 }
 
 // requiredEscape returns a character that paths have only as an escape, if every

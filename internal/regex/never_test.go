@@ -3,6 +3,7 @@ package regex_test
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -25,6 +26,20 @@ func TestNeverMatchesIsExact(t *testing.T) {
 					t.Errorf("%s: matches a path: %v, but the reason is %q", text, matches, reason)
 				}
 			}
+		}
+	}
+}
+
+func TestASeparateAccentIsNamed(t *testing.T) {
+	for text, want := range map[string]bool{
+		"/cafe\u0301": true, "(?i)/u\u0308ber": true, "/a b/e\u0301": true, "/\u0438\u0306": true, "/\u304B\u3099": true,
+		"/caf\u00E9": false, "/cafe%CC%81": false, "/\u0E14\u0E35": false,
+	} {
+		e := parse(t, text)
+		inPath, _ := e.NeverMatches()
+		inQuery, _ := e.MissesQueries()
+		if strings.Contains(inPath, "accent") != want || strings.Contains(inQuery, "accent") != want {
+			t.Errorf("%+q: got %q and %q", text, inPath, inQuery)
 		}
 	}
 }
