@@ -142,9 +142,9 @@ func (n *Node) addMember(key, value Node) {
 	case n.Get(key.text) == nil:
 		key.kind = String
 	case key.text == "apiVersion" || (key.text == "kind" || key.text == "metadata") && n.Get("metadata") != nil:
-		key = invalid(key.offset, "duplicate key %q: write --- between two objects, or remove one", key.text)
+		key = invalid(key.offset, "duplicate key %q: write --- between two objects, or merge the two values", key.text)
 	default:
-		key = invalid(key.offset, "duplicate key %.64q: remove one", key.text)
+		key = invalid(key.offset, "duplicate key %.64q: merge the two values, or remove the one that is not needed", key.text)
 	}
 	n.children = append(n.children, key, value)
 	if n.index != nil {
