@@ -197,6 +197,14 @@ func TestRemediesForSpellingsThatAreNotCovered(t *testing.T) {
 	}
 }
 
+// This row of that table needs a further route.
+func TestRemedyForASegmentThatIsReadAsAHost(t *testing.T) {
+	const entries = `{upstream: "x:1"}, {path: /admin, upstream: "x:1", policies: [` + onlyOffice + `]}`
+	targets := []string{"//x/admin", "///x/admin", "/x//admin", "/"}
+	assert.Equal(t, []int{200, 200, 200, 200}, serveFile(t, `[`+entries+`]`).statuses(targets...))
+	assert.Equal(t, []int{400, 400, 200, 200}, serveFile(t, `[`+entries+`, {path: //, path_type: RegexFirst, response: {status: 400}}]`).statuses(targets...))
+}
+
 // This row of that table needs two hosts.
 func TestRemedyForAnEscapedSlashUnderAnotherHost(t *testing.T) {
 	const entries = `{host: h, path: "/pub/{a}", path_type: Template, upstream: "x:1"},
