@@ -5,7 +5,8 @@
 //	go -C examples/routers run ./login
 //
 // It has one user, whose password is new at each start, and keeps its sessions in memory. For production,
-// look up your own users, limit their attempts, serve https, and make the cookie Secure.
+// look up your own users, limit their attempts, serve https, and make the cookie Secure. A logout does not
+// end a WebSocket that is already open.
 package main
 
 import (
@@ -59,8 +60,24 @@ func newHandler(target *url.URL, isValid func(user, password string) bool) http.
 	app := rewritehttp.Mount("/app", proxy)
 	mux.Handle("/app/", rewritehttp.GuardExcept(app, login.require, "/app/{$}", "/app/static/"))
 
-	// Our cookie admits requests to the backend too, so its forms need the same protection as ours.
-	return http.NewCrossOriginProtection().Handler(login.sessions.LoadAndSave(mux))
+	return refuseOtherOrigins(login.sessions.LoadAndSave(mux))
+}
+
+// refuseOtherOrigins covers the backend's forms and WebSockets too, since our cookie admits their requests.
+func refuseOtherOrigins(next http.Handler) http.Handler {
+	protection := http.NewCrossOriginProtection()
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		judged := *r
+		if r.Header.Get("Upgrade") != "" {
+			judged.Method = http.MethodPost // a WebSocket begins with GET, which would always pass
+		}
+		err := protection.Check(&judged)
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusForbidden)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 type formLogin struct {

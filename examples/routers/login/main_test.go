@@ -86,6 +86,15 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+func TestOnlyOurOwnPagesOpenAWebSocket(t *testing.T) {
+	h := inFrontOf(t, showRequest)
+	cookie := cookieOf(t, ask(h, "POST /login", credentials))
+	for origin, status := range map[string]int{"http://example.com": 200, "http://example.com:81": 403, "http://a.example.com": 403} {
+		assert.Equal(t, status, ask(h, "GET /app/ws", "", cookie, "Connection: Upgrade", "Upgrade: websocket", "Origin: "+origin).Code, origin)
+	}
+	assert.Equal(t, http.StatusOK, ask(h, "GET /app/orders", "", cookie, "Sec-Fetch-Site: cross-site").Code, "a link")
+}
+
 func TestOnlyTheListedPathsAreOpen(t *testing.T) {
 	h := inFrontOf(t, showRequest)
 	for line, status := range map[string]int{
