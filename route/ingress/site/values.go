@@ -150,7 +150,7 @@ func (c valueCheck) checkAddedHeaders() {
 		var detail string
 		switch claim := findForgery(t.Name, t.Value); {
 		case claim != "":
-			remedy := leaveToTrusted
+			remedy := "give it a fixed value, or " + leaveToTrusted
 			if isSetByProxy(t.Name) {
 				remedy = leaveToProxy
 			}
