@@ -34,9 +34,10 @@ import (
 // that reason, guard a folder and not a file such as /admin/index.html, which is also served as /admin/.
 //
 // A guard goes on every route to its backend: around a [Mount], behind other rules, and before a pick among
-// backends. It lists the paths that arrive there. Run those rules in a [Middleware], because a Mount or
+// backends. It lists the paths that arrive at it. Run those rules in a [Middleware], because a Mount or
 // [Handler] around the guard would map the login's redirect and cookie. A Middleware runs one hook, ignores
-// [Public], and leaves the address to return to in RequestURI.
+// [Public], and leaves the address to return to in RequestURI. Its rules are mapped back only by a [NewProxy],
+// with no Mount or Handler in between, so let them remove the prefix too.
 //
 // The path of a proxy's target is added behind the guard, and Forward rules run there too. A path without
 // its first slash, as http.StripPrefix can leave it, is always checked. The check itself must exempt no path,
@@ -71,7 +72,7 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 //	Passed   /  /?page=2  /about  /static/  /static/a%2Fb
 //
 // An open path is checked too if the request has the header SCRIPT_NAME, or an X-Script-Name that contains
-// the listed path's last segment, unless that is {$}. A backend can still cut /static from an open
+// the listed path's last segment, unless that is {$}. A backend can still cut /static from a listed
 // /static/admin/, so set or delete both headers in the proxy's Rewrite.
 //
 // Place it as described for [Guard], and never list the prefix of a [Mount] as open. Your own login pages get

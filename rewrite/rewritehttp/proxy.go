@@ -105,7 +105,8 @@ import (
 // to call the old function, unless the latter is another result of this package's ModifyResponse. An
 // ErrorHandler of your own gets a refusal as an error that matches [rewrite.ErrRefused], or else finds it
 // with [context.Cause] of its request's context. After a failed dial, it can give the original request to
-// another proxy. Do not wait with that until ServeHTTP has returned, when Go 1.27 has closed the body.
+// another proxy. Do not wait with that until ServeHTTP has returned, when Go 1.27 has closed the body. If your
+// Rewrite wraps the body, call the old function first, or the failed dial closes it.
 //
 // Leave Director nil, or every request gets 502. Setting Rewrite to nil instead would remove all checks.
 // Set headers in a Rewrite that calls the old one, and change the path by a mount or rules. If the old

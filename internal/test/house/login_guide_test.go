@@ -54,6 +54,20 @@ func TestAGuardGoesBehindOtherRules(t *testing.T) {
 	assert.Equal(t, "/api/login?next=/orders", follow(rewritehttp.Handler(program, nil, guarded), "/api/orders"))
 }
 
+func TestWhatMapsBackTheRulesInFrontOfAGuard(t *testing.T) {
+	app := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		http.Redirect(w, r, "http://"+r.Host+"/up", http.StatusFound)
+	})
+	proxy := rewritehttp.NewProxy(serving(t, app))
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}, {Action: rewrite.SetHost("web")}}, nil)
+	behindRules := func(next http.Handler) http.Handler {
+		return rewritehttp.Middleware(program, rewrite.AfterLocation, nil, rewritehttp.GuardExcept(next, requireLogin, "/status"))
+	}
+	assert.Equal(t, "http://example.com/api/up", follow(behindRules(proxy), "/api/status"))
+	assert.Equal(t, "http://web/up", follow(behindRules(rewritehttp.Mount("/", proxy)), "/api/status"))
+	assert.Equal(t, "http://web/up", follow(behindRules(app), "/api/status"))
+}
+
 func TestAGuardGoesBeforeAPick(t *testing.T) {
 	picker, err := split.New([]split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}, nil)
 	require.NoError(t, err)
