@@ -104,9 +104,11 @@ import (
 // Set the fields of the result before it serves requests. A replacement for Rewrite or ModifyResponse has
 // to call the old function, unless the latter is another result of this package's ModifyResponse. An
 // ErrorHandler of your own gets a refusal as an error that matches [rewrite.ErrRefused], or else finds it
-// with [context.Cause] of its request's context. After a failed dial, it can give the original request to
-// another proxy. Do not wait with that until ServeHTTP has returned, when Go 1.27 has closed the body. If your
-// Rewrite wraps the body, call the old function first, or the failed dial closes it.
+// with [context.Cause] of its request's context.
+//
+// After a failed dial, an ErrorHandler can give the original request to another proxy. Once ServeHTTP has
+// returned, that is too late, because Go 1.27 has closed the body. If your Rewrite wraps the body, call the
+// old function first, or the failed dial closes it too.
 //
 // Leave Director nil, or every request gets 502. Setting Rewrite to nil instead would remove all checks.
 // Set headers in a Rewrite that calls the old one, and change the path by a mount or rules. If the old

@@ -25,10 +25,7 @@ func wrapBody(pr *httputil.ProxyRequest) {
 	buffered, isBuffered := body.(io.ReadSeeker) // by the caller, whose transport may need to seek
 	switch {
 	case pr.In.ProtoMajor >= 2:
-		pr.Out.Body = &http2Body{reader: body, client: pr.In.Body}
-		if !isShared {
-			context.AfterFunc(pr.In.Context(), func() { body.Close() })
-		}
+		pr.Out.Body = &http2Body{body: body, isShared: isShared, client: pr.In.Body, request: pr.In.Context()}
 	case !isBuffered:
 		pr.Out.Body = &http1Body{body: body, isShared: isShared, length: pr.Out.ContentLength}
 	case isShared:
@@ -52,8 +49,10 @@ func (seekingNopCloser) Close() error { return nil }
 //
 // Closing takes effect only with the first read, or with a response.
 type http2Body struct {
-	reader io.Reader
-	client io.Closer
+	body     io.ReadCloser
+	isShared bool
+	client   io.Closer
+	request  context.Context
 
 	// claim and Close can run at once. Each sets its flag before it reads the other, so one of them sees both.
 	isClaimed, isClosed atomic.Bool
@@ -69,11 +68,14 @@ func (b *http2Body) claim() {
 
 func (b *http2Body) Read(p []byte) (int, error) {
 	b.claim()
-	return b.reader.Read(p)
+	return b.body.Read(p)
 }
 
 func (b *http2Body) Close() error {
-	b.isClosed.Store(true)
+	wasClosed := b.isClosed.Swap(true)
+	if !wasClosed && !b.isShared {
+		context.AfterFunc(b.request, func() { b.body.Close() }) // until then, a retry may read it
+	}
 	if !b.isClaimed.Load() {
 		return nil
 	}

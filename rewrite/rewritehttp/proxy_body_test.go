@@ -1,6 +1,7 @@
 package rewritehttp_test
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -10,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -131,6 +133,21 @@ func TestASubstitutedBodyIsClosedInTheEnd(t *testing.T) {
 			require.Eventually(t, isClosed.Load, live.Patience, time.Millisecond, "%s over %s", name, res.Proto)
 		}
 	}
+}
+
+// A caller can detach the context of Out, so that a webhook is delivered even if its sender leaves.
+func TestABodyStaysOpenForTheTransportWhenTheClientLeaves(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, leave := context.WithCancel(t.Context())
+		in := httptest.NewRequestWithContext(ctx, "POST", "/", strings.NewReader("one book"))
+		in.ProtoMajor = 2
+		out, buffered := in.Clone(t.Context()), new(closeCounter)
+		out.Body = buffered
+		newProxy("http://web", nil).Rewrite(&httputil.ProxyRequest{In: in, Out: out})
+		leave()
+		synctest.Wait()
+		assert.Zero(t, buffered.closes)
+	})
 }
 
 // The client here stays silent, so a read ends only if its body is closed.
