@@ -307,5 +307,9 @@ func TestSwitchingProtocolsInHTTP2IsLeftOut(t *testing.T) {
 		f.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: block.Bytes(), EndHeaders: true})
 		(&shape{body: "abc"}).sendHTTP2(f, stream)
 	})
-	rig.expect(rig.grpcProxy(sitehttp.Options{}, addr).do(get()), message{"status": "200", "interim": "", "body": "abc"})
+	want := message{"status": "200", "interim": "", "body": "abc"}
+	if sinceGo128 { // net/http refuses the whole response
+		want = message{"status": "502", "interim": ""}
+	}
+	rig.expect(rig.grpcProxy(sitehttp.Options{}, addr).do(get()), want)
 }

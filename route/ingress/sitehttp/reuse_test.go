@@ -136,6 +136,9 @@ func (rig *testRig) play(steps [][]byte) (responses []message) {
 		// These depend on timing.
 		delete(got, "Date")
 		delete(got, "Connection")
+		if sinceGo128 && strings.Contains(quirkOf(i).text, chunked) {
+			delete(got, "Content-Length") // the reference drops it even from an answer to HEAD
+		}
 		responses = append(responses, got)
 	}
 	return responses

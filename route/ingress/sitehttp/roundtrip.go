@@ -150,6 +150,10 @@ func isRefusal(err error) bool {
 	if reset, ok := errors.AsType[http2.StreamError](err); ok {
 		return reset.Code == http2.ErrCodeRefusedStream
 	}
+	// Go 1.28 drops that text too. But without GetBody, it tries to rewind only an unprocessed request.
+	if err.Error() == "net/http: cannot rewind body after connection loss" {
+		return true
+	}
 	text := strings.TrimPrefix(err.Error(), "http2: Transport: cannot retry err [")
 	return strings.HasPrefix(text, "http2: Transport received Server's graceful shutdown GOAWAY") ||
 		strings.HasPrefix(text, "http2: Transport received GOAWAY from server") ||
