@@ -79,6 +79,9 @@ func TestAppsNoScriptNameLeadsToGunicornsGuardedPage(t *testing.T) {
 	startPython(t, addr, gunicorn, "--bind", addr, "apps:wsgi")
 	plain := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})
 
+	// Both the guards and the gateway pass these spellings.
+	assert.Equal(t, "/static/a", pageWithHeader(plain, "/static/a", http.Header{"Script-Name": {"/static"}, "Script.name": {"/static"}}))
+
 	for _, header := range []http.Header{{"Script_name": {"/static"}}, {"X-Script-Name": {"/static"}}} {
 		require.Equal(t, "/admin/k", pageWithHeader(plain, "/static/admin/k", header), "%v has no effect, so this proves nothing", header)
 		for name, front := range frontsWithoutAdmin(t, addr) {

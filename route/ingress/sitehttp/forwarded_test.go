@@ -115,6 +115,8 @@ func TestScriptNamesComeOnlyFromTrustedPeersAndRoutes(t *testing.T) {
 			p.ask("http://site.test/api/x", "SCRIPT_NAME: /a", "X-Script-Name: /b", "X_Script_Name: /c", "api_key: 1")
 			rig.expect(receive(rig, seen), message{"Script_name": tt.scriptName, "X-Script-Name": tt.xScriptName, "X_script_name": "", "Api_key": "1"})
 		}
+		rig.proxyTo(addr).ask("http://site.test/api/x", "Script-Name: backup")
+		rig.expect(receive(rig, seen), message{"Script-Name": "backup"})
 	})
 }
 

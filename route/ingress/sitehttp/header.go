@@ -103,10 +103,11 @@ func passes(name string, trusted bool) bool {
 		return false
 	case "content-length", "transfer-encoding": // each attempt frames the body anew
 		return false
+	case "script-name": // gunicorn reads it only with an underscore
+		return trusted || !strings.EqualFold(name, "SCRIPT_NAME")
 	}
 	if token.IsForwarding(folded) {
-		isUsualSpelling := strings.EqualFold(name, string(folded)) || strings.EqualFold(name, "SCRIPT_NAME")
-		return trusted && isUsualSpelling
+		return trusted && strings.EqualFold(name, string(folded))
 	}
 	return !isHopByHop(name)
 }
