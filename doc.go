@@ -49,9 +49,12 @@
 //
 // With net/http, routehttp.Route takes the first five steps. Once you have picked a backend,
 // its rewritehttp.NewProxy takes the rest. If validation or a rewrite fails, the URL is
-// unchanged and the proxy responds with 400 Bad Request. See examples/compose for the five
-// packages in one short program, examples/proxy for a whole proxy on net/http, and
-// examples/rawproxy for one on raw connections.
+// unchanged and the proxy responds with 400 Bad Request.
+//
+// This package's Example joins the five packages without net/http. [examples/compose] puts them
+// into a real proxy, and [examples/proxy] shows health checks and reloading.
 //
 // [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md
+// [examples/compose]: https://github.com/readdress/readdress/blob/main/examples/compose/proxy.go
+// [examples/proxy]: https://github.com/readdress/readdress/blob/main/examples/proxy/main.go
 package readdress

@@ -1,94 +1,73 @@
-// Compose uses all five core packages to decide where a proxy sends requests. It
-// needs no manifest and opens no connection:
+// Compose is a reverse proxy that is built from all five core packages. The proxy is in proxy.go, and
+// its routes are in config.yaml, which you can edit.
+//
+// Without arguments, it starts three backends, sends itself some requests, and prints what happens.
+// With -listen, it serves your requests instead:
 //
 //	go run ./examples/compose
+//	go run ./examples/compose -listen localhost:8080
 package main
 
 import (
+	_ "embed"
+	"flag"
 	"fmt"
+	"io"
 	"log"
-
-	"github.com/readdress/readdress/annotation"
-	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/route"
-	"github.com/readdress/readdress/split"
-	"github.com/readdress/readdress/visibility"
+	"net"
+	"net/http"
+	"os"
+	"strings"
 )
 
-// A service is the value of a route: how to rewrite a request and where to send it.
-type service struct {
-	program  *rewrite.Program
-	backends []split.Backend
-	picker   *split.Picker
-}
-
-func (s *service) rules() *rewrite.Program { return s.program }
-
-// newTable compiles the routes for a proxy that runs in the given namespace.
-func newTable(namespace string, annotations map[string]string) *route.Table[*service] {
-	plan := must(annotation.Parse(annotations, nil))
-	resolver := must(visibility.Compile(visibility.NamespaceOnly()))
-	mesh := must(visibility.NewIndex(resolver, nil, []visibility.Entry{
-		{Ref: visibility.Ref{Namespace: "shop", Name: "api"}, Hosts: []string{"v1.internal", "v2.internal"}},
-	}, nil))
-
-	backends := []split.Backend{{Name: "v1.internal", Weight: 2}, {Name: "v2.internal", Weight: 1}}
-	for i, b := range backends {
-		_, found := mesh.LookupHost(b.Name, namespace)
-		backends[i].Invalid = !found // a hidden service is treated like a missing one
-	}
-	return must(route.NewTable([]route.Route[*service]{{
-		Pattern: route.Pattern{Host: "shop.example", Path: "/api"},
-		Value:   &service{must(plan.Compile()), backends, must(split.New(backends, nil))},
-	}}, nil))
-}
-
-// decide rewrites u and returns its backend. It runs all three hooks, since an annotation can name
-// any of them. Requests can share the table.
-func decide(table *route.Table[*service], u *rewrite.URL) (backend string, err error) {
-	err = new(rewrite.Input).Clean(u, nil)
-	if err != nil {
-		return "", err // answer 400
-	}
-	s, _, err := table.Route(u, nil, (*service).rules, nil) // runs BeforeLocation
-	if err != nil {
-		return "", err // answer 404 for route.ErrNoRoute, and otherwise 400
-	}
-	_, err = s.program.Apply(rewrite.AfterLocation, u, nil)
-	if err != nil {
-		return "", err // answer 400
-	}
-	i, err := s.picker.Pick()
-	if err != nil {
-		return "", err // answer 500
-	}
-	_, err = s.program.Apply(rewrite.Forward, u, nil)
-	if err != nil {
-		return "", err // answer 400
-	}
-	return s.backends[i].Name, nil
-}
+//go:embed config.yaml
+var configText string
 
 func main() {
-	table := newTable("shop", map[string]string{
-		annotation.DefaultPrefix + "path-prefix-trim": `[{"params": "/api"}]`,
-		annotation.DefaultPrefix + "query-delete":     `[{"params": ["token"]}]`,
-	})
-	for _, path := range []string{"/api/cart", "/api/a%2Fb", "/api", "/apix", "/api/../admin"} {
-		u := rewrite.URL{Scheme: "http", Host: "shop.example", Path: path, RawQuery: "token=x&page=2"}
-		backend, err := decide(table, &u)
-		if err != nil {
-			fmt.Println(path, "fails:", err)
-		} else {
-			fmt.Println(path, "goes to", backend, "as", u)
-		}
+	log.SetFlags(0)
+	address := flag.String("listen", "", "keep serving on this `address`, such as localhost:8080")
+	flag.Parse()
+	if flag.NArg() > 0 {
+		log.Fatalf("unexpected argument %q: edit examples/compose/config.yaml, or pass -listen ADDRESS", flag.Arg(0))
 	}
-}
-
-// must exits on a configuration error. A proxy that reloads would keep its old table.
-func must[T any](v T, err error) T {
+	err := run(os.Stdout, configText, *address)
 	if err != nil {
 		log.Fatal(err)
 	}
-	return v
+}
+
+// run serves on the address, or else gives the demonstration.
+func run(out io.Writer, configText, address string) error {
+	c, err := readConfig(strings.NewReader(configText))
+	if err != nil {
+		return fmt.Errorf("config.yaml: %w", err)
+	}
+	stop := startBackends(c.Services)
+	defer stop()
+	server, err := newServer(c)
+	if err != nil {
+		return fmt.Errorf("config.yaml: %w", err)
+	}
+	if address == "" {
+		return demonstrate(out, c, server.Handler)
+	}
+	return listenAndServe(out, server, address)
+}
+
+func listenAndServe(out io.Writer, server *http.Server, address string) error {
+	listener, err := net.Listen("tcp", address)
+	if err != nil {
+		return fmt.Errorf("%w: give -listen a host and a free port, as in localhost:8081", err)
+	}
+	fmt.Fprintf(out, "The proxy is listening on %v. Press Ctrl-C to stop it. In another terminal, try:\n\n", listener.Addr())
+	fmt.Fprintf(out, "  curl -i 'http://%s%s'\n", reachable(listener.Addr().(*net.TCPAddr)), sampleTarget)
+	return server.Serve(listener)
+}
+
+// reachable returns the address that a client on this machine dials.
+func reachable(address *net.TCPAddr) string {
+	if address.IP.IsUnspecified() {
+		return fmt.Sprint("localhost:", address.Port)
+	}
+	return address.String()
 }

@@ -1,41 +1,90 @@
 package main
 
 import (
-	"errors"
+	"bufio"
+	"io"
+	"net"
+	"net/http"
+	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/annotation"
-	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/split"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/golden"
 )
 
-func Example() {
-	main()
-	// Output:
-	// /api/cart goes to v1.internal as http://shop.example/cart?page=2
-	// /api/a%2Fb goes to v2.internal as http://shop.example/a%2Fb?page=2
-	// /api goes to v1.internal as http://shop.example/?page=2
-	// /apix fails: route: no route matches
-	// /api/../admin fails: rewrite: path has a dot-segment
+// edited returns config.yaml with one text replaced.
+func edited(t *testing.T, from, to string) string {
+	t.Helper()
+	require.Contains(t, configText, from)
+	return strings.Replace(configText, from, to, 1)
 }
 
-func TestBackendsAreHiddenFromOtherNamespaces(t *testing.T) {
-	table := newTable("blog", nil)
-	for range 3 { // one cycle of the split
-		backend, err := decide(table, &rewrite.URL{Host: "shop.example", Path: "/api"})
-		if !errors.Is(err, split.ErrInvalidBackend) {
-			t.Errorf("decide = %q, %v; want %v", backend, err, split.ErrInvalidBackend)
-		}
+func demonstration(t *testing.T, configText string) string {
+	t.Helper()
+	var out strings.Builder
+	require.NoError(t, run(&out, configText, ""))
+	return out.String()
+}
+
+func TestDemonstration(t *testing.T) {
+	golden.File(t, "testdata/demonstration.txt", demonstration(t, configText))
+}
+
+func TestDemonstrationFollowsTheConfiguration(t *testing.T) {
+	for _, c := range []struct{ from, to, want string }{
+		{"weight: 90", "weight: 30", "25 times: 200 canary.internal"},
+		{`"/v2", "order": 2`, `"/v2", "order": 0`, "got /v2/api/cart?page=2"},
+		{"Visibility: NAMESPACE", "Visibility: PUBLIC", "namespace shop\n    200 ledger.internal"},
+		{"name: canary.internal", "name: ledger.internal", "10 times: 500"},
+		{"path: /api", "path: /other", "100 times: 404"},
+	} {
+		assert.Contains(t, demonstration(t, edited(t, c.from, c.to)), c.want)
 	}
 }
 
-func TestAnnotationsRunAtEveryHook(t *testing.T) {
-	for _, hook := range []string{"BeforeLocation", "AfterLocation", "Forward"} {
-		table := newTable("shop", map[string]string{annotation.DefaultPrefix + "query-delete": `[{"params": ["token"], "when": "` + hook + `"}]`})
-		u := rewrite.URL{Host: "shop.example", Path: "/api", RawQuery: "token=x&page=2"}
-		_, err := decide(table, &u)
-		if err != nil || u.RawQuery != "page=2" {
-			t.Errorf("%s: the query is %q, and the error %v", hook, u.RawQuery, err)
-		}
+func TestMistakesInTheConfiguration(t *testing.T) {
+	const stable = "- host: stable.internal"
+	for _, c := range []struct{ from, to, want string }{
+		{"meshConfig:", "mesh:", "field mesh not found"},
+		{"defaultVisibility:", "default:", "serviceEntryVisibility.default"},
+		{"\nroutes:", "\n---\nroutes:", "remove the line ---"},
+		{stable, stable + "\n  url: localhost:9001", "service stable.internal: give it a url"},
+		{stable, stable + "\n  url: http://user:password@localhost", "service stable.internal: give it a url"},
+		{"host: canary.internal", "host: stable.internal", "shop/stable.internal"},
+		{"name: canary.internal", "name: canary", `route /api: the backend "canary" is unknown`},
+		{"weight: 90", "weight: 9000000", "route /api: split:"},
+		{"bfe.ingress.kubernetes.io/rewrite-url.query-delete", "query-delete", "route /api: query-delete would be ignored"},
+		{`"/v2", "order": 2`, `"/v2", "order": 1`, "route /api: annotation:"},
+		{"path: /ledger", "path: ledger", "route 2"},
+		{"path: /ledger", "path: /api", "route 2 is never chosen"},
+	} {
+		var out strings.Builder
+		err := run(&out, edited(t, c.from, c.to), "")
+		assert.ErrorContains(t, err, "config.yaml: ", c.to)
+		assert.ErrorContains(t, err, c.want)
+		assert.Empty(t, out.String(), c.to)
 	}
+}
+
+func TestListeningPrintsACommandThatWorks(t *testing.T) {
+	server := newTestServer(t, configText)
+	printed, out := io.Pipe()
+	go func() { out.CloseWithError(listenAndServe(out, server, "127.0.0.1:0")) }()
+	defer server.Close()
+
+	lines := bufio.NewScanner(printed)
+	for !strings.Contains(lines.Text(), "curl") {
+		require.True(t, lines.Scan(), lines.Err())
+	}
+	res, err := http.Get(strings.Split(lines.Text(), "'")[1])
+	require.NoError(t, err)
+	defer res.Body.Close()
+	body, err := io.ReadAll(res.Body)
+	require.NoError(t, err)
+	assert.Equal(t, "stable.internal got /v2/cart?page=2\n", string(body))
+
+	assert.ErrorContains(t, run(io.Discard, configText, res.Request.URL.Host), "a free port")
+	assert.Equal(t, "localhost:8080", reachable(&net.TCPAddr{IP: net.IPv6unspecified, Port: 8080}))
 }
