@@ -145,13 +145,13 @@ func TestProgramOfSitehttpIsItsExample(t *testing.T) {
 func TestGuideToRewriteCoversItsFiles(t *testing.T) {
 	covered := []string{"doc.go"}
 	files := os.DirFS(filepath.Join(repository, "rewrite"))
-	for _, pattern := range regexp.MustCompile("`([\\w*]+\\.go)`").FindAllStringSubmatch(read(t, "rewrite/README.md"), -1) {
+	for _, pattern := range regexp.MustCompile("`([\\w*]+\\.go)`").FindAllStringSubmatch(read(t, "rewrite/FILES.md"), -1) {
 		names, _ := fs.Glob(files, pattern[1])
 		assert.NotEmpty(t, names, "no file is called %s", pattern[1])
 		covered = append(covered, names...)
 	}
 	all, _ := fs.Glob(files, "*.go")
 	for _, name := range all {
-		assert.True(t, slices.Contains(covered, name) || strings.HasSuffix(name, "_test.go"), "rewrite/README.md lacks %s", name)
+		assert.True(t, slices.Contains(covered, name) || strings.HasSuffix(name, "_test.go"), "rewrite/FILES.md lacks %s", name)
 	}
 }
