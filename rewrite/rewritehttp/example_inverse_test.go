@@ -12,18 +12,19 @@ import (
 )
 
 // A backend that knows nothing of the prefix under which it is served:
-// Middleware and ModifyResponse take its redirects and cookies back.
+// Middleware and ModifyResponse map its redirects and cookies back.
 func ExampleModifyResponse() {
-	upstream := start(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Location", "/login?next="+url.QueryEscape(r.URL.Path))
 		w.Header().Set("Set-Cookie", "session=1; Path=/; HttpOnly")
 		w.WriteHeader(http.StatusFound)
 	}))
+	defer backend.Close()
 	program := rewrite.MustCompile([]rewrite.Rule{
 		{Action: rewrite.TrimPathPrefix("/app")},
 	}, nil)
 
-	proxy := rewritehttp.NewProxy(upstream)
+	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: backend.Listener.Addr().String()})
 	proxy.ModifyResponse = rewritehttp.ModifyResponse(nil, "HX-Redirect") // the default, with one more header
 	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy)
 

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
+	"net/url"
 	"strings"
 	"time"
 
@@ -14,7 +15,9 @@ import (
 )
 
 func ExampleNewProxy() {
-	target := start(http.RedirectHandler("/login", http.StatusFound)) // a *url.URL
+	backend := httptest.NewServer(http.RedirectHandler("/login", http.StatusFound))
+	defer backend.Close()
+	target := &url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}
 
 	mux := http.NewServeMux()
 	mux.Handle("/app/", rewritehttp.Mount("/app", rewritehttp.NewProxy(target)))
@@ -27,16 +30,30 @@ func ExampleNewProxy() {
 
 // The client's Host is kept unless a rule sets another.
 func ExampleNewProxy_virtualHost() {
+	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, r.Method, " ", r.Host, r.RequestURI)
+	}))
+	defer backend.Close()
+	target := &url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}
+
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.SetHost("wiki.internal")}}, nil)
-	get(rewritehttp.Handler(program, nil, rewritehttp.NewProxy(start(echo))), "/pages")
+	handler := rewritehttp.Handler(program, nil, rewritehttp.NewProxy(target))
+
+	w := httptest.NewRecorder()
+	handler.ServeHTTP(w, httptest.NewRequest("GET", "/pages", nil))
+	fmt.Println(w.Code, w.Body)
 	// Output: 200 GET wiki.internal/pages
 }
 
 // A function that replaces Rewrite calls the old one first, and leaves a refused request alone.
 func ExampleNewProxy_header() {
-	proxy := rewritehttp.NewProxy(start(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		fmt.Fprintln(w, r.Header.Get("X-Tenant"))
-	})))
+	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, r.Header.Get("X-Tenant"))
+	}))
+	defer backend.Close()
+	target := &url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}
+
+	proxy := rewritehttp.NewProxy(target)
 	prepare := proxy.Rewrite
 	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
 		prepare(pr)
@@ -47,17 +64,27 @@ func ExampleNewProxy_header() {
 		maps.DeleteFunc(pr.Out.Header, func(name string, _ []string) bool { return strings.ContainsAny(name, "_.") })
 		pr.Out.Header.Set("X-Tenant", "acme")
 	}
-	get(proxy, "/")
+
+	w := httptest.NewRecorder()
+	proxy.ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+	fmt.Println(w.Code, w.Body)
 	// Output: 200 acme
 }
 
 func ExampleNewProxyTransport() {
-	frozen := start(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
+	backend := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		<-r.Context().Done() // it never answers
+	}))
+	defer backend.Close()
+	target := &url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}
 
 	transport := rewritehttp.NewProxyTransport()
 	transport.ResponseHeaderTimeout = 50 * time.Millisecond
-	proxy := rewritehttp.NewProxy(frozen)
+	proxy := rewritehttp.NewProxy(target)
 	proxy.Transport = transport
-	get(proxy, "/")
+
+	w := httptest.NewRecorder()
+	proxy.ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+	fmt.Println(w.Code, w.Body)
 	// Output: 504 Gateway Timeout
 }
