@@ -2,8 +2,8 @@
 // ingress controllers. This package has no code of its own. The five core
 // packages are:
 //
-//   - [github.com/readdress/readdress/rewrite] rewrites URLs and reverse-maps
-//     Location and Set-Cookie. [github.com/readdress/readdress/rewrite/redirect]
+//   - [github.com/readdress/readdress/rewrite] rewrites URLs and maps
+//     Location and Set-Cookie back. [github.com/readdress/readdress/rewrite/redirect]
 //     builds on it to serve lists of redirects.
 //   - [github.com/readdress/readdress/route] matches routes by host, path,
 //     conditions and priority.
@@ -22,7 +22,11 @@
 //
 //   - [github.com/readdress/readdress/rewrite/rewritehttp.Mount] serves a handler below a
 //     prefix, and gives its redirects and cookies that prefix back.
+//   - [github.com/readdress/readdress/rewrite/rewritehttp.Handler] runs your own rules in front of a
+//     handler, and maps its redirects and cookies back.
 //   - [github.com/readdress/readdress/rewrite/rewritehttp.NewProxy] forwards requests to a backend.
+//   - [github.com/readdress/readdress/rewrite/rewritehttp.GuardExcept] sends every path except the
+//     listed ones through your middleware, such as a login.
 //   - [github.com/readdress/readdress/route/routehttp.NewHandler] serves a set of routes.
 //   - [github.com/readdress/readdress/rewrite/redirect/redirecthttp.Handler] serves a list of redirects.
 //
@@ -44,7 +48,7 @@
 //  5. Apply the AfterLocation rules.
 //  6. For each attempt, pick a backend with a split.Picker and apply the
 //     Forward rules to a copy of the URL.
-//  7. Reverse-map the response with rewritehttp.ModifyResponse or
+//  7. Map the response back with rewritehttp.ModifyResponse or
 //     rewrite.NewInverse.
 //
 // With net/http, routehttp.Route takes the first five steps. Once you have picked a backend,

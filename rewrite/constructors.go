@@ -78,7 +78,7 @@ func LowerPath() Action { return newAction(OpLowerPath) }
 // the same names: "/users/{id}" and "/show?user={id}" turn /users/7?user=9 into
 // /show?user=7&user=9.
 //
-// An upstream that reads the last value would then take the client's, so prefer RewriteURL. Use
+// A backend that reads the last value would then take the client's, so prefer RewriteURL. Use
 // this action if both values must arrive, as with a list of tags or in place of nginx's
 // rewrite, or to put a parameter into the name of a pair. An [Inverse] can undo it only if the
 // new path keeps every parameter.
@@ -202,7 +202,7 @@ func KeepQuery(names ...string) Action { return newAction(OpKeepQuery, names...)
 func DropQuery() Action { return newAction(OpDropQuery) }
 
 // SetScheme sets the scheme to http or https. It is meant for redirects and
-// route conditions, and does not affect the connection to the upstream.
+// route conditions, and does not affect the connection to the backend.
 func SetScheme(scheme string) Action { return newAction(OpSetScheme, scheme) }
 
 // Last runs a and, if a matches, ends the hook. None of the hook's later rules run, not even

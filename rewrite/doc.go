@@ -1,7 +1,7 @@
 // Package rewrite rewrites request URLs. Rules for the scheme, host, path and
 // query are compiled once into a [Program], which can then run on every request
-// without allocating. The package does no I/O and does not depend on net/http;
-// see package rewritehttp for that.
+// without allocating, given a [Scratch]. The package does no I/O and does not
+// depend on net/http; see package rewritehttp for that.
 //
 //	program, err := rewrite.Compile([]rewrite.Rule{
 //		{Action: rewrite.TrimPathPrefix("/api")},
@@ -27,7 +27,7 @@
 // to it with 400.
 //
 // A [URL] holds its components as they appear on the wire. The path is never decoded, so %2F
-// never becomes a slash and the upstream receives the bytes that were checked. Prefixes match
+// never becomes a slash and the backend receives the bytes that were checked. Prefixes match
 // whole segments, so /api does not match /apix. An escaped unreserved character equals the
 // character itself (RFC 3986, section 6.2.2), so /api does match /%61pi.
 //

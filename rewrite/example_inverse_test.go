@@ -25,7 +25,7 @@ var (
 	cart = rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/app/cart"}
 )
 
-// What the upstream says about its own URLs becomes what the client knows.
+// What the backend says about its own URLs becomes what the client knows.
 func ExampleNewInverse() {
 	client := rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/app/cart"}
 	u := client
@@ -34,9 +34,9 @@ func ExampleNewInverse() {
 		fmt.Println(err)
 		return
 	}
-	upstream := u
-	upstream.Scheme = "http" // of the connection
-	inverse := rewrite.NewInverse(client, upstream, result)
+	backend := u
+	backend.Scheme = "http" // of the connection
+	inverse := rewrite.NewInverse(client, backend, result)
 
 	location, changed := inverse.Location("http://up.internal:8080/login?next=/cart")
 	fmt.Println(location, changed)

@@ -10,12 +10,13 @@ import "fmt"
 type Hook int8
 
 const (
-	// BeforeLocation runs before the route is chosen, and can affect the choice.
+	// BeforeLocation runs before the route is final. It can change the route only
+	// with routehttp.Route or route.Table.Route, or in rules outside the router.
 	BeforeLocation Hook = -1
 	// AfterLocation runs once, after the route is chosen.
 	AfterLocation Hook = 0
-	// Forward runs once per upstream attempt, on a fresh copy of the URL that
-	// AfterLocation produced.
+	// Forward runs once per attempt to reach a backend, on a fresh copy of the
+	// URL that AfterLocation produced.
 	Forward Hook = 1
 )
 

@@ -1,6 +1,6 @@
 package rewrite
 
-// Reverse-mapping the URLs in a response.
+// Mapping back the URLs in a response.
 
 import (
 	"strings"
@@ -9,9 +9,9 @@ import (
 	"github.com/readdress/readdress/internal/inspect"
 )
 
-// An Inverse reverse-maps URLs in an upstream's response headers to the URLs
+// An Inverse maps the URLs in a backend's response headers back to those
 // that the client sees. It undoes one request's path rewrite and replaces the
-// upstream's host with the client's.
+// backend's host with the client's.
 //
 // An Inverse refers to the strings it was made from, so it must not outlive a
 // [Scratch.Reuse]. It is safe for concurrent use. The zero Inverse changes
@@ -49,10 +49,10 @@ type endpoint struct {
 	prefix string // the leading segments of the path; the others are the same on both sides
 }
 
-// NewInverse returns the inverse of one rewrite. client is the URL before the rewrite, upstream
+// NewInverse returns the inverse of one rewrite. client is the URL before the rewrite, backend
 // is the URL that was sent, and r is the Result of Apply, or several combined with
-// [Result.Then]. upstream must have the scheme of the connection and the Host header that was
-// sent. aliases are other host[:port] names of the upstream, such as the dialed address; the
+// [Result.Then]. backend must have the scheme of the connection and the Host header that was
+// sent. aliases are other host[:port] names of the backend, such as the dialed address; the
 // slice is not copied.
 //
 // With net/http, call rewritehttp.Inverse instead, which supplies these arguments.
@@ -68,7 +68,7 @@ type endpoint struct {
 // Locations:
 //
 //   - A rule has matched that [Program.Invertible] reports.
-//   - r cannot be the result of rewriting client into upstream.
+//   - r cannot be the result of rewriting client into backend.
 //   - The removed prefix is not a clean path without dot-segments.
 //   - Two Programs have run, and a template in the second relied on what the first had written:
 //     it captured an inserted prefix, or matched the new host or query.
@@ -88,40 +88,40 @@ type endpoint struct {
 //
 // # Locations that would lead elsewhere
 //
-// A client that follows a mapped Location should arrive where the upstream sent it, but an
+// A client that follows a mapped Location should arrive where the backend sent it, but an
 // earlier rule may take the mapped URL, or drop one of its query pairs. So the inverse tries
-// the mapped URL on all hooks of the Program. If it would not arrive, but the upstream's own
+// the mapped URL on all hooks of the Program. If it would not arrive, but the backend's own
 // path and query would, those are kept, and only the scheme and host are mapped. See
 // [Inverse.WithRouter] if your proxy also has routes.
 //
-// A URL arrives if the rules give it the request's upstream host, and the path and query values
-// of the Location. They may add or repeat pairs. This check is skipped for explicit mappings,
+// A URL arrives if the rules give it the host that the backend got, and the path and query
+// values of the Location. They may add or repeat pairs. This check is skipped for explicit mappings,
 // cookies, and paths that begin with "//" or have dot-segments. It is also skipped if a base
 // path or a second Program has changed the path.
-func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
+func NewInverse(client, backend URL, r Result, aliases ...string) Inverse {
 	v := Inverse{
 		client:   endpoint{scheme: client.Scheme, host: client.Host},
-		upstream: endpoint{scheme: upstream.Scheme, host: upstream.Host},
+		upstream: endpoint{scheme: backend.Scheme, host: backend.Host},
 		aliases:  aliases,
 		path:     client.Path,
 		query:    client.RawQuery,
-		sentPath: upstream.Path,
+		sentPath: backend.Path,
 	}
 	if r.via != nil {
 		v.program = r.via.program
 	}
 	switch {
 	case r.via.isSplice():
-		v.client.prefix, v.upstream.prefix, v.derived = splicedPrefixes(client.Path, upstream.Path, int(r.splice.cut))
+		v.client.prefix, v.upstream.prefix, v.derived = splicedPrefixes(client.Path, backend.Path, int(r.splice.cut))
 	case r.via == irreversible:
 	default:
-		v.templates = retrace(client, upstream.Path, r)
+		v.templates = retrace(client, backend.Path, r)
 		v.derived = v.templates != nil
 		if !v.derived {
 			break
 		}
-		if s, ok := v.templates.asSplice(); ok && int(s.cut) <= len(client.Path) && int(s.put) <= len(upstream.Path) { // after LowerPath
-			v.client.prefix, v.upstream.prefix, v.templates = client.Path[:s.cut], upstream.Path[:s.put], nil
+		if s, ok := v.templates.asSplice(); ok && int(s.cut) <= len(client.Path) && int(s.put) <= len(backend.Path) { // after LowerPath
+			v.client.prefix, v.upstream.prefix, v.templates = client.Path[:s.cut], backend.Path[:s.put], nil
 		}
 	}
 	return v
@@ -186,7 +186,7 @@ func (v *Inverse) omits(kind MappingKind) bool { return v.without&(1<<kind) != 0
 // rewrite removed, as the client escaped it, without trailing slashes. It
 // returns "" if there is none, or if links built from it would point to another
 // host, as with a leading "//". It is also "" if it contains a comma, because
-// upstreams read the header as a list.
+// backends read the header as a list.
 func (v Inverse) Prefix() string {
 	if looksLikeHost(v.client.prefix, "/") || strings.Contains(v.client.prefix, ",") {
 		return ""
@@ -194,11 +194,11 @@ func (v Inverse) Prefix() string {
 	return strings.TrimRight(v.client.prefix, "/")
 }
 
-// Location reverse-maps a Location or Content-Location header.
+// Location maps a Location or Content-Location header back.
 //
 //   - "https://host/path" and "//host/path" are mapped if the host is the
-//     upstream's or an alias, ignoring case, a trailing dot and default ports.
-//     They get the client's host, and the upstream's scheme becomes the
+//     backend's or an alias, ignoring case, a trailing dot and default ports.
+//     They get the client's host, and the backend's scheme becomes the
 //     client's. A different scheme, as in an upgrade to https, is kept unless
 //     it would need a port other than the client's. URLs with other hosts or
 //     with user information are unchanged. https is also kept where http would
@@ -215,7 +215,7 @@ func (v Inverse) Prefix() string {
 //   - Relative references, "?query", "#fragment", "" and URLs of other schemes
 //     are unchanged.
 //
-// Do not use it with an upstream that prepends X-Forwarded-Prefix itself, or
+// Do not use it with a backend that prepends X-Forwarded-Prefix itself, or
 // the prefix will appear twice.
 func (v Inverse) Location(value string) (string, bool) {
 	if hasControl(value) {

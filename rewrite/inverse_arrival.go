@@ -13,14 +13,14 @@ import (
 	"github.com/readdress/readdress/internal/query"
 )
 
-// A Router knows the routes of a proxy that chooses its rules or its upstream by the URL.
+// A Router knows the routes of a proxy that chooses its rules or its backend by the URL.
 type Router interface {
 	// SameRoute reports whether a request for u would take the route of the request that the
 	// Inverse belongs to. It should report false if it cannot tell.
 	SameRoute(u URL) bool
 }
 
-// WithRouter returns v with a Router. A Location sometimes keeps the upstream's own path (see
+// WithRouter returns v with a Router. A Location sometimes keeps the backend's own path (see
 // [NewInverse]), which may belong to another route or to none. With a Router, it does so only
 // if the same route takes that path, and is mapped otherwise. Package routehttp does this for
 // you.

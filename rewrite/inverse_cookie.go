@@ -1,6 +1,6 @@
 package rewrite
 
-// Reverse-mapping Set-Cookie.
+// Mapping back Set-Cookie.
 
 import (
 	"strings"
@@ -8,7 +8,7 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// SetCookie reverse-maps the Path and Domain attributes of a Set-Cookie header
+// SetCookie maps back the Path and Domain attributes of a Set-Cookie header
 // and keeps every other byte. If an attribute is repeated, only the last is
 // mapped (RFC 6265, section 5.3). An empty Domain is ignored.
 //
@@ -17,7 +17,7 @@ import (
 //     original prefix without a trailing slash. A value that does not start
 //     with a slash is unchanged. After a path template, a Path is mapped only if
 //     it matches the template, with or without a final slash.
-//   - A Domain that names the upstream or an alias, ignoring the port, case and
+//   - A Domain that names the backend or an alias, ignoring the port, case and
 //     a leading dot, becomes the client's host name. Parent domains are
 //     unchanged.
 //

@@ -8,7 +8,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// Refresh reverse-maps the URL in a Refresh header, such as "5;
+// Refresh maps back the URL in a Refresh header, such as "5;
 // url=https://host/path", by the rules of [Inverse.Location]. It accepts the
 // syntax of the HTML standard, where "url=" and quotes are optional, and
 // changes only the URL. The value is unchanged if clients would read part of
@@ -82,11 +82,11 @@ func skip(s string, i int, set string) int {
 	return i
 }
 
-// Link reverse-maps each target of a Link header (RFC 8288) by the rules of
+// Link maps back each target of a Link header (RFC 8288) by the rules of
 // [Inverse.Location]. Parameters, including "anchor", are unchanged, as is
 // everything after a syntax error.
 //
-// Package rewritehttp maps Link only on request, because many upstreams intend
+// Package rewritehttp maps Link only on request, because many backends intend
 // it for caches and tools.
 func (v Inverse) Link(value string) (string, bool) {
 	if hasControl(value) {
@@ -150,7 +150,7 @@ func nextLink(value string, from int) (at extent, next int) {
 }
 
 // Destination maps the Destination header of a WebDAV request (RFC 4918,
-// section 10.3) forwards, from the client's URL to the upstream's, using this
+// section 10.3) forwards, from the client's URL to the backend's, using this
 // request's rewrite. Explicit mappings are ignored. A value that needs no
 // change is returned as is.
 //
@@ -163,7 +163,7 @@ func nextLink(value string, from int) (at extent, next int) {
 //     ";" or an escaped slash. Servers disagree on where that leads.
 //
 // If it returns false, refuse the request with 502 (section 9.8.5). Do not pass the value on,
-// because the upstream could mistake it for one of its own URLs.
+// because the backend could mistake it for one of its own URLs.
 func (v Inverse) Destination(value string) (string, bool) {
 	ref, _ := splitReference(value) // mapURL refuses what is none
 	if !v.derived || hasControl(value) || hasDisputedParent(ref.path) {

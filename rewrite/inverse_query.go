@@ -1,6 +1,6 @@
 package rewrite
 
-// Reverse-mapping a path and query that went through RewriteURL.
+// Mapping back a path and query that went through RewriteURL.
 
 import (
 	"strings"

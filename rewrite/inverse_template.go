@@ -1,6 +1,6 @@
 package rewrite
 
-// Reverse-mapping paths that went through path templates.
+// Mapping back paths that went through path templates.
 
 import (
 	"cmp"

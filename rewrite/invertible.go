@@ -1,6 +1,6 @@
 package rewrite
 
-// Finding the rules that cannot be reverse-mapped.
+// Finding the rules that cannot be mapped back.
 
 import (
 	"cmp"

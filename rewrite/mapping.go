@@ -1,6 +1,6 @@
 package rewrite
 
-// Explicit reverse mappings and their JSON form.
+// Explicit mappings and their JSON form.
 
 import (
 	"fmt"
@@ -62,7 +62,7 @@ func parseMappingKind(s string) (MappingKind, error) {
 	return 0, fmt.Errorf("unknown kind of mapping %s: write Location, CookiePath or CookieDomain", quote(s))
 }
 
-// A Mapping explicitly reverse-maps part of a response header by replacing From
+// A Mapping explicitly maps part of a response header back, by replacing From
 // with To. Use it where no inverse can be derived, or to override one. Mappings
 // are comparable and are validated by [CompileMappings]. The first match of
 // each kind wins.

@@ -1,6 +1,6 @@
 package rewrite
 
-// Validating and compiling explicit reverse mappings.
+// Validating and compiling explicit mappings.
 
 import (
 	"errors"

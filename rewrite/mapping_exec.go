@@ -1,6 +1,6 @@
 package rewrite
 
-// Applying explicit reverse mappings.
+// Applying explicit mappings.
 
 import (
 	"strings"

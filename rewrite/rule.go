@@ -62,10 +62,12 @@ type RegexpLimits struct {
 	// also add only 16,384 instructions to all expressions of one program, list or table, and 32 more
 	// for each byte of those, up to 500,000. The first 200 instructions of each expression are free.
 	Instructions int
-	// Budget limits the work of matching. One expression may take eight budgets for a path or value,
-	// and all those of a hook as many as [Options].MaxRegexps. A request that takes more is refused
-	// with [ErrBudget]. A simple expression takes about one unit for each byte. The default is 262,144.
-	// A mapping back cannot refuse a response, so one that exceeds its budget is passed over.
+	// Budget limits the work of matching. A simple expression takes about one unit of work for each
+	// byte that it reads. The default is 262,144 units. A request is refused with [ErrBudget] if one
+	// expression needs more than 8 × Budget for its path or for another value, or if all expressions
+	// of a hook together need more than [Options].MaxRegexps × Budget.
+	//
+	// A response cannot be refused, so a [Mapping] whose expression needs too much is skipped.
 	Budget int
 }
 

@@ -7,7 +7,7 @@
 // still connect unless an AuthorizationPolicy forbids it, and hidden entries
 // remain readable through the Kubernetes API and this package's listings.
 //
-//	config, err := visibility.ParseConfig(meshConfig) // JSON; convert YAML first
+//	config, err := visibility.ParseConfig(meshConfig) // JSON; for YAML, see below
 //	…
 //	exportTo, err := visibility.ParseDefaultExportTo(meshConfig)
 //	…
@@ -20,6 +20,9 @@
 //	…
 //	ref, ok := index.LookupHost("api.example.com", clientNamespace)
 //	if !ok { … } // forward the query upstream
+//
+// A [Config] also decodes from YAML, so it can be a field of your own configuration;
+// see [Config.UnmarshalYAML].
 //
 // # Defaults
 //

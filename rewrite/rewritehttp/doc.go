@@ -16,12 +16,12 @@
 // steps itself: [URL], [rewrite.Input.Clean], its lookup, [rewrite.Program.Apply],
 // and [WithInverse] or [With]. [Transport] runs per-backend rules on each attempt.
 //
-// [SetUpstream] and [NewProxyTransport] take a request to its upstream, and
-// [ModifyResponse] reverse-maps Location and Set-Cookie. Alternatively,
-// [SetForwarded] lets the upstream build public URLs itself.
+// [SetUpstream] and [NewProxyTransport] take a request to its backend, and
+// [ModifyResponse] maps Location and Set-Cookie back. Alternatively,
+// [SetForwarded] lets the backend build public URLs itself.
 //
 // In a framework with its own handler type, [Rewrite] changes the request in
-// place, and [ResponseWriter] or [MapHeader] reverse-maps the response.
+// place, and [ResponseWriter] or [MapHeader] maps the response back.
 //
 // # Ways to rewrite a request
 //

@@ -15,7 +15,7 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
-// echo is an upstream that answers with what it was asked for.
+// echo is a backend that answers with what it was asked for.
 var echo = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(w, "%s %s%s\n", r.Method, r.Host, r.RequestURI)
 })
@@ -38,7 +38,7 @@ func get(h http.Handler, target string) {
 
 // A reverse proxy with fixed rules.
 func Example() {
-	upstream := start(echo)
+	backend := start(echo)
 
 	program, err := rewrite.Compile([]rewrite.Rule{
 		{Action: rewrite.TrimPathPrefix("/api")},
@@ -47,7 +47,7 @@ func Example() {
 	if err != nil {
 		log.Fatal(err) // every fault of every rule
 	}
-	handler := rewritehttp.Handler(program, nil, rewritehttp.NewProxy(upstream)) // upstream is a *url.URL
+	handler := rewritehttp.Handler(program, nil, rewritehttp.NewProxy(backend)) // backend is a *url.URL
 
 	get(handler, "/api/a%2Fb?x=1;y=2")
 	get(handler, "/apix")
@@ -115,10 +115,10 @@ func ExampleApply() {
 // The path of the target comes first, as with ProxyRequest.SetURL; the Host
 // header stays. This proxy is built by hand; most programs want NewProxy.
 func ExampleSetUpstream() {
-	upstream := start(echo).JoinPath("v1")
+	backend := start(echo).JoinPath("v1")
 	proxy := &httputil.ReverseProxy{
 		Rewrite: func(pr *httputil.ProxyRequest) {
-			rewritehttp.SetUpstream(pr, upstream)
+			rewritehttp.SetUpstream(pr, backend)
 			pr.SetXForwarded()
 			rewritehttp.SetForwarded(pr)
 			if !strings.EqualFold(pr.Out.Header.Get("Upgrade"), "websocket") { // h2c would be a tunnel past all rules

@@ -27,11 +27,11 @@ var forwarded = []string{forwardedPrefix, forwardedHost, forwardedFor, forwarded
 // removed and X-Forwarded-Host to the client's host, as recorded by
 // [Middleware] or [WithInverse]. The prefix keeps the client's escaping and is
 // omitted if it starts with "//". A prefix or host with a comma is omitted too,
-// because upstreams read both headers as lists.
+// because backends read both headers as lists.
 //
 // It always removes the client's own values from pr.Out, including alternative
 // spellings such as X_Forwarded_Prefix, so call it for every request if
-// upstreams trust these headers. It also removes alternative spellings of
+// backends trust these headers. It also removes alternative spellings of
 // X-Forwarded-For and X-Forwarded-Proto, but not those headers themselves. If [TrustHTTPS]
 // has said that the client uses https, it sets X-Forwarded-Proto to that.
 //
@@ -39,7 +39,7 @@ var forwarded = []string{forwardedPrefix, forwardedHost, forwardedFor, forwarded
 // ProxyRequest.SetXForwarded, which would set the rewritten host, and the scheme of the connection even
 // behind TrustHTTPS.
 //
-// If the upstream uses the prefix and you also use [ModifyResponse], [Handler] or [Mount],
+// If the backend uses the prefix and you also use [ModifyResponse], [Handler] or [Mount],
 // delete X-Forwarded-Prefix afterwards so that it is not added twice. In a mount, you can
 // instead wrap the proxy in [Public].
 func SetForwarded(pr *httputil.ProxyRequest) {

@@ -32,11 +32,11 @@ import (
 //
 // next may be a [NewProxy], which runs the Forward rules of p, and whose responses are mapped once.
 //
-// It may also be an [httputil.ReverseProxy] of your own. If that calls [SetUpstream], the upstream's address and
-// base path are mapped back too. So is the client's host name with the upstream's scheme and port, of
+// It may also be an [httputil.ReverseProxy] of your own. If that calls [SetUpstream], the backend's address and
+// base path are mapped back too. So is the client's host name with the backend's scheme and port, of
 // which nginx builds its redirects, unless that port is 80 or 443. Such a proxy needs [ModifyResponse] only
-// if it finds its upstream in another way, runs Forward rules, adjusts the mapping, or gets cookies
-// with an upgrade, whose header it writes itself. The Handler then leaves the upstream's headers to
+// if it finds its backend in another way, runs Forward rules, adjusts the mapping, or gets cookies
+// with an upgrade, whose header it writes itself. The Handler then leaves the backend's headers to
 // that function.
 //
 // A backend that adds the prefix itself, as after [SetForwarded], would get it twice. See [Public].

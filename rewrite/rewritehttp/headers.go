@@ -1,6 +1,6 @@
 package rewritehttp
 
-// Reverse-mapping the headers of a response.
+// Mapping back the headers of a response.
 
 import (
 	"net/http"
@@ -11,7 +11,7 @@ import (
 )
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse
-// that reverse-maps Location, Content-Location, Refresh and Set-Cookie. It
+// that maps back Location, Content-Location, Refresh and Set-Cookie. It
 // removes values that [rewrite.Inverse] rejects, and never returns an error.
 //
 // inverse is called only for responses with such a header. If it is nil,
@@ -62,7 +62,7 @@ func mapForOuterMounts(res *http.Response) {
 	}
 }
 
-// MapHeader reverse-maps a response header in place, as [ModifyResponse] does.
+// MapHeader maps back a response header in place, as [ModifyResponse] does.
 // It calls inverse at most once. If h has nothing to map, it does not call
 // inverse, and allocates only to process more.
 func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {

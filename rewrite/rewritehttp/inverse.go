@@ -15,7 +15,7 @@ import (
 )
 
 // WithInverse is like [With], but also records the rewrite so that
-// [ModifyResponse] can reverse-map the response. client and u are the URLs
+// [ModifyResponse] can map the response back. client and u are the URLs
 // before and after the rewrite, and result is from Apply or Result.Then. It
 // allocates once, for the request together with its URL and context, so
 // work that keeps the context also keeps the request from being collected. As after With, the
@@ -30,14 +30,14 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 
 // Inverse returns the inverse of all rewrites applied to r, which is the request of a handler
 // behind [Middleware], ProxyRequest.Out after [SetUpstream], or Response.Request. The
-// upstream's names are r.Host, r.URL.Host and the host[:port] aliases. If r did
+// backend's names are r.Host, r.URL.Host and the host[:port] aliases. If r did
 // not pass through Middleware or [WithInverse], the result is the zero Inverse. A request that
 // [NewProxy] has sent always has one, with the further names that are listed there.
 //
 // Behind [Handler] or [Mount], it undoes the rewrite of the innermost one and any later rewrites.
 // The outer ones are left to their own handlers.
 //
-// The upstream's scheme becomes the client's, which is that of the connection unless [TrustHTTPS]
+// The backend's scheme becomes the client's, which is that of the connection unless [TrustHTTPS]
 // says otherwise. If it is http, an https Location is mapped like this:
 //
 //   - That of an http backend, or of a handler in the same process, stays https, because a balancer may

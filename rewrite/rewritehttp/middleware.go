@@ -78,8 +78,8 @@ type Change struct {
 }
 
 // Inverse returns the inverse of the change for a handler in the same process.
-// An https URL stays https, unless a rule has set that scheme for the upstream.
-// For an upstream with its own scheme or address, use [rewrite.NewInverse].
+// An https URL stays https, unless a rule has set that scheme for the backend.
+// For a backend with its own scheme or address, use [rewrite.NewInverse].
 func (c Change) Inverse() rewrite.Inverse {
 	v := rewrite.NewInverse(c.Before, c.After, c.Result)
 	return inrewrite.WithExchange(v, inspect.Exchange{InProcess: c.After.Scheme == c.Before.Scheme})

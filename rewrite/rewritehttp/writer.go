@@ -12,7 +12,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A ResponseWriter reverse-maps a handler's response header, as [MapHeader]
+// A ResponseWriter maps a handler's response header back, as [MapHeader]
 // does, just before the header is sent. It supports [http.ResponseController],
 // [http.Flusher], [http.Hijacker] and [http.CloseNotifier] if the underlying writer does, but
 // not HTTP/2 server push.

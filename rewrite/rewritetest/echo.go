@@ -17,7 +17,7 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
-// Echo is the upstream for [CheckProxy]. It responds with the host and target of
+// Echo is the backend for [CheckProxy]. It responds with the host and target of
 // the request, as in "shop.example /cart?page=2\n". It can also be the handler
 // behind a middleware in the same process.
 func Echo(w http.ResponseWriter, r *http.Request) {

@@ -15,10 +15,10 @@ import (
 
 // This proxy strips /api by hand, and lets dot-segments through.
 func ExampleCheckProxy() {
-	upstream := httptest.NewServer(http.HandlerFunc(rewritetest.Echo))
-	defer upstream.Close()
+	backend := httptest.NewServer(http.HandlerFunc(rewritetest.Echo))
+	defer backend.Close()
 	proxy := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(pr *httputil.ProxyRequest) {
-		pr.SetURL(&url.URL{Scheme: "http", Host: upstream.Listener.Addr().String()})
+		pr.SetURL(&url.URL{Scheme: "http", Host: backend.Listener.Addr().String()})
 		pr.Out.URL.Path = strings.TrimPrefix(pr.Out.URL.Path, "/api")
 	}})
 	defer proxy.Close()

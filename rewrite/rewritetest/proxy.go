@@ -40,7 +40,7 @@ type ProxyOptions struct {
 type Mismatch struct {
 	Host, Target string // the request
 	// Got is the proxy's outcome and Want is the engine's. Each is the target that
-	// reaches the upstream, preceded by the host if that is compared, or else a
+	// reaches the backend, preceded by the host if that is compared, or else a
 	// description such as "status 400".
 	Got, Want string
 }
@@ -50,11 +50,11 @@ func (m *Mismatch) Error() string {
 }
 
 // CheckProxy verifies that the proxy at proxyURL, such as "http://127.0.0.1:8080",
-// rewrites requests as rules do. The proxy can be any program, but its upstream
+// rewrites requests as rules do. The proxy can be any program, but its backend
 // must be [Echo].
 //
 // It generates GET requests that match or nearly match the rules, some of them
-// invalid, and sends each on its own HTTP/1.1 connection. The upstream must
+// invalid, and sends each on its own HTTP/1.1 connection. The backend must
 // receive exactly the target that results from Input.Clean and all hooks in
 // order. The Host header is compared only if a rule may change it. Where the
 // engine rejects a URL, the proxy must respond with 400. Use [ProxyOptions].Skip for

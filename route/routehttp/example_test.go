@@ -79,8 +79,8 @@ func ExampleOn() {
 
 func ExampleRoute() {
 	type service struct {
-		upstream string
-		program  *rewrite.Program
+		backend string
+		program *rewrite.Program
 	}
 	trim := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}}, nil)
 	table, err := route.NewTable([]route.Route[service]{
@@ -98,7 +98,7 @@ func ExampleRoute() {
 			fmt.Println(routehttp.Status(err), err)
 			continue
 		}
-		fmt.Println(s.upstream, r.URL)
+		fmt.Println(s.backend, r.URL)
 	}
 	// Output:
 	// api.internal /cart

@@ -31,7 +31,7 @@ import (
 // Route returns the value and a rewritten copy of r. The copy is made by
 // [rewritehttp.WithInverse], so [rewritehttp.ModifyResponse] can map the response
 // back. Forward rules are left to [rewritehttp.NewProxy] or [rewritehttp.Transport]. r is not modified.
-// A Location keeps the upstream's own path only if the same route of t takes that, and
+// A Location keeps the backend's own path only if the same route of t takes that, and
 // no condition on a header or the method is involved; see [rewrite.NewInverse].
 //
 // The error is [route.ErrNoRoute] or matches [rewrite.ErrRefused], and the request
@@ -117,7 +117,7 @@ func RouteWithPattern[T any](
 // Status returns the status with which a proxy answers err: 404 if there is no
 // route, 400 if the URL or its rewrite was refused, and 502 for anything else.
 // Use it in the ErrorHandler of an httputil.ReverseProxy that you build by hand too, which gets the
-// refusals of Forward rules among the failures of the upstream.
+// refusals of Forward rules among the failures of the backend.
 //
 // It does not know the errors of package split, which are the caller's to answer: with 500 if
 // there is no backend or an invalid one, and as the last attempt failed if a retry finds none.

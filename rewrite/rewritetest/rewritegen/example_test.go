@@ -12,7 +12,7 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritetest/rewritegen"
 )
 
-// A property of your own rules: the upstream never sees a token. In a test, add
+// A property of your own rules: the backend never sees a token. In a test, add
 // the property to a gopter.Properties and call TestingRun.
 func ExampleCleanURLFor() {
 	rules := []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Action: rewrite.DeleteQuery("token")}}
@@ -22,7 +22,7 @@ func ExampleCleanURLFor() {
 	property := prop.ForAll(func(in rewrite.URL) (bool, error) {
 		out := in
 		result, err := program.Apply(rewrite.AfterLocation, &out, nil)
-		query, _ := url.ParseQuery(out.RawQuery) // as a Go upstream reads it
+		query, _ := url.ParseQuery(out.RawQuery) // as a Go backend reads it
 		return err != nil || !query.Has("token"), rewritetest.Check(program, rewrite.AfterLocation, in, out, result, err)
 	}, rewritegen.CleanURLFor(inputs))
 
