@@ -31,8 +31,8 @@ func entry(host, path string, t route.PathType, actions ...rewrite.Action) ingre
 	return e
 }
 
-// The conversion of the design of ingress-bfe: its Ingress, with the
-// missing comma, and its file.
+// The files called seed hold the example in issue 54 of bfenetworks/ingress-bfe: its Ingress, with
+// the missing comma, and the file that it becomes.
 func TestWriteSeed(t *testing.T) {
 	data, err := os.ReadFile("testdata/seed-ingress.json")
 	require.NoError(t, err)
@@ -45,7 +45,7 @@ func TestWriteSeed(t *testing.T) {
 	assert.Empty(t, problems)
 	golden.File(t, "testdata/seed.golden", string(got))
 
-	// The two differences from the seed's own file.
+	// The two differences from that issue's own file.
 	seed, err := os.ReadFile("testdata/seed-rewrite.data")
 	require.NoError(t, err)
 	theirs := strings.Replace(string(seed), `req_path_prefix_in(`, `req_path_element_prefix_in(`, 1)
