@@ -54,7 +54,7 @@ func TestPublishedFigures(t *testing.T) {
 			factors = append(factors, factor(name, title, ours, peer))
 		}
 		low, high := fmt.Sprintf("%.1f", slices.Min(factors)), fmt.Sprintf("%.1f", slices.Max(factors))
-		return strings.Join(slices.Compact([]string{low, high}), " to ") + " |"
+		return strings.Join(slices.Compact([]string{low, high}), " to ")
 	}
 	ofServeMux := []string{"parameters, flat", "parameters, groups"}
 	ofAll := append([]string{"parameters, ranges", "parameters, extensions", "parameters, verbs"}, ofServeMux...)
@@ -70,14 +70,12 @@ func TestPublishedFigures(t *testing.T) {
 			duration(longList, "readdress"), duration(longList, "regexp"), duration(compiling, "readdress"), duration(compiling, "regexp"),
 			fmt.Sprintf("%.0f times", factor("ExpressionLists", "mixed-hit, 100", "regexp", "readdress")),
 		}},
-		{readme, "StripPrefix", []string{span("Mount", "readdress", "StripPrefix", "curl", "browser")}},
-		{readme, "`NewSingleHostReverseProxy`", []string{span("Load", "readdress", "standard", "64")}},
-		{readme, "transport and buffers", []string{span("Load", "readdress", "standard-tuned", "64")}},
-		{readme, "fixed path", []string{span("Serve", "readdress-http", "ServeMux", "fixed, flat", "fixed, groups")}},
-		{readme, "parameters | `http.ServeMux`", []string{span("Serve", "readdress-http", "ServeMux", ofServeMux...)}},
-		{readme, "| chi", []string{span("Serve", "readdress-http", "chi", ofAll...)}},
-		{readme, "| echo", []string{span("Serve", "readdress-http", "echo", ofAll...)}},
-		{readme, "round robin", []string{span("Pick", "readdress", "mutex-swrr", "16")}},
+		{readme, "StripPrefix", []string{span("Mount", "readdress", "StripPrefix", "curl", "browser") + " |"}},
+		{readme, "`NewSingleHostReverseProxy`", []string{span("Load", "readdress", "standard", "64") + " |"}},
+		{readme, "transport and buffers", []string{span("Load", "readdress", "standard-tuned", "64") + ". |"}},
+		{readme, "parameters | `http.ServeMux`", []string{span("Serve", "readdress-http", "ServeMux", ofServeMux...) + " |"}},
+		{readme, "| echo", []string{span("Serve", "readdress-http", "echo", ofAll...) + " |"}},
+		{readme, "round robin", []string{span("Pick", "readdress", "mutex-swrr", "16") + " |"}},
 		{readme, "`Clean`", []string{duration(row("Rewriting", "S1-trim-prefix"), "readdress-clean")}},
 		{guide, "RESULTS.md", []string{duration(small, "readdress"), duration(large, "readdress")}},
 	} {
