@@ -3,6 +3,7 @@ package house_test
 // The page on logins. Its first program has its own tests in examples/routers/login.
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -40,6 +41,21 @@ func TestAGuardGoesAroundAMount(t *testing.T) {
 	inside := rewritehttp.Mount("/app", rewritehttp.GuardExcept(proxy, requireLogin))
 	assert.Equal(t, "/app/login?next=/login", follow(inside, "/app/login"))
 	assert.Equal(t, "id=1; Path=/app", get(inside, "/app/login").Header().Get("Set-Cookie"))
+}
+
+func TestDrawingOfARequestAndItsRedirect(t *testing.T) {
+	backend := serving(t, func(w http.ResponseWriter, r *http.Request) {
+		assert.Equal(t, "/cart", r.RequestURI)
+		http.Redirect(w, r, fmt.Sprintf("http://%v/home", r.Context().Value(http.LocalAddrContextKey)), http.StatusFound)
+	})
+	redirectBehind := func(check func(http.Handler) http.Handler) string {
+		router := http.NewServeMux()
+		router.Handle("/app/", rewritehttp.GuardExcept(rewritehttp.Mount("/app", rewritehttp.NewProxy(backend)), check))
+		return follow(router, "http://shop.example/app/cart")
+	}
+	admit := func(next http.Handler) http.Handler { return next }
+	assert.Contains(t, read(t, guidePage), "^ gets "+redirectBehind(admit)+"\n")
+	assert.Contains(t, redirectBehind(requireLogin), "shop.example/login?")
 }
 
 func TestAGuardGoesBehindOtherRules(t *testing.T) {

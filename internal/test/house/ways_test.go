@@ -131,6 +131,17 @@ func TestMiddlewareForBeforeLocationLeavesNoForwardRules(t *testing.T) {
 	assert.Equal(t, "/cart", get(rewritehttp.Middleware(programOfWays, rewrite.BeforeLocation, nil, proxy), "/cart").Body.String())
 }
 
+func TestBeforeLocationInAHandlerChangesTheRouteOnlyOutsideTheRouter(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.BeforeLocation, Action: rewrite.ReplacePathPrefix("/old", "/new")}}, nil)
+	router, err := routehttp.NewHandler(nil,
+		routehttp.On("/old/", rewritehttp.Handler(program, nil, http.NotFoundHandler())),
+		routehttp.On("/new/", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})),
+	)
+	require.NoError(t, err)
+	assert.Equal(t, http.StatusNotFound, get(router, "/old/cart").Code)
+	assert.Equal(t, http.StatusOK, get(rewritehttp.Handler(program, nil, router), "/old/cart").Code)
+}
+
 func TestAnOuterHandlerMakesPublicCount(t *testing.T) {
 	ways, proxy := waysToRewrite(t), rewritehttp.NewProxy(startApplication(t))
 	for _, name := range []string{"Middleware", "WithInverse", "routehttp.Route"} {
