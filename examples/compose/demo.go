@@ -35,7 +35,7 @@ func demonstrate(out io.Writer, c config, proxy http.Handler) error {
 		{"A redirect is mapped back", d.showRedirect},
 		{"Unsafe URLs are refused", d.showUnsafeURLs},
 		{"The backends share 100 requests by weight", d.showShares},
-		{"One namespace sees a service, and another does not (a hidden backend counts as invalid)", d.showVisibility},
+		{"One namespace sees a service, and another does not", d.showVisibility},
 		{"Two conflicting annotations are an error", d.showConflict},
 		{"The rewriters of nginx and HAProxy translate an Ingress, which is not served here", d.showIngress},
 	} {

@@ -1,20 +1,17 @@
 package main
 
-// This file is the whole proxy. To use it alone, give each service in config.yaml a url, call
-// readConfig and then newServer, set the server's Addr, and call its ListenAndServe.
+// This file is the whole proxy, and needs no other. Pass a config to newServer, set the server's Addr,
+// and call its ListenAndServe. Read SECURITY.md before you serve real traffic.
 
 import (
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
+	"net/http/httputil"
 	"net/url"
 	"regexp"
-	"strings"
 	"time"
-
-	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
@@ -49,10 +46,11 @@ func (d *destination) rules() *rewrite.Program { return d.program }
 
 // Backends such as nginx decode %2F and merge slashes. Without these options, /api/..%2Fsecret
 // would leave its prefix there, and /api//admin would get past a route for /api/admin.
+// Strict also refuses a harmless %2F, as in /api/a%2Fb.
 var input = rewrite.Input{Strict: true, MergeSlashes: true}
 
-// Backends such as gunicorn cut the value of these headers from the path, so clients may not send them.
-var scriptName = regexp.MustCompile(`(?i)^(x.)?script.name$`)
+// With these headers, a client could make backends such as gunicorn serve another path.
+var pathHeaders = regexp.MustCompile(`(?i)^(script_name|x.script.name|x.original.url)$`)
 
 func serve(table *route.Table[*destination], w http.ResponseWriter, r *http.Request) {
 	d, rewritten, err := routehttp.Route(table, (*destination).rules, &input, r) // runs BeforeLocation and AfterLocation
@@ -62,10 +60,9 @@ func serve(table *route.Table[*destination], w http.ResponseWriter, r *http.Requ
 	}
 	i, err := d.picker.Pick()
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
+		http.Error(w, "the proxy's namespace sees no service for this request", http.StatusInternalServerError)
 		return
 	}
-	maps.DeleteFunc(rewritten.Header, func(name string, _ []string) bool { return scriptName.MatchString(name) })
 	d.proxies[i].ServeHTTP(w, rewritten) // runs Forward, and maps redirects and cookies back
 }
 
@@ -78,7 +75,7 @@ func newServer(c config) (*http.Server, error) {
 	for _, d := range c.Routes {
 		err := errors.Join(d.compileRules(), d.resolveBackends(index, c.Namespace, proxies))
 		if err != nil {
-			return nil, fmt.Errorf("route %s%s: %w", d.Host, d.Path, err)
+			return nil, fmt.Errorf("route %q: %w", d.Host+d.Path, err)
 		}
 		routes = append(routes, route.Route[*destination]{Pattern: d.Pattern, Value: &d})
 	}
@@ -109,22 +106,29 @@ func indexServices(c config) (*visibility.Index, map[visibility.Ref]http.Handler
 		if !isHTTP || target.Hostname() == "" || target.User != nil {
 			return nil, nil, fmt.Errorf("service %s: give it a url like http://127.0.0.1:9001", s.Host)
 		}
-		proxy := rewritehttp.NewProxy(target)
-		proxy.Transport = transport
 		ref := visibility.Ref{Namespace: s.Namespace, Name: s.Host}
-		proxies[ref] = proxy
+		proxies[ref] = newProxy(target, transport)
 		entries = append(entries, visibility.Entry{Ref: ref, Hosts: []string{s.Host}})
 	}
 	index, err := visibility.NewIndex(resolver, nil, entries, nil)
 	return index, proxies, err
 }
 
-func (d *destination) compileRules() error {
-	for key := range d.Annotations {
-		if !strings.HasPrefix(key, annotation.DefaultPrefix) { // Parse would leave it to another controller
-			return fmt.Errorf("%s would be ignored: an annotation has to begin with %q", key, annotation.DefaultPrefix)
+func newProxy(target *url.URL, transport http.RoundTripper) http.Handler {
+	proxy := rewritehttp.NewProxy(target)
+	proxy.Transport = transport
+	prepare := proxy.Rewrite
+	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
+		prepare(pr)
+		if pr.Out.Context().Err() != nil { // the request has been refused, or the client has left
+			return
 		}
+		maps.DeleteFunc(pr.Out.Header, func(name string, _ []string) bool { return pathHeaders.MatchString(name) })
 	}
+	return proxy
+}
+
+func (d *destination) compileRules() error {
 	plan, err := annotation.Parse(d.Annotations, nil)
 	if err != nil {
 		return err
@@ -147,19 +151,4 @@ func (d *destination) resolveBackends(index *visibility.Index, namespace string,
 	}
 	d.picker, err = split.New(backends, nil)
 	return err
-}
-
-func readConfig(file io.Reader) (config, error) {
-	c := config{Namespace: "default"}
-	decoder := yaml.NewDecoder(file)
-	decoder.KnownFields(true)
-	err := decoder.Decode(&c)
-	if err != nil {
-		return config{}, err
-	}
-	err = decoder.Decode(new(any))
-	if !errors.Is(err, io.EOF) {
-		return config{}, errors.New("there is a second document: remove the line ---")
-	}
-	return c, nil
 }

@@ -45,7 +45,8 @@ func TestEachHookRunsOnceAndInItsTurn(t *testing.T) {
 	server := newTestServer(t, `
 services: [{host: web, namespace: default}]
 routes:
-- annotations:
+- path: /
+  annotations:
     bfe.ingress.kubernetes.io/rewrite-url.query-add: '[
       {"params": {"hook": "forward"}, "when": "Forward"},
       {"params": {"hook": "after"}, "when": "AfterLocation"},
@@ -72,7 +73,7 @@ routes:
 func TestOtherSpellingsDoNotLeaveARoute(t *testing.T) {
 	server := newTestServer(t, edited(t, "path: /ledger", "path: /api/admin"))
 	for target, status := range map[string]int{
-		"/api/cart": 200, "/apix": 404, "/api/admin": 500, "/api//admin": 500, "/old//admin": 500,
+		"/api/cart": 200, "/api/a%2Fb": 400, "/apix": 404, "/api/admin": 500, "/api//admin": 500, "/old//admin": 500,
 		"/api/../secret": 400, "/api/..%2Fsecret": 400, "/api/..%5Csecret": 400, "/api/..;/secret": 400,
 	} {
 		assert.Equal(t, status, ask(server, target).Code, target)
@@ -92,12 +93,13 @@ func TestLiveStrictKeepsClientsBelowThePrefixOnNginx(t *testing.T) {
 	assert.Equal(t, "/secret", ask(server, "/api/..%2Fsecret").Body.String())
 }
 
-func TestScriptNamesDoNotReachTheBackend(t *testing.T) {
+func TestHeadersWithAPathDoNotReachTheBackend(t *testing.T) {
 	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Header) }))
 	defer backend.Close()
 	server := newTestServer(t, withStableAt(t, backend.URL))
-	got := strings.ToLower(ask(server, "/api/secret", "SCRIPT_NAME", "X-Script-Name", "X_Script_Name", "api_key").Body.String())
+	got := strings.ToLower(ask(server, "/api/secret", "SCRIPT_NAME", "X-Script-Name", "X_Script_Name", "X-Original-URL", "api_key").Body.String())
 	assert.NotContains(t, got, "script")
+	assert.NotContains(t, got, "original")
 	assert.Contains(t, got, "api_key")
 }
 

@@ -1,0 +1,82 @@
+package main
+
+// This file reads config.yaml, and refuses what is valid for the library but probably a mistake.
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/split"
+)
+
+func readConfig(file io.Reader) (config, error) {
+	c := config{Namespace: "default"}
+	decoder := yaml.NewDecoder(file)
+	decoder.KnownFields(true)
+	err := decoder.Decode(&c)
+	if errors.Is(err, io.EOF) {
+		return config{}, errors.New("the file is empty: add services and routes")
+	}
+	if err != nil {
+		return config{}, err
+	}
+	err = decoder.Decode(new(any))
+	if !errors.Is(err, io.EOF) {
+		return config{}, errors.New("there is a second document: remove the line ---")
+	}
+	for _, d := range c.Routes {
+		err := errors.Join(checkPattern(d.Pattern), checkAnnotations(d), checkWeights(d.Backends))
+		if err != nil {
+			return config{}, fmt.Errorf("route %q: %w", d.Host+d.Path, err)
+		}
+	}
+	return c, nil
+}
+
+func checkPattern(pattern route.Pattern) error {
+	if pattern.Path == "" {
+		return errors.New("it has no path: write / if it should match all")
+	}
+	table, err := route.NewTable([]route.Route[any]{{Pattern: pattern}}, nil)
+	mistakes, _ := errors.AsType[route.RouteErrors](err)
+	mistakes = append(mistakes, table.Lint()...) // such as /api/*, which is literal text
+	if len(mistakes) > 0 {
+		return mistakes[0].Err
+	}
+	return nil
+}
+
+func checkAnnotations(d destination) error {
+	for _, key := range slices.Sorted(maps.Keys(d.Annotations)) {
+		if !strings.HasPrefix(key, annotation.DefaultPrefix) { // Parse would leave it to another controller
+			return fmt.Errorf("%s would be ignored: an annotation has to begin with %q", key, annotation.DefaultPrefix)
+		}
+	}
+	plan, err := annotation.Parse(d.Annotations, nil)
+	if err != nil {
+		return err
+	}
+	for _, rule := range plan.Rules {
+		if rule.Hook != rewrite.BeforeLocation && len(d.Backends) == 0 {
+			return fmt.Errorf(`%v would have no effect without backends: add some, or write "when": "BeforeLocation"`, rule.Action)
+		}
+	}
+	return nil
+}
+
+func checkWeights(backends []split.Backend) error {
+	hasWeight := func(b split.Backend) bool { return b.Weight > 0 }
+	if len(backends) > 0 && !slices.ContainsFunc(backends, hasWeight) {
+		return errors.New("give a backend a weight of 1 or more")
+	}
+	return nil
+}
