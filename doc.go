@@ -38,8 +38,8 @@
 //
 // # Handling a request
 //
-// A proxy built on the core packages takes these steps, of which only the first two
-// are required:
+// A proxy built on the core packages takes the first two of these steps, and those
+// of the others that it needs:
 //
 //  1. Get the escaped URL with rewritehttp.URL or rewrite.ParseTarget.
 //  2. Validate it with rewrite.Input.Clean.

@@ -11,7 +11,7 @@ type Hook int8
 
 const (
 	// BeforeLocation runs before the route is final. It can change the route only
-	// with routehttp.Route or route.Table.Route, or in rules outside the router.
+	// outside the router, or with route.Table.Route and its callers, such as routehttp.Route.
 	BeforeLocation Hook = -1
 	// AfterLocation runs once, after the route is chosen.
 	AfterLocation Hook = 0

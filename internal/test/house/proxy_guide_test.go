@@ -66,7 +66,7 @@ func TestGuideHasACanary(t *testing.T) {
 	}
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		i, err := picker.Pick()
-		if err != nil { // no backend has a weight
+		if err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
