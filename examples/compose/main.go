@@ -28,7 +28,7 @@ func main() {
 	address := flag.String("listen", "", "keep serving on this `address`, such as localhost:8080")
 	flag.Parse()
 	if flag.NArg() > 0 {
-		log.Fatalf("unexpected argument %q: edit examples/compose/config.yaml, or pass -listen ADDRESS", flag.Arg(0))
+		log.Printf("ignoring %q: edit examples/compose/config.yaml, or pass -listen ADDRESS", flag.Args())
 	}
 	err := run(os.Stdout, configText, *address)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os/exec"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/golden"
+	"github.com/readdress/readdress/internal/test/optin"
 )
 
 // edited returns config.yaml with one text replaced.
@@ -37,6 +39,9 @@ func TestDemonstrationFollowsTheConfiguration(t *testing.T) {
 		{"weight: 90", "weight: 30", "25 times: 200 canary.internal"},
 		{`"/v2", "order": 2`, `"/v2", "order": 0`, "got /v2/api/cart?page=2"},
 		{"Visibility: NAMESPACE", "Visibility: PUBLIC", "namespace shop\n    200 ledger.internal"},
+		{"defaultVisibility: NAMESPACE", "", "namespace shop\n    200 ledger.internal"},
+		{"  serviceEntryVisibility:", "  defaultServiceExportTo: ['~']\n  serviceEntryVisibility:", "90 times: 200"},
+		{", weight: 10", "", "100 times: 200 stable.internal"},
 		{"name: canary.internal", "name: ledger.internal", "10 times: 500"},
 		{"path: /api", "path: /other", "100 times: 404"},
 	} {
@@ -92,4 +97,13 @@ func TestListeningPrintsACommandThatWorks(t *testing.T) {
 
 	assert.ErrorContains(t, run(io.Discard, configText, res.Request.URL.Host), "a free port")
 	assert.Equal(t, "localhost:8080", reachable(&net.TCPAddr{IP: net.IPv6unspecified, Port: 8080}))
+}
+
+// Earlier releases took no arguments, and succeeded with any.
+func TestLinkedAStrayArgumentIsOnlyAWarning(t *testing.T) {
+	optin.Linked.Require(t)
+	out, err := exec.Command("go", "run", ".", "other.yaml").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	assert.Contains(t, string(out), `ignoring ["other.yaml"]`)
+	assert.Contains(t, string(out), demonstration(t, configText))
 }

@@ -70,6 +70,13 @@ routes:
 	}
 }
 
+func TestASecondRouteRunsOnlyItsLaterRules(t *testing.T) {
+	for hook, want := range map[string]string{"Forward": "/v2/cart", "BeforeLocation": "/v2/cart?token=1"} {
+		server := newTestServer(t, edited(t, "Forward", hook))
+		assert.Equal(t, "stable.internal got "+want+"\n", ask(server, "/old/cart?token=1").Body.String())
+	}
+}
+
 func TestOtherSpellingsDoNotLeaveARoute(t *testing.T) {
 	server := newTestServer(t, edited(t, "path: /ledger", "path: /api/admin"))
 	for target, status := range map[string]int{
