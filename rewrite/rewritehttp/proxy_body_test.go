@@ -2,11 +2,13 @@ package rewritehttp_test
 
 import (
 	"context"
+	"go/build"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -102,6 +104,23 @@ func TestATransportCannotCloseAnUnreadBodyOfTheCaller(t *testing.T) {
 		_, couldSeek := body.(io.Seeker)
 		_, canSeek := out.Body.(io.Seeker)
 		assert.Equal(t, couldSeek, canSeek, "%T", body)
+	}
+}
+
+func TestAWrappedBodyIsOpenInTheErrorHandlerButNotAfterIt(t *testing.T) {
+	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: live.ReserveAddr(t)})
+	prepare := proxy.Rewrite
+	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
+		prepare(pr)
+		pr.Out.Body = http.MaxBytesReader(nil, pr.Out.Body, 100)
+	}
+	upload, wasOpen := &closeCounter{Reader: strings.NewReader("one book")}, false
+	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) { wasOpen = upload.closes == 0 }
+	proxy.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("POST", "/", upload))
+
+	assert.True(t, wasOpen)
+	if slices.Contains(build.Default.ReleaseTags, "go1.27") {
+		assert.Positive(t, upload.closes)
 	}
 }
 
