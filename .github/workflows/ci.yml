@@ -43,6 +43,7 @@ jobs:
       GOCACHE: /cache/build
       GOMODCACHE: /cache/modules
       STATICCHECK_CACHE: /cache/staticcheck
+      READDRESS_CANDIDATE_GO: go1.28rc1 # for the step newest-go
     steps:
       - uses: actions/checkout@v5
         with:
