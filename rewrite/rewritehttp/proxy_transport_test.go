@@ -3,13 +3,9 @@ package rewritehttp_test
 // NewProxy over real connections.
 
 import (
-	"bufio"
-	"bytes"
-	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -18,16 +14,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
-
-// mountedProxy starts a backend and a proxy that has it below /app, and returns the URL of that.
-func mountedProxy(t *testing.T, backend http.HandlerFunc) string {
-	target := &url.URL{Scheme: "http", Host: serve(t, backend)}
-	return "http://" + serve(t, rewritehttp.Mount("/app", rewritehttp.NewProxy(target))) + "/app/"
-}
 
 func TestProxiesShareTheirConnections(t *testing.T) {
 	const clients, rounds = 16, 5
@@ -113,87 +102,4 @@ func TestProxyBuffersAreReused(t *testing.T) {
 	pool.Put(make([]byte, 1)) // of another pool
 	assert.Len(t, pool.Get(), 32<<10)
 	assert.Zero(t, testing.AllocsPerRun(100, func() { pool.Put(pool.Get()) }))
-}
-
-func TestWebSocketThroughNewProxy(t *testing.T) {
-	r, err := http.NewRequest("GET", mountedProxy(t, func(w http.ResponseWriter, _ *http.Request) {
-		conn, buffered, err := http.NewResponseController(w).Hijack()
-		if !assert.NoError(t, err) {
-			return
-		}
-		defer conn.Close()
-		io.WriteString(conn, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSet-Cookie: id=1; Path=/\r\n\r\n")
-		io.Copy(conn, buffered)
-	}), nil)
-	require.NoError(t, err)
-	r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"websocket"}}
-	res, err := http.DefaultTransport.RoundTrip(r)
-	require.NoError(t, err)
-	defer res.Body.Close()
-	require.Equal(t, http.StatusSwitchingProtocols, res.StatusCode)
-	assert.Equal(t, "id=1; Path=/app", res.Header.Get("Set-Cookie"))
-
-	_, err = io.WriteString(res.Body.(io.Writer), "ping\n")
-	require.NoError(t, err)
-	line, _ := bufio.NewReader(res.Body).ReadString('\n')
-	assert.Equal(t, "ping\n", line)
-}
-
-func TestEventsThroughNewProxyArriveAtOnce(t *testing.T) {
-	res, err := http.Get(mountedProxy(t, func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Type", "text/event-stream")
-		io.WriteString(w, "data: first\n\n")
-		w.(http.Flusher).Flush()
-		<-r.Context().Done() // the client's leaving has to arrive too
-	}))
-	require.NoError(t, err)
-	defer res.Body.Close()
-	line, _ := bufio.NewReader(res.Body).ReadString('\n')
-	assert.Equal(t, "data: first\n", line)
-}
-
-func TestUploadThroughNewProxy(t *testing.T) {
-	address := mountedProxy(t, func(w http.ResponseWriter, r *http.Request) {
-		hash := sha256.New()
-		io.Copy(hash, r.Body)
-		w.Write(hash.Sum(nil))
-	})
-	data := bytes.Repeat([]byte("0123456"), 1<<20)
-	want := sha256.Sum256(data)
-	for name, body := range map[string]io.Reader{"with a length": bytes.NewReader(data), "in chunks": io.MultiReader(bytes.NewReader(data))} {
-		res, err := http.Post(address, "text/plain", body)
-		require.NoError(t, err, name)
-		got, _ := io.ReadAll(res.Body)
-		res.Body.Close()
-		assert.Equal(t, want[:], got, name)
-	}
-}
-
-// The client keeps its half of the stream open, as one of gRPC does.
-func TestHTTP2StreamEndsWhenTheBackendEndsIt(t *testing.T) {
-	h2c := new(http.Protocols)
-	h2c.SetUnencryptedHTTP2(true)
-	serveH2C := func(h http.Handler) *url.URL {
-		server := httptest.NewUnstartedServer(h)
-		server.Config.Protocols = h2c
-		server.Start()
-		t.Cleanup(server.Close)
-		return &url.URL{Scheme: "http", Host: server.Listener.Addr().String()}
-	}
-	transport := rewritehttp.NewProxyTransport()
-	transport.Protocols = h2c
-	defer transport.CloseIdleConnections()
-	proxy := rewritehttp.NewProxy(serveH2C(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.(http.Flusher).Flush()
-		w.Header().Set(http.TrailerPrefix+"Grpc-Status", "0")
-	})))
-	proxy.Transport = transport
-
-	silent, _ := io.Pipe()
-	res, err := (&http.Client{Transport: transport, Timeout: time.Minute}).Post(serveH2C(proxy).String(), "application/grpc", silent)
-	require.NoError(t, err)
-	defer res.Body.Close()
-	_, err = io.ReadAll(res.Body)
-	require.NoError(t, err)
-	assert.Equal(t, "0", res.Trailer.Get("Grpc-Status"))
 }

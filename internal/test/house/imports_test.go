@@ -70,6 +70,11 @@ var importRules = []importRule{
 		fix:    "this test helper compares any handler: keep frameworks in examples/routers",
 	},
 	{
+		pkg:    "internal/test/traffictest",
+		module: []string{"internal/test/live"},
+		fix:    "this test helper only sends traffic: build the proxy in the test that calls it",
+	},
+	{
 		pkg: "internal/test/guardtest",
 		fix: "a test helper uses the standard library only: pass in what it needs",
 	},
