@@ -1,15 +1,17 @@
 package rewritehttp_test
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httptrace"
+	"net/http/httputil"
 	"net/url"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/readdress/readdress/rewrite"
@@ -17,82 +19,99 @@ import (
 	"github.com/readdress/readdress/split"
 )
 
-// A retrier is a transport that picks an instance, and another one if that fails. It is for a
-// ReverseProxy, which closes the request's body itself.
+// maxAttempts keeps a request that crashes its backend from reaching all of them. A failed dial does not count.
+const maxAttempts = 3
+
+// A retrier is a handler that picks a backend, and another one if that fails.
 type retrier struct {
-	instances []split.Backend // each Name is a host:port
-	picker    *split.Picker
-	once      http.RoundTripper
+	picker  *split.Picker
+	proxies []*httputil.ReverseProxy // a NewProxy for each backend of the picker
 }
 
-func (t *retrier) RoundTrip(r *http.Request) (*http.Response, error) {
-	var failure error
-	tried := make([]bool, len(t.instances))
-	i, err := t.picker.Pick()
-	for err == nil {
-		tried[i] = true
-		var res *http.Response
-		res, failure = t.attempt(r, t.instances[i].Name)
-		if failure == nil || !mayRepeat(r, failure) {
-			return res, failure
-		}
-		i, err = t.picker.PickExcept(0, func(i int) bool { return tried[i] })
-	}
-	return nil, cmp.Or(failure, err)
-}
-
-func (t *retrier) attempt(r *http.Request, address string) (*http.Response, error) {
-	out := r.Clone(r.Context())
-	out.URL.Host = address
-	if r.Body != nil {
-		out.Body = io.NopCloser(r.Body) // a failed dial closes it, although nothing has been read
-	}
-	res, err := t.once.RoundTrip(out)
+func (h *retrier) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	i, err := h.picker.Pick()
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", address, err)
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
 	}
-	return res, nil
+	h.try(w, r, i, nil, maxAttempts)
+}
+
+// try sends r to backend i. The next attempt runs inside ErrorHandler, while the body is still open. It gets
+// r too, since the request that has failed is already rewritten.
+func (h *retrier) try(w http.ResponseWriter, r *http.Request, i int, tried []int, attemptsLeft int) {
+	tried = append(tried, i)
+	shared := h.proxies[i]
+	proxy := *shared // a copy, whose functions belong to this attempt
+
+	// If a backend crashes on a reused connection, net/http dials again and reports only that failure.
+	var hasConnected atomic.Bool
+	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { hasConnected.Store(true) }}
+
+	hasResponse := false
+	proxy.ModifyResponse = func(res *http.Response) error {
+		hasResponse = true
+		return shared.ModifyResponse(res)
+	}
+	proxy.ErrorHandler = func(w http.ResponseWriter, out *http.Request, failure error) {
+		if hasConnected.Load() || !isFailedDial(failure) {
+			attemptsLeft--
+		}
+		if hasResponse || attemptsLeft == 0 || !mayRepeat(out, failure) {
+			shared.ErrorHandler(w, out, failure)
+			return
+		}
+		next, err := h.picker.PickExcept(0, func(i int) bool { return slices.Contains(tried, i) })
+		if err != nil {
+			shared.ErrorHandler(w, out, failure)
+			return
+		}
+		h.try(w, r, next, tried, attemptsLeft)
+	}
+	proxy.ServeHTTP(w, r.WithContext(httptrace.WithClientTrace(r.Context(), trace)))
 }
 
 // mayRepeat reports whether a failed request cannot have been executed, or may be executed twice.
-func mayRepeat(r *http.Request, failure error) bool {
-	if r.Context().Err() != nil || errors.Is(failure, rewrite.ErrRefused) {
+func mayRepeat(out *http.Request, failure error) bool {
+	if out.Context().Err() != nil || errors.Is(failure, rewrite.ErrRefused) {
 		return false
 	}
-	network, ok := errors.AsType[*net.OpError](failure)
-	neverConnected := ok && network.Op == "dial"
-	onlyReads := (r.Method == http.MethodGet || r.Method == http.MethodHead) && r.Body == nil
-	return neverConnected || onlyReads
+	onlyReads := (out.Method == http.MethodGet || out.Method == http.MethodHead) && out.Body == nil
+	return onlyReads || isFailedDial(failure)
 }
 
-// The retrier stands before Transport, which runs the rules of each instance.
-func ExampleTransport_retry() {
+func isFailedDial(failure error) bool {
+	network, ok := errors.AsType[*net.OpError](failure)
+	return ok && network.Op == "dial"
+}
+
+// A request whose backend is down goes to another one.
+func ExampleNewProxy_retry() {
 	green := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		fmt.Fprintf(w, "%s %s%s\n", r.Method, r.Host, r.RequestURI)
+		fmt.Fprintln(w, "green got", r.Method, r.RequestURI)
 	}))
 	defer green.Close()
-	instances := []split.Backend{
+	backends := []split.Backend{
 		{Name: "127.0.0.1:1", Weight: 90}, // nothing listens there
 		{Name: green.Listener.Addr().String(), Weight: 10},
 	}
-	programs := map[string]*rewrite.Program{
-		instances[0].Name: rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/blue")}}, nil),
-		instances[1].Name: rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/green")}}, nil),
-	}
-	picker, err := split.New(instances, nil)
+	picker, err := split.New(backends, nil)
 	if err != nil {
 		log.Fatal(err)
 	}
-	rulesOf := func(r *http.Request) *rewrite.Program { return programs[r.URL.Host] }
 
 	transport := rewritehttp.NewProxyTransport()
-	transport.ResponseHeaderTimeout = 30 * time.Second                     // or a frozen instance would never fail
-	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "users"}) // the retrier replaces the host
-	proxy.Transport = &retrier{instances, picker, rewritehttp.Transport(rulesOf, transport)}
+	transport.ResponseHeaderTimeout = 30 * time.Second // or a frozen backend would never fail
+	handler := &retrier{picker: picker}
+	for _, b := range backends {
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: b.Name})
+		proxy.Transport = transport
+		handler.proxies = append(handler.proxies, proxy)
+	}
 
 	w := httptest.NewRecorder()
-	proxy.ServeHTTP(w, httptest.NewRequest("GET", "/users", nil))
+	handler.ServeHTTP(w, httptest.NewRequest("GET", "/users", nil))
 	fmt.Print(w.Code, " ", w.Body)
 	// Output:
-	// 200 GET example.com/green/users
+	// 200 green got GET /users
 }
