@@ -110,6 +110,10 @@ import (
 // returned, that is too late, because Go 1.27 has closed the body. If your Rewrite wraps the body, call the
 // old function first, or the failed dial closes it too.
 //
+// The proxy may close a body that it has read. If you store an upload in a file to send it again, wrap the
+// file in [io.NopCloser], and close it yourself. Never wrap a body that still reads from the client in that
+// way, or a stream hangs when its backend ends first.
+//
 // Leave Director nil, or every request gets 502. Setting Rewrite to nil instead would remove all checks.
 // Set headers in a Rewrite that calls the old one, and change the path by a mount or rules. If the old
 // function has refused the request, the context of Out is canceled, and yours has to return at once.

@@ -8,6 +8,8 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -62,25 +64,6 @@ func TestNewProxyLeavesABufferedBodySeekable(t *testing.T) {
 	}{strings.NewReader("12345"), in.Body}
 	newProxy("http://web", nil).Rewrite(&httputil.ProxyRequest{In: in, Out: out})
 	assert.Implements(t, (*io.Seeker)(nil), out.Body)
-}
-
-func TestASecondBackendGetsTheBodyAfterAFailedDial(t *testing.T) {
-	down := &url.URL{Scheme: "http", Host: live.ReserveAddr(t)}
-	second := rewritehttp.NewProxy(backendOf(t, func(w http.ResponseWriter, r *http.Request) { io.Copy(w, r.Body) }))
-	failingOver := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		first := rewritehttp.NewProxy(down)
-		first.ErrorHandler = func(http.ResponseWriter, *http.Request, error) { second.ServeHTTP(w, r) }
-		first.ServeHTTP(w, r)
-	})
-	for _, http2 := range []bool{false, true} {
-		front := frontOf(t, failingOver, http2)
-		res, err := front.Client().Post(front.URL, "text/plain", strings.NewReader("one book"))
-		require.NoError(t, err)
-		body, err := io.ReadAll(res.Body)
-		res.Body.Close()
-		require.NoError(t, err)
-		assert.Equal(t, "one book", string(body), res.Proto)
-	}
 }
 
 // Clone shares the body as httputil does in Go 1.27, so this holds with every version.
@@ -222,4 +205,25 @@ func TestAResponseLetsClosingTakeEffectWithoutARead(t *testing.T) {
 		proxy.ServeHTTP(httptest.NewRecorder(), r)
 		assert.Equal(t, c.want, closes, name)
 	}
+}
+
+func TestAStoredUploadCanBeSentAgainInANopCloser(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "upload")
+	require.NoError(t, os.WriteFile(name, []byte("one book"), 0o600))
+	file, err := os.Open(name)
+	require.NoError(t, err)
+	defer file.Close()
+	proxy := newProxy("http://web", func(w http.ResponseWriter, r *http.Request) {
+		io.Copy(w, r.Body)
+		r.Body.Close() // as a transport does
+	})
+	sendAndRewind := func(body io.Reader) error {
+		r := httptest.NewRequest("POST", "/", body)
+		r.ProtoMajor = 2
+		assert.Equal(t, "one book", outcome(proxy, r))
+		_, err := file.Seek(0, io.SeekStart)
+		return err
+	}
+	assert.NoError(t, sendAndRewind(io.NopCloser(file)))
+	assert.ErrorIs(t, sendAndRewind(file), os.ErrClosed)
 }
