@@ -6,9 +6,7 @@ import (
 	"log"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
 	"net/url"
-	"strings"
 	"sync/atomic"
 
 	"github.com/readdress/readdress/rewrite"
@@ -58,38 +56,6 @@ func Example() {
 	// 400 rewrite: path has a dot-segment
 }
 
-// A gateway that chooses among routes takes the steps one by one.
-func ExampleURL() {
-	programs := map[string]*rewrite.Program{
-		"a.example": rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.SetHost("a.internal")}}, nil),
-	}
-	handler := func(w http.ResponseWriter, r *http.Request) {
-		u, err := rewritehttp.URL(r)
-		if err == nil {
-			err = new(rewrite.Input).Clean(&u, nil)
-		}
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
-			return
-		}
-		program, ok := programs[u.Host]
-		if !ok {
-			http.NotFound(w, r)
-			return
-		}
-		if _, err := program.Apply(rewrite.AfterLocation, &u, nil); err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
-			return
-		}
-		fmt.Fprintln(w, u) // the example of WithInverse goes on to a backend
-	}
-	get(http.HandlerFunc(handler), "http://a.example/x%2Fy")
-	get(http.HandlerFunc(handler), "http://b.example/x%2Fy")
-	// Output:
-	// 200 http://a.internal/x%2Fy
-	// 404 404 page not found
-}
-
 func ExampleWith() {
 	r := httptest.NewRequest("GET", "/a", nil)
 	w := rewritehttp.With(r, rewrite.URL{Host: "b.internal", Path: "/x%2Fy", RawQuery: "q"})
@@ -112,28 +78,6 @@ func ExampleApply() {
 	// /users?tenant=7 path|query <nil>
 }
 
-// The path of the target comes first, as with ProxyRequest.SetURL; the Host
-// header stays. This proxy is built by hand; most programs want NewProxy.
-func ExampleSetUpstream() {
-	backend := start(echo).JoinPath("v1")
-	proxy := &httputil.ReverseProxy{
-		Rewrite: func(pr *httputil.ProxyRequest) {
-			rewritehttp.SetUpstream(pr, backend)
-			pr.SetXForwarded()
-			rewritehttp.SetForwarded(pr)
-			if !strings.EqualFold(pr.Out.Header.Get("Upgrade"), "websocket") { // h2c would be a tunnel past all rules
-				pr.Out.Header.Del("Upgrade")
-				pr.Out.Header.Del("Connection")
-			}
-		},
-		Transport: rewritehttp.NewProxyTransport(),
-	}
-	handler := rewritehttp.Handler(nil, nil, proxy) // it cleans the URL, which could otherwise leave /v1
-	get(handler, "/a%2Fb")
-	// Output:
-	// 200 GET example.com/v1/a%2Fb
-}
-
 func ExampleMiddleware() {
 	program := rewrite.MustCompile([]rewrite.Rule{
 		{Action: rewrite.StripPathSegments(1)},
@@ -150,8 +94,8 @@ func ExampleMiddleware() {
 }
 
 // A reload stores a handler for the new rules, so that each request meets the
-// rules of one configuration. Handlers nest, one for each hook.
-func ExampleMiddleware_reload() {
+// rules of one configuration.
+func ExampleHandler_reload() {
 	var current atomic.Pointer[http.Handler]
 	load := func(rules ...rewrite.Rule) {
 		program, err := rewrite.Compile(rules, nil)
@@ -159,10 +103,9 @@ func ExampleMiddleware_reload() {
 			fmt.Println(err) // what was there before stays
 			return
 		}
-		h := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		h := rewritehttp.Handler(program, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			fmt.Fprintln(w, r.Host, r.URL.RequestURI())
 		}))
-		h = rewritehttp.Middleware(program, rewrite.BeforeLocation, nil, h)
 		current.Store(&h)
 	}
 	server := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

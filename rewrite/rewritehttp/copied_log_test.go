@@ -1,0 +1,66 @@
+package rewritehttp_test
+
+// The hard cases of the access log in example_log_test.go.
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/http/httputil"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+func TestTrafficThroughTheAccessLog(t *testing.T) {
+	runTraffic(t, func(_ *testing.T, proxy *httputil.ReverseProxy) http.Handler {
+		proxy.Transport = loggedTransport{proxy.Transport}
+		return logAccess(log.New(io.Discard, "", 0), rewritehttp.Mount("/app", proxy))
+	})
+}
+
+func TestAccessLogHasALineForEveryOutcome(t *testing.T) {
+	responses := map[string]string{
+		"/whole":  "HTTP/1.0 200 OK\r\n\r\n",
+		"/cut":    "HTTP/1.0 200 OK\r\nContent-Length: 10\r\n\r\nhalf",
+		"/hints":  "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.0 404 Not Found\r\n\r\n",
+		"/socket": "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n",
+	}
+	target := backendOf(t, func(w http.ResponseWriter, r *http.Request) {
+		conn, _, err := http.NewResponseController(w).Hijack()
+		if assert.NoError(t, err) {
+			io.WriteString(conn, responses[r.URL.Path])
+			conn.Close()
+		}
+	})
+	proxy := rewritehttp.NewProxy(target)
+	proxy.Transport = loggedTransport{proxy.Transport}
+	logged, logging := io.Pipe()
+	lines, front := bufio.NewScanner(logged), serve(t, logAccess(log.New(logging, "", 0), proxy))
+
+	for path, want := range map[string]string{
+		`/whole?a="`: `url="/whole?a=\"" backend="B/whole?a=\"" status=200 broken=false`,
+		"/cut":       `url="/cut" backend="B/cut" status=200 broken=true`,
+		"/hints":     `url="/hints" backend="B/hints" status=404 broken=false`,
+		"/socket":    `url="/socket" backend="B/socket" status=101 broken=false`,
+		"/silent":    `url="/silent" backend="B/silent" status=502 broken=false`,
+		"/../a":      `url="/../a" backend="" status=400 broken=false`,
+	} {
+		conn, err := net.Dial("tcp", front)
+		require.NoError(t, err)
+		fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: shop\r\nConnection: Upgrade, close\r\nUpgrade: websocket\r\n\r\n", path)
+		go func() {
+			io.Copy(io.Discard, conn)
+			conn.Close()
+		}()
+		require.True(t, lines.Scan())
+		assert.Equal(t, `method="GET" host="shop" `+want, strings.ReplaceAll(lines.Text(), target.String(), "B"))
+	}
+}

@@ -1,0 +1,87 @@
+package rewritehttp_test
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+// logAccess writes a line for each request. It goes around all mounts, rules and guards, so that it sees the
+// client's URL, and the requests that they refuse. Values are quoted, or a client could forge a field.
+//
+// Queries hold secrets, such as a client's token or a key that a rule adds. Cut both URLs at the "?" unless
+// every reader of the log may know those.
+func logAccess(logger *log.Logger, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		a, isBroken := &access{ResponseWriter: w}, true
+		defer func() { // a proxy panics if its backend or its client leaves during the response
+			logger.Printf("method=%q host=%q url=%q backend=%q status=%d broken=%t",
+				r.Method, r.Host, r.RequestURI, a.backend, cmp.Or(a.status, http.StatusOK), isBroken)
+		}()
+		next.ServeHTTP(a, r.WithContext(context.WithValue(r.Context(), accessKey{}, a)))
+		isBroken = false
+	})
+}
+
+// An access is the writer of one response, and collects its line of the log.
+type access struct {
+	http.ResponseWriter
+	backend string // empty if none was asked
+	status  int
+}
+
+type accessKey struct{}
+
+func (a *access) WriteHeader(status int) {
+	if status >= http.StatusOK { // a 100 or 103 is not final
+		a.status = status
+	}
+	a.ResponseWriter.WriteHeader(status)
+}
+
+// Unwrap lets the proxy flush events and take over WebSockets. Your own handlers inside logAccess have
+// to use http.ResponseController for that too.
+func (a *access) Unwrap() http.ResponseWriter { return a.ResponseWriter }
+
+// A loggedTransport tells logAccess the URL that the backend is asked for.
+type loggedTransport struct{ next http.RoundTripper }
+
+func (t loggedTransport) RoundTrip(out *http.Request) (*http.Response, error) {
+	a, ok := out.Context().Value(accessKey{}).(*access)
+	if !ok || out.Context().Err() != nil { // a refused request is canceled, and will not be sent
+		return t.next.RoundTrip(out)
+	}
+	a.backend = out.URL.String()
+	res, err := t.next.RoundTrip(out)
+	if err == nil {
+		a.status = res.StatusCode // the proxy sends a 101 without WriteHeader
+	}
+	return res, err
+}
+
+// An access log with the client's URL and the backend's.
+func ExampleNewProxy_accessLog() {
+	backend := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer backend.Close()
+	target := &url.URL{Scheme: "http", Host: backend.Listener.Addr().String(), Path: "/v2"}
+
+	var lines strings.Builder
+	proxy := rewritehttp.NewProxy(target)
+	proxy.Transport = loggedTransport{proxy.Transport}
+	handler := logAccess(log.New(&lines, "", 0), rewritehttp.Mount("/app", proxy))
+
+	for _, path := range []string{"/app/cart?page=2", "/app/../admin"} {
+		handler.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", path, nil))
+	}
+	fmt.Print(strings.ReplaceAll(lines.String(), target.Host, "127.0.0.1:9001")) // the real port varies
+	// Output:
+	// method="GET" host="example.com" url="/app/cart?page=2" backend="http://127.0.0.1:9001/v2/cart?page=2" status=200 broken=false
+	// method="GET" host="example.com" url="/app/../admin" backend="" status=400 broken=false
+}
