@@ -55,7 +55,7 @@
 // [Picker.PickLeast] avoids slow backends by comparing the loads of two candidates.
 // [Picker.PickBounded] keeps a key on its backend unless that is overloaded, so
 // that one hot key cannot swamp it. The caller counts the load, usually by adding 1
-// to an atomic counter after a pick and subtracting 1 when the response ends.
+// to an atomic counter after a pick and subtracting 1 in a deferred call.
 // Use [Picker.PickLeastExcept] for retries.
 //
 // # nginx

@@ -3,6 +3,8 @@ package split_test
 import (
 	"fmt"
 	"math"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strconv"
 	"sync"
@@ -16,23 +18,6 @@ import (
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 )
-
-func ExamplePicker_PickLeast() {
-	backends := []split.Backend{{Name: "a", Weight: 1}, {Name: "b", Weight: 1}, {Name: "stuck", Weight: 1}}
-	picker, _ := split.New(backends, nil)
-	inFlight := make([]atomic.Int32, len(backends))
-	load := func(i int) int { return int(inFlight[i].Load()) }
-
-	for range 100 {
-		i, _ := picker.PickLeast(load)
-		inFlight[i].Add(1)
-		if backends[i].Name != "stuck" {
-			inFlight[i].Add(-1) // the response has ended
-		}
-	}
-	fmt.Println("requests that wait for the stuck backend:", load(2))
-	// Output: requests that wait for the stuck backend: 1
-}
 
 func ExamplePicker_PickBounded() {
 	picker, _ := split.New([]split.Backend{{Name: "a", Weight: 1}, {Name: "b", Weight: 1}, {Name: "c", Weight: 1}}, nil)
@@ -352,4 +337,23 @@ func TestPickLeastExceptGivesAnInvalidBackendItsShare(t *testing.T) {
 		}
 	}
 	assert.InDelta(t, 250, invalid, 4)
+}
+
+func TestTheExampleCountsDownAfterABrokenResponse(t *testing.T) {
+	var served [2]int
+	proxy := func(i int) http.HandlerFunc {
+		return func(_ http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/broken" {
+				panic(http.ErrAbortHandler)
+			}
+			served[i]++
+		}
+	}
+	handler := balanceByLoad(pickerOf(t, 1, 1), []http.Handler{proxy(0), proxy(1)})
+	get := func(path string) { handler.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", path, nil)) }
+	require.Panics(t, func() { get("/broken") })
+	for range 100 {
+		get("/")
+	}
+	assert.Equal(t, [2]int{50, 50}, served)
 }
