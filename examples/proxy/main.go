@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -31,9 +32,9 @@ import (
 )
 
 const (
-	healthInterval = time.Second
-	healthTimeout  = time.Second
-	shutdownLimit  = 30 * time.Second
+	healthInterval  = time.Second
+	healthRedirects = 10
+	shutdownLimit   = 30 * time.Second
 )
 
 // A service is one route of the file, and what is compiled from it.
@@ -124,9 +125,29 @@ func load(name string) error {
 	for _, duplicate := range t.Conflicts() {
 		log.Printf("%s: %v", name, duplicate)
 	}
+	inheritPickers(t, table.Load())
 	checkHealth(t)
 	table.Store(t)
 	return nil
+}
+
+// inheritPickers gives each route the picker of the old one with the same pattern and conditions. If every
+// reload restarted its cycle, a small canary might never have its turn. The pickers still have the old
+// backends, so checkHealth has to continue them before the routes are used.
+func inheritPickers(routes, old *route.Table[*service]) {
+	type identity struct {
+		pattern route.Pattern
+		when    string
+	}
+	pickers := make(map[identity]*split.Picker)
+	for pattern, s := range old.All() {
+		pickers[identity{pattern, s.When.Key()}] = s.picker.Load()
+	}
+	for pattern, s := range routes.All() {
+		if picker, ok := pickers[identity{pattern, s.When.Key()}]; ok {
+			s.picker.Store(picker)
+		}
+	}
 }
 
 // compile fills in the program, the picker and the proxies of s.
@@ -212,20 +233,40 @@ func checkHealth(routes *route.Table[*service]) {
 	}
 }
 
-// healthClient ignores HTTP_PROXY, as the proxies do. It keeps no connection, which could be the only one
+// healthTransport ignores HTTP_PROXY, as the proxies do. It keeps no connection, which could be the only one
 // that a small backend serves at a time.
-var healthClient = http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: healthTimeout}
+var healthTransport = &http.Transport{DisableKeepAlives: true}
 
+var healthTimeout = time.Second // for a check with all its redirects
+
+// isHealthy follows redirects within the backend, as to /healthz/. Any other, as to https, is its answer.
 func isHealthy(target *url.URL) bool {
 	if target == nil {
 		return false
 	}
-	res, err := healthClient.Get(target.String() + "/healthz")
-	if err != nil {
-		return false
+	ctx, cancel := context.WithTimeout(context.Background(), healthTimeout)
+	defer cancel()
+	page := target.JoinPath("healthz")
+	for followed := 0; ; followed++ {
+		r, err := http.NewRequestWithContext(ctx, http.MethodGet, page.String(), nil)
+		if err != nil {
+			return false
+		}
+		res, err := healthTransport.RoundTrip(r)
+		if err != nil {
+			return false
+		}
+		res.Body.Close()
+		page, err = res.Location()
+		isRedirect := res.StatusCode/100 == 3 && err == nil
+		if !isRedirect || !isSameOrigin(page, target) || followed == healthRedirects {
+			return res.StatusCode < http.StatusInternalServerError
+		}
 	}
-	res.Body.Close()
-	return res.StatusCode < http.StatusInternalServerError
+}
+
+func isSameOrigin(a, b *url.URL) bool {
+	return a.Scheme == b.Scheme && strings.EqualFold(a.Hostname(), b.Hostname()) && cmp.Or(a.Port(), "80") == cmp.Or(b.Port(), "80")
 }
 
 // shutDown stops the server, and waits for its open requests. Shutdown alone would not wait for WebSockets.

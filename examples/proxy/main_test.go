@@ -323,8 +323,7 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 	}
 	both, err := route.NewTable(routes, nil)
 	require.NoError(t, err)
-	defer func(timeout time.Duration) { healthClient.Timeout = timeout }(healthClient.Timeout)
-	healthClient.Timeout = time.Minute // for a busy machine
+	bePatient(t)
 
 	checkHealth(both)
 	assert.EqualValues(t, count, asked.Load())

@@ -1,0 +1,112 @@
+package main
+
+// These tests call load and serve in their own process. They share its table, so none is parallel.
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/traffictest"
+)
+
+func loadRoutes(t *testing.T, routes string) {
+	file := filepath.Join(t.TempDir(), "routes.yaml")
+	require.NoError(t, os.WriteFile(file, []byte(routes), 0o600))
+	require.NoError(t, load(file))
+	t.Cleanup(func() { table.Store(nil) })
+}
+
+// bePatient keeps a busy machine from failing health checks.
+func bePatient(t *testing.T) {
+	usual := healthTimeout
+	healthTimeout = time.Minute
+	t.Cleanup(func() { healthTimeout = usual })
+}
+
+func listen(t *testing.T, h http.HandlerFunc) (address string) {
+	server := httptest.NewServer(h)
+	t.Cleanup(server.Close)
+	return server.Listener.Addr().String()
+}
+
+func TestTraffic(t *testing.T) {
+	traffictest.Run(t, traffictest.Proxy{New: func(t *testing.T, target *url.URL) http.Handler {
+		loadRoutes(t, fmt.Sprintf(`
+- path: /app
+  rules: [{action: {trimPathPrefix: /app}}, {hook: Forward, action: {setHost: app.internal}}]
+  backends: [{name: %q, weight: 1}]`, target.Host))
+		return http.HandlerFunc(serve)
+	}})
+}
+
+func TestAReloadContinuesThePickerOfEachRoute(t *testing.T) {
+	bePatient(t)
+	named := func(name string) string {
+		return listen(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, name) })
+	}
+	addresses := strings.NewReplacer("STABLE", named("stable"), "CANARY", named("canary"))
+	// These are the same routes in another order and spelling. The backend without a name is down.
+	files := []string{`
+- {host: example.com, path: /api, backends: [{name: STABLE, weight: 99}, {name: CANARY, weight: 1}, {weight: 50}]}
+- {host: example.com, path: /api, when: {methods: [POST, PUT]}, backends: [{name: STABLE, weight: 98}, {name: CANARY, weight: 2}]}`, `
+- {path: /new}
+- {host: example.com, path: /api, when: {methods: [PUT, POST]}, backends: [{name: CANARY, weight: 2}, {name: STABLE, weight: 98}]}
+- {host: Example.com, path: /api, backends: [{name: STABLE, weight: 99}, {name: CANARY, weight: 1}, {weight: 50}]}`}
+
+	got := make(map[string]int)
+	for i := range 20 {
+		loadRoutes(t, addresses.Replace(files[i%2]))
+		for _, method := range slices.Repeat([]string{"GET", "POST"}, 10) {
+			w := httptest.NewRecorder()
+			serve(w, httptest.NewRequest(method, "/api", nil))
+			got[method+" "+w.Body.String()]++
+		}
+	}
+	assert.Equal(t, map[string]int{"GET stable": 198, "GET canary": 2, "POST stable": 196, "POST canary": 4}, got)
+}
+
+// Every chain of redirects ends with 503, so a backend is down only if the check has followed all of it.
+func TestAHealthCheckFollowsRedirectsOnlyWithinItsBackend(t *testing.T) {
+	bePatient(t)
+	other := listen(t, func(http.ResponseWriter, *http.Request) { t.Error("the check has left its backend") })
+	for _, c := range []struct {
+		location  string
+		redirects int32
+		isHealthy bool
+	}{
+		{"/healthz/", 1, false},
+		{"http://LOCALHOST:PORT/", 1, false},
+		{"again", 10, false},
+		{"again", 11, true},
+		{"https://localhost:PORT/", 1, true},
+		{"http://127.0.0.1:PORT/", 1, true},
+		{"http://localhost:" + targetOf(other).Port(), 1, true},
+		{"https://localhost:not-a-port/", 1, true},
+		{"", 1, true},
+	} {
+		var requests atomic.Int32
+		address := listen(t, func(w http.ResponseWriter, r *http.Request) {
+			n := requests.Add(1)
+			if n > c.redirects {
+				w.WriteHeader(http.StatusServiceUnavailable)
+				return
+			}
+			w.Header().Set("Location", strings.ReplaceAll(c.location, "PORT", targetOf(r.Host).Port()))
+			w.WriteHeader(http.StatusFound)
+		})
+		assert.Equal(t, c.isHealthy, isHealthy(targetOf("localhost:"+targetOf(address).Port())), c)
+	}
+	assert.True(t, isSameOrigin(targetOf("web"), targetOf("web:80")))
+}
