@@ -10,6 +10,7 @@
 package main
 
 import (
+	"context"
 	"crypto/rand"
 	"crypto/subtle"
 	"flag"
@@ -91,13 +92,19 @@ func (l *formLogin) user(r *http.Request) string { return l.sessions.GetString(r
 // require is the guard's check, so it exempts no path, extension or method.
 func (l *formLogin) require(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if l.user(r) == "" {
+		switch {
+		case l.user(r) != "":
+			next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), guardedKey{}, true)))
+		case r.Method == http.MethodGet || r.Method == http.MethodHead:
 			http.Redirect(w, r, "/login?next="+url.QueryEscape(r.RequestURI), http.StatusSeeOther)
-			return
+		default: // a script would follow the redirect, and take the form's 200 for success
+			http.Error(w, "log in at /login, and send this request again", http.StatusForbidden)
 		}
-		next.ServeHTTP(w, r)
 	})
 }
+
+// guardedKey marks the context of a request that has passed the check.
+type guardedKey struct{}
 
 // The form for logging in has no action, so it is sent to the page's own URL, which has the return address.
 var page = template.Must(template.New("").Parse(`<!doctype html><title>Login</title>
@@ -165,7 +172,27 @@ func (l *formLogin) newProxy(target *url.URL) http.Handler {
 			pr.Out.Header.Set("X-User", user)
 		}
 	}
+	mapBack := proxy.ModifyResponse
+	proxy.ModifyResponse = func(res *http.Response) error { // a 103 would clear headers that the check has set
+		switch {
+		case res.Request.Context().Value(guardedKey{}) != nil:
+			restrictCaching(res.Header, "private, no-cache") // so that a browser asks again after a logout
+		case l.user(res.Request) != "":
+			restrictCaching(res.Header, "private") // an open page can depend on X-User too
+		}
+		return mapBack(res)
+	}
 	return proxy
+}
+
+// restrictCaching keeps a cache in front of this proxy from giving a user's page to others. The backend's
+// own directives, such as no-store, stay. The headers that caches obey instead of Cache-Control are deleted.
+func restrictCaching(header http.Header, directives string) {
+	all := append([]string{directives}, header["Cache-Control"]...)
+	header.Set("Cache-Control", strings.Join(all, ", "))
+	header.Del("X-Accel-Expires")
+	header.Del("Surrogate-Control")
+	header.Del("CDN-Cache-Control")
 }
 
 // claims are the headers from which a backend may take the user or the page. Add those that yours believes.

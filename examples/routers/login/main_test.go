@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/traffictest"
 )
 
 const credentials = "user=ann&password=right"
@@ -18,8 +20,10 @@ func inFrontOf(t *testing.T, backend http.HandlerFunc) http.Handler {
 	server := httptest.NewServer(backend)
 	t.Cleanup(server.Close)
 	target := &url.URL{Scheme: "http", Host: server.Listener.Addr().String()}
-	return newHandler(target, func(user, password string) bool { return user == "ann" && password == "right" })
+	return newHandler(target, isAnn)
 }
+
+func isAnn(user, password string) bool { return user == "ann" && password == "right" }
 
 func showRequest(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(w, "%s %s %s", r.RequestURI, r.Header["X-User"], r.Header["Cookie"])
@@ -63,6 +67,26 @@ func TestLogsInReturnsAndLogsOut(t *testing.T) {
 	assert.Equal(t, form, ask(h, "GET "+page, "", cookie).Header().Get("Location"))
 }
 
+func TestTraffic(t *testing.T) {
+	traffictest.Run(t, traffictest.Proxy{New: func(t *testing.T, target *url.URL) http.Handler {
+		h := newHandler(target, isAnn)
+		cookie := ask(h, "POST /login", credentials).Result().Cookies()[0]
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.AddCookie(cookie)
+			h.ServeHTTP(w, r)
+		})
+	}})
+}
+
+func TestOnlyGETAndHEADAreSentToTheForm(t *testing.T) {
+	h := inFrontOf(t, showRequest)
+	ended := cookieOf(t, ask(h, "POST /login", credentials))
+	ask(h, "POST /logout", "", ended)
+	for method, status := range map[string]int{"GET": 303, "HEAD": 303, "POST": 403, "PUT": 403, "DELETE": 403} {
+		assert.Equal(t, status, ask(h, method+" /app/orders", "", ended).Code, method)
+	}
+}
+
 func TestALoginEndsTheOldSession(t *testing.T) {
 	h := inFrontOf(t, showRequest)
 	old := cookieOf(t, ask(h, "POST /login", credentials))
@@ -99,7 +123,7 @@ func TestOnlyTheListedPathsAreOpen(t *testing.T) {
 	h := inFrontOf(t, showRequest)
 	for line, status := range map[string]int{
 		"GET /app/": 200, "GET /app/static/a.css": 200, "GET /orders": 404,
-		"GET /app/login": 303, "OPTIONS /app/orders": 303, "GET /app/admin.php/a.css": 303, "GET /app/static/..;/orders": 303,
+		"GET /app/login": 303, "OPTIONS /app/orders": 403, "GET /app/admin.php/a.css": 303, "GET /app/static/..;/orders": 303,
 	} {
 		assert.Equal(t, status, ask(h, line, "").Code, line)
 	}

@@ -1,0 +1,82 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/live"
+)
+
+// cacheable sends the query as its header, and names the user. It can begin with a 103.
+func cacheable(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Query().Has("Hints") {
+		w.WriteHeader(http.StatusEarlyHints)
+	}
+	maps.Copy(w.Header(), r.URL.Query())
+	fmt.Fprintf(w, "the page of %s", r.Header["X-User"])
+}
+
+// fetch needs a real server, since a recorder would keep the header of a 103.
+func fetch(t *testing.T, url, cookie string) (http.Header, string) {
+	r, err := http.NewRequest("GET", url, nil)
+	require.NoError(t, err)
+	r.Header.Set("Cookie", strings.TrimPrefix(cookie, "Cookie: "))
+	res, err := http.DefaultTransport.RoundTrip(r)
+	require.NoError(t, err)
+	defer res.Body.Close()
+	body, err := io.ReadAll(res.Body)
+	require.NoError(t, err)
+	return res.Header, string(body)
+}
+
+func TestOnlyAnonymousResponsesMayBeShared(t *testing.T) {
+	h := inFrontOf(t, cacheable)
+	front, cookie := httptest.NewServer(h), cookieOf(t, ask(h, "POST /login", credentials))
+	defer front.Close()
+	for _, c := range []struct{ target, cookie, want string }{
+		{"/app/orders?", cookie, "private, no-cache"},
+		{"/app/orders?Hints&Cache-Control=max-age=60", cookie, "private, no-cache, max-age=60"},
+		{"/app/orders?Cache-Control=no-transform&Cache-Control=no-store", cookie, "private, no-cache, no-transform, no-store"},
+		{"/app/static/a?Cache-Control=max-age=60", cookie, "private, max-age=60"},
+		{"/app/static/a?Cache-Control=max-age=60", "", "max-age=60"},
+	} {
+		for _, override := range []string{"X-Accel-Expires", "Surrogate-Control", "CDN-Cache-Control"} {
+			header, _ := fetch(t, front.URL+c.target+"&"+override+"=60", c.cookie)
+			assert.Equal(t, []string{c.want}, header["Cache-Control"], c.target)
+			assert.Equal(t, c.cookie == "", header.Get(override) != "", "%s of %s", override, c.target)
+		}
+	}
+}
+
+func TestAppsNginxCachesNoPageOfAUser(t *testing.T) {
+	nginx, cache := live.FindApp(t, "nginx", "nginx-light"), live.ReserveAddr(t)
+	h := inFrontOf(t, cacheable)
+	front, cookie := httptest.NewServer(h), cookieOf(t, ask(h, "POST /login", credentials))
+	defer front.Close()
+	// The session manager's "Vary: Cookie" is no protection, since many caches ignore it.
+	live.StartNginx(t, cache, fmt.Sprintf(`proxy_cache_path %s keys_zone=pages:1m;
+server {
+	listen %s;
+	location / { proxy_pass %s; proxy_cache pages; proxy_ignore_headers Vary; add_header Cached $upstream_cache_status; }
+}
+`, t.TempDir(), cache, front.URL), nginx)
+
+	for _, query := range []string{"?Cache-Control=max-age=60", "?Cache-Control=public,s-maxage=60", "?X-Accel-Expires=60"} {
+		for _, path := range []string{"/app/orders", "/app/"} {
+			_, body := fetch(t, "http://"+cache+path+query, cookie)
+			require.Equal(t, "the page of [ann]", body)
+			_, body = fetch(t, "http://"+cache+path+query, "")
+			assert.NotContains(t, body, "[ann]", path+query)
+		}
+		header, _ := fetch(t, "http://"+cache+"/app/"+query, "")
+		assert.Equal(t, "HIT", header.Get("Cached"), query)
+	}
+}
