@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
+	"net/url"
 	"os/exec"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/traffictest"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -39,6 +41,17 @@ func ask(server *http.Server, target string, headers ...string) *httptest.Respon
 	}
 	server.Handler.ServeHTTP(w, r)
 	return w
+}
+
+func TestTraffic(t *testing.T) {
+	traffictest.Run(t, traffictest.Proxy{Strict: true, New: func(t *testing.T, target *url.URL) http.Handler {
+		return newTestServer(t, fmt.Sprintf(`
+services: [{host: web, namespace: default, url: %q}]
+routes:
+- path: /app
+  annotations: {bfe.ingress.kubernetes.io/rewrite-url.path-prefix-trim: '[{"params": "/app"}]'}
+  backends: [{name: web, weight: 1}]`, target)).Handler
+	}})
 }
 
 func TestEachHookRunsOnceAndInItsTurn(t *testing.T) {

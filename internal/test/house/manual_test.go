@@ -77,9 +77,9 @@ func TestManualBlocks(t *testing.T) {
 	for _, name := range []string{
 		"internal/test/house/guide_test.go", "internal/test/house/regexp_guide_test.go", "internal/test/house/redirect_guide_test.go",
 		"internal/test/house/mount_guide_test.go", "internal/test/house/mount_remedies_test.go", "internal/test/house/proxy_guide_test.go",
-		"internal/test/house/proxy_migration_test.go", "internal/test/house/architecture_test.go", "internal/test/livetest/apps_webdav_test.go",
+		"internal/test/house/proxy_migration_test.go", "internal/test/house/architecture_test.go", "internal/test/mounttest/webdav.go",
 		"route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go", "route/routehttp/example_openapi_test.go",
-		"examples/proxy/main.go", "examples/routers/login/main.go", "internal/test/house/login_guide_test.go",
+		"examples/proxy/main.go", "examples/routers/login/main.go", "internal/test/house/login_guide_test.go", "internal/test/house/proxy_recipes_test.go",
 	} {
 		sources.WriteString(read(t, name))
 	}

@@ -4,23 +4,19 @@ package house_test
 // internal/test/livetest tries its handlers with real applications.
 
 import (
-	"crypto/tls"
 	"crypto/x509"
 	"fmt"
 	"io"
-	"log"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
-	"github.com/readdress/readdress/split"
 )
 
 // answering returns a server, not yet started, that answers with a part of each request.
@@ -58,20 +54,7 @@ func TestGuideKeepsClientsBelowThePrefix(t *testing.T) {
 func TestGuideHasACanary(t *testing.T) {
 	named := func(name string) *url.URL { return started(answering(t, func(*http.Request) string { return name })) }
 	mux, stable, canary := http.NewServeMux(), named("stable"), named("canary")
-
-	proxies := []http.Handler{rewritehttp.NewProxy(stable), rewritehttp.NewProxy(canary)}
-	picker, err := split.New([]split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}, nil)
-	if err != nil {
-		log.Fatal(err)
-	}
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		i, err := picker.Pick()
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusInternalServerError)
-			return
-		}
-		proxies[i].ServeHTTP(w, r)
-	})
+	addCanary(mux, stable, canary)
 
 	answers := make(map[string]int)
 	for range 20 {
@@ -87,9 +70,7 @@ func TestGuideGivesABackendAnAlias(t *testing.T) {
 	assert.Equal(t, "http://example.com/app/login", follow(mux, "/app/to?url="+backend.URL+"/login"))
 	const target = "/app/to?url=http://shop.example:8080/login"
 	assert.Equal(t, "http://shop.example:8080/login", follow(mux, target))
-	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
-		return rewritehttp.Inverse(res.Request, "shop.example:8080")
-	})
+	addAlias(proxy)
 	assert.Equal(t, "http://example.com/app/login", follow(mux, target))
 }
 
@@ -98,11 +79,7 @@ func TestGuideAdjustsAProxy(t *testing.T) {
 	backend.StartTLS()
 	roots.AddCert(backend.Certificate())
 	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "https", Host: backend.Listener.Addr().String()})
-
-	transport := rewritehttp.NewProxyTransport()
-	transport.ResponseHeaderTimeout = 30 * time.Second
-	transport.TLSClientConfig = &tls.Config{RootCAs: roots}
-	proxy.Transport = transport
+	adjustTransport(proxy, roots)
 
 	assert.Equal(t, "/a", get(proxy, "/a").Body.String())
 	assert.Equal(t, http.StatusBadRequest, get(proxy, "/../a").Code)
@@ -114,16 +91,9 @@ func TestGuideSpeaksH2C(t *testing.T) {
 	backend.Config.Protocols = new(http.Protocols)
 	backend.Config.Protocols.SetUnencryptedHTTP2(true)
 	proxy, server := rewritehttp.NewProxy(started(backend)), front.Config
+	speakH2C(proxy, server)
 
-	h2c := rewritehttp.NewProxyTransport()
-	h2c.Protocols = new(http.Protocols)
-	h2c.Protocols.SetUnencryptedHTTP2(true) // and no HTTP/1, so use it only for such backends
-	proxy.Transport = h2c
-
-	server.Protocols = new(http.Protocols)
-	server.Protocols.SetUnencryptedHTTP2(true)
-	server.Protocols.SetHTTP1(true)
-
+	h2c := proxy.Transport.(*http.Transport)
 	defer h2c.CloseIdleConnections()
 	server.Handler = proxy
 	res, err := (&http.Client{Transport: h2c}).Get(started(front).String())

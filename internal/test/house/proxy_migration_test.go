@@ -5,15 +5,12 @@ package house_test
 import (
 	"context"
 	"errors"
-	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
-	"net/netip"
 	"net/url"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -38,16 +35,7 @@ func thenRewriting(proxy *httputil.ReverseProxy, more func(*httputil.ProxyReques
 
 func TestADirectorsHeadersMoveIntoRewrite(t *testing.T) {
 	proxy := rewritehttp.NewProxy(started(answering(t, scriptNames)))
-
-	prepare := proxy.Rewrite
-	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
-		prepare(pr)
-		if pr.Out.Context().Err() != nil {
-			return
-		}
-		maps.DeleteFunc(pr.Out.Header, func(name string, _ []string) bool { return strings.ContainsAny(name, "_.") })
-		pr.Out.Header.Set("X-Script-Name", "/app")
-	}
+	setHeaders(proxy)
 
 	assert.Equal(t, "/app", get(proxy, "/").Body.String())
 	assert.Equal(t, http.StatusBadRequest, get(proxy, "/a/../x").Code)
@@ -134,10 +122,7 @@ func TestAnAssignedHostBecomesARule(t *testing.T) {
 		{proxy, "/app/login", ""},
 		{rewritehttp.Mount("/app", rewritehttp.Public(proxy, rewrite.MapLocation, rewrite.MapCookiePath)), "/app/login", "/app"},
 	} {
-		handler := row.handler
-		program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.SetHost(target.Host)}}, nil)
-		handler = rewritehttp.Handler(program, nil, handler)
-
+		handler := withHostOf(target, row.handler)
 		header := get(handler, "/app/?to="+row.writes).Header()
 		assert.Equal(t, target.Host, header.Get("Seen-Host"), i)
 		assert.Equal(t, row.prefix, header.Get("Seen-Prefix"), i)
@@ -150,14 +135,7 @@ func TestAnErrorHandlerLeavesRefusalsToTheOldOne(t *testing.T) {
 	yourErrorHandler := func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(ownStatus) }
 	status := func(target *url.URL, r *http.Request) int {
 		proxy := rewritehttp.NewProxy(target)
-		answer := proxy.ErrorHandler
-		proxy.ErrorHandler = func(w http.ResponseWriter, r *http.Request, err error) {
-			if errors.Is(err, rewrite.ErrRefused) || r.Context().Err() != nil {
-				answer(w, r, err)
-				return
-			}
-			yourErrorHandler(w, r, err)
-		}
+		handleErrors(proxy, yourErrorHandler)
 		w := httptest.NewRecorder()
 		proxy.ServeHTTP(w, r)
 		return w.Code
@@ -178,23 +156,7 @@ func TestOnlyTheBalancersHeadersAreKept(t *testing.T) {
 	}))
 	defer backend.Close()
 	mux, proxy := mountProcess(backend.Listener.Addr().String())
-
-	balancers := netip.MustParsePrefix("192.0.2.0/24") // put their addresses here
-	fromBalancer := func(r *http.Request) bool {
-		peer, err := netip.ParseAddrPort(r.RemoteAddr)
-		return err == nil && balancers.Contains(peer.Addr())
-	}
-	isHTTPS := func(r *http.Request) bool {
-		proto := r.Header.Get("X-Forwarded-Proto")
-		return fromBalancer(r) && (proto == "https" || proto == "wss") // Traefik sends wss for a WebSocket
-	}
-	trusting := rewritehttp.TrustHTTPS(mux, isHTTPS)
-	thenRewriting(proxy, func(pr *httputil.ProxyRequest) {
-		if fromBalancer(pr.In) && !isHTTPS(pr.In) {
-			list := slices.Concat(pr.In.Header["X-Forwarded-For"], pr.Out.Header["X-Forwarded-For"])
-			pr.Out.Header.Set("X-Forwarded-For", strings.Join(list, ", "))
-		}
-	})
+	trusting := behindBalancer(mux, proxy)
 
 	for _, tt := range []struct{ peer, claimed, scheme, list string }{
 		{"192.0.2.1", "https", "https", "203.0.113.7, 192.0.2.1"},
@@ -234,15 +196,6 @@ func TestUnixSocket(t *testing.T) {
 
 	assert.Equal(t, "/cart", get(mountHandler(proxy), "/app/cart").Body.String())
 	assert.Equal(t, "http://example.com/app/login", follow(mountHandler(proxy), "/app/to?url=http://localhost/login"))
-}
-
-func proxyTo(text string) (*httputil.ReverseProxy, error) {
-	target, err := url.Parse(text)
-	isHTTP := err == nil && (target.Scheme == "http" || target.Scheme == "https")
-	if !isHTTP || target.Hostname() == "" || target.User != nil {
-		return nil, errors.New("write the target like http://127.0.0.1:9001, without a user or password")
-	}
-	return rewritehttp.NewProxy(target), nil
 }
 
 func TestAConfiguredTargetIsCheckedFirst(t *testing.T) {

@@ -3,7 +3,6 @@ package livetest
 // What docs/proxies.md says about WebDAV, with that of Apache.
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -16,23 +15,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/mounttest"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
-
-type webDAV struct{ next http.RoundTripper }
-
-func (t webDAV) RoundTrip(r *http.Request) (*http.Response, error) {
-	if value := r.Header.Get("Destination"); value != "" {
-		to, ok := rewritehttp.Inverse(r).Destination(value)
-		if !ok {
-			return nil, errors.New("invalid Destination")
-		}
-		r = r.Clone(r.Context())
-		r.Header.Set("Destination", to)
-	}
-	return t.next.RoundTrip(r)
-}
 
 // startWebDAV starts an Apache that has WebDAV in the folders /app and /other.
 func startWebDAV(t *testing.T) *url.URL {
@@ -90,7 +76,7 @@ func TestAppsWebDAVBehindTLSNeedsItsTransport(t *testing.T) {
 	assert.Equal(t, http.StatusBadGateway, putAndMove(atRoot, "/app/b.txt"))
 
 	proxy := rewritehttp.NewProxy(target)
-	proxy.Transport = webDAV{proxy.Transport}
+	proxy.Transport = mounttest.WebDAV(proxy.Transport)
 	trusting := httptest.NewServer(rewritehttp.TrustHTTPS(proxy, func(*http.Request) bool { return true }))
 	defer trusting.Close()
 	balancer := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: trusting.Listener.Addr().String()})
@@ -108,7 +94,7 @@ func TestAppsWebDAVStaysBelowThePathOfTheTarget(t *testing.T) {
 
 	target.Path = "/app"
 	proxy := rewritehttp.NewProxy(target)
-	proxy.Transport = webDAV{proxy.Transport}
+	proxy.Transport = mounttest.WebDAV(proxy.Transport)
 	withHost := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/app")}, {Action: rewrite.SetHost(target.Host)}}, nil)
 	for path, front := range map[string]*httptest.Server{
 		"/app/plain.txt": httptest.NewServer(rewritehttp.Mount("/app", proxy)),
