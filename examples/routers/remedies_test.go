@@ -1,15 +1,21 @@
 package routers_test
 
-// The rows about chi in the guide's table of symptoms and remedies.
+// The rows about chi and echo in the manual's tables of symptoms and remedies.
 
 import (
+	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"strings"
 	"testing"
 
 	"github.com/go-chi/chi/v5"
 	chimiddleware "github.com/go-chi/chi/v5/middleware"
+	"github.com/labstack/echo/v4"
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -50,4 +56,41 @@ func TestRemedyForThePatternOfChiInsideChi(t *testing.T) {
 	throughChi(measuring, rewritehttp.Mount("/app", inner), "/app/u/7")
 	assert.Equal(t, "/app/app/u/{id}", ofRequest)
 	assert.Equal(t, "/app/u/{id}", ofChi)
+}
+
+func TestRemedyForAFailedUploadInsideEcho(t *testing.T) {
+	const failed = http.StatusInsufficientStorage
+	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/hints" {
+			w.WriteHeader(http.StatusEarlyHints)
+		}
+		io.Copy(io.Discard, r.Body) // which sends the 100
+		http.Error(w, "the disk is full", failed)
+	}))
+	defer backend.Close()
+	upload := func(proxy http.Handler, path string) (status int) {
+		e := echo.New()
+		e.Any("/*", echo.WrapHandler(proxy))
+		front := httptest.NewServer(e)
+		defer front.Close()
+		r, err := http.NewRequest("PUT", front.URL+path, strings.NewReader("a large file"))
+		require.NoError(t, err)
+		r.Header.Set("Expect", "100-continue")
+		res, err := http.DefaultClient.Do(r)
+		require.NoError(t, err)
+		res.Body.Close()
+		return res.StatusCode
+	}
+	target := &url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}
+	proxy := rewritehttp.NewProxy(target)
+	assert.Equal(t, http.StatusOK, upload(httputil.NewSingleHostReverseProxy(target), "/file"))
+	assert.Equal(t, http.StatusOK, upload(proxy, "/file"))
+
+	prepare := proxy.Rewrite
+	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
+		prepare(pr)
+		pr.Out.Header.Del("Expect")
+	}
+	assert.Equal(t, failed, upload(proxy, "/file"))
+	assert.Equal(t, http.StatusOK, upload(proxy, "/hints"))
 }

@@ -37,7 +37,8 @@ import (
 // backends. It lists the paths that arrive at it. Run those rules in a [Middleware], because a Mount or
 // [Handler] around the guard would map the login's redirect and cookie. A Middleware runs one hook, ignores
 // [Public], and leaves the address to return to in RequestURI. Its rules are mapped back only by a [NewProxy],
-// with no Mount or Handler in between, so let them remove the prefix too.
+// with no Mount or Handler in between, so let them remove the prefix too. Set the Host in a second
+// Middleware, behind the guard, because a check may build the address to return to from it.
 //
 // The path of a proxy's target is added behind the guard, and Forward rules run there too. A path without
 // its first slash, as http.StripPrefix can leave it, is always checked. The check itself must exempt no path,

@@ -84,6 +84,34 @@ func TestWhatMapsBackTheRulesInFrontOfAGuard(t *testing.T) {
 	assert.Equal(t, "http://web/up", follow(behindRules(app), "/api/status"))
 }
 
+func TestTheHostIsSetBehindTheGuard(t *testing.T) {
+	target := serving(t, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Seen", r.Host+r.RequestURI)
+		w.Header().Set("Set-Cookie", "id=1; Path=/up; Domain="+r.Host)
+		http.Redirect(w, r, "http://"+r.Host+"/up", http.StatusFound)
+	})
+	forwardAuth := func(http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			http.Redirect(w, r, "https://sso.example/?rd=http://"+r.Host+r.RequestURI, http.StatusFound)
+		})
+	}
+	guard := func(next http.Handler) http.Handler { return rewritehttp.GuardExcept(next, forwardAuth, "/status") }
+	middleware := func(action rewrite.Action, next http.Handler) http.Handler {
+		return rewritehttp.Middleware(rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil), rewrite.AfterLocation, nil, next)
+	}
+	trim, setHost, proxy := rewrite.TrimPathPrefix("/api"), rewrite.SetHost("web.internal"), rewritehttp.NewProxy(target)
+
+	inFront := middleware(trim, middleware(setHost, guard(proxy)))
+	assert.Equal(t, "https://sso.example/?rd=http://web.internal/api/orders", follow(inFront, "/api/orders"))
+
+	behind := middleware(trim, guard(middleware(setHost, proxy)))
+	assert.Equal(t, "https://sso.example/?rd=http://example.com/api/orders", follow(behind, "/api/orders"))
+	header := get(behind, "/api/status").Header()
+	assert.Equal(t, "web.internal/status", header.Get("Seen"))
+	assert.Equal(t, "http://example.com/api/up", header.Get("Location"))
+	assert.Equal(t, "id=1; Path=/api/up; Domain=example.com", header.Get("Set-Cookie"))
+}
+
 func TestAGuardGoesBeforeAPick(t *testing.T) {
 	picker, err := split.New([]split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}, nil)
 	require.NoError(t, err)
