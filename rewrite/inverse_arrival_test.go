@@ -180,7 +180,7 @@ func TestALocationArrivesIfItCan(t *testing.T) {
 		for range 8 {
 			client := rewritetest.CleanURLFor(r, rules)
 			client.Scheme = "http"
-			if k, err := applyHooks(p, client); err == nil && client.Host != "" && client.Path != "*" {
+			if k, err := applyHooks(p, client); err == nil {
 				k.aliases = []string{"up.internal"}
 				requests = append(requests, k)
 			}

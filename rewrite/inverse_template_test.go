@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -134,7 +135,7 @@ func TestInverseOfRandomTemplates(t *testing.T) {
 	mapped := 0
 	for range 4000 {
 		list := actions(randomTemplate(r), rewrite.AddPathPrefix("/a"), randomTemplate(r))[r.IntN(3):]
-		p, client := program(list...), rewritetest.CleanURLFor(r, rulesOf(list...))
+		p, client := program(list...), testurl.For(r, rulesOf(list...))
 		steps, result, err := p.Explain(rewrite.AfterLocation, client)
 		if err != nil || len(steps) > len(list) || p.Invertible() != nil || strings.HasPrefix(client.Path, "//") || client.Path == "*" {
 			continue // refused, or not reversible because slashes were dropped

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -57,7 +58,7 @@ func TestLastOnRandomRules(t *testing.T) {
 			}
 			return a
 		})...)
-		p, in := rewrite.MustCompile(rules, anyHost), rewritetest.CleanURLFor(r, rules)
+		p, in := rewrite.MustCompile(rules, anyHost), testurl.For(r, rules)
 		got, _, err := judge(t, p, rewrite.AfterLocation, in)
 		if err != nil || in.Path == "*" {
 			continue

@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
+	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -75,7 +76,7 @@ func TestHeavyListsOfRandomRules(t *testing.T) {
 			listed++
 		}
 		for range 8 {
-			in := rewritetest.CleanURLFor(r, rules)
+			in := testurl.For(r, rules)
 			judge(t, p, rewrite.AfterLocation, in)
 			checkMatched(t, p, in)
 			got, err := applyHooks(p, in)

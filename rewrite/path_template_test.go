@@ -13,6 +13,7 @@ import (
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -153,7 +154,7 @@ func TestPathTemplatesAgainstServeMux(t *testing.T) {
 		for mixedSegment.MatchString(a.Args()[0]) { // ServeMux has none
 			a = randomTemplate(r)
 		}
-		in := rewrite.URL{Path: rewritetest.CleanURLFor(r, rulesOf(a)).Path}
+		in := rewrite.URL{Path: testurl.For(r, rulesOf(a)).Path}
 		out, _, err := judge(t, program(a), rewrite.AfterLocation, in)
 		// ServeMux redirects a double slash, and takes the segment %2F for a final slash.
 		if decoded, _ := url.PathUnescape(in.Path); strings.Contains(decoded, "//") {

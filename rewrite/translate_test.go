@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -75,7 +76,7 @@ func TestTranslatedStepsAgreeWithApply(t *testing.T) {
 		}
 		p := rewrite.MustCompile(rules, &rewrite.Options{AllowAnyHost: true})
 		for range 8 {
-			u := rewritetest.CleanURLFor(r, rules)
+			u := testurl.For(r, rules)
 			in := u.Path
 			got, ok := runTranslated(inrewrite.Steps(p, rewrite.AfterLocation), in)
 			if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != nil || !ok || in == "*" {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/readdress/readdress/internal/test/templatetest"
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -305,7 +306,7 @@ func TestRewriteURLAgainstReference(t *testing.T) {
 		a := randomRewriteURL(r)
 		p := rewrite.MustCompile(rulesOf(a), anyHost)
 		for range 4 {
-			in := rewritetest.CleanURLFor(r, rulesOf(a))
+			in := testurl.For(r, rulesOf(a))
 			out, _, err := judge(t, p, rewrite.AfterLocation, in)
 			if in.Path == "*" || strings.Contains(in.Path, "//") {
 				continue // Apply reduces new leading slashes
@@ -409,7 +410,7 @@ func TestInverseLeadsToTheLocation(t *testing.T) {
 		for range 12 {
 			client := rewritetest.CleanURLFor(r, rules)
 			client.Scheme, client.ForceQuery = "http", false
-			if k, err := applyHooks(p, client); err == nil && k.upstream != client && client.Host != "" && !strings.Contains(client.Path, "//") {
+			if k, err := applyHooks(p, client); err == nil && k.upstream != client && !strings.Contains(client.Path, "//") {
 				matched = append(matched, k)
 			}
 		}

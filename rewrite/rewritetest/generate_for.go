@@ -13,20 +13,41 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// CleanURLFor is like [CleanURL], but three URLs in four are built to match or
-// nearly match the given rules, using their prefixes, path patterns, hosts, host
-// suffixes and the query names that they read or write. Some of those paths have an escaped
-// letter, are in upper case, or have text before or after what a rule looks for, which reveals
-// an expression without its ^ or $. Some are a bare prefix, such as /shop for ^/shop/(.*), or
-// have a hyphen in a word. Others have what two rules look for, in either order, or
+// CleanURLFor returns the clean URL of an ordinary request. Unlike one of [CleanURL], it always has
+// the scheme http or https, a host, and a path that begins with a slash, so its String suits
+// [rewrite.Parse] and httptest.NewRequest. The simplest is http://example.com/.
+//
+// Clients can still write such a URL in unexpected ways, so a property has to allow for these:
+//
+//   - A letter can be escaped, as in /%61pi, which a rule for /api matches.
+//   - A segment can be empty, as in /api//a.
+//   - A host can have a final dot, capitals or a port, or be an address.
+//   - url.ParseQuery can return an error, as for a=%zz and a=1;b=2.
+//
+// Three URLs in four are built to match or nearly match the given rules, using their prefixes, path
+// patterns, hosts, host suffixes and the query names that they read or write. Some of those paths
+// have an escaped letter, are in upper case, or have text before or after what a rule looks for,
+// which reveals an expression without its ^ or $. Some are a bare prefix, such as /shop for
+// ^/shop/(.*), or have a hyphen in a word. Others have what two rules look for, in either order, or
 // are what one rule turns into the input of another.
 //
-// If rules is empty or does not compile, it is the same as CleanURL. Of a long list it reads a
-// random stretch, so its time does not grow with the list.
+// The rules may be empty, and need not compile. Of a long list it reads a random stretch, so its
+// time does not grow with the list.
 //
 // The same seed may give other URLs in another version of this package. To keep a URL
 // that has found a mistake, write it into a test.
 func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
+	u := aimAt(r, rules)
+	u.Scheme = cmp.Or(u.Scheme, "http")
+	u.Host = cmp.Or(u.Host, "example.com")
+	if u.Path == "*" {
+		u.Path = "/"
+	}
+	return u
+}
+
+// aimAt returns a CleanURL, which it has usually changed to match or nearly match the rules.
+func aimAt(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	plain := CleanURL(r)
 	if oneIn(r, 4) || plain.Path == "*" {
 		return plain

@@ -152,12 +152,11 @@ func TestSampleOfAnExpressionKeepsItsSpelling(t *testing.T) {
 
 // Query rules skip the path "*", so a query there would fail the properties of correct rules.
 func TestTheAsteriskHasNoQuery(t *testing.T) {
-	rules, r := []rewrite.Rule{{Action: rewrite.DeleteQuery("name")}}, source(t)
+	r := source(t)
 	for range 5000 {
-		for _, u := range []rewrite.URL{CleanURL(r), CleanURLFor(r, rules)} {
-			if u.Path == "*" && (u.RawQuery != "" || u.ForceQuery) {
-				t.Fatalf("%#v has a query", u)
-			}
+		u := CleanURL(r)
+		if u.Path == "*" && (u.RawQuery != "" || u.ForceQuery) {
+			t.Fatalf("%#v has a query", u)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -38,7 +39,7 @@ func TestWorkOnALongList(t *testing.T) {
 		p := rewrite.MustCompile(rules, nil)
 		return func() {
 			for range 50 {
-				in := rewritetest.CleanURLFor(r, rules)
+				in := testurl.For(r, rules)
 				out := in
 				result, err := p.Apply(rewrite.AfterLocation, &out, nil)
 				if err := rewritetest.Check(p, rewrite.AfterLocation, in, out, result, err); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -118,7 +119,7 @@ func TestRouteAgreesWithMiddleware(t *testing.T) {
 	for range 3000 {
 		rules := []rewrite.Rule{before(rewritetest.Action(rng)), {Action: rewritetest.Action(rng)}}
 		program, err := rewrite.Compile(rules, &rewrite.Options{AllowAnyHost: true})
-		u := rewritetest.CleanURLFor(rng, rules)
+		u := testurl.For(rng, rules)
 		target := string(u.AppendTarget(nil))
 		parsed, parseErr := url.ParseRequestURI(target)
 		setsScheme := rules[0].Action.Inner().Op() == rewrite.OpSetScheme // which a request cannot carry to the next Middleware

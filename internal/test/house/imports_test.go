@@ -66,13 +66,22 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "internal/test/mounttest",
-		module: []string{"rewrite", "rewrite/rewritehttp"},
+		module: []string{"internal/test/tempdir", "rewrite", "rewrite/rewritehttp"},
 		fix:    "this test helper compares any handler: keep frameworks in examples/routers",
 	},
 	{
 		pkg:    "internal/test/traffictest",
 		module: []string{"internal/test/live"},
 		fix:    "this test helper only sends traffic: build the proxy in the test that calls it",
+	},
+	{
+		pkg: "internal/test/tempdir",
+		fix: "a test helper uses the standard library only: pass in what it needs",
+	},
+	{
+		pkg:    "internal/test/testurl",
+		module: []string{"rewrite", "rewrite/rewritetest"},
+		fix:    "this test helper only generates URLs: put the test into the package that it is about",
 	},
 	{
 		pkg: "internal/test/guardtest",

@@ -23,11 +23,14 @@ func URL() gopter.Gen { return generator(rewritetest.URL, shrinkURL) }
 // to clean URLs.
 func CleanURL() gopter.Gen { return generator(rewritetest.CleanURL, shrinkURL) }
 
-// CleanURLFor generates a rewrite.URL like rewritetest.CleanURLFor, so a seed may give
-// other URLs in another version. It shrinks only to clean URLs. Some mistakes show in fewer than
-// one URL in a hundred, so raise gopter's MinSuccessfulTests from 100 to several thousand.
+// CleanURLFor generates a rewrite.URL like [rewritetest.CleanURLFor], so a seed may give
+// other URLs in another version. That function says what a property has to allow for. It shrinks only
+// to the clean URLs of ordinary requests, of which the simplest is http://example.com/.
+//
+// Some mistakes show in fewer than one URL in a hundred, so raise gopter's MinSuccessfulTests from
+// 100 to several thousand.
 func CleanURLFor(rules []rewrite.Rule) gopter.Gen {
-	return generator(func(r *rand.Rand) rewrite.URL { return rewritetest.CleanURLFor(r, rules) }, shrinkURL)
+	return generator(func(r *rand.Rand) rewrite.URL { return rewritetest.CleanURLFor(r, rules) }, shrinkRequestURL)
 }
 
 // Action generates a rewrite.Action as rewritetest.Action does. It shrinks to
@@ -85,11 +88,16 @@ func generator[T any](draw func(*rand.Rand) T, shrinker gopter.Shrinker) gopter.
 	}
 }
 
-// shrinkURL tries the simplest value of each component, then to drop one
+func shrinkURL(v any) gopter.Shrink { return shrinkTowards("", "", v.(rewrite.URL)) }
+
+func shrinkRequestURL(v any) gopter.Shrink {
+	return shrinkTowards("http", "example.com", v.(rewrite.URL))
+}
+
+// shrinkTowards tries the simplest value of each component, then to drop one
 // segment or pair. Each keeps a clean URL clean: it removes whole segments,
 // pairs and components only.
-func shrinkURL(v any) gopter.Shrink {
-	u := v.(rewrite.URL)
+func shrinkTowards(scheme, host string, u rewrite.URL) gopter.Shrink {
 	var candidates []rewrite.URL
 	try := func(change func(*rewrite.URL)) {
 		c := u
@@ -100,8 +108,8 @@ func shrinkURL(v any) gopter.Shrink {
 	}
 	try(func(c *rewrite.URL) { c.RawQuery = "" })
 	try(func(c *rewrite.URL) { c.ForceQuery = false })
-	try(func(c *rewrite.URL) { c.Scheme = "" })
-	try(func(c *rewrite.URL) { c.Host = "" })
+	try(func(c *rewrite.URL) { c.Scheme = scheme })
+	try(func(c *rewrite.URL) { c.Host = host })
 	try(func(c *rewrite.URL) { c.Path = "/" })
 	for _, path := range without(u.Path, "/") {
 		if strings.HasPrefix(path, "/") {

@@ -2,11 +2,13 @@ package rewritegen_test
 
 import (
 	"fmt"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"github.com/leanovate/gopter"
 	"github.com/leanovate/gopter/prop"
+	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
@@ -85,6 +87,28 @@ func TestShrinking(t *testing.T) {
 	if strings.Count(u.Path, "/") != 1 || strings.Contains(u.RawQuery, "&") || u.Host != "" || u.Scheme != "" {
 		t.Errorf("the URL shrank to %#v", u)
 	}
+}
+
+func TestCleanURLForGivesAndShrinksToOrdinaryRequests(t *testing.T) {
+	random, parameters := testseed.Rand(t, 1, 2), gopter.DefaultGenParameters().CloneWithSeed(int64(testseed.Of(t, 1)))
+	for range 3000 {
+		drawn := rewritegen.CleanURLFor(rewritetest.Rules(random, random.IntN(4)))(parameters)
+		for _, v := range append(drawn.Shrinker(drawn.Result).All(), drawn.Result) {
+			u := v.(rewrite.URL)
+			parsed, err := rewrite.Parse(u.String())
+			require.NoError(t, err, u)
+			require.NoError(t, new(rewrite.Input).Clean(&parsed, nil), u)
+			require.Equal(t, u, parsed)
+
+			r := httptest.NewRequest("GET", u.String(), nil)
+			require.Equal(t, u.String(), r.URL.Scheme+"://"+r.Host+r.URL.RequestURI())
+		}
+	}
+}
+
+func TestTheSimplestOrdinaryRequest(t *testing.T) {
+	result := prop.ForAll(func(rewrite.URL) bool { return false }, rewritegen.CleanURLFor(nil)).Check(seeded(t, 1))
+	require.Equal(t, "http://example.com/", fmt.Sprint(result.Args[0].Arg))
 }
 
 func ExampleProgram() {
