@@ -68,6 +68,23 @@ jobs:
           init-shell: none
       - run: .ci/run ${{ matrix.steps }}
 
+  library:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: go test ./rewrite/... ./route ./route/routehttp ./split ./annotation ./visibility
+
   vulnerabilities:
     runs-on: ubuntu-latest
     timeout-minutes: 20

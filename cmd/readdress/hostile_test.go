@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"unicode"
@@ -37,7 +38,11 @@ func TestHostileErrors(t *testing.T) {
 	if err := os.Mkdir(folder, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	write("folder/"+hostile+"\nx.yaml", "kind: [")
+	hostileName := hostile + "\nx.yaml"
+	if runtime.GOOS == "windows" {
+		hostileName = "\u202ex.yaml" // a name cannot have control bytes there
+	}
+	write("folder/"+hostileName, "kind: [")
 	for name, args := range map[string][]string{
 		"a file in a folder":      {"lint", folder},
 		"no such file":            {"lint", hostile},
@@ -52,7 +57,7 @@ func TestHostileErrors(t *testing.T) {
 		"a table's manifest":      {"test", write("manifest.yaml", `{manifests: ["\e\u202e\a"], cases: [{request: h, status: 1}]}`)},
 		"a table's mode":          {"test", write("mode.yaml", `{mode: "\e\u202e\a"}`)},
 		"a file of a mesh":        {"lint", "-visibility", write("mesh.yaml", `{serviceEntryVisibility: {"\e\u202e": 1}}`)},
-		"titles side by side":     {"diff", "-n", "10", write(hostile+".yaml", "kind: HTTPRoute\nmetadata: {name: a}\nspec: {rules: [{backendRefs: [{name: x, port: 80}]}]}"), web},
+		"titles side by side":     {"diff", "-n", "10", write(hostileName, "kind: HTTPRoute\nmetadata: {name: a}\nspec: {rules: [{backendRefs: [{name: x, port: 80}]}]}"), web},
 		"a name of an access log": {"diff", "-log", hostile, "-host", "h", web, web},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -13,12 +13,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/mounttest"
+	"github.com/readdress/readdress/internal/test/tempdir"
 	"github.com/readdress/readdress/rewrite"
 )
 
 func TestHandlerWithBackendsRemovesUploads(t *testing.T) {
 	folder := t.TempDir()
-	t.Setenv("TMPDIR", folder)
+	tempdir.Set(t, folder)
 	files := func() int {
 		list, err := os.ReadDir(folder)
 		require.NoError(t, err)

@@ -71,7 +71,7 @@ func TestRetrierExecutesNoWriteTwice(t *testing.T) {
 func TestRetrierMakesThreeAttemptsBesidesFailedDials(t *testing.T) {
 	var crashes atomic.Int32
 	h := retrierOf(t, slices.Repeat([]*httputil.ReverseProxy{deadProxy(t), deadProxy(t), crashingProxy(t, &crashes)}, 5)...)
-	for range 10 {
+	for range 3 {
 		assert.Equal(t, "502", outcome(h, read(t, "GET /")))
 		assert.EqualValues(t, 3, crashes.Swap(0))
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/mounttest"
+	"github.com/readdress/readdress/internal/test/tempdir"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
@@ -100,7 +101,7 @@ func TestMountMapsForAHandlerThatChangesItsPath(t *testing.T) {
 
 func TestMiddlewareRemovesOnlyItsOwnUploads(t *testing.T) {
 	folder := t.TempDir()
-	t.Setenv("TMPDIR", folder)
+	tempdir.Set(t, folder)
 	files := func() int {
 		list, err := os.ReadDir(folder)
 		require.NoError(t, err)

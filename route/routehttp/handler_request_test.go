@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/internal/test/tempdir"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/routehttp"
 )
@@ -50,7 +51,7 @@ func TestPatternOfACopyIsHandedBack(t *testing.T) {
 
 func TestUploadsOfACopyAreRemovedAfterAPanic(t *testing.T) {
 	dir := t.TempDir()
-	t.Setenv("TMPDIR", dir)
+	tempdir.Set(t, dir)
 	assertFiles := func(want int) {
 		files, err := os.ReadDir(dir)
 		require.NoError(t, err)

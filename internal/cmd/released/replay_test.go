@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/tempdir"
 )
 
 const (
@@ -44,7 +46,7 @@ func recorded(t *testing.T, release string) results {
 }
 
 func TestReplay(t *testing.T) {
-	t.Setenv("TMPDIR", noTempDir)
+	tempdir.Set(t, noTempDir)
 	listed, now := readDifferences(t, changedAnswers), make(results)
 	for _, release := range recordedReleases(t) {
 		was := recorded(t, release)

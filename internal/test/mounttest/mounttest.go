@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/readdress/readdress/internal/test/tempdir"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
@@ -78,7 +79,7 @@ func (w wrapped) expected(bare string) string {
 // root, in one mount and in two, over HTTP/1.1 and HTTP/2. It tries both [Mount] and rewritehttp.Mount,
 // and the latter with TrustHTTPS and with Public.
 func Compare(t *testing.T, app http.Handler) {
-	t.Setenv("TMPDIR", t.TempDir())
+	tempdir.Set(t, t.TempDir())
 	mounts := wrap(app)
 	for _, version := range []int{1, 2} {
 		for _, q := range requests {

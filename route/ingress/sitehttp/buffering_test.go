@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/internal/test/tempdir"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -58,7 +59,7 @@ func TestBuffering(t *testing.T) {
 func TestStreamsWithoutRoomToBuffer(t *testing.T) {
 	missing := filepath.Join(t.TempDir(), "missing")
 	writable := t.TempDir()
-	t.Setenv("TMPDIR", missing)
+	tempdir.Set(t, missing)
 	byDefault := []string{"request buffering"}
 	for _, tt := range []struct {
 		name, reason string

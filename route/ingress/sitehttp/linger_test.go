@@ -219,7 +219,7 @@ func TestIncompleteResponsesAreVisiblyCut(t *testing.T) {
 				receive(rig, p.records)
 				if way.proto == "HTTP/1.0" || cause.stalls {
 					_, err := io.Copy(io.Discard, w.in)
-					assert.ErrorIs(rig, err, syscall.ECONNRESET)
+					assert.ErrorIs(rig, err, connectionReset())
 				} else {
 					rig.expect(w.readBody(got), message{"body": "abc", "end": "broken"})
 				}
@@ -227,6 +227,14 @@ func TestIncompleteResponsesAreVisiblyCut(t *testing.T) {
 			})
 		}
 	}
+}
+
+// connectionReset returns the error of a read whose peer has reset the connection.
+func connectionReset() syscall.Errno {
+	if runtime.GOOS == "windows" {
+		return 10054 // WSAECONNRESET, which package syscall has only there
+	}
+	return syscall.ECONNRESET
 }
 
 func TestStalledHTTP10ClientOverTLS(t *testing.T) {
