@@ -59,6 +59,10 @@ func serve(table *route.Table[*destination], w http.ResponseWriter, r *http.Requ
 		return
 	}
 	i, err := d.picker.Pick()
+	if errors.Is(err, split.ErrNoBackend) {
+		http.Error(w, "the route has no backend", http.StatusInternalServerError)
+		return
+	}
 	if err != nil {
 		http.Error(w, "the proxy's namespace sees no service for this request", http.StatusInternalServerError)
 		return

@@ -130,6 +130,11 @@ func TestANamespaceGetsItsOwnServiceForAHost(t *testing.T) {
 	assert.Equal(t, "other got /ledger\n", ask(newTestServer(t, text), "/ledger").Body.String())
 }
 
+func TestARouteWithoutBackendsSaysSo(t *testing.T) {
+	w := ask(newTestServer(t, "routes: [path: /]"), "/")
+	assert.Equal(t, "500 the route has no backend\n", fmt.Sprint(w.Code, " ", w.Body))
+}
+
 func TestBothSidesHaveTimeouts(t *testing.T) {
 	server := newTestServer(t, configText)
 	assert.Positive(t, server.ReadHeaderTimeout)
