@@ -333,3 +333,14 @@ func checkAgreement(t *testing.T, s, got string, err error) {
 		t.Errorf("Parse(%q) = %q, want it in lower case without the final dot: %q", s, got, want)
 	}
 }
+
+func TestTheErrorForALongInternationalNameIsShort(t *testing.T) {
+	for _, name := range []string{
+		"\u0301" + strings.Repeat("\u337f", 330), strings.Repeat("é", 500), strings.Repeat("é.", 300), strings.Repeat("\u05d0a", 300),
+	} {
+		_, err := Parse(name + "x.example")
+		if err == nil || len(err.Error()) > 200 {
+			t.Errorf("%.20q gets the error %v", name, err)
+		}
+	}
+}

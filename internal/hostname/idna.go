@@ -34,7 +34,7 @@ func mapName(name string) (string, *Error) {
 	}
 	mapped, err := profile.ToASCII(name)
 	if err != nil {
-		return "", &Error{faultyLabel(name), "not a valid international name: " + err.Error()}
+		return "", &Error{faultyLabel(name), "not a valid international name: " + shortReason(err)}
 	}
 	// Package idna looks at directions before it maps: what it makes of
 	// "k\u2136" it refuses when asked.
@@ -47,6 +47,18 @@ func mapName(name string) (string, *Error) {
 		return "", &Error{0, "the name becomes \"" + mapped + "\": " + e.Reason}
 	}
 	return mapped, nil
+}
+
+// maxReason is the most bytes that a message takes over from package idna.
+const maxReason = 100
+
+// shortReason replaces a long error of package idna, which quotes a whole label or name. The mapping can
+// make that several times as long as it was written.
+func shortReason(err error) string {
+	if reason := err.Error(); len(reason) <= maxReason {
+		return reason
+	}
+	return "it or one of its labels is too long, or has a character that cannot stand there: shorten or correct it"
 }
 
 // mapsToFalseALabel reports whether label, as mapped, begins with "xn--" and is
