@@ -43,9 +43,9 @@ const (
 // Options configures a [Picker]. A nil or zero value selects the Tijdeman
 // schedule, phase 0 and no salt.
 type Options struct {
-	// Phase is the starting position, modulo the cycle length. To stagger R
-	// replicas, give replica r the phase r·Cycle/R. The smoothness bounds assume
-	// phase 0.
+	// Phase is the starting position, modulo the cycle length. To stagger replicas, give
+	// each rand.Uint64(). A fraction of Cycle would be 0 on all of them if a canary starts
+	// at 100:0. The smoothness bounds assume phase 0.
 	Phase uint64
 	// Schedule orders picks without a hash.
 	Schedule Schedule

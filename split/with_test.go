@@ -265,6 +265,22 @@ func TestWithKeepsPhases(t *testing.T) {
 	}
 }
 
+// Without a phase, the canary would get none of these requests.
+func TestRandomPhasesStaggerACanaryThatStartsAtZero(t *testing.T) {
+	const replicas, requestsEach = 1000, 20
+	random, picks := testseed.Rand(t, 1, 2), make(map[string]int)
+	for range replicas {
+		r := newRun(t, &split.Options{Phase: random.Uint64()}, backends(100, 0))
+		r.reweigh(99, 1)
+		for range requestsEach {
+			picks[r.pick()]++
+		}
+	}
+	if canary := picks[backends(1, 1)[1].Name]; canary < 100 || canary > 300 {
+		t.Errorf("the canary got %d of %d requests, want about 1%%", canary, replicas*requestsEach)
+	}
+}
+
 // The picker that With was called on is as it was.
 func TestWithLeavesOld(t *testing.T) {
 	p, q := newPicker(t, nil, 3, 2), newPicker(t, nil, 3, 2)
