@@ -40,7 +40,8 @@ func (h *host) lintLetterCase() {
 			work += expressions
 			other := owner(path)
 			if other != nil && other.leadsAround(l) {
-				l.Note(CodeRegexPrefix, atPath, "the controller guards this path in any letter case, but in Strict mode %s reaches the same Service without this guard: %s", path, l.anyCaseRemedy())
+				l.Note(CodeRegexPrefix, atPath, "the controller guards this path in any letter case, but in Strict mode %s reaches the same Service without this guard: "+
+					"%s, and check the change with readdress diff, because the longer path can take another route's requests", path, l.anyCaseRemedy())
 				l.Relate(other.Source)
 				break
 			}

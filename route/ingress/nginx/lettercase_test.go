@@ -55,6 +55,7 @@ func TestAGuardThatStrictWeakensGetsANoteWithARemedy(t *testing.T) {
 			require.Len(t, notes, 1)
 			assert.Equal(t, ingress.Note, notes[0].Severity)
 			assert.Contains(t, notes[0].Detail, "write "+c.remedy)
+			assert.Contains(t, notes[0].Detail, "readdress diff")
 
 			list = guardedAndOther(c.own, specific+c.remedy, c.others, c.open)
 			list[0].Annotations[prefix+"use-regex"] = "true"
