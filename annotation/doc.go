@@ -42,6 +42,10 @@
 // "{\"name\": \"alice\"}". For query-delete-all-except, a name that starts with
 // a bracket must therefore be written in a list.
 //
+// Query names and values are plain text, and are escaped when they are written. BFE adds them
+// unescaped, so change its "read%20write" to "read write", or the backend gets read%2520write.
+// That holds in both the Strict and the Compat mode of package route/ingress/bfe.
+//
 // Only the values of query-add may be empty. Field and hook names are
 // case-sensitive, and unknown or duplicate fields, names and hooks are errors.
 // The text must be strict UTF-8 JSON without a byte-order mark or lone

@@ -4,6 +4,7 @@ package bfe_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -256,4 +257,18 @@ func BenchmarkRewrite(b *testing.B) {
 		}
 	}
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/n, "ns/Ingress")
+}
+
+func TestQueryAddTakesPlainTextInBothModes(t *testing.T) {
+	for _, mode := range []ingress.Mode{ingress.Strict, ingress.Compat} {
+		for text, want := range map[string]string{"read%20write": "read%2520write", "read write": "read%20write", "c++": "c%2B%2B"} {
+			in := manifest(t, map[string]string{"rewrite-url.query-add": fmt.Sprintf(`[{"params": {%q: %[1]q}}]`, text)}, "h.com/=web")
+			entries := bfe.New(&bfe.Options{Mode: mode}).Rewrite([]*ingress.Ingress{in}, nil).Entries
+			require.Len(t, entries, 1)
+			u := rewrite.URL{Path: "/"}
+			_, err := rewrite.MustCompile(entries[0].Rules, nil).Apply(rewrite.AfterLocation, &u, nil)
+			require.NoError(t, err)
+			assert.Equal(t, want+"="+want, u.RawQuery)
+		}
+	}
 }
