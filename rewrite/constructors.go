@@ -78,7 +78,7 @@ func LowerPath() Action { return newAction(OpLowerPath) }
 // the same names: "/users/{id}" and "/show?user={id}" turn /users/7?user=9 into
 // /show?user=7&user=9.
 //
-// A backend that reads the last value would then take the client's, so prefer RewriteURL. Use
+// Prefer RewriteURL, which removes the client's pair, although that is not access control either. Use
 // this action if both values must arrive, as with a list of tags or in place of nginx's
 // rewrite, or to put a parameter into the name of a pair. An [Inverse] can undo it only if the
 // new path keeps every parameter.
@@ -136,6 +136,9 @@ func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePat
 // %3B, while "&" in a path becomes %26 in a query. A value of the query cannot add a segment:
 // if it would go into the path, and is a dot-segment or has a slash, a backslash, a control
 // byte or an invalid escape, in any spelling, the action does not match.
+//
+// A value that is captured from the query and stays there keeps its ";", at which some backends
+// begin another pair. Like [SetQuery], this action is not access control.
 func RewriteURL(from, to string) Action { return newAction(OpRewriteURL, from, to) }
 
 // RewritePath replaces the whole path with template if regex matches anywhere
@@ -176,6 +179,12 @@ func ReplacePathRegex(regex, template string) Action {
 func AddQuery(name, value string) Action { return newAction(OpAddQuery, name, value) }
 
 // SetQuery deletes every parameter of that name and appends name=value.
+//
+// It does not keep a client from choosing the value. For the name user_id, some backends also read
+// USER_ID, user.id, user_id[], page=2;user_id=9 or a form body. Send a trusted or secret value
+// [in a header] instead.
+//
+// [in a header]: https://github.com/readdress/readdress/blob/main/SECURITY.md#what-the-caller-must-do
 func SetQuery(name, value string) Action { return newAction(OpSetQuery, name, value) }
 
 // DefaultQuery appends name=value unless the query has a parameter of that name,
@@ -195,7 +204,8 @@ func DeleteQueryPrefix(prefixes ...string) Action { return newAction(OpDeleteQue
 func RenameQuery(from, to string) Action { return newAction(OpRenameQuery, from, to) }
 
 // KeepQuery deletes all but the named parameters. Empty parameters and keys that cannot be
-// decoded are deleted too.
+// decoded are deleted too. It is not access control, since a value can hold what some backends
+// read as another pair, as in page=2;admin=1.
 func KeepQuery(names ...string) Action { return newAction(OpKeepQuery, names...) }
 
 // DropQuery deletes the whole query.

@@ -56,7 +56,8 @@
 // digits of escapes.
 //
 // Query names and values are plain text. They are escaped when written, and names are compared
-// with decoded keys. Only "&" separates the name=value pairs of a query.
+// with decoded keys. Only "&" separates the name=value pairs of a query. Backends can read a
+// query in other ways, so query rules are not access control; see [SetQuery].
 //
 // Host arguments are converted to lower case and to ASCII (IDNA), and one trailing dot is
 // removed. IPv6 addresses need brackets.
@@ -70,7 +71,7 @@
 // Decoding checks only the syntax, and leaves the arguments to [Compile] or [CompileMappings].
 // Unknown and duplicate fields are errors. An error gives the byte offset or the line, and
 // leaves the receiver unchanged. Read the [advice on YAML] before you embed one of these
-// types in a struct.
+// types in a struct, or load it with viper, koanf or a TOML library.
 //
 // # Performance
 //

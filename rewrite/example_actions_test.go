@@ -137,7 +137,7 @@ func ExampleAddQuery() {
 	// http://a.example/?tag=a%26b
 }
 
-// A client cannot send a pair of its own along, however it is spelled.
+// The client's pairs of that name are deleted, even if it is escaped. USER=1 and user[]=1 would stay.
 func ExampleSetQuery() {
 	show(rewrite.SetQuery("user", "7"), "http://a.example/?user=1&page=2&%75ser=3")
 	// Output: http://a.example/?page=2&user=7
