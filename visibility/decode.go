@@ -33,8 +33,16 @@ import (
 // Field names may be camelCase or snake_case, except for matchLabels and
 // matchExpressions. Within serviceEntryVisibility, unknown or duplicate fields
 // and unknown or numeric levels are errors, because dropping them could expose
-// hidden services. Elsewhere unknown fields are ignored, unless they are
-// misspelled or misplaced visibility settings, including any in spec.values.
+// hidden services. Elsewhere unknown fields are ignored, but these mistakes are errors too:
+//
+//   - The name serviceEntryVisibility or defaultServiceExportTo is slightly misspelled.
+//   - One of the two stands beside meshConfig instead of in it, or in spec.values.meshConfig.
+//   - A field of serviceEntryVisibility stands directly in the mesh configuration.
+//
+// Other mistakes can pass, and leave services public. A setting is ignored if it is indented below
+// a neighbor, such as defaultConfig. So is a mesh's defaultExportTo, which is only the name of the
+// Go field. Test with your own file that one hidden service is really hidden.
+//
 // Other Kubernetes objects are errors. So are Istio's ConfigMap without its kind, as
 // a typed client returns it, and the data of one, if the text under mesh names a
 // setting that is read here. Convert that text to JSON, and pass the result.

@@ -22,7 +22,9 @@
 //	if !ok { … } // forward the query upstream
 //
 // A [Config] also decodes from YAML, so it can be a field of your own configuration;
-// see [Config.UnmarshalYAML].
+// see [Config.UnmarshalYAML]. Do not let viper, koanf or a TOML library fill it in. They skip its
+// decoding, so even a correct file can make every service public without an error. The
+// [guide] shows how to use them.
 //
 // # Defaults
 //
@@ -74,4 +76,6 @@
 // [Index.Explain] traces a lookup, [Index.Audience] reports who can see an
 // entry, and [Index.VisibleFrom] what a namespace can see. [Diff] previews a
 // change of configuration, and [Index.Conditions] computes an entry's status.
+//
+// [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 package visibility

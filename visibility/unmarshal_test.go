@@ -109,3 +109,24 @@ func TestLargestLevelNumber(t *testing.T) {
 		}
 	}
 }
+
+func TestParseConfigFindsTheMistakesThatItsCommentLists(t *testing.T) {
+	const setting = `"serviceEntryVisibility": {"defaultVisibility": "NONE"}`
+	for _, place := range placesOfAMesh {
+		for mesh, isFound := range map[string]bool{
+			`{"serviceEntryVisibilty": {}}`:                     true,
+			`{"defaultServicesExportTo": ["."]}`:                true,
+			`{"trustDomain": "a", "defaultVisibility": "NONE"}`: true,
+			`{"defaultConfig": {` + setting + `}}`:              false,
+			`{"defaultExportTo": ["."]}`:                        false,
+		} {
+			config, err := visibility.ParseConfig(fmt.Appendf(nil, place, mesh))
+			assert.Nil(t, config)
+			assert.Equal(t, isFound, err != nil, "%s in %s", mesh, place)
+		}
+	}
+	for _, place := range []string{`{"meshConfig": {}, %s}`, `{"spec": {"meshConfig": {}, %s}}`, `{"spec": {"values": {"meshConfig": {%s}}}}`} {
+		_, err := visibility.ParseConfig(fmt.Appendf(nil, place, setting))
+		assert.Error(t, err, place)
+	}
+}

@@ -80,6 +80,7 @@ func TestManualBlocks(t *testing.T) {
 		"internal/test/house/proxy_migration_test.go", "internal/test/house/architecture_test.go", "internal/test/mounttest/webdav.go",
 		"route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go", "route/routehttp/example_openapi_test.go",
 		"examples/proxy/main.go", "examples/routers/login/main.go", "internal/test/house/login_guide_test.go", "internal/test/house/proxy_recipes_test.go",
+		"examples/config/example_test.go",
 	} {
 		sources.WriteString(read(t, name))
 	}
@@ -103,6 +104,11 @@ func TestManualBlocks(t *testing.T) {
 	} {
 		assert.True(t, strings.Contains(read(t, page), "\n"+read(t, name)+"```"), "%s does not show %s as it is", page, name)
 	}
+}
+
+func TestTheGuidesRuleIsInATestedFile(t *testing.T) {
+	rules, _, _ := strings.Cut(read(t, "examples/config/testdata/config.yaml"), "mesh:")
+	assert.Contains(t, read(t, guidePage), "```yaml\n"+rules+"```")
 }
 
 func runProgram(t *testing.T, source string) string {

@@ -1,0 +1,100 @@
+package config_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"log"
+	"os"
+
+	"github.com/BurntSushi/toml"
+	koanfyaml "github.com/knadh/koanf/parsers/yaml"
+	koanffile "github.com/knadh/koanf/providers/file"
+	"github.com/knadh/koanf/v2"
+	"github.com/spf13/viper"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/visibility"
+)
+
+// settings has a field for every key of the file, so add your own.
+type settings struct {
+	Rules   []rewrite.Rule
+	Options rewrite.Options
+	Input   rewrite.Input
+	Mesh    visibility.Config
+}
+
+// fromYAML expects the fields of Options and Input in lower case, as in allowedhosts.
+func fromYAML(name string) (config settings, err error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return settings{}, err
+	}
+	defer file.Close()
+	decoder := yaml.NewDecoder(file)
+	decoder.KnownFields(true)
+	err = decoder.Decode(&config) // it has a field Rules []rewrite.Rule
+	return config, err
+}
+
+// fromMap takes what koanf or a TOML library has read. Their own decoding into a struct would skip the
+// UnmarshalJSON of its fields, and so make every service public without an error.
+//
+// A map has lost the spelling of numbers and dates, so quote arguments such as "1.10" and "2026-01-31".
+func fromMap(values map[string]any) (config settings, err error) {
+	data, err := json.Marshal(values)
+	if err != nil {
+		return settings{}, err
+	}
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.DisallowUnknownFields()
+	err = decoder.Decode(&config)
+	return config, err
+}
+
+func Example_koanf() {
+	k := koanf.New(".")
+	err := k.Load(koanffile.Provider("testdata/config.yaml"), koanfyaml.Parser())
+	if err != nil {
+		log.Fatal(err)
+	}
+	config, err := fromMap(k.Raw())
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(config.Rules[0].Action, config.Mesh.DefaultVisibility)
+	// Output: TrimPathPrefix("/api") NAMESPACE
+}
+
+func Example_toml() {
+	var values map[string]any
+	_, err := toml.DecodeFile("testdata/config.toml", &values)
+	if err != nil {
+		log.Fatal(err)
+	}
+	config, err := fromMap(values)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(config.Rules[0].Action, config.Mesh.DefaultVisibility)
+	// Output: TrimPathPrefix("/api") NAMESPACE
+}
+
+// viper changes all keys to lower case, including the names of actions and labels, so its map is of no use.
+// Let it find the file, and decode that yourself. Its flags and environment do not apply to the result.
+func Example_viper() {
+	v := viper.New()
+	v.SetConfigFile("testdata/config.yaml")
+	err := v.ReadInConfig()
+	if err != nil {
+		log.Fatal(err)
+	}
+	config, err := fromYAML(v.ConfigFileUsed())
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(config.Rules[0].Action, config.Mesh.DefaultVisibility)
+	// Output: TrimPathPrefix("/api") NAMESPACE
+}

@@ -1,0 +1,6 @@
+rules:
+- hook: AfterLocation
+  action: {trimPathPrefix: /api}
+mesh:
+  serviceEntryVisibility:
+    defaultVisibility: NAMESPACE
