@@ -3,6 +3,7 @@ package rewritehttp_test
 // The hard cases of the retrier in example_retry_test.go.
 
 import (
+	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -28,7 +29,7 @@ func retrierOf(t *testing.T, proxies ...*httputil.ReverseProxy) *retrier {
 	backends[0].Weight = 1000
 	picker, err := split.New(backends, nil)
 	require.NoError(t, err)
-	return &retrier{picker, proxies}
+	return &retrier{backends, picker, proxies}
 }
 
 func deadProxy(t *testing.T) *httputil.ReverseProxy {
@@ -77,21 +78,37 @@ func TestRetrierMakesThreeAttemptsBesidesFailedDials(t *testing.T) {
 	}
 }
 
-func TestRetrierCountsACrashThatLooksLikeAFailedDial(t *testing.T) {
-	var crashes atomic.Int32
-	var proxies []*httputil.ReverseProxy
-	for range 5 {
-		proxy := rewritehttp.NewProxy(backendOf(t, func(_ http.ResponseWriter, r *http.Request) {
-			if r.URL.Path == "/crash" {
-				crashes.Add(1)
-				r.Context().Value(http.ServerContextKey).(*http.Server).Close()
-			}
-		}))
-		require.Empty(t, outcome(proxy, read(t, "GET /"))) // which leaves a connection to reuse
-		proxies = append(proxies, proxy)
+func TestRetrierTellsACrashFromAFailedDial(t *testing.T) {
+	for method, want := range map[string]int32{"GET": 3, "POST": 1} {
+		var crashes atomic.Int32
+		var proxies []*httputil.ReverseProxy
+		for range 5 {
+			proxy := rewritehttp.NewProxy(backendOf(t, func(_ http.ResponseWriter, r *http.Request) {
+				if r.URL.Path == "/crash" {
+					crashes.Add(1)
+					r.Context().Value(http.ServerContextKey).(*http.Server).Close()
+				}
+			}))
+			require.Empty(t, outcome(proxy, read(t, "GET /"))) // which leaves a connection to reuse
+			proxies = append(proxies, proxy)
+		}
+		r := read(t, method+" /crash")
+		r.Header.Set("Idempotency-Key", "1") // with which net/http dials again even for a POST
+		assert.Equal(t, "502", outcome(retrierOf(t, proxies...), r), method)
+		assert.Equal(t, want, crashes.Load(), method)
 	}
-	assert.Equal(t, "502", outcome(retrierOf(t, proxies...), read(t, "GET /crash")))
-	assert.EqualValues(t, 3, crashes.Load())
+}
+
+func TestRetrierPassesOverAnInvalidBackendAndLogsTheFailure(t *testing.T) {
+	var logged strings.Builder
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&logged)
+	backends := []split.Backend{{Name: "dead", Weight: 1000}, {Weight: 100, Invalid: true}, {Name: "web", Weight: 1}}
+	picker, err := split.New(backends, nil)
+	require.NoError(t, err)
+	h := &retrier{backends, picker, []*httputil.ReverseProxy{deadProxy(t), nil, newProxy("http://web", showTarget)}}
+	assert.Equal(t, "shop.example/", outcome(h, read(t, "GET /")))
+	assert.Contains(t, logged.String(), "trying web, because dead has failed: dial")
 }
 
 func TestRetrierRepeatsNothingAfterAResponse(t *testing.T) {

@@ -20,12 +20,14 @@ import (
 )
 
 // maxAttempts keeps a request that crashes its backend from reaching all of them. A failed dial does not count.
+// Within one attempt, net/http can repeat a GET on each of its idle connections to that backend.
 const maxAttempts = 3
 
 // A retrier is a handler that picks a backend, and another one if that fails.
 type retrier struct {
-	picker  *split.Picker
-	proxies []*httputil.ReverseProxy // a NewProxy for each backend of the picker
+	backends []split.Backend
+	picker   *split.Picker
+	proxies  []*httputil.ReverseProxy // a NewProxy for each backend
 }
 
 func (h *retrier) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -45,8 +47,8 @@ func (h *retrier) try(w http.ResponseWriter, r *http.Request, i int, tried []int
 	proxy := *shared // a copy, whose functions belong to this attempt
 
 	// If a backend crashes on a reused connection, net/http dials again and reports only that failure.
-	var hasConnected atomic.Bool
-	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { hasConnected.Store(true) }}
+	var wasSent atomic.Bool
+	trace := &httptrace.ClientTrace{WroteHeaders: func() { wasSent.Store(true) }}
 
 	hasResponse := false
 	proxy.ModifyResponse = func(res *http.Response) error {
@@ -54,30 +56,32 @@ func (h *retrier) try(w http.ResponseWriter, r *http.Request, i int, tried []int
 		return shared.ModifyResponse(res)
 	}
 	proxy.ErrorHandler = func(w http.ResponseWriter, out *http.Request, failure error) {
-		if hasConnected.Load() || !isFailedDial(failure) {
+		neverArrived := isFailedDial(failure) && !wasSent.Load()
+		if !neverArrived {
 			attemptsLeft--
 		}
-		if hasResponse || attemptsLeft == 0 || !mayRepeat(out, failure) {
+		if hasResponse || attemptsLeft == 0 || !mayRepeat(out, failure, neverArrived) {
 			shared.ErrorHandler(w, out, failure)
 			return
 		}
-		next, err := h.picker.PickExcept(0, func(i int) bool { return slices.Contains(tried, i) })
+		next, err := h.picker.PickExcept(0, func(i int) bool { return slices.Contains(tried, i) || h.backends[i].Invalid })
 		if err != nil {
 			shared.ErrorHandler(w, out, failure)
 			return
 		}
+		log.Printf("trying %s, because %s has failed: %v", h.backends[next].Name, h.backends[i].Name, failure)
 		h.try(w, r, next, tried, attemptsLeft)
 	}
 	proxy.ServeHTTP(w, r.WithContext(httptrace.WithClientTrace(r.Context(), trace)))
 }
 
 // mayRepeat reports whether a failed request cannot have been executed, or may be executed twice.
-func mayRepeat(out *http.Request, failure error) bool {
+func mayRepeat(out *http.Request, failure error, neverArrived bool) bool {
 	if out.Context().Err() != nil || errors.Is(failure, rewrite.ErrRefused) {
 		return false
 	}
 	onlyReads := (out.Method == http.MethodGet || out.Method == http.MethodHead) && out.Body == nil
-	return onlyReads || isFailedDial(failure)
+	return neverArrived || onlyReads
 }
 
 func isFailedDial(failure error) bool {
@@ -102,7 +106,7 @@ func ExampleNewProxy_retry() {
 
 	transport := rewritehttp.NewProxyTransport()
 	transport.ResponseHeaderTimeout = 30 * time.Second // or a frozen backend would never fail
-	handler := &retrier{picker: picker}
+	handler := &retrier{backends: backends, picker: picker}
 	for _, b := range backends {
 		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: b.Name})
 		proxy.Transport = transport
