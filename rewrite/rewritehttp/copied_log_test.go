@@ -64,3 +64,15 @@ func TestAccessLogHasALineForEveryOutcome(t *testing.T) {
 		assert.Equal(t, `method="GET" host="shop" `+want, strings.ReplaceAll(lines.Text(), target.String(), "B"))
 	}
 }
+
+func TestAccessLogHasNoStatusThatWasNotSent(t *testing.T) {
+	var lines strings.Builder
+	get := func(h http.HandlerFunc) { outcome(logAccess(log.New(&lines, "", 0), h), read(t, "GET /")) }
+	get(func(w http.ResponseWriter, _ *http.Request) {
+		io.WriteString(w, "half")
+		http.Error(w, "too late", http.StatusInternalServerError)
+	})
+	assert.Contains(t, lines.String(), "status=200 broken=false")
+	assert.Panics(t, func() { get(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }) })
+	assert.Contains(t, lines.String(), "status=0 broken=true")
+}

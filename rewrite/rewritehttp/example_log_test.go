@@ -23,27 +23,34 @@ func logAccess(logger *log.Logger, next http.Handler) http.Handler {
 		a, isBroken := &access{ResponseWriter: w}, true
 		defer func() { // a proxy panics if its backend or its client leaves during the response
 			logger.Printf("method=%q host=%q url=%q backend=%q status=%d broken=%t",
-				r.Method, r.Host, r.RequestURI, a.backend, cmp.Or(a.status, http.StatusOK), isBroken)
+				r.Method, r.Host, r.RequestURI, a.backend, a.status, isBroken)
 		}()
 		next.ServeHTTP(a, r.WithContext(context.WithValue(r.Context(), accessKey{}, a)))
 		isBroken = false
+		a.status = cmp.Or(a.status, a.backendStatus, http.StatusOK) // a proxy sends a 101 without WriteHeader
 	})
 }
 
 // An access is the writer of one response, and collects its line of the log.
 type access struct {
 	http.ResponseWriter
-	backend string // empty if none was asked
-	status  int
+	status        int    // 0 until a final one is written
+	backend       string // the last one that was tried, if any
+	backendStatus int
 }
 
 type accessKey struct{}
 
 func (a *access) WriteHeader(status int) {
 	if status >= http.StatusOK { // a 100 or 103 is not final
-		a.status = status
+		a.status = cmp.Or(a.status, status)
 	}
 	a.ResponseWriter.WriteHeader(status)
+}
+
+func (a *access) Write(data []byte) (int, error) {
+	a.status = cmp.Or(a.status, http.StatusOK)
+	return a.ResponseWriter.Write(data)
 }
 
 // Unwrap lets the proxy flush events and take over WebSockets. Your own handlers inside logAccess have
@@ -61,7 +68,7 @@ func (t loggedTransport) RoundTrip(out *http.Request) (*http.Response, error) {
 	a.backend = out.URL.String()
 	res, err := t.next.RoundTrip(out)
 	if err == nil {
-		a.status = res.StatusCode // the proxy sends a 101 without WriteHeader
+		a.backendStatus = res.StatusCode
 	}
 	return res, err
 }
