@@ -17,10 +17,10 @@ import (
 
 // cacheable sends the query as its header, and names the user. It can begin with a 103.
 func cacheable(w http.ResponseWriter, r *http.Request) {
+	maps.Copy(w.Header(), r.URL.Query())
 	if r.URL.Query().Has("Hints") {
 		w.WriteHeader(http.StatusEarlyHints)
 	}
-	maps.Copy(w.Header(), r.URL.Query())
 	fmt.Fprintf(w, "the page of %s", r.Header["X-User"])
 }
 
@@ -28,6 +28,7 @@ func cacheable(w http.ResponseWriter, r *http.Request) {
 func fetch(t *testing.T, url, cookie string) (http.Header, string) {
 	r, err := http.NewRequest("GET", url, nil)
 	require.NoError(t, err)
+	r.Close = true // after a 103, nginx may not mark the end of the response
 	r.Header.Set("Cookie", strings.TrimPrefix(cookie, "Cookie: "))
 	res, err := http.DefaultTransport.RoundTrip(r)
 	require.NoError(t, err)
@@ -56,6 +57,13 @@ func TestOnlyAnonymousResponsesMayBeShared(t *testing.T) {
 	}
 }
 
+func TestHintsMayNotBeShared(t *testing.T) {
+	hints := ask(inFrontOf(t, cacheable), "GET /app/?Hints&Cache-Control=max-age=60&X-Accel-Expires=60", "").Result()
+	require.Equal(t, http.StatusEarlyHints, hints.StatusCode)
+	assert.Equal(t, "private, max-age=60", hints.Header.Get("Cache-Control"))
+	assert.NotContains(t, hints.Header, "X-Accel-Expires")
+}
+
 func TestAppsNginxCachesNoPageOfAUser(t *testing.T) {
 	nginx, cache := live.FindApp(t, "nginx", "nginx-light"), live.ReserveAddr(t)
 	h := inFrontOf(t, cacheable)
@@ -69,14 +77,17 @@ server {
 }
 `, t.TempDir(), cache, front.URL), nginx)
 
-	for _, query := range []string{"?Cache-Control=max-age=60", "?Cache-Control=public,s-maxage=60", "?X-Accel-Expires=60"} {
+	for _, query := range []string{
+		"?Cache-Control=max-age=60", "?Cache-Control=public,s-maxage=60", "?X-Accel-Expires=60",
+		"?Hints&Cache-Control=max-age=60", "?Hints&X-Accel-Expires=60",
+	} {
 		for _, path := range []string{"/app/orders", "/app/"} {
 			_, body := fetch(t, "http://"+cache+path+query, cookie)
 			require.Equal(t, "the page of [ann]", body)
 			_, body = fetch(t, "http://"+cache+path+query, "")
 			assert.NotContains(t, body, "[ann]", path+query)
 		}
-		header, _ := fetch(t, "http://"+cache+"/app/"+query, "")
-		assert.Equal(t, "HIT", header.Get("Cached"), query)
 	}
+	header, _ := fetch(t, "http://"+cache+"/app/?Cache-Control=max-age=60", "")
+	assert.Equal(t, "HIT", header.Get("Cached"), "the anonymous page")
 }

@@ -182,8 +182,22 @@ func (l *formLogin) newProxy(target *url.URL) http.Handler {
 		}
 		return mapBack(res)
 	}
-	return proxy
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { proxy.ServeHTTP(privateHints{w}, r) })
 }
+
+// privateHints restricts the caching of a 103, which ModifyResponse never sees. nginx 1.22 takes it for the
+// final response, and would store the real one as its body.
+type privateHints struct{ http.ResponseWriter }
+
+func (w privateHints) WriteHeader(status int) {
+	if status < http.StatusOK {
+		restrictCaching(w.Header(), "private")
+	}
+	w.ResponseWriter.WriteHeader(status)
+}
+
+// Unwrap lets the proxy flush events and take over WebSockets.
+func (w privateHints) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // restrictCaching keeps a cache in front of this proxy from giving a user's page to others. The backend's
 // own directives, such as no-store, stay. The headers that caches obey instead of Cache-Control are deleted.
