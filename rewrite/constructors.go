@@ -78,8 +78,10 @@ func LowerPath() Action { return newAction(OpLowerPath) }
 // the same names: "/users/{id}" and "/show?user={id}" turn /users/7?user=9 into
 // /show?user=7&user=9.
 //
-// Prefer RewriteURL, which removes the client's pair, although that is not access control either. Use
-// this action if both values must arrive, as with a list of tags or in place of nginx's
+// Backends differ in which value they read, so prefer RewriteURL, which removes the client's
+// pair. Neither action is access control; see [SetQuery].
+//
+// Use this action if both values must arrive, as with a list of tags or in place of nginx's
 // rewrite, or to put a parameter into the name of a pair. An [Inverse] can undo it only if the
 // new path keeps every parameter.
 func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePathTemplate, from, to) }
@@ -192,7 +194,8 @@ func SetQuery(name, value string) Action { return newAction(OpSetQuery, name, va
 func DefaultQuery(name, value string) Action { return newAction(OpDefaultQuery, name, value) }
 
 // DeleteQuery deletes the named parameters, with or without a value. A key that cannot be
-// decoded is compared byte for byte.
+// decoded is compared byte for byte. It is not access control, since some backends also read
+// TOKEN or token[] as token; see [SetQuery].
 func DeleteQuery(names ...string) Action { return newAction(OpDeleteQuery, names...) }
 
 // DeleteQueryPrefix deletes the parameters whose decoded names begin with one of the

@@ -35,8 +35,8 @@ import (
 // and unknown or numeric levels are errors, because dropping them could expose
 // hidden services. Elsewhere unknown fields are ignored, but these mistakes are errors too:
 //
-//   - The name serviceEntryVisibility or defaultServiceExportTo is slightly misspelled.
-//   - One of the two stands beside meshConfig instead of in it, or in spec.values.meshConfig.
+//   - serviceEntryVisibility or defaultServiceExportTo is in its place, but a letter is wrong.
+//   - One of the two stands beside the meshConfig that is read, or in spec.values.meshConfig.
 //   - A field of serviceEntryVisibility stands directly in the mesh configuration.
 //
 // Other mistakes can pass, and leave services public. A setting is ignored if it is indented below

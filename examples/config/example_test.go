@@ -42,7 +42,7 @@ func fromYAML(name string) (config settings, err error) {
 // fromMap takes what koanf or a TOML library has read. Their own decoding into a struct would skip the
 // UnmarshalJSON of its fields, and so make every service public without an error.
 //
-// A map has lost the spelling of numbers and dates, so quote arguments such as "1.10" and "2026-01-31".
+// A map has lost the spelling of numbers and dates, so quote arguments such as "8080", "1.10" and "2026-01-31".
 func fromMap(values map[string]any) (config settings, err error) {
 	data, err := json.Marshal(values)
 	if err != nil {

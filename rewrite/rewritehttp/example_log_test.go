@@ -16,7 +16,7 @@ import (
 // logAccess writes a line for each request. It goes around all mounts, rules and guards, so that it sees the
 // client's URL, and the requests that they refuse. Values are quoted, or a client could forge a field.
 //
-// Queries hold secrets, such as a client's token or a key that a rule adds. Cut both URLs at the "?" unless
+// Queries hold secrets, such as access tokens and the codes of a login. Cut both URLs at the "?" unless
 // every reader of the log may know those.
 func logAccess(logger *log.Logger, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

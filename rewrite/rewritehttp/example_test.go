@@ -69,13 +69,13 @@ func ExampleWith() {
 func ExampleApply() {
 	program := rewrite.MustCompile([]rewrite.Rule{
 		{Action: rewrite.TrimPathPrefix("/api")},
-		{Action: rewrite.SetQuery("tenant", "7")},
+		{Action: rewrite.SetQuery("version", "2")},
 	}, nil)
-	r := httptest.NewRequest("GET", "/api/users?tenant=1", nil) // ours to change
+	r := httptest.NewRequest("GET", "/api/users?version=1", nil) // ours to change
 	result, err := rewritehttp.Apply(program, rewrite.AfterLocation, r)
 	fmt.Println(r.URL, result.Changed(), err)
 	// Output:
-	// /users?tenant=7 path|query <nil>
+	// /users?version=2 path|query <nil>
 }
 
 func ExampleMiddleware() {

@@ -20,6 +20,7 @@ import (
 // Clients can still write such a URL in unexpected ways, so a property has to allow for these:
 //
 //   - A letter can be escaped, as in /%61pi, which a rule for /api matches.
+//   - Decoding a path can add a slash, as in /a%2Fb, or give invalid UTF-8.
 //   - A segment can be empty, as in /api//a.
 //   - A host can have a final dot, capitals or a port, or be an address.
 //   - url.ParseQuery can return an error, as for a=%zz and a=1;b=2.

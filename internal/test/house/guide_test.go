@@ -140,7 +140,7 @@ func Example_bytes() {
 
 var shopRules = []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Action: rewrite.DeleteQuery("token")}}
 
-func TestNoTokenPasses(t *testing.T) {
+func TestTokenIsDeleted(t *testing.T) {
 	program, random := rewrite.MustCompile(shopRules, nil), rand.New(rand.NewPCG(1, 2)) // math/rand/v2
 	// URLs are generated from rules, and have to contain a token even if yours are wrong.
 	inputs := append([]rewrite.Rule{{Action: rewrite.DeleteQuery("token")}}, shopRules...)

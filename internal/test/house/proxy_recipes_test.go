@@ -27,6 +27,7 @@ import (
 	"github.com/readdress/readdress/split"
 )
 
+// The recipe for a Unix socket is left out, because it needs another kind of backend.
 func TestTrafficThroughTheStackedRecipes(t *testing.T) {
 	for name, p := range map[string]traffictest.Proxy{"plain": {}, "strict": {Strict: true}, "h2c": {H2C: true}} {
 		p.New = func(t *testing.T, target *url.URL) http.Handler {

@@ -12,7 +12,7 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritetest/rewritegen"
 )
 
-// A property of your own rules: the backend never sees a token. In a test, add
+// A property of your own rules: no parameter named token is left. In a test, add
 // the property to a gopter.Properties and call TestingRun.
 func ExampleCleanURLFor() {
 	rules := []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Action: rewrite.DeleteQuery("token")}}
