@@ -4,6 +4,7 @@ package rewritehttp_test
 
 import (
 	"log"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -79,7 +80,11 @@ func TestRetrierMakesThreeAttemptsBesidesFailedDials(t *testing.T) {
 }
 
 func TestRetrierTellsACrashFromAFailedDial(t *testing.T) {
-	for method, want := range map[string]int32{"GET": 3, "POST": 1} {
+	for _, c := range []struct {
+		method  string
+		header  http.Header
+		crashes int32
+	}{{"GET", nil, 3}, {"POST", nil, 1}, {"POST", http.Header{"Idempotency-Key": {"1"}}, 3}} {
 		var crashes atomic.Int32
 		var proxies []*httputil.ReverseProxy
 		for range 5 {
@@ -92,10 +97,10 @@ func TestRetrierTellsACrashFromAFailedDial(t *testing.T) {
 			require.Empty(t, outcome(proxy, read(t, "GET /"))) // which leaves a connection to reuse
 			proxies = append(proxies, proxy)
 		}
-		r := read(t, method+" /crash")
-		r.Header.Set("Idempotency-Key", "1") // with which net/http dials again even for a POST
-		assert.Equal(t, "502", outcome(retrierOf(t, proxies...), r), method)
-		assert.Equal(t, want, crashes.Load(), method)
+		r := read(t, c.method+" /crash")
+		maps.Copy(r.Header, c.header)
+		assert.Equal(t, "502", outcome(retrierOf(t, proxies...), r), c)
+		assert.Equal(t, c.crashes, crashes.Load(), c)
 	}
 }
 

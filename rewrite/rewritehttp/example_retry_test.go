@@ -56,11 +56,10 @@ func (h *retrier) try(w http.ResponseWriter, r *http.Request, i int, tried []int
 		return shared.ModifyResponse(res)
 	}
 	proxy.ErrorHandler = func(w http.ResponseWriter, out *http.Request, failure error) {
-		neverArrived := isFailedDial(failure) && !wasSent.Load()
-		if !neverArrived {
+		if wasSent.Load() || !isFailedDial(failure) {
 			attemptsLeft--
 		}
-		if hasResponse || attemptsLeft == 0 || !mayRepeat(out, failure, neverArrived) {
+		if hasResponse || attemptsLeft == 0 || !mayRepeat(out, failure) {
 			shared.ErrorHandler(w, out, failure)
 			return
 		}
@@ -75,13 +74,15 @@ func (h *retrier) try(w http.ResponseWriter, r *http.Request, i int, tried []int
 	proxy.ServeHTTP(w, r.WithContext(httptrace.WithClientTrace(r.Context(), trace)))
 }
 
-// mayRepeat reports whether a failed request cannot have been executed, or may be executed twice.
-func mayRepeat(out *http.Request, failure error, neverArrived bool) bool {
+// mayRepeat reports whether a failed request cannot have been executed, or may be executed twice. That holds
+// for any failed dial, because net/http dials again only for a request that the backend has turned away, or
+// that is idempotent, as by its Idempotency-Key.
+func mayRepeat(out *http.Request, failure error) bool {
 	if out.Context().Err() != nil || errors.Is(failure, rewrite.ErrRefused) {
 		return false
 	}
 	onlyReads := (out.Method == http.MethodGet || out.Method == http.MethodHead) && out.Body == nil
-	return neverArrived || onlyReads
+	return onlyReads || isFailedDial(failure)
 }
 
 func isFailedDial(failure error) bool {
