@@ -137,7 +137,7 @@ func (c *proxyCheck) generate(rules []rewrite.Rule) []request {
 	random := rand.New(rand.NewPCG(c.Seed, 0))
 	var requests []request
 	for range c.Requests {
-		u := CleanURLFor(random, rules)
+		u := aimAt(random, rules)
 		if oneIn(random, 3) {
 			u = damage(random, u)
 		}
