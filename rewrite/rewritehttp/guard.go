@@ -32,6 +32,7 @@ import (
 //
 // Prefer [GuardExcept], because Guard cannot know a page's other names, such as /index.php/admin. For
 // that reason, guard a folder and not a file such as /admin/index.html, which is also served as /admin/.
+// A mounted backend that cuts its prefix again even serves /app/app/admin past a Guard for /app/admin.
 //
 // A guard goes on every route to its backend: around a [Mount], behind other rules, and before a pick among
 // backends. It lists the paths that arrive at it. Run those rules in a [Middleware], because a Mount or

@@ -27,7 +27,11 @@ import (
 //
 // If a response has X-Content-Type-Options: nosniff and no Content-Type, and net/http would guess one from
 // its body, it gets */*, which browsers read as no type. Otherwise a file that a user has uploaded could become
-// text/html. If you add nosniff or a default type yourself, add it to the response before you call this function.
+// text/html.
+//
+// If you add nosniff or a default type yourself, add it to the response before you call this function. If a
+// middleware presets the type instead, the header has both values. nginx and Java can then take */*, and
+// browsers still run an upload whose preset type is text/html.
 //
 // [NewProxy] has this function already. A proxy that you build by hand needs it even inside a mount if
 // a backend sets a cookie as it upgrades a connection, since that header passes no writer. If such a proxy
