@@ -27,7 +27,8 @@ import (
 //
 // If a response has X-Content-Type-Options: nosniff and no Content-Type, and net/http would guess one from
 // its body, it gets */*, which browsers read as no type. Otherwise a file that a user has uploaded could become
-// text/html.
+// text/html. Some clients need a real type from the backend: with */*, a browser's XMLHttpRequest.responseXML
+// is null, and Spring's HttpHeaders.setContentType throws.
 //
 // If you add nosniff or a default type yourself, add it to the response before you call this function. If a
 // middleware presets the type instead, the header has both values. nginx and Java can then take */*, and
