@@ -68,14 +68,12 @@ func TestPublishedFigures(t *testing.T) {
 	}{
 		{readme, "regexp", []string{
 			duration(longList, "readdress"), duration(longList, "regexp"), duration(compiling, "readdress"), duration(compiling, "regexp"),
-			fmt.Sprintf("%.0f times", factor("ExpressionLists", "mixed-hit, 100", "regexp", "readdress")),
 		}},
-		{readme, "StripPrefix", []string{span("Mount", "readdress", "StripPrefix", "curl", "browser") + " |"}},
-		{readme, "`NewSingleHostReverseProxy`", []string{span("Load", "readdress", "standard", "64") + " |"}},
-		{readme, "transport and buffers", []string{span("Load", "readdress", "standard-tuned", "64") + ". |"}},
-		{readme, "parameters | `http.ServeMux`", []string{span("Serve", "readdress-http", "ServeMux", ofServeMux...) + " |"}},
-		{readme, "| echo", []string{span("Serve", "readdress-http", "echo", ofAll...) + " |"}},
-		{readme, "round robin", []string{span("Pick", "readdress", "mutex-swrr", "16") + " |"}},
+		{readme, "`http.StripPrefix` is", []string{span("Mount", "readdress", "StripPrefix", "curl", "browser") + " times [as fast as `Mount`]"}},
+		{readme, "`NewSingleHostReverseProxy`", []string{span("Load", "readdress", "standard", "64") + " times the CPU time"}},
+		{readme, "transport and buffers", []string{"ratio is " + span("Load", "readdress", "standard-tuned", "64") + "."}},
+		{readme, "`http.ServeMux` is", []string{span("Serve", "readdress-http", "ServeMux", ofServeMux...) + " times as fast as `routehttp`"}},
+		{readme, "echo framework", []string{span("Serve", "readdress-http", "echo", ofAll...) + " times as fast."}},
 		{readme, "`Clean`", []string{duration(row("Rewriting", "S1-trim-prefix"), "readdress-clean")}},
 		{guide, "RESULTS.md", []string{duration(small, "readdress"), duration(large, "readdress")}},
 	} {

@@ -67,6 +67,23 @@ func TestAnchorsOfTheGuideLeadToThePageOnProxies(t *testing.T) {
 	}
 }
 
+// Releases have these sections, to which others may link.
+func TestAnchorsOutliveTheirSections(t *testing.T) {
+	for page, anchors := range map[string][]string{
+		"README.md":            {"install", "use-it"},
+		"docs/architecture.md": {"more-words-in-the-code"},
+		"docs/gateway.md":      {"buffered-request-bodies"},
+		proxiesPage:            {"guard-a-part-of-a-backend"},
+	} {
+		doc := parseMarkdown(read(t, page))
+		for _, anchor := range anchors {
+			if !doc.anchors[anchor] {
+				t.Errorf("%s lacks the anchor %s", page, anchor)
+			}
+		}
+	}
+}
+
 // parsePages returns all Markdown files of the repository, by name.
 func parsePages(t *testing.T) map[string]document {
 	docs := make(map[string]document)
