@@ -75,7 +75,8 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 //
 // An open path is checked too if the request has the header SCRIPT_NAME, or an X-Script-Name that contains
 // the listed path's last segment, unless that is {$}. A backend can still cut /static from a listed
-// /static/admin/, so set or delete both headers in the proxy's Rewrite.
+// /static/admin/, so set or delete both headers in the proxy's Rewrite, and delete other spellings such as
+// X_Script_Name.
 //
 // Place it as described for [Guard], and never list the prefix of a [Mount] as open. Your own login pages get
 // routes beside the guard, for each host, and are not listed.
