@@ -18,7 +18,8 @@ import (
 // swapping the constructor is often not enough.
 //
 // It copies target, and panics unless that is an http or https URL with a host and without user
-// information. It does not balance, retry or check health. For a canary, pick a backend in a handler,
+// information. It does not balance or check health, and has no retries beyond those of [http.Transport],
+// which can repeat an idempotent request if a reused connection fails. For a canary, pick a backend in a handler,
 // and call that backend's proxy.
 //
 // # The request
