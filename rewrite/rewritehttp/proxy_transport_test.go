@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -41,6 +42,21 @@ func TestProxiesShareTheirConnections(t *testing.T) {
 		connections++
 	}
 	assert.LessOrEqual(t, connections, 2*clients) // one may not be idle yet when the next round begins
+}
+
+func TestOnlyAnIdempotentRequestIsRepeatedIfAReusedConnectionFails(t *testing.T) {
+	for method, want := range map[string]int32{"GET": 2, "POST": 1} {
+		var arrivals atomic.Int32
+		proxy := rewritehttp.NewProxy(backendOf(t, func(_ http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/drop" {
+				arrivals.Add(1)
+				panic(http.ErrAbortHandler)
+			}
+		}))
+		assert.Empty(t, outcome(proxy, read(t, "GET /"))) // which leaves a connection to reuse
+		assert.Equal(t, "502", outcome(proxy, read(t, method+" /drop")), method)
+		assert.Equal(t, want, arrivals.Load(), method)
+	}
 }
 
 func TestNobodyCanChangeTheTransportOfOthers(t *testing.T) {
