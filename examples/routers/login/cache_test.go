@@ -46,14 +46,30 @@ func TestOnlyAnonymousResponsesMayBeShared(t *testing.T) {
 		{"/app/orders?", cookie, "private, no-cache"},
 		{"/app/orders?Hints&Cache-Control=max-age=60", cookie, "private, no-cache, max-age=60"},
 		{"/app/orders?Cache-Control=no-transform&Cache-Control=no-store", cookie, "private, no-cache, no-transform, no-store"},
-		{"/app/static/a?Cache-Control=max-age=60", cookie, "private, max-age=60"},
-		{"/app/static/a?Cache-Control=max-age=60", "", "max-age=60"},
+		{"/app/orders?Cache-Control=Public&Cache-Control=max-age=60,%09PUBLIC+,,x-public", cookie, "private, no-cache, max-age=60, x-public"},
+		{"/app/static/a?Cache-Control=public,max-age=60", cookie, "private, max-age=60"},
+		{"/app/static/a?Cache-Control=public,max-age=60", "", "public,max-age=60"},
 	} {
-		for _, override := range []string{"X-Accel-Expires", "Surrogate-Control", "CDN-Cache-Control"} {
+		for _, override := range []string{"X-Accel-Expires", "Surrogate-Control", "CDN-Cache-Control", "cloudflare-cdn-cache-control"} {
 			header, _ := fetch(t, front.URL+c.target+"&"+override+"=60", c.cookie)
 			assert.Equal(t, []string{c.want}, header["Cache-Control"], c.target)
 			assert.Equal(t, c.cookie == "", header.Get(override) != "", "%s of %s", override, c.target)
 		}
+	}
+}
+
+func TestTheLoginsOwnResponsesAreNotStored(t *testing.T) {
+	h := inFrontOf(t, cacheable)
+	cookie := cookieOf(t, ask(h, "POST /login", credentials))
+	for name, w := range map[string]*httptest.ResponseRecorder{
+		"the redirect to the form": ask(h, "GET /app/report.pdf", ""),
+		"the form":                 ask(h, "GET /login", ""),
+		"the page of a user":       ask(h, "GET /login", "", cookie),
+		"a wrong password":         ask(h, "POST /login", "user=ann"),
+		"a login":                  ask(h, "POST /login", credentials),
+		"a logout":                 ask(h, "POST /logout", "", cookie),
+	} {
+		assert.Contains(t, w.Result().Header["Cache-Control"], "no-store", name)
 	}
 }
 
@@ -76,10 +92,36 @@ server {
 	location / { proxy_pass %s; proxy_cache pages; proxy_ignore_headers Vary; add_header Cached $upstream_cache_status; }
 }
 `, t.TempDir(), cache, front.URL), nginx)
+	checkCache(t, cache, cookie)
+}
 
+func TestAppsHAProxyCachesNoPageOfAUser(t *testing.T) {
+	haproxy, cache := live.FindApp(t, "haproxy", "haproxy"), live.ReserveAddr(t)
+	h := inFrontOf(t, cacheable)
+	front, cookie := httptest.NewServer(h), cookieOf(t, ask(h, "POST /login", credentials))
+	defer front.Close()
+	live.Start(t, cache, t.TempDir(), fmt.Sprintf(`global
+	maxconn 64
+cache pages
+	total-max-size 4
+listen front
+	mode http
+	bind %s
+	http-request cache-use pages
+	http-response del-header Vary
+	http-response cache-store pages
+	http-response set-header Cached HIT if { res.cache_hit }
+	server login %s
+`, cache, front.Listener.Addr()), haproxy, "-db", "-f", "%s")
+	checkCache(t, cache, cookie)
+}
+
+// checkCache asks the cache at an address for each page, first as a user and then anonymously.
+func checkCache(t *testing.T, cache, cookie string) {
 	for _, query := range []string{
 		"?Cache-Control=max-age=60", "?Cache-Control=public,s-maxage=60", "?X-Accel-Expires=60",
 		"?Hints&Cache-Control=max-age=60", "?Hints&X-Accel-Expires=60",
+		"?Hints&Cache-Control=public,max-age=60", "?Cache-Control=max-age=60&Cache-Control=PUBLIC",
 	} {
 		for _, path := range []string{"/app/orders", "/app/"} {
 			_, body := fetch(t, "http://"+cache+path+query, cookie)

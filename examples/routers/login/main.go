@@ -96,12 +96,17 @@ func (l *formLogin) require(next http.Handler) http.Handler {
 		case l.user(r) != "":
 			next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), guardedKey{}, true)))
 		case r.Method == http.MethodGet || r.Method == http.MethodHead:
+			forbidStoring(w)
 			http.Redirect(w, r, "/login?next="+url.QueryEscape(r.RequestURI), http.StatusSeeOther)
 		default: // a script would follow the redirect, and take the form's 200 for success
 			http.Error(w, "log in at /login, and send this request again", http.StatusForbidden)
 		}
 	})
 }
+
+// forbidStoring is for the login's own responses, which depend on the session. A cache would show one
+// user's name to others, or send those who have logged in back to the form.
+func forbidStoring(w http.ResponseWriter) { w.Header().Set("Cache-Control", "no-store") }
 
 // guardedKey marks the context of a request that has passed the check.
 type guardedKey struct{}
@@ -117,10 +122,12 @@ var page = template.Must(template.New("").Parse(`<!doctype html><title>Login</ti
 </form>{{end}}`))
 
 func (l *formLogin) showForm(w http.ResponseWriter, r *http.Request) {
+	forbidStoring(w)
 	page.Execute(w, map[string]any{"User": l.user(r)})
 }
 
 func (l *formLogin) logIn(w http.ResponseWriter, r *http.Request) {
+	forbidStoring(w)
 	r.Body = http.MaxBytesReader(w, r.Body, 16<<10)
 	user := r.PostFormValue("user")
 	if !l.isValid(user, r.PostFormValue("password")) {
@@ -148,6 +155,7 @@ func returnAddress(next string) string {
 }
 
 func (l *formLogin) logOut(w http.ResponseWriter, r *http.Request) {
+	forbidStoring(w)
 	err := l.sessions.Destroy(r.Context())
 	if err != nil {
 		l.sessions.ErrorFunc(w, r, err)
@@ -200,13 +208,23 @@ func (w privateHints) WriteHeader(status int) {
 func (w privateHints) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // restrictCaching keeps a cache in front of this proxy from giving a user's page to others. The backend's
-// own directives, such as no-store, stay. The headers that caches obey instead of Cache-Control are deleted.
+// own directives, such as no-store, stay. Only public is dropped, because HAProxy lets it override private.
 func restrictCaching(header http.Header, directives string) {
-	all := append([]string{directives}, header["Cache-Control"]...)
-	header.Set("Cache-Control", strings.Join(all, ", "))
-	header.Del("X-Accel-Expires")
-	header.Del("Surrogate-Control")
-	header.Del("CDN-Cache-Control")
+	kept := []string{directives}
+	for directive := range strings.SplitSeq(strings.Join(header["Cache-Control"], ","), ",") {
+		directive = strings.TrimSpace(directive)
+		if directive != "" && !strings.EqualFold(directive, "public") {
+			kept = append(kept, directive)
+		}
+	}
+	header.Set("Cache-Control", strings.Join(kept, ", "))
+	maps.DeleteFunc(header, overridesCacheControl)
+}
+
+// overridesCacheControl reports whether some caches obey this header instead, as with CDN-Cache-Control.
+func overridesCacheControl(name string, _ []string) bool {
+	name = strings.ToLower(name)
+	return name == "x-accel-expires" || name == "surrogate-control" || strings.HasSuffix(name, "-cache-control")
 }
 
 // claims are the headers from which a backend may take the user or the page. Add those that yours believes.
