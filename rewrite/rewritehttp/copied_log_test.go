@@ -12,10 +12,12 @@ import (
 	"net/http/httputil"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -24,6 +26,41 @@ func TestTrafficThroughTheAccessLog(t *testing.T) {
 		proxy.Transport = loggedTransport{proxy.Transport}
 		return logAccess(log.New(io.Discard, "", 0), rewritehttp.Mount("/app", proxy))
 	})
+}
+
+// A routersWriter has what gin expects of a writer. Like gin, it does not follow Unwrap.
+type routersWriter interface {
+	http.ResponseWriter
+	http.Flusher
+	http.Hijacker
+	CloseNotify() <-chan bool
+}
+
+func TestTrafficThroughARouterInsideTheAccessLog(t *testing.T) {
+	runTraffic(t, func(_ *testing.T, proxy *httputil.ReverseProxy) http.Handler {
+		app := rewritehttp.Mount("/app", proxy)
+		return logAccess(log.New(io.Discard, "", 0), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			app.ServeHTTP(struct{ routersWriter }{w.(routersWriter)}, r)
+		}))
+	})
+}
+
+func TestAStreamInsideTheAccessLogLearnsThatItsClientHasLeft(t *testing.T) {
+	logged, logging := io.Pipe()
+	front := serve(t, logAccess(log.New(logging, "", 0), http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.(routersWriter).Flush()
+		<-w.(routersWriter).CloseNotify()
+		assert.Eventually(t, func() bool {
+			io.WriteString(w, "data: 1\n\n")
+			return http.NewResponseController(w).Flush() != nil
+		}, live.Patience, time.Millisecond)
+	})))
+	res, err := http.Get("http://" + front)
+	require.NoError(t, err)
+	res.Body.Close()
+	line, err := bufio.NewReader(logged).ReadString('\n')
+	require.NoError(t, err)
+	assert.Contains(t, line, "status=200 broken=false")
 }
 
 func TestAccessLogHasALineForEveryOutcome(t *testing.T) {
@@ -71,6 +108,12 @@ func TestAccessLogHasNoStatusThatWasNotSent(t *testing.T) {
 	get(func(w http.ResponseWriter, _ *http.Request) {
 		io.WriteString(w, "half")
 		http.Error(w, "too late", http.StatusInternalServerError)
+	})
+	assert.Contains(t, lines.String(), "status=200 broken=false")
+	lines.Reset()
+	get(func(w http.ResponseWriter, _ *http.Request) {
+		w.(http.Flusher).Flush()
+		w.WriteHeader(http.StatusInternalServerError)
 	})
 	assert.Contains(t, lines.String(), "status=200 broken=false")
 	assert.Panics(t, func() { get(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }) })

@@ -1,10 +1,12 @@
 package rewritehttp_test
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"fmt"
 	"log"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -20,7 +22,7 @@ import (
 // every reader of the log may know those.
 func logAccess(logger *log.Logger, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		a, isBroken := &access{ResponseWriter: w}, true
+		a, isBroken := &access{ResponseWriter: w, request: r.Context()}, true
 		defer func() { // a proxy panics if its backend or its client leaves during the response
 			logger.Printf("method=%q host=%q url=%q backend=%q status=%d broken=%t",
 				r.Method, r.Host, r.RequestURI, a.backend, a.status, isBroken)
@@ -34,6 +36,7 @@ func logAccess(logger *log.Logger, next http.Handler) http.Handler {
 // An access is the writer of one response, and collects its line of the log.
 type access struct {
 	http.ResponseWriter
+	request       context.Context
 	status        int    // 0 until a final one is written
 	backend       string // the last one that was tried, if any
 	backendStatus int
@@ -53,9 +56,28 @@ func (a *access) Write(data []byte) (int, error) {
 	return a.ResponseWriter.Write(data)
 }
 
-// Unwrap lets the proxy flush events and take over WebSockets. Your own handlers inside logAccess have
-// to use http.ResponseController for that too.
+// Unwrap serves http.ResponseController. gin and chi's Compress do not follow it, so their events and
+// WebSockets need the methods below.
 func (a *access) Unwrap() http.ResponseWriter { return a.ResponseWriter }
+
+func (a *access) Flush() { _ = a.FlushError() }
+
+// FlushError lets http.ResponseController report that the client has left, which Flush would hide.
+func (a *access) FlushError() error {
+	a.status = cmp.Or(a.status, http.StatusOK)
+	return http.NewResponseController(a.ResponseWriter).Flush()
+}
+
+func (a *access) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	return http.NewResponseController(a.ResponseWriter).Hijack()
+}
+
+// CloseNotify is for gin, whose Stream panics without it.
+func (a *access) CloseNotify() <-chan bool {
+	closed := make(chan bool, 1)
+	context.AfterFunc(a.request, func() { closed <- true })
+	return closed
+}
 
 // A loggedTransport tells logAccess the URL that the backend is asked for.
 type loggedTransport struct{ next http.RoundTripper }
