@@ -4,6 +4,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -16,6 +17,7 @@ import (
 	"net/url"
 	"os"
 	"os/signal"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -89,13 +91,12 @@ func mergingChangesRoute(routes *route.Table[*service], r *http.Request, found *
 
 // load replaces the table, unless the file has an error.
 func load(name string) error {
-	file, err := os.Open(name)
+	text, err := os.ReadFile(name)
 	if err != nil {
 		return err
 	}
-	defer file.Close()
 	var services []service
-	decoder := yaml.NewDecoder(file)
+	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	decoder.KnownFields(true)
 	err = decoder.Decode(&services)
 	if err != nil {
@@ -105,6 +106,9 @@ func load(name string) error {
 	_ = decoder.Decode(&rest) // it stays nil at the end of the file
 	if rest != nil {
 		log.Printf("%s: the routes after --- are ignored: remove that line", name)
+	}
+	for _, warning := range warningsOfWeights(text) {
+		log.Printf("%s: %s", name, warning)
 	}
 	var routes []route.Route[*service]
 	for i := range services {
@@ -129,6 +133,25 @@ func load(name string) error {
 	checkHealth(t)
 	table.Store(t)
 	return nil
+}
+
+// warningsOfWeights finds the weights that package yaml changes in silence: it reads 0.5 as 0, and 010 as 8.
+func warningsOfWeights(text []byte) (warnings []string) {
+	var services []struct{ Backends []struct{ Weight yaml.Node } }
+	_ = yaml.Unmarshal(text, &services) // load reports the errors
+	for _, s := range services {
+		for _, b := range s.Backends {
+			spelling := cmp.Or(b.Weight.Alias, &b.Weight).Value
+			written, err := strconv.ParseFloat(strings.ReplaceAll(spelling, "_", ""), 64)
+			var read uint32
+			err = errors.Join(err, b.Weight.Decode(&read))
+			if err == nil && written != float64(read) {
+				const format = "line %d: the weight %s counts as %d: write a whole number without a leading zero"
+				warnings = append(warnings, fmt.Sprintf(format, b.Weight.Line, spelling, read))
+			}
+		}
+	}
+	return warnings
 }
 
 // inheritPickers gives each route the picker of the old one with the same pattern and conditions. If every
