@@ -1,10 +1,12 @@
 package traffictest
 
 import (
+	"bufio"
 	"bytes"
 	"fmt"
 	"hash/crc32"
 	"io"
+	"net"
 	"net/http"
 	"strings"
 	"time"
@@ -21,11 +23,15 @@ var table = []struct {
 	{"refused URL", refusedURL, nil},
 	{"HEAD", head, nil},
 	{"large and chunked uploads", uploads, nil},
+	{"slow upload that is ignored", ignoredUpload, isHTTP1},
+	{"download that breaks off", brokenDownload, nil},
 	{"100-continue", expectContinue, nil},
+	{"X-Forwarded-For of a client", forwardedFor, nil},
+	{"Authorization and cookies", credentials, nil},
 	{"redirect and cookie", redirectAndCookie, nil},
 	{"nosniff", nosniff, nil},
-	{"WebSocket", webSocket, canUpgrade},
-	{"declined upgrade with a body", declinedUpgrade, canUpgrade},
+	{"WebSocket", webSocket, isHTTP1},
+	{"declined upgrade with a body", declinedUpgrade, isHTTP1},
 	{"events", events, nil},
 	{"trailers", trailers, nil},
 	{"server ends a stream first", serverEndsFirst, isFullDuplex},
@@ -33,8 +39,8 @@ var table = []struct {
 	{"dead backend", deadBackend, nil},
 }
 
-// HTTP/2 has no Upgrade header.
-func canUpgrade(r *rig) bool { return !r.http2 && !r.proxy.H2C }
+// HTTP/2 has neither an Upgrade header nor chunks.
+func isHTTP1(r *rig) bool { return !r.http2 && !r.proxy.H2C }
 
 // In HTTP/1, the server of net/http waits for the request's body before it answers.
 func isFullDuplex(r *rig) bool { return r.http2 }
@@ -86,6 +92,55 @@ func uploads(r *rig) {
 	}
 }
 
+// Many clients read only once they have sent everything. If the proxy closes the connection after the
+// backend's early answer, they get a failed write instead of that answer.
+func ignoredUpload(r *rig) {
+	answered := make(chan struct{})
+	r.serveRaw(func(conn net.Conn, rest io.Reader) {
+		io.WriteString(conn, "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nenough")
+		close(answered)
+		io.Copy(io.Discard, rest)
+	})
+	conn := r.dial()
+	write := func(text string) {
+		_, err := io.WriteString(conn, text)
+		r.must(err)
+	}
+	const chunk = "6\r\na book\r\n"
+	write("POST /app/file HTTP/1.1\r\nHost: shop.example\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk)
+	select {
+	case <-answered:
+	case <-r.ctx.Done():
+	}
+	for range 10 {
+		time.Sleep(20 * time.Millisecond)
+		write(chunk)
+	}
+	write("0\r\n\r\n")
+	res, err := http.ReadResponse(bufio.NewReader(conn), nil)
+	r.must(err)
+	r.expect(res, http.StatusOK, "enough")
+}
+
+// The response has no length, so the client relies on the proxy not to mark its end.
+func brokenDownload(r *rig) {
+	received := make(chan struct{})
+	r.serve(func(w http.ResponseWriter, _ *http.Request) {
+		flush(w, "half")
+		<-received
+		panic(http.ErrAbortHandler)
+	})
+	res := r.get("/app/file")
+	r.expectNext(res, "half")
+	close(received)
+	rest, err := io.ReadAll(res.Body)
+	r.must(r.ctx.Err())
+	r.equal("the rest", string(rest), "")
+	if err == nil {
+		r.Error("the download looks complete")
+	}
+}
+
 // The client sends nothing until it gets the 100, which must not hide the final status.
 func expectContinue(r *rig) {
 	r.serve(func(w http.ResponseWriter, req *http.Request) {
@@ -100,6 +155,28 @@ func expectContinue(r *rig) {
 	waiting := http.Header{"Expect": {"100-continue"}}
 	r.expect(r.send("PUT", "/app/file", waiting, strings.NewReader("a book")), http.StatusInsufficientStorage, "a book")
 	r.expect(r.send("PUT", "/app/locked", waiting, strings.NewReader("a book")), http.StatusLocked, "")
+}
+
+// The client is no balancer, whichever protocol it claims.
+func forwardedFor(r *rig) {
+	r.serve(func(w http.ResponseWriter, req *http.Request) { fmt.Fprint(w, req.Header["X-Forwarded-For"]) })
+	loopback, _, _ := net.SplitHostPort(r.front)
+	for _, proto := range []string{"http", "https"} {
+		forged := http.Header{"X-Forwarded-For": {"192.0.2.1"}, "X-Forwarded-Proto": {proto}}
+		r.expect(r.send("GET", "/app/cart", forged, nil), http.StatusOK, "["+loopback+"]")
+	}
+}
+
+func credentials(r *rig) {
+	const token, cookies = "Bearer a.b-c", `id=1; cart={"a": 1}` // net/http cannot parse the second
+	r.serve(func(w http.ResponseWriter, req *http.Request) {
+		w.Header()["Set-Cookie"] = []string{"a=1", "b=2"}
+		fmt.Fprint(w, req.Header["Authorization"], req.Header["Cookie"])
+	})
+	res := r.send("GET", "/app/cart", http.Header{"Authorization": {token}, "Cookie": {cookies}}, nil)
+	r.expect(res, http.StatusOK, "["+token+"] ["+cookies+"]")
+	r.equal("the new cookies", fmt.Sprintf("%q", res.Header["Set-Cookie"]), `["a=1" "b=2"]`)
+	r.expect(r.get("/app/cart"), http.StatusOK, "[] []") // the proxy has kept none for the next request
 }
 
 func redirectAndCookie(r *rig) {
@@ -132,15 +209,9 @@ var upgrade = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"websocket"}}
 // The backend returns one message, and then ends the tunnel.
 func webSocket(r *rig) {
 	const message = "ping"
-	r.serve(func(w http.ResponseWriter, _ *http.Request) {
-		conn, buffered, err := http.NewResponseController(w).Hijack()
-		if err != nil {
-			r.Error(err)
-			return
-		}
-		defer conn.Close()
+	r.serveRaw(func(conn net.Conn, rest io.Reader) {
 		io.WriteString(conn, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSet-Cookie: id=1; Path=/\r\n\r\n")
-		io.CopyN(conn, buffered, int64(len(message)))
+		io.CopyN(conn, rest, int64(len(message)))
 	})
 	res := r.send("GET", "/app/socket", upgrade, nil)
 	r.equal("the cookie", res.Header.Get("Set-Cookie"), "id=1; Path=/app")

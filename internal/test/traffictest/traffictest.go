@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -68,6 +69,19 @@ func (r *rig) serve(backend http.HandlerFunc) {
 	}))
 }
 
+// serveRaw is like serve for a backend that takes over its connection. rest is what follows the request's header.
+func (r *rig) serveRaw(backend func(conn net.Conn, rest io.Reader)) {
+	r.serve(func(w http.ResponseWriter, _ *http.Request) {
+		conn, buffered, err := http.NewResponseController(w).Hijack()
+		if err != nil {
+			r.Error(err)
+			return
+		}
+		defer conn.Close()
+		backend(conn, buffered)
+	})
+}
+
 func (r *rig) proxyTo(address string) {
 	r.front = r.listen(r.http2, r.proxy.New(r.T, &url.URL{Scheme: "http", Host: address}).ServeHTTP)
 	r.client = &http.Transport{Protocols: Protocols(r.http2), ExpectContinueTimeout: 2 * live.Patience}
@@ -80,6 +94,15 @@ func (r *rig) listen(http2 bool, h http.HandlerFunc) (address string) {
 	server.Start()
 	r.Cleanup(func() { server.Config.Close() }) // server.Close would wait for a handler that hangs
 	return server.Listener.Addr().String()
+}
+
+// dial connects to the proxy, until the client leaves.
+func (r *rig) dial() net.Conn {
+	r.Helper()
+	conn, err := net.Dial("tcp", r.front)
+	r.must(err)
+	context.AfterFunc(r.ctx, func() { conn.Close() })
+	return conn
 }
 
 // send returns once the header of the response has arrived.
