@@ -19,17 +19,23 @@ func expressionList(n int) []rewrite.Rule {
 	return rules
 }
 
+// About one URL in 500 reaches a rule in the middle of the list, so 4,000 miss some rule for one seed in 80.
+// They miss four, or 16,000 miss any, for about one seed in a billion.
 func TestURLsReachEveryRuleOfALongList(t *testing.T) {
 	r, rules, reached := testseed.Rand(t, 67, 3), expressionList(100), map[int]bool{}
 	p := rewrite.MustCompile(rules, nil)
-	for range 4000 {
-		u := rewritetest.CleanURLFor(r, rules)
-		if _, index, _ := p.ApplyIndex(rewrite.AfterLocation, &u, nil); index >= 0 {
-			reached[index] = true
+	tried := 0
+	for _, goal := range []struct{ urls, rules int }{{4000, len(rules) - 3}, {16_000, len(rules)}} {
+		for ; tried < goal.urls && len(reached) < goal.rules; tried++ {
+			u := rewritetest.CleanURLFor(r, rules)
+			_, index, _ := p.ApplyIndex(rewrite.AfterLocation, &u, nil)
+			if index >= 0 {
+				reached[index] = true
+			}
 		}
-	}
-	if len(reached) < len(rules) {
-		t.Errorf("%d of %d rules were reached", len(reached), len(rules))
+		if len(reached) < goal.rules {
+			t.Fatalf("%d URLs have reached %d of %d rules", tried, len(reached), len(rules))
+		}
 	}
 }
 
