@@ -22,6 +22,10 @@ import (
 // which can repeat an idempotent request if a reused connection fails. For a canary, pick a backend in a handler,
 // and call that backend's proxy.
 //
+// With Go 1.26, a chunked upload can lose 256 KB without an error if the backend begins its answer while an
+// HTTP/1.1 client is still sending. Build with Go 1.27, where that loss is never silent, and see
+// [incomplete bodies] for a remedy.
+//
 // # The request
 //
 // The request is sent as by [SetUpstream]: it gets target's path and query in front of its own, and keeps
@@ -123,6 +127,7 @@ import (
 // nothing. To change a setting of the connections, set Transport to a NewProxyTransport of your own.
 //
 // [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
+// [incomplete bodies]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#incomplete-bodies
 func NewProxy(target *url.URL) *httputil.ReverseProxy {
 	if fault := faultOfTarget(target); fault != "" {
 		panic("rewritehttp: NewProxy: " + fault) // without the target, which may hold a password

@@ -22,7 +22,8 @@ import (
 //   - It gives a backend one second to refuse an upload with "Expect: 100-continue" before the body is sent.
 //
 // The proxies of [NewProxy] share one already. Make your own to change a setting, and then use it for
-// all your proxies and across reloads, because each has its own idle connections.
+// all your proxies and across reloads, because each has its own idle connections. A ServerName in
+// TLSClientConfig applies to every backend, though, so make one transport for each such name.
 func NewProxyTransport() *http.Transport {
 	return &http.Transport{
 		DialContext:           (&net.Dialer{Timeout: 10 * time.Second}).DialContext,

@@ -80,7 +80,7 @@ func TestManualBlocks(t *testing.T) {
 		"internal/test/house/proxy_migration_test.go", "internal/test/house/architecture_test.go", "internal/test/mounttest/webdav.go",
 		"route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go", "route/routehttp/example_openapi_test.go",
 		"examples/proxy/main.go", "examples/routers/login/main.go", "internal/test/house/login_guide_test.go", "internal/test/house/proxy_recipes_test.go",
-		"examples/config/example_test.go",
+		"examples/config/example_test.go", "internal/test/house/proxy_bodies_test.go", "examples/routers/bodies_test.go",
 	} {
 		sources.WriteString(read(t, name))
 	}

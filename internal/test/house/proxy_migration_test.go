@@ -4,6 +4,7 @@ package house_test
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"net"
 	"net/http"
@@ -127,6 +128,23 @@ func TestAnAssignedHostBecomesARule(t *testing.T) {
 		assert.Equal(t, target.Host, header.Get("Seen-Host"), i)
 		assert.Equal(t, row.prefix, header.Get("Seen-Prefix"), i)
 		assert.Equal(t, "http://example.com/app/login", header.Get("Location"), i)
+	}
+}
+
+func TestServerNameAppliesToEveryBackendOfATransport(t *testing.T) {
+	roots, first := x509.NewCertPool(), new(httputil.ReverseProxy)
+	adjustTransport(first, roots)
+	first.Transport.(*http.Transport).TLSClientConfig.ServerName = "shop.example.com"
+	for range 2 {
+		backend := answering(t, func(r *http.Request) string { return r.TLS.ServerName })
+		backend.StartTLS()
+		roots.AddCert(backend.Certificate())
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "https", Host: backend.Listener.Addr().String()})
+		proxy.Transport = first.Transport
+		assert.Equal(t, "shop.example.com", get(proxy, "http://blog.example.com/").Body.String())
+
+		adjustTransport(proxy, roots)
+		assert.Empty(t, get(proxy, "http://blog.example.com/").Body.String(), "an address has no name")
 	}
 }
 

@@ -27,7 +27,8 @@ import (
 	"github.com/readdress/readdress/split"
 )
 
-// The recipe for a Unix socket is left out, because it needs another kind of backend.
+// The recipe for a Unix socket is left out, because it needs another kind of backend. So is that for
+// early answers, which is only for some routes, and fails the row of the ignored upload.
 func TestTrafficThroughTheStackedRecipes(t *testing.T) {
 	for name, p := range map[string]traffictest.Proxy{"plain": {}, "strict": {Strict: true}, "h2c": {H2C: true}} {
 		p.New = func(t *testing.T, target *url.URL) http.Handler {
