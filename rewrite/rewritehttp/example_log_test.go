@@ -22,24 +22,23 @@ import (
 // every reader of the log may know those.
 func logAccess(logger *log.Logger, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		a, isBroken := &access{ResponseWriter: w, request: r.Context()}, true
+		a, isBroken := &access{ResponseWriter: w, request: r}, true
 		defer func() { // a proxy panics if its backend or its client leaves during the response
 			logger.Printf("method=%q host=%q url=%q backend=%q status=%d broken=%t",
 				r.Method, r.Host, r.RequestURI, a.backend, a.status, isBroken)
 		}()
 		next.ServeHTTP(a, r.WithContext(context.WithValue(r.Context(), accessKey{}, a)))
 		isBroken = false
-		a.status = cmp.Or(a.status, a.backendStatus, http.StatusOK) // a proxy sends a 101 without WriteHeader
+		a.status = cmp.Or(a.status, http.StatusOK)
 	})
 }
 
 // An access is the writer of one response, and collects its line of the log.
 type access struct {
 	http.ResponseWriter
-	request       context.Context
-	status        int    // 0 until a final one is written
-	backend       string // the last one that was tried, if any
-	backendStatus int
+	request *http.Request
+	status  int    // 0 until a final one is written
+	backend string // the last one that was tried, if any
 }
 
 type accessKey struct{}
@@ -69,13 +68,17 @@ func (a *access) FlushError() error {
 }
 
 func (a *access) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	return http.NewResponseController(a.ResponseWriter).Hijack()
+	conn, buffered, err := http.NewResponseController(a.ResponseWriter).Hijack()
+	if err == nil && a.request.Header.Get("Upgrade") != "" { // the 101 is written to conn, where we cannot see it
+		a.status = cmp.Or(a.status, http.StatusSwitchingProtocols)
+	}
+	return conn, buffered, err
 }
 
 // CloseNotify is for gin, whose Stream panics without it.
 func (a *access) CloseNotify() <-chan bool {
 	closed := make(chan bool, 1)
-	context.AfterFunc(a.request, func() { closed <- true })
+	context.AfterFunc(a.request.Context(), func() { closed <- true })
 	return closed
 }
 
@@ -84,15 +87,10 @@ type loggedTransport struct{ next http.RoundTripper }
 
 func (t loggedTransport) RoundTrip(out *http.Request) (*http.Response, error) {
 	a, ok := out.Context().Value(accessKey{}).(*access)
-	if !ok || out.Context().Err() != nil { // a refused request is canceled, and will not be sent
-		return t.next.RoundTrip(out)
+	if ok && out.Context().Err() == nil { // a refused request is canceled, and will not be sent
+		a.backend = out.URL.String()
 	}
-	a.backend = out.URL.String()
-	res, err := t.next.RoundTrip(out)
-	if err == nil {
-		a.backendStatus = res.StatusCode
-	}
-	return res, err
+	return t.next.RoundTrip(out)
 }
 
 // An access log with the client's URL and the backend's.
