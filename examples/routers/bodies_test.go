@@ -46,13 +46,14 @@ func ginWithOwnRecovery() *gin.Engine {
 	router.Use(func(c *gin.Context) {
 		defer func() {
 			failure := recover()
-			if failure == http.ErrAbortHandler {
+			if failure == nil {
+				return
+			}
+			if failure == http.ErrAbortHandler || c.Writer.Written() {
 				panic(failure)
 			}
-			if failure != nil {
-				log.Printf("panic: %v\n%s", failure, debug.Stack())
-				c.AbortWithStatus(http.StatusInternalServerError)
-			}
+			log.Printf("panic: %v\n%s", failure, debug.Stack())
+			c.AbortWithStatus(http.StatusInternalServerError)
 		}()
 		c.Next()
 	})
@@ -78,6 +79,20 @@ func TestRemediesForABrokenDownloadInsideGin(t *testing.T) {
 		_, _, err := download(t, c.router, "/file")
 		assert.Equal(t, c.want, err, name)
 	}
+}
+
+func TestTheRecoveryForGinBreaksOffWhatItCannotAnswer(t *testing.T) {
+	gin.SetMode(gin.ReleaseMode)
+	router := ginWithOwnRecovery()
+	router.GET("/aborted", func(*gin.Context) { panic(http.ErrAbortHandler) })
+	router.GET("/begun", func(c *gin.Context) {
+		c.Writer.Flush()
+		panic("the handler has failed")
+	})
+	_, err := http.Get("http://" + serve(t, router) + "/aborted")
+	assert.ErrorIs(t, err, io.EOF)
+	_, _, err = download(t, router, "/begun")
+	assert.Equal(t, io.ErrUnexpectedEOF, err)
 }
 
 func TestARecoveryOfGinHasToAbort(t *testing.T) {

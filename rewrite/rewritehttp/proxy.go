@@ -22,9 +22,9 @@ import (
 // which can repeat an idempotent request if a reused connection fails. For a canary, pick a backend in a handler,
 // and call that backend's proxy.
 //
-// With Go 1.26, a chunked upload can lose 256 KB without an error if the backend begins its answer while an
-// HTTP/1.1 client is still sending. Build with Go 1.27, where that loss is never silent, and see
-// [incomplete bodies] for a remedy.
+// With Go 1.26, a chunked upload can lose up to 256 KB without an error if the backend begins its answer
+// while an HTTP/1.1 client is still sending. Build with Go 1.27, where that loss is never silent, and
+// see [incomplete bodies] for a remedy.
 //
 // # The request
 //
