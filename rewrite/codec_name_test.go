@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -44,4 +46,12 @@ func TestNewActionErrors(t *testing.T) {
 		require.ErrorContains(t, err, want)
 		require.Zero(t, action)
 	}
+}
+
+func TestNewActionKeepsNoEmptyListOfArguments(t *testing.T) {
+	fields := []string{"drop_query"}
+	action, err := rewrite.NewAction(fields[0], fields[1:]...)
+	assert.NoError(t, err)
+	assert.Equal(t, rewrite.DropQuery(), action)
+	assert.Nil(t, action.Args())
 }

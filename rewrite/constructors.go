@@ -2,12 +2,10 @@ package rewrite
 
 // The constructors of actions.
 
-import (
-	"slices"
-	"strconv"
-)
+import "strconv"
 
-func newAction(op Op, args ...string) Action { return Action{op, slices.Clone(args)} }
+// newAction copies args. An empty list becomes nil, so that equal actions are deeply equal too.
+func newAction(op Op, args ...string) Action { return Action{op, append([]string(nil), args...)} }
 
 // SetHost replaces the host and port with host[:port].
 func SetHost(host string) Action { return newAction(OpSetHost, host) }
