@@ -31,7 +31,7 @@ type builder struct {
 	templates map[uint32]string  // becomes index.templates
 	crowds    map[crowd][]string // the forms of each
 	pending   []pendingRoute
-	slips     []pathSlip
+	slips     []routeSlip
 
 	lastHost string // the host of the previous route, which the next often repeats
 	lastID   uint32
@@ -88,6 +88,7 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 		b.pending = append(b.pending, pr)
 		if b.compile { // Order builds no table to lint
 			b.noteSlip(pr.route, p)
+			b.noteMethods(pr.route, w.Methods)
 		}
 	}
 }

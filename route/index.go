@@ -43,7 +43,7 @@ type index struct {
 	duplicates []duplicate       // sorted by loser
 	priorities []int             // by record; nil if all are 0
 	templates  map[uint32]string // by route: its template with the names of the parameters
-	slips      []pathSlip
+	slips      []routeSlip
 
 	seed     uint64    // of all hashes
 	budget   int64     // Options.Regexp.Budget, or its default

@@ -19,7 +19,8 @@ import (
 //     /search\?q= (the query is not part of the path);
 //   - literal paths written as patterns, such as the Prefixes /assets/*, /users/{id} and
 //     /users/[0-9]+, which match only that very text;
-//   - templates and expressions in the syntax of other routers, such as /users/:id and /admin*.
+//   - templates and expressions in the syntax of other routers, such as /users/:id and /admin*;
+//   - a standard method that a route lists only in the wrong case, such as get.
 //
 // An Exact path with a colon or a star, such as /CSS/:hover, is reported although it may be a real
 // address. So is a template that ends in a star.
@@ -33,7 +34,7 @@ func (t *Table[T]) Lint() RouteErrors {
 	x := &t.index
 	var found RouteErrors
 	for _, s := range x.slips {
-		found = append(found, &RouteError{int(s.route), "Pattern.Path", new(s.finding)})
+		found = append(found, &RouteError{int(s.route), s.field, new(s.finding)})
 	}
 	reasons := make([]string, len(x.exprs))
 	for i := range x.exprs {
@@ -53,11 +54,12 @@ func (t *Table[T]) Lint() RouteErrors {
 	return found
 }
 
-// A pathSlip is a Lint finding that is recorded while the table is built, because it depends on
-// the path as the user wrote it. The table keeps only the canonical path, in which a mistaken "{"
+// A routeSlip is a Lint finding that is recorded while the table is built, because it depends on
+// the route as the user wrote it. The table keeps only the canonical path, in which a mistaken "{"
 // looks the same as a deliberate %7B.
-type pathSlip struct {
+type routeSlip struct {
 	route   uint32
+	field   string
 	finding slip.Finding
 }
 
@@ -70,6 +72,9 @@ func (b *builder) noteSlip(route uint32, p *Pattern) {
 	fixed := p.Path[:max(strings.IndexAny(p.Path, `^$|([\*+:{`), 0)]
 	cause := "this type of path is literal text"
 	inManifest := fmt.Sprintf("write the prefix %s", quote(fixed[:strings.LastIndexByte(fixed, '/')+1]))
+	if sign != slip.FinalWildcard {
+		inManifest += " if everything below that should match"
+	}
 	if p.Type == Template {
 		cause = "text outside braces is literal"
 	} else if p.Type.isRegex() {
@@ -85,7 +90,25 @@ func (b *builder) noteSlip(route uint32, p *Pattern) {
 	} else if p.Type == Template && sign == slip.FinalWildcard {
 		finding = mayBeLiteral(" matches only paths that end in a star")
 	}
-	b.slips = append(b.slips, pathSlip{route, finding})
+	b.slips = append(b.slips, routeSlip{route, "Pattern.Path", finding})
+}
+
+var standardMethods = [...]string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "CONNECT", "TRACE"}
+
+// noteMethods keeps a finding of Lint for each standard method that is listed only in the wrong case.
+func (b *builder) noteMethods(route uint32, methods []string) {
+	for _, standard := range standardMethods {
+		i := slices.IndexFunc(methods, func(m string) bool { return strings.EqualFold(m, standard) })
+		if i < 0 || slices.Contains(methods, standard) {
+			continue
+		}
+		remedy := "write " + standard
+		b.slips = append(b.slips, routeSlip{route, fmt.Sprintf("When.Methods[%d]", i), slip.Finding{
+			Problem: "the method " + quote(methods[i]) + " matches no ordinary request, because methods are case-sensitive",
+			Remedy:  remedy, InManifest: remedy,
+			Works: true, // for its other methods, or for a client that does send this one
+		}})
+	}
 }
 
 // patternRemedy says how to write a path that is in the syntax of another type, or returns "".

@@ -2,6 +2,7 @@ package route_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -77,5 +78,22 @@ func TestLint(t *testing.T) {
 	}
 	if found := (*route.Table[int])(nil).Lint(); found != nil {
 		t.Error(found)
+	}
+}
+
+func TestLintReportsAStandardMethodThatIsOnlyInTheWrongCase(t *testing.T) {
+	for methods, want := range map[string]string{
+		"get": "When.Methods[0]", "GET Post post": "When.Methods[1]", "trace put": "When.Methods[0] When.Methods[1]",
+		"get GET": "", "purge": "", "": "",
+	} {
+		table, err := route.NewTable([]route.Route[int]{{When: route.Conditions{Methods: strings.Fields(methods)}}}, nil)
+		var fields []string
+		for _, finding := range table.Lint() {
+			fields = append(fields, finding.Field)
+		}
+		slices.Sort(fields)
+		if err != nil || strings.Join(fields, " ") != want {
+			t.Errorf("%q has findings for %q and the error %v, want findings for %q", methods, fields, err, want)
+		}
 	}
 }

@@ -37,9 +37,16 @@ func newLinter(v *review) *linter {
 	return l
 }
 
-func (l *linter) notePath(e *ingress.Entry, index int, finding *route.RouteError) {
+func (l *linter) noteRoute(e *ingress.Entry, index int, finding *route.RouteError) {
+	key := "path"
+	if strings.HasPrefix(finding.Field, "When.Methods") {
+		key = "when.methods"
+		if advice.FromManifest(e) {
+			key = "" // each dialect has its own place for methods
+		}
+	}
 	l.note(index, ingress.Problem{
-		Code: ingress.CodeRouteNeverMatches, Origin: rewrite.Origin{Key: "path"}, Detail: advice.For(e, finding.Err), Err: finding,
+		Code: ingress.CodeRouteNeverMatches, Origin: rewrite.Origin{Key: key}, Detail: advice.For(e, finding.Err), Err: finding,
 	})
 }
 

@@ -41,7 +41,7 @@ func (v *review) checkRoutes(s *Site, indexes []int) {
 	given, _ := slices.BinarySearch(indexes, len(v.given)) // the rest repeat those before them
 	for i, r := range s.routes[:given] {
 		for ; len(ofRoutes) > 0 && ofRoutes[0].Index == i; ofRoutes = ofRoutes[1:] {
-			l.notePath(r.Entry, indexes[i], ofRoutes[0])
+			l.noteRoute(r.Entry, indexes[i], ofRoutes[0])
 		}
 		l.check(r, indexes[i])
 		effects.check(r, indexes[i])
