@@ -84,7 +84,7 @@ func TestMessagesCut(t *testing.T) {
 		{"path", `[{"params": "` + e100[:40] + `"}]`, `"` + e100[:32] + `"... has no slash at offset 0: write "/` + e100[:30] + `"...`},
 		{"path", `[{"params": "/../` + e100 + `"}]`, `"/../` + e100[:58] + `"... has the dot-segment ".." at offset 1: write the resolved path`},
 		{"path", `[{"params": "x at offset 0: y"}]`, `"x at offset 0: y" has no slash at offset 0: write "/x at offset 0: y"`},
-		{"host", `[{"params": "a.com/x"}]`, `"a.com/x": a host has no path: write only what precedes '/'`},
+		{"host", `[{"params": "a.com/x"}]`, `"a.com/x": a host has no path: give the path separately, since the name alone neither matches nor sets one`},
 		{"host", `[{"params": x` + e100 + `}]`, `not JSON: write it in double quotes, "x` + e100[:62] + `"...`},
 		{"host", "[{\"params\": x" + strings.Repeat("\xbf", 100) + "}]", `not JSON: write it in double quotes, "x` + strings.Repeat(`\xbf`, 63) + `"...`},
 	} {

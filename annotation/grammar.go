@@ -44,22 +44,25 @@ var keywords = [...]keyword{
 // unknownKeyword is used to read the value of a misspelled key.
 var unknownKeyword = keyword{form: formAny, example: "..."}
 
-// commonMisnames maps wrong names to the intended keyword where they differ too
-// much for names.Guess. path-add and path-prefix-delete appear in the design
-// document of ingress-bfe.
+// commonMisnames maps known synonyms to their keywords. path-add and path-prefix-delete
+// appear in the design document of ingress-bfe.
 var commonMisnames = map[string]string{
-	"path-add":           "path-prefix-add",
-	"path-trim":          "path-prefix-trim",
-	"path-strip":         "path-prefix-strip",
-	"path-del":           "path-prefix-trim",
-	"path-delete":        "path-prefix-trim",
-	"path-remove":        "path-prefix-trim",
-	"path-prefix-remove": "path-prefix-trim",
-	"path-prefix-delete": "path-prefix-trim",
-	"query-remove":       "query-delete",
-	"query-keep":         "query-delete-all-except",
-	"query-except":       "query-delete-all-except",
-	"query-del":          "query-delete",
+	"hostname":             "host",
+	"host-from-path":       "host-from-path-prefix",
+	"path-add":             "path-prefix-add",
+	"path-trim":            "path-prefix-trim",
+	"path-strip":           "path-prefix-strip",
+	"path-del":             "path-prefix-trim",
+	"path-delete":          "path-prefix-trim",
+	"path-remove":          "path-prefix-trim",
+	"path-prefix-del":      "path-prefix-trim",
+	"path-prefix-remove":   "path-prefix-trim",
+	"path-prefix-delete":   "path-prefix-trim",
+	"query-remove":         "query-delete",
+	"query-keep":           "query-delete-all-except",
+	"query-del-all-except": "query-delete-all-except",
+	"delete-query":         "query-delete",
+	"query-del":            "query-delete",
 }
 
 // exclusivePairs lists the keywords that cannot be combined, even at different

@@ -130,14 +130,14 @@ func (p *parser) readItem(r *reader) bool {
 func (p *parser) rejectField(r *reader, name jsonString, remaining []string) {
 	for _, f := range fieldNames {
 		if f == name.text {
-			p.fail(r.locate(name, 0), CodeDuplicateField, strconv.Quote(f)+" appears twice: remove one")
+			p.fail(r.locate(name, 0), CodeDuplicateField, strconv.Quote(f)+" appears twice: keep the one that is meant")
 			return
 		}
 	}
 	at := r.locate(name, firstMismatch(name.text, remaining))
 	advice := suggestName(name.text, "params, when or order", fieldNames[:])
-	if near := names.Guess(name.text, fieldNames[:]); near != "" && !slices.Contains(remaining, near) {
-		advice = near + " is already set, so remove it"
+	if near := names.Mistyped(name.text, fieldNames[:]); near != "" && !slices.Contains(remaining, near) {
+		advice = near + " is already set, so write the value that is meant there, and only there"
 	}
 	p.fail(at, CodeUnknownField, "unknown field "+quote(name.text)+": "+advice)
 }

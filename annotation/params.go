@@ -38,7 +38,7 @@ func (p *parser) readText(r *reader) bool {
 
 // readTrue reads true or "true" and emits the action.
 func (p *parser) readTrue(r *reader) bool {
-	const want = "true, or remove the annotation"
+	const want = "true to take the host from the path, or remove the annotation"
 	at := r.offset(r.Pos)
 	switch r.Peek() {
 	case '"':
@@ -146,7 +146,7 @@ func (p *parser) readPairs(r *reader) bool {
 			return ok
 		}
 		if !seen.add(name.text) {
-			p.fail(r.offset(name.closingQuote()), CodeDuplicateField, quote(name.text)+" appears twice: remove one")
+			p.fail(r.offset(name.closingQuote()), CodeDuplicateField, quote(name.text)+" appears twice: keep the one that is meant")
 			return ok
 		}
 		if valid && (s.text != "" || p.keyword.op == rewrite.OpAddQuery || p.checkNotEmpty(r, s, "the new name of the parameter")) {
@@ -255,7 +255,8 @@ func (p *parser) emit(at int, param jsonString, args ...string) {
 	})
 }
 
-// newAction calls the constructor for op, which must appear in keywords.
+// newAction calls the constructor for op. For one that it does not know, it returns the zero Action,
+// which does not compile.
 func newAction(op rewrite.Op, args []string) rewrite.Action {
 	switch op {
 	case rewrite.OpSetHost:
@@ -277,9 +278,10 @@ func newAction(op rewrite.Op, args []string) rewrite.Action {
 		return rewrite.DeleteQuery(args...)
 	case rewrite.OpRenameQuery:
 		return rewrite.RenameQuery(args[0], args[1])
-	default:
+	case rewrite.OpKeepQuery:
 		return rewrite.KeepQuery(args...)
 	}
+	return rewrite.Action{}
 }
 
 // A nameSet is a set of strings. Most sets are small, so the first fewNames are

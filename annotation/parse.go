@@ -212,16 +212,8 @@ func (p *parser) checkUnknownKeys() {
 			return
 		}
 		name := a.key[len(p.prefix):]
-		detail := "unknown key: after " + p.prefix + " write " + keywordList
-		near := nearestKeyword(name)
-		if near != "" {
-			detail = "unknown key: write " + p.prefix + near
-			if strings.EqualFold(name, near) {
-				detail = "keys are case-sensitive: write " + p.prefix + near
-			}
-		}
-		p.addError(&Error{Key: a.key, Index: -1, Offset: -1, Code: CodeUnknownKey, Detail: detail})
-		if near != "" {
+		p.addError(&Error{Key: a.key, Index: -1, Offset: -1, Code: CodeUnknownKey, Detail: adviseKey(p.prefix, name)})
+		if resemblesKeyword(name) {
 			p.readValue(a, &unknownKeyword)
 		}
 	}

@@ -3,6 +3,7 @@ package annotation
 // This file suggests corrections for misspelled names.
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/readdress/readdress/internal/names"
@@ -19,18 +20,30 @@ var keywordNames, keywordList = func() ([]string, string) {
 	return names, strings.Join(names[:last], ", ") + " or " + names[last]
 }()
 
-// nearestKeyword returns the keyword that name most likely means, or "".
-func nearestKeyword(name string) string {
-	if to, ok := commonMisnames[strings.ToLower(name)]; ok {
-		return to
+// adviseKey returns the message for a key that has an unknown name after its prefix.
+func adviseKey(prefix, name string) string {
+	lower := strings.ToLower(name)
+	meant := cmp.Or(commonMisnames[lower], names.Mistyped(name, keywordNames))
+	switch {
+	case meant != "" && meant == lower:
+		return "keys are case-sensitive: write " + prefix + meant
+	case meant != "":
+		return "unknown key: write " + prefix + meant
+	case lower == "query-set", lower == "set-query", lower == "query-replace": // query-add alone keeps the client's value
+		return `unknown key: to replace a value, write query-delete for its name, and query-add with a higher "order"`
 	}
-	return names.Guess(name, keywordNames)
+	return "unknown key: after " + prefix + " write " + keywordList
 }
 
-// suggestName returns the advice for an unknown name: the closest candidate, or
+// resemblesKeyword reports whether name is probably meant as one of the keywords, even if it is unclear which.
+func resemblesKeyword(name string) bool {
+	return commonMisnames[strings.ToLower(name)] != "" || names.Resembles(name, keywordNames)
+}
+
+// suggestName returns the advice for an unknown name: the candidate that was mistyped, or
 // else list, which names them all.
 func suggestName(name, list string, candidates []string) string {
-	near := names.Guess(name, candidates)
+	near := names.Mistyped(name, candidates)
 	switch {
 	case near == "":
 		return "write " + list

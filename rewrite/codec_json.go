@@ -57,7 +57,7 @@ func (r Rule) MarshalJSON() ([]byte, error) {
 //
 // The data must be UTF-8 and may begin with a byte-order mark.
 func ParseRules(data []byte, key string) ([]Rule, error) {
-	items, err := readJSON(data, func(v jsonread.Value) ([]jsonread.Value, *jsonread.Error) {
+	items, err := readJSON(data, func(jsonread.Value) string { return "" }, func(v jsonread.Value) ([]jsonread.Value, *jsonread.Error) {
 		if v.Kind() != jsonread.List {
 			return nil, v.Errorf("write an array")
 		}
@@ -82,19 +82,23 @@ func ParseRules(data []byte, key string) ([]Rule, error) {
 	return rules, nil
 }
 
-// readJSON parses data and converts its value with read. The error names the
-// offset.
-func readJSON[T any](data []byte, read func(jsonread.Value) (T, *jsonread.Error)) (out T, err error) {
+// readJSON parses data and converts its value with read. The error names the offset, and ends with
+// what describe says about the value.
+func readJSON[T any](data []byte, describe func(jsonread.Value) string, read func(jsonread.Value) (T, *jsonread.Error)) (out T, err error) {
 	text, encoding := jsonread.FileText(data)
 	v, fault := jsonread.Parse(text)
 	fault = cmp.Or(encoding, jsonread.CheckText(text), fault)
 	if fault == nil {
 		out, fault = read(v)
 	}
-	if fault != nil {
-		return out, fmt.Errorf("rewrite: at offset %d: %w", fault.Offset, fault.Err)
+	if fault == nil {
+		return out, nil
 	}
-	return out, nil
+	var place string
+	if what := describe(v); what != "" {
+		place = " (in " + what + ")"
+	}
+	return out, fmt.Errorf("rewrite: at offset %d: %w%s", fault.Offset, fault.Err, place)
 }
 
 // errorAt gives err an offset, if it is not nil.
@@ -106,9 +110,10 @@ func errorAt(offset int, err error) *jsonread.Error {
 }
 
 // UnmarshalJSON reads the form of [Rule.MarshalJSON], in which only the action is required. It
-// does not set Origin; [ParseRules] does that for a list.
+// does not set Origin; [ParseRules] does that for a list. An error names the rule's action, and its
+// offset counts from the start of the rule.
 func (r *Rule) UnmarshalJSON(data []byte) error {
-	rule, err := readJSON(data, readRule)
+	rule, err := readJSON(data, describeRule, readRule)
 	if err == nil {
 		rule.Origin = r.Origin
 		*r = rule
@@ -116,9 +121,10 @@ func (r *Rule) UnmarshalJSON(data []byte) error {
 	return err
 }
 
-const lastExample = `{"last": {"trimPathPrefix": "/api"}}`
-
 func readRule(v jsonread.Value) (rule Rule, fault *jsonread.Error) {
+	if v.Kind() != jsonread.Object {
+		return rule, v.Errorf(`write an object, such as {"action": %s}`, cmp.Or(intendedOp(v), OpTrimPathPrefix).jsonSample())
+	}
 	fault = readFields(v, []string{"action"}, func(m jsonread.Member) (fault *jsonread.Error) {
 		switch m.Name {
 		case "hook":
@@ -128,9 +134,9 @@ func readRule(v jsonread.Value) (rule Rule, fault *jsonread.Error) {
 		case "action":
 			rule.Action, fault = readAction(m.Value)
 		case "last":
-			fault = m.Key.Errorf(`unknown field "last": write "action": %s`, lastExample)
+			fault = m.Key.Errorf(`unknown field "last": write "action": %s`, OpLast.jsonSample())
 		default:
-			fault = m.Key.Errorf("%w %s: the fields are hook, order and action", jsonread.ErrUnknownField, quote(m.Name))
+			fault = m.Key.Errorf("%w %s: %s", jsonread.ErrUnknownField, quote(m.Name), adviseRuleKey(m.Name))
 		}
 		return fault
 	})
@@ -166,7 +172,7 @@ func readFields(v jsonread.Value, required []string, read func(jsonread.Member) 
 
 func readString(v jsonread.Value) (string, *jsonread.Error) {
 	if v.Kind() == jsonread.Number { // as YAML makes of 1.10
-		return "", v.Errorf("write a string, in quotes, not the number %.64s", v.Raw)
+		return "", v.Errorf("write a string, in quotes, not a number")
 	}
 	if v.Kind() != jsonread.String {
 		return "", v.Errorf("write a string")
@@ -249,7 +255,7 @@ func appendJSONString(b []byte, s string) []byte {
 
 // UnmarshalJSON reads the form of [Action.MarshalJSON].
 func (a *Action) UnmarshalJSON(data []byte) error {
-	action, err := readJSON(data, readAction)
+	action, err := readJSON(data, describeAction, readAction)
 	if err == nil {
 		*a = action
 	}
@@ -260,8 +266,10 @@ func (a *Action) UnmarshalJSON(data []byte) error {
 func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 	members := v.Members()
 	switch {
+	case v.Kind() == jsonread.String && intendedOp(v) != 0:
+		return Action{}, v.Errorf("an action is an object: %s", intendedOp(v).usage(Op.jsonSample))
 	case v.Kind() != jsonread.Object:
-		return Action{}, v.Errorf("write an object")
+		return Action{}, v.Errorf("write an object with one action, such as %s", OpTrimPathPrefix.jsonSample())
 	case len(members) == 0:
 		return Action{}, errorAt(v.End()-1, errors.New(`an action is an object of one field, such as {"trimPathPrefix": "/api"}`))
 	}
@@ -276,17 +284,21 @@ func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 		return Action{}, fault
 	}
 	action, err := makeAction(op, args)
-	if err == nil && len(members) > 1 {
-		return Action{}, members[1].Key.Errorf("second field %s: an action is an object of one field", quote(members[1].Name))
+	if err != nil {
+		return Action{}, m.Key.Errorf("%w: %s", err, op.usage(Op.jsonSample))
 	}
-	return action, errorAt(m.Key.Offset, err)
+	if len(members) > 1 {
+		return Action{}, members[1].Key.Errorf("second field %s: an action is an object of one field, "+
+			"so give each action its own rule, and write hook and order beside the key action", quote(members[1].Name))
+	}
+	return action, nil
 }
 
 // readArgs reads the value of that field as the arguments of op.
 func readArgs(op Op, v jsonread.Value) (args []string, fault *jsonread.Error) {
 	if op == OpLast {
 		if members := v.Members(); len(members) == 0 || members[0].Name == "last" {
-			return nil, v.Errorf("%v: %s", errLastArgument, lastExample)
+			return nil, v.Errorf("%v: %s", errLastArgument, op.jsonSample())
 		}
 		inner, fault := readAction(v)
 		return Last(inner).args, fault
@@ -320,11 +332,11 @@ func (op Op) wrongValue() error {
 	info := &opInfo[op]
 	switch {
 	case len(info.params) == 0:
-		return errors.New("write true")
+		return errors.New(op.usage(Op.jsonSample))
 	case info.list:
 		return errors.New("write a string, or an array of strings")
 	case len(info.params) > 1:
-		return fmt.Errorf("write an array of %d strings: %s", len(info.params), strings.Join(info.params, ", "))
+		return fmt.Errorf("write an array of %d strings, as in %s", len(info.params), op.jsonSample())
 	}
 	return errors.New("write a string")
 }
@@ -333,10 +345,8 @@ func unknownField(key string) error {
 	if strings.Contains(key, noBreakSpace) {
 		return errNoBreakSpace
 	}
-	for _, op := range opNamed {
-		if strings.EqualFold(op.jsonName(), key) {
-			return fmt.Errorf("unknown action %s: write %s", quote(key), op.jsonName())
-		}
+	if op := lookUpOp(key); op != 0 {
+		return fmt.Errorf("unknown action %s: write %s", quote(key), op.jsonName())
 	}
-	return fmt.Errorf("unknown action %s: write the name of a constructor in lower camel case, such as trimPathPrefix", quote(key))
+	return unknownAction(key, Op.jsonName)
 }

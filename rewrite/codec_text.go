@@ -6,8 +6,6 @@ package rewrite
 import (
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -32,8 +30,7 @@ var opNamed = func() map[string]Op {
 func NewAction(name string, args ...string) (Action, error) {
 	op := lookUpOp(name)
 	if op == 0 {
-		known := strings.Join(slices.Sorted(maps.Keys(opNamed)), ", ")
-		return Action{}, fmt.Errorf("rewrite: unknown action %s: write one of %s", quote(name), known)
+		return Action{}, fmt.Errorf("rewrite: %w", unknownAction(name, Op.String))
 	}
 	if op == OpLast {
 		if len(args) == 0 || lookUpOp(args[0]) == OpLast {
@@ -190,10 +187,13 @@ func (r *textReader) action(insideLast bool) (Action, error) {
 	op := opNamed[name]
 	if op == 0 {
 		r.at = start
-		return Action{}, unknownAction(name)
+		if meant := lookUpOp(name); meant != 0 {
+			return Action{}, fmt.Errorf("unknown action %s: %s", quote(name), meant.usage(Op.textSample))
+		}
+		return Action{}, unknownAction(name, Op.String)
 	}
 	if !r.accept('(') {
-		return Action{}, fmt.Errorf("write %s(…)", name)
+		return Action{}, errors.New(op.usage(Op.textSample))
 	}
 	if op == OpLast {
 		if insideLast {
@@ -224,8 +224,9 @@ func (r *textReader) action(insideLast bool) (Action, error) {
 	action, err := makeAction(op, args)
 	if err != nil {
 		r.at = start
+		return Action{}, fmt.Errorf("%w: %s", err, op.usage(Op.textSample))
 	}
-	return action, err
+	return action, nil
 }
 
 // arg reads a Go string literal or a whole number.
@@ -275,14 +276,3 @@ func indexInvalidUTF8(s string) int {
 }
 
 func isLetter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
-
-// unknownAction returns the error for an unknown name, with the right spelling
-// if only its case is wrong.
-func unknownAction(name string) error {
-	for known := range opNamed {
-		if strings.EqualFold(known, name) {
-			return fmt.Errorf("unknown action %s: write %s", quote(name), known)
-		}
-	}
-	return fmt.Errorf("unknown action %s: write the name of a constructor, such as TrimPathPrefix", quote(name))
-}

@@ -19,7 +19,7 @@ type (
 	}
 	actionForm struct {
 		StripPathSegments                        int
-		HostFromPathPrefix, DropQuery, LowerPath bool
+		HostFromPathPrefix, DropQuery, LowerPath yamlread.Flag
 		Last                                     *actionForm
 	}
 )
@@ -52,7 +52,7 @@ func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 			return fmt.Errorf("rewrite: origin: %w", n.Fault(err))
 		}
 	}
-	if err := readYAML[ruleForm](n, readRule, r); err != nil {
+	if err := readYAML[ruleForm](n, readRule, r, "hook", "order", "action", "origin"); err != nil {
 		return err
 	}
 	r.Origin = origin
@@ -83,11 +83,11 @@ func (m *Mapping) UnmarshalYAML(unmarshal func(any) error) error {
 	if err != nil {
 		return err
 	}
-	return readYAML[string](n, readMapping, m)
+	return readYAML[string](n, readMapping, m, "kind", "from", "to")
 }
 
-// readYAML sets *out to what read makes of n as JSON.
-func readYAML[Form, T any](n *yamlread.Node, read func(jsonread.Value) (T, *jsonread.Error), out *T) error {
+// readYAML sets *out to what read makes of n as JSON. keys are those that a T can have.
+func readYAML[Form, T any](n *yamlread.Node, read func(jsonread.Value) (T, *jsonread.Error), out *T, keys ...string) error {
 	err := n.Decode(reflect.TypeFor[Form](), nil, func(data []byte) error {
 		value, fault := read(jsonread.Value{Raw: string(data)})
 		if fault != nil {
@@ -96,7 +96,7 @@ func readYAML[Form, T any](n *yamlread.Node, read func(jsonread.Value) (T, *json
 		*out = value
 		return nil
 	})
-	if yamlread.IsUnknownKey(err) {
+	if key, ok := yamlread.UnknownKey(err); ok && !isOwnKey(key, keys) {
 		err = n.AdviseEmbedder(err, reflect.TypeFor[T]().String())
 	}
 	if err != nil {

@@ -352,7 +352,7 @@ func ExampleParseRules() {
 	// 4 <nil>
 	// rewrite: rule 3 (rules.json[3]@165): SetPath: path: "status" has no slash at offset 0: write "/status"
 	// rewrite: rule 0 (rules.json[0]@39): unknown hook "forward": write BeforeLocation, AfterLocation or Forward
-	// rewrite: rule 1 (rules.json[1]@76): write true
+	// rewrite: rule 1 (rules.json[1]@76): write {"dropQuery": true} to delete the whole query, or {"deleteQuery": ["name"]} for single parameters, or remove the rule to keep the query
 }
 
 func ExampleHooks() {

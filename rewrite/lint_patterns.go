@@ -43,7 +43,7 @@ func lintPatterns(patterns []inspect.Pattern, limits RegexpLimits) RuleErrors {
 	for i, pattern := range patterns {
 		var l linter
 		s := &steps[i]
-		l.checkPattern(s, pattern.Names)
+		l.checkPattern(s, pattern)
 		earlier := firstCovering(s, chains, pattern.Behind)
 		if earlier != nil {
 			l.reportCovered(pathTest{step: s}, pathTest{step: earlier})
@@ -92,11 +92,28 @@ func (p *preparer) preparePattern(pattern inspect.Pattern) step {
 }
 
 // checkPattern is checkArguments for a pattern.
-func (l *linter) checkPattern(s *step, names []string) {
-	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, s.expression(), names) }
+func (l *linter) checkPattern(s *step, pattern inspect.Pattern) {
+	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, s.expression(), pattern.Names) }
+	checkRegex := (*linter).checkRegex
+	if pattern.Exempts {
+		checkRegex = (*linter).checkException
+	}
 	l.checkWildcard(s)
-	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, (*linter).checkRegex, (*linter).checkColon,
+	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, checkRegex, (*linter).checkColon,
 		checkCaptures, (*linter).checkNumberedColon)
+}
+
+// checkException is checkRegex for a pattern that exempts, where the usual remedy for a "!" would do the opposite.
+func (l *linter) checkException(s *step) {
+	if e := s.expression(); e.LooksNegated() {
+		reason, offset := e.NeverMatches()
+		if reason != "" {
+			l.report(s, 0, offset, `can never match, because a "!" negates nothing: narrow Path to these paths if the rule is only for them, `+
+				`or just drop the "!" to exempt them`)
+			return
+		}
+	}
+	l.checkRegex(s)
 }
 
 // checkQuestionMark reports a query in a path. It comes before checkRegex, which would advise a query action.

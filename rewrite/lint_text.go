@@ -12,7 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/slip"
 )
 
-const useOwnSyntax = "remove it, or refer to a capture in the syntax of this controller, if it has one"
+const useOwnSyntax = "refer to a capture in the syntax of this controller, if it has one, or remove it if nothing is to be inserted"
 
 // checkReplacement checks the text that s writes.
 func (l *linter) checkReplacement(s *step) {
@@ -29,7 +29,7 @@ func (l *linter) checkReplacement(s *step) {
 	case OpSetPath:
 		l.checkReferences(s, last, anyReference, "nothing is captured here, so write a fixed path, or use a path template or a regular expression")
 	case OpAddPathPrefix, OpReplacePathPrefix, OpReplacePathText:
-		l.checkReferences(s, last, anyReference, "remove it, because the rest of the path is appended anyway")
+		l.checkReferences(s, last, anyReference, "remove it if it stands for the rest of the path, which is appended anyway, or else use a path template")
 	case OpAddQuery, OpSetQuery, OpDefaultQuery:
 		if found, _ := (anyReference &^ slip.Colon).Find(s.action.args[last]); found == s.action.args[last] {
 			l.checkReferences(s, last, anyReference, `nothing is captured here, so put the parameter after a "?" in the replacement of a path template or a regular expression`)
@@ -67,7 +67,7 @@ func (l *linter) checkRegexTemplate(s *step, expr *regex.Expr) {
 	l.checkCaptures(s, expr, nil)
 	// In the middle of a path, a URL can be meant.
 	if hasScheme(s.action.args[1]) && (expr.Anchored() || expr.First().Slash) {
-		l.advise(s, 1, 0, "puts a whole URL into the path", "write the path alone and use SetHost, or redirect", "write the path alone, or redirect")
+		l.advise(s, 1, 0, "puts a whole URL into the path", "write the path alone and use SetHost, or redirect; "+whereSchemesGo, "write the path alone, or redirect")
 	}
 }
 

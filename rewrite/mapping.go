@@ -114,7 +114,7 @@ func (m Mapping) MarshalJSON() ([]byte, error) {
 // UnmarshalJSON reads the form of [Mapping.MarshalJSON]. The kind defaults to Location, and
 // from and to are required.
 func (m *Mapping) UnmarshalJSON(data []byte) error {
-	out, err := readJSON(data, readMapping)
+	out, err := readJSON(data, describeMapping, readMapping)
 	if err == nil {
 		*m = out
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/placeholder"
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 )
 
 // maxParam is the longest parameter that Compile takes, in bytes.
@@ -99,7 +100,7 @@ func (p *preparer) prepare(i int, r *Rule) step {
 	}
 	info := &opInfo[a.op]
 	if s.last && info.touches == QueryChanged {
-		p.failf("", "a query action cannot end the hook: remove Last, or choose the rules with a query condition of the route")
+		p.failf("", "a query action cannot end the hook: choose the rules with a query condition of the route, or remove Last if later rules should run too")
 	}
 	if info.list && len(a.args) == 0 {
 		if a.op == OpKeepQuery {
@@ -220,6 +221,9 @@ func (p *preparer) parseArg(i int, parse func(text string) error) bool {
 	return err == nil
 }
 
+// whereSchemesGo does not name SetScheme alone, because the adapters for net/http ignore it.
+const whereSchemesGo = "a backend's scheme belongs in the proxy's target, and SetScheme changes only that of the URL"
+
 // hostArg returns argument i, validated and normalized by parse.
 func (p *preparer) hostArg(i int, parse func(string) (string, error)) string {
 	arg, ok := p.arg(i)
@@ -227,6 +231,9 @@ func (p *preparer) hostArg(i int, parse func(string) (string, error)) string {
 		return ""
 	}
 	h, err := parse(arg)
+	if err != nil && hasScheme(arg) {
+		err = fmt.Errorf("%w; %s", err, whereSchemesGo)
+	}
 	if err != nil {
 		p.failf(p.action.op.param(i), "%s: %w", quote(arg), err)
 	}
@@ -299,6 +306,9 @@ func (p *preparer) pathArg(i int, flags int) string {
 func missingSlash(path string) error {
 	if strings.HasPrefix(path, noBreakSpace) {
 		return placeholder.At("a no-break space (U+00A0)", 0, "the path without it")
+	}
+	if slip.HasPreamble(path) || strings.HasPrefix(path, "^") {
+		return placeholder.At("no slash", 0, "a literal path, or use RewritePath for a regular expression; a host or a method has to be given separately")
 	}
 	return placeholder.At("no slash", 0, quote("/"+path))
 }

@@ -75,7 +75,9 @@ func (c *checker) conditionList(name string, in []Condition) []condition {
 			next.expr.tooLong = &budgetError{what + " " + quote(next.Name) + " is too long for the regular expression of a condition"}
 		case Present, Absent:
 			if next.Value != "" {
-				check("Value", fmt.Errorf("%s: %s compares no value: leave it empty", quote(next.Value), next.Test))
+				comparing := map[Test]Test{Present: Equals, Absent: NotEquals}[next.Test]
+				check("Value", fmt.Errorf("%s: %s compares no value: write the test %s to compare it, or leave it empty if the value does not matter",
+					quote(next.Value), next.Test, comparing))
 			}
 		default:
 			check("Test", fmt.Errorf("unknown %v: write Equals, BeginsWith, Matches, Present, Absent, NotEquals, NotBeginsWith or NotMatches", next.Test))

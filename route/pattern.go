@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/quoted"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -179,7 +180,7 @@ func canonicalPath(path string, t PathType) (string, error) {
 	}
 	if !isPlainPath(path) {
 		if path[0] != '/' {
-			return "", noSlash(path)
+			return "", noSlashLiteral(path)
 		}
 		if err := checkPath(path, t); err != nil {
 			return "", err
@@ -226,10 +227,23 @@ func checkPath(path string, t PathType) error {
 	return err
 }
 
+// noSlashLiteral is noSlash for a path whose type is no regular expression.
+func noSlashLiteral(path string) error {
+	if strings.HasPrefix(path, "^") {
+		return fmt.Errorf("%s does not begin with a slash, and this type of path is literal text: "+
+			"write it without the ^ and with the type RegexFirst, or write a plain path, with the type Exact for one page", quote(path))
+	}
+	return noSlash(path)
+}
+
 // noSlash returns the error for a path that does not begin with a slash.
 func noSlash(path string) error {
 	if strings.HasPrefix(path, "http://") || strings.HasPrefix(path, "https://") {
-		return fmt.Errorf("%s is a whole URL: write its host as the route's host, and only its path here", quote(path))
+		return fmt.Errorf("%s is a whole URL: write its host as the route's host, its scheme as a condition, and only its path here", quote(path))
+	}
+	if slip.HasPreamble(path) {
+		return fmt.Errorf("%s does not begin with a slash: write only a path here, and give a method as a condition, "+
+			"a host as the route's host, and the way to match as the path's type; a path cannot be negated", quote(path))
 	}
 	if anchored, ok := strings.CutPrefix(path, "^"); ok {
 		return fmt.Errorf("%s does not begin with a slash: write %s, which is matched from the beginning anyway",

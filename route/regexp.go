@@ -8,6 +8,7 @@ import (
 
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -85,6 +86,10 @@ func noSlashExpr(text string, parsed *regex.Expr) error {
 	switch body := strings.TrimPrefix(text, "^"); {
 	case strings.HasPrefix(body, `\/`):
 		advice = quote(body[1:])
+	case strings.HasPrefix(body, "*"):
+		advice = `one, and .* for any text, as in /.*\.php$`
+	case slip.HasPreamble(text):
+		return noSlash(text)
 	case parsed != nil && isSuffix(parsed):
 		if regex.HasAlternatives(body) {
 			body = regex.Enclose(body)
@@ -92,8 +97,6 @@ func noSlashExpr(text string, parsed *regex.Expr) error {
 		advice = quote("/.*"+body) + ", because an expression is matched from the beginning of the path"
 	case strings.HasPrefix(body, "("):
 		advice = "one in front of flags and groups, as in /(?i)api and /(a|b)"
-	case strings.HasPrefix(body, "*"):
-		advice = `one, and .* for any text, as in /.*\.php$`
 	default:
 		return noSlash(text)
 	}

@@ -172,7 +172,7 @@ func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	}
 	err = n.Decode(reflect.TypeFor[configForm](), nil, c.UnmarshalJSON)
 	faults, _ := errors.AsType[Errors](err)
-	if slices.ContainsFunc(faults, (*Error).isUnknownKey) {
+	if slices.ContainsFunc(faults, (*Error).isForeignKey) {
 		return n.AdviseEmbedder(err, "visibility.Config")
 	}
 	return err

@@ -92,7 +92,7 @@ func TestParseDefaultExportTo(t *testing.T) {
 		for list, want := range map[string]string{
 			`["a b"]`: `visibility: defaultServiceExportTo[0]: "a b" is not a valid namespace name: write one, or "*", "." or "~"`,
 			`"*"`:     `visibility: defaultServiceExportTo: write a list, not text`,
-			`[null]`:  `visibility: defaultServiceExportTo[0]: the item is null: remove it`,
+			`[null]`:  `visibility: defaultServiceExportTo[0]: the item is null: write "~" in quotes for nobody, or the name of a namespace`,
 		} {
 			text := []byte(`{"defaultServiceExportTo":` + list + visible + `}`)
 			c, err := visibility.ParseConfig(text)
@@ -147,9 +147,9 @@ func TestParseConfigErrors(t *testing.T) {
 		`{"defaultVisibility":"ALL"}`: {`visibility: defaultVisibility: "ALL" is unknown: write NONE, NAMESPACE or PUBLIC`},
 		`{"applyToSidecars":"true"}`:  {`visibility: applyToSidecars: write true or false, not text`},
 		`{"applyToSidecars":true,"apply_to_sidecars":false}`: {
-			`visibility: apply_to_sidecars: the field is written twice: remove one`},
+			`visibility: apply_to_sidecars: the field is written twice: keep the one that is meant, or merge the two`},
 		`{"serviceEntryVisibility":{},"service_entry_visibility":{}}`: {
-			`visibility: service_entry_visibility: the field is written twice: remove one`},
+			`visibility: service_entry_visibility: the field is written twice: keep the one that is meant, or merge the two`},
 		// What is of the message, if one level too high, is no configuration of a
 		// mesh that says nothing about visibility.
 		`{"policy":[]}`:           {`visibility: policy: the field is unknown: write `},
@@ -162,26 +162,26 @@ func TestParseConfigErrors(t *testing.T) {
 			`visibility: defaultServicesExportTo: the field is unknown: write defaultServiceExportTo`},
 		// Nor is what stands beside the object that it belongs in.
 		`{"serviceEntryVisibility":null,"defaultVisibility":"NAMESPACE","policies":[]}`: {
-			`visibility: defaultVisibility: the field is unknown: write serviceEntryVisibility.defaultVisibility`,
-			`visibility: policies: the field is unknown: write serviceEntryVisibility.policies`},
+			`visibility: defaultVisibility: the field is unknown: move it into the object serviceEntryVisibility`,
+			`visibility: policies: the field is unknown: move it into the object serviceEntryVisibility`},
 		`{"spec":{"meshConfig":{"serviceEntryVisibility":{},"apply_to_sidecars":true}}}`: {
-			`visibility: spec.meshConfig.apply_to_sidecars: the field is unknown: write spec.meshConfig.serviceEntryVisibility.applyToSidecars`},
+			`visibility: spec.meshConfig.apply_to_sidecars: the field is unknown: move it into the object serviceEntryVisibility, which is inside meshConfig, which is inside spec`},
 		`{"meshconfig":{"serviceEntryVisibility":{}}}`: {
 			`visibility: meshconfig: the field is unknown: write meshConfig`},
 		`{"meshConfig":null,"serviceEntryVisibility":{}}`: {
-			`visibility: serviceEntryVisibility: the field is unknown: write meshConfig.serviceEntryVisibility`},
+			`visibility: serviceEntryVisibility: the field is unknown: move it into the object meshConfig`},
 		`{"kind":"IstioOperator","meshConfig":{"serviceEntryVisibility":{"defaultVisibility":"NONE"}}}`: {
-			`visibility: meshConfig: the field is unknown: write spec.meshConfig`},
+			`visibility: meshConfig: the field is unknown: move it into the object spec`},
 		`{"spec":{"profile":"ambient"},"meshConfig":{}}`: {
-			`visibility: meshConfig: the field is unknown: write spec.meshConfig`},
+			`visibility: meshConfig: the field is unknown: move it into the object spec`},
 		`{"spec":{"profile":"ambient"},"serviceEntryVisibility":{}}`: {
-			`visibility: serviceEntryVisibility: the field is unknown: write spec.meshConfig.serviceEntryVisibility`},
+			`visibility: serviceEntryVisibility: the field is unknown: move it into the object meshConfig, which is inside spec`},
 		`{"spec":{"serviceEntryVisibility":{},"defaultServiceExportTo":["."]}}`: {
-			`visibility: spec.serviceEntryVisibility: the field is unknown: write spec.meshConfig.serviceEntryVisibility`,
-			`visibility: spec.defaultServiceExportTo: the field is unknown: write spec.meshConfig.defaultServiceExportTo`},
+			`visibility: spec.serviceEntryVisibility: the field is unknown: move it into the object meshConfig, which is inside spec`,
+			`visibility: spec.defaultServiceExportTo: the field is unknown: move it into the object meshConfig, which is inside spec`},
 		`{"spec":{"values":{"meshConfig":{"rootNamespace":"x","serviceEntryVisibility":{},"default_service_export_to":[]}}}}`: {
-			`visibility: spec.values.meshConfig.serviceEntryVisibility: the field is not read here: write it in spec.meshConfig`,
-			`visibility: spec.values.meshConfig.default_service_export_to: the field is not read here: write it in spec.meshConfig`},
+			`visibility: spec.values.meshConfig.serviceEntryVisibility: the field is not read here: move it into a meshConfig that is directly inside spec`,
+			`visibility: spec.values.meshConfig.default_service_export_to: the field is not read here: move it into a meshConfig that is directly inside spec`},
 		`{"spec":{"values":{"meshConfig":{"serviceEntryVisiblity":{}}}}}`: {
 			`visibility: spec.values.meshConfig.serviceEntryVisiblity: the field is unknown: write serviceEntryVisibility`},
 		`{"spec":{"meshconfig":{"serviceEntryVisibility":{}}}}`: {
@@ -191,7 +191,7 @@ func TestParseConfigErrors(t *testing.T) {
 		`{"policies":[{"matchingRules":[{"namespaceSelector":{"match_labels":{"a":"b"}}}]}]}`: {
 			`visibility: policies[0].matchingRules[0].namespaceSelector.match_labels: the field is unknown: write matchLabels`},
 		`{"policies":{}}`:     {`visibility: policies: write a list, not an object`},
-		`{"policies":[null]}`: {`visibility: policies[0]: the item is null: remove it`},
+		`{"policies":[null]}`: {`visibility: policies[0]: the item is null: write a policy with its visibility and matchingRules`},
 		`{"policies":[{"visibility":"public","matchingRule":[]},{"matchingRules":[{"namespaceSelecter":{}}]}]}`: {
 			`visibility: policies[0].visibility: "public" is unknown: write PUBLIC`,
 			`visibility: policies[0].matchingRule: the field is unknown: write matchingRules`,
@@ -200,7 +200,7 @@ func TestParseConfigErrors(t *testing.T) {
 		`{"policies":[{"matchingRules":[{"namespaceSelector":{"matchLabels":{"a":1,"b":null,"c":"x","c":"y"},"matchExpressions":[{"values":[1]}]}}]}]}`: {
 			`visibility: policies[0].matchingRules[0].namespaceSelector.matchLabels["a"]: write text in quotes, not a number`,
 			`visibility: policies[0].matchingRules[0].namespaceSelector.matchLabels["b"]: write text in quotes, not null`,
-			`visibility: policies[0].matchingRules[0].namespaceSelector.matchLabels["c"]: the label is written twice: remove one`,
+			`visibility: policies[0].matchingRules[0].namespaceSelector.matchLabels["c"]: the label is written twice: keep the one that is meant, or merge the two`,
 			`visibility: policies[0].matchingRules[0].namespaceSelector.matchExpressions[0].values[0]: write text in quotes, not a number`,
 		},
 		`{"policies":[],"` + strings.Repeat("x", 10_000) + `":1}`: {`visibility: "` + strings.Repeat("x", 80) + `"… (10000 bytes): the field is unknown: write `},

@@ -41,7 +41,9 @@ import (
 //
 // Other mistakes can pass, and leave services public. A setting is ignored if it is indented below
 // a neighbor, such as defaultConfig. So is a mesh's defaultExportTo, which is only the name of the
-// Go field. Test with your own file that one hidden service is really hidden.
+// Go field. A dotted key, such as "serviceEntryVisibility.defaultVisibility", is ignored too: errors
+// name a place in that way, but a file has to nest the objects.
+// Test with your own file that one hidden service is really hidden.
 //
 // Other Kubernetes objects are errors. So are Istio's ConfigMap without its kind, as
 // a typed client returns it, and the data of one, if the text under mesh names a
@@ -117,6 +119,10 @@ var messageNames = withProtoNames("defaultVisibility", "applyToSidecars", "polic
 
 // meshNames are the fields of a mesh configuration that this package reads.
 var meshNames = withProtoNames(fieldVisibility, fieldExportTo)
+
+// ownNames are the fields of all objects that this package reads.
+var ownNames = slices.Concat(messageNames, meshNames,
+	withProtoNames(fieldMesh, "defaultExportTo", "matchLabels", "matchExpressions", "key", "operator", "values"))
 
 // withProtoNames returns each name in camelCase and in its protobuf spelling.
 func withProtoNames(names ...string) []string {
@@ -227,7 +233,7 @@ func (d *decoder) mesh(path string, fields []member) *Config {
 func (d *decoder) checkMisspelled(path string, fields []member, names []string) {
 	for _, m := range fields {
 		if name, near := nearest(m.Name, names); near && name != m.Name {
-			d.reportUnknown(path, m.Name, []string{name})
+			d.reportUnknown(path, m.Name, "write "+name)
 		}
 	}
 }
@@ -238,16 +244,25 @@ func (d *decoder) checkMisplaced(path string, fields []member, wantPath string, 
 	for i := range fields {
 		for _, name := range names {
 			if fields[i].hasName(name) {
-				d.reportUnknown(path, fields[i].Name, []string{joinPath(wantPath, name)})
+				d.reportUnknown(path, fields[i].Name, adviseMoving(wantPath))
 			}
 		}
 	}
 }
 
+// What to write in place of a null item of each list. Leaving the item out could reveal services.
+const (
+	wantExportTo    = `"~" in quotes for nobody, or the name of a namespace`
+	wantPolicy      = "a policy with its visibility and matchingRules"
+	wantRule        = "a rule with a namespaceSelector, since a policy without rules matches every namespace"
+	wantRequirement = "a key and an operator, since an empty selector matches every namespace"
+	wantValue       = "the label's value in quotes"
+)
+
 // exportToList reads a list in the syntax of exportTo.
 func (d *decoder) exportToList(path string, v jsonread.Value) []string {
 	errs := len(d.errs)
-	list := d.strings(path, v)
+	list := d.strings(path, v, wantExportTo)
 	if d.lenient || len(d.errs) > errs {
 		return list
 	}
@@ -263,7 +278,7 @@ func (d *decoder) message(path string, v jsonread.Value) *Config {
 	d.object(path, v, fields{
 		{"defaultVisibility", func(at string, v jsonread.Value) { c.DefaultVisibility = d.level(at, v) }},
 		{"applyToSidecars", func(at string, v jsonread.Value) { c.ApplyToSidecars = d.bool(at, v) }},
-		{"policies", func(at string, v jsonread.Value) { c.Policies = readList(d, at, v, d.policy) }},
+		{"policies", func(at string, v jsonread.Value) { c.Policies = readList(d, at, v, wantPolicy, d.policy) }},
 	})
 	return c
 }
@@ -271,7 +286,7 @@ func (d *decoder) message(path string, v jsonread.Value) *Config {
 func (d *decoder) policy(path string, v jsonread.Value) (p Policy) {
 	d.object(path, v, fields{
 		{"visibility", func(at string, v jsonread.Value) { p.Visibility = d.level(at, v) }},
-		{"matchingRules", func(at string, v jsonread.Value) { p.MatchingRules = readList(d, at, v, d.rule) }},
+		{"matchingRules", func(at string, v jsonread.Value) { p.MatchingRules = readList(d, at, v, wantRule, d.rule) }},
 	})
 	return p
 }
@@ -287,7 +302,9 @@ func (d *decoder) selector(path string, v jsonread.Value) *LabelSelector {
 	s := new(LabelSelector)
 	d.object(path, v, fields{
 		{"matchLabels", func(at string, v jsonread.Value) { s.MatchLabels = d.labels(at, v) }},
-		{"matchExpressions", func(at string, v jsonread.Value) { s.MatchExpressions = readList(d, at, v, d.requirement) }},
+		{"matchExpressions", func(at string, v jsonread.Value) {
+			s.MatchExpressions = readList(d, at, v, wantRequirement, d.requirement)
+		}},
 	})
 	return s
 }
@@ -296,12 +313,16 @@ func (d *decoder) requirement(path string, v jsonread.Value) (r Requirement) {
 	d.object(path, v, fields{
 		{"key", func(at string, v jsonread.Value) { r.Key = d.string(at, v) }},
 		{"operator", func(at string, v jsonread.Value) { r.Operator = Operator(d.string(at, v)) }},
-		{"values", func(at string, v jsonread.Value) { r.Values = d.strings(at, v) }},
+		{"values", func(at string, v jsonread.Value) { r.Values = d.strings(at, v, wantValue) }},
 	})
 	return r
 }
 
 func (d *decoder) labels(path string, v jsonread.Value) map[string]string {
+	if v.Kind() == jsonread.List {
+		d.reportWrongType(path, `an object with each label's name as a key, such as {"team": "a"}`, v)
+		return nil
+	}
 	list := d.members(path, v)
 	last := make(map[string]int, len(list)) // index of the last member with each name
 	for i, m := range list {

@@ -51,7 +51,7 @@ func (d *decoder) object(path string, v jsonread.Value, known fields) {
 	for i, m := range list {
 		k := fieldOf[i]
 		if k < 0 {
-			d.reportUnknown(path, m.Name, names)
+			d.reportUnknown(path, m.Name, suggest(m.Name, names))
 			continue
 		}
 		at := joinPath(path, m.Name)
@@ -75,34 +75,34 @@ func preferredMember(list []member, prev, i int, name string) int {
 	return i
 }
 
-// reportUnknown records an error for an unknown field, or a warning in lenient
-// mode. It suggests one of names.
-func (d *decoder) reportUnknown(path, name string, names []string) {
+// reportUnknown records an error for an unknown field, or a warning in lenient mode.
+func (d *decoder) reportUnknown(path, name, remedy string) {
 	at := quote(name)
 	if isLabelText(name) && len(name) <= maxLabelName {
 		at = name
 	}
 	at = joinPath(path, at)
 	if d.lenient {
-		d.warn(UnknownField, at, "the field is unknown and dropped: "+suggest(name, names))
+		d.warn(UnknownField, at, "the field is unknown and dropped: "+remedy)
 		return
 	}
-	d.errs.addf(at, "%w: %s", errUnknownField, suggest(name, names))
+	d.errs.addf(at, "%w: %s", errUnknownField, remedy)
 }
 
 // reportDuplicate records an error for a repeated field or label, or a warning
 // in lenient mode.
 func (d *decoder) reportDuplicate(at, what string) {
+	const remedy = "keep the one that is meant, or merge the two"
 	if d.lenient {
-		d.warn(WrittenTwice, at, "the "+what+" is written twice, and istiod takes one: remove the other")
+		d.warn(WrittenTwice, at, "the "+what+" is written twice, and istiod takes one: "+remedy)
 		return
 	}
-	d.errs.addf(at, "the %s is written twice: remove one", what)
+	d.errs.addf(at, "the %s is written twice: %s", what, remedy)
 }
 
 // readList reads a list by calling read for each item. It treats null as an
 // empty list.
-func readList[T any](d *decoder, path string, v jsonread.Value, read func(path string, v jsonread.Value) T) []T {
+func readList[T any](d *decoder, path string, v jsonread.Value, wantItem string, read func(path string, v jsonread.Value) T) []T {
 	if !d.expect(path, v, jsonread.List, "a list") {
 		return nil
 	}
@@ -111,10 +111,10 @@ func readList[T any](d *decoder, path string, v jsonread.Value, read func(path s
 		at := fmt.Sprintf("%s[%d]", path, i)
 		if isNull(item) { // dangerous, because an empty policy matches everything
 			if !d.lenient {
-				d.errs.addf(at, "the item is null: remove it")
+				d.errs.addf(at, "the item is null: write %s", wantItem)
 				continue
 			}
-			d.warn(NullValue, at, "the item is null, which istiod reads as empty: remove it")
+			d.warn(NullValue, at, "the item is null, which istiod reads as empty: write "+wantItem)
 		}
 		list = append(list, read(at, item))
 	}
@@ -127,8 +127,8 @@ func (d *decoder) string(path string, v jsonread.Value) string {
 }
 
 // strings reads a list of strings. The result is never nil.
-func (d *decoder) strings(path string, v jsonread.Value) []string {
-	return append([]string{}, readList(d, path, v, d.string)...)
+func (d *decoder) strings(path string, v jsonread.Value, wantItem string) []string {
+	return append([]string{}, readList(d, path, v, wantItem, d.string)...)
 }
 
 func (d *decoder) bool(path string, v jsonread.Value) bool {

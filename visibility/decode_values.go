@@ -120,7 +120,7 @@ func (d *decoder) rejectOtherSections(path string, fields []member, depth int) {
 		at := joinPath(path, m.Name)
 		section := d.members(at, m.Value)
 		if at != fieldIstiod && at != fieldPilot && at != joinPath(fieldIstiod, fieldPilot) {
-			d.rejectSettings(joinPath(at, fieldMesh), d.nestedMembers(at, section, fieldMesh), fieldMesh)
+			d.rejectSettings(joinPath(at, fieldMesh), d.nestedMembers(at, section, fieldMesh), "move it into a meshConfig that is not inside another object")
 		}
 		d.rejectOtherSections(at, section, depth-1)
 	}
@@ -129,19 +129,20 @@ func (d *decoder) rejectOtherSections(path string, fields []member, depth int) {
 // rejectHelmValues records an error for visibility settings in the values of an
 // IstioOperator. Istio reads them there too, so ignoring them would give wrong answers.
 func (d *decoder) rejectHelmValues(spec []member) {
-	const path, pilot, want = "spec.values", "spec.values." + fieldPilot, "spec." + fieldMesh
+	const path, pilot = "spec.values", "spec.values." + fieldPilot
+	const remedy = "move it into a meshConfig that is directly inside spec"
 	values := d.nestedMembers("spec", spec, "values")
-	d.rejectSettings(joinPath(path, fieldMesh), d.nestedMembers(path, values, fieldMesh), want)
-	d.rejectSettings(joinPath(pilot, fieldMesh), d.nestedMembers(pilot, d.nestedMembers(path, values, fieldPilot), fieldMesh), want)
+	d.rejectSettings(joinPath(path, fieldMesh), d.nestedMembers(path, values, fieldMesh), remedy)
+	d.rejectSettings(joinPath(pilot, fieldMesh), d.nestedMembers(pilot, d.nestedMembers(path, values, fieldPilot), fieldMesh), remedy)
 }
 
 // rejectSettings records an error for each visibility setting of a mesh configuration that
-// is not read. They belong in the one at wantPath.
-func (d *decoder) rejectSettings(path string, mesh []member, wantPath string) {
+// is not read.
+func (d *decoder) rejectSettings(path string, mesh []member, remedy string) {
 	d.checkMisspelled(path, mesh, meshNames)
 	for _, m := range mesh {
 		if slices.Contains(meshNames, m.Name) && !isNull(m.Value) {
-			d.errs.addf(joinPath(path, m.Name), "the field is not read here: write it in %s", wantPath)
+			d.errs.addf(joinPath(path, m.Name), "the field is not read here: %s", remedy)
 		}
 	}
 }

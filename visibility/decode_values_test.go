@@ -53,7 +53,7 @@ func TestHelmValues(t *testing.T) {
 func TestHelmValuesThatAreNotRead(t *testing.T) {
 	for values, want := range map[string]string{
 		`{MESH:{VISIBILITY:{}},"istiod":{MESH:BASE}}`:   "istiod.meshConfig: an umbrella chart reads these settings",
-		`{"istiod":{VISIBILITY:{}}}`:                    "write istiod.meshConfig.serviceEntryVisibility",
+		`{"istiod":{VISIBILITY:{}}}`:                    "move it into the object meshConfig, which is inside istiod",
 		`{"istiod":{"meshconfig":BASE}}`:                "istiod.meshconfig: the field is unknown: write meshConfig",
 		`{"pilot":{MESH:{"serviceEntryVisiblity":{}}}}`: "pilot.meshConfig.serviceEntryVisiblity: the field is unknown",
 		`{"pilot":{MESH:[]}}`:                           "pilot.meshConfig: write an object",

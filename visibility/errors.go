@@ -3,8 +3,10 @@ package visibility
 // This file defines the errors for configurations and entries.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -34,9 +36,11 @@ func (e *Error) Unwrap() error { return e.Err }
 
 var errUnknownField = errors.New("the field is unknown")
 
-// isUnknownKey reports whether e is about an unknown field at the top level.
-func (e *Error) isUnknownKey() bool {
-	return errors.Is(e.Err, errUnknownField) && !strings.ContainsAny(e.Path, ".[")
+// isForeignKey reports whether e is about an unknown field at the top level, which is neither a
+// misspelt nor a misplaced one of ours.
+func (e *Error) isForeignKey() bool {
+	_, isOurs := nearest(e.Path, ownNames)
+	return errors.Is(e.Err, errUnknownField) && !strings.ContainsAny(e.Path, ".[") && !isOurs
 }
 
 // Errors lists all errors in input order, with map keys sorted.
@@ -69,13 +73,17 @@ func unknownName(s string, names []string) error {
 	return fmt.Errorf("%s is unknown: %s", quote(s), suggest(s, names))
 }
 
-// suggest returns the advice for an unknown name s: the closest of names, or
+// suggest returns the advice for an unknown name s: the choice that was mistyped, or
 // else all of them.
-func suggest(s string, names []string) string {
-	if near, ok := nearest(s, names); ok {
-		return "write " + near
-	}
-	return "write " + oneOf(names)
+func suggest(s string, choices []string) string {
+	return "write " + cmp.Or(names.Mistyped(s, choices), oneOf(choices))
+}
+
+// adviseMoving spells out a dotted path, because a key with dots would be ignored.
+func adviseMoving(path string) string {
+	objects := strings.Split(path, ".")
+	slices.Reverse(objects)
+	return "move it into the object " + strings.Join(objects, ", which is inside ")
 }
 
 // oneOf joins names as in "a, b or c".

@@ -145,7 +145,8 @@ func compileRequirement(e *Requirement, path string, errs *Errors) requirement {
 		}
 	case Exists, DoesNotExist:
 		if len(e.Values) > 0 {
-			errs.addf(path+".values", "%s takes no values: remove them, or write the operator In or NotIn", e.Operator)
+			comparing := map[Operator]Operator{Exists: In, DoesNotExist: NotIn}[e.Operator]
+			errs.addf(path+".values", "%s takes no values: write the operator %s to compare them, or remove them if the label's value does not matter", e.Operator, comparing)
 		}
 	default:
 		names := []string{string(In), string(NotIn), string(Exists), string(DoesNotExist)}

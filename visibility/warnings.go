@@ -21,7 +21,8 @@ const (
 	// value, which includes any new namespace. Fix: require a label to be present.
 	NegativeOnlyGrant WarningCode = "negative-only-grant"
 	// PolicyEqualsDefault: a policy has no effect, because the result is the same
-	// without it. Fix: remove it.
+	// without it. Fix: change defaultVisibility if the other entries should get another
+	// visibility, and otherwise remove the policy.
 	PolicyEqualsDefault WarningCode = "policy-equals-default"
 	// NoneReachesSidecars: sidecars and gateways ignore the visibility NONE and only
 	// use exportTo. Fix: set applyToSidecars: true.
@@ -34,11 +35,11 @@ const (
 	// ParseConfig rejects it. Fix: correct the name.
 	UnknownField WarningCode = "unknown-field"
 	// WrittenTwice: a field or label is set twice. istiod and ParseConfigLenient use
-	// one value; ParseConfig rejects it. Fix: remove one.
+	// one value; ParseConfig rejects it. Fix: keep the one that is meant, or merge the two.
 	WrittenTwice WarningCode = "written-twice"
 	// NullValue: an item or label is null. istiod and ParseConfigLenient read it as
 	// empty, and an empty policy matches everything; ParseConfig rejects it. Fix: set a
-	// value, or remove the item.
+	// value. In YAML, write "~" in quotes.
 	NullValue WarningCode = "null-value"
 	// LevelIsNumber: a visibility is given by its enum number. istiod and
 	// ParseConfigLenient accept it; ParseConfig does not. Fix: use the name, such as
@@ -90,7 +91,7 @@ func lint(c *Config, r *Resolver) []Warning {
 			warn(DeadPolicy, path, "the policy is unreachable, because policies[%d] matches everything: put it before that one", catchAll)
 		}
 		if c.Policies[i].Visibility == Unspecified {
-			warn(PolicyWithoutVisibility, path, "the policy has no visibility, which means PUBLIC: write it explicitly")
+			warn(PolicyWithoutVisibility, path, "the policy has no visibility, which means PUBLIC: write PUBLIC, NAMESPACE or NONE")
 		}
 		for j, rule := range c.Policies[i].MatchingRules {
 			if rule.NamespaceSelector == nil {
@@ -108,16 +109,18 @@ func lint(c *Config, r *Resolver) []Warning {
 			warn(NegativeOnlyGrant, path,
 				"the policy makes entries %v when a label is missing or different, which includes new namespaces: require a label to be present", p.level)
 		}
+		const sameAsDefault = "the policy has the same result as the default: "
 		switch {
 		case i == catchAll && p.level == r.defaultLevel && i < len(r.policies)-1:
-			warn(PolicyEqualsDefault, path, "the policy has the same result as the default: remove it and the unreachable policies after it")
+			warn(PolicyEqualsDefault, path, sameAsDefault+"move it to the end if the later policies should apply, or else remove it and the unreachable policies after it")
 		case i == catchAll && p.level == r.defaultLevel:
-			warn(PolicyEqualsDefault, path, "the policy has the same result as the default: remove it")
+			warn(PolicyEqualsDefault, path, sameAsDefault+"%s", adviseRedundant(p.level, "give it narrower matchingRules and write defaultVisibility: NAMESPACE"))
 		case i == catchAll:
 		case i >= redundant && catchAll >= 0:
-			warn(PolicyEqualsDefault, path, "the policy has the same result as policies[%d], which matches everything: remove it", catchAll)
+			warn(PolicyEqualsDefault, path, "the policy has the same result as policies[%d], which matches everything: %s",
+				catchAll, adviseRedundant(p.level, "give that one the visibility NAMESPACE"))
 		case i >= redundant:
-			warn(PolicyEqualsDefault, path, "the policy has the same result as the default: remove it")
+			warn(PolicyEqualsDefault, path, sameAsDefault+"%s", adviseRedundant(p.level, "write defaultVisibility: NAMESPACE"))
 		}
 	}
 	if nonePath != "" && !r.applyToSidecars {
@@ -125,6 +128,15 @@ func lint(c *Config, r *Resolver) []Warning {
 			"sidecars and gateways use only exportTo and still see these entries: write applyToSidecars: true to hide them there too")
 	}
 	return append(list, lintExportDefault(c.DefaultExportTo)...)
+}
+
+// adviseRedundant returns the remedy for a policy without effect. Whoever makes some entries public
+// probably believes that the others are hidden.
+func adviseRedundant(level Level, howToHide string) string {
+	if level != Public {
+		return "remove it"
+	}
+	return howToHide + " to hide the other entries, or remove this policy if they should be PUBLIC too"
 }
 
 // lintExportDefault returns the warnings for a mesh's defaultServiceExportTo.

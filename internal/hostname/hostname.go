@@ -156,7 +156,7 @@ func parse(s string, mayHavePort bool) (name, port string, err *Error) {
 	}
 	switch {
 	case hasPort && !mayHavePort:
-		return "", "", &Error{len(name), "a port is not part of a host name: write only what precedes ':'"}
+		return "", "", &Error{len(name), "a port is not part of a host name: " + giveSeparately("port")}
 	case hasPort && !validPort(port):
 		return "", "", portError(port).At(len(name) + 1)
 	}
@@ -184,21 +184,26 @@ func checkText(s string) *Error {
 	return nil
 }
 
+// giveSeparately is the remedy for another part of a URL. Cutting that off would silently lose its meaning.
+func giveSeparately(part string) string {
+	return "give the " + part + " separately, since the name alone neither matches nor sets one"
+}
+
 // forbiddenByte returns the error for s[i], which no host may have.
 func forbiddenByte(s string, i int) *Error {
 	reason := fmt.Sprintf("%+q is not allowed in a host", s[i])
 	switch s[i] {
 	case '/':
 		if i > 0 && s[i-1] == ':' && strings.HasPrefix(s[i:], "//") {
-			return &Error{0, "a host has no scheme: write only what follows \"://\""}
+			return &Error{0, "a host has no scheme: " + giveSeparately("scheme")}
 		}
-		reason = "a host has no path: write only what precedes '/'"
+		reason = "a host has no path: " + giveSeparately("path")
 	case '?':
-		reason = "a host has no query: write only what precedes '?'"
+		reason = "a host has no query: " + giveSeparately("query")
 	case '#':
 		reason = "a host has no fragment: write only what precedes '#'"
 	case '@':
-		reason = "a host has no user information: write only what follows '@'"
+		reason = "a host has no user information: " + giveSeparately("user")
 	case '*':
 		reason = "a wildcard is not a host: write one full name"
 	case '%':

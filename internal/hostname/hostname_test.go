@@ -80,11 +80,11 @@ var parseErrors = []struct {
 	{"semicolon", "a;b", 1, "';'"},
 	{"backslash", `a\b`, 1, `'\\'`},
 	{"escape", "a%2fb", 1, "write the character itself"},
-	{"path", "evil.com/x", 8, "write only what precedes '/'"},
-	{"query", "evil.com?x", 8, "write only what precedes '?'"},
+	{"path", "evil.com/x", 8, "give the path separately"},
+	{"query", "evil.com?x", 8, "give the query separately"},
 	{"fragment", "evil.com#x", 8, "write only what precedes '#'"},
-	{"scheme", "http://evil.com", 0, `write only what follows "://"`},
-	{"user information", "user@evil.com", 4, "write only what follows '@'"},
+	{"scheme", "http://evil.com", 0, `give the scheme separately`},
+	{"user information", "user@evil.com", 4, "give the user separately"},
 	{"wildcard", "*.example.com", 0, "write one full name"},
 
 	{"empty port", "example.com:", 12, "or no ':'"},
@@ -241,7 +241,7 @@ func TestIsLabel(t *testing.T) {
 
 func TestErrorText(t *testing.T) {
 	_, err := Parse("user@evil.com")
-	if want := "byte 4: a host has no user information: write only what follows '@'"; err.Error() != want {
+	if want := "byte 4: a host has no user information: give the user separately, since the name alone neither matches nor sets one"; err.Error() != want {
 		t.Errorf("got %q, want %q", err, want)
 	}
 }

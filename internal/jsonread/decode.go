@@ -19,7 +19,7 @@ import (
 // ErrNull is the cause of the error for a null in place of a struct with an
 // Unread field. Decoded as a zero value, a null condition would match every
 // request.
-var ErrNull = errors.New("null stands for an item of a list: leave it out")
+var ErrNull = errors.New("null stands for an item of a list: write the item, or leave it out if none is meant")
 
 // ErrUnknownField is the cause of an error for a member without a field, as from [UnmarshalStrict].
 var ErrUnknownField = errors.New("unknown field")
@@ -245,7 +245,7 @@ func (d *decoder) fields(out reflect.Value) bool {
 		}
 		if slices.Contains(seen, f) {
 			key.Offset += d.base
-			return d.check(key, fmt.Errorf("%s is written twice: keep one", f.name))
+			return d.check(key, fmt.Errorf("%s is written twice: keep one, with all that should apply", f.name))
 		}
 		if d.once || f.once {
 			seen = append(seen, f)

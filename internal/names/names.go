@@ -24,42 +24,68 @@ func Nearest(name string, candidates []string) string {
 	})
 }
 
-// Advice says what to write in place of an unknown key, among keys in lower case. It names
-// the one that was probably meant, or else lists them all.
+// Advice says what to write in place of an unknown key. It names the one that was [Mistyped], or else
+// lists them all.
 func Advice(key string, keys []string) string {
-	key = strings.ToLower(key)
-	meant := swapped(key, keys)
-	if near := Nearest(key, keys); meant == "" && 2*Edits(near, key) < len(key) { // port is not a misspelt host
-		meant = near
-	}
-	if meant != "" {
+	if meant := Mistyped(key, keys); meant != "" {
 		return "did you mean " + meant + "?"
 	}
 	return "write one of " + strings.Join(keys, ", ")
 }
 
-// swapped returns the candidate that name becomes if two neighbouring bytes change places, or "".
-// That takes two edits, so that hots would be nearer to hsts than to host.
-func swapped(name string, candidates []string) string {
+// Mistyped returns the candidate that differs from name by at most one typing slip, apart from letter case
+// and the separators between words. It is "" if there is none, or if several fit equally well. Only such
+// a name is safe to advise, since one that is merely near can be the opposite, as add is of del.
+func Mistyped(name string, candidates []string) string {
 	if len(name) > longest {
 		return ""
 	}
-	for i := 1; i < len(name); i++ {
-		other := name[:i-1] + name[i:i+1] + name[i-1:i] + name[i+1:]
-		if slices.Contains(candidates, other) {
-			return other
+	typed := fold(name)
+	for _, fits := range []func(typed, meant string) bool{strings.EqualFold, hasSwap, hasOneEdit} {
+		fitting := slices.DeleteFunc(slices.Clone(candidates), func(c string) bool { return !fits(typed, fold(c)) })
+		switch len(fitting) {
+		case 0:
+		case 1:
+			return fitting[0]
+		default:
+			return ""
 		}
 	}
 	return ""
 }
 
-// Guess is like Nearest, for a handful of candidates of which one must have been
-// meant. It ignores letter case, and gives up only if two thirds of the bytes differ.
-func Guess(name string, candidates []string) string {
+// fold puts name in lower case, and joins its words. It keeps a leading "-", which may be meant to negate.
+func fold(name string) string {
+	first := min(1, len(name))
+	return strings.ToLower(name[:first] + strings.ReplaceAll(strings.ReplaceAll(name[first:], "_", ""), "-", ""))
+}
+
+// hasSwap reports whether two neighboring bytes have changed places.
+func hasSwap(typed, meant string) bool {
+	for i := 1; i < len(typed) && len(typed) == len(meant); i++ {
+		if typed[i-1] != meant[i-1] {
+			return typed[i-1] == meant[i] && typed[i] == meant[i-1] && typed[i+1:] == meant[i+1:]
+		}
+	}
+	return false
+}
+
+// hasOneEdit reports whether one byte is missing, added or wrong, unless that can be on purpose: !Exists
+// and nin are negations, and post is not a misspelt host.
+func hasOneEdit(typed, meant string) bool {
+	if Edits(typed, meant) != 1 || strings.Contains(typed, "!") {
+		return false
+	}
+	return len(typed) < len(meant) || strings.HasPrefix(meant, typed[:1])
+}
+
+// Resembles reports whether less than two thirds of the bytes differ between name and some candidate, in
+// any letter case.
+func Resembles(name string, candidates []string) bool {
 	name = strings.ToLower(name)
 	return closest(name, candidates, func(c string) (edits, limit int) {
 		return Edits(name, strings.ToLower(c)), (2*max(len(name), len(c)) - 1) / 3
-	})
+	}) != ""
 }
 
 func closest(name string, candidates []string, distance func(string) (edits, limit int)) string {

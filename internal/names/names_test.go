@@ -52,3 +52,16 @@ func TestAdvice(t *testing.T) {
 		assert.Equal(t, want, names.Advice(key, keys), key)
 	}
 }
+
+func TestMistyped(t *testing.T) {
+	candidates := []string{"In", "Exists", "host", "headers", "unlessHeaders", "prefix-add", "prefix-trim", "prefix-strip"}
+	for name, want := range map[string]string{
+		"exists": "Exists", "Exist": "Exists", "xists": "Exists", "hedaers": "headers", "headerss": "headers",
+		"unless_header": "unlessHeaders", "prefixTrim": "prefix-trim",
+
+		"!Exists": "", "-Exists": "", "headers!": "", "nin": "", "noHeaders": "", "setHeaders": "", "prefix-del": "",
+		"post": "", "prefix-trip": "", "": "", strings.Repeat("x", 65): "",
+	} {
+		assert.Equal(t, want, names.Mistyped(name, candidates), name)
+	}
+}

@@ -76,7 +76,7 @@ var ErrCrowd = fmt.Errorf("has a segment that differs from %d others at its plac
 // Only the last can be a Rest or have empty Text. The error is an *Error.
 func Parse(template string) ([]Segment, error) {
 	if !strings.HasPrefix(template, "/") {
-		return nil, &Error{"no slash", 0, "a path without a method or host, such as /users/{id}"}
+		return nil, &Error{"no slash", 0, "a path such as /users/{id}, and give any method or host separately"}
 	}
 	segments := make([]Segment, 0, strings.Count(template, "/"))
 	seen := map[string]bool{}
@@ -207,9 +207,9 @@ func parseText(text string) (string, *Error) {
 		case c == '}':
 			return "", &Error{"a } without {", i, "{name}, or %7D for a brace"}
 		case c == '?':
-			return "", &Error{"a question mark", i, "the path without a query, or %3F for a question mark in the path"}
+			return "", &Error{"a question mark", i, "%3F for a question mark in the path, and match a query separately"}
 		case c == '#':
-			return "", &Error{"a #", i, "%23"}
+			return "", &Error{"a #", i, "%23 if it is not meant to begin a fragment"}
 		case c < ' ' || c == 0x7F:
 			return "", &Error{"a control byte", i, fmt.Sprintf("%%%02X, or remove it", c)}
 		case c == '%':

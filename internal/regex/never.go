@@ -23,6 +23,9 @@ func (e *Expr) NeverMatches() (reason string, offset int) {
 	if err != nil || matchesSomePath(prog) {
 		return "", -1
 	}
+	if e.LooksNegated() {
+		return `a "!" negates nothing: exempt these paths with an earlier rule or their own route, and then match all others`, -1
+	}
 	if e.Anchored() && !e.First().Slash {
 		remedy := `write "^/" in place of the "^"`
 		if len(e.parts) == 1 && e.EndAnchored() { // ^$, as in .htaccess
@@ -38,8 +41,12 @@ func (e *Expr) NeverMatches() (reason string, offset int) {
 			return fmt.Sprintf("it sees %s as %q: write %s", e.text[i:i+3], c, regexp.QuoteMeta(string(rune(c)))), i
 		}
 	}
-	return `no path has this form: write \$ for a dollar sign, %5E for a caret and %25 for a percent sign`, -1
+	return `no path has this form: put nothing before the anchor ^ or after $; ` +
+		`if the character itself is meant, write \$ for a dollar sign, %5E for a caret and %25 for a percent sign`, -1
 }
+
+// LooksNegated reports whether e begins with a "!", with which Apache negates an expression.
+func (e *Expr) LooksNegated() bool { return strings.HasPrefix(strings.TrimPrefix(e.text, "^"), "!") }
 
 // NeedsQuestionMark reports whether the cause that NeverMatches finds is a "?", which begins the query.
 func (e *Expr) NeedsQuestionMark() bool {
@@ -112,7 +119,7 @@ func (e *Expr) explainEscape(r rune) (reason string, offset int) {
 	case '?':
 		return "it sees the path without the query: use a query action, or a query condition of the route", strings.Index(e.text, `\?`)
 	case '#':
-		return "clients do not send the fragment: remove it, or write %23 for a # in the path", strings.IndexByte(e.text, '#')
+		return "clients do not send the fragment: handle that with a script in the page, or write %23 if the # is part of the path", strings.IndexByte(e.text, '#')
 	case '{':
 		return "braces are escaped in a path: write (?P<name>[^/]+) for a parameter, or %7B and %7D for braces", -1
 	}

@@ -65,7 +65,7 @@ var constructs = []struct{ begin, next, name, remedy string }{
 	{"(?P=", "", "back-reference", spellOut},
 	{"(?(", "", "condition", spellOut},
 	{"(?'", "", "group named in quotes", "; write (?P<name>"},
-	{"(*", "", "verb", "; remove it"},
+	{"(*", "", "verb", matchItself},
 	{`\`, "123456789kg", "back-reference", spellOut},
 	{`\`, "hHRXNKGZce", "escape", spellOut},
 }

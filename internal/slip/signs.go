@@ -263,3 +263,13 @@ func mayHaveSign(text string) bool {
 	}
 	return false
 }
+
+var preamble = lazily(strings.Join([]string{
+	`^[\s\x{A0}!~=*]`, // a space, a negation, a modifier of nginx or a wildcard
+	`^[^/]*\s\^?/`,    // a method
+	`^\^?(?:(?:[\w-]+\\?\.)+[A-Za-z]+|[\w.-]+:\d+)/`, // a host
+}, "|"))
+
+// HasPreamble reports whether text, which lacks its first slash, begins with something that is no part of
+// a path, as "GET /admin" does. A slash in front would make it valid, but it would match nothing.
+func HasPreamble(text string) bool { return preamble().MatchString(text) }

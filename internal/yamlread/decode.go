@@ -13,7 +13,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/names"
 )
 
 // An Error is a fault in a YAML value.
@@ -34,18 +33,17 @@ func (e *Error) Error() string {
 
 func (e *Error) Unwrap() error { return e.Err }
 
-// IsUnknownKey reports whether err, from [Node.Decode], is about a key of the node itself that
-// names no field.
-func IsUnknownKey(err error) bool {
+// UnknownKey returns the key of the node itself that names no field, if err from [Node.Decode] is about one.
+func UnknownKey(err error) (key string, ok bool) {
 	e, ok := errors.AsType[*Error](err)
-	return ok && errors.Is(err, jsonread.ErrUnknownField) && !strings.ContainsAny(e.Path, ".[")
+	if !ok || !errors.Is(err, jsonread.ErrUnknownField) || strings.ContainsAny(e.Path, ".[") {
+		return "", false
+	}
+	return e.Path, true
 }
 
-// IsMisspelling reports whether the unknown key that err is about is close to a field of form.
-func IsMisspelling(err error, form reflect.Type) bool {
-	e, ok := errors.AsType[*Error](err)
-	return ok && names.Nearest(e.Path, jsonread.FieldNames(form)) != ""
-}
+// A Flag in a form is a boolean whose other spellings stay text, so that its reader can give its own advice.
+type Flag bool
 
 // Forms says which struct has the JSON fields of a type with an UnmarshalJSON method.
 // The scalars of other such types are all text.
@@ -213,6 +211,9 @@ func (w *writer) scalar(text string, t reflect.Type) *Error {
 	switch zero := reflect.Zero(t); {
 	case t.Kind() == reflect.Bool:
 		value, ok := ParseBool(text)
+		if !ok && t == reflect.TypeFor[Flag]() {
+			return w.scalar(text, stringType)
+		}
 		if !ok {
 			return &Error{Err: fmt.Errorf("write true or false, not %.64q", text)}
 		}

@@ -127,7 +127,7 @@ func (c captures) numberInPath(name string) (int, *placeholder.Error) {
 	case c.query.invalid:
 		return firstOfQuery + 1, nil
 	case slip.IsNginxVariable(name):
-		fault.Remedy = adviceForVariable(name) + ", since there are no variables of nginx here"
+		fault.Remedy = c.adviceForVariable(name) + "; there are no variables of nginx here"
 	case c.hasHeaders:
 		fault.Remedy = "a name from Host, Path or Query, since the expressions of headers capture nothing"
 	}
@@ -135,7 +135,7 @@ func (c captures) numberInPath(name string) (int, *placeholder.Error) {
 }
 
 // checkApacheVariables reports the first variable such as %{REQUEST_URI} or %1 in a To. Neither is a valid escape.
-func checkApacheVariables(text string) error {
+func (c captures) checkApacheVariables(text string) error {
 	for at := range len(text) - 1 {
 		_, isEscape := escape.Octet(text, at)
 		if text[at] != '%' || isEscape {
@@ -147,26 +147,51 @@ func checkApacheVariables(text string) error {
 				"${name} for a group (?P<name>...) of Query or a parameter of Host, or %25 for a percent sign")
 		case next == '{':
 			name, _, _ := strings.Cut(text[at+2:], "}")
-			return placeholder.At("Apache's variable "+quote(name), at, adviceForVariable(name))
+			return placeholder.At("Apache's variable "+quote(name), at, c.adviceForVariable(name))
 		}
 	}
 	return nil
 }
 
-// adviceForVariable says what to write in place of a variable of nginx or Apache.
-func adviceForVariable(name string) string {
+// adviceForVariable says what to write in place of a variable of nginx or Apache. The rule has to
+// match the same requests afterwards.
+func (c captures) adviceForVariable(name string) string {
 	name = strings.ToLower(name)
 	switch {
 	case name == "request_uri", name == "uri", name == "document_uri":
-		return "$0 with the Path ^/.* for the whole path"
+		return "$0 with " + c.wholePath()
 	case name == "host", name == "http_host", name == "server_name":
-		return "${host} with the Host {host...}"
+		if c.host.key != "" || c.host.isOpen() || c.host.invalid {
+			return "the rule's own Host, with ${name} for any parameter of it"
+		}
+		return "${host} with the Host {host...}, and list your hosts in the option AllowedHosts"
 	case name == "scheme", name == "request_scheme":
-		return "http or https, in a rule for each Scheme"
+		return "http or https, in a rule for each Scheme that should be redirected"
 	case name == "args", name == "is_args", name == "query_string":
-		return "nothing, because the query is kept unless DropQuery is set"
+		return `neither it nor the "?" or "&" before it, because the query is kept unless To ends in "?" or DropQuery is set`
 	case strings.HasPrefix(name, "arg_"):
 		return "${name} for a group (?P<name>...) of Query"
 	}
 	return "fixed text, or a capture of Host, Path or Query"
+}
+
+// wholePath names a Path that has the same requests and groups as that of c, and the whole path as its match.
+func (c captures) wholePath() string {
+	if c.path == nil {
+		return "a Path that matches the same paths from their beginning to their end"
+	}
+	text := c.path.String()
+	if text == "" {
+		return "the Path ^/.* for the whole path"
+	}
+	if regex.HasAlternatives(text) || strings.Contains(text, `\Q`) {
+		text = regex.Enclose(text)
+	}
+	if !c.path.Anchored() {
+		text = "^.*?" + text
+	}
+	if !c.path.EndAnchored() {
+		text += ".*"
+	}
+	return "the Path " + quote(text) + " for the whole path"
 }

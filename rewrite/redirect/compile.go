@@ -240,7 +240,7 @@ func explainSyntax(text string, err error, of *subject) (offset int, _ error) {
 	switch rest := text[fault.Offset:]; {
 	case !fault.OnlyPCRE:
 	case strings.HasPrefix(rest, "(?!"), strings.HasPrefix(rest, "(?<!"):
-		err = fmt.Errorf("%s has a negative lookaround at offset %d, which RE2 lacks: remove it, and %s",
+		err = fmt.Errorf("%s has a negative lookaround at offset %d, which RE2 lacks: %s",
 			quote(text), fault.Offset, of.ifNegative)
 	default:
 		err = fmt.Errorf("%s: %w", quote(text), fault.WithoutAdvice())

@@ -25,6 +25,13 @@ type headerCondition struct {
 	mustMatch bool
 }
 
+func (h headerCondition) subject() *subject {
+	if h.mustMatch {
+		return ofHeader
+	}
+	return ofUnlessHeader
+}
+
 func (r *rule) hasQuery() bool   { return r.conditions != nil && len(r.conditions.query) > 0 }
 func (r *rule) hasHeaders() bool { return r.conditions != nil && len(r.conditions.headers) > 0 }
 
@@ -68,7 +75,7 @@ func (c *compiler) parseHeaders(key string, headers map[string]string, mustMatch
 			continue
 		}
 		h := headerCondition{name: token.Canonical(name), field: key + "[" + name + "]", mustMatch: mustMatch}
-		h.value, _ = c.parseExpression(h.field, headers[name], ofHeader)
+		h.value, _ = c.parseExpression(h.field, headers[name], h.subject())
 		list = append(list, h)
 	}
 	return list

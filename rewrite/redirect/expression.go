@@ -21,22 +21,38 @@ type subject struct {
 	isVerbatim bool   // escapes such as %61 are not decoded
 	ifEmpty    string // why the empty expression is a mistake, with the remedy; or "" if it is none
 	ifNegative string // the remedy for a negative lookaround
+	ifNegated  string // the remedy for a leading "!", unless the subject is the path
 }
 
 const matchesEveryValue = `matches every value, even that of a missing header: write "." for any value, or ^$ for none`
 
+// forDoubleNegation ends the remedy for a lookaround inside an exception, such as ^/docs/(?!old).
+const forDoubleNegation = ", and drop this exception; if the exception without the lookaround would not cover every request, " +
+	"also keep a copy of the old rule with that"
+
 var (
-	ofPath   = &subject{ifNegative: "write the paths that it excludes in Unless"}
-	ofUnless = &subject{ifEmpty: "matches every path, so the rule would never apply: remove it", ifNegative: ofPath.ifNegative}
-	ofQuery  = &subject{
+	ofPath   = &subject{ifNegative: "remove it, and write the paths that it excludes in Unless"}
+	ofUnless = &subject{
+		ifEmpty:    "matches every path, so the rule would never apply: write the paths to exempt, or remove it if there are none",
+		ifNegative: "narrow Path to what the lookaround names" + forDoubleNegation,
+	}
+	ofQuery = &subject{
 		isVerbatim: true,
-		ifEmpty:    "matches every query: remove it, or write ^$ for a request without one",
-		ifNegative: "answer the queries that it excludes with an earlier rule",
+		ifEmpty:    "matches every query: write ^$ for a request without one, or remove it if any will do",
+		ifNegative: "remove it, and answer the queries that it excludes with an earlier rule",
+		ifNegated:  `move it to an earlier rule without the "!", which answers the queries that it excludes`,
 	}
 	ofHeader = &subject{
 		isVerbatim: true,
 		ifEmpty:    matchesEveryValue,
-		ifNegative: "write the values that it excludes in UnlessHeaders",
+		ifNegative: "remove it, and write the values that it excludes in UnlessHeaders",
+		ifNegated:  `move it to UnlessHeaders without the "!"`,
+	}
+	ofUnlessHeader = &subject{
+		isVerbatim: true,
+		ifEmpty:    matchesEveryValue,
+		ifNegative: "require what the lookaround names in Headers" + forDoubleNegation,
+		ifNegated:  `move it to Headers without the "!" if the rule is only for such values, or just drop the "!" to exempt them`,
 	}
 )
 

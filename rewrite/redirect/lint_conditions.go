@@ -57,7 +57,7 @@ func (h headerCondition) mistake() (problem string, offset int) {
 	case isVariable:
 		return "this is the name of a server's variable, and not of a header: write " + token.Canonical(strings.ReplaceAll(name, "_", "-")), -1
 	case text[0] == '!':
-		return negation(text, ofHeader), 0
+		return negation(text, h.subject()), 0
 	case expr.MatchesAll() && expr.FoldedPrefix() == "": // or it needs the slash with which every path begins
 		return quote(text) + " " + matchesEveryValue, -1
 	}
@@ -65,5 +65,5 @@ func (h headerCondition) mistake() (problem string, offset int) {
 }
 
 func negation(text string, of *subject) string {
-	return fmt.Sprintf(`%s begins with a "!", which negates nothing: %s, or write \! for that character`, quote(text), of.ifNegative)
+	return fmt.Sprintf(`%s begins with a "!", which negates nothing: %s, or write \! for that character`, quote(text), of.ifNegated)
 }

@@ -55,7 +55,7 @@ func TestLint(t *testing.T) {
 		"repeated slashes":      {rules{{Path: `^/a/*$`}, {Path: `^/b//*`}, {Path: `^/c/*(.+)`}, {Path: `^/d[/*]`}, {Path: `^/e/\*`}, {Path: `^/*`}}, ""},
 		"more repeated slashes": {rules{{Path: `^/*\.git/`}, {Path: `^/a/*/$`}, {Path: `^(.*?[^/])/*/$`}}, ""},
 		"negated Query":         {rules{{Query: []string{`!(^|&)lang=`}}}, `rule 0: query\[0\]: .*an earlier rule.*`},
-		"negated header":        {rules{{Headers: map[string]string{"Accept": `!html`, "Dnt": `\!`}}}, `rule 0: headers\[Accept\]: .*in UnlessHeaders.*`},
+		"negated header":        {rules{{Headers: map[string]string{"Accept": `!html`, "Dnt": `\!`}}}, `rule 0: headers\[Accept\]: .*to UnlessHeaders.*`},
 		"variable of a header":  {rules{{Headers: map[string]string{"HTTP_USER_AGENT": "bot"}}}, `rule 0: headers\[HTTP_USER_AGENT\]: .*write User-Agent`},
 		"any value or none":     {rules{{UnlessHeaders: map[string]string{"Accept": `^.*$`, "Referer": `(?i)/`, "Dnt": `.+`, "Cookie": `^$`}}}, `rule 0: unlessHeaders\[Accept\]: .*missing header.*`},
 		"two loops of one rule": {rules{{Host: site, Path: `^/c/(.*)`, To: "/b/$1"}, {Path: `^/(.*)`, To: "/c/$1"}}, `rule 0: .*\n.*rule 1: .*`},

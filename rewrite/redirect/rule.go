@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/yamlread"
@@ -90,7 +91,7 @@ type fields Rule
 func (r *Rule) UnmarshalJSON(data []byte) error {
 	err := r.read(data)
 	if err != nil { // package json does not tell where the rule is
-		return fmt.Errorf("redirect: rule %.100s: %w", bytes.Join(bytes.Fields(data), []byte(" ")), err)
+		return fmt.Errorf("redirect: rule %.100s: %w", bytes.Join(bytes.Fields(data), []byte(" ")), withRemedy(err))
 	}
 	return nil
 }
@@ -106,14 +107,32 @@ func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 	}
 	err = n.Decode(reflect.TypeFor[fields](), nil, r.read)
 	if err != nil {
-		return fmt.Errorf("redirect: %w", err)
+		return fmt.Errorf("redirect: %w", withRemedy(err))
 	}
 	return nil
 }
 
 func (r *Rule) read(data []byte) error {
 	if string(data) == "null" {
-		return errors.New("write an object, or remove it")
+		return errors.New("write an object with the keys of a rule, or remove it")
 	}
 	return jsonread.UnmarshalStrict(data, (*fields)(r))
+}
+
+// withRemedy says more about the fields for which the obvious value of the right type means something else.
+func withRemedy(err error) error {
+	var field string
+	switch fault := err.(type) {
+	case *jsonread.Error:
+		field = fault.Path
+	case *yamlread.Error:
+		field = fault.Path
+	}
+	switch strings.ToLower(field) {
+	case "headers", "unlessheaders":
+		return fmt.Errorf(`%w: make each header's name a key, with a regular expression as its value, as in {"X-Team": "^staff$"}`, err)
+	case "dropquery":
+		return fmt.Errorf("%w: true drops the whole query, so capture any parameter that should stay in Query, and write it in To", err)
+	}
+	return err
 }

@@ -44,7 +44,7 @@ func (t *target) accepts(name string) bool {
 
 // parseTarget parses a To that is not empty.
 func parseTarget(text string, dropQuery bool, from captures) (*target, error) {
-	err := checkApacheVariables(text)
+	err := from.checkApacheVariables(text)
 	if err != nil {
 		return nil, err
 	}

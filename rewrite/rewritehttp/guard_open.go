@@ -82,7 +82,7 @@ func (paths openPaths) checkNesting() error {
 			isItself := p.opensBelow && end == len(p.escaped)
 			if isListed && !isItself {
 				return fmt.Errorf("the path %.128q opens everything below it, including %.128q: "+
-					"write %.128q for that page alone, or else remove the longer path", folder, p.text, folder+"{$}")
+					"write %.128q for that page alone, or remove the longer path if all of that should be open", folder, p.text, folder+"{$}")
 			}
 		}
 	}

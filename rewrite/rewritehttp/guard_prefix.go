@@ -38,8 +38,9 @@ func parseGuardedPrefixes(texts []string) (guardedPrefixes, error) {
 		}
 		if i := strings.IndexFunc(text, hasManySpellings); i >= 0 {
 			c, _ := utf8.DecodeRuneInString(text[i:])
+			folder, _ := path.Split(text[:i]) // a part of the segment would not cover the page
 			return nil, fmt.Errorf("the prefix %.128q has %q at offset %d, which servers accept in too many spellings: "+
-				"write it without that, guard a shorter prefix, or list the open paths with GuardExcept", text, c, i)
+				"guard all of %.128q, or list the open paths with GuardExcept", text, c, i, folder)
 		}
 		prefixes = append(prefixes, newGuardedPrefix(text))
 	}

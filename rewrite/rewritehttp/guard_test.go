@@ -153,6 +153,16 @@ func panicOf(f func()) (message string) {
 	return ""
 }
 
+func TestFollowingTheRemedyForAPrefixGuardsItsPage(t *testing.T) {
+	for _, c := range []struct{ wrong, mended, checked, passed string }{
+		{"/my files", "/", "/my%20files /my%20files/a", ""},
+		{"/docs/büro/plan", "/docs/", "/docs/b%C3%BCro/plan /docs/bu%CC%88ro/plan", "/shop"},
+	} {
+		assert.Contains(t, panicOf(func() { checking(rewritehttp.Guard, c.wrong) }), fmt.Sprintf("guard all of %q", c.mended))
+		assertChecks(t, rewritehttp.Guard, c.mended, c.checked, c.passed)
+	}
+}
+
 func TestGuardsPanicOnMistakes(t *testing.T) {
 	returning := func(h http.Handler) middleware { return func(http.Handler) http.Handler { return h } }
 	for name, guard := range guardFuncs {
@@ -200,7 +210,7 @@ func TestGuardPanicsOnAPrefixWithManySpellings(t *testing.T) {
 	} {
 		message := panicOf(func() { rewritehttp.Guard(showURI, requireLogin, prefix) })
 		assert.Contains(t, message, found)
-		assert.Contains(t, message, "guard a shorter prefix")
+		assert.Contains(t, message, `guard all of "/"`)
 	}
 }
 

@@ -57,7 +57,7 @@ func Mount(prefix string, next http.Handler, more ...string) http.Handler {
 // compilePrefix returns the program that removes a prefix. What Lint would only warn of is an error.
 func compilePrefix(prefix string) (*rewrite.Program, error) {
 	if prefix[0] != '/' {
-		return nil, errors.New("the prefix does not begin with a slash: write a path without a method or host, such as /app")
+		return nil, errors.New("the prefix does not begin with a slash: write a path such as /app, and leave any method or host to the router")
 	}
 	program, err := rewrite.Compile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(prefix)}}, nil)
 	if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {

@@ -7,9 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -62,8 +66,19 @@ func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 			return nil
 		}
 	}
-	if yamlread.IsUnknownKey(err) && !yamlread.IsMisspelling(err, reflect.TypeFor[entryJSON]()) {
+	if key, ok := yamlread.UnknownKey(err); ok && !isOwnKey(key) {
 		err = n.AdviseEmbedder(err, "ingress.Entry")
 	}
 	return fmt.Errorf("entry: %w", err)
+}
+
+// isOwnKey reports whether key is a misspelt one of an entry, or belongs in one of its usual parts.
+func isOwnKey(key string) bool {
+	var nested []string
+	for _, part := range []any{conditionsJSON{}, backendEntry{}, redirectJSON{}, rewrite.Rule{}} {
+		nested = append(nested, jsonread.FieldNames(reflect.TypeOf(part))...)
+	}
+	isNested := slices.ContainsFunc(nested, func(name string) bool { return strings.EqualFold(name, key) })
+	isAction := new(rewrite.Op).UnmarshalText([]byte(key)) == nil
+	return isNested || isAction || names.Nearest(key, jsonread.FieldNames(reflect.TypeFor[entryJSON]())) != ""
 }

@@ -158,8 +158,9 @@ const (
 	// Fix: change the rules as the message says, unless
 	// that is intended.
 	CodeRuleScope Code = "rule-scope"
-	// CodeRouteNeverMatches: a literal path is written as a pattern, such as /assets/*, or a
-	// regular expression matches no escaped path. Fix: change the path or its type as the
+	// CodeRouteNeverMatches: a literal path is written as a pattern, such as /assets/*, a
+	// regular expression matches no escaped path, or a method is in the wrong case, such as get.
+	// Fix: change the path, its type or the method as the
 	// message says, unless it is a real address such as the Exact path /CSS/:hover.
 	CodeRouteNeverMatches Code = "route-never-matches"
 	// CodeRedirectLoop: the redirects of a request never end, and browsers remember those that are

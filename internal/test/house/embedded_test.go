@@ -31,6 +31,21 @@ func TestUnknownKeyAdvisesEmbedders(t *testing.T) {
 	}
 }
 
+func TestAKeyOfOursGetsNoAdviceForEmbedders(t *testing.T) {
+	for into, texts := range map[any][]string{
+		new(rewrite.Rule):      {`hok: Forward`, `Action: DropQuery()`, `actions: []`, `trimPathPrefix: /api`},
+		new(rewrite.Mapping):   {`form: /a`},
+		new(ingress.Entry):     {`upstrem: a`, `methods: [GET]`, `weight: 1`, `action: DropQuery()`, `setPath: /a`},
+		new(visibility.Config): {`polices: []`, `matchingRules: []`, `{serviceEntryVisibility: {}, defaultVisibility: NONE}`},
+	} {
+		for _, text := range texts {
+			err := yaml.Unmarshal([]byte(text), into)
+			require.ErrorContains(t, err, "unknown", text)
+			assert.NotContains(t, err.Error(), "embed")
+		}
+	}
+}
+
 func TestTheAdviceForEmbeddersWorks(t *testing.T) {
 	type RuleFields rewrite.Rule
 	type EntryFields ingress.Entry

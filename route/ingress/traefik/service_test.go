@@ -128,7 +128,7 @@ func TestWeightedFields(t *testing.T) {
 		"warning traefik-service " + at + "spec.mirroring is unsupported: use spec.weighted",
 		`warning traefik-unknown ` + at + `spec.weighted: there is no field "srvices"`,
 		"note traefik-ignored " + at + "spec.weighted: sticky is ignored",
-		"error traefik-service " + at + "spec.weighted.services[0]: null stands for an item of a list: leave it out",
+		"error traefik-service " + at + "spec.weighted.services[0]: null stands for an item of a list: write the item, or leave it out if none is meant",
 		"note traefik-ignored " + at + "spec.weighted.services[1]: sticky is ignored",
 		`warning traefik-unknown ` + at + `spec.weighted.services[1]: there is no field "wieght"`,
 	}, list)

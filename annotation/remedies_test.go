@@ -1,0 +1,46 @@
+package annotation_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/rewrite"
+)
+
+func TestFollowingARemedyDoesWhatWasMeant(t *testing.T) {
+	type keys = map[string]string
+	const api, token = `[{"params": "/api"}]`, `[{"params": ["token"]}]`
+	options := &annotation.Options{Prefix: "x/"}
+	for _, c := range []struct {
+		wrong  keys
+		advice string
+		mended keys
+		want   string
+	}{
+		{keys{"x/strip-prefix": api}, "path-prefix-add, path-prefix-trim, path-prefix-strip", keys{"x/path-prefix-trim": api}, "/a?token=1&b=2"},
+		{keys{"x/path-prefix-del": api}, "write x/path-prefix-trim$", keys{"x/path-prefix-trim": api}, "/a?token=1&b=2"},
+		{keys{"x/delete-query": token}, "write x/query-delete$", keys{"x/query-delete": token}, "/api/a?b=2"},
+		{
+			keys{"x/query-set": `[{"params": {"token": "7"}}]`}, `write query-delete for its name, and query-add with a higher "order"`,
+			keys{"x/query-delete": token, "x/query-add": `[{"params": {"token": "7"}, "order": 1}]`}, "/api/a?b=2&token=7",
+		},
+		{
+			keys{"x/path": `[{"params": "/b", "when": "PostLocation"}]`}, "write BeforeLocation, AfterLocation or Forward",
+			keys{"x/path": `[{"params": "/b", "when": "AfterLocation"}]`}, "/b?token=1&b=2",
+		},
+	} {
+		_, err := annotation.Parse(c.wrong, options)
+		assert.Regexp(t, c.advice, list(t, err)[0].Detail)
+		plan, err := annotation.Parse(c.mended, options)
+		require.NoError(t, err)
+		program, err := plan.Compile()
+		require.NoError(t, err)
+		u := rewrite.URL{Path: "/api/a", RawQuery: "token=1&b=2"}
+		_, err = program.Apply(rewrite.AfterLocation, &u, nil)
+		require.NoError(t, err)
+		assert.Equal(t, c.want, u.String(), c.advice)
+	}
+}

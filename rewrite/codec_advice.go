@@ -1,0 +1,134 @@
+package rewrite
+
+// What the errors of the text, JSON and YAML forms tell whoever types the file.
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/names"
+)
+
+// sampleArgs returns the names of the parameters as literals, which the text form and JSON write alike.
+func (op Op) sampleArgs() string {
+	if opInfo[op].numeric {
+		return "1"
+	}
+	var args []string
+	for _, param := range opInfo[op].params {
+		args = append(args, strconv.Quote(param))
+	}
+	return strings.Join(args, ", ")
+}
+
+func (op Op) textSample() string {
+	if op == OpLast {
+		return `Last(TrimPathPrefix("/api"))`
+	}
+	return op.String() + "(" + op.sampleArgs() + ")"
+}
+
+// jsonSample works in YAML too.
+func (op Op) jsonSample() string {
+	value := op.sampleArgs()
+	switch info := &opInfo[op]; {
+	case op == OpLast:
+		value = `{"trimPathPrefix": "/api"}`
+	case len(info.params) == 0:
+		value = "true"
+	case len(info.params) > 1, info.list:
+		value = "[" + value + "]"
+	}
+	return `{"` + op.jsonName() + `": ` + value + "}"
+}
+
+// usage says how to write op, in the form of sample. For an action without arguments it also says what that
+// does, since whoever has given it one, such as a name or false, means something else.
+func (op Op) usage(sample func(Op) string) string {
+	write := "write " + sample(op)
+	switch op {
+	case OpDropQuery:
+		return write + " to delete the whole query, or " + sample(OpDeleteQuery) + " for single parameters, or remove the rule to keep the query"
+	case OpLowerPath:
+		return write + " to put the whole path in lower case, or remove the rule to keep its case"
+	case OpHostFromPathPrefix:
+		return write + " to take the host from the path, or remove the rule to keep the host"
+	}
+	return write
+}
+
+// unknownAction lists the names as spell writes them. It guesses none, because setPost could be setHost or setPort.
+func unknownAction(name string, spell func(Op) string) error {
+	var all []string
+	for op := Op(1); op < numOps; op++ {
+		all = append(all, spell(op))
+	}
+	slices.Sort(all)
+	return fmt.Errorf("unknown action %s: write one of %s", quote(name), strings.Join(all, ", "))
+}
+
+// adviseRuleKey says what to do about an unknown key of a rule.
+func adviseRuleKey(key string) string {
+	if op := lookUpOp(key); op != 0 {
+		return `an action belongs under the key action, as in {"action": ` + op.jsonSample() + "}"
+	}
+	return "the fields are hook, order and action"
+}
+
+// isOwnKey reports whether an unknown key is a misplaced action, or one of keys that is mistyped.
+func isOwnKey(key string, keys []string) bool {
+	return lookUpOp(key) != 0 || names.Mistyped(key, keys) != ""
+}
+
+// intendedOp returns the op that a faulty action in JSON names, as a key or at the start of a string, or 0.
+func intendedOp(action jsonread.Value) Op {
+	for _, m := range action.Members() {
+		if op := lookUpOp(m.Name); op != 0 {
+			return op
+		}
+	}
+	text := action.Text()
+	return lookUpOp(text[:strings.IndexAny(text+" ", " (:")])
+}
+
+// The functions below describe a faulty value, or return "". Package json does not say which item of a list
+// has failed, and an offset counts only from the start of that item.
+
+// describeAction leaves out the arguments, because that of SetQuery can be a secret.
+func describeAction(v jsonread.Value) string {
+	op, inner := intendedOp(v), intendedOp(v.Get("last"))
+	switch {
+	case inner != 0:
+		return "the action " + inner.jsonName() + " inside last"
+	case op != 0:
+		return "the action " + op.jsonName()
+	}
+	return ""
+}
+
+func describeRule(v jsonread.Value) string {
+	places := []jsonread.Value{v.Get("action"), v}
+	for _, m := range v.Members() { // the key of the action may be the fault
+		if m.Value.Kind() == jsonread.Object {
+			places = append(places, m.Value)
+		}
+	}
+	for _, place := range places {
+		if action := describeAction(place); action != "" {
+			return "the rule with " + action
+		}
+	}
+	return ""
+}
+
+func describeMapping(v jsonread.Value) string {
+	for _, key := range []string{"from", "to"} {
+		if text := v.Get(key).Text(); text != "" {
+			return "the mapping " + key + " " + quote(text)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,95 @@
+package redirect_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/redirect"
+)
+
+// loadList returns the list for rules in YAML, one to a line, or else its errors or findings.
+func loadList(lines string) (*redirect.List, error) {
+	var all []redirect.Rule
+	err := yaml.Unmarshal([]byte("[{"+strings.ReplaceAll(lines, "\n", "}, {")+"}]"), &all)
+	if err != nil {
+		return nil, err
+	}
+	list, err := redirect.Compile(all, nil)
+	if findings := list.Lint(); len(findings) > 0 {
+		return nil, findings
+	}
+	return list, err
+}
+
+// A team is a request with the header X-Team.
+type team string
+
+func (t team) Header(name string) (string, bool) {
+	if name != "X-Team" {
+		return "", false
+	}
+	return string(t), true
+}
+
+func TestFollowingARemedyRedirectsOnlyWhatWasMeant(t *testing.T) {
+	type answers map[string]string // from a host, a target and any team to the Location
+	const away = ", path: ^/, to: https://n/"
+	onlyStaff, allButStaff := answers{"a/ staff": "https://n/", "a/ guest": ""}, answers{"a/ staff": "", "a/ guest": "https://n/"}
+	for _, c := range []struct {
+		wrong, advice, mended string
+		want                  answers
+	}{
+		{
+			`path: ^/blog/, to: https://n$request_uri`, `$0 with the Path "^/blog/.*"`,
+			`path: "^/blog/.*", to: https://n$0`, answers{"a/blog/x?q": "https://n/blog/x?q", "a/shop": ""},
+		},
+		{
+			`path: /x/|y$, to: "https://n%{REQUEST_URI}"`, `$0 with the Path "^.*?(?:/x/|y$).*"`,
+			`path: "^.*?(?:/x/|y$).*", to: https://n$0`, answers{"a/1/x/2": "https://n/1/x/2", "a/1y": "https://n/1y", "a/y1": ""},
+		},
+		{`host: a, to: https://n$uri`, `$0 with the Path ^/.*`, `host: a, path: ^/.*, to: https://n$0`, answers{"a/x": "https://n/x", "b/x": ""}},
+		{`host: a, path: ^/x, to: https://$host/y`, "the rule's own Host", `host: a, path: ^/x, to: https://a/y`, answers{"a/x": "https://a/y", "b/x": ""}},
+		{
+			`path: ^/x, to: https://$host/y`, "${host} with the Host {host...}",
+			`host: "{host...}", path: ^/x, to: "https://${host}/y"`, answers{"b/x": "https://b/y"},
+		},
+		{`path: ^/x, to: "/b?$args"`, `neither it nor the "?"`, `path: ^/x, to: /b`, answers{"a/x?q=1": "/b?q=1"}},
+		{
+			`path: ^/x, to: /b, dropQuery: token`, "capture any parameter that should stay",
+			`path: ^/x, query: ['(?:^|&)q=(?P<q>[^&]*)'], to: "/b?q=${q}", dropQuery: true`, answers{"a/x?token=1&q=2": "/b?q=2"},
+		},
+		{`unless: ["^/(?!old)"]` + away, "narrow Path to what the lookaround names", `path: ^/old, to: https://n/`, answers{"a/old": "https://n/", "a/x": ""}},
+		{
+			`unless: ["^/docs/(?!old)"]` + away, "also keep a copy of the old rule",
+			"path: ^/docs/old, to: https://n/\nunless: [^/docs/]" + away, answers{"a/docs/old": "https://n/", "a/docs/x": "", "a/x": "https://n/"},
+		},
+		{`unlessHeaders: {X-Team: "^(?!staff)"}` + away, "what the lookaround names in Headers", `headers: {X-Team: ^staff}` + away, onlyStaff},
+		{`unlessHeaders: {X-Team: "!staff"}` + away, `move it to Headers without the "!"`, `headers: {X-Team: staff}` + away, onlyStaff},
+		{`headers: {X-Team: "!staff"}` + away, `move it to UnlessHeaders without the "!"`, `unlessHeaders: {X-Team: staff}` + away, allButStaff},
+		{`headers: [{name: X-Team, value: staff}]` + away, `as in {"X-Team": "^staff$"}`, `headers: {"X-Team": "^staff$"}` + away, onlyStaff},
+		{`notHeaders: {X-Team: staff}` + away, "headers, unlessHeaders", `unlessHeaders: {X-Team: staff}` + away, allButStaff},
+		{`path: "^/#/old", to: /b`, "a script in the page, or write %23", `path: ^/%23/old, to: /b`, answers{"a/%23/old": "/b", "a/x": ""}},
+		{
+			`path: "!^/pub", to: https://n/`, "exempt these paths with an earlier rule",
+			"path: ^/pub\npath: ^/, to: https://n/", answers{"a/pub": "", "a/x": "https://n/"},
+		},
+		{`unless: ["!^/pub"]` + away, "narrow Path to these paths", `path: ^/pub, to: https://n/`, answers{"a/pub": "https://n/", "a/x": ""}},
+	} {
+		_, err := loadList(c.wrong)
+		assert.ErrorContains(t, err, c.advice)
+		list, err := loadList(c.mended)
+		require.NoError(t, err, c.mended)
+		for request, want := range c.want {
+			address, name, _ := strings.Cut(request, " ")
+			u, _ := rewrite.Parse("http://" + address)
+			answer, err := list.FindRequest(u, team(name))
+			require.NoError(t, err)
+			assert.Equal(t, want, answer.Location, "%s with %s", request, c.mended)
+		}
+	}
+}

@@ -1,0 +1,58 @@
+package route_test
+
+import (
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route"
+)
+
+// loadRoute returns a table with one route, whose keys are given in YAML, or else its errors or findings.
+func loadRoute(t *testing.T, keys string) (*route.Table[bool], error) {
+	var r struct {
+		route.Pattern    `yaml:",inline"`
+		route.Conditions `yaml:",inline"`
+	}
+	require.NoError(t, yaml.Unmarshal([]byte("{"+keys+"}"), &r))
+	table, err := route.NewTable([]route.Route[bool]{{Pattern: r.Pattern, When: r.Conditions}}, nil)
+	if findings := table.Lint(); len(findings) > 0 {
+		return nil, findings
+	}
+	return table, err
+}
+
+func TestFollowingARemedyMatchesOnlyWhatWasMeant(t *testing.T) {
+	for _, c := range []struct{ wrong, advice, mended, hit, miss string }{
+		{"host: h/pub", "give the path separately", "host: h, path: /pub", "GET http://h/pub", "GET http://h/admin"},
+		{"host: https://h", "give the scheme separately", "host: h, scheme: https", "GET https://h/", "GET http://h/"},
+		{"path: ^/old$", "without the ^ and with the type RegexFirst", "path: /old$, type: RegexFirst", "GET /old", "GET /old/a"},
+		{"path: ^/old$", "with the type Exact for one page", "path: /old, type: Exact", "GET /old", "GET /old/a"},
+		{"path: ^/old$, type: Regex", `write "/old$"`, "path: /old$, type: Regex", "GET /old", "GET /old/a"},
+		{"path: GET /admin", "a method as a condition", "path: /admin, methods: [GET]", "GET /admin", "POST /admin"},
+		{"path: GET /admin$, type: Regex", "a method as a condition", "path: /admin$, type: Regex, methods: [GET]", "GET /admin", "POST /admin"},
+		{"path: h.example/a", "a host as the route's host", "host: h.example, path: /a", "GET http://h.example/a", "GET http://b/a"},
+		{"path: = /a", "the way to match as the path's type", "path: /a, type: Exact", "GET /a", "GET /a/b"},
+		{"path: v1.0/a.css", `write "/v1.0/a.css"`, "path: /v1.0/a.css", "GET /v1.0/a.css", "GET /a.css"},
+		{"query: [{name: k, test: Present, value: x}]", "the test Equals", "query: [{name: k, test: Equals, value: x}]", "GET /?k=x", "GET /?k=y"},
+		{"query: [{name: k, test: Absent, value: x}]", "the test NotEquals", "query: [{name: k, test: NotEquals, value: x}]", "GET /?k=y", "GET /?k=x"},
+		{"methods: [get]", "write GET", "methods: [GET]", "GET /", "POST /"},
+	} {
+		_, err := loadRoute(t, c.wrong)
+		assert.ErrorContains(t, err, c.advice)
+		table, err := loadRoute(t, c.mended)
+		require.NoError(t, err)
+		for line, want := range map[string]bool{c.hit: true, c.miss: false} {
+			method, target, _ := strings.Cut(line, " ")
+			u, _ := rewrite.ParseTarget("http", "h", target)
+			_, matches := table.Match(&u, rewritehttp.Of(httptest.NewRequest(method, target, nil)))
+			assert.Equal(t, want, matches, "%s with %s", line, c.mended)
+		}
+	}
+}

@@ -1,0 +1,78 @@
+package visibility_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/visibility"
+)
+
+// loadYAML returns the resolver of a file, and the text of its errors or warnings.
+func loadYAML(text string) (_ *visibility.Resolver, complaints string) {
+	var c visibility.Config
+	err := yaml.Unmarshal([]byte(text), &c)
+	if err != nil {
+		return nil, err.Error()
+	}
+	r, err := visibility.Compile(&c)
+	if err != nil {
+		return nil, err.Error()
+	}
+	for _, w := range r.Warnings() {
+		complaints += w.String()
+	}
+	return r, complaints
+}
+
+// In each file, the services of team b are meant to be hidden, and those of team a may be public.
+func TestFollowingARemedyRevealsNothing(t *testing.T) {
+	const (
+		hiding  = "serviceEntryVisibility: {defaultVisibility: NAMESPACE}"
+		teamA   = "{namespaceSelector: {matchLabels: {team: a}}}"
+		publicA = "{visibility: PUBLIC, matchingRules: [" + teamA + "]}"
+		rules   = "{defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, matchingRules: [%s]}]}"
+	)
+	selector := fmt.Sprintf(rules, "{namespaceSelector: {%s}}")
+	expressions := fmt.Sprintf(selector, "matchExpressions: [%s]")
+	for _, c := range []struct {
+		file, wrong, advice, mended string
+		showsA                      bool
+	}{
+		{"%s", "serviceEntryVisibility:\ndefaultVisibility: NAMESPACE", "move it into the object serviceEntryVisibility", hiding, false},
+		{"spec: {%s}", hiding, "move it into the object meshConfig, which is inside spec", "meshConfig: {" + hiding + "}", false},
+		{"spec: {%s}", "values: {meshConfig: {" + hiding + "}}", "a meshConfig that is directly inside spec", "meshConfig: {" + hiding + "}", false},
+		{"%s", "mesh1: {meshConfig: {" + hiding + "}}", "a meshConfig that is not inside another object", "meshConfig: {" + hiding + "}", false},
+		{"defaultServiceExportTo: [%s]", "~", `write "~" in quotes for nobody`, `"~"`, false},
+		{rules, "null", "write a rule with a namespaceSelector", teamA, true},
+		{expressions, "null", "write a key and an operator", "{key: team, operator: In, values: [a]}", true},
+		{"{policies: [" + publicA + "], %s}", "", "write defaultVisibility: NAMESPACE to hide the other entries", "defaultVisibility: NAMESPACE", true},
+		{"policies: [" + publicA + ", {visibility: %s}]", "PUBLIC", "give that one the visibility NAMESPACE", "NAMESPACE", true},
+		{
+			fmt.Sprintf(expressions, "{key: team, operator: Exists}, {key: private, operator: %s}"),
+			`"!Exists"`, "write In, NotIn, Exists or DoesNotExist", "DoesNotExist", true,
+		},
+		{fmt.Sprintf(expressions, "{key: team, operator: %s, values: [a]}"), "Exists", "write the operator In to compare them", "In", true},
+		{selector, "matchLabels: [{key: team, value: a}]", `such as {"team": "a"}`, `matchLabels: {"team": "a"}`, true},
+	} {
+		_, complaints := loadYAML(fmt.Sprintf(c.file, c.wrong))
+		assert.Contains(t, complaints, c.advice)
+		r, complaints := loadYAML(fmt.Sprintf(c.file, c.mended))
+		require.Empty(t, complaints, c.advice)
+		isShown := func(labels map[string]string) bool {
+			level, _ := r.Resolve(labels)
+			return level == visibility.Public && r.Scope(level, "owner", nil).Allows("stranger")
+		}
+		assert.Equal(t, c.showsA, isShown(map[string]string{"team": "a"}), c.advice)
+		assert.False(t, isShown(map[string]string{"team": "b", "private": ""}), c.advice)
+	}
+}
+
+func TestADottedKeyIsIgnored(t *testing.T) {
+	c, err := visibility.ParseConfig([]byte(`{"serviceEntryVisibility.defaultVisibility": "NAMESPACE"}`))
+	assert.NoError(t, err)
+	assert.Nil(t, c)
+}
