@@ -18,8 +18,11 @@ import "github.com/readdress/readdress/rewrite"
 //   - query-delete and query-delete-all-except of names S commute with
 //     query-rename from f to t if both or neither of f and t are in S, and with
 //     each other always.
+//   - An action that this file does not know commutes with nothing.
 func commute(a, b *draft) bool {
-	if a.changesPath() && b.changesPath() {
+	effectOfA, effectOfB := a.effect(), b.effect()
+	isUnknown := effectOfA == unknownEffect || effectOfB == unknownEffect
+	if isUnknown || effectOfA == changesPath && effectOfB == changesPath {
 		return false
 	}
 	switch [2]rewrite.Op{a.keyword.op, b.keyword.op} {
@@ -38,15 +41,28 @@ func commute(a, b *draft) bool {
 	return true
 }
 
-// changesPath reports whether the action can change the path.
-func (d *draft) changesPath() bool {
+// An effect says what an action can do to the path.
+type effect uint8
+
+const (
+	unknownEffect effect = iota
+	keepsPath
+	changesPath
+)
+
+func (d *draft) effect() effect {
 	switch d.keyword.op {
+	case rewrite.OpSetHost, rewrite.OpAddQuery, rewrite.OpDeleteQuery, rewrite.OpRenameQuery, rewrite.OpKeepQuery:
+		return keepsPath
 	case rewrite.OpSetPath, rewrite.OpStripPathSegments, rewrite.OpHostFromPathPrefix:
-		return true
+		return changesPath
 	case rewrite.OpAddPathPrefix, rewrite.OpTrimPathPrefix:
-		return d.args[0] != "/"
+		if d.args[0] == "/" {
+			return keepsPath
+		}
+		return changesPath
 	}
-	return false
+	return unknownEffect
 }
 
 // hasArg reports whether name is one of the action's arguments.

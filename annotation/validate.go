@@ -70,8 +70,10 @@ func (d *draft) obviouslyValid(opts *rewrite.Options) bool {
 		return opts != nil && opts.AllowAnyHost
 	case rewrite.OpSetPath, rewrite.OpAddPathPrefix, rewrite.OpTrimPathPrefix:
 		return isPlainPath(d.args[0])
+	case rewrite.OpStripPathSegments, rewrite.OpAddQuery, rewrite.OpDeleteQuery, rewrite.OpRenameQuery, rewrite.OpKeepQuery:
+		return true // numbers and query names were checked during parsing
 	}
-	return true // numbers and query names were checked during parsing
+	return false
 }
 
 // isPlainPath reports whether path is absolute, has no repeated slash, and
