@@ -3,6 +3,7 @@ package rewrite
 // What the errors of the text, JSON and YAML forms tell whoever types the file.
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -45,6 +46,8 @@ func (op Op) jsonSample() string {
 	return `{"` + op.jsonName() + `": ` + value + "}"
 }
 
+func (op Op) ruleSample() string { return `{"action": ` + op.jsonSample() + "}" }
+
 // usage says how to write op, in the form of sample. For an action without arguments it also says what that
 // does, since whoever has given it one, such as a name or false, means something else.
 func (op Op) usage(sample func(Op) string) string {
@@ -70,28 +73,53 @@ func unknownAction(name string, spell func(Op) string) error {
 	return fmt.Errorf("unknown action %s: write one of %s", quote(name), strings.Join(all, ", "))
 }
 
-// adviseRuleKey says what to do about an unknown key of a rule.
-func adviseRuleKey(key string) string {
-	if op := lookUpOp(key); op != 0 {
-		return `an action belongs under the key action, as in {"action": ` + op.jsonSample() + "}"
+// adviseRule says what to write for a rule that is no object or has an unknown key. op is the action that
+// stands there, or 0.
+func adviseRule(op Op) string {
+	if op == 0 {
+		return "the fields are hook, order and action"
 	}
-	return "the fields are hook, order and action"
+	return "an action belongs under the key action, so " + op.usage(Op.ruleSample)
 }
 
-// isOwnKey reports whether an unknown key is a misplaced action, or one of keys that is mistyped.
+// isOwnKey reports whether an unknown key is an action or one of keys, even if it is mistyped.
 func isOwnKey(key string, keys []string) bool {
-	return lookUpOp(key) != 0 || names.Mistyped(key, keys) != ""
+	return names.Mistyped(key, slices.Concat(keys, ops.Names[1:])) != ""
 }
 
 // intendedOp returns the op that a faulty action in JSON names, as a key or at the start of a string, or 0.
 func intendedOp(action jsonread.Value) Op {
+	if items := action.Items(); len(items) > 0 {
+		action = items[0]
+	}
 	for _, m := range action.Members() {
-		if op := lookUpOp(m.Name); op != 0 {
+		if op := leadingOp(m.Name); op != 0 {
 			return op
 		}
 	}
-	text := action.Text()
-	return lookUpOp(text[:strings.IndexAny(text+" ", " (:")])
+	return leadingOp(action.Text())
+}
+
+// leadingOp returns the op whose name begins text, or 0.
+func leadingOp(text string) Op { return lookUpOp(text[:strings.IndexAny(text+" ", " (:")]) }
+
+// errSecondField does not quote the field. In YAML's {setQuery: key, value}, that is an argument.
+var errSecondField = errors.New("second field: an action is an object of one field, so put several arguments in a list, " +
+	"give each action its own rule, and write hook and order beside the key action")
+
+// unknownKeyOfAction returns the error for an action in JSON whose first key is not the name of one.
+func unknownKeyOfAction(action jsonread.Value, key string) error {
+	switch {
+	case strings.Contains(key, noBreakSpace):
+		return errNoBreakSpace
+	case lookUpOp(key) != 0:
+		return fmt.Errorf("unknown action %s: write %s", quote(key), lookUpOp(key).jsonName())
+	case leadingOp(key) != 0:
+		return errors.New("the key has more than the name of an action: " + leadingOp(key).usage(Op.jsonSample))
+	case intendedOp(action) != 0: // some libraries sort the keys
+		return errSecondField
+	}
+	return unknownAction(key, Op.jsonName)
 }
 
 // The functions below describe a faulty value, or return "". Package json does not say which item of a list
@@ -126,7 +154,9 @@ func describeRule(v jsonread.Value) string {
 
 func describeMapping(v jsonread.Value) string {
 	for _, key := range []string{"from", "to"} {
-		if text := v.Get(key).Text(); text != "" {
+		text := v.Get(key).Text()
+		mayHavePassword := strings.Contains(text, "@")
+		if text != "" && !mayHavePassword {
 			return "the mapping " + key + " " + quote(text)
 		}
 	}

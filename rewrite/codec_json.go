@@ -123,7 +123,7 @@ func (r *Rule) UnmarshalJSON(data []byte) error {
 
 func readRule(v jsonread.Value) (rule Rule, fault *jsonread.Error) {
 	if v.Kind() != jsonread.Object {
-		return rule, v.Errorf(`write an object, such as {"action": %s}`, cmp.Or(intendedOp(v), OpTrimPathPrefix).jsonSample())
+		return rule, v.Errorf("write an object: %s", adviseRule(intendedOp(v)))
 	}
 	fault = readFields(v, []string{"action"}, func(m jsonread.Member) (fault *jsonread.Error) {
 		switch m.Name {
@@ -136,7 +136,7 @@ func readRule(v jsonread.Value) (rule Rule, fault *jsonread.Error) {
 		case "last":
 			fault = m.Key.Errorf(`unknown field "last": write "action": %s`, OpLast.jsonSample())
 		default:
-			fault = m.Key.Errorf("%w %s: %s", jsonread.ErrUnknownField, quote(m.Name), adviseRuleKey(m.Name))
+			fault = m.Key.Errorf("%w %s: %s", jsonread.ErrUnknownField, quote(m.Name), adviseRule(lookUpOp(m.Name)))
 		}
 		return fault
 	})
@@ -269,7 +269,7 @@ func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 	case v.Kind() == jsonread.String && intendedOp(v) != 0:
 		return Action{}, v.Errorf("an action is an object: %s", intendedOp(v).usage(Op.jsonSample))
 	case v.Kind() != jsonread.Object:
-		return Action{}, v.Errorf("write an object with one action, such as %s", OpTrimPathPrefix.jsonSample())
+		return Action{}, v.Errorf("write an object such as %s, and a rule of its own for each action", OpTrimPathPrefix.jsonSample())
 	case len(members) == 0:
 		return Action{}, errorAt(v.End()-1, errors.New(`an action is an object of one field, such as {"trimPathPrefix": "/api"}`))
 	}
@@ -277,7 +277,7 @@ func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 	first := min(1, len(m.Name))
 	op := opNamed[strings.ToUpper(m.Name[:first])+m.Name[first:]]
 	if op == 0 || op.jsonName() != m.Name {
-		return Action{}, errorAt(m.Key.Offset, unknownField(m.Name))
+		return Action{}, errorAt(m.Key.Offset, unknownKeyOfAction(v, m.Name))
 	}
 	args, fault := readArgs(op, m.Value)
 	if fault != nil {
@@ -288,8 +288,7 @@ func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 		return Action{}, m.Key.Errorf("%w: %s", err, op.usage(Op.jsonSample))
 	}
 	if len(members) > 1 {
-		return Action{}, members[1].Key.Errorf("second field %s: an action is an object of one field, "+
-			"so give each action its own rule, and write hook and order beside the key action", quote(members[1].Name))
+		return Action{}, errorAt(members[1].Key.Offset, errSecondField)
 	}
 	return action, nil
 }
@@ -339,14 +338,4 @@ func (op Op) wrongValue() error {
 		return fmt.Errorf("write an array of %d strings, as in %s", len(info.params), op.jsonSample())
 	}
 	return errors.New("write a string")
-}
-
-func unknownField(key string) error {
-	if strings.Contains(key, noBreakSpace) {
-		return errNoBreakSpace
-	}
-	if op := lookUpOp(key); op != 0 {
-		return fmt.Errorf("unknown action %s: write %s", quote(key), op.jsonName())
-	}
-	return unknownAction(key, Op.jsonName)
 }

@@ -188,7 +188,7 @@ func (r *textReader) action(insideLast bool) (Action, error) {
 	if op == 0 {
 		r.at = start
 		if meant := lookUpOp(name); meant != 0 {
-			return Action{}, fmt.Errorf("unknown action %s: %s", quote(name), meant.usage(Op.textSample))
+			return Action{}, fmt.Errorf("unknown action %s in the text form: %s", quote(name), meant.usage(Op.textSample))
 		}
 		return Action{}, unknownAction(name, Op.String)
 	}

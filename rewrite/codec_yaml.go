@@ -52,7 +52,7 @@ func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 			return fmt.Errorf("rewrite: origin: %w", n.Fault(err))
 		}
 	}
-	if err := readYAML[ruleForm](n, readRule, r, "hook", "order", "action", "origin"); err != nil {
+	if err := readYAML[ruleForm](n, readRule, r, "hook", "order", "action", "origin", "when"); err != nil {
 		return err
 	}
 	r.Origin = origin
@@ -86,7 +86,7 @@ func (m *Mapping) UnmarshalYAML(unmarshal func(any) error) error {
 	return readYAML[string](n, readMapping, m, "kind", "from", "to")
 }
 
-// readYAML sets *out to what read makes of n as JSON. keys are those that a T can have.
+// readYAML sets *out to what read makes of n as JSON. keys are those of a T, and our other words for them.
 func readYAML[Form, T any](n *yamlread.Node, read func(jsonread.Value) (T, *jsonread.Error), out *T, keys ...string) error {
 	err := n.Decode(reflect.TypeFor[Form](), nil, func(data []byte) error {
 		value, fault := read(jsonread.Value{Raw: string(data)})

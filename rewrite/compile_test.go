@@ -27,7 +27,7 @@ var compileFaults = []struct {
 	{rewrite.SetHost("http://x.com"), "host", "give the scheme separately"},
 	{rewrite.SetHost("x.com/a"), "host", "give the path separately"},
 	{rewrite.SetHost("x.com?a"), "host", "give the query separately"},
-	{rewrite.SetHost("u@x.com"), "host", "give the user separately"},
+	{rewrite.SetHost("u@x.com"), "host", "the header Authorization"},
 	{rewrite.SetHost("*.x.com"), "host", "write one full name"},
 	{rewrite.SetHost("x%2ecom"), "host", "write the character itself"},
 	{rewrite.SetHost("x com"), "host", "' '"},

@@ -187,15 +187,12 @@ func (l *linter) checkURLs(s *step) {
 	}
 }
 
-var (
-	patternValue = regexp.MustCompile(`=(?:\*|\(?\.[*+]\)?|:[A-Za-z]\w*)(?:&|$)`)
-	scriptName   = regexp.MustCompile(`\.(?:php|html?|aspx?|jsp|cgi)$`)
-)
+var patternValue = regexp.MustCompile(`=(?:\*|\(?\.[*+]\)?|:[A-Za-z]\w*)(?:&|$)`)
 
 // looksLikeSegment reports whether the host of a template is more likely the start of a relative
 // path, as Apache's substitutions often are.
 func looksLikeSegment(host string) bool {
-	return host != "" && host != "localhost" && !strings.ContainsAny(host, ".[:{") || scriptName.MatchString(host)
+	return host != "" && host != "localhost" && !strings.ContainsAny(host, ".[:{") || slip.IsScript(host)
 }
 
 // patternSyntax returns the offset of a sign that prefix was meant as a pattern,

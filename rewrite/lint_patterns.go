@@ -94,12 +94,14 @@ func (p *preparer) preparePattern(pattern inspect.Pattern) step {
 // checkPattern is checkArguments for a pattern.
 func (l *linter) checkPattern(s *step, pattern inspect.Pattern) {
 	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, s.expression(), pattern.Names) }
-	checkRegex := (*linter).checkRegex
+	checkRegex, forQuery := (*linter).checkRegex, `write what follows the "?" in Query`
 	if pattern.Exempts {
 		checkRegex = (*linter).checkException
+		forQuery = "answer these requests with an earlier rule that has their Path and Query; one without To exempts them from all later rules"
 	}
+	checkQuestionMark := func(l *linter, s *step) { l.checkQuestionMark(s, forQuery) }
 	l.checkWildcard(s)
-	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkQuestionMark, checkRegex, (*linter).checkColon,
+	l.checkUntilFinding(s, (*linter).checkSpaces, checkQuestionMark, checkRegex, (*linter).checkColon,
 		checkCaptures, (*linter).checkNumberedColon)
 }
 
@@ -117,12 +119,12 @@ func (l *linter) checkException(s *step) {
 }
 
 // checkQuestionMark reports a query in a path. It comes before checkRegex, which would advise a query action.
-func (l *linter) checkQuestionMark(s *step) {
+func (l *linter) checkQuestionMark(s *step, remedy string) {
 	text := s.action.args[0]
 	if strings.Contains(text, "?") && s.expression().NeedsQuestionMark() {
-		l.report(s, 0, strings.Index(text, `\?`), `can never match, because it sees the path without the query: write what follows the "?" in Query`)
+		l.report(s, 0, strings.Index(text, `\?`), `can never match, because it sees the path without the query: `+remedy)
 	} else if offset := regex.PastedQuery(text); offset >= 0 {
-		l.report(s, 0, offset, `sees the path without the query, and its "?" only makes one character optional: write what follows the "?" in Query`)
+		l.report(s, 0, offset, `sees the path without the query, and its "?" only makes one character optional: `+remedy)
 	}
 }
 

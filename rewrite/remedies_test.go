@@ -32,11 +32,13 @@ func TestFollowingARemedyDoesWhatWasMeant(t *testing.T) {
 	for _, c := range []struct{ wrong, advice, mended, want string }{
 		{`action: {dropQuery: token}`, `{"deleteQuery": ["name"]} for single parameters`, `action: {"deleteQuery": ["token"]}`, "http://a/Pub?b=2"},
 		{`action: DropQuery("token")`, `DeleteQuery("name") for single parameters`, `action: DeleteQuery("token")`, "http://a/Pub?b=2"},
+		{`dropQuery: token`, `{"action": {"deleteQuery": ["name"]}} for single`, `{"action": {"deleteQuery": ["token"]}}`, "http://a/Pub?b=2"},
+		{`action: {rewritePath: [^/(Pub), "/b?$args"]}`, "the query is kept anyway", `action: {rewritePath: [^/(Pub), /b]}`, "http://a/b?token=1&b=2"},
 		{`action: {lowerPath: false}`, "remove the rule to keep its case", ``, request},
 		{`action: dropQuery`, "write DropQuery()", `action: DropQuery()`, "http://a/Pub"},
 		{`action: {setQuery: b=3}`, `write {"setQuery": ["name", "value"]}`, `action: {"setQuery": ["b", "3"]}`, "http://a/Pub?token=1&b=3"},
 		{`action: {addPrefix: /v2}`, "one of addPathPrefix, addQuery", `action: {addPathPrefix: /v2}`, "http://a/v2/Pub?token=1&b=2"},
-		{`setPath: /b`, `as in {"action": {"setPath": "path"}}`, `{"action": {"setPath": "/b"}}`, "http://a/b?token=1&b=2"},
+		{`setPath: /b`, `write {"action": {"setPath": "path"}}`, `{"action": {"setPath": "/b"}}`, "http://a/b?token=1&b=2"},
 		{`action: {setHost: "https://b"}`, "SetScheme", `action: {setHost: b}, action: {setScheme: https}`, "https://b/Pub?token=1&b=2"},
 		{
 			`action: {rewriteURL: [/Pub, "https://b.example/"]}`, "SetScheme",
@@ -78,6 +80,9 @@ func TestAnErrorFromJSONNamesTheActionButNoArgument(t *testing.T) {
 		`{"action": {"last": {"setQuery": ["4711", null]}}}`,
 		`{"action": "SetQuery(\"key\", \"4711\")"}`,
 		`{"hook": "forward", "action": {"setQuery": ["key", "4711"]}}`,
+		`{"action": {"4711": null, "setQuery": "key"}}`,
+		`{"action": {"setQuery key 4711": null}}`,
+		`{"action": [{"setQuery": ["key", "4711"]}]}`,
 		`{"acton": {"setQuery": ["key", "4711"]}}`,
 		`{"setQuery": ["key", "4711"]}`,
 	} {
@@ -87,4 +92,11 @@ func TestAnErrorFromJSONNamesTheActionButNoArgument(t *testing.T) {
 	}
 	assert.ErrorContains(t, json.Unmarshal([]byte(`[{"setPath": true}]`), new([]rewrite.Action)), "in the action setPath")
 	assert.ErrorContains(t, json.Unmarshal([]byte(`[{"from": "/a", "to": 1}]`), new([]rewrite.Mapping)), `in the mapping from "/a"`)
+	assert.NotContains(t, json.Unmarshal([]byte(`{"from": "http://u:4711@b/"}`), new(rewrite.Mapping)).Error(), "4711")
+}
+
+func TestTheRemedyForANegationKeepsTheOffsetOfTheCause(t *testing.T) {
+	findings := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewritePath("!/a b", "/x")}}, nil).Lint()
+	require.ErrorContains(t, findings, "negates nothing")
+	assert.Equal(t, 3, findings[0].Offset)
 }

@@ -67,7 +67,7 @@ func (u *urlPattern) parseSource(text string) (*pathPattern, map[string]int, err
 func cutHost(text string) (host, rest string, err error) {
 	switch end := strings.IndexAny(text+"?", "/?"); {
 	case hasScheme(text[:min(end+2, len(text))]):
-		return "", "", placeholder.At("a scheme", 0, "the host and the path, which neither match nor set a scheme; "+whereSchemesGo)
+		return "", "", placeholder.At("a scheme", 0, "the host and the path, and match a scheme with a condition of the route; "+whereSchemesGo)
 	case end == len(text) || text[end] == '?':
 		return "", "", placeholder.At("no path", end, `a slash before the path, "/" for the root, or "/{rest...}" for any path`)
 	default:

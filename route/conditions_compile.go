@@ -76,7 +76,7 @@ func (c *checker) conditionList(name string, in []Condition) []condition {
 		case Present, Absent:
 			if next.Value != "" {
 				comparing := map[Test]Test{Present: Equals, Absent: NotEquals}[next.Test]
-				check("Value", fmt.Errorf("%s: %s compares no value: write the test %s to compare it, or leave it empty if the value does not matter",
+				check("Value", fmt.Errorf("%s: %s compares no value: write the test %s to compare it, or Present or Absent with an empty value to test only the name",
 					quote(next.Value), next.Test, comparing))
 			}
 		default:

@@ -136,6 +136,8 @@ func remedyFor(sign slip.Sign, p *Pattern) string {
 		return "write /{name...} in place of the star, with another route for the path itself"
 	case p.Type == Template:
 		return "write {name} for one segment, or {name...} for the rest of the path"
+	case sign == slip.FinalWildcard && !strings.Contains(p.Path, "/*") && !strings.Contains(p.Path, "/.*"):
+		return "remove the wildcard, and give the route the type TextPrefix, which can end inside a segment"
 	case sign == slip.FinalWildcard && p.Type == Exact:
 		return "remove the wildcard, and make the path a prefix"
 	case sign == slip.FinalWildcard:

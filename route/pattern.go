@@ -229,9 +229,9 @@ func checkPath(path string, t PathType) error {
 
 // noSlashLiteral is noSlash for a path whose type is no regular expression.
 func noSlashLiteral(path string) error {
-	if strings.HasPrefix(path, "^") {
+	if strings.HasPrefix(path, "^") || strings.HasSuffix(path, "$") {
 		return fmt.Errorf("%s does not begin with a slash, and this type of path is literal text: "+
-			"write it without the ^ and with the type RegexFirst, or write a plain path, with the type Exact for one page", quote(path))
+			"begin it with a slash and no ^, and write the type RegexFirst, or write a plain path, with the type Exact for one page", quote(path))
 	}
 	return noSlash(path)
 }

@@ -96,7 +96,7 @@ func noSlashExpr(text string, parsed *regex.Expr) error {
 		}
 		advice = quote("/.*"+body) + ", because an expression is matched from the beginning of the path"
 	case strings.HasPrefix(body, "("):
-		advice = "one in front of flags and groups, as in /(?i)api and /(a|b)"
+		advice = "one in front of flags and groups, as in /(?i)api and /(a|b), and not again inside them"
 	default:
 		return noSlash(text)
 	}

@@ -32,7 +32,7 @@ func TestFollowingARemedyMatchesOnlyWhatWasMeant(t *testing.T) {
 	for _, c := range []struct{ wrong, advice, mended, hit, miss string }{
 		{"host: h/pub", "give the path separately", "host: h, path: /pub", "GET http://h/pub", "GET http://h/admin"},
 		{"host: https://h", "give the scheme separately", "host: h, scheme: https", "GET https://h/", "GET http://h/"},
-		{"path: ^/old$", "without the ^ and with the type RegexFirst", "path: /old$, type: RegexFirst", "GET /old", "GET /old/a"},
+		{"path: ^/old$", "begin it with a slash and no ^, and write the type RegexFirst", "path: /old$, type: RegexFirst", "GET /old", "GET /old/a"},
 		{"path: ^/old$", "with the type Exact for one page", "path: /old, type: Exact", "GET /old", "GET /old/a"},
 		{"path: ^/old$, type: Regex", `write "/old$"`, "path: /old$, type: Regex", "GET /old", "GET /old/a"},
 		{"path: GET /admin", "a method as a condition", "path: /admin, methods: [GET]", "GET /admin", "POST /admin"},
@@ -42,6 +42,9 @@ func TestFollowingARemedyMatchesOnlyWhatWasMeant(t *testing.T) {
 		{"path: v1.0/a.css", `write "/v1.0/a.css"`, "path: /v1.0/a.css", "GET /v1.0/a.css", "GET /a.css"},
 		{"query: [{name: k, test: Present, value: x}]", "the test Equals", "query: [{name: k, test: Equals, value: x}]", "GET /?k=x", "GET /?k=y"},
 		{"query: [{name: k, test: Absent, value: x}]", "the test NotEquals", "query: [{name: k, test: NotEquals, value: x}]", "GET /?k=y", "GET /?k=x"},
+		{"path: /a*", "the type TextPrefix", "path: /a, type: TextPrefix", "GET /ab", "GET /b"},
+		{"path: index.php/a", `write "/index.php/a"`, "path: /index.php/a", "GET /index.php/a", "GET /a"},
+		{"host: h/", "remove the final slash", "host: h", "GET http://h/a", "GET http://b/a"},
 		{"methods: [get]", "write GET", "methods: [GET]", "GET /", "POST /"},
 	} {
 		_, err := loadRoute(t, c.wrong)

@@ -90,7 +90,7 @@ func TestParseDefaultExportTo(t *testing.T) {
 	// It is judged whether or not visibility is configured.
 	for _, visible := range []string{"", `,"serviceEntryVisibility":null`, `,"serviceEntryVisibility":{}`} {
 		for list, want := range map[string]string{
-			`["a b"]`: `visibility: defaultServiceExportTo[0]: "a b" is not a valid namespace name: write one, or "*", "." or "~"`,
+			`["a b"]`: `visibility: defaultServiceExportTo[0]: "a b" is not a valid namespace name: write one, or "*" for everyone, "." for the entry's own namespace or "~" for nobody`,
 			`"*"`:     `visibility: defaultServiceExportTo: write a list, not text`,
 			`[null]`:  `visibility: defaultServiceExportTo[0]: the item is null: write "~" in quotes for nobody, or the name of a namespace`,
 		} {

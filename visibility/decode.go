@@ -42,7 +42,9 @@ import (
 // Other mistakes can pass, and leave services public. A setting is ignored if it is indented below
 // a neighbor, such as defaultConfig. So is a mesh's defaultExportTo, which is only the name of the
 // Go field. A dotted key, such as "serviceEntryVisibility.defaultVisibility", is ignored too: errors
-// name a place in that way, but a file has to nest the objects.
+// name a place in that way, but a file has to nest the objects. A field that is null, as with YAML's
+// unquoted ~, counts as absent.
+//
 // Test with your own file that one hidden service is really hidden.
 //
 // Other Kubernetes objects are errors. So are Istio's ConfigMap without its kind, as
@@ -356,15 +358,19 @@ func (d *decoder) labels(path string, v jsonread.Value) map[string]string {
 func (d *decoder) level(path string, v jsonread.Value) Level {
 	if n, ok := enumNumber(v); ok {
 		known := 0 <= n && n < len(levelNames)
+		remedy := fmt.Sprintf("write %s instead of %d", Level(n), n)
+		if n == int(Unspecified) {
+			remedy = "0 means PUBLIC, so write " + oneOf(levelNames[1:])
+		}
 		switch {
 		case d.lenient && known:
-			d.warn(LevelIsNumber, path, fmt.Sprintf("the level is a number: write %s instead of %d", Level(n), n))
+			d.warn(LevelIsNumber, path, "the level is a number: "+remedy)
 			return Level(n)
 		case d.lenient:
 			d.warn(UnknownLevel, path, fmt.Sprintf("unknown level %d, which istiod reads as PUBLIC: write %s", n, oneOf(levelNames[1:])))
 			return Public
 		case known:
-			d.errs.addf(path, "a level must be a name: write %s instead of %d", Level(n), n)
+			d.errs.addf(path, "a level must be a name: %s", remedy)
 		default:
 			d.errs.addf(path, "unknown level %d: write %s", n, oneOf(levelNames[1:]))
 		}

@@ -51,7 +51,11 @@ func (d *decoder) object(path string, v jsonread.Value, known fields) {
 	for i, m := range list {
 		k := fieldOf[i]
 		if k < 0 {
-			d.reportUnknown(path, m.Name, suggest(m.Name, names))
+			remedy := suggest(m.Name, names)
+			if m.hasName(fieldExportTo) {
+				remedy = "move it beside " + fieldVisibility
+			}
+			d.reportUnknown(path, m.Name, remedy)
 			continue
 		}
 		at := joinPath(path, m.Name)

@@ -177,7 +177,7 @@ func ExampleValidateExportTo() {
 	fmt.Println(visibility.ValidateExportTo("team-a", []string{".", "team-a", "*"}))
 	// Output:
 	// visibility: exportTo[1]: the entry's own namespace is listed twice: write "." once
-	// visibility: exportTo: "*" cannot be combined with other items: write it alone
+	// visibility: exportTo: "*" cannot be combined with other items: write it alone for everyone, or list only the others
 }
 
 func ExampleCompileSelector() {

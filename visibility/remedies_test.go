@@ -47,6 +47,11 @@ func TestFollowingARemedyRevealsNothing(t *testing.T) {
 		{"spec: {%s}", "values: {meshConfig: {" + hiding + "}}", "a meshConfig that is directly inside spec", "meshConfig: {" + hiding + "}", false},
 		{"%s", "mesh1: {meshConfig: {" + hiding + "}}", "a meshConfig that is not inside another object", "meshConfig: {" + hiding + "}", false},
 		{"defaultServiceExportTo: [%s]", "~", `write "~" in quotes for nobody`, `"~"`, false},
+		{
+			"policies: [{visibility: NAMESPACE, %s}, {visibility: PUBLIC}]\ndefaultVisibility: NAMESPACE", "", "give that one narrower matchingRules",
+			"matchingRules: [{namespaceSelector: {matchLabels: {team: b}}}]", true,
+		},
+		{"%s", `serviceEntryVisibility: {defaultServiceExportTo: ["."]}`, "move it beside serviceEntryVisibility", `{serviceEntryVisibility: {}, defaultServiceExportTo: ["."]}`, false},
 		{rules, "null", "write a rule with a namespaceSelector", teamA, true},
 		{expressions, "null", "write a key and an operator", "{key: team, operator: In, values: [a]}", true},
 		{"{policies: [" + publicA + "], %s}", "", "write defaultVisibility: NAMESPACE to hide the other entries", "defaultVisibility: NAMESPACE", true},

@@ -147,7 +147,7 @@ func validateExportTo(owner string, exportTo []string, path string, errs *Errors
 		return
 	}
 	if seen[exportPublic] {
-		errs.addf(path, `"*" cannot be combined with other items: write it alone`)
+		errs.addf(path, `"*" cannot be combined with other items: write it alone for everyone, or list only the others`)
 	}
 	if seen[exportNobody] {
 		errs.addf(path, `"~" cannot be combined with other items: write it alone`)
@@ -159,6 +159,6 @@ func checkExportTo(name, path string, errs *Errors) {
 	switch {
 	case name == exportPublic, name == exportOwn, name == exportNobody:
 	case len(name) > maxLabelName || !isDNSLabel(name):
-		errs.addf(path, `%s is not a valid namespace name: write one, or "*", "." or "~"`, quote(name))
+		errs.addf(path, `%s is not a valid namespace name: write one, or "*" for everyone, "." for the entry's own namespace or "~" for nobody`, quote(name))
 	}
 }

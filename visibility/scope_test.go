@@ -99,9 +99,9 @@ func TestValidateExportTo(t *testing.T) {
 	require.ErrorAs(t, err, &faults)
 	assert.Equal(t, strings.Join([]string{
 		`visibility: exportTo[1]: the entry's own namespace is listed twice: write "." once`,
-		`visibility: exportTo[2]: "a_b" is not a valid namespace name: write one, or "*", "." or "~"`,
+		`visibility: exportTo[2]: "a_b" is not a valid namespace name: write one, or "*" for everyone, "." for the entry's own namespace or "~" for nobody`,
 		`visibility: exportTo[4]: "x" is written twice: remove one`,
-		`visibility: exportTo: "*" cannot be combined with other items: write it alone`,
+		`visibility: exportTo: "*" cannot be combined with other items: write it alone for everyone, or list only the others`,
 		`visibility: exportTo: "~" cannot be combined with other items: write it alone`,
 	}, "\n"), err.Error())
 }

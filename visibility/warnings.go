@@ -9,7 +9,7 @@ type WarningCode string
 
 const (
 	// DeadPolicy: a policy is unreachable because an earlier one matches everything.
-	// Fix: move it before that one.
+	// Fix: narrow that one, or move the narrower of the two to the front.
 	DeadPolicy WarningCode = "dead-policy"
 	// RuleWithoutMatcher: a rule has no matcher, so its policy never matches. Fix: add
 	// a namespaceSelector; {} selects every namespace.
@@ -88,7 +88,11 @@ func lint(c *Config, r *Resolver) []Warning {
 		p := &r.policies[i]
 		dead := catchAll >= 0 && i > catchAll
 		if dead {
-			warn(DeadPolicy, path, "the policy is unreachable, because policies[%d] matches everything: put it before that one", catchAll)
+			remedy := "put it before that one"
+			if !p.neverMatches && len(p.requires) == 0 { // it would then replace that one
+				remedy = "give that one narrower matchingRules, or keep only the one that is meant"
+			}
+			warn(DeadPolicy, path, "the policy is unreachable, because policies[%d] matches everything: %s", catchAll, remedy)
 		}
 		if c.Policies[i].Visibility == Unspecified {
 			warn(PolicyWithoutVisibility, path, "the policy has no visibility, which means PUBLIC: write PUBLIC, NAMESPACE or NONE")

@@ -78,7 +78,7 @@ func TestManifests(t *testing.T) {
 		{"ConfigMap with an empty text", "kind: ConfigMap\ndata: {mesh: ''}\n" + entry, "explain x.net a", "own-namespace"},
 		{"exportTo that Istio refuses", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], exportTo: ['*', b, b]}\n", "who",
 			"m.yaml:1:1: warning: Istio refuses ServiceEntry a/x: exportTo[2]: \"b\" is written twice: remove one\n" +
-				"m.yaml:1:1: warning: Istio refuses ServiceEntry a/x: exportTo: \"*\" cannot be combined with other items: write it alone\n"},
+				"m.yaml:1:1: warning: Istio refuses ServiceEntry a/x: exportTo: \"*\" cannot be combined with other items: write it alone for everyone, or list only the others\n"},
 		{"ConfigMap without its kind", "data: {mesh: 'serviceEntryVisibility: {defaultVisibility: NONE}'}\n" + entry, "explain x.net a", "hidden-none"},
 		{"data of a ConfigMap", "mesh: 'serviceEntryVisibility: {defaultVisibility: NONE}'\n" + entry, "explain x.net a", "hidden-none"},
 		{"name of a mesh", "mesh: prod\nserviceEntryVisibility: {defaultVisibility: NONE}\n" + entry, "explain x.net a", "hidden-none"},

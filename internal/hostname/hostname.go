@@ -198,12 +198,15 @@ func forbiddenByte(s string, i int) *Error {
 			return &Error{0, "a host has no scheme: " + giveSeparately("scheme")}
 		}
 		reason = "a host has no path: " + giveSeparately("path")
+		if i == len(s)-1 {
+			reason = "a host has no path: remove the final slash"
+		}
 	case '?':
 		reason = "a host has no query: " + giveSeparately("query")
 	case '#':
 		reason = "a host has no fragment: write only what precedes '#'"
 	case '@':
-		reason = "a host has no user information: " + giveSeparately("user")
+		reason = "a host has no user information: send credentials in the header Authorization instead"
 	case '*':
 		reason = "a wildcard is not a host: write one full name"
 	case '%':

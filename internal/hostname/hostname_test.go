@@ -84,7 +84,7 @@ var parseErrors = []struct {
 	{"query", "evil.com?x", 8, "give the query separately"},
 	{"fragment", "evil.com#x", 8, "write only what precedes '#'"},
 	{"scheme", "http://evil.com", 0, `give the scheme separately`},
-	{"user information", "user@evil.com", 4, "give the user separately"},
+	{"user information", "user@evil.com", 4, "the header Authorization"},
 	{"wildcard", "*.example.com", 0, "write one full name"},
 
 	{"empty port", "example.com:", 12, "or no ':'"},
@@ -241,7 +241,7 @@ func TestIsLabel(t *testing.T) {
 
 func TestErrorText(t *testing.T) {
 	_, err := Parse("user@evil.com")
-	if want := "byte 4: a host has no user information: give the user separately, since the name alone neither matches nor sets one"; err.Error() != want {
+	if want := "byte 4: a host has no user information: send credentials in the header Authorization instead"; err.Error() != want {
 		t.Errorf("got %q, want %q", err, want)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 )
 
 // WholeMatch is the group of $0. In a Part, group 0 means text.
@@ -75,6 +76,10 @@ func nameAdvice(names []string, ref string) string {
 		if after, ok := strings.CutPrefix(ref, name); ok && name != "" {
 			return "${" + name + "}" + after + " if text follows that group"
 		}
+	}
+	if slip.IsNginxVariable(ref) {
+		return "a capture for a part of the path, or $$ for a dollar sign; there are no variables of nginx here, " +
+			`and the query is kept anyway unless the template ends in "?"`
 	}
 	return "${1} for the first group, name a group with (?P<name>...), or write $$ for a dollar sign"
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/slip"
 )
 
 // NeverMatches returns the cause and a remedy if e matches nowhere in any path,
@@ -23,9 +24,19 @@ func (e *Expr) NeverMatches() (reason string, offset int) {
 	if err != nil || matchesSomePath(prog) {
 		return "", -1
 	}
-	if e.LooksNegated() {
-		return `a "!" negates nothing: exempt these paths with an earlier rule or their own route, and then match all others`, -1
+	reason, offset = e.explainMiss()
+	switch { // escaping another syntax would only end the warning
+	case e.LooksNegated():
+		reason = `a "!" negates nothing: exempt these paths with an earlier rule or their own route, and then match all others`
+	case slip.HasPreamble(e.text):
+		reason = "it sees only the path, which starts with a slash: write just that, and match a scheme, host or method separately; " +
+			"nginx's = becomes ^ and $, and its ~* becomes (?i)"
 	}
+	return reason, offset
+}
+
+// explainMiss is NeverMatches for an expression that is known to match no path.
+func (e *Expr) explainMiss() (reason string, offset int) {
 	if e.Anchored() && !e.First().Slash {
 		remedy := `write "^/" in place of the "^"`
 		if len(e.parts) == 1 && e.EndAnchored() { // ^$, as in .htaccess

@@ -267,9 +267,18 @@ func mayHaveSign(text string) bool {
 var preamble = lazily(strings.Join([]string{
 	`^[\s\x{A0}!~=*]`, // a space, a negation, a modifier of nginx or a wildcard
 	`^[^/]*\s\^?/`,    // a method
-	`^\^?(?:(?:[\w-]+\\?\.)+[A-Za-z]+|[\w.-]+:\d+)/`, // a host
+	`^\^?(?:(?:[\w-]+\\?\.)+[A-Za-z]+|[\w.-]+:\d+|localhost|https?\??:)/`, // a host or a scheme
 }, "|"))
 
 // HasPreamble reports whether text, which lacks its first slash, begins with something that is no part of
 // a path, as "GET /admin" does. A slash in front would make it valid, but it would match nothing.
-func HasPreamble(text string) bool { return preamble().MatchString(text) }
+func HasPreamble(text string) bool {
+	first, _, _ := strings.Cut(text, "/")
+	isRelative := IsScript(first) && !strings.ContainsAny(first, " !~=*")
+	return preamble().MatchString(text) && !isRelative
+}
+
+var scriptName = lazily(`\.(?:php|html?|aspx?|jsp|cgi)$`)
+
+// IsScript reports whether a name with a dot is that of a file such as index.php, and not of a host.
+func IsScript(name string) bool { return scriptName().MatchString(name) }

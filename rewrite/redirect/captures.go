@@ -4,6 +4,7 @@ package redirect
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
@@ -158,7 +159,9 @@ func (c captures) checkApacheVariables(text string) error {
 func (c captures) adviceForVariable(name string) string {
 	name = strings.ToLower(name)
 	switch {
-	case name == "request_uri", name == "uri", name == "document_uri":
+	case name == "request_uri":
+		return "$0 with " + c.wholePath() + `, and no final "?", because $0 lacks the query, which is appended to To`
+	case name == "uri", name == "document_uri":
 		return "$0 with " + c.wholePath()
 	case name == "host", name == "http_host", name == "server_name":
 		if c.host.key != "" || c.host.isOpen() || c.host.invalid {
@@ -168,7 +171,7 @@ func (c captures) adviceForVariable(name string) string {
 	case name == "scheme", name == "request_scheme":
 		return "http or https, in a rule for each Scheme that should be redirected"
 	case name == "args", name == "is_args", name == "query_string":
-		return `neither it nor the "?" or "&" before it, because the query is kept unless To ends in "?" or DropQuery is set`
+		return `To without it, as in /b or /b?x=1, because the query is kept unless To ends in "?" or DropQuery is set`
 	case strings.HasPrefix(name, "arg_"):
 		return "${name} for a group (?P<name>...) of Query"
 	}
@@ -177,7 +180,8 @@ func (c captures) adviceForVariable(name string) string {
 
 // wholePath names a Path that has the same requests and groups as that of c, and the whole path as its match.
 func (c captures) wholePath() string {
-	if c.path == nil {
+	const longest = 128 // of a Path that is worth repeating
+	if c.path == nil || len(c.path.String()) > longest || !strconv.CanBackquote(c.path.String()) {
 		return "a Path that matches the same paths from their beginning to their end"
 	}
 	text := c.path.String()
@@ -193,5 +197,5 @@ func (c captures) wholePath() string {
 	if !c.path.EndAnchored() {
 		text += ".*"
 	}
-	return "the Path " + quote(text) + " for the whole path"
+	return "the Path " + text + " for the whole path" // quoting would double its backslashes
 }

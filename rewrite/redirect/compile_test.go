@@ -66,7 +66,7 @@ func TestCompileReportsEveryFault(t *testing.T) {
 		{redirect.Rule{Host: "*"}, "host", 0, "write {host...} for every host"},
 		{redirect.Rule{Host: "{h...}", To: "https://${h...}/"}, "to", 8, "write ${h} without the dots"},
 		{to("/%1a/%1?"), "to", 5, "Apache's capture %1"},
-		{to("https://new.example%{REQUEST_URI}"), "to", 19, `write $0 with the Path "^/(.*).*"`},
+		{to("https://new.example%{REQUEST_URI}"), "to", 19, "write $0 with the Path ^/(.*).*"},
 		{to("https://%{HTTP_HOST}/"), "to", 8, "write the rule's own Host"},
 		{to("https://$host/"), "to", 8, "write the rule's own Host"},
 		{to("/a?%{QUERY_STRING}"), "to", 3, "the query is kept"},

@@ -26,15 +26,12 @@ type subject struct {
 
 const matchesEveryValue = `matches every value, even that of a missing header: write "." for any value, or ^$ for none`
 
-// forDoubleNegation ends the remedy for a lookaround inside an exception, such as ^/docs/(?!old).
-const forDoubleNegation = ", and drop this exception; if the exception without the lookaround would not cover every request, " +
-	"also keep a copy of the old rule with that"
-
 var (
 	ofPath   = &subject{ifNegative: "remove it, and write the paths that it excludes in Unless"}
 	ofUnless = &subject{
-		ifEmpty:    "matches every path, so the rule would never apply: write the paths to exempt, or remove it if there are none",
-		ifNegative: "narrow Path to what the lookaround names" + forDoubleNegation,
+		ifEmpty: "matches every path, so the rule would never apply: write the paths to exempt, or remove it if there are none",
+		ifNegative: "two negations cancel, so the Unless ^/(?!old) becomes the Path ^/old; " +
+			"^/a/(?!old) needs two rules, one with the Path ^/a/old, and one with the Unless ^/a/",
 	}
 	ofQuery = &subject{
 		isVerbatim: true,
@@ -51,8 +48,9 @@ var (
 	ofUnlessHeader = &subject{
 		isVerbatim: true,
 		ifEmpty:    matchesEveryValue,
-		ifNegative: "require what the lookaround names in Headers" + forDoubleNegation,
-		ifNegated:  `move it to Headers without the "!" if the rule is only for such values, or just drop the "!" to exempt them`,
+		ifNegative: "two negations cancel, so ^(?!staff) becomes ^staff in Headers; " +
+			"^a(?!b) needs two rules, one with ^ab in Headers, and one with ^a in UnlessHeaders",
+		ifNegated: `move it to Headers without the "!" if the rule is only for such values, or just drop the "!" to exempt them`,
 	}
 )
 

@@ -45,11 +45,11 @@ func TestFollowingARemedyRedirectsOnlyWhatWasMeant(t *testing.T) {
 		want                  answers
 	}{
 		{
-			`path: ^/blog/, to: https://n$request_uri`, `$0 with the Path "^/blog/.*"`,
+			`path: ^/blog/, to: https://n$request_uri`, `$0 with the Path ^/blog/.* for`,
 			`path: "^/blog/.*", to: https://n$0`, answers{"a/blog/x?q": "https://n/blog/x?q", "a/shop": ""},
 		},
 		{
-			`path: /x/|y$, to: "https://n%{REQUEST_URI}"`, `$0 with the Path "^.*?(?:/x/|y$).*"`,
+			`path: /x/|y$, to: "https://n%{REQUEST_URI}"`, `$0 with the Path ^.*?(?:/x/|y$).* for`,
 			`path: "^.*?(?:/x/|y$).*", to: https://n$0`, answers{"a/1/x/2": "https://n/1/x/2", "a/1y": "https://n/1y", "a/y1": ""},
 		},
 		{`host: a, to: https://n$uri`, `$0 with the Path ^/.*`, `host: a, path: ^/.*, to: https://n$0`, answers{"a/x": "https://n/x", "b/x": ""}},
@@ -58,17 +58,17 @@ func TestFollowingARemedyRedirectsOnlyWhatWasMeant(t *testing.T) {
 			`path: ^/x, to: https://$host/y`, "${host} with the Host {host...}",
 			`host: "{host...}", path: ^/x, to: "https://${host}/y"`, answers{"b/x": "https://b/y"},
 		},
-		{`path: ^/x, to: "/b?$args"`, `neither it nor the "?"`, `path: ^/x, to: /b`, answers{"a/x?q=1": "/b?q=1"}},
+		{`path: ^/x, to: "/b?$args"`, "To without it, as in /b or", `path: ^/x, to: /b`, answers{"a/x?q=1": "/b?q=1"}},
 		{
-			`path: ^/x, to: /b, dropQuery: token`, "capture any parameter that should stay",
+			`path: ^/x, to: /b, dropQuery: [token]`, "capture any parameter that should stay",
 			`path: ^/x, query: ['(?:^|&)q=(?P<q>[^&]*)'], to: "/b?q=${q}", dropQuery: true`, answers{"a/x?token=1&q=2": "/b?q=2"},
 		},
-		{`unless: ["^/(?!old)"]` + away, "narrow Path to what the lookaround names", `path: ^/old, to: https://n/`, answers{"a/old": "https://n/", "a/x": ""}},
+		{`unless: ["^/(?!old)"]` + away, "becomes the Path ^/old", `path: ^/old, to: https://n/`, answers{"a/old": "https://n/", "a/x": ""}},
 		{
-			`unless: ["^/docs/(?!old)"]` + away, "also keep a copy of the old rule",
-			"path: ^/docs/old, to: https://n/\nunless: [^/docs/]" + away, answers{"a/docs/old": "https://n/", "a/docs/x": "", "a/x": "https://n/"},
+			`unless: ["^/a/(?!old)"]` + away, "one with the Path ^/a/old, and one with the Unless ^/a/",
+			"path: ^/a/old, to: https://n/\nunless: [^/a/]" + away, answers{"a/a/old": "https://n/", "a/a/x": "", "a/x": "https://n/"},
 		},
-		{`unlessHeaders: {X-Team: "^(?!staff)"}` + away, "what the lookaround names in Headers", `headers: {X-Team: ^staff}` + away, onlyStaff},
+		{`unlessHeaders: {X-Team: "^(?!staff)"}` + away, "becomes ^staff in Headers", `headers: {X-Team: ^staff}` + away, onlyStaff},
 		{`unlessHeaders: {X-Team: "!staff"}` + away, `move it to Headers without the "!"`, `headers: {X-Team: staff}` + away, onlyStaff},
 		{`headers: {X-Team: "!staff"}` + away, `move it to UnlessHeaders without the "!"`, `unlessHeaders: {X-Team: staff}` + away, allButStaff},
 		{`headers: [{name: X-Team, value: staff}]` + away, `as in {"X-Team": "^staff$"}`, `headers: {"X-Team": "^staff$"}` + away, onlyStaff},
@@ -78,6 +78,11 @@ func TestFollowingARemedyRedirectsOnlyWhatWasMeant(t *testing.T) {
 			`path: "!^/pub", to: https://n/`, "exempt these paths with an earlier rule",
 			"path: ^/pub\npath: ^/, to: https://n/", answers{"a/pub": "", "a/x": "https://n/"},
 		},
+		{
+			`unless: ['^/x\?b']` + away, "an earlier rule that has their Path and Query",
+			"path: ^/x$, query: [^b]\npath: ^/, to: https://n/", answers{"a/x?b": "", "a/x": "https://n/"},
+		},
+		{`path: ^http://a/x, to: /b`, "match a scheme, host or method separately", `scheme: http, host: a, path: ^/x, to: /b`, answers{"a/x": "/b", "b/x": ""}},
 		{`unless: ["!^/pub"]` + away, "narrow Path to these paths", `path: ^/pub, to: https://n/`, answers{"a/pub": "https://n/", "a/x": ""}},
 	} {
 		_, err := loadList(c.wrong)

@@ -128,10 +128,11 @@ func withRemedy(err error) error {
 	case *yamlread.Error:
 		field = fault.Path
 	}
-	switch strings.ToLower(field) {
-	case "headers", "unlessheaders":
+	field = strings.ToLower(field)
+	switch {
+	case field == "headers", field == "unlessheaders":
 		return fmt.Errorf(`%w: make each header's name a key, with a regular expression as its value, as in {"X-Team": "^staff$"}`, err)
-	case "dropquery":
+	case field == "dropquery", strings.HasPrefix(field, "dropquery["):
 		return fmt.Errorf("%w: true drops the whole query, so capture any parameter that should stay in Query, and write it in To", err)
 	}
 	return err

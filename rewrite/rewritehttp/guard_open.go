@@ -52,7 +52,7 @@ func parseOpenPath(text string) (openPath, error) {
 	}
 	if fault := faultOfLiteralPath(literal); fault != "" {
 		return openPath{}, fmt.Errorf("the path %.128q %s: write a literal path, such as /about for one page, "+
-			"/static/ for everything below that, or /{$} for the front page%s", text, fault, warningForWildcard(text))
+			"/static/ if everything below that is public, or /{$} for the front page%s", text, fault, warningForWildcard(text))
 	}
 	p := openPath{text: text, escaped: string(escape.AppendPath(nil, literal)), opensBelow: strings.HasSuffix(text, "/")}
 	var parsed url.URL

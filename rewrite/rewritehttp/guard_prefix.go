@@ -34,7 +34,7 @@ func parseGuardedPrefixes(texts []string) (guardedPrefixes, error) {
 	for _, text := range texts {
 		if fault := faultOfLiteralPath(text); fault != "" {
 			return nil, fmt.Errorf("the prefix %.128q %s: write a literal path such as /admin, which also guards "+
-				"everything below it, or list the open paths with GuardExcept%s", text, fault, warningForWildcard(text))
+				"everything below it but not /admin-api, or list the open paths with GuardExcept%s", text, fault, warningForWildcard(text))
 		}
 		if i := strings.IndexFunc(text, hasManySpellings); i >= 0 {
 			c, _ := utf8.DecodeRuneInString(text[i:])

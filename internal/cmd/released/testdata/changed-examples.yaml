@@ -173,7 +173,7 @@
     visibility/ExampleResolver_Warnings: '[policies[0]: the policy makes entries PUBLIC when a label is missing or different, which includes new namespaces: require a label to be present (negative-only-grant)] <nil>'
     visibility/ExampleValidateExportTo: |-
         visibility: exportTo[1]: the entry's own namespace is listed twice: write "." once
-        visibility: exportTo: "*" cannot be combined with other items: write it alone
+        visibility: exportTo: "*" cannot be combined with other items: write it alone for everyone, or list only the others
 
 - why: The advice "write true" deleted the whole query for somebody who had named one parameter.
   releases: [ac5c947, 3831f50, 6ad1c0e, 84c8ca6, ce4ac5d, 79f5927, c20bcfd, 5415fd1, 6970817, b09b852, 268c4ff, b53ab64, 173a4f8, 180c381, 69fd023]
@@ -183,3 +183,10 @@
         rewrite: rule 3 (rules.json[3]@165): SetPath: path: "status" has no slash at offset 0: write "/status"
         rewrite: rule 0 (rules.json[0]@39): unknown hook "forward": write BeforeLocation, AfterLocation or Forward
         rewrite: rule 1 (rules.json[1]@76): write {"dropQuery": true} to delete the whole query, or {"deleteQuery": ["name"]} for single parameters, or remove the rule to keep the query
+
+- why: The advice to write "*" alone did not say that this exports to everyone.
+  releases: [3831f50, 6ad1c0e, 84c8ca6, ce4ac5d, 79f5927, c20bcfd, 5415fd1, 6970817, b09b852, 268c4ff, b53ab64, 173a4f8, 180c381, 69fd023]
+  now:
+    visibility/ExampleValidateExportTo: |-
+        visibility: exportTo[1]: the entry's own namespace is listed twice: write "." once
+        visibility: exportTo: "*" cannot be combined with other items: write it alone for everyone, or list only the others
