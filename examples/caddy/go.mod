@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20270102011228-d3ca288053e8
+	github.com/readdress/readdress v0.0.0-20270102053435-2e3416698ddc
 	github.com/stretchr/testify v1.12.1
 )
 
