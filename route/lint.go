@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/token"
 )
 
 // Lint reports routes that are valid but can never match what they seem meant for, in the
@@ -93,11 +94,9 @@ func (b *builder) noteSlip(route uint32, p *Pattern) {
 	b.slips = append(b.slips, routeSlip{route, "Pattern.Path", finding})
 }
 
-var standardMethods = [...]string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "CONNECT", "TRACE"}
-
 // noteMethods keeps a finding of Lint for each standard method that is listed only in the wrong case.
 func (b *builder) noteMethods(route uint32, methods []string) {
-	for _, standard := range standardMethods {
+	for _, standard := range token.StandardMethods() {
 		i := slices.IndexFunc(methods, func(m string) bool { return strings.EqualFold(m, standard) })
 		if i < 0 || slices.Contains(methods, standard) {
 			continue

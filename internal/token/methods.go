@@ -1,5 +1,10 @@
 package token
 
+// StandardMethods returns the methods of RFC 9110, and PATCH.
+func StandardMethods() []string {
+	return []string{"GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"}
+}
+
 // Methods is a set of the usual methods.
 type Methods uint8
 

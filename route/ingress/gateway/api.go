@@ -56,7 +56,7 @@ func checkCount(n int, what string) error {
 }
 
 func checkMethod(s string) error {
-	if !slices.Contains([]string{"GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"}, s) {
+	if !slices.Contains(token.StandardMethods(), s) {
 		return fmt.Errorf("%.64q is not a standard method: write one such as GET, in upper case", s)
 	}
 	return nil
