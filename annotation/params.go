@@ -104,14 +104,15 @@ func (p *parser) readCount(r *reader) bool {
 // which may be JSON-encoded in a string. For formNameOrNames, any other string
 // is a single name.
 func (p *parser) readCollection(r *reader, bracket byte, read func(*reader) bool) bool {
-	want := "an object, such as " + p.keyword.example + ", in which each key is the name of a query parameter"
-	if bracket == '[' {
-		want = "a list of strings, such as " + p.keyword.example
-	}
 	c := r.Peek()
 	if c == bracket {
 		return read(r)
 	}
+	kind, remark := "an object", ", in which each key is the name of a query parameter"
+	if bracket == '[' {
+		kind, remark = "a list of strings", ""
+	}
+	want := kind + ", such as " + p.keyword.example + remark
 	if c != '"' {
 		return p.rejectType(r, want, p.keyword.form == formNameOrNames)
 	}
