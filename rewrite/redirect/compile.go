@@ -241,7 +241,7 @@ func explainSyntax(text string, err error, of *subject) (offset int, _ error) {
 	case !fault.OnlyPCRE:
 	case strings.HasPrefix(rest, "(?!"), strings.HasPrefix(rest, "(?<!"):
 		err = fmt.Errorf("%s has a negative lookaround at offset %d, which RE2 lacks: %s",
-			quote(text), fault.Offset, of.ifNegative)
+			quote(text), fault.Offset, of.ifLookaround)
 	default:
 		err = fmt.Errorf("%s: %w", quote(text), fault.WithoutAdvice())
 	}

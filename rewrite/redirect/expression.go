@@ -18,37 +18,37 @@ type expression struct {
 
 // A subject is the part of a request that an expression is matched against.
 type subject struct {
-	isVerbatim bool   // escapes such as %61 are not decoded
-	ifEmpty    string // why the empty expression is a mistake, with the remedy; or "" if it is none
-	ifNegative string // the remedy for a negative lookaround
-	ifNegated  string // the remedy for a leading "!", unless the subject is the path
+	isVerbatim   bool   // escapes such as %61 are not decoded
+	ifEmpty      string // why the empty expression is a mistake, with the remedy; or "" if it is none
+	ifLookaround string // the remedy for a negative lookaround
+	ifNegated    string // the remedy for a leading "!", unless the subject is the path
 }
 
 const matchesEveryValue = `matches every value, even that of a missing header: write "." for any value, or ^$ for none`
 
 var (
-	ofPath   = &subject{ifNegative: "remove it, and write the paths that it excludes in Unless"}
+	ofPath   = &subject{ifLookaround: "remove it, and write the paths that it excludes in Unless"}
 	ofUnless = &subject{
 		ifEmpty: "matches every path, so the rule would never apply: write the paths to exempt, or remove it if there are none",
-		ifNegative: "two negations cancel, so the Unless ^/(?!old) becomes the Path ^/old; " +
-			"^/a/(?!old) needs two rules, one with the Path ^/a/old, and one with the Unless ^/a/",
+		ifLookaround: "two negations cancel, so in place of the Unless ^/(?!old), narrow Path to those of its paths that begin with /old; " +
+			"^/a/(?!old) needs two rules, one narrowed to /a/old, and one with the Unless ^/a/",
 	}
 	ofQuery = &subject{
-		isVerbatim: true,
-		ifEmpty:    "matches every query: write ^$ for a request without one, or remove it if any will do",
-		ifNegative: "remove it, and answer the queries that it excludes with an earlier rule",
-		ifNegated:  `move it to an earlier rule without the "!", which answers the queries that it excludes`,
+		isVerbatim:   true,
+		ifEmpty:      "matches every query: write ^$ for a request without one, or remove it if any will do",
+		ifLookaround: "remove it, and answer the queries that it excludes with an earlier rule",
+		ifNegated:    `move it to an earlier rule without the "!", which answers the queries that it excludes`,
 	}
 	ofHeader = &subject{
-		isVerbatim: true,
-		ifEmpty:    matchesEveryValue,
-		ifNegative: "remove it, and write the values that it excludes in UnlessHeaders",
-		ifNegated:  `move it to UnlessHeaders without the "!"`,
+		isVerbatim:   true,
+		ifEmpty:      matchesEveryValue,
+		ifLookaround: "remove it, and write the values that it excludes in UnlessHeaders",
+		ifNegated:    `move it to UnlessHeaders without the "!"`,
 	}
 	ofUnlessHeader = &subject{
 		isVerbatim: true,
 		ifEmpty:    matchesEveryValue,
-		ifNegative: "two negations cancel, so ^(?!staff) becomes ^staff in Headers; " +
+		ifLookaround: "two negations cancel, so ^(?!staff) becomes ^staff in Headers; " +
 			"^a(?!b) needs two rules, one with ^ab in Headers, and one with ^a in UnlessHeaders",
 		ifNegated: `move it to Headers without the "!" if the rule is only for such values, or just drop the "!" to exempt them`,
 	}

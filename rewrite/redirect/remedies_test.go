@@ -60,12 +60,16 @@ func TestFollowingARemedyRedirectsOnlyWhatWasMeant(t *testing.T) {
 		},
 		{`path: ^/x, to: "/b?$args"`, "To without it, as in /b or", `path: ^/x, to: /b`, answers{"a/x?q=1": "/b?q=1"}},
 		{
-			`path: ^/x, to: /b, dropQuery: [token]`, "capture any parameter that should stay",
-			`path: ^/x, query: ['(?:^|&)q=(?P<q>[^&]*)'], to: "/b?q=${q}", dropQuery: true`, answers{"a/x?token=1&q=2": "/b?q=2"},
+			`path: ^/x, to: /b, dropQuery: [token]`, "add an earlier copy of the rule",
+			`path: ^/x, query: ['(?:^|&)q=(?P<q>[^&]*)'], to: "/b?q=${q}", dropQuery: true` + "\npath: ^/x, to: /b, dropQuery: true",
+			answers{"a/x?token=1&q=2": "/b?q=2", "a/x?token=1": "/b"},
 		},
-		{`unless: ["^/(?!old)"]` + away, "becomes the Path ^/old", `path: ^/old, to: https://n/`, answers{"a/old": "https://n/", "a/x": ""}},
 		{
-			`unless: ["^/a/(?!old)"]` + away, "one with the Path ^/a/old, and one with the Unless ^/a/",
+			`path: x$, unless: ["^/(?!old)"], to: https://n/`, "narrow Path to those of its paths that begin with /old",
+			`path: ^/old.*x$, to: https://n/`, answers{"a/old/x": "https://n/", "a/old/y": "", "a/x": ""},
+		},
+		{
+			`unless: ["^/a/(?!old)"]` + away, "one narrowed to /a/old, and one with the Unless ^/a/",
 			"path: ^/a/old, to: https://n/\nunless: [^/a/]" + away, answers{"a/a/old": "https://n/", "a/a/x": "", "a/x": "https://n/"},
 		},
 		{`unlessHeaders: {X-Team: "^(?!staff)"}` + away, "becomes ^staff in Headers", `headers: {X-Team: ^staff}` + away, onlyStaff},

@@ -133,7 +133,8 @@ func withRemedy(err error) error {
 	case field == "headers", field == "unlessheaders":
 		return fmt.Errorf(`%w: make each header's name a key, with a regular expression as its value, as in {"X-Team": "^staff$"}`, err)
 	case field == "dropquery", strings.HasPrefix(field, "dropquery["):
-		return fmt.Errorf("%w: true drops the whole query, so capture any parameter that should stay in Query, and write it in To", err)
+		return fmt.Errorf("%w: true drops the whole query; to keep a parameter, add an earlier copy of the rule "+
+			"that captures it in Query and writes it in To", err)
 	}
 	return err
 }
