@@ -82,6 +82,9 @@ func adviseRule(op Op) string {
 	return "an action belongs under the key action, so " + op.usage(Op.ruleSample)
 }
 
+// ruleKeys has the keys of a rule, and the word that annotations have for its hook.
+var ruleKeys = []string{"hook", "order", "action", "origin", "when"}
+
 // isOwnKey reports whether an unknown key is an action or one of keys, even if it is mistyped.
 func isOwnKey(key string, keys []string) bool {
 	return names.Mistyped(key, slices.Concat(keys, ops.Names[1:])) != ""
@@ -103,9 +106,15 @@ func intendedOp(action jsonread.Value) Op {
 // leadingOp returns the op whose name begins text, or 0.
 func leadingOp(text string) Op { return lookUpOp(text[:strings.IndexAny(text+" ", " (:")]) }
 
-// errSecondField does not quote the field. In YAML's {setQuery: key, value}, that is an argument.
-var errSecondField = errors.New("second field: an action is an object of one field, so put several arguments in a list, " +
-	"give each action its own rule, and write hook and order beside the key action")
+// secondField quotes only a key of ours. In YAML's {setQuery: key, value}, the second one is an argument.
+func secondField(key string) error {
+	field := "second field"
+	if isOwnKey(key, ruleKeys) {
+		field += " " + quote(key)
+	}
+	return errors.New(field + ": an action is an object of one field, so put several arguments in a list, " +
+		"give each action its own rule, and write hook and order beside the key action")
+}
 
 // unknownKeyOfAction returns the error for an action in JSON whose first key is not the name of one.
 func unknownKeyOfAction(action jsonread.Value, key string) error {
@@ -117,7 +126,7 @@ func unknownKeyOfAction(action jsonread.Value, key string) error {
 	case leadingOp(key) != 0:
 		return errors.New("the key has more than the name of an action: " + leadingOp(key).usage(Op.jsonSample))
 	case intendedOp(action) != 0: // some libraries sort the keys
-		return errSecondField
+		return secondField(key)
 	}
 	return unknownAction(key, Op.jsonName)
 }

@@ -288,7 +288,7 @@ func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 		return Action{}, m.Key.Errorf("%w: %s", err, op.usage(Op.jsonSample))
 	}
 	if len(members) > 1 {
-		return Action{}, errorAt(members[1].Key.Offset, errSecondField)
+		return Action{}, errorAt(members[1].Key.Offset, secondField(members[1].Name))
 	}
 	return action, nil
 }

@@ -52,7 +52,8 @@ func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 			return fmt.Errorf("rewrite: origin: %w", n.Fault(err))
 		}
 	}
-	if err := readYAML[ruleForm](n, readRule, r, "hook", "order", "action", "origin", "when"); err != nil {
+	err = readYAML[ruleForm](n, readRule, r, ruleKeys...)
+	if err != nil {
 		return err
 	}
 	r.Origin = origin
