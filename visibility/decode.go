@@ -42,8 +42,8 @@ import (
 // Other mistakes can pass, and leave services public. A setting is ignored if it is indented below
 // a neighbor, such as defaultConfig. So is a mesh's defaultExportTo, which is only the name of the
 // Go field. A dotted key, such as "serviceEntryVisibility.defaultVisibility", is ignored too: errors
-// name a place in that way, but a file has to nest the objects. A field that is null, as with YAML's
-// unquoted ~, counts as absent.
+// name a place in that way, but a file has to nest the objects. A defaultServiceExportTo or
+// matchingRules that is null, as with YAML's unquoted ~, restricts nothing.
 //
 // Test with your own file that one hidden service is really hidden.
 //

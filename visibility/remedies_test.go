@@ -81,3 +81,12 @@ func TestADottedKeyIsIgnored(t *testing.T) {
 	assert.NoError(t, err)
 	assert.Nil(t, c)
 }
+
+func TestAListThatIsNullRestrictsNothing(t *testing.T) {
+	r, complaints := loadYAML(`{defaultServiceExportTo: ~,
+  serviceEntryVisibility: {defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, matchingRules: ~}]}}`)
+	require.Empty(t, complaints)
+	level, _ := r.Resolve(nil)
+	assert.Equal(t, visibility.Public, level)
+	assert.True(t, r.Scope(level, "owner", nil).Everyone())
+}

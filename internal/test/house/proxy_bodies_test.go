@@ -109,6 +109,21 @@ func TestAnEarlyAnswerCutsAChunkedUpload(t *testing.T) {
 	client.expect(t, http.StatusOK)
 }
 
+// The server and the transport compete for the rest of the upload, so either may get all of it.
+func TestAnUploadWithALengthIsNeverCutInSilence(t *testing.T) {
+	const parts, size = 25, 8192
+	proxy, receipts := proxyToEarlyAnswer(t)
+	part := strings.Repeat("x", size)
+	client := connect(t, proxy, fmt.Sprint(uploadHead, "Content-Length: ", parts*size, "\r\n\r\n", part))
+	client.expect(t, http.StatusEarlyHints)
+	for range parts - 1 {
+		time.Sleep(2 * time.Millisecond)
+		io.WriteString(client, part)
+	}
+	got := <-receipts
+	assert.Equal(t, got.bytes < parts*size, got.err != nil, "the backend has read %d bytes", got.bytes)
+}
+
 func TestRemedyForAnEarlyAnswer(t *testing.T) {
 	proxy, receipts := proxyToEarlyAnswer(t)
 	addAlias(proxy)
