@@ -188,6 +188,8 @@ func TestAllocsOfDefaultScratch(t *testing.T) {
 
 func TestAllocsOfClean(t *testing.T) {
 	normal := withPath("/api/a%2Fb/c%20d")
+	// These are too long for a copy on the stack.
+	spaces, japanese := withPath("/files/Annual%20Report%202026%20final.pdf"), withPath("/"+strings.Repeat("%E6%9D%B1", 20))
 	inputs := map[string]*rewrite.Input{
 		"nil":           nil,
 		"zero":          {},
@@ -199,7 +201,7 @@ func TestAllocsOfClean(t *testing.T) {
 	}
 	for name, input := range inputs {
 		t.Run(name, func(t *testing.T) {
-			for _, in := range []rewrite.URL{usual, normal} {
+			for _, in := range []rewrite.URL{usual, normal, spaces, japanese} {
 				if input != nil && input.Strict && in == normal {
 					continue // Strict refuses %2F
 				}

@@ -53,8 +53,8 @@ type Input struct {
 //     It is not modified. Scheme and ForceQuery are ignored.
 //
 // Every error matches [ErrRefused] and leaves u unchanged. A nil u yields
-// ErrTarget. An already clean URL costs one pass and no allocation. New strings
-// come from s, or from the heap if s is nil.
+// ErrTarget. An already clean URL costs no allocation. New strings come from
+// s, or from the heap if s is nil.
 func (in *Input) Clean(u *URL, s *Scratch) error {
 	if u == nil {
 		return ErrTarget
@@ -97,25 +97,17 @@ func (in *Input) cleanPath(path string, bits uint8, limit int, s *Scratch) (stri
 	if path == "*" {
 		return path, nil
 	}
+	if bits&pathPercent != 0 {
+		bits |= scanEscapes(path)
+	}
 	if bits&pathBad != 0 {
 		return "", ErrPath
 	}
-	escapes, hasDot := 0, bits&pathDot != 0
+	escapes := 0
 	for i := 0; bits&pathEscape != 0 && i < len(path); i++ {
 		if pathBits[path[i]] == pathEscape {
 			escapes++
 		}
-	}
-	for rest := path; bits&pathPercent != 0; {
-		i := strings.IndexByte(rest, '%')
-		if i < 0 {
-			break
-		}
-		c, ok := escape.Octet(rest, i)
-		if !ok {
-			return "", ErrPath
-		}
-		rest, hasDot = rest[i+3:], hasDot || c == '.'
 	}
 	if len(path)+2*escapes > limit {
 		return "", ErrTooLong
@@ -126,23 +118,24 @@ func (in *Input) cleanPath(path string, bits uint8, limit int, s *Scratch) (stri
 		}
 	}
 	dots := false
-	if hasDot && in.DotSegments != KeepDotSegments && mayHaveDots(path) {
+	if bits&pathDot != 0 && in.DotSegments != KeepDotSegments && mayHaveDots(path) {
 		one, two := escape.CountDots(path)
 		dots = one+two > 0
 		if dots && in.DotSegments != ResolveDotSegments {
 			return "", ErrDotSegment
 		}
 	}
-	if escapes == 0 && !dots && !(in.Normalize && bits&pathPercent != 0) &&
-		!(in.MergeSlashes && strings.Contains(path, "//")) {
+	normalizes := in.Normalize && bits&pathPercent != 0 && !escape.IsCanonical(path)
+	merges := in.MergeSlashes && strings.Contains(path, "//")
+	if escapes == 0 && !dots && !normalizes && !merges {
 		return path, nil
 	}
 
 	buf := escape.AppendPath(s.temp(len(path)+2*escapes), path)
-	if in.Normalize {
+	if normalizes {
 		buf = normalize(buf)
 	}
-	if in.MergeSlashes {
+	if merges {
 		buf = mergeSlashes(buf)
 	}
 	if dots {
@@ -150,9 +143,6 @@ func (in *Input) cleanPath(path string, bits uint8, limit int, s *Scratch) (stri
 		for len(buf) > 1 && buf[1] == '/' && !strings.HasPrefix(path, "//") {
 			buf = buf[1:]
 		}
-	}
-	if string(buf) == path {
-		return path, nil
 	}
 	return s.String(buf), nil
 }

@@ -4,7 +4,6 @@ package rewrite
 
 import (
 	"strings"
-	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/escape"
 )
@@ -60,6 +59,24 @@ func scanPath(path string) uint8 {
 func pathBits8(p string) uint8 {
 	return pathBits[p[0]] | pathBits[p[1]] | pathBits[p[2]] | pathBits[p[3]] |
 		pathBits[p[4]] | pathBits[p[5]] | pathBits[p[6]] | pathBits[p[7]]
+}
+
+// scanEscapes returns pathBad if an escape in path is malformed, or else pathDot if one stands for a dot.
+func scanEscapes(path string) (bits uint8) {
+	for {
+		i := strings.IndexByte(path, '%')
+		if i < 0 {
+			return bits
+		}
+		for ; i < len(path) && path[i] == '%'; i += 3 { // text outside ASCII is a long run of escapes
+			c, ok := escape.Octet(path, i)
+			if !ok {
+				return pathBad
+			}
+			bits |= pathBits[c] & pathDot
+		}
+		path = path[i:]
+	}
 }
 
 // hasSlashDot is a faster strings.Contains(path, "/."), which every path with a file extension needs.
@@ -125,43 +142,4 @@ func badQueryBytes(w uint64) uint64 {
 	del := w + ones                // high bit set: c = DEL
 	hash := (w ^ '#'*ones) + lows  // high bit clear: c = '#'
 	return (w | del | ^graphic | ^hash) & highs
-}
-
-// checkStrict applies Input.Strict to a path.
-func checkStrict(path string) error {
-	for i := 0; i < len(path); {
-		if path[i] == '\\' {
-			return ErrPath
-		}
-		var octets [utf8.UTFMax]byte
-		c, width := escape.OctetAt(path, i)
-		if isEscaped := c != path[i]; isEscaped {
-			isSeparator := c == '/' || c == '\\'
-			isControl := c < ' ' || c == 0x7F
-			if isSeparator || isControl {
-				return ErrPath
-			}
-		}
-		if c < utf8.RuneSelf {
-			i += width
-			continue
-		}
-		n := 0
-		for n < len(octets) && i < len(path) {
-			c, width = escape.OctetAt(path, i)
-			if c < utf8.RuneSelf || n > 0 && utf8.RuneStart(c) {
-				break
-			}
-			octets[n] = c
-			n++
-			i += width
-		}
-		if r, size := utf8.DecodeRune(octets[:n]); r == utf8.RuneError && size <= 1 || size != n {
-			return ErrPath
-		}
-	}
-	if escape.CountParameterDots(path).Any() {
-		return ErrDotSegment
-	}
-	return nil
 }

@@ -1,11 +1,13 @@
 package rewrite_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -40,6 +42,27 @@ func TestCleanAtMaxLength(t *testing.T) {
 		u = in
 		if err := (&rewrite.Input{MaxLength: most - 1}).Clean(&u, nil); err != rewrite.ErrTooLong || u != in {
 			t.Errorf("%q?%q with one byte less: %v, %v", c.path, c.query, u, err)
+		}
+	}
+}
+
+func TestCleanOfEveryOctet(t *testing.T) {
+	for _, in := range []rewrite.Input{{}, {Strict: true}, {Normalize: true}} {
+		for c := range 256 {
+			for _, octet := range []string{fmt.Sprintf("%%%02X", c), fmt.Sprintf("%%%02x", c), string([]byte{byte(c)})} {
+				for _, path := range []string{"/_", "/__/", "/%20_%20", "/%20/_", "/%20%_0", "/%E6%9D_", "/_%9D%B1"} {
+					cleanLikeReference(t, in, rewrite.URL{Path: strings.ReplaceAll(path, "_", octet)})
+				}
+			}
+		}
+	}
+}
+
+// The octets are at the edges of overlong forms, surrogates and the end of Unicode. They also spell U+FFFD.
+func TestStrictValidatesUTF8(t *testing.T) {
+	for _, first := range []string{"%80", "%C1", "%C2", "\xdf", "%E0", "%ED", "%EF", "%F0", "%F4", "%F5", "%FF"} {
+		for _, path := range texts.UpTo("/"+first, []string{"a", "%2F", "%8F", "\x90", "%BD", "%bf", "%C2"}, 4) {
+			cleanLikeReference(t, rewrite.Input{Strict: true}, rewrite.URL{Path: path})
 		}
 	}
 }

@@ -78,6 +78,7 @@ func HasValidEscapes(path string) bool {
 			if _, ok := Octet(path, i); !ok {
 				return false
 			}
+			i += 2
 		}
 	}
 	return true

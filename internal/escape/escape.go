@@ -9,8 +9,6 @@ const (
 	Unreserved = 1 << iota
 	// Path bytes may stand in a path as they are: pchar, "/", "[" and "]".
 	Path
-	// Hex bytes are hexadecimal digits.
-	Hex
 )
 
 // Class holds the classes of every byte.
@@ -19,12 +17,8 @@ var Class = func() (t [256]uint8) {
 		b := byte(c)
 		isDigit := '0' <= b && b <= '9'
 		isLetter := 'a' <= b && b <= 'z' || 'A' <= b && b <= 'Z'
-		isHexLetter := 'a' <= b && b <= 'f' || 'A' <= b && b <= 'F'
 		if isDigit || isLetter {
 			t[c] = Unreserved | Path
-		}
-		if isDigit || isHexLetter {
-			t[c] |= Hex
 		}
 	}
 	for _, b := range []byte("-._~") {
@@ -40,19 +34,22 @@ var Class = func() (t [256]uint8) {
 func IsUnreserved(c byte) bool { return Class[c]&Unreserved != 0 }
 
 // IsHex reports whether c is a hexadecimal digit.
-func IsHex(c byte) bool { return Class[c]&Hex != 0 }
+func IsHex(c byte) bool { return digitValue[c] <= 0xF }
 
 // Unhex returns the value of a hexadecimal digit.
-func Unhex(c byte) byte {
-	switch {
-	case c <= '9':
-		return c - '0'
-	case c <= 'F':
-		return c - 'A' + 10
-	default:
-		return c - 'a' + 10
+func Unhex(c byte) byte { return byte(digitValue[c]) }
+
+// digitValue holds the value of each hexadecimal digit, and more than 0xFF for every other byte.
+// With it, Octet is small enough to be inlined.
+var digitValue = func() (t [256]uint16) {
+	for c := range t {
+		t[c] = 0x100
 	}
-}
+	for value, c := range []byte(upperHex) {
+		t[c], t[LowerCase[c]] = uint16(value), uint16(value)
+	}
+	return t
+}()
 
 const upperHex = "0123456789ABCDEF"
 
@@ -61,10 +58,17 @@ func Append(dst []byte, c byte) []byte {
 	return append(dst, '%', upperHex[c>>4], upperHex[c&15])
 }
 
+// IsAt reports whether s[i:] begins with what Append writes for c.
+func IsAt(s string, i int, c byte) bool {
+	return i+2 < len(s) && s[i] == '%' && s[i+1] == upperHex[c>>4] && s[i+2] == upperHex[c&15]
+}
+
 // Octet decodes the escape at s[i:]. ok is false if there is none.
 func Octet(s string, i int) (c byte, ok bool) {
-	if i+2 < len(s) && s[i] == '%' && IsHex(s[i+1]) && IsHex(s[i+2]) {
-		return Unhex(s[i+1])<<4 | Unhex(s[i+2]), true
+	if i+2 < len(s) && s[i] == '%' {
+		if value := digitValue[s[i+1]]<<4 | digitValue[s[i+2]]; value <= 0xFF {
+			return byte(value), true
+		}
 	}
 	return 0, false
 }
@@ -98,25 +102,44 @@ func AppendQuery(dst []byte, s string) []byte {
 // octets become their letters. With upper set, the other escapes get
 // upper-case digits too.
 func AppendNormal(dst []byte, path string, upper bool) []byte {
-	for i := 0; i < len(path); i++ {
-		c, ok := byte(0), false
-		if path[i] == '%' { // which saves a call for most bytes
-			c, ok = Octet(path, i)
+	for {
+		n, c := firstChange(path, upper)
+		if n > 0 {
+			dst = append(dst, path[:n]...)
 		}
 		switch {
-		case !ok:
-			dst = append(dst, path[i])
-			continue
+		case n == len(path):
+			return dst
 		case IsUnreserved(c):
 			dst = append(dst, c)
-		case upper:
-			dst = Append(dst, c)
 		default:
-			dst = append(dst, path[i:i+3]...)
+			dst = Append(dst, c)
 		}
-		i += 2
+		path = path[n+3:]
 	}
-	return dst
+}
+
+// IsCanonical reports whether AppendNormal, with upper set, would only copy path.
+func IsCanonical(path string) bool {
+	n, _ := firstChange(path, true)
+	return n == len(path)
+}
+
+// firstChange returns the offset and the octet of the first escape that AppendNormal changes. The
+// offset is len(path) if there is none.
+func firstChange(path string, upper bool) (at int, c byte) {
+	for i := 0; i < len(path); i++ {
+		if path[i] != '%' {
+			continue
+		}
+		if c, ok := Octet(path, i); ok {
+			if IsUnreserved(c) || upper && (path[i+1] >= 'a' || path[i+2] >= 'a') {
+				return i, c
+			}
+			i += 2
+		}
+	}
+	return len(path), 0
 }
 
 // Source returns the index in path of what stands at index n of its normal

@@ -33,7 +33,6 @@ func TestClasses(t *testing.T) {
 			{"Unreserved", Class[c]&Unreserved != 0, strings.IndexByte(unreserved, c) >= 0},
 			{"IsUnreserved", IsUnreserved(c), strings.IndexByte(unreserved, c) >= 0},
 			{"Path", Class[c]&Path != 0, path},
-			{"Hex", Class[c]&Hex != 0, strings.IndexByte(hexDigits, c) >= 0},
 			{"IsHex", IsHex(c), strings.IndexByte(hexDigits, c) >= 0},
 		} {
 			if class.got != class.want {
@@ -168,9 +167,13 @@ func units(path string) (list []unit, whole bool) {
 var pathSymbols = []string{"/", "a", "A", ".", "%61", "%41", "%2F", "%2f", "%2e", "%", "%2"}
 
 func TestAppendNormal(t *testing.T) {
-	for _, path := range texts.UpTo("", pathSymbols, 4) {
+	paths := texts.UpTo("", pathSymbols, 4)
+	for i := range 1 << 16 {
+		paths = append(paths, string([]byte{'/', '%', byte(i >> 8), byte(i), '%', '2', '0'}))
+	}
+	for _, path := range paths {
 		upper, kept := "", ""
-		list, _ := units(path)
+		list, whole := units(path)
 		for _, u := range list {
 			upper += u.canonical
 			if len(u.canonical) == 3 {
@@ -184,6 +187,10 @@ func TestAppendNormal(t *testing.T) {
 		}
 		if got := string(AppendNormal(nil, path, false)); got != kept {
 			t.Errorf("%q became %q, want %q", path, got, kept)
+		}
+		got := [...]bool{HasValidEscapes(path), IsNormal(path), IsCanonical(path)}
+		if want := [...]bool{whole, whole && path == kept, path == upper}; got != want {
+			t.Errorf("%q: HasValidEscapes, IsNormal and IsCanonical are %v, want %v", path, got, want)
 		}
 	}
 }

@@ -1,5 +1,7 @@
 package escape
 
+import "strings"
+
 // CutPrefix reports whether path begins with prefix, comparing octets: an
 // escaped unreserved octet equals its letter, and the case of hexadecimal
 // digits does not matter. n is the number of bytes of path that it took.
@@ -91,9 +93,9 @@ func DotSegment(seg string) Dot {
 // CountDots returns how many segments of path are "." and "..".
 func CountDots(path string) (one, two int) {
 	for start := 0; start <= len(path); {
-		end := start
-		for end < len(path) && path[end] != '/' {
-			end++
+		end := len(path)
+		if n := strings.IndexByte(path[start:], '/'); n >= 0 {
+			end = start + n
 		}
 		switch DotSegment(path[start:end]) {
 		case OneDot:
