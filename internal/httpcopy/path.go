@@ -4,6 +4,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -22,7 +23,7 @@ func EscapedPath(u *url.URL, target string) string {
 	case commonClasses(u.Path)&unescapedByte != 0:
 		return u.Path
 	default:
-		if wire, _ := rewrite.ParseTarget("", "", target); hasDefaultEscaping(wire.Path) && DecodesTo(wire.Path, u.Path) {
+		if wire, _ := rewrite.ParseTarget("", "", target); escapesTo(u.Path, wire.Path) {
 			return wire.Path
 		}
 	}
@@ -65,30 +66,37 @@ func cutPath(u *url.URL, old, path string) bool {
 // bytes, which would make net/url ignore RawPath. A "%" that starts no escape is
 // data. RawPath is set only if it differs from the default escaping of Path.
 func SetPath(u *url.URL, escaped string) {
-	classes, raw := commonClasses(escaped), ""
-	switch {
-	case classes&unescapedByte != 0:
+	classes := commonClasses(escaped)
+	if classes&unescapedByte != 0 {
 		u.Path, u.RawPath = escaped, ""
 		return
-	case classes&rawPathByte == 0:
+	}
+	wasLegal := classes&rawPathByte != 0
+	if !wasLegal {
 		escaped = escapeIllegal(escaped)
-		raw = escaped
-	case !hasDefaultEscaping(escaped):
-		raw = escaped
 	}
-	decoded := escaped
-	if n := strings.Count(escaped, "%"); n > 0 {
-		// Cutting a prefix is the usual case: the old Path then ends in the
-		// new one, which needs no memory of its own.
-		if size := len(escaped) - 2*n; 0 <= size && size <= len(u.Path) && DecodesTo(escaped, u.Path[len(u.Path)-size:]) {
-			decoded = u.Path[len(u.Path)-size:]
-		} else if d, err := url.PathUnescape(escaped); err == nil {
-			decoded = d
-		} else {
-			raw = ""
-		}
+	decoded, err := decode(escaped, u.Path)
+	switch {
+	case err != nil:
+		u.Path, u.RawPath = escaped, ""
+	case wasLegal && escapesTo(decoded, escaped):
+		u.Path, u.RawPath = decoded, ""
+	default:
+		u.Path, u.RawPath = decoded, escaped
 	}
-	u.Path, u.RawPath = decoded, raw
+}
+
+// decode is url.PathUnescape. Cutting a prefix is the usual case: the old path
+// then ends in the new one, which needs no memory of its own.
+func decode(escaped, old string) (string, error) {
+	n := strings.Count(escaped, "%")
+	if n == 0 {
+		return escaped, nil
+	}
+	if size := len(escaped) - 2*n; 0 <= size && size <= len(old) && DecodesTo(escaped, old[len(old)-size:]) {
+		return old[len(old)-size:], nil
+	}
+	return url.PathUnescape(escaped)
 }
 
 // escapeIllegal escapes the bytes that are not allowed in a path.
@@ -98,7 +106,7 @@ func escapeIllegal(escaped string) string {
 		if c := escaped[i]; byteClass[c]&rawPathByte != 0 {
 			out = append(out, c)
 		} else {
-			out = append(out, '%', "0123456789ABCDEF"[c>>4], "0123456789ABCDEF"[c&15])
+			out = escape.Append(out, c)
 		}
 	}
 	return string(out)
@@ -113,10 +121,7 @@ func DecodesTo(escaped, path string) bool {
 		}
 		escaped, path = escaped[n:], path[n:]
 		for strings.HasPrefix(escaped, "%") {
-			if len(escaped) < 3 || byteClass[escaped[1]]&byteClass[escaped[2]]&hex == 0 {
-				return false // the escape is malformed
-			}
-			if path == "" || path[0] != unhex(escaped[1])<<4|unhex(escaped[2]) {
+			if c, ok := escape.Octet(escaped, 0); !ok || path == "" || path[0] != c {
 				return false
 			}
 			escaped, path = escaped[3:], path[1:]
@@ -124,40 +129,28 @@ func DecodesTo(escaped, path string) bool {
 	}
 }
 
-// hasDefaultEscaping reports whether URL.EscapedPath would produce escaped
-// without a RawPath, which means that it has only necessary escapes, in upper
-// case.
-func hasDefaultEscaping(escaped string) bool {
-	for i := 0; i < len(escaped); i++ {
-		c := escaped[i]
-		if c != '%' {
-			if byteClass[c]&unescapedByte == 0 {
+// escapesTo reports whether URL.EscapedPath would make escaped of path without a
+// RawPath. It writes only the necessary escapes, in upper case.
+func escapesTo(path, escaped string) bool {
+	at := 0
+	for i := range len(path) {
+		switch c := path[i]; {
+		case byteClass[c]&unescapedByte == 0:
+			if !escape.IsAt(escaped, at, c) {
 				return false
 			}
-			continue
-		}
-		if i+2 >= len(escaped) || byteClass[escaped[i+1]]&upperHex == 0 || byteClass[escaped[i+2]]&upperHex == 0 {
+			at += 3
+		case at < len(escaped) && escaped[at] == c:
+			at++
+		default:
 			return false
 		}
-		if byteClass[unhex(escaped[i+1])<<4|unhex(escaped[i+2])]&unescapedByte != 0 {
-			return false
-		}
-		i += 2
 	}
-	return true
-}
-
-func unhex(c byte) byte {
-	if c <= '9' {
-		return c - '0'
-	}
-	return c&0xF + 9
+	return at == len(escaped)
 }
 
 const (
 	unescapedByte = 1 << iota // net/url does not escape the byte in a path
-	upperHex                  // 0-9 A-F
-	hex                       // 0-9 A-F a-f
 	rawPathByte               // the byte may stand in RawPath, by itself or in an escape
 )
 
@@ -174,7 +167,5 @@ var byteClass = func() (t [256]uint8) {
 	)
 	add(unescapedByte, digits+lower+upper+"-_.~$&+,/:;=@")
 	add(rawPathByte, digits+lower+upper+"-_.~$&+,/:;=@!'()*[]%")
-	add(upperHex|hex, digits+"ABCDEF")
-	add(hex, "abcdef")
 	return t
 }()
