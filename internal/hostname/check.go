@@ -98,13 +98,12 @@ func checkLengths(name string) bool {
 	if len(name) > maxName {
 		return false
 	}
-	start := 0
-	for i := range len(name) {
-		if name[i] == '.' {
-			start = i + 1
-		} else if i-start == maxLabel {
+	for len(name) > maxLabel {
+		end := strings.LastIndexByte(name[:maxLabel+1], '.') // the labels before it are short enough
+		if end < 0 {
 			return false
 		}
+		name = name[end+1:]
 	}
 	return true
 }

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/readdress/readdress/internal/test/texts"
 )
 
 // only reports whether every character of s is in set.
@@ -236,5 +238,19 @@ func BenchmarkCheck(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+func TestLengthsOfLabels(t *testing.T) {
+	var labels []string
+	for _, n := range []int{1, 30, 61, 62, 63, 64} {
+		labels = append(labels, strings.Repeat("g", n)+".")
+	}
+	for _, name := range texts.UpTo("", labels, 5) {
+		for _, host := range []string{name, strings.TrimSuffix(name, ".")} {
+			if got := Check(host); got != refCheck(host) {
+				t.Fatalf("Check(%q) is %v", host, got)
+			}
+		}
 	}
 }
