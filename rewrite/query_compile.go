@@ -235,11 +235,20 @@ func (f *queryFuser) finish() {
 	}
 	p.keys = newKeySet(p.names, f.prefixes, p.rawDrops)
 	for i, name := range p.names {
-		if len(p.names) <= fewNames && !strings.ContainsAny(name, "%+&=") {
+		if len(p.names) <= fewNames && spellsItself(name) {
 			p.direct = append(p.direct, directName{name, p.fates[i]})
 		}
 	}
+	for _, prefix := range p.keys.prefixes {
+		hasOwnFate := func(name string) bool { return strings.HasPrefix(name, prefix) }
+		if len(p.keys.prefixes) <= fewPrefixes && spellsItself(prefix) && !slices.ContainsFunc(p.names, hasOwnFate) {
+			p.dropping = append(p.dropping, prefix)
+		}
+	}
 }
+
+// spellsItself reports whether the bytes of name, taken as a key, decode to name.
+func spellsItself(name string) bool { return !strings.ContainsAny(name, "%+&=") }
 
 // String returns the pass in one line.
 func (q *queryStage) String() string {

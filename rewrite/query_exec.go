@@ -18,6 +18,7 @@ type queryPass struct {
 	added      string          // "&name=value" for each appended pair
 	appendOnly bool            // no existing pair can change
 	direct     []directName
+	dropping   []string // prefixes that drop every pair whose bytes begin with them
 	keys       keySet
 }
 
@@ -30,6 +31,9 @@ type directName struct {
 
 // fewNames is where hashing a key starts to cost less than comparing it.
 const fewNames = 4
+
+// fewPrefixes is how many prefixes are compared with a key before it is decoded.
+const fewPrefixes = 8
 
 // runStages runs those of the first n query stages that have not run yet.
 func (m *machine) runStages(n int) {
@@ -338,12 +342,17 @@ func (p *queryPass) scan(query string, at, start int, spans []span) (n, next int
 	}
 }
 
-// fateOf returns the fate of a pair and the length of its key.
+// fateOf returns the fate of a pair and, unless that is drop, the length of its key.
 func (p *queryPass) fateOf(pair string) (f fate, key int) {
 	for i := range p.direct {
 		d := &p.direct[i]
 		if n := len(d.name); n < len(pair) && pair[n] == '=' && pair[:n] == d.name {
 			return d.fate, n
+		}
+	}
+	for _, prefix := range p.dropping {
+		if n := len(prefix); n <= len(pair) && pair[0] == prefix[0] && pair[:n] == prefix {
+			return drop, 0
 		}
 	}
 	i, key := p.keys.find(pair)

@@ -82,14 +82,17 @@ func newKeySet(names, prefixes []string, raw map[string]bool) keySet {
 	for key := range raw {
 		k.first[key[0]] |= anySecond
 	}
-	if len(names)+len(prefixes) > 0 {
-		k.first['%'] |= anySecond
-	}
 	return k
 }
 
-// addToFilter admits the keys that start with the same two bytes as name.
+// addToFilter admits the keys that start with the same two bytes as name, or as the escape
+// of its first byte.
 func (k *keySet) addToFilter(name string, bit uint8) {
+	digit := escape.Append(make([]byte, 0, 3), name[0])[1]
+	k.first['%'] |= bit
+	k.second[digit] |= bit
+	k.second[escape.LowerCase[digit]] |= bit
+
 	k.first[name[0]] |= bit
 	if name[0] == ' ' {
 		k.first['+'] |= bit

@@ -2,11 +2,13 @@ package rewrite_test
 
 import (
 	"fmt"
+	"net/url"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/optin"
+	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -140,5 +142,36 @@ func TestHeavyNamesThatCollide(t *testing.T) {
 	out := rewrite.URL{Path: "/", RawQuery: strings.Join(query, "&")}
 	if _, err := p.Apply(rewrite.AfterLocation, &out, nil); err != nil || out.RawQuery != strings.Join(want, "&") {
 		t.Errorf("got %.80s, error %v; want %.80s", out.RawQuery, err, strings.Join(want, "&"))
+	}
+}
+
+// The filter on the first two bytes of a key must admit each of its spellings.
+func TestKeysThatBeginWithAnEscape(t *testing.T) {
+	var names []string
+	for c := ' '; c <= '~'; c++ {
+		names = append(names, string(c), string(c)+"x")
+	}
+	for _, name := range append(names, "é", "я", "東", "😀") {
+		rest := url.QueryEscape(name[1:])
+		query := fmt.Sprintf("%%%02X%s=1&%%01=2&%%%02x%s", name[0], rest, name[0], rest)
+		for _, action := range actions(rewrite.DeleteQuery(name), rewrite.DeleteQueryPrefix(name)) {
+			out, _, err := judge(t, program(action), rewrite.AfterLocation, rewrite.URL{Path: "/", RawQuery: query})
+			if out.RawQuery != "%01=2" || err != nil {
+				t.Errorf("%q through %v is %q, %v", query, action, out.RawQuery, err)
+			}
+		}
+	}
+}
+
+// The bytes of a key do not decide if the prefix needs escaping, or if another rule names the key.
+func TestPrefixesAgainstTheBytesOfKeys(t *testing.T) {
+	queries := texts.UpTo("", []string{"u", "%75", "b", "%62", "+", "%", "=", "&"}, 3)
+	for _, prefix := range []string{"u", "ub", "u+", "u ", "u=", "u&", "&", "%", "%75"} {
+		drop, rename := rewrite.DeleteQueryPrefix(prefix), rewrite.RenameQuery("ub", "kept")
+		for _, p := range []*rewrite.Program{program(drop), program(rename, drop), program(drop, rename)} {
+			for _, query := range queries {
+				judge(t, p, rewrite.AfterLocation, rewrite.URL{Path: "/", RawQuery: query})
+			}
+		}
 	}
 }
