@@ -3,7 +3,12 @@ package route_test
 // The allocation gates: no lookup allocates.
 
 import (
+	"runtime"
+	"strings"
 	"testing"
+	"weak"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
@@ -134,4 +139,21 @@ func BenchmarkMatch(b *testing.B) {
 			b.Fatal(v, ok)
 		}
 	}
+}
+
+// A long path borrows a buffer, however large. That must not keep a replaced table alive.
+func TestLongPathNeitherAllocatesNorKeepsItsTable(t *testing.T) {
+	path := "/confirm/" + strings.Repeat("k", 100_000)
+	table, err := route.NewTable([]route.Route[int]{{Pattern: route.Pattern{Path: "/confirm/{token}", Type: route.Template}}}, nil)
+	require.NoError(t, err)
+	var found bool
+	allocations := testing.AllocsPerRun(10, func() { _, found = table.Lookup("shop.example", path) })
+	require.True(t, found)
+	if !testsize.Race() { // the race detector makes sync.Pool drop what it is given
+		require.Zero(t, allocations)
+	}
+
+	replaced := weak.Make(table)
+	runtime.GC()
+	require.True(t, replaced.Value() == nil, "the table has outlived a collection")
 }

@@ -125,7 +125,7 @@ func (x *index) firstFailure(c *conditions, req *request) (lost Code, at int, er
 	}
 	for i := range c.query {
 		raw, ok := x.parameter(req, c.query[i].Name)
-		held, err := x.queryHolds(&c.query[i], raw, ok, req)
+		held, err := queryHolds(&c.query[i], raw, ok, req)
 		if err != nil || !held {
 			return LostQuery, i, err
 		}
@@ -166,7 +166,7 @@ func (c *condition) holds(value string, ok bool, b *budget) (held bool, err erro
 
 // queryHolds is like condition.holds for a query value that is still escaped. It reads no more of a
 // long value than the test needs.
-func (x *index) queryHolds(c *condition, raw string, ok bool, req *request) (held bool, err error) {
+func queryHolds(c *condition, raw string, ok bool, req *request) (held bool, err error) {
 	isCompared := c.expr.Regexp == nil
 	if !ok || isCompared && query.IsPlain(raw[:min(len(raw), len(c.Value))]) {
 		return c.holds(raw, ok, &req.budget)
@@ -178,7 +178,7 @@ func (x *index) queryHolds(c *condition, raw string, ok bool, req *request) (hel
 		order, _ := query.ComparePrefix(raw, c.Value)
 		held = order == 0
 	case Matches, NotMatches:
-		held, err = x.matchEscaped(c, raw, req)
+		held, err = matchEscaped(c, raw, req)
 	}
 	return held != c.Test.negated(), err
 }
@@ -192,7 +192,7 @@ func matchValue(b *budget, e *expression, value string) (bool, error) {
 }
 
 // matchEscaped is matchValue for a query value.
-func (x *index) matchEscaped(c *condition, raw string, req *request) (bool, error) {
+func matchEscaped(c *condition, raw string, req *request) (bool, error) {
 	b, e := &req.budget, &c.expr
 	if matched, isKnown := b.recall(e); isKnown {
 		return matched, nil
@@ -206,9 +206,9 @@ func (x *index) matchEscaped(c *condition, raw string, req *request) (bool, erro
 	if query.IsPlain(raw) {
 		return matchWithin(b, e, raw)
 	}
-	buf := x.buffer()
+	buf := buffers.Get().(*[]byte)
 	*buf = query.AppendDecoded((*buf)[:0], raw)
 	matched, err := matchWithin(b, e, *buf)
-	x.buffers.Put(buf)
+	buffers.Put(buf)
 	return matched, err
 }

@@ -144,13 +144,13 @@ func (x *index) keptQuery(req *request) map[string]string {
 		return v.query
 	}
 	v.hasQuery = true
-	buf := x.buffer()
+	buf := buffers.Get().(*[]byte)
 	for pair := range strings.SplitSeq(req.query, "&") {
 		key, value, _ := strings.Cut(pair, "=")
 		*buf = query.AppendName((*buf)[:0], key)
 		keepFirst(v.query, x.testedNames[string(*buf)], value)
 	}
-	x.buffers.Put(buf)
+	buffers.Put(buf)
 	return v.query
 }
 

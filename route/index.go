@@ -45,12 +45,11 @@ type index struct {
 	templates  map[uint32]string // by route: its template with the names of the parameters
 	slips      []routeSlip
 
-	seed     uint64    // of all hashes
-	budget   int64     // Options.Regexp.Budget, or its default
-	anyDepth bool      // Options.AnyDepthWildcard
-	tryNext  bool      // Options.TryNextHost
-	hasTies  bool      // the routes of some templates alternate, so one template can have several records
-	buffers  sync.Pool // of *[]byte
+	seed     uint64 // of all hashes
+	budget   int64  // Options.Regexp.Budget, or its default
+	anyDepth bool   // Options.AnyDepthWildcard
+	tryNext  bool   // Options.TryNextHost
+	hasTies  bool   // the routes of some templates alternate, so one template can have several records
 }
 
 // A host owns the records from its first up to the first of the next host.
@@ -175,11 +174,7 @@ func (x *index) hostOf(record uint32) int32 {
 	return low
 }
 
-// buffer returns memory for a decoded path or query value. The caller puts it back
-// into x.buffers.
-func (x *index) buffer() *[]byte {
-	if b, ok := x.buffers.Get().(*[]byte); ok {
-		return b
-	}
-	return new([]byte)
-}
+// buffers has memory for decoded paths and query values. It is no field of index, because the runtime
+// refers to a used Pool, which would keep a replaced table alive through the next collection. It takes
+// back buffers of any size, so that long paths do not allocate either.
+var buffers = sync.Pool{New: func() any { return new([]byte) }}

@@ -130,10 +130,10 @@ func (x *index) matches(r *record, path string, useFilter bool, b *budget) (bool
 		_, ok := escape.CutPrefix(path, x.pathOf(r), false)
 		return ok, nil
 	}
-	return x.matchesExpression(&x.exprs[r.path], path, useFilter, b)
+	return matchesExpression(&x.exprs[r.path], path, useFilter, b)
 }
 
-func (x *index) matchesExpression(e *expression, path string, useFilter bool, b *budget) (bool, error) {
+func matchesExpression(e *expression, path string, useFilter bool, b *budget) (bool, error) {
 	if e.matchesAll {
 		return true, nil
 	}
@@ -149,9 +149,9 @@ func (x *index) matchesExpression(e *expression, path string, useFilter bool, b 
 	if i := strings.IndexByte(path, '%'); i < 0 || escape.IsNormal(path[i:]) {
 		return matchWithin(b, e, path)
 	}
-	buf := x.buffer()
+	buf := buffers.Get().(*[]byte)
 	*buf = escape.AppendNormal((*buf)[:0], path, false)
 	matched, err := matchWithin(b, e, *buf)
-	x.buffers.Put(buf)
+	buffers.Put(buf)
 	return matched, err
 }

@@ -134,11 +134,11 @@ func (x *index) nextTemplate(root uint32, path string, from, before uint32) uint
 		x.searchTree(&s, root, 0)
 		return s.before
 	}
-	buf := x.buffer()
+	buf := buffers.Get().(*[]byte)
 	*buf = appendPadded((*buf)[:0], path)
 	s := treeSearch{*buf, from, before}
 	x.searchTree(&s, root, 0)
-	x.buffers.Put(buf)
+	buffers.Put(buf)
 	return s.before
 }
 
