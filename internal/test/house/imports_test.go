@@ -105,7 +105,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "internal/httpcopy",
-		module: []string{"rewrite"},
+		module: []string{"rewrite", "internal/escape"},
 		deny:   []string{"log/...", "os/..."},
 		fix:    "this package only copies requests: leave the rest to rewritehttp and routehttp",
 	},
