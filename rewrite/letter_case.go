@@ -15,9 +15,9 @@ func lowerPath(path string, s *Scratch) (lowered string, changed bool) {
 	for path != "" {
 		n := copy(buffer[:], path)
 		for i := 0; i < n; i++ {
-			if path[i] != '%' {
-				buffer[i] = escape.LowerCase[path[i]]
-				continue
+			i += lowerUntilEscape(buffer[i:n])
+			if i == n {
+				break
 			}
 			octet, width := escape.OctetAt(path, i)
 			if i+width > n {
@@ -33,6 +33,17 @@ func lowerPath(path string, s *Scratch) (lowered string, changed bool) {
 		path = path[n:]
 	}
 	return w.end(), true
+}
+
+// lowerUntilEscape changes b to lower case up to its first "%", and returns how far that is.
+func lowerUntilEscape(b []byte) int {
+	for i, c := range b {
+		if c == '%' {
+			return i
+		}
+		b[i] = escape.LowerCase[c]
+	}
+	return len(b)
 }
 
 // hasUpperCase reports whether path has an upper-case letter, escaped or not.
