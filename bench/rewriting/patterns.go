@@ -35,6 +35,7 @@ func patternCases() []patternCase {
 		{"R14-first-of-list", usual.Path, "/u/12345/orders", classes.Args()[0],
 			[]rewrite.Action{rewrite.Last(classes), rewrite.Last(rewrite.RewritePath(user, "/people/${id}"))}},
 		regex("R15-replace-twice", "/api/users/12345/users/678", "/api/u/12345/u/678", inside),
+		regex("R16-japanese", "/api/v1/users/12345/"+japanese, "/u/12345/"+japanese, classes),
 		{"T1-template", "/users/12345", "/people/12345", user,
 			[]rewrite.Action{rewrite.RewritePathTemplate("/users/{id}", "/people/{id}")}},
 		{"T2-template-into-query", "/users/12345/files/report.pdf", "/files/report.pdf", files,

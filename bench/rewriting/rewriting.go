@@ -13,8 +13,10 @@ package rewriting
 
 import (
 	"fmt"
+	"net/url"
 	"strings"
 
+	"github.com/readdress/readdress/bench/internal/measure"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -40,6 +42,8 @@ const twentyPairs = "id=881203&locale=en-GB&page=3&per_page=50&sort=created&orde
 	"&utm_campaign=spring-sale&ref=homepage-banner&variant=checkout-b&since=2026-01-31T00:00:00Z" +
 	"&format=json&fields=id,name,total,currency,status,created,updated&user=bob" +
 	"&trace=0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331"
+
+var japanese = url.PathEscape(measure.Japanese)
 
 // hostFromPath is the one host that S5 may set.
 const hostFromPath = "backend.example.com"
@@ -68,6 +72,7 @@ func Scenarios() []Scenario {
 		scenario("S13-absent-key", usual, query(usual.RawQuery), deleteAbsent, rewrite.DeleteQuery("token")),
 		scenario("S14-trim-escaped", path("/api/v1/users/12345%2Forders")(usual),
 			path("/v1/users/12345%2Forders"), trimPrefix, rewrite.TrimPathPrefix("/api")),
+		scenario("S15-trim-japanese", path("/api/wiki/"+japanese)(usual), path("/wiki/"+japanese), trimPrefix, rewrite.TrimPathPrefix("/api")),
 		scenario("H1-keep-one-of-1024", query(distinct(1024))(usual), query("user=1"), keepKey, rewrite.KeepQuery("user")),
 		scenario("H2-delete-2048-pairs", query(strings.Repeat("a=1&", 2048)+"b=2")(usual), query("b=2"), deleteRepeated, rewrite.DeleteQuery("a")),
 	}

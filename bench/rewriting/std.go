@@ -16,8 +16,9 @@ import (
 func Std() []Peer {
 	return []Peer{
 		std("StripPrefix", map[string]Rewriter{
-			"S1-trim-prefix":   Through(stripAPI),
-			"S14-trim-escaped": Through(stripAPI),
+			"S1-trim-prefix":    Through(stripAPI),
+			"S14-trim-escaped":  Through(stripAPI),
+			"S15-trim-japanese": Through(stripAPI),
 		}),
 		std("SetURL", map[string]Rewriter{
 			"S2-add-prefix": setURL("http://www.example.com/v2"),

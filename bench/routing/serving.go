@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/bench/internal/measure"
@@ -47,7 +48,7 @@ func Readers(operations []Operation, got *Served, value func(r *http.Request, na
 // resourceNumber matches where the number in a result of serviceName begins.
 var resourceNumber = regexp.MustCompile(`s-(\d)`)
 
-var requestKinds = []string{"parameters", "fixed", "miss"}
+var requestKinds = []string{"parameters", "japanese", "fixed", "miss"}
 
 // requestsOfKind selects or changes requests. A miss asks for a resource that does not exist, and gets 404.
 func requestsOfKind(kind string, all []apiLookup) (asked []apiLookup) {
@@ -55,6 +56,9 @@ func requestsOfKind(kind string, all []apiLookup) (asked []apiLookup) {
 		switch {
 		case kind == "miss":
 			asked = append(asked, apiLookup{Operation: Operation{l.Method, resourceNumber.ReplaceAllString(l.Path, "s-x$1")}})
+		case kind == "japanese" && l.size > 0:
+			l.Path, l.size = strings.Replace(l.Path, "/id-", "/"+measure.Japanese+"id-", 1), l.size+len(measure.Japanese)
+			asked = append(asked, l)
 		case kind == "fixed" && l.size == 0, kind == "parameters" && l.size > 0:
 			asked = append(asked, l)
 		}
@@ -76,12 +80,17 @@ func (p HandlerPeer) loop(tb testing.TB, operations []Operation, asked []apiLook
 	got := new(Served)
 	h := p.Prepare(tb, operations, got)()
 	w, blank, r := NewDiscard(), Request(), new(http.Request)
+	targets := make([]string, len(asked))
+	for i, l := range asked {
+		targets[i] = (&url.URL{Path: l.Path}).EscapedPath()
+	}
 	return func(n int) {
 		for i := range n {
-			l := &asked[i%len(asked)]
+			at := i % len(asked)
+			l := &asked[at]
 			*r, *got = *blank, Served{} // a request that is used again would keep its map of path values
 			*r.URL = url.URL{Path: l.Path}
-			r.Method, r.Host, r.RequestURI = l.Method, "api.example.com", l.Path
+			r.Method, r.Host, r.RequestURI = l.Method, "api.example.com", targets[at]
 			h.ServeHTTP(w, r)
 			clear(w.header)
 			if *got != (Served{l.template, l.size}) {

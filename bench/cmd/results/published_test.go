@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// RESULTS.md and the figures in the README and the guide come from the one run in raw.txt.
+// RESULTS.md and the figures in the README and the guide come from raw.txt.
 func TestPublishedFigures(t *testing.T) {
 	file := func(name string) string {
 		text, err := os.ReadFile(name)
@@ -74,7 +74,9 @@ func TestPublishedFigures(t *testing.T) {
 		{readme, "transport and buffers", []string{"ratio is " + span("Load", "readdress", "standard-tuned", "64") + "."}},
 		{readme, "`http.ServeMux` is", []string{span("Serve", "readdress-http", "ServeMux", ofServeMux...) + " times as fast as `routehttp`"}},
 		{readme, "echo framework", []string{span("Serve", "readdress-http", "echo", ofAll...) + " times as fast."}},
-		{readme, "`Clean`", []string{duration(row("Rewriting", "S1-trim-prefix"), "readdress-clean")}},
+		{readme, "`Clean`", []string{
+			duration(row("Rewriting", "S1-trim-prefix"), "readdress-clean"), duration(row("Rewriting", "S15-trim-japanese"), "readdress-clean"),
+		}},
 		{guide, "RESULTS.md", []string{duration(small, "readdress"), duration(large, "readdress")}},
 	} {
 		hasFigures := func(paragraph string) bool {

@@ -76,3 +76,6 @@ type keeper struct {
 }
 
 func (k *keeper) Cleanup(f func()) { *k.cleanup = append(*k.cleanup, f) }
+
+// Japanese is a title of twenty characters, which take 180 bytes as escapes in a path.
+const Japanese = "東京都庁舎の展望室から見える富士山と夕日"

@@ -50,6 +50,7 @@ var (
 		"S12-twenty-pairs":     deleteKey("user"),
 		"S13-absent-key":       deleteKey("token"),
 		"S14-trim-escaped":     {trimAPI},
+		"S15-trim-japanese":    {trimAPI},
 		"H1-keep-one-of-1024":  {rewrite(`{"uri": "?user={http.request.uri.query.user}"}`)},
 		"H2-delete-2048-pairs": deleteKey("a"),
 	}
