@@ -49,6 +49,10 @@ type Plan struct {
 	// Rules are in execution order: by hook, order, the table in the package
 	// documentation, and position in the value. Each Origin points to the rule's
 	// parameter.
+	//
+	// The rules keep the orders that the annotations gave them, so a rule that you
+	// append with Order 0 runs before those with a higher one. To run yours last,
+	// first set Order to 0 in each of these, which keeps their sequence.
 	Rules []rewrite.Rule
 	// Warnings are sorted like errors, and occur only with Options.TableOrder.
 	Warnings ErrorList

@@ -214,6 +214,9 @@ func DropQuery() Action { return newAction(OpDropQuery) }
 
 // SetScheme sets the scheme to http or https. It is meant for redirects and
 // route conditions, and does not affect the connection to the backend.
+//
+// The adapters for net/http do not pass the new scheme on: neither the request's
+// URL nor X-Forwarded-Proto gets it. To read it, call [Program.Apply] yourself.
 func SetScheme(scheme string) Action { return newAction(OpSetScheme, scheme) }
 
 // Last runs a and, if a matches, ends the hook. None of the hook's later rules run, not even

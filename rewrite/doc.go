@@ -15,7 +15,8 @@
 //	result, err := program.Apply(rewrite.AfterLocation, &u, nil)
 //	if err != nil { … } // answer 400
 //
-// The [guide] has examples for common tasks.
+// The [tutorial] builds and tests a small proxy, [Rules and actions] shows each action in YAML
+// and in Go, and the [guide] has examples for common tasks.
 //
 // # Contract
 //
@@ -85,6 +86,8 @@
 // are substrings of the URL or constants. The others avoid it with a [Scratch]. The build tag
 // purego disables the package's only use of unsafe.
 //
+// [tutorial]: https://github.com/readdress/readdress/blob/main/docs/tutorial.md
+// [Rules and actions]: https://github.com/readdress/readdress/blob/main/docs/actions.md
 // [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md
 // [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 // [long lists]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#long-lists-of-rules

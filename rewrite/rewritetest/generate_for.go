@@ -25,6 +25,10 @@ import (
 //   - A host can have a final dot, capitals or a port, or be an address.
 //   - url.ParseQuery can return an error, as for a=%zz and a=1;b=2.
 //
+// If a property compares paths as text, escaped letters and empty segments raise false alarms. To
+// prevent those, first clean the URL with a [rewrite.Input] that has Normalize and MergeSlashes. The
+// property then no longer tests these spellings, so give them a test of their own.
+//
 // Three URLs in four are built to match or nearly match the given rules, using their prefixes, path
 // patterns, hosts, host suffixes and the query names that they read or write. Some of those paths
 // have an escaped letter, are in upper case, or have text before or after what a rule looks for,

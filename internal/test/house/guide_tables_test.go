@@ -29,6 +29,7 @@ import (
 
 const (
 	guidePage     = "docs/embedding.md"
+	actionsPage   = "docs/actions.md"
 	proxiesPage   = "docs/proxies.md"
 	redirectsPage = "docs/redirects.md"
 	entriesPage   = "docs/entries.md"
@@ -73,13 +74,6 @@ func TestUpgradingListsEachReleaseInOrder(t *testing.T) {
 			assert.Regexp(t, `^v0\.0\.0-\d{14}-`+commits[i][:12]+`$`, version)
 			assert.True(t, i == 0 || version < rows[i-1][1], "%s is out of order", version)
 		}
-	}
-}
-
-func TestGuideNamesEveryAction(t *testing.T) {
-	guide := read(t, guidePage)
-	for _, op := range everyop.All() {
-		assert.True(t, regexp.MustCompile("`"+op.String()+"[`(]").MatchString(guide), "the guide lacks %v", op)
 	}
 }
 
@@ -217,9 +211,9 @@ func withReaddress(expr, template, target string) string {
 }
 
 func TestGuideComparesWithPackageRegexp(t *testing.T) {
-	rows := manualRows(t, guidePage, "Coming from package regexp or StripPrefix")
+	rows := manualRows(t, actionsPage, "Coming from package regexp or StripPrefix")
 	require.NotEmpty(t, rows)
-	rows = append(rows, [][][]string{ // the rarer ones, which the guide leaves to the doc comments
+	rows = append(rows, [][][]string{ // the rarer ones, which the page leaves to the doc comments
 		{{`/t-([a-z])`}, {"?t=$1"}, {"/t-a/x/t-b"}, {"%3Ft=a/x%3Ft=b"}, {"/x?t=a&t=b"}},
 		{{`/a/([a-z])`}, {"/b?q=$1"}, {"/a/x1"}, {"/b%3Fq=x1"}, {"/b1?q=x"}},
 		{{`^/(a)$`}, {"/b$10"}, {"/a"}, {"/b"}, {"/ba0"}},

@@ -55,24 +55,24 @@ func Example_stickyCanary() {
 	// user-5 canary canary
 }
 
-func Example_firstMatch() {
-	program := rewrite.MustCompile([]rewrite.Rule{
-		{Action: rewrite.Last(rewrite.RewriteURL("/users/{id}/files/{rest...}", "/files/{rest}?user={id}"))},
-		{Action: rewrite.Last(rewrite.RewritePath(`^/(?P<year>[0-9]{4})\.html$`, "/archive/${year}"))},
-		{Action: rewrite.AddPathPrefix("/web")},
-	}, nil)
-	for _, target := range []string{"/users/7/files/a/b?user=9", "/2024.html", "/about"} {
-		u, _ := rewrite.ParseTarget("", "", target)
-		_, err := program.Apply(rewrite.AfterLocation, &u, nil)
-		fmt.Println(u, err)
+func Example_pick() {
+	backends := []split.Backend{{Name: "a", Weight: 60}, {Name: "b", Weight: 40}}
+	picker, err := split.New(backends, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for range 10 {
+		i, err := picker.Pick()
+		if err != nil {
+			log.Fatal(err) // a proxy would answer 500
+		}
+		fmt.Print(backends[i].Name)
 	}
 	// Output:
-	// /files/a/b?user=7 <nil>
-	// /archive/2024 <nil>
-	// /web/about <nil>
+	// ababaababa
 }
 
-// What the guide says below that example.
+// What the page on actions says about templates.
 func Example_templates() {
 	for _, action := range []rewrite.Action{
 		rewrite.RewritePathTemplate("/users/{id}", "/show?user={id}"),
@@ -121,10 +121,12 @@ func Example_bytes() {
 		if err != nil {
 			return dst, err
 		}
-		if err := input.Clean(&u, &scratch); err != nil {
+		err = input.Clean(&u, &scratch)
+		if err != nil {
 			return dst, err
 		}
-		if _, err := program.Apply(rewrite.AfterLocation, &u, &scratch); err != nil {
+		_, err = program.Apply(rewrite.AfterLocation, &u, &scratch)
+		if err != nil {
 			return dst, err
 		}
 		return u.AppendTarget(dst), nil

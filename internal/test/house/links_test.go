@@ -73,6 +73,7 @@ func TestAnchorsOutliveTheirSections(t *testing.T) {
 		"README.md":            {"install", "use-it"},
 		"docs/architecture.md": {"more-words-in-the-code"},
 		"docs/gateway.md":      {"buffered-request-bodies"},
+		guidePage:              {"which-action-do-i-want", "coming-from-package-regexp-or-stripprefix"},
 		proxiesPage:            {"guard-a-part-of-a-backend"},
 	} {
 		doc := parseMarkdown(read(t, page))

@@ -116,7 +116,7 @@ type actionCase struct {
 // actionCases returns the cells of a column that are not empty.
 func actionCases(t *testing.T, column int) (cases []actionCase) {
 	plain := strings.NewReplacer("`", "", "<br>", "\n")
-	for i, line := range regexp.MustCompile("(?m)^\\| `.*").FindAllString(manualSection(t, "embedding.md", "Which action do I want?"), -1) {
+	for i, line := range regexp.MustCompile("(?m)^\\| `.*").FindAllString(manualSection(t, "actions.md", "Which action do I want?"), -1) {
 		row := strings.Split(plain.Replace(line), "|")[1:]
 		cell := func(column int) string { return strings.TrimSpace(row[column]) }
 		host, result := fmt.Sprintf("row%d.example", i), cell(resultColumn)

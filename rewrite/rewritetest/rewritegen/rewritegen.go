@@ -27,6 +27,9 @@ func CleanURL() gopter.Gen { return generator(rewritetest.CleanURL, shrinkURL) }
 // other URLs in another version. That function says what a property has to allow for. It shrinks only
 // to the clean URLs of ordinary requests, of which the simplest is http://example.com/.
 //
+// If a property compares paths as text, first clean each URL with a [rewrite.Input] that has Normalize
+// and MergeSlashes. Otherwise spellings such as /%61pi and /api//a raise false alarms.
+//
 // Some mistakes show in fewer than one URL in a hundred, so raise gopter's MinSuccessfulTests from
 // 100 to several thousand.
 func CleanURLFor(rules []rewrite.Rule) gopter.Gen {

@@ -1,0 +1,87 @@
+package house_test
+
+// What the guide says about routes, backends and services in a file.
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/split"
+	"github.com/readdress/readdress/visibility"
+)
+
+func TestGuideYAMLOfRoutesBackendsAndServices(t *testing.T) {
+	var config struct {
+		Routes   []route.Route[[]split.Backend]
+		Services []visibility.Entry
+	}
+	_, section, _ := strings.Cut(read(t, guidePage), "\n### Routes, backends and services\n")
+	_, text, _ := strings.Cut(section, "```yaml\n")
+	text, _, _ = strings.Cut(text, "```")
+	decoder := yaml.NewDecoder(strings.NewReader(text))
+	decoder.KnownFields(true)
+	require.NoError(t, decoder.Decode(&config))
+
+	table, err := route.NewTable(config.Routes, nil)
+	require.NoError(t, err)
+	assert.Empty(t, table.Lint())
+	u := rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/users/7", RawQuery: "version=2.1"}
+	r := httptest.NewRequest(http.MethodGet, u.String(), nil)
+	r.Header.Set("Cookie", "session=1")
+	_, found := table.Match(&u, rewritehttp.Of(r))
+	assert.False(t, found, "the request lacks the canary's header")
+	r.Header.Set("X-Canary", "always")
+	backends, _ := table.Match(&u, rewritehttp.Of(r))
+	assert.Equal(t, []split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}, backends)
+
+	db := visibility.Entry{
+		Ref:   visibility.Ref{Namespace: "team-a", Name: "db"},
+		Hosts: []string{"db.example"}, Addresses: []netip.Prefix{netip.MustParsePrefix("192.0.2.7/32")},
+		ExportTo: []string{"."}, Created: 1767225600,
+	}
+	assert.Equal(t, []visibility.Entry{db}, config.Services)
+
+	var fromJSON visibility.Entry
+	require.NoError(t, json.Unmarshal([]byte(`{"kind": "ServiceEntry", "namespace": "team-a", "name": "db"}`), &fromJSON))
+	assert.Equal(t, db.Ref, fromJSON.Ref)
+}
+
+func TestFractionalAndMissingWeightsAreZero(t *testing.T) {
+	var backends []split.Backend
+	require.NoError(t, yaml.Unmarshal([]byte("[{name: a, weight: 0.5}, {name: b}]"), &backends))
+	assert.Equal(t, []split.Backend{{Name: "a"}, {Name: "b"}}, backends)
+	picker, err := split.New(backends, nil)
+	require.NoError(t, err)
+	_, err = picker.Pick()
+	assert.ErrorIs(t, err, split.ErrNoBackend)
+}
+
+func TestClientWithoutANamespace(t *testing.T) {
+	resolver, err := visibility.Compile(visibility.NamespaceOnly())
+	require.NoError(t, err)
+	sees := func(options *visibility.IndexOptions, client, host string) bool {
+		index, err := visibility.NewIndex(resolver, nil, []visibility.Entry{
+			{Ref: visibility.Ref{Kind: visibility.Service, Namespace: "team-a", Name: "web"}, Hosts: []string{"public.example"}},
+			{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"hidden.example"}},
+		}, options)
+		require.NoError(t, err)
+		_, found := index.LookupHost(host, client)
+		return found
+	}
+	public := &visibility.IndexOptions{Unknown: visibility.UnknownPublic}
+	assert.True(t, sees(nil, "team-b", "public.example"))
+	assert.False(t, sees(nil, "", "public.example"))
+	assert.True(t, sees(public, "", "public.example"))
+	assert.False(t, sees(public, "", "hidden.example"))
+}
