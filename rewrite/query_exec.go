@@ -32,7 +32,7 @@ type directName struct {
 // fewNames is where hashing a key starts to cost less than comparing it.
 const fewNames = 4
 
-// fewPrefixes is how many prefixes are compared with a key before it is decoded.
+// fewPrefixes is the most prefixes that are compared one by one with the bytes of a key.
 const fewPrefixes = 8
 
 // runStages runs those of the first n query stages that have not run yet.

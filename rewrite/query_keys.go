@@ -89,9 +89,10 @@ func newKeySet(names, prefixes []string, raw map[string]bool) keySet {
 // of its first byte.
 func (k *keySet) addToFilter(name string, bit uint8) {
 	digit := escape.Append(make([]byte, 0, 3), name[0])[1]
-	k.first['%'] |= bit
-	k.second[digit] |= bit
-	k.second[escape.LowerCase[digit]] |= bit
+	const escapeBit = 1 // all escapes begin alike, so more bits would not tell them apart
+	k.first['%'] |= escapeBit
+	k.second[digit] |= escapeBit
+	k.second[escape.LowerCase[digit]] |= escapeBit
 
 	k.first[name[0]] |= bit
 	if name[0] == ' ' {
