@@ -50,7 +50,7 @@ func TestCleanOfEveryOctet(t *testing.T) {
 	for _, in := range []rewrite.Input{{}, {Strict: true}, {Normalize: true}} {
 		for c := range 256 {
 			for _, octet := range []string{fmt.Sprintf("%%%02X", c), fmt.Sprintf("%%%02x", c), string([]byte{byte(c)})} {
-				for _, path := range []string{"/_", "/__/", "/%20_%20", "/%20/_", "/%20%_0", "/%E6%9D_", "/_%9D%B1"} {
+				for _, path := range []string{"/_", "/__/%20", "/%20_%20", "/%20/_", "/%20%_0", "/%E6%9D_", "/_%9D%B1"} {
 					cleanLikeReference(t, in, rewrite.URL{Path: strings.ReplaceAll(path, "_", octet)})
 				}
 			}

@@ -119,7 +119,8 @@ func AppendNormal(dst []byte, path string, upper bool) []byte {
 	}
 }
 
-// IsCanonical reports whether AppendNormal, with upper set, would only copy path.
+// IsCanonical reports whether AppendNormal, with upper set, would only copy path. Unlike IsNormal, it
+// does not look for malformed escapes.
 func IsCanonical(path string) bool {
 	n, _ := firstChange(path, true)
 	return n == len(path)

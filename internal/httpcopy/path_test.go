@@ -36,10 +36,12 @@ func TestEscapingAgreesWithNetURL(t *testing.T) {
 func TestSetPathAgreesWithNetURL(t *testing.T) {
 	for _, escaped := range spellings() {
 		want, err := url.ParseRequestURI(escaped)
-		if err != nil {
+		switch {
+		case err != nil && escapeIllegal(escaped) != escaped:
 			continue
-		}
-		if strings.Contains(escaped, "|") {
+		case err != nil: // a "%" that starts no escape is data
+			want = &url.URL{Path: escaped}
+		case strings.Contains(escaped, "|"):
 			want.RawPath = strings.ReplaceAll(escaped, "|", "%7C")
 		}
 		for _, old := range []string{"", "/api" + want.Path, "/another/path"} {
