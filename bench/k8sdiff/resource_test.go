@@ -32,10 +32,11 @@ type rawSpec struct {
 	Rules apiextensionsv1.JSON `json:"rules"`
 }
 
-func (spec rawSpec) conditions() (conditions route.Conditions, err error) {
+func (spec rawSpec) conditions() (route.Conditions, error) {
+	var conditions route.Conditions
 	decoder := json.NewDecoder(bytes.NewReader(spec.When.Raw)) // encoding/json
 	decoder.DisallowUnknownFields()
-	err = decoder.Decode(&conditions)
+	err := decoder.Decode(&conditions)
 	return conditions, err
 }
 
@@ -48,6 +49,12 @@ func TestRawFieldsKeepEverything(t *testing.T) {
 	rules, err := rewrite.ParseRules(spec.Rules.Raw, "spec.rules")
 	require.NoError(t, err)
 	require.Equal(t, rewrite.TrimPathPrefix("/api"), rules[0].Action)
+
+	require.NoError(t, kubejson.Unmarshal([]byte(`{"when": {}, "rules": []}`), &spec))
+	_, err = spec.conditions()
+	require.NoError(t, err)
+	_, err = rewrite.ParseRules(spec.Rules.Raw, "spec.rules")
+	require.NoError(t, err)
 
 	for _, faulty := range []string{`{}`, `{"when": {"header": []}, "rules": [{"actions": {}}]}`} {
 		var spec rawSpec

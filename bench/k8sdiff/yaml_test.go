@@ -43,3 +43,13 @@ pattern: {path: /a, type: Exact}`), &got)
 		}
 	}
 }
+
+func TestKubernetesYAMLChangesUnquotedValues(t *testing.T) {
+	for written, want := range map[string]string{"2.10": "2.1", "yes": "true", "'2.10'": "2.10", "'yes'": "yes"} {
+		var got route.Condition
+		err := yaml.UnmarshalStrict([]byte("value: "+written), &got)
+		if err != nil || got.Value != want {
+			t.Errorf("%s: got %q, %v", written, got.Value, err)
+		}
+	}
+}
