@@ -103,10 +103,9 @@ func (q *listSearch) find() {
 // lookUpCanonical updates q.best with the entries that are filed under canonical text.
 func (q *listSearch) lookUpCanonical() {
 	l, path := q.list, q.url.path
-	if strings.IndexByte(path, '%') >= 0 {
-		if normal := escape.AppendNormal(q.s.temp(len(path)), path, true); string(normal) != path {
-			path, q.respelled = q.s.String(normal), true
-		}
+	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsCanonical(path[i:]) {
+		normal := escape.AppendNormal(q.s.temp(len(path)), path, true)
+		path, q.respelled = q.s.String(normal), true
 	}
 	q.canonical = path
 	q.lookUp(&l.whole, 0)

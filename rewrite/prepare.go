@@ -341,13 +341,10 @@ func hasScheme(s string) bool {
 
 // canonical returns an escaped path in the form that prefixes are compared in.
 func canonical(path string) string {
-	if !strings.Contains(path, "%") {
+	if !strings.Contains(path, "%") || escape.IsCanonical(path) {
 		return path
 	}
-	if normal := escape.AppendNormal(make([]byte, 0, 128), path, true); string(normal) != path {
-		return string(normal)
-	}
-	return path
+	return string(escape.AppendNormal(make([]byte, 0, 128), path, true))
 }
 
 // canonicalPrefix is like canonical, but drops a final slash. "/" thus becomes
