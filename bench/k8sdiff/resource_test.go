@@ -10,6 +10,8 @@ import (
 	"github.com/mitchellh/hashstructure/v2"
 	"github.com/stretchr/testify/require"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
 	"k8s.io/apimachinery/pkg/api/equality"
 	kubejson "k8s.io/apimachinery/pkg/util/json"
 
@@ -25,6 +27,17 @@ func TestKubernetesDropsConditions(t *testing.T) {
 	}
 	require.NoError(t, kubejson.Unmarshal([]byte(canarySpec), &spec))
 	require.Equal(t, &route.Conditions{}, spec.When)
+}
+
+// Prune is what the API server applies to a custom resource before it stores it.
+func TestSchemaHasToPreserveUnknownFields(t *testing.T) {
+	for preserves, keys := range map[bool]int{false: 0, true: 1} {
+		var spec map[string]any
+		require.NoError(t, kubejson.Unmarshal([]byte(canarySpec), &spec))
+		when := schema.Structural{Generic: schema.Generic{Type: "object"}, Extensions: schema.Extensions{XPreserveUnknownFields: preserves}}
+		pruning.Prune(spec, &schema.Structural{Properties: map[string]schema.Structural{"when": when}}, false)
+		require.Len(t, spec["when"], keys)
+	}
 }
 
 type rawSpec struct {

@@ -67,6 +67,14 @@ func TestFractionalAndMissingWeightsAreZero(t *testing.T) {
 	assert.ErrorIs(t, err, split.ErrNoBackend)
 }
 
+func TestReloadIntoTheOldVariableKeepsRemovedKeys(t *testing.T) {
+	for _, unmarshal := range []func([]byte, any) error{json.Unmarshal, yaml.Unmarshal} {
+		when := route.Conditions{Methods: []string{"GET"}}
+		require.NoError(t, unmarshal([]byte(`{"scheme": "https"}`), &when))
+		assert.Equal(t, route.Conditions{Scheme: "https", Methods: []string{"GET"}}, when)
+	}
+}
+
 func TestClientWithoutANamespace(t *testing.T) {
 	resolver, err := visibility.Compile(visibility.NamespaceOnly())
 	require.NoError(t, err)
