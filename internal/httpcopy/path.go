@@ -64,7 +64,8 @@ func cutPath(u *url.URL, old, path string) bool {
 
 // SetPath makes u.EscapedPath return escaped. It first escapes any illegal
 // bytes, which would make net/url ignore RawPath. A "%" that starts no escape is
-// data. RawPath is set only if it differs from the default escaping of Path.
+// data. RawPath is set only if there were illegal bytes, or if it differs from
+// the default escaping of Path.
 func SetPath(u *url.URL, escaped string) {
 	classes := commonClasses(escaped)
 	if classes&unescapedByte != 0 {
