@@ -58,6 +58,27 @@ func TestOnlyAnonymousResponsesMayBeShared(t *testing.T) {
 	}
 }
 
+func TestTheLastLineOfVaryIsComplete(t *testing.T) {
+	front := httptest.NewServer(inFrontOf(t, cacheable))
+	defer front.Close()
+	for query, want := range map[string]string{
+		"":                            "Cookie",
+		"Vary=":                       "Cookie",
+		"Vary=Accept":                 "Accept, Cookie",
+		"Vary=cookie,Accept&Vary=Dnt": "Accept, Dnt, Cookie",
+		"Vary=*":                      "*",
+		"Vary=*&Vary=Accept":          "*",
+		"Vary=Accept,+*":              "*",
+	} {
+		for _, target := range []string{"/app/?" + query, "/app/?Hints&" + query} {
+			header, _ := fetch(t, front.URL+target, "")
+			lines := header["Vary"]
+			require.NotEmpty(t, lines, target)
+			assert.Equal(t, want, lines[len(lines)-1], target)
+		}
+	}
+}
+
 func TestTheLoginsOwnResponsesAreNotStored(t *testing.T) {
 	h := inFrontOf(t, cacheable)
 	cookie := cookieOf(t, ask(h, "POST /login", credentials))
@@ -93,6 +114,27 @@ server {
 }
 `, t.TempDir(), cache, front.URL), nginx)
 	checkCache(t, cache, cookie)
+}
+
+func TestAppsNginxGivesAUserNoAnonymousPage(t *testing.T) {
+	nginx, cache := live.FindApp(t, "nginx", "nginx-light"), live.ReserveAddr(t)
+	h := inFrontOf(t, cacheable)
+	front, cookie := httptest.NewServer(h), cookieOf(t, ask(h, "POST /login", credentials))
+	defer front.Close()
+	live.StartNginx(t, cache, fmt.Sprintf(`proxy_cache_path %s keys_zone=pages:1m;
+server {
+	listen %s;
+	location / { proxy_pass %s; proxy_cache pages; add_header Cached $upstream_cache_status; }
+}
+`, t.TempDir(), cache, front.URL), nginx)
+	for query, again := range map[string]string{"": "HIT", "Vary=Accept": "HIT", "Vary=*": "MISS", "Vary=*&Vary=Accept": "MISS"} {
+		page := "http://" + cache + "/app/?Cache-Control=max-age=60&" + query
+		fetch(t, page, "")
+		header, _ := fetch(t, page, "")
+		assert.Equal(t, again, header.Get("Cached"), query)
+		_, body := fetch(t, page, cookie)
+		assert.Equal(t, "the page of [ann]", body, query)
+	}
 }
 
 func TestAppsHAProxyCachesNoPageOfAUser(t *testing.T) {

@@ -188,9 +188,27 @@ func (l *formLogin) newProxy(target *url.URL) http.Handler {
 		case l.user(res.Request) != "":
 			restrictCaching(res.Header, "private") // an open page can depend on X-User too
 		}
+		varyByCookie(res.Header)
 		return mapBack(res)
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { proxy.ServeHTTP(privateHints{w}, r) })
+}
+
+// varyByCookie keeps a cache from giving a user the anonymous copy of an open page. The session manager's own
+// "Vary: Cookie" is not enough, because a 103 clears it, and nginx 1.22 reads only the last line of Vary.
+func varyByCookie(header http.Header) {
+	var names []string
+	for name := range strings.SplitSeq(strings.Join(header["Vary"], ","), ",") {
+		name = strings.TrimSpace(name)
+		if name == "*" { // it forbids sharing the page, but nginx obeys it only if it stands alone
+			header.Set("Vary", "*")
+			return
+		}
+		if name != "" && !strings.EqualFold(name, "Cookie") {
+			names = append(names, name)
+		}
+	}
+	header.Set("Vary", strings.Join(append(names, "Cookie"), ", "))
 }
 
 // privateHints restricts the caching of a 103, which ModifyResponse never sees. nginx 1.22 takes it for the
