@@ -22,16 +22,16 @@ func readConfig(file io.Reader) (config, error) {
 	c := config{Namespace: "default"}
 	decoder := yaml.NewDecoder(file)
 	decoder.KnownFields(true)
-	err := decoder.Decode(&c)
+	err := decodeFirst(decoder, &c)
 	if errors.Is(err, io.EOF) {
 		return config{}, errors.New("the file is empty: add services and routes")
 	}
 	if err != nil {
 		return config{}, err
 	}
-	err = decoder.Decode(new(any))
-	if !errors.Is(err, io.EOF) {
-		return config{}, errors.New("there is a second document: remove the line ---")
+	err = checkRest(decoder)
+	if err != nil {
+		return config{}, err
 	}
 	for _, d := range c.Routes {
 		err := errors.Join(checkPattern(d.Pattern), checkAnnotations(d), checkWeights(d.Backends))
@@ -40,6 +40,36 @@ func readConfig(file io.Reader) (config, error) {
 		}
 	}
 	return c, nil
+}
+
+// decodeFirst decodes the first document that is not empty. It returns io.EOF only if there is no document at all.
+func decodeFirst[T any](decoder *yaml.Decoder, into *T) error {
+	for skipped := 0; ; skipped++ {
+		document := into // an empty document sets the pointer to nil
+		err := decoder.Decode(&document)
+		if err == io.EOF && skipped > 0 {
+			return nil
+		}
+		if err != nil || document != nil {
+			return err
+		}
+	}
+}
+
+// checkRest returns an error unless only empty documents are left.
+func checkRest(decoder *yaml.Decoder) error {
+	for {
+		var rest yaml.Node
+		err := decoder.Decode(&rest)
+		switch {
+		case err == io.EOF:
+			return nil
+		case err != nil:
+			return fmt.Errorf("%w: check whether a line is indented less than the first, or a bracket closes early", err)
+		case rest.Content[0].Tag != "!!null":
+			return fmt.Errorf("line %d begins a second document: join the documents, or delete the second if it is not meant to apply", rest.Line)
+		}
+	}
 }
 
 func checkPattern(pattern route.Pattern) error {

@@ -54,7 +54,7 @@ func TestMistakesInTheConfiguration(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
 		{"meshConfig:", "mesh:", "field mesh not found"},
 		{"defaultVisibility:", "default:", "serviceEntryVisibility.default"},
-		{"\nroutes:", "\n---\nroutes:", "remove the line ---"},
+		{"\nroutes:", "\n---\nroutes:", "begins a second document"},
 		{stable, stable + "\n  url: localhost:9001", "service stable.internal: give it a url"},
 		{stable, stable + "\n  url: http://user:password@localhost", "service stable.internal: give it a url"},
 		{"host: canary.internal", "host: stable.internal", "shop/stable.internal"},

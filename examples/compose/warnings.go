@@ -20,7 +20,7 @@ func warningsOf(configText string) (warnings []string) {
 		Mesh   visibility.Config `yaml:"meshConfig"`
 		Routes []struct{ Backends []struct{ Weight yaml.Node } }
 	}
-	err := yaml.Unmarshal([]byte(configText), &file)
+	err := decodeFirst(yaml.NewDecoder(strings.NewReader(configText)), &file)
 	if err != nil {
 		return nil
 	}

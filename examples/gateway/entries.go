@@ -4,7 +4,6 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -18,23 +17,52 @@ import (
 // isEntryList reports whether data is a list of something other than Kubernetes objects.
 func isEntryList(data []byte) bool {
 	var items []yaml.Node
-	if yaml.Unmarshal(data, &items) != nil {
-		return false
+	decoder := yaml.NewDecoder(bytes.NewReader(data))
+	for len(items) == 0 {
+		err := decoder.Decode(&items)
+		if err != nil {
+			return false
+		}
 	}
 	isKeyOfObjects := func(n *yaml.Node) bool { return n.Value == "apiVersion" || n.Value == "metadata" }
 	isObject := func(item yaml.Node) bool { return slices.ContainsFunc(item.Content, isKeyOfObjects) }
-	return len(items) > 0 && !slices.ContainsFunc(items, isObject)
+	return !slices.ContainsFunc(items, isObject)
+}
+
+// decodeEntries reads the only document of a file that is not empty.
+func decodeEntries(data []byte) ([]ingress.Entry, error) {
+	var entries []ingress.Entry
+	decoder := yaml.NewDecoder(bytes.NewReader(data))
+	for entries == nil {
+		err := decoder.Decode(&entries)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return entries, checkRest(decoder)
+}
+
+// checkRest returns an error unless only empty documents are left.
+func checkRest(decoder *yaml.Decoder) error {
+	for {
+		var rest yaml.Node
+		err := decoder.Decode(&rest)
+		switch {
+		case err == io.EOF:
+			return nil
+		case err != nil:
+			return fmt.Errorf("%w: check whether a line is indented less than the first, or a bracket closes early", err)
+		case rest.Content[0].Tag != "!!null":
+			return fmt.Errorf("line %d begins a second document: join the documents, or delete the second if it is not meant to apply", rest.Line)
+		}
+	}
 }
 
 // loadEntries is load for a file of entries.
 func (l *loader) loadEntries(file string, data []byte) (*config, error) {
-	var entries []ingress.Entry
-	decoder := yaml.NewDecoder(bytes.NewReader(data))
-	if err := decoder.Decode(&entries); err != nil {
+	entries, err := decodeEntries(data)
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
-	}
-	if err := decoder.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("%s: there is a second document: write all entries in one list", file)
 	}
 	c := new(config)
 	c.reportUnsupported(file, entries)

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/yamlfiles"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
@@ -41,12 +42,29 @@ func TestCheckOfEntries(t *testing.T) {
 		{`[{upstream: "a:443", scheme: https, server_ca_secret: ca}]`, "", 1, `put the CA in server_verify`},
 		{"- path: /a", "", 1, `error: no-backend`},
 		{"[]", "", 1, `there is no object`},
+		{"", "", 1, `there is no object`},
+		{"---\n", "", 1, `there is no object`},
 	} {
 		write(t, file, tt.text)
 		cmd := program(append([]string{"-once", "-manifest", file}, strings.Fields(tt.flags)...)...)
 		stderr, _ := cmd.CombinedOutput()
 		assert.Equal(t, tt.status, cmd.ProcessState.ExitCode(), "%s with %q", tt.text, tt.flags)
 		assert.Regexp(t, tt.stderr, string(stderr))
+	}
+}
+
+func TestEntriesAreReadToTheEndOfTheFile(t *testing.T) {
+	for _, file := range yamlfiles.OfList("{path: /, response: {status: 200}}", "{path: /admin, response: {status: 403}}") {
+		l := newLoader()
+		c, err := l.load("entries.yaml", []byte(file.Text))
+		if file.Complaint != "" {
+			assert.ErrorContains(t, err, file.Complaint, file.Name)
+			continue
+		}
+		require.NoError(t, err, file.Name)
+		w := httptest.NewRecorder()
+		sitehttp.New(c.site, nil).ServeHTTP(w, httptest.NewRequest("GET", "/admin", nil))
+		assert.Equal(t, 403, w.Code, file.Name)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"log"
 	"net"
 	"net/http"
@@ -102,10 +103,9 @@ func load(name string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	var rest any
-	_ = decoder.Decode(&rest) // it stays nil at the end of the file
-	if rest != nil {
-		log.Printf("%s: the routes after --- are ignored: remove that line", name)
+	err = checkRest(decoder)
+	if err != nil {
+		log.Printf("%s: the rest of the file is ignored: %v", name, err)
 	}
 	for _, warning := range warningsOfWeights(text) {
 		log.Printf("%s: %s", name, warning)
@@ -133,6 +133,22 @@ func load(name string) error {
 	checkHealth(t)
 	table.Store(t)
 	return nil
+}
+
+// checkRest returns an error unless only empty documents are left.
+func checkRest(decoder *yaml.Decoder) error {
+	for {
+		var rest yaml.Node
+		err := decoder.Decode(&rest)
+		switch {
+		case err == io.EOF:
+			return nil
+		case err != nil:
+			return fmt.Errorf("%w: check whether a line is indented less than the first, or a bracket closes early", err)
+		case rest.Content[0].Tag != "!!null":
+			return fmt.Errorf("line %d begins a second document: join the documents, or delete the second if it is not meant to apply", rest.Line)
+		}
+	}
 }
 
 // warningsOfWeights finds the weights that package yaml changes in silence: it reads 0.5 as 0, and 010 as 8.

@@ -268,7 +268,7 @@ func TestStrictRefusesAnEscapedSlashAndDropsThePrefix(t *testing.T) {
 func TestASecondDocumentIsReported(t *testing.T) {
 	w := start(t)
 	w.reload(w.routes + "---\n- path: /api/admin\n")
-	assert.Contains(t, w.logged("the routes after ---"), "ignored")
+	assert.Contains(t, w.logged("the rest of the file is ignored"), "second document")
 }
 
 func TestAWeightThatCountsOtherwiseIsReportedAndServed(t *testing.T) {

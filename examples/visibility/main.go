@@ -12,7 +12,8 @@
 //
 // Sidecar objects and discoverySelectors are not applied. If a file has any, a
 // note on standard error says so. There is also a note for a configuration of
-// an unknown kind, and for a group or kind in the wrong letter case.
+// an unknown kind, and for a group or kind in the wrong letter case. Istio reads
+// only the first YAML document of a ConfigMap's mesh, so a later one gets a warning.
 package main
 
 import (

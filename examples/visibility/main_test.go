@@ -139,6 +139,7 @@ func TestNoteOnSkippedObjects(t *testing.T) {
 	for _, tt := range []struct{ manifest, want string }{
 		{"{kind: IstioOperater, spec: {meshConfig: {serviceEntryVisibility: {}}}}", `m.yaml:1:1: note: "IstioOperater" is skipped`},
 		{"{apiVersion: v1, kind: ConfgMap, data: {mesh: 'defaultServiceExportTo: [.]'}}", "may be shown as public"},
+		{`{kind: ConfgMap, data: {mesh: "a: b\n---\ndefaultServiceExportTo: [.]"}}`, "may be shown as public"},
 		{"{kind: MeshConfig, service_entry_visibility: {}}", "may be shown as public"},
 		{"{apiVersion: v1, kind: Configmap, data: {mesh: 'serviceEntryVisibility: {}'}}", "as in ConfigMap"},
 		{"{apiVersion: Networking.istio.io/v1, kind: ServiceEntry}", "as in networking.istio.io/ServiceEntry"},
@@ -153,6 +154,38 @@ func TestNoteOnSkippedObjects(t *testing.T) {
 			isNeedless := tt.want == "" && stderr.Len() > 0
 			if err != nil || isNeedless || !strings.Contains(stderr.String(), tt.want) {
 				t.Errorf("%s, with %s: %v, stderr %q, want %q", args, tt.manifest, err, &stderr, tt.want)
+			}
+		}
+	}
+}
+
+func TestDocumentsInAConfigMap(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const (
+		other  = "ingressClass: istio\n"
+		hiding = "serviceEntryVisibility: {defaultVisibility: NAMESPACE}\n"
+		entry  = "---\n{kind: ServiceEntry, metadata: {name: x, namespace: a}, spec: {hosts: [x.net]}}"
+	)
+	for _, tt := range []struct{ mesh, shown, message string }{
+		{"", "Public", ""},
+		{"---\n" + other + hiding + "---\n", "Namespace", ""},
+		{other + "---\n" + hiding, "Public", "warning: data.mesh:3:1: this second document is ignored"},
+		{other + "---\n---\n" + hiding, "Public", "warning: data.mesh:4:1: this second document is ignored"},
+		{"---\n# a comment\n---\n" + hiding, "Namespace", "warning: data.mesh:4:1: these settings are applied here, but Istio stops"},
+		{"  " + other + hiding, "", "indent this line like the first one"},
+		{"{ingressClass: istio},\n" + hiding + "}", "", "this is not YAML"},
+	} {
+		for _, form := range []string{"{kind: ConfigMap, data: {mesh: %q}}\n", "data: {mesh: %q}\n", "mesh: %q\n"} {
+			text := fmt.Sprintf(form, tt.mesh)
+			writeFile(t, "m.yaml", text+entry)
+			var stdout, stderr bytes.Buffer
+			err := run([]string{"-f", "m.yaml", "services"}, &stdout, &stderr)
+			if err != nil {
+				fmt.Fprint(&stderr, err)
+			}
+			isNeedless := tt.message == "" && stderr.Len() > 0
+			if isNeedless || !strings.Contains(stderr.String(), tt.message) || !strings.Contains(stdout.String(), tt.shown) {
+				t.Errorf("%s: stdout %q, stderr %q, want %q and %q", text, &stdout, &stderr, tt.shown, tt.message)
 			}
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/visibility"
@@ -31,7 +33,8 @@ type manifest struct {
 	places     []manifests.Position // of the entries
 	sidecars   []*manifests.Object
 	skipped    []*manifests.Object
-	selective  bool // the configuration has discoverySelectors
+	selective  bool     // the configuration has discoverySelectors
+	warnings   []string // about the text of the configuration
 }
 
 // read reads a file, or the demonstration.
@@ -144,7 +147,22 @@ func (m *manifest) configureFromText(mesh *string, at manifests.Position) error 
 	if err != nil {
 		return m.fault(at, err)
 	}
+	if len(documents) > 1 {
+		m.warnings = append(m.warnings, fmt.Sprintf("%v: this second document is ignored, as it is by Istio: "+
+			"join the documents, or delete the second if it is not meant to apply", documents[1].Position()))
+	}
+	if len(documents) > 0 && beginsEmpty(*mesh) {
+		m.warnings = append(m.warnings, fmt.Sprintf("%v: these settings are applied here, but Istio stops at the --- before them: "+
+			"delete all lines above them, or delete the settings if they are not meant to apply", documents[0].Position()))
+	}
 	return m.configure(config, at)
+}
+
+// beginsEmpty reports whether the first document is empty. Package manifests skips it, but Istio reads no other.
+func beginsEmpty(text string) bool {
+	var first any
+	err := yaml.Unmarshal([]byte(text), &first)
+	return err == nil && first == nil
 }
 
 // configure reads the one configuration that a file may have.
@@ -186,7 +204,7 @@ func hasFieldBelow(name string, value any, test fieldTest) bool {
 	case string:
 		if name == "mesh" { // the data of a ConfigMap
 			documents, _ := manifests.Parse(name, []byte(value))
-			return len(documents) > 0 && hasField(documents[0].JSON, test)
+			return slices.ContainsFunc(documents, func(o *manifests.Object) bool { return hasField(o.JSON, test) })
 		}
 	case map[string]any:
 		for name, field := range value {
@@ -206,8 +224,11 @@ func (m *manifest) label(name string, labels map[string]string) {
 	maps.Copy(m.namespaces[name], labels)
 }
 
-// noteIgnored tells of the settings and objects that can hide more than the answers say.
+// noteIgnored tells of the settings and objects that this program or Istio does not apply.
 func (m *manifest) noteIgnored(stderr io.Writer) {
+	for _, warning := range m.warnings {
+		fmt.Fprintf(stderr, "%v: warning: %s\n", m.configured, warning)
+	}
 	if m.selective {
 		fmt.Fprintf(stderr, "%v: note: discoverySelectors are not taken into account: leave out the objects of the namespaces that they exclude\n", m.configured)
 	}

@@ -1,0 +1,47 @@
+package main
+
+import (
+	"io"
+	"log"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/internal/test/yamlfiles"
+)
+
+// loadText loads a file with this text, and returns the warnings.
+func loadText(t *testing.T, text string) (string, error) {
+	name := filepath.Join(t.TempDir(), "routes.yaml")
+	require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
+	var logged strings.Builder
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&logged)
+	err := load(name)
+	return logged.String(), err
+}
+
+func TestTheFirstDocumentIsServedAndTheRestReported(t *testing.T) {
+	for _, file := range yamlfiles.OfList("{path: /api}", "{path: /api/admin}") {
+		var first []any
+		require.NoError(t, yaml.Unmarshal([]byte(file.Text), &first), file.Name)
+		logged, err := loadText(t, file.Text)
+		require.NoError(t, err, file.Name)
+		assert.Len(t, maps.Collect(table.Load().All()), len(first), file.Name)
+		assert.Equal(t, len(first) < 2, strings.Contains(logged, "routes.yaml: the rest of the file is ignored"), file.Name)
+		assert.Contains(t, logged, file.Complaint, file.Name)
+	}
+}
+
+func TestAnEmptyFileIsRefused(t *testing.T) {
+	for _, text := range yamlfiles.Empty() {
+		_, err := loadText(t, text)
+		assert.ErrorIs(t, err, io.EOF)
+	}
+}
