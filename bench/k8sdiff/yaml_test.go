@@ -53,3 +53,13 @@ func TestKubernetesYAMLChangesUnquotedValues(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheFirstDocumentIsRead(t *testing.T) {
+	for _, text := range []string{"a: 1\n---\nb: 2", "---\n# a comment\n---\nb: 2", "  a: 1\nb: 2"} {
+		var got struct{ A, B int }
+		err := yaml.UnmarshalStrict([]byte(text), &got)
+		if err != nil || got.B != 0 {
+			t.Errorf("%q: got %+v, %v, but the guide says that b is lost without an error", text, got, err)
+		}
+	}
+}

@@ -3,12 +3,13 @@ package config_test
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"log"
 	"os"
 
 	"github.com/BurntSushi/toml"
-	koanfyaml "github.com/knadh/koanf/parsers/yaml"
 	koanffile "github.com/knadh/koanf/providers/file"
 	"github.com/knadh/koanf/v2"
 	"github.com/spf13/viper"
@@ -26,24 +27,68 @@ type settings struct {
 	Mesh    visibility.Config
 }
 
+// decodeYAML refuses unknown keys, and the rest of a file that yaml.Unmarshal would ignore. It returns
+// io.EOF for a file without content.
+func decodeYAML[T any](data []byte, config *T) error {
+	decoder := yaml.NewDecoder(bytes.NewReader(data))
+	decoder.KnownFields(true)
+	var first *T
+	for first == nil { // an empty document sets the pointer to nil
+		first = config
+		err := decoder.Decode(&first)
+		if err != nil {
+			return err
+		}
+	}
+	for {
+		var rest yaml.Node
+		err := decoder.Decode(&rest)
+		switch {
+		case err == io.EOF:
+			return nil
+		case err != nil:
+			return fmt.Errorf("%w: check whether a line is indented less than the first, or a bracket closes early", err)
+		case rest.Content[0].Tag != "!!null":
+			return fmt.Errorf("line %d begins a second document: join the documents, or delete the second if it is not meant to apply", rest.Line)
+		}
+	}
+}
+
 // fromYAML expects the fields of Options and Input in lower case, as in allowedhosts.
 func fromYAML(name string) (config settings, err error) {
-	file, err := os.Open(name)
+	data, err := os.ReadFile(name)
 	if err != nil {
 		return settings{}, err
 	}
-	defer file.Close()
-	decoder := yaml.NewDecoder(file)
-	decoder.KnownFields(true)
-	err = decoder.Decode(&config) // it has a field Rules []rewrite.Rule
-	return config, err
+	err = decodeYAML(data, &config)
+	if err != nil { // also for an empty file
+		return settings{}, fmt.Errorf("%s: %w", name, err)
+	}
+	return config, nil
 }
+
+// yamlParser replaces koanf's own parser, which calls yaml.Unmarshal.
+type yamlParser struct{}
+
+func (yamlParser) Unmarshal(data []byte) (map[string]any, error) {
+	values := make(map[string]any)
+	err := decodeYAML(data, &values)
+	if err != nil && err != io.EOF { // a file of overrides may be empty
+		return nil, err
+	}
+	return values, nil
+}
+
+func (yamlParser) Marshal(values map[string]any) ([]byte, error) { return yaml.Marshal(values) }
 
 // fromMap takes what koanf or a TOML library has read. Their own decoding into a struct would skip the
 // UnmarshalJSON of its fields, and so make every service public without an error.
 //
 // A map has lost the spelling of numbers and dates, so quote arguments such as "8080", "1.10" and "2026-01-31".
 func fromMap(values map[string]any) (config settings, err error) {
+	if len(values) == 0 {
+		return settings{}, errors.New("the configuration is empty, which would make every service public: check its file")
+	}
 	data, err := json.Marshal(values)
 	if err != nil {
 		return settings{}, err
@@ -56,7 +101,7 @@ func fromMap(values map[string]any) (config settings, err error) {
 
 func Example_koanf() {
 	k := koanf.New(".")
-	err := k.Load(koanffile.Provider("testdata/config.yaml"), koanfyaml.Parser())
+	err := k.Load(koanffile.Provider("testdata/config.yaml"), yamlParser{})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/BurntSushi/toml"
-	koanfyaml "github.com/knadh/koanf/parsers/yaml"
 	koanffile "github.com/knadh/koanf/providers/file"
 	"github.com/knadh/koanf/v2"
 	pelletier "github.com/pelletier/go-toml/v2"
@@ -48,7 +47,7 @@ func asTOML(t *testing.T, document string) []byte {
 
 func koanfOf(t *testing.T, document string) *koanf.Koanf {
 	k := koanf.New(".")
-	require.NoError(t, k.Load(koanffile.Provider(yamlFile(t, document)), koanfyaml.Parser()))
+	require.NoError(t, k.Load(koanffile.Provider(yamlFile(t, document)), yamlParser{}))
 	return k
 }
 

@@ -29,9 +29,7 @@ func TestGuideYAMLOfRoutesBackendsAndServices(t *testing.T) {
 	_, section, _ := strings.Cut(read(t, guidePage), "\n### Routes, backends and services\n")
 	_, text, _ := strings.Cut(section, "```yaml\n")
 	text, _, _ = strings.Cut(text, "```")
-	decoder := yaml.NewDecoder(strings.NewReader(text))
-	decoder.KnownFields(true)
-	require.NoError(t, decoder.Decode(&config))
+	require.NoError(t, decodeYAML([]byte(text), &config))
 
 	table, err := route.NewTable(config.Routes, nil)
 	require.NoError(t, err)

@@ -4,6 +4,7 @@ package house_test
 
 import (
 	"fmt"
+	"io"
 	"log"
 	"net/http"
 	"net/http/httptest"
@@ -21,8 +22,8 @@ import (
 
 func withRedirects(file []byte, next http.Handler) (http.Handler, error) {
 	var rules []redirect.Rule
-	err := yaml.Unmarshal(file, &rules) // go.yaml.in/yaml/v3; encoding/json works too
-	if err != nil {
+	err := decodeYAML(file, &rules)
+	if err != nil && err != io.EOF { // an empty file has no redirects
 		return nil, err
 	}
 	list, err := redirect.Compile(rules, nil) // with ${host} in a target, consider AllowedHosts
