@@ -24,12 +24,11 @@ var defaults = Limits{PatternBytes: 4096, Instructions: 4096, Budget: 1 << 18}
 // small has the default sizes for those who compile the expressions of many tenants.
 var small = Limits{PatternBytes: 512, Instructions: 200}
 
-// maxGrowth bounds what counted repeats add to all expressions of a program, list or table, so that a
-// short text cannot take much time and memory to compile. An expression has grown by the instructions
-// that it has beyond both a small one and twice its bytes.
+// maxGrowth bounds what counted repeats add to all expressions of a program, list or table. An
+// expression has grown by the instructions that it has beyond both a small one and twice its bytes.
+// Below that bound, the growth has to be in proportion to the text of the expressions.
 //
-// Below that, the growth is in proportion to the text of the expressions, as it is for small ones. A limit on
-// the length of a tenant's rules thus bounds their memory too.
+// This is no budget for loading: it counts neither small expressions nor the work of parsing classes.
 const (
 	maxGrowth     = 500_000
 	freeGrowth    = 16_384
@@ -117,14 +116,22 @@ type Pricer struct {
 	grown, bytes int // of the expressions so far; see maxGrowth
 }
 
+// countedExcess is how many instructions beyond the limit are still counted exactly, so that the error
+// shows how far to raise the limit.
+const countedExcess = 4096
+
 // Price returns the price of e with so many anchors around it, or an error if it is too large.
 func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
-	l, own := p.OrDefaults(), e.Instructions()
-	n := own + anchors
+	const tooLarge = "%s compiles to %d instructions%s: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}"
+	l := p.OrDefaults()
 	p.bytes += len(e.text)
+	if least := leastInstructions(e.tree); least-l.Instructions > countedExcess {
+		return Price{}, raisable("Instructions", tooLarge, quote(e.text), least, " or more", l.Instructions)
+	}
+	own := e.Instructions()
+	n := own + anchors
 	if n > l.Instructions {
-		return Price{}, raisable("Instructions", "%s compiles to %d instructions: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}",
-			quote(e.text), n, l.Instructions)
+		return Price{}, raisable("Instructions", tooLarge, quote(e.text), n, "", l.Instructions)
 	}
 	if n <= small.Instructions || p.Instructions > 0 {
 		return Price{Instructions: own, Budget: l.Budget, PerByte: own, Allowance: l.Budget / n}, nil
@@ -144,43 +151,6 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 // raisable returns the error for a limit that an option raises.
 func raisable(option, format string, args ...any) error {
 	return &cause.InGo{Err: cause.Unsupportedf(format, args...), Remedy: "raise Options.Regexp." + option}
-}
-
-// Instructions returns the size of the program that package regexp compiles e to.
-func (e *Expr) Instructions() int {
-	n, _ := instructions(e.tree.Simplify())
-	return n + 2 // every program has one instruction to fail and one to match
-}
-
-// instructions counts what syntax.Compile would make of a simplified node, and
-// reports whether the node can match the empty text.
-func instructions(re *syntax.Regexp) (n int, empty bool) {
-	all, some := true, false // of the children can
-	for _, sub := range re.Sub {
-		size, empty := instructions(sub)
-		n, all, some = n+size, all && empty, some || empty
-	}
-	switch re.Op {
-	case syntax.OpNoMatch:
-		return 0, false
-	case syntax.OpLiteral:
-		return len(re.Rune), false
-	case syntax.OpCharClass, syntax.OpAnyChar, syntax.OpAnyCharNotNL:
-		return 1, false
-	case syntax.OpConcat:
-		return n, all
-	case syntax.OpAlternate:
-		return n + len(re.Sub) - 1, some
-	case syntax.OpCapture:
-		return n + 2, all
-	case syntax.OpPlus:
-		return n + 1, all
-	case syntax.OpStar:
-		if all { // compiled as (x+)?
-			n++
-		}
-	}
-	return n + 1, true
 }
 
 // mostQuoted is how many bytes of an expression an error repeats.

@@ -15,10 +15,9 @@ const mostSample = 4096
 // Samples returns texts that e probably matches: one with as few repetitions as
 // possible, and one in which each optional part occurs.
 func (e *Expr) Samples() []string {
-	tree := e.tree.Simplify()
 	var list []string
 	for more := range 2 {
-		if text := appendSample(nil, tree, more); len(text) <= mostSample {
+		if text := appendSample(nil, e.tree, more); len(text) <= mostSample {
 			list = append(list, string(text))
 		}
 	}
@@ -54,6 +53,14 @@ func appendSample(dst []byte, re *syntax.Regexp, more int) []byte {
 			return dst
 		}
 		return appendSample(dst, re.Sub[0], more)
+	case syntax.OpRepeat: // not left to Simplify, since an expression that was refused for its size gets a sample too
+		count := max(re.Min, more)
+		if more > 0 && re.Max >= 0 {
+			count = re.Max
+		}
+		for range count {
+			dst = appendSample(dst, re.Sub[0], more)
+		}
 	case syntax.OpConcat:
 		for _, sub := range re.Sub {
 			dst = appendSample(dst, sub, more)
