@@ -109,8 +109,8 @@ func combine(heads, tails []Alternative) (list []Alternative) {
 	return list
 }
 
-// textForPaths returns an expression that matches the same escaped paths as re. It is much quicker than
-// re.String, which takes milliseconds to look up the other cases of all letters in a class such as [^/].
+// textForPaths returns an expression that matches the same escaped paths as re. Unlike textOf, it is
+// quick for every wide class, but it may print other flags than re.String.
 func textForPaths(re *syntax.Regexp) string {
 	const gapBeyondASCII = `\x80-\x{10fffe}]` // which withASCIIClasses leaves at the end of a negated class
 	return strings.ReplaceAll(withASCIIClasses(re).String(), gapBeyondASCII, "]")

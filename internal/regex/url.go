@@ -29,7 +29,7 @@ func (e *Expr) InURL(group int) (expr string, ok bool) {
 		if re.Op == syntax.OpCapture && re.Cap == group {
 			b.WriteString("/?")
 		}
-		b.WriteString("(?:" + withoutQuery(re).String() + ")")
+		b.WriteString("(?:" + textOf(withoutQuery(re)) + ")")
 	}
 	return b.String() + end, true
 }

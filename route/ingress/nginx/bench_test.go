@@ -21,6 +21,7 @@ func BenchmarkRewrite(b *testing.B) {
 		{"plain", nil, "/p", false},
 		{"rewrite", map[string]string{prefix + "rewrite-target": "/$2", prefix + "use-regex": "true", prefix + "proxy-read-timeout": "60"}, "/p(/|$)(.*)", false},
 		{"rewrite-one-host", map[string]string{prefix + "rewrite-target": "/$2"}, "/p%d(/|$)(.*)", true},
+		{"snippet-redirect", map[string]string{prefix + "configuration-snippet": "rewrite ^/a/(.*)$ /b/$1 permanent;"}, "/", false},
 		{"snippet", map[string]string{prefix + "configuration-snippet": "rewrite ^/a/(.*)$ /b/$1 break;\nmore_set_headers 'X-A: b';"}, "/p", false},
 	} {
 		list := make([]*ingress.Ingress, n)
