@@ -33,10 +33,24 @@ func TestBackendsOfTraefik(t *testing.T) {
 		{"prefix", headless, "https-web", "", 80, "500"},
 		{"declared", headless, "web", "appProtocol: https", 80, "500"},
 		{"unknown", headless, "web", "appProtocol: tcp", 80, "500"},
+		{"udp-last", headless, "web", "", 80, "200"},
+		{"udp-first", headless, "web", "", 80, "500"},
+		{"sctp-first", headless, "web", "", 80, "500"},
+	}
+	withOtherPort := map[string]string{
+		"udp-last":   "%s, {name: other, port: 80, protocol: UDP}",
+		"udp-first":  "{name: other, port: 80, protocol: UDP}, %s",
+		"sctp-first": "{name: other, port: 80, protocol: SCTP}, %s",
 	}
 	var services, ingresses generator
 	for _, b := range backends {
-		services.object("v1", "Service", b.name, "spec: {%s, ports: [{name: %s, port: %d, %s}]}", b.kind, b.portName, b.port, b.more)
+		ports := fmt.Sprintf("{name: %s, port: %d, %s}", b.portName, b.port, b.more)
+		if format, ok := withOtherPort[b.name]; ok {
+			ports = fmt.Sprintf(format, ports)
+			services.object("discovery.k8s.io/v1", "EndpointSlice", b.name+"-other, labels: {kubernetes.io/service-name: "+b.name+"}",
+				"addressType: FQDN, ports: [{name: other, port: %d}], endpoints: [{addresses: [127.0.0.1], conditions: {ready: true}}]", plain.Port)
+		}
+		services.object("v1", "Service", b.name, "spec: {%s, ports: [%s]}", b.kind, ports)
 		services.endpointSlice(b.name, b.portName, plain.Port)
 		ingresses.object("networking.k8s.io/v1", "Ingress", b.name, "spec: {ingressClassName: nginx, rules: [{host: %[1]s.test, "+
 			"http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: %[1]s, port: {number: %d}}}}]}}]}", b.name, b.port)

@@ -4,11 +4,13 @@ package convert
 // because the output has no Services.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // checkBackends warns of those that the target refuses, and remarks on the others.
@@ -18,12 +20,13 @@ func (c *conversion) checkBackends() {
 	}
 	refuses := c.opts.target().refuses
 	c.refused = make(map[*engine.Site]bool)
+	protocols := make(firstProtocols)
 	var external, unlisted []string
 	for _, s := range c.diff.A.Sites {
 		for _, b := range forwardedTo(s.Entry) {
 			service := c.service(b.Service)
 			if refuses != nil {
-				c.reportRefusal(s, refuses(&b, service))
+				c.reportRefusal(s, refuses(&b, backendService{service, protocols.of(c.serviceObject(b.Service))}))
 				continue
 			}
 			if !service.External {
@@ -75,6 +78,43 @@ func (c *conversion) service(s ingress.Service) ingress.ServiceInfo {
 		info, _ = c.set.LenientService(s.Namespace, s.Name)
 	}
 	return info
+}
+
+// A backendService is what a target can refuse about a Service.
+type backendService struct {
+	ingress.ServiceInfo                // which lists only the TCP ports
+	firstProtocols      map[int]string // for each number, the protocol of the first port that has it
+}
+
+// serviceObject returns the manifest behind [conversion.service], or nil.
+func (c *conversion) serviceObject(s ingress.Service) *manifests.Object {
+	ref := ingress.ObjectRef{Kind: "Service", Namespace: s.Namespace, Name: s.Name}
+	return cmp.Or(c.edited.Find(ref), c.set.Find(ref))
+}
+
+// firstProtocols keeps that field of each backendService, since many routes can share a Service.
+type firstProtocols map[*manifests.Object]map[int]string
+
+func (known firstProtocols) of(object *manifests.Object) map[int]string {
+	protocols, isKnown := known[object]
+	if isKnown || object == nil {
+		return protocols
+	}
+	var fields struct {
+		Spec struct {
+			Ports []struct {
+				Port     int
+				Protocol string
+			}
+		}
+	}
+	_ = object.Decode(&fields) // the Set reports a Service that does not decode
+	protocols = make(map[int]string)
+	for _, p := range slices.Backward(fields.Spec.Ports) {
+		protocols[p.Port] = p.Protocol
+	}
+	known[object] = protocols
+	return protocols
 }
 
 // portOf returns the port that a backend names. If the Service does not list that, it has only what the backend says.

@@ -14,6 +14,11 @@ import (
 
 const externalName = "type: ExternalName, externalName: web.example"
 
+const (
+	udpFirst = "ports: [{name: quic, port: 80, protocol: UDP}, {name: web, port: 80}]"
+	tcpFirst = "ports: [{name: web, port: 80}, {name: quic, port: 80, protocol: UDP}]"
+)
+
 func service(name, spec string) string {
 	return "---\n{apiVersion: v1, kind: Service, metadata: {name: " + name + "}, spec: {" + spec + "}}\n"
 }
@@ -49,8 +54,15 @@ func TestBackendsThatTraefikRefuses(t *testing.T) {
 		{"name: https-web", "", "ports: [{name: https-web, port: 8080}]", "whose name begins with https"},
 		{"number: 80", "", "ports: [{port: 80, appProtocol: HTTPS}]", "TLS for the appProtocol HTTPS"},
 		{"number: 80", "", "ports: [{port: 80, appProtocol: tcp}]", `not know the appProtocol "tcp"`},
+		{"number: 80", "", udpFirst, "is for UDP: list the TCP port first"},
+		{"name: web", "", udpFirst, "is for UDP"},
+		{"number: 80", "@backend-protocol: HTTPS", udpFirst, "can answer 500 or 502"},
+		{"number: 80", "", strings.Replace(udpFirst, "UDP", "SCTP", 1), "is for SCTP"},
 
 		{"number: 80", "", "", ""},
+		{"number: 80", "", tcpFirst, ""},
+		{"name: web", "", tcpFirst, ""},
+		{"number: 80", "", "ports: [{name: dns, port: 53, protocol: UDP}, {name: web, port: 80, protocol: TCP}]", ""},
 		{"number: 80", "", "ports: [{name: https, port: 443}, {name: web-https, port: 80, targetPort: 443}]", ""},
 		{"number: 80", "", "ports: [{name: web, port: 80, targetPort: https}]", ""},
 		{"number: 443", "", "ports: [{name: https, port: 443, appProtocol: http}]", ""},
@@ -109,5 +121,16 @@ func TestALaterComparisonTakesTheServiceFromTheNewSide(t *testing.T) {
 		require.NoError(t, err)
 		namesTLS := func(g diff.Gap) bool { return strings.Contains(g.Reason, "Traefik uses TLS") }
 		assert.Equal(t, isRefused, slices.ContainsFunc(parts[0].Gaps, namesTLS), added)
+	}
+}
+
+func TestALaterComparisonSeesTheNewOrderOfPorts(t *testing.T) {
+	text, read := toPort("number: 80", "", udpFirst), engine.Options{Compat: true}
+	output := "---\n" + string(mustRun(t, text, read, Options{Target: "traefik"}).Output)
+	for added, isRefused := range map[string]bool{"": true, service("web", tcpFirst): false} {
+		_, parts, err := Against(mustLoad(t, text, &read), mustLoad(t, output+added, &read), &read, "traefik", false)
+		require.NoError(t, err)
+		namesUDP := func(g diff.Gap) bool { return strings.Contains(g.Reason, "is for UDP") }
+		assert.Equal(t, isRefused, slices.ContainsFunc(parts[0].Gaps, namesUDP), added)
 	}
 }

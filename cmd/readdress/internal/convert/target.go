@@ -29,7 +29,7 @@ type target struct {
 	// resolves reports whether it finds the object of such a filter.
 	resolves func(namespace, name string) bool
 	// refuses says why it would not forward to a backend, and what to do, or returns "".
-	refuses     func(b *ingress.Backend, service ingress.ServiceInfo) string
+	refuses     func(b *ingress.Backend, service backendService) string
 	concessions []concession
 	// ifGuarded and ifSecure are the remarks on an output with guards, and with certificates.
 	ifGuarded, ifSecure string

@@ -10,16 +10,24 @@ import (
 )
 
 // traefikRefuses says why Traefik would answer 500 for a backend, and what to do, or returns "".
-func traefikRefuses(b *ingress.Backend, service ingress.ServiceInfo) string {
+func traefikRefuses(b *ingress.Backend, service backendService) string {
 	name := b.Service.Namespace + "/" + b.Service.Name
 	if service.External {
 		return fmt.Sprintf("Traefik answers 500 for Service %s, because it is an ExternalName: "+
 			"route to the Service that it stands for, or replace it with a Service that has an EndpointSlice", name)
 	}
+	port, isListed := portOf(b.Service, service.ServiceInfo)
+	if protocol := service.firstProtocols[port.Number]; protocol == "UDP" || protocol == "SCTP" {
+		outcome := "answers 500"
+		if b.Scheme == "https" { // with a BackendTLSPolicy for the whole Service, it connects to the first port's targetPort
+			outcome = "can answer 500 or 502"
+		}
+		return fmt.Sprintf("Traefik %s for port %d of Service %s, because the first port with that number is for %s: "+
+			"list the TCP port first in spec.ports", outcome, port.Number, name, protocol)
+	}
 	if b.Scheme == "https" { // the writer asks for a BackendTLSPolicy, which Traefik prefers to all that follows
 		return ""
 	}
-	port, isListed := portOf(b.Service, service)
 	reason := whyNotPlain(port)
 	if reason == "" {
 		return ""
