@@ -12,7 +12,8 @@ import (
 // defaults.
 //
 // If rules are invalid, or exceed the [limits] that bound the work for a request, the error is
-// a [RuleErrors] that lists every problem.
+// a [RuleErrors] that lists every problem. Compile itself has no budget of time or memory, so
+// [check untrusted rules] first.
 //
 // # Limits of a hook
 //
@@ -28,6 +29,7 @@ import (
 // [RewriteURL] can have 32 query parameters.
 //
 // [limits]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#rules-and-routes
+// [check untrusted rules]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#loading-rules-from-tenants
 func Compile(rules []Rule, opts *Options) (*Program, error) {
 	p := newPreparer(opts)
 	return p.compile(rules)

@@ -1,8 +1,9 @@
 package rewrite
 
-// Validate returns the error that Compile would return, at a fraction of the cost. It compiles
+// Validate returns the error that Compile would return, usually at a fraction of the cost. It compiles
 // no regular expression, and it builds a program only if the rules are so many or so long that
-// the program might exceed the size limits.
+// the program might exceed the size limits. It does parse expressions, which can take seconds for
+// hostile ones; see [Compile].
 func Validate(rules []Rule, opts *Options) error {
 	p := newPreparer(opts)
 	p.validateOnly = true

@@ -58,8 +58,9 @@ type rule struct {
 	family     *family     // nil unless it is the first rule of one
 }
 
-// Compile validates rules and compiles them, in time linear in their size. The arguments are not
-// retained, and a nil opts uses safe defaults.
+// Compile validates rules and compiles them. The arguments are not retained, and a nil opts uses
+// safe defaults. The time is linear in the number of rules, but a single hostile expression can take
+// seconds; see [rewrite.Compile].
 //
 // The error is a [rewrite.RuleErrors] with every fault. The Index of each is that of the rule, and
 // its Param is the key of the field, such as "to", "unless[1]" or "headers[Accept]".

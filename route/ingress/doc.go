@@ -49,8 +49,9 @@
 // its annotations. [Build] compiles the entries into a [route.Table] of values
 // that the caller supplies.
 //
-// These functions are meant for configuration time. They allocate and take
-// linear time, and their results are safe for concurrent use.
+// These functions are meant for configuration time. They allocate, and their
+// results are safe for concurrent use. Their time is linear in the number of objects,
+// but a single hostile regular expression can take seconds.
 //
 // Packages gateway and contour translate HTTPRoutes and HTTPProxies. HTTPRoutes
 // need a separate table, because they match hosts with different

@@ -15,7 +15,7 @@ import (
 // may try an expression before or after all prefixes, whatever it matches.
 
 // Routes are compared in pairs, and a wildcard's guards are repeated for each host. These limits
-// for one host keep a tenant from stalling every reload.
+// for one host bound that work.
 const (
 	maxWork    = 1 << 20 // pairs of routes that are compared
 	maxDetours = 256     // stand-ins for the guards of one namespace

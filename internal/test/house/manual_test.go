@@ -39,7 +39,7 @@ type block struct {
 // is that program's output. Programs that listen on a port, the README's proxy and the tutorial are
 // left to internal/test/livetest.
 func manualBlocks(t *testing.T) (programs, others []block) {
-	for _, page := range []string{"README.md", guidePage, actionsPage, proxiesPage, "docs/logins.md", redirectsPage, entriesPage, "docs/gateway.md", "docs/architecture.md"} {
+	for _, page := range []string{"README.md", guidePage, actionsPage, proxiesPage, "docs/logins.md", redirectsPage, entriesPage, "docs/gateway.md", "docs/architecture.md", "docs/reliability.md"} {
 		found := codeBlock.FindAllStringSubmatch(read(t, page), -1)
 		require.NotEmpty(t, found, page)
 		for i := 0; i < len(found); i++ {
@@ -81,7 +81,7 @@ func TestManualBlocks(t *testing.T) {
 		"route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go", "route/routehttp/example_openapi_test.go",
 		"examples/proxy/main.go", "examples/routers/login/main.go", "internal/test/house/login_guide_test.go", "internal/test/house/proxy_recipes_test.go",
 		"examples/config/example_test.go", "internal/test/house/proxy_bodies_test.go", "examples/routers/bodies_test.go",
-		"internal/test/house/config_guide_test.go", "bench/k8sdiff/resource_test.go",
+		"internal/test/house/config_guide_test.go", "bench/k8sdiff/resource_test.go", "internal/test/house/tenants_test.go",
 	} {
 		sources.WriteString(read(t, name))
 	}
