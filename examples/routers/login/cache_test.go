@@ -101,32 +101,29 @@ func TestHintsMayNotBeShared(t *testing.T) {
 	assert.NotContains(t, hints.Header, "X-Accel-Expires")
 }
 
-func TestAppsNginxCachesNoPageOfAUser(t *testing.T) {
+// behindNginx puts a cache with further directives in front of the login, and returns its address and a user's cookie.
+func behindNginx(t *testing.T, directives string) (cache, cookie string) {
 	nginx, cache := live.FindApp(t, "nginx", "nginx-light"), live.ReserveAddr(t)
 	h := inFrontOf(t, cacheable)
-	front, cookie := httptest.NewServer(h), cookieOf(t, ask(h, "POST /login", credentials))
-	defer front.Close()
-	// The session manager's "Vary: Cookie" is no protection, since many caches ignore it.
+	front := httptest.NewServer(h)
+	t.Cleanup(front.Close)
 	live.StartNginx(t, cache, fmt.Sprintf(`proxy_cache_path %s keys_zone=pages:1m;
 server {
 	listen %s;
-	location / { proxy_pass %s; proxy_cache pages; proxy_ignore_headers Vary; add_header Cached $upstream_cache_status; }
+	location / { proxy_pass %s; proxy_cache pages; add_header Cached $upstream_cache_status; %s }
 }
-`, t.TempDir(), cache, front.URL), nginx)
+`, t.TempDir(), cache, front.URL, directives), nginx)
+	return cache, cookieOf(t, ask(h, "POST /login", credentials))
+}
+
+func TestAppsNginxCachesNoPageOfAUser(t *testing.T) {
+	// "Vary: Cookie" is no protection, since many caches ignore it.
+	cache, cookie := behindNginx(t, "proxy_ignore_headers Vary;")
 	checkCache(t, cache, cookie)
 }
 
 func TestAppsNginxGivesAUserNoAnonymousPage(t *testing.T) {
-	nginx, cache := live.FindApp(t, "nginx", "nginx-light"), live.ReserveAddr(t)
-	h := inFrontOf(t, cacheable)
-	front, cookie := httptest.NewServer(h), cookieOf(t, ask(h, "POST /login", credentials))
-	defer front.Close()
-	live.StartNginx(t, cache, fmt.Sprintf(`proxy_cache_path %s keys_zone=pages:1m;
-server {
-	listen %s;
-	location / { proxy_pass %s; proxy_cache pages; add_header Cached $upstream_cache_status; }
-}
-`, t.TempDir(), cache, front.URL), nginx)
+	cache, cookie := behindNginx(t, "")
 	for query, again := range map[string]string{"": "HIT", "Vary=Accept": "HIT", "Vary=*": "MISS", "Vary=*&Vary=Accept": "MISS"} {
 		page := "http://" + cache + "/app/?Cache-Control=max-age=60&" + query
 		fetch(t, page, "")
