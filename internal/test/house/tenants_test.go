@@ -36,7 +36,7 @@ func checkTenant(rules any) error {
 func checkFile[T any](t *testing.T, text string) error {
 	var decoded []T
 	require.NoError(t, decodeYAML([]byte(text), &decoded), text)
-	return checkTenant(decoded)
+	return checkTenant([]any{decoded})
 }
 
 func TestTheCheckOfTenantsSeesEveryField(t *testing.T) {
@@ -82,6 +82,14 @@ func TestTheCheckOfTenantsRefusesWhatItCannotEncode(t *testing.T) {
 	assert.Error(t, checkTenant([]rewrite.Rule{{}, {Action: rewrite.RewritePath(`\pL`, "/")}}))
 }
 
+func TestTheCheckOfTenantsMissesFieldsThatAreNotEncoded(t *testing.T) {
+	costly := []redirect.Rule{{Path: `\pL`}}
+	assert.NoError(t, checkTenant(struct {
+		unexported []redirect.Rule
+		Tagged     []redirect.Rule `json:"-"`
+	}{costly, costly}))
+}
+
 func TestUnicodeWrittenInASCII(t *testing.T) {
 	const (
 		inUnicode = "- {host: bücher.example, to: 'https://bücher.example/café'}"
@@ -93,11 +101,17 @@ func TestUnicodeWrittenInASCII(t *testing.T) {
 		assert.Equal(t, "301 https://xn--bcher-kva.example/caf%C3%A9", redirectAnswer(t, file, "https://xn--bcher-kva.example/", ""))
 	}
 
-	u := rewrite.URL{Path: "/"}
-	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.SetPath("/caf%C3%A9")}, {Action: rewrite.SetQuery("q", "caf%C3%A9")}}, nil)
+	const conditions = `- {query: ['q=caf%C3%A9'], headers: {Place: 'caf\xe9'}, status: 410}`
+	assert.NoError(t, checkFile[redirect.Rule](t, conditions))
+	assert.Equal(t, "410", redirectAnswer(t, conditions, "/?q=caf%C3%A9", "Place: café"))
+
+	u := rewrite.URL{Path: "/", RawQuery: "p=1"}
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.RewriteURL("/", "/caf%C3%A9?p=caf%C3%A9")}, {Action: rewrite.SetQuery("q", "caf%C3%A9")},
+	}, nil)
 	_, err := program.Apply(rewrite.AfterLocation, &u, nil)
 	require.NoError(t, err)
-	assert.Equal(t, "/caf%C3%A9?q=caf%25C3%25A9", u.String())
+	assert.Equal(t, "/caf%C3%A9?p=caf%C3%A9&q=caf%25C3%25A9", u.String())
 
 	for condition, want := range map[route.Condition]bool{
 		{Name: "q", Test: route.Matches, Value: `caf\xe9`}: true,
