@@ -61,7 +61,10 @@ func fromYAML(name string) (config settings, err error) {
 		return settings{}, err
 	}
 	err = decodeYAML(data, &config)
-	if err != nil { // also for an empty file
+	if err == io.EOF {
+		return settings{}, fmt.Errorf("%s is empty: %w", name, err)
+	}
+	if err != nil {
 		return settings{}, fmt.Errorf("%s: %w", name, err)
 	}
 	return config, nil
@@ -104,6 +107,9 @@ func Example_koanf() {
 	err := k.Load(koanffile.Provider("testdata/config.yaml"), yamlParser{})
 	if err != nil {
 		log.Fatal(err)
+	}
+	if len(k.Keys()) == 0 { // load any overrides after this, or they would hide that the main file is empty
+		log.Fatal("config.yaml is empty")
 	}
 	config, err := fromMap(k.Raw())
 	if err != nil {

@@ -43,6 +43,7 @@ func ofLines(a, b string) []File {
 		{"a final ...", a + b + "...\n", ""},
 		{"several empty documents at the end", a + b + "---\n# a comment\n---\nnull\n---", ""},
 		{"a second document", a + "---\n" + b, Second},
+		{"a second document of another kind", a + "---\nparked: true\n", Second},
 		{"a document behind an empty one", a + "---\n---\n" + b, Second},
 		{"a line with less indentation", "  " + a + b, Indentation},
 	}

@@ -93,7 +93,7 @@ func parseList(name string, data []byte, what string) (*list, error) {
 	case err != nil:
 		return nil, positioned(err)
 	case len(file.Documents) > 1:
-		return nil, positioned(file.Errorf(file.Documents[1], "this is a second document: write all %s in one list", what))
+		return nil, positioned(file.Errorf(file.Documents[1], "this is a second document: write all %s in one list, or delete this document if it is not meant to apply", what))
 	case len(file.Documents) == 1 && file.Documents[0].Kind() != document.List:
 		return nil, positioned(file.Errorf(file.Documents[0], "%s must be in a list, with nothing around it", what))
 	}
