@@ -26,6 +26,25 @@ func (h *head) edit(ops iter.Seq[ingress.HeaderOp]) {
 			h.fields = append(h.fields, field{op.Name, op.Value})
 		}
 	}
+	h.joinVary()
+}
+
+// joinVary puts all names of Vary into one line, because nginx 1.22 reads only the last.
+func (h *head) joinVary() {
+	isVary := func(f field) bool { return strings.EqualFold(f.name, "Vary") }
+	var names []string
+	for _, f := range h.fields {
+		if isVary(f) {
+			names = append(names, strings.Fields(strings.ReplaceAll(f.value, ",", " "))...)
+		}
+	}
+	if slices.Contains(names, "*") { // it forbids sharing the page, but nginx obeys it only if it stands alone
+		names = []string{"*"}
+	}
+	h.fields = slices.DeleteFunc(h.fields, isVary)
+	if len(names) > 0 {
+		h.fields = append(h.fields, field{"Vary", strings.Join(names, ", ")})
+	}
 }
 
 // mapBack turns the upstream's URLs in a response into the client's.

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -60,5 +61,17 @@ func TestDecisionIsApplied(t *testing.T) {
 		for name, want := range tt.want {
 			assert.Equal(t, want, res.Header.Get(name), "%s: %s", tt.line, name)
 		}
+	}
+}
+
+func TestVaryHasOneLine(t *testing.T) {
+	for want, fields := range map[string][]field{
+		"Origin":              nil,
+		"Cookie, Dnt, Origin": {{"vary", "Cookie,"}, {"Vary", ""}, {"Vary", "Dnt"}},
+		"*":                   {{"Vary", "Cookie, *"}},
+	} {
+		h := head{fields: fields}
+		h.edit(slices.Values([]ingress.HeaderOp{{Op: ingress.AddHeader, Name: "Vary", Value: "Origin"}}))
+		assert.Equal(t, []field{{"Vary", want}}, h.fields)
 	}
 }

@@ -47,7 +47,8 @@ func (l *List) Find(u rewrite.URL) (Answer, error) { return l.FindRequest(u, nil
 //
 // If a header decides the answer for a URL, every response for that URL has to name it in Vary, or a
 // cache gives it to the wrong clients. Package redirecthttp takes care of that. Other callers can
-// send all the names in the Headers and UnlessHeaders of their rules.
+// add all the names in the Headers and UnlessHeaders of their rules. Join them in one line with those
+// that the response has, because nginx 1.22 reads only the last line, and leave a "*" alone.
 func (l *List) FindRequest(u rewrite.URL, r Request) (Answer, error) {
 	if !l.mayMatch(&u) {
 		return noAnswer, nil

@@ -154,6 +154,9 @@ type Service struct {
 
 // A HeaderOp changes a request or response header. To change Host, use
 // rewrite.SetHost instead.
+//
+// A proxy that adds to Vary, as it does for CORS, has to join all names in one line, or send "*" alone
+// if that is among them. nginx 1.22 reads only the last line, so its cache could give one user's page to another.
 type HeaderOp struct {
 	Op    HeaderAction
 	Name  string

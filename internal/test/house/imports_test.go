@@ -142,7 +142,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "rewrite/redirect/redirecthttp",
-		module: []string{"internal/httpcopy", "internal/inspect/inredirect", "rewrite", "rewrite/redirect", "rewrite/rewritehttp"},
+		module: []string{"internal/httpcopy", "internal/inspect/inredirect", "internal/vary", "rewrite", "rewrite/redirect", "rewrite/rewritehttp"},
 		fix:    "this adapter only writes the answer of a list: decide in rewrite/redirect",
 	},
 	{

@@ -3,7 +3,6 @@ package redirecthttp
 
 import (
 	"net/http"
-	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/inspect/inredirect"
@@ -17,9 +16,10 @@ import (
 // to next, with the clean URL as [rewritehttp.Middleware] does. A URL that in or l refuses gets 400 with
 // the error text. A nil in uses safe defaults, and a nil next answers 404.
 //
-// The response names in Vary each header that can change the answer for its URL. That includes a
-// response of next, even if next replaces the header. For that, next gets a ResponseWriter that
-// supports what a [rewritehttp.ResponseWriter] does. For other URLs it gets the server's own.
+// The response names in Vary each header that can change the answer for its URL, in one line with
+// the names that it already has. That includes a response of next, even if next replaces the header.
+// For that, next gets a ResponseWriter that supports what a [rewritehttp.ResponseWriter] does. For
+// other URLs it gets the server's own.
 //
 // Behind a balancer that ends TLS, put [rewritehttp.TrustHTTPS] around it. Otherwise every request
 // counts as http, and a redirect to https never ends.
@@ -41,7 +41,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	u = httpcopy.RecordOf(r).BeforeBalancer(u)
 	answer, names, err := inredirect.FindVarying(h.list, u, rewritehttp.Of(r))
 	if len(names) > 0 {
-		varying := newVaryWriter(w, strings.Join(names, ", "))
+		varying := newVaryWriter(w, names)
 		defer varying.restore()
 		w = varying
 	}

@@ -107,7 +107,7 @@ func negotiating(t testing.TB) *redirect.List {
 func TestVaryDependsOnlyOnTheURL(t *testing.T) {
 	handler := redirecthttp.Handler(negotiating(t), nil, echo)
 	for want, header := range map[int]http.Header{200: {}, 403: {"User-Agent": {"bot"}}, 301: {"Accept": {"text/html", "application/json"}}} {
-		for target, vary := range map[string][]string{"/page": {"Origin", "Accept, User-Agent"}, "/page?raw": {"Origin"}, "/": {"Origin"}} {
+		for target, vary := range map[string][]string{"/page": {"Origin, Accept, User-Agent"}, "/page?raw": {"Origin"}, "/": {"Origin"}} {
 			w, r := httptest.NewRecorder(), get(target)
 			r.Header = header
 			w.Header().Set("Vary", "Origin")
@@ -149,7 +149,27 @@ func TestVaryOutlastsTheNextHandler(t *testing.T) {
 		require.NoError(t, err, name)
 		res.Body.Close()
 		server.Close()
-		assert.ElementsMatch(t, []string{"Origin", "Accept, User-Agent"}, res.Header["Vary"], name)
+		assert.Equal(t, []string{"Origin, Accept, User-Agent"}, res.Header["Vary"], name)
+	}
+}
+
+func TestVaryHasOneLine(t *testing.T) {
+	for want, added := range map[string][]string{
+		"Cookie, Accept, User-Agent":                  {""},
+		"Cookie, Accept, User-Agent, Accept-Encoding": {"accept", "Accept-Encoding"},
+		"*": {"Dnt, *"},
+	} {
+		for _, status := range []int{http.StatusOK, http.StatusEarlyHints} {
+			shared := []string{"Cookie", "spare"}
+			w := httptest.NewRecorder()
+			w.Header()["Vary"] = shared[:1]
+			redirecthttp.Handler(negotiating(t), nil, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				w.Header()["Vary"] = append(w.Header()["Vary"], added...)
+				w.WriteHeader(status)
+			})).ServeHTTP(w, get("/page"))
+			assert.Equal(t, []string{want}, w.Result().Header["Vary"], status)
+			assert.Equal(t, []string{"Cookie", "spare"}, shared)
+		}
 	}
 }
 

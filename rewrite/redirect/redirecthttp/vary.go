@@ -1,40 +1,43 @@
 package redirecthttp
 
-// Keeping a value in the header Vary.
+// Keeping names in the header Vary.
 
 import (
 	"io"
 	"net/http"
-	"slices"
 
+	"github.com/readdress/readdress/internal/vary"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
-// A varyWriter adds a value to Vary, and adds it again if it is gone when the header is sent. Handlers lose
-// it with Header.Set, http.TimeoutHandler replaces it, and a ReverseProxy clears the header after a 1xx response.
+// A varyWriter adds names to Vary, and does so again if that has changed when a header is sent. Handlers lose
+// them with Header.Set, http.TimeoutHandler replaces them, and a ReverseProxy clears the header after a 1xx response.
 type varyWriter struct {
 	*rewritehttp.ResponseWriter // which maps nothing, but passes on the optional methods
 
-	value  string
+	names  []string
+	line   string // what restore has last written
 	isSent bool
 }
 
-func newVaryWriter(w http.ResponseWriter, value string) *varyWriter {
-	v := &varyWriter{ResponseWriter: rewritehttp.NewResponseWriter(w, nil), value: value}
+func newVaryWriter(w http.ResponseWriter, names []string) *varyWriter {
+	v := &varyWriter{ResponseWriter: rewritehttp.NewResponseWriter(w, nil), names: names}
 	v.restore()
 	return v
 }
 
-// restore adds the value unless the header has it, or has been sent.
+// restore joins the names with those of the header, unless that has been sent.
 func (w *varyWriter) restore() {
 	if w.isSent {
 		return
 	}
 	header := w.Header()
-	values := header["Vary"]
-	if !slices.Contains(values, w.value) {
-		header["Vary"] = append(slices.Clip(values), w.value) // a handler may give every response the same slice
+	lines := header["Vary"]
+	if len(lines) == 1 && lines[0] == w.line && w.line != "" {
+		return
 	}
+	lines = vary.Join(lines, w.names...)
+	header["Vary"], w.line = lines, lines[0]
 }
 
 // prepare has to be called before anything that sends the final header.
@@ -44,8 +47,9 @@ func (w *varyWriter) prepare() {
 }
 
 func (w *varyWriter) WriteHeader(status int) {
+	w.restore() // also for a 103, which nginx 1.22 takes for the final response
 	if status >= http.StatusOK || status == http.StatusSwitchingProtocols {
-		w.prepare()
+		w.isSent = true
 	}
 	w.ResponseWriter.WriteHeader(status)
 }

@@ -195,6 +195,14 @@ func TestEntries(t *testing.T) {
 			upstream: message{}, client: message{"Access-Control-Allow-Origin": "https://a.app.test", "Vary": "Origin"},
 		},
 		{
+			name: "CORS beside the backend's Vary", edit: cors, response: ok("", "Vary: Cookie", "Vary: origin"),
+			upstream: message{}, client: message{"Vary": "Cookie, origin"},
+		},
+		{
+			name: "CORS beside Vary: *", edit: cors, response: ok("", "Vary: *"),
+			upstream: message{}, client: message{"Vary": "*"},
+		},
+		{
 			name: "CORS denied", edit: cors, request: get("Origin: https://other.test"),
 			upstream: message{}, client: message{"Access-Control-Allow-Origin": ""},
 		},

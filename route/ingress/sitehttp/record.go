@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/readdress/readdress/internal/vary"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -87,6 +88,9 @@ func (w *recorder) WriteHeader(status int) {
 		if w.call != nil && !w.call.passed.Load() {
 			// Without the route's CORS headers, a script could not see a guard's 401.
 			applyOps(w.Header(), slices.Values(w.call.decision.ResponseHeaders))
+		}
+		if h := w.Header(); len(h["Vary"]) > 1 { // middleware, the backend and the route can each add a line
+			h["Vary"] = vary.Join(h["Vary"])
 		}
 		if w.hsts != "" {
 			w.Header().Set("Strict-Transport-Security", w.hsts)

@@ -144,13 +144,27 @@ func (w *writer) choose(h http.Header) {
 		if fixed || h.Get("Content-Encoding") != "" || !r.suits(h) {
 			continue
 		}
-		if _, ok := find(h, "Vary", "Accept-Encoding"); !ok {
-			h["Vary"] = append(slices.Clip(h["Vary"]), "Accept-Encoding")
-		}
+		varyByEncoding(h)
 		if r.welcome(w.request) {
 			w.start(h, r)
 		}
 	}
+}
+
+// varyByEncoding adds Accept-Encoding to Vary. It writes one line, because nginx 1.22 reads only the last.
+func varyByEncoding(h http.Header) {
+	var names []string
+	for name := range strings.SplitSeq(strings.Join(h["Vary"], ","), ",") {
+		name = strings.TrimSpace(name)
+		if name == "*" { // it forbids sharing the page, but nginx obeys it only if it stands alone
+			h.Set("Vary", "*")
+			return
+		}
+		if name != "" && !strings.EqualFold(name, "Accept-Encoding") {
+			names = append(names, name)
+		}
+	}
+	h.Set("Vary", strings.Join(append(names, "Accept-Encoding"), ", "))
 }
 
 func (w *writer) start(h http.Header, r rule) {

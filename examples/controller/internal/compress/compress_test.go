@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 
 	"github.com/andybalholm/brotli"
@@ -85,4 +86,21 @@ func TestStreamThatBreaksOff(t *testing.T) {
 	text, err := decode(t, "gzip", w.Body)
 	assert.Equal(t, "first", text)
 	assert.ErrorIs(t, err, io.ErrUnexpectedEOF)
+}
+
+func TestVaryHasOneLine(t *testing.T) {
+	for want, lines := range map[string][]string{
+		"Accept-Encoding":              {""},
+		"Cookie, Accept-Encoding":      {"Cookie"},
+		"Cookie, Dnt, Accept-Encoding": {"accept-encoding, Cookie", "Dnt"},
+		"*":                            {"Cookie, *"},
+	} {
+		w, shared := httptest.NewRecorder(), slices.Clone(lines)
+		Middleware(route, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header()["Vary"] = shared
+			io.WriteString(w, "hello")
+		})).ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+		assert.Equal(t, []string{want}, w.Result().Header["Vary"])
+		assert.Equal(t, lines, shared)
+	}
 }
