@@ -63,11 +63,13 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 	if err == nil {
 		e.Price, err = c.pricer.Price(parsed, 1)
 	}
+	if err == nil {
+		err = checkPathNesting(parsed)
+	}
 	if err == nil && c.compile {
 		e.tooLong = rewrite.ErrBudget
 		e.text, e.span, e.openEnded = text, spanOf(parsed), parsed.OpenEnded()
-		// "/.*$" fails on a newline, which a path that was not cleaned can have.
-		e.matchesAll = parsed.MatchesAll() && !parsed.EndAnchored()
+		e.matchesAll = matchesEveryPath(parsed)
 		if !e.matchesAll {
 			e.source, e.Openings = parsed.String(), parsed.Openings(true)
 			e.Regexp, err = automata.Compile(e.anchored())
@@ -77,6 +79,19 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		e.groups, err = newNamedGroups(&e, parsed)
 	}
 	return e, c.check(field, err)
+}
+
+// matchesEveryPath reports whether an expression need not be run. "/.*$" fails on a newline, which a path
+// that was not cleaned can have.
+func matchesEveryPath(e *regex.Expr) bool { return e.MatchesAll() && !e.EndAnchored() }
+
+// checkPathNesting returns the error of compiling e with its anchor, if that is needed.
+func checkPathNesting(e *regex.Expr) error {
+	err := e.CheckNesting("^", "")
+	if err != nil && matchesEveryPath(e) {
+		return nil
+	}
+	return err
 }
 
 // noSlashExpr is noSlash for a regular expression, whose meaning a slash in front
@@ -118,6 +133,9 @@ func (c *checker) valueExpression(text, subject string) (expression, error) {
 	parsed, err := c.pricer.Parse(text, false)
 	if err == nil {
 		e.Price, err = c.pricer.Price(parsed, 2)
+	}
+	if err == nil {
+		err = parsed.CheckNesting(`\A`, `\z`)
 	}
 	if err == nil && c.compile {
 		e.Regexp, err = automata.Compile(`\A` + regex.Enclose(text) + `\z`)

@@ -3,6 +3,7 @@ package route_test
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/route"
@@ -33,5 +34,25 @@ func checkValidate(t *testing.T, routes []route.Route[int], opts route.Options, 
 	}
 	if want, _ := errors.AsType[route.RouteErrors](err); got.Error() != want.Error() {
 		t.Fatalf("Validate finds %v, and NewTable %v", got, want)
+	}
+}
+
+// A table puts anchors around an expression, which can take it over the limit of package regexp.
+func TestValidateKnowsTheLimitOnNesting(t *testing.T) {
+	for _, form := range []string{"/%s", "/x|%s", "/.*|%s"} {
+		var faults []string
+		for depth := 995; depth <= 998; depth++ {
+			text := fmt.Sprintf(form, strings.Repeat("(", depth)+"%2f+"+strings.Repeat(")", depth))
+			routes := []route.Route[int]{
+				{Pattern: route.Pattern{Path: text, Type: route.Regex}},
+				{When: route.Conditions{Headers: []route.Condition{{Name: "X-Team", Test: route.Matches, Value: text}}}},
+			}
+			_, err := route.NewTable(routes, nil)
+			checkValidate(t, routes, route.Options{}, err)
+			faults = append(faults, fmt.Sprint(err))
+		}
+		if faults[0] != "<nil>" || !strings.Contains(faults[3], "nests too deeply") {
+			t.Errorf("%s: the depths do not cross the limit: %q", form, faults)
+		}
 	}
 }

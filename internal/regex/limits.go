@@ -76,9 +76,7 @@ func (l Limits) Parse(text string, fold bool) (*Expr, error) {
 	}
 	remedy := "write a regular expression of Go's package regexp"
 	if fault, ok := errors.AsType[*syntax.Error](err); ok {
-		if len(fault.Expr) > mostQuoted {
-			fault.Expr = quoted.Beginning(fault.Expr, mostQuoted) + "..."
-		}
+		shorten(fault)
 		if fault.Code == syntax.ErrInvalidRepeatSize {
 			remedy += ", in which counts ascend, and nested ones multiply to at most 1,000"
 		}
@@ -157,3 +155,10 @@ func raisable(option, format string, args ...any) error {
 const mostQuoted = 128
 
 func quote(s string) string { return quoted.Text(s, mostQuoted) }
+
+// shorten cuts the expression that fault repeats.
+func shorten(fault *syntax.Error) {
+	if len(fault.Expr) > mostQuoted {
+		fault.Expr = quoted.Beginning(fault.Expr, mostQuoted) + "..."
+	}
+}
