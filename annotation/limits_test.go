@@ -47,6 +47,36 @@ func TestSizeLimits(t *testing.T) {
 	assert.Equal(t, annotation.Error{Index: -1, Offset: -1, Code: annotation.CodeLimit, Detail: "262145 bytes of annotations: at most 262144, so remove some"}, *e[0])
 }
 
+// A path counts towards the size of a program once for each action after it.
+func TestALongPathBesideManyActions(t *testing.T) {
+	for _, c := range []struct {
+		letters, pairs int
+		fits           bool
+	}{{127, 61, true}, {22_000, 1, true}, {22_000, 61, false}} {
+		var pairs []string
+		for i := range c.pairs {
+			pairs = append(pairs, fmt.Sprintf(`"k%d": "v"`, i))
+		}
+		plan, err := annotation.Parse(prefixed(map[string]string{
+			"path-prefix-add":   `[{"params": "/` + strings.Repeat("é", c.letters) + `", "order": 3}]`,
+			"path-prefix-strip": `[{"params": 1, "order": 1}]`,
+			"path-prefix-trim":  `[{"params": "/a", "order": 2}]`,
+			"query-add":         `[{"params": {` + strings.Join(pairs, ", ") + `}, "order": 4}]`,
+		}), nil)
+		if c.fits {
+			require.NoError(t, err)
+			_, err = plan.Compile()
+			assert.NoError(t, err)
+			continue
+		}
+		e := list(t, err)
+		require.Len(t, e, 1)
+		assert.Equal(t, annotation.DefaultPrefix+"path-prefix-add", e[0].Key)
+		assert.Equal(t, annotation.CodeLimit, e[0].Code)
+		assert.Equal(t, "a path of 44001 bytes is too long beside the other actions at AfterLocation: write a shorter one, or fewer actions", e[0].Detail)
+	}
+}
+
 func TestActionLimit(t *testing.T) {
 	object := func(n int) string {
 		var b strings.Builder

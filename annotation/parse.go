@@ -133,6 +133,7 @@ func Parse(annotations map[string]string, opts *Options) (*Plan, error) {
 	warnings := p.checkTies()
 	p.checkActionLimit()
 	p.validateActions()
+	p.checkProgramSize()
 	if len(p.errs) > 0 {
 		p.errs.sort()
 		return nil, p.errs

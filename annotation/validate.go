@@ -4,6 +4,8 @@ package annotation
 
 import (
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
@@ -12,8 +14,7 @@ import (
 
 // validateActions records an error for each action that does not compile.
 // rewrite.Validate allocates for every rule, so it gets only those that are not
-// obviously valid. That bypasses its limit on the size of a program, which the
-// few path actions of this grammar cannot reach.
+// obviously valid. That bypasses its limit on the size of a program; see checkProgramSize.
 func (p *parser) validateActions() {
 	opts := p.opts.rewrite()
 	var rules []rewrite.Rule
@@ -42,6 +43,42 @@ func (p *parser) validateActions() {
 		}
 		p.addError(e)
 	}
+}
+
+// maxShortPath is the length up to which the few path actions of this grammar cannot make a program too large.
+const maxShortPath = 256
+
+// checkProgramSize records an error if the actions are valid, but too large together. Only a long path can cause that,
+// because it counts once for each action after it.
+func (p *parser) checkProgramSize() {
+	if len(p.errs) > 0 || !slices.ContainsFunc(p.drafts, func(d draft) bool { return d.pathLength() > maxShortPath }) {
+		return
+	}
+	rules := make([]rewrite.Rule, len(p.drafts))
+	for i := range p.drafts {
+		rules[i] = p.drafts[i].rule
+	}
+	errs, _ := errors.AsType[rewrite.RuleErrors](rewrite.Validate(rules, p.opts.rewrite()))
+	for _, f := range errs {
+		cause := p.drafts[f.Index]
+		for _, d := range p.drafts {
+			if d.rule.Hook == cause.rule.Hook && d.pathLength() > cause.pathLength() {
+				cause = d
+			}
+		}
+		o := cause.rule.Origin
+		detail := fmt.Sprintf("a path of %d bytes is too long beside the other actions at %v: write a shorter one, or fewer actions", cause.pathLength(), cause.rule.Hook)
+		p.addError(&Error{Key: o.Key, Index: o.Index, Offset: o.Offset, Code: CodeLimit, Detail: detail, Err: f.Err})
+	}
+}
+
+// pathLength returns the length of the action's argument if that is a path, and otherwise 0.
+func (d *draft) pathLength() int {
+	switch d.keyword.op {
+	case rewrite.OpSetPath, rewrite.OpAddPathPrefix, rewrite.OpTrimPathPrefix:
+		return len(d.args[0])
+	}
+	return 0
 }
 
 // errorDetail returns the message for an action that does not compile. It is that
