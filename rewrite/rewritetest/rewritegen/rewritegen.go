@@ -6,6 +6,7 @@ package rewritegen
 import (
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/leanovate/gopter"
@@ -53,11 +54,15 @@ type Compiled struct {
 	Rules []rewrite.Rule
 }
 
-// String lists the rules, for the report of a failing property.
+// String lists the rules, for the report of a failing property. It shows each Order that is not 0.
 func (c Compiled) String() string {
 	var b strings.Builder
 	for _, r := range c.Rules {
-		b.WriteString(r.Hook.String() + " " + r.Action.String() + "; ")
+		b.WriteString(r.Hook.String() + " ")
+		if r.Order != 0 {
+			b.WriteString("order " + strconv.Itoa(r.Order) + " ")
+		}
+		b.WriteString(r.Action.String() + "; ")
 	}
 	return strings.TrimSuffix(b.String(), "; ")
 }

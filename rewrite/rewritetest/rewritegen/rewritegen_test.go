@@ -139,3 +139,10 @@ func (w *firstLine) Write(p []byte) (int, error) {
 }
 
 func (w *firstLine) Close() error { return nil }
+
+func TestTheReportOfAProgramShowsItsOrder(t *testing.T) {
+	c := rewritegen.Compiled{Rules: []rewrite.Rule{{Action: rewrite.DropQuery(), Order: 1}, {Action: rewrite.SetQuery("a", "1")}}}
+	if got, want := c.String(), `AfterLocation order 1 DropQuery(); AfterLocation SetQuery("a", "1")`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
