@@ -24,7 +24,7 @@
 //
 // [Picker.PickHash] sends the same key to the same backend, and moves few keys when
 // weights change. With two backends it moves the minimum: going from 90:10 to 80:20
-// moves a tenth of the keys. With more it moves up to 1.5 times the minimum.
+// moves a tenth of the keys. With more it moves up to twice the minimum.
 //
 // Give each route its own [Options].Salt, or the same users will be the first on every
 // canary. To retry a request on another backend, use [Picker.PickExcept].

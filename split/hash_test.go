@@ -168,6 +168,18 @@ func TestPickHashMoves(t *testing.T) {
 	}
 }
 
+func TestPickHashMovesUpToTwiceTheMinimum(t *testing.T) {
+	users := hashes(100_000)
+	n := 0
+	for _, count := range moved(t, backends(90, 5, 5), backends(90, 8, 2), nil, users) {
+		n += count
+	}
+	const minimum = 0.03
+	if factor := float64(n) / float64(len(users)) / minimum; factor < 1.75 || factor > 2 {
+		t.Errorf("%.2f times the minimum moved, want about 1.88", factor)
+	}
+}
+
 // The second backend's share does not grow in either change, but it gains on the first.
 func TestPickHashMovesToRelativelyHeavierBackends(t *testing.T) {
 	users := hashes(20_000)
