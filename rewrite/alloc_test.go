@@ -225,6 +225,23 @@ func TestAllocsOfClean(t *testing.T) {
 	}
 }
 
+func TestResolvingDotsBesideALongSegmentAllocatesNothing(t *testing.T) {
+	if tagged(t, "purego") {
+		t.Skip("purego: each new string is allocated")
+	}
+	const want = "/orders/123e4567-e89b-12d3-a456-426614174000"
+	input, s := rewrite.Input{DotSegments: rewrite.ResolveDotSegments}, new(rewrite.Scratch)
+	var u rewrite.URL
+	got := testing.AllocsPerRun(100, func() {
+		s.Reuse()
+		u = withPath("/./old/%2e%2E" + want)
+		input.Clean(&u, s)
+	})
+	if got != 0 || u.Path != want {
+		t.Errorf("%s with %v allocations, want %s with none", u.Path, got, want)
+	}
+}
+
 // wantAllocs fails unless each iteration of the loop makes exactly want allocations.
 func wantAllocs(t *testing.T, what string, want int, f cost.Setup) {
 	t.Helper()

@@ -186,7 +186,10 @@ func resolveDots(b []byte) []byte {
 		for end < len(b) && b[end] != '/' {
 			end++
 		}
-		dot := escape.DotSegment(string(b[start+1 : end]))
+		dot := escape.NoDot
+		if segment := b[start+1 : end]; len(segment) <= len("%2e%2e") { // converting a long one would allocate
+			dot = escape.DotSegment(string(segment))
+		}
 		if dot == escape.TwoDot {
 			for n := len(out); n > 0; {
 				n--
