@@ -3,6 +3,8 @@ package main
 // This file has package site follow the redirects.
 
 import (
+	"cmp"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -34,13 +36,14 @@ func entriesOf(routes []route.Route[redirect]) []ingress.Entry {
 	own := map[string]bool{"": true}
 	for _, r := range routes {
 		own[strings.ToLower(r.Value.from.Host)] = true
+		own[originOf(r.Value.from)] = true
 	}
 	entries := make([]ingress.Entry, len(routes))
 	for i, r := range routes {
 		e := &entries[i]
 		e.Source, e.Pattern, e.When = ingress.Source{Kind: "Row", Rule: i}, r.Pattern, r.When
 		to := r.Value.to
-		if to == nil || !own[strings.ToLower(to.Host)] {
+		if to == nil || !own[strings.ToLower(to.Host)] && !own[originOf(to)] {
 			e.Response = &ingress.Response{Status: r.Value.status}
 			continue
 		}
@@ -51,4 +54,11 @@ func entriesOf(routes []route.Route[redirect]) []ingress.Entry {
 		e.Redirect = &ingress.Redirect{Status: r.Value.status, Location: location}
 	}
 	return entries
+}
+
+var defaultPorts = map[string]string{"http": "80", "https": "443"}
+
+// originOf returns the host and port of u in one spelling.
+func originOf(u *url.URL) string {
+	return strings.ToLower(strings.TrimSuffix(u.Hostname(), ".")) + ":" + cmp.Or(u.Port(), defaultPorts[u.Scheme])
 }

@@ -92,6 +92,33 @@ func TestFaultyRows(t *testing.T) {
 	}
 }
 
+func TestALoopBetweenTwoSpellingsOfAHost(t *testing.T) {
+	for _, row := range []string{
+		"https://xn--bcher-kva.example/a,https://bücher.example/a",
+		"http://BÜCHER.example/a,https://xn--bcher-kva.example/a",
+		"https://a.example/a,https://a.example:443/a",
+		"https://a.example./a,https://a.example/a",
+	} {
+		_, err := build(read([]byte(row)))
+		assert.ErrorContains(t, err, "line 1: the redirects from here never end", row)
+	}
+}
+
+func TestANewHostIsSentInPunycode(t *testing.T) {
+	for to, want := range map[string]string{
+		"https://München.example/é":       "https://xn--mnchen-3ya.example/%C3%A9",
+		"https://münchen.example.:8443/b": "https://xn--mnchen-3ya.example.:8443/b",
+		"https://Shop.example/b":          "https://Shop.example/b",
+		"https://mün_chen.example/b":      "https://m%C3%BCn_chen.example/b", // which cannot be converted
+	} {
+		table, err := build(read([]byte("/a," + to)))
+		require.NoError(t, err)
+		w := httptest.NewRecorder()
+		handler(table)(w, httptest.NewRequest("GET", "/a", nil))
+		assert.Equal(t, want, w.Header().Get("Location"))
+	}
+}
+
 func TestAddressesWithPunctuation(t *testing.T) {
 	for _, address := range []string{"/c++", "/a[1]", "/users/[0-9]+", "/api/v[12]", "/old.html$", "/css/:hover", "/css/*", "/js/function*", "/*/a", "/a/*.*", "/get([scope])"} {
 		table, err := build(read([]byte(address + ",/new")))

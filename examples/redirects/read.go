@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/readdress/readdress/examples/redirects/internal/sheet"
 	"github.com/readdress/readdress/route"
@@ -167,5 +168,16 @@ func parse(address string) (*url.URL, error) {
 	if !isPath && !isURL {
 		return nil, fmt.Errorf("%q is not an address: %s", address, remedy)
 	}
+	u.Host = inPunycode(u)
 	return u, nil
+}
+
+// inPunycode returns the host and port of u as clients send them, where package url would write m%C3%BCnchen.
+// A host that a table cannot convert stays as it is.
+func inPunycode(u *url.URL) string {
+	name := strings.TrimSuffix(u.Hostname(), ".")
+	if !strings.ContainsFunc(name, func(r rune) bool { return r > unicode.MaxASCII }) {
+		return u.Host
+	}
+	return strings.Replace(u.Host, name, route.Pattern{Host: name}.Canonical().Host, 1)
 }
