@@ -175,3 +175,14 @@ func TestPrefixesAgainstTheBytesOfKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyATemplateSendsABareName(t *testing.T) {
+	for want, action := range map[string]rewrite.Action{
+		"wsdl=": rewrite.SetQuery("wsdl", ""),
+		"wsdl":  rewrite.RewriteURL("/service", "/service?wsdl"),
+	} {
+		if got := requestTo(t, program(action), "/service").upstream.RawQuery; got != want {
+			t.Errorf("%v sends %q, want %q", action, got, want)
+		}
+	}
+}

@@ -136,6 +136,15 @@ func TestRedirectToItselfEndsTheSearch(t *testing.T) {
 	}
 }
 
+func TestNoRuleRemovesTheFinalDotOfAHost(t *testing.T) {
+	l := compile(t, rules{{Path: `^/.*`, Headers: map[string]string{"Host": `\.$`}, To: "https://shop.example$0"}}, nil)
+	for host, want := range map[string]string{"shop.example.": "", "other.example.": "https://shop.example/a"} {
+		answer, err := l.FindRequest(request(t, "https://"+host+"/a"), headers{"Host": host})
+		require.NoError(t, err)
+		assert.Equal(t, want, answer.Location, host)
+	}
+}
+
 func TestRefusals(t *testing.T) {
 	long := "/" + strings.Repeat("a", 50_000)
 	small := rewrite.Options{Regexp: rewrite.RegexpLimits{Budget: 1000}}
