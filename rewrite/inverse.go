@@ -18,10 +18,10 @@ import (
 // nothing.
 //
 // Its response-header methods return the new value and whether it changed. Only
-// a changed value allocates, once, unless a path template, a query of more than 32
-// pairs or the build tag purego is involved. For a value with a control byte, which
-// could split the response or disguise a "//", they return "" and true, and the
-// caller must remove the header.
+// a changed value allocates, once, unless a path template, a host in Unicode, a query
+// of more than 32 pairs or the build tag purego is involved. For a value with a control
+// byte, which could split the response or disguise a "//", they return "" and true, and
+// the caller must remove the header.
 type Inverse struct {
 	client    endpoint
 	upstream  endpoint
@@ -81,8 +81,11 @@ type endpoint struct {
 //
 // A parameter of either host must have the same value as in the request, so the URL of another
 // tenant is unchanged. Where parameters share a segment, the earlier ones take as little as
-// they can, or else as much, if only that gives a result. The request's own path always maps to
-// the one that the client sent. Other paths are unchanged after RewritePathTemplate. After a
+// they can, or else as much, if only that gives a result. The path that the backend got maps to
+// the one that the client sent, unless the rule has dropped a part of that. After
+// RewriteURL("shop.example/", "/index.html"), which matches every path, it becomes "/".
+//
+// A path that does not fit the second template is unchanged after RewritePathTemplate. After a
 // RewriteURL that sets no host, a URL that matches neither template is mapped as if the rule had
 // not run.
 //
@@ -198,6 +201,7 @@ func (v Inverse) Prefix() string {
 //
 //   - "https://host/path" and "//host/path" are mapped if the host is the
 //     backend's or an alias, ignoring case, a trailing dot and default ports.
+//     A name in Unicode equals its Punycode.
 //     They get the client's host, and the backend's scheme becomes the
 //     client's. A different scheme, as in an upgrade to https, is kept unless
 //     it would need a port other than the client's. URLs with other hosts or
@@ -210,6 +214,7 @@ func (v Inverse) Prefix() string {
 //     replaced with the original one. The fragment is kept, and so is the query
 //     unless [RewriteURL] has moved its values. See [NewInverse] for templates, and
 //     for a mapped URL that the rules would lead elsewhere.
+//   - A byte that no request has raw, such as a space or one of "é", equals its escape.
 //   - The prefix consists of whole segments. After AddPathPrefix("/site"),
 //     "/site;jsessionid=1" is unchanged, because no URL of a client leads there.
 //   - Relative references, "?query", "#fragment", "" and URLs of other schemes

@@ -3,6 +3,8 @@ package rewrite
 // Mapping back Set-Cookie.
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
@@ -16,7 +18,9 @@ import (
 //     prefix instead. "/" and other parents of the inserted prefix become the
 //     original prefix without a trailing slash. A value that does not start
 //     with a slash is unchanged. After a path template, a Path is mapped only if
-//     it matches the template, with or without a final slash.
+//     it matches the template, with or without a final slash. After a RewriteURL
+//     that sets no host, one that matches neither template is mapped too if it
+//     is under the inserted prefix.
 //   - A Domain that names the backend or an alias, ignoring the port, case and
 //     a leading dot, becomes the client's host name. Parent domains are
 //     unchanged.
@@ -168,6 +172,55 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 	return to, !to.equal(path)
 }
 
+// mapCookiePath maps a cookie's Path after templates. Clients keep one cookie for each Path, so the
+// prefixes have to come back exactly as they do for a request that no template has matched.
+func (v *templateInverse) mapCookiePath(path string) (string, bool) {
+	strict := v.forCookies(false) // or the path would pass unchanged before it is tried with a slash
+	mapped, ok := strict.mapFolder(path)
+	if !ok && slices.ContainsFunc(*v, func(c pathChange) bool { return c.lenient }) {
+		lenient := v.forCookies(true)
+		mapped, ok = lenient.mapFolder(path)
+	}
+	return mapped, ok && !strings.ContainsAny(mapped, ";,")
+}
+
+// forCookies returns v without the extra slashes that this request had after a prefix, and
+// without leniency unless keepsLeniency is set.
+func (v *templateInverse) forCookies(keepsLeniency bool) templateInverse {
+	changes := slices.Clone(*v)
+	for i := range changes {
+		c := &changes[i]
+		c.lenient = c.lenient && keepsLeniency
+		if strings.HasSuffix(c.removed, "/") {
+			c.removed, c.before, c.after = strings.TrimRight(c.removed, "/"), "", ""
+		}
+	}
+	return changes
+}
+
+// mapFolder maps a path that also stands for those below it. It therefore matches a template that continues
+// with a slash and a remainder, and the root becomes a prefix without its final slash.
+func (v *templateInverse) mapFolder(path string) (string, bool) {
+	mapped, ok := v.mapPath(path)
+	if path != "/" && strings.HasSuffix(path, "/") {
+		return mapped, ok
+	}
+	below, fitsBelow := mapped, ok
+	if path != "/" && (!ok || strings.HasSuffix(mapped, "/")) {
+		below, fitsBelow = v.mapPath(path + "/")
+	}
+	if ok && (!fitsBelow || below != mapped) { // the template itself has written the final slash
+		return mapped, true
+	}
+	return cmp.Or(strings.TrimSuffix(below, "/"), "/"), fitsBelow
+}
+
+// mapPath is mapTarget for a path that has no query on either side.
+func (v *templateInverse) mapPath(path string) (string, bool) {
+	path, query, ok := v.mapTarget(path, "")
+	return path, ok && query == ""
+}
+
 // cookieDomain maps a cookie's Domain and reports whether it changed.
 func (v *Inverse) cookieDomain(domain string) (to string, ok bool) {
 	if domain == "" {
@@ -181,15 +234,15 @@ func (v *Inverse) cookieDomain(domain string) (to string, ok bool) {
 	domain = strings.TrimPrefix(domain, ".")
 	client, _ := hostname.Split(v.client.host)
 	client = strings.TrimSuffix(client, ".") // clients reject a Domain with a final dot
-	if v.omits(MapCookieDomain) || sameName(domain, client) || !hostname.Check(v.client.host) {
+	if v.omits(MapCookieDomain) || sameServer(domain, client) || !hostname.Check(v.client.host) {
 		return "", false
 	}
 	name, _ := hostname.Split(v.upstream.host)
-	if sameName(domain, name) {
+	if sameServer(domain, name) {
 		return client, true
 	}
 	for _, alias := range v.aliases {
-		if name, _ := hostname.Split(alias); sameName(domain, name) {
+		if name, _ := hostname.Split(alias); sameServer(domain, name) {
 			return client, true
 		}
 	}

@@ -3,8 +3,11 @@
 package rewrite_test
 
 import (
+	"cmp"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/readdress/readdress/rewrite"
 )
@@ -56,4 +59,47 @@ func TestCookiePathReachesTheSame(t *testing.T) {
 	if kept < 20 || moved < 40 {
 		t.Errorf("%d Paths stayed and %d moved", kept, moved)
 	}
+}
+
+// Clients keep one cookie for each Path, so a login through a template needs the same one as a logout beside it.
+func TestATemplateDoesNotChangeHowAPrefixComesBack(t *testing.T) {
+	login := rewrite.RewriteURL("/login/{with}", "/auth?with={with}")
+	for _, prefix := range actions(rewrite.TrimPathPrefix("/app"), rewrite.StripPathSegments(1), rewrite.ReplacePathPrefix("/app", "/")) {
+		for _, base := range []string{"", "/store"} {
+			for _, request := range []string{"/app/login/mail", "/app//login/mail"} {
+				_, beside := inverseAfter(request, base, actions(prefix))
+				_, through := inverseAfter(request, base, actions(prefix, login))
+				for _, path := range []string{cmp.Or(base, "/"), base + "/", base + "/cart", base + "/cart/"} {
+					want, _ := beside.SetCookie("a=1; Path=" + path)
+					got, _ := through.SetCookie("a=1; Path=" + path)
+					assert.Equal(t, want, got, "%v, %s in front of %s, Path=%s", prefix, base, request, path)
+				}
+			}
+		}
+	}
+}
+
+func TestTheRootOfACookieAfterATemplate(t *testing.T) {
+	trim := rewrite.TrimPathPrefix("/app")
+	for _, c := range []struct {
+		actions []rewrite.Action
+		want    string
+	}{
+		{actions(trim, rewrite.RewriteURL("/login/{with}", "/auth?with={with}")), "/app"},
+		{actions(rewrite.RewriteURL("/app/login/{with}", "/app/auth?with={with}"), trim), "/app"},
+		{actions(trim, rewrite.RewritePathTemplate("/{rest...}", "/{rest}?seen=1")), "/app"},
+		{actions(rewrite.RewriteURL("shop.example/app/{rest...}", "/{rest}")), "/app"},
+		{actions(trim, rewrite.RewritePathTemplate("/login/{with}", "/auth/{with}")), "/"},
+		{actions(trim, rewrite.RewriteURL("/login/{with}", "auth.internal/auth/{with}")), "/"},
+	} {
+		_, v := inverseAfter("/app/login/mail", "", c.actions)
+		got, _ := v.SetCookie("a=1; Path=/")
+		assert.Equal(t, "a=1; Path="+c.want, got, "%v", c.actions)
+	}
+}
+
+func TestACookieKeepsTheFinalSlashOfATemplate(t *testing.T) {
+	_, v := inverseAfter("/docs/7/", "", actions(rewrite.RewritePathTemplate("/docs/{id}/{$}", "/d/{id}")))
+	got, _ := v.SetCookie("a=1; Path=/d/7")
+	assert.Equal(t, "a=1; Path=/docs/7/", got)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/hostname"
 )
 
 // Refresh maps back the URL in a Refresh header, such as "5;
@@ -170,6 +171,7 @@ func (v Inverse) Destination(value string) (string, bool) {
 		return "", false
 	}
 	forward := Inverse{client: v.upstream, upstream: v.client, derived: true, templates: v.templates.reversed()}
+	forward.client.host = hostname.Punycode(v.upstream.host)
 	to, ok := forward.mapURL(value)
 	switch {
 	case !ok, hasDisputedParent(to[pieceRest]): // a template can turn /v..;/a into /..;/a

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -90,19 +91,32 @@ func (k knownRewrite) location(value string) string {
 		return k.client.Scheme + "://" + k.client.Host + path + tail
 	}
 	if scheme != "" {
-		isClientsURL := oneSpelling(cmp.Or(path, "/")) == oneSpelling(k.client.Path) && m[7] == k.client.RawQuery
+		isClientsURL := oneSpelling(cmp.Or(path, "/")) == oneSpelling(k.client.Path) && oneSpelling(m[7]) == oneSpelling(k.client.RawQuery)
 		switch {
 		case k.client.Scheme == "":
 		case isClientsURL && asciiLower(scheme) == "https" && k.upstream.Scheme == "https" && k.client.Scheme == "http":
 			scheme = "https" // or the client would be sent where it has just been
 		case k.upstream.Scheme == "" || asciiLower(scheme) == k.upstream.Scheme:
 			scheme = k.client.Scheme
-		case asciiLower(scheme) != k.client.Scheme && hostAndPort.FindStringSubmatch(k.client.Host)[3] != "":
+		case asciiLower(scheme) != k.client.Scheme && !k.clientUsesDefaultPort():
 			return value
 		}
-		scheme += ":"
+		return scheme + "://" + k.clientHostFor(scheme) + path + tail
 	}
-	return scheme + "//" + k.client.Host + path + tail
+	return "//" + k.client.Host + path + tail
+}
+
+func (k knownRewrite) clientUsesDefaultPort() bool {
+	_, port := splitReferenceHost(k.client.Scheme, k.client.Host)
+	return port == defaultPorts[k.client.Scheme]
+}
+
+// clientHostFor returns the client's host, without a default port that is not that of scheme.
+func (k knownRewrite) clientHostFor(scheme string) string {
+	if asciiLower(scheme) != k.client.Scheme && k.clientUsesDefaultPort() {
+		return hostAndPort.FindStringSubmatch(k.client.Host)[1]
+	}
+	return k.client.Host
 }
 
 // onlyOwnPathArrives reports whether the rules lead a client to the upstream's own path if it asks
@@ -134,7 +148,15 @@ func (k knownRewrite) isUpstream(scheme, authority string) bool {
 		scheme = k.upstream.Scheme
 	}
 	name, port := splitReferenceHost(scheme, authority)
-	for _, known := range append([]string{k.upstream.Host}, k.aliases...) {
+	hosts := append([]string{k.upstream.Host}, k.aliases...)
+	asked, _ := splitReferenceHost("", k.client.Host)
+	for _, host := range slices.Clone(hosts) {
+		hostName, hostPort := splitReferenceHost("", host)
+		if hostName == asked && k.clientUsesDefaultPort() && (hostPort == "80" || hostPort == "443") {
+			hosts = append(hosts, hostAndPort.FindStringSubmatch(host)[1])
+		}
+	}
+	for _, known := range hosts {
 		knownName, knownPort := splitReferenceHost(k.upstream.Scheme, known)
 		standard := port == defaultPorts[asciiLower(scheme)] && knownPort == defaultPorts[asciiLower(k.upstream.Scheme)]
 		if name != "" && name == knownName && (port == knownPort || standard) {
@@ -150,7 +172,7 @@ var defaultPorts = map[string]string{"http": "80", "https": "443"}
 // is the scheme's if there is none.
 func splitReferenceHost(scheme, authority string) (name, port string) {
 	m := hostAndPort.FindStringSubmatch(authority)
-	name, port = asciiLower(strings.TrimSuffix(m[1], ".")), m[3]
+	name, port = asciiLower(strings.TrimSuffix(hostname.Punycode(m[1]), ".")), m[3]
 	if port == "" {
 		port = defaultPorts[asciiLower(scheme)]
 	}
@@ -197,10 +219,18 @@ func cutReference(path, prefix string) (rest string, below bool) {
 	return rest, true
 }
 
-// oneSpelling returns a segment with letters for escaped unreserved octets and
-// other escapes in upper case.
+// oneSpelling returns a segment with letters for escaped unreserved octets, escapes
+// for the bytes that no request has raw, and all escapes in upper case.
 func oneSpelling(segment string) string {
-	return escapedByte.ReplaceAllStringFunc(segment, func(e string) string {
+	var arriving string
+	for _, c := range []byte(segment) {
+		text := string([]byte{c})
+		if c <= ' ' || c >= 0x7F || strings.Contains("\"<>^`{|}", text) {
+			text = url.PathEscape(text)
+		}
+		arriving += text
+	}
+	return escapedByte.ReplaceAllStringFunc(arriving, func(e string) string {
 		for c := range 128 {
 			unreserved := strings.ContainsRune("-._~", rune(c)) || '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z'
 			if unreserved && strings.EqualFold(e, "%"+string("0123456789ABCDEF"[c>>4])+string("0123456789ABCDEF"[c&15])) {

@@ -74,7 +74,7 @@ func roundTrip(t *testing.T, p *rewrite.Program, rules []rewrite.Rule, k knownRe
 			if scheme == "" || loops {
 				scheme = k.upstream.Scheme
 			}
-			want = scheme + "://" + k.client.Host + want
+			want = scheme + "://" + k.clientHostFor(scheme) + want
 		} else {
 			want = "//" + k.client.Host + want
 		}
@@ -146,7 +146,7 @@ func locations(r *rand.Rand, k knownRewrite) string {
 		start += pick(k.upstream.Host, k.upstream.Host, strings.ToUpper(k.upstream.Host), k.client.Host, "alias.example:81", "x.com", "[::1]", "[0::1]:443", "evil.example", "") +
 			pick("", "", ":", ":80", ":443", "@evil.example", ".", ".evil.example", "é", `\`)
 	}
-	path := pick(is, is, is+"/", "", "/", "/a", strings.Replace(is, "a", "%61", 1), k.upstream.Path, k.client.Path, is+"x") +
+	path := pick(is, is, is+"/", "", "/", "/a", strings.Replace(is, "a", "%61", 1), strings.NewReplacer("%20", " ", "%C3%A9", "é").Replace(is), k.upstream.Path, k.client.Path, is+"x") +
 		pick("", "/", "/y", "/a/b", "//y", `/\y`, `\y`, "/..", "/../z", "/y/../../z", "/y/%2e%2E/z", `/y\..\..\z`, "/%2F", "/.", "/./..", "/é", "/a b", "%2fy", ";a", "\x00", "\r\n")
 	return start + path + pick("", "", "?", "?a=/b", "#", "#/c?", "?//x#y")
 }
@@ -227,6 +227,8 @@ func FuzzInverse(f *testing.F) {
 		{"an attribute of the client's choice", nil, rewrite.OpStripPathSegments, "1", "", "x.com", "/a;Domain=evil/x", "/"},
 		{"the authority as the upstream spells it", nil, rewrite.OpSetHost, "up.internal:80", "", "x.com", "/x", "HTTP://UP.internal./y"},
 		{"an authority that goes on", nil, rewrite.OpSetHost, "up.internal", "", "x.com", "/x", "http://up.internal:80@evil.example/"},
+		{"the authority in Unicode", nil, rewrite.OpSetHost, "xn--bcher-kva.example", "", "x.com", "/x", "//Bücher.example/y"},
+		{"a prefix with raw bytes", nil, rewrite.OpAddPathPrefix, "/caf%C3%A9", "", "x.com", "/x", "/café/y"},
 		{"an address", nil, rewrite.OpSetHost, "[::1]", "", "x.com", "/x", "http://[0:0::1]/"},
 		{"dot-segments that lead out", nil, rewrite.OpTrimPathPrefix, "/app", "", "x.com", "/app/x", `/a\..\%2e./b`},
 		{"the host of the path", nil, rewrite.OpHostFromPathPrefix, "", "", "x.com", "/y.org:81/x", "//y.org:81/z"},

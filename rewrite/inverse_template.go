@@ -252,6 +252,21 @@ func (v *templateInverse) asSplice() (all splice, ok bool) {
 
 // mapTarget undoes the changes, and reports false if they cannot have produced path and query.
 func (v *templateInverse) mapTarget(path, query string) (newPath, newQuery string, ok bool) {
+	escaped := asItArrives(path) // in which form the templates have their text
+	newPath, newQuery, ok = v.undo(escaped, query)
+	if !ok || escaped == path {
+		return newPath, newQuery, ok
+	}
+	// Clients compare a cookie's Path byte by byte, so keep the upstream's spelling if that gives the same URL.
+	rawPath, rawQuery, rawFits := v.undo(path, query)
+	if rawFits && asItArrives(rawPath) == newPath && rawQuery == newQuery {
+		newPath = rawPath
+	}
+	return newPath, newQuery, true
+}
+
+// undo is mapTarget for one spelling of a path.
+func (v *templateInverse) undo(path, query string) (newPath, newQuery string, ok bool) {
 	path = cmp.Or(path, "/")
 	if !hasPlainSegments(path) {
 		return "", "", false
@@ -267,12 +282,6 @@ func (v *templateInverse) mapTarget(path, query string) (newPath, newQuery strin
 		}
 	}
 	return path, query, hasPlainSegments(path) // for /{id}.json, the path /...json gives id ".."
-}
-
-// mapPath is mapTarget for a path that has no query on either side.
-func (v *templateInverse) mapPath(path string) (string, bool) {
-	path, query, ok := v.mapTarget(path, "")
-	return path, ok && query == ""
 }
 
 // undo returns a path that c turns into path, or "".
@@ -340,39 +349,4 @@ func (p *pathPattern) fill(value func(group int) string) string {
 func hasPlainSegments(path string) bool {
 	one, two := escape.CountDots(path)
 	return one+two == 0 && !strings.Contains(path, `\`)
-}
-
-// mapCookiePath is like mapPath. A cookie's Path also covers the paths below it,
-// so it matches a template that continues with a slash and a remainder.
-func (v *templateInverse) mapCookiePath(path string) (string, bool) {
-	strict := v.strict() // or the path would pass unchanged before it is tried with a slash
-	mapped, ok := strict.mapPath(path)
-	if !ok && !strings.HasSuffix(path, "/") {
-		mapped, ok = strict.mapPathBelow(path)
-	}
-	if !ok && strict != v {
-		mapped, ok = v.mapPath(path)
-	}
-	if !ok && strict != v && !strings.HasSuffix(path, "/") {
-		mapped, ok = v.mapPathBelow(path)
-	}
-	return mapped, ok && !strings.ContainsAny(mapped, ";,")
-}
-
-// mapPathBelow maps path as the beginning of longer ones.
-func (v *templateInverse) mapPathBelow(path string) (string, bool) {
-	mapped, ok := v.mapPath(path + "/")
-	return cmp.Or(strings.TrimSuffix(mapped, "/"), "/"), ok
-}
-
-// strict returns v without leniency, or v itself if it has none.
-func (v *templateInverse) strict() *templateInverse {
-	if !slices.ContainsFunc(*v, func(c pathChange) bool { return c.lenient }) {
-		return v
-	}
-	changes := slices.Clone(*v)
-	for i := range changes {
-		changes[i].lenient = false
-	}
-	return &changes
 }

@@ -166,3 +166,10 @@ func TestBothTemplateActionsMapACookieForAFolder(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOwnPathLosesWhatARuleHasDropped(t *testing.T) {
+	sent, v := inverseAfter("/cart", "", actions(rewrite.RewriteURL("shop.example/", "/index.html")))
+	if got, _ := v.Location(sent); sent != "/index.html" || got != "/" {
+		t.Errorf("%s became %s, want /", sent, got)
+	}
+}

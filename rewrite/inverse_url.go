@@ -4,7 +4,6 @@ package rewrite
 
 import (
 	"cmp"
-	"net/netip"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
@@ -78,11 +77,11 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 	}
 	to[pieceRest], to[pieceTail] = ref.path, ref.tail
 	if ref.absolute {
-		to[pieceScheme], to[pieceHost], ok = v.mapOrigin(ref)
+		to[pieceScheme], ok = v.mapScheme(ref)
 		if !ok || !v.isUpstream(ref) || !hostname.Check(v.client.host) {
 			return to, false
 		}
-		to[pieceSlashes] = "//"
+		to[pieceSlashes], to[pieceHost] = "//", v.client.hostFor(to[pieceScheme])
 		if to[pieceScheme] != "" {
 			to[pieceSlashes] = "://"
 		}
@@ -105,7 +104,7 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		to[piecePrefix], to[pieceRest], to[pieceTail] = "", ref.path, ref.tail
 	}
 	if equalLower(ref.scheme, "https") && equalLower(to[pieceScheme], "http") && v.wasAsked(&to) {
-		to[pieceScheme] = ref.scheme
+		to[pieceScheme], to[pieceHost] = ref.scheme, v.client.hostFor(ref.scheme)
 	}
 	return v.disambiguate(to)
 }
@@ -117,7 +116,7 @@ func (v *Inverse) wasAsked(u *urlPieces) bool {
 		path[0] = "/"
 	}
 	query, _, _ := strings.Cut(u[pieceTail], "#")
-	return path.equal(v.path) && strings.TrimPrefix(query, "?") == v.query
+	return path.equalInAnySpelling(v.path) && splitText{strings.TrimPrefix(query, "?")}.equalInAnySpelling(v.query)
 }
 
 // disambiguate adds the client's scheme and host to a path that would otherwise
@@ -147,44 +146,71 @@ func looksLikeHost(a, b string) bool {
 	return b != "" && (b[0] == '/' || b[0] == '\\')
 }
 
-// mapOrigin returns the scheme and host of a mapped URL. It reports false if the client's
+// mapScheme returns the scheme of a mapped URL. It reports false if the client's
 // port is not known to serve that scheme.
-func (v *Inverse) mapOrigin(ref reference) (scheme, host string, ok bool) {
+func (v *Inverse) mapScheme(ref reference) (scheme string, ok bool) {
 	client := &v.client
-	name, port := hostname.Split(client.host)
 	isOfUpstream := v.upstream.scheme == "" || equalFoldASCII(ref.scheme, v.upstream.scheme)
 	isForClient := v.exchange.InProcess && !v.exchange.SecureBackend
 	keepsHTTPS := isForClient && equalLower(ref.scheme, "https") && !equalLower(client.scheme, "https")
 	switch {
 	case ref.scheme == "" || client.scheme == "":
-		return ref.scheme, client.host, true
-	case keepsHTTPS && port == "80":
-		return ref.scheme, name, true
+		return ref.scheme, true
 	case keepsHTTPS: // behind a balancer that ends TLS, the client's own port is the one for https
+		_, port := hostname.Split(client.host)
 		_, wanted := hostname.Split(ref.authority)
-		return ref.scheme, client.host, isOfUpstream || port == "" || port == cmp.Or(wanted, "443")
+		return ref.scheme, isOfUpstream || client.usesDefaultPort() || port == cmp.Or(wanted, "443")
 	case isOfUpstream:
-		return client.scheme, client.host, isHTTP(client.scheme)
+		return client.scheme, isHTTP(client.scheme)
 	}
-	return ref.scheme, client.host, port == "" || equalFoldASCII(ref.scheme, client.scheme)
+	return ref.scheme, client.usesDefaultPort() || equalFoldASCII(ref.scheme, client.scheme)
+}
+
+// usesDefaultPort reports whether the host of e has no port, or that of its scheme.
+func (e *endpoint) usesDefaultPort() bool {
+	_, port := hostname.Split(e.host)
+	return port == "" || port == hostname.DefaultPort(e.scheme)
+}
+
+// hostFor returns the host of e for a URL with the given scheme. A default port does not serve the other scheme.
+func (e *endpoint) hostFor(scheme string) string {
+	if scheme == "" || equalFoldASCII(scheme, e.scheme) || !e.usesDefaultPort() {
+		return e.host
+	}
+	name, _ := hostname.Split(e.host)
+	return name
 }
 
 // isUpstream reports whether ref points to the upstream's host or to an alias.
 func (v *Inverse) isUpstream(ref reference) bool {
+	if v.pointsTo(ref, v.upstream.host) || v.hasUpstreamsPort(ref) {
+		return true
+	}
+	for _, alias := range v.aliases {
+		if v.pointsTo(ref, alias) {
+			return true
+		}
+	}
+	return false
+}
+
+// pointsTo reports whether ref has the given host[:port] of the upstream.
+func (v *Inverse) pointsTo(ref reference, host string) bool {
 	own := v.upstream.scheme
 	if v.exchange.InProcess {
 		own = cmp.Or(own, v.client.scheme)
 	}
 	scheme := cmp.Or(ref.scheme, own)
-	if sameAuthority(ref.authority, scheme, v.upstream.host, own) || v.hasUpstreamsPort(ref) {
+	if sameAuthority(ref.authority, scheme, host, own) {
 		return true
 	}
-	for _, alias := range v.aliases {
-		if sameAuthority(ref.authority, scheme, alias, own) {
-			return true
-		}
+	// The upstream may have got the client's Host, whose port can be the default of another scheme than its own.
+	name, port := hostname.Split(host)
+	if port != "80" && port != "443" {
+		return false
 	}
-	return false
+	asked, _ := hostname.Split(v.client.host)
+	return v.client.usesDefaultPort() && sameName(name, asked) && sameAuthority(ref.authority, scheme, name, own)
 }
 
 // hasUpstreamsPort reports whether ref joins a host name of the request to the scheme and port on
@@ -196,55 +222,7 @@ func (v *Inverse) hasUpstreamsPort(ref reference) bool {
 	name, port := hostname.Split(ref.authority)
 	asked, _ := hostname.Split(v.client.host)
 	sent, _ := hostname.Split(v.upstream.host)
-	return port == v.exchange.UpstreamPort && (sameName(name, asked) || sameName(name, sent))
-}
-
-// sameAuthority reports whether a and b have the same host and port. Two ports
-// also count as equal if each is absent or the default of its scheme.
-func sameAuthority(a, aScheme, b, bScheme string) bool {
-	aName, aPort := hostname.Split(a)
-	bName, bPort := hostname.Split(b)
-	aDefault, bDefault := hostname.DefaultPort(aScheme), hostname.DefaultPort(bScheme)
-	if aPort == "" {
-		aName, aPort = strings.TrimSuffix(aName, ":"), aDefault
-	}
-	if bPort == "" {
-		bPort = bDefault
-	}
-	return (aPort == bPort || aPort == aDefault && bPort == bDefault) && sameName(aName, bName)
-}
-
-// sameName reports whether a and b are the same host name or IP address. An
-// empty name matches nothing.
-func sameName(a, b string) bool {
-	a, b = strings.TrimSuffix(a, "."), strings.TrimSuffix(b, ".")
-	switch {
-	case a == "" || b == "":
-		return false
-	case equalFoldASCII(a, b):
-		return true
-	case a[0] != '[' || b[0] != '[' || !hostname.Check(a) || !hostname.Check(b):
-		return false
-	}
-	aAddr, err := netip.ParseAddr(a[1 : len(a)-1])
-	if err != nil {
-		return false
-	}
-	bAddr, err := netip.ParseAddr(b[1 : len(b)-1])
-	return err == nil && aAddr == bAddr
-}
-
-// equalFoldASCII compares without the case of ASCII letters.
-func equalFoldASCII(a, b string) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for i := range len(a) {
-		if lower(a[i]) != lower(b[i]) {
-			return false
-		}
-	}
-	return true
+	return port == v.exchange.UpstreamPort && (sameServer(name, asked) || sameServer(name, sent))
 }
 
 // movePath replaces the prefix from of path with to, and returns the result in
@@ -262,29 +240,6 @@ func movePath(path, from, to string) (prefix, rest string, ok bool) {
 		rest = "/"
 	}
 	return to, rest, true
-}
-
-// cutSegments reports whether path starts with the whole segments of prefix, and
-// returns their length in path. Unlike escape.CutSegments, it accepts a prefix
-// in any spelling.
-func cutSegments(path, prefix string) (n int, ok bool) {
-	if len(path) >= len(prefix) && path[:len(prefix)] == prefix {
-		n = len(prefix)
-	} else {
-		for i := 0; i < len(prefix); {
-			if n == len(path) {
-				return 0, false
-			}
-			a, aWidth := escape.OctetAt(path, n)
-			b, bWidth := escape.OctetAt(prefix, i)
-			if a != b || aWidth != bWidth && !escape.IsUnreserved(a) {
-				return 0, false
-			}
-			n += aWidth
-			i += bWidth
-		}
-	}
-	return n, n == len(path) || path[n] == '/'
 }
 
 // escapesRoot reports whether ".." segments lead above the start of path, which

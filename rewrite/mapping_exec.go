@@ -131,7 +131,7 @@ func (m *Mappings) cookieDomain(domain string) (to string, ok bool) {
 	for i := range list {
 		c := &list[i]
 		if c.re == nil {
-			if sameName(strings.TrimPrefix(domain, "."), c.from.host) {
+			if sameServer(strings.TrimPrefix(domain, "."), c.from.host) {
 				return c.to.host, true
 			}
 		} else if to, ok = c.expand(domain); ok {

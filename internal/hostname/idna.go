@@ -21,6 +21,19 @@ var profile = idna.New(
 
 const aPrefix = "xn--"
 
+// Punycode returns what Parse makes of a host[:port] that is written in Unicode. It returns any other
+// text as it is, and does not allocate if that is ASCII.
+func Punycode(s string) string {
+	if isASCII(s) {
+		return s
+	}
+	converted, err := Parse(s)
+	if err != nil {
+		return s
+	}
+	return converted
+}
+
 // mapName maps a name without its final dot to lower-case ASCII.
 func mapName(name string) (string, *Error) {
 	for start, label := range labels(name) {

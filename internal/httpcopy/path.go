@@ -30,6 +30,16 @@ func EscapedPath(u *url.URL, target string) string {
 	return u.EscapedPath()
 }
 
+// SentPath is EscapedPath with the escapes that SetPath would add. url.Parse leaves a space or
+// an é in RawPath.
+func SentPath(u *url.URL) string {
+	path := EscapedPath(u, "")
+	if commonClasses(path)&rawPathByte == 0 {
+		return escapeIllegal(path)
+	}
+	return path
+}
+
 // commonClasses returns the classes that all bytes of s have.
 func commonClasses(s string) uint8 {
 	classes := ^uint8(0)

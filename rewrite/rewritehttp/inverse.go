@@ -95,7 +95,8 @@ func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rew
 		x.UpstreamPort = unusualPort(r.URL.Host)
 	}
 	if isMounted && isOfNewProxy { // which has sent that host in X-Forwarded-Host
-		aliases = append(slices.Clip(aliases), rec.First().Client.Host)
+		asked := rec.First().Client
+		aliases = append(slices.Clip(aliases), asked.Host, withoutDefaultPort(rec.BeforeBalancer(asked)))
 	}
 	return inrewrite.WithExchange(rewrite.NewInverse(publicURL(rec), upstream, rec.Result, aliases...), x)
 }
@@ -103,14 +104,14 @@ func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rew
 // inverseOfHandler returns the inverse for the request of a handler in this process. If that handler is
 // a proxy, only what SetUpstream has recorded is known of its upstream.
 func inverseOfHandler(rec *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
-	upstream := currentURL(r)
+	client, upstream := rec.Client, currentURL(r)
 	// A handler may change the path that it was given, as gin does to redirect to a final slash.
 	isEdited := rec.OwnsURL(r) && !namesUpstream(r) && !strings.HasSuffix(upstream.Path, rec.NewPath)
 	if isEdited || rec.IsOfMount() {
 		upstream.Path = rec.NewPath
 	}
 	if upstream.Scheme == "" && r.TLS == nil && httpcopy.TrustsHTTPS(rec) { // it decides which port is the default
-		upstream.Scheme = "https"
+		upstream.Scheme, client.Host = "https", strings.TrimSuffix(client.Host, ":443")
 	}
 	x := exchangeOf(rec, r, upstream.Path)
 	x.InProcess = true
@@ -121,7 +122,7 @@ func inverseOfHandler(rec *httpcopy.Record, r *http.Request, aliases []string) r
 		aliases, x.UpstreamPort = append(slices.Clip(aliases), to.Address), unusualPort(to.Address)
 		upstream.Scheme = to.Scheme
 	}
-	return inrewrite.WithExchange(rewrite.NewInverse(rec.Client, upstream, rec.Result, aliases...), x)
+	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, rec.Result, aliases...), x)
 }
 
 // inverseOfMount returns the inverse for the writer of a Handler, whose request has gone to an upstream
@@ -169,6 +170,15 @@ func withoutEdits(sent string, m *httpcopy.Mount) string {
 		return sent
 	}
 	return addedLater + joinPaths(to.Base, m.Record.NewPath)
+}
+
+// withoutDefaultPort returns the host of u, with a port only if that is not the default of its scheme.
+func withoutDefaultPort(u rewrite.URL) string {
+	name, port := hostname.Split(u.Host)
+	if port == hostname.DefaultPort(u.Scheme) {
+		return name
+	}
+	return u.Host
 }
 
 // unusualPort returns the port of an address, unless the client's own URLs are likely to have it.

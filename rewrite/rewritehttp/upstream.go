@@ -56,7 +56,7 @@ func sendTo(pr *httputil.ProxyRequest, target *url.URL) (base, path string) {
 		out.RawQuery += target.RawQuery
 	}
 	httpcopy.RefreshQuery(pr.Out)
-	base, path = httpcopy.EscapedPath(target, ""), httpcopy.EscapedPath(out, "")
+	base, path = httpcopy.SentPath(target), httpcopy.EscapedPath(out, "")
 	httpcopy.SetPath(out, joinPaths(base, path))
 	out.Scheme, out.Host = target.Scheme, target.Host
 	noteUpstream(pr, base)

@@ -1,0 +1,73 @@
+package rewritehttp_test
+
+// The responses that docs/proxies.md says are not mapped as a user may expect, and their remedies.
+
+import (
+	"cmp"
+	"net/http"
+	"net/http/httputil"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+// adjusted gives proxy another inverse.
+func adjusted(proxy *httputil.ReverseProxy, inverse func(*http.Request) rewrite.Inverse) *httputil.ReverseProxy {
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse { return inverse(res.Request) })
+	return proxy
+}
+
+func TestACookieForTheBasePathStaysAfterATemplate(t *testing.T) {
+	login := rewrite.RewritePathTemplate("/login/{with}", "/auth/{with}")
+	proxy := newProxy("http://web/store", answering("Set-Cookie", "sid=1; Path=/store"))
+	h := rewritehttp.Handler(rules(login), nil, proxy)
+	assert.Equal(t, "sid=1; Path=/store", headerOf(h, read(t, "GET /login/mail"), "Set-Cookie"))
+	assert.Equal(t, "sid=1; Path=/", headerOf(h, read(t, "GET /logout"), "Set-Cookie"))
+
+	for _, c := range []struct {
+		handler    http.Handler
+		prefix, to string
+	}{
+		{h, "", "/"},
+		{rewritehttp.Mount("/app", h), "/app", "/"},
+		{rewritehttp.Handler(rules(rewrite.TrimPathPrefix("/app"), login), nil, proxy), "/app", "/app"},
+	} {
+		mappings, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapCookiePath, From: "/store", To: c.to}}, nil)
+		require.NoError(t, err)
+		adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r).With(mappings) })
+		for _, path := range []string{"/login/mail", "/logout"} {
+			assert.Equal(t, "sid=1; Path="+cmp.Or(c.prefix, "/"), headerOf(c.handler, read(t, "GET "+c.prefix+path), "Set-Cookie"), path)
+		}
+	}
+}
+
+func TestASharedDomainThatNamesTheTargetIsNarrowed(t *testing.T) {
+	proxy := newProxy("http://nas.example:9091", answering("Set-Cookie", "sid=1; Domain=nas.example"))
+	expect := func(want string) {
+		t.Helper()
+		for _, h := range []http.Handler{proxy, rewritehttp.Mount("/app", proxy)} {
+			r := read(t, "GET /app/login")
+			r.Host = "login.nas.example"
+			assert.Equal(t, want, headerOf(h, r, "Set-Cookie"))
+		}
+	}
+	expect("sid=1; Domain=login.nas.example")
+	adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r).Without(rewrite.MapCookieDomain) })
+	expect("sid=1; Domain=nas.example")
+}
+
+func TestARedirectWithoutTheClientsPortNeedsAnAlias(t *testing.T) {
+	proxy := newProxy("http://web", answering("Location", "http://shop.example/docs/"))
+	location := func() string {
+		r := read(t, "GET /app/docs")
+		r.Host = "shop.example:8080"
+		return headerOf(rewritehttp.Mount("/app", proxy), r, "Location")
+	}
+	assert.Equal(t, "http://shop.example/docs/", location())
+	adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r, "shop.example") })
+	assert.Equal(t, "http://shop.example:8080/app/docs/", location())
+}
