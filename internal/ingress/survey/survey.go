@@ -6,7 +6,7 @@ package survey
 
 import (
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/ingress/document"
+	"github.com/readdress/readdress/internal/document"
 )
 
 // A Record is what a manifests.Set has met while it was reading. It is complete only if the Set

@@ -97,7 +97,7 @@ var importRules = []importRule{
 		fix: "quoting uses the standard library only: pass in what it needs",
 	},
 	{
-		pkg:      "internal/ingress/document",
+		pkg:      "internal/document",
 		module:   []string{"internal/..."},
 		external: []string{"go.yaml.in/yaml/v3"},
 		deny:     effects,

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/ingress/document"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/ingress/document"
+	"github.com/readdress/readdress/internal/document"
 )
 
 // A digester makes the digests for one kustomization.

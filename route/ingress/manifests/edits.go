@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/ingress/document"
 )
 
 // An edit sets one field in the objects of a target.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/ingress/document"
+	"github.com/readdress/readdress/internal/document"
 )
 
 // A target selects the objects to change. An empty field selects all.

@@ -10,7 +10,7 @@ import (
 	"strconv"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/ingress/document"
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
 )
 

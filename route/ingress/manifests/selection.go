@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/ingress/document"
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/ingress/survey"
 )
 

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/ingress/document"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/endpoints"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/ingress/document"
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
 )
 

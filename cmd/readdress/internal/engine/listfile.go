@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/readdress/readdress/internal/ingress/document"
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/yamlread"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )

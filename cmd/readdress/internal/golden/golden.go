@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/ingress/document"
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/yamlread"
 )
 

@@ -5,7 +5,7 @@ package unread
 import (
 	"regexp"
 
-	"github.com/readdress/readdress/internal/ingress/document"
+	"github.com/readdress/readdress/internal/document"
 )
 
 var (

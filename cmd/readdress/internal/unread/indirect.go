@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/ingress/document"
 	"github.com/readdress/readdress/internal/ingress/mention"
 	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress/manifests"
