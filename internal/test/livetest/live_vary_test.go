@@ -2,10 +2,13 @@ package livetest
 
 import (
 	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -24,6 +27,9 @@ func userPages(t *testing.T) *url.URL {
 	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header()["Vary"] = r.URL.Query()["vary"]
 		w.Header().Set("Cache-Control", "max-age=60")
+		if r.URL.Query().Has("hints") {
+			w.WriteHeader(http.StatusEarlyHints)
+		}
 		fmt.Fprint(w, r.Header.Get("Cookie"))
 	}))
 	t.Cleanup(backend.Close)
@@ -37,7 +43,7 @@ func nginxCache(t *testing.T, h http.Handler) *server {
 	return startNginx(t, addr, fmt.Sprintf(`proxy_cache_path %s keys_zone=pages:1m;
 server {
 	listen %s;
-	location / { proxy_pass %s; proxy_cache pages; add_header Cached $upstream_cache_status; }
+	location / { proxy_pass %s; proxy_http_version 1.1; proxy_cache pages; add_header Cached $upstream_cache_status; }
 }
 `, t.TempDir(), addr, origin.URL))
 }
@@ -49,24 +55,32 @@ func refusingBots(t *testing.T, next http.Handler) http.Handler {
 	return redirecthttp.Handler(list, nil, next)
 }
 
-func TestLiveNginxGivesNoUserThePageOfAnother(t *testing.T) {
-	backend := userPages(t)
+func withCORS(t *testing.T, backend *url.URL) *ingresssite.Site {
 	s, problems := ingresssite.New([]ingress.Entry{{
 		Backends: []ingress.Backend{{Upstream: backend.Host, Weight: 1}},
 		CORS:     &ingress.CORS{AllowOrigins: []string{"https://app.example"}},
 	}}, nil)
 	require.Empty(t, problems)
-	redirects := refusingBots(t, rewritehttp.NewProxy(backend))
-	behindSessions := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return s
+}
+
+func behindSessions(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Add("Vary", "Cookie")
-		redirects.ServeHTTP(w, r)
+		next.ServeHTTP(w, r)
 	})
+}
+
+func TestLiveNginxGivesNoUserThePageOfAnother(t *testing.T) {
+	backend := userPages(t)
+	s := withCORS(t, backend)
+	redirects := refusingBots(t, rewritehttp.NewProxy(backend))
 
 	for name, c := range map[string]struct {
 		handler       http.Handler
 		target, again string
 	}{
-		"a middleware's name and a rule's": {behindSessions, "/", "HIT"},
+		"a middleware's name and a rule's": {behindSessions(redirects), "/", "HIT"},
 		"a backend's name and a rule's":    {redirects, "/?vary=Cookie&vary=", "HIT"},
 		"a backend's star and a rule":      {redirects, "/?vary=*", "MISS"},
 		"a backend's name and CORS":        {sitehttp.New(s, nil), "/?vary=Cookie", "HIT"},
@@ -91,4 +105,25 @@ func TestLiveNginxSkipsNoRuleOnAHeader(t *testing.T) {
 	assert.Equal(t, "HIT", res.Header.Get("Cached"))
 	res, _ = cache.get("shop.example", target, fields{"User-Agent": "bot"})
 	assert.Equal(t, http.StatusForbidden, res.StatusCode)
+}
+
+// nginx 1.22 takes a 103 for the final response, and stores the real one as its body.
+func TestLiveNginxGivesNoUserTheHintsOfAnother(t *testing.T) {
+	backend := userPages(t)
+	for name, h := range map[string]http.Handler{
+		"redirects":   refusingBots(t, rewritehttp.NewProxy(backend)),
+		"the gateway": sitehttp.New(withCORS(t, backend), nil),
+	} {
+		cache := nginxCache(t, behindSessions(h))
+		for _, user := range []string{"ann", "bob"} {
+			conn, err := net.DialTimeout("tcp", cache.addr, patience)
+			require.NoError(t, err)
+			defer conn.Close()
+			conn.SetDeadline(time.Now().Add(patience))
+			fmt.Fprintf(conn, "GET /?hints&vary=Accept HTTP/1.0\r\nHost: shop.example\r\nCookie: user=%s\r\n\r\n", user)
+			response, err := io.ReadAll(conn)
+			require.NoError(t, err)
+			assert.Contains(t, string(response), "user="+user, name)
+		}
+	}
 }

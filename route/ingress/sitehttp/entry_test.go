@@ -203,6 +203,10 @@ func TestEntries(t *testing.T) {
 			upstream: message{}, client: message{"Vary": "*"},
 		},
 		{
+			name: "Vary: * among other names", edit: func(*entry) {}, response: ok("", "Vary: Cookie, *"),
+			upstream: message{}, client: message{"Vary": "*"},
+		},
+		{
 			name: "CORS denied", edit: cors, request: get("Origin: https://other.test"),
 			upstream: message{}, client: message{"Access-Control-Allow-Origin": ""},
 		},

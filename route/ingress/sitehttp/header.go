@@ -9,6 +9,7 @@ import (
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/vary"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -66,6 +67,14 @@ func applyOp(h http.Header, op ingress.HeaderOp) {
 		h.Add(op.Name, op.Value)
 	case ingress.RemoveHeader:
 		h[http.CanonicalHeaderKey(op.Name)] = nil // also keeps net/http from adding its own
+	}
+}
+
+// joinVary makes one line of those that middleware, the backend and the route have put into Vary.
+func joinVary(h http.Header) {
+	lines := h["Vary"]
+	if len(lines) > 1 || len(lines) == 1 && strings.Contains(lines[0], "*") {
+		h["Vary"] = vary.Join(lines)
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/readdress/readdress/internal/vary"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -89,9 +88,6 @@ func (w *recorder) WriteHeader(status int) {
 			// Without the route's CORS headers, a script could not see a guard's 401.
 			applyOps(w.Header(), slices.Values(w.call.decision.ResponseHeaders))
 		}
-		if h := w.Header(); len(h["Vary"]) > 1 { // middleware, the backend and the route can each add a line
-			h["Vary"] = vary.Join(h["Vary"])
-		}
 		if w.hsts != "" {
 			w.Header().Set("Strict-Transport-Security", w.hsts)
 		}
@@ -99,6 +95,7 @@ func (w *recorder) WriteHeader(status int) {
 			w.Header().Set("Connection", "close")
 		}
 	}
+	joinVary(w.Header())
 	w.ResponseWriter.WriteHeader(status)
 }
 

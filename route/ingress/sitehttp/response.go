@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
@@ -52,9 +53,23 @@ func (x *exchange) inform(status int, header http.Header) {
 		final := maps.Clone(h)
 		clear(h)
 		copyEndToEnd(h, header)
+		x.varyLikeTheFinalResponse(h, final["Vary"])
 		x.w.WriteHeader(status)
 		clear(h)
 		maps.Copy(h, final)
+	}
+}
+
+// varyLikeTheFinalResponse adds the names of middleware and of the route to the Vary of a 1xx response.
+// nginx 1.22 takes a 103 for the final response, and stores the real one as its body.
+func (x *exchange) varyLikeTheFinalResponse(h http.Header, ofMiddleware []string) {
+	if len(ofMiddleware) > 0 {
+		h["Vary"] = slices.Concat(ofMiddleware, h["Vary"])
+	}
+	for op := range x.target.ResponseHeaders() {
+		if strings.EqualFold(op.Name, "Vary") {
+			applyOp(h, op)
+		}
 	}
 }
 
