@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -149,10 +150,10 @@ func (k knownRewrite) isUpstream(scheme, authority string) bool {
 	}
 	name, port := splitReferenceHost(scheme, authority)
 	hosts := append([]string{k.upstream.Host}, k.aliases...)
-	asked, _ := splitReferenceHost("", k.client.Host)
+	asked, askedPort := splitReferenceHost("", k.client.Host)
 	for _, host := range slices.Clone(hosts) {
 		hostName, hostPort := splitReferenceHost("", host)
-		if hostName == asked && k.clientUsesDefaultPort() && (hostPort == "80" || hostPort == "443") {
+		if (hostName == asked || hostPort == askedPort) && k.clientUsesDefaultPort() && (hostPort == "80" || hostPort == "443") {
 			hosts = append(hosts, hostAndPort.FindStringSubmatch(host)[1])
 		}
 	}
@@ -172,7 +173,11 @@ var defaultPorts = map[string]string{"http": "80", "https": "443"}
 // is the scheme's if there is none.
 func splitReferenceHost(scheme, authority string) (name, port string) {
 	m := hostAndPort.FindStringSubmatch(authority)
-	name, port = asciiLower(strings.TrimSuffix(hostname.Punycode(m[1]), ".")), m[3]
+	name = m[1]
+	if strings.Contains(name, "%") {
+		name = query.Decode(name)
+	}
+	name, port = asciiLower(strings.TrimSuffix(hostname.Punycode(name), ".")), m[3]
 	if port == "" {
 		port = defaultPorts[asciiLower(scheme)]
 	}

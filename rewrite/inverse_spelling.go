@@ -8,6 +8,7 @@ import (
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/query"
 )
 
 // sameAuthority reports whether a and b have the same host and port. Two ports
@@ -27,7 +28,15 @@ func sameAuthority(a, aScheme, b, bScheme string) bool {
 
 // sameServer is sameName for the names in a response or of a backend, which may be written in Unicode.
 func sameServer(a, b string) bool {
-	return sameName(a, b) || sameName(hostname.Punycode(a), hostname.Punycode(b))
+	return sameName(a, b) || sameName(inPunycode(a), inPunycode(b))
+}
+
+// inPunycode converts a name in Unicode, even if package url has escaped that, as in m%C3%BCnchen.example.
+func inPunycode(name string) string {
+	if strings.Contains(name, "%") {
+		name = query.Decode(name)
+	}
+	return hostname.Punycode(name)
 }
 
 // sameName reports whether a and b are the same host name or IP address. An

@@ -48,7 +48,7 @@ func TestUnicodeAndPunycodeNameOneBackend(t *testing.T) {
 	for _, configured := range spellings {
 		asBackend := rewrite.NewInverse(client, rewrite.URL{Scheme: "http", Host: configured + ":81", Path: "/"}, rewrite.Result{})
 		asAlias := rewrite.NewInverse(client, rewrite.URL{Scheme: "http", Host: "web", Path: "/"}, rewrite.Result{}, configured+":81")
-		for _, written := range spellings {
+		for _, written := range append(spellings, "b%C3%BCcher.example") {
 			for _, v := range []rewrite.Inverse{asBackend, asAlias} {
 				location, _ := v.Location("http://" + written + ":81/a")
 				assert.Equal(t, "https://shop.example/a", location, "%s for %s", written, configured)

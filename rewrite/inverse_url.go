@@ -204,13 +204,14 @@ func (v *Inverse) pointsTo(ref reference, host string) bool {
 	if sameAuthority(ref.authority, scheme, host, own) {
 		return true
 	}
-	// The upstream may have got the client's Host, whose port can be the default of another scheme than its own.
+	// The upstream's Host may have kept the client's port, which can be the default of another scheme than its own.
 	name, port := hostname.Split(host)
 	if port != "80" && port != "443" {
 		return false
 	}
-	asked, _ := hostname.Split(v.client.host)
-	return v.client.usesDefaultPort() && sameName(name, asked) && sameAuthority(ref.authority, scheme, name, own)
+	askedName, askedPort := hostname.Split(v.client.host)
+	isFromClient := port == askedPort || sameName(name, askedName) // behind a balancer, the client's host has lost its :80
+	return isFromClient && v.client.usesDefaultPort() && sameAuthority(ref.authority, scheme, name, own)
 }
 
 // hasUpstreamsPort reports whether ref joins a host name of the request to the scheme and port on

@@ -18,7 +18,7 @@ func (m *mapper) fillHost(h mappedHeader, value string, noted httpcopy.NoteKind)
 	if !wasFilled && (m.mount == nil || !mayLackHost(h, value)) {
 		return value, ""
 	}
-	host = m.record.BeforeBalancer(m.record.First().Client).Host
+	host = withoutDefaultPort(m.record.BeforeBalancer(m.record.First().Client))
 	filled, changed := h.method(inrewrite.FillingHost(host), value)
 	if filled == "" || !changed && !wasFilled { // an invalid value is removed later
 		return value, ""

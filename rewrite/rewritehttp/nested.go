@@ -8,8 +8,10 @@ package rewritehttp
 // middleware whose own writer has no Unwrap method. docs/architecture.md follows an example.
 
 import (
+	"bytes"
 	"strings"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
@@ -135,8 +137,14 @@ func (m *mapper) undo(h mappedHeader, value string) string {
 // mount's upstream. No URL of a client leads there, so it is taken for one that a handler has written.
 func (m *mapper) isOutsideBase(value string) bool {
 	to := m.mount.Upstream()
-	needsNoChange := m.restored != "" && strings.Contains(value, m.restored)
+	needsNoChange := m.restored != "" && containsInAnySpelling(value, m.restored)
 	return to != nil && to.HasBase() && !needsNoChange
+}
+
+// containsInAnySpelling reports whether value has a spelling of path. It allocates unless that is the same one.
+func containsInAnySpelling(value, path string) bool {
+	canonical := func(s string) []byte { return escape.AppendNormal(nil, string(escape.AppendPath(nil, s)), true) }
+	return strings.Contains(value, path) || bytes.Contains(canonical(value), canonical(path))
 }
 
 // tellOuter is the third step. It leaves notes on to, the result for a value.

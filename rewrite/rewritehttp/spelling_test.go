@@ -47,12 +47,13 @@ func TestADefaultPortInTheHostChangesNothing(t *testing.T) {
 		u.Host = strings.TrimSuffix(u.Host, map[string]string{"http": ":80", "https": ":443"}[u.Scheme])
 		return u.String()
 	}
-	for _, location := range []string{"http://shop.example/b", "https://shop.example/b", "https://shop.example/a", "http://web/b", "https://web/a"} {
+	for _, location := range []string{"http://shop.example/b", "https://shop.example/b", "https://shop.example/a", "http://web/b", "https://web/a", "https:///b"} {
 		backend := answering("Location", location)
 		for _, target := range []string{"http://web", "https://web"} {
 			handlers := belowApp(target, backend)
 			handlers["a handler in a mount"] = rewritehttp.Mount("/app", backend)
 			handlers["SetHost in a mount"] = rewritehttp.Mount("/app", rewritehttp.Handler(setHost, nil, newProxy(target, backend)))
+			handlers["SetHostname"] = rewritehttp.Handler(rules(rewrite.TrimPathPrefix("/app"), rewrite.SetHostname("web")), nil, newProxy(target, backend))
 			handlers["SetHost around a mount"] = rewritehttp.Handler(setHost, nil, rewritehttp.Mount("/app", newProxy(target, backend)))
 			handlers["a ResponseWriter"] = behindRules(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				mapping := rewritehttp.NewResponseWriter(w, func() rewrite.Inverse { return rewritehttp.Inverse(r) })
@@ -90,6 +91,13 @@ func TestABasePathIsRemovedInAnySpelling(t *testing.T) {
 				assert.Equal(t, "a=1; Path=/app", headerOf(h, read(t, "GET /app/a"), "Set-Cookie"), "%s, %s for %s", name, written, base)
 			}
 		}
+	}
+}
+
+func TestABasePathThatRestoresThePrefixIsNotDoubled(t *testing.T) {
+	for _, cookie := range []string{"a=1; Path=/caf%C3%A9", "a=1; Path=/caf%c3%a9", "a=1; Path=/café"} {
+		h := rewritehttp.Handler(rules(rewrite.TrimPathPrefix("/café")), nil, proxyThrough("http://web/café", answering("Set-Cookie", cookie)))
+		assert.Equal(t, cookie, headerOf(h, read(t, "GET /caf%C3%A9/a"), "Set-Cookie"))
 	}
 }
 
