@@ -24,6 +24,11 @@ type (
 	}
 )
 
+var (
+	ruleOutline    = &yamlread.Outline{Fields: []string{"hook", "order", "action", "origin"}}
+	mappingOutline = &yamlread.Outline{Fields: []string{"kind", "from", "to"}}
+)
+
 // UnmarshalYAML reads the form of [Rule.UnmarshalJSON] with a library such as
 // go.yaml.in/yaml/v3:
 //
@@ -40,7 +45,7 @@ type (
 // the tag yaml:",inline". It knows only the names of its Go fields, in lower case, so tell the library to
 // refuse other keys, as Decoder.KnownFields does. An [Action] always needs a named field.
 func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
-	n, err := yamlread.Read(unmarshal)
+	n, err := yamlread.Read(unmarshal, ruleOutline)
 	if err != nil {
 		return err
 	}
@@ -63,7 +68,7 @@ func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 // UnmarshalYAML reads the form of [Action.MarshalJSON] as [Rule.UnmarshalYAML] describes, or a
 // string with the text form.
 func (a *Action) UnmarshalYAML(unmarshal func(any) error) error {
-	n, err := yamlread.Read(unmarshal)
+	n, err := yamlread.Read(unmarshal, nil)
 	if err != nil {
 		return err
 	}
@@ -80,11 +85,11 @@ func (a *Action) UnmarshalYAML(unmarshal func(any) error) error {
 
 // UnmarshalYAML reads the form of [Mapping.MarshalJSON] as [Rule.UnmarshalYAML] describes.
 func (m *Mapping) UnmarshalYAML(unmarshal func(any) error) error {
-	n, err := yamlread.Read(unmarshal)
+	n, err := yamlread.Read(unmarshal, mappingOutline)
 	if err != nil {
 		return err
 	}
-	return readYAML[string](n, readMapping, m, "kind", "from", "to")
+	return readYAML[string](n, readMapping, m, mappingOutline.Fields...)
 }
 
 // readYAML sets *out to what read makes of n as JSON. keys are those of a T, and our other words for them.

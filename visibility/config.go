@@ -149,6 +149,19 @@ type configForm struct {
 	Istiod, Pilot          *configForm
 }
 
+// configOutline has the keys that a Config is read from, in each of its formats.
+var configOutline = func() *yamlread.Outline {
+	mesh := new(yamlread.Outline).With(nil, meshNames...)
+	spec := new(yamlread.Outline).With(mesh, withProtoNames(fieldMesh)...)
+	pilot := &yamlread.Outline{Only: spec.Only, MayBeBlank: true} // a chart has many other values there
+	return mesh.With(nil, messageNames...).
+		With(nil, "defaultvisibility", "applytosidecars", "defaultexportto"). // as a YAML library writes them
+		With(mesh, withProtoNames(fieldMesh)...).
+		With(spec, "spec").
+		With(pilot, fieldPilot).
+		With(pilot.With(pilot, fieldPilot), fieldIstiod)
+}()
+
 // UnmarshalYAML reads what [ParseConfig] does, with a library such as go.yaml.in/yaml/v3.
 // Labels keep their text, so 1.10 and true need no quotes. It treats errors, and a mesh without
 // serviceEntryVisibility, as [Config.UnmarshalJSON] does.
@@ -161,7 +174,7 @@ type configForm struct {
 //
 // [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
-	n, err := yamlread.Read(unmarshal)
+	n, err := yamlread.Read(unmarshal, configOutline)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,6 @@
 // Package document parses YAML and JSON files as kubectl does, into trees whose
 // nodes know their position. It is the syntax layer of package manifests, and
-// reads the tool's other files too.
+// reads the tool's other files too. Package rewriteyaml uses only [ParseTrees] and [Hint].
 package document
 
 import (
@@ -75,15 +75,8 @@ func CheckSize(name string, data []byte) *Error {
 // Parse parses a stream of YAML documents or of JSON values. An error that is
 // confined to one value, such as a duplicate key, becomes an Invalid node.
 func Parse(name string, data []byte) (*File, *Error) {
-	if err := CheckSize(name, data); err != nil {
-		return nil, err
-	}
-	f := &File{Name: name, text: decodeText(data)}
-	if countValues(f.text) > maxValues {
-		return nil, &Error{Position{File: name}, fmt.Sprintf("the file has more than %d values or lines: split the file", maxValues)}
-	}
-	f.indexLines()
-	if err := f.checkUTF8(); err != nil {
+	f, err := newFile(name, data)
+	if err != nil {
 		return nil, err
 	}
 	documents, stop := parseJSON(f.text)
@@ -95,13 +88,25 @@ func Parse(name string, data []byte) (*File, *Error) {
 	}
 	if !ok {
 		f.parseAt = nil
-		var err *Error
 		if documents, err = f.parseYAML(); err != nil {
 			return nil, cmp.Or(f.jsonError(stop), err)
 		}
 	}
 	f.Documents = slices.DeleteFunc(documents, (*Node).IsNull)
 	return f, nil
+}
+
+// newFile returns a File with its text and lines, but without documents.
+func newFile(name string, data []byte) (*File, *Error) {
+	if err := CheckSize(name, data); err != nil {
+		return nil, err
+	}
+	f := &File{Name: name, text: decodeText(data)}
+	if countValues(f.text) > maxValues {
+		return nil, &Error{Position{File: name}, fmt.Sprintf("the file has more than %d values or lines: split the file", maxValues)}
+	}
+	f.indexLines()
+	return f, f.checkUTF8()
 }
 
 // Lazy returns a function that returns a node equal to n. Where it can, the

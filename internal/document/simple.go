@@ -189,7 +189,8 @@ func (p *simpleParser) delegate(parent int) Node {
 		}
 		p.pos += len(line)
 	}
-	err := eachDocument(indent[1:]+"k: "+p.text[start:p.pos], func(y *yaml.Node) {
+	err := eachDocument(indent[1:]+"k: "+p.text[start:p.pos], func(document *yaml.Node) {
+		y := document.Content[0]
 		if p.require(len(y.Content) == 2 && y.Content[1].Kind == yaml.ScalarNode) {
 			n.kind, n.text = scalar(y.Content[1])
 		}

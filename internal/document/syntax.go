@@ -20,9 +20,10 @@ type remedy struct {
 }
 
 const (
-	notYAML   = "this is not YAML: "
-	unclosed  = "found unexpected end of stream"
-	backslash = `write \\ for a backslash, or put the string in single quotes`
+	notYAML         = "this is not YAML: "
+	unclosed        = "found unexpected end of stream"
+	noDocumentStart = "did not find expected <document start>"
+	backslash       = `write \\ for a backslash, or put the string in single quotes`
 )
 
 var remedies = []remedy{
@@ -36,7 +37,7 @@ var remedies = []remedy{
 	{"could not find expected ':'", "write a colon after the key, or indent this line more than the key of the string that it continues", nil},
 	{unclosed, "write the closing quote", nil},
 	{"found unexpected document indicator", "write the closing quote before the next document begins", nil},
-	{"did not find expected <document start>", "indent this line like the first one, or write --- before a new document", nil},
+	{noDocumentStart, "indent this line like the first one, or write --- before a new document", nil},
 	{"did not find expected comment or line break", "put a string that begins with | or > in quotes, or begin it on the next line", regexp.MustCompile(`[\s\[{,]([|>])`)},
 	{"found undefined tag handle", "put a string that begins with ! in quotes", regexp.MustCompile(`(?:^|[\s\[{,])(!)`)},
 	{"did not find expected hexdecimal number", backslash, nil},

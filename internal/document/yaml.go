@@ -28,19 +28,27 @@ const (
 // parseYAML converts one document at a time, so that only one of the much larger
 // trees of package yaml is in memory.
 func (f *File) parseYAML() ([]*Node, *Error) {
-	if i := strings.IndexFunc(f.text, isForbidden); i >= 0 {
-		r, _ := utf8.DecodeRuneInString(f.text[i:])
-		return nil, &Error{f.at(i), fmt.Sprintf("there is a control character, %U: remove it, or write it as an escape in double quotes", r)}
+	if fault := f.checkControls(); fault != nil {
+		return nil, fault
 	}
 	c := converter{file: f, anchors: make(map[*yaml.Node]anchor)}
 	var documents []*Node
-	err := eachDocument(f.text, func(y *yaml.Node) {
-		documents = append(documents, new(c.convert(y, 0)))
+	err := eachDocument(f.text, func(document *yaml.Node) {
+		documents = append(documents, new(c.convert(document.Content[0], 0)))
 	})
 	if err != nil {
 		return nil, f.syntaxError(err)
 	}
 	return documents, nil
+}
+
+func (f *File) checkControls() *Error {
+	i := strings.IndexFunc(f.text, isForbidden)
+	if i < 0 {
+		return nil
+	}
+	r, _ := utf8.DecodeRuneInString(f.text[i:])
+	return &Error{f.at(i), fmt.Sprintf("there is a control character, %U: remove it, or write it as an escape in double quotes", r)}
 }
 
 func isForbidden(r rune) bool {
@@ -55,7 +63,7 @@ func eachDocument(text string, visit func(*yaml.Node)) error {
 		} else if err != nil {
 			return err
 		}
-		visit(root.Content[0])
+		visit(&root)
 	}
 }
 

@@ -25,7 +25,7 @@ type plain struct {
 type viaJSON plain
 
 func (v *viaJSON) UnmarshalYAML(unmarshal func(any) error) error {
-	n, err := yamlread.Read(unmarshal)
+	n, err := yamlread.Read(unmarshal, nil)
 	if err != nil {
 		return err
 	}

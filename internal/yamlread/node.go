@@ -28,7 +28,8 @@ type Node struct {
 	Members []Member
 
 	line    func() int // nil unless it comes from Read
-	relayed bool       // it comes from [Node.Unmarshal], and not from a YAML library
+	outline *Outline
+	relayed bool // it comes from [Node.Unmarshal], and not from a YAML library
 	serial  uint64
 }
 
@@ -42,9 +43,9 @@ type Member struct {
 // into a Go map, so nothing else tells their order.
 var serials atomic.Uint64
 
-// Read returns the value that a YAML library offers to an UnmarshalYAML method.
-func Read(unmarshal func(any) error) (*Node, error) {
-	n := &Node{line: func() int { return lineOf(unmarshal) }}
+// Read returns the value that a YAML library offers to an UnmarshalYAML method. The outline may be nil.
+func Read(unmarshal func(any) error, outline *Outline) (*Node, error) {
+	n := &Node{line: func() int { return lineOf(unmarshal) }, outline: outline}
 	if err := unmarshal(n); err != nil {
 		return nil, err
 	}

@@ -87,6 +87,8 @@ type Rule struct {
 // fields is a Rule without its methods.
 type fields Rule
 
+var ruleOutline = &yamlread.Outline{Form: reflect.TypeFor[fields]()}
+
 // UnmarshalJSON refuses unknown keys, because a misspelt condition would widen the rule, and null,
 // because an empty rule ends every search. An error leaves r unchanged.
 func (r *Rule) UnmarshalJSON(data []byte) error {
@@ -102,11 +104,11 @@ func (r *Rule) UnmarshalJSON(data []byte) error {
 //
 // [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
-	n, err := yamlread.Read(unmarshal)
+	n, err := yamlread.Read(unmarshal, ruleOutline)
 	if err != nil {
 		return err
 	}
-	err = n.Decode(reflect.TypeFor[fields](), nil, r.read)
+	err = n.Decode(ruleOutline.Form, nil, r.read)
 	if err != nil {
 		return fmt.Errorf("redirect: %w", withRemedy(err))
 	}

@@ -33,6 +33,8 @@ var entryForms = yamlread.Forms{
 	reflect.TypeFor[policy.Policy](): reflect.TypeFor[policyJSON](),
 }
 
+var entryOutline = &yamlread.Outline{Form: reflect.TypeFor[entryJSON]()}
+
 // UnmarshalYAML reads the form of [Entry.UnmarshalJSON] with a library such as
 // go.yaml.in/yaml/v3, as [rewrite.Rule.UnmarshalYAML] describes:
 //
@@ -48,11 +50,11 @@ var entryForms = yamlread.Forms{
 //
 // [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/entries.md#entries-in-your-own-configuration
 func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
-	n, err := yamlread.Read(unmarshal)
+	n, err := yamlread.Read(unmarshal, entryOutline)
 	if err != nil {
 		return err
 	}
-	err = n.Decode(reflect.TypeFor[entryJSON](), entryForms, e.readJSON)
+	err = n.Decode(entryOutline.Form, entryForms, e.readJSON)
 	if err == nil {
 		return nil
 	}

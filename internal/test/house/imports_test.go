@@ -154,6 +154,13 @@ var importRules = []importRule{
 		fix: "the net/http adapter knows rewrite and the standard library only",
 	},
 	{
+		pkg:      "rewrite/rewriteyaml",
+		module:   []string{"internal/..."},
+		external: []string{"go.yaml.in/yaml/v3"},
+		deny:     effectsButTime,
+		fix:      "rewriteyaml knows no public package: let a type's UnmarshalYAML tell it more through a yamlread.Outline",
+	},
+	{
 		pkg:    "rewrite/rewritetest",
 		module: []string{"internal/inspect/inrewrite", "rewrite", "rewrite/rewritehttp"},
 		fix:    "users import rewritetest into their tests, so it brings no dependency: generators for gopter go in rewritegen",
@@ -336,6 +343,18 @@ func TestCoreImportsNothingOfIngressOrTests(t *testing.T) {
 		if matchesAny([]string{"route/ingress/...", "cmd/...", "internal/ingress/...", "internal/test/..."}, relative(path)) {
 			t.Errorf("a core package depends on %s: move what it needs to a folder directly below internal", path)
 		}
+	}
+}
+
+func TestTheFivePackagesDoNotLinkYAML(t *testing.T) {
+	inRoot(t)
+	out, err := exec.Command("go", "list", "-deps", "./rewrite", "./rewrite/rewritehttp", "./rewrite/redirect/...",
+		"./annotation", "./route", "./route/routehttp", "./split", "./visibility").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(string(out), "go.yaml.in") {
+		t.Error("a core package depends on yaml: keep that in rewrite/rewriteyaml and internal/document")
 	}
 }
 

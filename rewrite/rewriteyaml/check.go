@@ -1,0 +1,193 @@
+package rewriteyaml
+
+// Checking a tree of package yaml against the type that it will be decoded into.
+
+import (
+	"encoding"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/internal/document"
+)
+
+// A checker collects the faults of one file.
+//
+// Its methods return the node that is to be decoded in place of the one that they were given. That is a copy with
+// resolved aliases and with the keys that package yaml expects. The file's own nodes never change, because one
+// anchor can serve both a struct and a map.
+type checker struct {
+	file    document.Trees
+	faults  []fault
+	layouts map[reflect.Type]*layout
+	calls   []call
+
+	// needsKnownFields is set if a method of the caller may act differently when unknown keys are accepted.
+	needsKnownFields bool
+	renamed          []renaming
+}
+
+func newChecker(file document.Trees) *checker {
+	return &checker{file: file, layouts: make(map[reflect.Type]*layout)}
+}
+
+// A place is what the checker knows about the surroundings of a value.
+type place struct {
+	key       string // the nearest one, for messages
+	isOurs    bool   // it is within a field of one of this module's structs
+	keepsCase bool   // a method reads it
+}
+
+// subject names the value in a message.
+func (at place) subject() string {
+	if at.key == "" {
+		return "the file"
+	}
+	return fmt.Sprintf("%.64q", at.key)
+}
+
+type funcUnmarshaler interface {
+	UnmarshalYAML(func(any) error) error
+}
+
+var (
+	nodeType       = reflect.TypeFor[yaml.Node]()
+	stringType     = reflect.TypeFor[string]()
+	nodeMethodType = reflect.TypeFor[yaml.Unmarshaler]()
+	funcMethodType = reflect.TypeFor[funcUnmarshaler]()
+	textMethodType = reflect.TypeFor[encoding.TextUnmarshaler]()
+)
+
+func has(t, method reflect.Type) bool { return reflect.PointerTo(t).Implements(method) }
+
+// value checks a node for a value of type t. Whether that may be null is for the list or mapping around it to say.
+func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node {
+	if t == nodeType {
+		c.untyped(written, stringType)
+		return written
+	}
+	n, t := resolve(written), withoutPointers(t)
+	switch {
+	case isNull(n):
+		return n
+	case has(t, nodeMethodType):
+		c.untyped(n, stringType)
+		c.calls = append(c.calls, call{n, t})
+		return n
+	case t.Kind() == reflect.Interface && t.NumMethod() == 0:
+		n = c.untyped(n, t)
+		c.calls = append(c.calls, call{n, t})
+		return n
+	case !c.checkTag(n):
+		return n
+	case has(t, funcMethodType):
+		return c.method(n, t, at)
+	}
+	switch kind := t.Kind(); {
+	case kind == reflect.Interface:
+		c.failf(n, "%s has the type %v, which no file can describe: set it in the program instead", at.subject(), t)
+	case n.Kind == yaml.ScalarNode:
+		c.scalar(n, t, at)
+	case n.Kind == yaml.SequenceNode && (kind == reflect.Slice || kind == reflect.Array):
+		return c.list(n, t, at)
+	case n.Kind == yaml.MappingNode && kind == reflect.Map:
+		return c.goMap(n, t, at)
+	case n.Kind == yaml.MappingNode && kind == reflect.Struct:
+		return c.goStruct(n, t, at)
+	default:
+		c.mismatch(n, t, at)
+	}
+	return n
+}
+
+func (c *checker) list(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
+	if t.Kind() == reflect.Array && len(n.Content) != t.Len() {
+		c.failf(n, "%s has %d items: write exactly %d", at.subject(), len(n.Content), t.Len())
+	}
+	items := make([]*yaml.Node, len(n.Content))
+	for i, item := range n.Content {
+		isLost := isNull(resolve(item)) && !keepsNull(t.Elem())
+		if isLost || isBlank(resolve(item)) && isOurStruct(t.Elem()) {
+			c.nullItem(item, at)
+		}
+		items[i] = c.value(item, t.Elem(), at)
+	}
+	return withContent(n, items)
+}
+
+func (c *checker) nullItem(item *yaml.Node, at place) {
+	text := resolve(item).Value
+	if text == "" {
+		c.failf(item, "an item of %s has no value: write one, or indent the lines that belong to it", at.subject())
+		return
+	}
+	c.failf(item, "an item of %s is %s, which YAML reads as null: write a value, or '%[2]s' in quotes if you mean that text", at.subject(), text)
+}
+
+// checkBlank reports a key whose value is blank or ~. The remedy is never to remove the key, since a route
+// without its condition matches more requests.
+func (c *checker) checkBlank(m member) {
+	switch value := resolve(m.value); {
+	case !isBlank(value):
+	case value.Value == "":
+		c.failf(m.key, "%.64q has no value: write one, or indent the lines that belong to it", m.name())
+	default:
+		c.failf(m.key, "%.64q is ~, which YAML reads as null: write a value, or '~' in quotes if you mean that text", m.name())
+	}
+}
+
+// knownTags are those that package yaml acts on.
+var knownTags = map[yaml.Kind][]string{
+	yaml.ScalarNode:   {"!!str", "!!int", "!!float", "!!bool", "!!binary", "!!timestamp"},
+	yaml.SequenceNode: {"!!seq"},
+	yaml.MappingNode:  {"!!map"},
+}
+
+// checkTag reports whether n has no tag that would be dropped.
+func (c *checker) checkTag(n *yaml.Node) bool {
+	tag := n.ShortTag()
+	switch {
+	case c.file.BareTags[n]:
+		tag = "!"
+	case n.Style&yaml.TaggedStyle == 0, slices.Contains(knownTags[n.Kind], tag):
+		return true
+	}
+	c.failf(n, "YAML takes %.64q for a tag, which would be dropped, and neither negates a value nor includes a file: "+
+		"if it is part of the text, put all of that in quotes", tag)
+	return false
+}
+
+// isNull reports whether n is one of the spellings of null.
+func isNull(n *yaml.Node) bool {
+	isSpelled := n.Value == "" || n.Value == "~" || strings.EqualFold(n.Value, "null")
+	return isSpelled && n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null"
+}
+
+// isBlank reports whether n is null in a way in which no encoder writes that.
+func isBlank(n *yaml.Node) bool { return isNull(n) && len(n.Value) <= len("~") }
+
+// keepsNull reports whether package yaml stores a null item or key of type t, instead of dropping it.
+func keepsNull(t reflect.Type) bool {
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Interface, reflect.Map, reflect.Slice:
+		return true
+	}
+	return t == nodeType
+}
+
+func withoutPointers(t reflect.Type) reflect.Type {
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return t
+}
+
+// withContent returns a copy of n with other children.
+func withContent(n *yaml.Node, content []*yaml.Node) *yaml.Node {
+	copied := *n
+	copied.Content = content
+	return &copied
+}

@@ -1,0 +1,92 @@
+package rewriteyaml
+
+// Collecting errors, and giving them their lines.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// A fault is one mistake in the file.
+type fault struct {
+	line, column int
+	err          error // names the line
+	isUnknownKey bool
+}
+
+func isUnknownKey(f fault) bool { return f.isUnknownKey }
+
+// lineError puts a line before a message, unless that is about the whole file.
+func lineError(line int, message string) error {
+	if line == 0 {
+		return errors.New(message)
+	}
+	return fmt.Errorf("line %d: %s", line, message)
+}
+
+func faultAt(n *yaml.Node, format string, args ...any) fault {
+	return fault{line: n.Line, column: n.Column, err: fmt.Errorf("line %d: %w", n.Line, fmt.Errorf(format, args...))}
+}
+
+func (c *checker) failf(n *yaml.Node, format string, args ...any) {
+	c.faults = append(c.faults, faultAt(n, format, args...))
+}
+
+// takeFaults removes the faults from an index on, and returns them.
+func (c *checker) takeFaults(from int) []fault {
+	taken := slices.Clone(c.faults[from:])
+	c.faults = c.faults[:from]
+	return taken
+}
+
+// err returns the faults in the order of the file. One in an anchor is named once, however often it is repeated.
+func (c *checker) err() error {
+	compare := func(a, b fault) int {
+		return cmp.Or(cmp.Compare(a.line, b.line), cmp.Compare(a.column, b.column), strings.Compare(a.err.Error(), b.err.Error()))
+	}
+	slices.SortFunc(c.faults, compare)
+	var errs []error
+	for _, f := range slices.CompactFunc(c.faults, func(a, b fault) bool { return compare(a, b) == 0 }) {
+		errs = append(errs, f.err)
+	}
+	return withoutEOF(errors.Join(errs...))
+}
+
+// withoutEOF keeps the error of a method from passing for that of an empty file.
+func withoutEOF(err error) error {
+	if errors.Is(err, io.EOF) {
+		return errors.New(err.Error())
+	}
+	return err
+}
+
+// A call is a value that only the final decoding reads, with a method of the caller or into an any.
+type call struct {
+	node *yaml.Node
+	t    reflect.Type
+}
+
+// locate returns the error of the final decoding, or nil. Package yaml gives a line only for a wrong type,
+// so otherwise it looks for the first call that repeats it.
+func (c *checker) locate(err error) error {
+	if err == nil {
+		return nil
+	}
+	if _, hasLines := errors.AsType[*yaml.TypeError](err); hasLines {
+		return withoutEOF(err)
+	}
+	for _, call := range c.calls {
+		again := decode(call.node, reflect.New(call.t).Interface())
+		if again != nil && again.Error() == err.Error() {
+			return withoutEOF(faultAt(call.node, "%w", err).err)
+		}
+	}
+	return withoutEOF(err)
+}

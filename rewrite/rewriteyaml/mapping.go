@@ -1,0 +1,233 @@
+package rewriteyaml
+
+// Checking the keys of a mapping.
+
+import (
+	"reflect"
+	"slices"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/names"
+)
+
+// A member is a key and its value, as they are written.
+type member struct{ key, value *yaml.Node }
+
+func (m member) name() string { return resolve(m.key).Value }
+
+func (m member) isMerge() bool { return m.key.Value == "<<" && m.key.ShortTag() == "!!merge" }
+
+// An identifier returns a comparable value that is the same for two keys if one would replace the other.
+type identifier func(key *yaml.Node) any
+
+// byType identifies the keys of a map with keys of type t, in which 1 and 0x1 can be the same.
+func byType(t reflect.Type) identifier {
+	hasMethod := has(t, textMethodType) || has(t, funcMethodType) || has(t, nodeMethodType)
+	return func(key *yaml.Node) any {
+		isText := t.Kind() == reflect.String || key.ShortTag() == "!!str"
+		if hasMethod || isText && key.Style&yaml.TaggedStyle == 0 {
+			return key.Value
+		}
+		decoded := reflect.New(t)
+		err := decode(key, decoded.Interface())
+		if err != nil {
+			return key.Value
+		}
+		return decoded.Elem().Interface()
+	}
+}
+
+// identity returns what identify makes of a scalar key. Package yaml takes all lists for the same key, and all mappings.
+func (m member) identity(identify identifier) any {
+	type mergeKey struct{}
+	switch key := resolve(m.key); {
+	case m.isMerge():
+		return mergeKey{}
+	case key.Kind != yaml.ScalarNode:
+		return key.Kind
+	default:
+		return identify(key)
+	}
+}
+
+// distinct returns the members of a mapping, except those that it reports as repeated.
+func (c *checker) distinct(n *yaml.Node, identify identifier) []member {
+	members := make([]member, 0, len(n.Content)/2)
+	lines := make(map[any]int, len(n.Content)/2)
+	for pair := range slices.Chunk(n.Content, 2) {
+		m := member{pair[0], pair[1]}
+		identity := m.identity(identify)
+		if line, isRepeated := lines[identity]; isRepeated {
+			c.failf(m.key, "the key %.64q repeats the one on line %d: join their values, or delete the one that is not meant to apply", m.name(), line)
+			continue
+		}
+		lines[identity] = m.key.Line
+		members = append(members, m)
+	}
+	return members
+}
+
+// members returns the members that apply to a mapping: its own, and then the others that << brings.
+func (c *checker) members(n *yaml.Node, identify identifier) []member {
+	own := c.distinct(n, identify)
+	i := slices.IndexFunc(own, member.isMerge)
+	if i < 0 {
+		return own
+	}
+	sources := []*yaml.Node{own[i].value}
+	if list := resolve(own[i].value); list.Kind == yaml.SequenceNode {
+		sources = list.Content
+	}
+	all := slices.Delete(own, i, i+1)
+	for _, source := range sources {
+		switch mapping := resolve(source); {
+		case mapping.Kind != yaml.MappingNode:
+			c.failf(source, "<< merges only objects: write one, or an alias of one such as *defaults")
+		case c.checkTag(mapping):
+			all = append(all, c.members(mapping, identify)...)
+		}
+	}
+	taken := make(map[any]bool, len(all))
+	return slices.DeleteFunc(all, func(m member) bool {
+		identity := m.identity(identify)
+		isOverridden := taken[identity]
+		taken[identity] = true
+		return isOverridden
+	})
+}
+
+// untyped checks a value of unknown type. keyType is any if the value is decoded into that, and otherwise
+// string. The result lacks the repeated keys.
+func (c *checker) untyped(written *yaml.Node, keyType reflect.Type) *yaml.Node {
+	n := resolve(written)
+	if len(n.Content) == 0 {
+		return n
+	}
+	content := make([]*yaml.Node, 0, len(n.Content))
+	if n.Kind == yaml.SequenceNode {
+		for _, item := range n.Content {
+			content = append(content, c.untyped(item, keyType))
+		}
+		return withContent(n, content)
+	}
+	for _, m := range c.distinct(n, byType(keyType)) {
+		if resolve(m.key).Kind != yaml.ScalarNode && keyType != stringType {
+			c.keyWithoutName(m)
+		}
+		c.untyped(m.key, keyType)
+		content = append(content, m.key, c.untyped(m.value, keyType))
+	}
+	return withContent(n, content)
+}
+
+// checkKey reports whether the key of m is a sound one of type t.
+func (c *checker) checkKey(m member, t reflect.Type, at place) bool {
+	before := len(c.faults)
+	switch key := resolve(m.key); {
+	case isNull(key) && !keepsNull(t):
+		c.failf(m.key, "a key of %s is null, so its value would be lost: write a name, in quotes if it is ~ or null", at.subject())
+	case key.Kind != yaml.ScalarNode && (t.Kind() == reflect.String || t.Kind() == reflect.Interface):
+		c.keyWithoutName(m)
+	default:
+		c.value(m.key, t, at)
+	}
+	return len(c.faults) == before
+}
+
+// keyWithoutName reports a key that is a list or an object, as YAML reads the inner braces of {{ .Values.host }}.
+func (c *checker) keyWithoutName(m member) {
+	if resolve(m.key).Kind == yaml.MappingNode {
+		c.failf(m.key, "a key is an object: write a name%s", document.Hint("{{"))
+		return
+	}
+	c.failf(m.key, "a key is a list: write a name, in quotes if it begins with a bracket")
+}
+
+// memberValue checks the value of m, which has the type t.
+func (c *checker) memberValue(m member, t reflect.Type, at place) *yaml.Node {
+	if at.isOurs || isOurStruct(t) {
+		c.checkBlank(m)
+	}
+	at.key = m.name()
+	return c.value(m.value, t, at)
+}
+
+func (c *checker) goMap(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
+	content := make([]*yaml.Node, 0, len(n.Content))
+	for _, m := range c.members(n, byType(t.Key())) {
+		value := m.value
+		if c.checkKey(m, t.Key(), at) {
+			value = c.memberValue(m, t.Elem(), at)
+		}
+		content = append(content, m.key, value)
+	}
+	return withContent(n, content)
+}
+
+func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
+	l := c.layoutOf(t)
+	at.keepsCase = at.keepsCase || l.hasInlineMethod
+	identify := func(key *yaml.Node) any {
+		if f := l.find(key.Value, at.keepsCase); f != nil {
+			return f
+		}
+		return key.Value
+	}
+	content := make([]*yaml.Node, 0, len(n.Content))
+	for _, m := range c.members(n, identify) {
+		key, value, inner := m.key, m.value, at
+		switch f := l.find(m.name(), at.keepsCase); {
+		case !c.checkKey(m, stringType, at):
+		case f != nil:
+			inner.isOurs = f.isOurs
+			key, value = c.renamedKey(m, f.key), c.memberValue(m, f.t, inner)
+		case l.inlineMap != nil:
+			inner.isOurs = false
+			value = c.memberValue(m, l.inlineMap.Elem(), inner)
+		case l.hasInlineMethod:
+			c.untyped(m.value, stringType)
+		default:
+			c.unknownKey(m, t, at)
+		}
+		content = append(content, key, value)
+	}
+	if l.hasInlineMethod { // it gets the node, and may look at more than the result of merging
+		return n
+	}
+	return withContent(n, content)
+}
+
+func (c *checker) unknownKey(m member, t reflect.Type, at place) {
+	keys := c.layoutOf(t).keys()
+	advice := names.Advice(m.name(), keys)
+	if len(keys) == 0 {
+		advice = at.subject() + " has no keys, so write " + wanted(t)
+	}
+	f := faultAt(m.key, "the key %.64q is unknown: %s%s", m.name(), advice, document.Hint(m.name()))
+	f.isUnknownKey = true
+	c.faults = append(c.faults, f)
+}
+
+// A renaming is a key of the file whose field has the name in another letter case.
+type renaming struct {
+	member
+	to string
+}
+
+// renamedKey returns the key of m with the given name.
+func (c *checker) renamedKey(m member, name string) *yaml.Node {
+	if m.name() == name {
+		return m.key
+	}
+	c.renamed = append(c.renamed, renaming{m, name})
+	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: name, Line: m.key.Line, Column: m.key.Column}
+}
+
+// refuseRenamed is for a file that has to be decoded as it is written.
+func (c *checker) refuseRenamed() {
+	for _, r := range c.renamed {
+		c.failf(r.key, "write %q as %s, because an UnmarshalYAML method of this program needs the exact keys", r.name(), r.to)
+	}
+}

@@ -1,0 +1,166 @@
+package rewriteyaml_test
+
+// Types of the caller that read themselves.
+
+import (
+	"errors"
+	"io"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/visibility"
+)
+
+// A service is a name, or an object with a default.
+type service struct {
+	Name     string
+	Retries  int
+	When     route.Conditions
+	Children []service
+}
+
+func (s *service) UnmarshalYAML(unmarshal func(any) error) error {
+	type plain service
+	s.Retries = 2
+	err := unmarshal((*plain)(s))
+	if err != nil && unmarshal(&s.Name) != nil {
+		return err
+	}
+	return nil
+}
+
+// A store is told apart by its keys, which needs a function that refuses unknown ones.
+type store struct {
+	Disk   struct{ Folder string }
+	Bucket struct{ URL string }
+}
+
+func (s *store) UnmarshalYAML(unmarshal func(any) error) error {
+	if unmarshal(&s.Disk) == nil {
+		return nil
+	}
+	return unmarshal(&s.Bucket)
+}
+
+// A registry works only with the caller's defaults.
+type registry struct{ weights map[string]int }
+
+func (r *registry) UnmarshalYAML(unmarshal func(any) error) error {
+	r.weights["default"] = 1
+	var item struct{ Name string }
+	err := unmarshal(&item)
+	r.weights[item.Name]++
+	return err
+}
+
+// An opaque value keeps its node.
+type opaque struct{ node *yaml.Node }
+
+func (o *opaque) UnmarshalYAML(n *yaml.Node) error {
+	o.node = n
+	return nil
+}
+
+// A secret is read from a reader that can end early.
+type secret struct{ reads int }
+
+func (s *secret) UnmarshalText(text []byte) error {
+	s.reads++
+	if len(text) == 0 {
+		return io.EOF
+	}
+	if string(text) == "lost" {
+		return errLost
+	}
+	return nil
+}
+
+var errLost = errors.New("the secret is lost")
+
+type callersTypes struct {
+	Services []service
+	Store    store
+	Registry registry
+	Opaque   opaque
+	Node     yaml.Node
+	Secrets  []secret
+	Options  rewrite.Options
+	Rule     struct{ rewrite.Rule }
+	Mesh     struct{ visibility.Config }
+	Plugin   struct {
+		Name  string
+		Other opaque `yaml:",inline"`
+	}
+}
+
+func newCallersTypes() *callersTypes {
+	return &callersTypes{Registry: registry{map[string]int{}}}
+}
+
+func TestMethodsGiveTheResultOfYAML(t *testing.T) {
+	for _, text := range []string{
+		"services: [a, {name: b, when: {methods: [GET]}, children: [c, {retries: 5}]}]",
+		"---\n---\nstore: {url: 'https://a.example'}\nservices: [a]",
+		"registry: {name: a}",
+		"opaque: &a {Weight: 0.5, list: [~, !x y]}\nnode: *a",
+		"secrets: [a]",
+		"rule: {action: DropQuery()}\nmesh: {rootNamespace: , defaultServiceExportTo: ['.']}",
+	} {
+		got, want := newCallersTypes(), newCallersTypes()
+		require.NoError(t, decodeStrictly(text, want), text)
+		assert.NoError(t, rewriteyaml.Unmarshal([]byte(text), got), text)
+		assert.Equal(t, want, got, text)
+	}
+}
+
+func TestAnInlineMethodTakesTheOtherKeys(t *testing.T) {
+	got := newCallersTypes()
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("plugin: {name: a, Name: b}"), got))
+	assert.Equal(t, "a", got.Plugin.Name)
+	assert.Equal(t, "Name", got.Plugin.Other.node.Content[2].Value)
+}
+
+func TestSlipsInsideAMethodAreRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		"services: [when: {metods: [GET]}]":            `line 2: the key "metods" is unknown: did you mean methods?`,
+		"services: [children: [when: {Methods: [a]}]]": `line 2: the key "Methods" is unknown: did you mean methods?`,
+		"services: [when: {methods: [~]}]":             `line 2: an item of "methods" is ~`,
+		"services: [when: ]":                           `line 2: "when" has no value`,
+		"services: [retries: 0.5]":                     `line 2: "retries" is 0.5`,
+		"services: [retries: many]":                    `line 2: "retries" has the text "many"`,
+		"store: {folder: [a]}":                         `line 2: the key "folder" is unknown`,
+		"store: {folder: a, url: b}":                   `line 2: the key "folder" is unknown`,
+		"registry: {nmae: a}":                          "line 2: field nmae not found",
+		"opaque: [{a: 1, a: 2}]":                       `line 2: the key "a" repeats`,
+		"node: [{a: 1, a: 2}]":                         `line 2: the key "a" repeats`,
+		"rule: {action: DropQuery(), owner: a}":        "line 2: owner",
+		"mesh: {defaultServiceExportTo: }":             `line 2: "defaultServiceExportTo" has no value`,
+		"store: {url: a}\noptions: {maxLength: 1}":     `line 3: write "maxLength" as maxlength`,
+	} {
+		assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("\n"+text), newCallersTypes()), want, text)
+	}
+}
+
+func TestARepeatedKeyHidesNoOtherSlipOfAMethod(t *testing.T) {
+	err := rewriteyaml.Unmarshal([]byte("{name: a, name: b, retires: 1}"), new(service))
+	assert.ErrorContains(t, err, "repeats")
+	assert.ErrorContains(t, err, "did you mean retries?")
+}
+
+func TestTheErrorOfAMethodGetsItsLine(t *testing.T) {
+	err := rewriteyaml.Unmarshal([]byte("secrets:\n- a\n- lost"), newCallersTypes())
+	assert.ErrorIs(t, err, errLost)
+	assert.EqualError(t, err, "line 3: the secret is lost")
+}
+
+func TestTheEOFOfAMethodIsNoEmptyFile(t *testing.T) {
+	err := rewriteyaml.Unmarshal([]byte("secrets: ['']"), newCallersTypes())
+	assert.EqualError(t, err, "line 1: EOF")
+	assert.NotErrorIs(t, err, io.EOF)
+}

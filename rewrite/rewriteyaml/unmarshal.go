@@ -1,0 +1,143 @@
+// Package rewriteyaml reads a YAML file whole, or says why it cannot.
+//
+// On its own, go.yaml.in/yaml/v3 loses parts of a file without an error. It stops after the first document,
+// reads the weight 0.5 as 0, drops the item in "exportto: [~]", and skips a blank "host:", which then matches
+// every host. [Unmarshal] checks the file first, and then lets that library decode it.
+//
+// The five core packages do not import this one, so they do not link yaml.
+package rewriteyaml
+
+import (
+	"fmt"
+	"io"
+	"reflect"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/internal/document"
+)
+
+// Unmarshal reads a YAML file into the value that v points to. That can be a list of rules, or your own struct
+// with options, routes, backends, redirects, entries or a visibility.Config.
+//
+// A sound file gives the result of yaml.v3, including your struct's tags, anchors, merge keys, and the defaults
+// that v already has. In addition, the key of a field may have any letter case, as in allowedHosts or exportTo.
+// The names of actions and the keys of a visibility.Config keep their exact case.
+//
+// # Errors
+//
+// These mistakes are reported together, one on each line of the error, with their line numbers and remedies:
+//
+//   - A key is unknown or repeated, or a value has the wrong type.
+//   - A second document has content, or text follows the end of the first.
+//   - A list item or a key is null, or a value has a tag such as !beta, and yaml.v3 would drop that.
+//   - An integer is given a fraction.
+//   - In one of this module's types, a leading zero changes a number, or a key's value is blank or ~.
+//     The word null is accepted there, because encoders write it.
+//   - A key of your own is blank or ~, and its type is one of this module's structs, as with "mesh:".
+//
+// Your own "mode: 0644" and your other blank keys are sound, also in the Value of a route. In a visibility.Config,
+// only the keys that it reads are checked, since a mesh has many others.
+//
+// A file without content gives an error that wraps [io.EOF], and no other error does. Accept it with [errors.Is]
+// only if the file protects nothing, because an empty visibility.Config makes every service public.
+//
+// After an error, v is unchanged, unless the error comes from a method of one of your types or from inside an any.
+//
+// # Your own types
+//
+// Inside an any, a yaml.Node or a type with the method UnmarshalYAML(*yaml.Node), only aliases and repeated
+// keys can be checked.
+//
+// A type with the method UnmarshalYAML(func(any) error) gets all checks, but its keys keep their exact case. To
+// learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects.
+// After an error in UnmarshalText or UnmarshalYAML, that method is called again to find the line.
+//
+// # Limits
+//
+// Aliases may repeat 16 MiB plus eight times what the file spells out, where each value counts for 48 bytes
+// besides its text. That admits 300 services that share a list of 500 hosts. It does not make YAML safe for
+// hostile input, since yaml.v3 takes quadratic time in the keys of one mapping. Accept only JSON from tenants.
+func Unmarshal(data []byte, v any) error {
+	target := reflect.ValueOf(v)
+	if target.Kind() != reflect.Pointer || target.IsNil() {
+		return fmt.Errorf("rewriteyaml: cannot decode into %T: pass a pointer that is not nil, such as &config", v)
+	}
+	file, syntax := document.ParseTrees(data)
+	c := newChecker(file)
+	if syntax != nil {
+		c.faults = append(c.faults, fault{line: syntax.Position.Line, err: lineError(syntax.Position.Line, syntax.Detail)})
+	}
+	index := c.onlyDocument()
+	if index < 0 && syntax == nil {
+		return errEmpty
+	}
+	if index < 0 || !c.checkAliases(file.Documents[index]) {
+		return c.err()
+	}
+	checked := *file.Documents[index]
+	checked.Content = []*yaml.Node{c.value(checked.Content[0], target.Type().Elem(), place{})}
+	if c.needsKnownFields {
+		c.refuseRenamed()
+	}
+	if len(c.faults) > 0 {
+		return c.err()
+	}
+	if c.needsKnownFields {
+		return c.locate(decodeKnownFields(file.Text, index, v))
+	}
+	return c.locate(decode(&checked, v))
+}
+
+var errEmpty error = emptyError{}
+
+type emptyError struct{}
+
+func (emptyError) Error() string {
+	return "the file is empty: check that it is the right one, and that its lines are not commented out"
+}
+
+func (emptyError) Unwrap() error { return io.EOF }
+
+// onlyDocument returns the index of the first document with content, or -1. It reports the others.
+func (c *checker) onlyDocument() (index int) {
+	index = -1
+	for i, d := range c.file.Documents {
+		switch {
+		case isNull(resolve(d.Content[0])):
+		case index < 0:
+			index = i
+		default:
+			c.failf(d, "a second document begins here: join the documents, or delete the second if it is not meant to apply")
+		}
+	}
+	return index
+}
+
+// decode is Node.Decode.
+func decode(n *yaml.Node, v any) error {
+	return withoutPanic(func() error { return n.Decode(v) })
+}
+
+// decodeKnownFields decodes one document of the file as it is written. Unlike Node.Decode, a Decoder can give
+// an UnmarshalYAML method a function that refuses unknown keys.
+func decodeKnownFields(text string, index int, v any) error {
+	decoder := yaml.NewDecoder(strings.NewReader(text))
+	decoder.KnownFields(true)
+	for range index {
+		_ = decoder.Decode(new(yaml.Node)) // it has been parsed before
+	}
+	return withoutPanic(func() error { return decoder.Decode(v) })
+}
+
+// withoutPanic turns a panic into an error. Package yaml panics on a struct with an invalid tag, and a
+// caller's method may do so on a zero value.
+func withoutPanic(f func() error) (err error) {
+	defer func() {
+		if failure := recover(); failure != nil {
+			err = fmt.Errorf("decoding has panicked: %v", failure)
+		}
+	}()
+	return f()
+}
