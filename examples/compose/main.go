@@ -38,12 +38,12 @@ func main() {
 
 // run serves on the address, or else gives the demonstration.
 func run(out io.Writer, configText, address string) error {
-	for _, warning := range warningsOf(configText) {
-		log.Print("config.yaml: ", warning)
-	}
 	c, err := readConfig(strings.NewReader(configText))
 	if err != nil {
 		return fmt.Errorf("config.yaml: %w", err)
+	}
+	for _, warning := range warningsOf(configText, &c) {
+		log.Print("config.yaml: ", warning)
 	}
 	stop := startBackends(c.Services)
 	defer stop()

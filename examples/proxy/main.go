@@ -18,7 +18,6 @@ import (
 	"net/url"
 	"os"
 	"os/signal"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -29,6 +28,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/routehttp"
 	"github.com/readdress/readdress/split"
@@ -103,12 +103,8 @@ func load(name string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	err = checkRest(decoder)
-	if err != nil {
-		log.Printf("%s: the rest of the file is ignored: %v", name, err)
-	}
-	for _, warning := range warningsOfWeights(text) {
-		log.Printf("%s: %s", name, warning)
+	for _, warning := range warningsOf(text, services == nil) {
+		log.Printf("%s: %s (the file loads anyway)", name, warning)
 	}
 	var routes []route.Route[*service]
 	for i := range services {
@@ -135,37 +131,15 @@ func load(name string) error {
 	return nil
 }
 
-// checkRest returns an error unless only empty documents are left.
-func checkRest(decoder *yaml.Decoder) error {
-	for {
-		var rest yaml.Node
-		err := decoder.Decode(&rest)
-		switch {
-		case err == io.EOF:
-			return nil
-		case err != nil:
-			return fmt.Errorf("%w: check whether a line is indented less than the first, or a bracket closes early", err)
-		case rest.Content[0].Tag != "!!null":
-			return fmt.Errorf("line %d begins a second document: join the documents, or delete the second if it is not meant to apply", rest.Line)
-		}
+// warningsOf returns what package yaml has ignored or changed in silence. This program only warns of that, so
+// that a file which has worked keeps working. In a new one, decode with rewriteyaml.Unmarshal alone.
+func warningsOf(text []byte, beginsEmpty bool) (warnings []string) {
+	err := rewriteyaml.Unmarshal(text, new([]service))
+	if err != nil {
+		warnings = strings.Split(err.Error(), "\n")
 	}
-}
-
-// warningsOfWeights finds the weights that package yaml changes in silence: it reads 0.5 as 0, and 010 as 8.
-func warningsOfWeights(text []byte) (warnings []string) {
-	var services []struct{ Backends []struct{ Weight yaml.Node } }
-	_ = yaml.Unmarshal(text, &services) // load reports the errors
-	for _, s := range services {
-		for _, b := range s.Backends {
-			spelling := cmp.Or(b.Weight.Alias, &b.Weight).Value
-			written, err := strconv.ParseFloat(strings.ReplaceAll(spelling, "_", ""), 64)
-			var read uint32
-			err = errors.Join(err, b.Weight.Decode(&read))
-			if err == nil && written != float64(read) {
-				const format = "line %d: the weight %s counts as %d: write a whole number without a leading zero"
-				warnings = append(warnings, fmt.Sprintf(format, b.Weight.Line, spelling, read))
-			}
-		}
+	if beginsEmpty && !errors.Is(err, io.EOF) {
+		warnings = append(warnings, "the first document is empty, and the routes after it are ignored: to serve them, delete the --- lines before them")
 	}
 	return warnings
 }

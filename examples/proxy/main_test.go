@@ -268,25 +268,14 @@ func TestStrictRefusesAnEscapedSlashAndDropsThePrefix(t *testing.T) {
 func TestASecondDocumentIsReported(t *testing.T) {
 	w := start(t)
 	w.reload(w.routes + "---\n- path: /api/admin\n")
-	assert.Contains(t, w.logged("the rest of the file is ignored"), "second document")
+	assert.Contains(t, w.logged("a second document begins"), "the file loads anyway")
 }
 
 func TestAWeightThatCountsOtherwiseIsReportedAndServed(t *testing.T) {
 	w := start(t)
 	w.reload(strings.Replace(w.routes, "weight: 90", "weight: 012", 1))
-	assert.Contains(t, w.logged("line 9: the weight 012"), "counts as 10")
+	assert.Contains(t, w.logged(`line 9: "weight" is 012`), "octal number 10")
 	w.awaitShare(50)
-}
-
-func TestWarningsOfWeights(t *testing.T) {
-	const file = "- backends:\n  - {name: &half 0.5, weight: %s}\n  - {name: unweighted}"
-	for weight, want := range map[string]string{"0.5": "0.5 counts as 0", "010": "010 counts as 8", "0_10": "0_10 counts as 8", "*half": "0.5 counts as 0"} {
-		want = "line 2: the weight " + want + ": write a whole number without a leading zero"
-		assert.Equal(t, []string{want}, warningsOfWeights(fmt.Appendf(nil, file, weight)))
-	}
-	for _, weight := range []string{"0", "10", "07", "10.0", "1e2", "1_000", "0x10", "null"} {
-		assert.Empty(t, warningsOfWeights(fmt.Appendf(nil, file, weight)), weight)
-	}
 }
 
 func TestDuplicatesAreReported(t *testing.T) {
