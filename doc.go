@@ -35,6 +35,9 @@
 // In these adapters, only NewProxy and the transports of rewritehttp open connections,
 // start timers or log.
 //
+// To keep rules, routes or other settings in a YAML file, read it with
+// [github.com/readdress/readdress/rewrite/rewriteyaml.Unmarshal].
+//
 // The packages below route/ingress and the readdress command are a gateway and a tool that are
 // built on the library. The core packages and their adapters do not import them.
 //

@@ -16,6 +16,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -27,56 +28,26 @@ type settings struct {
 	Mesh    visibility.Config
 }
 
-// decodeYAML refuses unknown keys, and the rest of a file that yaml.Unmarshal would ignore. It returns
-// io.EOF for a file without content.
-func decodeYAML[T any](data []byte, config *T) error {
-	decoder := yaml.NewDecoder(bytes.NewReader(data))
-	decoder.KnownFields(true)
-	var first *T
-	for first == nil { // an empty document sets the pointer to nil
-		first = config
-		err := decoder.Decode(&first)
-		if err != nil {
-			return err
-		}
-	}
-	for {
-		var rest yaml.Node
-		err := decoder.Decode(&rest)
-		switch {
-		case err == io.EOF:
-			return nil
-		case err != nil:
-			return fmt.Errorf("%w: check whether a line is indented less than the first, or a bracket closes early", err)
-		case rest.Content[0].Tag != "!!null":
-			return fmt.Errorf("line %d begins a second document: join the documents, or delete the second if it is not meant to apply", rest.Line)
-		}
-	}
-}
-
-// fromYAML expects the fields of Options and Input in lower case, as in allowedhosts.
 func fromYAML(name string) (config settings, err error) {
 	data, err := os.ReadFile(name)
 	if err != nil {
 		return settings{}, err
 	}
-	err = decodeYAML(data, &config)
-	if err == io.EOF {
-		return settings{}, fmt.Errorf("%s is empty: %w", name, err)
-	}
+	err = rewriteyaml.Unmarshal(data, &config)
 	if err != nil {
 		return settings{}, fmt.Errorf("%s: %w", name, err)
 	}
 	return config, nil
 }
 
-// yamlParser replaces koanf's own parser, which calls yaml.Unmarshal.
+// yamlParser replaces koanf's own parser, which can ignore the rest of a file. A map has no types, so a blank
+// key such as host: still passes. fromYAML refuses that.
 type yamlParser struct{}
 
 func (yamlParser) Unmarshal(data []byte) (map[string]any, error) {
 	values := make(map[string]any)
-	err := decodeYAML(data, &values)
-	if err != nil && err != io.EOF { // a file of overrides may be empty
+	err := rewriteyaml.Unmarshal(data, &values)
+	if err != nil && !errors.Is(err, io.EOF) { // a file of overrides may be empty
 		return nil, err
 	}
 	return values, nil

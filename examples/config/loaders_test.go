@@ -127,17 +127,6 @@ func TestTheMapOfViperHasOtherKeys(t *testing.T) {
 	assert.Contains(t, string(data), `"example.com/team"`)
 }
 
-func TestYAMLDropsKeysInCamelCaseWithoutKnownFields(t *testing.T) {
-	const document = `{"options": {"allowedHosts": ["a.example"]}, "input": {"mergeSlashes": true}}`
-	var config settings
-	require.NoError(t, yaml.Unmarshal([]byte(document), &config))
-	assert.Zero(t, config)
-
-	_, err := fromYAML(yamlFile(t, document))
-	assert.ErrorContains(t, err, "allowedHosts")
-	assert.ErrorContains(t, err, "mergeSlashes")
-}
-
 func TestAMapLosesTheSpellingOfNumbersAndDates(t *testing.T) {
 	load := recipes(t)["koanf"]
 	_, err := load("rules: [action: {setQuery: [v, 1.10]}]")

@@ -15,9 +15,9 @@
 //	…
 //	handler := sitehttp.New(s, nil)
 //
-// For YAML, copy [the guide's decodeYAML], because yaml.Unmarshal can ignore the rest of a file
-// without an error. The manual lists [the keys of an entry file]. To serve Kubernetes manifests
-// instead, read them with package manifests and pass them to dialects.Load, which returns a Site too.
+// For YAML, call [github.com/readdress/readdress/rewrite/rewriteyaml.Unmarshal] in the same way. The
+// manual lists [the keys of an entry file]. To serve Kubernetes manifests instead, read them with
+// package manifests and pass them to dialects.Load, which returns a Site too.
 //
 // # Problems
 //
@@ -100,6 +100,5 @@
 //   - For comparing and converting entries: [Setting.Affects], [Entry].Defaults,
 //     [Backend].Defaults and [CORS.Cut].
 //
-// [the guide's decodeYAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
 // [the keys of an entry file]: https://github.com/readdress/readdress/blob/main/docs/entries.md#the-keys-of-an-entry-file
 package ingress

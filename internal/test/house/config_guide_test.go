@@ -16,6 +16,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/split"
 	"github.com/readdress/readdress/visibility"
@@ -29,7 +30,7 @@ func TestGuideYAMLOfRoutesBackendsAndServices(t *testing.T) {
 	_, section, _ := strings.Cut(read(t, guidePage), "\n### Routes, backends and services\n")
 	_, text, _ := strings.Cut(section, "```yaml\n")
 	text, _, _ = strings.Cut(text, "```")
-	require.NoError(t, decodeYAML([]byte(text), &config))
+	require.NoError(t, rewriteyaml.Unmarshal([]byte(text), &config))
 
 	table, err := route.NewTable(config.Routes, nil)
 	require.NoError(t, err)

@@ -3,6 +3,7 @@ package house_test
 // The page on redirects: its code, its file and its tables.
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -18,12 +19,13 @@ import (
 
 	"github.com/readdress/readdress/rewrite/redirect"
 	"github.com/readdress/readdress/rewrite/redirect/redirecthttp"
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
 )
 
 func withRedirects(file []byte, next http.Handler) (http.Handler, error) {
 	var rules []redirect.Rule
-	err := decodeYAML(file, &rules)
-	if err != nil && err != io.EOF { // an empty file has no redirects
+	err := rewriteyaml.Unmarshal(file, &rules)
+	if err != nil && !errors.Is(err, io.EOF) { // an empty file has no redirects
 		return nil, err
 	}
 	list, err := redirect.Compile(rules, nil) // with ${host} in a target, consider AllowedHosts

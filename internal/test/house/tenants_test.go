@@ -14,6 +14,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -35,7 +36,7 @@ func checkTenant(rules any) error {
 
 func checkFile[T any](t *testing.T, text string) error {
 	var decoded []T
-	require.NoError(t, decodeYAML([]byte(text), &decoded), text)
+	require.NoError(t, rewriteyaml.Unmarshal([]byte(text), &decoded), text)
 	return checkTenant([]any{decoded})
 }
 
