@@ -3,6 +3,7 @@ package document
 // A file as package yaml parses it, for a caller that lets that package decode it too.
 
 import (
+	"regexp"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -12,7 +13,7 @@ import (
 type Trees struct {
 	Text      string       // in UTF-8, without byte-order marks
 	Documents []*yaml.Node // of the kind yaml.DocumentNode
-	// BareTags has the scalars with the tag "!", as in "! beta", of which package yaml leaves no trace.
+	// BareTags has the values with the tag "!", as in "! beta", of which package yaml leaves no trace.
 	BareTags map[*yaml.Node]bool
 }
 
@@ -43,9 +44,12 @@ func ParseTrees(data []byte) (Trees, *Error) {
 	return trees, fault
 }
 
+// bareTag matches the beginning of a value with the tag "!", which may follow an anchor.
+var bareTag = regexp.MustCompile(`^(?:&\S+\s+)?!\s`)
+
 func (c *converter) findBareTags(n *yaml.Node, found map[*yaml.Node]bool) {
-	seemsUntagged := n.Kind == yaml.ScalarNode && n.Style&yaml.TaggedStyle == 0
-	if seemsUntagged && n.Value != "" && strings.HasPrefix(c.file.text[c.offset(n):], "!") {
+	isWritten := n.Value != "" || n.Kind == yaml.SequenceNode || n.Kind == yaml.MappingNode // a blank has no place of its own
+	if isWritten && bareTag.MatchString(c.file.text[c.offset(n):]) {
 		found[n] = true
 	}
 	for _, child := range n.Content {

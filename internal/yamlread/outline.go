@@ -14,6 +14,9 @@ type Outline struct {
 	Fields []string
 	// Form is the struct of the JSON form, if the method reads its fields in any letter case.
 	Form reflect.Type
+	// EncoderKey is one that only the form of a YAML encoder has, which the method reads too. In a value without
+	// it, a key of that form is a slip, such as sendprefix for send_prefix, and would change the defaults.
+	EncoderKey string
 	// Only has the outline of each key that the method reads. It ignores all other keys, unless Only is nil.
 	Only map[string]*Outline
 	// MayBeBlank says that the key of this value is no mistake without one.

@@ -10,6 +10,7 @@ const (
 	aliasAllowance = 16 << 20
 	aliasFactor    = 8
 	nodeSize       = 48
+	mappingSize    = 256 // it becomes a struct or a map
 )
 
 // checkAliases reports whether the aliases of a document are within the limit, and none is inside its own anchor.
@@ -29,7 +30,12 @@ func writtenSize(n *yaml.Node) int64 {
 	return size
 }
 
-func ownSize(n *yaml.Node) int64 { return nodeSize + int64(len(n.Value)) }
+func ownSize(n *yaml.Node) int64 {
+	if n.Kind == yaml.MappingNode {
+		return mappingSize
+	}
+	return nodeSize + int64(len(n.Value))
+}
 
 // An expansion adds up what aliases repeat, in one pass over the file.
 type expansion struct {

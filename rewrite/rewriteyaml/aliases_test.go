@@ -28,10 +28,11 @@ func TestAliasesThatRepeatTooMuchAreRefusedInLittleMemory(t *testing.T) {
 		nested += fmt.Sprintf("- &a%d [*a%d, *a%[2]d]\n", i+1, i)
 	}
 	for name, text := range map[string]string{
-		"a long text": "rules:\n- action: {setPath: &p /" + strings.Repeat("a", 100_000) + "}\n" + strings.Repeat("- action: {setPath: *p}\n", 1000),
-		"a long list": "entries:\n- rules: &r\n" + strings.Repeat("  - action: {setPath: /a}\n", 1000) + strings.Repeat("- rules: *r\n", 1000),
-		"a merge":     "entries:\n- &e {path: /" + strings.Repeat("a", 100_000) + "}\n" + strings.Repeat("- <<: *e\n", 1000),
-		"nesting":     nested,
+		"a long text":  "rules:\n- action: {setPath: &p /" + strings.Repeat("a", 100_000) + "}\n" + strings.Repeat("- action: {setPath: *p}\n", 1000),
+		"a long list":  "entries:\n- rules: &r\n" + strings.Repeat("  - action: {setPath: /a}\n", 1000) + strings.Repeat("- rules: *r\n", 1000),
+		"a merge":      "entries:\n- &e {path: /" + strings.Repeat("a", 100_000) + "}\n" + strings.Repeat("- <<: *e\n", 1000),
+		"many objects": "entries:\n- &e {backends: [" + strings.Repeat("{}, ", 300) + "]}\n" + strings.Repeat("- *e\n", 300),
+		"nesting":      nested,
 	} {
 		var err error
 		bytes := allocated(func() { err = rewriteyaml.Unmarshal([]byte(text), defaults()) })
@@ -57,6 +58,15 @@ func TestManyServicesMayShareOneList(t *testing.T) {
 	require.Len(t, got.Services, 300)
 	assert.Len(t, got.Services[299].Hosts, 500)
 	assert.ErrorContains(t, yaml.Unmarshal([]byte(text), defaults()), "excessive aliasing")
+}
+
+func TestManyRoutesMayShareTheirRules(t *testing.T) {
+	text := "- rules: &r\n" + strings.Repeat("  - action: {deleteQuery: token}\n", 20) + strings.Repeat("- rules: *r\n", 999)
+	var got []struct {
+		Rules []struct{ Action map[string]string }
+	}
+	require.NoError(t, rewriteyaml.Unmarshal([]byte(text), &got))
+	assert.Len(t, got[999].Rules, 20)
 }
 
 // Package yaml would report each pair of them.

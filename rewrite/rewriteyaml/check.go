@@ -130,8 +130,10 @@ func (c *checker) nullItem(item *yaml.Node, at place) {
 // checkBlank reports a key whose value is blank or ~. The remedy is never to remove the key, since a route
 // without its condition matches more requests.
 func (c *checker) checkBlank(m member) {
-	switch value := resolve(m.value); {
-	case !isBlank(value):
+	value := resolve(m.value)
+	isEmptyBlock := value.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0 && value.Value == "" // as in host: >-
+	switch {
+	case !isBlank(value) && !isEmptyBlock:
 	case value.Value == "":
 		c.failf(m.key, "%.64q has no value: write one, or indent the lines that belong to it", m.name())
 	default:

@@ -26,7 +26,7 @@ type identifier func(key *yaml.Node) any
 func byType(t reflect.Type) identifier {
 	hasMethod := has(t, textMethodType) || has(t, funcMethodType) || has(t, nodeMethodType)
 	return func(key *yaml.Node) any {
-		isText := t.Kind() == reflect.String || key.ShortTag() == "!!str"
+		isText := t.Kind() == reflect.String || t.Kind() == reflect.Interface && key.ShortTag() == "!!str"
 		if hasMethod || isText && key.Style&yaml.TaggedStyle == 0 {
 			return key.Value
 		}
@@ -60,7 +60,8 @@ func (c *checker) distinct(n *yaml.Node, identify identifier) []member {
 		m := member{pair[0], pair[1]}
 		identity := m.identity(identify)
 		if line, isRepeated := lines[identity]; isRepeated {
-			c.failf(m.key, "the key %.64q repeats the one on line %d: join their values, or delete the one that is not meant to apply", m.name(), line)
+			c.failf(m.key, "the key %.64q repeats the one on line %d: if it begins a new item of a list, write a dash before it; "+
+				"otherwise join their values, or delete the one that is not meant to apply", m.name(), line)
 			continue
 		}
 		lines[identity] = m.key.Line

@@ -19,9 +19,11 @@ type trial struct {
 	node *yaml.Node // as the attempts that have succeeded leave it
 	at   place
 
-	attempts  int
+	attempts  int       // that have been checked
 	failures  []failure // since the last success
 	readsOurs bool      // the method is one of this module's, or has called one
+
+	lacksEncoderKey bool // see yamlread.Outline
 }
 
 // A failure is an attempt that has returned an error, with the faults that explain it.
@@ -41,6 +43,9 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	start = len(c.faults)
 	tr := trial{c: c, node: n, at: at}
 	err := withoutPanic(func() error { return reflect.New(t).Interface().(funcUnmarshaler).UnmarshalYAML(tr.attempt) })
+	if tr.attempts == 0 { // it needs the caller's defaults
+		c.needsKnownFields = true
+	}
 	switch cause := tr.causeOf(err); {
 	case err == nil:
 		tr.forgetFailures()
@@ -49,7 +54,6 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	case isOurs(t):
 		c.faults = append(c.faults[:start], fault{line: n.Line, column: n.Column, err: err})
 	case !tr.readsOurs: // the error may be due to the zero value, so the final decoding decides
-		c.needsKnownFields = c.needsKnownFields || tr.attempts == 0
 		c.calls = append(c.calls, call{tr.node, t})
 	}
 	return tr.node
@@ -73,9 +77,12 @@ func (tr *trial) causeOf(err error) []fault {
 // attempt is the function that the method gets. A method may try several types, so the faults of an attempt
 // that fails are held back until it is known what the method makes of that.
 func (tr *trial) attempt(target any) error {
+	if target == nil || tr.lacksEncoderKey && isOurStruct(reflect.TypeOf(target)) {
+		return errors.ErrUnsupported
+	}
 	c, start := tr.c, len(tr.c.faults)
-	tr.attempts++
 	checked := tr.check(target)
+	tr.attempts++
 	found := c.takeFaults(start)
 	if tr.readsOurs { // they judge their own keys, and would take a failure for a sign of another format
 		found = slices.DeleteFunc(found, isUnknownKey)
@@ -106,7 +113,9 @@ func (tr *trial) check(target any) *yaml.Node {
 	at := tr.at
 	if ours, ok := target.(*yamlread.Node); ok {
 		tr.readsOurs = true
-		return tr.c.ourValue(tr.node, ours.Outline(), at)
+		checked := tr.c.ourValue(tr.node, ours.Outline(), at)
+		tr.lacksEncoderKey = lacksEncoderKey(checked, ours.Outline())
+		return checked
 	}
 	at.keepsCase = true
 	return tr.c.value(tr.node, reflect.TypeOf(target), at)

@@ -59,6 +59,11 @@ func (r *registry) UnmarshalYAML(unmarshal func(any) error) error {
 	return err
 }
 
+// A delegate decodes into what the caller has put there.
+type delegate struct{ target any }
+
+func (d *delegate) UnmarshalYAML(unmarshal func(any) error) error { return unmarshal(d.target) }
+
 // An opaque value keeps its node.
 type opaque struct{ node *yaml.Node }
 
@@ -87,6 +92,7 @@ type callersTypes struct {
 	Services []service
 	Store    store
 	Registry registry
+	Delegate delegate
 	Opaque   opaque
 	Node     yaml.Node
 	Secrets  []secret
@@ -100,14 +106,14 @@ type callersTypes struct {
 }
 
 func newCallersTypes() *callersTypes {
-	return &callersTypes{Registry: registry{map[string]int{}}}
+	return &callersTypes{Registry: registry{map[string]int{}}, Delegate: delegate{new(route.Pattern)}}
 }
 
 func TestMethodsGiveTheResultOfYAML(t *testing.T) {
 	for _, text := range []string{
 		"services: [a, {name: b, when: {methods: [GET]}, children: [c, {retries: 5}]}]",
 		"---\n---\nstore: {url: 'https://a.example'}\nservices: [a]",
-		"registry: {name: a}",
+		"registry: {name: a}\ndelegate: {host: a}",
 		"opaque: &a {Weight: 0.5, list: [~, !x y]}\nnode: *a",
 		"secrets: [a]",
 		"rule: {action: DropQuery()}\nmesh: {rootNamespace: , defaultServiceExportTo: ['.']}",
@@ -137,6 +143,7 @@ func TestSlipsInsideAMethodAreRefused(t *testing.T) {
 		"store: {folder: [a]}":                         `line 2: the key "folder" is unknown`,
 		"store: {folder: a, url: b}":                   `line 2: the key "folder" is unknown`,
 		"registry: {nmae: a}":                          "line 2: field nmae not found",
+		"delegate: {hots: a}":                          "line 2: field hots not found",
 		"opaque: [{a: 1, a: 2}]":                       `line 2: the key "a" repeats`,
 		"node: [{a: 1, a: 2}]":                         `line 2: the key "a" repeats`,
 		"rule: {action: DropQuery(), owner: a}":        "line 2: owner",

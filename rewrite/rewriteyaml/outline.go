@@ -89,3 +89,16 @@ func elementOf(t reflect.Type) reflect.Type {
 	}
 	return withoutPointers(t)
 }
+
+// lacksEncoderKey reports whether a result of ourValue must not be read in the form that an encoder writes.
+func lacksEncoderKey(n *yaml.Node, outline *yamlread.Outline) bool {
+	if outline == nil || outline.EncoderKey == "" || n.Kind != yaml.MappingNode {
+		return false
+	}
+	for pair := range slices.Chunk(n.Content, 2) {
+		if resolve(pair[0]).Value == outline.EncoderKey {
+			return false
+		}
+	}
+	return true
+}

@@ -23,7 +23,7 @@ import (
 //
 // A sound file gives the result of yaml.v3, including your struct's tags, anchors, merge keys, and the defaults
 // that v already has. In addition, the key of a field may have any letter case, as in allowedHosts or exportTo.
-// The names of actions and the keys of a visibility.Config keep their exact case.
+// The names of actions, the kinds of an entry's policies and the keys of a visibility.Config keep their exact case.
 //
 // # Errors
 //
@@ -40,6 +40,9 @@ import (
 // Your own "mode: 0644" and your other blank keys are sound, also in the Value of a route. In a visibility.Config,
 // only the keys that it reads are checked, since a mesh has many others.
 //
+// If a rule, mapping, redirect, entry or visibility.Config is refused by its own UnmarshalYAML, that is the only
+// error for it, and names the line on which it begins.
+//
 // A file without content gives an error that wraps [io.EOF], and no other error does. Accept it with [errors.Is]
 // only if the file protects nothing, because an empty visibility.Config makes every service public.
 //
@@ -51,14 +54,22 @@ import (
 // keys can be checked.
 //
 // A type with the method UnmarshalYAML(func(any) error) gets all checks, but its keys keep their exact case. To
-// learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects.
-// After an error in UnmarshalText or UnmarshalYAML, that method is called again to find the line.
+// learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects. If it
+// cannot run there, only unknown and repeated keys are refused. Such a method, and one that tells two structs apart
+// by an unknown key, needs the exact case throughout the file.
+//
+// An error from one of your methods, including UnmarshalText, is reported alone, once the file has no other
+// mistakes. The method is called again to find the line.
+//
+// A type that you define from one of this module's, as in "type Fields rewrite.Rule", counts as your own.
 //
 // # Limits
 //
-// Aliases may repeat 16 MiB plus eight times what the file spells out, where each value counts for 48 bytes
-// besides its text. That admits 300 services that share a list of 500 hosts. It does not make YAML safe for
-// hostile input, since yaml.v3 takes quadratic time in the keys of one mapping. Accept only JSON from tenants.
+// Aliases may repeat 16 MiB plus eight times what the file spells out. A mapping counts for 256 bytes there, and
+// any other value for 48 besides its text. That admits 300 services that share a list of 500 hosts.
+//
+// It does not make YAML safe for hostile input. Decoding takes quadratic time in the keys of one mapping, and in
+// the depth to which types with UnmarshalYAML are nested. Accept only JSON from tenants.
 func Unmarshal(data []byte, v any) error {
 	target := reflect.ValueOf(v)
 	if target.Kind() != reflect.Pointer || target.IsNil() {

@@ -71,6 +71,7 @@ var soundFiles = []string{
 	"backends:\n- &b {name: a, weight: 5}\n- {<<: *b, name: b}\n- {<<: [{weight: 007}, *b]}\n- {weight: 0x10, name: !!str 1}",
 	"routes: [{pattern: {host: null, path: '', type: Exact}, when: null}]\ninput: null\nservices: [exportto: ['~']]",
 	"routes: [pattern: {<<: {host: , path: /a}, host: shop.example}]",
+	"labels:\n  !!str 1: a\ntitle: &t\n  '! a'",
 	"extra: {Weight: 0.5, list: [a, ~, !beta b], <<: {80: a}, ~: b}",
 	"sites: [{host: a, owner: b, Owner: c, note: }]",
 	"redirects: [{path: '! beta', to: '', status: 410, headers: {X-Team: null}}]",
@@ -134,6 +135,9 @@ var slips = []struct{ text, complaint, mended string }{
 
 	{"routes: [when: {headers: [{name: a, value: !beta }]}]", `takes "!beta" for a tag`, "routes: [when: {headers: [{name: a, value: '!beta'}]}]"},
 	{"routes: [when: {methods: [! GET]}]", `takes "!" for a tag`, ""},
+	{"routes: [when: {methods: ! [POST]}]", `takes "!" for a tag`, ""},
+	{"entries: [when: &w ! {scheme: https}]", `takes "!" for a tag`, ""},
+	{"routes:\t!\n- value: []", `takes "!" for a tag`, ""},
 	{"redirects: [unless: [!x a]]", `takes "!x" for a tag`, ""},
 	{"rules: !include [action: DropQuery()]", `takes "!include" for a tag`, ""},
 	{"title: !env TITLE", `takes "!env" for a tag`, ""},
@@ -174,6 +178,7 @@ var slips = []struct{ text, complaint, mended string }{
 	{"routes: [pattern: {type: Exakt}]", `"type": "Exakt" is not a route.PathType`, ""},
 	{"services: [addresses: [192.0.2.7]]", `"addresses": netip.ParsePrefix`, ""},
 
+	{"entries: [{backends: [upstream: 'a:80'], sendprefix: true}]", "did you mean send_prefix?", "entries: [{backends: [upstream: 'a:80'], send_prefix: true}]"},
 	{"rules: [action: {TrimPathPrefix: /a}]", "TrimPathPrefix", ""},
 	{"mesh: {DefaultVisibility: NAMESPACE}", "DefaultVisibility", ""},
 	{"rules: [{hook: , action: DropQuery()}]", "rewrite: line 2: hook", ""},
@@ -192,6 +197,16 @@ func TestEachSlipGetsOneErrorWithItsLine(t *testing.T) {
 		assert.Equal(t, defaults(), got, slip.text)
 		assert.NoError(t, rewriteyaml.Unmarshal([]byte("ratio: 1\n"+slip.mended), got), slip.mended)
 	}
+}
+
+func TestAnEmptyBlockIsABlankValue(t *testing.T) {
+	err := rewriteyaml.Unmarshal([]byte("title: |\nentries:\n- host: >-\n  upstream: a:80"), defaults())
+	assert.EqualError(t, err, `line 3: "host" has no value: write one, or indent the lines that belong to it`)
+}
+
+func TestTwoSpellingsOfOneKeyAreRepeated(t *testing.T) {
+	assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("{yes: 1, true: 2}"), new(map[bool]int)), "repeats")
+	assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("{60s: 1, 1m: 2}"), new(map[time.Duration]int)), "repeats")
 }
 
 func TestAllSlipsAreReportedTogetherAndOnce(t *testing.T) {

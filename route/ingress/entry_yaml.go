@@ -33,7 +33,7 @@ var entryForms = yamlread.Forms{
 	reflect.TypeFor[policy.Policy](): reflect.TypeFor[policyJSON](),
 }
 
-var entryOutline = &yamlread.Outline{Form: reflect.TypeFor[entryJSON]()}
+var entryOutline = &yamlread.Outline{Form: reflect.TypeFor[entryJSON](), EncoderKey: "pattern"}
 
 // UnmarshalYAML reads the form of [Entry.UnmarshalJSON] with a library such as
 // go.yaml.in/yaml/v3, as [rewrite.Rule.UnmarshalYAML] describes:
