@@ -39,11 +39,11 @@ func main() {
 // run serves on the address, or else gives the demonstration.
 func run(out io.Writer, configText, address string) error {
 	c, err := readConfig(strings.NewReader(configText))
+	for _, warning := range warningsOf(configText, &c) { // a weight of 0.5 also explains an error
+		log.Print("config.yaml: ", warning)
+	}
 	if err != nil {
 		return fmt.Errorf("config.yaml: %w", err)
-	}
-	for _, warning := range warningsOf(configText, &c) {
-		log.Print("config.yaml: ", warning)
 	}
 	stop := startBackends(c.Services)
 	defer stop()

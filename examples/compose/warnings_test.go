@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"log"
 	"strings"
 	"testing"
@@ -29,4 +30,13 @@ func TestWarningsAreLoggedOnceAndStopNothing(t *testing.T) {
 		assert.Contains(t, demonstration(t, edited(t, c.from, c.to)), c.result)
 		assert.Equal(t, 1, strings.Count(logged.String(), c.warning), logged.String())
 	}
+}
+
+func TestAWarningExplainsWhyAllWeightsAreZero(t *testing.T) {
+	var logged strings.Builder
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&logged)
+	err := run(io.Discard, "routes: [{path: /, backends: [{name: a, weight: 0.5}]}]", "")
+	assert.ErrorContains(t, err, "a weight of 1 or more")
+	assert.Contains(t, logged.String(), `line 1: "weight" is 0.5`)
 }

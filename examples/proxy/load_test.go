@@ -34,7 +34,7 @@ func TestTheFirstDocumentIsServedAndTheRestReported(t *testing.T) {
 		logged, err := loadText(t, file.Text)
 		require.NoError(t, err, file.Name)
 		assert.Len(t, maps.Collect(table.Load().All()), len(first), file.Name)
-		assert.Equal(t, len(first) < 2, strings.Contains(logged, "(the file loads anyway)"), file.Name)
+		assert.Equal(t, len(first) < 2, strings.Contains(logged, "the file loads anyway"), file.Name)
 		assert.Contains(t, logged, file.Complaint, file.Name)
 	}
 }
@@ -42,7 +42,7 @@ func TestTheFirstDocumentIsServedAndTheRestReported(t *testing.T) {
 func TestEachSlipIsReportedAndTheFileLoads(t *testing.T) {
 	logged, err := loadText(t, "- host:\n  when: {methods: [GET, ~]}\n")
 	require.NoError(t, err)
-	assert.Regexp(t, `^.*routes.yaml: line 1: "host" has no value.* loads anyway\)\n.*routes.yaml: line 2: an item of "methods".* loads anyway\)\n$`, logged)
+	assert.Regexp(t, `^.*routes.yaml: line 1: "host" has no value.* loads anyway.*\n.*routes.yaml: line 2: an item of "methods".* loads anyway.*\n$`, logged)
 	assert.Len(t, maps.Collect(table.Load().All()), 1)
 }
 

@@ -104,7 +104,7 @@ func load(name string) error {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	for _, warning := range warningsOf(text, services == nil) {
-		log.Printf("%s: %s (the file loads anyway)", name, warning)
+		log.Printf("%s: %s (the file loads anyway, unless an error follows)", name, warning)
 	}
 	var routes []route.Route[*service]
 	for i := range services {
@@ -132,14 +132,14 @@ func load(name string) error {
 }
 
 // warningsOf returns what package yaml has ignored or changed in silence. This program only warns of that, so
-// that a file which has worked keeps working. In a new one, decode with rewriteyaml.Unmarshal alone.
+// that a file which has worked keeps working. In a new program, decode with rewriteyaml.Unmarshal alone.
 func warningsOf(text []byte, beginsEmpty bool) (warnings []string) {
 	err := rewriteyaml.Unmarshal(text, new([]service))
 	if err != nil {
 		warnings = strings.Split(err.Error(), "\n")
 	}
 	if beginsEmpty && !errors.Is(err, io.EOF) {
-		warnings = append(warnings, "the first document is empty, and the routes after it are ignored: to serve them, delete the --- lines before them")
+		warnings = append(warnings, "the first document is empty, and all after it is ignored: to serve the routes there, delete the --- lines before them")
 	}
 	return warnings
 }
