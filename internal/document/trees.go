@@ -45,7 +45,7 @@ func ParseTrees(data []byte) (Trees, *Error) {
 }
 
 // bareTag matches the beginning of a value with the tag "!", which may follow an anchor.
-var bareTag = regexp.MustCompile(`^(?:&\S+\s+)?!\s`)
+var bareTag = regexp.MustCompile(`^(?:&[\w-]+\s+)?!\s`)
 
 func (c *converter) findBareTags(n *yaml.Node, found map[*yaml.Node]bool) {
 	isWritten := n.Value != "" || n.Kind == yaml.SequenceNode || n.Kind == yaml.MappingNode // a blank has no place of its own
