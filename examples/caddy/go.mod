@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20270102210248-923368e23fbd
+	github.com/readdress/readdress v0.0.0-20270103030319-927955c2e12a
 	github.com/stretchr/testify v1.12.1
 )
 
