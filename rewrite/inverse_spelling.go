@@ -28,7 +28,7 @@ func sameAuthority(a, aScheme, b, bScheme string) bool {
 
 // sameServer is sameName for the names in a response or of a backend, which may be written in Unicode.
 func sameServer(a, b string) bool {
-	return sameName(a, b) || sameName(inPunycode(a), inPunycode(b))
+	return sameName(inPunycode(a), inPunycode(b))
 }
 
 // inPunycode converts a name in Unicode, even if package url has escaped that, as in m%C3%BCnchen.example.
