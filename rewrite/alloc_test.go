@@ -226,9 +226,7 @@ func TestAllocsOfClean(t *testing.T) {
 }
 
 func TestResolvingDotsBesideALongSegmentAllocatesNothing(t *testing.T) {
-	if tagged(t, "purego") {
-		t.Skip("purego: each new string is allocated")
-	}
+	allowed := float64(reuseCost(t, 1))
 	const want = "/orders/123e4567-e89b-12d3-a456-426614174000"
 	input, s := rewrite.Input{DotSegments: rewrite.ResolveDotSegments}, new(rewrite.Scratch)
 	var u rewrite.URL
@@ -237,8 +235,8 @@ func TestResolvingDotsBesideALongSegmentAllocatesNothing(t *testing.T) {
 		u = withPath("/./old/%2e%2E" + want)
 		input.Clean(&u, s)
 	})
-	if got != 0 || u.Path != want {
-		t.Errorf("%s with %v allocations, want %s with none", u.Path, got, want)
+	if got != allowed || u.Path != want {
+		t.Errorf("%s with %v allocations, want %s with %v", u.Path, got, want, allowed)
 	}
 }
 
