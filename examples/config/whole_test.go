@@ -81,3 +81,11 @@ func TestKoanfTakesAnEmptyFileOfOverrides(t *testing.T) {
 		assert.True(t, isHidden(t, config))
 	}
 }
+
+func TestOnlyTheTypedRecipeRefusesABlankKey(t *testing.T) {
+	const text = "options: {allowedHosts: }"
+	_, err := withKoanf(t, yamlParser{}, text)
+	assert.NoError(t, err)
+	_, err = fromYAML(yamlFile(t, text))
+	assert.ErrorContains(t, err, "has no value")
+}

@@ -99,3 +99,12 @@ func BenchmarkUnmarshal(b *testing.B) {
 		}
 	}
 }
+
+// A file of 2 KB that stays just within the limit.
+func BenchmarkAliasesWithinTheLimit(b *testing.B) {
+	data := []byte("entries:\n- &e {backends: [" + strings.Repeat("{}, ", 250) + "]}\n" + strings.Repeat("- *e\n", 250))
+	b.ReportAllocs()
+	for b.Loop() {
+		require.NoError(b, rewriteyaml.Unmarshal(data, new(settings)))
+	}
+}

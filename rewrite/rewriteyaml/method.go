@@ -46,14 +46,15 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if tr.attempts == 0 { // it needs the caller's defaults
 		c.needsKnownFields = true
 	}
+	_, isOurError := errors.AsType[*yamlread.Error](err) // as in a struct that embeds one of our types
 	switch cause := tr.causeOf(err); {
 	case err == nil:
 		tr.forgetFailures()
 	case len(cause) > 0:
 		c.faults = append(c.faults, cause...)
-	case isOurs(t):
+	case isOurs(t), isOurError:
 		c.faults = append(c.faults[:start], fault{line: n.Line, column: n.Column, err: err})
-	case !tr.readsOurs: // the error may be due to the zero value, so the final decoding decides
+	default: // the error may be due to the zero value, so the final decoding decides
 		c.calls = append(c.calls, call{tr.node, t})
 	}
 	return tr.node

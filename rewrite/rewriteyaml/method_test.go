@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -73,10 +74,9 @@ func (o *opaque) UnmarshalYAML(n *yaml.Node) error {
 }
 
 // A secret is read from a reader that can end early.
-type secret struct{ reads int }
+type secret struct{}
 
-func (s *secret) UnmarshalText(text []byte) error {
-	s.reads++
+func (*secret) UnmarshalText(text []byte) error {
 	if len(text) == 0 {
 		return io.EOF
 	}
@@ -99,6 +99,7 @@ type callersTypes struct {
 	Options  rewrite.Options
 	Rule     struct{ rewrite.Rule }
 	Mesh     struct{ visibility.Config }
+	Entry    struct{ ingress.Entry }
 	Plugin   struct {
 		Name  string
 		Other opaque `yaml:",inline"`
@@ -144,6 +145,7 @@ func TestSlipsInsideAMethodAreRefused(t *testing.T) {
 		"store: {folder: a, url: b}":                   `line 2: the key "folder" is unknown`,
 		"registry: {nmae: a}":                          "line 2: field nmae not found",
 		"delegate: {hots: a}":                          "line 2: field hots not found",
+		"entry: {sendprefix: true}":                    "did you mean send_prefix?",
 		"opaque: [{a: 1, a: 2}]":                       `line 2: the key "a" repeats`,
 		"node: [{a: 1, a: 2}]":                         `line 2: the key "a" repeats`,
 		"rule: {action: DropQuery(), owner: a}":        "line 2: owner",
@@ -170,4 +172,23 @@ func TestTheEOFOfAMethodIsNoEmptyFile(t *testing.T) {
 	err := rewriteyaml.Unmarshal([]byte("secrets: ['']"), newCallersTypes())
 	assert.EqualError(t, err, "line 1: EOF")
 	assert.NotErrorIs(t, err, io.EOF)
+}
+
+func TestTheErrorOfAMethodWaitsForTheOthers(t *testing.T) {
+	err := rewriteyaml.Unmarshal([]byte("secrets: [lost]\noptions:"), newCallersTypes())
+	assert.ErrorContains(t, err, `"options" has no value`)
+	assert.NotErrorIs(t, err, errLost)
+}
+
+func TestATypeDefinedFromOursIsTheCallers(t *testing.T) {
+	type Fields rewrite.Rule
+	var got Fields
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("{hook: , order: 010}"), &got))
+	assert.Equal(t, Fields{Order: 8}, got)
+}
+
+func TestAMethodThatNeedsDefaultsIsCheckedOnlyForKeys(t *testing.T) {
+	got := newCallersTypes()
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("delegate: {host: , priority: 1.5}"), got))
+	assert.Equal(t, &route.Pattern{Priority: 1}, got.Delegate.target)
 }

@@ -25,6 +25,9 @@ import (
 // that v already has. In addition, the key of a field may have any letter case, as in allowedHosts or exportTo.
 // The names of actions, the kinds of an entry's policies and the keys of a visibility.Config keep their exact case.
 //
+// The result differs only where yaml.v3 would lose a key. A mapping's own key overrides a merged one, even
+// in another letter case, and a field of this module gets its key in any case before an inline map does.
+//
 // # Errors
 //
 // These mistakes are reported together, one on each line of the error, with their line numbers and remedies:

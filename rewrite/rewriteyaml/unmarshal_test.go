@@ -179,6 +179,7 @@ var slips = []struct{ text, complaint, mended string }{
 	{"services: [addresses: [192.0.2.7]]", `"addresses": netip.ParsePrefix`, ""},
 
 	{"entries: [{backends: [upstream: 'a:80'], sendprefix: true}]", "did you mean send_prefix?", "entries: [{backends: [upstream: 'a:80'], send_prefix: true}]"},
+	{"entries: [policies: [Access: {allow: [192.0.2.7]}]]", "Access", "entries: [policies: [access: {allow: [192.0.2.7]}]]"},
 	{"rules: [action: {TrimPathPrefix: /a}]", "TrimPathPrefix", ""},
 	{"mesh: {DefaultVisibility: NAMESPACE}", "DefaultVisibility", ""},
 	{"rules: [{hook: , action: DropQuery()}]", "rewrite: line 2: hook", ""},
@@ -196,6 +197,20 @@ func TestEachSlipGetsOneErrorWithItsLine(t *testing.T) {
 		}
 		assert.Equal(t, defaults(), got, slip.text)
 		assert.NoError(t, rewriteyaml.Unmarshal([]byte("ratio: 1\n"+slip.mended), got), slip.mended)
+	}
+}
+
+func TestAWeightIsRefusedOnlyIfItCountsOtherwise(t *testing.T) {
+	read := func(weight string) error {
+		return rewriteyaml.Unmarshal([]byte("- {name: &half 0.5, weight: "+weight+"}"), new([]split.Backend))
+	}
+	for weight, want := range map[string]string{
+		"0.5": "fraction", "99.9": "fraction", "*half": "fraction", "010": "octal number 8", "0_10": "octal number 8", "+0_10": "octal number 8",
+	} {
+		assert.ErrorContains(t, read(weight), want, weight)
+	}
+	for _, weight := range []string{"0", "10", "07", "090", "10.0", "1e2", "1_000", "0x10", "null"} {
+		assert.NoError(t, read(weight), weight)
 	}
 }
 
