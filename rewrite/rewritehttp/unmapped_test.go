@@ -71,3 +71,23 @@ func TestARedirectWithoutTheClientsPortNeedsAnAlias(t *testing.T) {
 	adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r, "shop.example") })
 	assert.Equal(t, "http://shop.example:8080/app/docs/", location())
 }
+
+func TestPathsOutsideTheBasePathNeedAMapping(t *testing.T) {
+	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{
+		{Kind: rewrite.MapLocation, From: "/", To: "/app/"},
+		{Kind: rewrite.MapCookiePath, From: "/", To: "/app"},
+	}, nil)
+	require.NoError(t, err)
+	for _, base := range []string{"/café", "/caf%C3%A9"} {
+		for _, c := range []struct{ header, value, want string }{
+			{"Location", "/admin", "/app/admin"},
+			{"Set-Cookie", "a=1; Path=/admin", "a=1; Path=/app/admin"},
+		} {
+			proxy := newProxy("http://web"+base, answering(c.header, c.value))
+			h := rewritehttp.Mount("/app", proxy)
+			assert.Equal(t, c.value, headerOf(h, read(t, "GET /app/a"), c.header), base)
+			adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r).With(mappings) })
+			assert.Equal(t, c.want, headerOf(h, read(t, "GET /app/a"), c.header), base)
+		}
+	}
+}
