@@ -13,8 +13,8 @@ import (
 )
 
 // A Config is Istio's serviceEntryVisibility, which assigns a visibility to
-// entries by their namespace's labels. The zero Config makes everything Public.
-// For a mesh without this setting, use [Off].
+// entries by their namespace's labels. The zero Config makes everything Public, and
+// gets the warning [LostRestriction]. For a mesh without this setting, use [Off].
 type Config struct {
 	// DefaultVisibility applies if no policy matches. Unspecified means Public.
 	DefaultVisibility Level

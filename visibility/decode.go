@@ -42,10 +42,10 @@ import (
 // Other mistakes can pass, and leave services public. A setting is ignored if it is indented below
 // a neighbor, such as defaultConfig. So is a mesh's defaultExportTo, which is only the name of the
 // Go field. A dotted key, such as "serviceEntryVisibility.defaultVisibility", is ignored too: errors
-// name a place in that way, but a file has to nest the objects. A defaultServiceExportTo or
-// matchingRules that is null, as with YAML's unquoted ~, restricts nothing.
+// name a place in that way, but a file has to nest the objects. [ParseConfigLenient] warns of these three.
 //
-// Test with your own file that one hidden service is really hidden.
+// A defaultServiceExportTo or matchingRules that is null, as with YAML's unquoted ~, restricts
+// nothing. So test with your own file that one hidden service is really hidden.
 //
 // Other Kubernetes objects are errors. So are Istio's ConfigMap without its kind, as
 // a typed client returns it, and the data of one, if the text under mesh names a
@@ -83,17 +83,21 @@ func ParseDefaultExportTo(data []byte) ([]string, error) {
 //     snake_case.
 //   - A null list item or label value is read as empty.
 //   - A level may be a number, and an unknown number means Public.
+//   - A setting is ignored if it is indented below a neighbor, has a dotted key, or is
+//     called defaultExportTo. This warning, [LostRestriction], is the only one for which
+//     [ParseConfig] returns no error.
 //
 // Wrong types, unknown level names and fractional numbers are still errors, as
 // in istiod, which also validates fields that are not read here. Visibility
 // settings in spec.values are an error, although Istio accepts them. An empty
 // defaultServiceExportTo is not read as istiod does either; see [EmptyExportDefault].
 func ParseConfigLenient(data []byte) (*Config, []Warning, error) {
-	d := decoder{lenient: true}
+	d := decoder{lenient: true, visited: map[int]bool{}}
 	c := d.document(data)
 	if err := d.errs.err(); err != nil {
 		return nil, nil, err
 	}
+	d.warnOfUnread("", d.root, maxUnreadDepth)
 	return c, d.warnings, nil
 }
 
@@ -104,6 +108,9 @@ type decoder struct {
 	errs     Errors
 	warnings []Warning
 	exportTo []string // defaultServiceExportTo
+
+	root    jsonread.Value
+	visited map[int]bool // by offset, the settings that have been read or reported; nil unless lenient
 }
 
 // Fields of the objects that enclose the message.
@@ -151,6 +158,7 @@ func (d *decoder) document(data []byte) *Config {
 	if isNull(v) {
 		return nil
 	}
+	d.root = v
 	top := d.members("", v)
 	if len(d.errs) > 0 {
 		return nil
@@ -218,6 +226,11 @@ func isMessage(fields []member) bool {
 func (d *decoder) mesh(path string, fields []member) *Config {
 	d.checkMisplaced(path, fields, joinPath(path, fieldVisibility), "defaultVisibility", "applyToSidecars", "policies")
 	d.checkMisspelled(path, fields, meshNames)
+	for _, m := range fields {
+		if slices.Contains(meshNames, m.Name) {
+			d.visit(m.Value)
+		}
+	}
 	if list, ok := d.find(path, fields, fieldExportTo); ok && !isNull(list) {
 		d.exportTo = d.exportToList(joinPath(path, fieldExportTo), list)
 	}
@@ -235,7 +248,7 @@ func (d *decoder) mesh(path string, fields []member) *Config {
 func (d *decoder) checkMisspelled(path string, fields []member, names []string) {
 	for _, m := range fields {
 		if name, near := nearest(m.Name, names); near && name != m.Name {
-			d.reportUnknown(path, m.Name, "write "+name)
+			d.reportUnknown(path, m, "write "+name)
 		}
 	}
 }
@@ -246,7 +259,7 @@ func (d *decoder) checkMisplaced(path string, fields []member, wantPath string, 
 	for i := range fields {
 		for _, name := range names {
 			if fields[i].hasName(name) {
-				d.reportUnknown(path, fields[i].Name, adviseMoving(wantPath))
+				d.reportUnknown(path, fields[i], adviseMoving(wantPath))
 			}
 		}
 	}
@@ -277,6 +290,7 @@ func (d *decoder) exportToList(path string, v jsonread.Value) []string {
 // message reads serviceEntryVisibility itself.
 func (d *decoder) message(path string, v jsonread.Value) *Config {
 	c := new(Config)
+	d.visit(v)
 	d.object(path, v, fields{
 		{"defaultVisibility", func(at string, v jsonread.Value) { c.DefaultVisibility = d.level(at, v) }},
 		{"applyToSidecars", func(at string, v jsonread.Value) { c.ApplyToSidecars = d.bool(at, v) }},

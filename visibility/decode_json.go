@@ -55,7 +55,7 @@ func (d *decoder) object(path string, v jsonread.Value, known fields) {
 			if m.hasName(fieldExportTo) {
 				remedy = "move it beside " + fieldVisibility
 			}
-			d.reportUnknown(path, m.Name, remedy)
+			d.reportUnknown(path, m, remedy)
 			continue
 		}
 		at := joinPath(path, m.Name)
@@ -80,17 +80,22 @@ func preferredMember(list []member, prev, i int, name string) int {
 }
 
 // reportUnknown records an error for an unknown field, or a warning in lenient mode.
-func (d *decoder) reportUnknown(path, name, remedy string) {
-	at := quote(name)
-	if isLabelText(name) && len(name) <= maxLabelName {
-		at = name
-	}
-	at = joinPath(path, at)
+func (d *decoder) reportUnknown(path string, m member, remedy string) {
+	d.visit(m.Value)
+	at := fieldPath(path, m.Name)
 	if d.lenient {
 		d.warn(UnknownField, at, "the field is unknown and dropped: "+remedy)
 		return
 	}
 	d.errs.addf(at, "%w: %s", errUnknownField, remedy)
+}
+
+// fieldPath is joinPath for a name that the user has written, which may be long or have any characters.
+func fieldPath(path, name string) string {
+	if !isLabelText(name) || len(name) > maxLabelName {
+		name = quote(name)
+	}
+	return joinPath(path, name)
 }
 
 // reportDuplicate records an error for a repeated field or label, or a warning

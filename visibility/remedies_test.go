@@ -52,6 +52,8 @@ func TestFollowingARemedyRevealsNothing(t *testing.T) {
 			"matchingRules: [{namespaceSelector: {matchLabels: {team: b}}}]", true,
 		},
 		{"%s", `serviceEntryVisibility: {defaultServiceExportTo: ["."]}`, "move it beside serviceEntryVisibility", `{serviceEntryVisibility: {}, defaultServiceExportTo: ["."]}`, false},
+		{"%s", "defaultConfig: {" + hiding + "}", "check the names and the indentation", "{defaultConfig: {}, " + hiding + "}", false},
+		{"{defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, %s}]}", "matchingRules: ~", "give it matchingRules with a label", "matchingRules: [" + teamA + "]", true},
 		{rules, "null", "write a rule with a namespaceSelector", teamA, true},
 		{expressions, "null", "write a key and an operator", "{key: team, operator: In, values: [a]}", true},
 		{"{policies: [" + publicA + "], %s}", "", "write defaultVisibility: NAMESPACE to hide the other entries", "defaultVisibility: NAMESPACE", true},
@@ -76,16 +78,10 @@ func TestFollowingARemedyRevealsNothing(t *testing.T) {
 	}
 }
 
-func TestADottedKeyIsIgnored(t *testing.T) {
-	c, err := visibility.ParseConfig([]byte(`{"serviceEntryVisibility.defaultVisibility": "NAMESPACE"}`))
-	assert.NoError(t, err)
-	assert.Nil(t, c)
-}
-
 func TestAListThatIsNullRestrictsNothing(t *testing.T) {
 	r, complaints := loadYAML(`{defaultServiceExportTo: ~,
   serviceEntryVisibility: {defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, matchingRules: ~}]}}`)
-	require.Empty(t, complaints)
+	require.Contains(t, complaints, "(lost-restriction)")
 	level, _ := r.Resolve(nil)
 	assert.Equal(t, visibility.Public, level)
 	assert.True(t, r.Scope(level, "owner", nil).Everyone())

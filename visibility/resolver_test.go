@@ -130,7 +130,7 @@ func TestWarnings(t *testing.T) {
 		config visibility.Config
 		want   []string // code and path
 	}{
-		{"nothing configured", visibility.Config{}, nil},
+		{"nothing configured", visibility.Config{}, []string{"lost-restriction defaultVisibility"}},
 		{"presets", *visibility.RootNamespace("istio-system"), nil},
 		{"behind a catch-all", visibility.Config{DefaultVisibility: visibility.Namespace, Policies: []visibility.Policy{
 			policy(visibility.Public, grant), policy(visibility.Public), policy(visibility.Namespace, grant), {},
@@ -174,7 +174,7 @@ func TestWarnings(t *testing.T) {
 		}}, []string{"rule-without-matcher policies[0].matchingRules[0]", "negative-only-grant policies[1]"}},
 		{"none by a default that never decides", visibility.Config{DefaultVisibility: visibility.None, Policies: []visibility.Policy{
 			policy(visibility.Public),
-		}}, nil},
+		}}, []string{"lost-restriction policies[0]"}},
 		{"none by a catch-all", visibility.Config{DefaultVisibility: visibility.None, Policies: []visibility.Policy{
 			policy(visibility.Public, grant), policy(visibility.None),
 		}}, []string{"policy-equals-default policies[1]", "none-reaches-sidecars policies[1].visibility"}},

@@ -131,7 +131,7 @@ func TestScopeOfNoOwner(t *testing.T) {
 
 func TestOnlyAnEmptyExportDefaultGetsAWarning(t *testing.T) {
 	resolvers := func(exportTo []string) []*visibility.Resolver {
-		return []*visibility.Resolver{visibility.Off(exportTo...), mustCompile(t, &visibility.Config{DefaultExportTo: exportTo})}
+		return []*visibility.Resolver{visibility.Off(exportTo...), mustCompile(t, &visibility.Config{DefaultVisibility: visibility.Public, DefaultExportTo: exportTo})}
 	}
 	for _, r := range resolvers([]string{}) {
 		assert.Equal(t, "~", r.Scope(visibility.Public, "shop", nil).String())

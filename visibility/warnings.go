@@ -48,6 +48,11 @@ const (
 	// UnknownLevel: a visibility is an unknown number. istiod and ParseConfigLenient
 	// read it as PUBLIC; ParseConfig rejects it. Fix: use PUBLIC, NAMESPACE or NONE.
 	UnknownLevel WarningCode = "unknown-level"
+	// LostRestriction: services may be more visible than was meant. The configuration sets
+	// nothing, its only policy has no conditions and overrides a stricter default, or a setting
+	// stands where it is not read. Fix: check the names and the indentation. If every service
+	// should be public, write defaultVisibility: PUBLIC.
+	LostRestriction WarningCode = "lost-restriction"
 )
 
 // A Warning describes a configuration that is valid but probably unintended.
@@ -76,6 +81,10 @@ func lint(c *Config, r *Resolver) []Warning {
 	var list []Warning
 	warn := func(code WarningCode, path, format string, args ...any) {
 		list = append(list, Warning{code, path, fmt.Sprintf(format, args...)})
+	}
+	if c.setsNothing() {
+		warn(LostRestriction, "defaultVisibility",
+			"nothing is set, so every service is public: check the names and the indentation of your settings, or write defaultVisibility: PUBLIC if that is meant")
 	}
 	catchAll, fallback := r.catchAll()
 	nonePath := "" // path of a setting that yields NONE: the default, or else the first such policy
@@ -119,6 +128,9 @@ func lint(c *Config, r *Resolver) []Warning {
 			warn(PolicyEqualsDefault, path, sameAsDefault+"move it to the end if the later policies should apply, or else remove it and the unreachable policies after it")
 		case i == catchAll && p.level == r.defaultLevel:
 			warn(PolicyEqualsDefault, path, sameAsDefault+"%s", adviseRedundant(p.level, "give it narrower matchingRules and write defaultVisibility: NAMESPACE"))
+		case i == catchAll && p.level > r.defaultLevel && len(r.policies) == 1:
+			warn(LostRestriction, path, "the policy has no conditions, so it makes every entry %v and the default %v never applies: "+
+				"give it matchingRules with a label, or remove it and write defaultVisibility: %[1]v if that is meant", p.level, r.defaultLevel)
 		case i == catchAll:
 		case i >= redundant && catchAll >= 0:
 			warn(PolicyEqualsDefault, path, "the policy has the same result as policies[%d], which matches everything: %s",
@@ -132,6 +144,10 @@ func lint(c *Config, r *Resolver) []Warning {
 			"sidecars and gateways use only exportTo and still see these entries: write applyToSidecars: true to hide them there too")
 	}
 	return append(list, lintExportDefault(c.DefaultExportTo)...)
+}
+
+func (c *Config) setsNothing() bool {
+	return c.DefaultVisibility == Unspecified && !c.ApplyToSidecars && len(c.Policies) == 0 && c.DefaultExportTo == nil
 }
 
 // adviseRedundant returns the remedy for a policy without effect. Whoever makes some entries public

@@ -148,7 +148,7 @@ func asOurs(m *mesh.ServiceEntryVisibility) {
 }
 
 // TestParse holds ParseConfigLenient against the decoder of istiod, and
-// ParseConfig against ParseConfigLenient: it refuses what that warns of.
+// ParseConfig against ParseConfigLenient: it refuses what that warns of, except for a setting that nothing reads.
 func TestParse(t *testing.T) {
 	w := &writer{Rand: testseed.Rand(t, 3, 3)}
 	outcomes := make(map[string]int)
@@ -164,6 +164,7 @@ func TestParse(t *testing.T) {
 		if (err != nil) != (theirErr != nil) {
 			t.Fatalf("%s\n%v, istiod says %v", doc, err, theirErr)
 		}
+		warnings = slices.DeleteFunc(warnings, func(w visibility.Warning) bool { return w.Code == visibility.LostRestriction })
 		// Of names of namespaces the decoder knows nothing.
 		_, namesErr := visibility.Compile(&visibility.Config{DefaultExportTo: decoded.DefaultServiceExportTo})
 		if (strictErr != nil) != (err != nil || len(warnings) > 0 || namesErr != nil) {

@@ -29,7 +29,7 @@ func loadWarnings(env *environment, file string, set *manifests.Set, lenient boo
 		if err != nil {
 			return nil, nil, err
 		}
-		return m.Resolver.Warnings(), d, nil
+		return m.Warnings, d, nil
 	}
 	d, err := readMesh(env, file)
 	if err != nil {

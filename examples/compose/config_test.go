@@ -20,7 +20,7 @@ func TestTheConfigurationIsReadToItsEnd(t *testing.T) {
 		require.NoError(t, err, file.Name)
 		assert.Len(t, c.Routes, 1, file.Name)
 		assert.Equal(t, "default", c.Namespace, file.Name)
-		assert.Len(t, warningsOf(file.Text, &c), 1, "the weight in %s", file.Name)
+		assert.Len(t, warningsOf(file.Text, &c), 2, "the weight and the missing meshConfig in %s", file.Name)
 	}
 }
 

@@ -36,6 +36,7 @@ type Visibility struct {
 // A Mesh is a visibility configuration, and the entries it is about.
 type Mesh struct {
 	Resolver *visibility.Resolver
+	Warnings []visibility.Warning // those of the Resolver, and of settings that were not read
 	index    *visibility.Index
 	plane    string
 	sidecars []string
@@ -63,6 +64,8 @@ func NewMesh(config []byte, set *manifests.Set, plane visibility.DataPlane) (*Me
 			return nil, err
 		}
 	}
+	_, unread, _ := visibility.ParseConfigLenient(config) // it has no others for what ParseConfig accepts
+	m.Warnings = append(unread, m.Resolver.Warnings()...)
 	namespaces := make(map[string]map[string]string)
 	for _, o := range set.OfKind("", "Namespace") {
 		namespaces[o.Ref.Name] = o.Labels

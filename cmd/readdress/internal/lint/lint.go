@@ -139,8 +139,8 @@ func Visibility(d *document.Single, list []visibility.Warning, fields []string) 
 	var out []Diagnostic
 	for _, w := range list {
 		level := ingress.Warning
-		if w.Code == visibility.EmptyExportDefault {
-			level = ingress.Note // to istiod it is the same as no setting, so the mesh may well be right
+		if w.Code == visibility.EmptyExportDefault || w.Code == visibility.LostRestriction {
+			level = ingress.Note // istiod accepts both without a word, so the mesh may well be right
 		}
 		out = append(out, Diagnostic{
 			At: manifests.Position(d.Locate(w.Path, fields...)), Level: level, Code: visibilityPrefix + string(w.Code),

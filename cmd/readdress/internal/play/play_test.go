@@ -201,7 +201,7 @@ func TestEnforcement(t *testing.T) {
 }
 
 func TestDiscoverySelectorsGetANote(t *testing.T) {
-	mesh := File{"mesh.yaml", "meshConfig:\n  serviceEntryVisibility: {}\n  discoverySelectors: [{matchLabels: {a: b}}]\n"}
+	mesh := File{"mesh.yaml", "meshConfig:\n  serviceEntryVisibility: {defaultVisibility: PUBLIC}\n  discoverySelectors: [{matchLabels: {a: b}}]\n"}
 	var reply Reply
 	require.NoError(t, new(Session).answer(marshal(t, query("h/", mesh)), &reply))
 	require.Len(t, reply.Diagnostics, 1)

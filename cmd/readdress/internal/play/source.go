@@ -186,7 +186,7 @@ func (c *compiled) loadMesh(files []File) (warnings []lint.Diagnostic, err error
 	if c.mesh, err = engine.NewMesh(d.JSON, c.config.Set, visibility.DataPlane(plane)); err != nil {
 		return nil, mesh.Locate(d, err)
 	}
-	warnings = lint.Visibility(d, c.mesh.Resolver.Warnings(), mesh.Fields)
+	warnings = lint.Visibility(d, c.mesh.Warnings, mesh.Fields)
 	if mesh.HasSelectors(d.Get()) {
 		at := manifests.Position(d.Locate("discoverySelectors", mesh.Fields...))
 		warnings = append(warnings, lint.Diagnostic{At: at, Level: ingress.Note, Detail: mesh.SelectorsNote})

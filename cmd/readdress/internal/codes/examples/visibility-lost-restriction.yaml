@@ -1,0 +1,4 @@
+# readdress lint -visibility mesh.yaml
+defaultConfig:
+  serviceEntryVisibility:
+    defaultVisibility: NAMESPACE
