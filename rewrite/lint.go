@@ -28,6 +28,11 @@ import (
 //   - Arguments that are easily misread, such as $10, which means ${1}0, a whole URL in place
 //     of a path, or a no-break space at the end of a prefix.
 //   - A [ReplacePathRegex] that can match inside %20.
+//   - The syntax of a file that has become part of an argument: quotes, a space at one end, an
+//     unfilled placeholder, two paths in one, or a query name such as "true" or "a, b".
+//
+// A finding does not prove a mistake, and later versions may find more. So log the findings, and
+// do not refuse rules because of them.
 //
 // It does not find every unreachable rule, such as one that several earlier rules cover only
 // together. To take about linear time, it compares each rule with at most 128 earlier
@@ -87,7 +92,7 @@ func (l *linter) add(s *step, arg, offset int, err error) {
 
 func (l *linter) checkArguments(s *step) {
 	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkPatterns, (*linter).checkReplacement,
-		(*linter).checkVariables, (*linter).checkEscapes)
+		(*linter).checkVariables, (*linter).checkEscapes, (*linter).checkLeftovers)
 }
 
 // checkUntilFinding runs the checks of one step, and stops at the first that has a finding. The later
@@ -202,6 +207,9 @@ func looksLikeSegment(host string) bool {
 // or -1.
 func patternSyntax(prefix string) (offset int, remedy string) {
 	sign, offset := slip.InPath(prefix)
+	if sign != 0 && slip.IsUnfilled(prefix) {
+		return offset, slip.ForUnfilled
+	}
 	switch sign {
 	case slip.Expression:
 		return offset, "write the prefix as plain text, or use ReplacePathRegex with a regular expression that begins with ^, which keeps the rest of the path"

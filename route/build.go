@@ -88,7 +88,7 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 		b.pending = append(b.pending, pr)
 		if b.compile { // Order builds no table to lint
 			b.noteSlip(pr.route, p)
-			b.noteMethods(pr.route, w.Methods)
+			b.noteConditions(pr.route, w, &when)
 		}
 	}
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
-	"github.com/readdress/readdress/internal/token"
 )
 
 // Lint reports routes that are valid but can never match what they seem meant for, in the
@@ -21,10 +20,15 @@ import (
 //   - literal paths written as patterns, such as the Prefixes /assets/*, /users/{id} and
 //     /users/[0-9]+, which match only that very text;
 //   - templates and expressions in the syntax of other routers, such as /users/:id and /admin*;
-//   - a standard method that a route lists only in the wrong case, such as get.
+//   - the syntax of a file that has become part of a path, a name or a value: quotes, a space at
+//     one end of a path, an unfilled placeholder, or two paths in one;
+//   - methods that no ordinary request has, such as get, *, ANY, !GET and PUT|DELETE;
+//   - a header or cookie without its value, a pattern such as Mozilla* that is compared as text, and
+//     two different Equals for one name.
 //
-// An Exact path with a colon or a star, such as /CSS/:hover, is reported although it may be a real
-// address. So is a template that ends in a star.
+// A finding does not prove a mistake: the Exact path /CSS/:hover is reported although it may be a
+// real address. Later versions may also find more. So log the findings, and do not refuse routes
+// because of them.
 //
 // Test the length of the list before you return it as an error, which would never be nil.
 // [Table.Shadows] finds the routes that others keep from matching.
@@ -68,6 +72,7 @@ type routeSlip struct {
 func (b *builder) noteSlip(route uint32, p *Pattern) {
 	sign, remedy := patternRemedy(p)
 	if remedy == "" {
+		b.noteLeftover(route, p)
 		return
 	}
 	fixed := p.Path[:max(strings.IndexAny(p.Path, `^$|([\*+:{`), 0)]
@@ -80,6 +85,9 @@ func (b *builder) noteSlip(route uint32, p *Pattern) {
 		cause = "text outside braces is literal"
 	} else if p.Type.isRegex() {
 		cause, inManifest = "a colon is literal text", remedy
+	}
+	if slip.IsUnfilled(p.Path) {
+		remedy, inManifest = slip.ForUnfilled, slip.ForUnfilled
 	}
 	finding := slip.Finding{Problem: quote(p.Path) + " can never match as a pattern, because " + cause, Remedy: remedy, InManifest: inManifest}
 	mayBeLiteral := func(problem string) slip.Finding {
@@ -94,19 +102,15 @@ func (b *builder) noteSlip(route uint32, p *Pattern) {
 	b.slips = append(b.slips, routeSlip{route, "Pattern.Path", finding})
 }
 
-// noteMethods keeps a finding of Lint for each standard method that is listed only in the wrong case.
-func (b *builder) noteMethods(route uint32, methods []string) {
-	for _, standard := range token.StandardMethods() {
-		i := slices.IndexFunc(methods, func(m string) bool { return strings.EqualFold(m, standard) })
-		if i < 0 || slices.Contains(methods, standard) {
-			continue
-		}
-		remedy := "write " + standard
-		b.slips = append(b.slips, routeSlip{route, fmt.Sprintf("When.Methods[%d]", i), slip.Finding{
-			Problem: "the method " + quote(methods[i]) + " matches no ordinary request, because methods are case-sensitive",
-			Remedy:  remedy, InManifest: remedy,
-			Works: true, // for its other methods, or for a client that does send this one
-		}})
+// noteLeftover keeps the note of Lint for a path that has the syntax of a file in it, if there is one.
+// An expression with such text is reported because it never matches.
+func (b *builder) noteLeftover(route uint32, p *Pattern) {
+	if p.Type.isRegex() {
+		return
+	}
+	note, _ := slip.Path.Leftover(p.Path, quote)
+	if note != nil {
+		b.slips = append(b.slips, routeSlip{route, "Pattern.Path", *note})
 	}
 }
 

@@ -241,6 +241,9 @@ func noSlash(path string) error {
 	if strings.HasPrefix(path, "http://") || strings.HasPrefix(path, "https://") {
 		return fmt.Errorf("%s is a whole URL: write its host as the route's host, its scheme as a condition, and only its path here", quote(path))
 	}
+	if slip.BeginsWithQuote(path) {
+		return fmt.Errorf("%s does not begin with a slash, but with a quote: %s", quote(path), slip.ForQuotes)
+	}
 	if slip.HasPreamble(path) {
 		return fmt.Errorf("%s does not begin with a slash: write only a path here, and give a method as a condition, "+
 			"a host as the route's host, and the way to match as the path's type; a path cannot be negated", quote(path))

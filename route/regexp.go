@@ -103,7 +103,7 @@ func noSlashExpr(text string, parsed *regex.Expr) error {
 		advice = quote(body[1:])
 	case strings.HasPrefix(body, "*"):
 		advice = `one, and .* for any text, as in /.*\.php$`
-	case slip.HasPreamble(text):
+	case slip.HasPreamble(text), slip.BeginsWithQuote(text):
 		return noSlash(text)
 	case parsed != nil && isSuffix(parsed):
 		if regex.HasAlternatives(body) {

@@ -44,6 +44,9 @@ func TestFollowingARemedyMatchesOnlyWhatWasMeant(t *testing.T) {
 		{"query: [{name: k, test: Absent, value: x}]", "the test NotEquals", "query: [{name: k, test: NotEquals, value: x}]", "GET /?k=y", "GET /?k=x"},
 		{"path: /a*", "the type TextPrefix", "path: /a, type: TextPrefix", "GET /ab", "GET /b"},
 		{"path: index.php/a", `write "/index.php/a"`, "path: /index.php/a", "GET /index.php/a", "GET /a"},
+		{"path: “/a”", "remove the quotes", "path: /a", "GET /a", "GET /b"},
+		{`path: '"/a$"', type: Regex`, "remove the quotes", "path: /a$, type: Regex", "GET /a", "GET /b"},
+		{"path: '/{{ .Values.x }}'", "write the value itself", "path: /a", "GET /a", "GET /b"},
 		{"host: h/", "remove the final slash", "host: h", "GET http://h/a", "GET http://b/a"},
 		{"methods: [get]", "write GET", "methods: [GET]", "GET /", "POST /"},
 	} {

@@ -95,3 +95,9 @@ func TestReadmeIsValid(t *testing.T) {
 		assert.NoError(t, err, out)
 	}
 }
+
+func TestASuspiciousRuleIsOnlyAWarning(t *testing.T) {
+	out, err := validate(t, "Caddyfile", "http://127.0.0.1:0 {\n\treaddress {\n\t\tkeep_query true\n\t}\n}\n")
+	require.NoError(t, err, out)
+	assert.Regexp(t, `(?i)warn.*is not a switch`, out)
+}

@@ -49,8 +49,9 @@ func (Handler) CaddyModule() caddy.ModuleInfo {
 	return caddy.ModuleInfo{ID: "http.handlers.readdress", New: func() caddy.Module { return new(Handler) }}
 }
 
-// Provision compiles the rules. Without any, the handler only validates URLs.
-func (h *Handler) Provision(caddy.Context) (err error) {
+// Provision compiles the rules, and logs those that look like mistakes. Without any rules, the
+// handler only validates URLs.
+func (h *Handler) Provision(ctx caddy.Context) (err error) {
 	var rules []rewrite.Rule
 	if h.Rules != nil {
 		if rules, err = rewrite.ParseRules(h.Rules, "rules"); err != nil {
@@ -61,6 +62,9 @@ func (h *Handler) Provision(caddy.Context) (err error) {
 		return errs
 	}
 	h.program, err = rewrite.Compile(rules, &rewrite.Options{AllowedHosts: h.AllowedHosts})
+	for _, warning := range h.program.Lint() {
+		ctx.Logger().Warn(warning.Error())
+	}
 	return err
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -76,14 +77,35 @@ func checkPattern(pattern route.Pattern) error {
 	if pattern.Path == "" {
 		return errors.New("it has no path: write / if it should match all")
 	}
-	table, err := route.NewTable([]route.Route[any]{{Pattern: pattern}}, nil)
+	table, err := tableOf(pattern)
 	mistakes, _ := errors.AsType[route.RouteErrors](err)
-	mistakes = append(mistakes, table.Lint()...) // such as /api/*, which is literal text
+	if looksLikePattern(pattern) {
+		mistakes = append(mistakes, table.Lint()...)
+	}
 	if len(mistakes) > 0 {
 		return mistakes[0].Err
 	}
 	return nil
 }
+
+func tableOf(pattern route.Pattern) (*route.Table[any], error) {
+	return route.NewTable([]route.Route[any]{{Pattern: pattern}}, nil)
+}
+
+// looksLikePattern reports whether a path is refused if Lint has a finding for it. That holds for an
+// expression, and for literal text with the punctuation of a pattern, such as /api/*. Another finding,
+// as for "/a, /b", is only a warning.
+func looksLikePattern(p route.Pattern) bool {
+	if p.Type == route.Regex || p.Type == route.RegexFirst {
+		return true
+	}
+	p.Path = otherPunctuation.ReplaceAllString(p.Path, "~")
+	table, _ := tableOf(p)
+	return len(table.Lint()) > 0
+}
+
+// otherPunctuation matches the characters that lead to those other findings.
+var otherPunctuation = regexp.MustCompile(`[\s\pZ\pC"“”,;<\x{FFFD}]|\$\(`)
 
 func checkAnnotations(d destination) error {
 	for _, key := range slices.Sorted(maps.Keys(d.Annotations)) {

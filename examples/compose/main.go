@@ -39,12 +39,11 @@ func main() {
 // run serves on the address, or else gives the demonstration.
 func run(out io.Writer, configText, address string) error {
 	c, err := readConfig(strings.NewReader(configText))
-	for _, warning := range warningsOf(configText, &c) { // a weight of 0.5 also explains an error
-		log.Print("config.yaml: ", warning)
-	}
 	if err != nil {
+		logWarnings(configText, nil) // a weight of 0.5 also explains an error
 		return fmt.Errorf("config.yaml: %w", err)
 	}
+	logWarnings(configText, &c)
 	stop := startBackends(c.Services)
 	defer stop()
 	server, err := newServer(c)
@@ -55,6 +54,12 @@ func run(out io.Writer, configText, address string) error {
 		return demonstrate(out, c, server.Handler)
 	}
 	return listenAndServe(out, server, address)
+}
+
+func logWarnings(configText string, c *config) {
+	for _, warning := range warningsOf(configText, c) {
+		log.Print("config.yaml: ", warning)
+	}
 }
 
 func listenAndServe(out io.Writer, server *http.Server, address string) error {

@@ -3,15 +3,16 @@ package main
 // This file finds the settings of config.yaml that work, but not as they appear to.
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/visibility"
 )
 
-// warningsOf takes the text of a file, and what readConfig has made of it. This program only warns of what package
-// yaml has changed in silence, so that a file which has worked keeps working. In a new program, decode with
-// rewriteyaml.Unmarshal alone.
+// warningsOf takes the text of a file, and what readConfig has made of it, or nil if it has refused the file.
+// This program only warns of what package yaml has changed in silence, so that a file which has worked keeps
+// working. In a new program, decode with rewriteyaml.Unmarshal alone.
 func warningsOf(configText string, c *config) (warnings []string) {
 	err := rewriteyaml.Unmarshal([]byte(configText), new(config))
 	if err != nil {
@@ -19,9 +20,28 @@ func warningsOf(configText string, c *config) (warnings []string) {
 			warnings = append(warnings, line+" (the file loads anyway, unless an error follows)")
 		}
 	}
+	if c == nil {
+		return warnings
+	}
+	for _, d := range c.Routes {
+		warnings = append(warnings, warningsOfRoute(d)...)
+	}
 	resolver, _ := visibility.Compile(&c.Mesh) // a nil Resolver has no warnings, and newServer reports the error
 	for _, warning := range resolver.Warnings() {
 		warnings = append(warnings, "meshConfig: "+warning.String())
+	}
+	return warnings
+}
+
+// warningsOfRoute returns what Lint finds in the path and the annotations of d.
+func warningsOfRoute(d destination) (warnings []string) {
+	table, _ := tableOf(d.Pattern) // readConfig has accepted it
+	for _, warning := range table.Lint() {
+		warnings = append(warnings, fmt.Sprintf("route %q: %v", d.Host+d.Path, warning.Err))
+	}
+	_ = d.compileRules() // a nil Program has no warnings, and newServer reports the error
+	for _, warning := range d.program.Lint() {
+		warnings = append(warnings, fmt.Sprintf("route %q: %v", d.Host+d.Path, warning))
 	}
 	return warnings
 }

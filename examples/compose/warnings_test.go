@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/route"
 )
 
 func TestTheSampleHasNoWarnings(t *testing.T) {
@@ -23,6 +25,8 @@ func TestWarningsAreLoggedOnceAndStopNothing(t *testing.T) {
 	defer log.SetOutput(log.Writer())
 	for _, c := range []struct{ from, to, warning, result string }{
 		{"weight: 10", "weight: 0.5", `"weight" is 0.5`, "100 times: 200 stable.internal"},
+		{`["token"]`, `["a, token"]`, `"a, token" is one name`, "token="},
+		{"path: /ledger", "path: /ledger, /books", `route "/ledger, /books": "/ledger, /books" is one path`, "200 stable.internal"},
 		{"Visibility: NAMESPACE", strayDash, "config.yaml: meshConfig: policies[1]: the policy is unreachable", "namespace shop\n    200 ledger.internal"},
 	} {
 		var logged strings.Builder
@@ -39,4 +43,14 @@ func TestAWarningExplainsWhyAllWeightsAreZero(t *testing.T) {
 	err := run(io.Discard, "routes: [{path: /, backends: [{name: a, weight: 0.5}]}]", "")
 	assert.ErrorContains(t, err, "a weight of 1 or more")
 	assert.Contains(t, logged.String(), `line 1: "weight" is 0.5`)
+}
+
+func TestOnlyAPatternIsRefusedAsAPath(t *testing.T) {
+	for _, path := range []string{"/a, /b", "/a:b /c", "/new;", "/new 302", "/a”", `/a"`, "/<nil>", "/$(NAME)", "/a\u200B", "/caf\uFFFD"} {
+		assert.NoError(t, checkPattern(route.Pattern{Path: path}))
+		assert.Len(t, warningsOfRoute(destination{Pattern: route.Pattern{Path: path}}), 1, path)
+	}
+	for _, path := range []string{"/a/*", "/a, /b/*", "/{{ .Values.x }}"} {
+		assert.Error(t, checkPattern(route.Pattern{Path: path}), path)
+	}
 }

@@ -5,6 +5,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"log"
 	"strings"
 
 	"github.com/readdress/readdress/route"
@@ -23,9 +24,13 @@ func build(routes []route.Route[redirect], faults []error) (*route.Table[redirec
 		report(e.Index, "%v", e.Err)
 	}
 	for _, e := range table.Lint() {
-		if r := routes[e.Index]; mayBeLiteral(r.Pattern) {
+		switch r := routes[e.Index]; {
+		case e.Field != "Pattern.Path": // the query of an address is what clients send, however odd it looks
+		case !hasFinding(r.Pattern, hideSeparators):
+			log.Printf("line %d: %v", r.Value.line, e.Err)
+		case !hasFinding(r.Pattern, hideSeparators, hidePunctuation):
 			logPattern(r.Value.line)
-		} else {
+		default:
 			report(e.Index, "the old address looks like a pattern: list each address that it stands for")
 		}
 	}
@@ -55,16 +60,21 @@ func build(routes []route.Route[redirect], faults []error) (*route.Table[redirec
 	return table, errors.Join(faults...)
 }
 
-// hidePunctuation escapes what real addresses have too, such as get([scope]) and *.*.
+// hideSeparators escapes what has a finding without being a pattern, as in /a,/b and /new;.
+var hideSeparators = strings.NewReplacer(",", "%2C", ";", "%3B", "$(", "$%28")
+
+// hidePunctuation escapes what real addresses have too, such as get([scope]), *.* and /css/:hover.
 var hidePunctuation = strings.NewReplacer(
 	"/([", "/([", "([0-9", "([0-9", "([a-z]", "([a-z]", "(.*", "(.*", "/.*", "/.*", // only expressions have these
 	"[", "%5B", "$", "%24", ":", "%3A", "*", "%2A",
 )
 
-// mayBeLiteral reports whether only such punctuation makes a path look like a pattern, as in
-// /css/:hover. It cannot be encoded without changing what the path matches.
-func mayBeLiteral(p route.Pattern) bool {
-	p.Path = hidePunctuation.Replace(p.Path)
+// hasFinding reports whether Lint still finds something in a path once some characters are hidden.
+// The table has to get them as they are, because an escape would change what the path matches.
+func hasFinding(p route.Pattern, hiders ...*strings.Replacer) bool {
+	for _, hider := range hiders {
+		p.Path = hider.Replace(p.Path)
+	}
 	table, _ := route.NewTable([]route.Route[redirect]{{Pattern: p}}, nil)
-	return table.Lint() == nil
+	return len(table.Lint()) > 0
 }

@@ -296,6 +296,14 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
+func TestANoteOfLintIsNotCalledAPattern(t *testing.T) {
+	ask, logged := load(t, "/a?true=*,/b\n\"/c,/d\",/e\n\"/f;\",/g")
+	assert.Equal(t, "301 /b", ask("/a?true=*"))
+	assert.Contains(t, logged, `line 2: "/c,/d" is one path`)
+	assert.Contains(t, logged, `line 3: "/f;" ends in`)
+	assert.NotContains(t, logged, "pattern")
+}
+
 func TestASeparateAccentIsNamedAndKept(t *testing.T) {
 	ask, logged := load(t, "/cafe\u0301,/b")
 	assert.Contains(t, logged, `line 1: an address has the accent "\u0301" apart from its letter`)

@@ -153,6 +153,22 @@ func InName(name string) (sign Sign, offset int) {
 	return 0, -1
 }
 
+// valueIdioms matches the signs of a pattern in a value. It differs from regexIdioms, because values
+// have other punctuation than paths, as auth0|42 shows.
+var valueIdioms = lazily(strings.Join([]string{
+	`^[*^]|\*$`,  // *bot*, ^v2 and Mozilla*
+	`\.\*|\.\+$`, // .*Mobile and v.+
+	`\([^()]*\|`, // (dev|test)
+	`^[A-Za-z][\w.-]*(?:\|[A-Za-z][\w.-]*)+$`, // dev|test
+	`\][*+]|\\[dw][+{]`,                       // [0-9]+ and \d+
+}, "|"))
+
+// IsPatternValue reports whether the value of a header, a cookie or a query parameter looks like a
+// regular expression, or has a wildcard at one end.
+func IsPatternValue(value string) bool {
+	return strings.ContainsAny(value, `*^+|\`) && valueIdioms().MatchString(value)
+}
+
 // ParameterInRegex returns the offset of a segment such as :id or :path* in a regular expression, or -1.
 // An expression that ends in "$" is often one real address, such as ^/css/:hover$, so there only the
 // usual names of parameters count. The same holds before an operator, which may be meant, as in /:zzz+.

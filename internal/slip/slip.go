@@ -1,5 +1,5 @@
-// Package slip finds the syntax of patterns and captures in text that is taken literally.
-// The Lint methods of packages rewrite and route share it.
+// Package slip finds the syntax of patterns, captures and files in text that is taken literally.
+// The Lint methods of packages rewrite, redirect and route share it.
 package slip
 
 import (
@@ -73,7 +73,7 @@ func hasLeadingColon(text string) bool {
 type Finding struct {
 	Problem    string
 	Remedy     string
-	InManifest string // takes the place of Remedy
+	InManifest string // takes the place of Remedy; empty if a dialect may have caused the finding itself
 
 	MayBeLiteral bool // the text can be a real address, such as /CSS/:hover, so that all is well
 	Works        bool // the rule may well serve its purpose, so that programs only make a note of it

@@ -54,7 +54,8 @@ func Mount(prefix string, next http.Handler, more ...string) http.Handler {
 	return &mount{prefix: strings.TrimSuffix(prefix, "/"), program: program, next: next, headers: mappedHeaders(more)}
 }
 
-// compilePrefix returns the program that removes a prefix. What Lint would only warn of is an error.
+// compilePrefix returns the program that removes a prefix. What Lint would only warn of is an error,
+// unless it is a mere note.
 func compilePrefix(prefix string) (*rewrite.Program, error) {
 	if prefix[0] != '/' {
 		return nil, errors.New("the prefix does not begin with a slash: write a path such as /app, and leave any method or host to the router")
@@ -63,8 +64,10 @@ func compilePrefix(prefix string) (*rewrite.Program, error) {
 	if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
 		return nil, faults[0].Err
 	}
-	if findings := program.Lint(); len(findings) > 0 {
-		return nil, findings[0].Err
+	for _, finding := range program.Lint() {
+		if !slip.IsNote(finding) {
+			return nil, finding.Err
+		}
 	}
 	return program, nil
 }

@@ -252,3 +252,14 @@ func TestAllocationsOfMount(t *testing.T) {
 		}
 	}
 }
+
+func TestANoteOfLintStopsNeitherAMountNorAGuard(t *testing.T) {
+	for _, prefix := range []string{"/old name ", "/a, /b", "/<no value>", "/caf\uFFFD"} {
+		program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(prefix)}}, nil)
+		assert.Len(t, program.Lint(), 1, prefix)
+		assert.NotPanics(t, func() { rewritehttp.Mount(prefix, http.NotFoundHandler()) }, prefix)
+		assert.NotPanics(t, func() {
+			rewritehttp.GuardExcept(http.NotFoundHandler(), func(h http.Handler) http.Handler { return h }, prefix)
+		}, prefix)
+	}
+}

@@ -155,12 +155,16 @@ const (
 	// even if the route's wildcard matches more. An expression of ReplacePathRegex such as 2024 also
 	// matches inside the escape of room%2024. The pattern of a redirect can capture text that lengthens
 	// the target's host, and a redirect without a host misses the hosts that have entries of their own.
+	// An argument may also have the syntax of a file in it, such as quotes, a space at one end or an
+	// unfilled placeholder, or be a query name such as "true" or "a, b".
 	// Fix: change the rules as the message says, unless
 	// that is intended.
 	CodeRuleScope Code = "rule-scope"
 	// CodeRouteNeverMatches: a literal path is written as a pattern, such as /assets/*, a
-	// regular expression matches no escaped path, or a method is in the wrong case, such as get.
-	// Fix: change the path, its type or the method as the
+	// regular expression matches no escaped path, or a path has the syntax of a file in it, as "/a, /b" has.
+	// A condition may also hold for no ordinary request: a method such as get or *, a header without its
+	// value, a pattern that is compared as text, or two values for one name.
+	// Fix: change the path, its type or the condition as the
 	// message says, unless it is a real address such as the Exact path /CSS/:hover.
 	CodeRouteNeverMatches Code = "route-never-matches"
 	// CodeRedirectLoop: the redirects of a request never end, and browsers remember those that are

@@ -103,6 +103,9 @@ func Example_conditions() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	for _, warning := range table.Lint() {
+		log.Print(warning)
+	}
 	u := rewrite.URL{Host: "eu.shop.example", Path: "/users/7", RawQuery: "beta=1"}
 	service, ok := table.Match(&u, nil) // for methods, headers and cookies, pass rewritehttp.Of(r)
 	fmt.Println(service, ok, users.Param(u.Path, "id"))
@@ -171,6 +174,9 @@ func Example_annotationOrder() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	for _, warning := range program.Lint() {
+		log.Print(warning)
+	}
 	u := rewrite.URL{Path: "/", RawQuery: "name=alice&age=18"}
 	_, err = program.Apply(rewrite.AfterLocation, &u, nil)
 	fmt.Println(u.RawQuery, err)
@@ -180,6 +186,9 @@ func Example_annotationOrder() {
 
 func Example_visibility() {
 	resolver, _ := visibility.Compile(visibility.NamespaceOnly()) // or a Config of your own
+	for _, warning := range resolver.Warnings() {
+		log.Print(warning)
+	}
 	index, _ := visibility.NewIndex(resolver, nil, []visibility.Entry{
 		{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}},
 	}, nil)

@@ -4,10 +4,12 @@ package site
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
@@ -23,12 +25,13 @@ func hasAngleParameter(p route.Pattern) bool {
 }
 
 // looksLikeAnotherType reports whether a valid pattern has such a parameter, or a finding of Lint, as /admin/* has.
+// A mere note does not count, because it must not close a path that is served.
 func looksLikeAnotherType(p route.Pattern) bool {
 	if hasAngleParameter(p) {
 		return true
 	}
 	table, _ := route.NewTable([]route.Route[bool]{{Pattern: p}}, nil)
-	return len(table.Lint()) > 0
+	return slices.ContainsFunc(table.Lint(), func(e *route.RouteError) bool { return !slip.IsNote(e) })
 }
 
 // remedyForType says what to do about such a pattern. A finding of Lint has its own advice.

@@ -38,11 +38,15 @@ func newLinter(v *review) *linter {
 }
 
 func (l *linter) noteRoute(e *ingress.Entry, index int, finding *route.RouteError) {
+	if !advice.Concerns(e, finding) {
+		return
+	}
 	key := "path"
-	if strings.HasPrefix(finding.Field, "When.Methods") {
-		key = "when.methods"
+	if strings.HasPrefix(finding.Field, "When.") {
+		list, _, _ := strings.Cut(finding.Field, "[")
+		key = strings.ToLower(list)
 		if advice.FromManifest(e) {
-			key = "" // each dialect has its own place for methods
+			key = "" // each dialect has its own place for conditions
 		}
 	}
 	l.note(index, ingress.Problem{

@@ -79,6 +79,12 @@ func FromManifest(e *ingress.Entry) bool {
 	return controllers.IsSourceKind(e.Source.Kind)
 }
 
+// Concerns reports whether a finding is about something that the author of e has written.
+func Concerns(e *ingress.Entry, finding error) bool {
+	f, ok := errors.AsType[*slip.Finding](finding)
+	return !ok || f.InManifest != "" || !FromManifest(e)
+}
+
 // For returns a finding with the remedy that the author of e can follow.
 func For(e *ingress.Entry, finding error) string {
 	if f, ok := errors.AsType[*slip.Finding](finding); ok && FromManifest(e) {

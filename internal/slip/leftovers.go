@@ -1,0 +1,259 @@
+package slip
+
+// This file has the signs that the syntax of a file has become part of a value. Such a value is
+// valid and might be meant, so each finding is only a note.
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// A Text says what a value is, and so which signs count.
+type Text uint8
+
+// The kinds of text, which can be combined with |.
+const (
+	Path     Text = 1 << iota // a literal path, a template, or the target of a rule
+	Regex                     // an expression for a path or a query
+	Name                      // the name of a query parameter
+	OnlyName                  // such a name, where a list has no other
+	Value                     // the value of a header, a cookie or a query parameter
+
+	names   = Name | OnlyName
+	anyText = Path | Regex | names | Value
+)
+
+// A leftover is one sign. Its problem follows the quoted text, and has a verb for what was found.
+type leftover struct {
+	in      Text
+	find    func(text string) (found string, offset int)
+	problem string
+	remedy  string
+}
+
+// ForQuotes is the remedy for quotes that have become part of a text.
+const ForQuotes = "remove the quotes, or write one pair of straight quotes if the file needs them"
+
+// ForUnfilled is the remedy for what IsUnfilled finds.
+const ForUnfilled = "write the value itself, or check the template that has produced this text"
+
+// leftovers has the signs, of which Leftover reports the first.
+var leftovers = []leftover{
+	{anyText, replacementCharacter, "has %+q in place of a character that could not be decoded", "save the file as UTF-8, and type that character again"},
+	{anyText, unfilled, "has the unfilled placeholder %.64q", ForUnfilled},
+	{anyText, curlyQuote, "has the curly quote %s as part of its text", ForQuotes},
+	{Path | names, straightQuote, "has the quote %s as part of its text", ForQuotes},
+	{Regex, quoteBeforePath, "has the quote %s as part of its text", ForQuotes},
+	{anyText &^ Value, atEnd(isBlank), "has %+q at one end", "remove that character"},
+	{Value, atEnd(isBlankButNoSpace), "has %+q at one end", "remove that character"},
+	{Path, secondPath, "is one path, although it has %.64q", "write one path here, and a rule or route of its own for any other"},
+	{Path, endOfLine, "ends in %.64q, which is part of the path here", "remove that, and give a status or flag in a setting of its own"},
+	{names, switchWord, "is not a switch, but a parameter with the name %s", "list the names of the parameters that are meant"},
+	{names, partOfQuery, "has %q as part of one name", "write only the name of the parameter, without escapes"},
+	{OnlyName, separator, "is one name, although it has %q", "if several names are meant, write each as an item of its own"},
+}
+
+// Leftover returns a note about the first sign that text has, and its offset. It returns nil for none.
+// The note begins with what quote makes of the text.
+func (kind Text) Leftover(text string, quote func(string) string) (note *Finding, offset int) {
+	if kind&names == 0 && !mayHaveLeftover(text) {
+		return nil, -1
+	}
+	for i := range leftovers {
+		sign := &leftovers[i]
+		if sign.in&kind == 0 {
+			continue
+		}
+		found, offset := sign.find(text)
+		if offset >= 0 {
+			problem := quote(text) + " " + fmt.Sprintf(sign.problem, found)
+			return &Finding{Problem: problem, Remedy: sign.remedy, InManifest: sign.remedy, Works: true}, offset
+		}
+	}
+	return nil, -1
+}
+
+// leftoverBytes marks the bytes of which every sign has one, apart from the signs in names.
+var leftoverBytes = func() (marked [256]bool) {
+	for b := range marked {
+		marked[b] = b <= ' ' || b >= 0x7F || strings.ContainsRune(`"',;<{$`, rune(b))
+	}
+	return marked
+}()
+
+// mayHaveLeftover is a quick test, because every path of a route table is checked while it is built.
+func mayHaveLeftover(text string) bool {
+	for i := range len(text) {
+		if leftoverBytes[text[i]] {
+			return true
+		}
+	}
+	return false
+}
+
+// replacementCharacter finds U+FFFD, which encoding/json makes of each byte that is not UTF-8.
+func replacementCharacter(text string) (found string, offset int) {
+	return "\uFFFD", strings.Index(text, "\uFFFD")
+}
+
+// placeholders matches what Go's templates, Helm, ERB, make and Kubernetes leave behind.
+var placeholders = lazily(`<no value>|<nil>|\{\{[^{}]+\}\}|<%[^<>]*%>|\$\([A-Z][A-Z0-9_]+\)`)
+
+func unfilled(text string) (found string, offset int) {
+	if !containsOneOf(text, "<", "{{") && !strings.Contains(text, "$(") {
+		return "", -1
+	}
+	return firstMatch(placeholders(), text)
+}
+
+// IsUnfilled reports whether text has a placeholder such as {{ .Values.x }}.
+func IsUnfilled(text string) bool {
+	_, offset := unfilled(text)
+	return offset >= 0
+}
+
+const curlyQuotes = "“”„‘’‚"
+
+// BeginsWithQuote reports whether text begins with a straight or a curly quote.
+func BeginsWithQuote(text string) bool {
+	first, _ := utf8.DecodeRuneInString(text)
+	return strings.ContainsRune(curlyQuotes+`"'`, first)
+}
+
+// curlyQuote finds one at the beginning, or a double one at the end that closes nothing. A single
+// one at the end may be an apostrophe.
+func curlyQuote(text string) (found string, offset int) {
+	first, _ := utf8.DecodeRuneInString(text)
+	if strings.ContainsRune(curlyQuotes, first) {
+		return string(first), 0
+	}
+	rest, isClosed := strings.CutSuffix(text, "”")
+	if isClosed && !strings.ContainsAny(rest, curlyQuotes) {
+		return "”", len(rest)
+	}
+	return "", -1
+}
+
+// straightQuote is curlyQuote for those of ASCII.
+func straightQuote(text string) (found string, offset int) {
+	if strings.HasPrefix(text, `"`) || strings.HasPrefix(text, "'") {
+		return text[:1], 0
+	}
+	if strings.HasSuffix(text, `"`) && strings.Count(text, `"`) == 1 {
+		return `"`, len(text) - 1
+	}
+	return "", -1
+}
+
+// quoteBeforePath is straightQuote for an expression, which may be there to find quotes.
+func quoteBeforePath(expr string) (found string, offset int) {
+	rest := strings.TrimLeft(expr, `"'`)
+	beginsPath := strings.HasPrefix(rest, "/") || strings.HasPrefix(rest, "^")
+	if !beginsPath || rest == expr {
+		return "", -1
+	}
+	return expr[:1], 0
+}
+
+// atEnd returns a function that finds such a character at either end of a text.
+func atEnd(is func(rune) bool) func(string) (string, int) {
+	return func(text string) (found string, offset int) {
+		first, _ := utf8.DecodeRuneInString(text)
+		last, size := utf8.DecodeLastRuneInString(text)
+		switch {
+		case size == len(text): // on its own, it can only be meant
+		case is(first):
+			return string(first), 0
+		case is(last):
+			return string(last), len(text) - size
+		}
+		return "", -1
+	}
+}
+
+// isBlank reports whether r is white space or invisible. Words of some scripts end in a joiner,
+// and some flags in a tag character.
+func isBlank(r rune) bool {
+	if r < utf8.RuneSelf {
+		return unicode.IsSpace(r)
+	}
+	canEndWord := r == '\u200C' || r == '\u200D' || r == '\U000E007F'
+	return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) && !canEndWord
+}
+
+func isBlankButNoSpace(r rune) bool { return r != ' ' && isBlank(r) }
+
+// nextPath matches the gap in "/a, /b", "/a,/b" and "/a /b", but not in "/Input / Output".
+var nextPath = lazily(`((?:[,;]\s*|\s+)(?:/|https?://))(?:\S|$)`)
+
+func secondPath(text string) (found string, offset int) {
+	if !strings.ContainsAny(text, ",; \t\r\n") {
+		return "", -1
+	}
+	path, _, _ := strings.Cut(text, "?") // a query can list paths
+	match := nextPath().FindStringSubmatchIndex(path)
+	if match == nil {
+		return "", -1
+	}
+	return path[match[2]:match[3]], match[2]
+}
+
+// lineEnds matches the ends of lines of other servers, each in a group. A status that is also an
+// ordinary number, as in "/Top 200" and "/Error 404", counts only after a file, a folder or a capture.
+var lineEnds = lazily(strings.Join([]string{
+	`(\s+(?:30[12378]|\d\d\d!|permanent);?)$`,
+	`(?:\.\w+|/|\$\d)(\s+(?:200|404|410|last|break|redirect))$`,
+	`(\s+(?:last|break|redirect);)$`,             // nginx
+	`(\s+\[(?:R|L|NC|NE|QSA|END|PT)\b[^\]]*\])$`, // Apache
+}, "|"))
+
+func endOfLine(text string) (found string, offset int) {
+	if !strings.ContainsAny(text, "; \t") {
+		return "", -1
+	}
+	match := lineEnds().FindStringSubmatchIndex(text)
+	for group := 2; group < len(match); group += 2 {
+		if match[group] >= 0 {
+			return text[match[group]:], match[group]
+		}
+	}
+	if strings.HasSuffix(text, ";") && strings.IndexAny(text, "&;") == len(text)-1 { // so it ends no entity, such as &amp;
+		return ";", len(text) - 1
+	}
+	return "", -1
+}
+
+func switchWord(name string) (found string, offset int) {
+	if strings.EqualFold(name, "true") || strings.EqualFold(name, "false") {
+		return name, 0
+	}
+	return "", -1
+}
+
+var queryPunctuation = lazily(`[?=]|%[0-9A-Fa-f]{2}`)
+
+func partOfQuery(name string) (found string, offset int) {
+	if !strings.ContainsAny(name, "?=%") {
+		return "", -1
+	}
+	return firstMatch(queryPunctuation(), name)
+}
+
+func separator(name string) (found string, offset int) {
+	offset = strings.IndexAny(name, ", \t\n")
+	if offset < 0 {
+		return "", -1
+	}
+	return name[offset : offset+1], offset
+}
+
+func firstMatch(re *regexp.Regexp, text string) (found string, offset int) {
+	match := re.FindStringIndex(text)
+	if match == nil {
+		return "", -1
+	}
+	return text[match[0]:match[1]], match[0]
+}

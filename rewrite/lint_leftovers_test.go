@@ -1,0 +1,65 @@
+package rewrite_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/rewrite"
+)
+
+func TestLintNotesTheSyntaxOfAFile(t *testing.T) {
+	const request = "/api/x?a=1&token=2&b%5B%5D=3"
+	for _, c := range []struct {
+		wrong, mended rewrite.Action
+		advice, want  string
+	}{
+		{rewrite.KeepQuery("true"), rewrite.KeepQuery("a"), "list the names", "/api/x?a=1"},
+		{rewrite.DeleteQuery("a, token"), rewrite.DeleteQuery("a", "token"), "each as an item of its own", "/api/x?b%5B%5D=3"},
+		{rewrite.DeleteQuery("a", "?token"), rewrite.DeleteQuery("a", "token"), "only the name", "/api/x?b%5B%5D=3"},
+		{rewrite.KeepQuery("b%5B%5D"), rewrite.KeepQuery("b[]"), "without escapes", "/api/x?b%5B%5D=3"},
+		{rewrite.RenameQuery("a", "c="), rewrite.RenameQuery("a", "c"), "only the name", "/api/x?c=1&token=2&b%5B%5D=3"},
+		{rewrite.SetQuery("a", "<no value>"), rewrite.SetQuery("a", "7"), "write the value itself", "/api/x?token=2&b%5B%5D=3&a=7"},
+		{rewrite.TrimPathPrefix("“/api”"), rewrite.TrimPathPrefix("/api"), "remove the quotes", "/x?a=1&token=2&b%5B%5D=3"},
+		{rewrite.TrimPathPrefix("/v1, /api"), rewrite.TrimPathPrefix("/v1", "/api"), "one path here", "/x?a=1&token=2&b%5B%5D=3"},
+		{rewrite.Last(rewrite.SetPath("/new ")), rewrite.SetPath("/new"), "remove that character", "/new?a=1&token=2&b%5B%5D=3"},
+		{rewrite.RewritePath("^/api(.*)", "$1 break;"), rewrite.RewritePath("^/api(.*)", "$1"), "remove that", "/x?a=1&token=2&b%5B%5D=3"},
+		{rewrite.RewriteURL("/api/{x}", "/{x} 302"), rewrite.RewriteURL("/api/{x}", "/{x}"), "remove that", "/x?a=1&token=2&b%5B%5D=3"},
+	} {
+		run := func(action rewrite.Action) (target string, findings rewrite.RuleErrors) {
+			program, err := rewrite.Compile([]rewrite.Rule{{Action: action}}, nil)
+			require.NoError(t, err)
+			u, _ := rewrite.ParseTarget("http", "h", request)
+			_, err = program.Apply(rewrite.AfterLocation, &u, nil)
+			require.NoError(t, err)
+			return string(u.AppendTarget(nil)), program.Lint()
+		}
+		target, findings := run(c.wrong)
+		assert.NotEqual(t, c.want, target, c.wrong)
+		require.Len(t, findings, 1, c.wrong)
+		assert.ErrorContains(t, findings[0], c.advice)
+		assert.True(t, slip.IsNote(findings[0]), c.wrong)
+
+		target, findings = run(c.mended)
+		assert.Equal(t, c.want, target)
+		assert.Empty(t, findings)
+	}
+}
+
+func TestLintPassesPunctuationThatIsMeant(t *testing.T) {
+	for _, action := range []rewrite.Action{
+		rewrite.KeepQuery("q", "City, State"), rewrite.SetQuery("City, State", `"a, b" `), rewrite.SetQuery("debug", "true"),
+		rewrite.RewritePath(`^/a/([^ /]+)$`, "/b/$1"), rewrite.AddPathPrefix("/Input / Output"), rewrite.ReplacePathRegex("_", " - "),
+	} {
+		assert.Empty(t, rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil).Lint(), action)
+	}
+}
+
+func TestAnUnfilledPrefixStaysAWarning(t *testing.T) {
+	findings := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/{{ .Values.x }}")}}, nil).Lint()
+	require.Len(t, findings, 1)
+	assert.ErrorContains(t, findings[0], slip.ForUnfilled)
+	assert.False(t, slip.IsNote(findings[0]))
+}
