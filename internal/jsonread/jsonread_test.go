@@ -70,6 +70,22 @@ func TestErrorIsAtTheFirstInvalidByte(t *testing.T) {
 	}
 }
 
+func TestErrorNamesTheRealCharacter(t *testing.T) {
+	for text, want := range map[string]string{
+		`{"a": 1，"b": 2}`: `invalid character '，' (U+FF0C): write strings in straight quotes, and only ASCII outside them`,
+		`{“a”: 1}`:        `invalid character '“' (U+201C): write strings in straight quotes, and only ASCII outside them`,
+		"\uFEFF{}":        `invalid character '\ufeff' (U+FEFF): write strings in straight quotes, and only ASCII outside them`,
+		`"\é"`:            `invalid character 'é' (U+00E9) in an escape: double the backslash if it is meant as text`,
+		"[\u00A01]":       "there is a no-break space (U+00A0): replace it with an ordinary space",
+		"[\xE9]":          "invalid byte 0xE9: write UTF-8",
+	} {
+		_, err := jsonread.Parse(text)
+		require.NotNil(t, err, text)
+		assert.EqualError(t, err, want)
+		assert.ErrorAs(t, err, new(*json.SyntaxError), text)
+	}
+}
+
 func FuzzParse(f *testing.F) {
 	for _, text := range seeds {
 		f.Add(text)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 )
 
 // An Error is an error at a byte of a JSON text.
@@ -54,11 +55,34 @@ func Parse(text string) (Value, *Error) {
 	if err == nil {
 		err = errors.New("invalid JSON")
 	}
-	if strings.HasPrefix(text[offset:], "\u00A0") { // it looks like an ordinary one
-		err = fmt.Errorf("%w; there is a no-break space (U+00A0): replace it with an ordinary space", err)
+	if offset < len(text) && text[offset] >= utf8.RuneSelf {
+		err = &characterError{rest: text[offset:], inEscape: s.Fault == BadEscape, syntax: err}
 	}
 	return Value{}, &Error{Offset: offset, Err: err}
 }
+
+// A characterError is a syntax error at a character beyond ASCII. It has its own message, because
+// encoding/json names the first byte as if that were a character of Latin-1.
+type characterError struct {
+	rest     string // of the text, from the character on
+	inEscape bool
+	syntax   error
+}
+
+func (e *characterError) Error() string {
+	r, size := utf8.DecodeRuneInString(e.rest)
+	switch {
+	case size == 1:
+		return fmt.Sprintf("invalid byte 0x%X: write UTF-8", e.rest[0])
+	case e.inEscape:
+		return fmt.Sprintf("invalid character %q (%[1]U) in an escape: double the backslash if it is meant as text", r)
+	case r == '\u00A0': // it looks like an ordinary one
+		return "there is a no-break space (U+00A0): replace it with an ordinary space"
+	}
+	return fmt.Sprintf("invalid character %q (%[1]U): write strings in straight quotes, and only ASCII outside them", r)
+}
+
+func (e *characterError) Unwrap() error { return e.syntax }
 
 // firstInvalidByte returns the offset of the byte that cannot continue the text, after s has
 // stopped. That is Pos, unless s has stopped before a word that begins like a literal.
