@@ -316,11 +316,14 @@ func (d *decoder) mismatch(v Value, want reflect.Type) bool {
 	if zero := reflect.Zero(want); v.Kind() == Number && (zero.CanInt() || zero.CanUint()) {
 		found = fmt.Sprintf("number %.64s", v.Raw)
 	}
-	return d.check(v, typeError{&json.UnmarshalTypeError{Value: found, Type: want, Offset: int64(v.End()), Field: d.path.String()}})
+	return d.check(v, typeError{&json.UnmarshalTypeError{Value: found, Type: want, Offset: int64(v.End()), Field: d.path.String()}, UnitAdvice(want, v.Text())})
 }
 
 // A typeError words the error of encoding/json for people who do not write Go.
-type typeError struct{ cause *json.UnmarshalTypeError }
+type typeError struct {
+	cause  *json.UnmarshalTypeError
+	advice string
+}
 
 func (e typeError) Unwrap() error { return e.cause }
 
@@ -329,7 +332,7 @@ func (e typeError) Error() string {
 	if e.cause.Value == "array" || e.cause.Value == "object" {
 		article = "an"
 	}
-	return fmt.Sprintf("write %s, not %s %s", Wanted(e.cause.Type), article, e.cause.Value)
+	return fmt.Sprintf("write %s, not %s %s%s", Wanted(e.cause.Type), article, e.cause.Value, e.advice)
 }
 
 // Wanted says what to write for a value of type t, as in "a list".

@@ -86,6 +86,15 @@ func TestErrorNamesTheRealCharacter(t *testing.T) {
 	}
 }
 
+func TestAValueWithAUnitIsToBeConverted(t *testing.T) {
+	for value, hasUnit := range map[string]bool{`"5m"`: true, `"1.5 hours"`: true, `"100/min"`: true, `"5"`: false, `"five"`: false, `true`: false} {
+		var out struct{ Age *int }
+		err := jsonread.Unmarshal([]byte(`{"Age": `+value+`}`), &out)
+		require.Error(t, err)
+		assert.Equal(t, hasUnit, strings.Contains(err.Error(), "convert the value"), value)
+	}
+}
+
 func FuzzParse(f *testing.F) {
 	for _, text := range seeds {
 		f.Add(text)

@@ -221,7 +221,7 @@ func (w *writer) scalar(text string, t reflect.Type) *Error {
 	case zero.CanInt() || zero.CanUint() || zero.CanFloat():
 		// Versions of YAML disagree about notations such as 010.
 		if v, err := jsonread.Parse(text); err != nil || v.Kind() != jsonread.Number {
-			return &Error{Err: fmt.Errorf("write %s in decimal digits, without a leading zero, not %.64q", jsonread.Wanted(t), text)}
+			return &Error{Err: fmt.Errorf("write %s in decimal digits, without a leading zero, not %.64q%s", jsonread.Wanted(t), text, jsonread.UnitAdvice(t, text))}
 		}
 		w.out = append(w.out, text...)
 	case !utf8.ValidString(text):

@@ -287,7 +287,10 @@ func (p *proxy) messages(t *testing.T, text string) string {
 	return fmt.Sprint(set.Problems, p.apply(t, text).problems)
 }
 
-func TestFollowingARemedyKeepsWhatWasMeant(t *testing.T) {
+func TestFollowingARemedyKeepsWhatWasMeant(t *testing.T) { follow(t, remedies) }
+
+// follow checks the advice for each mistake, applies it, and checks the result.
+func follow(t *testing.T, remedies map[string]remedy) {
 	for name, r := range remedies {
 		t.Run(name, func(t *testing.T) {
 			p := newProxy()

@@ -61,7 +61,8 @@ func readTechCertificate(p *policyReader) policy.Spec {
 func readCommunityCertificate(p *policyReader) policy.Spec { return dialect.ReadClientCertificate(p) }
 
 func readTechRate(p *policyReader) policy.Spec {
-	n, period := p.Number(p.Value, 0), p.Option("rate-limit-period")
+	n := p.Amount("the number of requests as an integer, and their period in rate-limit-period, or else they count per second")
+	period := p.Option("rate-limit-period")
 	milliseconds, ok := techTimeout.Parse(cmp.Or(period.Text, "1s"))
 	if !ok {
 		p.Refuse(period.Origin(), "%.64q is not a valid period: write %s", period.Text, techTimeout.Want)
@@ -72,12 +73,12 @@ func readTechRate(p *policyReader) policy.Spec {
 }
 
 func readCommunityRate(p *policyReader) policy.Spec {
-	n := p.Number(p.Value, 0)
+	n := p.Amount(dialect.WantPerSecond)
 	return &policy.RateLimit{Requests: n, Seconds: 1, Burst: n, Limit: communityLimit(p)}
 }
 
 func readCommunityConnections(p *policyReader) policy.Spec {
-	return &policy.ConnectionLimit{Max: p.Number(p.Value, 0), Limit: communityLimit(p)}
+	return &policy.ConnectionLimit{Max: p.Amount(dialect.WantConnections), Limit: communityLimit(p)}
 }
 
 func communityLimit(p *policyReader) policy.Limit {

@@ -55,7 +55,7 @@ var globalKeys = dialect.New(dialect.Table[*globals]{
 
 		// Headers.
 		{Name: "hsts", Class: class.Header, Type: dialect.Bool, Default: "true", Read: readHSTS, Doc: "Sets Strict-Transport-Security over TLS."},
-		{Name: "hsts-max-age", With: "hsts", Type: dialect.Count, Default: "31536000", Doc: "The lifetime of Strict-Transport-Security, in seconds."},
+		{Name: "hsts-max-age", With: "hsts", Type: dialect.Age, Default: "31536000", Doc: "The lifetime of Strict-Transport-Security, in seconds."},
 		{Name: "hsts-include-subdomains", With: "hsts", Type: dialect.Bool, Default: "true", Doc: "Extends Strict-Transport-Security to subdomains."},
 		{Name: "hsts-preload", With: "hsts", Type: dialect.Bool, Default: "false", Doc: "Adds preload to Strict-Transport-Security."},
 		{Name: "server-tokens", Class: class.Header, Type: dialect.Bool, Read: elsewhere, Doc: "If false, removes the Server header from responses. Otherwise the header names this proxy, unless allow-backend-server-header applies."},
@@ -74,11 +74,11 @@ var globalKeys = dialect.New(dialect.Table[*globals]{
 		// Compression.
 		{Name: "enable-brotli", Class: class.Harmless, Type: dialect.Bool, Default: "false", Read: readCompression("brotli", "br", 11), Doc: "Compresses responses with Brotli."},
 		{Name: "brotli-level", With: "enable-brotli", Type: dialect.Count, Default: "4", Doc: "The Brotli compression level, up to 11."},
-		{Name: "brotli-min-length", With: "enable-brotli", Type: dialect.Count, Default: "20", Doc: "The size in bytes of the smallest response to compress with Brotli."},
+		{Name: "brotli-min-length", With: "enable-brotli", Type: dialect.Bytes, Default: "20", Doc: "The size in bytes of the smallest response to compress with Brotli."},
 		{Name: "brotli-types", With: "enable-brotli", Doc: "The media types to compress with Brotli, besides text/html. The default is common text and font types."},
 		{Name: "use-gzip", Class: class.Harmless, Type: dialect.Bool, Default: "false", Read: readCompression("gzip", "gzip", 9), Doc: "Compresses responses with gzip."},
 		{Name: "gzip-level", With: "use-gzip", Type: dialect.Count, Default: "1", Doc: "The gzip compression level, up to 9."},
-		{Name: "gzip-min-length", With: "use-gzip", Type: dialect.Count, Default: "256", Doc: "The size in bytes of the smallest response to compress with gzip."},
+		{Name: "gzip-min-length", With: "use-gzip", Type: dialect.Bytes, Default: "256", Doc: "The size in bytes of the smallest response to compress with gzip."},
 		{Name: "gzip-types", With: "use-gzip", Doc: "The media types to compress with gzip, besides text/html. The default is common text and font types."},
 		{Name: "gzip-disable", With: "use-gzip", Type: expression, Doc: "Turns gzip off for the User-Agents that match."},
 

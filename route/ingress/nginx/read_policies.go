@@ -133,17 +133,22 @@ func readBlock(header string) dialect.PolicyFunc {
 	}
 }
 
+var (
+	readPerSecond = readRate(1, dialect.WantPerSecond+", or use limit-rpm for a rate per minute")
+	readPerMinute = readRate(60, dialect.WantPerMinute+", or use limit-rps for a rate per second")
+)
+
 // readRate returns the function for a limit on the requests in so many seconds.
-func readRate(seconds float64) dialect.PolicyFunc {
+func readRate(seconds float64, want string) dialect.PolicyFunc {
 	return func(p *policyReader) policy.Spec {
-		rate := p.Number(p.Value, 0)
+		rate := p.Amount(want)
 		excess := rate * p.Number(p.Option("limit-burst-multiplier"), 5) // nginx does not count the first request
 		return &policy.RateLimit{Requests: rate, Seconds: seconds, Burst: 1 + excess, Limit: limit(p, "limit-req-status-code")}
 	}
 }
 
 func readConnections(p *policyReader) policy.Spec {
-	return &policy.ConnectionLimit{Max: p.Number(p.Value, 0), Limit: limit(p, "limit-conn-status-code")}
+	return &policy.ConnectionLimit{Max: p.Amount(dialect.WantConnections), Limit: limit(p, "limit-conn-status-code")}
 }
 
 func limit(p *policyReader, statusKey string) policy.Limit {

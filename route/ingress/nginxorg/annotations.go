@@ -93,7 +93,7 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "proxy-pass-headers", With: "proxy-hide-headers", Doc: "Keeps headers that nginx removes by default. Here all are kept."},
 		{Name: "hsts", Class: class.Header, Type: dialect.Bool, Read: readHSTS, Exact: dialect.Always,
 			Doc: "Sets Strict-Transport-Security on https responses."},
-		{Name: "hsts-max-age", With: "hsts", Type: dialect.Int, Default: "2592000", Exact: dialect.Always, Doc: "The lifetime of Strict-Transport-Security, in seconds."},
+		{Name: "hsts-max-age", With: "hsts", Type: dialect.SignedAge, Default: "2592000", Exact: dialect.Always, Doc: "The lifetime of Strict-Transport-Security, in seconds."},
 		{Name: "hsts-include-subdomains", With: "hsts", Type: dialect.Bool, Exact: dialect.Always, Doc: "Extends HSTS to subdomains."},
 		{Name: "hsts-behind-proxy", With: "hsts", Type: dialect.Bool, Exact: dialect.Always,
 			Doc: "Takes the scheme for HSTS from X-Forwarded-Proto."},

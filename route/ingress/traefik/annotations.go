@@ -52,7 +52,7 @@ var rows = []dialect.Row[*router]{
 	{Name: "service.sticky.cookie.name", With: "service.sticky.cookie", Doc: "The affinity cookie's name."},
 	{Name: "service.sticky.cookie.domain", With: "service.sticky.cookie", Doc: "The affinity cookie's Domain."},
 	{Name: "service.sticky.cookie.path", With: "service.sticky.cookie", Default: "/", Doc: "The affinity cookie's Path."},
-	{Name: "service.sticky.cookie.maxage", With: "service.sticky.cookie", Type: dialect.Count, Doc: "The affinity cookie's Max-Age."},
+	{Name: "service.sticky.cookie.maxage", With: "service.sticky.cookie", Type: dialect.Age, Doc: "The affinity cookie's Max-Age."},
 	{Name: "service.sticky.cookie.samesite", With: "service.sticky.cookie", Doc: "The affinity cookie's SameSite."},
 	{Name: "service.sticky.cookie.secure", With: "service.sticky.cookie", Type: dialect.Bool, Doc: "Marks the affinity cookie Secure."},
 	{Name: "service.sticky.cookie.httponly", With: "service.sticky.cookie", Type: dialect.Bool, Doc: "Marks the affinity cookie HttpOnly."},

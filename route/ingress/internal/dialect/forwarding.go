@@ -67,8 +67,8 @@ func (u Units) Parse(s string) (time.Duration, bool) {
 
 // The types of timeouts and numbers of attempts.
 var (
-	Seconds      = Duration("number of seconds", "an integer without a unit", Units{"": time.Second}.Parse)
-	Milliseconds = Duration("number of milliseconds", "an integer without a unit", Units{"": time.Millisecond}.Parse)
+	Seconds      = Duration(secondsName, wantSeconds, Units{"": time.Second}.Parse)
+	Milliseconds = Duration("number of milliseconds", wantMilliseconds, Units{"": time.Millisecond}.Parse)
 	Count        = &Type{"count", "0 or a positive integer", func(s string) (int, bool) {
 		n, err := strconv.ParseUint(s, 10, 30)
 		return int(n), err == nil

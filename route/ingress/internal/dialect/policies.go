@@ -103,14 +103,22 @@ func (p *PolicyReader) Networks(v Value) (list policy.Networks) {
 	return list
 }
 
-// Number parses an integer, and returns fallback if v is empty.
+// Number parses an integer that has no unit, and returns fallback if v is empty.
 func (p *PolicyReader) Number(v Value, fallback int) int {
 	if v.Text == "" {
 		return fallback
 	}
+	return p.integer(v, "an integer")
+}
+
+// Amount parses the value of a limit. want says what to write instead of an invalid one, and has to
+// name the unit.
+func (p *PolicyReader) Amount(want string) int { return p.integer(p.Value, want) }
+
+func (p *PolicyReader) integer(v Value, want string) int {
 	n, err := strconv.ParseInt(v.Text, 10, 32)
 	if err != nil {
-		p.Refuse(v.Origin(), "%.64q is not a valid number: write an integer", v.Text)
+		p.Refuse(v.Origin(), "%.64q is not a valid number: write %s", v.Text, want)
 	}
 	return int(n)
 }
