@@ -55,12 +55,24 @@ func (op Op) usage(sample func(Op) string) string {
 	switch op {
 	case OpDropQuery:
 		return write + " to delete the whole query, or " + sample(OpDeleteQuery) + " for single parameters, or remove the rule to keep the query"
+	case OpStripPathSegments:
+		return write + stripOrTrim(sample)
 	case OpLowerPath:
 		return write + " to put the whole path in lower case, or remove the rule to keep its case"
 	case OpHostFromPathPrefix:
 		return write + " to take the host from the path, or remove the rule to keep the host"
 	}
 	return write
+}
+
+// stripOrTrim follows the advice to write a count, for someone who may have written a prefix.
+func stripOrTrim(sample func(Op) string) string {
+	return " to strip that many segments from every path, or " + sample(OpTrimPathPrefix) + " to remove only a given prefix"
+}
+
+// notACount returns the error for an argument of StripPathSegments that is no number at all.
+func notACount(sample func(Op) string) error {
+	return errors.New("write a whole number, without quotes," + stripOrTrim(sample))
 }
 
 // unknownAction lists the names as spell writes them. It guesses none, because setPost could be setHost or setPort.

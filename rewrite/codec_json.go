@@ -192,8 +192,10 @@ func readName[T any](v jsonread.Value, parse func(string) (T, error)) (T, *jsonr
 
 // readCount reads the numeric argument of an action, which is kept as text.
 func readCount(v jsonread.Value) (string, *jsonread.Error) {
-	_, fault := readInt(v)
-	return v.Raw, cmp.Or(fault, errorAt(v.Offset, checkInteger(v.Raw)))
+	if v.Kind() != jsonread.Number {
+		return "", errorAt(v.Offset, notACount(Op.jsonSample))
+	}
+	return v.Raw, errorAt(v.Offset, checkCount(v.Raw))
 }
 
 func readInt(v jsonread.Value) (int, *jsonread.Error) {

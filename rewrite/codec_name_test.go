@@ -39,7 +39,8 @@ func TestNewActionErrors(t *testing.T) {
 		"setQuery a":              "SetQuery takes 2 (name, value)",
 		"DROP_QUERY a":            "DropQuery takes no arguments",
 		"strip_path_segments":     "StripPathSegments takes 1 (n)",
-		"strip_path_segments two": `StripPathSegments: write a whole number, not "two"`,
+		"strip_path_segments two": `StripPathSegments: write a whole number`,
+		"strip_path_segments /a":  `or TrimPathPrefix("prefix") to remove only a given prefix`,
 	} {
 		words := strings.Fields(line)
 		action, err := rewrite.NewAction(words[0], words[1:]...)

@@ -44,7 +44,7 @@ func NewAction(name string, args ...string) (Action, error) {
 		return Action{}, fmt.Errorf("rewrite: %w", err)
 	}
 	if opInfo[op].numeric {
-		if err := checkInteger(args[0]); err != nil {
+		if err := checkCount(args[0]); err != nil {
 			return Action{}, fmt.Errorf("rewrite: %v: %w", op, err)
 		}
 	}
@@ -78,10 +78,11 @@ func makeAction(op Op, args []string) (Action, error) {
 	return newAction(op, args...), nil
 }
 
-// checkInteger checks that s is an integer in its shortest decimal form.
-func checkInteger(s string) error {
-	if s == "" {
-		return errors.New("write a whole number, without quotes")
+// checkCount checks that the argument of StripPathSegments is an integer in its shortest decimal form.
+func checkCount(s string) error {
+	beginsLikeNumber := strings.IndexAny(s, "+-0123456789") == 0
+	if !beginsLikeNumber {
+		return notACount(Op.textSample)
 	}
 	if n, err := strconv.Atoi(s); err != nil || strconv.Itoa(n) != s {
 		return integerError(s, err)
@@ -238,7 +239,7 @@ func (r *textReader) arg(numeric bool) (string, error) {
 			end++
 		}
 		n := r.s[r.at:end]
-		if err := checkInteger(n); err != nil {
+		if err := checkCount(n); err != nil {
 			return "", err
 		}
 		r.at = end

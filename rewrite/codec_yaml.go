@@ -18,7 +18,7 @@ type (
 		Action Action
 	}
 	actionForm struct {
-		StripPathSegments                        int
+		StripPathSegments                        yamlread.Count
 		HostFromPathPrefix, DropQuery, LowerPath yamlread.Flag
 		Last                                     *actionForm
 	}

@@ -48,6 +48,13 @@ func TestFollowingARemedyDoesWhatWasMeant(t *testing.T) {
 		{`action: {replacePathText: [^/P, /cl]}`, "use ReplacePathRegex", `action: {replacePathRegex: [^/P, /cl]}`, "http://a/club?token=1&b=2"},
 		{`action: {trimPathPrefix: ^/P}`, "use ReplacePathRegex", `action: {replacePathRegex: [^/P, ""]}`, "http://a/ub?token=1&b=2"},
 		{`action: {rewritePathTemplate: ["/[A-Z]+", /b]}`, "between ^ and $", `action: {rewritePath: ["^/[A-Z]+$", /b]}`, request},
+		{`action: {stripPathSegments: /api}`, `every path, or {"trimPathPrefix": `, `action: {trimPathPrefix: /api}`, request},
+		{`action: {stripPathSegments: [/Pub]}`, `every path, or {"trimPathPrefix": `, `action: {trimPathPrefix: [/Pub]}`, "http://a/?token=1&b=2"},
+		{`action: {stripPathSegments: one}`, "a whole number, without quotes, to strip", `action: {stripPathSegments: 1}`, "http://a/?token=1&b=2"},
+		{`action: StripPathSegments("/api")`, `every path, or TrimPathPrefix(`, `action: TrimPathPrefix("/api")`, request},
+		{`action: StripPathSegments /api`, `every path, or TrimPathPrefix(`, `action: TrimPathPrefix("/api")`, request},
+		{`stripPathSegments: /api`, `every path, or {"action": {"trimPathPrefix": `, `action: {trimPathPrefix: /api}`, request},
+		{`action: {rewritePath: [^/P*, /cl$1]}`, "the text to insert, such as (.*)", `action: {rewritePath: [^/P(.*), /cl$1]}`, "http://a/club?token=1&b=2"},
 		{`action: {rewritePath: [^/(P), /$2]}`, "with 1 group at", `action: {rewritePath: [^/(P), /$1]}`, "http://a/P?token=1&b=2"},
 	} {
 		_, err := loadRules(c.wrong)

@@ -55,7 +55,7 @@ func FindGroup(expr *regex.Expr, ref string) (int, *Error) {
 	case expr == nil:
 		return 1, nil
 	case isNumber && int(n) > expr.Groups():
-		return 0, &Error{Found: fmt.Sprintf("capture %d of a regular expression with %s", n, countGroups(expr.Groups())), Remedy: "the number of a group"}
+		return 0, &Error{Found: fmt.Sprintf("capture %d of a regular expression with %s", n, countGroups(expr.Groups())), Remedy: numberAdvice(expr)}
 	case isNumber:
 		return int(n), nil
 	}
@@ -68,6 +68,15 @@ func FindGroup(expr *regex.Expr, ref string) (int, *Error) {
 	default:
 		return group, nil
 	}
+}
+
+// numberAdvice says what to do about a number that no group of expr has. Without any group, the only
+// number that is accepted is 0, which would insert the whole match.
+func numberAdvice(expr *regex.Expr) string {
+	if expr.Groups() == 0 {
+		return "a group that captures the text to insert, such as (.*), in the regular expression"
+	}
+	return "the number of a group"
 }
 
 // nameAdvice says what to write in place of ref, which is none of the names.

@@ -45,6 +45,9 @@ func UnknownKey(err error) (key string, ok bool) {
 // A Flag in a form is a boolean whose other spellings stay text, so that its reader can give its own advice.
 type Flag bool
 
+// A Count is like a Flag for an integer: what does not begin with a digit or a sign stays text.
+type Count int
+
 // Forms says which struct has the JSON fields of a type with an UnmarshalJSON method.
 // The scalars of other such types are all text.
 type Forms map[reflect.Type]reflect.Type
@@ -218,6 +221,8 @@ func (w *writer) scalar(text string, t reflect.Type) *Error {
 			return &Error{Err: fmt.Errorf("write true or false, not %.64q", text)}
 		}
 		w.out = strconv.AppendBool(w.out, value)
+	case t == reflect.TypeFor[Count]() && strings.IndexAny(text, "+-0123456789") != 0:
+		return w.scalar(text, stringType)
 	case zero.CanInt() || zero.CanUint() || zero.CanFloat():
 		// Versions of YAML disagree about notations such as 010.
 		if v, err := jsonread.Parse(text); err != nil || v.Kind() != jsonread.Number {

@@ -63,4 +63,4 @@ func renumber(x *regex.Expr, template string) (text, missing string) {
 	return text, missing
 }
 
-const noGroup = "%.64s is empty, because the expression has no such group: correct it, and write ${1} where a letter follows"
+const noGroup = "%.64s is empty, because the expression has no such group: add the group or correct the reference, and write ${1} where a letter follows"

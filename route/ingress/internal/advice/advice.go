@@ -58,11 +58,14 @@ func onLocation(location string, isExact bool) *slip.Finding {
 }
 
 func onTemplate(to *ingress.Redirect) *slip.Finding {
-	const remedy = "write ${1} for the first capture"
+	pattern, _ := regex.Parse(to.Pattern) // Build has accepted it
+	remedy := "write ${1} for the first capture"
+	if pattern.Groups() == 0 {
+		remedy = "give the pattern a group that captures the text to insert, such as (.*), and " + remedy
+	}
 	if found, _ := (slip.Backslash | slip.Colon).Find(to.Template); found != "" {
 		return &slip.Finding{Problem: fmt.Sprintf("the template has %.64s as literal text", found), Remedy: remedy}
 	}
-	pattern, _ := regex.Parse(to.Pattern) // Build has accepted it
 	names := pattern.Names()
 	for _, match := range expanded.FindAllStringSubmatch(to.Template, -1) {
 		name := match[1] + match[2]
