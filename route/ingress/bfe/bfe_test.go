@@ -162,6 +162,20 @@ func TestProblemPlaces(t *testing.T) {
 	}
 }
 
+func TestAMistypedPrefixOfARewriteGetsTheRightKey(t *testing.T) {
+	const name, value = "rewrite-url.path-prefix-trim", `[{"params": "/api"}]`
+	in := manifest(t, nil, "h.com/api=web")
+	in.Annotations = map[string]string{"bfe.ingres.kubernetes.io/" + name: value, "example.com/" + name: value}
+	got := bfe.New(nil).Rewrite([]*ingress.Ingress{in}, nil)
+	require.Equal(t, []string{"warning bfe-unknown"}, codes(got.Problems))
+	assert.Contains(t, got.Problems[0].Detail, "did you mean "+prefix+name+"?")
+
+	in.Annotations = map[string]string{prefix + name: value}
+	got = bfe.New(nil).Rewrite([]*ingress.Ingress{in}, nil)
+	assert.Empty(t, got.Problems)
+	assert.Equal(t, `TrimPathPrefix("/api")`, got.Entries[0].Rules[0].Action.String())
+}
+
 func TestTableOrder(t *testing.T) {
 	in := manifest(t, map[string]string{
 		"rewrite-url.path-prefix-add": `[{"params": "/a"}]`, "rewrite-url.path-prefix-trim": `[{"params": "/b"}]`,

@@ -179,13 +179,13 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 // For a guard it is enough that the prefix begins like the controller's.
 func (t *Table[S]) intendedKey(key string) string {
 	domain, name, _ := strings.Cut(key, "/")
-	i, ok := t.byName[name]
-	if !ok {
+	s, rowName, ok := t.lookup(t.Prefixes[0] + name)
+	if !ok || !strings.EqualFold(rowName, name) { // an alias can be a name that the controller does not read
 		return ""
 	}
 	vendor, _, _ := strings.Cut(domain, ".")
-	if names.Edits(t.Prefixes[0], domain+"/") <= 2 || t.Rows[i].Class == class.Guard && strings.HasPrefix(t.Prefixes[0], vendor+".") {
-		return t.keysOf[i][0]
+	if names.Edits(t.Prefixes[0], domain+"/") <= 2 || t.Rows[s.row].Class == class.Guard && strings.HasPrefix(t.Prefixes[0], vendor+".") {
+		return t.Prefixes[0] + rowName
 	}
 	return ""
 }
