@@ -45,13 +45,13 @@ type row = dialect.Row[*reader]
 
 // withGuardsOf adds rows for the guards of the sibling controller. Under the shared
 // prefix they may be meant for the sibling, so they close the path. They do under
-// the own prefixes too, unless the name has a row already.
+// the own prefixes too, where they are mistakes, unless the name has a row already.
 func withGuardsOf(sibling *dialect.Controller, rows []row) []row {
 	for _, g := range sibling.Guards {
 		if g.With != "" {
 			continue
 		}
-		guard := row{Name: sharedPrefix + g.Name, Aliases: slices.Clone(g.Aliases), Class: class.Guard, Type: g.Type}
+		guard := row{Name: sharedPrefix + g.Name, Aliases: slices.Clone(g.Aliases), Class: class.Guard, Type: g.Type, Borrowed: true}
 		guard.Doc = "An annotation of " + sibling.Name + " that can restrict access. " + g.Doc
 		if g.Class == class.Snippet {
 			guard.Class, guard.Type, guard.Read = g.Class, nil, readBackendSnippet
@@ -65,11 +65,11 @@ func withGuardsOf(sibling *dialect.Controller, rows []row) []row {
 }
 
 // newTable returns the table of one controller. Its own guards are in package dialect.
-func newTable(own, sibling *dialect.Controller, names string, misnomers map[string]string, rows []row) *dialect.Table[*reader] {
+func newTable(own, sibling *dialect.Controller, names string, misnomers map[string]string, onlyOn map[string]dialect.Scope, rows []row) *dialect.Table[*reader] {
 	rows = withGuardsOf(sibling, append(rows, commonRows...))
 	return dialect.New(dialect.Table[*reader]{
 		Controller: own, Rows: rows, On: dialect.Ingress | dialect.Service, Invalid: ingress.Warning,
-		Names: names, Misnomers: misnomers, BlankOverrides: true,
+		Names: names, Misnomers: misnomers, OnlyOn: onlyOn, BlankOverrides: true,
 		Foreign: append(ownPrefixes, "nginx.ingress.kubernetes.io/", "nginx.org/", "traefik.ingress.kubernetes.io/",
 			"traefik.frontend.", "projectcontour.io/", "konghq.com/", "bfe.ingress.kubernetes.io/"),
 		Codes: dialect.Codes{
@@ -84,7 +84,7 @@ var commonRows = []row{
 		Doc: "Passes TLS connections to the Service undecrypted."},
 }
 
-var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, techNames, techMisnomers, []row{
+var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, techNames, techMisnomers, techOnlyOn, []row{
 	{Name: "path-rewrite", Class: class.Rewrite, On: dialect.Ingress, Read: readPathRewrite, Exact: dialect.Always,
 		Doc: "Rewrites the path. Each line is FORMAT or REGEX FORMAT, and the lines apply in turn."},
 	{Name: "set-host", Class: class.Rewrite, On: dialect.Ingress, Read: readSetHost, Exact: dialect.Always,
@@ -160,7 +160,7 @@ var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, tech
 	{Name: "standalone-backend", Class: class.Harmless, Doc: "Gives the Ingress its own HAProxy backend."},
 })
 
-var communityAnnotations = newTable(dialect.HAProxyIngress, dialect.HAProxyTech, communityNames, communityMisnomers, []row{
+var communityAnnotations = newTable(dialect.HAProxyIngress, dialect.HAProxyTech, communityNames, communityMisnomers, nil, []row{
 	{Name: "path-type", Class: class.Route, On: dialect.Ingress, Read: readPathType, Exact: dialect.Always,
 		Doc: "How ImplementationSpecific paths match: begin (default), exact, prefix or regex."},
 	{Name: "rewrite-target", Class: class.Rewrite, Read: readTarget, Exact: dialect.Always,

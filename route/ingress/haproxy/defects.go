@@ -27,6 +27,25 @@ func (r *reader) warnOfTechDefects() {
 	if r.in.Default != nil && r.guarded && !r.rejectsAnything() {
 		r.Warn(CodeDefect, rewrite.Origin{Key: "defaultBackend"}, `the controller serves the default backend without the guards of this Ingress, which apply here: use a path "/" instead`)
 	}
+	r.warnOfIgnoredGuards()
+}
+
+// warnOfIgnoredGuards reports guards that are written the way haproxy-ingress takes them, with names
+// that the other controller does have.
+func (r *reader) warnOfIgnoredGuards() {
+	_, hasType := lookup(r.in.Annotations, "auth-type")
+	lacksLogin := !hasType && r.configured("auth-type") == "" && !r.Handles("auth-secret")
+	lacksCA := r.Closed() && r.configured("client-ca") == "" && !r.Handles("client-ca")
+	for _, prefix := range []string{techPrefix, techOldPrefix} {
+		if key := prefix + "auth-secret"; lacksLogin && strings.TrimSpace(r.in.Annotations[key]) != "" {
+			r.Warn(CodeDead, rewrite.Origin{Key: key}, "nobody is asked for a password without auth-type: "+
+				"add %sauth-type: basic-auth, and remove this annotation only if the paths need no password", prefix).Nature = ingress.Mistake
+		}
+		if key := prefix + "client-ca"; lacksCA && strings.TrimSpace(r.in.Annotations[key]) != "" {
+			r.Warn(CodeDefect, rewrite.Origin{Key: key}, "the controller reads this only from its ConfigMap, and asks nobody for a certificate: "+
+				"set it there if it should apply to every Ingress")
+		}
+	}
 }
 
 // lacksClassName reports whether the Ingress names its class only in the annotation, and the

@@ -8,7 +8,9 @@
 // An Ingress is haproxy-ingress's if its class is haproxy-ingress, or if it has an
 // annotation with that prefix. With class haproxy and the prefixes of both, it is
 // haproxytech's, like any other. Both read the prefix ingress.kubernetes.io/, so a
-// guard of either controller under that prefix closes the path.
+// guard of either controller under that prefix closes the path. So does one controller's
+// guard under the other's own prefix, as in haproxy.org/allowlist-source-range. That is reported
+// as a mistake, because the controller ignores it and leaves the path open.
 //
 // A Service's annotation overrides the Ingress's. In values, %% is a percent sign;
 // log-format expressions such as %[src] are unsupported. In a backend snippet,

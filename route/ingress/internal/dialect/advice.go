@@ -3,6 +3,7 @@ package dialect
 // This file has the advice that several messages share.
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -26,9 +27,34 @@ const maxSuggestions = 10
 
 // meantName returns the name that is safe to suggest in place of an unknown one, or "".
 func (t *Table[S]) meantName(name string, known []string) string {
-	meant := names.Mistyped(name, slices.AppendSeq(slices.Clip(known), maps.Keys(t.Misnomers)))
+	isMisnomer := func(name string) bool { // a borrowed name is in both lists, and would tie with itself
+		_, ok := t.Misnomers[name]
+		return ok
+	}
+	meant := names.Mistyped(name, slices.AppendSeq(slices.DeleteFunc(slices.Clone(known), isMisnomer), maps.Keys(t.Misnomers)))
 	if synonym, ok := t.Misnomers[meant]; ok {
 		return synonym
 	}
 	return meant
+}
+
+// adviseName says what to write in place of an annotation that the controller does not have.
+func (r *Reader[S]) adviseName(on Scope, name string) string {
+	t := r.Table
+	meant := t.meantName(name, t.names)
+	if meant == "" {
+		return replaceUnknown
+	}
+	key := t.keys(meant, nil)[0]
+	switch scope := cmp.Or(t.OnlyOn[meant], on); {
+	case scope == ConfigMap:
+		return "it reads " + meant + " only from its ConfigMap, so set that there if it should apply to every Ingress"
+	case scope&on == 0:
+		key += " on the " + scope.String()
+	}
+	advice := "did you mean " + key + "?"
+	if r.config.get(meant).Set {
+		advice += " It can replace the ConfigMap's value, so include what should still apply"
+	}
+	return advice
 }

@@ -92,7 +92,7 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 		delete(c.data, key)
 		c.handled = append(c.handled, t.restrictions(&ingress.ConfigMap{Data: map[string]string{key: text}}, nil)...)
 	case global == "" && row.On&ConfigMap == 0:
-		advice, nature := r.adviseKey(key, hasRow)
+		advice, nature := r.adviseKey(key, hasRow && !row.Borrowed)
 		r.Warn(t.Codes.Unknown, v.Origin(), "%s does not read this key from its ConfigMap: %s", t.Name, advice).Nature = nature
 	case v.Text == "" && row.On != ConfigMap:
 	case snippetClasses[global] != nil:
@@ -129,7 +129,7 @@ func (r *Reader[S]) adviseKey(key string, isAnnotation bool) (string, ingress.Na
 		return advice, nature
 	}
 	known := r.Table.configKeys()
-	if names.Nearest(key, known) != "" {
+	if r.Table.Misnomers[key] != "" || names.Nearest(key, known) != "" {
 		nature = ingress.Mistake
 	}
 	if meant := r.Table.meantName(key, known); slices.Contains(known, meant) {

@@ -128,7 +128,7 @@ func (r *Reader[S]) Find(on Scope, annotations map[string]string) {
 		case t.Rows[s.row].On&on == 0:
 			r.Warn(t.Codes.Misplaced, v.Origin(), "%s does not read this annotation here: move it to the %v", t.Name, t.Rows[s.row].On&^ConfigMap)
 		case t.Main(&t.Rows[s.row]).Read == nil:
-			r.unsupported(&t.Rows[s.row], v, annotations)
+			r.unsupported(on, &t.Rows[s.row], v, annotations)
 		default:
 			v.Class = t.Rows[s.row].Class
 			r.found = append(r.found, found{Value: v, spelling: s})
@@ -158,7 +158,7 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 			"if one of them keeps clients out, use this controller's own access control", t.Name)
 	case on == Ingress && r.leftover(t.Controller, on, key, annotations), isShared && slices.Contains(gceStatus, short):
 	case prefix != "" || hasPrefix(key, t.Labels):
-		r.unknownName(at, name)
+		r.unknownName(on, at, name)
 	case r.overriding || isCoveredGuard(on, key):
 	case hasPrefix(key, t.Foreign):
 		r.Warn(codeForeign, at, "this annotation belongs to another controller and is ignored: use one that begins with %s", t.Prefixes[0])
@@ -191,7 +191,7 @@ func (t *Table[S]) intendedKey(key string) string {
 }
 
 // unknownName reports a name without a row under one of the controller's prefixes.
-func (r *Reader[S]) unknownName(at rewrite.Origin, name string) {
+func (r *Reader[S]) unknownName(on Scope, at rewrite.Origin, name string) {
 	t, advice, nature := r.Table, replaceUnknown, r.Table.Codes.Unknown.Nature()
 	if why := t.whyUnread(name); why != "" {
 		r.Warn(t.Codes.Unknown, at, "%s", why)
@@ -202,12 +202,7 @@ func (r *Reader[S]) unknownName(at rewrite.Origin, name string) {
 		if t.Misnomers[name] != "" || names.Nearest(name, t.names) != "" {
 			nature = ingress.Mistake
 		}
-		if meant := t.meantName(name, t.names); meant != "" {
-			advice = "did you mean " + t.keys(meant, nil)[0] + "?"
-			if r.config.get(meant).Set {
-				advice += " It can replace the ConfigMap's value, so include what should still apply"
-			}
-		}
+		advice = r.adviseName(on, name)
 	}
 	if hasPrefix(strings.ToLower(at.Key), t.Rejected) {
 		r.Fail(class.Guard, t.Codes.Unknown, at, "%s has no such annotation and rejects the object (%s)", t.Name, advice)
@@ -223,12 +218,16 @@ func isCoveredGuard(on Scope, key string) bool {
 }
 
 // unsupported gives an annotation that no function reads the outcome of its class.
-func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]string) {
+func (r *Reader[S]) unsupported(on Scope, row *Row[S], v Value, annotations map[string]string) {
 	t := r.Table
 	switch outcome := row.Class.Outcome(); {
 	case outcome == class.Served:
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it does not affect routing or rewriting")
 	case row.isOff(v.Text), t.isDisabled(row, annotations):
+	case row.Borrowed && !strings.HasPrefix(v.Key, sharedPrefix):
+		_, name := cutPrefix(v.Key, t.Prefixes)
+		r.Fail(row.Class, t.Codes.Closed, v.Origin(), "%s has no such annotation, so there it keeps nobody out (%s)",
+			t.Name, r.adviseName(on, name)).Nature = ingress.Mistake
 	case row.With != "" && !r.overriding && !t.has(row.With, annotations) && r.leftover(t.Controller, row.On, v.Key, annotations):
 		// On its own, an option under the shared prefix can be another controller's guard.
 	case row.With != "" && !r.rearms(row):

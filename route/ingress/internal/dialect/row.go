@@ -42,6 +42,10 @@ type Row[S any] struct {
 	// HostWide is set if the controller lets the annotation decide for the other Ingresses
 	// of its host, or take a further host.
 	HostWide bool
+	// Borrowed is set for another controller's guard, which has a row only so that it closes the path.
+	// Under the shared prefix it may be meant for that controller. Under any other it is a mistake, and
+	// [Table.Misnomers] has to list its aliases, so that none of them is suggested.
+	Borrowed bool
 	Doc      string
 	// Read applies the annotation, if it is set or has a default. A row without
 	// Read or With is unsupported and gets the outcome of its class.

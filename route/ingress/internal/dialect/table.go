@@ -31,6 +31,9 @@ type Table[S any] struct {
 	// Misnomers maps common wrong names to those that mean the same, where the difference is
 	// more than a typing slip. A name that only looks like a slip maps to "".
 	Misnomers map[string]string
+	// OnlyOn says where the controller itself reads a guard whose row applies it on more kinds of
+	// objects. Advice leads there.
+	OnlyOn map[string]Scope
 	// Labels are further prefixes of the controller, under which only aliases exist.
 	Labels []string
 	// Rejected are the prefixes, in lower case, under which an unknown name makes the

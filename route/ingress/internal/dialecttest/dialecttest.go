@@ -42,6 +42,10 @@ func Check[S any](t *testing.T, name string, table *dialect.Table[S], appendix .
 func validate[S any](table *dialect.Table[S], row *dialect.Row[S]) string {
 	main := table.Main(row)
 	isShared := slices.ContainsFunc(table.Guards, func(g dialect.Row[any]) bool { return g.Name == row.Name })
+	canBeSuggested := func(alias string) bool {
+		_, isMisnomer := table.Misnomers[alias]
+		return !isMisnomer
+	}
 	switch {
 	case main.With != "":
 		return "With must name a row that is not itself an option"
@@ -49,6 +53,8 @@ func validate[S any](table *dialect.Table[S], row *dialect.Row[S]) string {
 		return "a row needs a class and one line of documentation"
 	case row.Class == class.Guard && row.With == "" && row.On != dialect.ConfigMap && !isShared && !strings.Contains(row.Name, "/"):
 		return "move this guard to the controller's Guards, so that other dialects warn about it"
+	case row.Borrowed && slices.ContainsFunc(row.Aliases, canBeSuggested):
+		return "list the aliases of a borrowed guard in Misnomers"
 	case row.Type != nil && row.Default != "":
 		if _, ok := row.Type.Parse(row.Default); !ok {
 			return "the default is not of the row's type"
