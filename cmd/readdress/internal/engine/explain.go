@@ -63,7 +63,7 @@ func (c *Config) explain(r *Request, v *Coverage) (*Explanation, error) {
 	}
 	c.explainBackends(x, a, trace)
 	if a.Site != nil {
-		c.explainPolicies(x, a.Site.Entry, r.Client)
+		c.explainPolicies(x, &a, r.Client)
 		c.explainOtherLimits(x, a.decision)
 	}
 	return x, nil

@@ -24,7 +24,9 @@ type Policy struct {
 	Required bool `json:"required,omitempty"`
 	// Verdict is what the policy makes of the client's address, if one was given:
 	// admitted, refused or "needs login".
-	Verdict string    `json:"verdict,omitempty"`
+	Verdict string `json:"verdict,omitempty"`
+	// Skipped takes the place of the verdict if the request is answered before policies apply, as by a redirect.
+	Skipped bool      `json:"skipped,omitempty"`
 	At      *Position `json:"at,omitempty"`
 	// Route is set for a limit of another route, which applies because a backend may read the
 	// request as one for that route.
@@ -48,17 +50,23 @@ func (o *Options) assumeEnforced(spec policy.Spec, _ *ingress.Cluster) (any, err
 }
 
 // explainPolicies lists the policies of the chosen route, and lets them refuse the client.
-func (c *Config) explainPolicies(x *Explanation, e *ingress.Entry, client netip.Addr) {
+func (c *Config) explainPolicies(x *Explanation, a *Answer, client netip.Addr) {
+	e := a.Site.Entry
 	if e.Response == nil {
 		x.Closed = string(e.Closed)
 	}
 	for _, p := range e.Policies {
 		out := c.policyOf(e, &p)
-		if a, ok := p.Spec.(*policy.Access); ok && client.IsValid() && a.Required() {
-			verdict := a.Decide(client)
+		access, isAccess := p.Spec.(*policy.Access)
+		switch {
+		case !isAccess || !client.IsValid() || !access.Required():
+		case a.decision.Status != 0:
+			out.Skipped = true
+		default:
+			verdict := access.Decide(client)
 			out.Verdict = string(verdict)
 			if verdict == policy.Refused && x.Status == 0 {
-				x.Status, x.Error = cmp.Or(a.Status, http.StatusForbidden), "a policy refuses the client "+client.String()
+				x.Status, x.Error = cmp.Or(access.Status, http.StatusForbidden), "a policy refuses the client "+client.String()
 				x.Backends, x.Picked, x.Upstream, x.Forwarded = nil, "", "", ""
 			}
 		}
@@ -96,6 +104,9 @@ func (p *Policy) describe() string {
 	text := p.Text + " (" + p.State + ")"
 	if p.Route != nil {
 		text += ", because a backend may read the request as one for " + p.Route.Pattern
+	}
+	if p.Skipped {
+		text += ": skipped, because the request is answered before policies apply"
 	}
 	if p.Verdict != "" {
 		text += ": " + p.Verdict
