@@ -14,7 +14,7 @@ const (
 	// construct named in the message.
 	CodeRegexp ingress.Code = "haproxy-regexp" // traits: PCRE
 	// CodeNoGroup: a replacement refers to a capture group that does not exist. The
-	// reference is empty, as in HAProxy. Fix: correct the group number.
+	// reference is empty, as in HAProxy. Fix: correct the number, or add the group.
 	CodeNoGroup ingress.Code = "haproxy-no-group"
 	// CodeQuery: a replacement contains "?". HAProxy would send two question marks,
 	// while readdress prepends the parameters to the query. Fix: remove the query from
@@ -61,7 +61,8 @@ const (
 	CodeRefused ingress.Code = "haproxy-refused" // traits: Unsupported, Unapplied
 	// CodeAccess: an annotation restricts access or bypasses the proxy. readdress
 	// cannot enforce it, so the affected paths answer 500. Fix: implement it in the
-	// proxy and list it in Options.Handled.
+	// proxy and list it in Options.Handled. If it is an annotation of the other HAProxy
+	// controller, use the name in the message.
 	CodeAccess ingress.Code = "haproxy-access"
 	// CodeNotTranslated: an unsupported annotation, such as server-crt, is not
 	// applied. Fix: implement it in the proxy and list it in Options.Handled.

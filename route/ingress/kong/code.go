@@ -55,7 +55,7 @@ const (
 	// Fix: use a path, with $1 for a capture and \$ for a dollar sign.
 	CodeRewrite ingress.Code = "kong-rewrite"
 	// CodeNoGroup: a rewrite refers to a capture group that does not exist, so the
-	// reference is empty. Fix: correct the group number.
+	// reference is empty. Fix: correct the number, or add the group.
 	CodeNoGroup ingress.Code = "kong-no-group"
 	// CodeNoCapture: every request under a prefix is rewritten to the same path.
 	// Fix: use a regular expression with a capture, and $1.
