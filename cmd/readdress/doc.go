@@ -21,7 +21,7 @@
 // The exit status is 0 for success, 1 for findings (errors, warnings, failed
 // tests or differences) and 2 for unusable input or arguments.
 //
-// "readdress COMMAND -h" lists a command's flags. The manual is docs/tool.md in
+// "readdress COMMAND -h" lists a command's flags. The manual is docs/gateway/tool.md in
 // the repository, and the schema folder describes the JSON formats. Set NO_COLOR to
 // disable colour. On a terminal, long work shows its progress on standard error.
 //

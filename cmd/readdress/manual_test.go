@@ -15,7 +15,7 @@ import (
 // TestManual runs the code blocks of the pages about the tool, in page order, in
 // a copy of testdata/manifests. With -update it rewrites the transcripts.
 func TestManual(t *testing.T) {
-	for _, page := range []string{"docs/tool.md", "docs/diff.md", "docs/migrating.md"} {
+	for _, page := range []string{"docs/gateway/tool.md", "docs/gateway/diff.md", "docs/gateway/migrating.md"} {
 		t.Run(page, func(t *testing.T) {
 			file, err := filepath.Abs(filepath.Join(root, page))
 			require.NoError(t, err)

@@ -54,7 +54,7 @@ func TestGzipOfEchoGuessesNoTypeAgainstNosniff(t *testing.T) {
 	assert.Equal(t, []string{"*/*"}, res.Header["Content-Type"])
 }
 
-// docs/gateway.md states this limit.
+// docs/gateway/gateway.md states this limit.
 func TestGzipOfEchoGuessesATypeAroundTheGateway(t *testing.T) {
 	backend := ingress.Backend{Upstream: serveUpload(t, uploadedScript).Host, Weight: 1}
 	s, problems := site.New([]ingress.Entry{{Backends: []ingress.Backend{backend}}}, nil)

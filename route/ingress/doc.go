@@ -100,5 +100,5 @@
 //   - For comparing and converting entries: [Setting.Affects], [Entry].Defaults,
 //     [Backend].Defaults and [CORS.Cut].
 //
-// [the keys of an entry file]: https://github.com/readdress/readdress/blob/main/docs/entries.md#the-keys-of-an-entry-file
+// [the keys of an entry file]: https://github.com/readdress/readdress/blob/main/docs/gateway/entries.md#the-keys-of-an-entry-file
 package ingress

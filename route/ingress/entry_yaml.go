@@ -48,7 +48,7 @@ var entryOutline = &yamlread.Outline{Form: reflect.TypeFor[entryJSON](), Encoder
 //
 // Read the [advice on YAML] before you embed an Entry in a struct.
 //
-// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/entries.md#entries-in-your-own-configuration
+// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/gateway/entries.md#entries-in-your-own-configuration
 func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal, entryOutline)
 	if err != nil {

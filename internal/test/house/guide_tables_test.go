@@ -32,7 +32,7 @@ const (
 	actionsPage   = "docs/actions.md"
 	proxiesPage   = "docs/proxies.md"
 	redirectsPage = "docs/redirects.md"
-	entriesPage   = "docs/entries.md"
+	entriesPage   = "docs/gateway/entries.md"
 )
 
 // manualRows returns the rows of the tables in a section of a page. A row has the

@@ -48,39 +48,29 @@ func TestLinksFromDocCommentsToTheManual(t *testing.T) {
 	}
 }
 
-// Releases link to sections of the guide that are now on another page.
-func TestAnchorsOfTheGuideLeadToThePageOnProxies(t *testing.T) {
-	guide := read(t, guidePage)
-	for anchor, section := range map[string]string{
-		"an-application-in-another-process":            "choose-a-handler",
-		"a-proxy-with-routes-and-a-canary":             "choose-a-handler",
-		"a-canary":                                     "a-canary",
-		"keep-users-on-their-side-and-raise-the-share": "keep-users-on-their-side-and-raise-the-share",
-		"routes-from-a-file":                           "routes-from-a-file",
-		"adjust-the-proxy":                             "adjust-the-proxy",
-		"the-scheme-of-a-location":                     "redirects-and-cookies",
+// The doc comments of releases link to these places, and cannot be changed any more.
+func TestLinksOfReleasedDocComments(t *testing.T) {
+	inRoot(t)
+	docs := parsePages(t)
+	for _, target := range []string{
+		"SECURITY.md#what-the-caller-must-do",
+		"docs/actions.md",
+		"docs/embedding.md#keep-rules-in-your-own-configuration",
+		"docs/embedding.md#the-keys-of-an-entry-file",
+		"docs/logins.md",
+		"docs/proxies.md#choose-a-handler",
+		"docs/proxies.md#guard-a-part-of-a-backend",
+		"docs/proxies.md#incomplete-bodies",
+		"docs/reliability.md#expansion",
+		"docs/reliability.md#loading-rules-from-tenants",
+		"docs/reliability.md#long-lists-of-rules",
+		"docs/reliability.md#requests",
+		"docs/reliability.md#rules-and-routes",
+		"docs/tutorial.md",
 	} {
-		beforeLink := regexp.MustCompile(`<a id="` + anchor + `">[^(]*\(proxies\.md#` + section + `\)`)
-		if !beforeLink.MatchString(guide) {
-			t.Errorf("%s lacks the anchor %s before a link to proxies.md#%s", guidePage, anchor, section)
-		}
-	}
-}
-
-// Releases have these sections, to which others may link.
-func TestAnchorsOutliveTheirSections(t *testing.T) {
-	for page, anchors := range map[string][]string{
-		"README.md":            {"install", "use-it"},
-		"docs/architecture.md": {"more-words-in-the-code"},
-		"docs/gateway.md":      {"buffered-request-bodies"},
-		guidePage:              {"which-action-do-i-want", "coming-from-package-regexp-or-stripprefix"},
-		proxiesPage:            {"guard-a-part-of-a-backend"},
-	} {
-		doc := parseMarkdown(read(t, page))
-		for _, anchor := range anchors {
-			if !doc.anchors[anchor] {
-				t.Errorf("%s lacks the anchor %s", page, anchor)
-			}
+		fault := checkLink(os.DirFS("."), docs, "README.md", target)
+		if fault != "" {
+			t.Errorf("link to %s: %s", target, fault)
 		}
 	}
 }

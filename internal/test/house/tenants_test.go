@@ -165,7 +165,7 @@ func BenchmarkLoading(b *testing.B) {
 	}
 }
 
-// BenchmarkCostlyManifests has the objects that docs/gateway.md warns of.
+// BenchmarkCostlyManifests has the objects that docs/gateway/gateway.md warns of.
 func BenchmarkCostlyManifests(b *testing.B) {
 	const object = `{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, annotations: {%s}}, spec: {rules: [http: {paths: [
 		{path: '%s', pathType: ImplementationSpecific, backend: {service: {name: web, port: {number: 80}}}}]}]}}`

@@ -38,7 +38,7 @@ type gateway struct {
 
 func newGateway(t *testing.T) *gateway {
 	optin.Linked.Require(t)
-	g := &gateway{T: t, section: manualSection(t, "entries.md", "A complete gateway"), dir: t.TempDir(), plain: live.ReserveAddr(t), secure: live.ReserveAddr(t)}
+	g := &gateway{T: t, section: manualSection(t, "gateway/entries.md", "A complete gateway"), dir: t.TempDir(), plain: live.ReserveAddr(t), secure: live.ReserveAddr(t)}
 	_, securePort, _ := strings.Cut(g.secure, ":")
 	pairs := []string{"localhost:8080", g.plain, "localhost:8443", g.secure, "8443", securePort, "host: localhost", "host: 127.0.0.1"}
 	for port := 9001; port <= 9006; port++ {

@@ -84,7 +84,7 @@ func TestLinkedFirstProxyOfTheManual(t *testing.T) {
 
 func TestLinkedGuideProxyOnEntries(t *testing.T) {
 	optin.Linked.Require(t)
-	section, dir, addr := manualSection(t, "entries.md", "A small proxy"), t.TempDir(), live.ReserveAddr(t)
+	section, dir, addr := manualSection(t, "gateway/entries.md", "A small proxy"), t.TempDir(), live.ReserveAddr(t)
 	// The canary is dead, which has to cost no request.
 	addresses := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t), "127.0.0.1:9002", live.ReserveAddr(t))
 	for name, language := range map[string]string{"entries.yaml": "yaml", "main.go": "go"} {

@@ -8,7 +8,7 @@
 //
 // # Ingresses
 //
-// docs/annotations/bfe.md lists the annotations. Values are literal text, even
+// docs/gateway/annotations/bfe.md lists the annotations. Values are literal text, even
 // where the controller pastes them into an expression. An empty router.header,
 // router.cookie or redirect.response-status is the default; other empty values
 // are errors. An invalid rewrite, redirect or weight makes the paths that it

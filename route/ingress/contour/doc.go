@@ -79,5 +79,5 @@
 //     read. Map such a class to "contour" in Cluster.Classes to select it.
 //   - The address list of a host comes before its redirect to https.
 //
-// [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/contour.md
+// [reference]: https://github.com/readdress/readdress/blob/main/docs/gateway/annotations/contour.md
 package contour

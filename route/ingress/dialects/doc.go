@@ -116,5 +116,5 @@
 //   - The controller uses Compat mode, and sets Enforce, RequireGrants, RequireGateways and
 //     AppProtocol. It uses CheckBackend to check the Secrets for TLS to backends.
 //
-// [explains the budget]: https://github.com/readdress/readdress/blob/main/docs/dialects.md#expansion
+// [explains the budget]: https://github.com/readdress/readdress/blob/main/docs/gateway/dialects.md#expansion
 package dialects

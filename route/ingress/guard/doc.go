@@ -107,5 +107,5 @@
 //     auth-tls-secret of ingress-nginx. In Strict mode, that does not cover the paths which
 //     other Ingresses have on the host.
 //
-// [guards and limits]: https://github.com/readdress/readdress/blob/main/docs/policies.md
+// [guards and limits]: https://github.com/readdress/readdress/blob/main/docs/gateway/policies.md
 package guard

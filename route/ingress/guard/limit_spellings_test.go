@@ -182,7 +182,7 @@ func TestALimitIsWrappedOnceAndServesOtherRoutesToo(t *testing.T) {
 	}
 }
 
-// These are the rows of "Spellings that are not covered" in docs/policies.md.
+// These are the rows of "Spellings that are not covered" in docs/gateway/policies.md.
 func TestRemediesForSpellingsThatAreNotCovered(t *testing.T) {
 	for _, c := range []struct{ target, usual, remedy string }{
 		{"/LOGIN", `path: /login`, `path: "/(?i)login", path_type: RegexFirst`},

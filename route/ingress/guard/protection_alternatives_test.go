@@ -42,7 +42,7 @@ func TestOwnRouteOpensOnlyItsAlternative(t *testing.T) {
 	}
 }
 
-// This is the remedy in docs/policies.md.
+// This is the remedy in docs/gateway/policies.md.
 func TestRepeatedGuardCoversWhatAHostLeavesOpen(t *testing.T) {
 	for _, c := range []struct{ expr, broader, target string }{
 		{`/admin`, "/", "/administrator"},

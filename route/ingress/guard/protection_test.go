@@ -3,7 +3,7 @@ package guard_test
 // This file tests protection, which keeps other routes from leading around a guard. If /admin is
 // guarded and / is open, and both lead to one Service, then no other host, spelling of the path or
 // order of routes may take an outsider's request for /admin to that Service. A path is called
-// closed if it answers 500 to every client. See "No way around a guard" in docs/policies.md.
+// closed if it answers 500 to every client. See "No way around a guard" in docs/gateway/policies.md.
 
 import (
 	"encoding/json"

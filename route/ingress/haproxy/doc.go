@@ -83,6 +83,6 @@
 //   - app-root and redirect-to need a host. app-root covers the hosts of a wildcard but no
 //     aliases, and first redirects to https unless the path "/" does not.
 //
-// [haproxytech]: https://github.com/readdress/readdress/blob/main/docs/annotations/haproxytech.md
-// [haproxy-ingress]: https://github.com/readdress/readdress/blob/main/docs/annotations/haproxy-ingress.md
+// [haproxytech]: https://github.com/readdress/readdress/blob/main/docs/gateway/annotations/haproxytech.md
+// [haproxy-ingress]: https://github.com/readdress/readdress/blob/main/docs/gateway/annotations/haproxy-ingress.md
 package haproxy

@@ -29,5 +29,5 @@
 // would give a request to a guarded route, and the longer path leads to the same Service
 // without that guard, the request answers 500.
 //
-// [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/kong.md
+// [reference]: https://github.com/readdress/readdress/blob/main/docs/gateway/annotations/kong.md
 package kong

@@ -4,7 +4,7 @@
 //	d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(nil)})
 //	result := d.Dispatch(ingresses, cluster)
 //
-// docs/annotations/nginx.md lists every annotation and whether it is supported.
+// docs/gateway/annotations/nginx.md lists every annotation and whether it is supported.
 // Whatever is not applied is reported as an [ingress.Problem].
 //
 // # Guards

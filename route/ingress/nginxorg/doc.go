@@ -25,5 +25,5 @@
 // route.Options.AnyDepthWildcard. Package dialects does that if no other dialect has a wildcard,
 // and either such a host is guarded, or RefuseLikeController or DropIn is set.
 //
-// [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/nginxorg.md
+// [reference]: https://github.com/readdress/readdress/blob/main/docs/gateway/annotations/nginxorg.md
 package nginxorg

@@ -111,7 +111,7 @@ func TestRequestsThatAreNotForwarded(t *testing.T) {
 		{"bad chunk size", post(chunked) + chunk("abc") + "zz\r\n", "400"},
 		{"bare LF in a chunk extension", post(chunked) + "3;a\nabc\r\n" + lastChunk, "400"},
 
-		// net/http's server chooses this status; see docs/differences.md.
+		// net/http's server chooses this status; see docs/gateway/differences.md.
 		{"chunked twice", post(chunked, chunked) + lastChunk, "501"},
 		{"gzip and chunked", post("Transfer-Encoding: gzip, chunked") + lastChunk, "501"},
 		{"xchunked", post("Transfer-Encoding: xchunked") + lastChunk, "501"},
@@ -222,7 +222,7 @@ func TestClientConnections(t *testing.T) {
 			assert.NotContains(rig, w.rest(), "hello")
 		})
 		// net/http's server hides the header, so the body must not be taken for the
-		// next request (RFC 9112, section 6.1); see docs/differences.md.
+		// next request (RFC 9112, section 6.1); see docs/gateway/differences.md.
 		for _, connection := range []string{"close", "keep-alive"} {
 			rig.run("chunks in HTTP 1.0 with "+connection, func(rig *testRig) {
 				w := rig.proxyTo(rig.backend(echoes).addr).dial()

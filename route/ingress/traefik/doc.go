@@ -68,5 +68,5 @@
 // [ingress.Cluster].Grant. An unusable one keeps its share and answers 500.
 // Mirroring and failover are unsupported.
 //
-// [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/traefik.md
+// [reference]: https://github.com/readdress/readdress/blob/main/docs/gateway/annotations/traefik.md
 package traefik

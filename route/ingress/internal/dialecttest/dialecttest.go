@@ -14,7 +14,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// Check validates the rows of a table and compares docs/annotations/NAME.md with
+// Check validates the rows of a table and compares docs/gateway/annotations/NAME.md with
 // the page generated from them. With -update it writes the page. It is called
 // from the folder of a dialect.
 func Check[S any](t *testing.T, name string, table *dialect.Table[S], appendix ...string) {
@@ -36,7 +36,7 @@ func Check[S any](t *testing.T, name string, table *dialect.Table[S], appendix .
 			t.Errorf("the misnomer %s leads to %s, which has no row", wrong, meant)
 		}
 	}
-	golden.File(t, "../../../docs/annotations/"+name+".md", page(t.Name(), table)+strings.Join(appendix, ""))
+	golden.File(t, "../../../docs/gateway/annotations/"+name+".md", page(t.Name(), table)+strings.Join(appendix, ""))
 }
 
 func validate[S any](table *dialect.Table[S], row *dialect.Row[S]) string {
