@@ -177,20 +177,20 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 func (v *templateInverse) mapCookiePath(path string) (string, bool) {
 	strict := v.forCookies(false) // or the path would pass unchanged before it is tried with a slash
 	mapped, ok := strict.mapFolder(path)
-	if !ok && slices.ContainsFunc(*v, func(c pathChange) bool { return c.lenient }) {
-		lenient := v.forCookies(true)
-		mapped, ok = lenient.mapFolder(path)
+	if !ok && slices.ContainsFunc(*v, func(c pathChange) bool { return c.passesOthers }) {
+		passing := v.forCookies(true)
+		mapped, ok = passing.mapFolder(path)
 	}
 	return mapped, ok && !strings.ContainsAny(mapped, ";,")
 }
 
-// forCookies returns v without the extra slashes that this request had after a prefix, and
-// without leniency unless keepsLeniency is set.
-func (v *templateInverse) forCookies(keepsLeniency bool) templateInverse {
+// forCookies returns v without the extra slashes that this request had after a prefix. Its
+// changes pass no other paths unless mayPass is set.
+func (v *templateInverse) forCookies(mayPass bool) templateInverse {
 	changes := slices.Clone(*v)
 	for i := range changes {
 		c := &changes[i]
-		c.lenient = c.lenient && keepsLeniency
+		c.passesOthers = c.passesOthers && mayPass
 		if strings.HasSuffix(c.removed, "/") {
 			c.removed, c.before, c.after = strings.TrimRight(c.removed, "/"), "", ""
 		}

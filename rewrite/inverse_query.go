@@ -17,22 +17,23 @@ type urlChange struct {
 }
 
 // undo returns a path and query that c turns into those given, for the same hosts as in this
-// request. The path is "" if there are none. lenient is as in a pathChange.
-func (c *urlChange) undo(path, rawQuery string, lenient bool) (string, string) {
+// request. The path is "" if there are none. passesOthers is as in a pathChange.
+func (c *urlChange) undo(path, rawQuery string, passesOthers bool) (string, string) {
 	d := draft{c.before.host, path, newQueryState(rawQuery)}
 	if c.forward {
 		if !c.matches(&d) {
-			return c.pass(d, lenient)
+			return c.pass(d, passesOthers)
 		}
 		result, _ := c.redo(d)
 		return result.path, result.query.text
 	}
+	fitsTarget := false // if it does, the URL is none that the rule has left alone
 	for _, by := range splittings {
 		values, ok := c.solve(path, rawQuery, by)
 		if !ok {
 			continue
 		}
-		lenient = lenient && by != leastFirst // such a URL fits the target, so it is none that the rule has left alone
+		fitsTarget = fitsTarget || by == leastFirst
 		source := d
 		source.path, source.query = c.source(values, d.query)
 		if source.path == "" && c.areOwn(values) { // the query has lost the spellings by which the path was split
@@ -42,7 +43,7 @@ func (c *urlChange) undo(path, rawQuery string, lenient bool) (string, string) {
 			return source.path, source.query.text
 		}
 	}
-	return c.pass(d, lenient)
+	return c.pass(d, passesOthers && !fitsTarget)
 }
 
 // redo applies the rule to d. It returns the zero draft and false unless that leads to the host of this request.
@@ -61,8 +62,8 @@ func (c *urlChange) redo(d draft) (draft, bool) {
 
 // pass returns the path and query of d if the rule would leave them alone, so that the other
 // changes of the request are still undone. That is not so if the rule has chosen the upstream.
-func (c *urlChange) pass(d draft, lenient bool) (path, rawQuery string) {
-	if !lenient || c.sub.url.toHost != nil || c.matches(&d) {
+func (c *urlChange) pass(d draft, mayPass bool) (path, rawQuery string) {
+	if !mayPass || c.sub.url.toHost != nil || c.matches(&d) {
 		return "", ""
 	}
 	return d.path, d.query.text

@@ -48,7 +48,10 @@ type pathChange struct {
 	from, to          *pathPattern
 	removed, inserted string // the prefixes
 	before, after     string // the whole paths of this request
-	lenient           bool   // a path that neither template matches passes unchanged
+
+	// passesOthers lets a path that neither template matches pass unchanged, so that the other changes
+	// of the request are still undone. RewriteURL does that, and RewritePathTemplate does not.
+	passesOthers bool
 }
 
 // retrace recovers the changes behind a Result by running its hooks again, which
@@ -146,9 +149,10 @@ func (t *tracer) follow(leg trailLeg) bool {
 			return false
 		case sub.url != nil:
 			change := &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}
-			t.changes = append(t.changes, pathChange{url: change, lenient: true})
+			t.changes = append(t.changes, pathChange{url: change, passesOthers: true})
 		default:
-			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base, lenient: sub.template.ofURL})
+			isRewriteURL := sub.template.ofURL // one that has only paths in its templates
+			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base, passesOthers: isRewriteURL})
 		}
 		if m.rebased {
 			t.path = m.base
@@ -221,7 +225,7 @@ func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 }
 
 // reversed returns the inverse of v, which maps the client's paths to the
-// upstream's. Only a rule that keeps the path stays lenient, or a client could name any
+// upstream's. Only a rule that keeps the path still passes others, or a client could name any
 // path of the upstream. It returns nil if v is nil.
 func (v *templateInverse) reversed() *templateInverse {
 	if v == nil {
@@ -234,7 +238,7 @@ func (v *templateInverse) reversed() *templateInverse {
 			c.url.forward = true
 		}
 		keepsPath := c.url != nil && slices.Equal(c.url.sub.from.parts, c.url.sub.template.path)
-		out = append(out, pathChange{c.url, c.to, c.from, c.inserted, c.removed, c.after, c.before, c.lenient && keepsPath})
+		out = append(out, pathChange{c.url, c.to, c.from, c.inserted, c.removed, c.after, c.before, c.passesOthers && keepsPath})
 	}
 	return &out
 }
@@ -273,7 +277,7 @@ func (v *templateInverse) undo(path, query string) (newPath, newQuery string, ok
 	}
 	for _, c := range slices.Backward(*v) {
 		if c.url != nil {
-			path, query = c.url.undo(path, query, c.lenient)
+			path, query = c.url.undo(path, query, c.passesOthers)
 		} else {
 			path = c.undo(path)
 		}
@@ -299,13 +303,13 @@ func (c *pathChange) undo(path string) string {
 }
 
 func (c *pathChange) undoTemplate(path string) string {
-	mayPass := c.lenient
+	fitsTarget := false
 	for _, by := range splittings {
 		match := c.to.solve(path, by)
 		if match == nil {
 			continue
 		}
-		mayPass = mayPass && by != leastFirst // as in urlChange.undo
+		fitsTarget = fitsTarget || by == leastFirst // as in urlChange.undo
 		if c.from.parts.size(match) > defaultMaxLength {
 			continue
 		}
@@ -314,7 +318,7 @@ func (c *pathChange) undoTemplate(path string) string {
 			return source
 		}
 	}
-	if mayPass && c.from.solve(path, leastFirst) == nil {
+	if c.passesOthers && !fitsTarget && c.from.solve(path, leastFirst) == nil {
 		return path
 	}
 	return ""

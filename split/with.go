@@ -98,8 +98,13 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 		from[i], lags[i] = j, oldLags[j]
 	}
 
-	// Find out whether the active backends are the same as in p, whether p knows
-	// any of them, and whether any has a lag.
+	// A backend is active if its weight is positive. There are three plans to choose from:
+	//
+	//  1. The same backends are active, in the same proportions. The old plan goes on from the same pick.
+	//  2. No active backend is ahead or behind, so a regular cycle is fair. It begins with its first pick,
+	//     unless there is no history to continue, because all active backends are new or no earlier picker
+	//     had a choice. Then it begins at the old position, or at Options.Phase, to keep replicas out of step.
+	//  3. Otherwise the plan first repays the lags, which are clamped if the set of names has changed.
 	sameActive, anyKnown, anyLag := len(next.targets) == len(p.targets), false, false
 	for _, c := range next.targets {
 		j := from[c.index]
