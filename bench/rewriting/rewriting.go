@@ -8,7 +8,7 @@
 // dynamic/ext is a module that only a replace directive of Traefik's own go.mod
 // finds, and by way of tracing pkg/config/static and with it clients of a
 // hundred DNS services, two of which the module proxy does not serve. BFE and
-// Skipper are no modules that it serves. RESULTS.md quotes figures for them.
+// Skipper are no modules that it serves.
 package rewriting
 
 import (

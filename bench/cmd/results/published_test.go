@@ -59,7 +59,7 @@ func TestPublishedFigures(t *testing.T) {
 	ofServeMux := []string{"parameters, flat", "parameters, groups"}
 	ofAll := append([]string{"parameters, ranges", "parameters, extensions", "parameters, verbs"}, ofServeMux...)
 	duration := func(c *scenario, impl string) string { return c.cell(impl, impl) }
-	longList, compiling := row("ExpressionLists", "mixed-hit, 10000"), row("CompileExpressions", "10000")
+	longList, compiling := row("ExpressionLists", "hit, 10000"), row("CompileExpressions", "10000")
 	small, large := row("Build", "many-hosts, 1000"), row("Build", "many-hosts, 100000")
 	const readme, guide = "README.md", "docs/embedding.md"
 	for _, claim := range []struct {

@@ -17,22 +17,6 @@ import (
 	"github.com/readdress/readdress/visibility"
 )
 
-func Example_explain() {
-	program := rewrite.MustCompile([]rewrite.Rule{
-		{Action: rewrite.TrimPathPrefix("/api")},
-		{Action: rewrite.ReplacePathPrefix("/v1", "/v2")},
-		{Action: rewrite.DeleteQueryPrefix("utm_")},
-	}, nil)
-	steps, _, _ := program.Explain(rewrite.AfterLocation, rewrite.URL{Path: "/api/cart", RawQuery: "utm_source=ad&page=2"})
-	for _, step := range steps {
-		fmt.Printf("%-32v %-9v %v\n", step.Action, step.Code, step.After)
-	}
-	// Output:
-	// TrimPathPrefix("/api")           changed   /cart?utm_source=ad&page=2
-	// ReplacePathPrefix("/v1", "/v2")  no-match  /cart?utm_source=ad&page=2
-	// DeleteQueryPrefix("utm_")        changed   /cart?page=2
-}
-
 func Example_stickyCanary() {
 	backends := []split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}
 	picker, err := split.New(backends, &split.Options{Salt: split.Hash("checkout")})

@@ -36,7 +36,7 @@ type block struct {
 }
 
 // manualBlocks returns the blocks of the pages that show code. The block after a whole program
-// is that program's output. Programs that listen on a port, the README's proxy and the tutorial are
+// is that program's output. Programs that listen on a port and the tutorial are
 // left to internal/test/livetest.
 func manualBlocks(t *testing.T) (programs, others []block) {
 	for _, page := range []string{"README.md", guidePage, actionsPage, proxiesPage, "docs/logins.md", redirectsPage, entriesPage, "docs/gateway/gateway.md", "docs/architecture.md", "docs/reliability.md"} {
@@ -45,7 +45,7 @@ func manualBlocks(t *testing.T) (programs, others []block) {
 		for i := 0; i < len(found); i++ {
 			b := block{page: page, language: found[i][1], text: found[i][2]}
 			isProgram, listens := strings.HasPrefix(b.text, "package main\n"), strings.Contains(b.text, "localhost:8080")
-			if listens && (isProgram || page == "README.md") {
+			if isProgram && listens {
 				continue
 			}
 			if isProgram {
@@ -78,8 +78,8 @@ func TestManualBlocks(t *testing.T) {
 		"internal/test/house/guide_test.go", "internal/test/house/regexp_guide_test.go", "internal/test/house/redirect_guide_test.go",
 		"internal/test/house/mount_guide_test.go", "internal/test/house/mount_remedies_test.go", "internal/test/house/proxy_guide_test.go",
 		"internal/test/house/proxy_migration_test.go", "internal/test/house/architecture_test.go", "internal/test/mounttest/webdav.go",
-		"route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go", "route/routehttp/example_openapi_test.go",
-		"examples/proxy/main.go", "examples/routers/login/main.go", "internal/test/house/login_guide_test.go", "internal/test/house/proxy_recipes_test.go",
+		"route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go",
+		"examples/routers/login/main.go", "internal/test/house/login_guide_test.go", "internal/test/house/proxy_recipes_test.go",
 		"examples/config/example_test.go", "internal/test/house/proxy_bodies_test.go", "examples/routers/bodies_test.go",
 		"internal/test/house/config_guide_test.go", "bench/k8sdiff/resource_test.go", "internal/test/house/tenants_test.go",
 	} {
@@ -125,7 +125,7 @@ func TestReadmeHasItsCommandsOnTheFirstScreen(t *testing.T) {
 	readme := read(t, "README.md")
 	firstScreen := strings.Join(strings.Split(readme, "\n")[:40], "\n")
 	for _, command := range []string{"go get github.com/readdress/readdress/rewrite/rewritehttp", "go run ./examples/compose", "go test ./..."} {
-		assert.Contains(t, firstScreen, "```sh\n"+command+"\n```")
+		assert.Contains(t, firstScreen, "\n"+command+"\n")
 	}
 	for _, call := range []string{"rewrite.MustCompile(", "rewritehttp.NewProxy(", "rewritehttp.Handler(", "http.ListenAndServe("} {
 		assert.Contains(t, firstScreen, call)

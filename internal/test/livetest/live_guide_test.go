@@ -50,14 +50,9 @@ func TestLinkedProxyOfTheReadme(t *testing.T) {
 	require.NoError(t, err)
 	opening, _, _ := strings.Cut(string(text), "\n## ")
 
-	const rewritePackage = "github.com/readdress/readdress/rewrite"
-	source := "package main\n"
-	for _, name := range []string{"log", "net/http", "net/url", rewritePackage, rewritePackage + "/rewritehttp"} {
-		source += fmt.Sprintf("import %q\n", name)
-	}
 	dir, addr := t.TempDir(), live.ReserveAddr(t)
 	addresses := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t))
-	source += "func main() {\n" + addresses.Replace(firstBlock(t, opening, "go")) + "}\n"
+	source := addresses.Replace(firstBlock(t, opening, "go"))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o600))
 	proxy := startMain(t, addr, dir)
 
