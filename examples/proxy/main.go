@@ -59,6 +59,9 @@ var (
 	input rewrite.Input // how URLs are cleaned
 )
 
+// serve is all that the proxy does for a request. Route cleans the URL, finds the route, and runs the hooks
+// BeforeLocation and AfterLocation. The backend's proxy runs the hook Forward, and maps Location and
+// Set-Cookie back.
 func serve(w http.ResponseWriter, r *http.Request) {
 	routes := table.Load()
 	s, rewritten, err := routehttp.Route(routes, (*service).rules, &input, r)
@@ -90,7 +93,8 @@ func mergingChangesRoute(routes *route.Table[*service], r *http.Request, found *
 	return merged != found
 }
 
-// load replaces the table, unless the file has an error.
+// load replaces the table, unless the file has an error. Programs, tables and pickers are safe for
+// concurrent use, but cannot be changed, so it builds new ones and stores one pointer.
 func load(name string) error {
 	text, err := os.ReadFile(name)
 	if err != nil {

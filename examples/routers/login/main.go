@@ -181,12 +181,13 @@ func (l *formLogin) newProxy(target *url.URL) http.Handler {
 		}
 	}
 	mapBack := proxy.ModifyResponse
-	proxy.ModifyResponse = func(res *http.Response) error { // a 103 would clear headers that the check has set
+	// The headers for caches are set here, because a 103 Early Hints would clear those that the check has set.
+	proxy.ModifyResponse = func(res *http.Response) error {
 		switch {
 		case res.Request.Context().Value(guardedKey{}) != nil:
 			restrictCaching(res.Header, "private, no-cache") // so that a browser asks again after a logout
 		case l.user(res.Request) != "":
-			restrictCaching(res.Header, "private") // an open page can depend on X-User too
+			restrictCaching(res.Header, "private") // the backend may have made an open page for this user too
 		}
 		varyByCookie(res.Header)
 		return mapBack(res)
