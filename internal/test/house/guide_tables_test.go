@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -69,7 +70,7 @@ func TestUpgradingListsEachReleaseInOrder(t *testing.T) {
 	require.Len(t, rows, len(commits))
 	for i, row := range rows {
 		version, release := row[1], row[2]
-		assert.Equal(t, commits[i][:7], release)
+		assert.Equal(t, strconv.Itoa(len(commits)-i), release, "the releases are numbered from 1, oldest first")
 		if strings.HasPrefix(version, "v0.0.0-") { // a release without a tag
 			assert.Regexp(t, `^v0\.0\.0-\d{14}-`+commits[i][:12]+`$`, version)
 			assert.True(t, i == 0 || version < rows[i-1][1], "%s is out of order", version)
