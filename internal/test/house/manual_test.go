@@ -107,6 +107,10 @@ func TestManualBlocks(t *testing.T) {
 	}
 }
 
+func TestTheEmbeddedGatewayHasTheEntriesOfTheCommand(t *testing.T) {
+	assert.Equal(t, read(t, "examples/gateway/entries.yaml"), read(t, "examples/gateway/embedded/entries.yaml"))
+}
+
 func TestTheGuidesRuleIsInATestedFile(t *testing.T) {
 	rules, _, _ := strings.Cut(read(t, "examples/config/testdata/config.yaml"), "mesh:")
 	assert.Contains(t, read(t, guidePage), "```yaml\n"+rules+"```")

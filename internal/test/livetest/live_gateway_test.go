@@ -2,7 +2,7 @@
 
 package livetest
 
-// The manual's complete gateway, as a command and as the program that embeds it.
+// The manual's complete gateway, as a command and as the example that embeds it.
 
 import (
 	"crypto/x509"
@@ -65,14 +65,15 @@ func newGateway(t *testing.T) *gateway {
 	g.write("cert.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: issuer.Certificate().Raw})))
 	g.write("key.pem", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))
 	g.write("staff.htpasswd", "ann:"+hashOfSesame)
-	g.write("entries.yaml", g.block("yaml"))
+	g.write("entries.yaml", g.entries())
 	return g
 }
 
 const hashOfSesame = "{SHA}CEo1Ae3vaEXy8eQZjsOiuBz1xrw="
 
-func (g *gateway) block(language string) string {
-	return g.local.Replace(firstBlock(g.T, g.section, language))
+// entries returns the section's file of entries, with the addresses of this test.
+func (g *gateway) entries() string {
+	return g.local.Replace(firstBlock(g.T, g.section, "yaml"))
 }
 
 func (g *gateway) write(name, text string) {
@@ -130,14 +131,14 @@ func (g *gateway) check(s *server) {
 
 	const added = "- {<<: *site, path: /new, response: {status: 200, text: %s}}\n"
 	g.write("staff.htpasswd", "bob:"+hashOfSesame)
-	g.write("entries.yaml", g.block("yaml")+fmt.Sprintf(added, "good"))
+	g.write("entries.yaml", g.entries()+fmt.Sprintf(added, "good"))
 	require.NoError(g, s.process.Signal(syscall.SIGHUP))
 	g.eventually("https://"+g.secure+"/new", "good")
 	assert.Equal(g, map[string]int{"401": 1}, g.tally(1, nil, "ann:sesame@", "/admin"))
 	assert.NotContains(g, g.tally(1, nil, "bob:sesame@", "/admin"), "401")
 	assert.Contains(g, g.tally(100, nil, "bob:guess@", "/admin"), "429")
 
-	g.write("entries.yaml", g.block("yaml")+fmt.Sprintf(added, "bad")+"- {path: /nowhere}\n")
+	g.write("entries.yaml", g.entries()+fmt.Sprintf(added, "bad")+"- {path: /nowhere}\n")
 	require.NoError(g, s.process.Signal(syscall.SIGHUP))
 	isReloaded := func() bool { return g.get(nil, "https://"+g.secure+"/new") != "good" }
 	assert.Never(g, isReloaded, 200*time.Millisecond, 10*time.Millisecond, "an entry without a backend is refused")
@@ -171,6 +172,8 @@ func TestLinkedGuideGatewayAsACommand(t *testing.T) {
 
 func TestLinkedGuideGatewayEmbedded(t *testing.T) {
 	g := newGateway(t)
-	g.write("main.go", g.block("go"))
+	source, err := os.ReadFile("../../../examples/gateway/embedded/main.go")
+	require.NoError(t, err)
+	g.write("main.go", g.local.Replace(string(source))) // its ports are fixed, and may be in use
 	g.check(g.start(filepath.Join(g.dir, "main.go")))
 }
