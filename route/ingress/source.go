@@ -146,15 +146,19 @@ const (
 	CodeNoWeight Code = "no-weight"
 	// CodeRuleNeverMatches: a rule compiles but can never match, or inserts as literal text
 	// what looks like a capture. Rules see the escaped path without its query, and a prefix
-	// is literal text. The code is also for a redirect whose pattern matches no URL, or whose template
-	// makes no valid one. Fix: change the rule as the message says, and remove it only if it
+	// is literal text. The code is also for a redirect whose pattern is written for a path, such as
+	// ^/terms/, or matches no URL for another reason. A pattern sees scheme://host/path?query.
+	// A redirect also gets this code if its template makes no valid URL and so gives 400, as one with
+	// a Unicode host does. Fix: change the rule as the message says, and remove it only if it
 	// is not needed. A location such as /CSS/:hover needs no change if it is a real address.
 	CodeRuleNeverMatches Code = "rule-never-matches"
 	// CodeRuleScope: a rule works, but may match more or less than was meant. In the source of
 	// RewriteURL, the path / matches every path, and a parameter in the host matches one label,
 	// even if the route's wildcard matches more. An expression of ReplacePathRegex such as 2024 also
 	// matches inside the escape of room%2024. The pattern of a redirect can capture text that lengthens
-	// the target's host, and a redirect without a host misses the hosts that have entries of their own.
+	// the target's host, as with ^https?://[^/]+/wiki(.*) and https://wiki.example$1. That is an open
+	// redirect. A redirect without a host misses the hosts that have entries of their own, which
+	// answer 404 if they have no route for the request.
 	// An argument may also have the syntax of a file in it, such as quotes, a space at one end or an
 	// unfilled placeholder, or be a query name such as "true" or "a, b".
 	// Fix: change the rules as the message says, unless
@@ -162,13 +166,16 @@ const (
 	CodeRuleScope Code = "rule-scope"
 	// CodeRouteNeverMatches: a literal path is written as a pattern, such as /assets/*, a
 	// regular expression matches no escaped path, or a path has the syntax of a file in it, as "/a, /b" has.
-	// A condition may also hold for no ordinary request: a method such as get or *, a header without its
-	// value, a pattern that is compared as text, or two values for one name.
+	// A condition may also hold for no ordinary request: a standard method that is listed only in the
+	// wrong case, such as get, the method *, a header without its value, a pattern that is compared as
+	// text, or two values for one name.
 	// Fix: change the path, its type or the condition as the
 	// message says, unless it is a real address such as the Exact path /CSS/:hover.
 	CodeRouteNeverMatches Code = "route-never-matches"
 	// CodeRedirectLoop: the redirects of a request never end, and browsers remember those that are
-	// permanent. A path is a prefix by default, so /manual also matches /manual/start. Redirects are
+	// permanent. A path is a prefix by default, so /manual also matches /manual/start. A rewriteURL
+	// can loop if it does not match a query value that its route takes, such as one with a slash. An
+	// HTTPRoute loops if its redirect to https is attached to an https listener. Redirects are
 	// followed on the request's host and on those that the routes name, but not to another port.
 	// Fix: redirect to an address that is served, or narrow the route that redirects.
 	//
@@ -176,8 +183,8 @@ const (
 	// eight of the others.
 	CodeRedirectLoop Code = "redirect-loop"
 	// CodeRedirectNoScheme: the location of a redirect begins with a host, as www.shop.example/start
-	// does, which browsers read as a relative path. Such a template gives 400. Fix: put https:// before it.
-	// If it is a path, begin a location with ./ and a template with a slash.
+	// does, which browsers read as a relative path. A template such as www.shop.example/$1 gives 400.
+	// Fix: put https:// before it. If it is a path, begin a location with ./ and a template with a slash.
 	CodeRedirectNoScheme Code = "redirect-no-scheme"
 	// CodeRedirectMisses: the pattern of a redirect does not match or change a request of its entry,
 	// which has nothing else to answer with, so the request gets 500. A pattern sees
@@ -191,7 +198,8 @@ const (
 	// both schemes, as /healthz may be, keep it and add a copy with that condition.
 	CodePlainHTTP Code = "plain-http"
 	// CodeLiteralVariable: a rule, a fixed location or a header has a variable of nginx or Caddy, such as
-	// $request_uri or {uri}, which is sent as it is written. Fix: move parts of the URL with rules, and write
+	// $request_uri or {uri}, which is sent as it is written. In a rule, it is in the path or the query value
+	// that the rule writes. Fix: move parts of the URL with rules, and write
 	// headers with nginx's variables in request_templates or response_templates. Leave out those that
 	// the proxy sets itself, such as X-Forwarded-For and X-Real-IP.
 	CodeLiteralVariable Code = "literal-variable"
@@ -234,6 +242,8 @@ const (
 	// Fix: none is needed if that is intended.
 	CodeClosed Code = "closed-entry"
 	// CodeNoEffect: a setting of an entry applies to no request, or has a value that does nothing.
+	// Examples are a mirror without percent, an hsts without max-age, a strip_prefix that no path of
+	// the entry has, and an allow that a deny cancels.
 	// Fix: change it as the message says. Remove it only if it is not meant to restrict
 	// access.
 	CodeNoEffect Code = "no-effect"
