@@ -91,8 +91,17 @@
 //
 // A stream is a request whose response has begun, a gRPC call, or a body of unknown length
 // from an HTTP/2 client to an HTTP/2 backend. It is alive as long as either side sends, and
-// may be silent for its route's Read timeout. The system frees room in a socket in large
-// steps, so a client that reads very slowly can count as stalled, as it does in nginx.
+// may be silent for its route's Read timeout.
+//
+// A client counts as not reading if its socket has had no room for the next 128 KiB during all of
+// Options.ClientTimeout. The system frees room in a socket in large steps, so a client that reads very
+// slowly can be dropped too, as it can in nginx. The Request timeout includes the time spent waiting
+// for the client, and ends when a connection becomes a WebSocket.
+//
+// If a backend answers before it has read an upload, that answer can overtake the backend's
+// 100 Continue inside the Handler. A client that sent Expect: 100-continue may then never send its
+// body, so such a backend must not wait for the body after it has answered. The proxy of
+// rewritehttp.NewProxy is not affected.
 //
 // Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or they have none and
 // the request is gRPC. In that case a TLS backend that has no HTTP/2 is asked in HTTP/1.1. The
@@ -106,7 +115,26 @@
 // a Content-Length, both sides use HTTP/1 without TLS, and nothing wraps the ResponseWriter or
 // either socket. A listener's wrapper can allow it by having both NetConn and ReadFrom methods. The
 // request must have come through [NewServer] or [Handler.Listener]. The bytes pass through a pipe, so
-// such a download holds four descriptors.
+// such a download holds four file descriptors. Other requests normally hold two, one for each socket.
+//
+// [Handler.Listener] describes how the connections of clients end, and how they are limited.
+//
+// # HTTP/2
+//
+// The requests on an HTTP/2 connection share its buffers. The following limits keep one slow peer from
+// holding much memory or blocking other requests. Reaching one slows the sender down, and causes no error.
+//
+//   - Of the request bodies that it has not yet forwarded, the proxy holds 128 KiB for each of a
+//     connection's 250 streams, which is under 32 MiB in all. Beyond that, the upload waits. [NewServer]
+//     sets these limits in the server's field HTTP2, where you can change them.
+//   - Of the frames that it has not yet sent to a client, it holds 256 KiB for each connection. Beyond
+//     that, all responses on that connection wait. This limit is fixed.
+//   - Of a backend's response that the client has not yet read, it holds 256 KiB for each stream. Beyond
+//     that, the response waits. This limit is fixed too.
+//
+// With many HTTP/2 backends, one request body that the application does not read blocks all other
+// uploads on the same connection. The Handler therefore adds up the bodies of the unfinished requests on
+// each connection to a backend. Once they reach 64 KiB, further requests with a body take another connection.
 //
 // # Mirrors
 //
