@@ -10,6 +10,7 @@ package regex
 import (
 	"regexp/syntax"
 	"slices"
+	"strings"
 )
 
 // An Expr is a parsed regular expression. It is immutable.
@@ -114,21 +115,26 @@ func (e *Expr) IsFixed() bool {
 // literalPrefix returns the text that parts begin with, and whether that is all
 // of them.
 func literalPrefix(parts []*syntax.Regexp, fold bool) (text string, all bool) {
+	var b strings.Builder
+	all = writeLiteralPrefix(&b, parts, fold)
+	return b.String(), all
+}
+
+func writeLiteralPrefix(b *strings.Builder, parts []*syntax.Regexp, fold bool) (all bool) {
 	for _, re := range parts {
 		switch {
 		case re.Op == syntax.OpLiteral && (fold || !folds(re)):
-			text += string(re.Rune)
+			b.WriteString(string(re.Rune))
 		case re.Op == syntax.OpCapture || re.Op == syntax.OpConcat:
-			inner, all := literalPrefix(re.Sub, fold)
-			text += inner
-			if !all {
-				return text, false
+			isLiteral := writeLiteralPrefix(b, re.Sub, fold)
+			if !isLiteral {
+				return false
 			}
 		default:
-			return text, false
+			return false
 		}
 	}
-	return text, true
+	return true
 }
 
 // MatchesAll reports whether e plainly matches at the beginning of every path,

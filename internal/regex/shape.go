@@ -70,13 +70,15 @@ func (e *Expr) BeforeSubpath() (Shape, bool) {
 func (e *Expr) shape(setTail func(*Shape, []*syntax.Regexp) bool) (Shape, bool) {
 	s := Shape{Anchored: e.caret}
 	parts, exact := e.parts, false
+	var prefix strings.Builder
 	for ; len(parts) > 0 && inside(parts[0]).Op == syntax.OpLiteral; parts = parts[1:] {
 		re := inside(parts[0])
-		s.Prefix += string(re.Rune)
+		prefix.WriteString(string(re.Rune))
 		if slices.ContainsFunc(re.Rune, unicode.IsLetter) {
 			s.Fold, exact = s.Fold || folds(re), exact || !folds(re)
 		}
 	}
+	s.Prefix = prefix.String()
 	if n := len(parts); e.EndAnchored() {
 		s.End, parts = true, parts[:n-1]
 	}
