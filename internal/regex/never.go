@@ -8,6 +8,7 @@ import (
 	"regexp/syntax"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/slip"
@@ -25,7 +26,10 @@ func (e *Expr) NeverMatches() (reason string, offset int) {
 		return "", -1
 	}
 	reason, offset = e.explainMiss()
+	quoteAt := e.curlyQuote()
 	switch { // escaping another syntax would only end the warning
+	case quoteAt >= 0:
+		reason, offset = e.explainQuote(quoteAt), quoteAt
 	case e.LooksNegated():
 		reason = `a "!" negates nothing: exempt these paths with an earlier rule or their own route, and then match all others`
 	case slip.HasPreamble(e.text):
@@ -56,6 +60,28 @@ func (e *Expr) explainMiss() (reason string, offset int) {
 		`if the character itself is meant, write \$ for a dollar sign, %5E for a caret and %25 for a percent sign`, -1
 }
 
+// curlyQuotes are what word processors make of straight quotes, in English and in German.
+const curlyQuotes = "‘’‚“”„"
+
+// curlyQuote returns the offset of a curly quote that stands around e, or -1. A flag or a ^ may have
+// been put before it. Any other is rather an apostrophe, as in /l’été, or part of a title.
+func (e *Expr) curlyQuote() int {
+	rest := strings.TrimLeft(strings.TrimPrefix(e.text, "(?i)"), "^ ")
+	if strings.IndexAny(rest, curlyQuotes) == 0 {
+		return len(e.text) - len(rest)
+	}
+	before := strings.TrimRight(e.text, curlyQuotes)
+	if len(before) < len(e.text) && strings.HasSuffix(before, "$") {
+		return len(before)
+	}
+	return -1
+}
+
+func (e *Expr) explainQuote(offset int) string {
+	r, _ := utf8.DecodeRuneInString(e.text[offset:])
+	return fmt.Sprintf("the curly quote %c is part of the expression: remove such quotes, or replace them with straight ones where the file needs quotes", r)
+}
+
 // LooksNegated reports whether e begins with a "!", with which Apache negates an expression.
 func (e *Expr) LooksNegated() bool { return strings.HasPrefix(strings.TrimPrefix(e.text, "^"), "!") }
 
@@ -76,6 +102,9 @@ func (e *Expr) MissesQueries() (problem string, offset int) {
 		i := slices.IndexFunc(part.Rune, isAbsent)
 		if part.Op != syntax.OpLiteral || i < 0 {
 			continue
+		}
+		if quoteAt := e.curlyQuote(); quoteAt >= 0 {
+			return "can never match, because " + e.explainQuote(quoteAt), quoteAt
 		}
 		r, offset := e.asWritten(part.Rune[i])
 		spelling := string(escape.AppendQueryText(nil, string(r)))
@@ -185,87 +214,4 @@ func requiredEscape(re *syntax.Regexp) (r rune, found bool) {
 		}
 	}
 	return r, found
-}
-
-// A pathState is a state of the automaton that accepts all paths.
-type pathState struct {
-	previous rune // noRune, or '/' or 'a' for the two kinds of character that \b tells apart
-	digits   int  // that the current escape still lacks
-	high     byte // the value of its first digit
-}
-
-// noRune stands before the start and after the end of a path.
-const noRune = -1
-
-// read returns the state after c, and whether a path can continue with c.
-func (s pathState) read(c byte) (next pathState, ok bool) {
-	next.previous = '/'
-	if syntax.IsWordChar(rune(c)) {
-		next.previous = 'a'
-	}
-	switch {
-	case s.previous == noRune:
-		return next, c == '/'
-	case s.digits == 2:
-		next.digits, next.high = 1, escape.Unhex(c)
-		return next, escape.IsHex(c)
-	case s.digits == 1:
-		return next, escape.IsHex(c) && !escape.IsUnreserved(s.high<<4|escape.Unhex(c))
-	case c == '%':
-		next.digits = 2
-	}
-	return next, true
-}
-
-// matchesSomePath searches the product of prog and the automaton of all paths.
-func matchesSomePath(prog *syntax.Prog) bool {
-	const beforeMatch = ^uint32(0)
-	type state struct {
-		pc      uint32
-		path    pathState
-		pending syntax.EmptyOp // assertions that depend on the next character
-	}
-	var queue []state
-	seen := map[state]bool{}
-	visit := func(s state) {
-		if !seen[s] {
-			seen[s], queue = true, append(queue, s)
-		}
-	}
-	mayPrecede := func(s state, next rune) bool { return s.pending&^syntax.EmptyOpContext(s.path.previous, next) == 0 }
-	consume := func(s state, to uint32, accepts func(rune) bool) {
-		for _, c := range pathRunes {
-			if next, ok := s.path.read(byte(c)); ok && accepts(c) && mayPrecede(s, c) {
-				visit(state{pc: to, path: next})
-			}
-		}
-	}
-	anything := func(rune) bool { return true }
-
-	for visit(state{pc: beforeMatch, path: pathState{previous: noRune}}); len(queue) > 0; queue = queue[1:] {
-		s := queue[0]
-		if s.pc == beforeMatch {
-			visit(state{pc: uint32(prog.Start), path: s.path})
-			consume(s, beforeMatch, anything)
-			continue
-		}
-		switch in := &prog.Inst[s.pc]; in.Op {
-		case syntax.InstFail:
-		case syntax.InstMatch:
-			if s.path.previous != noRune && s.path.digits == 0 && mayPrecede(s, noRune) {
-				return true
-			}
-			consume(s, s.pc, anything)
-		case syntax.InstAlt, syntax.InstAltMatch:
-			visit(state{in.Arg, s.path, s.pending})
-			fallthrough
-		case syntax.InstCapture, syntax.InstNop:
-			visit(state{in.Out, s.path, s.pending})
-		case syntax.InstEmptyWidth:
-			visit(state{in.Out, s.path, s.pending | syntax.EmptyOp(in.Arg)})
-		default:
-			consume(s, in.Out, in.MatchRune)
-		}
-	}
-	return false
 }

@@ -43,3 +43,22 @@ func TestASeparateAccentIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestACurlyQuoteAroundAnExpressionIsNamed(t *testing.T) {
+	for text, offset := range map[string]int{"‘^/old$’": 0, "“/old”": 0, "„^/old$“": 0, "(?i)^‘/old’$": 5, "^/old$’": 6, "‘^/café$’": 0} {
+		reason, at := parse(t, text).NeverMatches()
+		if !strings.HasPrefix(reason, "the curly quote") || at != offset {
+			t.Errorf("%s: got %q at %d", text, reason, at)
+		}
+		reason, at = parse(t, text).MissesQueries()
+		if !strings.Contains(reason, "the curly quote") || at != offset {
+			t.Errorf("%s for a query: got %q at %d", text, reason, at)
+		}
+	}
+	for text, want := range map[string]string{"/l’été": "write %E2%80%99 for", "/kids’": "write %E2%80%99 for", "^/café$": "write %C3%A9 for"} {
+		reason, _ := parse(t, text).NeverMatches()
+		if !strings.Contains(reason, want) || strings.Contains(reason, "quote") {
+			t.Errorf("%s: got %q", text, reason)
+		}
+	}
+}
