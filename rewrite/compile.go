@@ -3,6 +3,8 @@ package rewrite
 import (
 	"cmp"
 	"slices"
+
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // Compile, which prepares the rules and then compiles each hook.
@@ -38,6 +40,7 @@ func Compile(rules []Rule, opts *Options) (*Program, error) {
 // compile builds a program. Many prefixes that depend on each other can exceed the limits of fusion
 // where the lazy expressions that they were made of do not, so those get a second chance.
 func (p *preparer) compile(rules []Rule) (*Program, error) {
+	p.pricer.Cache = regex.NewCacheOfLong()
 	second := *p
 	second.errs, second.keepLazy = slices.Clone(p.errs), true
 	prog, err := p.build(rules)

@@ -33,7 +33,7 @@ func (hook *hookProgram) compile(p *preparer) (offender *step, err error) {
 	hook.listsExpressions = slices.ContainsFunc(hook.steps, func(s step) bool { return s.listed && s.engine() != nil })
 	hook.leadingList = hook.hasLeadingList()
 	hook.budget = automata.NewBudget(regex.Limits(p.opts.Regexp), p.opts.maxRegexps())
-	offender, err = hook.compileExpressions(p.opts.maxRegexps())
+	offender, err = hook.compileExpressions(p.opts.maxRegexps(), p.pricer.Cache)
 	// Without a machine there is no pattern, and hoistAuthority has set the authority. Shortcuts keep
 	// no account of what they spend.
 	if err == nil && hook.needsMachine && !hook.listsExpressions {

@@ -77,6 +77,6 @@ func (inspector) Limits(opts *Options) (inspect.Limits, RuleErrors) {
 	}, p.errs
 }
 
-func (inspector) LintPatterns(patterns []inspect.Pattern, limits inspect.Limits) RuleErrors {
-	return lintPatterns(patterns, RegexpLimits(limits.Regexp))
+func (inspector) LintPatterns(patterns inspect.Patterns) RuleErrors {
+	return lintPatterns(patterns.List, patterns.Cache)
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/regex"
 )
@@ -55,8 +56,23 @@ func (t pathTest) url() *urlPattern {
 
 // expression returns the regular expression of RewritePath or ReplacePathRegex.
 func (s *step) expression() *regex.Expr {
+	if s.sub != nil && s.sub.regex != nil && s.sub.regex.parsed != nil {
+		return s.sub.regex.parsed
+	}
 	expr, _ := regex.Parse(s.action.args[0]) // Compile has accepted it
 	return expr
+}
+
+// withExpression returns a step like s that does not parse its expression each time. It is a copy,
+// because others may be using the Program, which also must not keep the tree.
+func (s *step) withExpression() *step {
+	if s.sub == nil || s.sub.regex == nil {
+		return s
+	}
+	copied, sub, r := *s, *s.sub, *s.sub.regex
+	r.parsed = s.expression()
+	sub.regex, copied.sub = &r, &sub
+	return &copied
 }
 
 // alwaysMatches reports whether s matches every URL.
@@ -64,8 +80,8 @@ func (s *step) alwaysMatches() bool {
 	switch {
 	case s.op.has(alwaysMatches):
 		return true
-	case s.op == OpRewritePath, s.op == OpReplacePathRegex:
-		return s.expression().MatchesAll()
+	case s.sub != nil && s.sub.regex != nil:
+		return s.sub.regex.matchesAll
 	}
 	return slices.ContainsFunc(s.pathTests(0), func(t pathTest) bool { return t.matchesAll(everyURL) })
 }
@@ -78,8 +94,22 @@ func (t pathTest) needsUpperCase() bool {
 	return !slices.ContainsFunc(t.samples(), func(d draft) bool { return !hasUpperCase(d.path) })
 }
 
+// budgetToCompare returns what Lint may spend on running the expressions of steps on the samples of
+// other steps. One comparison can cost the product of two lengths, so a limit on their number is not enough.
+func budgetToCompare(steps []step) *automata.Budget {
+	const bytesPerBudget = 1024
+	size := 0
+	for i := range steps {
+		for _, arg := range steps[i].action.args {
+			size += len(arg)
+		}
+	}
+	return new(automata.NewBudget(regex.Limits{}, defaultMaxRegexps+size/bytesPerBudget))
+}
+
 // covers reports whether t matches every URL that later matches. samples are those of later.
-func (t pathTest) covers(later pathTest, samples []draft) bool {
+// It reports false for an expression if b cannot pay for the comparison.
+func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bool {
 	// Two samples stand for all letter cases, or for all labels. An expression may list just those two,
 	// and the text in a mixed segment may occur in both.
 	hasLabels := later.url() != nil && later.url().choosesHost() && later.step.sub.from.groups > 0
@@ -97,11 +127,15 @@ func (t pathTest) covers(later pathTest, samples []draft) bool {
 	openings := t.step.engine().Openings
 	first := openings.Find(samples[0].path)
 	for _, d := range samples {
+		isPaid := b.PayForText(min(len(d.path), regex.MaxOpeningBytes) + len(openings.List))
+		if !isPaid {
+			return false
+		}
 		opening := openings.Find(d.path)
 		if opening == nil || mayDeceive && opening != first {
 			return false
 		}
-		if !opening.Sure && (hasLabels || !t.matchesAddress(d, later.ignoresCase())) {
+		if !opening.Sure && (hasLabels || !t.matchesAddress(d, later.ignoresCase(), b)) {
 			return false
 		}
 	}
@@ -110,24 +144,24 @@ func (t pathTest) covers(later pathTest, samples []draft) bool {
 
 // matchesAddress reports whether the sample d is a fixed address that t, an expression, matches in
 // every spelling. With anyCase, that includes the case of its letters.
-func (t pathTest) matchesAddress(d draft, anyCase bool) bool {
-	if strings.Contains(d.path, anyText) || !t.matches(d) {
+func (t pathTest) matchesAddress(d draft, anyCase bool, b *automata.Budget) bool {
+	if strings.Contains(d.path, anyText) || !t.matches(d, b) {
 		return false
 	}
 	hasSpellings := anyCase || strings.Contains(d.path, "%")
-	return !hasSpellings || t.step.expression().IgnoresCase()
+	return !hasSpellings || t.step.sub.regex.ignoresCase
 }
 
 // matchesAll reports whether t is a prefix or template that matches all samples.
 func (t pathTest) matchesAll(samples []draft) bool {
-	return !t.isRegex() && !slices.ContainsFunc(samples, func(d draft) bool { return !t.matches(d) })
+	return !t.isRegex() && !slices.ContainsFunc(samples, func(d draft) bool { return !t.matches(d, nil) })
 }
 
-// matches reports whether t matches d.
-func (t pathTest) matches(d draft) bool {
+// matches reports whether t matches d. An expression takes its cost from b, and misses if that cannot pay.
+func (t pathTest) matches(d draft, b *automata.Budget) bool {
 	s := t.step
 	if s.sub != nil {
-		match, err := s.sub.find(&d, new(Scratch))
+		match, err := s.sub.findPaid(b, &d, new(Scratch))
 		return len(match) > 0 && err == nil
 	}
 	_, ok := s.cutPrefix(d.path, t.arg)

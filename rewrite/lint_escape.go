@@ -16,6 +16,7 @@ func (l *linter) checkEscapes(s *step) {
 	if s.op != OpReplacePathRegex || s.engine() == nil {
 		return
 	}
+	s = s.withExpression()
 	example := s.matchInsideSpace()
 	if example == "" {
 		return

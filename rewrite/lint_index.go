@@ -34,14 +34,17 @@ type failedTests struct {
 const lintedRegexps = 2 * defaultMaxRegexps
 
 // filterOf returns a filter for the Last expressions among steps, which yields their positions.
-func filterOf(steps []step) *automata.Filter {
-	exprs := slices.Repeat([]string{"^$"}, len(steps)) // no path is empty
+// cache may be nil.
+func filterOf(steps []step, cache *regex.Cache) *automata.Filter {
+	b := automata.FilterBuilder{Cache: cache}
 	for i := range steps {
 		if s := &steps[i]; s.last && s.engine() != nil {
-			exprs[i] = s.sub.regex.source
+			b.Add(s.sub.regex.source)
+		} else {
+			b.Add("^$") // no path is empty
 		}
 	}
-	return automata.NewFilter(exprs)
+	return b.Filter()
 }
 
 // A node is the hash of the branches that lead to it. What a search finds is verified, so a
@@ -206,8 +209,9 @@ func (f *failedTests) stillFails(t pathTest) bool {
 	return !slices.ContainsFunc(u.pairs, func(pair pairPattern) bool { return pair.required && f.nameSetAt[pair.name] > t.position })
 }
 
-// covering returns the earliest test that matches every URL that t matches, if there is one.
-func (f *failedTests) covering(t pathTest) (first pathTest, ok bool) {
+// covering returns the earliest test that matches every URL that t matches, if there is one
+// and b can pay for finding it.
+func (f *failedTests) covering(t pathTest, b *automata.Budget) (first pathTest, ok bool) {
 	if len(f.nodes) == 0 {
 		return first, false
 	}
@@ -216,7 +220,7 @@ func (f *failedTests) covering(t pathTest) (first pathTest, ok bool) {
 	search := testSearch{failed: f, labels: t.url().hostBranches(), fields: t.url().literalFields()}
 	search.followPath(caseSensitive, path)
 	if len(f.regexps) > 0 {
-		for _, position := range f.filter().Few(path, t.position, lintedRegexps) {
+		for _, position := range b.Few(f.filter(), path, t.position, lintedRegexps) {
 			if earlier, hasFailed := f.regexps[position]; hasFailed {
 				search.found = append(search.found, earlier)
 			}
@@ -230,7 +234,7 @@ func (f *failedTests) covering(t pathTest) (first pathTest, ok bool) {
 	}
 	slices.SortFunc(search.found, func(a, b pathTest) int { return cmp.Or(a.position-b.position, a.arg-b.arg) })
 	for _, earlier := range search.found {
-		if f.stillFails(earlier) && earlier.covers(t, samples) {
+		if f.stillFails(earlier) && earlier.covers(t, samples, b) {
 			return earlier, true
 		}
 	}

@@ -23,32 +23,48 @@ type patternChain struct {
 	end    *step // the first of those that matches every path, or nil
 }
 
+// A sharedPattern is what the patterns with the same expression have in common.
+type sharedPattern struct {
+	sub       *substitution
+	isChecked bool
+	found     RuleErrors // by linter.checkRegex, for the first of them
+}
+
 // lintPatterns implements inrewrite.LintPatterns.
-func lintPatterns(patterns []inspect.Pattern, limits RegexpLimits) RuleErrors {
-	limits = RegexpLimits(regex.Limits(limits).OrDefaults()) // the caller has bounded their sum, and may count equal ones once
-	p := newPreparer(&Options{Regexp: limits})
+func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
+	shared := map[*regex.Expr]*sharedPattern{}
 	steps, chains := make([]step, len(patterns)), map[int]*patternChain{}
 	for i, pattern := range patterns {
-		steps[i] = p.preparePattern(pattern)
+		if shared[pattern.Expr] == nil {
+			shared[pattern.Expr] = newSharedPattern(pattern)
+		}
+		steps[i] = shared[pattern.Expr].step(pattern)
+		if pattern.Chain == 0 {
+			continue
+		}
 		c := chains[pattern.Chain]
 		if c == nil {
 			c = new(patternChain)
-			c.failed.filter = sync.OnceValue(func() *automata.Filter { return filterOf(c.steps) })
+			c.failed.filter = sync.OnceValue(func() *automata.Filter { return filterOf(c.steps, cache) })
 			chains[pattern.Chain] = c
 		}
 		c.steps = append(c.steps, steps[i])
 	}
 	var found RuleErrors
-	var own *step // the latest pattern that does not exempt
+	budget := budgetToCompare(steps)
+	var own pathTest // the latest pattern that does not exempt
+	var ownSamples func() []draft
 	for i, pattern := range patterns {
 		var l linter
 		s := &steps[i]
-		l.checkPattern(s, pattern)
-		earlier := firstCovering(s, chains, pattern.Behind)
+		l.checkPattern(s, pattern, shared[pattern.Expr])
+		earlier := firstCovering(s, chains, pattern.Behind, budget)
 		if earlier != nil {
 			l.reportCovered(pathTest{step: s}, pathTest{step: earlier})
 		}
-		chains[pattern.Chain].pass(s, earlier != nil)
+		if pattern.Chain != 0 {
+			chains[pattern.Chain].pass(s, earlier != nil)
+		}
 		fields := map[string]string{OpRewritePath.param(0): pattern.Field, OpRewritePath.param(1): pattern.TemplateField}
 		for _, e := range l.found {
 			e.Op, e.Param = 0, fields[e.Param]
@@ -56,47 +72,68 @@ func lintPatterns(patterns []inspect.Pattern, limits RegexpLimits) RuleErrors {
 		found = append(found, l.found...)
 
 		if !pattern.Exempts {
-			own = s
-		} else if s.exemptsAllOf(own) {
-			err := fmt.Errorf("%s matches every path that the rule is for, so the rule never applies: narrow it, or remove the rule", quote(pattern.Expr))
+			own = pathTest{step: s}
+			ownSamples = sync.OnceValue(own.samples)
+		} else if s.exemptsAllOf(own, ownSamples(), budget) {
+			err := fmt.Errorf("%s matches every path that the rule is for, so the rule never applies: narrow it, or remove the rule", quote(pattern.Expr.String()))
 			found = append(found, &RuleError{Index: pattern.Rule, Param: pattern.Field, Offset: -1, Err: err})
 		}
 	}
 	return found
 }
 
-// exemptsAllOf reports whether the pattern s plainly matches every path that own does.
-func (s *step) exemptsAllOf(own *step) bool {
-	t, later := pathTest{step: s}, pathTest{step: own}
-	samples := later.samples()
-	if s.alwaysMatches() || t.text() == later.text() || t.covers(later, samples) {
+// exemptsAllOf reports whether the pattern s plainly matches every path that later does. The arguments
+// are those of pathTest.covers.
+func (s *step) exemptsAllOf(later pathTest, samples []draft, b *automata.Budget) bool {
+	t := pathTest{step: s}
+	if s.alwaysMatches() || t.text() == later.text() || t.covers(later, samples, b) {
 		return true
 	}
 	// An expression such as /docs/ matches all that begins with a text that it matches.
 	missesBeginning := func(d draft) bool {
 		d.path, _, _ = strings.Cut(d.path, anyText)
-		return !t.matchesAddress(d, later.ignoresCase())
+		return !t.matchesAddress(d, later.ignoresCase(), b)
 	}
 	return s.expression().OpenEnded() && !slices.ContainsFunc(samples, missesBeginning)
 }
 
-// preparePattern returns a step that matches as the pattern does. The checks read only the text of
-// its template, which need not be valid for a rewrite.
-func (p *preparer) preparePattern(pattern inspect.Pattern) step {
-	s := p.prepare(pattern.Rule, &Rule{Action: Last(RewritePath(pattern.Expr, "/"))})
-	s.action = RewritePath(pattern.Expr, pattern.Template)
-	if e := s.engine(); e != nil {
-		e.Regexp, _ = automata.Compile(s.sub.regex.source) // the caller has compiled it too
+func newSharedPattern(pattern inspect.Pattern) *sharedPattern {
+	r, forEngine := newPathRegex(pattern.Expr, false)
+	r.parsed = pattern.Expr
+	r.noteForLint(pattern.Expr)
+	if forEngine != nil {
+		r.engine = pattern.Compiled
 	}
-	return s
+	return &sharedPattern{sub: &substitution{regex: r}}
+}
+
+// step returns a step that matches as the pattern does. The checks read only the text of its
+// template, which need not be valid for a rewrite.
+func (p *sharedPattern) step(pattern inspect.Pattern) step {
+	action := RewritePath(pattern.Expr.String(), pattern.Template)
+	return step{rule: pattern.Rule, action: action, op: action.op, last: true, sub: p.sub}
+}
+
+// checkRegex is linter.checkRegex, which it runs only once, because that may search all paths.
+func (p *sharedPattern) checkRegex(l *linter, s *step) {
+	if !p.isChecked {
+		var first linter
+		first.checkRegex(s)
+		p.isChecked, p.found = true, first.found
+	}
+	for _, e := range p.found {
+		own := *e
+		own.Index = s.rule
+		l.found = append(l.found, &own)
+	}
 }
 
 // checkPattern is checkArguments for a pattern.
-func (l *linter) checkPattern(s *step, pattern inspect.Pattern) {
+func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPattern) {
 	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, s.expression(), pattern.Names) }
-	checkRegex, forQuery := (*linter).checkRegex, `write what follows the "?" in Query`
+	checkRegex, forQuery := shared.checkRegex, `write what follows the "?" in Query`
 	if pattern.Exempts {
-		checkRegex = (*linter).checkException
+		checkRegex = shared.checkException
 		forQuery = "answer these requests with an earlier rule that has their Path and Query; one without To exempts them from all later rules"
 	}
 	checkQuestionMark := func(l *linter, s *step) { l.checkQuestionMark(s, forQuery) }
@@ -106,7 +143,7 @@ func (l *linter) checkPattern(s *step, pattern inspect.Pattern) {
 }
 
 // checkException is checkRegex for a pattern that exempts, where the usual remedy for a "!" would do the opposite.
-func (l *linter) checkException(s *step) {
+func (p *sharedPattern) checkException(l *linter, s *step) {
 	if e := s.expression(); e.LooksNegated() {
 		reason, offset := e.NeverMatches()
 		if reason != "" {
@@ -115,7 +152,7 @@ func (l *linter) checkException(s *step) {
 			return
 		}
 	}
-	l.checkRegex(s)
+	p.checkRegex(l, s)
 }
 
 // checkQuestionMark reports a query in a path. It comes before checkRegex, which would advise a query action.
@@ -153,13 +190,13 @@ func (l *linter) checkWildcard(s *step) {
 }
 
 // firstCovering returns the earliest step in the given chains that takes all paths of s, or nil.
-func firstCovering(s *step, chains map[int]*patternChain, numbers []int) (first *step) {
+func firstCovering(s *step, chains map[int]*patternChain, numbers []int, b *automata.Budget) (first *step) {
 	for _, number := range numbers {
 		c := chains[number]
 		if c == nil {
 			continue
 		}
-		test, _ := c.failed.covering(pathTest{step: s, position: c.passed})
+		test, _ := c.failed.covering(pathTest{step: s, position: c.passed}, b)
 		earlier := cmp.Or(test.step, c.end)
 		if earlier != nil && (first == nil || earlier.rule < first.rule) {
 			first = earlier

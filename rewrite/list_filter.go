@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/sieve"
 )
 
@@ -24,11 +25,11 @@ type filteredEntry struct {
 }
 
 // compileFilter compiles the expressions of l, and the filter that chooses among them.
-func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int) (offender *step, err error) {
+func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex.Cache) (offender *step, err error) {
 	if len(l.filtered) == 0 {
 		return nil, nil
 	}
-	var b automata.FilterBuilder
+	b := automata.FilterBuilder{Cache: cache}
 	allowance := math.MaxInt // the smallest
 	for i := range l.filtered {
 		c := &l.filtered[i]

@@ -16,8 +16,28 @@ type pathRegex struct {
 	*engine                  // nil if literals takes its place
 	literals []regex.Literal // the few paths that it matches, which a list can index
 	source   string          // the expression, changed to match escapes in either case
+	parsed   *regex.Expr     // nil in a Program, which would be far larger with it
 	all      bool            // find every match, for ReplacePathRegex
 	nested   bool            // a group contains another, so captures can overlap
+
+	// What Lint asks when it compares rules. The fields fit into the padding.
+	matchesAll, ignoresCase bool
+}
+
+// newPathRegex returns a pathRegex that lacks only its engine, and the expression for that. The latter
+// is nil if literals take the place of the engine.
+func newPathRegex(expr *regex.Expr, all bool) (_ *pathRegex, forEngine *regex.Expr) {
+	either, _ := expr.EitherCase() // an escape that never matches is for Lint to report
+	r := &pathRegex{source: either.String(), all: all, nested: expr.HasNestedGroups()}
+	isReduced := r.reduceToLiterals(either)
+	if isReduced {
+		return r, nil
+	}
+	return r, either
+}
+
+func (r *pathRegex) noteForLint(expr *regex.Expr) {
+	r.matchesAll, r.ignoresCase = expr.MatchesAll(), expr.IgnoresCase()
 }
 
 // An engine is what it takes to run an expression that is not simply compared with a few paths.
@@ -28,6 +48,7 @@ type engine = automata.Priced
 func (p *preparer) prepareRegex(s *step) {
 	all := s.op == OpReplacePathRegex
 	expr, price := p.regexArg(false)
+	written := expr // a template with $0 adds a group
 	var t template
 	ok := p.parseArg(1, func(text string) (err error) {
 		t, expr, err = parseRegexTemplate(text, expr, all)
@@ -43,15 +64,13 @@ func (p *preparer) prepareRegex(s *step) {
 	if p.checksOnly {
 		return
 	}
-	either, _ := expr.EitherCase() // an escape that never matches is for Lint to report
-	s.sub = &substitution{
-		regex:    &pathRegex{source: either.String(), all: all, nested: expr.HasNestedGroups()},
-		template: t,
+	r, forEngine := newPathRegex(expr, all)
+	r.noteForLint(written)
+	if forEngine != nil {
+		r.engine = &engine{Openings: forEngine.Openings(false), Price: price}
 	}
+	s.sub = &substitution{regex: r, template: t}
 	s.sub.back, s.sub.to = prefixPatterns(expr, t)
-	if !s.sub.regex.reduceToLiterals(either) {
-		s.sub.regex.engine = &engine{Openings: either.Openings(false), Price: price}
-	}
 }
 
 func (sub *substitution) engine() *engine {
@@ -63,14 +82,14 @@ func (sub *substitution) engine() *engine {
 
 // compileExpressions compiles the expressions of a hook. That takes most of the time and memory of
 // Compile, so it comes after the limits have been checked.
-func (hook *hookProgram) compileExpressions(maxRegexps int) (offender *step, err error) {
+func (hook *hookProgram) compileExpressions(maxRegexps int, cache *regex.Cache) (offender *step, err error) {
 	for i := range hook.steps {
 		s := &hook.steps[i]
 		if l := hook.lists[i]; l != nil {
-			offender, err = l.compileFilter(hook, maxRegexps)
+			offender, err = l.compileFilter(hook, maxRegexps, cache)
 		} else if e := s.engine(); e != nil && !s.listed {
 			offender = s
-			e.Regexp, err = automata.Compile(s.sub.regex.source)
+			e.Regexp, err = automata.CompileCached(s.sub.regex.source, cache)
 		}
 		if err != nil {
 			return offender, err

@@ -58,13 +58,20 @@ type Budget struct {
 	refund     int64 // what it has taken beyond the work while it was
 }
 
-// NewBudget returns the budget of so many expressions. Filters get an eighth as many steps, because
-// a step can take longer than a unit of the slowest expression.
+// unitsPerStep is the price of a filter's step, which can take longer than a unit of the slowest expression.
+const unitsPerStep = 8
+
+// NewBudget returns the budget of so many expressions. Filters get steps of the same worth.
 func NewBudget(limits regex.Limits, expressions int) Budget {
 	const fewestSteps, mostSteps = 1 << 14, 1 << 24
 	each := int64(limits.OrDefaults().Budget)
 	total := each * min(int64(expressions), math.MaxInt64/each)
-	return Budget{matching: total, steps: int(min(max(total/8, fewestSteps), mostSteps)), rough: total / 64}
+	return Budget{matching: total, steps: int(min(max(total/unitsPerStep, fewestSteps), mostSteps)), rough: total / 64}
+}
+
+// SpentSince returns what b has paid since it was equal to earlier, in the unit of regex.Limits.Budget.
+func (b *Budget) SpentSince(earlier Budget) int64 {
+	return earlier.matching - (b.matching + b.refund) + unitsPerStep*int64(earlier.steps-b.steps)
 }
 
 // BeCautious makes b refuse, at no cost, every search whose worst case it does not cover. That suits a
@@ -222,6 +229,23 @@ func (b *Budget) Select(f *Filter, path string, pass *Pass, try func(index int, 
 		return verdict == Skip || !try(i, verdict)
 	})
 	b.steps = max(b.steps-(given-pass.Steps), 0) // try may have made passes of its own
+}
+
+// Few returns the first n candidates of f with an index below before, in a time that does not grow with
+// f, or none if b is used up. Unlike Select, it can therefore miss an expression that matches.
+func (b *Budget) Few(f *Filter, path string, before, n int) (indexes []int) {
+	const stepsForEach = 32
+	if b.matching <= 0 {
+		return nil
+	}
+	pass := Pass{Before: before, Steps: stepsForEach * n}
+	f.Candidates(path, &pass, func(i int) bool {
+		indexes = append(indexes, i)
+		return len(indexes) < n
+	})
+	// The steps of a Budget have a ceiling that suits a request, but not a pass for each of many rules.
+	b.matching -= unitsPerStep * int64(stepsForEach*n-pass.Steps+len(indexes))
+	return indexes
 }
 
 // admitCostly decides on a candidate that may exceed the budget, or that its pass has not checked.

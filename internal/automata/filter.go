@@ -184,17 +184,6 @@ func (f *Filter) yieldAll(path string, before int, yield func(int) bool) {
 	}
 }
 
-// Few returns the first n candidates with an index below before, in a time that does not grow with f.
-// Unlike Candidates, it can therefore miss an expression that matches.
-func (f *Filter) Few(path string, before, n int) (indexes []int) {
-	const stepsForEach = 32
-	f.Candidates(path, &Pass{Before: before, Steps: stepsForEach * n}, func(i int) bool {
-		indexes = append(indexes, i)
-		return len(indexes) < n
-	})
-	return indexes
-}
-
 // merge yields the expressions in found and their twins, in ascending order. Thousands of twins thus
 // cost nothing if an early one matches. found serves as a heap.
 func (f *Filter) merge(found []int32, before int32, yield func(int) bool) {

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // A pass chooses among the literal successors of a state at once, but has to try each of the others.
@@ -39,7 +41,8 @@ func modestStates(expr string) int { return max(256, 2*len(expr)) }
 // A state gets all its predecessors when it is created. It therefore stands for a fixed set of
 // texts, and any expression can share it.
 type FilterBuilder struct {
-	Repeats Repeats // nil unless several Filters can have the same expression
+	Repeats Repeats      // nil unless several Filters can have the same expression
+	Cache   *regex.Cache // may be nil
 
 	graph
 	ends  []*state // of each expression
@@ -61,7 +64,7 @@ func NewFilter(exprs []string) *Filter {
 
 // Add adds an expression as [NewFilter] does.
 func (b *FilterBuilder) Add(expr string) {
-	tree, err := syntax.Parse(expr, syntax.Perl)
+	tree, err := b.Cache.Tree(expr)
 	if err != nil {
 		tree = &syntax.Regexp{Op: syntax.OpBeginText}
 	}
@@ -71,7 +74,7 @@ func (b *FilterBuilder) Add(expr string) {
 // Compile adds an expression that a [Budget] has to pay for. It also sets e.Regexp, which
 // saves parsing expr twice.
 func (b *FilterBuilder) Compile(e *Priced, expr string) error {
-	tree, err := syntax.Parse(expr, syntax.Perl)
+	tree, err := b.Cache.Tree(expr)
 	if err != nil {
 		return err
 	}

@@ -24,6 +24,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // The limits that the package comment explains.
@@ -65,8 +67,11 @@ func (l *lazy[T]) get(build func(expr string) T, expr string) T {
 
 // Compile compiles an expression. It accepts what regexp.Compile accepts, and
 // returns the same errors.
-func Compile(expr string) (*Regexp, error) {
-	tree, err := syntax.Parse(expr, syntax.Perl)
+func Compile(expr string) (*Regexp, error) { return CompileCached(expr, nil) }
+
+// CompileCached is Compile for an expression that a cache, which may be nil, may have parsed.
+func CompileCached(expr string, cache *regex.Cache) (*Regexp, error) {
+	tree, err := cache.Tree(expr)
 	if err != nil {
 		return nil, err
 	}

@@ -16,11 +16,19 @@ type Limits struct {
 	AllowedHosts *hostname.AllowList // nil if the option is not set
 }
 
+// Patterns has all expressions of a list that are matched against the path.
+type Patterns struct {
+	List  []Pattern
+	Cache *regex.Cache // that has parsed them
+}
+
 // A Pattern is a valid expression of a rule that has further conditions, for the linter.
 type Pattern struct {
-	Rule                 int    // the Index of its findings
-	Field, TemplateField string // their Param
-	Expr, Template       string
+	Rule                 int              // the Index of its findings
+	Field, TemplateField string           // their Param
+	Expr                 *regex.Expr      // the same one for equal texts, so that the linter prepares it once
+	Compiled             *automata.Priced // what the list runs for Expr
+	Template             string
 	Names                []string // that Template can insert besides the groups of Expr
 	Exempts              bool     // a match keeps the rule from applying; it follows the rule's own pattern
 

@@ -62,7 +62,7 @@ func (e *Expr) EitherCase() (either *Expr, fault error) {
 		}
 		i += 3
 	}
-	either, err := parse(b.String(), syntax.Perl)
+	either, err := e.cache.parse(b.String(), syntax.Perl)
 	if err != nil {
 		return e, err
 	}

@@ -27,7 +27,7 @@ func (e *Expr) Captured() (*Expr, error) {
 			body, after = body[:len(body)-1], `\z`
 		}
 	}
-	return parse(before+"("+Enclose(body)+")"+after, syntax.Perl)
+	return e.cache.parse(before+"("+Enclose(body)+")"+after, syntax.Perl)
 }
 
 // MatchesOnce reports whether e plainly has at most one match in a text.

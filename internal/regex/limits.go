@@ -62,7 +62,9 @@ func (l Limits) OrDefaults() Limits {
 
 // Parse parses an expression that is not too long, as if it began with (?i) if
 // fold is set. A syntax error wraps a *syntax.Error.
-func (l Limits) Parse(text string, fold bool) (*Expr, error) {
+func (l Limits) Parse(text string, fold bool) (*Expr, error) { return l.parse(text, fold, nil) }
+
+func (l Limits) parse(text string, fold bool, cache *Cache) (*Expr, error) {
 	if most := l.OrDefaults().PatternBytes; len(text) > most {
 		return nil, raisable("PatternBytes", "%s is %d bytes long: at most %d; write a shorter expression", quote(text), len(text), most)
 	}
@@ -70,7 +72,7 @@ func (l Limits) Parse(text string, fold bool) (*Expr, error) {
 	if fold {
 		flags |= syntax.FoldCase
 	}
-	e, err := parse(text, flags)
+	e, err := cache.parse(text, flags)
 	if err == nil {
 		return e, nil
 	}
@@ -111,8 +113,12 @@ func (p *Price) Ordinary() int {
 // A Pricer applies Limits to the expressions of one program, list or table.
 type Pricer struct {
 	Limits
-	grown, bytes int // of the expressions so far; see maxGrowth
+	Cache        *Cache // may be nil
+	grown, bytes int    // of the expressions so far; see maxGrowth
 }
+
+// Parse is Limits.Parse with the Cache of p.
+func (p *Pricer) Parse(text string, fold bool) (*Expr, error) { return p.parse(text, fold, p.Cache) }
 
 // countedExcess is how many instructions beyond the limit are still counted exactly, so that the error
 // shows how far to raise the limit.

@@ -19,6 +19,7 @@ type Expr struct {
 	tree  *syntax.Regexp
 	parts []*syntax.Regexp // what tree concatenates, after a leading ^
 	caret bool             // there is such a ^
+	cache *Cache           // that has it, or nil
 }
 
 // Parse parses an expression in the syntax of package regexp. If it fails on a

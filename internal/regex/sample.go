@@ -28,10 +28,20 @@ func (e *Expr) Samples() []string {
 // at least one that begins as its matches do.
 func Example(text string) string {
 	if e, err := Parse(text); err == nil {
-		if samples := e.Samples(); len(samples) > 0 {
-			return samples[0]
-		}
+		return e.Example()
 	}
+	return likeBeginning(text)
+}
+
+// Example is the function Example for an expression that has been parsed.
+func (e *Expr) Example() string {
+	if samples := e.Samples(); len(samples) > 0 {
+		return samples[0]
+	}
+	return likeBeginning(e.text)
+}
+
+func likeBeginning(text string) string {
 	return Beginning(strings.Replace(text, "(?i)", "", 1)) + "x"
 }
 

@@ -66,7 +66,8 @@ type rule struct {
 // its Param is the key of the field, such as "to", "unless[1]" or "headers[Accept]".
 func Compile(rules []Rule, opts *rewrite.Options) (*List, error) {
 	limits, faults := inrewrite.Limits(opts)
-	c := compiler{pricer: regex.Pricer{Limits: limits.Regexp}, faults: faults, known: map[expressionKey]*expression{}}
+	pricer := regex.Pricer{Limits: limits.Regexp, Cache: regex.NewCacheOfLong()}
+	c := compiler{pricer: pricer, faults: faults, known: map[expressionKey]*expression{}}
 	l := &List{
 		rules:         make([]rule, 0, min(len(rules), maxExpressions)),
 		hosts:         hostIndex{fixed: map[string][]*group{}},
@@ -279,19 +280,19 @@ func (c *compiler) build(l *List) {
 			l.readsQuery = l.readsQuery || r.hasQuery()
 		}
 		if r.family != nil {
-			_, _ = f.queries.compile(repeats) // compileConditions reports the faults of each rule
+			_, _ = f.queries.compile(repeats, c.pricer.Cache) // compileConditions reports the faults of each rule
 		}
 		if r.target != nil {
 			r.target.fixed = l.fixedLocation(r.target)
 		}
 		if r.unless != nil {
-			i, err := r.unless.compile(repeats)
+			i, err := r.unless.compile(repeats, c.pricer.Cache)
 			c.check(unlessField(i), r.Unless[i], err)
 		}
 	}
 	l.headers = slices.Clone(sortedSet(l.headers))
 	for _, g := range l.hosts.groups {
-		i, err := g.paths.compile(repeats)
+		i, err := g.paths.compile(repeats, c.pricer.Cache)
 		c.index = g.rules[i]
 		c.check("path", l.rules[c.index].Path, err)
 	}

@@ -92,7 +92,7 @@ func TestWorkGrowsWithTheRulesOnlyAtCompileTime(t *testing.T) {
 		list := siteOf(n)
 		return func() { compile(t, list, nil) }
 	})
-	c.Linear("Lint", 100, func(n int) func() {
+	c.Linear("Lint", 200, func(n int) func() {
 		list := compile(t, siteOf(n), nil)
 		return func() { list.Lint() }
 	})

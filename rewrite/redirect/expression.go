@@ -69,9 +69,9 @@ func newExpression(parsed *regex.Expr, price regex.Price, of *subject) *expressi
 }
 
 // compile builds e, unless a filter or another rule has done so.
-func (e *expression) compile() (err error) {
+func (e *expression) compile(cache *regex.Cache) (err error) {
 	if e.Regexp == nil {
-		e.Regexp, err = automata.Compile(e.source)
+		e.Regexp, err = automata.CompileCached(e.source, cache)
 	}
 	return explainCompilation(err)
 }
@@ -90,8 +90,8 @@ type expressionSet struct {
 }
 
 // compile builds the filter and the expressions. If one fails, it returns that one's index.
-func (s *expressionSet) compile(repeats automata.Repeats) (offender int, err error) {
-	b := automata.FilterBuilder{Repeats: repeats}
+func (s *expressionSet) compile(repeats automata.Repeats, cache *regex.Cache) (offender int, err error) {
+	b := automata.FilterBuilder{Repeats: repeats, Cache: cache}
 	for i, e := range s.list {
 		err := b.Compile(&e.Priced, e.source)
 		if err != nil {

@@ -36,22 +36,26 @@ import (
 //     A redirect to another host is followed only if the list evidently serves that too, and never
 //     to a port.
 //
-// It takes time about linear in the rules. Test the length of the result, because an error that
-// holds an empty RuleErrors is not nil.
+// It takes time about linear in the size of the rules. To that end, the searches for loops and for hidden
+// rules each have a total of work. Real lists need a small part of it, but one whose expressions are very
+// costly to match can use it up, and Lint then misses the rest of those findings.
+//
+// Test the length of the result, because an error that holds an empty RuleErrors is not nil.
 func (l *List) Lint() rewrite.RuleErrors {
 	if l == nil {
 		return nil
 	}
+	exprs := new(regex.Cache)
 	found := slices.Concat(
-		inrewrite.LintPatterns(l.patterns(), l.limits),
-		l.findMistakenConditions(), l.findMissingPaths(), l.findKeptQueries(), l.findLoops(),
+		inrewrite.LintPatterns(inspect.Patterns{List: l.patterns(exprs), Cache: exprs}),
+		l.findMistakenConditions(exprs), l.findMissingPaths(exprs), l.findKeptQueries(exprs), l.findLoops(exprs),
 	)
 	slices.SortStableFunc(found, func(a, b *rewrite.RuleError) int { return a.Index - b.Index })
 	return found
 }
 
 // findMissingPaths reports the rules that seem to have lost their Path or its end, and so send many pages to one.
-func (l *List) findMissingPaths() (found rewrite.RuleErrors) {
+func (l *List) findMissingPaths(exprs *regex.Cache) (found rewrite.RuleErrors) {
 	for i := range l.rules {
 		r := &l.rules[i]
 		if r.target == nil {
@@ -63,7 +67,7 @@ func (l *List) findMissingPaths() (found rewrite.RuleErrors) {
 		case insertsMatch && r.Path == "":
 			err := fmt.Errorf("%s inserts nothing for $0, because there is no Path: write the Path ^/.* to keep the whole path", quote(r.To))
 			found = append(found, &rewrite.RuleError{Index: i, Param: "to", Offset: -1, Err: err})
-		case insertsMatch && r.To != "$0" && isFixedBeginning(r.Path): // $0 alone can only be meant to cut the path
+		case insertsMatch && r.To != "$0" && isFixedBeginning(exprs.Valid(r.Path)): // $0 alone can only be meant to cut the path
 			err := fmt.Errorf("%s sends all pages below %s to one address, because $0 is only what that has matched: "+
 				"end the Path with .* to keep the whole path, or with $ for one page", quote(r.To), quote(r.Path))
 			found = append(found, &rewrite.RuleError{Index: i, Param: "to", Offset: -1, Err: err})
@@ -77,8 +81,7 @@ func (l *List) findMissingPaths() (found rewrite.RuleErrors) {
 
 // isFixedBeginning reports whether an expression is only the text with which paths begin. That is
 // false for the name of a file, as in ^/robots\.txt or ^/\.well-known/webfinger, which has no pages below it.
-func isFixedBeginning(text string) bool {
-	expr, _ := regex.Parse(text) // Compile has accepted it
+func isFixedBeginning(expr *regex.Expr) bool {
 	beginning := strings.ToLower(expr.FoldedPrefix())
 	folder, name := path.Split(beginning)
 	isFile := strings.Contains(name, ".") || folder == "/.well-known/" && name != ""
@@ -86,30 +89,32 @@ func isFixedBeginning(text string) bool {
 }
 
 // patterns returns all expressions of l that are matched against the path.
-func (l *List) patterns() (patterns []inspect.Pattern) {
+func (l *List) patterns(exprs *regex.Cache) (patterns []inspect.Pattern) {
 	numbers := chainNumbers{}
 	for i := range l.rules {
 		r := &l.rules[i]
 		conditions := r.conditions.text()
 		patterns = append(patterns, inspect.Pattern{
-			Rule: i, Field: "path", Expr: r.Path, TemplateField: "to", Template: r.To, Names: r.names(),
+			Rule: i, Field: "path", Expr: exprs.Valid(r.Path), Compiled: &r.path.Priced,
+			TemplateField: "to", Template: r.To, Names: r.names(exprs),
 			Behind: numbers.before(r, conditions, &l.hosts),
 		})
 		patterns[len(patterns)-1].Chain = numbers.add(r, conditions)
 		for j, text := range r.Unless {
-			patterns = append(patterns, inspect.Pattern{Rule: i, Field: unlessField(j), Expr: text, Exempts: true})
+			patterns = append(patterns, inspect.Pattern{
+				Rule: i, Field: unlessField(j), Expr: exprs.Valid(text), Compiled: &r.unless.list[j].Priced, Exempts: true,
+			})
 		}
 	}
 	return patterns
 }
 
 // names returns the names that the To of r can insert, apart from those of its Path.
-func (r *rule) names() []string {
+func (r *rule) names(exprs *regex.Cache) []string {
 	names := slices.Collect(maps.Keys(r.host.labels))
 	if r.hasQuery() {
 		for _, e := range r.conditions.query {
-			expr, _ := regex.Parse(e.source)
-			names = append(names, expr.Names()...)
+			names = append(names, exprs.Valid(e.source).Names()...)
 		}
 	}
 	return names

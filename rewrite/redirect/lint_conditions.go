@@ -12,7 +12,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-func (l *List) findMistakenConditions() (found rewrite.RuleErrors) {
+func (l *List) findMistakenConditions(exprs *regex.Cache) (found rewrite.RuleErrors) {
 	for i := range l.rules {
 		all := l.rules[i].conditions
 		if all == nil {
@@ -24,11 +24,11 @@ func (l *List) findMistakenConditions() (found rewrite.RuleErrors) {
 			}
 		}
 		for j, e := range all.query {
-			problem, offset := mistakeInQuery(e.source)
+			problem, offset := mistakeInQuery(exprs.Valid(e.source))
 			report(queryField(j), problem, offset)
 		}
 		for _, h := range all.headers {
-			problem, offset := h.mistake()
+			problem, offset := h.mistake(exprs.Valid(h.value.source))
 			report(h.field, problem, offset)
 		}
 	}
@@ -36,11 +36,11 @@ func (l *List) findMistakenConditions() (found rewrite.RuleErrors) {
 }
 
 // mistakeInQuery returns the cause and remedy of a mistake, or "".
-func mistakeInQuery(text string) (problem string, offset int) {
+func mistakeInQuery(expr *regex.Expr) (problem string, offset int) {
+	text := expr.String()
 	if text[0] == '!' {
 		return negation(text, ofQuery), 0
 	}
-	expr, _ := regex.Parse(text) // Compile has accepted it
 	problem, offset = expr.MissesQueries()
 	if problem == "" {
 		return "", -1
@@ -49,9 +49,8 @@ func mistakeInQuery(text string) (problem string, offset int) {
 }
 
 // mistake is like mistakeInQuery.
-func (h headerCondition) mistake() (problem string, offset int) {
+func (h headerCondition) mistake(expr *regex.Expr) (problem string, offset int) {
 	text := h.value.source
-	expr, _ := regex.Parse(text)
 	name, isVariable := strings.CutPrefix(h.name, "Http_")
 	switch {
 	case isVariable:

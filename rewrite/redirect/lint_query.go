@@ -15,14 +15,13 @@ const maxExactPaths = 16
 
 // findKeptQueries reports the rules for an exact path and a query that always lead to the
 // request's own URL. A rule that redirects some requests, if only to add a slash, may be right.
-func (l *List) findKeptQueries() (found rewrite.RuleErrors) {
+func (l *List) findKeptQueries(exprs *regex.Cache) (found rewrite.RuleErrors) {
 	for i := range l.rules {
 		r := &l.rules[i]
-		if !r.keepsTestedQuery() {
+		if !r.keepsTestedQuery(exprs) {
 			continue
 		}
-		expr, _ := regex.Parse(r.path.source) // Compile has accepted it
-		paths := expr.Literals(maxExactPaths)
+		paths := exprs.Valid(r.path.source).Literals(maxExactPaths)
 		leadsElsewhere := func(path regex.Literal) bool { return !l.leadsToItself(r, path) }
 		if len(paths) == 0 || slices.ContainsFunc(paths, leadsElsewhere) {
 			continue
@@ -35,10 +34,10 @@ func (l *List) findKeptQueries() (found rewrite.RuleErrors) {
 }
 
 // keepsTestedQuery reports whether r needs a query, and does nothing with it but pass it on.
-func (r *rule) keepsTestedQuery() bool {
+func (r *rule) keepsTestedQuery(exprs *regex.Cache) bool {
 	t := r.target
 	passesOn := t != nil && !t.dropsQuery && !t.movesQuery && len(t.query) == 0
-	return passesOn && r.sampleQuery() != ""
+	return passesOn && r.sampleQuery(exprs) != ""
 }
 
 // leadsToItself reports whether the target of r has the origin and the path of a request for one of its

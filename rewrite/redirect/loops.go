@@ -9,13 +9,14 @@ import (
 
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 )
 
 // No address is followed twice, but each host can walk the rules without one anew. These limits
-// keep the work linear even then.
+// keep long walks and costly hops from taking the work that the others need; see totalWork.
 const (
-	freeHops         = 4 // of each walk, so that a short loop is always found
+	freeHops         = 4 // of each walk, so that a short loop is still found
 	hopsPerRule      = 32
 	passedOverPerHop = 64
 	bytesPerHop      = 2048
@@ -49,6 +50,7 @@ type visit struct {
 type walker struct {
 	list     *List
 	hops     int     // that are left
+	work     int64   // that is left
 	client   *client // of the current walk
 	followed map[visit]bool
 	reported map[int]bool
@@ -57,16 +59,17 @@ type walker struct {
 	hasOpenHosts bool // some Host ends in a {name...}
 }
 
-func (l *List) findLoops() rewrite.RuleErrors {
+func (l *List) findLoops(exprs *regex.Cache) rewrite.RuleErrors {
 	thrifty := *l
 	thrifty.limits.Budget, thrifty.maxPassedOver = automata.NewBudget(l.limits.Regexp, 1), passedOverPerHop
 	thrifty.limits.MaxLength = min(l.limits.MaxLength, bytesPerHop)
 	w := walker{list: &thrifty, hops: hopsPerRule * len(l.rules), followed: map[visit]bool{}, reported: map[int]bool{}}
+	w.work = l.totalWork()
 	w.hasOpenHosts = slices.ContainsFunc(l.rules, func(r rule) bool { return r.host.isOpen() })
 	allowed := l.sampleAllowedHosts()
 	for i := range l.rules {
-		w.client = l.rules[i].sampleClient()
-		for _, u := range l.rules[i].samples(allowed) {
+		w.client = l.rules[i].sampleClient(exprs)
+		for _, u := range l.rules[i].samples(allowed, exprs) {
 			if !w.reported[i] {
 				w.walk(u)
 			}
@@ -80,6 +83,9 @@ func (w *walker) walk(u rewrite.URL) {
 	var trail []hop
 	uses := map[int]int{} // by rule
 	for !w.followed[visit{u, w.client}] {
+		if w.work <= 0 {
+			return
+		}
 		h, next, ok := w.follow(u)
 		if !ok || len(trail) >= freeHops && w.hops <= 0 {
 			return
@@ -103,11 +109,12 @@ func (w *walker) walk(u rewrite.URL) {
 // follow returns the hop from u and the next request, if the list is certain to get that.
 func (w *walker) follow(u rewrite.URL) (h hop, next rewrite.URL, ok bool) {
 	h.url = u
+	w.work -= workOfHop + workOfByte*int64(len(u.Host)+len(u.Path)+len(u.RawQuery))
 	err := new(rewrite.Input).Clean(&u, nil)
 	if err != nil {
 		return h, next, false
 	}
-	answer, vary, _ := w.list.findVarying(u, w.client) // a refusal has no Location
+	answer, vary := w.find(u)
 	location, _, _ := strings.Cut(answer.Location, "#")
 	next, err = rewrite.ParseTarget(u.Scheme, u.Host, location)
 	if location == "" || err != nil || portOf(next.Scheme, next.Host) != hostname.DefaultPort(next.Scheme) {
@@ -121,7 +128,7 @@ func (w *walker) follow(u rewrite.URL) (h hop, next rewrite.URL, ok bool) {
 		next.RawQuery = ""
 	}
 	if next == u { // only a query that goes on growing makes this a loop
-		again, _ := w.list.FindRequest(withQuery, w.client)
+		again, _ := w.find(withQuery)
 		return h, next, again.Location != ""
 	}
 	return h, next, w.list.rules[h.rule].target.keepsDomain || w.servesToo(next.Host, u.Host)

@@ -14,7 +14,7 @@ import (
 
 // samples returns a few requests that r probably redirects. They have no host if r has none.
 // allowed has further hosts to try for a {name...}.
-func (r *rule) samples(allowed []string) (urls []rewrite.URL) {
+func (r *rule) samples(allowed []string, exprs *regex.Cache) (urls []rewrite.URL) {
 	if r.target == nil {
 		return nil
 	}
@@ -22,8 +22,7 @@ func (r *rule) samples(allowed []string) (urls []rewrite.URL) {
 	if r.host.isOpen() {
 		hosts = append(hosts, allowed...)
 	}
-	expr, _ := regex.Parse(r.Path) // Compile has accepted it
-	u, paths := rewrite.URL{RawQuery: r.sampleQuery()}, expr.Samples()
+	u, paths := rewrite.URL{RawQuery: r.sampleQuery(exprs)}, exprs.Valid(r.Path).Samples()
 	for _, u.Host = range hosts {
 		for _, path := range paths {
 			u.Path = "/" + strings.TrimPrefix(path, "/")
@@ -45,13 +44,13 @@ func (r *rule) sampleHost() string {
 	return name
 }
 
-func (r *rule) sampleQuery() string {
+func (r *rule) sampleQuery(exprs *regex.Cache) string {
 	if !r.hasQuery() {
 		return ""
 	}
 	var pairs []string
 	for _, e := range r.conditions.query {
-		pairs = append(pairs, strings.Trim(regex.Example(e.source), "&"))
+		pairs = append(pairs, strings.Trim(exprs.Valid(e.source).Example(), "&"))
 	}
 	return strings.Join(pairs, "&")
 }
@@ -77,13 +76,13 @@ type client struct {
 }
 
 // sampleClient returns a client that probably meets the Headers of r.
-func (r *rule) sampleClient() *client {
+func (r *rule) sampleClient(exprs *regex.Cache) *client {
 	if r.target == nil || !r.hasHeaders() {
 		return nil
 	}
 	c := client{headers: map[string]string{}}
 	for _, h := range r.conditions.headers {
-		value := regex.Example(h.value.source)
+		value := exprs.Valid(h.value.source).Example()
 		if h.mustMatch && value != "" {
 			c.headers[h.name], c.first = value, cmp.Or(c.first, h.name)
 		}

@@ -21,7 +21,7 @@ var inspector = inspect.Find[interface {
 	HasMappings(rewrite.Inverse) bool
 	Omits(rewrite.Inverse, rewrite.MappingKind) bool
 	Limits(*rewrite.Options) (inspect.Limits, rewrite.RuleErrors)
-	LintPatterns([]inspect.Pattern, inspect.Limits) rewrite.RuleErrors
+	LintPatterns(inspect.Patterns) rewrite.RuleErrors
 }]()
 
 // Steps returns the rules of a hook as they were compiled. p may be nil. A proof has to be about
@@ -90,8 +90,8 @@ func Limits(opts *rewrite.Options) (inspect.Limits, rewrite.RuleErrors) {
 	return inspector.Limits(opts)
 }
 
-// LintPatterns is Program.Lint for patterns within the limits. A Program for each set of conditions
+// LintPatterns is Program.Lint for patterns. A Program for each set of conditions
 // would have to repeat the rules that have none, which takes quadratic time.
-func LintPatterns(patterns []inspect.Pattern, limits inspect.Limits) rewrite.RuleErrors {
-	return inspector.LintPatterns(patterns, limits)
+func LintPatterns(patterns inspect.Patterns) rewrite.RuleErrors {
+	return inspector.LintPatterns(patterns)
 }
