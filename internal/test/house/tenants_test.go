@@ -1,6 +1,6 @@
 package house_test
 
-// The check of a tenant's rules in docs/reliability.md, and what loading can cost with and without it.
+// The check of a tenant's rules in docs/reliability.md, and what costly manifests take to load.
 
 import (
 	"encoding/json"
@@ -23,6 +23,8 @@ import (
 // encoding/json writes U+2028 and U+2029 as escapes.
 var beyondASCII = regexp.MustCompile(`\\([pP]|x\{|u202[89])|[^[:ascii:]]`)
 
+var countedRepeat = regexp.MustCompile(`\{[0-9]`)
+
 func checkTenant(rules any) error {
 	text, err := json.Marshal(rules)
 	switch {
@@ -30,6 +32,8 @@ func checkTenant(rules any) error {
 		return fmt.Errorf("the rules take %d bytes as JSON: shorten them to 64 KiB", len(text))
 	case beyondASCII.Match(text):
 		return fmt.Errorf(`the rules contain %#q: write only ASCII, without \p, \P or \x{`, beyondASCII.Find(text))
+	case countedRepeat.Match(text):
+		return fmt.Errorf("the rules contain %#q: write + in place of a counted repeat, and $1 in place of ${1}", countedRepeat.Find(text))
 	}
 	return err
 }
@@ -67,7 +71,10 @@ func TestTheCheckOfTenantsSeesEveryField(t *testing.T) {
 		for _, costly := range []string{`\pL`, `\P{Greek}`, `(?i)[B-\x{1e942}]`, "(?i)[B-\U0001e942]", "[B-\u2028]", "[B-\u2029]", "/é"} {
 			assert.ErrorContains(t, check(t, "- "+fmt.Sprintf(item, costly)), "write only ASCII", "%s in %s", costly, item)
 		}
-		for _, ordinary := range []string{`(?i)^/(?P<id>\d+)/[^/]+\.php$`, `(?:^|&)p=\x41`, "/users/{id}", "/caf%C3%A9"} {
+		for _, counted := range []string{`x{188}`, `^.{0,96}`, `(ab){2,}`, "/${1}"} {
+			assert.ErrorContains(t, check(t, "- "+fmt.Sprintf(item, counted)), "counted repeat", "%s in %s", counted, item)
+		}
+		for _, ordinary := range []string{`(?i)^/(?P<id>\d+)/[^/]+\.php$`, `(?:^|&)p=\x41`, "/users/{id}", "/caf%C3%A9", "/$1/${id}"} {
 			assert.NoError(t, check(t, "- "+fmt.Sprintf(item, ordinary)), "%s in %s", ordinary, item)
 		}
 	}
@@ -127,41 +134,15 @@ func TestUnicodeWrittenInASCII(t *testing.T) {
 	}
 }
 
-// BenchmarkLoading loads costly redirects. All but the first list are as long as checkTenant allows.
-func BenchmarkLoading(b *testing.B) {
-	folded := func(span string, i int) string {
-		return fmt.Sprintf("(?i)[%s]%d", strings.Repeat(span, 4000/len(span)), i)
-	}
-	longest := func(rule func(i int) redirect.Rule) (rules []redirect.Rule) {
-		for checkTenant(rules) == nil {
-			rules = append(rules, rule(len(rules)))
-		}
-		return rules[:len(rules)-1]
-	}
-	for name, rules := range map[string][]redirect.Rule{
-		"unchecked": {{Path: folded(`B-\x{1e942}`, 0), To: "/"}},
-		"ranges":    longest(func(i int) redirect.Rule { return redirect.Rule{Path: folded(`A-\777`, i), To: "/"} }),
-		"repeats": longest(func(i int) redirect.Rule {
-			rule := redirect.Rule{To: "/"}
-			for j := range 50 {
-				rule.Unless = append(rule.Unless, fmt.Sprint("^.{0,96}", 50*i+j))
-			}
-			return rule
-		}),
-	} {
-		b.Run(name+"/compile", func(b *testing.B) {
-			for b.Loop() {
-				_, err := redirect.Compile(rules, nil)
-				require.NoError(b, err)
-			}
-		})
-		b.Run(name+"/lint", func(b *testing.B) {
-			list, err := redirect.Compile(rules, nil)
-			require.NoError(b, err)
-			for b.Loop() {
-				list.Lint()
-			}
-		})
+func TestCountedRepeatsWrittenWithoutBraces(t *testing.T) {
+	const (
+		withBraces = `- {path: '^/(\d{1,4})/(\d{2})/(.)(.)(.)(.)(.)(.)(.)(.)$', to: '/${1}x/${2}0/${10}'}`
+		without    = `- {path: '^/(\d+)/(?P<month>\d\d)/(.)(.)(.)(.)(.)(.)(.)(?P<last>.)$', to: '/$1x/${month}0/${last}'}`
+	)
+	assert.Error(t, checkFile[redirect.Rule](t, withBraces))
+	assert.NoError(t, checkFile[redirect.Rule](t, without))
+	for _, file := range []string{withBraces, without} {
+		assert.Equal(t, "301 /2024x/050/h", redirectAnswer(t, file, "/2024/05/abcdefgh", ""))
 	}
 }
 
