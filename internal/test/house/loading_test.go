@@ -109,7 +109,7 @@ func slowToMiss(n int, ending string) (rules []redirect.Rule) {
 
 // An escape with a letter, as in %aa, takes a further parse of an expression.
 var (
-	nestedGroups = "/N%aa" + strings.Repeat("(?:", 500) + strings.Repeat(".", 1980) + strings.Repeat(")", 500)
+	nestedGroups = "/N%aa" + strings.Repeat("(?:", 400) + strings.Repeat(".", 1990) + strings.Repeat(").", 400)
 	foldedRanges = "(?i)/N%aa[" + strings.Repeat(`A-\777`, 660) + "]"
 )
 
