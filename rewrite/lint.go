@@ -36,7 +36,7 @@ import (
 //
 // It does not find every unreachable rule, such as one that several earlier rules cover only
 // together. To take about linear time, it compares each rule with at most 128 earlier
-// expressions.
+// expressions, and has a total of work for that, which only very costly expressions use up.
 func (p *Program) Lint() RuleErrors { return p.LintFor(BeforeLocation, AfterLocation, Forward) }
 
 // LintFor is like [Program.Lint] for a proxy that runs only the given hooks. It also reports
@@ -52,7 +52,7 @@ func (p *Program) LintFor(hooks ...Hook) RuleErrors {
 			if !slices.Contains(hooks, h) {
 				l.found = append(l.found, steps[i].ruleError(unusedHook(h, hooks)))
 			}
-			l.checkArguments(&steps[i])
+			l.checkArguments(steps[i].withExpression())
 		}
 		l.checkOrder(steps)
 	}
@@ -138,8 +138,18 @@ func (l *linter) checkRegex(s *step) {
 	if reason, offset := s.expression().NeverMatches(); reason != "" {
 		l.report(s, 0, offset, "can never match, because "+reason)
 	} else if offset := slip.ParameterInRegex(s.action.args[0]); offset >= 0 {
-		l.report(s, 0, offset, "can never match as a pattern, because a colon is literal text: "+slip.ForColon)
+		l.report(s, 0, offset, "can never match as a pattern, because a colon is literal text: "+slip.ForColon+s.adviseAnchors())
 	}
+}
+
+// adviseAnchors returns what to add to the remedy for a pattern of another router. That matches a whole
+// path, whereas an expression would take other pages too.
+func (s *step) adviseAnchors() string {
+	expr := s.expression()
+	if s.action.op != OpRewritePath || expr.Anchored() && expr.EndAnchored() {
+		return ""
+	}
+	return "; also put the expression between ^ and $, because it matches anywhere in the path"
 }
 
 // checkQueryName checks an argument that is the name of a query parameter, or its beginning.
@@ -188,6 +198,8 @@ func (l *linter) checkURLs(s *step) {
 		l.report(s, 0, len(host)+offset, literal+remedy)
 	} else if m := patternValue.FindStringIndex(query); m != nil {
 		l.report(s, 0, len(host)+len(path)+len("?=")+m[0], literal+"write {name} for a value")
+	} else if slip.BeginsWithQuote(host) {
+		l.report(s, 0, 0, "takes a quote for the request's host: "+slip.ForQuotes)
 	} else if looksLikeSegment(host) {
 		l.report(s, 0, 0, "takes "+host+" for the request's host: write a slash before it if it is part of the path")
 	} else if looksLikeSegment(toHost) {

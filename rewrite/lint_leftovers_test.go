@@ -1,6 +1,7 @@
 package rewrite_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -54,6 +55,15 @@ func TestLintPassesPunctuationThatIsMeant(t *testing.T) {
 		rewrite.RewritePath(`^/a/([^ /]+)$`, "/b/$1"), rewrite.AddPathPrefix("/Input / Output"), rewrite.ReplacePathRegex("_", " - "),
 	} {
 		assert.Empty(t, rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil).Lint(), action)
+	}
+}
+
+func TestAQuoteIsNotAnsweredWithASlash(t *testing.T) {
+	for _, action := range []rewrite.Action{rewrite.SetPath("“/a”"), rewrite.RewriteURL("“/a”", "/b")} {
+		program, err := rewrite.Compile([]rewrite.Rule{{Action: action}}, nil)
+		complaint := fmt.Sprint(err, program.Lint())
+		assert.Contains(t, complaint, "quotes")
+		assert.NotContains(t, complaint, "write a slash")
 	}
 }
 

@@ -131,10 +131,11 @@ func (p *sharedPattern) checkRegex(l *linter, s *step) {
 // checkPattern is checkArguments for a pattern.
 func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPattern) {
 	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, s.expression(), pattern.Names) }
-	checkRegex, forQuery := shared.checkRegex, `write what follows the "?" in Query`
+	checkRegex, forQuery := shared.checkRegex, `end the Path with $ in place of the "?", and write what follows that in Query, `+regex.ForParameter
 	if pattern.Exempts {
 		checkRegex = shared.checkException
-		forQuery = "answer these requests with an earlier rule that has their Path and Query; one without To exempts them from all later rules"
+		forQuery = "answer these requests with an earlier rule that has their Path, ending in $, and their Query, " + regex.ForParameter +
+			"; a rule without To exempts them from all later rules"
 	}
 	checkQuestionMark := func(l *linter, s *step) { l.checkQuestionMark(s, forQuery) }
 	l.checkWildcard(s)
@@ -169,7 +170,7 @@ func (l *linter) checkQuestionMark(s *step, remedy string) {
 func (l *linter) checkColon(s *step) {
 	offset := slip.LikelyParameter(s.action.args[0])
 	if offset >= 0 {
-		l.report(s, 0, offset, "has no parameter, because a colon is literal text: "+slip.ForColon)
+		l.report(s, 0, offset, "has no parameter, because a colon is literal text: "+slip.ForColon+s.adviseAnchors())
 	}
 }
 
@@ -185,7 +186,7 @@ func (l *linter) checkNumberedColon(s *step) {
 func (l *linter) checkWildcard(s *step) {
 	offset := regex.Wildcard(s.action.args[0])
 	if offset >= 0 {
-		l.report(s, 0, offset, `has no wildcard, because its "*" only repeats the slash: write (.*) for any text, or [^/]+ for one segment`)
+		l.report(s, 0, offset, `has no wildcard, because its "*" only repeats the slash: write (.*) for any text, or [^/]+ for one segment`+s.adviseAnchors())
 	}
 }
 

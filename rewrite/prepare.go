@@ -307,6 +307,9 @@ func missingSlash(path string) error {
 	if strings.HasPrefix(path, noBreakSpace) {
 		return placeholder.At("a no-break space (U+00A0)", 0, "the path without it")
 	}
+	if slip.BeginsWithQuote(path) {
+		return placeholder.At("a quote in place of the slash", 0, "the path without these quotes")
+	}
 	if slip.HasPreamble(path) || strings.HasPrefix(path, "^") {
 		return placeholder.At("no slash", 0, "a literal path, or for a regular expression use ReplacePathRegex, which keeps the rest of the path, "+
 			"or use RewritePath, which replaces the whole path; a host or a method has to be given separately")

@@ -8,7 +8,6 @@ import (
 	"regexp/syntax"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/slip"
@@ -26,10 +25,10 @@ func (e *Expr) NeverMatches() (reason string, offset int) {
 		return "", -1
 	}
 	reason, offset = e.explainMiss()
-	quoteAt := e.curlyQuote()
+	leftover, leftoverAt := e.explainLeftover(slip.DeadRegex)
 	switch { // escaping another syntax would only end the warning
-	case quoteAt >= 0:
-		reason, offset = e.explainQuote(quoteAt), quoteAt
+	case leftover != "":
+		reason, offset = leftover, leftoverAt
 	case e.LooksNegated():
 		reason = `a "!" negates nothing: exempt these paths with an earlier rule or their own route, and then match all others`
 	case slip.HasPreamble(e.text):
@@ -60,26 +59,13 @@ func (e *Expr) explainMiss() (reason string, offset int) {
 		`if the character itself is meant, write \$ for a dollar sign, %5E for a caret and %25 for a percent sign`, -1
 }
 
-// curlyQuotes are what word processors make of straight quotes, in English and in German.
-const curlyQuotes = "‘’‚“”„"
-
-// curlyQuote returns the offset of a curly quote that stands around e, or -1. A flag or a ^ may have
-// been put before it. Any other is rather an apostrophe, as in /l’été, or part of a title.
-func (e *Expr) curlyQuote() int {
-	rest := strings.TrimLeft(strings.TrimPrefix(e.text, "(?i)"), "^ ")
-	if strings.IndexAny(rest, curlyQuotes) == 0 {
-		return len(e.text) - len(rest)
+// explainLeftover is explainMiss for the syntax of a file, such as its quotes. reason is "" if e has none.
+func (e *Expr) explainLeftover(kind slip.Text) (reason string, offset int) {
+	note, offset := kind.Leftover(e.text, func(string) string { return "it" })
+	if note == nil {
+		return "", -1
 	}
-	before := strings.TrimRight(e.text, curlyQuotes)
-	if len(before) < len(e.text) && strings.HasSuffix(before, "$") {
-		return len(before)
-	}
-	return -1
-}
-
-func (e *Expr) explainQuote(offset int) string {
-	r, _ := utf8.DecodeRuneInString(e.text[offset:])
-	return fmt.Sprintf("the curly quote %c is part of the expression: remove such quotes, or replace them with straight ones where the file needs quotes", r)
+	return note.Error(), offset
 }
 
 // LooksNegated reports whether e begins with a "!", with which Apache negates an expression.
@@ -91,11 +77,14 @@ func (e *Expr) NeedsQuestionMark() bool {
 	return found && r == '?'
 }
 
+// ForParameter ends the advice to write an expression for a query. A bare p=42 would also take p=421 and step=42.
+const ForParameter = "with each parameter between (?:^|&) and (?:&|$), as in (?:^|&)p=42(?:&|$)"
+
 // MissesQueries returns the cause and a remedy if e plainly does not match the queries that it was
 // written for, and "" otherwise. offset is as for NeverMatches.
 func (e *Expr) MissesQueries() (problem string, offset int) {
 	if strings.HasPrefix(e.Prefix(), "?") {
-		return `begins with a "?", but it sees the query without that: write ^ for the beginning`, strings.Index(e.text, `\?`)
+		return `begins with a "?", but it sees the query without that: remove it, and write the rest ` + ForParameter, strings.Index(e.text, `\?`)
 	}
 	isAbsent := func(r rune) bool { return r <= ' ' || r >= 0x7f }
 	for _, part := range e.parts {
@@ -103,8 +92,9 @@ func (e *Expr) MissesQueries() (problem string, offset int) {
 		if part.Op != syntax.OpLiteral || i < 0 {
 			continue
 		}
-		if quoteAt := e.curlyQuote(); quoteAt >= 0 {
-			return "can never match, because " + e.explainQuote(quoteAt), quoteAt
+		leftover, leftoverAt := e.explainLeftover(slip.Regex)
+		if leftover != "" {
+			return "can never match, because " + leftover, leftoverAt
 		}
 		r, offset := e.asWritten(part.Rune[i])
 		spelling := string(escape.AppendQueryText(nil, string(r)))

@@ -47,7 +47,7 @@ func TestASeparateAccentIsNamed(t *testing.T) {
 func TestACurlyQuoteAroundAnExpressionIsNamed(t *testing.T) {
 	for text, offset := range map[string]int{"‘^/old$’": 0, "“/old”": 0, "„^/old$“": 0, "(?i)^‘/old’$": 5, "^/old$’": 6, "‘^/café$’": 0} {
 		reason, at := parse(t, text).NeverMatches()
-		if !strings.HasPrefix(reason, "the curly quote") || at != offset {
+		if !strings.Contains(reason, "the curly quote") || at != offset {
 			t.Errorf("%s: got %q at %d", text, reason, at)
 		}
 		reason, at = parse(t, text).MissesQueries()

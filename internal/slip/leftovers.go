@@ -16,14 +16,16 @@ type Text uint8
 
 // The kinds of text, which can be combined with |.
 const (
-	Path     Text = 1 << iota // a literal path, a template, or the target of a rule
-	Regex                     // an expression for a path or a query
-	Name                      // the name of a query parameter
-	OnlyName                  // such a name, where a list has no other
-	Value                     // the value of a header, a cookie or a query parameter
+	Path      Text = 1 << iota // a literal path, a template, or the target of a rule
+	Regex                      // an expression for a path or a query
+	DeadRegex                  // one that matches no path, for which weaker signs count too
+	Name                       // the name of a query parameter
+	OnlyName                   // such a name, where a list has no other
+	Value                      // the value of a header, a cookie or a query parameter
 
 	names   = Name | OnlyName
-	anyText = Path | Regex | names | Value
+	regexes = Regex | DeadRegex
+	anyText = Path | regexes | names | Value
 )
 
 // A leftover is one sign. Its problem follows the quoted text, and has a verb for what was found.
@@ -44,13 +46,14 @@ const ForUnfilled = "write the value itself, or check the template that has prod
 var leftovers = []leftover{
 	{anyText, replacementCharacter, "has %+q in place of a character that could not be decoded", "save the file as UTF-8, and type that character again"},
 	{anyText, unfilled, "has the unfilled placeholder %.64q", ForUnfilled},
-	{anyText, curlyQuote, "has the curly quote %s as part of its text", ForQuotes},
+	{anyText &^ regexes, curlyQuote, "has the curly quote %s as part of its text", ForQuotes},
+	{regexes, curlyQuoteOfRegex, "has the curly quote %.1s as part of its text", ForQuotes},
 	{Path | names, straightQuote, "has the quote %s as part of its text", ForQuotes},
-	{Regex, quoteBeforePath, "has the quote %s as part of its text", ForQuotes},
+	{regexes, quoteBeforePath, "has the quote %s as part of its text", ForQuotes},
 	{anyText &^ Value, atEnd(isBlank), "has %+q at one end", "remove that character"},
 	{Value, atEnd(isBlankButNoSpace), "has %+q at one end", "remove that character"},
-	{Path, secondPath, "is one path, although it has %.64q", "write one path here, and a rule or route of its own for any other"},
-	{Path, endOfLine, "ends in %.64q, which is part of the path here", "remove that, and give a status or flag in a setting of its own"},
+	{Path | DeadRegex, secondPath, "is one path, although it has %.64q", "write one path here, and a rule or route of its own for any other"},
+	{Path | DeadRegex, endOfLine, "ends in %.64q, which is part of the path here", "remove that, and give a status or flag in a setting of its own"},
 	{names, switchWord, "is not a switch, but a parameter with the name %s", "list the names of the parameters that are meant"},
 	{names, partOfQuery, "has %q as part of one name", "write only the name of the parameter, without escapes"},
 	{OnlyName, separator, "is one name, although it has %q", "if several names are meant, write each as an item of its own"},
@@ -115,6 +118,7 @@ func IsUnfilled(text string) bool {
 	return offset >= 0
 }
 
+// curlyQuotes are what word processors make of straight quotes, in English and in German.
 const curlyQuotes = "“”„‘’‚"
 
 // BeginsWithQuote reports whether text begins with a straight or a curly quote.
@@ -133,6 +137,21 @@ func curlyQuote(text string) (found string, offset int) {
 	rest, isClosed := strings.CutSuffix(text, "”")
 	if isClosed && !strings.ContainsAny(rest, curlyQuotes) {
 		return "”", len(rest)
+	}
+	return "", -1
+}
+
+// curlyQuoteOfRegex is curlyQuote for an expression. A flag or a ^ may have been put before the quote,
+// and one after a $ is no apostrophe.
+func curlyQuoteOfRegex(expr string) (found string, offset int) {
+	rest := strings.TrimLeft(strings.TrimPrefix(expr, "(?i)"), "^ ")
+	found, offset = curlyQuote(rest)
+	if offset >= 0 {
+		return found, len(expr) - len(rest) + offset
+	}
+	before := strings.TrimRight(expr, curlyQuotes)
+	if before != expr && strings.HasSuffix(before, "$") {
+		return expr[len(before):], len(before)
 	}
 	return "", -1
 }
@@ -186,8 +205,8 @@ func isBlank(r rune) bool {
 
 func isBlankButNoSpace(r rune) bool { return r != ' ' && isBlank(r) }
 
-// nextPath matches the gap in "/a, /b", "/a,/b" and "/a /b", but not in "/Input / Output".
-var nextPath = lazily(`((?:[,;]\s*|\s+)(?:/|https?://))(?:\S|$)`)
+// nextPath matches the gap in "/a, /b", "/a,/b" and "/a /b", but not in "/Input / Output" or "[^ /]".
+var nextPath = lazily(`((?:[,;]\s*|\s+)(?:\^?/|https?://))(?:[^\s\]]|$)`)
 
 func secondPath(text string) (found string, offset int) {
 	if !strings.ContainsAny(text, ",; \t\r\n") {

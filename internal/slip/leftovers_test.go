@@ -27,6 +27,7 @@ func TestLeftover(t *testing.T) {
 		{Value, "„always“", "curly quote „", 0},
 		{Path, `"/api"`, `the quote "`, 0},
 		{Path, `/api"`, `the quote "`, 4},
+		{DeadRegex, "^/a$, ^/b$", "one path", 4},
 		{Regex, "'/old'", "the quote '", 0},
 		{Name, "'token'", "the quote '", 0},
 		{Path, "/api ", `" " at one end`, 4},
@@ -70,11 +71,12 @@ func TestSoundTextHasNoLeftover(t *testing.T) {
 			"", "/", "/My Documents", "/Input / Output", "/l’été", "/students’", "/wiki/“Heroes”", `/q?s="a"`, "/users('7')", "/a,b/c", "/a;v=1;",
 			"/R&amp;", "/Error 404", "/Top 200", "/at last", "/photo [Large]", "/a%20", "/q?in=/a,/b", "/a<b", "/日本語", "/\u0D28\u0D4D\u200D",
 		},
-		Regex:    {`^/a/([^ /]+)$`, `^/([^,/]+);$`, `^/a{2}{3}`, `'`, `'([^']*)'`},
-		Name:     {"City, State", "ids[]", "100%", "$filter", "trueType"},
-		OnlyName: {"token", "a.b"},
-		Value:    {`"33a64df5"`, `W/"1"`, "Bearer ", "/a, /b", "true", "a=b", `{"a":{"b":1}}`, "it’s", "\u00A0", "<b>"},
-		0:        {"<no value>"},
+		Regex:     {`^/a/([^ /]+)$`, `^/([^,/]+);$`, `^/a{2}{3}`, `'`, `'([^']*)'`},
+		DeadRegex: {`^/café/[^ /]+$`, `^/l’été`, `^/kids’`},
+		Name:      {"City, State", "ids[]", "100%", "$filter", "trueType"},
+		OnlyName:  {"token", "a.b"},
+		Value:     {`"33a64df5"`, `W/"1"`, "Bearer ", "/a, /b", "true", "a=b", `{"a":{"b":1}}`, "it’s", "\u00A0", "<b>"},
+		0:         {"<no value>"},
 	} {
 		for _, text := range texts {
 			note, _ := kind.Leftover(text, strconv.Quote)

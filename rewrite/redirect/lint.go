@@ -17,12 +17,15 @@ import (
 )
 
 // Lint reports rules that compile but cannot do what was meant, in their order, each with a cause
-// and a remedy. Treat them as warnings. It finds:
+// and a remedy. A finding does not prove a mistake, and later versions may find more, so log the
+// findings, and do not refuse a list because of them. It finds:
 //
 //   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^/café,
 //     which matches no escaped path, or :splat and \1 in To, which are literal text;
 //   - Firebase's /:1 in To, if Path has such a group;
 //   - a Path such as /news/*, whose star was meant as a wildcard, or one with a query, such as /a?id=7;
+//   - the syntax of a file that has become part of a field: quotes, a space at one end, an unfilled
+//     placeholder, the status in "/new 302", or the U+FFFD that encoding/json makes of Latin-1;
 //   - a Query that begins with the "?", or needs a character that clients escape;
 //   - an expression for a header that matches every value, and a name such as HTTP_ACCEPT;
 //   - a "!" before an expression for the query or a header, which does not negate it;
@@ -50,6 +53,7 @@ func (l *List) Lint() rewrite.RuleErrors {
 		inrewrite.LintPatterns(inspect.Patterns{List: l.patterns(exprs), Cache: exprs}),
 		l.findMistakenConditions(exprs), l.findMissingPaths(exprs), l.findKeptQueries(exprs), l.findLoops(exprs),
 	)
+	found = append(found, l.findLeftovers(found)...)
 	slices.SortStableFunc(found, func(a, b *rewrite.RuleError) int { return a.Index - b.Index })
 	return found
 }

@@ -27,7 +27,7 @@ func TestLint(t *testing.T) {
 		want  string // an expression for all findings, or empty for none
 	}{
 		"escapes":        {rules{{Unless: []string{"^/café"}}}, `rule 0: unless\[0\]: .*write %C3%A9.*`},
-		"query":          {rules{{Path: `^/a\?b`}}, `rule 0: path: .*without the query: .* in Query`},
+		"query":          {rules{{Path: `^/a\?b`}}, `rule 0: path: .*without the query: .* in Query, .*`},
 		"splat":          {rules{{Path: `^/a/(.*)`, To: "https://new.example/:splat#b"}}, `rule 0: to: .*:splat as literal text.*`},
 		"in a fragment":  {rules{{Path: `^/a/(.*)`, To: "/b#:splat"}}, `rule 0: to: .*:splat as literal text.*`},
 		"empty match":    {rules{{Host: site, To: "https://new.example$0"}}, `rule 0: to: .*there is no Path.*`},

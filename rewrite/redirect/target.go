@@ -9,6 +9,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/internal/slip"
 )
 
 // A target is a parsed To. Its text is escaped.
@@ -91,6 +92,8 @@ func (p targetParser) parseOrigin(t *target, text string) (pathStart int, err er
 	switch {
 	case text == "":
 		return 0, placeholder.At("no path", 0, "one before the query or fragment, such as $0 for what Path has matched")
+	case slip.BeginsWithQuote(text):
+		return 0, placeholder.At("a quote", 0, "the address without these quotes")
 	case strings.HasPrefix(text, "//"):
 		return 0, placeholder.At("a host without a scheme", 0, "https: before it, or a single slash for a path")
 	case hasScheme && !strings.Contains(scheme, "/"):
