@@ -41,22 +41,36 @@ func (t *Table[T]) Lint() RouteErrors {
 	for _, s := range x.slips {
 		found = append(found, &RouteError{int(s.route), s.field, new(s.finding)})
 	}
-	reasons := make([]string, len(x.exprs))
+	findings := make([]error, len(x.exprs))
 	for i := range x.exprs {
-		if parsed, err := regex.Parse(x.exprs[i].text); err == nil {
-			reasons[i], _ = parsed.NeverMatches()
-		}
+		findings[i] = lintExpression(x.exprs[i].text)
 	}
 	for i := range x.records {
-		if r := &x.records[i]; r.pathType().isRegex() && reasons[r.path] != "" {
+		if r := &x.records[i]; r.pathType().isRegex() && findings[r.path] != nil {
 			for _, m := range x.routesOf(r) {
-				err := fmt.Errorf("%s can never match, because %s", quote(x.exprs[r.path].text), reasons[r.path])
-				found = append(found, &RouteError{int(m.route), "Pattern.Path", err})
+				found = append(found, &RouteError{int(m.route), "Pattern.Path", findings[r.path]})
 			}
 		}
 	}
 	slices.SortStableFunc(found, func(a, b *RouteError) int { return cmp.Compare(a.Index, b.Index) })
 	return found
+}
+
+// lintExpression returns the finding for the expression of a path, or nil.
+func lintExpression(text string) error {
+	parsed, err := regex.Parse(text)
+	if err != nil {
+		return nil
+	}
+	reason, _ := parsed.NeverMatches()
+	if reason != "" {
+		return fmt.Errorf("%s can never match, because %s", quote(text), reason)
+	}
+	note, _ := slip.Regex.Leftover(text, quote)
+	if note != nil {
+		return note
+	}
+	return nil
 }
 
 // A routeSlip is a Lint finding that is recorded while the table is built, because it depends on
@@ -103,7 +117,7 @@ func (b *builder) noteSlip(route uint32, p *Pattern) {
 }
 
 // noteLeftover keeps the note of Lint for a path that has the syntax of a file in it, if there is one.
-// An expression with such text is reported because it never matches.
+// An expression is left to lintExpression.
 func (b *builder) noteLeftover(route uint32, p *Pattern) {
 	if p.Type.isRegex() {
 		return

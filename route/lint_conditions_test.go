@@ -20,6 +20,7 @@ func TestLintNotesRoutesThatNoOrdinaryRequestMatches(t *testing.T) {
 		{"path: '/a, /b'", "Pattern.Path", "one path here", "path: /a", "GET /a", "GET /c"},
 		{"path: '/u/{id};', type: Template", "Pattern.Path", "remove that", "path: '/u/{id}', type: Template", "GET /u/7", "GET /u"},
 		{`path: "/a\u00A0"`, "Pattern.Path", "remove that character", "path: /a", "GET /a", "GET /c"},
+		{"path: '/a$|/b$ ', type: Regex", "Pattern.Path", "remove that character", "path: /a$|/b$, type: Regex", "GET /b", "GET /c"},
 		{"path: /a, methods: ['*']", "When.Methods[0]", "leave out the whole list", "path: /a", "PUT /a", "PUT /b"},
 		{"path: /a, methods: [GET, any]", "When.Methods[1]", "leave out the whole list", "path: /a", "PUT /a", "PUT /b"},
 		{"methods: ['!GET']", "When.Methods[0]", "list the methods that should match", "methods: [POST, PUT]", "PUT /", "GET /"},
