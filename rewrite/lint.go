@@ -237,6 +237,9 @@ func patternSyntax(prefix string) (offset int, remedy string) {
 // kind of pattern, or -1.
 func foreignSyntax(template string) (offset int, remedy string) {
 	sign, offset := slip.InTemplate(template)
+	if sign == slip.Beside && slip.IsUnfilled(template) {
+		return offset, slip.ForUnfilled
+	}
 	if sign == slip.Expression {
 		return offset, useRegex
 	}

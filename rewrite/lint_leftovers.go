@@ -18,7 +18,7 @@ func (l *linter) checkLeftovers(s *step) {
 	}
 }
 
-// textAt says what argument i is. It returns 0 for a host, a scheme or a number, which Compile checks strictly.
+// textAt says what argument i is. It returns 0 for a scheme or a number, which Compile checks strictly.
 func (a Action) textAt(i int) slip.Text {
 	info := &opInfo[a.op]
 	isRegex := a.op == OpRewritePath || a.op == OpReplacePathRegex
@@ -29,6 +29,8 @@ func (a Action) textAt(i int) slip.Text {
 		return slip.Value
 	case info.touches == PathChanged && !info.numeric:
 		return slip.Path
+	case info.touches == HostChanged:
+		return slip.Host
 	case info.touches != QueryChanged:
 		return 0
 	case a.op.param(i) == "value":

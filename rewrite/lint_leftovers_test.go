@@ -68,8 +68,23 @@ func TestAQuoteIsNotAnsweredWithASlash(t *testing.T) {
 }
 
 func TestAnUnfilledPrefixStaysAWarning(t *testing.T) {
-	findings := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/{{ .Values.x }}")}}, nil).Lint()
-	require.Len(t, findings, 1)
-	assert.ErrorContains(t, findings[0], slip.ForUnfilled)
-	assert.False(t, slip.IsNote(findings[0]))
+	for _, action := range []rewrite.Action{
+		rewrite.TrimPathPrefix("/{{ .Values.x }}"), rewrite.TrimPathPrefix("/${BASE_PATH}"), rewrite.RewritePathTemplate("/${BASE_PATH}", "/"),
+	} {
+		findings := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil).Lint()
+		require.Len(t, findings, 1, action)
+		assert.ErrorContains(t, findings[0], slip.ForUnfilled)
+		assert.False(t, slip.IsNote(findings[0]), action)
+	}
+}
+
+func TestLintNotesCurlyQuotesAroundAHost(t *testing.T) {
+	for _, action := range []rewrite.Action{
+		rewrite.SetHost("“a.example”"), rewrite.SetHostname("“a.example”"), rewrite.ReplaceHostSuffix("a.example", "“b.example”"),
+	} {
+		findings := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil).Lint()
+		require.Len(t, findings, 1, action)
+		assert.ErrorContains(t, findings[0], slip.ForQuotes)
+		assert.True(t, slip.IsNote(findings[0]), action)
+	}
 }

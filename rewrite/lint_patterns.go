@@ -137,6 +137,9 @@ func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPa
 		forQuery = "answer these requests with an earlier rule that has their Path, ending in $, and their Query, " + regex.ForParameter +
 			"; a rule without To exempts them from all later rules"
 	}
+	if !s.expression().Anchored() {
+		forQuery += "; also begin the Path with ^, because it matches anywhere in the path"
+	}
 	checkQuestionMark := func(l *linter, s *step) { l.checkQuestionMark(s, forQuery) }
 	l.checkWildcard(s)
 	l.checkUntilFinding(s, (*linter).checkSpaces, checkQuestionMark, checkRegex, (*linter).checkColon,

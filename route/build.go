@@ -13,6 +13,7 @@ import (
 
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 )
 
 // A builder validates and collects routes. Equal hosts, paths, expressions and
@@ -87,6 +88,7 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 		pr.when = b.whenID(when)
 		b.pending = append(b.pending, pr)
 		if b.compile { // Order builds no table to lint
+			b.noteLeftover(pr.route, "Pattern.Host", p.Host, slip.Host)
 			b.noteSlip(pr.route, p)
 			b.noteConditions(pr.route, w, &when)
 		}

@@ -20,8 +20,8 @@ import (
 //   - literal paths written as patterns, such as the Prefixes /assets/*, /users/{id} and
 //     /users/[0-9]+, which match only that very text;
 //   - templates and expressions in the syntax of other routers, such as /users/:id and /admin*;
-//   - the syntax of a file that has become part of a path, a name or a value: quotes, a space at
-//     one end of a path, an unfilled placeholder, or two paths in one;
+//   - the syntax of a file that has become part of a host, a path, a name or a value: quotes, a
+//     space at one end of a path, an unfilled placeholder, or two paths in one;
 //   - methods that no ordinary request has, such as get, *, ANY, !GET and PUT|DELETE;
 //   - a header or cookie without its value, a pattern such as Mozilla* that is compared as text, and
 //     two different Equals for one name.
@@ -86,7 +86,9 @@ type routeSlip struct {
 func (b *builder) noteSlip(route uint32, p *Pattern) {
 	sign, remedy := patternRemedy(p)
 	if remedy == "" {
-		b.noteLeftover(route, p)
+		if !p.Type.isRegex() { // that is left to lintExpression
+			b.noteLeftover(route, "Pattern.Path", p.Path, slip.Path)
+		}
 		return
 	}
 	fixed := p.Path[:max(strings.IndexAny(p.Path, `^$|([\*+:{`), 0)]
@@ -116,15 +118,11 @@ func (b *builder) noteSlip(route uint32, p *Pattern) {
 	b.slips = append(b.slips, routeSlip{route, "Pattern.Path", finding})
 }
 
-// noteLeftover keeps the note of Lint for a path that has the syntax of a file in it, if there is one.
-// An expression is left to lintExpression.
-func (b *builder) noteLeftover(route uint32, p *Pattern) {
-	if p.Type.isRegex() {
-		return
-	}
-	note, _ := slip.Path.Leftover(p.Path, quote)
+// noteLeftover keeps the note of Lint for a field that has the syntax of a file in it, if there is one.
+func (b *builder) noteLeftover(route uint32, field, text string, kind slip.Text) {
+	note, _ := kind.Leftover(text, quote)
 	if note != nil {
-		b.slips = append(b.slips, routeSlip{route, "Pattern.Path", *note})
+		b.slips = append(b.slips, routeSlip{route, field, *note})
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 // A request is written as a method, a target and at most one header.
 func TestLintNotesRoutesThatNoOrdinaryRequestMatches(t *testing.T) {
 	for _, c := range []struct{ wrong, field, advice, mended, hit, miss string }{
+		{"host: “h”", "Pattern.Host", "remove the quotes", "host: h, path: /a", "GET /a", "GET /c"},
 		{"path: '/a, /b'", "Pattern.Path", "one path here", "path: /a", "GET /a", "GET /c"},
 		{"path: '/u/{id};', type: Template", "Pattern.Path", "remove that", "path: '/u/{id}', type: Template", "GET /u/7", "GET /u"},
 		{`path: "/a\u00A0"`, "Pattern.Path", "remove that character", "path: /a", "GET /a", "GET /c"},

@@ -47,6 +47,7 @@ func TestFollowingARemedyMatchesOnlyWhatWasMeant(t *testing.T) {
 		{"path: “/a”", "remove the quotes", "path: /a", "GET /a", "GET /b"},
 		{`path: '"/a$"', type: Regex`, "remove the quotes", "path: /a$, type: Regex", "GET /a", "GET /b"},
 		{"path: '/{{ .Values.x }}'", "write the value itself", "path: /a", "GET /a", "GET /b"},
+		{"path: '/${BASE_PATH}'", "write the value itself", "path: /a", "GET /a", "GET /b"},
 		{"host: h/", "remove the final slash", "host: h", "GET http://h/a", "GET http://b/a"},
 		{"methods: [get]", "write GET", "methods: [GET]", "GET /", "POST /"},
 	} {

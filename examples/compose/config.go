@@ -77,9 +77,11 @@ func checkPattern(pattern route.Pattern) error {
 	if pattern.Path == "" {
 		return errors.New("it has no path: write / if it should match all")
 	}
-	table, err := tableOf(pattern)
+	_, err := tableOf(pattern)
 	mistakes, _ := errors.AsType[route.RouteErrors](err)
+	pattern.Host = "" // a finding for the host is only a warning
 	if looksLikePattern(pattern) {
+		table, _ := tableOf(pattern)
 		mistakes = append(mistakes, table.Lint()...)
 	}
 	if len(mistakes) > 0 {
@@ -92,11 +94,12 @@ func tableOf(pattern route.Pattern) (*route.Table[any], error) {
 	return route.NewTable([]route.Route[any]{{Pattern: pattern}}, nil)
 }
 
-// looksLikePattern reports whether a path is refused if Lint has a finding for it. That holds for an
-// expression, and for literal text with the punctuation of a pattern, such as /api/*. Another finding,
-// as for "/a, /b", is only a warning.
+// looksLikePattern reports whether a path is refused if Lint has a finding for it. That holds for text
+// with the punctuation of a pattern, such as /api/*, and for an expression that has no alternative
+// which could still match. Another finding, as for "/a, /b", is only a warning.
 func looksLikePattern(p route.Pattern) bool {
-	if p.Type == route.Regex || p.Type == route.RegexFirst {
+	isExpression := p.Type == route.Regex || p.Type == route.RegexFirst
+	if isExpression && !strings.Contains(p.Path, "|") {
 		return true
 	}
 	p.Path = otherPunctuation.ReplaceAllString(p.Path, "~")

@@ -50,6 +50,11 @@ func TestOnlyAPatternIsRefusedAsAPath(t *testing.T) {
 		assert.NoError(t, checkPattern(route.Pattern{Path: path}))
 		assert.Len(t, warningsOfRoute(destination{Pattern: route.Pattern{Path: path}}), 1, path)
 	}
+	for _, pattern := range []route.Pattern{{Host: "“a.example”", Path: "/"}, {Type: route.Regex, Path: "/a$|/b$ "}} {
+		assert.NoError(t, checkPattern(pattern))
+		assert.Len(t, warningsOfRoute(destination{Pattern: pattern}), 1, pattern)
+	}
+	assert.Error(t, checkPattern(route.Pattern{Type: route.Regex, Path: "/a$ "}))
 	for _, path := range []string{"/a/*", "/a, /b/*", "/{{ .Values.x }}"} {
 		assert.Error(t, checkPattern(route.Pattern{Path: path}), path)
 	}

@@ -73,10 +73,13 @@ func FindGroup(expr *regex.Expr, ref string) (int, *Error) {
 // numberAdvice says what to do about a number that no group of expr has. Without any group, the only
 // number that is accepted is 0, which would insert the whole match.
 func numberAdvice(expr *regex.Expr) string {
-	if expr.Groups() == 0 {
-		return "a group that captures the text to insert, such as (.*), in the regular expression"
+	switch {
+	case expr.Groups() > 0:
+		return "the number of a group"
+	case regex.Wildcard(expr.String()) >= 0: // the pattern of another router, which matches a whole path
+		return "(.*) in place of the wildcard, and put the regular expression between ^ and $"
 	}
-	return "the number of a group"
+	return "a group that captures the text to insert, such as (.*), in the regular expression"
 }
 
 // nameAdvice says what to write in place of ref, which is none of the names.

@@ -22,6 +22,7 @@ const (
 	Name                       // the name of a query parameter
 	OnlyName                   // such a name, where a list has no other
 	Value                      // the value of a header, a cookie or a query parameter
+	Host                       // a valid host, in which a curly quote becomes Punycode
 
 	names   = Name | OnlyName
 	regexes = Regex | DeadRegex
@@ -42,11 +43,14 @@ const ForQuotes = "remove the quotes, or write one pair of straight quotes if th
 // ForUnfilled is the remedy for what IsUnfilled finds.
 const ForUnfilled = "write the value itself, or check the template that has produced this text"
 
+const hasUnfilled = "has the unfilled placeholder %.64q"
+
 // leftovers has the signs, of which Leftover reports the first.
 var leftovers = []leftover{
 	{anyText, replacementCharacter, "has %+q in place of a character that could not be decoded", "save the file as UTF-8, and type that character again"},
-	{anyText, unfilled, "has the unfilled placeholder %.64q", ForUnfilled},
-	{anyText &^ regexes, curlyQuote, "has the curly quote %s as part of its text", ForQuotes},
+	{anyText, unfilled, hasUnfilled, ForUnfilled},
+	{anyText &^ Path, shellVariable, hasUnfilled, ForUnfilled}, // a target can insert a group of that name
+	{anyText&^regexes | Host, curlyQuote, "has the curly quote %s as part of its text", ForQuotes},
 	{regexes, curlyQuoteOfRegex, "has the curly quote %.1s as part of its text", ForQuotes},
 	{Path | names, straightQuote, "has the quote %s as part of its text", ForQuotes},
 	{regexes, quoteBeforePath, "has the quote %s as part of its text", ForQuotes},
@@ -112,10 +116,20 @@ func unfilled(text string) (found string, offset int) {
 	return firstMatch(placeholders(), text)
 }
 
-// IsUnfilled reports whether text has a placeholder such as {{ .Values.x }}.
-func IsUnfilled(text string) bool {
-	_, offset := unfilled(text)
-	return offset >= 0
+var shellVariables = lazily(`\$\{[A-Z][A-Z0-9_]+\}`)
+
+func shellVariable(text string) (found string, offset int) {
+	if !strings.Contains(text, "${") {
+		return "", -1
+	}
+	return firstMatch(shellVariables(), text)
+}
+
+// IsUnfilled reports whether a pattern has a placeholder such as {{ .Values.x }} or ${BASE_PATH}.
+func IsUnfilled(pattern string) bool {
+	_, ofTemplate := unfilled(pattern)
+	_, ofShell := shellVariable(pattern)
+	return ofTemplate >= 0 || ofShell >= 0
 }
 
 // curlyQuotes are what word processors make of straight quotes, in English and in German.
@@ -214,17 +228,19 @@ func secondPath(text string) (found string, offset int) {
 	}
 	path, _, _ := strings.Cut(text, "?") // a query can list paths
 	match := nextPath().FindStringSubmatchIndex(path)
-	if match == nil {
+	if match == nil || path[match[2]:] == " /$" { // that ends one path, which has a stray space
 		return "", -1
 	}
 	return path[match[2]:match[3]], match[2]
 }
 
 // lineEnds matches the ends of lines of other servers, each in a group. A status that is also an
-// ordinary number, as in "/Top 200" and "/Error 404", counts only after a file, a folder or a capture.
+// ordinary number, as in "/Top 200" and "/Error 404", counts only after a file, a folder, a capture
+// or a path in lower case.
 var lineEnds = lazily(strings.Join([]string{
 	`(\s+(?:30[12378]|\d\d\d!|permanent);?)$`,
 	`(?:\.\w+|/|\$\d)(\s+(?:200|404|410|last|break|redirect))$`,
+	`^(?:https?:)?/[a-z0-9/._-]+(\s+(?:200|404|410))$`,
 	`(\s+(?:last|break|redirect);)$`,             // nginx
 	`(\s+\[(?:R|L|NC|NE|QSA|END|PT)\b[^\]]*\])$`, // Apache
 }, "|"))
@@ -246,7 +262,8 @@ func endOfLine(text string) (found string, offset int) {
 }
 
 func switchWord(name string) (found string, offset int) {
-	if strings.EqualFold(name, "true") || strings.EqualFold(name, "false") {
+	switch strings.ToLower(name) {
+	case "true", "false", "yes": // no and on are real names
 		return name, 0
 	}
 	return "", -1

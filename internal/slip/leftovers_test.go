@@ -21,6 +21,10 @@ func TestLeftover(t *testing.T) {
 		{Value, "Bearer {{token}}", "placeholder", 7},
 		{Path, "/<%= prefix %>", "placeholder", 1},
 		{Path, "/$(PREFIX)/a", "placeholder", 1},
+		{Value, "Bearer ${TOKEN}", "placeholder", 7},
+		{Host, "“a.example”", "curly quote “", 0},
+		{Path, "/gone 410", `ends in " 410"`, 5},
+		{OnlyName, "yes", "not a switch", 0},
 		{Path, "“/api”", "curly quote “", 0},
 		{Path, "/api”", "curly quote ”", 4},
 		{Regex, "‘/a|/b’", "curly quote ‘", 0},
@@ -69,12 +73,13 @@ func TestSoundTextHasNoLeftover(t *testing.T) {
 	for kind, texts := range map[Text][]string{
 		Path: {
 			"", "/", "/My Documents", "/Input / Output", "/l’été", "/students’", "/wiki/“Heroes”", `/q?s="a"`, "/users('7')", "/a,b/c", "/a;v=1;",
-			"/R&amp;", "/Error 404", "/Top 200", "/at last", "/photo [Large]", "/a%20", "/q?in=/a,/b", "/a<b", "/日本語", "/\u0D28\u0D4D\u200D",
+			"/R&amp;", "/${LANG}/a", "/Error 404", "/Top 200", "/at last", "/photo [Large]", "/a%20", "/q?in=/a,/b", "/a<b", "/日本語", "/\u0D28\u0D4D\u200D",
 		},
 		Regex:     {`^/a/([^ /]+)$`, `^/([^,/]+);$`, `^/a{2}{3}`, `'`, `'([^']*)'`},
-		DeadRegex: {`^/café/[^ /]+$`, `^/l’été`, `^/kids’`},
+		DeadRegex: {`^/café/[^ /]+$`, `^/l’été`, `^/kids’`, `^/download /$`},
 		Name:      {"City, State", "ids[]", "100%", "$filter", "trueType"},
-		OnlyName:  {"token", "a.b"},
+		OnlyName:  {"token", "a.b", "no"},
+		Host:      {"bücher.example"},
 		Value:     {`"33a64df5"`, `W/"1"`, "Bearer ", "/a, /b", "true", "a=b", `{"a":{"b":1}}`, "it’s", "\u00A0", "<b>"},
 		0:         {"<no value>"},
 	} {
@@ -86,7 +91,7 @@ func TestSoundTextHasNoLeftover(t *testing.T) {
 }
 
 func TestIsPatternValue(t *testing.T) {
-	for _, value := range []string{"*", "*bot*", "Mozilla*", "^v2", ".*Mobile.*", "v.+", "(dev|test)", "dev|test", "v1|v2", "[0-9]+", `\d+`} {
+	for _, value := range []string{"*", "*bot*", "Mozilla*", "^v2", "https://*.shop.example", ".*Mobile.*", "v.+", "(dev|test)", "dev|test", "v1|v2", "[0-9]+", `\d+`} {
 		assert.True(t, IsPatternValue(value), value)
 	}
 	for _, value := range []string{"", "always", "auth0|42", "application/ld+json", "c++", "2*3=6", "a[1]", "x^2", `C:\data`} {

@@ -157,6 +157,7 @@ func InName(name string) (sign Sign, offset int) {
 // have other punctuation than paths, as auth0|42 shows.
 var valueIdioms = lazily(strings.Join([]string{
 	`^[*^]|\*$`,  // *bot*, ^v2 and Mozilla*
+	`://\*\.`,    // https://*.shop.example
 	`\.\*|\.\+$`, // .*Mobile and v.+
 	`\([^()]*\|`, // (dev|test)
 	`^[A-Za-z][\w.-]*(?:\|[A-Za-z][\w.-]*)+$`, // dev|test

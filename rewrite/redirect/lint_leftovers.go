@@ -25,6 +25,7 @@ func (l *List) findLeftovers(others rewrite.RuleErrors) (found rewrite.RuleError
 				found = append(found, &rewrite.RuleError{Index: i, Param: field, Offset: offset, Err: note})
 			}
 		}
+		check("host", r.Host, slip.Host)
 		check("path", r.Path, slip.Regex)
 		for j, text := range r.Unless {
 			check(unlessField(j), text, slip.Regex)

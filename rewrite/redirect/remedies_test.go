@@ -53,6 +53,12 @@ func TestFollowingARemedyRedirectsOnlyWhatWasMeant(t *testing.T) {
 			`path: "^.*?(?:/x/|y$).*", to: https://n$0`, answers{"a/1/x/2": "https://n/1/x/2", "a/1y": "https://n/1y", "a/y1": ""},
 		},
 		{`path: /blog/*, to: /n`, "between ^ and $", `path: "^/blog/(.*)$", to: /n`, answers{"a/blog/x": "/n", "a/en/blog/x": ""}},
+		{`path: /blog/*, to: /n/$1`, "between ^ and $", `path: "^/blog/(.*)$", to: /n/$1`, answers{"a/blog/x": "/n/x", "a/en/blog/x": ""}},
+		{
+			`path: '/a\?p=42', to: '/n?'`, "also begin the Path with ^",
+			`path: ^/a$, query: ["(?:^|&)p=42(?:&|$)"], to: '/n?'`, answers{"a/a?p=42": "/n", "a/shop/a?p=42": ""},
+		},
+		{`host: “a”, path: ^/x$, to: /n`, "remove the quotes", `host: a, path: ^/x$, to: /n`, answers{"a/x": "/n", "b/x": ""}},
 		{`path: "/u/:id", to: /n`, "between ^ and $", `path: "^/u/[^/]+$", to: /n`, answers{"a/u/7": "/n", "a/menu/u/7": "", "a/u/7/x": ""}},
 		{`path: "/u/:post*", to: /n`, "between ^ and $", `path: "^/u/.*$", to: /n`, answers{"a/u/7/x": "/n", "a/menu/u/7": ""}},
 		{

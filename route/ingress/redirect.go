@@ -15,6 +15,7 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/internal/sizes"
 )
@@ -138,7 +139,7 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 	switch {
 	case r.Location != "":
 		out.location = r.Location
-		if err := checkLocation(r.Location); err != nil {
+		if err := checkFixedLocation(r.Location); err != nil {
 			fault("location: %w", err)
 		}
 	case r.FromQuery != "":
@@ -382,6 +383,20 @@ func checkLocation(s string) error {
 		}
 	}
 	return nil
+}
+
+// checkFixedLocation is checkLocation for a configured one. If the space comes from the syntax
+// of a file, as in "/new 302", escaping it would only hide the mistake.
+func checkFixedLocation(s string) error {
+	err := checkLocation(s)
+	if err == nil {
+		return nil
+	}
+	leftover, _ := slip.Path.Leftover(s, func(string) string { return "it" })
+	if leftover != nil {
+		return errors.New(leftover.Error()) // not a note
+	}
+	return err
 }
 
 // isLocalPath reports whether s is an absolute path, of the same host for every

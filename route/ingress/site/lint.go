@@ -6,10 +6,12 @@ package site
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -41,7 +43,7 @@ func (l *linter) noteRoute(e *ingress.Entry, index int, finding *route.RouteErro
 	if !advice.Concerns(e, finding) {
 		return
 	}
-	key := "path"
+	key := strings.ToLower(strings.TrimPrefix(finding.Field, "Pattern."))
 	if strings.HasPrefix(finding.Field, "When.") {
 		list, _, _ := strings.Cut(finding.Field, "[")
 		key = strings.ToLower(list)
@@ -117,7 +119,14 @@ func (l *linter) matchesDeeperNames(p route.Pattern, rule []string) bool {
 }
 
 func mayHaveFinding(r rewrite.Rule) bool {
-	return !slices.Contains([]rewrite.Op{rewrite.OpSetScheme, rewrite.OpSetPort, rewrite.OpSetHost, rewrite.OpSetHostname}, r.Action.Op())
+	switch r.Action.Op() {
+	case rewrite.OpSetScheme, rewrite.OpSetPort:
+		return false
+	case rewrite.OpSetHost, rewrite.OpSetHostname:
+		note, _ := slip.Host.Leftover(r.Action.Args()[0], strconv.Quote)
+		return note != nil
+	}
+	return true
 }
 
 func (l *linter) findingsOf(program *rewrite.Program) programFindings {

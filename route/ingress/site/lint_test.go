@@ -57,6 +57,26 @@ func TestSlipsInRedirects(t *testing.T) {
 	}
 }
 
+func TestTheSyntaxOfAFileInAHostOrALocation(t *testing.T) {
+	for _, c := range []struct {
+		host string
+		to   ingress.Redirect
+		want string
+	}{
+		{"“a.example”", ingress.Redirect{Location: "https://x/"}, `^note: host: route-never-matches: .*remove the quotes`},
+		{"", ingress.Redirect{Location: "“https://x/”"}, `^note: redirect: rule-scope: .*remove the quotes`},
+		{"", ingress.Redirect{Rules: []rewrite.Rule{{Action: rewrite.SetHost("“b.example”")}}}, `^note: rule-scope: .*remove the quotes`},
+		{"", ingress.Redirect{Location: "https://x/new 302"}, `^error: .*a setting of its own`},
+		{"", ingress.Redirect{Location: "/{{ .Values.to }}"}, `^error: .*write the value itself`},
+		{"", ingress.Redirect{Location: "/a b"}, `^error: .*write %20`},
+	} {
+		_, problems := siteOfEntries(ingress.Entry{Pattern: route.Pattern{Host: c.host, Path: "/a", Type: route.Exact}, Redirect: &c.to})
+		if assert.NotEmpty(t, problems, c.want) {
+			assert.Regexp(t, c.want, problems[0].Error())
+		}
+	}
+}
+
 // An Ingress has no Template, and its controller has its own syntax for captures.
 func TestRemediesForManifests(t *testing.T) {
 	_, problems := siteOfEntries(ingress.Entry{

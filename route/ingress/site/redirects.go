@@ -80,9 +80,13 @@ func (c *redirectCheck) noteRedirect(r *Route, p ingress.Problem) {
 	c.note(c.indexes[r], p)
 }
 
-// checkLocation notes a location that begins with a host.
+// checkLocation notes a location that has the syntax of a file in it, or begins with a host.
 func (c *redirectCheck) checkLocation(r *Route) {
 	location := r.Entry.Redirect.Location
+	leftover, _ := slip.Path.Leftover(location, func(string) string { return "the location" })
+	if leftover != nil {
+		c.noteRedirect(r, onlyNote(ingress.CodeRuleScope, leftover.Problem, leftover.Remedy))
+	}
 	host := c.hosts.LeadingHost(location)
 	if host == "" {
 		return
