@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/slip"
 )
 
@@ -36,7 +37,7 @@ import (
 //
 // It does not find every unreachable rule, such as one that several earlier rules cover only
 // together. To take about linear time, it compares each rule with at most 128 earlier
-// expressions, and has a total of work for that, which only very costly expressions use up.
+// expressions, and has a total of work, which only very costly rules use up.
 func (p *Program) Lint() RuleErrors { return p.LintFor(BeforeLocation, AfterLocation, Forward) }
 
 // LintFor is like [Program.Lint] for a proxy that runs only the given hooks. It also reports
@@ -48,6 +49,7 @@ func (p *Program) LintFor(hooks ...Hook) RuleErrors {
 	var l linter
 	for _, h := range Hooks() {
 		steps := p.hooks[h.index()].steps
+		l.budget = budgetOfLint(steps)
 		for i := range steps {
 			if !slices.Contains(hooks, h) {
 				l.found = append(l.found, steps[i].ruleError(unusedHook(h, hooks)))
@@ -71,7 +73,8 @@ func unusedHook(h Hook, used []Hook) error {
 
 // A linter collects the findings of Lint.
 type linter struct {
-	found RuleErrors
+	found  RuleErrors
+	budget *automata.Budget // of the current hook; see budgetOfLint
 }
 
 // report adds a finding about argument arg of s.

@@ -29,3 +29,27 @@ func TestLintKnowsTheEndOfAHookThatInsertsTheMatch(t *testing.T) {
 	p := program(rewrite.Last(rewrite.RewritePath("^/", "/a$0")), rewrite.SetPath("/b"))
 	assert.ErrorContains(t, p.Lint(), "rule 0 ends the hook for every path")
 }
+
+// Each search reads the sample to its end, and then matches only one character of it.
+func TestWorkOfLookingInsideEscapesHasATotal(t *testing.T) {
+	p := program(rewrite.ReplacePathRegex("0"+strings.Repeat("x", 400)+`\b\B|x(?:`+strings.Repeat(".*", 200)+"y)?", "a"))
+	cost.NewCounter(t).AtMost("Lint", cost.Work{Statements: 1e8, Bytes: 2e6}, func() { p.Lint() })
+}
+
+// Each parameter of the first rule could take a segment of the second.
+func TestWorkOfFollowingParametersHasATotal(t *testing.T) {
+	var parameters strings.Builder
+	for i := range 3000 {
+		fmt.Fprintf(&parameters, "/{p%d}", i)
+	}
+	p := program(
+		rewrite.Last(rewrite.RewritePathTemplate(parameters.String(), "/")),
+		rewrite.Last(rewrite.RewriteURL("a.example"+strings.Repeat("/a", 15_000), "/")),
+	)
+	cost.NewCounter(t).AtMost("Lint", cost.Work{Statements: 1e8, Bytes: 2e6}, func() { p.Lint() })
+}
+
+func TestWorkOfManyReferencesToAGroup(t *testing.T) {
+	rules := []rewrite.Rule{{Action: rewrite.RewritePath("/(?P<a>.)"+strings.Repeat("(.)", 1000), "/"+strings.Repeat("$a", 5000))}}
+	cost.NewCounter(t).AtMost("Validate", cost.Work{Statements: 1e7, Bytes: 3e6}, func() { _ = rewrite.Validate(rules, nil) })
+}

@@ -94,9 +94,9 @@ func (t pathTest) needsUpperCase() bool {
 	return !slices.ContainsFunc(t.samples(), func(d draft) bool { return !hasUpperCase(d.path) })
 }
 
-// budgetToCompare returns what Lint may spend on running the expressions of steps on the samples of
-// other steps. One comparison can cost the product of two lengths, so a limit on their number is not enough.
-func budgetToCompare(steps []step) *automata.Budget {
+// budgetOfLint returns what Lint may spend on trying the expressions and templates of steps on sample
+// paths. One try can cost the product of two lengths, so a limit on their number is not enough.
+func budgetOfLint(steps []step) *automata.Budget {
 	const bytesPerBudget = 1024
 	size := 0
 	for i := range steps {

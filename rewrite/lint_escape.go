@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
 )
@@ -17,7 +18,7 @@ func (l *linter) checkEscapes(s *step) {
 		return
 	}
 	s = s.withExpression()
-	example := s.matchInsideSpace()
+	example := s.matchInsideSpace(l.budget)
 	if example == "" {
 		return
 	}
@@ -35,8 +36,9 @@ func (l *linter) checkEscapes(s *step) {
 	l.add(s, 0, -1, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: inWords, Works: true})
 }
 
-// matchInsideSpace returns a path in which s finds a match that begins at a digit of %20, or "".
-func (s *step) matchInsideSpace() string {
+// matchInsideSpace returns a path in which s finds a match that begins at a digit of %20. It returns ""
+// if there is none, or if b cannot pay for the search.
+func (s *step) matchInsideSpace(b *automata.Budget) string {
 	expr, e := s.expression(), s.engine()
 	for _, digits := range []string{"20", "0"} {
 		text := expr.MatchFrom(digits)
@@ -46,7 +48,10 @@ func (s *step) matchInsideSpace() string {
 		// An earlier match can take the escape with it, as that of [^/]+ always does.
 		for _, before := range []string{"/a", "/", "/ab", "/-"} {
 			path, start := before+"%20"+text[min(len(digits), len(text)):], len(before)+len("%20")-len(digits)
-			matches := e.AppendStringMatches(nil, path, -1)
+			matches, isPaid := b.AppendMatches(nil, e, &automata.Query{Path: path, All: true})
+			if !isPaid {
+				return ""
+			}
 			for ; len(matches) > 0; matches = matches[e.Offsets():] {
 				if matches[0] == start && matches[1] > start {
 					return path

@@ -211,13 +211,13 @@ func (f *failedTests) stillFails(t pathTest) bool {
 
 // covering returns the earliest test that matches every URL that t matches, if there is one
 // and b can pay for finding it.
-func (f *failedTests) covering(t pathTest, b *automata.Budget) (first pathTest, ok bool) {
+func (f *failedTests) covering(t pathTest, samplesOf func() []draft, b *automata.Budget) (first pathTest, ok bool) {
 	if len(f.nodes) == 0 {
 		return first, false
 	}
-	samples := t.samples()
+	samples := samplesOf()
 	path := canonical(samples[0].path)
-	search := testSearch{failed: f, labels: t.url().hostBranches(), fields: t.url().literalFields()}
+	search := testSearch{failed: f, budget: b, labels: t.url().hostBranches(), fields: t.url().literalFields()}
 	search.followPath(caseSensitive, path)
 	if len(f.regexps) > 0 {
 		for _, position := range b.Few(f.filter(), path, t.position, lintedRegexps) {
@@ -244,6 +244,7 @@ func (f *failedTests) covering(t pathTest, b *automata.Budget) (first pathTest, 
 // A testSearch collects the tests whose literal parts agree with one sample.
 type testSearch struct {
 	failed         *failedTests
+	budget         *automata.Budget
 	labels, fields []string // of the sample
 	found          []pathTest
 }
@@ -254,7 +255,7 @@ func (q *testSearch) followPath(n node, path string) {
 		q.followHost(n.then(anyRest))
 		startsSegment := at > 0 && path[at-1] == '/' && path[at] != '/'
 		if startsSegment && q.failed.has(n.then(anySegment)) {
-			q.followPath(n.then(anySegment), path[segmentEnd(path, at):])
+			q.followRest(n.then(anySegment), path[segmentEnd(path, at):])
 		}
 		if q.failed.mixes && q.failed.has(n.then(anyValues)) {
 			q.followEnding(n.then(anyValues), path[at:])
@@ -265,12 +266,22 @@ func (q *testSearch) followPath(n node, path string) {
 	q.followHost(n.then(endOfPath))
 }
 
+// followRest is followPath behind a parameter. Each parameter starts another walk to the end of the
+// path, so those have to be paid for.
+func (q *testSearch) followRest(n node, rest string) {
+	const timesAsCostly = 8 // as writing the text, because each byte takes several lookups
+	isPaid := q.budget.PayForText(timesAsCostly * len(rest))
+	if isPaid {
+		q.followPath(n, rest)
+	}
+}
+
 // followEnding is followPath for a node that anyValues leads to.
 func (q *testSearch) followEnding(n node, path string) {
 	end := segmentEnd(path, 0)
 	for at := end; at > 0; at-- {
 		if q.failed.has(n.then(endOfField)) {
-			q.followPath(n.then(endOfField), path[end:])
+			q.followRest(n.then(endOfField), path[end:])
 		}
 		n = n.then(path[at-1 : at])
 	}

@@ -13,12 +13,11 @@ import (
 // checkOrder checks the steps of one hook.
 func (l *linter) checkOrder(steps []step) {
 	failed := failedTests{filter: sync.OnceValue(func() *automata.Filter { return filterOf(steps, nil) })}
-	budget := budgetToCompare(steps)
 	lowered := -1 // the LowerPath rule that was the last to change the path
 	for i := range steps {
 		s := &steps[i]
 		for _, t := range s.pathTests(i) {
-			earlier, covered := failed.covering(t, budget)
+			earlier, covered := failed.covering(t, t.samples, l.budget)
 			switch {
 			case covered:
 				l.reportCovered(t, earlier)

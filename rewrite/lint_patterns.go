@@ -51,7 +51,7 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 		c.steps = append(c.steps, steps[i])
 	}
 	var found RuleErrors
-	budget := budgetToCompare(steps)
+	budget := budgetOfLint(steps)
 	var own pathTest // the latest pattern that does not exempt
 	var ownSamples func() []draft
 	for i, pattern := range patterns {
@@ -195,12 +195,13 @@ func (l *linter) checkWildcard(s *step) {
 
 // firstCovering returns the earliest step in the given chains that takes all paths of s, or nil.
 func firstCovering(s *step, chains map[int]*patternChain, numbers []int, b *automata.Budget) (first *step) {
+	samples := sync.OnceValue(pathTest{step: s}.samples)
 	for _, number := range numbers {
 		c := chains[number]
 		if c == nil {
 			continue
 		}
-		test, _ := c.failed.covering(pathTest{step: s, position: c.passed}, b)
+		test, _ := c.failed.covering(pathTest{step: s, position: c.passed}, samples, b)
 		earlier := cmp.Or(test.step, c.end)
 		if earlier != nil && (first == nil || earlier.rule < first.rule) {
 			first = earlier

@@ -19,6 +19,7 @@ type Expr struct {
 	tree  *syntax.Regexp
 	parts []*syntax.Regexp // what tree concatenates, after a leading ^
 	caret bool             // there is such a ^
+	names []string         // of the groups; a target may look up thousands of references
 	cache *Cache           // that has it, or nil
 }
 
@@ -46,7 +47,7 @@ func parse(text string, flags syntax.Flags) (*Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &Expr{text: text, tree: tree, parts: tree.Sub}
+	e := &Expr{text: text, tree: tree, parts: tree.Sub, names: tree.CapNames()}
 	if tree.Op != syntax.OpConcat && tree.Op != syntax.OpEmptyMatch {
 		e.parts = []*syntax.Regexp{tree}
 	}
@@ -60,15 +61,15 @@ func parse(text string, flags syntax.Flags) (*Expr, error) {
 func (e *Expr) String() string { return e.text }
 
 // Groups returns the number of capturing groups.
-func (e *Expr) Groups() int { return e.tree.MaxCap() }
+func (e *Expr) Groups() int { return len(e.names) - 1 }
 
 // HasNestedGroups reports whether a capturing group contains another.
 func (e *Expr) HasNestedGroups() bool {
 	return find(e.tree, func(re *syntax.Regexp) bool { return re.Op == syntax.OpCapture && re.MaxCap() > re.Cap }) != nil
 }
 
-// Names returns the names of the groups, as Regexp.SubexpNames does.
-func (e *Expr) Names() []string { return e.tree.CapNames() }
+// Names returns the names of the groups, as Regexp.SubexpNames does. They must not be modified.
+func (e *Expr) Names() []string { return e.names }
 
 // Anchored reports whether e plainly matches only at the beginning of a text.
 func (e *Expr) Anchored() bool {
