@@ -107,21 +107,28 @@ func slowToMiss(n int, ending string) (rules []redirect.Rule) {
 	return rules
 }
 
-// An escape with a letter, as in %aa, takes a further parse of an expression.
-var (
-	nestedGroups = "/N%aa" + strings.Repeat("(?:", 400) + strings.Repeat(".", 1990) + strings.Repeat(").", 400)
-	foldedRanges = "(?i)/N%aa[" + strings.Repeat(`A-\777`, 660) + "]"
-)
+// In these two, the escape with a letter takes a further parse of the expression.
+
+func nestedGroups(groups, dots int) string {
+	return "/N%aa" + strings.Repeat("(?:", groups) + strings.Repeat(".", dots) + strings.Repeat(").", groups)
+}
+
+var foldedRanges = "/N%aa(?i)[" + strings.Repeat(`A-\777`, 140) + "]"
+
+func manyCaptures(n int) string { return "^/[a-p]N" + strings.Repeat("(x)", n) + "$" }
 
 var listsThatPass = map[string]func() costlyList{
-	"nested-rules":     func() costlyList { return inRules(nestedGroups) },
-	"nested-redirects": func() costlyList { return inPaths(nestedGroups) },
-	"nested-routes":    func() costlyList { return inRoutes(nestedGroups) },
-	"ranges":           func() costlyList { return inRules(foldedRanges) },
-	"dots":             func() costlyList { return inRules("^/N" + strings.Repeat(".", 3950) + `\b\B`) },
-	"captures":         func() costlyList { return inUnless("^/[a-p]N" + strings.Repeat("(x)", 1300) + "$") },
-	"escapes":          func() costlyList { return inUnless("^/[a-p]N" + strings.Repeat("%2f", 1300) + "$") },
-	"assertions":       func() costlyList { return inPaths(strings.Repeat(`(?:\b|\B|(?m:$)|$|^|.)`, 180) + " N") },
+	"ranges":        func() costlyList { return inRules(foldedRanges) },
+	"ranges-routes": func() costlyList { return inRoutes(foldedRanges) },
+	"nested":        func() costlyList { return inRules(nestedGroups(98, 490)) },
+	"dots":          func() costlyList { return inRules("^/N%aa" + strings.Repeat(".", 980) + `\b\B`) },
+	"options":       func() costlyList { return inPaths("/N%aa" + strings.Repeat(".?", 490) + `\b\B`) },
+	"captures":      func() costlyList { return inUnless(manyCaptures(325)) },
+	"escapes":       func() costlyList { return inUnless("^/[a-p]N" + strings.Repeat("%2f", 325) + "$") },
+	"assertions":    func() costlyList { return inPaths(strings.Repeat(`(?:\b|\B|(?m:$)|$|^|.)`, 40) + " N") },
+	"spaces": func() costlyList {
+		return inRules("0" + strings.Repeat("x", 200) + `\b\B|x(?:` + strings.Repeat(".*", 100) + "y)?|yN")
+	},
 	"loops": func() costlyList {
 		return inPaths("aaaaaaaaaaN", append(slowToMiss(550, ""), redirect.Rule{Path: "^/(.*)", To: "/x$1"})...)
 	},
@@ -134,6 +141,8 @@ var listsThatAreRefused = map[string]func() costlyList{
 	},
 	"repeats":       func() costlyList { return inUnless("^.{0,96}N") },
 	"fixed-repeats": func() costlyList { return inUnless("^/[a-p]Nx{188}$") },
+	"long-nested":   func() costlyList { return inRules(nestedGroups(400, 1990)) },
+	"long-captures": func() costlyList { return inUnless(manyCaptures(1300)) },
 }
 
 func TestWhichCostlyListsPassTheCheckOfTenants(t *testing.T) {

@@ -25,6 +25,8 @@ var beyondASCII = regexp.MustCompile(`\\([pP]|x\{|u202[89])|[^[:ascii:]]`)
 
 var countedRepeat = regexp.MustCompile(`\{[0-9]`)
 
+var jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+
 func checkTenant(rules any) error {
 	text, err := json.Marshal(rules)
 	switch {
@@ -34,6 +36,11 @@ func checkTenant(rules any) error {
 		return fmt.Errorf(`the rules contain %#q: write only ASCII, without \p, \P or \x{`, beyondASCII.Find(text))
 	case countedRepeat.Match(text):
 		return fmt.Errorf("the rules contain %#q: write + in place of a counted repeat, and $1 in place of ${1}", countedRepeat.Find(text))
+	}
+	for _, value := range jsonString.FindAll(text, -1) {
+		if len(value) > 1000 {
+			return fmt.Errorf("the rules contain %.40s...: shorten it to 1,000 bytes as JSON, or split its rule", value)
+		}
 	}
 	return err
 }
@@ -74,6 +81,9 @@ func TestTheCheckOfTenantsSeesEveryField(t *testing.T) {
 		for _, counted := range []string{`x{188}`, `^.{0,96}`, `(ab){2,}`, "/${1}"} {
 			assert.ErrorContains(t, check(t, "- "+fmt.Sprintf(item, counted)), "counted repeat", "%s in %s", counted, item)
 		}
+		for _, long := range []string{strings.Repeat(".", 1000), strings.Repeat(`."`, 400)} {
+			assert.ErrorContains(t, check(t, "- "+fmt.Sprintf(item, long)), "1,000 bytes", "%s in %s", long, item)
+		}
 		for _, ordinary := range []string{`(?i)^/(?P<id>\d+)/[^/]+\.php$`, `(?:^|&)p=\x41`, "/users/{id}", "/caf%C3%A9", "/$1/${id}"} {
 			assert.NoError(t, check(t, "- "+fmt.Sprintf(item, ordinary)), "%s in %s", ordinary, item)
 		}
@@ -81,9 +91,9 @@ func TestTheCheckOfTenantsSeesEveryField(t *testing.T) {
 }
 
 func TestTheCheckOfTenantsCountsWhatAliasesRepeat(t *testing.T) {
-	file := "- &long {path: " + strings.Repeat("a", 4000) + "}\n" + strings.Repeat("- *long\n", 15)
+	file := "- &long {path: " + strings.Repeat("a", 990) + "}\n" + strings.Repeat("- *long\n", 63)
 	assert.NoError(t, checkFile[redirect.Rule](t, file))
-	assert.ErrorContains(t, checkFile[redirect.Rule](t, file+"- *long\n"), "shorten them to 64 KiB")
+	assert.ErrorContains(t, checkFile[redirect.Rule](t, file+"- *long\n- *long\n"), "shorten them to 64 KiB")
 }
 
 func TestTheCheckOfTenantsRefusesWhatItCannotEncode(t *testing.T) {
