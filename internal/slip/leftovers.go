@@ -66,7 +66,7 @@ var leftovers = []leftover{
 // Leftover returns a note about the first sign that text has, and its offset. It returns nil for none.
 // The note begins with what quote makes of the text.
 func (kind Text) Leftover(text string, quote func(string) string) (note *Finding, offset int) {
-	if kind&names == 0 && !mayHaveLeftover(text) {
+	if !kind.mayHaveLeftover(text) {
 		return nil, -1
 	}
 	for i := range leftovers {
@@ -91,8 +91,14 @@ var leftoverBytes = func() (marked [256]bool) {
 	return marked
 }()
 
-// mayHaveLeftover is a quick test, because every path of a route table is checked while it is built.
-func mayHaveLeftover(text string) bool {
+// mayHaveLeftover is a quick test, because every host and path of a route table is checked while it is built.
+func (kind Text) mayHaveLeftover(text string) bool {
+	switch {
+	case kind&names != 0:
+		return true
+	case kind == Host:
+		return text != "" && (text[0] >= utf8.RuneSelf || text[len(text)-1] >= utf8.RuneSelf)
+	}
 	for i := range len(text) {
 		if leftoverBytes[text[i]] {
 			return true
