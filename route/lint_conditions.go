@@ -24,7 +24,8 @@ func (b *builder) noteConditions(route uint32, w *Conditions, c *conditions) {
 }
 
 func (b *builder) noteMethods(route uint32, methods []string) {
-	if len(methods) == 0 {
+	isUnusual := func(m string) bool { return !slices.Contains(token.StandardMethods(), m) }
+	if !slices.ContainsFunc(methods, isUnusual) {
 		return
 	}
 	note := func(i int, cause, remedy string) {

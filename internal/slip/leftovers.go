@@ -83,7 +83,7 @@ func (kind Text) Leftover(text string, quote func(string) string) (note *Finding
 	return nil, -1
 }
 
-// leftoverBytes marks the bytes of which every sign has one, apart from the signs in names.
+// leftoverBytes marks the bytes of which every sign has one, apart from some signs in names.
 var leftoverBytes = func() (marked [256]bool) {
 	for b := range marked {
 		marked[b] = b <= ' ' || b >= 0x7F || strings.ContainsRune(`"',;<{$`, rune(b))
@@ -94,7 +94,7 @@ var leftoverBytes = func() (marked [256]bool) {
 // mayHaveLeftover is a quick test, because every host and path of a route table is checked while it is built.
 func (kind Text) mayHaveLeftover(text string) bool {
 	switch {
-	case kind&names != 0:
+	case kind&names != 0 && (isSwitchWord(text) || strings.ContainsAny(text, "?=%")):
 		return true
 	case kind == Host:
 		return text != "" && (text[0] >= utf8.RuneSelf || text[len(text)-1] >= utf8.RuneSelf)
@@ -268,11 +268,15 @@ func endOfLine(text string) (found string, offset int) {
 }
 
 func switchWord(name string) (found string, offset int) {
-	switch strings.ToLower(name) {
-	case "true", "false", "yes": // no and on are real names
+	if isSwitchWord(name) {
 		return name, 0
 	}
 	return "", -1
+}
+
+// isSwitchWord leaves out no and on, which are real names.
+func isSwitchWord(name string) bool {
+	return strings.EqualFold(name, "true") || strings.EqualFold(name, "false") || strings.EqualFold(name, "yes")
 }
 
 var queryPunctuation = lazily(`[?=]|%[0-9A-Fa-f]{2}`)
