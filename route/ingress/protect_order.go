@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
@@ -69,6 +70,23 @@ func (r *candidate) hasOwnPartsLike(g *candidate) bool {
 	return slices.ContainsFunc(siblings, (*candidate).isRejectedPart)
 }
 
+// cannotMatch reports whether the expression of g plainly matches no request of r, a literal path.
+// Compare ignores letter case, so it takes /A for a way to /a/b.?c. Moving g before it would close
+// nothing there, but would take requests from a route for /a.
+func (g *candidate) cannotMatch(r *candidate) bool {
+	isExpression := g.Pattern.Type == route.Regex || g.Pattern.Type == route.RegexFirst
+	if !isExpression || !overlap.IsLiteral(&r.Pattern) {
+		return false
+	}
+	expr, err := regex.Parse(g.Pattern.Path)
+	if err != nil {
+		return false
+	}
+	beginning, _, _ := strings.Cut(expr.Prefix(), "%") // an escape matches in either case
+	path := r.Pattern.Canonical().Path
+	return !strings.HasPrefix(beginning, path) && !strings.HasPrefix(path, beginning)
+}
+
 // isRivalOf reports whether g stands in for a guarded path with a mistake, and r may take what that meant.
 func (r *candidate) isRivalOf(g *candidate) bool { return g.isRival != nil && g.isRival(r.Entry) }
 
@@ -96,7 +114,7 @@ func (g *candidate) outranks(r *candidate) bool {
 		return true
 	case relation == overlap.Apart, r.isExceptionTo(g), r.hasOwnPartsLike(g):
 		return false
-	case !r.Exposes(g.Entry) && g.isRejectedPart():
+	case g.isRejectedPart() && (!r.Exposes(g.Entry) || g.cannotMatch(r)):
 		return false
 	case !r.Exposes(g.Entry):
 		// A positive priority can be meant to divert a whole host, as for maintenance.

@@ -158,6 +158,17 @@ func reached(s *site.Site, method, url string) string {
 	return d.Forward(0, nil).Backend.Service.Name
 }
 
+// The closed part of / matches nothing below /A, so it has no reason to move ahead of that and of /a.
+func TestARejectedPartStaysBehindAPathInAnotherCase(t *testing.T) {
+	c := tech
+	c.ingress("x.shop/A p web,x.shop/a p api,x.shop/ p web")
+	c.ingress("own/ p web", "backend-config-snippet=http-request deny if { path_reg ^/a/b.?c }")
+	s, _ := dialects.Load(read(t, c.objects...), nil, nil)
+	assert.Equal(t, "api", reached(s, "GET", "http://x.shop/a/bc"))
+	assert.Equal(t, "web", reached(s, "GET", "http://x.shop/A/bc"))
+	assert.Equal(t, closedInPart, reached(s, "GET", "http://own/a/bc"))
+}
+
 // No request that the condition matches reaches the Service, whichever routes lead there. Other
 // Services keep their requests, and few of its own are lost.
 func TestHeavyNoRejectedRequestReachesTheService(t *testing.T) {
