@@ -241,6 +241,9 @@ func (r *candidate) movesWith(c *candidate) bool {
 		isOtherScheme := r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
 		return r.rank < c.rank || isOtherScheme
 	}
+	if r.isRejectedPart() && r.isDefaultBackend() && !c.isDefaultBackend() && c.IsClosed() {
+		return false // c closes those requests too, and r would overtake the paths
+	}
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
 	isSpared := c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
 	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart || isSpared)

@@ -169,6 +169,18 @@ func TestARejectedPartStaysBehindAPathInAnotherCase(t *testing.T) {
 	assert.Equal(t, closedInPart, reached(s, "GET", "http://own/a/bc"))
 }
 
+// The closed copies of x.shop's paths move ahead, and must not take the default backend's part with them.
+func TestARejectedPartOfADefaultBackendStaysBehindThePaths(t *testing.T) {
+	c := tech
+	c.ingress("/ p api,x.shop/a/b p web,default web", "set-host=inner")
+	c.ingress("x.shop/a/ e api,x.shop/a/b e web", "ssl-redirect=true")
+	c.ingress("y.shop/a/b/c i web,/a/ i web", "ssl-redirect=true")
+	c.ingress("own/ p web", "backend-config-snippet=http-request deny if { path -i /a/b }")
+	s, _ := dialects.Load(read(t, c.objects...), nil, &dialects.Options{Mode: ingress.Compat, Enforce: admitAll})
+	assert.Equal(t, "api", reached(s, "GET", "http://z.shop/A/B"))
+	assert.NotEqual(t, "web", reached(s, "GET", "https://z.shop/a/b"))
+}
+
 // No request that the condition matches reaches the Service, whichever routes lead there. Other
 // Services keep their requests, and few of its own are lost.
 func TestHeavyNoRejectedRequestReachesTheService(t *testing.T) {
