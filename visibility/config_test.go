@@ -387,6 +387,7 @@ func FuzzParseConfig(f *testing.F) {
 	}
 	f.Add([]byte(`{"spec":{"meshConfig":{"serviceEntryVisibility":{"policies":[{"matchingRules":[{"namespaceSelector":{"matchLabels":{"a":"b"}}}]}]}}}}`))
 	f.Add([]byte(`{"defaultVisibility":2,"default_visibility":"NONE"}`))
+	f.Add([]byte(`{"defaultConfig":{"defaultVisibility":"NONE"}}`))
 	f.Add([]byte(`[[[[`)) // nesting, cut off
 	f.Fuzz(func(t *testing.T, data []byte) {
 		strict, err := visibility.ParseConfig(data)
@@ -396,7 +397,9 @@ func FuzzParseConfig(f *testing.F) {
 			return
 		}
 		require.NoError(t, lenientErr)
-		require.Empty(t, warnings)
+		for _, w := range warnings {
+			require.Equal(t, visibility.LostRestriction, w.Code, "the only warning for what ParseConfig accepts")
+		}
 		require.Equal(t, strict, lenient)
 		if strict == nil {
 			return
