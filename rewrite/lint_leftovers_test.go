@@ -67,24 +67,23 @@ func TestAQuoteIsNotAnsweredWithASlash(t *testing.T) {
 	}
 }
 
-func TestAnUnfilledPrefixStaysAWarning(t *testing.T) {
-	for _, action := range []rewrite.Action{
-		rewrite.TrimPathPrefix("/{{ .Values.x }}"), rewrite.TrimPathPrefix("/${BASE_PATH}"), rewrite.RewritePathTemplate("/${BASE_PATH}", "/"),
+// A quoted host is only a note, while an unfilled pattern stays the warning that it has always been.
+func TestLevelOfAQuotedHostAndOfAnUnfilledPattern(t *testing.T) {
+	for _, c := range []struct {
+		action rewrite.Action
+		remedy string
+		isNote bool
+	}{
+		{rewrite.TrimPathPrefix("/{{ .Values.x }}"), slip.ForUnfilled, false},
+		{rewrite.TrimPathPrefix("/${BASE_PATH}"), slip.ForUnfilled, false},
+		{rewrite.RewritePathTemplate("/${BASE_PATH}", "/"), slip.ForUnfilled, false},
+		{rewrite.SetHost("“a.example”"), slip.ForQuotes, true},
+		{rewrite.SetHostname("“a.example”"), slip.ForQuotes, true},
+		{rewrite.ReplaceHostSuffix("a.example", "“b.example”"), slip.ForQuotes, true},
 	} {
-		findings := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil).Lint()
-		require.Len(t, findings, 1, action)
-		assert.ErrorContains(t, findings[0], slip.ForUnfilled)
-		assert.False(t, slip.IsNote(findings[0]), action)
-	}
-}
-
-func TestLintNotesCurlyQuotesAroundAHost(t *testing.T) {
-	for _, action := range []rewrite.Action{
-		rewrite.SetHost("“a.example”"), rewrite.SetHostname("“a.example”"), rewrite.ReplaceHostSuffix("a.example", "“b.example”"),
-	} {
-		findings := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil).Lint()
-		require.Len(t, findings, 1, action)
-		assert.ErrorContains(t, findings[0], slip.ForQuotes)
-		assert.True(t, slip.IsNote(findings[0]), action)
+		findings := rewrite.MustCompile([]rewrite.Rule{{Action: c.action}}, nil).Lint()
+		require.Len(t, findings, 1, c.action)
+		assert.ErrorContains(t, findings[0], c.remedy)
+		assert.Equal(t, c.isNote, slip.IsNote(findings[0]), c.action)
 	}
 }
