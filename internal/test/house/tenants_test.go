@@ -91,9 +91,9 @@ func TestTheCheckOfTenantsSeesEveryField(t *testing.T) {
 }
 
 func TestTheCheckOfTenantsCountsWhatAliasesRepeat(t *testing.T) {
-	file := "- &long {path: " + strings.Repeat("a", 990) + "}\n" + strings.Repeat("- *long\n", 63)
+	file := "- &long {path: " + strings.Repeat("a", 990) + "}\n" + strings.Repeat("- *long\n", 64)
 	assert.NoError(t, checkFile[redirect.Rule](t, file))
-	assert.ErrorContains(t, checkFile[redirect.Rule](t, file+"- *long\n- *long\n"), "shorten them to 64 KiB")
+	assert.ErrorContains(t, checkFile[redirect.Rule](t, file+"- *long\n"), "shorten them to 64 KiB")
 }
 
 func TestTheCheckOfTenantsRefusesWhatItCannotEncode(t *testing.T) {
