@@ -38,6 +38,10 @@
 //
 // A Regex comes last so that common requests never run it.
 //
+// Routes with the same expression, type and priority are tried together, at the place of the
+// first of them. If the expression /.* is declared for POST, then /admin, and then /.* without
+// a condition, the third route gets GET /admin, and [Table.Shadows] reports the second.
+//
 // The length of a template is that of the text before its first parameter, so
 // /users/{id} comes after the Prefix /users/admin and before the Prefix /users.
 // Between two templates, the first segment that is more specific in one of them decides. A literal

@@ -23,6 +23,26 @@ func ExampleTable_Shadows() {
 	// Output: /api/v[0-9]+ Regex loses /api/v0 to /api Prefix
 }
 
+func TestEqualExpressionsAreTriedAtThePlaceOfTheFirst(t *testing.T) {
+	for _, kind := range []route.PathType{route.Regex, route.RegexFirst} {
+		all := route.Pattern{Path: "/.*", Type: kind}
+		table, err := route.NewTable([]route.Route[int]{
+			{Pattern: all, When: route.Conditions{Methods: []string{"POST"}}, Value: 0},
+			{Pattern: route.Pattern{Path: "/admin", Type: kind}, Value: 1},
+			{Pattern: all, Value: 2},
+		}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := table.Lookup("", "/admin"); got != 2 {
+			t.Errorf("%v: route %d gets /admin, want 2", kind, got)
+		}
+		if shadows := table.Shadows(); len(shadows) != 1 || shadows[0].Route != 1 || shadows[0].By != 2 {
+			t.Errorf("%v: got the shadows %+v, want route 1 behind route 2", kind, shadows)
+		}
+	}
+}
+
 // checkShadows checks that a shadowed route is not chosen, and that the route
 // which covers it matches if it does.
 func checkShadows(t *testing.T, routes []route.Route[int], table *route.Table[int], u rewrite.URL, r route.Request, match int) {
