@@ -52,7 +52,7 @@ func (o *Options) assumeEnforced(spec policy.Spec, _ *ingress.Cluster) (any, err
 // explainPolicies lists the policies of the chosen route, and lets them refuse the client.
 func (c *Config) explainPolicies(x *Explanation, a *Answer, client netip.Addr) {
 	e := a.Site.Entry
-	if e.Response == nil {
+	if a.decision.Status == 0 { // or else it is answered before a backend is needed
 		x.Closed = string(e.Closed)
 	}
 	for _, p := range e.Policies {
