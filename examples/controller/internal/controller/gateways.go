@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -48,7 +49,8 @@ type servedGateway struct {
 // to the controller.
 type gatewaySpec struct {
 	gateway.Gateway
-	accepted gateway.Condition
+	accepted    gateway.Condition
+	annotations map[string]string // of spec.infrastructure
 }
 
 func decodeGateway(data []byte) (any, error) {
@@ -59,6 +61,12 @@ func decodeGateway(data []byte) (any, error) {
 		g.accepted = unmet("Accepted", "UnsupportedAddress", "the Gateway gets the address of its Service: remove spec.addresses only if the Gateway should be reachable at that address")
 	} else if i := full.Spec.Infrastructure; i != nil && i.ParametersRef != nil {
 		g.accepted = unmet("Accepted", "InvalidParameters", "there are no parameters: remove spec.infrastructure.parametersRef only if it is not meant to restrict access")
+	}
+	if i := full.Spec.Infrastructure; i != nil {
+		g.annotations = make(map[string]string)
+		for name, value := range i.Annotations {
+			g.annotations[string(name)] = string(value)
+		}
 	}
 	return g, err
 }
@@ -104,6 +112,7 @@ func (c *controller) buildGateways() {
 		attached = append(attached, config.Gateways[i].AttachedGateway)
 		g := b.addGateway(o, config.Gateways[i])
 		g.service = valueOf[corev1.Service](b.get(key{ownServices, c.Namespace, c.serviceName(o)}))
+		b.checkInfrastructure(g)
 	}
 	for _, s := range gateway.PolicyStatuses(policies, attached, b.cluster) {
 		b.policies[keyOf(s.Source)] = s
@@ -152,6 +161,29 @@ func (b *gatewayBuild) addGateway(o *object, attached dialects.CompiledGateway) 
 	g.site = site.Select(g.Match, sites...)
 	b.gateways = append(b.gateways, g)
 	return g
+}
+
+// checkInfrastructure warns of the annotations that g asks for and that its Service does not get. They
+// are not applied, because that would change the load balancer of a working Gateway.
+func (b *gatewayBuild) checkInfrastructure(g *servedGateway) {
+	if g.service == nil {
+		return // there is a new build once it exists
+	}
+	var missing []string
+	for name, value := range valueOf[gatewaySpec](g.object).annotations {
+		if g.service.Annotations[name] != value {
+			missing = append(missing, name)
+		}
+	}
+	if missing == nil {
+		return
+	}
+	slices.Sort(missing)
+	b.problems = append(b.problems, ingress.Problem{
+		Severity: ingress.Warning, Code: codeInfrastructure, Source: g.object.source(),
+		Detail: fmt.Sprintf("spec.infrastructure.annotations are not applied, so the Gateway's Service lacks %.256q, and its load balancer may be public: "+
+			"if it has to be internal, give the Gateway the class of another installation of this controller, whose own Service is internal", missing),
+	})
 }
 
 // valid reports whether listener i can be served.

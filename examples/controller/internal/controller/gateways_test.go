@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 	"time"
 
@@ -15,6 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/api/meta"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
+
+	"github.com/readdress/readdress/route/ingress"
 )
 
 var edge = key{gateways, "shop", "edge"}
@@ -93,6 +96,27 @@ func TestRejectedGateway(t *testing.T) {
 		assert.Equal(t, "Invalid", r.gatewayReason("Programmed"))
 		assert.Empty(t, r.ports)
 	}
+}
+
+func TestAnnotationsThatAGatewayDoesNotGetAreReported(t *testing.T) {
+	const internal = `networking.gke.io/load-balancer-type: Internal`
+	r := newRig(t, Config{})
+	warnings := func() (list []ingress.Problem) {
+		return slices.DeleteFunc(slices.Clone(r.gatewayBuild.Load().problems), func(p ingress.Problem) bool { return p.Code != codeInfrastructure })
+	}
+	r.putGateway(plainListener + `, infrastructure: {labels: {team: a}}`)
+	assert.Empty(t, warnings())
+
+	r.putGateway(plainListener + `, infrastructure: {annotations: {` + internal + `}}`)
+	require.Len(t, warnings(), 1)
+	assert.Equal(t, ingress.Warning, warnings()[0].Severity)
+	assert.Equal(t, edge, keyOf(warnings()[0].Source))
+	assert.Contains(t, warnings()[0].Detail, "networking.gke.io/load-balancer-type")
+	assert.Equal(t, "Accepted", r.gatewayReason("Accepted"))
+	assert.Len(t, r.ports, 1)
+
+	r.put(ownServices, "readdress/"+r.serviceName(r.store.get(edge)), `metadata: {annotations: {`+internal+`}}, spec: {ports: [{port: 443, targetPort: 10000}]}`)
+	assert.Empty(t, warnings(), "the Service has it from that of the controller")
 }
 
 func TestExposureAnnotation(t *testing.T) {

@@ -16,11 +16,12 @@ import (
 
 // Codes of the problems that only a controller can find.
 const (
-	codeUndecodable  ingress.Code = "undecodable"
-	codeCertificate  ingress.Code = "certificate"
-	codeConfigMap    ingress.Code = "configmap"
-	codeCatchAll     ingress.Code = "catch-all"
-	codeExternalName ingress.Code = "external-name"
+	codeUndecodable    ingress.Code = "undecodable"
+	codeCertificate    ingress.Code = "certificate"
+	codeConfigMap      ingress.Code = "configmap"
+	codeCatchAll       ingress.Code = "catch-all"
+	codeExternalName   ingress.Code = "external-name"
+	codeInfrastructure ingress.Code = "infrastructure"
 )
 
 // A view is the cluster as one build sees it. It records what the build reads,
