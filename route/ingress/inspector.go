@@ -11,3 +11,7 @@ func (inspector) ProtectFrom(t *Translation, rivals rivalsByIndex, c *Cluster) {
 	t.protect(t.Outside, rivals, c.table(), c.ledger())
 	t.reportErrorPages(nil)
 }
+
+func (inspector) ProtectJoined(t *Translation, others []Entry, c *Cluster) []Entry {
+	return t.protectTable(others, c, true)
+}

@@ -15,12 +15,13 @@ import (
 // protected. docs/architecture.md follows an example through it. For each host, Protect
 //
 //  1. closes the paths that are protected elsewhere, if a route of this host would take their
-//     requests to the same Service (protect_hosts.go, protect_gaps.go and protect_alternatives.go), and
+//     requests to the same Service (protect_hosts.go, protect_exceptions.go, protect_gaps.go and
+//     protect_alternatives.go), and
 //  2. puts the host's protected routes before its broader ones (protect_order.go).
 //
 // protect_refused.go first adds what both steps need to know about the hosts that are not served
-// for lack of budget. In all these files, g is a protected route, and r a route that may take the
-// requests of g.
+// for lack of budget, and protect_unserved.go finally closes the paths that would fall to a wider host.
+// In all these files, g is a protected route, and r a route that may take the requests of g.
 
 // Protect changes t, whose entries are valid and make up one table, so that no
 // request for a guarded or closed path reaches its Service through a broader route.
@@ -30,6 +31,12 @@ import (
 // requests. It is also repeated as a closed entry, with a warning, under each host
 // where a broader route leads to its Service: an alias of its host, a host that its
 // wildcard covers, and the unknown hosts of a default backend.
+//
+// A guarded path that is not served is closed under its own host, if a wider host would take its
+// requests to its Service. Unless the table has the option TryNextHost, that is possible only for a whole
+// host, because the closed entry would hide the wider host from the other paths. Any other path then
+// stays open, and gets a warning with [CodeDropped] and without a Status. Objects.Compile of package
+// dialects closes those too.
 //
 // The work is limited. For one host, up to a million pairs of routes are compared. Under one named
 // host, a namespace's guards are checked until more than 256 of its paths are closed. Under all hosts
@@ -44,6 +51,11 @@ import (
 // A Dispatcher and the translators of this module do this already, unless
 // Cluster.DeferProtection is set. c may be nil.
 func (t *Translation) Protect(others []Entry, c *Cluster) {
+	t.protectTable(others, c, false)
+}
+
+// protectTable is Protect. If hasLaterTable is set, it returns the stand-ins for that table.
+func (t *Translation) protectTable(others []Entry, c *Cluster, hasLaterTable bool) (later []Entry) {
 	// The table's own paths are protected first. Suppose that it has to close /admin/logo, and that
 	// another table guards /admin but leaves /admin/logo open. In a single pass, that exception
 	// could be copied in front of the closed path, and would open it.
@@ -53,6 +65,11 @@ func (t *Translation) Protect(others []Entry, c *Cluster) {
 		t.protect(others, nil, c.table(), ledger)
 	}
 	t.reportErrorPages(others)
+	outside := slices.Concat(t.Outside, others)
+	if !slices.ContainsFunc(outside, func(e Entry) bool { return e.isUnserved() }) {
+		return nil
+	}
+	return t.closeUnserved(outside, c.table(), hasLaterTable)
 }
 
 // rivalsByIndex is iningress.Rivals.
@@ -71,8 +88,8 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 		detours: make(map[[2]string]int),
 	}
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
-	own, byName := groupByHost(t.Entries, rivals)
-	foreign, _ := groupByHost(others, nil)
+	own, byName := groupByHost(t.Entries, rivals, options)
+	foreign, _ := groupByHost(others, nil, options)
 	p.hosts = byName
 	p.withoutRoot = sync.OnceValue(func() map[string][]*hostRoutes { return hostsWithoutRoot(foreign) })
 	p.inherited = findAliases(t.Entries, byName)
@@ -86,7 +103,7 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 		if h.work > maxWork || h.unchecked != nil {
 			p.closeHost(h)
 		}
-		for _, r := range h.list {
+		for _, r := range slices.Concat(h.list, detours) {
 			if !r.IsClosed() { // by closeHost, which its copies must not undo
 				detours = append(detours, r.forGaps...)
 			}
@@ -164,13 +181,15 @@ func hasProtected(entries []Entry) bool {
 type candidate struct {
 	*Entry
 	overlap.Path
-	home     *hostRoutes       // the routes of its host, or nil if Protect has added the entry
-	isRival  func(*Entry) bool // set if it stands in for a guarded path with a mistake
-	rank     int               // its place in the order in which a table would try the host's routes
-	yieldsTo []*candidate      // the routes that have to be moved before it
-	forGaps  []*candidate      // the added routes that are tried directly before it
-	placed   bool              // hostRoutes.sorted has begun to place it
-	ordered  bool              // hostRoutes.sorted has appended it to the new order
+	home      *hostRoutes       // the routes of its host, or nil if Protect has added the entry
+	isRival   func(*Entry) bool // set if it stands in for a guarded path with a mistake
+	original  *candidate        // the route of another host whose path it has, if Protect has added it
+	standsFor []*candidate      // the protected entries that it stands in for
+	rank      int               // its place in the order in which a table would try the host's routes
+	yieldsTo  []*candidate      // the routes that have to be moved before it
+	forGaps   []*candidate      // the added routes that are tried directly before it
+	placed    bool              // hostRoutes.sorted has begun to place it
+	ordered   bool              // hostRoutes.sorted has appended it to the new order
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {
@@ -182,11 +201,13 @@ type hostRoutes struct {
 	name    string // a host, a wildcard, or empty for the rules without a host
 	list    []*candidate
 	aliasOf []string // the hosts whose paths are repeated under this one
+	options *route.Options
 
 	// These are filled when they are first needed.
 	indexed  *overlap.Index[*candidate]
 	leadsTo  map[Target]bool         // the targets of the valid backends
 	byPath   map[Source][]*candidate // by Source without its Part
+	turns    map[*candidate]int      // see triesBefore
 	isRanked bool                    // the routes have their ranks
 
 	closedGaps map[gapKey]bool
@@ -205,6 +226,26 @@ func (h *hostRoutes) index() *overlap.Index[*candidate] {
 	return h.indexed
 }
 
+// triesBefore reports whether a table tries a before b, which are both routes of h. Unlike their
+// ranks, this also holds for a duplicate.
+func (h *hostRoutes) triesBefore(a, b *candidate) bool {
+	if h.turns == nil {
+		h.turns = make(map[*candidate]int, len(h.list))
+		for turn, i := range route.Order(asRoutes(h.list), h.options) {
+			h.turns[h.list[i]] = turn
+		}
+	}
+	return h.turns[a] < h.turns[b]
+}
+
+func asRoutes(list []*candidate) []route.Route[*candidate] {
+	routes := make([]route.Route[*candidate], len(list))
+	for i, c := range list {
+		routes[i] = route.Route[*candidate]{Pattern: c.Pattern, When: c.When, Value: c}
+	}
+	return routes
+}
+
 // routesOf returns the entries that come from the same path of an object as source.
 func (h *hostRoutes) routesOf(source Source) []*candidate {
 	whole := func(s Source) Source { s.Part = ""; return s }
@@ -217,13 +258,13 @@ func (h *hostRoutes) routesOf(source Source) []*candidate {
 	return h.byPath[whole(source)]
 }
 
-func groupByHost(entries []Entry, rivals rivalsByIndex) (hosts []*hostRoutes, byName map[string]*hostRoutes) {
+func groupByHost(entries []Entry, rivals rivalsByIndex, options *route.Options) (hosts []*hostRoutes, byName map[string]*hostRoutes) {
 	byName = make(map[string]*hostRoutes, len(entries))
 	for i := range entries {
 		name := entries[i].host()
 		h := byName[name]
 		if h == nil {
-			h = &hostRoutes{name: name}
+			h = &hostRoutes{name: name, options: options}
 			hosts = append(hosts, h)
 			byName[name] = h
 		}
@@ -239,7 +280,7 @@ type protector struct {
 	options   *route.Options
 	guards    map[guardKey][]*candidate // the protected entries
 	guarded   map[string][]Target       // the targets of the protected entries, by host
-	inherited map[*Entry]bool           // see findAliases
+	inherited map[*Entry]string         // see findAliases
 	spent     map[string]int64          // the work done for each namespace, less workPerEntry for each of its entries
 	limit     int64                     // the most that a namespace may have spent
 	detours   map[[2]string]int         // the number of stand-ins, by host and by the namespace of the guard
@@ -269,10 +310,9 @@ func (p *protector) indexGuards(hosts []*hostRoutes) {
 	}
 }
 
-// addGuard records g under each of its targets, both for its own host and for everyHost. If g is an
-// expression that matches further requests in a controller that decodes paths, those are recorded
-// too, as a path that no table serves.
-func (p *protector) addGuard(g *candidate) {
+// withDecoded returns g and, if it matches further requests in a controller that decodes paths, a
+// path for those that no table serves.
+func (g *candidate) withDecoded() []*candidate {
 	list := []*candidate{g}
 	if pattern, ok := overlap.Decoded(g.Pattern); ok {
 		decoded := *g.Entry
@@ -280,6 +320,12 @@ func (p *protector) addGuard(g *candidate) {
 		decoded.Close(CodeDropped)
 		list = append(list, newCandidate(&decoded, g.home))
 	}
+	return list
+}
+
+// addGuard records g under each of its targets, both for its own host and for everyHost.
+func (p *protector) addGuard(g *candidate) {
+	list := g.withDecoded()
 	for to := range g.targets {
 		for _, host := range []string{g.home.name, everyHost} {
 			key := guardKey{host, to}

@@ -25,10 +25,10 @@ import (
 // host of a path is the one that it was written for.
 //
 // A copy under a narrower host, as from *.example to a.example, is inherited: the dialect has made it
-// because its controller falls back on the wider host. findAliases returns those copies. Any other
-// host with a copy is an alias, and the first host is added to its aliasOf.
-func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*Entry]bool) {
-	first, inherited := make(map[Source]string, len(entries)), make(map[*Entry]bool)
+// because its controller falls back on the wider host. findAliases returns those copies, each with
+// that host. Any other host with a copy is an alias, and the first host is added to its aliasOf.
+func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*Entry]string) {
+	first, inherited := make(map[Source]string, len(entries)), make(map[*Entry]string)
 	for i := range entries {
 		e := &entries[i]
 		if e.Source.Kind != "Ingress" || len(e.Backends) == 0 || e.Closed == CodeBypass {
@@ -40,7 +40,7 @@ func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*
 		case !ok:
 			first[path] = h.name
 		case hostname.IsWider(main, h.name):
-			inherited[e] = true
+			inherited[e] = main
 		case main != h.name && !slices.Contains(h.aliasOf, main):
 			h.aliasOf = append(h.aliasOf, main)
 		}
@@ -50,7 +50,8 @@ func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*
 
 // isInherited reports whether a dialect has copied c from a wider host.
 func (p *protector) isInherited(c *candidate) bool {
-	return p.inherited[c.Entry] || c.isInheritedFromRoot()
+	_, isCopy := p.inherited[c.Entry]
+	return isCopy || c.isInheritedFromRoot()
 }
 
 // isInheritedFromRoot reports whether e is a copy of a route that the root HTTPProxy of a wildcard
@@ -172,7 +173,7 @@ func (h *hostRoutes) targets(yield func(Target) bool) {
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	var open, closed []*candidate
 	var ownPaths []ownPath
-	opened, standIns := make(map[match]bool), make(map[match]*candidate)
+	opened, standIns := make(map[exception]bool), make(map[match]*candidate)
 	for g := range p.guardsNear(h) {
 		h.work++
 		if h.work > maxWork {
@@ -204,9 +205,15 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			if g.home == h {
 				continue // the exceptions to g are routes of h already
 			}
-			if inner.isOpenExceptionTo(g, detour) && !opened[h.matchOf(inner)] {
-				open = append(open, h.repeat(inner, *detour.Entry))
-				opened[h.matchOf(inner)] = true
+			if !inner.isOpenExceptionTo(g, detour) {
+				continue
+			}
+			x := exception{h.matchOf(inner), inner.schemeBeside(g)}
+			if opened[x] {
+				continue
+			}
+			if repeated := h.repeatException(inner, detour, x.scheme); repeated != nil {
+				open, opened[x] = append(open, repeated), true
 			}
 		}
 	}
@@ -217,21 +224,10 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	return append(open, closed...)
 }
 
-// isOpenExceptionTo reports whether c is an exception to g whose requests detour may serve. It is none if
-// its dialect has closed those that g matches, because the controller tries g first.
-func (c *candidate) isOpenExceptionTo(g, detour *candidate) bool {
-	if !c.Exposes(g.Entry) || detour.WeakerThan(c.Entry) || !c.isExceptionTo(g) {
-		return false
-	}
-	isClosedPart := func(s *candidate) bool {
-		return s.Closed == CodeBypass && s.Pattern.Path == c.Pattern.Path && s.Policies.Guarded() && s.Policies.Covers(g.Policies)
-	}
-	return !slices.ContainsFunc(c.home.routesOf(c.Source), isClosedPart)
-}
-
 // standIn makes the stand-in c protect the Services of g from detour. One stand-in serves all
 // protected entries that have the same path and conditions.
 func (c *candidate) standIn(g, detour *candidate) {
+	c.standsFor = append(c.standsFor, g)
 	for _, b := range g.Backends {
 		b.Service.Namespace = b.Target(g.Source).Namespace
 		invalid := Backend{Service: b.Service, Upstream: b.Upstream, Addresses: b.Addresses, Weight: 1, Invalid: true}
@@ -249,26 +245,35 @@ func (c *candidate) standIn(g, detour *candidate) {
 func (p *protector) report(h *hostRoutes, g, detour *candidate) {
 	isHidden := h.sharesWith(g) && g.Source.Kind == "Ingress" && p.isHidden(h, g)
 	servedByOtherTable := h.sharesWith(g) && !g.isUnserved() && !isHidden
-	reportedForWiderHost := g.home != h && p.isInherited(detour)
+	reportedForWiderHost := g.home.name != h.name && p.isInherited(detour)
 	if servedByOtherTable || reportedForWiderHost {
 		return
 	}
 	code, remedy := CodeBypass, "serve the path there too, or narrow that route"
-	broader := fmt.Sprintf("the route %.128q", detour.Pattern)
-	if detour.isDefaultBackend() {
-		broader = "a default backend"
-	}
 	if isHidden {
 		remedy = "a narrower host with Ingresses of its own does not try this one, so " + remedy
 	}
 	if g.isUnserved() {
-		code, remedy = CodeDropped, "correct what keeps the path from being served"
+		code, remedy = CodeDropped, remedyForUnserved
 	}
 	p.problems = append(p.problems, Problem{
 		Severity: Warning, Code: code, Nature: code.Nature(), Status: 500, Source: g.Source, Related: []Source{detour.Source},
-		Detail: fmt.Sprintf("%s would forward its requests without its protection, so %.64q answers 500 under %s: %s",
-			broader, g.Pattern.Path, cmp.Or(detour.Pattern.Host, "unknown hosts"), remedy),
+		Detail: closedDetail(g, detour, cmp.Or(detour.Pattern.Host, "unknown hosts"), remedy),
 	})
+}
+
+const remedyForUnserved = "correct what keeps the path from being served"
+
+func closedDetail(g, detour *candidate, host, remedy string) string {
+	return fmt.Sprintf("%s would forward its requests without its protection, so %.64q answers 500 under %s: %s",
+		detour.describe(), g.Pattern.Path, host, remedy)
+}
+
+func (r *candidate) describe() string {
+	if r.isDefaultBackend() {
+		return "a default backend"
+	}
+	return fmt.Sprintf("the route %.128q", r.Pattern)
 }
 
 // repeats reports whether e has a policy from each annotation or field that one of guards comes
@@ -310,7 +315,7 @@ func (h *hostRoutes) copyOf(c *candidate, e Entry) *candidate {
 		e.Role = c.Role
 	}
 	repeated := newCandidate(&e, nil)
-	repeated.isRival = c.isRival
+	repeated.original, repeated.isRival = c, c.isRival
 	return repeated
 }
 
@@ -364,8 +369,10 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		case r.hasOwnPartsLike(g):
 		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g), r.isRivalOf(g):
 			broader = append(broader, r)
+		case p.isFalseException(r, g):
+			accident = cmp.Or(accident, r)
 		case relation == overlap.Apart, relation == overlap.Wider, r.isExceptionTo(g): // r is unrelated to g, or more specific
-		case h.isAccident(r, g):
+		case p.isAccident(h, r, g):
 			accident = cmp.Or(accident, r)
 		default:
 			equal = append(equal, r)
@@ -397,12 +404,14 @@ func (e *Entry) redirectsAll() bool {
 // meant to open that path. Somebody who writes an open /admin for internal.example beside a guarded
 // /admin for shop.example means it. These cases are accidents:
 //
-//   - g was dropped, and r gets its requests on the same host without being a version of its object.
+//   - g was dropped, and r was written for the same host without being a version of its object.
 //   - r is on the host of g, in another table or for another scheme, and has only some of its guards.
 //   - r is the default backend for unknown hosts, or its host is an alias of the host of g.
-func (h *hostRoutes) isAccident(r, g *candidate) bool {
+func (p *protector) isAccident(h *hostRoutes, r, g *candidate) bool {
+	from, isInherited := p.inherited[r.Entry]
+	isForSameHost := g.home.name == h.name || isInherited && g.home.name == from
 	switch {
-	case g.Closed == CodeDropped && g.home.name == h.name:
+	case g.Closed == CodeDropped && isForSameHost:
 		return !r.repeats(g.Policies)
 	case h.sharesWith(g), g.home == h:
 		return g.Policies.Guarded() && g.Policies.Covers(r.Policies) && !g.isUnserved()

@@ -57,17 +57,20 @@ func (c *candidate) isRejectedPart() bool {
 	return c.Closed != "" && c.Role == RoleRejected
 }
 
-// hasOwnPartsLike reports whether g is a rejected part, and the path of r has rejected parts too.
+// hasOwnPartsLike reports whether g is a rejected part of another path, and that of r has such parts too.
 // For example, if a snippet rejects /admin for a Service, each path that leads to that Service gets
 // its own closed /admin. The one of r already closes what the snippet could reject among the requests
 // of r. So g need not move before r, where it would also take requests from routes to other Services.
+//
+// The parts of r itself may have to move. They are declared before r, but a table tries r earlier if
+// another route, such as its redirect to https, has the same expression.
 func (r *candidate) hasOwnPartsLike(g *candidate) bool {
 	if !g.isRejectedPart() || r.home == nil {
 		return false
 	}
 	siblings := r.home.routesOf(r.Source)
 	r.home.work += len(siblings)
-	return slices.ContainsFunc(siblings, (*candidate).isRejectedPart)
+	return !slices.Contains(siblings, g) && slices.ContainsFunc(siblings, (*candidate).isRejectedPart)
 }
 
 // cannotMatch reports whether the expression of g plainly matches no request of r, a literal path.
@@ -162,7 +165,10 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 		}
 		for r := range index().Near(g.Beginning()) {
 			h.work++
-			if r == g || g.needsNoReordering(r) || !g.outranks(r) || p.staysBehind(g, r) {
+			if r == g || g.needsNoReordering(r) || p.staysBehind(g, r) {
+				continue
+			}
+			if !g.outranks(r) && !p.isFalseException(r, g.standsFor...) {
 				continue
 			}
 			rank()
@@ -190,14 +196,10 @@ func (p *protector) staysBehind(g, r *candidate) bool {
 
 // rank numbers the entries of list in the order in which a table tries them. The added ones come last.
 func (p *protector) rank(list, added []*candidate) {
-	routes := make([]route.Route[*candidate], len(list))
-	for i, c := range list {
-		routes[i] = route.Route[*candidate]{Pattern: c.Pattern, When: c.When, Value: c}
-	}
 	for i, c := range slices.Concat(list, added) {
 		c.rank = len(list) + i // a duplicate, which the table omits, keeps this
 	}
-	table, _ := route.NewTable(routes, p.options) // they are valid
+	table, _ := route.NewTable(asRoutes(list), p.options) // they are valid
 	next := 0
 	for _, c := range table.All() {
 		c.rank = next
@@ -237,12 +239,12 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 // path, and for a route of the same object with the same pattern, such as its redirect to https.
 // A stand-in that moves ahead of its rivals spares all other earlier routes that begin as it does.
 func (r *candidate) movesWith(c *candidate) bool {
+	if r.isDefaultBackend() && !c.isDefaultBackend() && c.IsClosed() {
+		return false // r would overtake the paths, or the default backend that is in use
+	}
 	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() && !r.mayReplace(c) {
 		isOtherScheme := r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
 		return r.rank < c.rank || isOtherScheme
-	}
-	if r.isRejectedPart() && r.isDefaultBackend() && !c.isDefaultBackend() && c.IsClosed() {
-		return false // c closes those requests too, and r would overtake the paths
 	}
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
 	isSpared := c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())

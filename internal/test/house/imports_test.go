@@ -260,7 +260,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/dialects",
-		module: []string{"internal/ingress/controllers", "internal/inspect", "internal/inspect/insite", "internal/hostname", "rewrite", "route", "route/ingress/..."},
+		module: []string{"internal/ingress/controllers", "internal/inspect", "internal/inspect/iningress", "internal/inspect/insite", "internal/hostname", "rewrite", "route", "route/ingress/..."},
 		deny:   append([]string{"route/ingress/sitehttp"}, effectsButTime...),
 		fix:    "dialects only translates objects: leave reading and serving them to the caller",
 	},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect/iningress"
 	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -49,6 +50,9 @@ type Config struct {
 	// HTTPProxies in that order, as [site.Join] describes. An Ingress without a host
 	// therefore also takes requests for the hosts of the other two, except that in Compat
 	// mode Contour's Ingresses and HTTPProxies share one table.
+	//
+	// It also closes the guarded paths that are not served and would fall to a wider host. Of its
+	// parts, only the Sites of Gateways do that by themselves.
 	Site *site.Site
 
 	// These are the parts of Site. In Compat mode, Ingresses also has the routes of HTTPProxies
@@ -81,7 +85,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 		}
 	}
 
-	l.guards = l.guardsByTarget()
+	l.guards, l.joins = l.guardsByTarget(), true
 
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes, owners: l.owners}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
@@ -101,7 +105,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 		s, problems := l.compile(last, entries, &l.cluster)
 		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)
 	}
-	config.Site = site.Join(parts...)
+	config.Site = site.Join(append(parts, l.compileStandIns()...)...)
 	config.Problems = slices.Concat(ingresses.Problems, ingressProblems, attached.Problems, routeProblems, proxies.Problems, proxyProblems)
 	return config
 }
@@ -112,6 +116,8 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 // Two controllers use the class nginx. If c does not say which, and only one has a
 // ConfigMap, that one gets the class. The problems include the guards in ConfigMaps that
 // have no effect.
+//
+// A guarded path that is not served can stay open, as [ingress.Translation.Protect] describes.
 func (o *Objects) Dispatch(c *ingress.Cluster, opts *Options) *ingress.Result {
 	l := o.load(c, opts, (*loader).translateIngresses)
 	result := l.ingresses
@@ -132,6 +138,8 @@ type loader struct {
 	assumed   map[ingress.Source]bool             // the Ingresses that were given a class
 	releaseOf map[ingress.Source]*release         // of the Ingresses whose class has one
 	owners    owners                              // empty without Options.HostOwners
+	joins     bool                                // the tables are joined to one Site
+	standIns  []ingress.Entry                     // for its last tables; see compileStandIns
 
 	// What the objects translate to.
 	ingresses *ingress.Result
@@ -234,7 +242,11 @@ func (l *loader) dispatch() {
 // options Edit, AppProtocol and CheckBackend.
 func (l *loader) finish(entries, outside []ingress.Entry, c *ingress.Cluster) ingress.Translation {
 	t := ingress.Translation{Entries: entries, Outside: outside}
-	if !l.opts.unprotected {
+	switch {
+	case l.opts.unprotected:
+	case l.joins:
+		l.standIns = append(l.standIns, iningress.ProtectJoined(&t, l.around(entries), c)...)
+	default:
 		t.Protect(l.around(entries), c)
 	}
 	for i := range t.Entries {

@@ -61,6 +61,24 @@ func TestGuardedExpressionThatHappensToContainAGuardedPath(t *testing.T) {
 	assert.Equal(t, 403, r.get(outsider, "/user/x").Code, "it alone has a guard")
 }
 
+func TestGuardedPathTakesRequestsFromRoutesToOtherBackends(t *testing.T) {
+	const admin = `- {path: /admin, upstream: "web:1", policies: [` + onlyOffice + "]}\n"
+	const suffixes = `- {path: '/.*\.php', path_type: RegexFirst, upstream: "web:1"}
+- {path: '/.*\.css', path_type: RegexFirst, upstream: "cdn:1"}
+`
+	for others, want := range map[string]string{
+		suffixes: "web:1",
+		suffixes + `- {path: '/admin/.*\.css', path_type: RegexFirst, upstream: "cdn:1"}`: "cdn:1",
+		`- {path: '/.*\.css', path_type: RegexFirst, upstream: "cdn:1"}`:                  "cdn:1",
+		`- {path: '/.*', path_type: RegexFirst, upstream: "cdn:1"}`:                       "web:1",
+		`- {path: '/.*', path_type: RegexFirst, priority: 1, upstream: "cdn:1"}`:          "cdn:1",
+	} {
+		r := serveFile(t, admin+others)
+		assert.Equal(t, 200, r.get(insider, "/admin/x.css").Code, others)
+		assert.Equal(t, want, r.forwarded.URL.Host, others)
+	}
+}
+
 func TestExpressionThatCannotMatchAGuardedPathIsNoDetour(t *testing.T) {
 	r := serveFile(t, `
 - {path: '/(x|users)/y', path_type: RegexFirst, upstream: "x:1"}

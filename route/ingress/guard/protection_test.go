@@ -57,12 +57,22 @@ var somePaths = []string{"/", "/", "/admin", "/admin", "/admin/pub", "/admin/pub
 // A randomObject is a generated object, with what the test may expect of it.
 type randomObject struct {
 	object
-	guarded bool // it asks for a guard
-	plain   bool // it has no invalid annotation, expression or other setting that may prevent a 200
+	guarded  bool // it asks for a guard
+	rejected bool // it has an invalid annotation
+	plain    bool // it has no invalid annotation, expression or other setting that may prevent a 200
 }
 
-func newRandomObject(rnd *rand.Rand, name string, v classSyntax) randomObject {
-	c := randomObject{object{name: name, class: v.class, path: pick(rnd, somePaths...), service: pick(rnd, "web", "web", "api")}, rnd.IntN(5) < 2, true}
+// nestedHosts all match the first one, and each is wider than those before it. "-" is no host.
+var nestedHosts = []string{"a.h", "*.h", "-"}
+
+func (c randomObject) width() int { return slices.Index(nestedHosts, c.host) }
+
+func newRandomObject(rnd *rand.Rand, name string, v classSyntax, hosts []string) randomObject {
+	c := randomObject{guarded: rnd.IntN(5) < 2, plain: true}
+	c.object = object{name: name, class: v.class, host: pick(rnd, hosts...), path: pick(rnd, somePaths...), service: pick(rnd, "web", "web", "api")}
+	if c.host == "-" && v.class == "HTTPProxy" { // which needs one
+		c.host = "*.h"
+	}
 	isIngress := !strings.HasPrefix(v.class, "HTTP")
 	// sometimes adds the annotation with a chance of 1 in n, and reports whether it did.
 	sometimes := func(n int, annotation string) bool {
@@ -83,8 +93,11 @@ func newRandomObject(rnd *rand.Rand, name string, v classSyntax) randomObject {
 	} else if c.regex && v.class == "nginx" {
 		c.path += pick(rnd, "", ".*", "[^!]*")
 	}
-	sometimes(3, v.alias)
-	if sometimes(8, "unquoted: false") || v.others != nil && sometimes(4, pick(rnd, v.others...)) || c.regex || c.path == "/@corp" { // nginx rejects the @
+	if c.host != "-" { // or Kong would serve the path only under the alias
+		sometimes(3, v.alias)
+	}
+	c.rejected = sometimes(8, "unquoted: false")
+	if c.rejected || v.others != nil && sometimes(4, pick(rnd, v.others...)) || c.regex || c.path == "/@corp" { // nginx rejects the @
 		c.plain = false
 	}
 	if isIngress && rnd.IntN(4) == 0 {
@@ -93,15 +106,37 @@ func newRandomObject(rnd *rand.Rand, name string, v classSyntax) randomObject {
 	return c
 }
 
-// closest returns the objects with the longest path that covers target. It ignores the syntax
-// that newRandomObject adds to make a path a regular expression.
+// plainPath returns the path without the syntax that newRandomObject adds to make it a regular expression.
+func (c randomObject) plainPath() string { return strings.Trim(c.path, "^.*[!]") }
+
+// closest returns the objects with the longest path that covers target.
 func closest(cluster []randomObject, target string) (list []randomObject) {
 	longest := 0
 	for _, c := range cluster {
-		if path := strings.Trim(c.path, "^.*[!]"); strings.HasPrefix(target, path) && len(path) >= longest {
+		if path := c.plainPath(); strings.HasPrefix(target, path) && len(path) >= longest {
 			if len(path) > longest {
 				list, longest = nil, len(path)
 			}
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+// guardsFor returns the guarded objects whose Service an outsider must not reach with target under a.h.
+// Those are the closest ones, unless another host may be meant to be open: a narrower one, or a wider
+// one with the same path. A rejected object has to be closed whatever paths the wider hosts have.
+func guardsFor(cluster []randomObject, target string) (list []randomObject) {
+	for _, c := range cluster {
+		rivals := cluster
+		if c.rejected {
+			rivals = slices.DeleteFunc(slices.Clone(cluster), func(o randomObject) bool { return o.width() > c.width() })
+		}
+		isClosest := slices.ContainsFunc(closest(rivals, target), func(o randomObject) bool { return o.name == c.name })
+		isOpened := slices.ContainsFunc(rivals, func(o randomObject) bool {
+			return o.width() < c.width() || o.width() > c.width() && o.plainPath() == c.plainPath()
+		})
+		if c.guarded && isClosest && !isOpened {
 			list = append(list, c)
 		}
 	}
@@ -122,7 +157,7 @@ func respell(rnd *rand.Rand, path string) string {
 // reload, no outsider reaches the Service of a guarded path, by any host or spelling. So that
 // refusing everything does not pass, open paths in simple clusters have to answer 200.
 func TestHeavyNoHostOrSpellingLeadsAnOutsiderToAGuardedService(t *testing.T) {
-	seeds, refused, open := optin.Sample(t, testsize.Of[uint64](t, 250, 1000)), 0, 0
+	seeds, refused, open := optin.Sample(t, testsize.Of[uint64](t, 400, 2000)), 0, 0
 	// Few clusters are simple, so a sample that happens to lack them is extended.
 	checkedEnough := func() bool { return min(refused/50, open) > int(seeds/2) }
 	for seed := uint64(0); seed < seeds || !checkedEnough(); seed++ {
@@ -131,12 +166,17 @@ func TestHeavyNoHostOrSpellingLeadsAnOutsiderToAGuardedService(t *testing.T) {
 		p, usual := newProxy(), pick(rnd, syntaxes...)
 		p.opts.Mode, p.opts.Enforce = pick(rnd, ingress.Strict, ingress.Compat), pick(rnd, p.opts.Enforce, p.opts.Enforce, nil)
 		p.classes = values{"alb": pick(rnd, "nginx", "contour", "bfe", "kong")}
+		// If objects have several hosts, those of other names may be meant to be open.
+		hosts, names := nestedHosts[:1], []string{"a.h", "A.H.:8", "alias", "unknown"}
+		if seed%2 == 1 {
+			hosts, names = nestedHosts, names[:2]
+		}
 		var cluster []randomObject
 		for step := range 6 {
 			if len(cluster) > 3 {
 				cluster = cluster[rnd.IntN(2):]
 			}
-			cluster = append(cluster, newRandomObject(rnd, fmt.Sprint(pick(rnd, "a", "z"), step), pick(rnd, usual, pick(rnd, syntaxes...))))
+			cluster = append(cluster, newRandomObject(rnd, fmt.Sprint(pick(rnd, "a", "z"), step), pick(rnd, usual, pick(rnd, syntaxes...)), hosts))
 			objects := []string{users, middleware("ipAllowList: {sourceRange: [" + office + "]}")}
 			for _, c := range cluster {
 				objects = append(objects, c.String())
@@ -146,9 +186,9 @@ func TestHeavyNoHostOrSpellingLeadsAnOutsiderToAGuardedService(t *testing.T) {
 			for _, path := range somePaths {
 				target := strings.TrimSuffix(path, "/") + "/x"
 				owners := closest(cluster, target)
-				for _, c := range owners {
-					for i := 0; i < 8 && c.guarded; i++ {
-						url := pick(rnd, "http://", "https://") + pick(rnd, "h", "H.:8", "alias", "unknown") + respell(rnd, target)
+				for _, c := range guardsFor(cluster, target) {
+					for range 8 {
+						url := pick(rnd, "http://", "https://") + pick(rnd, names...) + respell(rnd, target)
 						p.get(outsider, url)
 						if p.backend() == c.service {
 							t.Fatalf("%s reaches the Service of %s: %s", url, c.name, setup)
@@ -159,10 +199,10 @@ func TestHeavyNoHostOrSpellingLeadsAnOutsiderToAGuardedService(t *testing.T) {
 				// A 200 is certain only if all objects are plain and of one class. F5's controller
 				// and Contour's HTTPProxy are left out, because they give a host to one object.
 				differs := func(c randomObject) bool {
-					return !c.plain || c.class != usual.class || c.class == "HTTPProxy" || c.class == "nginxorg"
+					return !c.plain || c.host != cluster[0].host || c.class != usual.class || c.class == "HTTPProxy" || c.class == "nginxorg"
 				}
 				if len(owners) == 1 && !owners[0].guarded && !slices.ContainsFunc(cluster, differs) {
-					require.Equal(t, 200, p.get(outsider, target).Code, "%s: %s", target, setup)
+					require.Equal(t, 200, p.get(outsider, "http://a.h"+target).Code, "%s: %s", target, setup)
 					open++
 				}
 			}

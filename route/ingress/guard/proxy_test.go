@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"net/netip"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -53,7 +54,7 @@ func (p *proxy) apply(t testing.TB, objects ...string) *proxy {
 
 // An object describes a manifest with one path, which its String method writes as YAML. class is
 // the class of an Ingress, or one of the kinds "HTTPProxy" and "HTTPRoute". The host "-" stands
-// for an Ingress without a host.
+// for an Ingress or HTTPRoute without a host.
 //
 // Empty fields have defaults: object{} is the Ingress "app" of the class nginx, which sends the
 // prefix "/" of the host "h" to the Service "web".
@@ -71,11 +72,15 @@ func (o object) String() string {
 	case "HTTPProxy":
 		return fmt.Sprintf("kind: HTTPProxy\n%sspec: {virtualhost: {fqdn: %q}, routes: [{conditions: [{prefix: %q}], services: [{name: %s, port: 80}], %s}]}", metadata, host, path, service, o.more)
 	case "HTTPRoute":
+		hostnames := strconv.Quote(host)
+		if host == "-" {
+			hostnames = ""
+		}
 		kind = "PathPrefix"
 		if o.regex {
 			kind, path = "RegularExpression", path+".*"
 		}
-		return fmt.Sprintf("kind: HTTPRoute\n%sspec: {hostnames: [%q], rules: [{matches: [{path: {type: %s, value: %q}}], backendRefs: [{name: %s, port: 80}], %s}]}", metadata, host, kind, path, service, o.more)
+		return fmt.Sprintf("kind: HTTPRoute\n%sspec: {hostnames: [%s], rules: [{matches: [{path: {type: %s, value: %q}}], backendRefs: [{name: %s, port: 80}], %s}]}", metadata, hostnames, kind, path, service, o.more)
 	default:
 		if o.regex {
 			kind = "ImplementationSpecific"

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -84,8 +85,11 @@ func (s *Site) overruling(r *Route, from *Site, u rewrite.URL, header route.Requ
 		return nil, nil
 	case err != nil:
 		return nil, err
-	case g.overrules(r) || s.guardsHostFrom(g, r):
+	case g.overrules(r) || s.guardsHostFrom(g, r) || s.closesHostFrom(g, r):
 		return g, nil
+	case g.Entry.Closed == ingress.CodeDropped && g.Entry.Pattern.Host != "" && s.tryNextHost:
+		u.Host = slices.Collect(hostname.Wider(g.host()))[1] // the stand-in must not hide the guard of a wider host
+		return s.overruling(r, from, u, header)
 	}
 	return nil, nil
 }
@@ -116,6 +120,8 @@ func (g *Route) overrules(r *Route) bool {
 	switch {
 	case !g.protected:
 		return false
+	case r.Entry.Closed == ingress.CodeDropped: // r is only there to keep the request from a wider host of its table
+		return true
 	case r.Entry.Closed == ingress.CodeBypass: // r only stands in for a route such as g
 		return g.path.Compare(r.path) >= overlap.Same
 	case !r.Entry.WeakerThan(g.Entry):
@@ -139,9 +145,13 @@ func (g *Route) overrules(r *Route) bool {
 // hides reports whether g belongs to an HTTPProxy, and r, which matches the same request, to a wider
 // host. Contour chooses the host first, so a longer path of r is no exception to a guard of g.
 func (g *Route) hides(r *Route) bool {
+	return g.Entry.Source.Kind == "HTTPProxy" && r.hasWiderHostThan(g)
+}
+
+// hasWiderHostThan compares the hosts of two routes that match the same request.
+func (r *Route) hasWiderHostThan(g *Route) bool {
 	suffix, isWildcard := strings.CutPrefix(r.Entry.Pattern.Host, "*")
-	isWider := (isWildcard || suffix == "") && len(suffix) < len(strings.TrimPrefix(g.Entry.Pattern.Host, "*"))
-	return isWider && g.Entry.Source.Kind == "HTTPProxy"
+	return (isWildcard || suffix == "") && len(suffix) < len(strings.TrimPrefix(g.Entry.Pattern.Host, "*"))
 }
 
 // guardsHostFrom reports whether g, a guarded route in the table of s, hides r, and r leads to a
@@ -153,6 +163,16 @@ func (s *Site) guardsHostFrom(g, r *Route) bool {
 		return false
 	}
 	return slices.ContainsFunc(r.Entry.Backends, func(b ingress.Backend) bool { return s.protected.services[b.Target(r.Entry.Source)] != nil })
+}
+
+// closesHostFrom reports whether g stands in for a guarded path that is not served, and r belongs to a
+// wider host and leads to a Service that has a protected route in s. Whatever its path is, r gets the
+// request only because the guarded one is missing.
+func (s *Site) closesHostFrom(g, r *Route) bool {
+	if g.Entry.Closed != ingress.CodeDropped || !r.forwards || !r.hasWiderHostThan(g) {
+		return false
+	}
+	return slices.ContainsFunc(r.exposedTargets(), func(to ingress.Target) bool { return s.protected.services[to] != nil })
 }
 
 // checkReadings returns an error if a backend may take the request for one of a route that is more

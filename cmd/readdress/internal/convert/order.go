@@ -74,7 +74,7 @@ func (t *target) order(ofPort []ingress.Entry, routes map[ingress.Source]*gatewa
 	byHost := make(map[string][]ingress.Entry)
 	for _, e := range ofPort {
 		r, host := routes[e.Source.Object()], e.Pattern.Canonical().Host
-		if r == nil || e.Closed == ingress.CodeBypass { // only readdress adds such a copy
+		if r == nil || e.Closed == ingress.CodeBypass || e.Closed == ingress.CodeDropped { // only readdress adds such a copy
 			continue
 		}
 		e.Pattern.Priority = 4 * t.priority(r, &e)
