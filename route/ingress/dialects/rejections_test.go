@@ -126,6 +126,9 @@ func randomHAProxy(random *rand.Rand, rule string) cluster {
 		for range 1 + random.IntN(2) {
 			host, path := pick("x.shop", "x.shop", "y.shop", "*.shop", ""), pick("/", "/", "/a", "/a/", "/a/b", "/a/b/c", "/A", "/b")
 			parts = append(parts, host+path+" "+pick("p", "p", "i", "e")+" "+pick("web", "web", "api"))
+			if host != "" && random.IntN(3) == 0 {
+				parts = append(parts, "tls "+host)
+			}
 		}
 		if random.IntN(4) == 0 {
 			parts = append(parts, "default "+pick("web", "api"))
@@ -181,6 +184,53 @@ func TestARejectedPartOfADefaultBackendStaysBehindThePaths(t *testing.T) {
 	assert.NotEqual(t, "web", reached(s, "GET", "https://z.shop/a/b"))
 }
 
+// The redirect to https has the expression of the default backend, so a table would try both before the part.
+func TestARejectedPartPrecedesItsDefaultBackendOverHTTPS(t *testing.T) {
+	c := community
+	c.ingress("shop/api p api,tls shop,default web", "config-backend=http-request deny if { path_beg /admin }")
+	for _, opts := range profiles {
+		s, _ := dialects.Load(read(t, c.objects...), nil, &opts)
+		assert.Equal(t, closedInPart, reached(s, "GET", "https://shop/admin"))
+		assert.Equal(t, "web", reached(s, "GET", "https://shop/cart"))
+		assert.Equal(t, "api", reached(s, "GET", "https://shop/api"))
+	}
+}
+
+// Over https, shop inherits the path / beside its own, which has a higher priority.
+func TestASnippetKeepsTheOrderOfInheritedPaths(t *testing.T) {
+	c := community
+	c.ingress("/api p api,/ p web")
+	c.ingress("shop/ p web", "config-backend=http-request deny if { path_beg /api/old } || { path_end .php }")
+	s, _ := dialects.Load(read(t, c.objects...), nil, &profiles[2])
+	assert.Equal(t, "api", reached(s, "GET", "https://shop/api/items"))
+	assert.Equal(t, closedInPart, reached(s, "GET", "https://shop/a.php"))
+}
+
+// The expression is closed as a whole, and its copy for unknown hosts has the pattern of a default backend.
+func TestASecondDefaultBackendStaysUnused(t *testing.T) {
+	c := community
+	c.ingress("default web")
+	c.ingress("shop/ i web,default api", "path-type=regex")
+	c.ingress("blog/ p web", "config-backend=http-request deny if { path_beg /admin }")
+	s, _ := dialects.Load(read(t, c.objects...), nil, nil)
+	assert.NotEqual(t, "api", reached(s, "GET", "http://other/"))
+}
+
+// The manual lists this among the paths that stay open.
+func TestTheSnippetOfAnIngressThatIsLeftOutClosesNothing(t *testing.T) {
+	c := community
+	c.ingress("shop/ p web", "http-header-match=X-A: b", "config-backend=http-request deny if { path_beg /admin }")
+	c.class = "traefik"
+	c.ingress("shop/ p web")
+	s, problems := dialects.Load(read(t, c.objects...), nil, nil)
+	assert.Equal(t, "web", reached(s, "GET", "http://shop/admin"))
+	i := slices.IndexFunc(problems, func(p ingress.Problem) bool { return p.Code == haproxy.CodeSnippet })
+	require.GreaterOrEqual(t, i, 0)
+	assert.Equal(t, ingress.Error, problems[i].Severity)
+	assert.Zero(t, problems[i].Status)
+	assert.Contains(t, problems[i].Detail, "another route can forward")
+}
+
 // No request that the condition matches reaches the Service, whichever routes lead there. Other
 // Services keep their requests, and few of its own are lost.
 func TestHeavyNoRejectedRequestReachesTheService(t *testing.T) {
@@ -197,10 +247,11 @@ func TestHeavyNoRejectedRequestReachesTheService(t *testing.T) {
 		rewritesHost := strings.Contains(when.text, "host") && strings.Contains(text, "set-host")
 		// Protect may put guarded paths before others, and the expressions that are closed whole.
 		isReordered := strings.Contains(text, "10.0.0.0/8") || strings.Contains(text, "regex")
-		for _, method := range []string{"GET", "POST"} {
+		for _, way := range []string{"GET http://", "GET https://", "POST http://", "POST https://"} {
+			method, scheme, _ := strings.Cut(way, " ")
 			for _, host := range []string{"x.shop", "y.shop", "z.shop", "alias", "unknown", "own"} {
 				for path := range strings.FieldsSeq("/ /a /a/ /ab /a/b /a/bc /a/b/c /A/B /A /b /b/c /c") {
-					url := "http://" + host + path
+					url := scheme + host + path
 					got, was := reached(s, method, url), reached(open, method, url)
 					switch {
 					case when.holds(method, host, path) && !rewritesHost:

@@ -103,6 +103,9 @@ func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
 		switch {
 		case c == class.Harmless:
 			r.Note(CodeIgnored, at, "%q is ignored: it does not affect routing or rewriting", d)
+		case bounded && snippet.HAProxyRejects(d) && r.Omitted():
+			r.Error(CodeSnippet, at, "%q is unsupported (%s), and where a path is not served, another route can forward the requests that it would reject: %v",
+				d, c.Effect(), dialect.Handle(v.Name))
 		case bounded && snippet.HAProxyRejects(d): // see rejections.go
 			p := r.Error(CodeSnippet, at, "%q is unsupported (%s), so the requests that it can match answer 500: %v", d, c.Effect(), dialect.Handle(v.Name))
 			p.Status = 500

@@ -277,7 +277,7 @@ func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 // pathOfPart maps the index of each such part in entries to the pattern of its path.
 func keepBehindNarrower(entries []ingress.Entry, pathOfPart map[int]route.Pattern) {
 	steps := make(map[route.Pattern]int) // by how much the priority of each pattern falls
-	hasPart, byHost := make(map[route.Pattern]bool), make(map[string][]route.Route[route.Pattern])
+	hasPart, byHost := make(map[route.Pattern]bool), make(map[string][]route.Route[bool])
 	for _, path := range pathOfPart {
 		hasPart[path], byHost[path.Host] = true, nil
 	}
@@ -286,17 +286,17 @@ func keepBehindNarrower(entries []ingress.Entry, pathOfPart map[int]route.Patter
 		_, isPart := pathOfPart[i]
 		_, listed := steps[pattern]
 		if routes, concerned := byHost[pattern.Host]; concerned && !isPart && !listed && entries[i].Source.Path >= 0 {
-			byHost[pattern.Host], steps[pattern] = append(routes, route.Route[route.Pattern]{Pattern: pattern, Value: pattern}), 0
+			byHost[pattern.Host], steps[pattern] = append(routes, route.Route[bool]{Pattern: pattern}), 0
 		}
 	}
 	for _, routes := range byHost {
-		table, _ := route.NewTable(routes, sizes.ForRoutes(nil)) // an invalid pattern is reported later
-		step, first := 0, true
-		for _, pattern := range table.All() {
-			if hasPart[pattern] && !first {
+		step := 0
+		for n, i := range route.Order(routes, sizes.ForRoutes(nil)) {
+			pattern := routes[i].Pattern
+			if hasPart[pattern] && n > 0 {
 				step++
 			}
-			steps[pattern], first = step, false
+			steps[pattern] = step
 		}
 	}
 	for i := range entries {
