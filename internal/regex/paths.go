@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"regexp/syntax"
 	"slices"
+	"sync"
 
 	"github.com/readdress/readdress/internal/escape"
 )
@@ -58,7 +59,8 @@ type pathAutomaton struct {
 	after  [len(pathRunes)][64]placeSet // where it leads from each of those
 }
 
-var allPaths = newPathAutomaton()
+// allPaths is built on first use, because most programs never ask, and it takes tens of kilobytes.
+var allPaths = sync.OnceValue(newPathAutomaton)
 
 func newPathAutomaton() *pathAutomaton {
 	a := new(pathAutomaton)
@@ -125,7 +127,8 @@ func (a *pathAutomaton) viable() placeSet {
 // matchesSomePath searches the product of prog and the automaton of all paths. A match may begin
 // and end at any place that a path has.
 func matchesSomePath(prog *syntax.Prog) bool {
-	viable := allPaths.viable()
+	paths := allPaths()
+	viable := paths.viable()
 	reached, fresh := make([]placeSet, len(prog.Inst)), make([]placeSet, len(prog.Inst))
 	var queue []uint32 // the instructions that have fresh places
 	visit := func(pc uint32, places placeSet) {
@@ -151,9 +154,9 @@ func matchesSomePath(prog *syntax.Prog) bool {
 		case syntax.InstCapture, syntax.InstNop:
 			visit(in.Out, places)
 		case syntax.InstEmptyWidth:
-			visit(in.Out, allPaths.where(places, syntax.EmptyOp(in.Arg)))
+			visit(in.Out, paths.where(places, syntax.EmptyOp(in.Arg)))
 		default:
-			visit(in.Out, allPaths.consume(places, in))
+			visit(in.Out, paths.consume(places, in))
 		}
 	}
 	return false

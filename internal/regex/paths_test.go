@@ -11,7 +11,7 @@ import (
 )
 
 func TestSetsOfPlacesAgreeWithASearchOfSingleStates(t *testing.T) {
-	require.LessOrEqual(t, len(allPaths.places), 64)
+	require.LessOrEqual(t, len(allPaths().places), 64)
 	tokens := strings.Fields(`^ $ (?m:^) (?m:$) \b \B / a - . % %2 %4 %7 [d-f] [0-9] [2-7] \W é ( ( ) ) ) | ? * + (?i)`)
 	random := testseed.Rand(t, 1, 2)
 	answers := map[bool]int{}
