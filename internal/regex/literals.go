@@ -230,6 +230,3 @@ func (x *expander) extend(w *way, text string) *way {
 	}
 	return &way{before: w, text: text, wayState: state}
 }
-
-// endsInsideEscape reports whether a digit of an escape would follow path.
-func endsInsideEscape(path string) bool { return strings.Contains(path[max(len(path)-2, 0):], "%") }

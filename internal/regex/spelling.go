@@ -87,3 +87,6 @@ func lowestCase(r rune) rune {
 func isLetterOfEscape(r rune, before string) bool {
 	return '9' < r && r < utf8.RuneSelf && escape.IsHex(byte(r)) && endsInsideEscape(before)
 }
+
+// endsInsideEscape reports whether a digit of an escape would follow path.
+func endsInsideEscape(path string) bool { return strings.Contains(path[max(len(path)-2, 0):], "%") }
