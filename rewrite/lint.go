@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
 )
 
@@ -54,7 +55,7 @@ func (p *Program) LintFor(hooks ...Hook) RuleErrors {
 			if !slices.Contains(hooks, h) {
 				l.found = append(l.found, steps[i].ruleError(unusedHook(h, hooks)))
 			}
-			l.checkArguments(steps[i].withExpression())
+			l.checkArguments(&steps[i])
 		}
 		l.checkOrder(steps)
 	}
@@ -75,6 +76,15 @@ func unusedHook(h Hook, used []Hook) error {
 type linter struct {
 	found  RuleErrors
 	budget *automata.Budget // of the current hook; see budgetOfLint
+	parsed *regex.Expr      // the latest result of expression, or nil
+}
+
+// expression is s.expression, but the checks of one step share the tree, because parsing can be slow.
+func (l *linter) expression(s *step) *regex.Expr {
+	if l.parsed == nil || l.parsed.String() != s.action.args[0] {
+		l.parsed = s.expression()
+	}
+	return l.parsed
 }
 
 // report adds a finding about argument arg of s.
@@ -138,17 +148,17 @@ func (l *linter) checkPatterns(s *step) {
 
 // checkRegex checks the expression of RewritePath or ReplacePathRegex.
 func (l *linter) checkRegex(s *step) {
-	if reason, offset := s.expression().NeverMatches(); reason != "" {
+	if reason, offset := l.expression(s).NeverMatches(); reason != "" {
 		l.report(s, 0, offset, "can never match, because "+reason)
 	} else if offset := slip.ParameterInRegex(s.action.args[0]); offset >= 0 {
-		l.report(s, 0, offset, "can never match as a pattern, because a colon is literal text: "+slip.ForColon+s.adviseAnchors())
+		l.report(s, 0, offset, "can never match as a pattern, because a colon is literal text: "+slip.ForColon+l.adviseAnchors(s))
 	}
 }
 
 // adviseAnchors returns what to add to the remedy for a pattern of another router. That matches a whole
 // path, whereas an expression would take other pages too.
-func (s *step) adviseAnchors() string {
-	expr := s.expression()
+func (l *linter) adviseAnchors(s *step) string {
+	expr := l.expression(s)
 	if s.action.op != OpRewritePath || expr.Anchored() && expr.EndAnchored() {
 		return ""
 	}

@@ -54,25 +54,11 @@ func (t pathTest) url() *urlPattern {
 	return t.step.sub.url
 }
 
-// expression returns the regular expression of RewritePath or ReplacePathRegex.
+// expression parses the regular expression of RewritePath or ReplacePathRegex. A Program does not
+// keep the tree, because it would be far larger with it.
 func (s *step) expression() *regex.Expr {
-	if s.sub != nil && s.sub.regex != nil && s.sub.regex.parsed != nil {
-		return s.sub.regex.parsed
-	}
 	expr, _ := regex.Parse(s.action.args[0]) // Compile has accepted it
 	return expr
-}
-
-// withExpression returns a step like s that does not parse its expression each time. It is a copy,
-// because others may be using the Program, which also must not keep the tree.
-func (s *step) withExpression() *step {
-	if s.sub == nil || s.sub.regex == nil {
-		return s
-	}
-	copied, sub, r := *s, *s.sub, *s.sub.regex
-	r.parsed = s.expression()
-	sub.regex, copied.sub = &r, &sub
-	return &copied
 }
 
 // alwaysMatches reports whether s matches every URL.

@@ -17,8 +17,7 @@ func (l *linter) checkEscapes(s *step) {
 	if s.op != OpReplacePathRegex || s.engine() == nil {
 		return
 	}
-	s = s.withExpression()
-	example := s.matchInsideSpace(l.budget)
+	example := l.matchInsideSpace(s)
 	if example == "" {
 		return
 	}
@@ -28,7 +27,7 @@ func (l *linter) checkEscapes(s *step) {
 		expr = regex.Enclose(expr)
 	}
 	copiesMatch := strings.Contains(template, "$0") || strings.Contains(template, "${0}")
-	wouldDoubleSlash := copiesMatch || strings.HasPrefix(template, "/") || s.expression().First().Slash
+	wouldDoubleSlash := copiesMatch || strings.HasPrefix(template, "/") || l.expression(s).First().Slash
 	if !wouldDoubleSlash {
 		remedy += fmt.Sprintf("; for the beginning of a segment, write %s and %s", quote("/"+expr), quote("/"+template))
 	}
@@ -37,9 +36,9 @@ func (l *linter) checkEscapes(s *step) {
 }
 
 // matchInsideSpace returns a path in which s finds a match that begins at a digit of %20. It returns ""
-// if there is none, or if b cannot pay for the search.
-func (s *step) matchInsideSpace(b *automata.Budget) string {
-	expr, e := s.expression(), s.engine()
+// if there is none, or if the budget cannot pay for the search.
+func (l *linter) matchInsideSpace(s *step) string {
+	expr, e := l.expression(s), s.engine()
 	for _, digits := range []string{"20", "0"} {
 		text := expr.MatchFrom(digits)
 		if text == "" {
@@ -48,7 +47,7 @@ func (s *step) matchInsideSpace(b *automata.Budget) string {
 		// An earlier match can take the escape with it, as that of [^/]+ always does.
 		for _, before := range []string{"/a", "/", "/ab", "/-"} {
 			path, start := before+"%20"+text[min(len(digits), len(text)):], len(before)+len("%20")-len(digits)
-			matches, isPaid := b.AppendMatches(nil, e, &automata.Query{Path: path, All: true})
+			matches, isPaid := l.budget.AppendMatches(nil, e, &automata.Query{Path: path, All: true})
 			if !isPaid {
 				return ""
 			}

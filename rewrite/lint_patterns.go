@@ -55,7 +55,7 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 	var own pathTest // the latest pattern that does not exempt
 	var ownSamples func() []draft
 	for i, pattern := range patterns {
-		var l linter
+		l := linter{parsed: pattern.Expr}
 		s := &steps[i]
 		l.checkPattern(s, pattern, shared[pattern.Expr])
 		earlier := firstCovering(s, chains, pattern.Behind, budget)
@@ -74,7 +74,7 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 		if !pattern.Exempts {
 			own = pathTest{step: s}
 			ownSamples = sync.OnceValue(own.samples)
-		} else if s.exemptsAllOf(own, ownSamples(), budget) {
+		} else if l.exemptsAllOf(s, own, ownSamples(), budget) {
 			err := fmt.Errorf("%s matches every path that the rule is for, so the rule never applies: narrow it, or remove the rule", quote(pattern.Expr.String()))
 			found = append(found, &RuleError{Index: pattern.Rule, Param: pattern.Field, Offset: -1, Err: err})
 		}
@@ -82,9 +82,9 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 	return found
 }
 
-// exemptsAllOf reports whether the pattern s plainly matches every path that later does. The arguments
-// are those of pathTest.covers.
-func (s *step) exemptsAllOf(later pathTest, samples []draft, b *automata.Budget) bool {
+// exemptsAllOf reports whether the pattern s plainly matches every path that later does. The other
+// arguments are those of pathTest.covers.
+func (l *linter) exemptsAllOf(s *step, later pathTest, samples []draft, b *automata.Budget) bool {
 	t := pathTest{step: s}
 	if s.alwaysMatches() || t.text() == later.text() || t.covers(later, samples, b) {
 		return true
@@ -94,12 +94,11 @@ func (s *step) exemptsAllOf(later pathTest, samples []draft, b *automata.Budget)
 		d.path, _, _ = strings.Cut(d.path, anyText)
 		return !t.matchesAddress(d, later.ignoresCase(), b)
 	}
-	return s.expression().OpenEnded() && !slices.ContainsFunc(samples, missesBeginning)
+	return l.expression(s).OpenEnded() && !slices.ContainsFunc(samples, missesBeginning)
 }
 
 func newSharedPattern(pattern inspect.Pattern) *sharedPattern {
 	r, forEngine := newPathRegex(pattern.Expr, false)
-	r.parsed = pattern.Expr
 	r.noteForLint(pattern.Expr)
 	if forEngine != nil {
 		r.engine = pattern.Compiled
@@ -117,7 +116,7 @@ func (p *sharedPattern) step(pattern inspect.Pattern) step {
 // checkRegex is linter.checkRegex, which it runs only once, because that may search all paths.
 func (p *sharedPattern) checkRegex(l *linter, s *step) {
 	if !p.isChecked {
-		var first linter
+		first := linter{parsed: l.expression(s)}
 		first.checkRegex(s)
 		p.isChecked, p.found = true, first.found
 	}
@@ -130,14 +129,14 @@ func (p *sharedPattern) checkRegex(l *linter, s *step) {
 
 // checkPattern is checkArguments for a pattern.
 func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPattern) {
-	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, s.expression(), pattern.Names) }
+	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, l.expression(s), pattern.Names) }
 	checkRegex, forQuery := shared.checkRegex, `end the Path with $ in place of the "?", and write what follows that in Query, `+regex.ForParameter
 	if pattern.Exempts {
 		checkRegex = shared.checkException
 		forQuery = "answer these requests with an earlier rule that has their Path, ending in $, and their Query, " + regex.ForParameter +
 			"; a rule without To exempts them from all later rules"
 	}
-	if !s.expression().Anchored() {
+	if !l.expression(s).Anchored() {
 		forQuery += "; also begin the Path with ^, because it matches anywhere in the path"
 	}
 	checkQuestionMark := func(l *linter, s *step) { l.checkQuestionMark(s, forQuery) }
@@ -148,7 +147,7 @@ func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPa
 
 // checkException is checkRegex for a pattern that exempts, where the usual remedy for a "!" would do the opposite.
 func (p *sharedPattern) checkException(l *linter, s *step) {
-	if e := s.expression(); e.LooksNegated() {
+	if e := l.expression(s); e.LooksNegated() {
 		reason, offset := e.NeverMatches()
 		if reason != "" {
 			l.report(s, 0, offset, `can never match, because a "!" negates nothing: narrow Path to these paths if the rule is only for them, `+
@@ -162,7 +161,7 @@ func (p *sharedPattern) checkException(l *linter, s *step) {
 // checkQuestionMark reports a query in a path. It comes before checkRegex, which would advise a query action.
 func (l *linter) checkQuestionMark(s *step, remedy string) {
 	text := s.action.args[0]
-	if strings.Contains(text, "?") && s.expression().NeedsQuestionMark() {
+	if strings.Contains(text, "?") && l.expression(s).NeedsQuestionMark() {
 		l.report(s, 0, strings.Index(text, `\?`), `can never match, because it sees the path without the query: `+remedy)
 	} else if offset := regex.PastedQuery(text); offset >= 0 {
 		l.report(s, 0, offset, `sees the path without the query, and its "?" only makes one character optional: `+remedy)
@@ -173,14 +172,14 @@ func (l *linter) checkQuestionMark(s *step, remedy string) {
 func (l *linter) checkColon(s *step) {
 	offset := slip.LikelyParameter(s.action.args[0])
 	if offset >= 0 {
-		l.report(s, 0, offset, "has no parameter, because a colon is literal text: "+slip.ForColon+s.adviseAnchors())
+		l.report(s, 0, offset, "has no parameter, because a colon is literal text: "+slip.ForColon+l.adviseAnchors(s))
 	}
 }
 
 // checkNumberedColon reports Firebase's reference to a group, as in /:1.
 func (l *linter) checkNumberedColon(s *step) {
 	group, offset := slip.LowestNumberedColon(s.action.args[1])
-	if offset >= 0 && group <= s.expression().Groups() {
+	if offset >= 0 && group <= l.expression(s).Groups() {
 		l.report(s, 1, offset, fmt.Sprintf("inserts :%d as literal text: write ${%[1]d} for the capture, or %%3A for a colon", group))
 	}
 }
@@ -189,7 +188,7 @@ func (l *linter) checkNumberedColon(s *step) {
 func (l *linter) checkWildcard(s *step) {
 	offset := regex.Wildcard(s.action.args[0])
 	if offset >= 0 {
-		l.report(s, 0, offset, `has no wildcard, because its "*" only repeats the slash: write (.*) for any text, or [^/]+ for one segment`+s.adviseAnchors())
+		l.report(s, 0, offset, `has no wildcard, because its "*" only repeats the slash: write (.*) for any text, or [^/]+ for one segment`+l.adviseAnchors(s))
 	}
 }
 

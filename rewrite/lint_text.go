@@ -22,7 +22,7 @@ func (l *linter) checkReplacement(s *step) {
 	case OpRewritePath, OpReplacePathRegex:
 		text := s.action.args[last]
 		if offset, _ := longCapture(text); offset >= 0 || strings.ContainsAny(text, `\:{`) { // parsing costs more than all the rest
-			l.checkRegexTemplate(s, s.expression())
+			l.checkRegexTemplate(s, l.expression(s))
 		}
 	case OpRewritePathTemplate, OpRewriteURL:
 		l.checkReferences(s, last, slip.Backslash|slip.Colon, "write {name} for a parameter")

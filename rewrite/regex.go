@@ -16,7 +16,6 @@ type pathRegex struct {
 	*engine                  // nil if literals takes its place
 	literals []regex.Literal // the few paths that it matches, which a list can index
 	source   string          // the expression, changed to match escapes in either case
-	parsed   *regex.Expr     // nil in a Program, which would be far larger with it
 	all      bool            // find every match, for ReplacePathRegex
 	nested   bool            // a group contains another, so captures can overlap
 
