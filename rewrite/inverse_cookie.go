@@ -231,20 +231,18 @@ func (v *Inverse) cookieDomain(domain string) (to string, ok bool) {
 			return to, to != domain
 		}
 	}
-	domain = strings.TrimPrefix(domain, ".")
-	client, _ := hostname.Split(v.client.host)
-	client = strings.TrimSuffix(client, ".") // clients reject a Domain with a final dot
-	if v.omits(MapCookieDomain) || sameServer(domain, client) || !hostname.Check(v.client.host) {
+	domain = inPunycode(strings.TrimPrefix(domain, "."))
+	isDomain := func(host string) bool {
+		name, _ := hostname.Split(host)
+		return sameName(domain, inPunycode(name))
+	}
+	if v.omits(MapCookieDomain) || isDomain(v.client.host) {
 		return "", false
 	}
-	name, _ := hostname.Split(v.upstream.host)
-	if sameServer(domain, name) {
-		return client, true
+	isUpstream := isDomain(v.upstream.host) || slices.ContainsFunc(v.aliases, isDomain)
+	if !isUpstream || !hostname.Check(v.client.host) {
+		return "", false
 	}
-	for _, alias := range v.aliases {
-		if name, _ := hostname.Split(alias); sameServer(domain, name) {
-			return client, true
-		}
-	}
-	return "", false
+	client, _ := hostname.Split(v.client.host)
+	return strings.TrimSuffix(client, "."), true // clients reject a Domain with a final dot
 }

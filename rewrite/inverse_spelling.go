@@ -33,10 +33,34 @@ func sameServer(a, b string) bool {
 
 // inPunycode converts a name in Unicode, even if package url has escaped that, as in m%C3%BCnchen.example.
 func inPunycode(name string) string {
+	if isPlainName(name) {
+		return name
+	}
 	if strings.Contains(name, "%") {
 		name = query.Decode(name)
 	}
 	return hostname.Punycode(name)
+}
+
+// isPlainName reports whether name is ASCII without an escape, as nearly all are. It reads eight bytes at a time.
+func isPlainName(name string) bool {
+	var bad uint64
+	if len(name) < 8 {
+		for i := range len(name) {
+			bad |= unplainBytes(uint64(name[i]))
+		}
+		return bad == 0
+	}
+	for i := 0; i+8 < len(name); i += 8 {
+		bad |= unplainBytes(load64(name, i))
+	}
+	return bad|unplainBytes(load64(name, len(name)-8)) == 0
+}
+
+// unplainBytes returns a non-zero value if any of the eight bytes in w is a "%" or not ASCII.
+func unplainBytes(w uint64) uint64 {
+	percent := (w ^ '%'*ones) + lows // high bit clear: c = '%'
+	return (w | ^percent) & highs
 }
 
 // sameName reports whether a and b are the same host name or IP address. An
@@ -46,7 +70,7 @@ func sameName(a, b string) bool {
 	switch {
 	case a == "" || b == "":
 		return false
-	case equalFoldASCII(a, b):
+	case a == b || equalFoldASCII(a, b):
 		return true
 	case a[0] != '[' || b[0] != '[' || !hostname.Check(a) || !hostname.Check(b):
 		return false

@@ -1,6 +1,7 @@
 package rewrite_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -60,5 +61,21 @@ func TestUnicodeAndPunycodeNameOneBackend(t *testing.T) {
 		assert.False(t, changed)
 		destination, _ := asBackend.Destination("https://shop.example/b")
 		assert.Equal(t, "http://xn--bcher-kva.example:81/b", destination)
+	}
+}
+
+// Names are scanned eight bytes at a time, so the odd letter has to be tried in every position.
+func TestALetterOfANameIsConvertedWhereverItStands(t *testing.T) {
+	client := rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/"}
+	for length := 1; length <= 25; length++ {
+		name := strings.Repeat("a", length)
+		v := rewrite.NewInverse(client, rewrite.URL{Scheme: "http", Host: name, Path: "/"}, rewrite.Result{})
+		for i := range length {
+			for _, letter := range []string{"%61", "\uff41"} { // escaped, and in full width
+				written := name[:i] + letter + name[i+1:]
+				location, _ := v.Location("http://" + written + "/a")
+				assert.Equal(t, "https://shop.example/a", location, written)
+			}
+		}
 	}
 }

@@ -5,7 +5,9 @@ import "strings"
 // DefaultPort returns the port of http or https, in any letter case, and "" for other schemes.
 func DefaultPort(scheme string) string {
 	switch {
-	case strings.EqualFold(scheme, "http"):
+	case scheme == "https": // comparing is far cheaper than folding, and mapping back asks for each alias
+		return "443"
+	case scheme == "http" || strings.EqualFold(scheme, "http"):
 		return "80"
 	case strings.EqualFold(scheme, "https"):
 		return "443"
