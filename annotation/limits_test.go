@@ -47,33 +47,49 @@ func TestSizeLimits(t *testing.T) {
 	assert.Equal(t, annotation.Error{Index: -1, Offset: -1, Code: annotation.CodeLimit, Detail: "262145 bytes of annotations: at most 262144, so remove some"}, *e[0])
 }
 
-// A path counts towards the size of a program once for each action after it.
+// A path that an action writes counts towards the size of a program once for each action after it.
+// One that is only looked for does not, so shortening that would be no remedy.
 func TestALongPathBesideManyActions(t *testing.T) {
-	for _, c := range []struct {
-		letters, pairs int
-		fits           bool
-	}{{127, 61, true}, {22_000, 1, true}, {22_000, 61, false}} {
-		var pairs []string
-		for i := range c.pairs {
-			pairs = append(pairs, fmt.Sprintf(`"k%d": "v"`, i))
-		}
-		plan, err := annotation.Parse(prefixed(map[string]string{
-			"path-prefix-add":   `[{"params": "/` + strings.Repeat("é", c.letters) + `", "order": 3}]`,
-			"path-prefix-strip": `[{"params": 1, "order": 1}]`,
-			"path-prefix-trim":  `[{"params": "/a", "order": 2}]`,
-			"query-add":         `[{"params": {` + strings.Join(pairs, ", ") + `}, "order": 4}]`,
-		}), nil)
-		if c.fits {
-			require.NoError(t, err)
-			_, err = plan.Compile()
-			assert.NoError(t, err)
-			continue
-		}
-		e := list(t, err)
-		require.Len(t, e, 1)
-		assert.Equal(t, annotation.DefaultPrefix+"path-prefix-add", e[0].Key)
-		assert.Equal(t, annotation.CodeLimit, e[0].Code)
-		assert.Equal(t, "a path of 44001 bytes is too long beside the other actions at AfterLocation: write a shorter one, or fewer actions", e[0].Detail)
+	const add, strip, trim = "path-prefix-add", "path-prefix-strip", "path-prefix-trim"
+	path := func(letters int) string { return `"/` + strings.Repeat("é", letters) + `"` }
+	for name, c := range map[string]struct {
+		params map[string]string
+		pairs  int
+		blamed string // the key whose path is too long, if any
+	}{
+		"short prefix":                {map[string]string{strip: "1", trim: path(1), add: path(127)}, 61, ""},
+		"long prefix, few actions":    {map[string]string{strip: "1", trim: path(1), add: path(30_000)}, 1, ""},
+		"long prefix":                 {map[string]string{strip: "1", trim: path(1), add: path(30_000)}, 61, add},
+		"long path, few actions":      {map[string]string{"path": path(30_000)}, 1, ""},
+		"long path":                   {map[string]string{"path": path(30_000)}, 61, "path"},
+		"long prefix to trim":         {map[string]string{strip: "1", trim: path(32_000), add: path(1)}, 61, ""},
+		"still longer prefix to trim": {map[string]string{strip: "1", trim: path(32_000), add: path(30_000)}, 61, add},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var pairs []string
+			for i := range c.pairs {
+				pairs = append(pairs, fmt.Sprintf(`"k%d": "v"`, i))
+			}
+			c.params["query-add"] = "{" + strings.Join(pairs, ", ") + "}"
+			values := map[string]string{}
+			for i, key := range []string{strip, trim, add, "path", "query-add"} {
+				if c.params[key] != "" {
+					values[key] = fmt.Sprintf(`[{"params": %s, "order": %d}]`, c.params[key], i+1)
+				}
+			}
+			plan, err := annotation.Parse(prefixed(values), nil)
+			if c.blamed == "" {
+				require.NoError(t, err)
+				_, err = plan.Compile()
+				assert.NoError(t, err)
+				return
+			}
+			e := list(t, err)
+			require.Len(t, e, 1)
+			assert.Equal(t, annotation.DefaultPrefix+c.blamed, e[0].Key)
+			assert.Equal(t, annotation.CodeLimit, e[0].Code)
+			assert.Equal(t, "a path of 60001 bytes is too long beside the other actions at AfterLocation: write a shorter one, or fewer actions", e[0].Detail)
+		})
 	}
 }
 

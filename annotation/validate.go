@@ -72,10 +72,11 @@ func (p *parser) checkProgramSize() {
 	}
 }
 
-// pathLength returns the length of the action's argument if that is a path, and otherwise 0.
+// pathLength returns the length of the path that the action writes, or 0. A prefix that is only
+// looked for adds nothing to the size of a program.
 func (d *draft) pathLength() int {
 	switch d.keyword.op {
-	case rewrite.OpSetPath, rewrite.OpAddPathPrefix, rewrite.OpTrimPathPrefix:
+	case rewrite.OpSetPath, rewrite.OpAddPathPrefix:
 		return len(d.args[0])
 	}
 	return 0
