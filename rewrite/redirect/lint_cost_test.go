@@ -41,10 +41,12 @@ func TestWorkOfLintHasATotal(t *testing.T) {
 	}
 }
 
+// The long targets make the search for loops need more than the work that every list has.
 func TestLintReachesTheEndOfALongList(t *testing.T) {
 	var list rules
+	folder := "/" + strings.Repeat("new", 200) + "/"
 	for i := range 5000 {
-		list = append(list, redirect.Rule{Path: fmt.Sprint("^/old/", i, "/([^/]+)$"), To: fmt.Sprint("/new/", i, "/$1")})
+		list = append(list, redirect.Rule{Path: fmt.Sprint("^/old/", i, "/([^/]+)$"), To: fmt.Sprint(folder, i, "/$1")})
 	}
 	list = append(list, rules{{Path: "^/ping$", To: "/pong"}, {Path: "^/pong$", To: "/ping"}, {Path: "^/old/4999/a$"}}...)
 	found := compile(t, list, nil).Lint()

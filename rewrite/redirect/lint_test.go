@@ -33,6 +33,10 @@ func TestLint(t *testing.T) {
 		"empty match":    {rules{{Host: site, To: "https://new.example$0"}}, `rule 0: to: .*there is no Path.*`},
 		"missing dollar": {rules{{Host: labelled, To: "https://new.test/{x}"}}, `rule 0: to: .*write \$\{x\}.*`},
 
+		"a note":                   {rules{{Path: `^/a/(.*)`, To: "/b/$1 302"}}, `rule 0: to: .*status.*`},
+		"no note beside a finding": {rules{{Path: `^/a/(.*)`, To: "/b/:splat/c 302"}}, `rule 0: to: .*:splat as literal text.*`},
+		"a note for another field": {rules{{Path: `^/café/(.*)`, To: "/b/$1 302"}}, `rule 0: path: .*%C3%A9.*\n.*rule 0: to: .*status.*`},
+
 		"numbered colon":         {rules{{Path: `^/(a(/.*)?)`, To: "https://new.example/:1"}}, `rule 0: to: .*:1 as literal text: write \$\{1\}.*`},
 		"before an extension":    {rules{{Path: `^/(a)/(.*)`, To: "/:9/$1/:2.html"}}, `rule 0: to: .*write \$\{2\}.*`},
 		"in a query or fragment": {rules{{Path: `^/a/(.*)`, To: "/c?q=:1"}, {Path: `^/b/(.*)`, To: "/c#:1"}}, `rule 0: .*:1 as.*\n.*rule 1: .*:1 as.*`},
@@ -103,6 +107,7 @@ func TestLint(t *testing.T) {
 		"Unless equals Path":     {rules{{Path: `^/a/[0-9]+`, Unless: []string{`^/b`, `^/a/[0-9]+`}}}, `rule 0: unless\[1\]: .*never applies.*`},
 		"Unless is a prefix":     {rules{{Path: `^/docs/v1/(.*)`, Unless: []string{`^/docs/`}}}, `rule 0: unless\[0\]: .*never applies.*`},
 		"Unless has the address": {rules{{Path: `^/a\.html$`, Unless: []string{`\.html$`}}}, `rule 0: unless\[0\]: .*never applies.*`},
+		"a later Unless has it":  {rules{{Path: `^/a\.html$`, Unless: []string{`\.png$`, `\.html$`, `\.css$`}}}, `rule 0: unless\[1\]: .*never applies.*`},
 		"Unless has every path":  {rules{{Host: site, Unless: []string{`.*`}}}, `rule 0: unless\[0\]: .*never applies.*`},
 		"Unless is not anchored": {rules{{Path: `^/docs/x`, Unless: []string{`docs`}}}, `rule 0: unless\[0\]: .*never applies.*`},
 		"both are not anchored":  {rules{{Path: `\.php$`, Unless: []string{`\.php$`}}}, `rule 0: unless\[0\]: .*never applies.*`},
