@@ -33,7 +33,8 @@ type Pattern struct {
 	// A regular expression is anchored at the start. It sees unreserved characters
 	// decoded, so an escape such as %61 in the expression is an error. Other
 	// escapes, such as %2F, match in either case, but character classes must list
-	// both: [0-9A-Fa-f].
+	// both: [0-9A-Fa-f]. If the first slash is inside a group, begin with /{0},
+	// which matches nothing, as in /{0}(/app)?/api.
 	Path string
 	// Type says how Path is compared.
 	Type PathType
@@ -247,10 +248,6 @@ func noSlash(path string) error {
 	if slip.HasPreamble(path) {
 		return fmt.Errorf("%s does not begin with a slash: write only a path here, and give a method as a condition, "+
 			"a host as the route's host, and the way to match as the path's type; a path cannot be negated", quote(path))
-	}
-	if anchored, ok := strings.CutPrefix(path, "^"); ok {
-		return fmt.Errorf("%s does not begin with a slash: write %s, which is matched from the beginning anyway",
-			quote(path), quote("/"+strings.TrimPrefix(anchored, "/")))
 	}
 	return fmt.Errorf("%s does not begin with a slash: write %s", quote(path), quote("/"+path))
 }

@@ -94,34 +94,43 @@ func checkPathNesting(e *regex.Expr) error {
 	return err
 }
 
+// maxAdvised is the length up to which an error spells out what an expression has to become. It
+// cannot quote only the beginning of that, which would match other paths.
+const maxAdvised = 1024
+
 // noSlashExpr is noSlash for a regular expression, whose meaning a slash in front
 // would often change. parsed is nil if the expression is invalid.
 func noSlashExpr(text string, parsed *regex.Expr) error {
 	var advice string
-	switch body := strings.TrimPrefix(text, "^"); {
-	case strings.HasPrefix(body, `\/`):
-		advice = quote(body[1:])
-	case strings.HasPrefix(body, "*"):
+	switch {
+	case strings.HasPrefix(strings.TrimPrefix(text, "^"), "*"):
 		advice = `one, and .* for any text, as in /.*\.php$`
 	case slip.HasPreamble(text), slip.BeginsWithQuote(text):
 		return noSlash(text)
-	case parsed != nil && isSuffix(parsed):
-		if regex.HasAlternatives(body) {
-			body = regex.Enclose(body)
-		}
-		advice = quote("/.*"+body) + ", because an expression is matched from the beginning of the path"
-	case strings.HasPrefix(body, "("):
-		advice = "one in front of flags and groups, as in /(?i)api and /(a|b), and not again inside them"
+	case parsed == nil, len(text) > maxAdvised:
+		advice = "/{0} in front, which matches nothing, and let the rest match from the path's first slash on, with .* for any text"
 	default:
-		return noSlash(text)
+		advice = adviseReadings(parsed)
 	}
 	return fmt.Errorf("%s does not begin with a slash: write %s", quote(text), advice)
 }
 
-// isSuffix reports whether e, like \.php or (jpg|png)$, seems meant for the end of
-// a path.
-func isSuffix(e *regex.Expr) bool {
-	return !e.Anchored() && !e.First().Slash && (strings.HasSuffix(e.String(), "$") || strings.HasPrefix(e.FoldedPrefix(), "."))
+// adviseReadings names a pattern for each thing that e can be meant to match.
+func adviseReadings(e *regex.Expr) string {
+	atBeginning, anywhere := e.AtBeginning(), e.Anywhere()
+	var advice string
+	switch {
+	case anywhere == "":
+		advice = fmt.Sprintf("%q, which is matched from the beginning anyway", atBeginning)
+	case e.First().Slash:
+		advice = fmt.Sprintf("%q to match at the beginning of the path, or %q to match anywhere in it", atBeginning, anywhere)
+	default: // as it stands, it matches only inside a path
+		advice = fmt.Sprintf("%q to match anywhere in the path, or %q to match at its beginning", anywhere, atBeginning)
+	}
+	if strings.HasPrefix(atBeginning, "/{0}") || strings.HasPrefix(anywhere, "/{0}") {
+		advice += "; /{0} matches nothing, so the rest sees the first slash too"
+	}
+	return advice
 }
 
 // valueExpression compiles the value of a Matches or NotMatches condition.

@@ -23,7 +23,8 @@ import (
 // encoding/json writes U+2028 and U+2029 as escapes.
 var beyondASCII = regexp.MustCompile(`\\([pP]|x\{|u202[89])|[^[:ascii:]]`)
 
-var countedRepeat = regexp.MustCompile(`\{[0-9]`)
+// {0} repeats nothing, and the expression of a route may have to begin with /{0}.
+var countedRepeat = regexp.MustCompile(`\{([1-9]|0[^}])`)
 
 var jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
@@ -78,13 +79,13 @@ func TestTheCheckOfTenantsSeesEveryField(t *testing.T) {
 		for _, costly := range []string{`\pL`, `\P{Greek}`, `(?i)[B-\x{1e942}]`, "(?i)[B-\U0001e942]", "[B-\u2028]", "[B-\u2029]", "/é"} {
 			assert.ErrorContains(t, check(t, "- "+fmt.Sprintf(item, costly)), "write only ASCII", "%s in %s", costly, item)
 		}
-		for _, counted := range []string{`x{188}`, `^.{0,96}`, `(ab){2,}`, "/${1}"} {
+		for _, counted := range []string{`x{188}`, `^.{0,96}`, `(ab){2,}`, `x{0,}`, "/${1}"} {
 			assert.ErrorContains(t, check(t, "- "+fmt.Sprintf(item, counted)), "counted repeat", "%s in %s", counted, item)
 		}
 		for _, long := range []string{strings.Repeat(".", 1000), strings.Repeat(`."`, 400)} {
 			assert.ErrorContains(t, check(t, "- "+fmt.Sprintf(item, long)), "1,000 bytes", "%s in %s", long, item)
 		}
-		for _, ordinary := range []string{`(?i)^/(?P<id>\d+)/[^/]+\.php$`, `(?:^|&)p=\x41`, "/users/{id}", "/caf%C3%A9", "/$1/${id}"} {
+		for _, ordinary := range []string{`(?i)^/(?P<id>\d+)/[^/]+\.php$`, `(?:^|&)p=\x41`, "/users/{id}", "/caf%C3%A9", "/$1/${id}", `/{0}(/app)?/api`} {
 			assert.NoError(t, check(t, "- "+fmt.Sprintf(item, ordinary)), "%s in %s", ordinary, item)
 		}
 	}
