@@ -54,6 +54,7 @@ func TestFollowingARemedyRevealsNothing(t *testing.T) {
 		{"%s", `serviceEntryVisibility: {defaultServiceExportTo: ["."]}`, "move it beside serviceEntryVisibility", `{serviceEntryVisibility: {}, defaultServiceExportTo: ["."]}`, false},
 		{"%s", "defaultConfig: {" + hiding + "}", "check the names and the indentation", "{defaultConfig: {}, " + hiding + "}", false},
 		{"{defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, %s}]}", "matchingRules: ~", "give it matchingRules with a label", "matchingRules: [" + teamA + "]", true},
+		{"serviceEntryVisibility: {applyToSidecars: true, defaultVisibility: %s}", "", "no default and no policy is set", "NAMESPACE", false},
 		{rules, "null", "write a rule with a namespaceSelector", teamA, true},
 		{expressions, "null", "write a key and an operator", "{key: team, operator: In, values: [a]}", true},
 		{"{policies: [" + publicA + "], %s}", "", "write defaultVisibility: NAMESPACE to hide the other entries", "defaultVisibility: NAMESPACE", true},

@@ -131,6 +131,8 @@ func TestWarnings(t *testing.T) {
 		want   []string // code and path
 	}{
 		{"nothing configured", visibility.Config{}, []string{"lost-restriction defaultVisibility"}},
+		{"only for sidecars", visibility.Config{ApplyToSidecars: true}, []string{"lost-restriction defaultVisibility"}},
+		{"public, also for sidecars", visibility.Config{ApplyToSidecars: true, DefaultVisibility: visibility.Public}, nil},
 		{"presets", *visibility.RootNamespace("istio-system"), nil},
 		{"behind a catch-all", visibility.Config{DefaultVisibility: visibility.Namespace, Policies: []visibility.Policy{
 			policy(visibility.Public, grant), policy(visibility.Public), policy(visibility.Namespace, grant), {},

@@ -49,9 +49,9 @@ const (
 	// read it as PUBLIC; ParseConfig rejects it. Fix: use PUBLIC, NAMESPACE or NONE.
 	UnknownLevel WarningCode = "unknown-level"
 	// LostRestriction: services may be more visible than was meant. The configuration sets
-	// nothing, its only policy has no conditions and overrides a stricter default, or a setting
-	// stands where it is not read. Fix: check the names and the indentation. If every service
-	// should be public, write defaultVisibility: PUBLIC.
+	// nothing or only applyToSidecars, its only policy has no conditions and overrides a stricter
+	// default, or a setting stands where it is not read. Fix: check the names and the indentation.
+	// If every service should be public, write defaultVisibility: PUBLIC.
 	LostRestriction WarningCode = "lost-restriction"
 )
 
@@ -82,9 +82,9 @@ func lint(c *Config, r *Resolver) []Warning {
 	warn := func(code WarningCode, path, format string, args ...any) {
 		list = append(list, Warning{code, path, fmt.Sprintf(format, args...)})
 	}
-	if c.setsNothing() {
+	if c.setsNoVisibility() {
 		warn(LostRestriction, "defaultVisibility",
-			"nothing is set, so every service is public: check the names and the indentation of your settings, or write defaultVisibility: PUBLIC if that is meant")
+			"no default and no policy is set, so every service is public: check the names and the indentation of your settings, or write defaultVisibility: PUBLIC if that is meant")
 	}
 	catchAll, fallback := r.catchAll()
 	nonePath := "" // path of a setting that yields NONE: the default, or else the first such policy
@@ -146,8 +146,9 @@ func lint(c *Config, r *Resolver) []Warning {
 	return append(list, lintExportDefault(c.DefaultExportTo)...)
 }
 
-func (c *Config) setsNothing() bool {
-	return c.DefaultVisibility == Unspecified && !c.ApplyToSidecars && len(c.Policies) == 0 && c.DefaultExportTo == nil
+// setsNoVisibility ignores ApplyToSidecars, which only extends what the other settings restrict.
+func (c *Config) setsNoVisibility() bool {
+	return c.DefaultVisibility == Unspecified && len(c.Policies) == 0 && c.DefaultExportTo == nil
 }
 
 // adviseRedundant returns the remedy for a policy without effect. Whoever makes some entries public
