@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -77,38 +76,12 @@ func checkPattern(pattern route.Pattern) error {
 	if pattern.Path == "" {
 		return errors.New("it has no path: write / if it should match all")
 	}
-	_, err := tableOf(pattern)
-	mistakes, _ := errors.AsType[route.RouteErrors](err)
-	pattern.Host = "" // a finding for the host is only a warning
-	if looksLikePattern(pattern) {
-		table, _ := tableOf(pattern)
-		mistakes = append(mistakes, table.Lint()...)
-	}
-	if len(mistakes) > 0 {
+	err := route.Validate(pattern, route.Conditions{}, nil)
+	if mistakes, ok := errors.AsType[route.RouteErrors](err); ok {
 		return mistakes[0].Err
 	}
-	return nil
+	return err
 }
-
-func tableOf(pattern route.Pattern) (*route.Table[any], error) {
-	return route.NewTable([]route.Route[any]{{Pattern: pattern}}, nil)
-}
-
-// looksLikePattern reports whether a path is refused if Lint has a finding for it. That holds for text
-// with the punctuation of a pattern, such as /api/*, and for an expression that has no alternative
-// which could still match. Another finding, as for "/a, /b", is only a warning.
-func looksLikePattern(p route.Pattern) bool {
-	isExpression := p.Type == route.Regex || p.Type == route.RegexFirst
-	if isExpression && !strings.Contains(p.Path, "|") {
-		return true
-	}
-	p.Path = otherPunctuation.ReplaceAllString(p.Path, "~")
-	table, _ := tableOf(p)
-	return len(table.Lint()) > 0
-}
-
-// otherPunctuation matches the characters that lead to those other findings.
-var otherPunctuation = regexp.MustCompile(`[\s\pZ\pC"“”,;<\x{FFFD}]|\$\(`)
 
 func checkAnnotations(d destination) error {
 	for _, key := range slices.Sorted(maps.Keys(d.Annotations)) {

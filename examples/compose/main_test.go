@@ -63,7 +63,6 @@ func TestMistakesInTheConfiguration(t *testing.T) {
 		{"bfe.ingress.kubernetes.io/rewrite-url.query-delete", "query-delete", `route "/api": query-delete would be ignored`},
 		{`"/v2", "order": 2`, `"/v2", "order": 1`, `route "/api": annotation:`},
 		{"path: /ledger", "path: ledger", `route "ledger": `},
-		{"path: /ledger", "path: /ledger/*", `route "/ledger/*": `},
 		{"path: /ledger", "path:", "it has no path"},
 		{", weight: 1}", "}", `route "/ledger": give a backend a weight`},
 		{`"/api", "when": "BeforeLocation"`, `"/api"`, `route "/old": AddPathPrefix("/api") would have no effect`},

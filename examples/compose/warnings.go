@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/rewrite/rewriteyaml"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -33,9 +34,10 @@ func warningsOf(configText string, c *config) (warnings []string) {
 	return warnings
 }
 
-// warningsOfRoute returns what Lint finds in the path and the annotations of d.
+// warningsOfRoute returns what Lint finds in the path and the annotations of d. A finding does not
+// prove a mistake, so none of them stops the program.
 func warningsOfRoute(d destination) (warnings []string) {
-	table, _ := tableOf(d.Pattern) // readConfig has accepted it
+	table, _ := route.NewTable([]route.Route[any]{{Pattern: d.Pattern}}, nil) // readConfig has accepted it
 	for _, warning := range table.Lint() {
 		warnings = append(warnings, fmt.Sprintf("route %q: %v", d.Host+d.Path, warning.Err))
 	}

@@ -27,6 +27,7 @@ func TestWarningsAreLoggedOnceAndStopNothing(t *testing.T) {
 		{"weight: 10", "weight: 0.5", `"weight" is 0.5`, "100 times: 200 stable.internal"},
 		{`["token"]`, `["a, token"]`, `"a, token" is one name`, "token="},
 		{"path: /ledger", "path: /ledger, /books", `route "/ledger, /books": "/ledger, /books" is one path`, "200 stable.internal"},
+		{"path: /ledger", "path: /ledger/*", `route "/ledger/*": "/ledger/*" can never match`, "200 stable.internal"},
 		{"Visibility: NAMESPACE", strayDash, "config.yaml: meshConfig: policies[1]: the policy is unreachable", "namespace shop\n    200 ledger.internal"},
 	} {
 		var logged strings.Builder
@@ -45,17 +46,12 @@ func TestAWarningExplainsWhyAllWeightsAreZero(t *testing.T) {
 	assert.Contains(t, logged.String(), `line 1: "weight" is 0.5`)
 }
 
-func TestOnlyAPatternIsRefusedAsAPath(t *testing.T) {
-	for _, path := range []string{"/a, /b", "/a:b /c", "/new;", "/new 302", "/a”", `/a"`, "/<nil>", "/$(NAME)", "/a\u200B", "/caf\uFFFD"} {
-		assert.NoError(t, checkPattern(route.Pattern{Path: path}))
-		assert.Len(t, warningsOfRoute(destination{Pattern: route.Pattern{Path: path}}), 1, path)
-	}
-	for _, pattern := range []route.Pattern{{Host: "“a.example”", Path: "/"}, {Type: route.Regex, Path: "/a$|/b$ "}} {
-		assert.NoError(t, checkPattern(pattern))
+func TestNoFindingOfLintRefusesARoute(t *testing.T) {
+	for _, pattern := range []route.Pattern{
+		{Path: "/a, /b"}, {Path: "/a/*"}, {Path: "/{{ .Values.x }}"}, {Path: "/CSS/:hover", Type: route.Exact}, {Host: "“a.example”", Path: "/"},
+		{Path: "/a$|/b$ ", Type: route.Regex}, {Path: "/a$ ", Type: route.Regex}, {Path: `/odata/\$(BATCH)`, Type: route.Regex},
+	} {
+		assert.NoError(t, checkPattern(pattern), pattern)
 		assert.Len(t, warningsOfRoute(destination{Pattern: pattern}), 1, pattern)
-	}
-	assert.Error(t, checkPattern(route.Pattern{Type: route.Regex, Path: "/a$ "}))
-	for _, path := range []string{"/a/*", "/a, /b/*", "/{{ .Values.x }}"} {
-		assert.Error(t, checkPattern(route.Pattern{Path: path}), path)
 	}
 }
