@@ -132,13 +132,14 @@ func (c Condition) valueNote(list string) *slip.Finding {
 	if c.Test.negated() {
 		exists, matches = Absent, NotMatches
 	}
-	remedy := fmt.Sprintf("if a pattern is meant, write the test %v with a regular expression for the whole value, in which .* is any text", matches)
+	const syntax = `.* is any text, and literal punctuation needs a backslash, as in \. and \|`
+	remedy := fmt.Sprintf("if a pattern is meant, write the test %v with a regular expression for the whole value, in which %s", matches, syntax)
 	if c.Value == "*" {
 		remedy = fmt.Sprintf("if it stands for any value, write the test %v without a value", exists)
 	}
 	return &slip.Finding{
 		Problem: "the value " + quote(c.Value) + " of " + quote(c.Name) + " is compared as text",
-		Remedy:  remedy, InManifest: "if a pattern is meant, use a match for regular expressions, if this controller has one",
+		Remedy:  remedy, InManifest: "if a pattern is meant, use a match for regular expressions, if this controller has one; there, " + syntax,
 		Works: true,
 	}
 }

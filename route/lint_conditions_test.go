@@ -40,7 +40,16 @@ func TestLintNotesRoutesThatNoOrdinaryRequestMatches(t *testing.T) {
 			"headers: [{name: X, test: Matches, value: dev|test}]", "GET / X:test", "GET / X:devtest",
 		},
 		{"headers: [{name: X, value: “a”}]", "When.Headers[0].Value", "remove the quotes", "headers: [{name: X, value: a}]", "GET / X:a", "GET / X:b"},
-		{"query: [name: k=1]", "When.Query[0].Name", "only the name", "query: [{name: k, value: '1'}]", "GET /?k=1", "GET /?k=2"},
+		{"query: [name: k=1]", "When.Query[0].Name", "what follows a = as the value", "query: [{name: k, value: '1'}]", "GET /?k=1", "GET /?k"},
+		{"query: [name: k%5B=a%20b]", "When.Query[0].Name", "both without escapes", "query: [{name: 'k[', value: a b}]", "GET /?k%5B=a%20b", "GET /?k%5B=a%2520b"},
+		{
+			"headers: [{name: Origin, value: 'https://*.shop.example'}]", "When.Headers[0].Value", "literal punctuation needs a backslash",
+			`headers: [{name: Origin, test: Matches, value: 'https://.*\.shop\.example'}]`, "GET / Origin:https://a.shop.example", "GET / Origin:https://evilshop.example",
+		},
+		{
+			"headers: [{name: X, value: 'staff|*'}]", "When.Headers[0].Value", "literal punctuation needs a backslash",
+			`headers: [{name: X, test: Matches, value: 'staff\|.*'}]`, "GET / X:staff|ann", "GET / X:guest",
+		},
 	} {
 		_, err := loadRoute(t, c.wrong)
 		findings, _ := err.(route.RouteErrors)

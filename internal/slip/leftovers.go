@@ -59,7 +59,8 @@ var leftovers = []leftover{
 	{Path | DeadRegex, secondPath, "is one path, although it has %.64q", "write one path here, and a rule or route of its own for any other"},
 	{Path | DeadRegex, endOfLine, "ends in %.64q, which is part of the path here", "remove that, and give a status or flag in a setting of its own"},
 	{names, switchWord, "is not a switch, but a parameter with the name %s", "list the names of the parameters that are meant"},
-	{names, partOfQuery, "has %q as part of one name", "write only the name of the parameter, without escapes"},
+	{names, partOfQuery, "has %q as part of one name",
+		"write only the name of one parameter here, and what follows a = as the value of the condition or action, both without escapes"},
 	{OnlyName, separator, "is one name, although it has %q", "if several names are meant, write each as an item of its own"},
 }
 
