@@ -37,6 +37,7 @@ func newChecker(file document.Trees) *checker {
 // A place is what the checker knows about the surroundings of a value.
 type place struct {
 	key       string // the nearest one, for messages
+	part      string // which part of that key's value it is, such as "an item of ", or "" for the whole
 	isOurs    bool   // it is within a field of one of this module's structs
 	keepsCase bool   // a method reads it
 }
@@ -44,9 +45,15 @@ type place struct {
 // subject names the value in a message.
 func (at place) subject() string {
 	if at.key == "" {
-		return "the file"
+		return at.part + "the file"
 	}
-	return fmt.Sprintf("%.64q", at.key)
+	return fmt.Sprintf("%s%.64q", at.part, at.key)
+}
+
+// within returns the place of an item or a key of the value.
+func (at place) within(part string) place {
+	at.part = part + " of " + at.part
+	return at
 }
 
 type funcUnmarshaler interface {
@@ -107,13 +114,13 @@ func (c *checker) list(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if t.Kind() == reflect.Array && len(n.Content) != t.Len() {
 		c.failf(n, "%s has %d items: write exactly %d", at.subject(), len(n.Content), t.Len())
 	}
-	items := make([]*yaml.Node, len(n.Content))
+	items, inList := make([]*yaml.Node, len(n.Content)), at.within("an item")
 	for i, item := range n.Content {
 		isLost := isNull(resolve(item)) && !keepsNull(t.Elem())
 		if isLost || isBlank(resolve(item)) && isOurStruct(t.Elem()) {
 			c.nullItem(item, at)
 		}
-		items[i] = c.value(item, t.Elem(), at)
+		items[i] = c.value(item, t.Elem(), inList)
 	}
 	return withContent(n, items)
 }

@@ -60,7 +60,8 @@ func (c *checker) distinct(n *yaml.Node, identify identifier) []member {
 		m := member{pair[0], pair[1]}
 		identity := m.identity(identify)
 		if line, isRepeated := lines[identity]; isRepeated {
-			c.failf(m.key, "the key %.64q repeats the one on line %d: if it begins a new item of a list, write a dash before it; "+
+			c.failf(m.key, "the key %.64q repeats the one on line %d: if two items of a list have run together, "+
+				"write a dash before the first key of the second item, which may be above this line; "+
 				"otherwise join their values, or delete the one that is not meant to apply", m.name(), line)
 			continue
 		}
@@ -132,7 +133,7 @@ func (c *checker) checkKey(m member, t reflect.Type, at place) bool {
 	case key.Kind != yaml.ScalarNode && (t.Kind() == reflect.String || t.Kind() == reflect.Interface):
 		c.keyWithoutName(m)
 	default:
-		c.value(m.key, t, at)
+		c.value(m.key, t, at.within("a key"))
 	}
 	return len(c.faults) == before
 }
@@ -151,7 +152,7 @@ func (c *checker) memberValue(m member, t reflect.Type, at place) *yaml.Node {
 	if at.isOurs || isOurStruct(t) {
 		c.checkBlank(m)
 	}
-	at.key = m.name()
+	at.key, at.part = m.name(), ""
 	return c.value(m.value, t, at)
 }
 

@@ -68,7 +68,7 @@ func (c *checker) ourMember(m member, outline *yamlread.Outline, at place) *yaml
 	if inner == nil || !inner.MayBeBlank {
 		c.checkBlank(m)
 	}
-	at.key = m.name()
+	at.key, at.part = m.name(), ""
 	if outline.Form == nil {
 		return c.ourValue(m.value, inner, at)
 	}

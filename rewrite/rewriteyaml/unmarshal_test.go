@@ -131,7 +131,7 @@ var slips = []struct{ text, complaint, mended string }{
 	{"pair: [1, ~]", `an item of "pair" is ~`, ""},
 	{"labels: {~: a}", `a key of "labels" is null`, "labels: {'~': a}"},
 	{"redirects: [headers: {null: a}]", `a key of "headers" is null`, "redirects: [headers: {'null': a}]"},
-	{"sites: [{null: a}]", `a key of "sites" is null`, ""},
+	{"sites: [{null: a}]", `a key of an item of "sites" is null`, ""},
 
 	{"routes: [when: {headers: [{name: a, value: !beta }]}]", `takes "!beta" for a tag`, "routes: [when: {headers: [{name: a, value: '!beta'}]}]"},
 	{"routes: [when: {methods: [! GET]}]", `takes "!" for a tag`, ""},
@@ -170,6 +170,10 @@ var slips = []struct{ text, complaint, mended string }{
 	{"retries: '3'", `"retries" has the text "3": write a whole number that fits int, without quotes`, "retries: 3"},
 	{"read_timeout: 30", "write a duration with its unit", "read_timeout: 30s"},
 	{"routes: [when: {methods: GET}]", `"methods" has the text "GET": write a list`, "routes: [when: {methods: [GET]}]"},
+	{"backends: [stable]", `an item of "backends" has the text "stable": write an object`, "backends: [{name: stable}]"},
+	{"routes: [when: {methods: [[GET]]}]", `an item of "methods" has a list`, "routes: [when: {methods: [GET]}]"},
+	{"routes: [value: {name: a}]", `line 2: "value" has an object: write a list`, "routes: [value: [{name: a}]]"},
+	{"ports: {http: a}", `a key of "ports" has the text "http": write a whole number`, "ports: {80: a}"},
 	{"pair: [1]", "write exactly 2", ""},
 	{"routes: [pattern: {host: {{ .Values.host }}}]", "render it first", ""},
 	{"rules: [action: {setHost: {{ .Values.host }}}]", "render it first", ""},
@@ -217,6 +221,14 @@ func TestAWeightIsRefusedOnlyIfItCountsOtherwise(t *testing.T) {
 func TestAnEmptyBlockIsABlankValue(t *testing.T) {
 	err := rewriteyaml.Unmarshal([]byte("title: |\nentries:\n- host: >-\n  upstream: a:80"), defaults())
 	assert.EqualError(t, err, `line 3: "host" has no value: write one, or indent the lines that belong to it`)
+}
+
+func TestAForgottenDashGoesBeforeTheFirstKeyOfItsItem(t *testing.T) {
+	const file = "- path: ^/a$\n  to: /b\n  host: old.example\n  path: ^/c$\n  to: /d\n"
+	var got []redirect.Rule
+	assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte(file), &got), "a dash before the first key of the second item")
+	require.NoError(t, rewriteyaml.Unmarshal([]byte(strings.Replace(file, "  host:", "- host:", 1)), &got))
+	assert.Equal(t, []redirect.Rule{{Path: "^/a$", To: "/b"}, {Host: "old.example", Path: "^/c$", To: "/d"}}, got)
 }
 
 func TestTwoSpellingsOfOneKeyAreRepeated(t *testing.T) {
