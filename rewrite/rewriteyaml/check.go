@@ -70,6 +70,20 @@ var (
 
 func has(t, method reflect.Type) bool { return reflect.PointerTo(t).Implements(method) }
 
+// hasForeignMethod reports whether t has an UnmarshalYAML that package yaml does not call, such as one
+// that takes the Node of gopkg.in/yaml.v3.
+func hasForeignMethod(t reflect.Type) bool {
+	_, hasMethod := reflect.PointerTo(t).MethodByName("UnmarshalYAML")
+	return hasMethod && !has(t, nodeMethodType) && !has(t, funcMethodType)
+}
+
+// foreignMethod reports a value that would be decoded without the method of t.
+func (c *checker) foreignMethod(n *yaml.Node, t reflect.Type, at place) {
+	c.failf(n, "%s needs the method UnmarshalYAML of %v, which is for another YAML library and would be skipped: "+
+		"in the program, make it take the *yaml.Node of go.yaml.in/yaml/v3; if the type is not yours, wrap it in a struct "+
+		"with such a method, which passes the result of yaml.Marshal(node) to the other library", at.subject(), t)
+}
+
 // value checks a node for a value of type t. Whether that may be null is for the list or mapping around it to say.
 func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if t == nodeType {
@@ -93,7 +107,10 @@ func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node
 	case has(t, funcMethodType):
 		return c.method(n, t, at)
 	}
+	readsText := n.Kind == yaml.ScalarNode && has(t, textMethodType)
 	switch kind := t.Kind(); {
+	case !readsText && hasForeignMethod(t):
+		c.foreignMethod(n, t, at)
 	case kind == reflect.Interface:
 		c.failf(n, "%s has the type %v, which no file can describe: set it in the program instead", at.subject(), t)
 	case n.Kind == yaml.ScalarNode:

@@ -15,6 +15,7 @@ type layout struct {
 	fields          []field
 	inlineMap       reflect.Type // takes all other keys; may be nil
 	hasInlineMethod bool         // an inline struct reads the whole mapping with UnmarshalYAML(*yaml.Node)
+	foreignInline   reflect.Type // would do so under another YAML library; may be nil
 }
 
 type field struct {
@@ -46,9 +47,12 @@ func (c *checker) layoutOf(t reflect.Type) *layout {
 			l.inlineMap = inner
 		case has(inner, nodeMethodType):
 			l.hasInlineMethod = true
+		case hasForeignMethod(inner):
+			l.foreignInline = inner
 		case inner.Kind() == reflect.Struct: // package yaml ignores an inline map at that depth
 			l.fields = append(l.fields, c.layoutOf(inner).fields...)
 			l.hasInlineMethod = l.hasInlineMethod || c.layoutOf(inner).hasInlineMethod
+			l.foreignInline = cmp.Or(l.foreignInline, c.layoutOf(inner).foreignInline)
 		}
 	}
 	return l

@@ -170,6 +170,10 @@ func (c *checker) goMap(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 
 func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	l := c.layoutOf(t)
+	if l.foreignInline != nil {
+		c.foreignMethod(n, l.foreignInline, at)
+		return n
+	}
 	at.keepsCase = at.keepsCase || l.hasInlineMethod
 	identify := func(key *yaml.Node) any {
 		if f := l.find(key.Value, at.keepsCase); f != nil {

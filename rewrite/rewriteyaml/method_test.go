@@ -156,6 +156,62 @@ func TestSlipsInsideAMethodAreRefused(t *testing.T) {
 	}
 }
 
+// A login has its method for a library whose nodes are of another type.
+type login struct {
+	Realm    string
+	Required bool
+}
+
+type foreignNode struct{ text []byte }
+
+func (l *login) UnmarshalYAML(n *foreignNode) error {
+	l.Required = true
+	return yaml.Unmarshal(n.text, l)
+}
+
+// A realm is a login that can also be written as text.
+type realm struct{ login }
+
+func (r *realm) UnmarshalText(text []byte) error {
+	r.Realm = string(text)
+	return nil
+}
+
+// A wrappedLogin follows the remedy for a type of somebody else.
+type wrappedLogin struct{ login }
+
+func (w *wrappedLogin) UnmarshalYAML(n *yaml.Node) error {
+	text, err := yaml.Marshal(n)
+	if err != nil {
+		return err
+	}
+	return w.login.UnmarshalYAML(&foreignNode{text})
+}
+
+func TestAValueForAMethodOfAnotherLibraryIsRefused(t *testing.T) {
+	type inline struct {
+		Login login `yaml:",inline"`
+	}
+	var got struct {
+		Login   login
+		Logins  []*login
+		Realm   realm
+		Wrapped wrappedLogin
+		Inline  inline
+		Nested  struct {
+			Inline inline `yaml:",inline"`
+		}
+	}
+	for _, text := range []string{"login: {realm: a}", "login: a", "logins: [{}]", "realm: {}", "inline: {realm: a}", "nested: {}"} {
+		err := rewriteyaml.Unmarshal([]byte(text), &got)
+		assert.ErrorContains(t, err, "line 1: ", text)
+		assert.ErrorContains(t, err, "is for another YAML library", text)
+	}
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("{login: null, logins: [], realm: a, wrapped: {realm: b}}"), &got))
+	assert.Equal(t, "a", got.Realm.Realm)
+	assert.Equal(t, login{Realm: "b", Required: true}, got.Wrapped.login)
+}
+
 func TestARepeatedKeyHidesNoOtherSlipOfAMethod(t *testing.T) {
 	err := rewriteyaml.Unmarshal([]byte("{name: a, name: b, retires: 1}"), new(service))
 	assert.ErrorContains(t, err, "repeats")
