@@ -27,7 +27,9 @@ type checker struct {
 
 	// needsKnownFields is set if a method of the caller may act differently when unknown keys are accepted.
 	needsKnownFields bool
-	renamed          []renaming
+
+	hasStoppedMethod bool // it has failed on a zero value, and may decode more with the caller's defaults
+	hasInlineKeys    bool // a key is left to the method of an inline struct, and KnownFields would refuse it
 }
 
 func newChecker(file document.Trees) *checker {

@@ -188,12 +188,13 @@ func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 		case !c.checkKey(m, stringType, at):
 		case f != nil:
 			inner.isOurs = f.isOurs
-			key, value = c.renamedKey(m, f.key), c.memberValue(m, f.t, inner)
+			key, value = renamedKey(m, f.key), c.memberValue(m, f.t, inner)
 		case l.inlineMap != nil:
 			inner.isOurs = false
 			value = c.memberValue(m, l.inlineMap.Elem(), inner)
 		case l.hasInlineMethod:
 			c.untyped(m.value, stringType)
+			c.hasInlineKeys = true
 		default:
 			c.unknownKey(m, t, at)
 		}
@@ -216,24 +217,10 @@ func (c *checker) unknownKey(m member, t reflect.Type, at place) {
 	c.faults = append(c.faults, f)
 }
 
-// A renaming is a key of the file whose field has the name in another letter case.
-type renaming struct {
-	member
-	to string
-}
-
 // renamedKey returns the key of m with the given name.
-func (c *checker) renamedKey(m member, name string) *yaml.Node {
+func renamedKey(m member, name string) *yaml.Node {
 	if m.name() == name {
 		return m.key
 	}
-	c.renamed = append(c.renamed, renaming{m, name})
 	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: name, Line: m.key.Line, Column: m.key.Column}
-}
-
-// refuseRenamed is for a file that has to be decoded as it is written.
-func (c *checker) refuseRenamed() {
-	for _, r := range c.renamed {
-		c.failf(r.key, "write %q as %s, because an UnmarshalYAML method of this program needs the exact keys", r.name(), r.to)
-	}
 }

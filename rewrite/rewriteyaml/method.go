@@ -56,6 +56,7 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 		c.faults = append(c.faults[:start], fault{line: n.Line, column: n.Column, err: err})
 	default: // the error may be due to the zero value, so the final decoding decides
 		c.calls = append(c.calls, call{tr.node, t})
+		c.hasStoppedMethod = true
 	}
 	return tr.node
 }

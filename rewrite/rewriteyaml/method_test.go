@@ -65,6 +65,32 @@ type delegate struct{ target any }
 
 func (d *delegate) UnmarshalYAML(unmarshal func(any) error) error { return unmarshal(d.target) }
 
+// A picker reads the kind first, and then decodes into what the caller has registered for that.
+type picker struct{ kinds map[any]any }
+
+func (p *picker) UnmarshalYAML(unmarshal func(any) error) error {
+	var keys map[string]any
+	err := unmarshal(&keys)
+	if err != nil {
+		return err
+	}
+	target := p.kinds[keys["kind"]]
+	if target == nil {
+		return errors.New("the kind is not registered")
+	}
+	return unmarshal(target)
+}
+
+// An ownedMesh shares its keys with a visibility.Config, so neither call may refuse unknown ones.
+type ownedMesh struct {
+	config visibility.Config
+	own    struct{ Owner string }
+}
+
+func (m *ownedMesh) UnmarshalYAML(unmarshal func(any) error) error {
+	return errors.Join(m.config.UnmarshalYAML(unmarshal), unmarshal(&m.own))
+}
+
 // An opaque value keeps its node.
 type opaque struct{ node *yaml.Node }
 
@@ -93,6 +119,7 @@ type callersTypes struct {
 	Store    store
 	Registry registry
 	Delegate delegate
+	Picker   picker
 	Opaque   opaque
 	Node     yaml.Node
 	Secrets  []secret
@@ -107,7 +134,8 @@ type callersTypes struct {
 }
 
 func newCallersTypes() *callersTypes {
-	return &callersTypes{Registry: registry{map[string]int{}}, Delegate: delegate{new(route.Pattern)}}
+	kinds := map[any]any{"a": new(struct{ Kind, Host string })}
+	return &callersTypes{Registry: registry{map[string]int{}}, Delegate: delegate{new(route.Pattern)}, Picker: picker{kinds}}
 }
 
 func TestMethodsGiveTheResultOfYAML(t *testing.T) {
@@ -117,6 +145,7 @@ func TestMethodsGiveTheResultOfYAML(t *testing.T) {
 		"registry: {name: a}\ndelegate: {host: a}",
 		"opaque: &a {Weight: 0.5, list: [~, !x y]}\nnode: *a",
 		"secrets: [a]",
+		"picker: {<<: {kind: a}, host: b}\nrule: {action: DropQuery()}\nmesh: {rootNamespace: a}\nentry: {path: /a}",
 		"rule: {action: DropQuery()}\nmesh: {rootNamespace: , defaultServiceExportTo: ['.']}",
 	} {
 		got, want := newCallersTypes(), newCallersTypes()
@@ -131,6 +160,21 @@ func TestAnInlineMethodTakesTheOtherKeys(t *testing.T) {
 	require.NoError(t, rewriteyaml.Unmarshal([]byte("plugin: {name: a, Name: b}"), got))
 	assert.Equal(t, "a", got.Plugin.Name)
 	assert.Equal(t, "Name", got.Plugin.Other.node.Content[2].Value)
+}
+
+func TestKeysBesideAMethodMayHaveAnyLetterCase(t *testing.T) {
+	for _, text := range []string{"store: {url: a}", "delegate: {host: a}", "picker: {kind: a}", "picker: {kind: a}\nplugin: {other: b}"} {
+		got := newCallersTypes()
+		require.NoError(t, rewriteyaml.Unmarshal([]byte(text+"\nOptions: {maxLength: 1}"), got), text)
+		assert.Equal(t, 1, got.Options.MaxLength, text)
+	}
+}
+
+func TestAMethodMayShareItsKeysWithAMesh(t *testing.T) {
+	var got ownedMesh
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("owner: a\nserviceEntryVisibility: {defaultVisibility: NAMESPACE}"), &got))
+	assert.Equal(t, "a", got.own.Owner)
+	assert.Equal(t, visibility.Namespace, got.config.DefaultVisibility)
 }
 
 func TestSlipsInsideAMethodAreRefused(t *testing.T) {
@@ -150,7 +194,8 @@ func TestSlipsInsideAMethodAreRefused(t *testing.T) {
 		"node: [{a: 1, a: 2}]":                         `line 2: the key "a" repeats`,
 		"rule: {action: DropQuery(), owner: a}":        "line 2: owner",
 		"mesh: {defaultServiceExportTo: }":             `line 2: "defaultServiceExportTo" has no value`,
-		"store: {url: a}\noptions: {maxLength: 1}":     `line 3: write "maxLength" as maxlength`,
+		"picker: {kind: a, hots: b}":                   "line 2: field hots not found",
+		"picker: {kind: b}\noptions: {maxLength: 1}":   "line 2: the kind is not registered",
 	} {
 		assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("\n"+text), newCallersTypes()), want, text)
 	}

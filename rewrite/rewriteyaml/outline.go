@@ -51,7 +51,7 @@ func (c *checker) ourMapping(n *yaml.Node, outline *yamlread.Outline, at place) 
 	}
 	content := make([]*yaml.Node, 0, len(n.Content))
 	for _, m := range c.members(n, identify) {
-		content = append(content, c.renamedKey(m, spelling(m.name())), c.ourMember(m, outline, at))
+		content = append(content, renamedKey(m, spelling(m.name())), c.ourMember(m, outline, at))
 	}
 	return withContent(n, content)
 }

@@ -63,8 +63,9 @@ import (
 //
 // A type with the method UnmarshalYAML(func(any) error) gets all checks, but its keys keep their exact case. To
 // learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects. If it
-// cannot run there, only unknown and repeated keys are refused. Such a method, and one that tells two structs apart
-// by an unknown key, needs the exact case throughout the file.
+// fails there, only unknown and repeated keys are refused in what it has not decoded yet. Unknown keys can still be
+// lost in two cases. Either the method succeeds on the zero value, but decodes less than with your defaults. Or it
+// fails half-way, and the file also has keys for an inline struct with UnmarshalYAML(*yaml.Node).
 //
 // An error from one of your methods, including UnmarshalText, is reported alone, once the file has no other
 // mistakes. The method is called again to find the line.
@@ -97,14 +98,12 @@ func Unmarshal(data []byte, v any) error {
 	}
 	checked := *file.Documents[index]
 	checked.Content = []*yaml.Node{c.value(checked.Content[0], target.Type().Elem(), place{})}
-	if c.needsKnownFields {
-		c.refuseRenamed()
-	}
 	if len(c.faults) > 0 {
 		return c.err()
 	}
-	if c.needsKnownFields {
-		return c.locate(decodeKnownFields(file.Text, index, v))
+	gainsFromKnownFields := c.hasStoppedMethod && !c.hasInlineKeys
+	if c.needsKnownFields || gainsFromKnownFields {
+		return c.locate(decodeKnownFields(file.Text, index, &substitution{checked.Content[0], v}))
 	}
 	return c.locate(decode(&checked, v))
 }
@@ -139,8 +138,8 @@ func decode(n *yaml.Node, v any) error {
 	return withoutPanic(func() error { return n.Decode(v) })
 }
 
-// decodeKnownFields decodes one document of the file as it is written. Unlike Node.Decode, a Decoder can give
-// an UnmarshalYAML method a function that refuses unknown keys.
+// decodeKnownFields decodes one document of the file. Unlike Node.Decode, a Decoder can give an UnmarshalYAML
+// method a function that refuses unknown keys.
 func decodeKnownFields(text string, index int, v any) error {
 	decoder := yaml.NewDecoder(strings.NewReader(text))
 	decoder.KnownFields(true)
@@ -148,6 +147,29 @@ func decodeKnownFields(text string, index int, v any) error {
 		_ = decoder.Decode(new(yaml.Node)) // it has been parsed before
 	}
 	return withoutPanic(func() error { return decoder.Decode(v) })
+}
+
+// A substitution makes a Decoder, which reads only text, decode the checked tree into the target. That
+// works because both calls of unmarshal get the same node.
+type substitution struct {
+	checked *yaml.Node
+	target  any
+}
+
+func (s *substitution) UnmarshalYAML(unmarshal func(any) error) error {
+	err := unmarshal(&overwriter{s.checked})
+	if err != nil {
+		return err
+	}
+	return unmarshal(s.target)
+}
+
+// An overwriter replaces the node that it is decoded from.
+type overwriter struct{ with *yaml.Node }
+
+func (o *overwriter) UnmarshalYAML(n *yaml.Node) error {
+	*n = *o.with
+	return nil
 }
 
 // withoutPanic turns a panic into an error. Package yaml panics on a struct with an invalid tag, and a
