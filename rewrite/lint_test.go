@@ -67,7 +67,7 @@ func TestLintArguments(t *testing.T) {
 		{expr(`^/%7Ebob`), 2, "write ~"},
 		{expr(`^/odata/$metadata`), -1, `write \$`},
 		{expr(`^/100%/`), -1, "%25"},
-		{rewrite.ReplacePathRegex(`\s+`, "-"), -1, "write %20"},
+		{rewrite.ReplacePathRegex(`\s+`, "-"), -1, "the group (?:%20)"},
 		{rewrite.RewritePath(`^/users/(?P<id>\d+)`, "/u/{id}"), 3, "write ${id}"},
 		{rewrite.RewritePath(`^/(?P<b>.)(?P<a>.)`, "/${a}/{c}?q={a}"), 12, "write ${a}"},
 		{rewrite.ReplacePathRegex(`(?P<id>\d+)`, "{id}"), 0, "write ${id}"},

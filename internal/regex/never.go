@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"regexp/syntax"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
@@ -101,7 +102,7 @@ func (e *Expr) MissesQueries() (problem string, offset int) {
 		if r == ' ' {
 			spelling = `(?:%20|\+)`
 		}
-		return "can never match, because it sees the escaped query: " + e.escapeRemedy(r, spelling), offset
+		return "can never match, because it sees the escaped query: " + e.EscapeRemedy(r, spelling), offset
 	}
 	return "", -1
 }
@@ -149,28 +150,60 @@ func (e *Expr) explainEscape(r rune) (reason string, offset int) {
 	case '?':
 		return "it sees the path without the query: use a query action, or a query condition of the route", strings.Index(e.text, `\?`)
 	case '#':
-		return "clients do not send the fragment: handle that with a script in the page, or write %23 if the # is part of the path", strings.IndexByte(e.text, '#')
+		return "clients do not send the fragment: handle that with a script in the page, or, if the # is part of the path, " +
+			e.EscapeRemedy(r, "%23"), strings.IndexByte(e.text, '#')
 	case '{':
-		return "braces are escaped in a path: write (?P<name>[^/]+) for a parameter, or %7B and %7D for braces", -1
+		return "braces are escaped in a path: write (?P<name>[^/]+) for a parameter; if the brace itself is meant, " + e.EscapeRemedy(r, "%7B"), -1
 	}
 	r, offset = e.asWritten(r)
 	if strings.ContainsRune(operators, r) {
 		offset = strings.Index(e.text, `\`+string(r))
 	}
-	return "it sees the escaped path: " + e.escapeRemedy(r, string(escape.AppendPath(nil, string(r)))), offset
+	return "it sees the escaped path: " + e.EscapeRemedy(r, string(escape.AppendPath(nil, string(r)))), offset
 }
 
-// escapeRemedy says to write spelling for r. It also names a separate accent anywhere in e, because
-// escaping that would end the warning, and e would still miss most links.
-func (e *Expr) escapeRemedy(r rune, spelling string) string {
+// EscapeRemedy says how to write spelling for r in e. It also names a separate accent anywhere in e,
+// because escaping that would end the warning, and e would still miss most links.
+func (e *Expr) EscapeRemedy(r rune, spelling string) string {
 	const joinAccent = "an accent is saved apart from its letter, while most links have the two as one character, so type that letter again and escape it"
 	switch {
 	case isSeparateAccent(r):
-		return fmt.Sprintf("%s, or write %s for %+q if it is meant", joinAccent, spelling, r)
+		return joinAccent + "; if it is meant to be apart, " + e.respell(r, spelling)
 	case strings.ContainsFunc(e.text, isSeparateAccent):
-		return fmt.Sprintf("write %s for %q; besides, %s", spelling, r, joinAccent)
+		return e.respell(r, spelling) + "; besides, " + joinAccent
 	}
-	return fmt.Sprintf("write %s for %q", spelling, r)
+	return e.respell(r, spelling)
+}
+
+// respell says what to write for r. An escape has several characters, so a repeat would take only
+// the last of them, and a class any one.
+func (e *Expr) respell(r rune, spelling string) string {
+	name, group := strconv.QuoteRune(r), spelling
+	if isSeparateAccent(r) {
+		name = strconv.QuoteRuneToASCII(r)
+	}
+	if !strings.HasPrefix(spelling, "(") {
+		group = Enclose(spelling)
+	}
+	afterEach := strings.Split(e.text, string(r))[1:]
+	switch {
+	case len(afterEach) == 0, e.listsInClass(r): // it can also come from a class such as \s
+		return fmt.Sprintf("match %s with the group %s, which cannot stand inside a class: "+
+			"replace a class with alternatives, so that [äö] becomes (?:%%C3%%A4|%%C3%%B6)", name, group)
+	case slices.ContainsFunc(afterEach, mayRepeat):
+		spelling = group
+	}
+	return fmt.Sprintf("write %s for %s", spelling, name)
+}
+
+// listsInClass reports whether r stands between the brackets of a class.
+func (e *Expr) listsInClass(r rune) bool {
+	for _, token := range tokens(e.text) {
+		if token[0] == '[' && strings.ContainsRune(token[1:len(token)-1], r) {
+			return true
+		}
+	}
+	return false
 }
 
 // isSeparateAccent reports whether r is a combining accent, or a voicing mark of Japanese. The marks

@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // Every expression of three tokens is compared with package regexp on all paths
@@ -27,6 +30,42 @@ func TestNeverMatchesIsExact(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+var respelling = regexp.MustCompile(`write (\S+) for '(.)'`)
+
+func TestFollowingTheRemedyForAnEscapeMatchesWhatWasMeant(t *testing.T) {
+	for _, c := range []struct{ text, hit, miss string }{
+		{"^/a b$", "/a%20b", "/ab"},
+		{"^/a +b$", "/a%20%20b", "/a%200b"},
+		{"^/ä{2}$", "/%C3%A4%C3%A4", "/%C3%A44"},
+		{"^/ä/ä?$", "/%C3%A4/", "/%C3%A4/%C3%A"},
+		{"^/c#+$", "/c%23%23", "/c%233"},
+		{"^q=ä-ä*$", "q=%C3%A4-", "q=%C3%A4-%C3%A"},
+		{"^q=a b *$", "q=a+b%20+", "q=a%20b%2"},
+	} {
+		e := parse(t, c.text)
+		reason, _ := e.NeverMatches()
+		if strings.HasPrefix(c.text, "^q=") {
+			reason, _ = e.MissesQueries()
+		}
+		advice := respelling.FindStringSubmatch(reason)
+		require.NotNil(t, advice, "%s: %s", c.text, reason)
+		mended := regexp.MustCompile(strings.ReplaceAll(c.text, advice[2], advice[1]))
+		assert.Regexp(t, mended, c.hit)
+		assert.NotRegexp(t, mended, c.miss)
+	}
+}
+
+func TestNoEscapeIsAdvisedInsideAClass(t *testing.T) {
+	for _, text := range []string{"^/[äö]$", "^/[ä]$", "(?i)^/[à-ü]", `^/a\s+b`, `^/\p{Han}`, `^/\xe4+`, "^/a b[^ ]", "[{}]", "[#]"} {
+		reason, _ := parse(t, text).NeverMatches()
+		assert.NotRegexp(t, `write %|or %`, reason, text)
+		_, example, found := strings.Cut(reason, "[äö] becomes ")
+		require.True(t, found, "%s: %s", text, reason)
+		mended := regexp.MustCompile("^/" + example + "$")
+		assert.Equal(t, []bool{true, true, false}, []bool{mended.MatchString("/%C3%A4"), mended.MatchString("/%C3%B6"), mended.MatchString("/A")})
 	}
 }
 

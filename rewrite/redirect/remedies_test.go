@@ -106,7 +106,7 @@ func TestFollowingARemedyRedirectsOnlyWhatWasMeant(t *testing.T) {
 		{`headers: [{name: X-Team, value: staff}]` + away, `as in {"X-Team": "^staff$"}`, `headers: {"X-Team": "^staff$"}` + away, onlyStaff},
 		{`from: /old, to: /b`, "write ^/old$ for one page", `path: ^/old$, to: /b`, answers{"a/old": "/b", "a/folder/older": ""}},
 		{`notHeaders: {X-Team: staff}` + away, "headers, unlessHeaders", `unlessHeaders: {X-Team: staff}` + away, allButStaff},
-		{`path: "^/#/old", to: /b`, "a script in the page, or write %23", `path: ^/%23/old, to: /b`, answers{"a/%23/old": "/b", "a/x": ""}},
+		{`path: "^/#/old", to: /b`, "a script in the page, or, if the # is part of the path, write %23", `path: ^/%23/old, to: /b`, answers{"a/%23/old": "/b", "a/x": ""}},
 		{
 			`path: "!^/pub", to: https://n/`, "exempt these paths with an earlier rule",
 			"path: ^/pub\npath: ^/, to: https://n/", answers{"a/pub": "", "a/x": "https://n/"},
