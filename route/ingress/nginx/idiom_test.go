@@ -269,3 +269,12 @@ func TestExclusions(t *testing.T) {
 		})
 	}
 }
+
+func TestAnEscapeBeforeARepeatIsAdvisedAsAGroup(t *testing.T) {
+	useRegex := values{"use-regex": "true"}
+	got := nginx.New(nil).Rewrite([]*ingress.Ingress{made(useRegex, "/a ?b$")}, nil)
+	assert.Contains(t, find(t, got.Problems, nginx.CodeEscapes).Detail, "write (?:%20) for ' '")
+	mended := made(useRegex, "/a(?:%20)?b$")
+	expect(t, "web http://h/ab", "http://h/ab", mended)
+	expect(t, "web http://h/a%20b", "http://h/a%20b", mended)
+}

@@ -231,7 +231,7 @@ func (l *location) lintRegex(meant bool) {
 	}
 	if r, found := l.expr.Unescaped(); found {
 		at := dialect.Advance(atPath, max(0, strings.IndexRune(l.text, r)))
-		l.Warn(CodeEscapes, at, "paths are matched in escaped form and without the query, so %q never matches: write %s", r, normalize(string(r)))
+		l.Warn(CodeEscapes, at, "paths are matched in escaped form and without the query, so %q never matches: %s", r, l.expr.EscapeRemedy(r, normalize(string(r))))
 		if l.protects() {
 			l.closeBelow(CodeEscapes, regex.Beginning(l.text)) // nginx would match, and guard, such paths
 		}

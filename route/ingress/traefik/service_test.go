@@ -233,3 +233,11 @@ func TestExpressionsThatDoNothing(t *testing.T) {
 		assert.Len(t, got.Problems, want, path)
 	}
 }
+
+func TestAnEscapeBeforeARepeatIsAdvisedAsAGroup(t *testing.T) {
+	asExpression := map[string]string{pathmatcher: "PathRegexp"}
+	got := translate(web("^/a ?b$", "", asExpression), nil)
+	require.Len(t, got.Problems, 1)
+	assert.Contains(t, got.Problems[0].Detail, "write (?:%20) for ' '")
+	assert.Empty(t, translate(web("^/a(?:%20)?b$", "", asExpression), nil).Problems)
+}
