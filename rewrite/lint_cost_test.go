@@ -2,6 +2,7 @@ package rewrite_test
 
 import (
 	"fmt"
+	"regexp/syntax"
 	"strings"
 	"testing"
 
@@ -28,6 +29,14 @@ func TestWorkOfComparingRulesHasATotal(t *testing.T) {
 func TestLintKnowsTheEndOfAHookThatInsertsTheMatch(t *testing.T) {
 	p := program(rewrite.Last(rewrite.RewritePath("^/", "/a$0")), rewrite.SetPath("/b"))
 	assert.ErrorContains(t, p.Lint(), "rule 0 ends the hook for every path")
+}
+
+// Several checks look at this expression, and parsing it allocates more often than all else.
+func TestLintParsesAnExpressionOnce(t *testing.T) {
+	expr := "20" + strings.Repeat("(?:a|b.)", 100)
+	p := program(rewrite.ReplacePathRegex(expr, "{a}"))
+	once := testing.AllocsPerRun(1, func() { _, _ = syntax.Parse(expr, syntax.Perl) })
+	assert.Less(t, testing.AllocsPerRun(1, func() { p.Lint() }), 2*once)
 }
 
 // Each search reads the sample to its end, and then matches only one character of it.
