@@ -34,15 +34,19 @@ import (
 // have an escaped letter, are in upper case, or have text before or after what a rule looks for,
 // which reveals an expression without its ^ or $. Some are a bare prefix, such as /shop for
 // ^/shop/(.*), or have a hyphen in a word. Others have what two rules look for, in either order, or
-// are what one rule turns into the input of another.
+// are what one rule turns into the input of another. So they meet the rules behind AddPathPrefix,
+// StripPathSegments and HostFromPathPrefix too, if that action is among the first or last 64 rules.
+//
+// It does not know [rewrite.Options].AllowedHosts, so a rule that lets the request choose a host may
+// refuse every URL, unless you compile it with AllowAnyHost for the test.
 //
 // The rules may be empty, and need not compile. Of a long list it reads a random stretch, so its
-// time does not grow with the list.
+// time does not grow with the list. To meet all rules of such a list, generate about 50 URLs for each.
 //
 // The same seed may give other URLs in another version of this package. To keep a URL
 // that has found a mistake, write it into a test.
 func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
-	u := aimAt(r, rules)
+	u := aimAt(r, rules, nil)
 	u.Scheme = cmp.Or(u.Scheme, "http")
 	u.Host = cmp.Or(u.Host, "example.com")
 	if u.Path == "*" {
@@ -52,22 +56,20 @@ func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 }
 
 // aimAt returns a CleanURL, which it has usually changed to match or nearly match the rules.
-func aimAt(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
+// allowedHosts are those of rewrite.Options, in Punycode.
+func aimAt(r *rand.Rand, rules []rewrite.Rule, allowedHosts []string) rewrite.URL {
 	plain := CleanURL(r)
 	if oneIn(r, 4) || plain.Path == "*" {
 		return plain
 	}
-	if len(rules) > mostRulesRead {
-		start := r.IntN(len(rules)+mostRulesRead-1) - mostRulesRead + 1 // the first and last rules get their share too
-		rules = rules[max(start, 0):min(start+mostRulesRead, len(rules))]
-	}
-	w := wordsOf(r, rules)
+	w := wordsOf(r, rulesToRead(r, rules), allowedHosts)
 	u := plain
 	for n := 0; len(w.names) > n && n < 2 && !oneIn(r, 4); n++ { // two, for rules that bring names together
 		addPairs(r, &u, varySpelling(r, pick(r, w.names))+pick(r, []string{"", "=", "=1", "=a%20b"}))
 	}
+	moves := w.moves
 	if len(w.samples) > 0 {
-		useSamples(r, &u, w.samples)
+		moves = w.useSamples(r, &u, allowedHosts)
 	}
 	if len(w.suffixes) > 0 && oneIn(r, 2) { // the other half keeps the host of a sample
 		u.Host = pick(r, []string{"", "w.", "a.b."}) + pick(r, w.suffixes).old + pick(r, []string{"", "", ".", ":8080"})
@@ -75,6 +77,7 @@ func aimAt(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	if len(w.suffixes) > 0 && oneIn(r, 3) {
 		u.Host = pick(r, w.suffixes).undo(u.Host)
 	}
+	takeBack(r, &u, moves, allowedHosts)
 	// The words are as people write them, and need not be fit for a URL.
 	if new(rewrite.Input).Clean(&u, nil) != nil {
 		return plain
@@ -82,12 +85,10 @@ func aimAt(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	return u
 }
 
-// mostRulesRead is how many rules CleanURLFor reads for one URL.
-const mostRulesRead = 64
-
-// useSamples makes u match or nearly match one of the samples, sometimes below another.
-func useSamples(r *rand.Rand, u *rewrite.URL, samples []sample) {
-	inner, others := takeSample(r, samples)
+// useSamples makes u match or nearly match one of the samples, sometimes below another. It returns
+// the moves that run before those, which are still to be taken back.
+func (w *words) useSamples(r *rand.Rand, u *rewrite.URL, allowedHosts []string) (moves []rewrite.Action) {
+	inner, others := takeSample(r, w.samples)
 	inner.addHostAndQuery(r, u)
 	switch {
 	case oneIn(r, 10):
@@ -103,9 +104,13 @@ func useSamples(r *rand.Rand, u *rewrite.URL, samples []sample) {
 	case len(others) > 0 && r.IntN(5) < 2:
 		// One rule may remove or replace the outer path, and so make the inner one for an earlier or a later rule.
 		outer, _ := takeSample(r, others)
+		beforeBoth := min(outer.moves, inner.moves)
+		takeBack(r, u, w.moves[beforeBoth:inner.moves], allowedHosts)
 		outer.addHostAndQuery(r, u)
 		u.Path = prependPrefix(outer.path, strings.TrimPrefix(u.Path, outer.becomes))
+		return w.moves[:beforeBoth]
 	}
+	return w.moves[:inner.moves]
 }
 
 // takeSample removes one of the samples. It first chooses between prefixes and whole paths, so that
@@ -127,12 +132,16 @@ func firstSegments(r *rand.Rand, path string) string {
 // nearMiss returns a path in upper case, without its first segment, or with text before or after it.
 func nearMiss(r *rand.Rand, path string) string {
 	segment := "/" + pick(r, plainSegments)
-	_, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	return pick(r, []string{
-		strings.ToUpper(path), "/" + rest,
+		strings.ToUpper(path), withoutFirstSegment(path),
 		segment + path, segment + path, "/x" + strings.TrimPrefix(path, "/"),
 		path + segment, path + "/", path + "x", path + "-x",
 	})
+}
+
+func withoutFirstSegment(path string) string {
+	_, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	return "/" + rest
 }
 
 // words is what rules look for.
@@ -140,6 +149,13 @@ type words struct {
 	samples  []sample
 	names    []string // of the query, escaped
 	suffixes []suffix
+	moves    []rewrite.Action // in running order; see isMove
+}
+
+// addSample adds the sample of a rule that runs after the moves so far.
+func (w *words) addSample(s sample) {
+	s.moves = len(w.moves)
+	w.samples = append(w.samples, s)
 }
 
 // A suffix is the end of a host that a rule replaces.
@@ -159,6 +175,7 @@ type sample struct {
 	host, path, query string
 	isPrefix          bool   // any path may follow
 	becomes           string // the fixed text with which the rule's new path begins
+	moves             int    // how many of words.moves run before the rule
 }
 
 func (s sample) addHostAndQuery(r *rand.Rand, u *rewrite.URL) {
@@ -176,32 +193,38 @@ func addPairs(r *rand.Rand, u *rewrite.URL, pairs string) {
 	u.RawQuery, u.ForceQuery = pairs, false
 }
 
-func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
+func wordsOf(r *rand.Rand, rules []rewrite.Rule, allowedHosts []string) (w words) {
 	for _, rule := range rules {
 		action := rule.Action.Inner()
 		args := action.Args()
-		if len(args) == 0 {
-			continue
+		if action.Op() == rewrite.OpHostFromPathPrefix && len(allowedHosts) > 0 { // as a prefix, the host gets near misses
+			w.addSample(sample{path: varySpelling(r, "/"+sampleHost(r, allowedHosts)), isPrefix: true})
+		}
+		if isMove(action) {
+			w.moves = append(w.moves, action)
 		}
 		switch action.Op() {
+		case rewrite.OpStripPathSegments, rewrite.OpHostFromPathPrefix:
+			w.addSample(sample{path: "/", isPrefix: true}) // any path, once the move itself is taken back
 		case rewrite.OpTrimPathPrefix, rewrite.OpTrimPathText:
 			for _, prefix := range args {
-				w.samples = append(w.samples, sample{path: varySpelling(r, rooted(prefix)), isPrefix: true})
+				w.addSample(sample{path: varySpelling(r, rooted(prefix)), isPrefix: true})
 			}
 		case rewrite.OpReplacePathPrefix, rewrite.OpReplacePathText:
-			w.samples = append(w.samples, sample{path: varySpelling(r, rooted(args[0])), isPrefix: true, becomes: fixedBeginning(args[1])})
+			w.addSample(sample{path: varySpelling(r, rooted(args[0])), isPrefix: true, becomes: fixedBeginning(args[1])})
 		case rewrite.OpRewritePath, rewrite.OpReplacePathRegex:
 			if re, err := syntax.Parse(args[0], syntax.Perl); err == nil {
-				w.samples = append(w.samples, sample{path: rooted(sampleMatch(r, re.Simplify())), becomes: fixedBeginning(args[1])})
+				w.addSample(sample{path: "/" + strings.TrimPrefix(sampleMatch(r, re.Simplify()), "/"), becomes: fixedBeginning(args[1])})
 			}
 			w.addWrittenNames(args[1])
 		case rewrite.OpRewritePathTemplate:
-			w.samples = append(w.samples, sample{path: varySpelling(r, fillTemplate(r, args[0])), becomes: fixedBeginning(args[1])})
+			w.addSample(sample{path: varySpelling(r, fillTemplate(r, fillMostParameters(r, args[0]))), becomes: fixedBeginning(args[1])})
 			w.addWrittenNames(args[1])
 		case rewrite.OpRewriteURL:
-			s := fillURL(r, args[0])
+			from := chooseAllowedHost(r, args[0], args[1], allowedHosts)
+			s := fillURL(r, fillMostParameters(r, from))
 			s.becomes = fixedBeginning(args[1])
-			w.samples = append(w.samples, s)
+			w.addSample(s)
 			w.addWrittenNames(args[1])
 		case rewrite.OpDeleteQueryPrefix:
 			for _, prefix := range args {
@@ -217,7 +240,7 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 				w.names = append(w.names, nameEscaper.Replace(name))
 			}
 		case rewrite.OpReplaceHostSuffix:
-			w.suffixes = append(w.suffixes, suffix{old: strings.TrimPrefix(args[0], "."), new: strings.TrimPrefix(args[1], ".")})
+			w.suffixes = append(w.suffixes, suffix{old: strings.TrimPrefix(inPunycode(args[0]), "."), new: strings.TrimPrefix(inPunycode(args[1]), ".")})
 		}
 	}
 	return w
@@ -252,6 +275,18 @@ func (w *words) addWrittenNames(replacement string) {
 
 var wildcard = regexp.MustCompile(`\{[^}]*\}`)
 
+// fillMostParameters puts a letter in place of all but about two parameters of a template. The others
+// will get hard values, and one that does not fit is enough for the rule not to match.
+func fillMostParameters(r *rand.Rand, template string) string {
+	n := strings.Count(template, "{")
+	return wildcard.ReplaceAllStringFunc(template, func(param string) string {
+		if param == "{$}" || r.IntN(n) < 2 {
+			return param
+		}
+		return string(rune('a' + r.IntN(26)))
+	})
+}
+
 // fillTemplate returns a path that matches a path template. Some parameters have
 // characters that are special in a query, or that often separate the parameters of one segment.
 func fillTemplate(r *rand.Rand, template string) string {
@@ -278,7 +313,7 @@ func fillURL(r *rand.Rand, template string) (s sample) {
 	template, query, _ := strings.Cut(template, "?")
 	host, path, _ := strings.Cut(template, "/")
 	if host != "" {
-		s.host = pick(r, []string{"", "", "", "", "w."}) + fill(host, "a", "www", "A-1", "a_b") + pick(r, []string{"", "", ".", ":8080"})
+		s.host = pick(r, []string{"", "", "", "", "w."}) + fill(inPunycode(host), "a", "www", "A-1", "a_b") + pick(r, []string{"", "", ".", ":8080"})
 	}
 	s.path = varySpelling(r, fillTemplate(r, "/"+path))
 	s.query = fill(query, "a", "7", "%41b", "a", "7", "a+b", "a%26b=c;d?", "..", "%2e", "..%2Fa", "a/b", "%5C", "%00", "%zz", "")
@@ -343,18 +378,23 @@ func sampleMatch(r *rand.Rand, re *syntax.Regexp) string {
 	return b.String()
 }
 
-// sampleClass returns a member of a character class, given as ranges. It falls
-// back to a slash if the class has no letter, digit or common punctuation.
+// sampleClass returns a member of a character class, given as ranges. It prefers letters, digits and
+// common punctuation, and falls back to a slash if the class has nothing that a path can have.
 func sampleClass(r *rand.Rand, class []rune) byte {
-	const likely = alphanumeric + "-_."
-	start := r.IntN(len(likely))
-	for i := range len(likely) {
-		c := rune(likely[(start+i)%len(likely)])
-		for j := 0; j+1 < len(class); j += 2 {
-			if class[j] <= c && c <= class[j+1] {
-				return byte(c)
-			}
+	for _, likely := range []string{alphanumeric + "-_.", pathBytes + "%"} {
+		members := slices.DeleteFunc([]byte(likely), func(c byte) bool { return !inClass(class, rune(c)) })
+		if len(members) > 0 {
+			return pick(r, members)
 		}
 	}
 	return '/'
+}
+
+func inClass(class []rune, c rune) bool {
+	for i := 0; i+1 < len(class); i += 2 {
+		if class[i] <= c && c <= class[i+1] {
+			return true
+		}
+	}
+	return false
 }

@@ -61,6 +61,9 @@ func (m *Mismatch) Error() string {
 // requests that it treats differently on purpose, as rewritehttp.NewProxy may those with
 // hidden dots or with a query that does not parse.
 //
+// It sends only the [ProxyOptions].Hosts, so by default it passes a proxy that lacks a rule for any
+// host other than the proxy's own address.
+//
 // If requests differ, CheckProxy takes the shortest, removes bytes from it for as
 // long as it still differs, and returns it as a [*Mismatch]. Any other error
 // means that the check could not be completed, as when the proxy does not respond
@@ -127,17 +130,16 @@ func newProxyCheck(proxyURL string, rules []rewrite.Rule, opts *ProxyOptions) (*
 
 // generate returns the requests to send, shortest first.
 func (c *proxyCheck) generate(rules []rewrite.Rule) []request {
+	var allowedHosts []string
 	if c.Compile != nil {
-		// HostFromPathPrefix needs paths that begin with an allowed host.
-		rules = slices.Clip(rules)
 		for _, host := range c.Compile.AllowedHosts {
-			rules = append(rules, rewrite.Rule{Action: rewrite.TrimPathPrefix(strings.Replace(host, "*", "a", 1))})
+			allowedHosts = append(allowedHosts, inPunycode(host))
 		}
 	}
 	random := rand.New(rand.NewPCG(c.Seed, 0))
 	var requests []request
 	for range c.Requests {
-		u := aimAt(random, rules)
+		u := aimAt(random, rules, allowedHosts)
 		if oneIn(random, 3) {
 			u = damage(random, u)
 		}

@@ -162,7 +162,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "rewrite/rewritetest",
-		module: []string{"internal/inspect/inrewrite", "rewrite", "rewrite/rewritehttp"},
+		module: []string{"internal/hostname", "internal/inspect/inrewrite", "rewrite", "rewrite/rewritehttp"},
 		fix:    "users import rewritetest into their tests, so it brings no dependency: generators for gopter go in rewritegen",
 	},
 	{
