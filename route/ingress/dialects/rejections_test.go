@@ -196,6 +196,17 @@ func TestARejectedPartPrecedesItsDefaultBackendOverHTTPS(t *testing.T) {
 	}
 }
 
+// The other controller's Prefix would come first, if the path with the snippet had no guard.
+func TestARejectedPartMovesAheadWithItsGuardedPath(t *testing.T) {
+	c := tech
+	c.ingress("shop/admin p web")
+	c.class, c.prefix = community.class, community.prefix
+	c.ingress("shop/admin i web", communityGuard, "config-backend=http-request deny if { path_beg /admin/keys }")
+	s, _ := dialects.Load(read(t, c.objects...), nil, &dialects.Options{Enforce: admitAll})
+	assert.Equal(t, closedInPart, reached(s, "GET", "http://shop/admin/keys"))
+	assert.Equal(t, "web", reached(s, "GET", "http://shop/admin/users"))
+}
+
 // Over https, shop inherits the path / beside its own, which has a higher priority.
 func TestASnippetKeepsTheOrderOfInheritedPaths(t *testing.T) {
 	c := community
@@ -247,6 +258,8 @@ func TestHeavyNoRejectedRequestReachesTheService(t *testing.T) {
 		rewritesHost := strings.Contains(when.text, "host") && strings.Contains(text, "set-host")
 		// Protect may put guarded paths before others, and the expressions that are closed whole.
 		isReordered := strings.Contains(text, "10.0.0.0/8") || strings.Contains(text, "regex")
+		// A host outside spec.tls then has routes for http alone, which a part for both schemes does not spare.
+		hasOneScheme := opts.RefuseLikeController && strings.Contains(text, `"tls"`)
 		for _, way := range []string{"GET http://", "GET https://", "POST http://", "POST https://"} {
 			method, scheme, _ := strings.Cut(way, " ")
 			for _, host := range []string{"x.shop", "y.shop", "z.shop", "alias", "unknown", "own"} {
@@ -262,7 +275,7 @@ func TestHeavyNoRejectedRequestReachesTheService(t *testing.T) {
 					default:
 						lost++
 					}
-					if was == "api" && !isReordered {
+					if was == "api" && !isReordered && !hasOneScheme {
 						require.NotEqual(t, closedInPart, got, "seed %d: %s %s with %s in\n%s", seed, method, url, when.text, text)
 					}
 				}

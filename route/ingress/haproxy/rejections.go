@@ -263,6 +263,9 @@ func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 			if other == nil || !precedes || other.Pattern.Priority < mine.Priority || !contains(pattern, part) {
 				continue
 			}
+			if n == len(mine.Path) && other.Exposes(own) {
+				continue // ingress.Translation.Protect puts the guarded one of two equal paths first
+			}
 			if when := other.When.Key(); when == own.When.Key() || when == new(route.Conditions).Key() {
 				return true
 			}
