@@ -59,7 +59,8 @@ import (
 // That Node has to be the one of go.yaml.in/yaml/v3. An UnmarshalYAML for another library, such as gopkg.in/yaml.v3,
 // would be skipped with its defaults and checks. So a value for such a type is refused, unless the type's
 // UnmarshalText reads it. Change the import, or wrap a type that is not yours in a struct whose own method passes
-// the result of yaml.Marshal(node) to the other library. That library then sees no anchor outside the value.
+// the result of yaml.Marshal(node) to the other library, with a pointer to the wrapped field. That library then sees
+// no anchor outside the value. If a type with a Node method has such a field, that cannot be checked, so wrap it too.
 //
 // A type with the method UnmarshalYAML(func(any) error) gets all checks, but its keys keep their exact case. To
 // learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects. If it

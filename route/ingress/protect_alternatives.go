@@ -23,6 +23,10 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 	if a, ok := g.InCapitals(); ok && g.Source.Kind != "Ingress" { // whose controller may ignore case unasked
 		list = append(slices.Clip(list), a)
 	}
+	if g.isUnserved() && g.Pattern.Type == route.Prefix { // /admin/(.*) passes for the very path of /admin, but lacks that itself
+		bare := &overlap.Path{Of: &route.Pattern{Path: g.Pattern.Path, Type: route.Exact}}
+		list = append(list, overlap.Alternative{Expr: g.Pattern.Path, Sample: bare})
+	}
 	for _, a := range list {
 		isPaid := h.payForGaps(len(own.equal))
 		if !isPaid {

@@ -57,7 +57,7 @@ func (t *Translation) closeUnserved(outside []Entry, options *route.Options, has
 // protect_refused.go.
 func (h *hostRoutes) unserved() (list []*candidate) {
 	for _, g := range h.list {
-		if g.isUnserved() && !g.isRefused() && !g.isDefaultBackend() {
+		if g.isUnserved() && !g.isRefused() {
 			list = append(list, g.withDecoded()...)
 		}
 	}

@@ -51,8 +51,8 @@ type Config struct {
 	// therefore also takes requests for the hosts of the other two, except that in Compat
 	// mode Contour's Ingresses and HTTPProxies share one table.
 	//
-	// It also closes the guarded paths that are not served and would fall to a wider host. Of its
-	// parts, only the Sites of Gateways do that by themselves.
+	// It also closes the guarded paths that are not served and would fall to a wider host. So do
+	// the Sites in Gateways, but Ingresses and HTTPProxies leave them open if you serve them alone.
 	Site *site.Site
 
 	// These are the parts of Site. In Compat mode, Ingresses also has the routes of HTTPProxies

@@ -207,6 +207,16 @@ func TestARejectedPartMovesAheadWithItsGuardedPath(t *testing.T) {
 	assert.Equal(t, "web", reached(s, "GET", "http://shop/admin/users"))
 }
 
+// The closed copy of /a for http moves ahead with the inherited /a, which passes /a/ on its way.
+func TestAGuardedPathKeepsItsRejectedPartBesideItsContent(t *testing.T) {
+	c := community
+	c.ingress("/a/ p web", communityGuard)
+	c.ingress("/a/ i api")
+	c.ingress("own/ p web", "config-backend=http-request deny if { path_beg /a/ }")
+	s, _ := dialects.Load(read(t, c.objects...), nil, &dialects.Options{Mode: ingress.Compat, RefuseLikeController: true, Enforce: admitAll})
+	assert.NotEqual(t, "web", reached(s, "GET", "https://own/a/"))
+}
+
 // Over https, shop inherits the path / beside its own, which has a higher priority.
 func TestASnippetKeepsTheOrderOfInheritedPaths(t *testing.T) {
 	c := community

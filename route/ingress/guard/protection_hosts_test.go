@@ -78,6 +78,38 @@ func TestUnservedGuardedPathDoesNotFallToAWiderHost(t *testing.T) {
 	}
 }
 
+func TestDefaultBackendAndAliasOfAnUnservedIngressAreClosed(t *testing.T) {
+	wildcard := object{host: "*.h"}.String()
+	for _, unserved := range []string{rejected("a.h", "/api"), unread("a.h", "/api")} {
+		withDefault := strings.TrimSuffix(unserved, "}") + "defaultBackend: {service: {name: web, port: {number: 80}}}}"
+		p := newProxy().apply(t, wildcard, withDefault)
+		assert.Equal(t, []int{500, 500, 200}, p.statuses("http://a.h/api", "http://a.h/users", "http://b.h/users"), withDefault)
+		p.apply(t, wildcard, withDefault, object{name: "own", host: "a.h"}.String())
+		assert.Equal(t, []int{500, 200}, p.statuses("http://a.h/api", "http://a.h/users"), "a path comes before a default backend")
+	}
+	for _, key := range []string{prefix + "server-alias", "haproxy-ingress.github.io/server-alias", "konghq.com/host-aliases"} {
+		aliased := object{name: "guarded", host: "corp", path: "/admin", annotations: []string{officeOnly, "unquoted: false", key + ": 'a.h, b.h'"}}
+		p := newProxy().apply(t, wildcard, aliased.String())
+		assert.Equal(t, []int{500, 500, 200, 200}, p.statuses("http://a.h/admin", "http://b.h/admin", "http://a.h/", "http://c.h/admin"), key)
+	}
+}
+
+func TestUnservedPrefixIsClosedBesideAnExpressionForItsContent(t *testing.T) {
+	content := object{name: "content", path: "/admin/(.*)", regex: true, annotations: []string{officeOnly, prefix + "use-regex: 'true'"}}
+	for _, unserved := range []string{rejected("h", "/admin"), unread("h", "/admin")} {
+		p := newProxy().apply(t, object{}.String(), content.String(), unserved)
+		assert.Equal(t, []int{500, 403, 200}, p.statuses("/admin", "/admin/users", "/cart"), unserved)
+		assert.Equal(t, 200, p.get(insider, "/admin/users").Code)
+	}
+}
+
+// No request has such a host, so the manual lists this among the paths that stay open.
+func TestGuardedIngressWithAnInvalidHostClosesNothing(t *testing.T) {
+	p := newProxy().apply(t, object{host: "*.h"}.String(), object{name: "guarded", host: "https://a.h", annotations: []string{officeOnly}}.String())
+	assert.Equal(t, 200, p.get(outsider, "http://a.h/").Code)
+	assert.True(t, slices.ContainsFunc(p.problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeBadEntry }))
+}
+
 func TestWildcardOfARejectedHTTPRouteIsClosedAtAnyDepth(t *testing.T) {
 	guarded := object{name: "guarded", class: "HTTPRoute", host: "*.h", more: syntaxes[7].guards[0], annotations: []string{"unquoted: false"}}
 	p := newProxy().apply(t, object{host: "-"}.String(), guarded.String())

@@ -263,8 +263,8 @@ func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 			if other == nil || !precedes || other.Pattern.Priority < mine.Priority || !contains(pattern, part) {
 				continue
 			}
-			if n == len(mine.Path) && other.Exposes(own) {
-				continue // ingress.Translation.Protect puts the guarded one of two equal paths first
+			if mayOvertake(own, other) {
+				continue
 			}
 			if when := other.When.Key(); when == own.When.Key() || when == new(route.Conditions).Key() {
 				return true
@@ -272,6 +272,13 @@ func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 		}
 	}
 	return false
+}
+
+// mayOvertake reports whether ingress.Translation.Protect can put own before other. It moves guarded
+// paths ahead, and takes only the more specific ones along, which /a/ is not beside /a.
+func mayOvertake(own, other *ingress.Entry) bool {
+	path := &overlap.Path{Of: &own.Pattern}
+	return own.Policies.Guarded() && path.Compare(&overlap.Path{Of: &other.Pattern}) == overlap.Same
 }
 
 // keepBehindNarrower keeps the parts that are expressions from taking the requests of more specific

@@ -16,6 +16,7 @@ import (
 
 // Dropped returns a closed entry for each guarded path of the Ingresses, HTTPRoutes and
 // HTTPProxies that were rejected, are duplicates, or have a guard in the wrong place.
+// Those are also the paths under an Ingress's aliases, and its default backend.
 // Without Survey, that includes the guarded paths that are only known after rendering.
 // Package dialects keeps other routes from serving those paths; see
 // [ingress.Translation.Protect].
@@ -43,6 +44,7 @@ func (s *Set) salvageRules(o *Object, all bool) {
 	}
 	for i, n := range rules {
 		f := whole.with(t.collect(n))
+		f.hasDefault = whole.hasDefault
 		if !s.Survey && slices.ContainsFunc(f.hosts, isPlaceholder) {
 			f.hosts = nil // it may be any
 		}
@@ -61,21 +63,32 @@ func (t *salvager) appendClosed(list []ingress.Entry, source ingress.Source, f f
 	if len(f.hosts) == 0 {
 		f.hosts = []string{""}
 	}
+	f.hosts = slices.Concat(f.hosts, f.aliases)
 	if len(f.paths) == 0 || len(f.hosts)*len(f.paths) > t.budget {
 		f.paths = []route.Pattern{{Path: "/"}}
 	}
-	source.Path = -1
-	for i := 0; i < len(f.paths) && f.guards != nil; i++ {
-		if f.paths[i].Type != route.Regex { // which is a second pattern for the path before it
-			source.Path++
-		}
+	if f.guards == nil {
+		return list
+	}
+	add := func(path route.Pattern) {
 		for _, host := range f.hosts {
-			e := ingress.Entry{Source: source, Pattern: f.paths[i], Policies: f.guards}
+			e := ingress.Entry{Source: source, Pattern: path, Policies: f.guards}
 			e.Pattern.Host = host
 			e.Close(ingress.CodeDropped)
 			list = append(list, e)
 			t.budget--
 		}
+	}
+	source.Path = -1 // that of a default backend
+	root := route.Pattern{Path: "/"}
+	if f.hasDefault && source.Kind == "Ingress" && !slices.Contains(f.paths, root) {
+		add(root)
+	}
+	for _, path := range f.paths {
+		if path.Type != route.Regex { // which is a second pattern for the path before it
+			source.Path++
+		}
+		add(path)
 	}
 	return list
 }
@@ -124,16 +137,19 @@ type salvager struct {
 
 // findings are what a part of an object mentions.
 type findings struct {
-	hosts  []string
-	paths  []route.Pattern
-	guards policy.List
+	hosts   []string
+	aliases []string // of the hosts
+	paths   []route.Pattern
+	guards  policy.List
 
+	hasDefault bool // it has a backend outside the rules
 	unrendered bool // a host or a path has a placeholder
 }
 
 func (f findings) with(g findings) findings {
 	return findings{
 		hosts:      slices.Concat(f.hosts, g.hosts),
+		aliases:    slices.Concat(f.aliases, g.aliases),
 		paths:      slices.Concat(f.paths, g.paths),
 		guards:     slices.Concat(f.guards, g.guards),
 		unrendered: f.unrendered || g.unrendered,
@@ -157,6 +173,10 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 			return
 		}
 		switch text := cmp.Or(n.Text(), n.Get("value").Text()); {
+		case strings.HasSuffix(key, "/server-alias"), strings.HasSuffix(key, "/host-aliases"):
+			aliases := strings.Fields(strings.ReplaceAll(text, ",", " "))
+			f.aliases = append(f.aliases, aliases...)
+			t.budget -= len(aliases)
 		case slices.Contains(guardFields, key), strings.Contains(key, "/"):
 			if n.Kind() == document.List || n.Kind() == document.Object {
 				text = n.Kind().String()
@@ -168,6 +188,8 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 			for item := range n.Items() {
 				visit(key, item, parent)
 			}
+		case key == "defaultBackend", key == "backend":
+			f.hasDefault = true
 		case key == "rules", key == "routes":
 			t.rules = append(t.rules, n)
 		case key == "host", key == "hostnames", key == "fqdn":

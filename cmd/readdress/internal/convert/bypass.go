@@ -214,6 +214,8 @@ func (c *conversion) reportRepairs() {
 		switch path := r.protected.Entry.Pattern.Path; {
 		case r.undecided:
 			p.Detail = fmt.Sprintf("the path is not served, because the routes of its host are too complex to show that it gets no requests for %.64q: give it the same guard, or use fewer expressions", path)
+		case r.closed && r.protected.Entry.Closed == ingress.CodeDropped:
+			p.Detail = fmt.Sprintf("the path is not served, because it could forward requests for the guarded path %.64q: correct what keeps that one from being served", path)
 		case r.closed:
 			p.Detail = fmt.Sprintf("the path is not served, because it could forward requests for the guarded or closed path %.64q: give it the same guard, name its hosts, or make that path a prefix", path)
 		case expressions[s] && s != r.protected:

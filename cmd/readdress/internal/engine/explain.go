@@ -210,6 +210,9 @@ func (c *Config) explainClaims(x *Explanation, s *Site) {
 	}
 	others := slices.SortedFunc(maps.Keys(objects), func(a, b ingress.Source) int { return strings.Compare(a.String(), b.String()) })
 	for _, object := range others {
+		if object.Kind == "Ingress" {
+			continue // it was rejected before any dialect saw it, and is among x.Dropped
+		}
 		x.Claims = append(x.Claims, Claim{Object: object.String(), Rewriter: readers[object.Kind], At: c.locate(object, rewrite.Origin{})})
 	}
 }
