@@ -140,7 +140,7 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 		}
 		reachable[pathOf(loser)]--
 		switch {
-		case loser.Closed == CodeBypass && winner.Closed == CodeBypass: // the user has written neither
+		case loser.Closed == winner.Closed && (loser.Closed == CodeBypass || loser.Closed == CodeDropped): // the user has written neither
 			continue
 		case inherited[loser], loser.isInheritedFromRoot():
 			continue

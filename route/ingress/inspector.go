@@ -12,6 +12,6 @@ func (inspector) ProtectFrom(t *Translation, rivals rivalsByIndex, c *Cluster) {
 	t.reportErrorPages(nil)
 }
 
-func (inspector) ProtectJoined(t *Translation, others []Entry, c *Cluster) []Entry {
-	return t.protectTable(others, c, true)
+func (inspector) ProtectJoined(t *Translation, others []Entry, c *Cluster, addToLast lastTable) {
+	t.protectTable(others, c, addToLast)
 }

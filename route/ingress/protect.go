@@ -51,11 +51,10 @@ import (
 // A Dispatcher and the translators of this module do this already, unless
 // Cluster.DeferProtection is set. c may be nil.
 func (t *Translation) Protect(others []Entry, c *Cluster) {
-	t.protectTable(others, c, false)
+	t.protectTable(others, c, nil)
 }
 
-// protectTable is Protect. If hasLaterTable is set, it returns the stand-ins for that table.
-func (t *Translation) protectTable(others []Entry, c *Cluster, hasLaterTable bool) (later []Entry) {
+func (t *Translation) protectTable(others []Entry, c *Cluster, addToLast lastTable) {
 	// The table's own paths are protected first. Suppose that it has to close /admin/logo, and that
 	// another table guards /admin but leaves /admin/logo open. In a single pass, that exception
 	// could be copied in front of the closed path, and would open it.
@@ -65,11 +64,11 @@ func (t *Translation) protectTable(others []Entry, c *Cluster, hasLaterTable boo
 		t.protect(others, nil, c.table(), ledger)
 	}
 	t.reportErrorPages(others)
-	outside := slices.Concat(t.Outside, others)
-	if !slices.ContainsFunc(outside, func(e Entry) bool { return e.isUnserved() }) {
-		return nil
+	for _, outside := range [][]Entry{t.Outside, others} {
+		if slices.ContainsFunc(outside, func(e Entry) bool { return e.isUnserved() }) {
+			t.closeUnserved(outside, c.table(), addToLast)
+		}
 	}
-	return t.closeUnserved(outside, c.table(), hasLaterTable)
 }
 
 // rivalsByIndex is iningress.Rivals.
@@ -205,7 +204,7 @@ type hostRoutes struct {
 
 	// These are filled when they are first needed.
 	indexed  *overlap.Index[*candidate]
-	leadsTo  map[Target]bool         // the targets of the valid backends
+	leadsTo  map[Target]*candidate   // see routeTo
 	byPath   map[Source][]*candidate // by Source without its Part
 	turns    map[*candidate]int      // see triesBefore
 	isRanked bool                    // the routes have their ranks
@@ -224,6 +223,17 @@ func (h *hostRoutes) index() *overlap.Index[*candidate] {
 		h.indexed = new(overlap.NewIndex(h.list))
 	}
 	return h.indexed
+}
+
+// routeTo returns the first route of h with a valid backend that leads to a target, or nil.
+func (h *hostRoutes) routeTo(to Target) *candidate {
+	if h.leadsTo == nil {
+		h.leadsTo = make(map[Target]*candidate)
+		for target, r := range h.targets {
+			h.leadsTo[target] = r
+		}
+	}
+	return h.leadsTo[to]
 }
 
 // triesBefore reports whether a table tries a before b, which are both routes of h. Unlike their

@@ -150,15 +150,15 @@ func (h *hostRoutes) sharesWith(g *candidate) bool {
 	return g.home.name == h.name && g.Source.Kind != h.list[0].Source.Kind
 }
 
-// targets iterates over the distinct targets of the host's valid backends.
-func (h *hostRoutes) targets(yield func(Target) bool) {
+// targets iterates over the distinct targets of the host's valid backends, each with its first route.
+func (h *hostRoutes) targets(yield func(Target, *candidate) bool) {
 	seen := make(map[Target]bool)
 	for _, r := range h.list {
 		for i := range r.Backends {
 			for _, to := range r.Backends[i].partOf() {
 				if !r.Backends[i].Invalid && !seen[to] {
 					seen[to] = true
-					if !yield(to) {
+					if !yield(to, r) {
 						return
 					}
 				}

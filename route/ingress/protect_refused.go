@@ -139,14 +139,8 @@ func (p *protector) widerHosts(name string, byName map[string]*hostRoutes) (list
 
 // exposedBy returns the protected Services of r to which a route of wider leads.
 func (p *protector) exposedBy(wider *hostRoutes, r refusedHost) (targets []Target) {
-	if wider.leadsTo == nil {
-		wider.leadsTo = make(map[Target]bool)
-		for to := range wider.targets {
-			wider.leadsTo[to] = true
-		}
-	}
 	for _, to := range p.guarded[r.like] {
-		if wider.leadsTo[to] {
+		if wider.routeTo(to) != nil {
 			targets = append(targets, to)
 		}
 	}

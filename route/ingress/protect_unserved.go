@@ -6,51 +6,51 @@ package ingress
 // hosts too, so it has to be under the path's own host.
 //
 // Most tables stay with one host, so in those the stand-in would hide the wildcard from the host's
-// other paths. It then belongs into a later table, from which it overrules the wildcard; see site.Join.
+// other paths. In any table it would also take the requests for other Services. So where tables are
+// joined, it goes into a last one, from which it overrules only the routes that expose it.
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// closeUnserved protects the unserved paths among outside from the wider hosts of t. If hasLaterTable
-// is set, it returns the stand-ins that belong there. Otherwise it reports the paths that stay open.
-func (t *Translation) closeUnserved(outside []Entry, options *route.Options, hasLaterTable bool) (later []Entry) {
-	type key struct {
-		Source
-		match
-	}
+// A lastTable is iningress.LastTable. It is nil if t is served alone.
+type lastTable = func(unserved, standIn *Entry) (isAdded bool)
+
+// closeUnserved protects the unserved paths among outside from the wider hosts of t.
+func (t *Translation) closeUnserved(outside []Entry, options *route.Options, addToLast lastTable) {
 	p := protector{options: options}
 	_, p.hosts = groupByHost(t.Entries, nil, options)
 	hosts, _ := groupByHost(outside, nil, options)
-	seen := make(map[key]bool) // a path can be both in t.Outside and among the others
 	for _, h := range hosts {
+		priority := p.hosts[h.name].priorityBehind()
 		for _, g := range h.unserved() {
-			detour, k := p.widerDetour(g), key{g.Source, h.matchOf(g)}
-			if detour == nil || seen[k] || route.Validate(g.Pattern, g.When, options) != nil {
+			detour := p.widerDetour(g)
+			if detour == nil || route.Validate(g.Pattern, g.When, options) != nil {
 				continue
 			}
-			seen[k] = true
 			standIn := h.copyOf(g, Entry{Closed: CodeDropped})
 			standIn.standIn(g, detour)
-			standIn.Pattern.Priority = p.hosts[h.name].lowestPriority() - 1
-			isClosed := true
+			isAlone := addToLast == nil
+			isOwnKind := g.Source.Kind == detour.Source.Kind // a Gateway can be served without the other tables
 			switch {
-			case options.TryNextHost, !hasLaterTable && g.isWholeHost():
-				t.Entries = append(t.Entries, *standIn.Entry)
-			case hasLaterTable:
-				later = append(later, *standIn.Entry)
+			case options.TryNextHost && (isAlone || isOwnKind), isAlone && g.isWholeHost():
+				standIn.Pattern.Priority = priority
+				t.Add(Translation{Entries: []Entry{*standIn.Entry}, Problems: []Problem{closedBelow(g, detour)}})
+			case isAlone:
+				t.Problems = append(t.Problems, openBelow(g, detour))
 			default:
-				isClosed = false
+				isAdded := addToLast(g.Entry, standIn.Entry)
+				if isAdded {
+					t.Problems = append(t.Problems, closedBelow(g, detour))
+				}
 			}
-			t.Problems = append(t.Problems, reportUnserved(g, detour, isClosed))
 		}
 	}
-	return later
 }
 
 // unserved returns the guarded paths of h that are in no table. Those of a refused host are left to
@@ -74,19 +74,29 @@ func (p *protector) widerDetour(g *candidate) *candidate {
 		if h.name == g.home.name {
 			continue
 		}
-		if h.work > maxWork {
-			return h.list[0] // unchecked, and so taken for a detour
-		}
 		taker := h.firstToTake(g)
-		for r := range h.index().Near(g.Beginning()) {
-			h.work++
-			isExposed := r.Exposes(g.Entry) && g.Compare(&r.Path) != overlap.Apart
-			if isExposed && (taker == nil || !h.triesBefore(taker, r)) {
-				return r
-			}
+		detour := h.detourBefore(taker, g)
+		if detour != nil || taker != nil {
+			return detour
 		}
-		if taker != nil {
-			return nil
+	}
+	return nil
+}
+
+// detourBefore returns a route of h that exposes g and is not tried after taker, which may be nil.
+func (h *hostRoutes) detourBefore(taker, g *candidate) *candidate {
+	var some *candidate
+	for to := range g.targets {
+		some = cmp.Or(some, h.routeTo(to))
+	}
+	if some == nil || h.work > maxWork { // past the limit, any route to the Service counts
+		return some
+	}
+	for r := range h.index().Near(g.Beginning()) {
+		h.work++
+		isExposed := r.Exposes(g.Entry) && g.Compare(&r.Path) != overlap.Apart
+		if isExposed && (taker == nil || !h.triesBefore(taker, r)) {
+			return r
 		}
 	}
 	return nil
@@ -96,7 +106,7 @@ func (p *protector) widerDetour(g *candidate) *candidate {
 func (h *hostRoutes) firstToTake(g *candidate) (first *candidate) {
 	for r := range h.index().Near(g.Beginning()) {
 		h.work++
-		if h.work > maxWork {
+		if len(r.Beginning()) > len(g.Beginning()) || h.work > maxWork { // the shorter ones come first
 			break
 		}
 		if r.takesAllOf(g) && (first == nil || h.triesBefore(r, first)) {
@@ -118,20 +128,26 @@ func (g *candidate) isWholeHost() bool {
 	return g.Beginning() == "/" && !g.isConditional() && (g.Pattern.Type == route.Prefix || g.Pattern.Type == route.TextPrefix)
 }
 
-// lowestPriority returns that of the routes of h, which may be nil, or 1 if that is lower.
-func (h *hostRoutes) lowestPriority() int {
-	if h == nil {
-		return 1
+// priorityBehind returns a priority that is below those of the routes of h, which may be nil.
+func (h *hostRoutes) priorityBehind() (priority int) {
+	if h != nil {
+		for _, r := range h.list {
+			priority = min(priority, r.Pattern.Priority-1)
+		}
 	}
-	return slices.MinFunc(h.list, func(a, b *candidate) int { return a.Pattern.Priority - b.Pattern.Priority }).Pattern.Priority
+	return priority
 }
 
-func reportUnserved(g, detour *candidate, isClosed bool) Problem {
-	p := Problem{Severity: Warning, Code: CodeDropped, Nature: CodeDropped.Nature(), Source: g.Source, Related: []Source{detour.Source}}
-	p.Detail = fmt.Sprintf("%s forwards the requests for %.64q under %s without its protection: %s",
-		detour.describe(), g.Pattern.Path, g.home.name, remedyForUnserved)
-	if isClosed {
-		p.Status, p.Detail = 500, closedDetail(g, detour, g.home.name, remedyForUnserved)
-	}
+func closedBelow(g, detour *candidate) Problem {
+	p := openBelow(g, detour)
+	p.Status, p.Detail = 500, closedDetail(g, detour, g.home.name, remedyForUnserved)
 	return p
+}
+
+func openBelow(g, detour *candidate) Problem {
+	return Problem{
+		Severity: Warning, Code: CodeDropped, Nature: CodeDropped.Nature(), Source: g.Source, Related: []Source{detour.Source},
+		Detail: fmt.Sprintf("%s forwards the requests for %.64q under %s without its protection: %s",
+			detour.describe(), g.Pattern.Path, g.home.name, remedyForUnserved),
+	}
 }

@@ -4,12 +4,14 @@ package indialects
 import (
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 var inspector = inspect.Find[interface {
 	IsExact(*dialects.Objects, inspect.Annotation) (exact, hasSay bool)
 	IsGuard(key, value string) bool
 	Unprotect(*dialects.Options)
+	WithoutStandIns(*dialects.Config) *site.Site
 }]()
 
 // IsExact reports whether entries show all that an annotation of an Ingress among o means. hasSay
@@ -26,3 +28,7 @@ func IsGuard(key, value string) bool { return inspector.IsGuard(key, value) }
 // take the requests of a guard. The tool predicts the real controllers with it. It is no public
 // option, because such a Site must never be served.
 func Unprotect(o *dialects.Options) { inspector.Unprotect(o) }
+
+// WithoutStandIns returns c.Site without its last tables, which close the guarded paths that are not served.
+// It is for analysing the routes that users have written, and must never be served.
+func WithoutStandIns(c *dialects.Config) *site.Site { return inspector.WithoutStandIns(c) }

@@ -12,7 +12,7 @@ type Rivals = map[int]func(route *ingress.Entry) bool
 
 var inspector = inspect.Find[interface {
 	ProtectFrom(*ingress.Translation, Rivals, *ingress.Cluster)
-	ProtectJoined(*ingress.Translation, []ingress.Entry, *ingress.Cluster) []ingress.Entry
+	ProtectJoined(*ingress.Translation, []ingress.Entry, *ingress.Cluster, LastTable)
 }]()
 
 // ProtectFrom is t.Protect(nil, c), except that the rivals of a stand-in are no exceptions to it.
@@ -21,9 +21,11 @@ func ProtectFrom(t *ingress.Translation, rivals Rivals, c *ingress.Cluster) {
 	inspector.ProtectFrom(t, rivals, c)
 }
 
-// ProtectJoined is t.Protect(others, c) for a caller that joins several tables. It returns closed
-// entries for a further one, which has to come last. They keep the wider hosts of t from getting the
-// requests for guarded paths that are not served.
-func ProtectJoined(t *ingress.Translation, others []ingress.Entry, c *ingress.Cluster) (last []ingress.Entry) {
-	return inspector.ProtectJoined(t, others, c)
+// A LastTable is offered a closed entry for a guarded path that is not served, and whose requests a wider
+// host would get. It reports whether it has added that entry to a table that comes after all others.
+type LastTable = func(unserved, standIn *ingress.Entry) (isAdded bool)
+
+// ProtectJoined is t.Protect(others, c) for a caller that joins several tables.
+func ProtectJoined(t *ingress.Translation, others []ingress.Entry, c *ingress.Cluster, addToLast LastTable) {
+	inspector.ProtectJoined(t, others, c, addToLast)
 }

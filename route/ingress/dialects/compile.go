@@ -51,8 +51,8 @@ type Config struct {
 	// therefore also takes requests for the hosts of the other two, except that in Compat
 	// mode Contour's Ingresses and HTTPProxies share one table.
 	//
-	// It also closes the guarded paths that are not served and would fall to a wider host. So do
-	// the Sites in Gateways, but Ingresses and HTTPProxies leave them open if you serve them alone.
+	// It also closes the guarded paths that are not served and would fall to a wider host. If you
+	// serve its parts alone, those in Gateways close such paths of HTTPRoutes, and all others stay open.
 	Site *site.Site
 
 	// These are the parts of Site. In Compat mode, Ingresses also has the routes of HTTPProxies
@@ -64,7 +64,8 @@ type Config struct {
 	Routes    []gateway.RouteStatus // the status of each HTTPRoute
 	Problems  []ingress.Problem
 
-	owners owners
+	owners  owners
+	written *site.Site // Site without the tables of stand-ins
 }
 
 // Compile translates and compiles the objects, which it does not modify. An object with
@@ -85,7 +86,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 		}
 	}
 
-	l.guards, l.joins = l.guardsByTarget(), true
+	l.guards, l.standIns = l.guardsByTarget(), l.newStandIns()
 
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes, owners: l.owners}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
@@ -105,6 +106,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 		s, problems := l.compile(last, entries, &l.cluster)
 		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)
 	}
+	config.written = site.Join(parts...)
 	config.Site = site.Join(append(parts, l.compileStandIns()...)...)
 	config.Problems = slices.Concat(ingresses.Problems, ingressProblems, attached.Problems, routeProblems, proxies.Problems, proxyProblems)
 	return config
@@ -138,8 +140,7 @@ type loader struct {
 	assumed   map[ingress.Source]bool             // the Ingresses that were given a class
 	releaseOf map[ingress.Source]*release         // of the Ingresses whose class has one
 	owners    owners                              // empty without Options.HostOwners
-	joins     bool                                // the tables are joined to one Site
-	standIns  []ingress.Entry                     // for its last tables; see compileStandIns
+	standIns  *standIns                           // nil unless the tables are joined to one Site
 
 	// What the objects translate to.
 	ingresses *ingress.Result
@@ -244,8 +245,8 @@ func (l *loader) finish(entries, outside []ingress.Entry, c *ingress.Cluster) in
 	t := ingress.Translation{Entries: entries, Outside: outside}
 	switch {
 	case l.opts.unprotected:
-	case l.joins:
-		l.standIns = append(l.standIns, iningress.ProtectJoined(&t, l.around(entries), c)...)
+	case l.standIns != nil:
+		iningress.ProtectJoined(&t, l.around(entries), c, l.standIns.add)
 	default:
 		t.Protect(l.around(entries), c)
 	}

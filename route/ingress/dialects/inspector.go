@@ -3,6 +3,7 @@ package dialects
 import (
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // An inspector implements the functions of internal/inspect/indialects, which documents them.
@@ -17,3 +18,5 @@ func (inspector) IsGuard(key, value string) bool {
 }
 
 func (inspector) Unprotect(o *Options) { o.unprotected = true }
+
+func (inspector) WithoutStandIns(c *Config) *site.Site { return c.written }

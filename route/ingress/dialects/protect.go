@@ -7,7 +7,6 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
-	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // Ingresses, HTTPProxies and each listener of a Gateway have separate routing tables. A broad route
@@ -151,20 +150,4 @@ func (l *loader) around(entries []ingress.Entry) []ingress.Entry {
 		}
 	}
 	return append(list, l.hidingFor(entries)...)
-}
-
-// compileStandIns returns the tables that close unserved paths under their own hosts. The wildcard of an
-// HTTPRoute covers more names than those of the other kinds, so it needs a table of its own.
-func (l *loader) compileStandIns() (sites []*site.Site) {
-	for _, ofRoutes := range []bool{false, true} {
-		entries := slices.DeleteFunc(slices.Clone(l.standIns), func(e ingress.Entry) bool { return (e.Source.Kind == "HTTPRoute") != ofRoutes })
-		if len(entries) == 0 {
-			continue
-		}
-		c := l.gatewayCluster()
-		c.Table.AnyDepthWildcard = ofRoutes
-		s, _ := l.newSite(entries, c) // Protect has reported them
-		sites = append(sites, s)
-	}
-	return sites
 }

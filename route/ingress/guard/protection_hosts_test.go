@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/guard"
@@ -117,33 +118,57 @@ func TestWildcardOfARejectedHTTPRouteIsClosedAtAnyDepth(t *testing.T) {
 }
 
 func TestUnservedGuardedPathLeavesOtherServicesAlone(t *testing.T) {
-	wildcard, static := object{host: "*.h"}.String(), object{name: "static", host: "*.h", path: "/static", service: "cdn"}.String()
-	p := newProxy().apply(t, wildcard, static, unread("a.h", "/"))
-	assert.Equal(t, []int{500, 200}, p.statuses("http://a.h/", "http://a.h/static"))
+	ofCDN := strings.NewReplacer("name: web", "name: cdn", "name: guarded", "name: other").Replace(unread("b.h", "/"))
+	for _, class := range []string{"nginx", "HTTPRoute"} {
+		wildcard := object{class: class, host: "*.h"}.String()
+		static := object{name: "static", class: class, host: "*.h", path: "/static", service: "cdn"}.String()
+		p := newProxy().apply(t, wildcard, static, unread("a.h", "/"), ofCDN)
+		assert.Equal(t, []int{500, 200, 200, 500}, p.statuses("http://a.h/", "http://a.h/static", "http://b.h/", "http://b.h/static"), class)
 
-	p.apply(t, wildcard, static, unread("a.h", "/static/keys"))
-	assert.Equal(t, []int{200, 200}, p.statuses("http://a.h/", "http://a.h/static/keys"))
-	assert.Empty(t, droppedStatuses(p.problems), "no request for the path would reach its Service")
+		p.apply(t, wildcard, static, unread("a.h", "/static/keys"))
+		assert.Equal(t, []int{200, 200}, p.statuses("http://a.h/", "http://a.h/static/keys"), class)
+		assert.Empty(t, droppedStatuses(p.problems), "no request for the path would reach its Service")
+	}
+}
+
+// Comparing all these paths would take more than the limit on work, past which any route counts as a detour.
+func TestManyUnservedPathsOfOtherServicesAreNotReported(t *testing.T) {
+	var table ingress.Translation
+	for i := range 1500 {
+		backends := []ingress.Backend{{Service: ingress.Service{Namespace: "shop", Name: "web"}, Upstream: "web:80", Weight: 1}}
+		table.Entries = append(table.Entries, ingress.Entry{Pattern: route.Pattern{Host: "*.h", Path: fmt.Sprint("/p", i)}, Backends: backends})
+		unserved := ingress.Entry{Pattern: route.Pattern{Host: fmt.Sprintf("a%d.h", i), Path: "/"}, Backends: slices.Clone(backends)}
+		unserved.Backends[0].Service.Name = "other"
+		unserved.Close(ingress.CodeUnmatched)
+		table.Outside = append(table.Outside, unserved)
+	}
+	table.Protect(nil, nil)
+	assert.Empty(t, table.Problems)
 }
 
 // The closed path is in the table of HTTPRoutes, and must not stand in the way of the guards of other routes.
 func TestUnservedGuardedPathHidesNoOtherGuard(t *testing.T) {
+	unserved := object{name: "guarded", class: "HTTPRoute", host: "a.h", path: "/admin", more: syntaxes[7].guards[0], annotations: []string{"unquoted: false"}}.String()
 	all := object{name: "all", class: "HTTPRoute", host: "*.h", path: "/admin/pub"}.String()
-	proxy := object{name: "proxy", class: "HTTPProxy", host: "a.h", service: "api", more: syntaxes[8].guards[0]}.String()
-	p := newProxy().apply(t, all, proxy, unread("a.h", "/admin"))
-	assert.Equal(t, 200, p.get(insider, "http://a.h/admin/x").Code, "a later table")
-	assert.Equal(t, "api", p.backend())
+	proxy := object{name: "proxy", class: "HTTPProxy", host: "a.h", path: "/admin/own", more: syntaxes[8].guards[0]}.String()
+	p := newProxy().apply(t, all, proxy, unserved)
+	assert.Equal(t, 200, p.get(insider, "http://a.h/admin/own").Code, "a later table")
 
 	keys := object{name: "keys", class: "HTTPRoute", host: "*.h", path: "/admin/keys", more: syntaxes[7].guards[0]}.String()
-	p.apply(t, all, keys, object{host: "a.h", path: "/admin/keys"}.String(), unread("a.h", "/admin"))
+	p.apply(t, all, keys, object{host: "a.h", path: "/admin/keys"}.String(), unserved)
 	assert.Equal(t, 500, p.get(outsider, "http://a.h/admin/keys").Code, "a wider host")
 }
 
-// Closing this would break a migration, in which both Ingresses exist for a while.
-func TestOpenIngressKeepsTheVeryPathOfOneThatNoDialectReads(t *testing.T) {
-	for _, wider := range []string{"nginx", "HTTPRoute"} {
-		p := newProxy().apply(t, unread("a.h", "/admin"), object{host: "a.h", path: "/admin"}.String(), object{name: "all", class: wider, host: "*.h"}.String())
-		assert.Equal(t, 200, p.get(outsider, "http://a.h/admin").Code, wider)
+// Closing this would break a migration, in which both objects exist for a while.
+func TestOpenRouteKeepsTheVeryPathOfAnIngressThatNoDialectReads(t *testing.T) {
+	classes := []string{"nginx", "HTTPRoute", "HTTPProxy"}
+	for _, own := range classes {
+		for _, wider := range classes {
+			p := newProxy().apply(t, unread("a.h", "/admin"),
+				object{class: own, host: "a.h", path: "/admin"}.String(), object{name: "all", class: wider, host: "*.h"}.String())
+			assert.Equal(t, 200, p.get(outsider, "http://a.h/admin").Code, "%s below %s", own, wider)
+			assert.Empty(t, droppedStatuses(p.problems), "%s below %s", own, wider)
+		}
 	}
 }
 

@@ -29,9 +29,15 @@ type protection struct {
 	tables   int                                // how many tables have such routes
 	services map[ingress.Target]*protectedPaths // by target, but only for the Site's own table
 	guarded  map[ingress.Source][]string        // the hosts of its guarded routes, by pathOf
+	unserved map[hostTarget]bool                // what the stand-ins for unserved paths lead to
 	refusing []string                           // the hosts of its routes with a fixed response that refuses
 
 	neighbours *sync.Map // what hasStricterNeighbour has found for each *Route
+}
+
+type hostTarget struct {
+	host string
+	ingress.Target
 }
 
 // exists reports whether the Site has anything to protect, in its own tables or elsewhere.
@@ -166,13 +172,13 @@ func (s *Site) guardsHostFrom(g, r *Route) bool {
 }
 
 // closesHostFrom reports whether g stands in for a guarded path that is not served, and r belongs to a
-// wider host and leads to a Service that has a protected route in s. Whatever its path is, r gets the
+// wider host and leads to a Service of such a path of that host. Whatever its own path is, r gets the
 // request only because the guarded one is missing.
 func (s *Site) closesHostFrom(g, r *Route) bool {
 	if g.Entry.Closed != ingress.CodeDropped || !r.forwards || !r.hasWiderHostThan(g) {
 		return false
 	}
-	return slices.ContainsFunc(r.exposedTargets(), func(to ingress.Target) bool { return s.protected.services[to] != nil })
+	return slices.ContainsFunc(r.exposedTargets(), func(to ingress.Target) bool { return s.protected.unserved[hostTarget{g.Entry.Pattern.Host, to}] })
 }
 
 // checkReadings returns an error if a backend may take the request for one of a route that is more
@@ -224,6 +230,7 @@ func (r *Route) exposedTargets() []ingress.Target {
 func (s *Site) addProtected(r *Route) {
 	if s.protected.tables == 0 {
 		s.protected.tables, s.protected.services = 1, make(map[ingress.Target]*protectedPaths)
+		s.protected.unserved = make(map[hostTarget]bool)
 		s.protected.guarded, s.protected.neighbours = make(map[ingress.Source][]string), new(sync.Map)
 	}
 	if r.Entry.Response.Refuses() {
@@ -235,6 +242,9 @@ func (s *Site) addProtected(r *Route) {
 	}
 	s.protected.addRoute(r)
 	for _, to := range r.targets() {
+		if r.Entry.Closed == ingress.CodeDropped {
+			s.protected.unserved[hostTarget{r.Entry.Pattern.Host, to}] = true
+		}
 		paths := s.protected.services[to]
 		if paths == nil {
 			paths = new(protectedPaths)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/internal/inspect/indialects"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
@@ -32,6 +33,7 @@ type Config struct {
 	Sites     []*Site
 	siteOf    map[*site.Route]*Site
 	site      *site.Site
+	written   *site.Site                          // see Written; nil without manifests
 	tables    map[*site.Site]*table               // for the parts of site
 	addresses func() map[ingress.Source][]address // nil without manifests
 	dialects  map[ingress.Source]string           // of the Ingresses
@@ -81,6 +83,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 		Decisions: loaded.Decisions,
 		Problems:  loaded.Problems,
 		site:      loaded.Site,
+		written:   indialects.WithoutStandIns(loaded),
 		rewrite:   cluster.Rewrite,
 		opts:      *opts,
 		dialects:  make(map[ingress.Source]string),
@@ -95,7 +98,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 		switch {
 		case part == loaded.HTTPProxies: // it is not asked if the table of Ingresses has all its routes
 			c.addTable("HTTPProxy", part, c.addSite)
-		case c.tables[part] == nil: // the default server of ingress-nginx, behind the other kinds
+		case c.tables[part] == nil: // behind the other kinds: the default server of ingress-nginx, or stand-ins
 			c.addTable("Ingress", part, c.addSite)
 		}
 	}

@@ -3,6 +3,7 @@ package engine
 // This file connects a Config to package analysis.
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -14,6 +15,10 @@ import (
 
 // Served returns the Site that decides on requests.
 func (c *Config) Served() *site.Site { return c.site }
+
+// Written is Served without the tables that close unserved paths. Each of their hosts would multiply the
+// work of analysing the wildcards above it.
+func (c *Config) Written() *site.Site { return cmp.Or(c.written, c.site) }
 
 // SiteOf returns the Site for a route of c.Served, and nil for any other.
 func (c *Config) SiteOf(r *site.Route) *Site { return c.siteOf[r] }

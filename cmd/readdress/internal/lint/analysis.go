@@ -55,8 +55,8 @@ func isFallback(s ingress.Source) bool {
 }
 
 func unreachable(c *engine.Config, opts *analysis.Options) (problems []ingress.Problem) {
-	found, live := analysis.Unreachable(c.Served(), opts).Found, make(map[ingress.Source]int)
-	for r := range c.Served().Routes() {
+	found, live := analysis.Unreachable(c.Written(), opts).Found, make(map[ingress.Source]int)
+	for r := range c.Written().Routes() {
 		live[pathOf(r.Entry.Source)]++
 	}
 	for _, p := range c.Problems {
@@ -69,7 +69,7 @@ func unreachable(c *engine.Config, opts *analysis.Options) (problems []ingress.P
 		elsewhere := func(by *site.Route) bool {
 			return by.Entry.Source.Kind != e.Source.Kind || c.Apart(e.Source, by.Entry.Source)
 		}
-		if isFallback(e.Source) || slices.ContainsFunc(dead.By, elsewhere) {
+		if isFallback(e.Source) || e.Closed == ingress.CodeDropped || slices.ContainsFunc(dead.By, elsewhere) {
 			continue
 		}
 		live[pathOf(e.Source)]--
