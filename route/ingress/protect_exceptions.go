@@ -84,11 +84,14 @@ func (c *candidate) schemeBeside(g *candidate) string {
 }
 
 // repeatException returns a route for h that gives the requests of the exception inner to detour, or nil
-// if another guard leaves it none. If scheme is set, the route is only for that.
+// if there are none. If scheme is set, the route is only for that.
 //
 // If detour matches only some of those requests, as /.*\.php does, the new route gets further ones. These
 // can belong to other guards of the exception's host, which detour itself gives no reason to close.
 func (h *hostRoutes) repeatException(inner, detour *candidate, scheme string) *candidate {
+	if scheme != "" && detour.When.Scheme == otherScheme[scheme] {
+		return nil
+	}
 	repeated := h.repeat(inner, *detour.Entry)
 	repeated.When.Scheme = cmp.Or(scheme, repeated.When.Scheme)
 	for g := range inner.home.index().Near(inner.Beginning()) {

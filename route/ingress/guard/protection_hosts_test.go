@@ -238,6 +238,14 @@ func TestRouteThatLosesToAGuardIsNoExceptionUnderAnotherHost(t *testing.T) {
 	}
 }
 
+func TestExceptionForOneSchemeDoesNotWidenARouteForTheOther(t *testing.T) {
+	r := serveFile(t, `
+- {when: {scheme: https}, upstream: "x:1"}
+- {host: h, path: /admin, upstream: "x:1", policies: [`+onlyOffice+`]}
+- {host: h, path: /admin/pub, when: {scheme: http}, upstream: "x:1"}`)
+	assert.Equal(t, []int{200, 500, 500}, r.statuses("http://h/admin/pub", "http://other/admin/pub", "https://other/admin/pub"))
+}
+
 // The routes of the host h have random types and priorities. What a guard gets there is not forwarded
 // under an unknown host, and what an open route gets there is, if the route without a host matches it.
 func TestExceptionsHoldUnderAnotherHostAsUnderTheirOwn(t *testing.T) {
