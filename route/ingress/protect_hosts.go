@@ -212,7 +212,8 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			if opened[x] {
 				continue
 			}
-			if repeated := h.repeatException(inner, detour, x.scheme); repeated != nil {
+			repeated := h.repeatException(inner, detour, x.scheme)
+			if repeated != nil {
 				open, opened[x] = append(open, repeated), true
 			}
 		}

@@ -270,6 +270,9 @@ func TestOtherRoutesOfferNoWayAroundAGuard(t *testing.T) {
 			[]string{web, strings.Replace(admin, "annotations", "annotation", 1)}, map[string]int{"/": 200, "/admin": 500}},
 		"a guarded path under a misspelled paths key is closed": {
 			[]string{web, strings.Replace(admin, "paths", "path", 1)}, map[string]int{"/": 200, "/admin": 500}},
+		"a guard that is indented below the default backend closes its path": {
+			[]string{web, object{name: "guarded", path: "/admin", more: "defaultBackend: {annotations: {" + officeOnly + "}}"}.String()},
+			map[string]int{"/": 200, "/admin": 500}},
 		"a guarded object without a kind closes its path": {
 			[]string{web, strings.TrimPrefix(admin, "kind: Ingress")}, map[string]int{"/": 200, "/admin": 500}},
 		"a guard in a ConfigMap with a misspelled kind and wrong indentation still applies": {

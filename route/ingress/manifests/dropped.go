@@ -16,8 +16,8 @@ import (
 
 // Dropped returns a closed entry for each guarded path of the Ingresses, HTTPRoutes and
 // HTTPProxies that were rejected, are duplicates, or have a guard in the wrong place.
-// Those are also the paths under an Ingress's aliases, and its default backend.
 // Without Survey, that includes the guarded paths that are only known after rendering.
+// An Ingress also has entries for its aliases and its default backend.
 // Package dialects keeps other routes from serving those paths; see
 // [ingress.Translation.Protect].
 func (s *Set) Dropped() []ingress.Entry { return slices.Clone(s.dropped) }
@@ -44,7 +44,6 @@ func (s *Set) salvageRules(o *Object, all bool) {
 	}
 	for i, n := range rules {
 		f := whole.with(t.collect(n))
-		f.hasDefault = whole.hasDefault
 		if !s.Survey && slices.ContainsFunc(f.hosts, isPlaceholder) {
 			f.hosts = nil // it may be any
 		}
@@ -81,7 +80,7 @@ func (t *salvager) appendClosed(list []ingress.Entry, source ingress.Source, f f
 	}
 	source.Path = -1 // that of a default backend
 	root := route.Pattern{Path: "/"}
-	if f.hasDefault && source.Kind == "Ingress" && !slices.Contains(f.paths, root) {
+	if f.hasBackend && source.Kind == "Ingress" && !slices.Contains(f.paths, root) {
 		add(root)
 	}
 	for _, path := range f.paths {
@@ -142,16 +141,18 @@ type findings struct {
 	paths   []route.Pattern
 	guards  policy.List
 
-	hasDefault bool // it has a backend outside the rules
+	hasBackend bool // outside the rules of an Ingress, that is its default backend
 	unrendered bool // a host or a path has a placeholder
 }
 
+// with adds the findings of a rule to those of its object.
 func (f findings) with(g findings) findings {
 	return findings{
 		hosts:      slices.Concat(f.hosts, g.hosts),
 		aliases:    slices.Concat(f.aliases, g.aliases),
 		paths:      slices.Concat(f.paths, g.paths),
 		guards:     slices.Concat(f.guards, g.guards),
+		hasBackend: f.hasBackend,
 		unrendered: f.unrendered || g.unrendered,
 	}
 }
@@ -172,6 +173,7 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 		if t.budget <= 0 {
 			return
 		}
+		f.hasBackend = f.hasBackend || key == "defaultBackend" || key == "backend"
 		switch text := cmp.Or(n.Text(), n.Get("value").Text()); {
 		case strings.HasSuffix(key, "/server-alias"), strings.HasSuffix(key, "/host-aliases"):
 			aliases := strings.Fields(strings.ReplaceAll(text, ",", " "))
@@ -188,8 +190,6 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 			for item := range n.Items() {
 				visit(key, item, parent)
 			}
-		case key == "defaultBackend", key == "backend":
-			f.hasDefault = true
 		case key == "rules", key == "routes":
 			t.rules = append(t.rules, n)
 		case key == "host", key == "hostnames", key == "fqdn":
