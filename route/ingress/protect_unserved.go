@@ -12,6 +12,7 @@ package ingress
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/route"
@@ -26,19 +27,21 @@ func (t *Translation) closeUnserved(outside []Entry, options *route.Options, add
 	p := protector{options: options}
 	_, p.hosts = groupByHost(t.Entries, nil, options)
 	hosts, _ := groupByHost(outside, nil, options)
+	isAlone := addToLast == nil
+	closesHost := func(g *candidate) bool { return g.isWholeHost() && p.widerDetour(g) != nil }
 	for _, h := range hosts {
-		priority := p.hosts[h.name].priorityBehind()
-		for _, g := range h.unserved() {
+		paths, priority := h.unserved(), p.hosts[h.name].priorityBehind()
+		isClosedWhole := isAlone && slices.ContainsFunc(paths, closesHost)
+		for _, g := range paths {
 			detour := p.widerDetour(g)
 			if detour == nil || route.Validate(g.Pattern, g.When, options) != nil {
 				continue
 			}
 			standIn := h.copyOf(g, Entry{Closed: CodeDropped})
 			standIn.standIn(g, detour)
-			isAlone := addToLast == nil
 			isOwnKind := g.Source.Kind == detour.Source.Kind // a Gateway can be served without the other tables
 			switch {
-			case options.TryNextHost && (isAlone || isOwnKind), isAlone && g.isWholeHost():
+			case options.TryNextHost && (isAlone || isOwnKind), isClosedWhole:
 				standIn.Pattern.Priority = priority
 				t.Add(Translation{Entries: []Entry{*standIn.Entry}, Problems: []Problem{closedBelow(g, detour)}})
 			case isAlone:

@@ -208,6 +208,12 @@ func TestDispatchClosesOnlyAWholeHostAndReportsAnyOtherPath(t *testing.T) {
 	}
 }
 
+func TestDispatchReportsNoPathOfAClosedHostAsOpen(t *testing.T) {
+	root := strings.Replace(rejected("a.h", "/"), "guarded", "root", 1)
+	objects, cluster := readObjects(t, object{host: "*.h"}.String(), rejected("a.h", "/admin"), root)
+	assert.Equal(t, []int{500, 500}, droppedStatuses(objects.Dispatch(cluster, nil).Problems))
+}
+
 func TestRouteThatLosesToAGuardIsNoExceptionUnderAnotherHost(t *testing.T) {
 	const traefik = "traefik.ingress.kubernetes.io/router."
 	expression := object{name: "guarded", class: "traefik", path: "/admin/(.*)", regex: true, annotations: []string{useMiddleware, traefik + "pathmatcher: PathRegexp"}}
