@@ -240,7 +240,8 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule, allowedHosts []string) (w words
 				w.names = append(w.names, nameEscaper.Replace(name))
 			}
 		case rewrite.OpReplaceHostSuffix:
-			w.suffixes = append(w.suffixes, suffix{old: strings.TrimPrefix(inPunycode(args[0]), "."), new: strings.TrimPrefix(inPunycode(args[1]), ".")})
+			from, to := inPunycode(args[0]), inPunycode(args[1])
+			w.suffixes = append(w.suffixes, suffix{old: strings.TrimPrefix(from, "."), new: strings.TrimPrefix(to, ".")})
 		}
 	}
 	return w

@@ -227,6 +227,16 @@ func TestASnippetKeepsTheOrderOfInheritedPaths(t *testing.T) {
 	assert.Equal(t, closedInPart, reached(s, "GET", "https://shop/a.php"))
 }
 
+// Over https, own inherits both paths. Its own / is only for http, and must not hide the inherited Prefix.
+func TestARejectedPartSparesAnInheritedPathOfAnotherService(t *testing.T) {
+	c := community
+	c.ingress("/ i web,/ p api")
+	c.ingress("own/ p web", "config-backend=http-request deny if { path_beg /a/ }")
+	s, _ := dialects.Load(read(t, c.objects...), nil, &profiles[2])
+	assert.Equal(t, "api", reached(s, "GET", "https://own/a/"))
+	assert.Equal(t, closedInPart, reached(s, "GET", "http://own/a/"))
+}
+
 // The expression is closed as a whole, and its copy for unknown hosts has the pattern of a default backend.
 func TestASecondDefaultBackendStaysUnused(t *testing.T) {
 	c := community

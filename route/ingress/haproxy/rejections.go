@@ -86,12 +86,12 @@ func (all *shared) closeRejected() {
 		return
 	}
 	entries := all.out.Entries
-	c := closer{cluster: all.cluster, routes: make(map[route.Pattern]*ingress.Entry), seen: make(map[match]bool)}
+	c := closer{cluster: all.cluster, routes: make(map[match]*ingress.Entry), seen: make(map[match]bool)}
 	for i := range entries {
 		if e := &entries[i]; len(e.Backends) > 0 && e.Source.Path >= 0 {
-			pattern := e.Pattern.Canonical()
-			pattern.Priority = 0
-			c.routes[pattern] = cmp.Or(c.routes[pattern], e)
+			m := match{pattern: e.Pattern.Canonical(), when: e.When.Key()}
+			m.pattern.Priority = 0
+			c.routes[m] = cmp.Or(c.routes[m], e)
 		}
 	}
 	out, pathOfPart := make([]ingress.Entry, 0, len(entries)), make(map[int]route.Pattern)
@@ -116,7 +116,7 @@ func (all *shared) closeRejected() {
 // A closer is the state of closeRejected.
 type closer struct {
 	cluster *ingress.Cluster
-	routes  map[route.Pattern]*ingress.Entry // the first entry for each pattern, ignoring priorities
+	routes  map[match]*ingress.Entry // the first entry for each, ignoring priorities
 	seen    map[match]bool
 }
 
@@ -254,19 +254,16 @@ func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 	if part == own.Pattern || !overlap.IsLiteral(&part) {
 		return false
 	}
-	mine := own.Pattern.Canonical()
+	mine, conditions := own.Pattern.Canonical(), []string{own.When.Key(), new(route.Conditions).Key()}
 	for n := len(mine.Path); n <= len(part.Path); n++ {
 		for _, kind := range []route.PathType{route.Exact, route.Prefix, route.TextPrefix} {
 			pattern := route.Pattern{Host: mine.Host, Path: part.Path[:n], Type: kind}
-			other := c.routes[pattern]
 			precedes := n > len(mine.Path) || kind != mine.Type && kind != route.TextPrefix
-			if other == nil || !precedes || other.Pattern.Priority < mine.Priority || !contains(pattern, part) {
-				continue
+			takesPart := func(when string) bool {
+				other := c.routes[match{pattern: pattern, when: when}]
+				return other != nil && other.Pattern.Priority >= mine.Priority && contains(pattern, part) && !mayOvertake(own, other)
 			}
-			if mayOvertake(own, other) {
-				continue
-			}
-			if when := other.When.Key(); when == own.When.Key() || when == new(route.Conditions).Key() {
+			if precedes && slices.ContainsFunc(conditions, takesPart) {
 				return true
 			}
 		}

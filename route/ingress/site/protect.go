@@ -178,7 +178,8 @@ func (s *Site) closesHostFrom(g, r *Route) bool {
 	if g.Entry.Closed != ingress.CodeDropped || !r.forwards || !r.hasWiderHostThan(g) {
 		return false
 	}
-	return slices.ContainsFunc(r.exposedTargets(), func(to ingress.Target) bool { return s.protected.unserved[hostTarget{g.Entry.Pattern.Host, to}] })
+	isGuarded := func(to ingress.Target) bool { return s.protected.unserved[hostTarget{g.Entry.Pattern.Host, to}] }
+	return slices.ContainsFunc(r.exposedTargets(), isGuarded)
 }
 
 // checkReadings returns an error if a backend may take the request for one of a route that is more
