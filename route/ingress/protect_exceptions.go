@@ -36,6 +36,15 @@ func (c *candidate) losesTo(g *candidate) bool {
 	return g.outranks(c) || !c.surelyPrecedes(g) && g.home.triesBefore(g, c)
 }
 
+// isDuplicateOf reports whether other, a route of the same host, has the path of c and gets all its requests.
+func (c *candidate) isDuplicateOf(other *candidate) bool {
+	if other.Pattern.Path != c.Pattern.Path || other.Source.Kind != c.Source.Kind || !other.forwards() {
+		return false
+	}
+	hasScheme := other.When.Scheme == "" || other.When.Scheme == c.When.Scheme
+	return hasScheme && c.home.matchOf(other) == c.home.matchOf(c) && c.home.triesBefore(other, c)
+}
+
 // isFalseException reports whether r exposes one of the guards, and is a copy of a route that would come
 // after that guard under the guard's own host. However specific r is, it must not get those requests.
 func (p *protector) isFalseException(r *candidate, guards ...*candidate) bool {
@@ -96,6 +105,9 @@ func (h *hostRoutes) repeatException(inner, detour *candidate, scheme string) *c
 	repeated.When.Scheme = cmp.Or(scheme, repeated.When.Scheme)
 	for g := range inner.home.index().Near(inner.Beginning()) {
 		h.work++
+		if inner.isDuplicateOf(g) {
+			return nil
+		}
 		isExposed := g.isProtected() && repeated.Exposes(g.Entry) && g.Compare(&inner.Path) != overlap.Apart
 		if !isExposed || !inner.losesTo(g) {
 			continue

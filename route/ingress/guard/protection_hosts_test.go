@@ -244,6 +244,17 @@ func TestRouteThatLosesToAGuardIsNoExceptionUnderAnotherHost(t *testing.T) {
 	}
 }
 
+func TestDuplicateThatGetsNoRequestsIsNoExceptionUnderAnotherHost(t *testing.T) {
+	for first, want := range map[string]int{"x:1": 200, "y:1": 500} {
+		r := serveFile(t, `
+- {upstream: "x:1"}
+- {host: h, path: /admin, upstream: "x:1", policies: [`+onlyOffice+`]}
+- {host: h, path: /admin/pub, upstream: "`+first+`"}
+- {host: h, path: /admin/pub, upstream: "x:1"}`)
+		assert.Equal(t, want, r.get(outsider, "http://other/admin/pub").Code, first)
+	}
+}
+
 func TestExceptionForOneSchemeDoesNotWidenARouteForTheOther(t *testing.T) {
 	r := serveFile(t, `
 - {when: {scheme: https}, upstream: "x:1"}
