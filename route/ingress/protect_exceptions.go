@@ -67,7 +67,18 @@ func (p *protector) repeatsLoser(r, g *candidate) bool {
 	originals := slices.DeleteFunc(slices.Clone(g.home.routesOf(r.Source)), func(c *candidate) bool {
 		return !c.forwards() || g.home.matchOf(c) != g.home.matchOf(r)
 	})
-	return len(originals) > 0 && allOf(originals, func(c *candidate) bool { return c.losesTo(g) })
+	return len(originals) > 0 && allOf(originals, func(c *candidate) bool { return c.losesTo(g) && !c.liesInExceptionTo(g) })
+}
+
+// liesInExceptionTo reports whether an open prefix of the same host keeps all requests of c from g.
+func (c *candidate) liesInExceptionTo(g *candidate) bool {
+	for e := range c.home.index().Near(c.Beginning()) {
+		c.home.work++
+		if e.takesAllOf(c) && e.Exposes(g.Entry) && e.Source.Kind == g.Source.Kind && !e.losesTo(g) {
+			return true
+		}
+	}
+	return false
 }
 
 // mayComeFrom reports whether r can be a copy that a dialect or Protect has made of a route of h.

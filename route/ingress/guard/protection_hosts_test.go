@@ -227,6 +227,9 @@ func TestRouteThatLosesToAGuardIsNoExceptionUnderAnotherHost(t *testing.T) {
 			map[string]int{"/admin/x": 403, "/admin": 200, "http://other/admin/x": 500, "http://other/admin": 200}},
 		"the open route has an alias": {[]object{first, {path: "/admin/pub", annotations: []string{prefix + "server-alias: alias"}}},
 			map[string]int{"/admin/pub": 403, "http://alias/admin/pub": 500}},
+		"the alias has only what another exception opens": {
+			[]object{{name: "guarded", annotations: []string{officeOnly}}, {name: "pub", path: "/pub"}, {class: "kong", path: "/~/pub/.*", regex: true, annotations: []string{"konghq.com/host-aliases: alias"}}},
+			map[string]int{"/pub/x": 200, "http://alias/pub/x": 200, "http://alias/pub": 404, "http://alias/": 404}},
 		"the open route is only for https": {
 			[]object{{name: "guarded", path: "/admin", annotations: []string{officeOnly}}, {class: "traefik", path: "/admin/pub", annotations: []string{traefik + "tls: 'true'"}}, all},
 			map[string]int{"/admin/pub": 403, "https://h/admin/pub": 200, "http://other/admin/pub": 500, "https://other/admin/pub": 200}},
