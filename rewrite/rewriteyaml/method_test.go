@@ -170,6 +170,15 @@ func TestKeysBesideAMethodMayHaveAnyLetterCase(t *testing.T) {
 	}
 }
 
+func TestAnInlineMapLetsAMethodReadOnlySomeKeys(t *testing.T) {
+	var some struct {
+		Host   string
+		Others map[string]any `yaml:",inline"`
+	}
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("{kind: a, host: b, port: 1}"), &picker{map[any]any{"a": &some}}))
+	assert.Equal(t, "b", some.Host)
+}
+
 func TestAMethodMayShareItsKeysWithAMesh(t *testing.T) {
 	var got ownedMesh
 	require.NoError(t, rewriteyaml.Unmarshal([]byte("owner: a\nserviceEntryVisibility: {defaultVisibility: NAMESPACE}"), &got))

@@ -217,24 +217,19 @@ func TestAGuardedPathKeepsItsRejectedPartBesideItsContent(t *testing.T) {
 	assert.NotEqual(t, "web", reached(s, "GET", "https://own/a/"))
 }
 
-// Over https, shop inherits the path / beside its own, which has a higher priority.
-func TestASnippetKeepsTheOrderOfInheritedPaths(t *testing.T) {
-	c := community
-	c.ingress("/api p api,/ p web")
-	c.ingress("shop/ p web", "config-backend=http-request deny if { path_beg /api/old } || { path_end .php }")
-	s, _ := dialects.Load(read(t, c.objects...), nil, &profiles[2])
-	assert.Equal(t, "api", reached(s, "GET", "https://shop/api/items"))
-	assert.Equal(t, closedInPart, reached(s, "GET", "https://shop/a.php"))
-}
-
-// Over https, own inherits both paths. Its own / is only for http, and must not hide the inherited Prefix.
-func TestARejectedPartSparesAnInheritedPathOfAnotherService(t *testing.T) {
-	c := community
-	c.ingress("/ i web,/ p api")
-	c.ingress("own/ p web", "config-backend=http-request deny if { path_beg /a/ }")
-	s, _ := dialects.Load(read(t, c.objects...), nil, &profiles[2])
-	assert.Equal(t, "api", reached(s, "GET", "https://own/a/"))
-	assert.Equal(t, closedInPart, reached(s, "GET", "http://own/a/"))
+// Over https, shop inherits the paths without a host. Its own / has a higher priority, and is only for http.
+func TestASnippetSparesTheInheritedPathsOfAnotherService(t *testing.T) {
+	for _, row := range []struct{ inherited, condition, spared, closed string }{
+		{"/api p api,/ p web", "{ path_beg /api/old } || { path_end .php }", "https://shop/api/items", "https://shop/a.php"},
+		{"/ i web,/ p api", "{ path_beg /a/ }", "https://shop/a/", "http://shop/a/"},
+	} {
+		c := community
+		c.ingress(row.inherited)
+		c.ingress("shop/ p web", "config-backend=http-request deny if "+row.condition)
+		s, _ := dialects.Load(read(t, c.objects...), nil, &profiles[2])
+		assert.Equal(t, "api", reached(s, "GET", row.spared), row.inherited)
+		assert.Equal(t, closedInPart, reached(s, "GET", row.closed), row.inherited)
+	}
 }
 
 // The expression is closed as a whole, and its copy for unknown hosts has the pattern of a default backend.
