@@ -33,9 +33,12 @@
 // [Compile] rejects a partly invalid configuration; keep using the last valid
 // Resolver.
 //
-// Go zero values fail closed. A nil or zero [Resolver], [Level], [Scope] or
-// [Index] shows nothing, and by default a client with an unknown namespace sees
-// nothing.
+// The zero [Config] makes every service Public too, and that is what you get if
+// its part of a file is empty or missing. [Resolver.Warnings] reports it.
+//
+// A nil or zero [Resolver], [Scope] or [Index] shows nothing. By default, a
+// client without a namespace sees nothing either, not even public services. To
+// show it those, set [IndexOptions].Unknown to [UnknownPublic].
 //
 // # Policies
 //
