@@ -1,5 +1,6 @@
 // Package traffictest puts a proxy through one table of real traffic, from clients of HTTP/1 and HTTP/2.
-// Every proxy for net/http that users are told to copy has to pass it, since no upgrade mends a copy.
+// If users are told to copy a proxy that is built on httputil.ReverseProxy, it has to pass the table,
+// since no upgrade mends a copy.
 package traffictest
 
 import (
