@@ -29,7 +29,7 @@ import (
 // rules around it. For a laxer one, such as KeepDotSegments, use a Handler with TrimPathPrefix in its place.
 //
 // It redirects /app to /app/, so that relative links work, and /app//x to /app/x, so that a second
-// slash gets nobody past the guard that an outer router has for /app/x. These redirects have the status
+// slash gets nobody past the login that an outer router has for /app/x. These redirects have the status
 // 307 and keep the client's query. If an outer handler has changed the path, and the redirect would only lead
 // the client back to its own URL, the request is served instead.
 //

@@ -17,7 +17,7 @@ import (
 // Options configures [NewHandler]. A nil or zero Options uses safe defaults.
 type Options struct {
 	// Input cleans each URL before it is routed. With [rewrite.KeepDotSegments], /x/../admin
-	// is routed as a path below /x, so that no route can guard a handler that resolves it.
+	// is routed as a path below /x, so a handler that resolves the dots serves it past a route for /admin.
 	Input *rewrite.Input
 	// Table configures the table of the routes. Its TryNextHost is always set.
 	Table route.Options
@@ -33,7 +33,7 @@ type Options struct {
 //
 // Invalid routes, duplicates as in [route.Table.Conflicts], and nil handlers are reported in a
 // [route.RouteErrors], by their indexes in routes. The handler then answers every request with 500,
-// because the route that is missing might be a guard. Some mistakes are valid: /admin/* and /users/:id
+// because the missing route might have a login. Some mistakes are valid: /admin/* and /users/:id
 // are literal text, as in a ServeMux, and a [route.Regex] always loses to a route for /. To find those,
 // build a table of the routes, and call [route.Table.Lint] and [route.Table.Shadows].
 //
@@ -41,12 +41,12 @@ type Options struct {
 //
 // # Choosing a route
 //
-// As in an [http.ServeMux], a route for /admin/ can be a guard beside an open one for /:
+// As in an [http.ServeMux], a route for /admin/ with a login can stand beside an open one for /:
 //
 //   - If no route of the request's host matches, wildcard hosts are tried, and then the routes without a host.
 //   - A path that has "//" after cleaning is redirected to the one with single slashes. /admin is redirected
 //     to /admin/, unless it has a route of its own. A regular expression causes no such redirect, so write
-//     that guard as /admin(/|$). Redirects have the status 307, and keep the client's host and query, and
+//     that route as /admin(/|$). Redirects have the status 307, and keep the client's host and query, and
 //     the escapes of the cleaned path.
 //   - A literal segment matches however its punctuation is escaped, so /%40me/ and /@me/ are the same
 //     pattern. Regular expressions, text beside a parameter, as in /{id}:cancel, and the prefix of a
@@ -55,7 +55,7 @@ type Options struct {
 //   - If only other methods have a route, the answer is 405, with those methods in Allow.
 //
 // Unlike a parameter, a [route.RegexFirst] is tried before all patterns of [On]. So /[a-z]+/[^/]+$ takes
-// /admin/users from the guard /admin/. Give the fixed paths and guards that it overlaps a higher Priority.
+// /admin/users from a route for /admin/. Give the other routes that it overlaps a higher Priority.
 //
 // A URL that Input refuses gets 400, as does a request that is too much work for a regular
 // expression. It reaches neither another route nor NotFound.
@@ -74,7 +74,7 @@ type Options struct {
 //     sends for a URL that was built from a listener's address.
 //   - Hosts are compared without their case, port and final dot, in patterns too.
 //   - Patterns that overlap are accepted, and the leftmost literal segment decides. So /pub/ gets
-//     /pub/admin/, unless the guard /{tenant}/admin/ has a higher Priority.
+//     /pub/admin/, unless the route /{tenant}/admin/ has a higher Priority.
 //   - Patterns with "?", "#", "//", a dot-segment, or a stray "%" or "}" are errors.
 //   - The path values of an outer ServeMux stay, unless the route has one of the same name.
 //   - Escapes are always kept. A ServeMux decodes or doubles them in its redirects, and does take %2F

@@ -111,7 +111,7 @@ func TestHandlerWithoutRoutes(t *testing.T) {
 	assertAnswers(t, newHandler(t, nil), map[string]string{"GET /": "404", "GET /..": "400"})
 }
 
-func TestGuardBesideAnOpenRoute(t *testing.T) {
+func TestRouteWithALoginBesideAnOpenOne(t *testing.T) {
 	for _, open := range []handlerRoute{on("/")[0], ofType(route.Prefix, ""), ofType(route.TextPrefix, "/"), ofType(route.Regex, "/.*$")} {
 		h := newHandler(t, nil, append(on("/admin/", "/@me/", "/u/{a}/", "shop.example/ping", "*.example/pong"), open)...)
 		assertAnswers(t, h, map[string]string{
@@ -145,7 +145,7 @@ func TestAnExpressionHidesNoDirectory(t *testing.T) {
 	assertAnswers(t, h, map[string]string{"GET /admin": "307 /admin/", "GET /%40me": "307 /%40me/", "GET /both": "/both/?$", "GET /other": "/"})
 }
 
-func TestOverlappingGuardNeedsAPriority(t *testing.T) {
+func TestOverlappingRouteNeedsAPriority(t *testing.T) {
 	routes := on("/{a}/admin/", "/pub/")
 	assertAnswers(t, newHandler(t, nil, routes...), map[string]string{"GET /pub/admin/": "/pub/"})
 	routes[0].Pattern.Priority = 1
@@ -186,9 +186,9 @@ func TestOptionsOfAHandler(t *testing.T) {
 
 func TestRefusalForABudget(t *testing.T) {
 	opts := &routehttp.Options{NotFound: echo, Table: route.Options{Regexp: rewrite.RegexpLimits{Budget: 1000}}}
-	guard := routehttp.On("GET /@me/", echo)
-	guard.When.Headers = []route.Condition{{Name: "X-Key", Test: route.NotMatches, Value: "[ab]*a[ab]{20}"}}
-	h := newHandler(t, opts, guard, routehttp.On("GET /", echo))
+	costly := routehttp.On("GET /@me/", echo)
+	costly.When.Headers = []route.Condition{{Name: "X-Key", Test: route.NotMatches, Value: "[ab]*a[ab]{20}"}}
+	h := newHandler(t, opts, costly, routehttp.On("GET /", echo))
 	for _, line := range []string{"GET /@me/x", "GET /%40me/x", "GET /@me", "GET //@me/", "PUT /@me/x"} {
 		r := request(line)
 		r.Header.Set("X-Key", strings.Repeat("ab", 10_000))

@@ -41,7 +41,7 @@ func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 	}
 	withSlash, err := s.find(s.lookUp, u, u.Path+"/", r)
 	if e := withSlash.endpoint; e != nil && e != m.endpoint && isExpression(e.pattern.Type) {
-		// An expression causes no redirect, but must not hide the directory that guards the path.
+		// An expression causes no redirect, but must not hide the directory's route, which may have a login.
 		withSlash, err = s.find(s.lookUpDirectory, u, withSlash.path, r)
 	}
 	if err != nil {
