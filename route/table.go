@@ -85,6 +85,8 @@ func NewTable[T any](routes []Route[T], opts *Options) (*Table[T], error) {
 // Lookup returns the value of the best unconditional route for the host and
 // escaped path of a clean URL. The host's case, port and trailing dot are
 // ignored. A host with only conditional routes still hides less specific hosts.
+//
+// As with [Table.Match], false can also mean that the request is over its budget.
 func (t *Table[T]) Lookup(host, path string) (value T, ok bool) {
 	if t.empty() {
 		return value, false
@@ -98,6 +100,10 @@ func (t *Table[T]) Lookup(host, path string) (value T, ok bool) {
 
 // Match returns the value of the best route for u, which Input.Clean has
 // accepted, and r, which may be nil. A nil u and the path "*" match nothing.
+//
+// It also returns false for a request that is over the budget of regular expressions.
+// So do not pass a miss on to a default backend, or a client could skip its route by
+// padding its request. [Table.Route] tells the two cases apart.
 func (t *Table[T]) Match(u *rewrite.URL, r Request) (value T, ok bool) {
 	value, err := t.match(u, r)
 	return value, err == nil
