@@ -45,6 +45,8 @@ func TestGuideOnTheActionsThatAreMappedBack(t *testing.T) {
 		{rewrite.ReplacePathPrefix("/api", "/v2"), "/api/x", "/v2/login", "/api/login", true},
 		{rewrite.StripPathSegments(1), "/en/x", "/login", "/en/login", true},
 		{rewrite.RewriteURL("/u/{id}", "/users/{id}"), "/u/7", "/users/8", "/u/8", true},
+		{rewrite.ReplacePathRegex("^/api(.*)", "/$1"), "/api/cart", "/login", "/api/login", false},
+		{rewrite.ReplacePathRegex("^/api(.*)", "/$1"), "/apix", "/login", "/login", false},
 		{rewrite.TrimPathText("/api"), "/api/x", "/login", "/api/login", false},
 		{rewrite.TrimPathText("/api"), "/apix", "/login", "/login", false},
 		{rewrite.ReplacePathText("/api", "/v2"), "/api/x", "/v2/login", "/api/login", false},
