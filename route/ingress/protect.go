@@ -12,7 +12,7 @@ import (
 )
 
 // This file keeps broader routes from serving guarded and closed paths, which are together called
-// protected. docs/architecture.md follows an example through it. For each host, Protect
+// protected. docs/gateway/architecture.md follows an example through it. For each host, Protect
 //
 //  1. closes the paths that are protected elsewhere, if a route of this host would take their
 //     requests to the same Service (protect_hosts.go, protect_exceptions.go, protect_gaps.go and

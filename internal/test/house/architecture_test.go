@@ -1,6 +1,6 @@
 package house_test
 
-// The examples of docs/architecture.md.
+// The examples of docs/architecture.md and docs/gateway/architecture.md.
 
 import (
 	"fmt"
@@ -72,7 +72,7 @@ func TestArchitectureAnswersAsItsTableSays(t *testing.T) {
 	proxy := sitehttp.New(s, &sitehttp.Options{Transport: alwaysOK{}})
 
 	row := regexp.MustCompile("(?m)^\\| `(\\S+)` \\| (\\d{3}) \\|")
-	rows := row.FindAllStringSubmatch(read(t, "docs/architecture.md"), -1)
+	rows := row.FindAllStringSubmatch(read(t, "docs/gateway/architecture.md"), -1)
 	require.Len(t, rows, 4)
 	for _, row := range rows {
 		w := httptest.NewRecorder()
