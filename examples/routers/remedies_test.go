@@ -1,6 +1,6 @@
 package routers_test
 
-// The rows about chi and echo in the manual's tables of symptoms and remedies.
+// The remedies that the manual and the Examples give for chi and echo.
 
 import (
 	"io"
@@ -18,6 +18,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/redirect"
+	"github.com/readdress/readdress/rewrite/redirect/redirecthttp"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -56,6 +58,24 @@ func TestRemedyForThePatternOfChiInsideChi(t *testing.T) {
 	throughChi(measuring, rewritehttp.Mount("/app", inner), "/app/u/7")
 	assert.Equal(t, "/app/app/u/{id}", ofRequest)
 	assert.Equal(t, "/app/u/{id}", ofChi)
+}
+
+func TestRedirectsGoOutsideCompress(t *testing.T) {
+	list, err := redirect.Compile([]redirect.Rule{{Path: "^/", Headers: map[string]string{"User-Agent": "bot"}, Status: 403}}, nil)
+	require.NoError(t, err)
+	page := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/html")
+		io.WriteString(w, "a page")
+	})
+	linesOfVary := func(h http.Handler) []string {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil)
+		r.Header.Set("Accept-Encoding", "gzip")
+		h.ServeHTTP(w, r)
+		return w.Result().Header["Vary"]
+	}
+	compress := chimiddleware.Compress(5)
+	assert.Equal(t, []string{"User-Agent", "Accept-Encoding"}, linesOfVary(compress(redirecthttp.Handler(list, nil, page))))
+	assert.Equal(t, []string{"User-Agent, Accept-Encoding"}, linesOfVary(redirecthttp.Handler(list, nil, compress(page))))
 }
 
 func TestRemedyForAFailedUploadInsideEcho(t *testing.T) {

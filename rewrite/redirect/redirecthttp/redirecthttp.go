@@ -19,7 +19,8 @@ import (
 // The response names in Vary each header that can change the answer for its URL, in one line with
 // the names that it already has. That includes a response of next, even if next replaces the header.
 // For that, next gets a ResponseWriter that supports what a [rewritehttp.ResponseWriter] does. For
-// other URLs it gets the server's own.
+// other URLs it gets the server's own. Put the handler outside any middleware that adds its own line
+// of Vary, because some caches read only the last line.
 //
 // Behind a balancer that ends TLS, put [rewritehttp.TrustHTTPS] around it. Otherwise every request
 // counts as http, and a redirect to https never ends.
