@@ -1,6 +1,6 @@
 package rewritehttp_test
 
-// The responses that docs/proxies.md says are not mapped as a user may expect, and their remedies.
+// The responses that the manual says are not mapped as a user may expect, and their remedies.
 
 import (
 	"cmp"
@@ -90,4 +90,32 @@ func TestPathsOutsideTheBasePathNeedAMapping(t *testing.T) {
 			assert.Equal(t, c.want, headerOf(h, read(t, "GET /app/a"), c.header), base)
 		}
 	}
+}
+
+func TestAMountGivesOneCookiePathBesideATemplate(t *testing.T) {
+	proxy := newProxy("http://web", answering("Set-Cookie", "sid=1; Path=/"))
+	cookie := func(h http.Handler, path string) string { return headerOf(h, read(t, "GET "+path), "Set-Cookie") }
+	for _, login := range []rewrite.Action{
+		rewrite.RewritePathTemplate("/login/{with}", "/auth/{with}"),
+		rewrite.RewriteURL("/login/{with}", "/auth"),
+	} {
+		oneProgram := rewritehttp.Handler(rules(rewrite.TrimPathPrefix("/app"), login), nil, proxy)
+		assert.Equal(t, "sid=1; Path=/", cookie(oneProgram, "/app/login/mail"), login)
+		assert.Equal(t, "sid=1; Path=/app", cookie(oneProgram, "/app/logout"), login)
+
+		mounted := rewritehttp.Mount("/app", rewritehttp.Handler(rules(login), nil, proxy))
+		assert.Equal(t, "sid=1; Path=/app", cookie(mounted, "/app/login/mail"), login)
+		assert.Equal(t, "sid=1; Path=/app", cookie(mounted, "/app/logout"), login)
+	}
+}
+
+func TestABackendThatWritesThePrefixNeedsPublicWithADefaultPort(t *testing.T) {
+	proxy := newProxy("http://web", answering("Location", "https://shop.example/app/login"))
+	location := func(next http.Handler) string {
+		r := read(t, "GET /app/cart")
+		r.Host = "shop.example:80"
+		return headerOf(rewritehttp.Mount("/app", next), r, "Location")
+	}
+	assert.Equal(t, "https://shop.example/app/app/login", location(proxy))
+	assert.Equal(t, "https://shop.example/app/login", location(rewritehttp.Public(proxy)))
 }

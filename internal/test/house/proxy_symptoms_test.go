@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -78,4 +79,32 @@ func TestRemedyForAnApplicationThatRemovesItsFinalSlash(t *testing.T) {
 
 	mux.Handle("/app", handler)
 	assert.Equal(t, http.StatusOK, get(mux, "/app").Code)
+}
+
+func TestRemedyForAFrontPageThatRedirectsToItself(t *testing.T) {
+	proxy := rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, r *http.Request) {
+		w.Header()["Set-Cookie"] = []string{"a=1; Path=/app", "b=1; Path=/app/"}
+		path, hadSlash := strings.CutSuffix(r.URL.Path, "/")
+		if hadSlash {
+			http.Redirect(w, r, path, http.StatusPermanentRedirect)
+		}
+	}))
+	rules := []rewrite.Rule{{Action: rewrite.AddPathPrefix("/app")}}
+	looping := rewritehttp.Handler(rewrite.MustCompile(rules, nil), nil, proxy)
+	assert.Equal(t, "/", get(looping, "/").Header().Get("Location"))
+
+	rules = append(rules, rewrite.Rule{Action: rewrite.RewriteURL("/app/{$}", "/app")})
+	mended := rewritehttp.Handler(rewrite.MustCompile(rules, nil), nil, proxy)
+	assert.Equal(t, http.StatusOK, get(mended, "/").Code)
+	assert.Equal(t, "/cart", follow(mended, "/cart/"))
+	assert.Equal(t, []string{"a=1; Path=/", "b=1; Path=/app/"}, get(mended, "/").Header()["Set-Cookie"])
+
+	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapCookiePath, From: "/app", To: "/"}}, nil)
+	require.NoError(t, err)
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+		return rewritehttp.Inverse(res.Request).With(mappings)
+	})
+	for _, path := range []string{"/", "/cart"} {
+		assert.Equal(t, []string{"a=1; Path=/", "b=1; Path=/"}, get(mended, path).Header()["Set-Cookie"], path)
+	}
 }
