@@ -74,6 +74,9 @@ func (r *registry) snapshot() (routes []route.Route[string], changes int) {
 
 // A table cannot be changed, so routes that come and go need a new one each time. Here, all changes
 // that arrive during one build go into the next, and each caller waits until its own is served.
+//
+// The routes are sorted by path, so if one regular expression has to be tried before another, give it
+// a higher Priority.
 func Example_changingRoutes() {
 	r := newRegistry()
 	var clients sync.WaitGroup

@@ -46,6 +46,9 @@ func Example_chi() {
 // Route and Mount of chi leave the request's URL alone, so the prefix has to be the whole one. They
 // keep the rest of the path in their context, where a further chi router looks for it. Mount
 // updates that, whereas Handle would not.
+//
+// An outer middleware finds the prefix twice in r.Pattern, so let it read
+// chi.RouteContext(r.Context()).RoutePattern() instead.
 func Example_chiInsideChi() {
 	outer := chi.NewRouter()
 	outer.Route("/api", func(r chi.Router) {
@@ -62,6 +65,7 @@ func Example_chiInsideChi() {
 }
 
 // If rules change more than the prefix, the inner router has to forget the path that chi has kept.
+// The same holds behind a second mount.
 func Example_chiBehindRules() {
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.ReplacePathPrefix("/downloads", "/files")}}, nil)
 	app := newChi()

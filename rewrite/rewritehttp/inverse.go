@@ -68,6 +68,7 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 // A handler knows neither the path of a proxy's target nor its Forward rules, so its result would lie
 // outside them. With a proxy, the innermost call therefore has to move into the proxy's Transport. Set the
 // header there on a clone of the request, and return an error if the result is false.
+// The URLs in WebDAV's XML are not mapped, because bodies are never rewritten.
 func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	rec := httpcopy.RecordOf(r)
 	if rec == nil {

@@ -47,7 +47,13 @@ func loadAPI(document []byte, next http.Handler) (http.Handler, error) {
 	return routehttp.NewHandler(nil, routes...)
 }
 
-// The paths of an OpenAPI document are templates.
+// The paths of an OpenAPI document are templates. loadAPI cuts off the #… or ?… that many documents
+// have in a path. If the best path has no operation for a request's method, the next path that matches
+// gets the request.
+//
+// Two operations are duplicates if they differ only in what was cut off, or in the names of their
+// parameters, and NewHandler reports them. Give each a condition on the query or header that tells
+// them apart, or keep one route and let its handler decide.
 func ExampleNewHandler_openAPI() {
 	handler, err := loadAPI([]byte(`{"paths": {
 		"/jobs/":                {"get": {}},

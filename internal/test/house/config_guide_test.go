@@ -22,14 +22,56 @@ import (
 	"github.com/readdress/readdress/visibility"
 )
 
+// guideYAML returns the first block of YAML below a heading of the guide.
+func guideYAML(t *testing.T, heading string) string {
+	_, section, found := strings.Cut(read(t, guidePage), "# "+heading+"\n")
+	require.True(t, found, heading)
+	_, text, _ := strings.Cut(section, "```yaml\n")
+	text, _, _ = strings.Cut(text, "```")
+	return text
+}
+
+func TestGuideYAMLOfAMesh(t *testing.T) {
+	labels := map[string]map[string]string{"platform": {"shared": "true"}}
+	entries := []visibility.Entry{
+		{Ref: visibility.Ref{Namespace: "platform", Name: "mail"}, Hosts: []string{"mail.example"}},
+		{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}},
+	}
+	for _, tt := range []struct {
+		file        string
+		isAllPublic bool
+	}{
+		{guideYAML(t, "Hide services from other namespaces"), false},
+		{"mesh: {}", true},
+		{"mesh: {serviceEntryVisibility: {}}", true},
+		{"rules: []", true},
+	} {
+		var config struct {
+			Rules []rewrite.Rule
+			Mesh  visibility.Config
+		}
+		require.NoError(t, rewriteyaml.Unmarshal([]byte(tt.file), &config))
+		resolver, err := visibility.Compile(&config.Mesh)
+		require.NoError(t, err)
+		assert.Equal(t, tt.isAllPublic, len(resolver.Warnings()) > 0, tt.file)
+
+		for _, plane := range []visibility.DataPlane{visibility.Ambient, visibility.Envoy, visibility.Gateway} {
+			index, err := visibility.NewIndex(resolver, labels, entries, &visibility.IndexOptions{DataPlane: plane})
+			require.NoError(t, err)
+			_, seesMail := index.LookupHost("mail.example", "team-b")
+			_, seesDB := index.LookupHost("db.example", "team-b")
+			assert.True(t, seesMail, "%v: %s", plane, tt.file)
+			assert.Equal(t, tt.isAllPublic, seesDB, "%v: %s", plane, tt.file)
+		}
+	}
+}
+
 func TestGuideYAMLOfRoutesBackendsAndServices(t *testing.T) {
 	var config struct {
 		Routes   []route.Route[[]split.Backend]
 		Services []visibility.Entry
 	}
-	_, section, _ := strings.Cut(read(t, guidePage), "\n### Routes, backends and services\n")
-	_, text, _ := strings.Cut(section, "```yaml\n")
-	text, _, _ = strings.Cut(text, "```")
+	text := guideYAML(t, "Routes, backends and services")
 	require.NoError(t, rewriteyaml.Unmarshal([]byte(text), &config))
 
 	table, err := route.NewTable(config.Routes, nil)

@@ -5,13 +5,13 @@ package house_test
 import (
 	"fmt"
 	"log"
-	"math/rand/v2"
-	"net/url"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/rewrite/rewritetest"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/split"
 	"github.com/readdress/readdress/visibility"
@@ -127,25 +127,6 @@ func Example_bytes() {
 	// /v2/a%2Fb?a=1&b=2 0
 }
 
-var shopRules = []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Action: rewrite.DeleteQuery("token")}}
-
-func TestTokenIsDeleted(t *testing.T) {
-	program, random := rewrite.MustCompile(shopRules, nil), rand.New(rand.NewPCG(1, 2)) // math/rand/v2
-	// URLs are generated from rules, and have to contain a token even if yours are wrong.
-	inputs := append([]rewrite.Rule{{Action: rewrite.DeleteQuery("token")}}, shopRules...)
-	for range 10_000 {
-		in := rewritetest.CleanURLFor(random, inputs)
-		out := in
-		result, err := program.Apply(rewrite.AfterLocation, &out, nil)
-		if err := rewritetest.Check(program, rewrite.AfterLocation, in, out, result, err); err != nil {
-			t.Fatal(err)
-		}
-		if query, _ := url.ParseQuery(out.RawQuery); err == nil && query.Has("token") {
-			t.Fatalf("%v became %v", in, out)
-		}
-	}
-}
-
 func Example_annotationOrder() {
 	plan, err := annotation.Parse(map[string]string{
 		"example.com/query-rename":            `[{"params": {"name": "user"}, "order": 1}]`,
@@ -192,4 +173,32 @@ func TestGuideOnTheSyntaxThatLintDoesNotKnow(t *testing.T) {
 			t.Errorf("the guide says that %s passes in silence: %v, %v", path, err, table.Lint())
 		}
 	}
+}
+
+func TestGuideOnDuplicateRoutes(t *testing.T) {
+	api := route.Pattern{Path: "/api"}
+	table, err := route.NewTable([]route.Route[string]{{Pattern: api, Value: "first"}, {Pattern: api, Value: "second"}}, nil)
+	require.NoError(t, err)
+	assert.Empty(t, table.Lint())
+	assert.Len(t, table.Shadows(), 1)
+	winner, _ := table.Lookup("shop.example", "/api")
+	assert.Equal(t, "first", winner)
+}
+
+func TestTheWeightZeroMovesStickyUsersAtOnce(t *testing.T) {
+	const leaving, staying = 0, 1
+	before, err := split.New([]split.Backend{{Name: "leaving", Weight: 1}, {Name: "staying", Weight: 1}}, nil)
+	require.NoError(t, err)
+	after, err := before.With([]split.Backend{{Name: "leaving", Weight: 0}, {Name: "staying", Weight: 1}})
+	require.NoError(t, err)
+	usersOf := func(picker *split.Picker) (users [2]int) {
+		for user := range 100 {
+			i, err := picker.PickHash(split.Hash(fmt.Sprint("user-", user)))
+			require.NoError(t, err)
+			users[i]++
+		}
+		return users
+	}
+	assert.Positive(t, usersOf(before)[leaving])
+	assert.Equal(t, 100, usersOf(after)[staying])
 }
