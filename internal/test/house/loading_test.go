@@ -1,6 +1,6 @@
 package house_test
 
-// The costly lists in the table of docs/reliability.md, and others that a search for worse ones has found.
+// The costly lists in the table of bench/README.md, and others that a search for worse ones has found.
 
 import (
 	"encoding/json"
@@ -117,6 +117,17 @@ var foldedRanges = "/N%aa(?i)[" + strings.Repeat(`A-\777`, 140) + "]"
 
 func manyCaptures(n int) string { return "^/[a-p]N" + strings.Repeat("(x)", n) + "$" }
 
+// mixture joins ranges, comparisons and loops. A few slow redirects use up the work that Lint has for
+// the whole list, which leaves most of its bytes for expressions that are slow to parse.
+func mixture() costlyList {
+	rules := slowToMiss(100, "|/[a-o]$")
+	for i := range 50 {
+		rules = append(rules, redirect.Rule{Path: fmt.Sprintf("^/aaaaaaaaaa%d/[a-p]$", i), To: "/"})
+	}
+	rules = append(rules, redirect.Rule{Path: "^/(.*)", To: "/x$1"})
+	return inPaths(foldedRanges, rules...)
+}
+
 var listsThatPass = map[string]func() costlyList{
 	"ranges":        func() costlyList { return inRules(foldedRanges) },
 	"ranges-routes": func() costlyList { return inRoutes(foldedRanges) },
@@ -133,6 +144,7 @@ var listsThatPass = map[string]func() costlyList{
 		return inPaths("aaaaaaaaaaN", append(slowToMiss(550, ""), redirect.Rule{Path: "^/(.*)", To: "/x$1"})...)
 	},
 	"comparisons": func() costlyList { return inPaths("^/aaaaaaaaaaN/[a-p]$", slowToMiss(500, "|/[a-o]$")...) },
+	"mixture":     mixture,
 }
 
 var listsThatAreRefused = map[string]func() costlyList{
