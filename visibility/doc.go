@@ -80,5 +80,5 @@
 // entry, and [Index.VisibleFrom] what a namespace can see. [Diff] previews a
 // change of configuration, and [Index.Conditions] computes an entry's status.
 //
-// [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
+// [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#other-decoders
 package visibility

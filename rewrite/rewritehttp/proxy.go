@@ -64,12 +64,12 @@ import (
 //
 // # Behind a parsed form
 //
-// A form lacks the pairs that package url cannot parse, such as x=1;admin=1, so a guard that reads it has to
+// A form lacks the pairs that package url cannot parse, such as x=1;admin=1, so a check that reads it has to
 // call ParseForm first, and refuse the request if that fails. Otherwise the proxy may drop pairs, sorting
-// and escaping the rest anew, or answer 400, but it does not notice every pair that the guard has missed.
+// and escaping the rest anew, or answer 400, but it does not notice every pair that the check has missed.
 // The same goes for QueryValue and ParseQuery of Go 1.28.
 //
-// Parsing also consumes a body that is a form, so the guard has to put that back, as for any proxy.
+// Parsing also consumes a body that is a form, so the check has to put that back, as for any proxy.
 //
 // # Forwarding headers
 //

@@ -1,6 +1,6 @@
 package rewritehttp
 
-// Keeping from the backend of NewProxy what a guard has not seen in the request's Form.
+// Keeping from the backend of NewProxy what a check has not seen in the request's Form.
 
 import (
 	"fmt"
@@ -56,7 +56,7 @@ func checkParsedForm(pr *httputil.ProxyRequest) error {
 }
 
 // hasTooManyPairs reports whether one of the queries has more than r may have. Package url then parses
-// none, so a guard sees nothing, and even a rule's pair is lost.
+// none, so a check sees nothing, and even a rule's pair is lost.
 func hasTooManyPairs(r *http.Request, queries ...string) bool {
 	separators := 0
 	for _, query := range queries {

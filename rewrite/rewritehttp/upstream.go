@@ -26,7 +26,7 @@ import (
 // Out's query only after this call, and note that URL.Query may not show all of
 // it. The query is not restored if pr.In did not come from With, if pr.Out did,
 // or if [Apply] ran query rules on pr.Out. Unlike NewProxy, it restores the query even if a
-// guard has checked the request's Form, which lacks those parameters.
+// middleware has checked the request's Form, which lacks those parameters.
 //
 // A [Handler] or [Mount] around the proxy learns of target, and maps its URLs back. If a redirect
 // still shows the backend's address or base path, the proxy has called neither this nor [ModifyResponse],

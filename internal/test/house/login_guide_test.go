@@ -84,6 +84,24 @@ func TestWhatMapsBackTheRulesInFrontOfAGuard(t *testing.T) {
 	assert.Equal(t, "http://web/up", follow(behindRules(app), "/api/status"))
 }
 
+func TestARewriteURLInFrontOfAGuardIsMappedBack(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.TrimPathPrefix("/app")}, {Action: rewrite.RewriteURL("/login/{with}", "/auth/{with}")},
+	}, nil)
+	for base, home := range map[string]string{"/": "/home", "/store": "/store/home"} {
+		target := serving(t, func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Set-Cookie", "sid=1; Path="+base)
+			http.Redirect(w, r, home, http.StatusFound)
+		})
+		guarded := rewritehttp.GuardExcept(rewritehttp.NewProxy(target.JoinPath(base)), requireLogin, "/auth/", "/logout")
+		h := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, guarded)
+		for _, path := range []string{"/app/login/mail", "/app/logout"} {
+			assert.Equal(t, "sid=1; Path=/app", get(h, path).Header().Get("Set-Cookie"), path)
+			assert.Equal(t, "/app/home", follow(h, path), path)
+		}
+	}
+}
+
 func TestTheHostIsSetBehindTheGuard(t *testing.T) {
 	target := serving(t, func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Seen", r.Host+r.RequestURI)

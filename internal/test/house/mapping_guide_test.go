@@ -58,6 +58,17 @@ func TestGuideOnTheActionsThatAreMappedBack(t *testing.T) {
 	}
 }
 
+func TestAPathTemplateMapsBackOnlyWhatFitsIt(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.TrimPathPrefix("/app")}, {Action: rewrite.RewritePathTemplate("/u/{id}", "/users/{id}")},
+	}, nil)
+	require.NoError(t, program.Invertible())
+	for location, want := range map[string]string{"/users/8": "/app/u/8", "/home": "/home"} {
+		handler := rewritehttp.Handler(program, nil, http.RedirectHandler(location, http.StatusFound))
+		assert.Equal(t, want, follow(handler, "/app/u/7"))
+	}
+}
+
 func TestMiddlewareLeavesMappingBackToAProxy(t *testing.T) {
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}}, nil)
 	app := http.RedirectHandler("/login", http.StatusFound)
