@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/prometheus/client_golang v1.23.2
-	github.com/readdress/readdress v0.0.0-20270103082755-872146a1b0c2
+	github.com/readdress/readdress v0.0.0-20270103151426-d26770f3b7b8
 	github.com/stretchr/testify v1.12.1
 	golang.org/x/sync v0.24.0
 	k8s.io/client-go v0.36.6
