@@ -143,6 +143,9 @@ func (g *Route) overrules(r *Route) bool {
 		}
 		return relation == overlap.Narrower || relation == overlap.Crossing
 	}
+	if g.Entry.Closed == ingress.CodeDropped { // a stand-in protects only its own Services
+		return false
+	}
 	keepsClientsOut := guards.Guarded() || g.Entry.Closed != ""
 	sameHost := strings.EqualFold(g.Entry.Pattern.Host, r.Entry.Pattern.Host)
 	return relation == overlap.Narrower && keepsClientsOut && sameHost
