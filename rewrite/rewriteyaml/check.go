@@ -23,17 +23,18 @@ type checker struct {
 	file    document.Trees
 	faults  []fault
 	layouts map[reflect.Type]*layout
+	foreign map[reflect.Type][]foreignMethod
 	calls   []call
 
 	// needsKnownFields is set if a method of the caller may act differently when unknown keys are accepted.
 	needsKnownFields bool
 
 	hasStoppedMethod bool // it has failed on a zero value, and may decode more with the caller's defaults
-	hasInlineKeys    bool // a key is left to the method of an inline struct, and KnownFields would refuse it
+	hasSharedKeys    bool // a key is left to the method of an inline struct or a visibility.Config, and KnownFields would refuse it
 }
 
 func newChecker(file document.Trees) *checker {
-	return &checker{file: file, layouts: make(map[reflect.Type]*layout)}
+	return &checker{file: file, layouts: make(map[reflect.Type]*layout), foreign: make(map[reflect.Type][]foreignMethod)}
 }
 
 // A place is what the checker knows about the surroundings of a value.
@@ -42,6 +43,8 @@ type place struct {
 	part      string // which part of that key's value it is, such as "an item of ", or "" for the whole
 	isOurs    bool   // it is within a field of one of this module's structs
 	keepsCase bool   // a method reads it
+
+	foreignDepth int // how many of the values around it have a method for another library
 }
 
 // subject names the value in a message.
@@ -72,20 +75,6 @@ var (
 
 func has(t, method reflect.Type) bool { return reflect.PointerTo(t).Implements(method) }
 
-// hasForeignMethod reports whether t has an UnmarshalYAML that package yaml does not call, such as one
-// that takes the Node of gopkg.in/yaml.v3.
-func hasForeignMethod(t reflect.Type) bool {
-	_, hasMethod := reflect.PointerTo(t).MethodByName("UnmarshalYAML")
-	return hasMethod && !has(t, nodeMethodType) && !has(t, funcMethodType)
-}
-
-// foreignMethod reports a value that would be decoded without the method of t.
-func (c *checker) foreignMethod(n *yaml.Node, t reflect.Type, at place) {
-	c.failf(n, "%s needs the method UnmarshalYAML of %v, which is for another YAML library and would be skipped: "+
-		"in the program, make it take the *yaml.Node of go.yaml.in/yaml/v3; if the type is not yours, wrap it in a struct "+
-		"with such a method, which passes the result of yaml.Marshal(node) to the other library", at.subject(), t)
-}
-
 // value checks a node for a value of type t. Whether that may be null is for the list or mapping around it to say.
 func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if t == nodeType {
@@ -110,9 +99,16 @@ func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node
 		return c.method(n, t, at)
 	}
 	readsText := n.Kind == yaml.ScalarNode && has(t, textMethodType)
+	methods := c.foreignMethods(t)
+	if len(methods) > 0 && !readsText {
+		return c.foreignValue(n, t, methods, at)
+	}
+	return c.plainValue(n, t, at)
+}
+
+// plainValue checks a node that package yaml decodes without an UnmarshalYAML of t.
+func (c *checker) plainValue(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	switch kind := t.Kind(); {
-	case !readsText && hasForeignMethod(t):
-		c.foreignMethod(n, t, at)
 	case kind == reflect.Interface:
 		c.failf(n, "%s has the type %v, which no file can describe: set it in the program instead", at.subject(), t)
 	case n.Kind == yaml.ScalarNode:

@@ -13,9 +13,9 @@ import (
 // A layout has the fields of a struct, including those of its inline structs.
 type layout struct {
 	fields          []field
-	inlineMap       reflect.Type // takes all other keys; may be nil
-	hasInlineMethod bool         // an inline struct reads the whole mapping with UnmarshalYAML(*yaml.Node)
-	foreignInline   reflect.Type // would do so under another YAML library; may be nil
+	inlineMap       reflect.Type    // takes all other keys; may be nil
+	hasInlineMethod bool            // an inline struct reads the whole mapping with UnmarshalYAML(*yaml.Node)
+	foreignInline   []foreignMethod // would do so under another YAML library
 }
 
 type field struct {
@@ -47,12 +47,10 @@ func (c *checker) layoutOf(t reflect.Type) *layout {
 			l.inlineMap = inner
 		case has(inner, nodeMethodType):
 			l.hasInlineMethod = true
-		case hasForeignMethod(inner):
-			l.foreignInline = inner
 		case inner.Kind() == reflect.Struct: // package yaml ignores an inline map at that depth
 			l.fields = append(l.fields, c.layoutOf(inner).fields...)
 			l.hasInlineMethod = l.hasInlineMethod || c.layoutOf(inner).hasInlineMethod
-			l.foreignInline = cmp.Or(l.foreignInline, c.layoutOf(inner).foreignInline)
+			l.foreignInline = append(l.foreignInline, c.foreignMethods(inner)...)
 		}
 	}
 	return l

@@ -170,10 +170,6 @@ func (c *checker) goMap(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 
 func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	l := c.layoutOf(t)
-	if l.foreignInline != nil {
-		c.foreignMethod(n, l.foreignInline, at)
-		return n
-	}
 	at.keepsCase = at.keepsCase || l.hasInlineMethod
 	identify := func(key *yaml.Node) any {
 		if f := l.find(key.Value, at.keepsCase); f != nil {
@@ -194,7 +190,7 @@ func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 			value = c.memberValue(m, l.inlineMap.Elem(), inner)
 		case l.hasInlineMethod:
 			c.untyped(m.value, stringType)
-			c.hasInlineKeys = true
+			c.hasSharedKeys = true
 		default:
 			c.unknownKey(m, t, at)
 		}

@@ -87,6 +87,8 @@ func (tr *trial) attempt(target any) error {
 	tr.attempts++
 	found := c.takeFaults(start)
 	if tr.readsOurs { // they judge their own keys, and would take a failure for a sign of another format
+		sharesKeys := !isOurStruct(reflect.TypeOf(target)) && slices.ContainsFunc(found, isUnknownKey)
+		c.hasSharedKeys = c.hasSharedKeys || sharesKeys
 		found = slices.DeleteFunc(found, isUnknownKey)
 	}
 	err := decode(checked, target)

@@ -186,6 +186,19 @@ func TestAMethodMayShareItsKeysWithAMesh(t *testing.T) {
 	assert.Equal(t, visibility.Namespace, got.config.DefaultVisibility)
 }
 
+func TestKeysMayBeSharedWithAMeshBesideAMethodThatStops(t *testing.T) {
+	got := struct {
+		Mesh   ownedMesh
+		Picker picker
+	}{Picker: newCallersTypes().Picker}
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("mesh: {owner: a, defaultServiceExportTo: [.]}\npicker: {kind: a}"), &got))
+	assert.Equal(t, "a", got.Mesh.own.Owner)
+	assert.Equal(t, []string{"."}, got.Mesh.config.DefaultExportTo)
+
+	unshared := "mesh: {rootNamespace: a}\nrule: {action: {trimPathPrefix: /a}}\nentry: {path: /a}\npicker: {kind: a, hots: b}"
+	assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte(unshared), newCallersTypes()), "field hots not found")
+}
+
 func TestSlipsInsideAMethodAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"services: [when: {metods: [GET]}]":            `line 2: the key "metods" is unknown: did you mean methods?`,
@@ -242,7 +255,7 @@ func (w *wrappedLogin) UnmarshalYAML(n *yaml.Node) error {
 	return w.login.UnmarshalYAML(&foreignNode{text})
 }
 
-func TestAValueForAMethodOfAnotherLibraryIsRefused(t *testing.T) {
+func TestAValueForAMethodThatTakesNoNodeIsRefused(t *testing.T) {
 	type inline struct {
 		Login login `yaml:",inline"`
 	}

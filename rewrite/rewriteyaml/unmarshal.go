@@ -57,16 +57,23 @@ import (
 // keys can be checked.
 //
 // That Node has to be the one of go.yaml.in/yaml/v3. An UnmarshalYAML for another library, such as gopkg.in/yaml.v3,
-// would be skipped with its defaults and checks. So a value for such a type is refused, unless the type's
-// UnmarshalText reads it. Change the import, or wrap a type that is not yours in a struct whose own method passes
-// the result of yaml.Marshal(node) to the other library, with a pointer to the wrapped field. That library then sees
-// no anchor outside the value. If a type with a Node method has such a field, that cannot be checked, so wrap it too.
+// does not decode your value, so it may only check it, as an enum's does. Unmarshal calls such a method aside, on
+// a zero value and a copy of the node, so it and the methods of its fields must have no other effects. The file is
+// refused if the method fails, takes no Node, or gives another value than decoding without it. The method never
+// sees your defaults, so one that would reset or reject them goes unnoticed. It is not called for a value that
+// the type's UnmarshalText reads.
+//
+// If such a method does more than check, change its import. If the type is not yours, wrap it in a struct whose own
+// method passes the result of yaml.Marshal(node) to the other library, with a pointer to the wrapped field. That
+// library then sees no anchor outside the value. If a type with a method for the Node of go.yaml.in/yaml/v3 has a
+// field with a method for another library, the field's method is skipped without an error, so wrap that field too.
 //
 // A type with the method UnmarshalYAML(func(any) error) gets all checks, but its keys keep their exact case. To
 // learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects. If it
 // fails there, only unknown and repeated keys are refused in what it has not decoded yet. Unknown keys can still be
 // lost in two cases. Either the method succeeds on the zero value, but decodes less than with your defaults. Or it
-// fails half-way, and the file also has keys for an inline struct with UnmarshalYAML(*yaml.Node).
+// fails half-way, and the file also has keys for an inline struct with UnmarshalYAML(*yaml.Node), or a mapping
+// whose keys another method shares with a visibility.Config.
 //
 // An error from one of your methods, including UnmarshalText, is reported alone, once the file has no other
 // mistakes. The method is called again to find the line.
@@ -102,7 +109,7 @@ func Unmarshal(data []byte, v any) error {
 	if len(c.faults) > 0 {
 		return c.err()
 	}
-	gainsFromKnownFields := c.hasStoppedMethod && !c.hasInlineKeys
+	gainsFromKnownFields := c.hasStoppedMethod && !c.hasSharedKeys
 	if c.needsKnownFields || gainsFromKnownFields {
 		return c.locate(decodeKnownFields(file.Text, index, &substitution{checked.Content[0], v}))
 	}

@@ -1,0 +1,122 @@
+package rewriteyaml
+
+// Checking a value whose type has an UnmarshalYAML for another library, such as gopkg.in/yaml.v3. Package yaml
+// skips that method, which is harmless if it only checks its value. The other library must not decode the real
+// value instead, because it would drop keys such as allowedHosts in silence.
+
+import (
+	"reflect"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// maxForeignDepth keeps the work linear, because each call decodes all that is below it. Deeper methods
+// are still called by their own library, but their errors get the line of an outer value.
+const maxForeignDepth = 8
+
+// A foreignMethod is an UnmarshalYAML that package yaml does not call.
+type foreignMethod struct {
+	of       reflect.Type
+	function reflect.Value // takes the receiver first
+}
+
+// foreignMethods returns those of t and of its inline structs.
+func (c *checker) foreignMethods(t reflect.Type) []foreignMethod {
+	methods, isKnown := c.foreign[t]
+	if isKnown {
+		return methods
+	}
+	m, hasMethod := reflect.PointerTo(t).MethodByName("UnmarshalYAML")
+	if hasMethod && !has(t, nodeMethodType) && !has(t, funcMethodType) {
+		methods = append(methods, foreignMethod{t, m.Func})
+	}
+	if t.Kind() == reflect.Struct {
+		methods = append(methods, c.layoutOf(t).foreignInline...)
+	}
+	c.foreign[t] = methods
+	return methods
+}
+
+// foreignValue is plainValue for a node that the methods would get from their own library.
+func (c *checker) foreignValue(n *yaml.Node, t reflect.Type, methods []foreignMethod, at place) *yaml.Node {
+	at.foreignDepth++
+	start := len(c.faults)
+	n = c.plainValue(n, t, at)
+	for _, m := range methods {
+		if !m.takesNode() {
+			c.faults = c.faults[:start] // they are about a form that the method may not read
+			c.needsForeignMethod(n, m.of, at)
+			break
+		}
+		if at.foreignDepth > maxForeignDepth {
+			continue
+		}
+		isSame, err := m.callAside(n)
+		if !isSame && n.Kind == yaml.ScalarNode { // do not ask for the number of an enum that is written by name
+			c.faults = c.faults[:start]
+		}
+		switch {
+		case isSame:
+		case err == nil:
+			c.needsForeignMethod(n, m.of, at)
+		case len(c.faults) == start: // otherwise a fault inside the value is the likely cause
+			c.failf(n, "%s is refused by the method UnmarshalYAML of %v, which sees no defaults: %w", at.subject(), m.of, err)
+		}
+	}
+	return n
+}
+
+func (c *checker) needsForeignMethod(n *yaml.Node, t reflect.Type, at place) {
+	c.failf(n, "%s needs the method UnmarshalYAML of %v, which is for another YAML library and would be skipped: "+
+		"in the program, make it take the *yaml.Node of go.yaml.in/yaml/v3; if the type is not yours, wrap it in a struct "+
+		"with such a method, which passes the result of yaml.Marshal(node) to the other library", at.subject(), t)
+}
+
+// takesNode reports whether m has the form UnmarshalYAML(*Node) error, for a relative of yaml.Node.
+func (m foreignMethod) takesNode() bool {
+	method := m.function.Type()
+	returnsError := method.NumOut() == 1 && method.Out(0) == reflect.TypeFor[error]()
+	takesPointer := method.NumIn() == 2 && method.In(1).Kind() == reflect.Pointer
+	if !returnsError || !takesPointer || method.In(1).Elem().Kind() != reflect.Struct {
+		return false
+	}
+	_, hasContent := method.In(1).Elem().FieldByName("Content")
+	return hasContent
+}
+
+// callAside calls m on a zero value and a copy of n, and returns its error. It reports whether
+// decoding without the method gives the same value.
+func (m foreignMethod) callAside(n *yaml.Node) (isSame bool, err error) {
+	with, without := reflect.New(m.of), reflect.New(m.of)
+	err = withoutPanic(func() error {
+		node := reflect.New(m.function.Type().In(1)).Elem()
+		copyByName(node, reflect.ValueOf(n))
+		err, _ := m.function.Call([]reflect.Value{with, node})[0].Interface().(error)
+		return err
+	})
+	if err != nil {
+		return false, err
+	}
+	err = decode(n, without.Interface())
+	return err == nil && reflect.DeepEqual(with.Interface(), without.Interface()), nil
+}
+
+// copyByName makes a deep copy of a node, or of a part of one, in a zero value of the other library's type.
+func copyByName(to, from reflect.Value) {
+	switch from.Kind() {
+	case reflect.Pointer:
+		to.Set(reflect.New(to.Type().Elem()))
+		for i := range nodeType.NumField() {
+			if value := from.Elem().Field(i); !value.IsZero() {
+				copyByName(to.Elem().FieldByName(nodeType.Field(i).Name), value)
+			}
+		}
+	case reflect.Slice:
+		to.Set(reflect.MakeSlice(to.Type(), from.Len(), from.Len()))
+		for i := range from.Len() {
+			copyByName(to.Index(i), from.Index(i))
+		}
+	default:
+		to.Set(from.Convert(to.Type()))
+	}
+}

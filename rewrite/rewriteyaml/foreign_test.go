@@ -1,0 +1,119 @@
+package rewriteyaml_test
+
+// Types with an UnmarshalYAML for a library such as gopkg.in/yaml.v3.
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/internal/test/cost"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
+)
+
+// An otherNode stands in for that library's: it is another type with the same fields.
+type otherNode yaml.Node
+
+func (n *otherNode) Decode(v any) error { return (*yaml.Node)(n).Decode(v) }
+
+var errLoud = errors.New("too loud")
+
+// A level only checks its value. It also spoils its node, which has to be a copy.
+type level string
+
+func (l *level) UnmarshalYAML(n *otherNode) error {
+	if n.Value == "loud" {
+		return errLoud
+	}
+	*l, n.Value = level(n.Value), "spoiled"
+	return nil
+}
+
+// A rank is written as a name.
+type rank int
+
+func (r *rank) UnmarshalYAML(n *otherNode) error {
+	*r = rank(len(n.Value))
+	return nil
+}
+
+// A gate has a default.
+type gate struct{ Closed bool }
+
+func (g *gate) UnmarshalYAML(n *otherNode) error {
+	type plain gate
+	g.Closed = true
+	return n.Decode((*plain)(g))
+}
+
+type section struct {
+	Name     string
+	Level    level
+	Rank     rank
+	Gate     *gate
+	Options  rewrite.Options
+	Sections []section
+	Inline   struct {
+		Name string
+		Gate gate `yaml:",inline"`
+	}
+}
+
+func (s *section) UnmarshalYAML(n *otherNode) error {
+	type plain section
+	err := n.Decode((*plain)(s))
+	if s.Name == "panic" {
+		panic("no such name")
+	}
+	return err
+}
+
+func TestAMethodOfAnotherLibraryMayCheckItsValue(t *testing.T) {
+	const text = `
+Level: &l debug
+options: {allowedHosts: [shop.example]}
+gate: {closed: false}
+inline: {name: a, closed: true}
+sections: [<<: {level: *l}]
+`
+	want := section{
+		Name: "default", Level: "debug", Gate: new(gate), Sections: []section{{Level: "debug"}},
+		Options: rewrite.Options{AllowedHosts: []string{"shop.example"}},
+	}
+	want.Inline.Name, want.Inline.Gate.Closed = "a", true
+	got := section{Name: "default"}
+	require.NoError(t, rewriteyaml.Unmarshal([]byte(text), &got))
+	assert.Equal(t, want, got)
+}
+
+func TestAMethodOfAnotherLibraryIsNotLost(t *testing.T) {
+	for text, want := range map[string]string{
+		"sections: [level: loud]": `"level" is refused .*: too loud`,
+		"sections: [name: panic]": `an item of "sections" is refused .*no such name`,
+		"rank: high":              `"rank" needs the method`,
+		"gate: {}":                `"gate" needs the method`,
+		"inline: {name: a}":       `"inline" needs the method`,
+		"optoins: {}":             `the key "optoins" is unknown`,
+		"options: {maxLength: a}": `"maxLength" has the text "a"`,
+	} {
+		var got section
+		err := rewriteyaml.Unmarshal([]byte("name: a\n"+text), &got)
+		assert.Regexp(t, "^line 2: "+want+".*$", err, text)
+		assert.Zero(t, got, text)
+	}
+	assert.ErrorIs(t, rewriteyaml.Unmarshal([]byte("loud"), new(level)), errLoud)
+}
+
+func TestWorkOfMethodsOfAnotherLibrary(t *testing.T) {
+	c := cost.NewCounter(t)
+	load := func(text string) func() {
+		return func() { require.NoError(t, rewriteyaml.Unmarshal([]byte(text), new(section))) }
+	}
+	c.Linear("nesting", 100, func(n int) func() { return load(strings.Repeat("{sections: [", n) + strings.Repeat("]}", n)) })
+	c.Linear("aliases", 100, func(n int) func() { return load("sections: [&a {level: debug}" + strings.Repeat(", *a", n) + "]") })
+}
