@@ -155,11 +155,14 @@ func (v validator) checkFields(n *document.Node, parent string, known schema) {
 		v.checkFields(item, parent, known)
 	}
 	for key, value := range n.Members() {
-		if inner, ok := known[key.Text()]; ok {
+		switch inner, isKnown := known[key.Text()]; {
+		case isKnown:
 			v.checkFields(value, key.Text(), inner)
-			continue
+		case lacksSpace(key, value):
+			v.warn(key, missingSpace, key.Text())
+		default:
+			v.warn(key, "%s has no field %.64q, so Kubernetes rejects or drops it: %s", parent, key.Text(), known.advise(key.Text()))
 		}
-		v.warn(key, "%s has no field %.64q, so Kubernetes rejects or drops it: %s", parent, key.Text(), known.advise(key.Text()))
 	}
 }
 
@@ -170,6 +173,28 @@ func (s schema) advise(field string) string {
 		return "write " + meant
 	}
 	return "correct its indentation, or write one of " + strings.Join(fields, ", ") + "; " + dialect.RemoveUnlessGuard
+}
+
+// checkSpaces reports the keys in n that lack a space, as in {weight:90}, unless their position is reported already.
+func (v validator) checkSpaces(n *document.Node, reported map[Position]bool) {
+	for item := range n.Items() {
+		v.checkSpaces(item, reported)
+	}
+	for key, value := range n.Members() {
+		if lacksSpace(key, value) && !reported[v.position(key)] {
+			reported[v.position(key)] = true // an alias can repeat it
+			v.warn(key, missingSpace, key.Text())
+		}
+		if !slices.Contains(freeForm, key.Text()) {
+			v.checkSpaces(value, reported)
+		}
+	}
+}
+
+const missingSpace = "YAML reads %.64q as a name without a value, so Kubernetes rejects or drops it: write a space after its first colon"
+
+func lacksSpace(key, value *document.Node) bool {
+	return value.IsNull() && strings.Index(key.Text(), ":") > 0
 }
 
 func (v validator) checkSpelling(n *document.Node, known []string) {
@@ -238,8 +263,10 @@ func (v validator) checkMetadata(metadata *document.Node) {
 			v.warn(key, "%.128q has no effect as a label: move it to metadata.annotations", key.Text())
 		}
 	}
-	for key := range metadata.Get("annotations").Members() {
-		if !isAnnotationKey(key.Text()) {
+	for key, value := range metadata.Get("annotations").Members() {
+		if lacksSpace(key, value) {
+			v.warn(key, missingSpace, key.Text())
+		} else if !isAnnotationKey(key.Text()) {
 			v.warn(key, `Kubernetes rejects the annotation name %.128q: write [prefix/]name with letters and digits, joined by "-", "_" or "."`, key.Text())
 		}
 	}

@@ -50,6 +50,13 @@ func TestWarnings(t *testing.T) {
 		{"a/b", "a/b\u200b", `5:17: .*U\+200B`},
 		{"number", "numbr", `13:47: .*write number`},
 		{"backendRefs", "backendrefs", `17:43: .*write backendRefs`},
+		{"backendRefs: []", "backendRefs: [{name: a, weight:90}]", `17:67: manifest-field: .*"weight:90" as a name without a value.*space`},
+		{"backendRefs: []", "matches: [&m {path: {value:/api}}, *m]", `17:64: .*"value:/api".*space`},
+		{"fqdn: ", "fqdn:", `21:22: .*"fqdn:a.example".*space`},
+		{"number: ", "number:", `13:47: .*"number:80".*space`},
+		{"a/b: c", "a/b:c", `5:17: .*"a/b:c".*space`},
+		{"Name: web", "Name:web", `25:19: .*"Name:web".*space`},
+		{"Service\nmetadata: {name: web}\nspec: {", "ConfigMap\nmetadata: {name: nginx-config}\ndata: {a:b} #", `25:8: .*"a:b".*space`},
 		{"virtualhost", "virtualHost", `21:8: .*write virtualhost`},
 		{"{service:", "{serviceName: web, service:", `13:19: .*v1beta1.*write service.name`},
 		{"  rules:", "  backend: {}\n  rules:", `7:3: .*write defaultBackend`},
@@ -81,6 +88,17 @@ func TestWarnings(t *testing.T) {
 		assert.Len(t, s.Objects(), 4, c.to)
 	}
 	assert.Empty(t, read(t, strings.NewReplacer("/v1", "/v1beta1", "{service:", "{serviceName: web, service:").Replace(valid)).Problems)
+}
+
+func TestColonsThatKubernetesAcceptsInKeys(t *testing.T) {
+	s := read(t, "kind: Middleware\nmetadata: {name: a, managedFields: [fieldsV1: {'f:spec': null}]}\nspec: {plugin: {a: {'urn:b': null}}}")
+	assert.Empty(t, s.Problems)
+}
+
+func TestAMissingSpaceClosesNoPath(t *testing.T) {
+	s := read(t, "kind: Ingress\nmetadata: {name: a, labels: {app:web}, annotations: {nginx.ingress.kubernetes.io/auth-type: basic}}\nspec: {rules: [host: a.example]}")
+	assert.Len(t, s.Problems, 1)
+	assert.Empty(t, s.Dropped())
 }
 
 func TestMissingPathType(t *testing.T) {
