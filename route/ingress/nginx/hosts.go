@@ -228,6 +228,9 @@ func (p *plan) attach(canaries []*object) {
 	for _, o := range canaries {
 		for _, path := range o.paths {
 			main := oldest[place{dialect.HostKey(path.Host), keyOf(&path)}]
+			if main != nil {
+				o.canary.mains = append(o.canary.mains, main[0].o)
+			}
 			var rival *location // a path to the same Service that already has another canary
 			if main != nil && o.canaryPerService {
 				if l := byService[main[0].p.Backend.Service]; l != nil && l.canary != o {

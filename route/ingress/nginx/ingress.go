@@ -17,7 +17,7 @@ import (
 )
 
 func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out *ingress.Translation) *object {
-	o := &object{tls: in.TLS, hasTLS: dialect.TLSHosts(in), env: e}
+	o := &object{tls: in.TLS, hasTLS: dialect.TLSHosts(in), env: e, annotations: in.Annotations}
 	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, e.keepsWhiteSpace
 	o.Owner, o.AnyNamespace = o, e.globals.Get("allow-cross-namespace-resources").Bool()
 	o.ClosedStatus = e.closedStatus

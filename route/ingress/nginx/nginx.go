@@ -55,7 +55,7 @@ func (r *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 
 func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
 	var out ingress.Translation
-	var objects, canaries []*object
+	var objects, canaries, allCanaries []*object
 	e := env{profile: r.profile(), cluster: c, hasCertificate: r.HasCertificate}
 	g, rest := r.readGlobals(e.profile, c, &out)
 	e.globals = g
@@ -67,7 +67,11 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		adviseDropIn(out.Problems, e.settings)
 	}
 	for _, in := range e.oldestFirst(list) {
-		switch o := r.read(in, e, config, &out); {
+		o := r.read(in, e, config, &out)
+		if o.canary != nil {
+			allCanaries = append(allCanaries, o)
+		}
+		switch {
 		case o.rejected && o.Omitted():
 		case o.canary == nil:
 			objects = append(objects, o)
@@ -78,6 +82,9 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		}
 	}
 	p := newPlan(objects, canaries)
+	for _, o := range allCanaries {
+		o.reportInherited()
+	}
 	p.write(&out)
 	r.writeDefaultServer(p, e, &out)
 	if e.appliesGlobals {

@@ -33,6 +33,8 @@ type object struct {
 	hasTLS  func(host string) bool
 	secrets map[string][]string // of tls, by host; see secretsFor
 
+	annotations map[string]string // as they are written
+
 	rejected bool // the controller drops the whole Ingress, so only its guards count
 
 	written        policy.List // the policies before they are joined
@@ -99,6 +101,8 @@ type canary struct {
 	underscored            string // a second spelling of header, or ""
 	legacy                 bool   // it has no affinity
 	weight, total          int
+
+	mains []*object // the main Ingress of each of its paths that has one
 }
 
 type policyReader = dialect.PolicyReader
