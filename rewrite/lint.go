@@ -105,7 +105,7 @@ func (l *linter) add(s *step, arg, offset int, err error) {
 
 func (l *linter) checkArguments(s *step) {
 	l.checkUntilFinding(s, (*linter).checkSpaces, (*linter).checkPatterns, (*linter).checkReplacement,
-		(*linter).checkVariables, (*linter).checkEscapes, (*linter).checkLeftovers)
+		(*linter).checkVariables, (*linter).checkEscapes, (*linter).checkLeftovers, (*linter).checkBraces)
 }
 
 // checkUntilFinding runs the checks of one step, and stops at the first that has a finding. The later

@@ -37,6 +37,8 @@ func (a Action) textAt(i int) slip.Text {
 		return slip.Value
 	case info.list && len(a.args) == 1:
 		return slip.OnlyName
+	case a.op.param(len(a.args)-1) != "value":
+		return slip.BareName
 	}
 	return slip.Name
 }

@@ -87,3 +87,36 @@ func TestLevelOfAQuotedHostAndOfAnUnfilledPattern(t *testing.T) {
 		assert.Equal(t, c.isNote, slip.IsNote(findings[0]), c.action)
 	}
 }
+
+func TestANameInBracesIsANoteUnlessItIsAGroups(t *testing.T) {
+	for _, c := range []struct {
+		expr, to, remedy string
+		isNote           bool
+	}{
+		{"^/a/.*", "/b/{id}", "put a part of the expression in parentheses", true},
+		{"^/a/(.*)/(.*)", "/b/{2}", "write $2 for the capture", true},
+		{"^/a/(?P<id>.*)", "/b/{id...}", "write ${id} for the capture", true},
+		{"^/a/(?P<id>.*)", "/{me}/{id}", "write ${id} for the capture", false},
+		{"^/a/(.*)", "/{me}/:id", "inserts :id", false},
+		{"^/a$", "/graphql?query={me}", "%7B for a brace", true},
+		{"^/a$", "/{{base}}", slip.ForUnfilled, true},
+	} {
+		for _, action := range []rewrite.Action{rewrite.RewritePath(c.expr, c.to), rewrite.ReplacePathRegex(c.expr, c.to)} {
+			findings := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil).Lint()
+			require.Len(t, findings, 1, action)
+			assert.ErrorContains(t, findings[0], c.remedy)
+			assert.Equal(t, c.isNote, slip.IsNote(findings[0]), action)
+		}
+	}
+}
+
+func TestOnlyAnActionWithAValueIsToldToWriteOne(t *testing.T) {
+	lint := func(a rewrite.Action) string {
+		return rewrite.MustCompile([]rewrite.Rule{{Action: a}}, nil).Lint().Error()
+	}
+	assert.Contains(t, lint(rewrite.SetQuery("debug=1", "")), "as the value")
+	for _, a := range []rewrite.Action{rewrite.DeleteQuery("debug=1"), rewrite.KeepQuery("a", "debug=1"), rewrite.RenameQuery("debug=1", "a")} {
+		assert.Contains(t, lint(a), "every occurrence")
+		assert.NotContains(t, lint(a), "value")
+	}
+}

@@ -142,7 +142,7 @@ func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPa
 	checkQuestionMark := func(l *linter, s *step) { l.checkQuestionMark(s, forQuery) }
 	l.checkWildcard(s)
 	l.checkUntilFinding(s, (*linter).checkSpaces, checkQuestionMark, checkRegex, (*linter).checkColon,
-		checkCaptures, (*linter).checkNumberedColon)
+		checkCaptures, (*linter).checkNumberedColon, (*linter).checkBraces)
 }
 
 // checkException is checkRegex for a pattern that exempts, where the usual remedy for a "!" would do the opposite.

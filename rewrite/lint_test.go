@@ -116,7 +116,7 @@ func TestLintArguments(t *testing.T) {
 	}
 	for _, p := range []*rewrite.Program{nil, {}, program(
 		expr(`^/caf%C3%A9/`), expr(`^/(café|tea)`), expr(`^/a(\?.*)?$`), expr(`\.php$`), expr(``), expr(`^/a%2fb`),
-		rewrite.RewritePath(`^/(?P<id>.)(.)`, "id}/${id}/%7Bid}/{other}/{}/{id"),
+		rewrite.RewritePath(`^/(?P<id>.)(.)`, "id}/${id}/%7Bid}/{}/{id"),
 		rewrite.TrimPathPrefix("/café", "/%7Bid%7D"), rewrite.ReplacePathPrefix("/a", "/*"),
 		rewrite.RewritePathTemplate("/:x:/{id}/books:list", "/x/{id}:list"), rewrite.ReplacePathRegex("http:/", "http://"),
 		rewrite.SetQuery("price", "from $1"), rewrite.RewritePath("^/(.)", "/${1}0/%5C1"), rewrite.SetPath("/$metadata"),

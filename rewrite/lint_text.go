@@ -74,8 +74,12 @@ func (l *linter) checkRegexTemplate(s *step, expr *regex.Expr) {
 // checkCaptures checks how a template refers to the groups of expr, and to further names.
 func (l *linter) checkCaptures(s *step, expr *regex.Expr, names []string) {
 	text := s.action.args[1]
-	if offset, name := missingDollar(text, slices.Concat(expr.Names(), names)); offset >= 0 {
-		l.advise(s, 1, offset, "inserts {"+name+"} as literal text", "write ${"+name+"} for the capture, or %7B for a brace", useOwnSyntax)
+	groups := slices.Sorted(slices.Values(slices.Concat(expr.Names(), names)))
+	for found, offset := range slip.Braces.All(text) {
+		if _, isGroup := slices.BinarySearch(groups, strings.Trim(found, "{}")); isGroup {
+			l.advise(s, 1, offset, "inserts "+found+" as literal text", "write $"+found+" for the capture"+orEscapeBrace, useOwnSyntax)
+			break
+		}
 	}
 	inSegments := strings.ReplaceAll(text, "#", "/") // a redirect's fragment can begin with a reference too
 	if found, offset := (slip.Backslash | slip.Colon).Find(inSegments); offset >= 0 {
@@ -107,19 +111,22 @@ func captureAdvice(expr *regex.Expr, names []string, group string) string {
 	return "put a part of the expression in parentheses, and write $1 for it"
 }
 
-// missingDollar returns the offset of the first of names that template has in braces
-// without a "$" before them, or -1.
-func missingDollar(template string, names []string) (offset int, name string) {
-	names = slices.Sorted(slices.Values(names))
-	for piece := range strings.SplitSeq(template, "{") {
-		if name, _, closed := strings.Cut(piece, "}"); closed && name != "" && offset > 0 {
-			if _, known := slices.BinarySearch(names, name); known && !strings.HasSuffix(template[:offset], "${") {
-				return offset - 1, name
-			}
-		}
-		offset += len(piece) + 1
+const orEscapeBrace = ", or %7B for a brace"
+
+// checkBraces notes a name in braces that is no group's. That can be meant, as in ?query={me}, so this
+// has to be the last check, or it would hide a more serious finding.
+func (l *linter) checkBraces(s *step) {
+	if s.action.op != OpRewritePath && s.action.op != OpReplacePathRegex {
+		return
 	}
-	return -1, ""
+	text := s.action.args[1]
+	found, offset := slip.Braces.Find(text)
+	if offset < 0 || slip.IsUnfilled(text) { // that has a note of its own
+		return
+	}
+	problem := fmt.Sprintf("%s inserts %.64s as literal text", quote(text), found)
+	remedy := captureAdvice(l.expression(s), nil, strings.Trim(found, "{.}")) + orEscapeBrace
+	l.add(s, 1, offset, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: useOwnSyntax, Works: true})
 }
 
 // longCapture returns the offset of the first "$" in template that several digits follow, or -1.

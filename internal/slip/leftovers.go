@@ -19,12 +19,13 @@ const (
 	Path      Text = 1 << iota // a literal path, a template, or the target of a rule
 	Regex                      // an expression for a path or a query
 	DeadRegex                  // one that matches no path, for which weaker signs count too
-	Name                       // the name of a query parameter
-	OnlyName                   // such a name, where a list has no other
+	Name                       // the name of a query parameter, where a value can be given too
+	BareName                   // such a name in an action that takes no value
+	OnlyName                   // a BareName, where a list has no other
 	Value                      // the value of a header, a cookie or a query parameter
 	Host                       // a valid host, in which a curly quote becomes Punycode
 
-	names   = Name | OnlyName
+	names   = Name | BareName | OnlyName
 	regexes = Regex | DeadRegex
 	anyText = Path | regexes | names | Value
 )
@@ -59,8 +60,10 @@ var leftovers = []leftover{
 	{Path | DeadRegex, secondPath, "is one path, although it has %.64q", "write one path here, and a rule or route of its own for any other"},
 	{Path | DeadRegex, endOfLine, "ends in %.64q, which is part of the path here", "remove that, and give a status or flag in a setting of its own"},
 	{names, switchWord, "is not a switch, but a parameter with the name %s", "list the names of the parameters that are meant"},
-	{names, partOfQuery, "has %q as part of one name",
+	{Name, partOfQuery, "has %q as part of one name",
 		"write only the name of one parameter here, and what follows a = as the value of the condition or action, both without escapes"},
+	{BareName | OnlyName, partOfQuery, "has %q as part of one name",
+		"write only the name of one parameter here, without escapes, if the action is to apply to every occurrence of that parameter"},
 	{OnlyName, separator, "is one name, although it has %q", "if several names are meant, write each as an item of its own"},
 }
 

@@ -5,6 +5,7 @@ package slip
 import (
 	"errors"
 	"fmt"
+	"iter"
 	"regexp"
 	"strconv"
 	"strings"
@@ -26,17 +27,29 @@ var references = regexp.MustCompile(`(\\[0-9])|(?:^|[/=])(:[A-Za-z_]\w*)|(\$[0-9
 
 // Find returns the first of the references in kinds, and its offset.
 func (kinds Reference) Find(text string) (found string, offset int) {
-	if !hasLeadingColon(text) && !strings.ContainsAny(text, `\${`) {
-		return "", -1
+	for found, offset := range kinds.All(text) {
+		return found, offset
 	}
-	for _, match := range references.FindAllStringSubmatchIndex(text, -1) {
-		for group := 1; 2*group < len(match); group++ {
-			if from, to := match[2*group], match[2*group+1]; from >= 0 && kinds&(1<<(group-1)) != 0 {
-				return text[from:to], from
+	return "", -1
+}
+
+// All iterates over the references in kinds, with their offsets.
+func (kinds Reference) All(text string) iter.Seq2[string, int] {
+	return func(yield func(string, int) bool) {
+		lacksBraces := kinds == Braces && !strings.Contains(text, "{")
+		if lacksBraces || !hasLeadingColon(text) && !strings.ContainsAny(text, `\${`) {
+			return
+		}
+		for _, match := range references.FindAllStringSubmatchIndex(text, -1) {
+			for group := 1; 2*group < len(match); group++ {
+				from, to := match[2*group], match[2*group+1]
+				isWanted := from >= 0 && kinds&(1<<(group-1)) != 0
+				if isWanted && !yield(text[from:to], from) {
+					return
+				}
 			}
 		}
 	}
-	return "", -1
 }
 
 // numberedColon matches :1 at the beginning of a segment, a query value or a fragment.
