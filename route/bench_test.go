@@ -257,3 +257,25 @@ func BenchmarkNewTable(b *testing.B) {
 		}
 	}
 }
+
+// An API in which each collection has an exact path, and two templates for its items.
+func BenchmarkLookupBesideTemplates(b *testing.B) {
+	var patterns []route.Pattern
+	for i := range 400 {
+		path := fmt.Sprintf("/api/v1/collection%d", i)
+		patterns = append(patterns,
+			route.Pattern{Path: path, Type: route.Exact},
+			route.Pattern{Path: path + "/{id}", Type: route.Template},
+			route.Pattern{Path: path + "/{id}/status", Type: route.Template},
+		)
+	}
+	table, err := route.NewTable(routesOf(patterns), nil)
+	if err != nil {
+		b.Fatal(err)
+	}
+	for _, c := range []struct{ name, path string }{
+		{"exact", "/api/v1/collection123"}, {"template", "/api/v1/collection123/7"}, {"none", "/api/v2"},
+	} {
+		bench(b, c.name, cost.Repeat(func() { sink, _ = table.Lookup("api.example.com", c.path) }))
+	}
+}

@@ -19,6 +19,7 @@ const noRecord = math.MaxUint32
 type mergedHost struct {
 	expressions   expressionIndex
 	templates     uint32 // the root of their tree, or 0
+	firstTemplate uint32 // the best of their records, or noRecord
 	hasLiterals   bool
 	onePriority   bool // all literal paths have the same priority, so the longest match is best
 	onlyTemplates bool // all records are templates, and none is in a family
@@ -56,9 +57,14 @@ func (x *index) indexMerged(pt *pathTable, h int32, filters filterCache) {
 			literals = append(literals, at)
 		}
 	}
+	firstTemplate := uint32(noRecord)
+	if len(templates) > 0 {
+		firstTemplate = templates[0]
+	}
 	x.merged = append(x.merged, mergedHost{
 		expressions:   x.indexExpressions(expressions, filters),
 		templates:     x.indexTemplates(templates),
+		firstTemplate: firstTemplate,
 		hasLiterals:   len(literals) > 0,
 		onePriority:   len(literals) > 0 && x.priority(literals[0]) == x.priority(literals[len(literals)-1]),
 		onlyTemplates: len(templates) == len(x.recordsOf(h)), // which lack all but the first of a family
@@ -155,7 +161,7 @@ func (x *index) advance(m *matchCursor, from uint32) {
 			break
 		}
 	}
-	if m.host.templates != 0 {
+	if m.host.firstTemplate < m.record {
 		m.record = x.nextTemplate(m.host.templates, m.path, from, m.record)
 	}
 }
