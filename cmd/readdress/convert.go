@@ -116,6 +116,8 @@ func writeRemarks(w io.Writer, result *convert.Result, form string, verify, comp
 	}
 	if form == "bfe-data" {
 		say(w, "not compared: BFE does not apply the rules of a host to a request whose Host has a final dot")
+		say(w, "not compared: BFE lets a parameter without = or with escapes in its name, as in %s, past KeepQuery and the other actions that delete or rename", "?debug and ?tag%5B%5D=1")
+		say(w, "not compared: BFE sends %s as a slash after it has added or trimmed a prefix", "%2F")
 		say(w, "the output has only rewrites, so backends, redirects and headers are not compared")
 	}
 	if !compat && len(result.Differences) > 0 {

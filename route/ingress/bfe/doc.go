@@ -61,7 +61,12 @@
 //	DropQuery                     QUERY_DEL_ALL_EXCEPT       none
 //
 // BFE escapes a rewritten path as package net/url does: it sends %21 for "!", %28
-// for "(", and "+" for %2B.
+// for "(", and "+" for %2B. After it has added or trimmed a prefix, it also sends %2F
+// as a slash, so /a/..%2Fb reaches the backend with a real dot-segment.
+//
+// BFE deletes or renames a parameter only if the client has written its name without
+// escapes, and with "=" after it. So it lets ?debug and ?tag%5B%5D=1 past KeepQuery,
+// DeleteQuery and DropQuery. Write reports neither this nor the slash.
 //
 // BFE trims a prefix as text, so it also trims /foo from /foobar. TrimPathPrefix
 // and PATH_PREFIX_TRIM are therefore converted into each other only if the entry's

@@ -179,6 +179,8 @@ func (w *condWriter) text(s string) string {
 	switch i := strings.IndexFunc(s, isControl); {
 	case i >= 0:
 		w.fail("%s has a control byte at offset %d", quote(s), i)
+	case strings.Contains(s, "\uFEFF"):
+		w.fail("%s has a byte-order mark (U+FEFF), for which BFE would refuse the whole file: remove that character", quote(s))
 	case !strings.ContainsAny(s, `"\`):
 		return `"` + s + `"`
 	case strings.Contains(s, "`"):

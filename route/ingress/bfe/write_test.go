@@ -124,6 +124,8 @@ func TestWriteProblems(t *testing.T) {
 		"path":                 {entry("h.com", "/a/../b", route.Prefix), nil, "error bfe-cond", "Pattern.Path", left},
 		"escaped slash":        {entry("h.com", "/a%2Fb", route.Prefix), nil, "error bfe-cond", "another path", left},
 		"bar in path":          {entry("h.com", "/a|b", route.Prefix), nil, "error bfe-cond", `"|" at offset 2`, left},
+		"U+FEFF in path":       {entry("h.com", "/a%EF%BB%BF", route.Prefix), nil, "error bfe-cond", "U+FEFF", left},
+		"U+FEFF in header":     {header(route.Condition{Name: "X", Value: "\uFEFFa"}), nil, "error bfe-cond", "U+FEFF", left},
 		"control byte in path": {entry("h.com", "/a%0A", route.Prefix), nil, "error bfe-cond", "control byte", left},
 		"not UTF-8":            {entry("h.com", "/a%FF", route.Prefix), nil, "error bfe-cond", "UTF-8", left},
 		"method":               {with(plain, func(e *ingress.Entry) { e.When.Methods = []string{"get"} }), nil, "error bfe-cond", "method", left},
