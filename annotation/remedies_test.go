@@ -47,3 +47,15 @@ func TestFollowingARemedyDoesWhatWasMeant(t *testing.T) {
 		assert.Equal(t, c.want, u.String(), c.advice)
 	}
 }
+
+func TestAPrefixWithoutItsEndIsBlamed(t *testing.T) {
+	for prefix, end := range map[string]string{"example.com": "/", "example.com/rewrite": "."} {
+		annotations := map[string]string{prefix + end + "path": `[{"params": "/a"}]`}
+		_, err := annotation.Parse(annotations, &annotation.Options{Prefix: prefix})
+		assert.Regexp(t, `Options.Prefix lacks its final (slash|dot): .* "`+prefix+end+`"`, err)
+
+		plan, err := annotation.Parse(annotations, &annotation.Options{Prefix: prefix + end})
+		require.NoError(t, err)
+		assert.Len(t, plan.Rules, 1)
+	}
+}

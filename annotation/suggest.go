@@ -24,7 +24,12 @@ var keywordNames, keywordList = func() ([]string, string) {
 func adviseKey(prefix, name string) string {
 	lower := strings.ToLower(name)
 	meant := cmp.Or(commonMisnames[lower], names.Mistyped(name, keywordNames))
+	endsInWord := strings.TrimRight(prefix, "/.-_") == prefix
 	switch {
+	case endsInWord && strings.HasPrefix(name, "/"):
+		return `unknown key, because Options.Prefix lacks its final slash: in the program, set that to "` + prefix + `/"`
+	case endsInWord && strings.HasPrefix(name, "."):
+		return `unknown key, because Options.Prefix lacks its final dot: in the program, set that to "` + prefix + `."`
 	case meant != "" && meant == lower:
 		return "keys are case-sensitive: write " + prefix + meant
 	case meant != "":

@@ -34,7 +34,7 @@ type Pattern struct {
 	// decoded, so an escape such as %61 in the expression is an error. Other
 	// escapes, such as %2F, match in either case, but character classes must list
 	// both: [0-9A-Fa-f]. If the first slash is inside a group, begin with /{0},
-	// which matches nothing, as in /{0}(/app)?/api.
+	// which matches the empty text, as in /{0}(/app)?/api.
 	Path string
 	// Type says how Path is compared.
 	Type PathType

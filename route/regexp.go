@@ -55,7 +55,7 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 	const field = "Pattern.Path"
 	parsed, err := c.pricer.Parse(text, false)
 	if text != "" && text[0] != '/' {
-		err = noSlashExpr(text, parsed)
+		err = noSlashExpr(text, parsed, err)
 	}
 	if err == nil {
 		parsed, err = parsed.EitherCase()
@@ -99,16 +99,18 @@ func checkPathNesting(e *regex.Expr) error {
 const maxAdvised = 1024
 
 // noSlashExpr is noSlash for a regular expression, whose meaning a slash in front
-// would often change. parsed is nil if the expression is invalid.
-func noSlashExpr(text string, parsed *regex.Expr) error {
+// would often change. parsed and invalid are the results of parsing it.
+func noSlashExpr(text string, parsed *regex.Expr, invalid error) error {
 	var advice string
 	switch {
 	case strings.HasPrefix(strings.TrimPrefix(text, "^"), "*"):
 		advice = `one, and .* for any text, as in /.*\.php$`
 	case slip.HasPreamble(text), slip.BeginsWithQuote(text):
 		return noSlash(text)
-	case parsed == nil, len(text) > maxAdvised:
-		advice = "/{0} in front, which matches nothing, and let the rest match from the path's first slash on, with .* for any text"
+	case invalid != nil:
+		return invalid
+	case len(text) > maxAdvised:
+		advice = "/{0} in front, which matches the empty text, and let the rest match from the path's first slash on, with .* for any text"
 	default:
 		advice = adviseReadings(parsed)
 	}
@@ -128,7 +130,7 @@ func adviseReadings(e *regex.Expr) string {
 		advice = fmt.Sprintf("%q to match anywhere in the path, or %q to match at its beginning", anywhere, atBeginning)
 	}
 	if strings.HasPrefix(atBeginning, "/{0}") || strings.HasPrefix(anywhere, "/{0}") {
-		advice += "; /{0} matches nothing, so the rest sees the first slash too"
+		advice += "; /{0} matches the empty text, so the rest sees the first slash too"
 	}
 	return advice
 }

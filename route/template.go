@@ -66,7 +66,7 @@ func parseTemplate(template string) (canonical, outline string, err error) {
 // that type also wins against /admin/, as a parameter does not.
 func templateError(template string, err error) error {
 	if expr := expressionFor(template); expr != "" {
-		const advice = "an expression wins against the fixed paths and guards that it overlaps, so give those a higher Priority"
+		const advice = "an expression wins against the routes with fixed paths that it overlaps, so give those a higher Priority"
 		return fmt.Errorf("%s %w; %s; with the type RegexFirst, this path is %s", quote(template), err, advice, expr)
 	}
 	return fmt.Errorf("%s %w", quote(template), err)

@@ -24,7 +24,7 @@ func TestParseConfigAdvisesConvertingYAML(t *testing.T) {
 	} {
 		_, err := visibility.ParseConfig([]byte(text))
 		require.Error(t, err)
-		assert.Equal(t, isYAML, strings.Contains(err.Error(), "YAML, convert it to JSON"), "%q: %v", text, err)
+		assert.Equal(t, isYAML, strings.Contains(err.Error(), "rewriteyaml.Unmarshal"), "%q: %v", text, err)
 	}
 }
 

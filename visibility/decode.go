@@ -150,7 +150,7 @@ func (d *decoder) document(data []byte) *Config {
 	if err = cmp.Or(encoding, err); err != nil {
 		advice := ""
 		if looksLikeYAML(text) {
-			advice = ": if this is YAML, convert it to JSON first"
+			advice = ": if this is YAML, convert it to JSON first, or read it into a Config with rewriteyaml.Unmarshal"
 		}
 		d.errs.addf("", "invalid JSON: byte %d: %w%s", min(err.Offset+1, len(data)), err, advice)
 		return nil

@@ -8,7 +8,7 @@ import "strings"
 const (
 	anything = ".*"
 	theEnd   = `\z`
-	noSlash  = "/{0}" // matches nothing, but lets a pattern begin with a slash
+	noSlash  = "/{0}" // matches the empty text, but lets a pattern begin with a slash
 )
 
 // Whole returns the expression by which a route.Pattern matches the paths that
