@@ -16,8 +16,9 @@ import (
 )
 
 const (
-	idle  = time.Minute           // how long a client may take for the next head
-	pause = 50 * time.Millisecond // before accepting again, when that has failed
+	idle   = time.Minute           // how long a client may take for the next head
+	pause  = 50 * time.Millisecond // before accepting again, when that has failed
+	linger = 10 * time.Second      // how long a client may go on sending what nobody will read
 )
 
 type proxy struct {
@@ -42,7 +43,7 @@ func (p *proxy) serve(l net.Listener) error {
 
 // connection serves requests until one says that it is the last.
 func (p *proxy) connection(client net.Conn) {
-	defer client.Close()
+	defer closeInStages(client)
 	var (
 		in      = bufio.NewReaderSize(client, maxHead)
 		request head
@@ -83,6 +84,46 @@ func (p *proxy) connection(client net.Conn) {
 	}
 }
 
+// closeInStages lets a client that is still sending read its answer. Closing at once with unread
+// data would reset the connection (RFC 9112, 9.6).
+func closeInStages(client net.Conn) {
+	beginClosing(client)
+	io.Copy(io.Discard, client)
+	client.Close()
+}
+
+func beginClosing(client net.Conn) {
+	closeWrite(client)
+	client.SetReadDeadline(time.Now().Add(linger))
+}
+
+func closeWrite(conn net.Conn) {
+	if half, ok := conn.(interface{ CloseWrite() error }); ok {
+		half.CloseWrite()
+	}
+}
+
+// An upload writes a request to an upstream, which may answer early, as with 413, and close. Once a write
+// has failed, nothing more may be sent on that connection. The rest of the body is then discarded, so that
+// the client's next request begins in the right place.
+type upload struct {
+	client, upstream net.Conn
+	hasFailed        bool
+}
+
+func (u *upload) Write(p []byte) (int, error) {
+	if u.hasFailed {
+		return len(p), nil
+	}
+	_, err := u.upstream.Write(p)
+	if err != nil {
+		u.hasFailed = true
+		closeWrite(u.upstream)
+		u.client.SetReadDeadline(time.Now().Add(linger))
+	}
+	return len(p), nil
+}
+
 // exchange sends a request and returns its response. It reports whether the
 // client's connection can serve another.
 func exchange(
@@ -91,12 +132,11 @@ func exchange(
 ) (again bool) {
 	sent := make(chan error, 1)
 	go func() {
-		_, err := upstream.Write(out)
-		if err == nil {
-			err = copyBody(upstream, in, request, false)
-		}
-		if half, ok := upstream.(interface{ CloseWrite() error }); ok && err != nil {
-			half.CloseWrite() // or the upstream would wait for the rest of the body
+		up := &upload{client: client, upstream: upstream}
+		up.Write(out)
+		err := copyBody(up, in, request, false)
+		if err != nil {
+			closeWrite(upstream) // or it would wait for the rest of the body
 		}
 		sent <- err
 	}()
@@ -110,7 +150,7 @@ func exchange(
 		again = false
 	}
 	if !again {
-		client.SetReadDeadline(time.Now()) // a body that nobody waits for
+		beginClosing(client) // the client must not wait for the end of the answer until it has sent its body
 		upstream.Close()
 	}
 	return <-sent == nil && again && !request.close
