@@ -184,13 +184,16 @@ func (p *prefix) pick() int {
 }
 
 // spread are n weights from 1 to 101.
-func spread(n int) []uint32 {
+func spread(n int) []uint32 { return spreadUpTo(n, 101) }
+
+// spreadUpTo are n weights, of which the first is the highest.
+func spreadUpTo(n, highest int) []uint32 {
 	rng := rand.New(rand.NewPCG(15, uint64(n)))
 	weights := make([]uint32, n)
 	for i := range weights {
-		weights[i] = 1 + uint32(rng.IntN(100))
+		weights[i] = 1 + uint32(rng.IntN(highest-1))
 	}
-	weights[0] = 101
+	weights[0] = uint32(highest)
 	return weights
 }
 
@@ -221,6 +224,8 @@ var benchWeights = []struct {
 	{"n=8", spread(8)},
 	{"n=16", spread(16)},
 	{"n=64", spread(64)},
+	{"n=100,table", spreadUpTo(100, 1_000)},
+	{"n=1000,tree", spreadUpTo(1_000, 1_000)},
 	{"n=16,skewed", skewed(16)},
 	{"n=16,W=16000000", huge()},
 	{"n=8,equal", []uint32{3, 3, 3, 3, 3, 3, 3, 3}},
@@ -329,5 +334,21 @@ func BenchmarkNew(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+// A reload of 5,000 routes that changes no backend. The pickers are at different places in their cycle.
+func BenchmarkWithUnchanged(b *testing.B) {
+	list, routes := backends(3_333, 6_667), make([]*split.Picker, 5_000)
+	for i := range routes {
+		routes[i] = newPicker(b, &split.Options{Phase: uint64(2 * i)}, 3_333, 6_667)
+	}
+	for b.Loop() {
+		for _, p := range routes {
+			_, err := p.With(list)
+			if err != nil {
+				b.Fatal(err)
+			}
+		}
 	}
 }

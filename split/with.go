@@ -68,7 +68,8 @@ func (m member) hash() uint64 { return mix(Hash(m.name) + uint64(m.nth)*goldenRa
 // changes, balances are clamped to one request to avoid bursts.
 //
 // With returns the same errors as New. For n backends it takes time in the order
-// of n log n, plus that of building the table.
+// of n log n, plus that of building the table. If the names, their order and the
+// weights are unchanged, it shares p's table, and the length of the cycle costs nothing.
 func (p *Picker) With(backends []Backend) (*Picker, error) {
 	if p == nil {
 		p = new(Picker)
@@ -80,6 +81,12 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 	t := p.picks.Load()
 	next.retries.Store(p.retries.Load())
 	next.earlierPicks = p.earlierPicks + t
+	if slices.Equal(next.members, p.members) { // as at most reloads and health checks
+		next.plan, next.hadChoice = p.plan, p.hadChoice
+		next.picks.Store(t)
+		next.enableFastPath()
+		return next, nil
+	}
 
 	oldIndex := make(map[member]int, len(p.members))
 	for i, m := range p.members {
