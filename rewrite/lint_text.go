@@ -121,7 +121,10 @@ func (l *linter) checkBraces(s *step) {
 	}
 	text := s.action.args[1]
 	found, offset := slip.Braces.Find(text)
-	if offset < 0 || slip.IsUnfilled(text) { // that has a note of its own
+	if offset < 0 {
+		return
+	}
+	if leftover, _ := slip.Path.Leftover(text, quote); leftover != nil { // package redirect looks for those later
 		return
 	}
 	problem := fmt.Sprintf("%s inserts %.64s as literal text", quote(text), found)
