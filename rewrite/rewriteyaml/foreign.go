@@ -69,7 +69,8 @@ func (c *checker) foreignValue(n *yaml.Node, t reflect.Type, methods []foreignMe
 func (c *checker) needsForeignMethod(n *yaml.Node, t reflect.Type, at place) {
 	c.failf(n, "%s needs the method UnmarshalYAML of %v, which is for another YAML library and would be skipped: "+
 		"in the program, make it take the *yaml.Node of go.yaml.in/yaml/v3; if the type is not yours, wrap it in a struct "+
-		"with such a method, which passes the result of yaml.Marshal(node) to the other library", at.subject(), t)
+		"with such a method, which passes the result of yaml.Marshal(node) to the other library; "+
+		"if the method comes from an embedded field, give that field a name instead", at.subject(), t)
 }
 
 // takesNode reports whether m has the form UnmarshalYAML(*Node) error, for a relative of yaml.Node.

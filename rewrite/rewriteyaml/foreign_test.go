@@ -109,6 +109,22 @@ func TestAMethodOfAnotherLibraryIsNotLost(t *testing.T) {
 	assert.ErrorIs(t, rewriteyaml.Unmarshal([]byte("loud"), new(level)), errLoud)
 }
 
+func TestAnEmbeddedTypeWithSuchAMethodNeedsAName(t *testing.T) {
+	text := []byte("{closed: true, port: 80}")
+	var embedded struct {
+		gate `yaml:",inline"`
+		Port int
+	}
+	assert.ErrorContains(t, rewriteyaml.Unmarshal(text, &embedded), "give that field a name")
+	var named struct {
+		Gate gate `yaml:",inline"`
+		Port int
+	}
+	require.NoError(t, rewriteyaml.Unmarshal(text, &named))
+	assert.True(t, named.Gate.Closed)
+	assert.Equal(t, 80, named.Port)
+}
+
 func TestWorkOfMethodsOfAnotherLibrary(t *testing.T) {
 	c := cost.NewCounter(t)
 	load := func(text string) func() {

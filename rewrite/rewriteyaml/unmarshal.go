@@ -61,7 +61,8 @@ import (
 // a zero value and a copy of the node, so it and the methods of its fields must have no other effects. The file is
 // refused if the method fails, takes no Node, or gives another value than decoding without it. The method never
 // sees your defaults, so one that would reset or reject them goes unnoticed. It is not called for a value that
-// the type's UnmarshalText reads.
+// the type's UnmarshalText reads. A struct that embeds such a type inherits the method, which does not read the
+// struct's other fields, so give the embedded field a name.
 //
 // If such a method does more than check, change its import. If the type is not yours, wrap it in a struct whose own
 // method passes the result of yaml.Marshal(node) to the other library, with a pointer to the wrapped field. That
