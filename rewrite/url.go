@@ -11,6 +11,10 @@ import (
 // A URL holds the components of a request URL as they appear on the wire. It
 // can be copied and compared with ==.
 //
+// Do not take Path from the URL.Path of net/url, or assign it there. That field is decoded,
+// so %2F would become a slash, and %20 could be sent as %2520. For an http.Request, use
+// URL and WithInverse of package rewritehttp.
+//
 // The zero URL has no path, so [Input.Clean] rejects it.
 type URL struct {
 	Scheme     string // "http" or "https", in lower case; empty if not known
@@ -71,6 +75,7 @@ func (u *URL) setTarget(target string) {
 
 // Parse splits an absolute http or https URL and returns [ErrTarget] for
 // anything else. Like [ParseTarget], it does not copy or validate.
+// For a mere path, such as "/cart?page=2", call ParseTarget.
 func Parse(absolute string) (URL, error) {
 	if absolute == "" || absolute[0] == '/' || absolute[0] == '?' {
 		return URL{}, ErrTarget

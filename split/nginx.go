@@ -73,6 +73,9 @@ const (
 // leave dst unchanged. Backend names and options may contain letters, digits
 // and _ . : / @ -, and the key may also contain $.
 //
+// nginx ends the name of a variable at "-" or ".", so the key $http_x-user-id is the same for
+// everyone, and sends them all to one backend. Write $http_x_user_id for that header.
+//
 // Variable names over 46 bytes need a variables_hash_bucket_size above the
 // default of 64.
 func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []byte, targets []string, err error) {

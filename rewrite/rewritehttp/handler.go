@@ -17,7 +17,9 @@ import (
 //
 // next finds the new URL in RequestURI as well as in URL. It does not see X-Forwarded-Prefix in any
 // spelling, because frameworks would put that into their redirects. The caller's header is not
-// changed. Refused URLs, nil arguments, uploads and the request's Pattern are treated as by [Middleware].
+// changed. Refused URLs, uploads and the request's Pattern are treated as by [Middleware].
+//
+// Only p and in may be nil, which means no rules and the default Input.
 //
 // # Mapping back
 //

@@ -39,7 +39,8 @@ import (
 //
 // The proxy then runs the Forward rules of each program whose AfterLocation rules have been run by a
 // Handler, a Middleware or routehttp.Route, the outermost first. They see target's path in front of the
-// request's. Each program runs once, so neither a Middleware for Forward nor a [Transport] repeats it.
+// request's. They also see target's query, so a [rewrite.KeepQuery] there deletes target's pairs too.
+// Each program runs once, so neither a Middleware for Forward nor a [Transport] repeats it.
 //
 // An offer to upgrade to h2c is withdrawn, because the requests in that tunnel would pass no rule or
 // guard. Other upgrades are passed on. If an https backend speaks HTTP/2, net/http can upgrade only to

@@ -64,6 +64,9 @@ func (m *Mismatch) Error() string {
 // It sends only the [ProxyOptions].Hosts, so by default it passes a proxy that lacks a rule for any
 // host other than the proxy's own address.
 //
+// Its requests name real domains, as in the path /x.com/a, from which a rule can take the
+// host. So the proxy under test must dial only the test's backend, whatever the host is.
+//
 // If requests differ, CheckProxy takes the shortest, removes bytes from it for as
 // long as it still differs, and returns it as a [*Mismatch]. Any other error
 // means that the check could not be completed, as when the proxy does not respond

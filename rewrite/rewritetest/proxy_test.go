@@ -96,3 +96,14 @@ func TestCheckProxyErrors(t *testing.T) {
 	require.ErrorIs(t, rewritetest.CheckProxy(ctx, silent, nil, nil), context.Canceled, "while waiting")
 	require.ErrorIs(t, rewritetest.CheckProxy(ctx, silent, nil, nil), context.Canceled, "while dialing")
 }
+
+func TestCheckProxyNamesRealDomains(t *testing.T) {
+	isNamed := false
+	skip := func(u rewrite.URL) bool {
+		isNamed = isNamed || strings.Contains(u.Path, "/x.com")
+		return u.Path != "/"
+	}
+	proxy := serve(t, rewritehttp.Handler(nil, nil, echo))
+	require.NoError(t, rewritetest.CheckProxy(t.Context(), proxy, nil, &rewritetest.ProxyOptions{Skip: skip}))
+	require.True(t, isNamed, "the warning in the documentation is no longer needed")
+}

@@ -218,7 +218,8 @@ const (
 	// Fix: serve the path under that host too, or narrow the other route.
 	CodeBypass Code = "guard-bypass"
 	// CodeDropped: a guarded path is not served, for example because its object could not
-	// be read, so it answers 500 where a broader route would get its requests.
+	// be read, so it answers 500 where a broader route would get its requests. The example
+	// controller closes nothing for an Ingress whose class it does not serve.
 	// Fix: correct the other problems of the object.
 	CodeDropped Code = "guard-dropped" // traits: Unsupported
 	// CodeUnenforced: nothing enforces the guard of an entry, or it was stored or converted without

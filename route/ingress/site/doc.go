@@ -19,6 +19,8 @@
 // # Performance
 //
 // Deciding takes no lock. If the [Decision] and the [rewrite.Scratch] are reused,
-// only a computed Location, a header template and a rewrite by regular expression
-// allocate.
+// an ordinary request allocates only for a computed Location, a header template or a
+// rewrite by regular expression. The protection of guarded paths can allocate too, for
+// an unusual spelling such as //admin, and for a request that meets a stand-in. That is
+// a closed route in place of a guarded one that is not served.
 package site

@@ -1,6 +1,6 @@
 package site_test
 
-// The cost of refusing hidden dots, and the Sites that package guard's tests cannot build.
+// The cost of refusing hidden dots and of stand-ins, and the Sites that package guard's tests cannot build.
 
 import (
 	"fmt"
@@ -89,6 +89,19 @@ func TestLookingForHiddenDotsDoesNotAllocate(t *testing.T) {
 			s.Decide(&d, r, scratch)
 		}), path)
 		assert.Zero(t, d.Status, path)
+	}
+}
+
+func TestOnlyARequestThatMeetsAStandInAllocates(t *testing.T) {
+	testsize.SkipRace(t)
+	standIn := ingress.Entry{Pattern: route.Pattern{Host: "h", Path: "/admin"}, Backends: []ingress.Backend{{Upstream: "y:1", Weight: 1}}}
+	standIn.Close(ingress.CodeDropped)
+	last, _ := site.New([]ingress.Entry{standIn}, nil)
+	s := site.Join(siteOf(t, site.Options{}, `{path: /, upstream: "x:1"}`, `{path: /admin/logo, upstream: "x:1"}`), last)
+	var d site.Decision
+	for path, allocates := range map[string]bool{"/cart": false, "/admin/logo": true} {
+		r := site.Request{URL: rewrite.URL{Scheme: "http", Host: "h", Path: path}}
+		assert.Equal(t, allocates, testing.AllocsPerRun(10, func() { s.Decide(&d, r, nil) }) > 0, path)
 	}
 }
 

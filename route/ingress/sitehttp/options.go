@@ -88,7 +88,9 @@ type Options struct {
 	TLSConfig func(b *ingress.Backend) (*tls.Config, error)
 	// Transport, if set, sends every request. It then takes the place of MaxConnAge,
 	// DialContext and TLSConfig, and of each backend's Protocol, SNI and CASecret.
-	// A backend with Verify answers 500.
+	// A backend with Verify answers 500. The Transport has to obey Request.Close, because a
+	// backend that declines an upgrade may read its body as another request.
+	//
 	// An [http.Transport] should have DisableCompression set. It may take surplus
 	// bytes after a response for the next one, which the Handler's own connections
 	// are checked for. It also ignores the time that Keep-Alive announces, cannot keep a
