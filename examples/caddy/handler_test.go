@@ -167,3 +167,16 @@ func TestStreaming(t *testing.T) {
 		assert.Equal(t, "ping", string(text))
 	}
 }
+
+func TestForwardAuthKeepsItsRedirectOnlyIfItComesFirstInARoute(t *testing.T) {
+	login := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		http.Redirect(w, r, "/login?from="+r.Header.Get("X-Forwarded-Uri"), http.StatusFound)
+	}))
+	t.Cleanup(login.Close)
+	directives := "forward_auth " + login.URL + " {\nuri /check\n}\nreaddress {\ntrim_path_prefix /app\n}" + proxyTo(t, rewritetest.Echo)
+	for want, site := range map[string]string{"/app/login?from=/cart": directives, "/login?from=/app/cart": "route {\n" + directives + "\n}"} {
+		t.Run(want, func(t *testing.T) {
+			assert.Equal(t, want, get(t, start(t, adapt(t, site))+"/app/cart", nil).Header.Get("Location"))
+		})
+	}
+}
