@@ -79,6 +79,13 @@ func TestClasses(t *testing.T) {
 	assert.Equal(t, "nginx", dialect(""))
 }
 
+func TestAGuardedIngressOfAnotherClassClosesNothing(t *testing.T) {
+	r := newRig(t, Config{})
+	r.put(ingresses, "open", ingressSpec("nginx", "*.shop.example", ``))
+	r.put(ingresses, "admin", ingressSpec("alb", "admin.shop.example", ``)+`, metadata: {annotations: {alb.ingress.kubernetes.io/auth-type: oidc}}`)
+	assert.Equal(t, 200, r.get("http://admin.shop.example/").Code)
+}
+
 func TestUndecodableObject(t *testing.T) {
 	r := newRig(t, Config{})
 	r.put(httpProxies, "bad", `spec: {ingressClassName: nginx, routes: 7}`)
