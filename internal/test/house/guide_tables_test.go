@@ -23,7 +23,9 @@ import (
 	"github.com/readdress/readdress/internal/test/everyop"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/bfe"
 	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -133,6 +135,9 @@ func TestGuideAnnotations(t *testing.T) {
 		_, err = program.Apply(rewrite.AfterLocation, &u, nil)
 		require.NoError(t, err)
 		assert.Equal(t, row[2][0], u.Host+string(u.AppendTarget(nil)))
+
+		data, _ := bfe.Write([]ingress.Entry{{Pattern: route.Pattern{Path: "/a.example"}, Rules: plan.Rules}}, nil)
+		assert.Contains(t, string(data), strconv.Quote(row[4][0]))
 
 		var conflicts []string
 		for _, other := range rows {

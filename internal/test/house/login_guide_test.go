@@ -178,3 +178,10 @@ func TestWhatAGuardDoesNotSee(t *testing.T) {
 	withForwardRule := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, rewritehttp.Guard(proxy, requireLogin, "/admin"))
 	assert.Equal(t, "/admin/", get(withForwardRule, "/staff/").Body.String())
 }
+
+func TestAGuardAroundAMountNeedsItsPrefix(t *testing.T) {
+	refuse := func(http.Handler) http.Handler { return http.NotFoundHandler() }
+	app := rewritehttp.Mount("/app", rewritehttp.NewProxy(echoingTarget(t)))
+	assert.Equal(t, "/admin", get(rewritehttp.Guard(app, refuse, "/admin"), "/app/admin").Body.String())
+	assert.Equal(t, http.StatusNotFound, get(rewritehttp.Guard(app, refuse, "/app/admin"), "/app/admin").Code)
+}

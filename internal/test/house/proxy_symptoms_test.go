@@ -108,3 +108,13 @@ func TestRemedyForAFrontPageThatRedirectsToItself(t *testing.T) {
 		assert.Equal(t, []string{"a=1; Path=/", "b=1; Path=/"}, get(mended, path).Header()["Set-Cookie"], path)
 	}
 }
+
+func TestRemedyForATargetThatIsASingleEndpoint(t *testing.T) {
+	proxy := rewritehttp.NewProxy(echoingTarget(t).JoinPath("/hooks/news"))
+	assert.Equal(t, "/hooks/news/", get(proxy, "/").Body.String())
+
+	mended := rewritehttp.Handler(programAt(rewrite.Forward, rewrite.RewriteURL("/hooks/news/{$}", "/hooks/news")), nil, proxy)
+	assert.Equal(t, "/hooks/news?id=7", get(mended, "/?id=7").Body.String())
+	assert.Equal(t, "/hooks/news/letter", get(mended, "/letter").Body.String())
+	assert.Equal(t, http.StatusBadRequest, get(mended, "/..%2Fadmin").Code)
+}

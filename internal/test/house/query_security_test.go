@@ -1,6 +1,6 @@
 package house_test
 
-// The item of SECURITY.md on query rules.
+// The items of SECURITY.md on queries.
 
 import (
 	"net/http"
@@ -43,4 +43,15 @@ func TestATrustedHeaderIsDeletedAndSetInRewrite(t *testing.T) {
 			assert.Equal(t, user, bodyWithHeader(proxy, header), header)
 		}
 	}
+}
+
+func TestOnlyParseFormNoticesAPairBehindASemicolon(t *testing.T) {
+	const target = "/?x=1;admin=1"
+	proxy := rewritehttp.NewProxy(echoingTarget(t))
+	check := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		assert.Empty(t, r.URL.Query())
+		assert.Error(t, r.Clone(r.Context()).ParseForm())
+		proxy.ServeHTTP(w, r)
+	})
+	assert.Equal(t, target, get(check, target).Body.String())
 }
