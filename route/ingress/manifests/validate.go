@@ -191,10 +191,11 @@ func (v validator) checkSpaces(n *document.Node, reported map[Position]bool) {
 	}
 }
 
-const missingSpace = "YAML reads %.64q as a name without a value, so Kubernetes rejects or drops it: write a space after its first colon"
+const missingSpace = "YAML reads %.64q as a name without a value, so Kubernetes rejects or drops it: write a colon and a space between the name and its value"
 
+// lacksSpace reports whether a name and its value have run together, as in weight:90, weight=90 or weight 90.
 func lacksSpace(key, value *document.Node) bool {
-	return value.IsNull() && strings.Index(key.Text(), ":") > 0
+	return value.IsNull() && strings.IndexAny(key.Text(), ":= ") > 0
 }
 
 func (v validator) checkSpelling(n *document.Node, known []string) {

@@ -52,6 +52,8 @@ func TestWarnings(t *testing.T) {
 		{"backendRefs", "backendrefs", `17:43: .*write backendRefs`},
 		{"backendRefs: []", "backendRefs: [{name: a, weight:90}]", `17:67: manifest-field: .*"weight:90" as a name without a value.*space`},
 		{"backendRefs: []", "matches: [&m {path: {value:/api}}, *m]", `17:64: .*"value:/api".*space`},
+		{"fqdn: ", "fqdn=", `21:22: .*a colon and a space`},
+		{"fqdn: ", "fqdn ", `21:22: .*a colon and a space`},
 		{"fqdn: ", "fqdn:", `21:22: .*"fqdn:a.example".*space`},
 		{"number: ", "number:", `13:47: .*"number:80".*space`},
 		{"a/b: c", "a/b:c", `5:17: .*"a/b:c".*space`},
