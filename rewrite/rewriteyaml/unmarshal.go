@@ -74,7 +74,8 @@ import (
 // fails there, only unknown and repeated keys are refused in what it has not decoded yet. Unknown keys can still be
 // lost in two cases. Either the method succeeds on the zero value, but decodes less than with your defaults. Or it
 // fails half-way, and the file also has keys for an inline struct with UnmarshalYAML(*yaml.Node), or a mapping
-// whose keys another method shares with a visibility.Config.
+// whose keys another method shares with a visibility.Config, by first passing its function to the Config's
+// UnmarshalYAML.
 //
 // An error from one of your methods, including UnmarshalText, is reported alone, once the file has no other
 // mistakes. The method is called again to find the line.

@@ -76,8 +76,10 @@ func (r *Route) redirectsHTTP() bool { return r.Entry.Redirect != nil && r.Entry
 // the caller must not modify them afterwards.
 //
 // The problems begin with those of Options.Guard, and of [ingress.Build]: an entry that does not
-// compile answers 500, and the others are served. They are followed by notes with the findings of
-// [rewrite.Program.Lint] and [route.Table.Lint], and by those of [ingress.CodeRuleScope].
+// compile answers 500, and the others are served. One with an invalid host, path or condition is
+// left out instead, unless it keeps clients out and Options.Guard is set. These problems are
+// followed by notes with the findings of [rewrite.Program.Lint] and [route.Table.Lint], and by
+// those of [ingress.CodeRuleScope].
 //
 // Last come the notes about redirects: [ingress.CodeRedirectNoScheme], and [ingress.CodeRedirectLoop]
 // and [ingress.CodeRedirectMisses], each with a request that the Site has answered that way. New
