@@ -6,6 +6,7 @@ package rewriteyaml
 
 import (
 	"reflect"
+	"slices"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -55,11 +56,13 @@ func (c *checker) foreignValue(n *yaml.Node, t reflect.Type, methods []foreignMe
 		if !isSame && n.Kind == yaml.ScalarNode { // do not ask for the number of an enum that is written by name
 			c.faults = c.faults[:start]
 		}
+		// An unknown key is no cause, because it is forgiven beside a visibility.Config.
+		hasCause := slices.ContainsFunc(c.faults[start:], func(f fault) bool { return !f.isUnknownKey })
 		switch {
 		case isSame:
 		case err == nil:
 			c.needsForeignMethod(n, m.of, at)
-		case len(c.faults) == start: // otherwise a fault inside the value is the likely cause
+		case !hasCause:
 			c.failf(n, "%s is refused by the method UnmarshalYAML of %v, which sees no defaults: %w", at.subject(), m.of, err)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewriteyaml"
+	"github.com/readdress/readdress/visibility"
 )
 
 // An otherNode stands in for that library's: it is another type with the same fields.
@@ -107,6 +108,20 @@ func TestAMethodOfAnotherLibraryIsNotLost(t *testing.T) {
 		assert.Zero(t, got, text)
 	}
 	assert.ErrorIs(t, rewriteyaml.Unmarshal([]byte("loud"), new(level)), errLoud)
+}
+
+type meshWithSection struct {
+	config  visibility.Config
+	section section
+}
+
+func (m *meshWithSection) UnmarshalYAML(unmarshal func(any) error) error {
+	return errors.Join(m.config.UnmarshalYAML(unmarshal), unmarshal(&m.section))
+}
+
+func TestTheKeysOfAMeshHideNoErrorOfSuchAMethod(t *testing.T) {
+	assert.NoError(t, rewriteyaml.Unmarshal([]byte("{rootNamespace: a, name: b}"), new(meshWithSection)))
+	assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("{rootNamespace: a, name: panic}"), new(meshWithSection)), "no such name")
 }
 
 func TestAnEmbeddedTypeWithSuchAMethodNeedsAName(t *testing.T) {
