@@ -72,7 +72,7 @@ var spellings = map[string][]string{
 var userKeyed = []string{"annotations", "context", "labels", "options", "selector"}
 
 // freeForm are the fields in which the API server accepts any key.
-var freeForm = []string{"fieldsV1", "plugin"}
+var freeForm = []string{"context", "fieldsV1", "plugin"}
 
 // ingressVersions are those that Kubernetes has or had.
 var ingressVersions = []string{"networking.k8s.io/v1", "networking.k8s.io/v1beta1", "extensions/v1beta1"}

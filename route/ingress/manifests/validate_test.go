@@ -95,6 +95,8 @@ func TestWarnings(t *testing.T) {
 func TestColonsThatKubernetesAcceptsInKeys(t *testing.T) {
 	s := read(t, "kind: Middleware\nmetadata: {name: a, managedFields: [fieldsV1: {'f:spec': null}]}\nspec: {plugin: {a: {'urn:b': null}}}")
 	assert.Empty(t, s.Problems)
+	s = read(t, "kind: HTTPProxy\nmetadata: {name: a}\nspec: {routes: [authPolicy: {context: {'urn:scope': null}}]}")
+	assert.Empty(t, s.Problems)
 }
 
 func TestAMissingSpaceClosesNoPath(t *testing.T) {
