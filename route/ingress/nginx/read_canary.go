@@ -4,7 +4,6 @@ package nginx
 
 import (
 	"math/bits"
-	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
@@ -55,22 +54,6 @@ func readCanary(o *object, enable value) {
 	}
 	readLoadBalance(o, o.Get("load-balance"))
 	readHashBy(o, o.Get("upstream-hash-by"))
-}
-
-// reportInherited reports the annotations that the canary o has in vain, unless it only repeats those of its
-// main Ingresses, as Flagger's copies do. In another namespace, the same text can name another Secret or Service.
-func (o *object) reportInherited() {
-	for v := range o.All() {
-		isRead := strings.Contains(v.Name, "canary") || v.Name == "load-balance" || strings.HasPrefix(v.Name, "upstream-hash-by")
-		differs := func(main *object) bool {
-			text, isSet := main.annotations[v.Key]
-			return !isSet || text != v.Raw || main.Source.Namespace != o.Source.Namespace
-		}
-		isRepeated := len(o.canary.mains) > 0 && !slices.ContainsFunc(o.canary.mains, differs)
-		if !isRead && !isRepeated {
-			o.Add(warnIf(v.Class != class.Harmless), CodeCanaryIgnored, v.Origin(), "a canary inherits this from the main Ingress of the same path: set it there")
-		}
-	}
 }
 
 // checkNoCanary reports the first canary option of an Ingress that is no canary.
