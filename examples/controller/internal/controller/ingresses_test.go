@@ -84,6 +84,11 @@ func TestAGuardedIngressOfAnotherClassClosesNothing(t *testing.T) {
 	r.put(ingresses, "open", ingressSpec("nginx", "*.shop.example", ``))
 	r.put(ingresses, "admin", ingressSpec("alb", "admin.shop.example", ``)+`, metadata: {annotations: {alb.ingress.kubernetes.io/auth-type: oidc}}`)
 	assert.Equal(t, 200, r.get("http://admin.shop.example/").Code)
+
+	const guard = `, metadata: {annotations: {nginx.ingress.kubernetes.io/allowlist-source-range: 10.0.0.0/8}}`
+	r.put(ingresses, "remedy", ingressSpec("nginx", "admin.shop.example", ``)+guard)
+	assert.Equal(t, 403, r.get("http://admin.shop.example/").Code)
+	assert.Equal(t, 200, r.get("http://www.shop.example/").Code)
 }
 
 func TestUndecodableObject(t *testing.T) {
