@@ -81,7 +81,7 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 	t := p.picks.Load()
 	next.retries.Store(p.retries.Load())
 	next.earlierPicks = p.earlierPicks + t
-	if slices.Equal(next.members, p.members) { // as at most reloads and health checks
+	if slices.Equal(next.members, p.members) { // the usual case at a reload or a health check
 		next.plan, next.hadChoice = p.plan, p.hadChoice
 		next.picks.Store(t)
 		next.enableFastPath()

@@ -3,7 +3,6 @@ package house_test
 // The recipes of the page on proxies that compute the backend's URL in the user's own handler.
 
 import (
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -67,7 +66,7 @@ func programAt(hook rewrite.Hook, action rewrite.Action) *rewrite.Program {
 
 // echoingTarget returns the URL of a backend that answers with the target of its request line.
 func echoingTarget(t *testing.T) *url.URL {
-	return serving(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.RequestURI) })
+	return started(answering(t, func(r *http.Request) string { return r.RequestURI }))
 }
 
 func TestTrafficThroughTheRecipeForApply(t *testing.T) {
