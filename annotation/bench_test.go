@@ -83,7 +83,7 @@ func BenchmarkParseFaulty(b *testing.B) {
 	m := prefixed(map[string]string{
 		"host":            `[{"params": "exa mple.com"}]`,
 		"path-prefix-add": `[{"params": "/service" "when": "AfterLocation"}]`,
-		"query-add":       `[{"params": {"a": 1}, "order": "2"}]`,
+		"query-add":       `[{"params": {"a": 1}, "order": "02"}]`,
 		"path-add":        `[{"params": "/a"}]`,
 	})
 	b.ReportAllocs()

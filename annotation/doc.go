@@ -35,7 +35,7 @@
 //	item  = "{" field *( "," field ) "}"      each field at most once, in any order
 //	field = "params" ":" params               required
 //	      / "when"   ":" hook                 default "AfterLocation"
-//	      / "order"  ":" integer              32 bits, default 0
+//	      / "order"  ":" integer              32 bits, quoted or not, default 0
 //	hook  = "BeforeLocation" / "AfterLocation" / "Forward"
 //
 // An object or list in params may also be JSON-encoded in a string, such as

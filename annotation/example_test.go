@@ -38,14 +38,14 @@ func Example() {
 // The error has every fault of every annotation.
 func ExampleParse() {
 	_, err := annotation.Parse(map[string]string{
-		"bfe.ingress.kubernetes.io/rewrite-url.host":         `[{"params": "exa mple.com", "order": "2"}]`,
+		"bfe.ingress.kubernetes.io/rewrite-url.host":         `[{"params": "exa mple.com", "order": "02"}]`,
 		"bfe.ingress.kubernetes.io/rewrite-url.query-rename": `[{"params": {"name": "user"}, "order": 1}}]`,
 		"bfe.ingress.kubernetes.io/rewrite-url.path-add":     `[{"params": "/bar"}]`,
 	}, nil)
 	fmt.Println(err)
 	// Output:
 	// annotation: bfe.ingress.kubernetes.io/rewrite-url.host[0]@16: "exa mple.com": ' ' is not allowed in a host
-	// annotation: bfe.ingress.kubernetes.io/rewrite-url.host[0]@37: write 2, not "2"
+	// annotation: bfe.ingress.kubernetes.io/rewrite-url.host[0]@37: write 2, not "02"
 	// annotation: bfe.ingress.kubernetes.io/rewrite-url.path-add: unknown key: write bfe.ingress.kubernetes.io/rewrite-url.path-prefix-add
 	// annotation: bfe.ingress.kubernetes.io/rewrite-url.query-rename[0]@41: one "}" too many: remove it
 }

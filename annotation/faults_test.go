@@ -122,7 +122,8 @@ func TestFaults(t *testing.T) {
 		{"host", `[{"params": "a.com", "when": ^1}, {"params": "b.com"}]`, "type", ""},
 
 		// Order.
-		{"host", `[{"params": "a.com", "order": ^"2"}]`, "type", `write 2, not "2"`},
+		{"host", `[{"params": "a.com", "order": ^"1.000"}]`, "type", "write a whole number from"},
+		{"host", `[{"params": "a.com", "order": ^"2147483648"}]`, "type", "write a whole number from"},
 		{"host", `[{"params": "a.com", "order": ^"first"}]`, "type", "write a whole number from -2147483648 to 2147483647"},
 		{"host", `[{"params": "a.com", "order": ^null}]`, "type", "a whole number"},
 		{"host", `[{"params": "a.com", "order": 1^.5}]`, "number", "a whole number"},
@@ -227,7 +228,7 @@ func TestFaults(t *testing.T) {
 		{"path", `[{"params": "^bar", "order": 1,^}]`, "param syntax", "no slash"},
 		{"host", `[{"params": "^http://a.com", "order": 1 ^"when": "Forward"}]`, "param syntax", "no scheme"},
 		{"host", `[{"params": "a^ b"^`, "param syntax", ""},
-		{"host", `[{"order": ^"1" ^"params": "a"}]`, "type syntax", `write 1, not "1"`},
+		{"host", `[{"order": ^"01" ^"params": "a"}]`, "type syntax", `write 1, not "01"`},
 		{"host", `[{"order": 1^.5 ^"params": "a"}]`, "number syntax", "a whole number"},
 		{"host", `[{"when": "^Xx" ^"params": "a"}]`, "unknown-hook syntax", ""},
 		{"host", `[{"params": ^5^`, "type syntax", "a number: write a string"},
@@ -281,7 +282,7 @@ func TestFaults(t *testing.T) {
 // A fault hides no other, but for what follows a fault of syntax in a value.
 func TestFaultsTogether(t *testing.T) {
 	_, err := annotation.Parse(prefixed(map[string]string{
-		"host":            `[{"params": "a b", "oder": 1}, {"when": "forward", "params": "c d"}, {"order": "1" "params": ""}, {"params": ""}]`,
+		"host":            `[{"params": "a b", "oder": 1}, {"when": "forward", "params": "c d"}, {"order": "01" "params": ""}, {"params": ""}]`,
 		"path":            `[{"params": "/a"}]`,
 		"path-prefix-add": `[{"params": "/b//c"}]`,
 		"query-add":       `[{"params": {"k": "v"}}]`,

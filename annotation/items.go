@@ -193,20 +193,25 @@ func hookNamed(name string) rewrite.Hook { return rewrite.Hooks()[hookNameIndex(
 
 // readOrder reads the value of "order".
 func (p *parser) readOrder(r *reader) (n int, valid, ok bool) {
-	const want = "a whole number from -2147483648 to 2147483647, without quotes"
+	const want = "a whole number from -2147483648 to 2147483647"
 	c := r.Peek()
 	at := r.offset(r.Pos)
 	switch {
 	case c == '"':
 		s, ok := r.string()
-		if ok && r.stringEndedCleanly() {
-			detail := "a string: write " + want
-			if n, bad := parseInt32(s.text, math.MinInt32); bad < 0 {
-				detail = "write " + strconv.Itoa(n) + ", not " + quote(s.text)
-			}
-			p.fail(at, CodeType, detail)
+		if !ok || !r.stringEndedCleanly() {
+			return 0, false, ok
 		}
-		return 0, false, ok
+		n, bad := parseInt32(s.text, math.MinInt32)
+		if bad < 0 && jsonread.IsWholeNumber(s.text) {
+			return n, true, true
+		}
+		detail := "a string: write " + want
+		if bad < 0 {
+			detail = "write " + strconv.Itoa(n) + ", not " + quote(s.text)
+		}
+		p.fail(at, CodeType, detail)
+		return 0, false, true
 	case c == '-' || isDigit(c):
 		return p.readInt(r, math.MinInt32, want)
 	}

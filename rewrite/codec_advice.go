@@ -72,7 +72,7 @@ func stripOrTrim(sample func(Op) string) string {
 
 // notACount returns the error for an argument of StripPathSegments that is no number at all.
 func notACount(sample func(Op) string) error {
-	return errors.New("write a whole number, without quotes," + stripOrTrim(sample))
+	return errors.New("write a whole number" + stripOrTrim(sample))
 }
 
 // unknownAction lists the names as spell writes them. It guesses none, because setPost could be setHost or setPort.
@@ -133,8 +133,6 @@ func unknownKeyOfAction(action jsonread.Value, key string) error {
 	switch {
 	case strings.Contains(key, noBreakSpace):
 		return errNoBreakSpace
-	case lookUpOp(key) != 0:
-		return fmt.Errorf("unknown action %s: write %s", quote(key), lookUpOp(key).jsonName())
 	case leadingOp(key) != 0:
 		return errors.New("the key has more than the name of an action: " + leadingOp(key).usage(Op.jsonSample))
 	case intendedOp(action) != 0: // some libraries sort the keys
@@ -148,7 +146,7 @@ func unknownKeyOfAction(action jsonread.Value, key string) error {
 
 // describeAction leaves out the arguments, because that of SetQuery can be a secret.
 func describeAction(v jsonread.Value) string {
-	op, inner := intendedOp(v), intendedOp(v.Get("last"))
+	op, inner := intendedOp(v), intendedOp(fieldOf(v, "last"))
 	switch {
 	case inner != 0:
 		return "the action " + inner.jsonName() + " inside last"
@@ -159,7 +157,7 @@ func describeAction(v jsonread.Value) string {
 }
 
 func describeRule(v jsonread.Value) string {
-	places := []jsonread.Value{v.Get("action"), v}
+	places := []jsonread.Value{fieldOf(v, "action"), v}
 	for _, m := range v.Members() { // the key of the action may be the fault
 		if m.Value.Kind() == jsonread.Object {
 			places = append(places, m.Value)
@@ -175,11 +173,21 @@ func describeRule(v jsonread.Value) string {
 
 func describeMapping(v jsonread.Value) string {
 	for _, key := range []string{"from", "to"} {
-		text := v.Get(key).Text()
+		text := fieldOf(v, key).Text()
 		mayHavePassword := strings.Contains(text, "@")
 		if text != "" && !mayHavePassword {
 			return "the mapping " + key + " " + quote(text)
 		}
 	}
 	return ""
+}
+
+// fieldOf is like v.Get for a key in any letter case.
+func fieldOf(v jsonread.Value, key string) jsonread.Value {
+	for _, m := range v.Members() {
+		if strings.EqualFold(m.Name, key) {
+			return m.Value
+		}
+	}
+	return jsonread.Value{}
 }

@@ -112,6 +112,8 @@ func errorAt(offset int, err error) *jsonread.Error {
 // UnmarshalJSON reads the form of [Rule.MarshalJSON], in which only the action is required. It
 // does not set Origin; [ParseRules] does that for a list. An error names the rule's action, and its
 // offset counts from the start of the rule.
+//
+// The keys and the hook may have any letter case, and the order may be a whole number in quotes, such as "10".
 func (r *Rule) UnmarshalJSON(data []byte) error {
 	rule, err := readJSON(data, describeRule, readRule)
 	if err == nil {
@@ -125,8 +127,8 @@ func readRule(v jsonread.Value) (rule Rule, fault *jsonread.Error) {
 	if v.Kind() != jsonread.Object {
 		return rule, v.Errorf("write an object: %s", adviseRule(intendedOp(v)))
 	}
-	fault = readFields(v, []string{"action"}, func(m jsonread.Member) (fault *jsonread.Error) {
-		switch m.Name {
+	fault = readFields(v, []string{"action"}, func(key string, m jsonread.Member) (fault *jsonread.Error) {
+		switch key {
 		case "hook":
 			rule.Hook, fault = readName(m.Value, parseHook)
 		case "order":
@@ -143,22 +145,24 @@ func readRule(v jsonread.Value) (rule Rule, fault *jsonread.Error) {
 	return rule, fault
 }
 
-// readFields calls read for each member of an object. Duplicate members and
+// readFields calls read for each member of an object, with its key in lower case. Duplicate members and
 // missing required ones are errors.
-func readFields(v jsonread.Value, required []string, read func(jsonread.Member) *jsonread.Error) *jsonread.Error {
+func readFields(v jsonread.Value, required []string, read func(key string, m jsonread.Member) *jsonread.Error) *jsonread.Error {
 	if v.Kind() != jsonread.Object {
 		return v.Errorf("write an object")
 	}
 	seen := map[string]bool{}
 	for _, m := range v.Members() {
-		if seen[m.Name] {
+		key := strings.ToLower(m.Name)
+		if seen[key] {
 			return m.Key.Errorf("duplicate field %s", quote(m.Name))
 		}
 		if strings.Contains(m.Name, noBreakSpace) {
 			return errorAt(m.Key.Offset, errNoBreakSpace)
 		}
-		seen[m.Name] = true
-		if fault := read(m); fault != nil {
+		seen[key] = true
+		fault := read(key, m)
+		if fault != nil {
 			return fault
 		}
 	}
@@ -192,15 +196,17 @@ func readName[T any](v jsonread.Value, parse func(string) (T, error)) (T, *jsonr
 
 // readCount reads the numeric argument of an action, which is kept as text.
 func readCount(v jsonread.Value) (string, *jsonread.Error) {
-	if v.Kind() != jsonread.Number {
-		return "", errorAt(v.Offset, notACount(Op.jsonSample))
-	}
-	return v.Raw, errorAt(v.Offset, checkCount(v.Raw))
+	text := cmp.Or(v.Text(), v.Raw)
+	return text, errorAt(v.Offset, checkCount(text, Op.jsonSample))
 }
 
 func readInt(v jsonread.Value) (int, *jsonread.Error) {
+	if v.Kind() == jsonread.String && !jsonread.IsWholeNumber(v.Text()) {
+		return 0, errorAt(v.Offset, integerError(v.Text(), nil))
+	}
+	v = v.Unquoted()
 	if v.Kind() != jsonread.Number {
-		return 0, v.Errorf("write a whole number, without quotes")
+		return 0, v.Errorf("write a whole number")
 	}
 	n, err := strconv.Atoi(v.Raw)
 	if err != nil {
@@ -255,7 +261,8 @@ func appendJSONString(b []byte, s string) []byte {
 	return append(b, bytes.TrimSuffix(buf.Bytes(), []byte("\n"))...)
 }
 
-// UnmarshalJSON reads the form of [Action.MarshalJSON].
+// UnmarshalJSON reads the form of [Action.MarshalJSON]. The key may be any name that [NewAction] takes,
+// and a number or true may be in quotes.
 func (a *Action) UnmarshalJSON(data []byte) error {
 	action, err := readJSON(data, describeAction, readAction)
 	if err == nil {
@@ -276,9 +283,8 @@ func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 		return Action{}, errorAt(v.End()-1, errors.New(`an action is an object of one field, such as {"trimPathPrefix": "/api"}`))
 	}
 	m := members[0]
-	first := min(1, len(m.Name))
-	op := opNamed[strings.ToUpper(m.Name[:first])+m.Name[first:]]
-	if op == 0 || op.jsonName() != m.Name {
+	op := lookUpOp(m.Name)
+	if op == 0 {
 		return Action{}, errorAt(m.Key.Offset, unknownKeyOfAction(v, m.Name))
 	}
 	args, fault := readArgs(op, m.Value)
@@ -298,7 +304,7 @@ func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 // readArgs reads the value of that field as the arguments of op.
 func readArgs(op Op, v jsonread.Value) (args []string, fault *jsonread.Error) {
 	if op == OpLast {
-		if members := v.Members(); len(members) == 0 || members[0].Name == "last" {
+		if members := v.Members(); len(members) == 0 || lookUpOp(members[0].Name) == OpLast {
 			return nil, v.Errorf("%v: %s", errLastArgument, op.jsonSample())
 		}
 		inner, fault := readAction(v)
@@ -307,7 +313,7 @@ func readArgs(op Op, v jsonread.Value) (args []string, fault *jsonread.Error) {
 	info := &opInfo[op]
 	items := []jsonread.Value{v}
 	switch takes := len(info.params) > 0; {
-	case !takes && v.Raw == "true":
+	case !takes && v.Unquoted().Raw == "true":
 		return nil, nil
 	case takes && v.Kind() == jsonread.List:
 		items = v.Items()

@@ -23,7 +23,7 @@ func TestParseRulesFaults(t *testing.T) {
 		`[Z7]`,
 		`[Znull, ` + good + `]`,
 		` [ ` + good + ` , {"action": {"setPath": Z7}} ]`,
-		`[{"hook": Z"forward", "action": {"setPath": "/a"}}, {"order": Z1.5, "action": {"setPath": "/a"}}, ` + good + `, {"action": {Z"fly": true}}]`,
+		`[{"hook": Z"onwards", "action": {"setPath": "/a"}}, {"order": Z1.5, "action": {"setPath": "/a"}}, ` + good + `, {"action": {Z"fly": true}}]`,
 		`[{"action":{"setPath":"/é"}}, {"action": {Z"setPath": ["/a", "/b"]}, "x": 1}]`, // only the first fault of a rule
 		`[{"action":{"setPath":"/é"}}, {"action": {"setPath": "/a"}, Z"x": 1}]`,
 	} {

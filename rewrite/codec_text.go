@@ -9,6 +9,9 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/names"
 )
 
 // opNamed maps the names of the constructors to ops.
@@ -44,7 +47,7 @@ func NewAction(name string, args ...string) (Action, error) {
 		return Action{}, fmt.Errorf("rewrite: %w", err)
 	}
 	if opInfo[op].numeric {
-		if err := checkCount(args[0]); err != nil {
+		if err := checkCount(args[0], Op.textSample); err != nil {
 			return Action{}, fmt.Errorf("rewrite: %v: %w", op, err)
 		}
 	}
@@ -56,9 +59,9 @@ var errLastArgument = errors.New("write one other action inside Last")
 
 // lookUpOp returns the op for a name that NewAction accepts, or 0.
 func lookUpOp(name string) Op {
-	name = strings.ReplaceAll(strings.ReplaceAll(name, "_", ""), "-", "")
-	for known, op := range opNamed {
-		if strings.EqualFold(known, name) {
+	name = names.Joined(name)
+	for op := Op(1); op < numOps; op++ {
+		if strings.EqualFold(opInfo[op].name, name) {
 			return op
 		}
 	}
@@ -79,10 +82,10 @@ func makeAction(op Op, args []string) (Action, error) {
 }
 
 // checkCount checks that the argument of StripPathSegments is an integer in its shortest decimal form.
-func checkCount(s string) error {
+func checkCount(s string, sample func(Op) string) error {
 	beginsLikeNumber := strings.IndexAny(s, "+-0123456789") == 0
 	if !beginsLikeNumber {
-		return notACount(Op.textSample)
+		return notACount(sample)
 	}
 	if n, err := strconv.Atoi(s); err != nil || strconv.Itoa(n) != s {
 		return integerError(s, err)
@@ -96,7 +99,7 @@ func integerError(s string, err error) error {
 	if errors.Is(err, strconv.ErrRange) {
 		return fmt.Errorf("%s is out of range: write a number that an int can hold", quote(s))
 	}
-	return fmt.Errorf("write a whole number, not %s", quote(s))
+	return fmt.Errorf("write a whole number%s, not %s", jsonread.PlainDigits, quote(s))
 }
 
 func describeParams(params []string) string {
@@ -132,7 +135,7 @@ func (a Action) checkEncodable() error {
 }
 
 // UnmarshalText reads the form of [Action.String], with Go string literals and optional white
-// space between tokens.
+// space between tokens. The name may be any that [NewAction] takes.
 func (a *Action) UnmarshalText(text []byte) error {
 	action, err := parseAction(string(text))
 	if err != nil {
@@ -181,16 +184,13 @@ func (r *textReader) accept(c byte) bool {
 func (r *textReader) action(insideLast bool) (Action, error) {
 	r.skipSpace()
 	start := r.at
-	for r.at < len(r.s) && isLetter(r.s[r.at]) {
+	for r.at < len(r.s) && (isLetter(r.s[r.at]) || r.s[r.at] == '_' || r.s[r.at] == '-') {
 		r.at++
 	}
 	name := r.s[start:r.at]
-	op := opNamed[name]
+	op := lookUpOp(name)
 	if op == 0 {
 		r.at = start
-		if meant := lookUpOp(name); meant != 0 {
-			return Action{}, fmt.Errorf("unknown action %s in the text form: %s", quote(name), meant.usage(Op.textSample))
-		}
 		return Action{}, unknownAction(name, Op.String)
 	}
 	if !r.accept('(') {
@@ -239,7 +239,7 @@ func (r *textReader) arg(numeric bool) (string, error) {
 			end++
 		}
 		n := r.s[r.at:end]
-		if err := checkCount(n); err != nil {
+		if err := checkCount(n, Op.textSample); err != nil {
 			return "", err
 		}
 		r.at = end

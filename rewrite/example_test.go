@@ -346,13 +346,13 @@ func ExampleParseRules() {
 	_, err = rewrite.Compile(rules, nil)
 	fmt.Println(err)
 
-	_, err = rewrite.ParseRules([]byte(`[{"action": {"setPath": "/a"}, "hook": "forward"}, {"action": {"dropQuery": 1}}]`), "rules.json")
+	_, err = rewrite.ParseRules([]byte(`[{"action": {"setPath": "/a"}, "hook": "Forwards"}, {"action": {"dropQuery": 1}}]`), "rules.json")
 	fmt.Println(err)
 	// Output:
 	// 4 <nil>
 	// rewrite: rule 3 (rules.json[3]@165): SetPath: path: "status" has no slash at offset 0: write "/status"
-	// rewrite: rule 0 (rules.json[0]@39): unknown hook "forward": write BeforeLocation, AfterLocation or Forward
-	// rewrite: rule 1 (rules.json[1]@76): write {"dropQuery": true} to delete the whole query, or {"deleteQuery": ["name"]} for single parameters, or remove the rule to keep the query
+	// rewrite: rule 0 (rules.json[0]@39): unknown hook "Forwards": write BeforeLocation, AfterLocation or Forward
+	// rewrite: rule 1 (rules.json[1]@77): write {"dropQuery": true} to delete the whole query, or {"deleteQuery": ["name"]} for single parameters, or remove the rule to keep the query
 }
 
 func ExampleHooks() {

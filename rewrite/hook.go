@@ -2,7 +2,10 @@ package rewrite
 
 // Hook: when a rule runs.
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // A Hook is a phase of request handling at which rules run. The zero Hook is AfterLocation. Do
 // not rely on the numeric values; [Hooks] gives the order. Rules run only if the caller calls
@@ -49,7 +52,7 @@ func (h Hook) MarshalText() ([]byte, error) {
 	return []byte(h.String()), nil
 }
 
-// UnmarshalText implements encoding.TextUnmarshaler. Names are case-sensitive.
+// UnmarshalText implements encoding.TextUnmarshaler. A name may have any letter case.
 // On error h is unchanged.
 func (h *Hook) UnmarshalText(text []byte) error {
 	hook, err := parseHook(string(text))
@@ -62,7 +65,7 @@ func (h *Hook) UnmarshalText(text []byte) error {
 
 func parseHook(s string) (Hook, error) {
 	for _, h := range Hooks() {
-		if s == h.String() {
+		if strings.EqualFold(s, h.String()) {
 			return h, nil
 		}
 	}

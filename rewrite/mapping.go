@@ -5,6 +5,7 @@ package rewrite
 import (
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
 )
@@ -42,7 +43,7 @@ func (k MappingKind) MarshalText() ([]byte, error) {
 	return []byte(mappingKindNames[k]), nil
 }
 
-// UnmarshalText reads what MarshalText returns, in the same letter case. On
+// UnmarshalText reads what MarshalText returns, in any letter case. On
 // error k is unchanged.
 func (k *MappingKind) UnmarshalText(text []byte) error {
 	kind, err := parseMappingKind(string(text))
@@ -55,7 +56,7 @@ func (k *MappingKind) UnmarshalText(text []byte) error {
 
 func parseMappingKind(s string) (MappingKind, error) {
 	for i, name := range mappingKindNames {
-		if s == name {
+		if strings.EqualFold(s, name) {
 			return MappingKind(i), nil
 		}
 	}
@@ -112,7 +113,7 @@ func (m Mapping) MarshalJSON() ([]byte, error) {
 }
 
 // UnmarshalJSON reads the form of [Mapping.MarshalJSON]. The kind defaults to Location, and
-// from and to are required.
+// from and to are required. The keys and the kind may have any letter case.
 func (m *Mapping) UnmarshalJSON(data []byte) error {
 	out, err := readJSON(data, describeMapping, readMapping)
 	if err == nil {
@@ -122,8 +123,8 @@ func (m *Mapping) UnmarshalJSON(data []byte) error {
 }
 
 func readMapping(v jsonread.Value) (out Mapping, fault *jsonread.Error) {
-	fault = readFields(v, []string{"from", "to"}, func(m jsonread.Member) (fault *jsonread.Error) {
-		switch m.Name {
+	fault = readFields(v, []string{"from", "to"}, func(key string, m jsonread.Member) (fault *jsonread.Error) {
+		switch key {
 		case "kind":
 			out.Kind, fault = readName(m.Value, parseMappingKind)
 		case "from":

@@ -48,7 +48,7 @@ func TestMappingJSONFaults(t *testing.T) {
 		{`{"from":"/"}`, "no field to"},
 		{`{"from":"/","to":"/","From":"/"}`, "offset 21"},
 		{`{"from":"/","from":"/","to":"/"}`, "offset 12"},
-		{`{"kind":"location","from":"/","to":"/"}`, "offset 8"},
+		{`{"kind":"cookie","from":"/","to":"/"}`, "offset 8"},
 		{`{"kind":1,"from":"/","to":"/"}`, "offset 8"},
 		{`{"from":null,"to":"/"}`, "offset 8"},
 		{`{"from":"/","to":["/"]}`, "offset 17"},
@@ -74,7 +74,7 @@ func TestMappingKind(t *testing.T) {
 		}
 	}
 	k := rewrite.MapCookieDomain
-	for _, text := range []string{"", "location", "MapLocation", "Location ", "0"} {
+	for _, text := range []string{"", "cookie", "MapLocation", "Location ", "0"} {
 		if err := k.UnmarshalText([]byte(text)); err == nil || k != rewrite.MapCookieDomain {
 			t.Errorf("%q is read as %v", text, k)
 		}

@@ -14,32 +14,25 @@ import (
 
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/split"
 )
 
-func readConfig(file io.Reader) (config, error) {
-	c := config{Namespace: "default"}
-	decoder := yaml.NewDecoder(file)
+// readConfig tries package yaml first, so that a file which has worked keeps its meaning. Any other file is
+// for rewriteyaml, which takes more forms, such as weight: "90".
+func readConfig(text string) (config, error) {
+	defaults := config{Namespace: "default"}
+	decoder := yaml.NewDecoder(strings.NewReader(text))
 	decoder.KnownFields(true)
+	c := defaults
 	err := decodeFirst(decoder, &c)
-	if errors.Is(err, io.EOF) {
-		return config{}, errors.New("the file is empty: add services and routes")
+	if err == nil && endsEmpty(decoder) {
+		return c, nil
 	}
-	if err != nil {
-		return config{}, err
-	}
-	err = checkRest(decoder)
-	if err != nil {
-		return config{}, err
-	}
-	for _, d := range c.Routes {
-		err := errors.Join(checkPattern(d.Pattern), checkAnnotations(d), checkWeights(d.Backends))
-		if err != nil {
-			return config{}, fmt.Errorf("route %q: %w", d.Host+d.Path, err)
-		}
-	}
-	return c, nil
+	c = defaults
+	err = rewriteyaml.Unmarshal([]byte(text), &c)
+	return c, err
 }
 
 // decodeFirst decodes the first document that is not empty. It returns io.EOF only if there is no document at all.
@@ -56,20 +49,25 @@ func decodeFirst[T any](decoder *yaml.Decoder, into *T) error {
 	}
 }
 
-// checkRest returns an error unless only empty documents are left.
-func checkRest(decoder *yaml.Decoder) error {
+// endsEmpty reports whether only empty documents are left.
+func endsEmpty(decoder *yaml.Decoder) bool {
 	for {
 		var rest yaml.Node
 		err := decoder.Decode(&rest)
-		switch {
-		case err == io.EOF:
-			return nil
-		case err != nil:
-			return fmt.Errorf("%w: check whether a line is indented less than the first, or a bracket closes early", err)
-		case rest.Content[0].Tag != "!!null":
-			return fmt.Errorf("line %d begins a second document: join the documents, or delete the second if it is not meant to apply", rest.Line)
+		if err != nil || rest.Content[0].Tag != "!!null" {
+			return err == io.EOF
 		}
 	}
+}
+
+func checkRoutes(routes []destination) error {
+	for _, d := range routes {
+		err := errors.Join(checkPattern(d.Pattern), checkAnnotations(d), checkWeights(d.Backends))
+		if err != nil {
+			return fmt.Errorf("route %q: %w", d.Host+d.Path, err)
+		}
+	}
+	return nil
 }
 
 func checkPattern(pattern route.Pattern) error {

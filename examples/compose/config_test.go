@@ -1,7 +1,6 @@
 package main
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -12,7 +11,7 @@ import (
 
 func TestTheConfigurationIsReadToItsEnd(t *testing.T) {
 	for _, file := range yamlfiles.OfMapping("services: [host: a]", "routes: [{path: /, backends: [{name: a, weight: 1.5}]}]") {
-		c, err := readConfig(strings.NewReader(file.Text))
+		c, err := readConfig(file.Text)
 		if file.Complaint != "" {
 			assert.ErrorContains(t, err, file.Complaint, file.Name)
 			continue
@@ -26,10 +25,21 @@ func TestTheConfigurationIsReadToItsEnd(t *testing.T) {
 
 func TestAConfigurationNeedsADocument(t *testing.T) {
 	for _, text := range yamlfiles.Empty() {
-		_, err := readConfig(strings.NewReader(text))
+		_, err := readConfig(text)
 		assert.ErrorContains(t, err, "the file is empty")
 	}
-	c, err := readConfig(strings.NewReader("---\n"))
+	c, err := readConfig("---\n")
 	assert.NoError(t, err)
 	assert.Equal(t, config{Namespace: "default"}, c)
+}
+
+func TestOtherFormsGiveTheUsualConfiguration(t *testing.T) {
+	want, err := readConfig(configText)
+	require.NoError(t, err)
+	got, err := readConfig(edited(t, "weight: 90", `Weight: "90"`))
+	require.NoError(t, err)
+	assert.Equal(t, want, got)
+
+	_, err = readConfig(`routes: [{host: , path: /, backends: [{name: a, weight: "1"}]}]`)
+	assert.ErrorContains(t, err, `"host" has no value`, "a file that has never loaded gets every check")
 }

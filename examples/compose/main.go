@@ -17,7 +17,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"strings"
 )
 
 //go:embed config.yaml
@@ -38,7 +37,11 @@ func main() {
 
 // run serves on the address, or else gives the demonstration.
 func run(out io.Writer, configText, address string) error {
-	c, err := readConfig(strings.NewReader(configText))
+	c, err := readConfig(configText)
+	if err != nil {
+		return fmt.Errorf("config.yaml: %w", err)
+	}
+	err = checkRoutes(c.Routes)
 	if err != nil {
 		logWarnings(configText, nil) // a weight of 0.5 also explains an error
 		return fmt.Errorf("config.yaml: %w", err)

@@ -52,9 +52,9 @@ func TestDemonstrationFollowsTheConfiguration(t *testing.T) {
 func TestMistakesInTheConfiguration(t *testing.T) {
 	const stable = "- host: stable.internal"
 	for _, c := range []struct{ from, to, want string }{
-		{"meshConfig:", "mesh:", "field mesh not found"},
+		{"meshConfig:", "mesh:", `the key "mesh" is unknown`},
 		{"defaultVisibility:", "default:", "serviceEntryVisibility.default"},
-		{"\nroutes:", "\n---\nroutes:", "begins a second document"},
+		{"\nroutes:", "\n---\nroutes:", "a second document begins"},
 		{stable, stable + "\n  url: localhost:9001", "service stable.internal: give it a url"},
 		{stable, stable + "\n  url: http://user:password@localhost", "service stable.internal: give it a url"},
 		{"host: canary.internal", "host: stable.internal", "shop/stable.internal"},

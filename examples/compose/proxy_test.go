@@ -21,7 +21,7 @@ import (
 
 func newTestServer(t *testing.T, configText string) *http.Server {
 	t.Helper()
-	c, err := readConfig(strings.NewReader(configText))
+	c, err := readConfig(configText)
 	require.NoError(t, err)
 	t.Cleanup(startBackends(c.Services))
 	server, err := newServer(c)

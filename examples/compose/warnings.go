@@ -11,7 +11,7 @@ import (
 	"github.com/readdress/readdress/visibility"
 )
 
-// warningsOf takes the text of a file, and what readConfig has made of it, or nil if it has refused the file.
+// warningsOf takes the text of a file, and what readConfig has made of it, or nil if checkRoutes has refused that.
 // This program only warns of what package yaml has changed in silence, so that a file which has worked keeps
 // working. In a new program, decode with rewriteyaml.Unmarshal alone.
 func warningsOf(configText string, c *config) (warnings []string) {
@@ -37,7 +37,7 @@ func warningsOf(configText string, c *config) (warnings []string) {
 // warningsOfRoute returns what Lint finds in the path and the annotations of d. A finding does not
 // prove a mistake, so none of them stops the program.
 func warningsOfRoute(d destination) (warnings []string) {
-	table, _ := route.NewTable([]route.Route[any]{{Pattern: d.Pattern}}, nil) // readConfig has accepted it
+	table, _ := route.NewTable([]route.Route[any]{{Pattern: d.Pattern}}, nil) // checkRoutes has accepted it
 	for _, warning := range table.Lint() {
 		warnings = append(warnings, fmt.Sprintf("route %q: %v", d.Host+d.Path, warning.Err))
 	}

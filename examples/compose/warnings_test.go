@@ -12,7 +12,7 @@ import (
 )
 
 func TestTheSampleHasNoWarnings(t *testing.T) {
-	c, err := readConfig(strings.NewReader(configText))
+	c, err := readConfig(configText)
 	assert.NoError(t, err)
 	assert.Empty(t, warningsOf(configText, &c))
 }

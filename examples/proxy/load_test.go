@@ -52,3 +52,18 @@ func TestAnEmptyFileIsRefused(t *testing.T) {
 		assert.ErrorIs(t, err, io.EOF)
 	}
 }
+
+func TestOtherFormsLoadOnlyFromASoundFile(t *testing.T) {
+	want, err := decode([]byte("- {when: {scheme: https, methods: [GET]}, backends: [{name: 'a:80', weight: 1}]}"))
+	require.NoError(t, err)
+	for _, fields := range []string{
+		"when: {scheme: HTTPS, methods: [GET]}, backends: [{name: 'a:80', weight: 1}]",
+		"when: {scheme: https, methods: GET}, backends: [{name: 'a:80', weight: '1'}]",
+	} {
+		got, err := decode([]byte("- {" + fields + "}"))
+		require.NoError(t, err, fields)
+		assert.Equal(t, want, got, fields)
+		_, err = decode([]byte("- {host: , " + fields + "}"))
+		assert.ErrorContains(t, err, `"host" has no value`, fields)
+	}
+}

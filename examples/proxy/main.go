@@ -100,10 +100,7 @@ func load(name string) error {
 	if err != nil {
 		return err
 	}
-	var services []service
-	decoder := yaml.NewDecoder(bytes.NewReader(text))
-	decoder.KnownFields(true)
-	err = decoder.Decode(&services)
+	services, err := decode(text)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
@@ -133,6 +130,25 @@ func load(name string) error {
 	checkHealth(t)
 	table.Store(t)
 	return nil
+}
+
+// decode tries package yaml first, so that a file which has worked keeps its meaning. Any other file is
+// for rewriteyaml, which takes more forms, such as weight: "90" and scheme: HTTPS.
+func decode(text []byte) (services []service, err error) {
+	decoder := yaml.NewDecoder(bytes.NewReader(text))
+	decoder.KnownFields(true)
+	err = decoder.Decode(&services)
+	isUsable := err == nil
+	for i := range services {
+		scheme := services[i].When.Scheme
+		isUsable = isUsable && scheme == strings.ToLower(scheme)
+	}
+	if isUsable {
+		return services, nil
+	}
+	services = nil
+	err = rewriteyaml.Unmarshal(text, &services)
+	return services, err
 }
 
 // warningsOf returns what package yaml has ignored or changed in silence. This program only warns of that, so

@@ -202,9 +202,9 @@ func TestTheCanaryFollowsItsHealth(t *testing.T) {
 func TestReload(t *testing.T) {
 	w := start(t)
 	for routes, want := range map[string]string{
-		"":                                 "EOF",
+		"":                                 "the file is empty",
 		"- backends: [{weight: 0.8}]":      "a weight of 1 or more",
-		"- pth: /api":                      "field pth not found",
+		"- pth: /api":                      `the key "pth" is unknown`,
 		"- path: api":                      "route 0: Pattern.Path",
 		"- rules: [action: {setPort: x}]":  "SetPort",
 		"- backends: [{weight: 2000000}]":  "weight 2000000",

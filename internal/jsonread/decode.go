@@ -70,10 +70,22 @@ func DecodeOnce[T any](v Value, out *T) error {
 	return decode(v, out, mode{strict: true, once: true})
 }
 
-// A mode says what is an error beyond a value of the wrong type.
+// UnmarshalLenient is like UnmarshalStrict, but also takes what [Value.Unquoted] does, and a string for which
+// isItem holds in place of a list of strings. Beside such a form, a second member for a field is an error,
+// because whoever repeats a key with single values means all of them.
+func UnmarshalLenient[T any](data []byte, out *T, isItem func(string) bool) error {
+	err := UnmarshalStrict(data, out)
+	if _, isMismatch := errors.AsType[typeError](err); !isMismatch {
+		return err
+	}
+	return unmarshal(data, out, mode{strict: true, once: true, isItem: isItem})
+}
+
+// A mode says how decoding differs from that of json.Unmarshal.
 type mode struct {
-	strict bool // a member without a field
-	once   bool // a second member for any field
+	strict bool              // a member without a field is an error
+	once   bool              // so is a second member for any field
+	isItem func(string) bool // only for UnmarshalLenient
 }
 
 func unmarshal[T any](data []byte, out *T, m mode) error {
@@ -170,7 +182,24 @@ func (d *decoder) value(out reflect.Value) bool {
 		return d.items(out)
 	}
 	v := d.next()
+	if d.isItem != nil && v.Kind() == String && kind != reflect.String {
+		return d.otherForm(out, v)
+	}
 	return setScalar(out, v) || d.mismatch(v, out.Type())
+}
+
+// otherForm decodes a string into a value of another type.
+func (d *decoder) otherForm(out reflect.Value, v Value) bool {
+	switch {
+	case out.Type() == reflect.TypeFor[[]string]() && d.isItem(v.Text()):
+		out.Set(reflect.ValueOf([]string{strings.Clone(v.Text())}))
+		return true
+	case setScalar(out, v.Unquoted()):
+		return true
+	case out.CanInt():
+		return d.check(v, fmt.Errorf("write a whole number%s, not %.64q", PlainDigits, v.Text()))
+	}
+	return d.mismatch(v, out.Type())
 }
 
 func setScalar(out reflect.Value, v Value) bool {

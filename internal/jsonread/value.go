@@ -137,6 +137,28 @@ func (v Value) Kind() Kind {
 	return Number
 }
 
+// Unquoted returns the whole number or the boolean that a string spells, and any other value as it is.
+// The number has to be in its shortest form, because "010" may be octal and "1.000" a thousand.
+func (v Value) Unquoted() Value {
+	text := v.Text()
+	switch {
+	case IsWholeNumber(text):
+		v.Raw = text
+	case text == "true", text == "True", text == "TRUE", text == "false", text == "False", text == "FALSE":
+		v.Raw = strings.ToLower(text)
+	}
+	return v
+}
+
+// IsWholeNumber reports whether text is a decimal integer in its shortest form, of any size.
+func IsWholeNumber(text string) bool {
+	digits := strings.TrimPrefix(text, "-")
+	return text == "0" || digits != "" && digits[0] != '0' && strings.Trim(digits, "0123456789") == ""
+}
+
+// PlainDigits follows the advice to write a whole number in place of a string that is not one.
+const PlainDigits = " in digits alone, without a leading zero"
+
 // Exists reports whether v is present in a text, even as null.
 func (v Value) Exists() bool { return v.Raw != "" }
 

@@ -66,7 +66,12 @@ func Mistyped(name string, candidates []string) string {
 // fold puts name in lower case, and joins its words. It keeps a leading "-", which may be meant to negate.
 func fold(name string) string {
 	first := min(1, len(name))
-	return strings.ToLower(name[:first] + strings.ReplaceAll(strings.ReplaceAll(name[first:], "_", ""), "-", ""))
+	return strings.ToLower(name[:first] + Joined(name[first:]))
+}
+
+// Joined returns name without the underscores and hyphens between its words.
+func Joined(name string) string {
+	return strings.ReplaceAll(strings.ReplaceAll(name, "_", ""), "-", "")
 }
 
 // foldedLength returns len(fold(name)) for a name in ASCII.

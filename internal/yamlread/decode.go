@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/names"
 )
 
 // An Error is a fault in a YAML value.
@@ -206,6 +207,10 @@ func memberType(t reflect.Type, name string) reflect.Type {
 	}
 	if field, ok := jsonread.FieldType(t, name); ok {
 		return field
+	}
+	joined, _ := jsonread.FieldType(t, names.Joined(name))
+	if joined == reflect.TypeFor[Flag]() { // its reader judges the key, as in drop_query
+		return joined
 	}
 	return stringType
 }

@@ -4,10 +4,13 @@ package redirect
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/names"
@@ -91,6 +94,9 @@ var ruleOutline = &yamlread.Outline{Form: reflect.TypeFor[fields]()}
 
 // UnmarshalJSON refuses unknown keys, because a misspelt condition would widen the rule, and null,
 // because an empty rule ends every search. An error leaves r unchanged.
+//
+// Keys and the scheme may have any letter case, and status and dropQuery may be in quotes. In place of a list,
+// unless and query take one expression if it begins with ^, /, ( or \, and has no comma, semicolon or space.
 func (r *Rule) UnmarshalJSON(data []byte) error {
 	err := r.read(data)
 	if err != nil { // package json does not tell where the rule is
@@ -119,7 +125,21 @@ func (r *Rule) read(data []byte) error {
 	if string(data) == "null" {
 		return errors.New("write an object with the keys of a rule, or remove it")
 	}
-	return jsonread.UnmarshalStrict(data, (*fields)(r))
+	err := jsonread.UnmarshalLenient(data, (*fields)(r), isOneExpression)
+	if err != nil {
+		return err
+	}
+	if scheme := strings.ToLower(r.Scheme); slices.Contains(schemes, scheme) {
+		r.Scheme = scheme
+	}
+	return nil
+}
+
+// isOneExpression reports whether text can be neither several expressions nor plain text such as a=1, which as an
+// expression would also match data=12.
+func isOneExpression(text string) bool {
+	separates := func(r rune) bool { return r == ',' || r == ';' || unicode.IsSpace(r) }
+	return strings.IndexAny(text, `^/(\`) == 0 && !strings.ContainsFunc(text, separates)
 }
 
 // withRemedy says more about the fields for which the obvious value of the right type means something else.
@@ -132,11 +152,16 @@ func withRemedy(err error) error {
 		field = fault.Path
 	}
 	field = strings.ToLower(field)
+	_, isMismatch := errors.AsType[*json.UnmarshalTypeError](err)
 	switch {
 	case mayMeanPath(err):
 		return fmt.Errorf("%w (path is a regular expression that matches anywhere, so write ^/old$ for one page)", err)
 	case field == "headers", field == "unlessheaders":
 		return fmt.Errorf(`%w: make each header's name a key, with a regular expression as its value, as in {"X-Team": "^staff$"}`, err)
+	case field == "unless" && isMismatch:
+		return fmt.Errorf(`%w: give each regular expression an item of its own, as in ["^/a$", "^/b/"]`, err)
+	case field == "query" && isMismatch:
+		return fmt.Errorf(`%w: give each regular expression an item of its own, as in ["(?:^|&)a=1(?:&|$)"] for the parameter a=1`, err)
 	case field == "dropquery", strings.HasPrefix(field, "dropquery["):
 		return fmt.Errorf("%w: true drops the whole query; to keep a parameter, add an earlier copy of the rule "+
 			"that captures it in Query and writes it in To", err)

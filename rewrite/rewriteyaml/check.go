@@ -43,6 +43,8 @@ type place struct {
 	part      string // which part of that key's value it is, such as "an item of ", or "" for the whole
 	isOurs    bool   // it is within a field of one of this module's structs
 	keepsCase bool   // a method reads it
+	mayBeCut  bool   // see member
+	form      *form  // of its field; may be nil
 
 	foreignDepth int // how many of the values around it have a method for another library
 }
@@ -54,6 +56,9 @@ func (at place) subject() string {
 	}
 	return fmt.Sprintf("%s%.64q", at.part, at.key)
 }
+
+// takesOtherForms reports whether the value may be converted. A method could give it another meaning as it is written.
+func (at place) takesOtherForms() bool { return at.isOurs && !at.keepsCase && at.foreignDepth == 0 }
 
 // within returns the place of an item or a key of the value.
 func (at place) within(part string) place {
@@ -99,6 +104,10 @@ func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node
 		return c.method(n, t, at)
 	}
 	readsText := n.Kind == yaml.ScalarNode && has(t, textMethodType)
+	if isNodeType(t) && !readsText {
+		c.checkUnusedNode(n, t, at)
+		return n
+	}
 	methods := c.foreignMethods(t)
 	if len(methods) > 0 && !readsText {
 		return c.foreignValue(n, t, methods, at)
@@ -111,6 +120,8 @@ func (c *checker) plainValue(n *yaml.Node, t reflect.Type, at place) *yaml.Node 
 	switch kind := t.Kind(); {
 	case kind == reflect.Interface:
 		c.failf(n, "%s has the type %v, which no file can describe: set it in the program instead", at.subject(), t)
+	case n.ShortTag() == "!!str" && at.takesOtherForms():
+		return c.ourText(n, t, at)
 	case n.Kind == yaml.ScalarNode:
 		c.scalar(n, t, at)
 	case n.Kind == yaml.SequenceNode && (kind == reflect.Slice || kind == reflect.Array):
@@ -123,6 +134,15 @@ func (c *checker) plainValue(n *yaml.Node, t reflect.Type, at place) *yaml.Node 
 		c.mismatch(n, t, at)
 	}
 	return n
+}
+
+// checkUnusedNode reports a value for a Node that package yaml would take for a plain struct, with keys such as tag.
+func (c *checker) checkUnusedNode(n *yaml.Node, t reflect.Type, at place) {
+	isEmpty := n.Kind == yaml.MappingNode && len(n.Content) == 0
+	if !isEmpty {
+		c.failf(n, "%s cannot be kept in this kind of %v: in the program, make the field a yaml.Node of go.yaml.in/yaml/v3, "+
+			"and not a pointer to one or the Node of another library", at.subject(), t)
+	}
 }
 
 func (c *checker) list(n *yaml.Node, t reflect.Type, at place) *yaml.Node {

@@ -5,6 +5,7 @@ package rewriteyaml
 // value instead, because it would drop keys such as allowedHosts in silence.
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 
@@ -39,10 +40,10 @@ func (c *checker) foreignMethods(t reflect.Type) []foreignMethod {
 }
 
 // foreignValue is plainValue for a node that the methods would get from their own library.
-func (c *checker) foreignValue(n *yaml.Node, t reflect.Type, methods []foreignMethod, at place) *yaml.Node {
+func (c *checker) foreignValue(written *yaml.Node, t reflect.Type, methods []foreignMethod, at place) *yaml.Node {
 	at.foreignDepth++
 	start := len(c.faults)
-	n = c.plainValue(n, t, at)
+	n := c.plainValue(written, t, at)
 	for _, m := range methods {
 		if !m.takesNode() {
 			c.faults = c.faults[:start] // they are about a form that the method may not read
@@ -52,7 +53,7 @@ func (c *checker) foreignValue(n *yaml.Node, t reflect.Type, methods []foreignMe
 		if at.foreignDepth > maxForeignDepth {
 			continue
 		}
-		isSame, err := m.callAside(n)
+		isSame, err := m.agrees(written, n)
 		if !isSame && n.Kind == yaml.ScalarNode { // do not ask for the number of an enum that is written by name
 			c.faults = c.faults[:start]
 		}
@@ -88,9 +89,23 @@ func (m foreignMethod) takesNode() bool {
 	return hasContent
 }
 
+// agrees reports whether m gives the value that the checked node has without it, and otherwise returns any error.
+// That node has the keys of untagged fields in lower case, whereas the method may know them as they are written.
+func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err error) {
+	isSame, firstErr := m.callAside(checked, checked)
+	if isSame || written == checked {
+		return isSame, firstErr
+	}
+	isSame, err = m.callAside(written, checked)
+	if isSame {
+		return true, nil
+	}
+	return false, cmp.Or(err, firstErr)
+}
+
 // callAside calls m on a zero value and a copy of n, and returns its error. It reports whether
-// decoding without the method gives the same value.
-func (m foreignMethod) callAside(n *yaml.Node) (isSame bool, err error) {
+// decoding checked without the method gives the same value.
+func (m foreignMethod) callAside(n, checked *yaml.Node) (isSame bool, err error) {
 	with, without := reflect.New(m.of), reflect.New(m.of)
 	err = withoutPanic(func() error {
 		node := reflect.New(m.function.Type().In(1)).Elem()
@@ -101,7 +116,7 @@ func (m foreignMethod) callAside(n *yaml.Node) (isSame bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	err = decode(n, without.Interface())
+	err = decode(checked, without.Interface())
 	return err == nil && reflect.DeepEqual(with.Interface(), without.Interface()), nil
 }
 

@@ -148,3 +148,52 @@ func TestWorkOfMethodsOfAnotherLibrary(t *testing.T) {
 	c.Linear("nesting", 100, func(n int) func() { return load(strings.Repeat("{sections: [", n) + strings.Repeat("]}", n)) })
 	c.Linear("aliases", 100, func(n int) func() { return load("sections: [&a {level: debug}" + strings.Repeat(", *a", n) + "]") })
 }
+
+// The method of a quota declares its key, which has no tag.
+type quota struct{ MaxConns int }
+
+func (q *quota) UnmarshalYAML(n *otherNode) error {
+	var written struct {
+		MaxConns int `yaml:"maxConns"`
+	}
+	err := n.Decode(&written)
+	if written.MaxConns < 0 {
+		return errLoud
+	}
+	q.MaxConns = written.MaxConns
+	return err
+}
+
+func TestSuchAMethodAlsoGetsTheKeysAsTheyAreWritten(t *testing.T) {
+	var got []quota
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("[&a {maxConns: 5}, *a, <<: *a]"), &got))
+	assert.Equal(t, []quota{{5}, {5}, {5}}, got)
+	assert.ErrorIs(t, rewriteyaml.Unmarshal([]byte("maxConns: -1"), new(quota)), errLoud)
+	assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("MAXCONNS: 5"), new(quota)), "needs the method")
+}
+
+func TestANodeThatWouldNotReceiveItsValueIsRefused(t *testing.T) {
+	type element struct { // it only resembles a Node
+		Tag, Value string
+		Content    []*element
+	}
+	var got struct {
+		Plain    yaml.Node
+		Pointer  *yaml.Node
+		Other    otherNode
+		Many     map[string]*otherNode
+		Element  element
+		Embedder struct{ yaml.Node }
+		Inline   struct {
+			Node yaml.Node `yaml:",inline"`
+		}
+	}
+	for _, text := range []string{"pointer: {tag: v1, value: blue}", "other: {tag: v1}", "other: blue", "pointer: [a]", "many: {a: {b: c}}"} {
+		assert.Regexp(t, `^line 1: .* make the field a yaml.Node of go.yaml.in/yaml/v3[^\n]*$`, rewriteyaml.Unmarshal([]byte(text), &got), text)
+	}
+	assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("inline: {tag: v1}"), &got), `"tag" is unknown`)
+
+	const sound = "{plain: {tag: v1}, pointer: {}, other: , many: {a: null}, element: {tag: p}, embedder: {node: a}}"
+	require.NoError(t, rewriteyaml.Unmarshal([]byte(sound), &got))
+	assert.Equal(t, []string{"v1", "p", "a"}, []string{got.Plain.Content[1].Value, got.Element.Tag, got.Embedder.Value})
+}

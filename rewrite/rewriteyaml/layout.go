@@ -22,6 +22,7 @@ type field struct {
 	key    string
 	t      reflect.Type
 	isOurs bool
+	form   *form // may be nil
 }
 
 func (c *checker) layoutOf(t reflect.Type) *layout {
@@ -42,11 +43,12 @@ func (c *checker) layoutOf(t reflect.Type) *layout {
 		case tag == "-", !f.IsExported() && !(f.Anonymous && isInline):
 		case !isInline:
 			isCallers := f.Name == "Value" && strings.HasPrefix(t.Name(), "Route[") // its type is a parameter
-			l.fields = append(l.fields, field{cmp.Or(key, strings.ToLower(f.Name)), f.Type, isOurs(t) && !isCallers})
+			l.fields = append(l.fields, field{cmp.Or(key, strings.ToLower(f.Name)), f.Type, isOurs(t) && !isCallers, formOf(t, f.Name)})
 		case inner.Kind() == reflect.Map:
 			l.inlineMap = inner
 		case has(inner, nodeMethodType):
 			l.hasInlineMethod = true
+		case isNodeType(inner): // its fields are no keys
 		case inner.Kind() == reflect.Struct: // package yaml ignores an inline map at that depth
 			l.fields = append(l.fields, c.layoutOf(inner).fields...)
 			l.hasInlineMethod = l.hasInlineMethod || c.layoutOf(inner).hasInlineMethod
@@ -100,4 +102,18 @@ func isOurs(t reflect.Type) bool {
 func isOurStruct(t reflect.Type) bool {
 	t = withoutPointers(t)
 	return t.Kind() == reflect.Struct && isOurs(t)
+}
+
+// isNodeType reports whether t has all the fields of a yaml.Node, as the Nodes of that package's relatives do.
+func isNodeType(t reflect.Type) bool {
+	if t.Kind() != reflect.Struct || t.NumField() < nodeType.NumField() {
+		return false
+	}
+	for wanted := range nodeType.Fields() {
+		f, _ := t.FieldByName(wanted.Name)
+		if len(f.Index) != 1 { // it is missing, or belongs to an embedded Node
+			return false
+		}
+	}
+	return true
 }

@@ -13,7 +13,10 @@ import (
 )
 
 // A member is a key and its value, as they are written.
-type member struct{ key, value *yaml.Node }
+type member struct {
+	key, value *yaml.Node
+	mayBeCut   bool // a key without a value follows inside braces, as in {methods: POST, PUT}
+}
 
 func (m member) name() string { return resolve(m.key).Value }
 
@@ -56,8 +59,9 @@ func (m member) identity(identify identifier) any {
 func (c *checker) distinct(n *yaml.Node, identify identifier) []member {
 	members := make([]member, 0, len(n.Content)/2)
 	lines := make(map[any]int, len(n.Content)/2)
-	for pair := range slices.Chunk(n.Content, 2) {
-		m := member{pair[0], pair[1]}
+	for i := 0; i < len(n.Content); i += 2 {
+		m := member{key: n.Content[i], value: n.Content[i+1]}
+		m.mayBeCut = n.Style&yaml.FlowStyle != 0 && i+3 < len(n.Content) && isNull(n.Content[i+3]) && n.Content[i+3].Value == ""
 		identity := m.identity(identify)
 		if line, isRepeated := lines[identity]; isRepeated {
 			c.failf(m.key, "the key %.64q repeats the one on line %d: if two items of a list have run together, "+
@@ -152,7 +156,7 @@ func (c *checker) memberValue(m member, t reflect.Type, at place) *yaml.Node {
 	if at.isOurs || isOurStruct(t) {
 		c.checkBlank(m)
 	}
-	at.key, at.part = m.name(), ""
+	at.key, at.part, at.mayBeCut = m.name(), "", m.mayBeCut
 	return c.value(m.value, t, at)
 }
 
@@ -183,7 +187,7 @@ func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 		switch f := l.find(m.name(), at.keepsCase); {
 		case !c.checkKey(m, stringType, at):
 		case f != nil:
-			inner.isOurs = f.isOurs
+			inner.isOurs, inner.form = f.isOurs, f.form
 			key, value = renamedKey(m, f.key), c.memberValue(m, f.t, inner)
 		case l.inlineMap != nil:
 			inner.isOurs = false
@@ -206,7 +210,7 @@ func (c *checker) unknownKey(m member, t reflect.Type, at place) {
 	keys := c.layoutOf(t).keys()
 	advice := names.Advice(m.name(), keys)
 	if len(keys) == 0 {
-		advice = at.subject() + " has no keys, so write " + wanted(t)
+		advice = at.subject() + " has no keys, so write " + wanted(t, at)
 	}
 	f := faultAt(m.key, "the key %.64q is unknown: %s%s", m.name(), advice, document.Hint(m.name()))
 	f.isUnknownKey = true
@@ -218,5 +222,5 @@ func renamedKey(m member, name string) *yaml.Node {
 	if m.name() == name {
 		return m.key
 	}
-	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: name, Line: m.key.Line, Column: m.key.Column}
+	return scalarAt(m.key, "!!str", name)
 }

@@ -86,7 +86,7 @@ func (c *checker) mismatch(n *yaml.Node, t reflect.Type, at place) {
 	case n.ShortTag() == "!!str":
 		found = "the text " + found
 	}
-	c.failf(n, "%s has %s: write %s%s", at.subject(), found, wanted(t), hint)
+	c.failf(n, "%s has %s: write %s%s", at.subject(), found, wanted(t, at), hint)
 }
 
 // isTemplate reports whether n is what YAML makes of {{ .Values.host }}.
@@ -95,16 +95,20 @@ func isTemplate(n *yaml.Node) bool {
 }
 
 // wanted says what to write for a value of type t.
-func wanted(t reflect.Type) string {
+func wanted(t reflect.Type, at place) string {
+	notation := ", without quotes"
+	if at.takesOtherForms() { // without its quotes, "1.000" would be read as 1
+		notation = "," + jsonread.PlainDigits
+	}
 	switch zero := reflect.Zero(t); {
 	case t == reflect.TypeFor[time.Duration]():
 		return "a duration with its unit, such as 30s or 5m"
 	case has(t, textMethodType):
 		return jsonread.Wanted(stringType)
 	case zero.CanInt():
-		return fmt.Sprintf("a whole number that fits %v, without quotes", t.Kind())
+		return fmt.Sprintf("a whole number that fits %v%s", t.Kind(), notation)
 	case zero.CanUint():
-		return fmt.Sprintf("a whole number from 0 to %d, without quotes", uint64(math.MaxUint64)>>(64-t.Bits()))
+		return fmt.Sprintf("a whole number from 0 to %d%s", uint64(math.MaxUint64)>>(64-t.Bits()), notation)
 	}
 	return jsonread.Wanted(t)
 }

@@ -23,10 +23,25 @@ import (
 //
 // A sound file gives the result of yaml.v3, including your struct's tags, anchors, merge keys, and the defaults
 // that v already has. In addition, the key of a field may have any letter case, as in allowedHosts or exportTo.
-// The names of actions, the kinds of an entry's policies and the keys of a visibility.Config keep their exact case.
+// The kinds of an entry's policies and the keys of a visibility.Config keep their exact case.
 //
 // The result differs only where yaml.v3 would lose a key. A mapping's own key overrides a merged one, even
 // in another letter case, and a field of this module gets its key in any case before an inline map does.
+//
+// # Other forms
+//
+// The fields of this module's structs also take these forms, each of which can mean only one thing:
+//
+//   - A whole number or a boolean may be in quotes, as in weight: "90". It must not have a leading zero or a separator.
+//   - The scheme of a route may have any letter case.
+//   - The address of a service needs no /32 or /128.
+//   - One value, or several with commas, may stand for a list, as in "methods: GET, HEAD". That holds for standard
+//     methods in capitals, for allowed hosts, and for the hosts, addresses and exportTo of a service. A host needs a
+//     dot there, unless it is localhost, and exportTo takes no word such as all or none. Inside braces, a comma ends
+//     the value, so several values need brackets.
+//
+// These forms are not taken in your own fields, where "644" may be meant as octal, or in anything that one of your
+// UnmarshalYAML methods reads. Rules, mappings and redirects take the forms that their UnmarshalJSON describes.
 //
 // # Errors
 //
@@ -54,15 +69,20 @@ import (
 // # Your own types
 //
 // Inside an any, a yaml.Node or a type with the method UnmarshalYAML(*yaml.Node), only aliases and repeated
-// keys can be checked.
+// keys can be checked. A field of the type *yaml.Node, or with the Node of another library, would not receive its
+// value, so anything but null or {} is refused there.
 //
-// That Node has to be the one of go.yaml.in/yaml/v3. An UnmarshalYAML for another library, such as gopkg.in/yaml.v3,
+// The Node of a method has to be the one of go.yaml.in/yaml/v3 too. An UnmarshalYAML for another library, such as gopkg.in/yaml.v3,
 // does not decode your value, so it may only check it, as an enum's does. Unmarshal calls such a method aside, on
 // a zero value and a copy of the node, so it and the methods of its fields must have no other effects. The file is
 // refused if the method fails, takes no Node, or gives another value than decoding without it. The method never
 // sees your defaults, so one that would reset or reject them goes unnoticed. It is not called for a value that
 // the type's UnmarshalText reads. A struct that embeds such a type inherits the method, which does not read the
 // struct's other fields, so give the embedded field a name.
+//
+// The method first gets the keys of untagged fields in lower case. If that does not give the same value, it is called
+// again with the keys as they are written. So if it knows a key as maxConns, give the field that name in a tag, or
+// its check of the field can go unnoticed.
 //
 // If such a method does more than check, change its import. If the type is not yours, wrap it in a struct whose own
 // method passes the result of yaml.Marshal(node) to the other library, with a pointer to the wrapped field. That

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -110,8 +111,10 @@ func TestAFieldsKeyMayHaveAnyLetterCase(t *testing.T) {
 	}
 }
 
-// slips has a mistake, a part of its error, and the line after following the remedy.
-var slips = []struct{ text, complaint, mended string }{
+// A slip has a mistake, a part of its error, and the line after following the remedy.
+type slip struct{ text, complaint, mended string }
+
+var slips = []slip{
 	{"mesch: {}", `the key "mesch" is unknown: did you mean mesh?`, "mesh: {}"},
 	{"internal: x", `the key "internal" is unknown: write one of rules, mappings,`, ""},
 	{"backends: [{weight: 1, Weight: 2}]", `the key "Weight" repeats the one on line 2`, "backends: [{weight: 2}]"},
@@ -169,7 +172,7 @@ var slips = []struct{ text, complaint, mended string }{
 	{"backends: [weight: -1]", `"weight" has "-1": write a whole number from 0 to 4294967295`, ""},
 	{"retries: '3'", `"retries" has the text "3": write a whole number that fits int, without quotes`, "retries: 3"},
 	{"read_timeout: 30", "write a duration with its unit", "read_timeout: 30s"},
-	{"routes: [when: {methods: GET}]", `"methods" has the text "GET": write a list`, "routes: [when: {methods: [GET]}]"},
+	{"routes: [when: {query: debug}]", `"query" has the text "debug": write a list`, "routes: [when: {query: [name: debug]}]"},
 	{"backends: [stable]", `an item of "backends" has the text "stable": write an object`, "backends: [{name: stable}]"},
 	{"routes: [when: {methods: [[GET]]}]", `an item of "methods" has a list`, "routes: [when: {methods: [GET]}]"},
 	{"routes: [value: {name: a}]", `line 2: "value" has an object: write a list`, "routes: [value: [{name: a}]]"},
@@ -180,11 +183,9 @@ var slips = []struct{ text, complaint, mended string }{
 	{"extra: {host: {{ .Values.host }}}", "render it first", ""},
 	{"labels: {[a]: b}", "a key is a list", "labels: {'[a]': b}"},
 	{"routes: [pattern: {type: Exakt}]", `"type": "Exakt" is not a route.PathType`, ""},
-	{"services: [addresses: [192.0.2.7]]", `"addresses": netip.ParsePrefix`, ""},
 
 	{"entries: [{backends: [upstream: 'a:80'], sendprefix: true}]", "did you mean send_prefix?", "entries: [{backends: [upstream: 'a:80'], send_prefix: true}]"},
 	{"entries: [policies: [Access: {allow: [192.0.2.7]}]]", "Access", "entries: [policies: [access: {allow: [192.0.2.7]}]]"},
-	{"rules: [action: {TrimPathPrefix: /a}]", "TrimPathPrefix", ""},
 	{"mesh: {DefaultVisibility: NAMESPACE}", "DefaultVisibility", ""},
 	{"rules: [{hook: , action: DropQuery()}]", "rewrite: line 2: hook", ""},
 	{"mesh: {defaultServiceExportTo: [~]}", `"~" in quotes for nobody`, ""},
@@ -192,7 +193,7 @@ var slips = []struct{ text, complaint, mended string }{
 }
 
 func TestEachSlipGetsOneErrorWithItsLine(t *testing.T) {
-	for _, slip := range slips {
+	for _, slip := range slices.Concat(slips, doubtfulForms) {
 		got := defaults()
 		err := rewriteyaml.Unmarshal([]byte("ratio: 1\n"+slip.text), got)
 		if assert.ErrorContains(t, err, slip.complaint, slip.text) {

@@ -33,7 +33,7 @@ func TestUnknownKeyAdvisesEmbedders(t *testing.T) {
 
 func TestAKeyOfOursGetsNoAdviceForEmbedders(t *testing.T) {
 	for into, texts := range map[any][]string{
-		new(rewrite.Rule):      {`hok: Forward`, `Action: DropQuery()`, `actions: []`, `when: Forward`, `setHots: b`, `trimPathPrefix: /api`},
+		new(rewrite.Rule):      {`hok: Forward`, `Acton: DropQuery()`, `actions: []`, `when: Forward`, `setHots: b`, `trimPathPrefix: /api`},
 		new(rewrite.Mapping):   {`form: /a`},
 		new(ingress.Entry):     {`upstrem: a`, `methods: [GET]`, `weight: 1`, `action: DropQuery()`, `setPath: /a`},
 		new(visibility.Config): {`polices: []`, `matchingRules: []`, `{serviceEntryVisibility: {}, defaultVisibility: NONE}`},

@@ -175,14 +175,23 @@
         visibility: exportTo[1]: the entry's own namespace is listed twice: write "." once
         visibility: exportTo: "*" cannot be combined with other items: write it alone for everyone, or list only the others
 
-- why: The advice "write true" deleted the whole query for somebody who had named one parameter.
-  releases: [ac5c947, 3831f50, 6ad1c0e, 84c8ca6, ce4ac5d, 79f5927, c20bcfd, 5415fd1, 6970817, b09b852, 268c4ff, b53ab64, 173a4f8, 180c381, 69fd023]
+- why: >-
+    The hook "forward" can only mean Forward, so it is read. Up to 69fd023, the advice "write true"
+    also deleted the whole query for somebody who had named one parameter.
+  releases: [ac5c947, 3831f50, 6ad1c0e, 84c8ca6, ce4ac5d, 79f5927, c20bcfd, 5415fd1, 6970817, b09b852, 268c4ff, b53ab64, 173a4f8, 180c381, 69fd023, 8593f72, b5353dd, 4e30ef0, ca71cb0, 6896b48]
   now:
     rewrite/ExampleParseRules: |-
         4 <nil>
         rewrite: rule 3 (rules.json[3]@165): SetPath: path: "status" has no slash at offset 0: write "/status"
-        rewrite: rule 0 (rules.json[0]@39): unknown hook "forward": write BeforeLocation, AfterLocation or Forward
         rewrite: rule 1 (rules.json[1]@76): write {"dropQuery": true} to delete the whole query, or {"deleteQuery": ["name"]} for single parameters, or remove the rule to keep the query
+
+- why: An order in quotes is read, as BFE reads it.
+  releases: [ac5c947, 3831f50, 6ad1c0e, 84c8ca6, ce4ac5d, 79f5927, c20bcfd, 5415fd1, 6970817, b09b852, 268c4ff, b53ab64, 173a4f8, 180c381, 69fd023, 8593f72, b5353dd, 4e30ef0, ca71cb0, 6896b48]
+  now:
+    annotation/ExampleParse: |-
+        annotation: bfe.ingress.kubernetes.io/rewrite-url.host[0]@16: "exa mple.com": ' ' is not allowed in a host
+        annotation: bfe.ingress.kubernetes.io/rewrite-url.path-add: unknown key: write bfe.ingress.kubernetes.io/rewrite-url.path-prefix-add
+        annotation: bfe.ingress.kubernetes.io/rewrite-url.query-rename[0]@41: one "}" too many: remove it
 
 - why: The advice to write "*" alone did not say that this exports to everyone.
   releases: [3831f50, 6ad1c0e, 84c8ca6, ce4ac5d, 79f5927, c20bcfd, 5415fd1, 6970817, b09b852, 268c4ff, b53ab64, 173a4f8, 180c381, 69fd023]
