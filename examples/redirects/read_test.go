@@ -3,11 +3,14 @@ package main
 // Files as people and spreadsheets save them.
 
 import (
+	"encoding/binary"
+	"errors"
 	"fmt"
 	"log"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"unicode/utf16"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -362,4 +365,31 @@ func TestALongLoop(t *testing.T) {
 	_, err := build(read([]byte(file.String())))
 	require.ErrorContains(t, err, "line 1: the redirects from here never end")
 	assert.Less(t, strings.Count(err.Error(), "\n"), 10)
+}
+
+func TestUTF16NeedsItsMarkAndWholeCharacters(t *testing.T) {
+	encode := func(order binary.AppendByteOrder, text string) (data []byte) {
+		for _, unit := range utf16.Encode([]rune(text)) {
+			data = order.AppendUint16(data, unit)
+		}
+		return data
+	}
+	const text = "\uFEFFfrom\tto\r\n/café\t/\uFFFD😀"
+	want, faults := sheet.Read([]byte(text))
+	require.Empty(t, faults)
+	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
+		data := encode(order, text)
+		got, faults := sheet.Read(data)
+		assert.Empty(t, faults, order)
+		assert.Equal(t, want, got, order)
+
+		for _, cut := range []int{1, 2, 3} {
+			_, faults = sheet.Read(data[:len(data)-cut])
+			assert.ErrorContains(t, errors.Join(faults...), "half of a character", order)
+		}
+		_, faults = sheet.Read(encode(order, "from,to\n/a,/b"))
+		assert.ErrorContains(t, errors.Join(faults...), "save it as CSV UTF-8", "%v without its mark", order)
+	}
+	_, faults = sheet.Read([]byte("\xFF\xFE\x00\x00/\x00\x00\x00"))
+	assert.ErrorContains(t, errors.Join(faults...), "neither UTF-8 nor UTF-16")
 }

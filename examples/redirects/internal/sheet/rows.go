@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 )
 
 // A row has cells without spaces around them, and not all of them are empty.
@@ -71,10 +70,10 @@ type file struct {
 // readFile splits data at the separator that makes sense of the most rows. An address can contain
 // any of them, so the comma wins a tie, and wherever it leaves pairs of addresses.
 func readFile(data []byte) (f file) {
-	if !utf8.Valid(data) {
-		return file{faults: []error{errors.New("the text is not UTF-8: save it as CSV UTF-8")}}
+	data, err := inUTF8(data)
+	if err != nil {
+		return file{faults: []error{err}}
 	}
-	data = bytes.TrimPrefix(data, []byte("\uFEFF")) // spreadsheets write that mark
 	if !bytes.Contains(data, []byte("\n")) {
 		data = bytes.ReplaceAll(data, []byte("\r"), []byte("\n")) // as in Excel's CSV for the Macintosh
 	}

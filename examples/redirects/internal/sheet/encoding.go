@@ -1,0 +1,40 @@
+package sheet
+
+// This file finds the encoding of the text.
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"slices"
+	"unicode/utf16"
+	"unicode/utf8"
+)
+
+// inUTF8 returns the text without its byte-order mark. It does not guess an encoding that has no such mark.
+func inUTF8(data []byte) ([]byte, error) {
+	switch {
+	case bytes.HasPrefix(data, []byte{0xFF, 0xFE}):
+		return fromUTF16(data[2:], binary.LittleEndian)
+	case bytes.HasPrefix(data, []byte{0xFE, 0xFF}):
+		return fromUTF16(data[2:], binary.BigEndian)
+	case !utf8.Valid(data), slices.Contains(data[:min(2, len(data))], 0): // UTF-16 without its mark can be valid UTF-8
+		return nil, errors.New("the text is not UTF-8: save it as CSV UTF-8")
+	}
+	return bytes.TrimPrefix(data, []byte("\uFEFF")), nil
+}
+
+func fromUTF16(data []byte, order binary.ByteOrder) ([]byte, error) {
+	units := make([]uint16, len(data)/2)
+	for i := range units {
+		units[i] = order.Uint16(data[2*i:])
+	}
+	text := utf16.Decode(units)
+	switch {
+	case slices.Contains(units, 0): // as in UTF-32, whose mark begins in the same way
+		return nil, errors.New("the text is neither UTF-8 nor UTF-16: save it as CSV UTF-8")
+	case len(data)%2 != 0, !slices.Equal(utf16.Encode(text), units):
+		return nil, errors.New("the text is UTF-16, but has half of a character: check that the file is complete, and save it again")
+	}
+	return []byte(string(text)), nil
+}
