@@ -56,11 +56,15 @@ func (e *Error) Error() string { return e.Position.String() + ": " + e.Detail }
 type File struct {
 	Name      string
 	Documents []*Node // without the empty ones
+	// StrayAliases have their anchors in earlier documents, which package yaml allows and YAML does not.
+	// The text of each is its name.
+	StrayAliases []*Node
 
 	text      string                // in UTF-8, without byte-order marks
 	lines     []int                 // offsets of the lines that an editor shows
 	yamlLines []int                 // offsets of the lines that package yaml counts
 	parseAt   func(offset int) Node // parses an object again; nil if it may depend on anchors
+	overrides map[member]*Override
 	aligned   atomic.Pointer[alignment]
 }
 

@@ -33,6 +33,7 @@ func (k Kind) String() string {
 // absent value and behaves like null.
 type Node struct {
 	kind        Kind
+	lacksColon  bool
 	offset      int32
 	text        string // of a scalar, or the reason why it is Invalid
 	*collection        // of a List or Object; apart, because most nodes are scalars
@@ -65,6 +66,9 @@ func (n *Node) Kind() Kind {
 
 // IsNull reports whether n is null or absent.
 func (n *Node) IsNull() bool { return n.Kind() == Null }
+
+// LacksColon reports whether n is a key that stands alone inside braces, as b does in {a: 1, b}.
+func (n *Node) LacksColon() bool { return n.lacksColon }
 
 // Text returns a string's value, a boolean or number as written, and otherwise "".
 func (n *Node) Text() string {

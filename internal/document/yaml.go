@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -32,8 +33,10 @@ func (f *File) parseYAML() ([]*Node, *Error) {
 		return nil, fault
 	}
 	c := converter{file: f, anchors: make(map[*yaml.Node]anchor)}
+	f.overrides = make(map[member]*Override)
 	var documents []*Node
 	err := eachDocument(f.text, func(document *yaml.Node) {
+		c.document++
 		documents = append(documents, new(c.convert(document.Content[0], 0)))
 	})
 	if err != nil {
@@ -70,13 +73,15 @@ func eachDocument(text string, visit func(*yaml.Node)) error {
 type converter struct {
 	file              *File
 	anchors           map[*yaml.Node]anchor
+	document          int // the number of the current one
 	written, repeated int // sizes of the values spelled out, and of those aliased
 	line, column, at  int // of the last node
 }
 
 type anchor struct {
-	node Node
-	size int
+	node     Node
+	size     int
+	document int
 }
 
 // offset returns where y begins. Package yaml counts columns in characters, so
@@ -118,7 +123,7 @@ func (c *converter) convert(y *yaml.Node, depth int) Node {
 		n.kind, n.text = scalar(y)
 	}
 	if y.Anchor != "" {
-		c.anchors[y] = anchor{n, c.written + c.repeated - before}
+		c.anchors[y] = anchor{n, c.written + c.repeated - before, c.document}
 	}
 	return n
 }
@@ -131,35 +136,52 @@ func (c *converter) alias(y *yaml.Node, offset int32) Node {
 	case total > MaxSize || (total-aliasAllowance)/aliasFactor > c.written:
 		return invalid(offset, "aliases make this object too large: write the values out")
 	}
+	if a.document != c.document {
+		c.file.StrayAliases = append(c.file.StrayAliases, &Node{kind: String, offset: offset, text: y.Value})
+	}
 	c.repeated += a.size
 	return a.node
 }
 
 func (c *converter) members(n *Node, y *yaml.Node, depth int) {
-	var merged []Node
-	for pair := range slices.Chunk(y.Content, 2) {
-		key, value := c.convert(pair[0], depth+1), c.convert(pair[1], depth+1)
+	isMerge := func(key *yaml.Node) bool { return key.ShortTag() == "!!merge" }
+	hasMerge := slices.ContainsFunc(y.Content, isMerge)
+	var pairs []pair // only if it has
+	for written := range slices.Chunk(y.Content, 2) {
+		key, value := c.convert(written[0], depth+1), c.convert(written[1], depth+1)
+		key.lacksColon = y.Style&yaml.FlowStyle != 0 && c.lacksColon(written[0], written[1])
+		p := pair{key: key, isMerge: isMerge(written[0])}
 		switch {
-		case pair[0].ShortTag() != "!!merge":
+		case !p.isMerge:
 			n.addMember(key, value)
 		case value.kind == List:
-			merged = append(merged, value.children...)
+			p.sources = value.children
 		default:
-			merged = append(merged, value)
+			p.sources = []Node{value}
+		}
+		if hasMerge {
+			pairs = append(pairs, p)
 		}
 	}
-	for _, other := range merged {
-		if other.kind == Invalid {
-			n.addMember(other, Node{})
-		} else if other.kind != Object {
-			n.addMember(invalid(other.offset, "the value of << is %v: write an object, or an alias of one", other.kind), Node{})
-		}
-		for key, value := range other.Members() {
-			if n.Get(key.text) == nil {
-				n.addMember(*key, *value)
-			}
+	for _, p := range pairs {
+		for _, source := range p.sources {
+			n.merge(source)
 		}
 	}
+	if hasMerge {
+		c.file.findOverrides(n, pairs)
+	}
+}
+
+var comment = regexp.MustCompile(`\s#.*`)
+
+// lacksColon tells {a, b: c} from {a: , b: c}, to which package yaml gives the same nodes.
+func (c *converter) lacksColon(key, value *yaml.Node) bool {
+	if value.Value != "" || value.ShortTag() != "!!null" {
+		return false
+	}
+	start, end := int(c.offset(key)), min(int(c.offset(value))+1, len(c.file.text)) // in [a: ], the value is at the colon
+	return start < end && !strings.Contains(comment.ReplaceAllString(c.file.text[start:end], ""), ":")
 }
 
 // scalar returns the type and text of a scalar as Kubernetes sees them.

@@ -24,8 +24,12 @@
 // A file is a stream of YAML documents or a series of JSON objects, in UTF-8, or in
 // UTF-16 with a byte-order mark. As in kubectl, an unquoted yes, no, on or off is
 // a boolean. A List, or a typed list such as IngressList, stands for its items.
-// An object without a namespace is in "default". A tool therefore sees what the
-// cluster would.
+// An object without a namespace is in "default".
+//
+// The merge key << is read as in kustomize, where a mapping's own key always wins. kubectl
+// instead lets a << replace the keys that stand before it, also those from an earlier <<.
+// Where that gives an object another value, there is a note. Every answer about such a
+// file, including a proof of package analysis, is about the reading of this package.
 //
 // # Errors and problems
 //
@@ -35,7 +39,8 @@
 // object is left out.
 //
 // Warnings point out common mistakes that the API server would not accept, such as
-// a misspelled field or a host with a port, and objects that route traffic but are
+// a misspelled field or a host with a port, YAML that is not read as it seems, such as a
+// value that a comma cuts inside braces or an alias of an earlier document, and objects that route traffic but are
 // not read, such as an IngressRoute. They are not a complete validation.
 //
 // # Source repositories

@@ -199,7 +199,7 @@ func (o *Object) errorf(n *document.Node, format string, args ...any) *Error {
 
 // Decode decodes the object into v as [json.Unmarshal] does. The error is an
 // [*Error]. It points at the offending value if that is known, and otherwise at
-// the object.
+// the object. It does not quote the value of a Secret, or one that is meant for a []byte.
 func (o *Object) Decode(v any) error {
 	if _, err := o.decode(v); err != nil {
 		return err
@@ -236,5 +236,16 @@ func (o *Object) decode(v any) (notString *document.Node, _ *Error) {
 	if mismatch.Type.Kind() == reflect.String {
 		notString = n
 	}
-	return notString, newError(o.file.Mismatch(n, mismatch.Type))
+	return notString, o.mismatch(n, mismatch.Type)
+}
+
+// mismatch returns the error for a node that cannot be decoded into a type. It quotes nothing that may be a password.
+func (o *Object) mismatch(n *document.Node, want reflect.Type) *Error {
+	switch {
+	case want.Kind() == reflect.Slice && want.Elem().Kind() == reflect.Uint8:
+		return o.errorf(n, "this is not a string in base64: encode the value in that, and put the result in quotes")
+	case o.Ref.Kind == "Secret":
+		return o.errorf(n, "this is %v: write %s", n.Kind(), jsonread.Wanted(want))
+	}
+	return newError(o.file.Mismatch(n, want))
 }

@@ -69,8 +69,8 @@ const (
 	// the proxy, or follow the message.
 	CodeGuard ingress.Code = "manifest-guard" // traits: Unread
 	// CodeField: Kubernetes would reject the object or drop a field of it, because
-	// the field is unknown, missing or invalid. The object is still used here.
-	// Fix: correct the field named in the message.
+	// the field is unknown, missing or invalid, or kubectl would read it in another way. The
+	// object is still used here. Fix: correct the field named in the message.
 	CodeField ingress.Code = "manifest-field" // traits: Misdirects
 	// CodeUnreadable: a file in a folder cannot be read and is skipped. That is an error
 	// if it looks like a routing object, and otherwise a note. Fix: correct the syntax.

@@ -108,11 +108,7 @@ func (s *Set) add(o *Object) {
 		} else if !s.Survey && o.mayHavePlaceholders() {
 			s.salvageRules(o, false)
 		}
-		reported := make(map[Position]bool)
-		for _, p := range s.Problems[before:] {
-			reported[p.Position] = true
-		}
-		(validator{s, o}).checkSpaces(o.root(), reported) // last, so that its warnings close no path
+		(validator{s, o}).checkSyntax(s.Problems[before:]) // last, so that its warnings close no path
 	}
 }
 

@@ -71,15 +71,6 @@ func onlyTunes(spec *document.Node) (tunes bool) {
 	return tunes
 }
 
-func (s *Set) reportBareLists(f *document.File) {
-	for _, n := range f.Documents {
-		if n.Kind() == document.List {
-			err := f.Errorf(n, "kubectl does not read a bare list: make it the items of an object with kind: List")
-			s.reportError(ingress.Warning, CodeField, ingress.Source{}, newError(err))
-		}
-	}
-}
-
 var kindNames = survey.Kinds()
 
 // meantKind returns the kind in the group of ref that its kind is a typo of, or "".
@@ -158,8 +149,8 @@ func (v validator) checkFields(n *document.Node, parent string, known schema) {
 		switch inner, isKnown := known[key.Text()]; {
 		case isKnown:
 			v.checkFields(value, key.Text(), inner)
-		case lacksSpace(key, value):
-			v.warn(key, missingSpace, key.Text())
+		case key.LacksColon(), lacksSpace(key, value):
+			v.warn(key, withoutValue, key.Text())
 		default:
 			v.warn(key, "%s has no field %.64q, so Kubernetes rejects or drops it: %s", parent, key.Text(), known.advise(key.Text()))
 		}
@@ -173,29 +164,6 @@ func (s schema) advise(field string) string {
 		return "write " + meant
 	}
 	return "correct its indentation, or write one of " + strings.Join(fields, ", ") + "; " + dialect.RemoveUnlessGuard
-}
-
-// checkSpaces reports the keys in n that lack a space, as in {weight:90}, unless their position is reported already.
-func (v validator) checkSpaces(n *document.Node, reported map[Position]bool) {
-	for item := range n.Items() {
-		v.checkSpaces(item, reported)
-	}
-	for key, value := range n.Members() {
-		if lacksSpace(key, value) && !reported[v.position(key)] {
-			reported[v.position(key)] = true // an alias can repeat it
-			v.warn(key, missingSpace, key.Text())
-		}
-		if !slices.Contains(freeForm, key.Text()) {
-			v.checkSpaces(value, reported)
-		}
-	}
-}
-
-const missingSpace = "YAML reads %.64q as a name without a value, so Kubernetes rejects or drops it: write a colon and a space between the name and its value"
-
-// lacksSpace reports whether a name and its value have run together, as in weight:90, weight=90 or weight 90.
-func lacksSpace(key, value *document.Node) bool {
-	return value.IsNull() && strings.IndexAny(key.Text(), ":= ") > 0
 }
 
 func (v validator) checkSpelling(n *document.Node, known []string) {
@@ -265,9 +233,11 @@ func (v validator) checkMetadata(metadata *document.Node) {
 		}
 	}
 	for key, value := range metadata.Get("annotations").Members() {
-		if lacksSpace(key, value) {
-			v.warn(key, missingSpace, key.Text())
-		} else if !isAnnotationKey(key.Text()) {
+		switch {
+		case isAnnotationKey(key.Text()): // if it lacks a value, checkSyntax says so
+		case key.LacksColon(), lacksSpace(key, value):
+			v.warn(key, withoutValue, key.Text())
+		default:
 			v.warn(key, `Kubernetes rejects the annotation name %.128q: write [prefix/]name with letters and digits, joined by "-", "_" or "."`, key.Text())
 		}
 	}
