@@ -71,13 +71,9 @@ func DecodeOnce[T any](v Value, out *T) error {
 }
 
 // UnmarshalLenient is like UnmarshalStrict, but also takes what [Value.Unquoted] does, and a string for which
-// isItem holds in place of a list of strings. Beside such a form, a second member for a field is an error,
-// because whoever repeats a key with single values means all of them.
+// isItem holds in place of a list of strings. A repeated key is an error, because whoever writes one with
+// single values means all of them.
 func UnmarshalLenient[T any](data []byte, out *T, isItem func(string) bool) error {
-	err := UnmarshalStrict(data, out)
-	if _, isMismatch := errors.AsType[typeError](err); !isMismatch {
-		return err
-	}
 	return unmarshal(data, out, mode{strict: true, once: true, isItem: isItem})
 }
 
@@ -249,7 +245,11 @@ func (d *decoder) entries(out reflect.Value) bool {
 		out.Set(reflect.MakeMapWithSize(out.Type(), len(members)))
 	}
 	key, value := reflect.New(out.Type().Key()).Elem(), reflect.New(out.Type().Elem()).Elem()
-	for _, m := range members {
+	for i, m := range members {
+		if d.isItem != nil && i > 0 && members[i-1].Name == m.Name {
+			m.Key.Offset += d.base
+			return d.check(m.Key, writtenTwice(strconv.Quote(m.Name)))
+		}
 		d.s.Pos = m.Value.Offset
 		value.SetZero()
 		if !d.child(step{m.Name, mapKey}, value) {
@@ -285,7 +285,7 @@ func (d *decoder) fields(out reflect.Value) bool {
 		}
 		if slices.Contains(seen, f) {
 			key.Offset += d.base
-			return d.check(key, fmt.Errorf("%s is written twice: keep one, with all that should apply", f.name))
+			return d.check(key, writtenTwice(f.name))
 		}
 		if d.once || f.once {
 			seen = append(seen, f)
@@ -296,6 +296,10 @@ func (d *decoder) fields(out reflect.Value) bool {
 		d.applyTags(f, name, Value{Raw: d.s.Text[start:d.s.Pos]})
 		return true
 	})
+}
+
+func writtenTwice(key string) error {
+	return fmt.Errorf("%.64s is written twice: keep one, with all that should apply", key)
 }
 
 // applyTags notes what the tags of a field add to Unread.

@@ -8,12 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/internal/yamlread"
 )
 
@@ -125,14 +125,23 @@ func (r *Rule) read(data []byte) error {
 	if string(data) == "null" {
 		return errors.New("write an object with the keys of a rule, or remove it")
 	}
-	err := jsonread.UnmarshalLenient(data, (*fields)(r), isOneExpression)
+	// Stored rules in the usual form may repeat a key, so only the others are refused for that.
+	var read fields
+	err := jsonread.UnmarshalStrict(data, &read)
+	if isMismatch(err) || token.LowerScheme(read.Scheme) != read.Scheme {
+		err = jsonread.UnmarshalLenient(data, &read, isOneExpression)
+	}
 	if err != nil {
 		return err
 	}
-	if scheme := strings.ToLower(r.Scheme); slices.Contains(schemes, scheme) {
-		r.Scheme = scheme
-	}
+	read.Scheme = token.LowerScheme(read.Scheme)
+	*r = Rule(read)
 	return nil
+}
+
+func isMismatch(err error) bool {
+	_, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	return ok
 }
 
 // isOneExpression reports whether text can be neither several expressions nor plain text such as a=1, which as an
@@ -152,15 +161,14 @@ func withRemedy(err error) error {
 		field = fault.Path
 	}
 	field = strings.ToLower(field)
-	_, isMismatch := errors.AsType[*json.UnmarshalTypeError](err)
 	switch {
 	case mayMeanPath(err):
 		return fmt.Errorf("%w (path is a regular expression that matches anywhere, so write ^/old$ for one page)", err)
 	case field == "headers", field == "unlessheaders":
 		return fmt.Errorf(`%w: make each header's name a key, with a regular expression as its value, as in {"X-Team": "^staff$"}`, err)
-	case field == "unless" && isMismatch:
+	case field == "unless" && isMismatch(err):
 		return fmt.Errorf(`%w: give each regular expression an item of its own, as in ["^/a$", "^/b/"]`, err)
-	case field == "query" && isMismatch:
+	case field == "query" && isMismatch(err):
 		return fmt.Errorf(`%w: give each regular expression an item of its own, as in ["(?:^|&)a=1(?:&|$)"] for the parameter a=1`, err)
 	case field == "dropquery", strings.HasPrefix(field, "dropquery["):
 		return fmt.Errorf("%w: true drops the whole query; to keep a parameter, add an earlier copy of the rule "+

@@ -92,32 +92,45 @@ func (m foreignMethod) takesNode() bool {
 // agrees reports whether m gives the value that the checked node has without it, and otherwise returns any error.
 // That node has the keys of untagged fields in lower case, whereas the method may know them as they are written.
 func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err error) {
-	isSame, firstErr := m.callAside(checked, checked)
-	if isSame || written == checked {
-		return isSame, firstErr
+	want := m.decodeWithout(checked)
+	isWanted := func(value any) bool { return value != nil && reflect.DeepEqual(value, want) }
+	got, firstErr := m.callAside(checked)
+	if isWanted(got) {
+		return true, nil
 	}
-	isSame, err = m.callAside(written, checked)
-	if isSame {
+	if firstErr != nil && isWanted(m.decodeWithout(written)) { // for maxConns: 0, it would agree by skipping that key
+		return false, firstErr
+	}
+	got, err = m.callAside(written)
+	if isWanted(got) {
 		return true, nil
 	}
 	return false, cmp.Or(err, firstErr)
 }
 
-// callAside calls m on a zero value and a copy of n, and returns its error. It reports whether
-// decoding checked without the method gives the same value.
-func (m foreignMethod) callAside(n, checked *yaml.Node) (isSame bool, err error) {
-	with, without := reflect.New(m.of), reflect.New(m.of)
-	err = withoutPanic(func() error {
+// callAside calls m on a zero value and a copy of n. It returns a pointer to that value, or else the error.
+func (m foreignMethod) callAside(n *yaml.Node) (any, error) {
+	value := reflect.New(m.of)
+	err := withoutPanic(func() error {
 		node := reflect.New(m.function.Type().In(1)).Elem()
 		copyByName(node, reflect.ValueOf(n))
-		err, _ := m.function.Call([]reflect.Value{with, node})[0].Interface().(error)
+		err, _ := m.function.Call([]reflect.Value{value, node})[0].Interface().(error)
 		return err
 	})
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	err = decode(checked, without.Interface())
-	return err == nil && reflect.DeepEqual(with.Interface(), without.Interface()), nil
+	return value.Interface(), nil
+}
+
+// decodeWithout is like callAside for package yaml, which skips m. It returns nil after an error.
+func (m foreignMethod) decodeWithout(n *yaml.Node) any {
+	value := reflect.New(m.of).Interface()
+	err := decode(n, value)
+	if err != nil {
+		return nil
+	}
+	return value
 }
 
 // copyByName makes a deep copy of a node, or of a part of one, in a zero value of the other library's type.

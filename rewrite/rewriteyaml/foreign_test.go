@@ -172,6 +172,24 @@ func TestSuchAMethodAlsoGetsTheKeysAsTheyAreWritten(t *testing.T) {
 	assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("MAXCONNS: 5"), new(quota)), "needs the method")
 }
 
+// The method of a shield knows its key in lower case, and so skips it as people write it.
+type shield struct{ VerifyTLS bool }
+
+func (s *shield) UnmarshalYAML(n *otherNode) error {
+	var written struct{ VerifyTLS *bool }
+	err := n.Decode(&written)
+	if written.VerifyTLS != nil && !*written.VerifyTLS {
+		return errLoud
+	}
+	s.VerifyTLS = written.VerifyTLS != nil
+	return err
+}
+
+func TestTheSecondCallDoesNotOverruleARefusalOfAZeroValue(t *testing.T) {
+	assert.NoError(t, rewriteyaml.Unmarshal([]byte("verifyTLS: true"), new(shield)))
+	assert.ErrorIs(t, rewriteyaml.Unmarshal([]byte("verifyTLS: false"), new(shield)), errLoud)
+}
+
 func TestANodeThatWouldNotReceiveItsValueIsRefused(t *testing.T) {
 	type element struct { // it only resembles a Node
 		Tag, Value string

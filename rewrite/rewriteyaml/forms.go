@@ -39,14 +39,14 @@ var (
 	addressesForm = &form{
 		isItem: isAddress,
 		doubt:  "is not a single IP address or range without a zone",
-		remedy: "a list such as [192.0.2.7, 198.51.100.0/24]",
+		remedy: "a list such as [192.0.2.7, 198.51.100.0/24, '2001:db8::']",
 		clean:  withLength,
 	}
 )
 
 // forms knows the fields by name, because this package may not import theirs. TestOtherForms uses each.
 var forms = map[string]*form{
-	"route.Conditions.Scheme": {clean: lowerScheme},
+	"route.Conditions.Scheme": {clean: token.LowerScheme},
 	"route.Conditions.Methods": {
 		isItem: func(item string) bool { return slices.Contains(token.StandardMethods(), item) },
 		doubt:  "is not a standard method in capitals",
@@ -124,13 +124,6 @@ func scalarAt(n *yaml.Node, tag, value string) *yaml.Node {
 	return &yaml.Node{Kind: yaml.ScalarNode, Tag: tag, Value: value, Line: n.Line, Column: n.Column}
 }
 
-func lowerScheme(text string) string {
-	if scheme := strings.ToLower(text); scheme == "http" || scheme == "https" {
-		return scheme
-	}
-	return text
-}
-
 // hostName needs a dot, because a single word may be meant as a keyword, such as any. What uses the name validates it.
 var hostName = regexp.MustCompile(`^(?:\*\.[\pL\pN][\pL\pM\pN_.-]*|[\pL\pN][\pL\pM\pN_-]*\.[\pL\pM\pN_.-]+|localhost)(?::\d+)?$`)
 
@@ -152,7 +145,7 @@ var (
 	exportTarget = regexp.MustCompile(`^(?:[*.~]|[a-z\d](?:[a-z\d-]*[a-z\d])?)$`)
 	// audiences are valid names of namespaces, but more often meant as a description of who may see a service.
 	audiences = strings.Fields(`all all-namespaces any anybody anyone anywhere cluster current every everybody everyone
-		everywhere global local mesh namespace nil nobody none nothing nowhere null own private public same self this`)
+		everywhere external global internal local mesh namespace nil nobody none nothing nowhere null own private public same same-namespace self this`)
 )
 
 func isExportTarget(text string) bool {
