@@ -337,3 +337,14 @@ func TestHarmlessChangesMeetNoRoute(t *testing.T) {
 		assert.Equal(t, want, exit, "%s\n%s", flags, output)
 	}
 }
+
+func TestAProofIsAboutOurReadingOfAMergeKey(t *testing.T) {
+	file := func(path string) string {
+		dir := t.TempDir()
+		writeLines(t, dir, "web.yaml", "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: web}\nspec: {rules: [{host: a.example, http: {paths: "+
+			"[&api {path: /api, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}, "+path+"]}}]}")
+		return dir
+	}
+	exit, output := runInProcess("diff -require-proof " + file("{<<: *api, path: /graphql}") + " " + file("{path: /graphql, <<: *api}"))
+	assert.Zero(t, exit, output)
+}

@@ -29,7 +29,7 @@ func (n *Node) merge(source Node) {
 }
 
 // An Override is a member for which kubectl sends another value, because it lets a << replace all that stands
-// before it. Here, as in kustomize, a mapping's own key always wins, and otherwise the first << does.
+// before it. Here, a mapping's own key always wins, as in kustomize, and otherwise the first << does.
 type Override struct {
 	Merge *Node // the << from which kubectl takes the value
 	IsOwn bool  // the member is written beside that <<, and does not come from an earlier one

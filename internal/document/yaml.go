@@ -177,11 +177,16 @@ var comment = regexp.MustCompile(`\s#.*`)
 
 // lacksColon tells {a, b: c} from {a: , b: c}, to which package yaml gives the same nodes.
 func (c *converter) lacksColon(key, value *yaml.Node) bool {
-	if value.Value != "" || value.ShortTag() != "!!null" {
+	if key.Value == "" || value.Value != "" || value.ShortTag() != "!!null" {
 		return false
 	}
-	start, end := int(c.offset(key)), min(int(c.offset(value))+1, len(c.file.text)) // in [a: ], the value is at the colon
-	return start < end && !strings.Contains(comment.ReplaceAllString(c.file.text[start:end], ""), ":")
+	start := int(c.offset(key))
+	end := min(int(c.offset(value))+1, len(c.file.text)) // in [a: ], the value is at the colon
+	between := c.file.text[start:max(start, end)]
+	if _, rest, isVerbatim := strings.Cut(between, key.Value); isVerbatim {
+		between = rest
+	}
+	return !strings.Contains(comment.ReplaceAllString(between, ""), ":")
 }
 
 // scalar returns the type and text of a scalar as Kubernetes sees them.

@@ -26,8 +26,8 @@
 // a boolean. A List, or a typed list such as IngressList, stands for its items.
 // An object without a namespace is in "default".
 //
-// The merge key << is read as in kustomize, where a mapping's own key always wins. kubectl
-// instead lets a << replace the keys that stand before it, also those from an earlier <<.
+// The merge key << does not replace a mapping's own keys, as in kustomize. Of two <<, which
+// kustomize refuses, the first wins. kubectl instead lets a << replace all that stands before it.
 // Where that gives an object another value, there is a note. Every answer about such a
 // file, including a proof of package analysis, is about the reading of this package.
 //

@@ -199,7 +199,7 @@ func (o *Object) errorf(n *document.Node, format string, args ...any) *Error {
 
 // Decode decodes the object into v as [json.Unmarshal] does. The error is an
 // [*Error]. It points at the offending value if that is known, and otherwise at
-// the object. It does not quote the value of a Secret, or one that is meant for a []byte.
+// the object. It does not quote a value that does not fit v if that is in a Secret, or meant for a []byte.
 func (o *Object) Decode(v any) error {
 	if _, err := o.decode(v); err != nil {
 		return err

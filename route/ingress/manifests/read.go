@@ -44,7 +44,8 @@ func (s *Set) Read(name string, r io.Reader) error {
 	if i := slices.IndexFunc(objects, (*Object).hidesGuard); i >= 0 && !s.Survey {
 		return objects[i].errorf(nil, "the object is encrypted and restricts access: use the output of sops --decrypt")
 	}
-	s.checkDocuments(objects[0].file)
+	s.reportBareLists(objects[0].file)
+	s.reportStrayAliases(objects)
 	objects[0].file.Documents = nil
 	for _, o := range objects {
 		usable := len(s.objects)

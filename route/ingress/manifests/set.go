@@ -100,16 +100,16 @@ func (s *Set) add(o *Object) {
 		return
 	}
 	s.objects = append(s.objects, o)
+	before = len(s.Problems)
 	if isKnown(o.Ref) {
-		before = len(s.Problems)
 		(validator{s, o}).validate()
 		if len(s.Problems) > before && o.misplacesGuard() {
 			s.salvage(o)
 		} else if !s.Survey && o.mayHavePlaceholders() {
 			s.salvageRules(o, false)
 		}
-		(validator{s, o}).checkSyntax(s.Problems[before:]) // last, so that its warnings close no path
 	}
+	(validator{s, o}).checkSyntax(s.Problems[before:]) // last, so that its warnings close no path
 }
 
 // reportDuplicate reports o, which is not used. That is an error only if routes may

@@ -10,17 +10,23 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// checkDocuments warns of what makes kubectl refuse a file, whatever the kinds of its objects.
-func (s *Set) checkDocuments(f *document.File) {
-	warn := func(err *document.Error) { s.reportError(ingress.Warning, CodeField, ingress.Source{}, newError(err)) }
+func (s *Set) reportBareLists(f *document.File) {
 	for _, n := range f.Documents {
 		if n.Kind() == document.List {
-			warn(f.Errorf(n, "kubectl does not read a bare list: make it the items of an object with kind: List"))
+			err := f.Errorf(n, "kubectl does not read a bare list: make it the items of an object with kind: List")
+			s.reportError(ingress.Warning, CodeField, ingress.Source{}, newError(err))
 		}
 	}
-	for _, alias := range f.StrayAliases {
-		warn(f.Errorf(alias, "the anchor of *%.64s is in an earlier document, so kubectl and kustomize refuse the file: "+
-			"write the whole value out here", alias.Text()))
+}
+
+// reportStrayAliases takes all objects of a file. Their kinds do not matter, because the whole file is refused.
+func (s *Set) reportStrayAliases(objects []*Object) {
+	for _, alias := range objects[0].file.StrayAliases {
+		for len(objects) > 1 && objects[1].Position().Compare(objects[1].position(alias)) <= 0 {
+			objects = objects[1:]
+		}
+		s.report(ingress.Warning, CodeField, objects[0], alias,
+			"the anchor of *%.64s is in an earlier document, so kubectl and kustomize refuse the file: write the whole value out here", alias.Text())
 	}
 }
 
@@ -28,12 +34,13 @@ func (s *Set) checkDocuments(f *document.File) {
 type syntaxChecker struct {
 	validator
 	hasWarning map[Position]bool // an alias can repeat a key
-	hasNote    map[*document.Override]bool
+	hasNote    map[Position]bool
 }
 
-// checkSyntax warns only of keys that have none of the earlier problems.
+// checkSyntax warns only of keys that have none of the earlier problems. An object of a kind that is not read
+// gets only notes, because its mistakes need not concern a route.
 func (v validator) checkSyntax(earlier []Problem) {
-	c := syntaxChecker{v, make(map[Position]bool), make(map[*document.Override]bool)}
+	c := syntaxChecker{v, make(map[Position]bool), make(map[Position]bool)}
 	for _, p := range earlier {
 		c.hasWarning[p.Position] = true
 	}
@@ -46,34 +53,38 @@ func (c syntaxChecker) check(n *document.Node, takesAnyKey bool) {
 	}
 	for key, value := range n.Members() {
 		isSlip := key.LacksColon() || !takesAnyKey && lacksSpace(key, value)
-		if isSlip && !c.hasWarning[c.position(key)] {
+		if isSlip && isKnown(c.Ref) && !c.hasWarning[c.position(key)] {
 			c.hasWarning[c.position(key)] = true
 			c.warn(key, withoutValue, key.Text())
 		}
-		if o := c.file.Override(n, key.Text()); o != nil && !c.hasNote[o] {
-			c.hasNote[o] = true
+		if o := c.file.Override(n, key.Text()); o != nil {
 			c.noteOverride(key, o)
 		}
 		c.check(value, takesAnyKey || slices.Contains(freeForm, key.Text()))
 	}
 }
 
-// noteOverride gives only a note, because the file may be meant for kustomize.
+// noteOverride gives only a note, because the file may be meant for kustomize. A second << gets one for all its keys.
 func (c syntaxChecker) noteOverride(key *document.Node, o *document.Override) {
-	if o.IsOwn {
-		c.set.report(ingress.Note, CodeField, c.Object, key, "kubectl replaces this %.64q with the one from the << on line %d, "+
-			"whereas readdress and kustomize keep it: if this value is meant, move the << before it, and otherwise delete this key",
-			key.Text(), c.position(o.Merge).Line)
-		return
+	at, other, format := key, o.Merge, replacedKey
+	if !o.IsOwn {
+		at, other, format = o.Merge, key, secondMerge
 	}
-	c.set.report(ingress.Note, CodeField, c.Object, o.Merge, "kubectl takes %.64q from this second <<, whereas readdress takes it from line %d: "+
-		"write a single << with a list in which the winner stands first, so put this one's value first to keep what kubectl sends",
-		key.Text(), c.position(key).Line)
+	if !c.hasNote[c.position(at)] {
+		c.hasNote[c.position(at)] = true
+		c.set.report(ingress.Note, CodeField, c.Object, at, format, key.Text(), c.position(other).Line).Nature = ingress.Quirk
+	}
 }
 
+const replacedKey = "kubectl replaces this %.64q with the one from the << on line %d, whereas readdress and kustomize keep it: " +
+	"if this value is meant, move the << before it, and otherwise delete this key"
+
+const secondMerge = "kubectl takes %.64q from this second <<, whereas readdress takes it from line %d: " +
+	"write a single << with a list in which the winner stands first, so put this one's value first to keep what kubectl sends"
+
 const withoutValue = "YAML reads %.64q as a name without a value, so Kubernetes rejects or drops it: " +
-	"if it belongs to the value before the comma, put that whole value in quotes, or in brackets if it is a list; " +
-	"otherwise write a colon and a space between the name and its value"
+	"if it belongs to the value before the comma, put that whole value in quotes, " +
+	"and otherwise write a colon and a space between the name and its value"
 
 // lacksSpace reports whether a name and its value have run together, as in weight:90, weight=90 or weight 90.
 func lacksSpace(key, value *document.Node) bool {

@@ -31,6 +31,8 @@ func TestAKeyWithoutAColonGetsAWarning(t *testing.T) {
 		"{deny: 10.0.0.0/8, 192.168.0.0/16}":       "192.168.0.0/16",
 		"{a: b, 'c'}":                              "c",
 		"{a: b, c # note: d\n  }":                  "c",
+		"{plugin: {a: b, 2001:db8::/32}}":          "2001:db8::/32",
+		`{plugin: {"a #b": , 'it''s': }}`:          "",
 		"{plugin: {a: b, c}}":                      "c",
 		"{x: &x {a: b, c}, y: *x, z: {<<: *x}}":    "c",
 		"{value: 'no-cache, no-store', blank: }":   "",
@@ -59,7 +61,7 @@ func TestAnAliasOfAnEarlierDocumentGetsAWarning(t *testing.T) {
 	for _, second := range []string{middleware("b", "*s"), middleware("b", "{<<: *s}"), "kind: Deployment\n\n\nspec: *s"} {
 		s := read(t, first+second)
 		assert.Regexp(t, `^f:9:\d+: warning: .*anchor of \*s is in an earlier document`, s.Problems[0], second)
-		assert.Len(t, s.Objects(), 2, second)
+		assert.Equal(t, s.Objects()[1].Source(), s.Problems[0].Source, second)
 	}
 	assert.Empty(t, read(t, first+middleware("b", "{a: &s c, b: *s}")).Problems)
 }
@@ -70,6 +72,7 @@ func TestAMergeThatKubectlReadsOtherwiseGetsANote(t *testing.T) {
 		"{k: 3, <<: *a}":                    `replaces this "k" with the one from the << on line 4.*move the << before it`,
 		"{m: {x: yes}, <<: [*b, *a]}":       `replaces this "m"`,
 		"{<<: *a, <<: *b}":                  `takes "k" from this second <<.*put this one's value first`,
+		"{<<: *a, <<: {k: 2, m: 2}}":        `takes "k" from this second <<`,
 		"{<<: {k: 3, <<: *a}}":              `replaces this "k"`,
 		"{k: 3, <<: {k: 3, <<: *a}}":        `replaces this "k"`,
 		"[&d {k: 3, <<: *a}, *d, {<<: *d}]": `replaces this "k"`,
@@ -97,11 +100,13 @@ func TestEachObjectThatUsesSuchAMergeGetsTheNote(t *testing.T) {
 items:
 - {kind: Middleware, metadata: {name: a}, spec: &s {k: 1, <<: {k: 2}}}
 - {kind: Middleware, metadata: {name: b}, spec: *s}
-- {kind: Middleware, metadata: {name: c}, spec: {<<: *s}}
+- {kind: KongPlugin, metadata: {name: c}, spec: {<<: *s}}
 - {kind: Middleware, metadata: {name: d}, spec: {<<: *s, k: 3}}`)
 	var noted []string
 	for _, p := range s.Problems {
-		noted = append(noted, p.Source.Name)
+		if p.Code == manifests.CodeField {
+			noted = append(noted, p.Source.Name)
+		}
 	}
 	assert.Equal(t, []string{"a", "b", "c"}, noted)
 }

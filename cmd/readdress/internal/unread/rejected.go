@@ -25,6 +25,9 @@ func (c *census) markRejected() {
 	}
 	bareLists := make(map[string]bool) // the files that kubectl does not read
 	for _, p := range c.config.Set.Problems {
+		if p.Nature == ingress.Quirk { // Kubernetes accepts the object, and a proof is about our reading of it
+			continue
+		}
 		add(p.Source.Object(), &p.Problem)
 		if p.Code == manifests.CodeField && p.Source.Kind == "" {
 			bareLists[p.Position.File] = true
