@@ -261,8 +261,11 @@ func (c *comparison) specialClients() map[string]bool {
 	}
 	o, _ := c.resolve(defaultClient)
 	if c.probes[0].hasCanonical() != c.probes[1].hasCanonical() || c.widerOwners != nil && o.before != o.after {
-		for i := range c.probes {
-			for _, v := range c.probes[i].wider {
+		for _, p := range c.probes {
+			if p.hasCanonical() && c.widerOwners == nil {
+				continue // its exact match wins for every client
+			}
+			for _, v := range p.wider {
 				add(v)
 			}
 		}

@@ -196,4 +196,19 @@ func TestDiffWork(t *testing.T) {
 			})
 		}
 	}
+	c.Linear("from and to nothing", testsize.Of(t, 100, 400), func(n int) func() {
+		entries := make([]visibility.Entry, n)
+		for i := range entries {
+			entries[i] = serviceEntry(nsName(i), "x", int64(i))
+			entries[i].Hosts = []string{"*.com", fmt.Sprintf("h%d.com", i)}
+			entries[i].Addresses = []netip.Prefix{
+				netip.MustParsePrefix("10.0.0.0/8"), netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(i >> 8), byte(i), 1}), 32),
+			}
+		}
+		x := mustIndex(t, visibility.Off(), nil, nil, entries...)
+		return func() {
+			assert.Len(t, visibility.Diff(nil, x), 4*n)
+			assert.Len(t, visibility.Diff(x, nil), 4*n)
+		}
+	})
 }
