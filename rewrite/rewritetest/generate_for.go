@@ -46,7 +46,7 @@ import (
 // The same seed may give other URLs in another version of this package. To keep a URL
 // that has found a mistake, write it into a test.
 func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
-	u := aimAt(r, rules, nil)
+	u := aimAt(r, rules, allowedHosts{})
 	u.Scheme = cmp.Or(u.Scheme, "http")
 	u.Host = cmp.Or(u.Host, "example.com")
 	if u.Path == "*" {
@@ -56,20 +56,19 @@ func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 }
 
 // aimAt returns a CleanURL, which it has usually changed to match or nearly match the rules.
-// allowedHosts are those of rewrite.Options, in Punycode.
-func aimAt(r *rand.Rand, rules []rewrite.Rule, allowedHosts []string) rewrite.URL {
+func aimAt(r *rand.Rand, rules []rewrite.Rule, allowed allowedHosts) rewrite.URL {
 	plain := CleanURL(r)
 	if oneIn(r, 4) || plain.Path == "*" {
 		return plain
 	}
-	w := wordsOf(r, rulesToRead(r, rules), allowedHosts)
+	w := wordsOf(r, rulesToRead(r, rules), allowed)
 	u := plain
 	for n := 0; len(w.names) > n && n < 2 && !oneIn(r, 4); n++ { // two, for rules that bring names together
 		addPairs(r, &u, varySpelling(r, pick(r, w.names))+pick(r, []string{"", "=", "=1", "=a%20b"}))
 	}
 	moves := w.moves
 	if len(w.samples) > 0 {
-		moves = w.useSamples(r, &u, allowedHosts)
+		moves = w.useSamples(r, &u, allowed)
 	}
 	if len(w.suffixes) > 0 && oneIn(r, 2) { // the other half keeps the host of a sample
 		u.Host = pick(r, []string{"", "w.", "a.b."}) + pick(r, w.suffixes).old + pick(r, []string{"", "", ".", ":8080"})
@@ -77,7 +76,7 @@ func aimAt(r *rand.Rand, rules []rewrite.Rule, allowedHosts []string) rewrite.UR
 	if len(w.suffixes) > 0 && oneIn(r, 3) {
 		u.Host = pick(r, w.suffixes).undo(u.Host)
 	}
-	takeBack(r, &u, moves, allowedHosts)
+	takeBack(r, &u, moves, allowed)
 	// The words are as people write them, and need not be fit for a URL.
 	if new(rewrite.Input).Clean(&u, nil) != nil {
 		return plain
@@ -87,7 +86,7 @@ func aimAt(r *rand.Rand, rules []rewrite.Rule, allowedHosts []string) rewrite.UR
 
 // useSamples makes u match or nearly match one of the samples, sometimes below another. It returns
 // the moves that run before those, which are still to be taken back.
-func (w *words) useSamples(r *rand.Rand, u *rewrite.URL, allowedHosts []string) (moves []rewrite.Action) {
+func (w *words) useSamples(r *rand.Rand, u *rewrite.URL, allowed allowedHosts) (moves []rewrite.Action) {
 	inner, others := takeSample(r, w.samples)
 	inner.addHostAndQuery(r, u)
 	switch {
@@ -105,7 +104,7 @@ func (w *words) useSamples(r *rand.Rand, u *rewrite.URL, allowedHosts []string) 
 		// One rule may remove or replace the outer path, and so make the inner one for an earlier or a later rule.
 		outer, _ := takeSample(r, others)
 		beforeBoth := min(outer.moves, inner.moves)
-		takeBack(r, u, w.moves[beforeBoth:inner.moves], allowedHosts)
+		takeBack(r, u, w.moves[beforeBoth:inner.moves], allowed)
 		outer.addHostAndQuery(r, u)
 		u.Path = prependPrefix(outer.path, strings.TrimPrefix(u.Path, outer.becomes))
 		return w.moves[:beforeBoth]
@@ -193,12 +192,12 @@ func addPairs(r *rand.Rand, u *rewrite.URL, pairs string) {
 	u.RawQuery, u.ForceQuery = pairs, false
 }
 
-func wordsOf(r *rand.Rand, rules []rewrite.Rule, allowedHosts []string) (w words) {
+func wordsOf(r *rand.Rand, rules []rewrite.Rule, allowed allowedHosts) (w words) {
 	for _, rule := range rules {
 		action := rule.Action.Inner()
 		args := action.Args()
-		if action.Op() == rewrite.OpHostFromPathPrefix && len(allowedHosts) > 0 { // as a prefix, the host gets near misses
-			w.addSample(sample{path: varySpelling(r, "/"+sampleHost(r, allowedHosts)), isPrefix: true})
+		if action.Op() == rewrite.OpHostFromPathPrefix && len(allowed.names) > 0 { // as a prefix, the host gets near misses
+			w.addSample(sample{path: varySpelling(r, "/"+allowed.sample(r)), isPrefix: true})
 		}
 		if isMove(action) {
 			w.moves = append(w.moves, action)
@@ -221,7 +220,7 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule, allowedHosts []string) (w words
 			w.addSample(sample{path: varySpelling(r, fillTemplate(r, fillMostParameters(r, args[0]))), becomes: fixedBeginning(args[1])})
 			w.addWrittenNames(args[1])
 		case rewrite.OpRewriteURL:
-			from := chooseAllowedHost(r, args[0], args[1], allowedHosts)
+			from := allowed.choose(r, args[0], args[1])
 			s := fillURL(r, fillMostParameters(r, from))
 			s.becomes = fixedBeginning(args[1])
 			w.addSample(s)

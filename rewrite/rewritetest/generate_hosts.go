@@ -19,26 +19,48 @@ func inPunycode(host string) string {
 	return strings.Join(labels, ".")
 }
 
-// sampleHost returns a host that one of the entries allows.
-func sampleHost(r *rand.Rand, allowedHosts []string) string {
-	return strings.Replace(pick(r, allowedHosts), "*", "a", 1)
+// allowedHosts are those of rewrite.Options, read once for all requests. The zero value has none.
+type allowedHosts struct {
+	names   []string         // in Punycode
+	labels  [][]string       // of each name, from the end
+	fitting map[string][]int // for the new host of a template, the indexes of the names that it can become
 }
 
-// chooseAllowedHost returns the first template of RewriteURL with text for the parameters that go into
+func newAllowedHosts(entries []string) allowedHosts {
+	a := allowedHosts{fitting: make(map[string][]int)}
+	for _, entry := range entries {
+		name := inPunycode(entry)
+		a.names, a.labels = append(a.names, name), append(a.labels, labelsFromTheEnd(name))
+	}
+	return a
+}
+
+// sample returns a host that one of the entries allows.
+func (a allowedHosts) sample(r *rand.Rand) string {
+	return strings.Replace(pick(r, a.names), "*", "a", 1)
+}
+
+// choose returns the first template of RewriteURL with text for the parameters that go into
 // the new host, so that this is an allowed one. It leaves some as they are, for the rule to refuse.
-func chooseAllowedHost(r *rand.Rand, from, to string, allowedHosts []string) string {
+func (a allowedHosts) choose(r *rand.Rand, from, to string) string {
 	host, _, _ := strings.Cut(to, "/")
-	if len(allowedHosts) == 0 || !strings.Contains(host, "{") || oneIn(r, 4) {
+	if len(a.names) == 0 || !strings.Contains(host, "{") || oneIn(r, 4) {
 		return from
 	}
-	pattern, start := labelsFromTheEnd(inPunycode(host)), r.IntN(len(allowedHosts))
-	for i := range allowedHosts {
-		allowed := labelsFromTheEnd(allowedHosts[(start+i)%len(allowedHosts)])
-		if values, fits := valuesFor(pattern, allowed); fits {
-			return strings.NewReplacer(values...).Replace(from)
+	pattern, start := labelsFromTheEnd(inPunycode(host)), r.IntN(len(a.names))
+	fitting, isKnown := a.fitting[host]
+	for i := 0; !isKnown && i < len(a.labels); i++ {
+		if _, fits := valuesFor(pattern, a.labels[i]); fits {
+			fitting = append(fitting, i)
 		}
 	}
-	return from
+	a.fitting[host] = fitting
+	if len(fitting) == 0 {
+		return from
+	}
+	next, _ := slices.BinarySearch(fitting, start)
+	values, _ := valuesFor(pattern, a.labels[fitting[next%len(fitting)]])
+	return strings.NewReplacer(values...).Replace(from)
 }
 
 func labelsFromTheEnd(host string) []string {

@@ -47,7 +47,7 @@ const mostStripped = 64
 
 // takeBack changes u to a URL that the moves turn into u. It sometimes leaves one out, because that
 // may be the mistake.
-func takeBack(r *rand.Rand, u *rewrite.URL, moves []rewrite.Action, allowedHosts []string) {
+func takeBack(r *rand.Rand, u *rewrite.URL, moves []rewrite.Action, allowed allowedHosts) {
 	if len(moves) > 0 && oneIn(r, 3) { // an expression may match behind the added prefixes
 		moves = slices.DeleteFunc(slices.Clone(moves), func(move rewrite.Action) bool { return move.Op() == rewrite.OpAddPathPrefix })
 	}
@@ -66,8 +66,8 @@ func takeBack(r *rand.Rand, u *rewrite.URL, moves []rewrite.Action, allowedHosts
 				u.Path = "/" + pick(r, plainSegments) + u.Path
 			}
 		case rewrite.OpHostFromPathPrefix:
-			if len(allowedHosts) > 0 && oneIn(r, 2) { // the other half keeps the host that a later rule looks for
-				u.Host = sampleHost(r, allowedHosts)
+			if len(allowed.names) > 0 && oneIn(r, 2) { // the other half keeps the host that a later rule looks for
+				u.Host = allowed.sample(r)
 			}
 			u.Path, u.Host = "/"+u.Host+u.Path, pick(r, hosts)
 		}

@@ -133,16 +133,14 @@ func newProxyCheck(proxyURL string, rules []rewrite.Rule, opts *ProxyOptions) (*
 
 // generate returns the requests to send, shortest first.
 func (c *proxyCheck) generate(rules []rewrite.Rule) []request {
-	var allowedHosts []string
+	var allowed allowedHosts
 	if c.Compile != nil {
-		for _, host := range c.Compile.AllowedHosts {
-			allowedHosts = append(allowedHosts, inPunycode(host))
-		}
+		allowed = newAllowedHosts(c.Compile.AllowedHosts)
 	}
 	random := rand.New(rand.NewPCG(c.Seed, 0))
 	var requests []request
 	for range c.Requests {
-		u := aimAt(random, rules, allowedHosts)
+		u := aimAt(random, rules, allowed)
 		if oneIn(random, 3) {
 			u = damage(random, u)
 		}

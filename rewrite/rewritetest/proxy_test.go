@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -106,4 +107,20 @@ func TestCheckProxyNamesRealDomains(t *testing.T) {
 	proxy := serve(t, rewritehttp.Handler(nil, nil, echo))
 	require.NoError(t, rewritetest.CheckProxy(t.Context(), proxy, nil, &rewritetest.ProxyOptions{Skip: skip}))
 	require.True(t, isNamed, "the warning in the documentation is no longer needed")
+}
+
+func TestWorkOfGeneratingHardlyDependsOnTheAllowedHosts(t *testing.T) {
+	const templates = 20
+	var rules []rewrite.Rule
+	for i := range templates {
+		rules = append(rules, rewrite.Rule{Action: rewrite.Last(rewrite.RewriteURL(fmt.Sprintf("/r%d/{t}", i), fmt.Sprintf("{t}.r%d.example/", i)))})
+	}
+	address := serve(t, http.NotFoundHandler())
+	cost.NewCounter(t).Growth("hosts", templates, 100*templates, 2, func(n int) func() {
+		opts := &rewritetest.ProxyOptions{Compile: new(rewrite.Options), Requests: 300, Skip: func(rewrite.URL) bool { return true }}
+		for i := range n {
+			opts.Compile.AllowedHosts = append(opts.Compile.AllowedHosts, fmt.Sprintf("t%d.r%d.example", i, i*templates/n))
+		}
+		return func() { _ = rewritetest.CheckProxy(t.Context(), address, rules, opts) } // it complains that all were skipped
+	})
 }
