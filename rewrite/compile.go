@@ -26,8 +26,13 @@ import (
 //   - Those that match at most 16 fixed paths, such as (?i)^/old/?$. Such a rule does count if it also
 //     matches a host or a query, or if it writes a query and is not wrapped in Last.
 //
-// A hook can also have 64 groups of query actions between Last rules, and compile to 8,192 instructions
-// with 8 MiB of constants. To get past these limits, divide the rules among routes. A template of
+// Without Last, each new prefix that a rule can write is compiled with all later rules. So a hook can have
+// about 330 rules of [ReplacePathPrefix] whose new prefixes have 40 bytes, or 450 with 20 bytes. If only the
+// first match should apply, wrap each in Last, which also skips the later rules for the host and query.
+//
+// In general, a hook can compile to 8,192 instructions, and to 8 MiB of constants, each of which counts
+// again at every later rule that it can reach. It can have 64 groups of query actions between Last rules.
+// To get past these limits, divide the rules among routes. A template of
 // [RewriteURL] can have 32 query parameters.
 //
 // [limits]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#rules-and-routes

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/rewrite"
 )
@@ -198,10 +200,29 @@ func TestWorkIsBoundedBehindARegexp(t *testing.T) {
 	}
 	cost.NewCounter(t).AtMost("compiling", compileBudget, func() {
 		_, err := rewrite.Compile(rulesOf(list...), nil)
-		if err == nil || !strings.Contains(err.Error(), "AddPathPrefix: the path actions of this hook become more than") {
+		if err == nil || !strings.Contains(err.Error(), "AddPathPrefix: the path actions of this hook are too many or too long") {
 			t.Errorf("%.200v", err)
 		}
 	})
+}
+
+func TestTheLimitOfPrefixRulesWithoutLastIsAsStated(t *testing.T) {
+	for length, stated := range map[int]int{40: 330, 20: 450} {
+		var plain, wrapped []rewrite.Action
+		for i := range stated * 103 / 100 {
+			action := rewrite.ReplacePathPrefix(fmt.Sprint("/old/", i), fmt.Sprintf("/new/%0*d", length-len("/new/"), i))
+			plain, wrapped = append(plain, action), append(wrapped, rewrite.Last(action))
+		}
+		_, err := rewrite.Compile(rulesOf(plain[:stated*97/100]...), nil)
+		assert.NoError(t, err)
+		_, err = rewrite.Compile(rulesOf(plain...), nil)
+		assert.ErrorContains(t, err, "wrap each path action in Last, and move the rules for the host and query before them")
+
+		u := rewrite.URL{Path: "/old/7/a", RawQuery: "token=1"}
+		_, err = program(append(actions(rewrite.DropQuery()), wrapped...)...).Apply(rewrite.AfterLocation, &u, nil)
+		assert.NoError(t, err)
+		assert.Equal(t, rewrite.URL{Path: plain[7].Args()[1] + "/a"}, u)
+	}
 }
 
 func TestZeroRuleErrorHasText(t *testing.T) {

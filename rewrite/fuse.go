@@ -69,7 +69,7 @@ type fuser struct {
 
 	memo      map[position]edge
 	codeLimit int // for len(hook.code); each entry point may add maxCode
-	textBytes int // the size of all constants so far
+	textBytes int // the size of the constants at all positions so far, which also bounds the work
 	overflow  int // the step at which a bound was exceeded; otherwise -1
 }
 
@@ -390,5 +390,8 @@ var (
 	errAddsTooMuch    = fmt.Errorf("the query parameters added at this hook exceed %d bytes: add fewer or shorter ones", maxText)
 )
 
-var errTooComplex = fmt.Errorf("the path actions of this hook become more than %d instructions or %d bytes: "+
-	"write fewer or shorter prefixes, or fewer actions that depend on each other, or put Last rules together in at most %d lists", maxCode, maxText, maxLists)
+// errTooComplex has no figures, because maxCode and maxText count what fusion makes, and not what the user has written.
+var errTooComplex = fmt.Errorf("the path actions of this hook are too many or too long, because each new path that one of them can write "+
+	"has to be compiled with all later ones: if only the first match should apply, wrap each path action in Last, and move the rules for "+
+	"the host and query before them, because a match then skips all later rules; otherwise write fewer or shorter prefixes, "+
+	"divide the rules among routes, or put Last rules together in at most %d lists", maxLists)

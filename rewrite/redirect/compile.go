@@ -21,7 +21,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// The limits on a list, which are those of package rewrite.
+// The limits on a list. Package rewrite has the same figures, but counts no instructions for a fixed address.
 const (
 	maxField       = 64 << 10 // bytes
 	maxExpressions = 250_000

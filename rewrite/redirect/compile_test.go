@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 )
@@ -174,4 +175,16 @@ func TestRulesInJSONAndYAML(t *testing.T) {
 		assert.ErrorContains(t, unmarshal([]byte(`{"to": "/x", "from": "^/a$"}`), &got), "from")
 		assert.Equal(t, want, got)
 	}
+}
+
+func TestHeavyTheLimitOfFixedAddressesIsAsStated(t *testing.T) {
+	optin.Heavy.Require(t)
+	list := make([]redirect.Rule, 120_000)
+	for i := range list {
+		list[i] = redirect.Rule{Path: fmt.Sprintf("^/old/red-blue-shoe-%d$", i), To: fmt.Sprint("/new/red-blue-shoe-", i)}
+	}
+	_, err := redirect.Compile(list, nil)
+	faults, ok := errors.AsType[rewrite.RuleErrors](err)
+	require.True(t, ok, err)
+	assert.InEpsilon(t, 110_000, faults[0].Index, 0.03)
 }

@@ -16,15 +16,18 @@
 //
 // # Limits
 //
-// A List has the [limits of a list of rewrite rules], and each field of a Rule counts as an
-// argument. In [rewrite.Options], Regexp limits each expression, MaxRegexps what one request
-// may spend on all of them, and MaxLength the Location. There are two further limits:
+// Each field of a Rule has the [limits of an argument] of a rewrite rule. In [rewrite.Options], Regexp
+// limits each expression, MaxRegexps what one request may spend on all of them, and MaxLength the
+// Location. There are three further limits:
 //
+//   - A List can have 250,000 expressions and 32 MiB, which counts their compiled form too. Unlike in
+//     package rewrite, that also holds for fixed addresses, so about 110,000 rules with a Path such as
+//     ^/old/red-blue-shoe-7$ fit. Put more of those into a route.Table.
 //   - A request is refused if it matches the Path of more than 16,384 rules whose other
 //     conditions then fail, so that no rule is ever skipped.
 //   - Hosts with the same number of labels can have at most 64 different arrangements of their
 //     parameters, and so can all hosts that end in {name...}. {a}.shop.example and shop.{a}.example
 //     are two arrangements.
 //
-// [limits of a list of rewrite rules]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#rules-and-routes
+// [limits of an argument]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#rules-and-routes
 package redirect
