@@ -158,5 +158,17 @@ func remedyFor(sign slip.Sign, p *Pattern) string {
 	case sign == slip.FinalWildcard:
 		return "remove the wildcard, because a prefix already matches what is below it"
 	}
-	return "give the route the type Template, and write {name} for a parameter"
+	return "give the route the type Template, and write {name} for a parameter" + restOfPrefix(p)
+}
+
+// restOfPrefix says what a template needs to match all that p does, if that is a prefix.
+func restOfPrefix(p *Pattern) string {
+	const twice = "; to match both the path and all below it, as a prefix does, write the route twice, with and without a final slash"
+	switch {
+	case p.Type == Prefix:
+		return twice
+	case p.Type == TextPrefix && !strings.HasSuffix(p.Path, "/"):
+		return twice + ", and twice more with a {name} behind any text that the last segment only begins with"
+	}
+	return ""
 }

@@ -63,3 +63,32 @@ func TestFollowingARemedyMatchesOnlyWhatWasMeant(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTemplatesThatAreAdvisedForAPrefixMatchAllOfIt(t *testing.T) {
+	for _, c := range []struct {
+		kind               route.PathType
+		end, advice, mends string
+	}{
+		{route.Prefix, "report/", "write the route twice, with and without a final slash$", "report report/"},
+		{route.TextPrefix, "report", "twice more with a {name} behind", "report report/ report{more} report{more}/"},
+		{route.TextPrefix, "report/", "for a parameter$", "report/"},
+		{route.Exact, "report", "for a parameter$", "report"},
+	} {
+		build := func(kind route.PathType, middle, ends string) *route.Table[bool] {
+			var routes []route.Route[bool]
+			for end := range strings.FieldsSeq(ends) {
+				routes = append(routes, route.Route[bool]{Pattern: route.Pattern{Path: "/model/" + middle + "/" + end, Type: kind}, Value: true})
+			}
+			table, err := route.NewTable(routes, nil)
+			require.NoError(t, err)
+			return table
+		}
+		assert.Regexp(t, c.advice, build(c.kind, "*", c.end).Lint().Error())
+		meant, mended := build(c.kind, "a", c.end), build(route.Template, "{name}", c.mends)
+		for _, rest := range []string{"", "report", "report/", "report/a/b", "reports", "reports/a"} {
+			want, _ := meant.Lookup("", "/model/a/"+rest)
+			got, _ := mended.Lookup("", "/model/a/"+rest)
+			assert.Equal(t, want, got, "%v %s on %s", c.kind, c.end, rest)
+		}
+	}
+}
