@@ -26,7 +26,7 @@ import (
 //   - Syntax of other routers and servers that is literal text here, such as the prefix /api/*,
 //     the template /users/:id, \1 in a replacement, or $request_uri in SetPath.
 //   - Rules that an earlier one keeps from matching, such as /api/v1 after a [Last] rule for
-//     /api, or upper-case letters after [LowerPath].
+//     /api, ^/users/[0-9]+/orders after one for ^/users/[0-9]+, or upper-case letters after [LowerPath].
 //   - Arguments that are easily misread, such as $10, which means ${1}0, a whole URL in place
 //     of a path, or a no-break space at the end of a prefix.
 //   - A [ReplacePathRegex] that can match inside %20.

@@ -107,7 +107,7 @@ func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bo
 	if !t.isRegex() {
 		return !mayDeceive && t.matchesAll(samples)
 	}
-	if later.isRegex() && later.text() == t.text() {
+	if later.isRegex() && (later.text() == t.text() || t.isContinuedBy(later, b)) {
 		return true
 	}
 	openings := t.step.engine().Openings
@@ -126,6 +126,16 @@ func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bo
 		}
 	}
 	return true
+}
+
+// isContinuedBy is regex.Continues for two expressions. It reports false if b cannot pay for reading them.
+func (t pathTest) isContinuedBy(later pathTest, b *automata.Budget) bool {
+	const timesAsCostly = 8 // as writing the text, because both are split into tokens several times
+	if !strings.HasPrefix(later.text(), regex.Stem(t.text())) {
+		return false
+	}
+	isPaid := b.PayForText(timesAsCostly * len(later.text()))
+	return isPaid && regex.Continues(later.text(), t.text())
 }
 
 // matchesAddress reports whether the sample d is a fixed address that t, an expression, matches in

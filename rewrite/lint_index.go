@@ -20,6 +20,7 @@ import (
 // Expressions have no such limit, so a filter finds those that match a sample.
 type failedTests struct {
 	regexps map[int]pathTest        // by position
+	stems   map[node]pathTest       // the first expression with each regex.Stem that can be continued
 	filter  func() *automata.Filter // see filterOf
 	nodes   map[node][]pathTest     // with an empty list for a node that only leads to others
 	folds   bool                    // a test is filed under caseFolded
@@ -92,12 +93,13 @@ func (f *failedTests) grow(n node, branch string) node {
 // add records that t has failed.
 func (f *failedTests) add(t pathTest) {
 	if f.nodes == nil {
-		f.nodes, f.regexps = map[node][]pathTest{}, map[int]pathTest{}
+		f.nodes, f.regexps, f.stems = map[node][]pathTest{}, map[int]pathTest{}, map[node]pathTest{}
 	}
 	switch s := t.step; {
 	case t.isRegex():
 		f.regexps[t.position] = t
 		f.addAt(expressions.then(t.text()), t)
+		f.addStem(t)
 	case s.sub != nil && s.sub.regex != nil:
 		for _, l := range s.sub.literals() {
 			f.addAt(f.grow(caseSensitive.then(l.Path), endOfPath), t)
@@ -110,6 +112,29 @@ func (f *failedTests) add(t pathTest) {
 	default:
 		f.addPrefix(caseSensitive.then(s.match[t.arg]), t)
 	}
+}
+
+func (f *failedTests) addStem(t pathTest) {
+	stem := regex.Stem(t.text())
+	if strings.HasSuffix(stem, "$") { // as in most long lists, which then need no search
+		return
+	}
+	n := expressions.then(stem)
+	if _, isTaken := f.stems[n]; !isTaken {
+		f.stems[n] = t
+	}
+}
+
+// appendContinued appends the expressions with whose stem text begins.
+func (f *failedTests) appendContinued(found []pathTest, text string) []pathTest {
+	n := expressions
+	for i := 0; i < len(text) && len(f.stems) > 0; i++ {
+		n = n.then(text[i : i+1])
+		if t, ok := f.stems[n]; ok {
+			found = append(found, t)
+		}
+	}
+	return found
 }
 
 // growTemplate adds the branches of a path template, and returns the last node.
@@ -231,6 +256,7 @@ func (f *failedTests) covering(t pathTest, samplesOf func() []draft, b *automata
 	}
 	if t.isRegex() {
 		search.found = append(search.found, f.nodes[expressions.then(t.text())]...)
+		search.found = f.appendContinued(search.found, t.text())
 	}
 	slices.SortFunc(search.found, func(a, b pathTest) int { return cmp.Or(a.position-b.position, a.arg-b.arg) })
 	for _, earlier := range search.found {

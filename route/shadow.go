@@ -23,15 +23,16 @@ type Shadow struct {
 // of declaration: the losers of conflicts, and those whose paths and conditions
 // one other route of their host covers, as a Prefix "/" covers every Regex.
 //
-// It does not find a route that only several others cover together, and compares
-// two regular expressions by their literal beginnings. To keep its time close to
+// It does not find a route that only several others cover together. It compares two
+// regular expressions by their literal beginnings, and by whether the text of one only
+// continues the other's, as /users/[0-9]+/orders does /users/[0-9]+. To keep its time close to
 // linear, it considers only the first 16 patterns that begin with the same text,
 // and of each the first 16 routes and the last.
 func (t *Table[T]) Shadows() []Shadow {
 	if t.empty() {
 		return nil
 	}
-	s := shadowSearch{x: &t.index}
+	s := shadowSearch{x: &t.index, continued: make(map[uint32][]uint32)}
 	for _, c := range t.Conflicts() {
 		s.found = append(s.found, Shadow{Route: c.Loser, By: c.Winner, Equal: true, Witness: c.Witness})
 	}
@@ -160,16 +161,17 @@ func isSubset[E any](list, sorted []E, compare func(a, b E) int) bool {
 	})
 }
 
-// A shadowSearch visits the records of a host in the sorted order of their span.text. A record
-// can cover another only if its text is a prefix of the other's. In this order, the earlier
-// records whose text is a prefix of the current one's can be kept on a stack.
+// A shadowSearch visits the records of a host in the sorted order of a text, which is that of their span or
+// the stem of their expression. A record can cover another only if its text is a prefix of the other's. In
+// this order, the earlier records whose text is a prefix of the current one's can be kept on a stack.
 type shadowSearch struct {
 	x             *index
 	sorted, stack []spanStart
+	continued     map[uint32][]uint32 // for a record, the earlier ones whose expression its own continues
 	found         []Shadow
 }
 
-// A spanStart is a record with the text of its span in lower case.
+// A spanStart is a record with that text.
 type spanStart struct {
 	text   string
 	record uint32
@@ -177,10 +179,20 @@ type spanStart struct {
 
 func (s *shadowSearch) searchHost(h int32) {
 	x := s.x
-	s.sorted, s.stack = s.sorted[:0], s.stack[:0]
+	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
+		if r := &x.records[at]; r.pathType().isRegex() {
+			s.sorted = append(s.sorted, spanStart{regex.Stem(x.exprs[r.path].text), at})
+		}
+	}
+	s.visit(s.findContinued)
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
 		s.sorted = append(s.sorted, spanStart{strings.ToLower(x.span(&x.records[at]).text), at})
 	}
+	s.visit(func(at uint32) { s.checkRecord(h, at) })
+}
+
+// visit calls check for each of s.sorted with its stack, and empties both.
+func (s *shadowSearch) visit(check func(record uint32)) {
 	slices.SortFunc(s.sorted, func(a, b spanStart) int {
 		return cmp.Or(strings.Compare(a.text, b.text), cmp.Compare(a.record, b.record))
 	})
@@ -188,9 +200,19 @@ func (s *shadowSearch) searchHost(h int32) {
 		for len(s.stack) > 0 && !strings.HasPrefix(next.text, s.stack[len(s.stack)-1].text) {
 			s.stack = s.stack[:len(s.stack)-1]
 		}
-		s.checkRecord(h, next.record)
+		check(next.record)
 		if n := len(s.stack); n < maxCovers || s.stack[n-maxCovers].text != next.text {
 			s.stack = append(s.stack, next)
+		}
+	}
+	s.sorted, s.stack = s.sorted[:0], s.stack[:0]
+}
+
+func (s *shadowSearch) findContinued(at uint32) {
+	textOf := func(record uint32) string { return s.x.exprs[s.x.records[record].path].text }
+	for _, outer := range s.stack[:min(len(s.stack), maxCovers)] {
+		if outer.record < at && regex.Continues(textOf(at), textOf(outer.record)) {
+			s.continued[at] = append(s.continued[at], outer.record)
 		}
 	}
 }
@@ -198,13 +220,14 @@ func (s *shadowSearch) searchHost(h int32) {
 // checkRecord finds the shadowed routes of one record.
 func (s *shadowSearch) checkRecord(h int32, at uint32) {
 	x, r := s.x, &s.x.records[at]
-	var covering []uint32
+	covering := s.continued[at]
 	for _, outer := range s.stack {
 		if outer.record < at && x.covers(&x.records[outer.record], r) {
 			covering = append(covering, outer.record)
 		}
 	}
 	slices.Sort(covering)
+	covering = slices.Compact(covering)
 	before := make([]member, 0, maxCovers) // routes that are tried first and match the same paths
 	for _, outer := range covering {
 		routes := x.routesOf(&x.records[outer])
