@@ -68,16 +68,18 @@ func scanEscapes(path string) (bits uint8) {
 		if i < 0 {
 			return bits
 		}
-		for ; i < len(path) && path[i] == '%'; i += 3 { // text outside ASCII is a long run of escapes
-			c, ok := escape.Octet(path, i)
-			if !ok {
+		i = notDots.Skip(path, i)
+		if i < len(path) && path[i] == '%' {
+			if _, isDot := escape.Octet(path, i); !isDot {
 				return pathBad
 			}
-			bits |= pathBits[c] & pathDot
+			bits, i = pathDot, i+3
 		}
 		path = path[i:]
 	}
 }
+
+var notDots = escape.NewSet(func(c byte) bool { return c != '.' }, false)
 
 // hasSlashDot is a faster strings.Contains(path, "/."), which every path with a file extension needs.
 func hasSlashDot(path string) bool {

@@ -66,3 +66,16 @@ func TestStrictValidatesUTF8(t *testing.T) {
 		}
 	}
 }
+
+// The fast path reads all of a character's first octet, but only the first digit of the others.
+func TestStrictValidatesARunOfEscapedCharacters(t *testing.T) {
+	for first := 0x80; first <= 0xFF; first++ {
+		for second := 0x0F; second <= 0xFF; second += 0x10 {
+			for _, rest := range []string{"", "%7F", "%80", "%BF", "%C0", "/80", "%80%80", "%80%2F"} {
+				path := fmt.Sprintf("/%%E6%%9D%%B1%%%02X%%%02X%s", first, second, rest)
+				cleanLikeReference(t, rewrite.Input{Strict: true}, rewrite.URL{Path: path})
+				cleanLikeReference(t, rewrite.Input{Strict: true}, rewrite.URL{Path: strings.ToLower(path)})
+			}
+		}
+	}
+}

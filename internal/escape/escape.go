@@ -60,7 +60,11 @@ func Append(dst []byte, c byte) []byte {
 
 // IsAt reports whether s[i:] begins with what Append writes for c.
 func IsAt(s string, i int, c byte) bool {
-	return i+2 < len(s) && s[i] == '%' && s[i+1] == upperHex[c>>4] && s[i+2] == upperHex[c&15]
+	if i+2 >= len(s) {
+		return false
+	}
+	e := s[i : i+3] // which saves two bounds checks
+	return e[0] == '%' && e[1] == upperHex[c>>4] && e[2] == upperHex[c&15]
 }
 
 // Octet decodes the escape at s[i:]. ok is false if there is none.
@@ -129,15 +133,17 @@ func IsCanonical(path string) bool {
 // firstChange returns the offset and the octet of the first escape that AppendNormal changes. The
 // offset is len(path) if there is none.
 func firstChange(path string, upper bool) (at int, c byte) {
+	kept := &normal
+	if upper {
+		kept = &canonical
+	}
 	for i := 0; i < len(path); i++ {
 		if path[i] != '%' {
 			continue
 		}
+		i = kept.Skip(path, i)
 		if c, ok := Octet(path, i); ok {
-			if IsUnreserved(c) || upper && (path[i+1] >= 'a' || path[i+2] >= 'a') {
-				return i, c
-			}
-			i += 2
+			return i, c
 		}
 	}
 	return len(path), 0
@@ -173,11 +179,12 @@ var LowerCase = func() (table [256]byte) {
 // valid, and none stands for an unreserved character as %61 does.
 func IsNormal(s string) bool {
 	for i := 0; i < len(s); i++ {
-		if s[i] == '%' {
-			if c, ok := Octet(s, i); !ok || IsUnreserved(c) {
-				return false
-			}
-			i += 2
+		if s[i] != '%' {
+			continue
+		}
+		i = normal.Skip(s, i)
+		if i < len(s) && s[i] == '%' {
+			return false
 		}
 	}
 	return true
