@@ -27,8 +27,9 @@ import (
 //     matches a host or a query, or if it writes a query and is not wrapped in Last.
 //
 // Without Last, each new prefix that a rule can write is compiled with all later rules. So a hook can have
-// about 330 rules of [ReplacePathPrefix] whose new prefixes have 40 bytes, or 450 with 20 bytes. If only the
-// first match should apply, wrap each in Last, which also skips the later rules for the host and query.
+// about 330 rules of [ReplacePathPrefix] whose new prefixes have 40 bytes, or 450 with 20 bytes, and fewer
+// behind another path action. If only the first match should apply, wrap each in Last, which also skips
+// the later rules for the host and query.
 //
 // In general, a hook can compile to 8,192 instructions, and to 8 MiB of constants, each of which counts
 // again at every later rule that it can reach. It can have 64 groups of query actions between Last rules.

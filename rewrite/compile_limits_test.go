@@ -200,7 +200,7 @@ func TestWorkIsBoundedBehindARegexp(t *testing.T) {
 	}
 	cost.NewCounter(t).AtMost("compiling", compileBudget, func() {
 		_, err := rewrite.Compile(rulesOf(list...), nil)
-		if err == nil || !strings.Contains(err.Error(), "AddPathPrefix: the path actions of this hook are too many or too long") {
+		if err == nil || !strings.Contains(err.Error(), "AddPathPrefix: the actions of this hook are too many or too long") {
 			t.Errorf("%.200v", err)
 		}
 	})
@@ -216,7 +216,7 @@ func TestTheLimitOfPrefixRulesWithoutLastIsAsStated(t *testing.T) {
 		_, err := rewrite.Compile(rulesOf(plain[:stated*97/100]...), nil)
 		assert.NoError(t, err)
 		_, err = rewrite.Compile(rulesOf(plain...), nil)
-		assert.ErrorContains(t, err, "wrap each path action in Last, and move the rules for the host and query before them")
+		assert.Regexp(t, "wrap each of their rules in Last.* for the host and query, to a later hook, or to the front", err)
 
 		u := rewrite.URL{Path: "/old/7/a", RawQuery: "token=1"}
 		_, err = program(append(actions(rewrite.DropQuery()), wrapped...)...).Apply(rewrite.AfterLocation, &u, nil)

@@ -391,7 +391,7 @@ var (
 )
 
 // errTooComplex has no figures, because maxCode and maxText count what fusion makes, and not what the user has written.
-var errTooComplex = fmt.Errorf("the path actions of this hook are too many or too long, because each new path that one of them can write "+
-	"has to be compiled with all later ones: if only the first match should apply, wrap each path action in Last, and move the rules for "+
-	"the host and query before them, because a match then skips all later rules; otherwise write fewer or shorter prefixes, "+
-	"divide the rules among routes, or put Last rules together in at most %d lists", maxLists)
+var errTooComplex = fmt.Errorf("the actions of this hook are too many or too long to compile, counting each new path again at every later rule "+
+	"that it can reach: if only the first of several prefixes that match should apply, wrap each of their rules in Last; a match then skips "+
+	"the rest of the hook, so move later rules, such as those for the host and query, to a later hook, or to the front if their order does not matter; "+
+	"otherwise write fewer or shorter actions, divide them among routes, or put Last rules together in at most %d lists", maxLists)

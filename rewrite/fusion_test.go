@@ -297,7 +297,7 @@ func tangled() (list []rewrite.Action) {
 }
 
 func tooComplex(err error) bool {
-	return strings.Contains(err.Error(), "the path actions of this hook")
+	return strings.Contains(err.Error(), "the actions of this hook are too many or too long")
 }
 
 // Random lists of 200 rules at one hook compile, and do what the rules do one

@@ -164,11 +164,12 @@ func remedyFor(sign slip.Sign, p *Pattern) string {
 // restOfPrefix says what a template needs to match all that p does, if that is a prefix.
 func restOfPrefix(p *Pattern) string {
 	const twice = "; to match both the path and all below it, as a prefix does, write the route twice, with and without a final slash"
+	lastSegment := p.Path[strings.LastIndexByte(p.Path, '/')+1:]
 	switch {
-	case p.Type == Prefix:
-		return twice
-	case p.Type == TextPrefix && !strings.HasSuffix(p.Path, "/"):
-		return twice + ", and twice more with a {name} behind any text that the last segment only begins with"
+	case p.Type == Exact, strings.HasSuffix(lastSegment, "...}"), p.Type == TextPrefix && lastSegment == "":
+		return ""
+	case p.Type == TextPrefix && !strings.ContainsAny(lastSegment, "*:{<"):
+		return twice + "; if more text may follow in the last segment, add the same two with a {name} at the end of that segment"
 	}
-	return ""
+	return twice
 }

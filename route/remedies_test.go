@@ -70,7 +70,7 @@ func TestTheTemplatesThatAreAdvisedForAPrefixMatchAllOfIt(t *testing.T) {
 		end, advice, mends string
 	}{
 		{route.Prefix, "report/", "write the route twice, with and without a final slash$", "report report/"},
-		{route.TextPrefix, "report", "twice more with a {name} behind", "report report/ report{more} report{more}/"},
+		{route.TextPrefix, "report", "add the same two with a {name} at the end", "report report/ report{more} report{more}/"},
 		{route.TextPrefix, "report/", "for a parameter$", "report/"},
 		{route.Exact, "report", "for a parameter$", "report"},
 	} {
@@ -91,4 +91,11 @@ func TestTheTemplatesThatAreAdvisedForAPrefixMatchAllOfIt(t *testing.T) {
 			assert.Equal(t, want, got, "%v %s on %s", c.kind, c.end, rest)
 		}
 	}
+}
+
+func TestAFinalParameterIsNotAdvisedAnother(t *testing.T) {
+	_, err := loadRoute(t, "path: '/files/{rest...}'")
+	assert.Regexp(t, "for a parameter$", err)
+	_, err = loadRoute(t, "path: '/users/{id}', type: TextPrefix")
+	assert.Regexp(t, "without a final slash$", err)
 }

@@ -22,7 +22,7 @@
 //
 //   - A List can have 250,000 expressions and 32 MiB, which counts their compiled form too. Unlike in
 //     package rewrite, that also holds for fixed addresses, so about 110,000 rules with a Path such as
-//     ^/old/red-blue-shoe-7$ fit. Put more of those into a route.Table.
+//     ^/old/red-blue-shoe-7$ and a To of that length fit. Put more of those into a route.Table.
 //   - A request is refused if it matches the Path of more than 16,384 rules whose other
 //     conditions then fail, so that no rule is ever skipped.
 //   - Hosts with the same number of labels can have at most 64 different arrangements of their

@@ -164,7 +164,7 @@ func withRemedy(err error) error {
 	switch {
 	case mayMeanPath(err):
 		return fmt.Errorf("%w (path is a regular expression that matches anywhere, so write ^/old$ for one page)", err)
-	case field == "headers", field == "unlessheaders":
+	case (field == "headers" || field == "unlessheaders") && isMismatch(err):
 		return fmt.Errorf(`%w: make each header's name a key, with a regular expression as its value, as in {"X-Team": "^staff$"}`, err)
 	case field == "unless" && isMismatch(err):
 		return fmt.Errorf(`%w: give each regular expression an item of its own, as in ["^/a$", "^/b/"]`, err)
