@@ -25,6 +25,15 @@ func TestWorkOfComparingRulesHasATotal(t *testing.T) {
 	cost.NewCounter(t).AtMost("Lint", cost.Work{Statements: 1e9, Bytes: 50e6}, func() { p.Lint() })
 }
 
+func TestAlternativesThatBeginAlikeLeaveWorkForLaterRules(t *testing.T) {
+	var list []rewrite.Action
+	for i := range 500 {
+		list = append(list, rewrite.Last(rewrite.RewritePath(fmt.Sprintf("^/q%d/[0-9]+$|^/s/[0-9]+", i/60)+strings.Repeat("/ab", i%60), "/")))
+	}
+	list = append(list, rewrite.Last(rewrite.RewritePath("^/users/(.*)", "/")), rewrite.Last(rewrite.RewritePath("^/users/[0-9]+/x", "/")))
+	assert.ErrorContains(t, program(list...).Lint(), "of rule 500 matches first")
+}
+
 // The group that $0 adds to an expression must not hide that it matches every path.
 func TestLintKnowsTheEndOfAHookThatInsertsTheMatch(t *testing.T) {
 	p := program(rewrite.Last(rewrite.RewritePath("^/", "/a$0")), rewrite.SetPath("/b"))

@@ -116,7 +116,8 @@ func (f *failedTests) add(t pathTest) {
 
 func (f *failedTests) addStem(t pathTest) {
 	stem := regex.Stem(t.text())
-	if strings.HasSuffix(stem, "$") { // as in most long lists, which then need no search
+	isClosed := strings.HasSuffix(stem, "$") // as in most long lists, which then need no search
+	if isClosed || strings.Contains(stem, "|") && regex.HasAlternatives(stem) {
 		return
 	}
 	n := expressions.then(stem)

@@ -12,10 +12,10 @@ func Continues(later, earlier string) bool {
 }
 
 // Stem returns what the expressions that continue text begin with. That is text without a final .*, which
-// may be in a group and before a $, and matches the rest of any path.
+// may be in a group and before a $ or \z, and matches the rest of any path.
 func Stem(text string) string {
-	open := strings.TrimSuffix(text, "$")
-	for _, rest := range []string{".*", "(.*)", "(.*?)"} {
+	open := strings.TrimSuffix(strings.TrimSuffix(text, theEnd), "$")
+	for _, rest := range []string{".*", "(.*)", "(.*?)", "(?:.*)"} {
 		if stem, ok := strings.CutSuffix(open, rest); ok {
 			return stem
 		}

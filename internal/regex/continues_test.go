@@ -12,7 +12,7 @@ import (
 )
 
 func TestContinues(t *testing.T) {
-	for _, rest := range []string{"", ".*", ".*$", "(.*)", "(.*?)$", "(?P<rest>.*)", "(?<rest>.*)$"} {
+	for _, rest := range []string{"", ".*", ".*$", "(.*)", "(.*?)$", `(.*)\z`, "(?:.*)", "(?P<rest>.*)", "(?<rest>.*)$"} {
 		assert.True(t, Continues(`(?i)^/(a|b)/\d+/c$`, `(?i)^/(a|b)/\d+`+rest), rest)
 	}
 	for later, earlier := range map[string]string{
@@ -26,7 +26,7 @@ func TestContinues(t *testing.T) {
 func TestWhatContinuesAnExpressionMatchesNoOtherPath(t *testing.T) {
 	pieces := []string{
 		"a", "c", "C", "/", "1", "%", "%c", "%c1", ".", "[ac]", "[", "]", "(", ")", "(a|1)", "|", "?", "*", "+", "{0}", "{", "}", "{1",
-		"^", "$", `\b`, `\`, `\0`, `\14`, `\Q`, `\E`, "(?i)", ".*", "(.*)", ".*$", "(?<a>.*)", "(?<a>",
+		"^", "$", `\b`, `\`, `\0`, `\14`, `\Q`, `\E`, "(?i)", ".*", "(.*)", ".*$", `\z`, "(?:.*)", "(?<a>.*)", "(?<a>",
 	}
 	r, paths := testseed.Rand(t, 1, 2), texts.UpTo("/", []string{"a", "c", "/", "1", "%C1", "{", "."}, 3)
 	extend := func(text string, most int) string {
