@@ -144,8 +144,9 @@ func isAddress(text string) bool {
 var (
 	exportTarget = regexp.MustCompile(`^(?:[*.~]|[a-z\d](?:[a-z\d-]*[a-z\d])?)$`)
 	// audiences are valid names of namespaces, but more often meant as a description of who may see a service.
-	audiences = strings.Fields(`all all-namespaces any anybody anyone anywhere cluster current every everybody everyone
-		everywhere external global internal local mesh namespace nil nobody none nothing nowhere null own private public same same-namespace self this`)
+	audiences = strings.Fields(`all all-namespaces any anybody anyone anywhere cluster current
+		every everybody everyone everywhere external global internal local mesh namespace
+		nil nobody none nothing nowhere null own private public same same-namespace self this`)
 )
 
 func isExportTarget(text string) bool {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/sizes"
@@ -134,6 +135,9 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 	for _, s := range shadows {
 		winner, loser := entries[s.By], entries[s.Route]
 		p := Problem{Severity: Warning, Code: CodeShadowed, Nature: NoEffect, Source: loser.Source, Related: []Source{winner.Source}}
+		if continues(loser.Pattern, winner.Pattern) {
+			p.Err = cause.ErrContinues
+		}
 		which := ""
 		if winner.Source == (Source{}) {
 			which = fmt.Sprintf(" (entry %d)", indexes[s.By])
@@ -172,4 +176,10 @@ func (c *Cluster) table() *route.Options {
 		return sizes.ForRoutes(nil)
 	}
 	return sizes.ForRoutes(c.Table)
+}
+
+// continues reports whether two patterns are different expressions, of which later only goes on where earlier ends.
+func continues(later, earlier route.Pattern) bool {
+	isExpression := func(p route.Pattern) bool { return p.Type == route.Regex || p.Type == route.RegexFirst }
+	return isExpression(later) && isExpression(earlier) && later.Path != earlier.Path && regex.Continues(later.Path, earlier.Path)
 }

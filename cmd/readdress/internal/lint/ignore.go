@@ -3,6 +3,7 @@ package lint
 // Findings that the user has accepted.
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -10,6 +11,7 @@ import (
 	"unicode"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/codes"
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -60,7 +62,10 @@ func Ignore(list []Diagnostic, set *manifests.Set, all []codes.Code, everywhere 
 		holder = serviceAt(set)
 	}
 	return slices.DeleteFunc(list, func(d Diagnostic) bool {
-		matches := func(code string) bool { return code == d.Code || code == d.Cause }
+		wasUnreachable := errors.Is(d.from.Err, cause.ErrContinues) // users have accepted it under that code
+		matches := func(code string) bool {
+			return code == d.Code || code == d.Cause || wasUnreachable && code == string(CodeUnreachable)
+		}
 		ignoredBy := func(codes []string) bool { return slices.ContainsFunc(codes, matches) }
 		return ignoredBy(everywhere) || ignoredBy(byObject[d.Owner]) || ignoredBy(byObject[holder(d.At)])
 	})
