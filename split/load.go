@@ -35,8 +35,8 @@ func (p *Picker) PickLeast(load func(i int) int) (int, error) {
 }
 
 // PickLeastExcept is [Picker.PickLeast] for a retry. It draws the two backends from those for
-// which skip returns false. skip may be nil. It may be called four times for an index and must
-// answer consistently.
+// which skip returns false. skip may be nil. It may be called four times for an index, and its
+// answer may change in between. A backend is returned only if at least one answer for it was false.
 //
 // The first draw is that of [Picker.PickExcept] with a hash of 0, and so are the errors. It takes
 // time linear in the number of backends.

@@ -55,8 +55,8 @@ type Options struct {
 	Salt uint64
 }
 
-// Errors returned by picks. Respond with 500 for the first two, and with the
-// last attempt's failure for ErrExhausted.
+// Errors returned by picks. Respond with 500 for the first two. For ErrExhausted, respond
+// with the last attempt's failure, or with 503 if there was no attempt.
 var (
 	// ErrInvalidBackend comes with the index of a backend that is Invalid.
 	ErrInvalidBackend = errors.New("split: picked an invalid backend")

@@ -121,17 +121,19 @@ func skipLosers(targets []target, h, bestScore, bestWeight uint64) []target {
 	return nil
 }
 
-// PickExcept picks a backend for a retry, excluding the indexes for which skip
-// returns true. skip may be nil. It may be called twice for an index and must
-// answer consistently.
+// PickExcept picks a backend for a retry, or in place of one that is down. It excludes the indexes
+// for which skip returns true. skip may be nil.
+//
+// skip may be called twice for an index, and its answer may change in between, as that of a health
+// check does. The last answer counts: a backend is returned only if that was false, and
+// [ErrExhausted] only if it was true for every backend of positive weight.
 //
 // With a non-zero hash it acts like PickHash without the skipped backends. With hash 0 it picks
 // by weight on a separate counter. That is less smooth than Pick: the deviation from the exact
 // shares grows with the logarithm of the number of picks.
 //
 // An invalid backend that is not skipped yields [ErrInvalidBackend]. The index
-// is -1 with [ErrNoBackend], or with [ErrExhausted] if every backend of
-// positive weight is skipped.
+// is -1 with [ErrNoBackend] and with ErrExhausted.
 func (p *Picker) PickExcept(h uint64, skip func(i int) bool) (int, error) {
 	if p == nil || p.kind == kindNone {
 		return -1, ErrNoBackend

@@ -41,7 +41,8 @@ func Percentages(weights []uint32) []int {
 
 // Renormalize returns a copy of backends with the weights of unhealthy ones set
 // to 0. If that would leave no positive weight, it fails open and keeps all
-// weights. A nil healthy treats every backend as healthy.
+// weights, so a backend with the weight 0 is no standby. A nil healthy treats every
+// backend as healthy.
 //
 // The Gateway API instead keeps an unhealthy backend's share and answers it
 // with 503.
