@@ -30,7 +30,12 @@ var pool = sync.Pool{New: func() any { return new(buffers) }}
 // Afterwards, route on ctx.URI().PathOriginal(). ctx.Path() is decoded and then
 // normalized, so it turns /public/..%2Fadmin into /admin.
 //
+// Do not use it in a proxy that routes and forwards the decoded path, where /..%2Fadmin would leave a
+// prefix that the rules add. The guide has [a recipe for such a proxy].
+//
 // It runs only the hook AfterLocation, so check the program with LintFor.
+//
+// [a recipe for such a proxy]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#if-your-proxy-decodes-the-path
 func rewriteRequest(program *rewrite.Program, ctx *fasthttp.RequestCtx, b *buffers) (c change, err error) {
 	s, header, scheme := &b.scratch, &ctx.Request.Header, "http"
 	if ctx.IsTLS() {

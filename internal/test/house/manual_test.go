@@ -82,7 +82,7 @@ func TestManualBlocks(t *testing.T) {
 		"examples/routers/login/main.go", "internal/test/house/login_guide_test.go", "internal/test/house/proxy_recipes_test.go",
 		"examples/config/example_test.go", "internal/test/house/proxy_bodies_test.go", "examples/routers/bodies_test.go",
 		"internal/test/house/config_guide_test.go", "bench/k8sdiff/resource_test.go", "internal/test/house/tenants_test.go",
-		"internal/test/house/proxy_apply_test.go", "internal/test/house/health_guide_test.go",
+		"internal/test/house/proxy_apply_test.go", "internal/test/house/health_guide_test.go", "internal/test/house/decoded_guide_test.go",
 	} {
 		sources.WriteString(read(t, name))
 	}
