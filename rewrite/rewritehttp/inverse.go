@@ -49,9 +49,11 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 //     has to listen for https as well.
 //
 // It also undoes a base path added by SetUpstream and the Forward rules run by
-// NewProxy or [Transport]. Paths are not mapped after an irreversible rule, or if there is
-// a base path and Forward rules removed more than had been added or matched a
-// path template.
+// NewProxy or [Transport]. It does not map paths after a rule that cannot be undone.
+//
+// With a base path, it also does not map them if a Forward rule has matched a path template, or has
+// removed a part of the client's own path. Suppose that the client asks for /users/7, and the base path
+// is /base. A Forward rule that trims /base is undone, but one that trims /base/users is not.
 //
 // To map the Destination header of a WebDAV request, call this once inside each Mount or Handler, and
 // refuse the request if the result is false:

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"net/http"
 	"net/http/httputil"
+	"net/url"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -118,4 +119,69 @@ func TestABackendThatWritesThePrefixNeedsPublicWithADefaultPort(t *testing.T) {
 	}
 	assert.Equal(t, "https://shop.example/app/app/login", location(proxy))
 	assert.Equal(t, "https://shop.example/app/login", location(rewritehttp.Public(proxy)))
+}
+
+// toLogin is a backend that redirects to a page outside any base path.
+var toLogin = answering("Location", "http://web/login")
+
+func TestARedirectKeepsTheBackendsAddress(t *testing.T) {
+	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapLocation, From: "http://web/login", To: "/login"}}, nil)
+	require.NoError(t, err)
+	for name, c := range map[string]struct {
+		base    string
+		actions []rewrite.Action
+	}{
+		"a whole path":         {"", []rewrite.Action{rewrite.SetPath("/users")}},
+		"a regular expression": {"", []rewrite.Action{rewrite.RewritePath(`^/u/(\d+)$`, "/users/$1")}},
+		"a path template":      {"", []rewrite.Action{rewrite.RewritePathTemplate("/u/{id}", "/users/{id}")}},
+		"the prefix of a rule": {"", []rewrite.Action{rewrite.AddPathPrefix("/store")}},
+		"the target's path":    {"/store", nil},
+	} {
+		program := rules(append([]rewrite.Action{rewrite.TrimPathPrefix("/app")}, c.actions...)...)
+		location := func(proxy http.Handler) string {
+			return headerOf(rewritehttp.Handler(program, nil, proxy), read(t, "GET /app/u/7"), "Location")
+		}
+		proxy := newProxy("http://web"+c.base, toLogin)
+		assert.Equal(t, "http://web/login", location(proxy), name)
+
+		target := &url.URL{Scheme: "http", Host: "web", Path: c.base}
+		byHand := &httputil.ReverseProxy{
+			Rewrite:   func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, target) },
+			Transport: proxy.Transport,
+		}
+		assert.Equal(t, "http://web/login", location(byHand), name)
+
+		adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r, "web") })
+		assert.Equal(t, "http://web/login", location(proxy), name)
+
+		adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r).With(mappings) })
+		assert.Equal(t, "/login", location(proxy), name)
+		outer := rewritehttp.Mount("/outer", rewritehttp.Handler(program, nil, proxy))
+		assert.Equal(t, "/outer/login", headerOf(outer, read(t, "GET /outer/app/u/7"), "Location"), name)
+	}
+}
+
+func TestARuleThatCanBeUndoneHidesTheBackendsAddress(t *testing.T) {
+	for want, action := range map[string]rewrite.Action{
+		"http://shop.example/u/login": rewrite.TrimPathPrefix("/u"),
+		"http://shop.example/login":   rewrite.RewriteURL("/u/{id}", "/users/{id}"),
+	} {
+		h := rewritehttp.Handler(rules(action), nil, newProxy("http://web", toLogin))
+		assert.Equal(t, want, headerOf(h, read(t, "GET /u/7"), "Location"))
+	}
+}
+
+func TestForwardRulesThatAreUndoneBehindABasePath(t *testing.T) {
+	for _, c := range []struct {
+		action         rewrite.Action
+		location, want string
+	}{
+		{rewrite.TrimPathPrefix("/base"), "http://web/users/8", "http://shop.example/users/8"},
+		{rewrite.TrimPathPrefix("/base/users"), "http://web/8", "http://web/8"},
+		{rewrite.RewriteURL("/base/users/{id}", "/base/u/{id}"), "http://web/base/u/8", "http://web/base/u/8"},
+	} {
+		proxy := newProxy("http://web/base", answering("Location", c.location))
+		h := rewritehttp.Middleware(forwardRules(c.action), rewrite.AfterLocation, nil, proxy)
+		assert.Equal(t, c.want, headerOf(h, read(t, "GET /users/7"), "Location"), c.action)
+	}
 }

@@ -28,13 +28,21 @@ import (
 // or if [Apply] ran query rules on pr.Out. Unlike NewProxy, it restores the query even if a
 // middleware has checked the request's Form, which lacks those parameters.
 //
-// A [Handler] or [Mount] around the proxy learns of target, and maps its URLs back. If a redirect
-// still shows the backend's address or base path, the proxy has called neither this nor [ModifyResponse],
-// which is so for httputil.NewSingleHostReverseProxy.
+// A [Handler] or [Mount] around the proxy learns of target, and maps its URLs back. A redirect can
+// still show the backend's address or base path in these cases:
+//
+//   - The proxy calls neither this nor [ModifyResponse], which is so for httputil.NewSingleHostReverseProxy.
+//   - The backend uses another name for itself, which [Inverse] has to get as an alias.
+//   - A rule has matched that cannot be undone.
+//   - The redirect leaves the path that target or a rule adds.
+//
+// The manual has [remedies] for the last two.
 //
 // Forward rules in [Transport] see the joined path, and target's host if
 // Out.Host is empty. To avoid that, use a target without a path and add the
 // prefix with a rule.
+//
+// [remedies]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#a-redirect-keeps-the-backends-address
 func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	restoreQuery(pr)
 	sendTo(pr, target)
