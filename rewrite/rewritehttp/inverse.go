@@ -32,7 +32,10 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 // behind [Middleware], ProxyRequest.Out after [SetUpstream], or Response.Request. The
 // backend's names are r.Host, r.URL.Host and the host[:port] aliases. If r did
 // not pass through Middleware or [WithInverse], the result is the zero Inverse. A request that
-// [NewProxy] has sent always has one, with the further names that are listed there.
+// [NewProxy] has sent always has one.
+//
+// For NewProxy, it also recognizes a host name of the request with the target's port, as nginx
+// writes it, unless the port is 80 or 443. Inside a mount, it recognizes the client's host as well.
 //
 // Behind [Handler] or [Mount], it undoes the rewrite of the innermost one and any later rewrites.
 // The outer ones are left to their own handlers.

@@ -13,40 +13,46 @@ import (
 //
 //	mux.Handle("/", rewritehttp.NewProxy(target))
 //
-// Below a prefix, some applications need a [Mount] around it, and some a [Public] too, so first
-// [choose a handler]. That page also translates code for [httputil.NewSingleHostReverseProxy], since
-// swapping the constructor is often not enough.
+// Below a prefix, some applications need a [Mount] around it, so first [choose a handler]. That page
+// also has recipes for canaries and retries, and for replacing [httputil.NewSingleHostReverseProxy].
 //
 // It copies target, and panics unless that is an http or https URL with a host and without user
-// information. It does not balance or check health, and has no retries beyond those of [http.Transport],
-// which can repeat an idempotent request if a reused connection fails. For a canary, pick a backend in a handler,
-// and call that backend's proxy.
+// information. It does not balance or check health, and has no retries beyond those of [http.Transport].
 //
-// With Go 1.26, a chunked upload can lose up to 256 KB without an error if the backend begins its answer
-// while an HTTP/1.1 client is still sending. Build with Go 1.27, where that loss is never silent, and
-// see [incomplete bodies] for a remedy.
+// With Go 1.26, a chunked upload can [lose bytes without an error] if the backend answers early, so
+// build with Go 1.27.
+//
+// # Adjusting it
+//
+// Set the fields of the result before it serves requests:
+//
+//   - Director must stay nil, or every request gets 502. Setting Rewrite to nil would remove all checks.
+//   - Rewrite is the place to set headers, whereas a mount or rules change the path. Call the old function
+//     first. If it has refused the request, the context of Out is canceled, and yours has to return at once.
+//   - ModifyResponse has to call the old function too, unless the new one comes from this package's
+//     [ModifyResponse].
+//   - ErrorHandler gets a refusal as an error that matches [rewrite.ErrRefused], or else finds it
+//     with [context.Cause] of its request's context.
+//   - Transport is shared by all proxies, as their buffers are, so even a proxy for each request leaks
+//     nothing. To change a setting, assign a [NewProxyTransport] of your own.
 //
 // # The request
 //
-// The request is sent as by [SetUpstream]: it gets target's path and query in front of its own, and keeps
-// its escapes, its Host and, unless its form has been parsed, its exact query. A virtual host therefore
-// needs a [rewrite.SetHost] rule.
+// The proxy takes these steps:
 //
-// Unless [Mount], [Handler], [Middleware] or routehttp.Route has cleaned the URL, the proxy does so with
-// the default [rewrite.Input]. It also cleans a path that has changed since one of those handlers. The path
-// may lack its first slash, as after [http.StripPrefix]. It does not clean a URL that was given to
-// [WithInverse], whose caller has to do that.
-//
-// The proxy then runs the Forward rules of each program whose AfterLocation rules have been run by a
-// Handler, a Middleware or routehttp.Route, the outermost first. They see target's path in front of the
-// request's. They also see target's query, so a [rewrite.KeepQuery] there deletes target's pairs too.
-// Each program runs once, so neither a Middleware for Forward nor a [Transport] repeats it.
-//
-// An offer to upgrade to h2c is withdrawn, because the requests in that tunnel would pass no rule or
-// guard. Other upgrades are passed on. If an https backend speaks HTTP/2, net/http can upgrade only to
-// WebSocket, so for a protocol such as SPDY, set the Protocols of a transport to HTTP/1 alone.
-// An offer with a body is sent with "Connection: Upgrade, close" and is the last request of its connection,
-// because a backend that declines it may read the body as another request.
+//  1. It cleans the URL with the default [rewrite.Input], unless [Mount], [Handler], [Middleware] or
+//     routehttp.Route has done so and the path has not changed since. The path may lack its first slash,
+//     as after [http.StripPrefix]. If you call [WithInverse], you have to clean the URL yourself.
+//  2. It puts target's path and query in front of the request's, as [SetUpstream] does. The request keeps
+//     its escapes and its Host, so a virtual host needs a [rewrite.SetHost] rule.
+//  3. It runs the Forward rules of each program whose AfterLocation rules have been run by a Handler, a
+//     Middleware or routehttp.Route, the outermost first. They see target's path and query, so a
+//     [rewrite.KeepQuery] deletes target's pairs too. Neither a Middleware for Forward nor a [Transport]
+//     runs the same program again.
+//  4. It checks for hidden dots and a parsed form, as the next two sections describe.
+//  5. It replaces the forwarding headers.
+//  6. It withdraws an offer to upgrade to h2c, because the requests in that tunnel would pass no rule or
+//     guard. It passes on [other upgrades].
 //
 // # Hidden dots
 //
@@ -65,12 +71,10 @@ import (
 //
 // # Behind a parsed form
 //
-// A form lacks the pairs that package url cannot parse, such as x=1;admin=1, so a check that reads it has to
-// call ParseForm first, and refuse the request if that fails. Otherwise the proxy may drop pairs, sorting
-// and escaping the rest anew, or answer 400, but it does not notice every pair that the check has missed.
-// The same goes for QueryValue and ParseQuery of Go 1.28.
-//
-// Parsing also consumes a body that is a form, so the check has to put that back, as for any proxy.
+// The proxy keeps the exact query, unless the request's form has been parsed. A form lacks the pairs that
+// package url cannot parse, such as x=1;admin=1. The proxy may then drop pairs, sorting and escaping the
+// rest anew, or answer 400, but it does not notice every such pair. So [a check that reads the form] has
+// to refuse the request if ParseForm fails. The same goes for QueryValue and ParseQuery of Go 1.28.
 //
 // # Forwarding headers
 //
@@ -89,13 +93,8 @@ import (
 //
 // # The response
 //
-// It is mapped back by [ModifyResponse] with [Inverse]. That also recognizes a host name of the request
-// with target's port, as nginx writes it, unless the port is 80 or 443. Inside a mount, it recognizes the
-// client's host as well. Outside one, if a backend builds redirects from X-Forwarded-Host, set its Host
-// at AfterLocation and not at Forward, so that the two headers agree. ModifyResponse also keeps net/http
-// from guessing a Content-Type against the backend's nosniff.
-//
-// If there is no response, the client gets the text of one of these statuses:
+// It is mapped back by [ModifyResponse] with [Inverse]. If there is no response, the client gets the text
+// of one of these statuses:
 //
 //   - 400 if the URL or a rewrite was refused. Such a request is never sent.
 //   - 413 for an [http.MaxBytesError].
@@ -105,30 +104,10 @@ import (
 //
 // Only the last two are logged, to the proxy's ErrorLog and without the query.
 //
-// # Adjusting it
-//
-// Set the fields of the result before it serves requests. A replacement for Rewrite or ModifyResponse has
-// to call the old function, unless the latter is another result of this package's ModifyResponse. An
-// ErrorHandler of your own gets a refusal as an error that matches [rewrite.ErrRefused], or else finds it
-// with [context.Cause] of its request's context.
-//
-// After a failed dial, an ErrorHandler can give the original request to another proxy. Once ServeHTTP has
-// returned, that is too late, because Go 1.27 has closed the body. If your Rewrite wraps the body, call the
-// old function first, or the failed dial closes it too.
-//
-// The proxy may close a body that it has read. If you store an upload in a file to send it again, wrap the
-// file in [io.NopCloser], and close it yourself. Never wrap a body that still reads from the client in that
-// way, or a stream hangs when its backend ends first.
-//
-// Leave Director nil, or every request gets 502. Setting Rewrite to nil instead would remove all checks.
-// Set headers in a Rewrite that calls the old one, and change the path by a mount or rules. If the old
-// function has refused the request, the context of Out is canceled, and yours has to return at once.
-//
-// All proxies share their buffers and one [NewProxyTransport], so even a proxy for each request leaks
-// nothing. To change a setting of the connections, set Transport to a NewProxyTransport of your own.
-//
 // [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
-// [incomplete bodies]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#incomplete-bodies
+// [lose bytes without an error]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#incomplete-bodies
+// [other upgrades]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#upgrades
+// [a check that reads the form]: https://github.com/readdress/readdress/blob/main/SECURITY.md#access
 func NewProxy(target *url.URL) *httputil.ReverseProxy {
 	if fault := faultOfTarget(target); fault != "" {
 		panic("rewritehttp: NewProxy: " + fault) // without the target, which may hold a password
