@@ -123,6 +123,25 @@ func TestAllocationsOfRewriteAndMapHeader(t *testing.T) {
 	}
 }
 
+func TestAllocationsOfHandler(t *testing.T) {
+	if testsize.Race() {
+		t.Skip("the race detector makes sync.Pool drop what it is given")
+	}
+	next, w := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), http.ResponseWriter(headerWriter{})
+	r := read(t, "GET /api/a%2Fb?x=1")
+	for want, p := range map[float64]*rewrite.Program{
+		1: rules(rewrite.TrimPathPrefix("/api")),
+		3: rules(rewrite.AddQuery("y", "2")),
+		4: rules(rewrite.AddPathPrefix("/v2")),
+		5: rules(rewrite.AddPathPrefix("/v2"), rewrite.AddQuery("y", "2")),
+	} {
+		h := rewritehttp.Handler(p, nil, next)
+		if got := testing.AllocsPerRun(100, func() { h.ServeHTTP(w, r) }); got != want {
+			t.Errorf("%v allocations, want %v", got, want)
+		}
+	}
+}
+
 // The copy of the request is one allocation, and the result of any action at most one more.
 func TestAllocationsOfMiddleware(t *testing.T) {
 	if testsize.Race() {

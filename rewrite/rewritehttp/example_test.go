@@ -66,16 +66,29 @@ func ExampleWith() {
 	// b.internal /x%2Fy?q /x/y
 }
 
+// Apply needs a clean URL. Rewrite takes these steps in one call, and Handler also maps the response back.
 func ExampleApply() {
 	program := rewrite.MustCompile([]rewrite.Rule{
 		{Action: rewrite.TrimPathPrefix("/api")},
 		{Action: rewrite.SetQuery("version", "2")},
 	}, nil)
-	r := httptest.NewRequest("GET", "/api/users?version=1", nil) // ours to change
-	result, err := rewritehttp.Apply(program, rewrite.AfterLocation, r)
-	fmt.Println(r.URL, result.Changed(), err)
+	for _, target := range []string{"/api/users?version=1", "/api/../admin"} {
+		r := httptest.NewRequest("GET", target, nil)
+		u, err := rewritehttp.URL(r)
+		if err == nil {
+			err = new(rewrite.Input).Clean(&u, nil)
+		}
+		if err != nil {
+			fmt.Println(err) // a server would answer 400
+			continue
+		}
+		r = rewritehttp.With(r, u) // a copy with the clean URL, which is ours to change
+		result, err := rewritehttp.Apply(program, rewrite.AfterLocation, r)
+		fmt.Println(r.URL, result.Changed(), err)
+	}
 	// Output:
 	// /users?version=2 path|query <nil>
+	// rewrite: path has a dot-segment
 }
 
 func ExampleMiddleware() {

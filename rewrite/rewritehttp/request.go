@@ -74,9 +74,12 @@ func With(r *http.Request, u rewrite.URL) *http.Request {
 // as [With]. The caller must own r and r.URL, as it does ProxyRequest.Out. On
 // error r is unchanged. It does nothing if p is nil or has no rules for h.
 //
-// The URL must already have passed Input.Clean. Note that httputil drops
-// unparsable query parameters from Out; to keep them, rewrite the URL of In and
-// use With.
+// Apply does not clean the URL, so trimming /api from /api/../admin leaves /../admin. For a client's
+// request, use [Handler], or [Rewrite] to change it in place. Both clean the URL first. Call Apply
+// only if the URL has already passed [rewrite.Input.Clean], as in the example.
+//
+// Note that httputil drops unparsable query parameters from Out; to keep them, rewrite the URL of In
+// and use With.
 //
 // Apply allocates once per concatenated component and once to decode a path
 // with escapes. Trimming or setting an unescaped path does not allocate.

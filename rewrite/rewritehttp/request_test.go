@@ -279,3 +279,15 @@ func TestApplyKeepsEscapesBesideIllegalBytes(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyRewriteCleansTheURL(t *testing.T) {
+	p, r := rules(rewrite.TrimPathPrefix("/api")), read(t, "GET /api/../admin")
+	_, err := rewritehttp.Rewrite(p, rewrite.AfterLocation, nil, r)
+	if !errors.Is(err, rewrite.ErrDotSegment) {
+		t.Errorf("Rewrite: %v, want %v", err, rewrite.ErrDotSegment)
+	}
+	_, err = rewritehttp.Apply(p, rewrite.AfterLocation, r)
+	if err != nil || r.URL.Path != "/../admin" {
+		t.Errorf("Apply: %v, %v, want /../admin", r.URL, err)
+	}
+}

@@ -87,6 +87,19 @@ func TestTheRecipeForApplyRunsEachHookOnce(t *testing.T) {
 	assert.NoError(t, rewritetest.CheckProxy(t.Context(), proxy.String(), rules, options))
 }
 
+func TestAPlainHandlerChoosesABackendByTheRewrittenURL(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.TrimPathPrefix("/app")},
+		{Hook: rewrite.Forward, Action: rewrite.AddQuery("via", "proxy")},
+	}, nil)
+	backends := http.NewServeMux()
+	backends.Handle("/users/", rewritehttp.NewProxy(echoingTarget(t)))
+	backends.Handle("/", rewritehttp.NewProxy(serving(t, http.RedirectHandler("/login", http.StatusFound).ServeHTTP)))
+	handler := rewritehttp.Handler(program, nil, backends)
+	assert.Equal(t, "/users/7?via=proxy", get(handler, "/app/users/7").Body.String())
+	assert.Equal(t, "/app/login", follow(handler, "/app/cart"))
+}
+
 func TestTheRecipeForApplyAddsThePrefixOnce(t *testing.T) {
 	const referer = "http://shop.example/app/cart"
 	target := serving(t, func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, r.FormValue("to"), http.StatusFound) })
