@@ -23,8 +23,12 @@ const (
 	// Injective names are legal and distinct for all namespaces, routes and
 	// rules, whatever characters they have.
 	Injective Names = iota
-	// NKG names follow nginx-kubernetes-gateway: namespace_route_ruleN, with "-"
-	// replaced by "_". Colliding or invalid names are errors.
+	// NKG names are namespace_route_ruleN, with "-" replaced by "_". Colliding or
+	// invalid names are errors.
+	//
+	// They follow the description of the pull request that brought weights to
+	// nginx-kubernetes-gateway, which is now NGINX Gateway Fabric. That controller
+	// itself writes other names, so these cannot refer to its variables.
 	NKG
 )
 

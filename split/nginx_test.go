@@ -13,7 +13,7 @@ import (
 	"github.com/readdress/readdress/split"
 )
 
-// The three blocks of the pull request that brought weights to
+// The three blocks in the description of the pull request that brought weights to
 // nginx-kubernetes-gateway, and the one for weights that are all 0. (There the
 // single row of 100 % reads 10.00%, by a slip.)
 func TestAppendNginxNKG(t *testing.T) {
