@@ -175,7 +175,8 @@ func ReplacePathRegex(regex, template string) Action {
 	return newAction(OpReplacePathRegex, regex, template)
 }
 
-// AddQuery appends name=value and keeps existing parameters of that name.
+// AddQuery appends name=value and keeps existing parameters of that name. Both are escaped, so a
+// comma becomes %2C. A comma in the template of a [RewriteURL] stays as it is.
 func AddQuery(name, value string) Action { return newAction(OpAddQuery, name, value) }
 
 // SetQuery deletes every parameter of that name and appends name=value.
@@ -207,9 +208,11 @@ func RenameQuery(from, to string) Action { return newAction(OpRenameQuery, from,
 // KeepQuery deletes all but the named parameters. Empty parameters and keys that cannot be
 // decoded are deleted too. It is not access control, since a value can hold what some backends
 // read as another pair, as in page=2;admin=1.
+//
+// It also deletes the pairs that earlier rules have written, so put those rules after it.
 func KeepQuery(names ...string) Action { return newAction(OpKeepQuery, names...) }
 
-// DropQuery deletes the whole query.
+// DropQuery deletes the whole query, including the pairs that earlier rules have written.
 func DropQuery() Action { return newAction(OpDropQuery) }
 
 // SetScheme sets the scheme to http or https. It is meant for redirects and

@@ -93,6 +93,26 @@ func TestThreeWaysToReplaceAPrefix(t *testing.T) {
 	}
 }
 
+func TestKeepQueryAndDropQueryDeleteWhatEarlierRulesWrote(t *testing.T) {
+	const channel, keep, drop = `RewriteURL("/c/{c}", "/m?channel={c}")`, `KeepQuery("limit")`, `DropQuery()`
+	const request = "/c/news?limit=5&x=1"
+	assertBecomes(t, rulesInGo(t, channel, keep), request, "/m?limit=5")
+	assertBecomes(t, rulesInGo(t, channel, drop), request, "/m")
+	assertBecomes(t, rulesInGo(t, keep, channel), request, "/m?channel=news&limit=5")
+	assertBecomes(t, rulesInGo(t, drop, channel), request, "/m?channel=news")
+
+	assertBecomes(t, rulesInGo(t, keep, channel), "/m?channel=admin", "/m")
+	assertBecomes(t, rulesInGo(t, channel, `KeepQuery("limit", "channel")`), "/m?channel=admin", "/m?channel=admin")
+}
+
+func TestOnlyTheTextOfATemplateKeepsAComma(t *testing.T) {
+	for _, action := range []string{"AddQuery", "SetQuery", "DefaultQuery"} {
+		assertBecomes(t, rulesInGo(t, action+`("fields", "id,name")`), "/users", "/users?fields=id%2Cname")
+	}
+	assertBecomes(t, rulesInGo(t, `RewriteURL("/users", "/users?fields=id,name")`), "/users", "/users?fields=id,name")
+	assertBecomes(t, rulesInGo(t, `RewriteURL("/users/{f}", "/users?fields={f}")`), "/users/id,name", "/users?fields=id%2Cname")
+}
+
 func TestKeysOfARule(t *testing.T) {
 	example := codeBlock.FindStringSubmatch(read(t, actionsPage))[2]
 	assert.Equal(t, []rewrite.Rule{
