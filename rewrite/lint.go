@@ -38,7 +38,8 @@ import (
 //
 // It does not find every unreachable rule, such as one that several earlier rules cover only
 // together. To take about linear time, it compares each rule with at most 128 earlier
-// expressions, and has a total of work, which only very costly rules use up.
+// expressions. It also stops at a limit on the work for all rules together, which only very costly
+// rules reach.
 func (p *Program) Lint() RuleErrors { return p.LintFor(BeforeLocation, AfterLocation, Forward) }
 
 // LintFor is like [Program.Lint] for a proxy that runs only the given hooks. It also reports

@@ -40,8 +40,8 @@ import (
 //     to a port.
 //
 // It takes time about linear in the size of the rules. To that end, the searches for loops and for hidden
-// rules each have a total of work. Real lists need a small part of it, but one whose expressions are very
-// costly to match can use it up, and Lint then misses the rest of those findings.
+// rules each stop at a limit on their work for the whole list. Real lists stay far below it, but one whose
+// expressions are very costly to match can reach it, and Lint then misses the rest of those findings.
 //
 // Test the length of the result, because an error that holds an empty RuleErrors is not nil.
 func (l *List) Lint() rewrite.RuleErrors {

@@ -48,8 +48,9 @@ func TestLinksFromDocCommentsToTheManual(t *testing.T) {
 	}
 }
 
-// The doc comments of releases link to these places, and cannot be changed any more.
-func TestLinksOfReleasedDocComments(t *testing.T) {
+// The doc comments of releases link to these places, and cannot be changed any more. The last two are
+// headings of released pages, which have other titles now.
+func TestReleasedLinks(t *testing.T) {
 	inRoot(t)
 	docs := parsePages(t)
 	for _, target := range []string{
@@ -67,6 +68,8 @@ func TestLinksOfReleasedDocComments(t *testing.T) {
 		"docs/reliability.md#requests",
 		"docs/reliability.md#rules-and-routes",
 		"docs/tutorial.md",
+		"docs/embedding.md#a-prefix-for-each-tenant",
+		"docs/proxies.md#a-path-for-each-tenant",
 	} {
 		fault := checkLink(os.DirFS("."), docs, "README.md", target)
 		if fault != "" {
