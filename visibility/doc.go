@@ -60,6 +60,9 @@
 // Sidecar objects are not taken into account. Their egress.hosts can keep a host from a
 // workload's sidecar although this package calls it visible.
 //
+// Ports are not modeled. Of two entries for one host in one namespace, [Index.Explain] calls one
+// shadowed, although Istio can merge them and give a sidecar the ports of both.
+//
 // What a waypoint can reach is not modeled either. Istio 1.31 configures a waypoint like a
 // gateway in its namespace, so it obeys exportTo, and without applyToSidecars it can get
 // entries that are hidden from ztunnel. [Index.BindWaypoint] only says whether an entry may use

@@ -32,7 +32,8 @@ type Explanation struct {
 	Policy int
 	// Hidden lists the candidates that the client may not see, in lookup order.
 	Hidden []Candidate
-	// Shadowed lists the visible candidates that lost to another entry.
+	// Shadowed lists the visible candidates that lost to another entry. If that is in
+	// the same namespace, a sidecar can still get their ports, which are not modeled.
 	Shadowed []Candidate
 }
 

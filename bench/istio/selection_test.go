@@ -6,6 +6,7 @@
 package istio_test
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -33,6 +34,7 @@ type world struct {
 	labels  map[string]map[string]string
 	levels  map[string]visibility.Level
 	entries []visibility.Entry
+	ports   map[visibility.Ref]int // 80 if missing
 }
 
 func randomWorld(r *rand.Rand) *world {
@@ -95,7 +97,7 @@ func (w *world) push(store model.ConfigStoreController, virtual *model.VirtualSe
 		s := &model.Service{
 			Hostname:     sharedHost,
 			CreationTime: time.Unix(e.Created, 0),
-			Ports:        model.PortList{{Name: "http", Port: 80}},
+			Ports:        model.PortList{{Name: "http", Port: cmp.Or(w.ports[e.Ref], 80)}},
 			Attributes: model.ServiceAttributes{
 				ServiceRegistry: provider.External,
 				Name:            sharedHost,
@@ -131,14 +133,19 @@ func (w *world) push(store model.ConfigStoreController, virtual *model.VirtualSe
 	return p
 }
 
-// gives returns what a proxy is given for the host, the zero Ref if nothing.
-func (p *push) gives(plane visibility.DataPlane, namespace string) visibility.Ref {
+// service returns what a proxy is given for the host, or nil.
+func (p *push) service(plane visibility.DataPlane, namespace string) *model.Service {
 	proxy := &model.Proxy{Type: model.SidecarProxy, ConfigNamespace: namespace, Metadata: new(model.NodeMetadata)}
 	if plane == visibility.Gateway {
 		proxy.Type = model.Router
 	}
 	proxy.SetSidecarScope(p.context)
-	s := p.context.ServiceForHostname(proxy, sharedHost)
+	return p.context.ServiceForHostname(proxy, sharedHost)
+}
+
+// gives returns the Ref of that service, the zero Ref if there is none.
+func (p *push) gives(plane visibility.DataPlane, namespace string) visibility.Ref {
+	s := p.service(plane, namespace)
 	if s == nil {
 		return visibility.Ref{}
 	}
@@ -176,7 +183,8 @@ func intended(x *visibility.Index, plane visibility.DataPlane, client string, go
 	return ""
 }
 
-func TestSelection(t *testing.T) {
+// startStores returns the empty stores that a push needs.
+func startStores(t *testing.T) (model.ConfigStoreController, *model.VirtualServiceController) {
 	store := model.NewFakeStore()
 	virtual := model.NewVirtualServiceController(store,
 		model.VSControllerOptions{KrtDebugger: krt.GlobalDebugHandler}, meshwatcher.NewTestWatcher(new(mesh.MeshConfig)))
@@ -185,6 +193,36 @@ func TestSelection(t *testing.T) {
 	for !store.HasSynced() || !virtual.HasSynced() {
 		time.Sleep(time.Millisecond)
 	}
+	return store, virtual
+}
+
+func TestASidecarGetsThePortsOfAShadowedEntry(t *testing.T) {
+	older, newer := visibility.Ref{Namespace: "a", Name: "older"}, visibility.Ref{Namespace: "a", Name: "newer"}
+	w := &world{
+		config: &visibility.Config{DefaultExportTo: []string{"*"}},
+		levels: map[string]visibility.Level{"a": visibility.Public},
+		entries: []visibility.Entry{
+			{Ref: older, Hosts: []string{sharedHost}, Created: 1},
+			{Ref: newer, Hosts: []string{sharedHost}, Created: 2},
+		},
+		ports: map[visibility.Ref]int{newer: 8080},
+	}
+	x, err := visibility.NewIndex(visibility.Off(), nil, w.entries, &visibility.IndexOptions{DataPlane: visibility.Envoy})
+	if err != nil {
+		t.Fatal(err)
+	}
+	shadowed := x.Explain(sharedHost, "a").Shadowed
+	if len(shadowed) != 1 || shadowed[0].Ref != newer {
+		t.Errorf("Explain calls %v shadowed, want %v", shadowed, newer)
+	}
+	ports := w.push(startStores(t)).service(visibility.Envoy, "a").Ports
+	if len(ports) != 2 || ports[0].Port != 80 || ports[1].Port != 8080 {
+		t.Errorf("the sidecar gets the ports %v, want 80 and 8080", ports)
+	}
+}
+
+func TestSelection(t *testing.T) {
+	store, virtual := startStores(t)
 	r := testseed.Rand(t, 2, 2)
 	differ := make(map[string]int)
 	found, compared := 0, 0
