@@ -56,7 +56,9 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 //
 // With a base path, it also does not map them if a Forward rule has matched a path template, or has
 // removed a part of the client's own path. Suppose that the client asks for /users/7, and the base path
-// is /base. A Forward rule that trims /base is undone, but one that trims /base/users is not.
+// is /base. A Forward rule that trims /base is undone, but one that trims /base/users is not. If a Location
+// that is left alone for this reason lies below the base path, a Handler or Mount around the proxy
+// still maps it, as if the Forward rules had not run.
 //
 // To map the Destination header of a WebDAV request, call this once inside each Mount or Handler, and
 // refuse the request if the result is false:

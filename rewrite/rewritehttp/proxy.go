@@ -19,22 +19,22 @@ import (
 // It copies target, and panics unless that is an http or https URL with a host and without user
 // information. It does not balance or check health, and has no retries beyond those of [http.Transport].
 //
-// With Go 1.26, a chunked upload can [lose bytes without an error] if the backend answers early, so
-// build with Go 1.27.
+// A chunked upload can [lose bytes] if the backend answers before it has ended. With Go 1.26 there
+// may be no error, so build with Go 1.27, where the loss is never silent.
 //
 // # Adjusting it
 //
 // Set the fields of the result before it serves requests:
 //
-//   - Director must stay nil, or every request gets 502. Setting Rewrite to nil would remove all checks.
-//   - Rewrite is the place to set headers, whereas a mount or rules change the path. Call the old function
-//     first. If it has refused the request, the context of Out is canceled, and yours has to return at once.
-//   - ModifyResponse has to call the old function too, unless the new one comes from this package's
-//     [ModifyResponse].
-//   - ErrorHandler gets a refusal as an error that matches [rewrite.ErrRefused], or else finds it
+//   - Leave Director nil, or every request gets 502. Do not set Rewrite to nil instead, because that
+//     removes all checks.
+//   - Set headers in a Rewrite that first calls the old one. If that has refused the request, the context
+//     of Out is canceled, and yours has to return at once. To change the path, use a mount or rules.
+//   - A new ModifyResponse has to call the old one too, unless it comes from this package's [ModifyResponse].
+//   - An ErrorHandler gets a refusal as an error that matches [rewrite.ErrRefused], or else finds it
 //     with [context.Cause] of its request's context.
-//   - Transport is shared by all proxies, as their buffers are, so even a proxy for each request leaks
-//     nothing. To change a setting, assign a [NewProxyTransport] of your own.
+//   - To change a setting of the connections, set Transport to a [NewProxyTransport] of your own. By
+//     default, all proxies share one transport and their buffers, so even a proxy for each request leaks nothing.
 //
 // # The request
 //
@@ -49,7 +49,7 @@ import (
 //     Middleware or routehttp.Route, the outermost first. They see target's path and query, so a
 //     [rewrite.KeepQuery] deletes target's pairs too. Neither a Middleware for Forward nor a [Transport]
 //     runs the same program again.
-//  4. It checks for hidden dots and a parsed form, as the next two sections describe.
+//  4. It refuses some requests with hidden dots or a parsed form, as described below.
 //  5. It replaces the forwarding headers.
 //  6. It withdraws an offer to upgrade to h2c, because the requests in that tunnel would pass no rule or
 //     guard. It passes on [other upgrades].
@@ -72,9 +72,10 @@ import (
 // # Behind a parsed form
 //
 // The proxy keeps the exact query, unless the request's form has been parsed. A form lacks the pairs that
-// package url cannot parse, such as x=1;admin=1. The proxy may then drop pairs, sorting and escaping the
-// rest anew, or answer 400, but it does not notice every such pair. So [a check that reads the form] has
-// to refuse the request if ParseForm fails. The same goes for QueryValue and ParseQuery of Go 1.28.
+// package url cannot parse, such as x=1;admin=1. Behind such a form, the proxy may drop pairs, sorting and
+// escaping the rest anew, or answer 400. It does not notice every such pair, so [a check that reads the form]
+// has to call ParseForm, and refuse the request if that fails. The same goes for QueryValue and ParseQuery
+// of Go 1.28.
 //
 // # Forwarding headers
 //
@@ -105,7 +106,7 @@ import (
 // Only the last two are logged, to the proxy's ErrorLog and without the query.
 //
 // [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
-// [lose bytes without an error]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#incomplete-bodies
+// [lose bytes]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#incomplete-bodies
 // [other upgrades]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#upgrades
 // [a check that reads the form]: https://github.com/readdress/readdress/blob/main/SECURITY.md#access
 func NewProxy(target *url.URL) *httputil.ReverseProxy {

@@ -171,17 +171,33 @@ func TestARuleThatCanBeUndoneHidesTheBackendsAddress(t *testing.T) {
 	}
 }
 
+func TestARedirectWithOnlyAPathNeedsAMappingOfItsOwn(t *testing.T) {
+	for from, want := range map[string]string{"http://web/login": "/login", "/login": "/api/login"} {
+		mappings, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapLocation, From: from, To: "/api/login"}}, nil)
+		require.NoError(t, err)
+		proxy := newProxy("http://web", answering("Location", "/login"))
+		adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r).With(mappings) })
+		h := rewritehttp.Handler(rules(rewrite.RewritePath(`^/(api|v1)/(.*)`, "/$2")), nil, proxy)
+		assert.Equal(t, want, headerOf(h, read(t, "GET /api/cart"), "Location"), from)
+	}
+}
+
 func TestForwardRulesThatAreUndoneBehindABasePath(t *testing.T) {
+	const backend, public = "http://web", "http://shop.example"
 	for _, c := range []struct {
-		action         rewrite.Action
-		location, want string
+		action                                rewrite.Action
+		path, behindMiddleware, behindHandler string
 	}{
-		{rewrite.TrimPathPrefix("/base"), "http://web/users/8", "http://shop.example/users/8"},
-		{rewrite.TrimPathPrefix("/base/users"), "http://web/8", "http://web/8"},
-		{rewrite.RewriteURL("/base/users/{id}", "/base/u/{id}"), "http://web/base/u/8", "http://web/base/u/8"},
+		{rewrite.TrimPathPrefix("/base"), "/users/8", public + "/users/8", public + "/users/8"},
+		{rewrite.TrimPathPrefix("/base/users"), "/8", backend + "/8", backend + "/8"},
+		{rewrite.ReplacePathPrefix("/base/users", "/base"), "/base/8", backend + "/base/8", public + "/8"},
+		{rewrite.RewriteURL("/base/users/{id}", "/u/{id}"), "/u/8", backend + "/u/8", backend + "/u/8"},
+		{rewrite.RewriteURL("/base/users/{id}", "/base/u/{id}"), "/base/u/8", backend + "/base/u/8", public + "/u/8"},
 	} {
-		proxy := newProxy("http://web/base", answering("Location", c.location))
-		h := rewritehttp.Middleware(forwardRules(c.action), rewrite.AfterLocation, nil, proxy)
-		assert.Equal(t, c.want, headerOf(h, read(t, "GET /users/7"), "Location"), c.action)
+		program, proxy := forwardRules(c.action), newProxy(backend+"/base", answering("Location", backend+c.path))
+		location := func(h http.Handler) string { return headerOf(h, read(t, "GET /users/7"), "Location") }
+		assert.NoError(t, program.Invertible())
+		assert.Equal(t, c.behindMiddleware, location(rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy)), c.action)
+		assert.Equal(t, c.behindHandler, location(rewritehttp.Handler(program, nil, proxy)), c.action)
 	}
 }

@@ -33,7 +33,8 @@ import (
 //
 //   - The proxy calls neither this nor [ModifyResponse], which is so for httputil.NewSingleHostReverseProxy.
 //   - The backend uses another name for itself, which [Inverse] has to get as an alias.
-//   - A rule has matched that cannot be undone.
+//   - A rule has matched that cannot be undone. With a base path, that includes the Forward rules
+//     that Inverse describes.
 //   - The redirect leaves the path that target or a rule adds.
 //
 // The manual has [remedies] for the last two.

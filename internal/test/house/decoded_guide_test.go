@@ -56,6 +56,8 @@ func TestTheRecipeForDecodedPaths(t *testing.T) {
 		{addPrefix, "/a%2Fb%20c%3Fd%23e%25", "/public/a/b c?d#e%", nil},
 		{rewrite.TrimPathPrefix("/Products(1)"), "/Products(1)/name", "/name", nil},
 		{rewrite.TrimPathPrefix("/Products(1)"), "/Products%281%29/name", "/name", nil},
+		{rewrite.TrimPathPrefix("/a@b"), "/a%40b/x", "/x", nil},
+		{rewrite.TrimPathPrefix("/a%40b"), "/a%40b/x", "/a@b/x", nil},
 		{rewrite.TrimPathPrefix("/caf%C3%A9"), "/caf%c3%a9/menu", "/menu", nil},
 		{rewrite.RewritePath(`^/(.*)-(.*)$`, "/public/$1%2f$2"), "/..-admin", "", rewrite.ErrPath},
 		{rewrite.ReplacePathRegex("25", ""), "/..%252Fadmin", "", rewrite.ErrPath},
