@@ -16,6 +16,7 @@ type anyTable interface {
 	matchIndex(rewrite.URL, Request) int
 	captures(expr, path string) []inspect.Capture
 	finder() any
+	shadows() ([]Shadow, map[int]bool)
 }
 
 func (inspector) MatchIndex(table any, u rewrite.URL, r Request) int {
@@ -59,3 +60,5 @@ func (t *Table[T]) finder() any {
 		return t.values[i], 0, nil
 	}
 }
+
+func (inspector) Shadows(table any) ([]Shadow, map[int]bool) { return table.(anyTable).shadows() }

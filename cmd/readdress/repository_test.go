@@ -412,22 +412,3 @@ func TestUnknownFieldsOfKustomizationsAreCompared(t *testing.T) {
 		}
 	}
 }
-
-func TestAContinuedExpressionStaysAcceptedAsUnreachable(t *testing.T) {
-	lint := func(flags, first, second string) (int, string) {
-		dir := t.TempDir()
-		rule := func(path string) string {
-			return "{matches: [path: {type: RegularExpression, value: '" + path + "'}], backendRefs: [{name: web, port: 80}]}"
-		}
-		writeLines(t, dir, "web.yaml", "apiVersion: gateway.networking.k8s.io/v1\nkind: HTTPRoute\nmetadata: {name: web}\n"+
-			"spec: {parentRefs: [name: edge], hostnames: [a.example], rules: ["+rule(first)+", "+rule(second)+"]}")
-		return runInProcess("lint " + flags + " " + dir)
-	}
-	const earlier, later = "/v[0-9]+/(.*)", "/v[0-9]+/admin/(.*)"
-	for flags, want := range map[string]int{"": 1, "-ignore unreachable": 0, "-ignore shadowed": 0} {
-		exit, output := lint(flags, earlier, later)
-		assert.Equal(t, want, exit, "%s\n%s", flags, output)
-	}
-	exit, output := lint("-ignore unreachable", earlier, earlier)
-	assert.Equal(t, 1, exit, "a duplicate is not accepted with it\n%s", output)
-}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/inspect/inroute"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/sizes"
@@ -88,7 +88,8 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 		}
 		explainLeftOut(problems, built, c)
 	}
-	return table, append(problems, shadowed(table.Shadows(), built, indexes)...)
+	shadows, onlyContinued := inroute.Shadows(table)
+	return table, append(problems, shadowed(shadows, onlyContinued, built, indexes)...)
 }
 
 // completed returns e as it is to be served, which is a copy if anything changes.
@@ -112,7 +113,7 @@ func (e *Entry) lacksWeight() bool {
 // shadowed returns the problems for the shadows among entries. One path can have
 // several entries, and is reported as covered once, if all of them are. A default
 // backend is meant to be covered, and so is a path that a host has inherited from a wider one.
-func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems []Problem) {
+func shadowed(shadows []route.Shadow, onlyContinued map[int]bool, entries []*Entry, indexes []int) (problems []Problem) {
 	if len(shadows) == 0 {
 		return nil
 	}
@@ -132,10 +133,14 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 			inherited[e] = hostname.IsWider(first, e.host())
 		}
 	}
+	isContinued := make(map[Source]bool)
+	for i := range onlyContinued {
+		isContinued[pathOf(entries[i])] = true
+	}
 	for _, s := range shadows {
 		winner, loser := entries[s.By], entries[s.Route]
 		p := Problem{Severity: Warning, Code: CodeShadowed, Nature: NoEffect, Source: loser.Source, Related: []Source{winner.Source}}
-		if continues(loser.Pattern, winner.Pattern) {
+		if isContinued[pathOf(loser)] {
 			p.Err = cause.ErrContinues
 		}
 		which := ""
@@ -176,10 +181,4 @@ func (c *Cluster) table() *route.Options {
 		return sizes.ForRoutes(nil)
 	}
 	return sizes.ForRoutes(c.Table)
-}
-
-// continues reports whether two patterns are different expressions, of which later only goes on where earlier ends.
-func continues(later, earlier route.Pattern) bool {
-	isExpression := func(p route.Pattern) bool { return p.Type == route.Regex || p.Type == route.RegexFirst }
-	return isExpression(later) && isExpression(earlier) && later.Path != earlier.Path && regex.Continues(later.Path, earlier.Path)
 }

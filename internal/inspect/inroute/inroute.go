@@ -12,6 +12,7 @@ var inspector = inspect.Find[interface {
 	MatchIndex(table any, u rewrite.URL, r route.Request) int
 	Captures(table any, expr, path string) []inspect.Capture
 	Finder(table any) any
+	Shadows(table any) ([]route.Shadow, map[int]bool)
 }]()
 
 // MatchIndex returns the index of the route that Match chooses, or -1. The values of routes
@@ -33,3 +34,9 @@ type Finder[T any] = func(scheme, host, path, query string, r route.Request) (va
 
 // NewFinder returns the Finder of t.
 func NewFinder[T any](t *route.Table[T]) Finder[T] { return inspector.Finder(t).(Finder[T]) }
+
+// Shadows is Table.Shadows, and also returns the indexes of the routes that are found only because their
+// expression continues an earlier one.
+func Shadows[T any](t *route.Table[T]) (found []route.Shadow, onlyContinued map[int]bool) {
+	return inspector.Shadows(t)
+}

@@ -3,7 +3,6 @@ package lint
 // Findings that the user has accepted.
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -11,7 +10,6 @@ import (
 	"unicode"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/codes"
-	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -62,7 +60,7 @@ func Ignore(list []Diagnostic, set *manifests.Set, all []codes.Code, everywhere 
 		holder = serviceAt(set)
 	}
 	return slices.DeleteFunc(list, func(d Diagnostic) bool {
-		wasUnreachable := errors.Is(d.from.Err, cause.ErrContinues) // users have accepted it under that code
+		wasUnreachable := isContinued(&d.from) // users have accepted it under that code
 		matches := func(code string) bool {
 			return code == d.Code || code == d.Cause || wasUnreachable && code == string(CodeUnreachable)
 		}

@@ -68,7 +68,9 @@ func Run(c *engine.Config) []Diagnostic {
 		list = append(list, fromSet(c, p))
 	}
 	for i := range c.Problems {
-		list = append(list, FromProblem(c, c.Problems[i]))
+		if !isContinued(&c.Problems[i]) {
+			list = append(list, FromProblem(c, c.Problems[i]))
+		}
 	}
 	return Sorted(weighSlips(c, list))
 }
