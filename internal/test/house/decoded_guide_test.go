@@ -77,6 +77,13 @@ func TestTheRecipeForDecodedPathsCanBeStrict(t *testing.T) {
 	}
 }
 
+func TestResolvedDotSegmentsLeaveTheRouteThatWasChosen(t *testing.T) {
+	ofRoute := programAt(rewrite.AfterLocation, rewrite.ReplacePathPrefix("/app", "/public"))
+	u, err := rewriteDecoded(ofRoute, &rewrite.Input{DotSegments: rewrite.ResolveDotSegments}, decodedURL(t, "/app/..%2Fsecret"))
+	assert.NoError(t, err)
+	assert.Equal(t, "/secret", u.Path)
+}
+
 func TestADecodedPathStaysBelowAnAddedPrefix(t *testing.T) {
 	program, rng := programAt(rewrite.AfterLocation, rewrite.AddPathPrefix("/public")), testseed.Rand(t, 1, 2)
 	pieces := strings.Fields("/ / a . .. %2e %2F %2f %25 2F 2e %3F %23 %20 %5C ( ; %C3%A9 %FF")
