@@ -124,9 +124,6 @@ func TestAllocationsOfRewriteAndMapHeader(t *testing.T) {
 }
 
 func TestAllocationsOfHandler(t *testing.T) {
-	if testsize.Race() {
-		t.Skip("the race detector makes sync.Pool drop what it is given")
-	}
 	next, w := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), http.ResponseWriter(headerWriter{})
 	r := read(t, "GET /api/a%2Fb?x=1")
 	for want, p := range map[float64]*rewrite.Program{
