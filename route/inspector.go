@@ -16,7 +16,7 @@ type anyTable interface {
 	matchIndex(rewrite.URL, Request) int
 	captures(expr, path string) []inspect.Capture
 	finder() any
-	shadows() ([]Shadow, map[int]bool)
+	shadows(withContinued bool) []Shadow
 }
 
 func (inspector) MatchIndex(table any, u rewrite.URL, r Request) int {
@@ -61,4 +61,4 @@ func (t *Table[T]) finder() any {
 	}
 }
 
-func (inspector) Shadows(table any) ([]Shadow, map[int]bool) { return table.(anyTable).shadows() }
+func (inspector) LiteralShadows(table any) []Shadow { return table.(anyTable).shadows(false) }

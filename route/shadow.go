@@ -28,25 +28,24 @@ type Shadow struct {
 // continues the other's, as /users/[0-9]+/orders does /users/[0-9]+. To keep its time close to
 // linear, it considers only the first 16 patterns that begin with the same text,
 // and of each the first 16 routes and the last.
-func (t *Table[T]) Shadows() []Shadow {
-	found, _ := t.shadows()
-	return found
-}
+func (t *Table[T]) Shadows() []Shadow { return t.shadows(true) }
 
-// shadows also returns the routes among those that are found only because their expression continues another.
-func (t *Table[T]) shadows() (found []Shadow, onlyContinued map[int]bool) {
+func (t *Table[T]) shadows(withContinued bool) []Shadow {
 	if t.empty() {
-		return nil, nil
+		return nil
 	}
-	s := shadowSearch{x: &t.index, continued: make(map[uint32][]uint32), onlyContinued: make(map[int]bool)}
+	s := shadowSearch{x: &t.index, continued: make(map[uint32][]uint32)}
 	for _, c := range t.Conflicts() {
 		s.found = append(s.found, Shadow{Route: c.Loser, By: c.Winner, Equal: true, Witness: c.Witness})
 	}
 	for h := range s.x.hostCount() {
+		if withContinued {
+			s.searchExpressions(h)
+		}
 		s.searchHost(h)
 	}
 	slices.SortFunc(s.found, func(a, b Shadow) int { return cmp.Compare(a.Route, b.Route) })
-	return s.found, s.onlyContinued
+	return s.found
 }
 
 // maxCovers is the bound that Shadows documents.
@@ -175,7 +174,6 @@ type shadowSearch struct {
 	sorted, stack []spanStart
 	continued     map[uint32][]uint32 // for a record, the earlier ones whose expression its own continues
 	found         []Shadow
-	onlyContinued map[int]bool
 }
 
 // A spanStart is a record with that text.
@@ -184,7 +182,8 @@ type spanStart struct {
 	record uint32
 }
 
-func (s *shadowSearch) searchHost(h int32) {
+// searchExpressions fills s.continued for one host.
+func (s *shadowSearch) searchExpressions(h int32) {
 	x := s.x
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
 		if r := &x.records[at]; r.pathType().isRegex() {
@@ -192,6 +191,10 @@ func (s *shadowSearch) searchHost(h int32) {
 		}
 	}
 	s.visit(s.findContinued)
+}
+
+func (s *shadowSearch) searchHost(h int32) {
+	x := s.x
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
 		s.sorted = append(s.sorted, spanStart{strings.ToLower(x.span(&x.records[at]).text), at})
 	}
@@ -227,41 +230,26 @@ func (s *shadowSearch) findContinued(at uint32) {
 // checkRecord finds the shadowed routes of one record.
 func (s *shadowSearch) checkRecord(h int32, at uint32) {
 	x, r := s.x, &s.x.records[at]
-	var covering []uint32
+	covering := s.continued[at]
 	for _, outer := range s.stack {
 		if outer.record < at && x.covers(&x.records[outer.record], r) {
 			covering = append(covering, outer.record)
 		}
 	}
-	before, continued := x.rivals(covering), x.rivals(s.continued[at]) // they are tried first and match the same paths
+	slices.Sort(covering)
+	covering = slices.Compact(covering)
+	before := make([]member, 0, maxCovers) // routes that are tried first and match the same paths
+	for _, outer := range covering {
+		routes := x.routesOf(&x.records[outer])
+		last := len(routes) - 1 // it ranks lowest, so a route without conditions would be here
+		before = append(append(before, routes[:min(last, maxCovers)]...), routes[last])
+	}
 	for i, m := range x.routesOf(r) {
 		when := &x.when[m.when]
-		takesAll := func(b member) bool { return when.implies(&x.when[b.when]) }
-		report := func(by member) {
-			s.found = append(s.found, Shadow{Route: int(m.route), By: int(by.route), Witness: x.witness(h, r, when)})
-		}
-		if by := slices.IndexFunc(before, takesAll); by >= 0 {
-			report(before[by])
-			continue
-		}
-		if by := slices.IndexFunc(continued, takesAll); by >= 0 {
-			report(continued[by])
-			s.onlyContinued[int(m.route)] = true
-		}
-		if i < maxCovers {
+		if by := slices.IndexFunc(before, func(b member) bool { return when.implies(&x.when[b.when]) }); by >= 0 {
+			s.found = append(s.found, Shadow{Route: int(m.route), By: int(before[by].route), Witness: x.witness(h, r, when)})
+		} else if i < maxCovers {
 			before = append(before, m)
 		}
 	}
-}
-
-// rivals returns the routes of some records that Shadows considers, in the order in which they are tried. It
-// sorts records.
-func (x *index) rivals(records []uint32) (list []member) {
-	slices.Sort(records)
-	for _, at := range records {
-		routes := x.routesOf(&x.records[at])
-		last := len(routes) - 1 // it ranks lowest, so a route without conditions would be here
-		list = append(append(list, routes[:min(last, maxCovers)]...), routes[last])
-	}
-	return list
 }

@@ -20,7 +20,7 @@ func TestAContinuedExpressionStaysAcceptedAsUnreachable(t *testing.T) {
 		return runInProcess("lint " + flags + " " + dir)
 	}
 	const earlier, later = "/v[0-9]+/(.*)", "/v[0-9]+/admin/(.*)"
-	for flags, want := range map[string]int{"": 1, "-ignore unreachable": 0, "-ignore shadowed": 0} {
+	for flags, want := range map[string]int{"": 1, "-ignore unreachable": 0, "-ignore shadowed": 1} {
 		exit, output := lint(flags, earlier, later)
 		assert.Equal(t, want, exit, "%s\n%s", flags, output)
 	}
@@ -59,11 +59,10 @@ func TestAContinuedExpressionIsReportedOnlyIfItIsDeadEverywhere(t *testing.T) {
 		exit, output := runInProcess("lint " + dir)
 		if c.isDead {
 			assert.Equal(t, 1, exit, name)
-			assert.Contains(t, output, "shadowed: warning: HTTPRoute default/b", name)
-			assert.NotContains(t, output, "unreachable", name)
+			assert.Contains(t, output, "unreachable: warning: HTTPRoute default/b", name)
 		} else {
 			assert.Equal(t, exitOK, exit, "%s\n%s", name, output)
-			assert.NotContains(t, output, "shadowed", name)
 		}
+		assert.NotContains(t, output, "shadowed", name)
 	}
 }

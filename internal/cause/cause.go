@@ -15,9 +15,6 @@ var (
 	ErrHost = errors.New("the host is invalid")
 	// ErrDuplicate is the cause of a route that has the host, path and conditions of another.
 	ErrDuplicate = errors.New("the route is a duplicate")
-	// ErrContinues is the cause of a path that is known to be covered only because its expression
-	// continues an earlier one.
-	ErrContinues = errors.New("the expression continues another")
 	// ErrSameService is the cause of a finding about two routes that lead to the same Service
 	// in their own namespace.
 	ErrSameService = errors.New("the routes have the same Service")

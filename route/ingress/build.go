@@ -37,7 +37,8 @@ const MaxWeight = 1_000_000
 // gets a copy with its pattern, its conditions and one Invalid backend. One whose
 // pattern or conditions are invalid, or for which mk returns an error, is left
 // out. The problems list these, and the entries that can never get a request. They
-// name an entry that has no Source by its index and pattern.
+// name an entry that has no Source by its index and pattern. Unlike
+// [route.Table.Shadows], they omit an expression that only continues an earlier one.
 //
 // mk also gets a copy of an entry that was closed when it was read, and is open now that its
 // guards have enforcers; see [Entry.UnmarshalJSON].
@@ -88,8 +89,9 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 		}
 		explainLeftOut(problems, built, c)
 	}
-	shadows, onlyContinued := inroute.Shadows(table)
-	return table, append(problems, shadowed(shadows, onlyContinued, built, indexes)...)
+	// An expression that continues another here may be served on another host or listener. Package
+	// analysis sees them all, and the tool's users know its finding by the code "unreachable".
+	return table, append(problems, shadowed(inroute.LiteralShadows(table), built, indexes)...)
 }
 
 // completed returns e as it is to be served, which is a copy if anything changes.
@@ -113,7 +115,7 @@ func (e *Entry) lacksWeight() bool {
 // shadowed returns the problems for the shadows among entries. One path can have
 // several entries, and is reported as covered once, if all of them are. A default
 // backend is meant to be covered, and so is a path that a host has inherited from a wider one.
-func shadowed(shadows []route.Shadow, onlyContinued map[int]bool, entries []*Entry, indexes []int) (problems []Problem) {
+func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems []Problem) {
 	if len(shadows) == 0 {
 		return nil
 	}
@@ -133,16 +135,9 @@ func shadowed(shadows []route.Shadow, onlyContinued map[int]bool, entries []*Ent
 			inherited[e] = hostname.IsWider(first, e.host())
 		}
 	}
-	isContinued := make(map[Source]bool)
-	for i := range onlyContinued {
-		isContinued[pathOf(entries[i])] = true
-	}
 	for _, s := range shadows {
 		winner, loser := entries[s.By], entries[s.Route]
 		p := Problem{Severity: Warning, Code: CodeShadowed, Nature: NoEffect, Source: loser.Source, Related: []Source{winner.Source}}
-		if isContinued[pathOf(loser)] {
-			p.Err = cause.ErrContinues
-		}
 		which := ""
 		if winner.Source == (Source{}) {
 			which = fmt.Sprintf(" (entry %d)", indexes[s.By])

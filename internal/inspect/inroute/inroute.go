@@ -12,7 +12,7 @@ var inspector = inspect.Find[interface {
 	MatchIndex(table any, u rewrite.URL, r route.Request) int
 	Captures(table any, expr, path string) []inspect.Capture
 	Finder(table any) any
-	Shadows(table any) ([]route.Shadow, map[int]bool)
+	LiteralShadows(table any) []route.Shadow
 }]()
 
 // MatchIndex returns the index of the route that Match chooses, or -1. The values of routes
@@ -35,8 +35,5 @@ type Finder[T any] = func(scheme, host, path, query string, r route.Request) (va
 // NewFinder returns the Finder of t.
 func NewFinder[T any](t *route.Table[T]) Finder[T] { return inspector.Finder(t).(Finder[T]) }
 
-// Shadows is Table.Shadows, and also returns the indexes of the routes that are found only because their
-// expression continues an earlier one.
-func Shadows[T any](t *route.Table[T]) (found []route.Shadow, onlyContinued map[int]bool) {
-	return inspector.Shadows(t)
-}
+// LiteralShadows is Table.Shadows, but compares regular expressions only by their literal beginnings.
+func LiteralShadows[T any](t *route.Table[T]) []route.Shadow { return inspector.LiteralShadows(t) }

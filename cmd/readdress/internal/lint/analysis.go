@@ -3,7 +3,6 @@ package lint
 // This file reports what only a look at all requests can find.
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -55,23 +54,14 @@ func isFallback(s ingress.Source) bool {
 	return s.Path < 0 && (s.Rule < 0 || s.Kind == "Ingress")
 }
 
-// isContinued reports whether p says that an expression only continues an earlier one. That holds for one
-// host on one listener, and the path may be served on others, which is harmless. So p is shown only in
-// place of the finding that the whole path is unreachable.
-func isContinued(p *ingress.Problem) bool { return errors.Is(p.Err, cause.ErrContinues) }
-
 func unreachable(c *engine.Config, opts *analysis.Options) (problems []ingress.Problem) {
 	found, live := analysis.Unreachable(c.Written(), opts).Found, make(map[ingress.Source]int)
 	for r := range c.Written().Routes() {
 		live[pathOf(r.Entry.Source)]++
 	}
-	continued := make(map[ingress.Source][]ingress.Problem)
 	for _, p := range c.Problems {
-		switch path := pathOf(p.Source); {
-		case isContinued(&p):
-			continued[path] = append(continued[path], p)
-		case p.Code == ingress.CodeShadowed || p.Severity == ingress.Error:
-			delete(live, path) // it has a finding already
+		if p.Code == ingress.CodeShadowed || p.Severity == ingress.Error {
+			delete(live, pathOf(p.Source)) // it has a finding already
 		}
 	}
 	for _, dead := range found {
@@ -84,10 +74,6 @@ func unreachable(c *engine.Config, opts *analysis.Options) (problems []ingress.P
 		}
 		live[pathOf(e.Source)]--
 		if live[pathOf(e.Source)] != 0 {
-			continue
-		}
-		if shadows := continued[pathOf(e.Source)]; len(shadows) > 0 {
-			problems = append(problems, shadows...)
 			continue
 		}
 		p := ingress.Problem{Severity: ingress.Warning, Code: CodeUnreachable, Source: pathOf(e.Source), Detail: "no request matches the route: check its path, conditions and listeners"}

@@ -60,10 +60,7 @@ func Ignore(list []Diagnostic, set *manifests.Set, all []codes.Code, everywhere 
 		holder = serviceAt(set)
 	}
 	return slices.DeleteFunc(list, func(d Diagnostic) bool {
-		wasUnreachable := isContinued(&d.from) // users have accepted it under that code
-		matches := func(code string) bool {
-			return code == d.Code || code == d.Cause || wasUnreachable && code == string(CodeUnreachable)
-		}
+		matches := func(code string) bool { return code == d.Code || code == d.Cause }
 		ignoredBy := func(codes []string) bool { return slices.ContainsFunc(codes, matches) }
 		return ignoredBy(everywhere) || ignoredBy(byObject[d.Owner]) || ignoredBy(byObject[holder(d.At)])
 	})

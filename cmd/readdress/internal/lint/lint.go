@@ -68,9 +68,7 @@ func Run(c *engine.Config) []Diagnostic {
 		list = append(list, fromSet(c, p))
 	}
 	for i := range c.Problems {
-		if !isContinued(&c.Problems[i]) {
-			list = append(list, FromProblem(c, c.Problems[i]))
-		}
+		list = append(list, FromProblem(c, c.Problems[i]))
 	}
 	return Sorted(weighSlips(c, list))
 }
