@@ -348,3 +348,17 @@ func TestAProofIsAboutOurReadingOfAMergeKey(t *testing.T) {
 	exit, output := runInProcess("diff -require-proof " + file("{<<: *api, path: /graphql}") + " " + file("{path: /graphql, <<: *api}"))
 	assert.Zero(t, exit, output)
 }
+
+func TestALabelWithoutAColonFailsNoCommand(t *testing.T) {
+	file := func(labels string) string {
+		dir := t.TempDir()
+		writeLines(t, dir, "web.yaml", "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: web, labels: "+labels+"}\n"+
+			"spec: {rules: [{host: a.example, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}")
+		return dir
+	}
+	one, two := file("{canary}"), file("{app: web, canary}")
+	for _, command := range []string{"lint " + one, "lint " + two, "convert -to httproute -verify " + two, "diff -require-proof " + one + " " + two} {
+		exit, output := runInProcess(command)
+		assert.Zero(t, exit, "%s\n%s", command, output)
+	}
+}

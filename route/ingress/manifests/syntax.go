@@ -33,35 +33,52 @@ func (s *Set) reportStrayAliases(objects []*Object) {
 // A syntaxChecker looks at all the keys of one object.
 type syntaxChecker struct {
 	validator
-	hasWarning map[Position]bool // an alias can repeat a key
-	hasNote    map[Position]bool
+	isReported   map[Position]bool // an alias can repeat a key
+	hasMergeNote map[Position]bool
 }
 
 // checkSyntax warns only of keys that have none of the earlier problems. An object of a kind that is not read
-// gets only notes, because its mistakes need not concern a route.
+// gets only the notes about <<, because its mistakes need not concern a route.
 func (v validator) checkSyntax(earlier []Problem) {
 	c := syntaxChecker{v, make(map[Position]bool), make(map[Position]bool)}
 	for _, p := range earlier {
-		c.hasWarning[p.Position] = true
+		c.isReported[p.Position] = true
 	}
-	c.check(v.root(), false)
+	c.check(v.root(), "", false)
 }
 
-func (c syntaxChecker) check(n *document.Node, takesAnyKey bool) {
+// check takes the name of the field whose value n is.
+func (c syntaxChecker) check(n *document.Node, field string, takesAnyKey bool) {
 	for item := range n.Items() {
-		c.check(item, takesAnyKey)
+		c.check(item, field, takesAnyKey)
 	}
+	mayCutValue := false
 	for key, value := range n.Members() {
-		isSlip := key.LacksColon() || !takesAnyKey && lacksSpace(key, value)
-		if isSlip && isKnown(c.Ref) && !c.hasWarning[c.position(key)] {
-			c.hasWarning[c.position(key)] = true
-			c.warn(key, withoutValue, key.Text())
+		isRunTogether := !takesAnyKey && lacksSpace(key, value)
+		if isRunTogether || key.LacksColon() {
+			c.reportBareKey(key, isRunTogether || mayCutValue)
 		}
 		if o := c.file.Override(n, key.Text()); o != nil {
 			c.noteOverride(key, o)
 		}
-		c.check(value, takesAnyKey || slices.Contains(freeForm, key.Text()))
+		c.check(value, key.Text(), takesAnyKey || slices.Contains(freeForm, key.Text()))
+		if !value.IsNull() && field != "labels" { // the value of a label cannot have a comma
+			mayCutValue = true
+		}
 	}
+}
+
+// reportBareKey gives only a note if no value is lost, because the key then equals a blank one.
+func (c syntaxChecker) reportBareKey(key *document.Node, losesValue bool) {
+	if !isKnown(c.Ref) || c.isReported[c.position(key)] {
+		return
+	}
+	c.isReported[c.position(key)] = true
+	if losesValue {
+		c.warn(key, withoutValue, key.Text())
+		return
+	}
+	c.set.report(ingress.Note, CodeField, c.Object, key, blankKey, key.Text()).Nature = ingress.Quirk
 }
 
 // noteOverride gives only a note, because the file may be meant for kustomize. A second << gets one for all its keys.
@@ -70,8 +87,8 @@ func (c syntaxChecker) noteOverride(key *document.Node, o *document.Override) {
 	if !o.IsOwn {
 		at, other, format = o.Merge, key, secondMerge
 	}
-	if !c.hasNote[c.position(at)] {
-		c.hasNote[c.position(at)] = true
+	if !c.hasMergeNote[c.position(at)] {
+		c.hasMergeNote[c.position(at)] = true
 		c.set.report(ingress.Note, CodeField, c.Object, at, format, key.Text(), c.position(other).Line).Nature = ingress.Quirk
 	}
 }
@@ -85,6 +102,8 @@ const secondMerge = "kubectl takes %.64q from this second <<, whereas readdress 
 const withoutValue = "YAML reads %.64q as a name without a value, so Kubernetes rejects or drops it: " +
 	"if it belongs to the value before the comma, put that whole value in quotes, " +
 	"and otherwise write a colon and a space between the name and its value"
+
+const blankKey = "YAML reads %.64q as a name without a value: if it needs one, write a colon, a space and the value"
 
 // lacksSpace reports whether a name and its value have run together, as in weight:90, weight=90 or weight 90.
 func lacksSpace(key, value *document.Node) bool {

@@ -33,6 +33,7 @@ func TestAKeyWithoutAColonGetsAWarning(t *testing.T) {
 		"{a: b, c # note: d\n  }":                  "c",
 		"{plugin: {a: b, 2001:db8::/32}}":          "2001:db8::/32",
 		`{plugin: {"a #b": , 'it''s': }}`:          "",
+		"{labels: {app=web}}":                      "app=web",
 		"{plugin: {a: b, c}}":                      "c",
 		"{x: &x {a: b, c}, y: *x, z: {<<: *x}}":    "c",
 		"{value: 'no-cache, no-store', blank: }":   "",
@@ -46,6 +47,21 @@ func TestAKeyWithoutAColonGetsAWarning(t *testing.T) {
 		}
 		require.Len(t, s.Problems, 1, spec)
 		assert.Regexp(t, `^f:4:\d+: warning: .*"`+key+`" as a name without a value.*in quotes`, s.Problems[0], spec)
+	}
+}
+
+func TestAKeyWithoutAColonGetsOnlyANoteIfItCutsNoValue(t *testing.T) {
+	for _, spec := range []string{
+		"{c}",
+		"{a: {c, d: e}}",
+		"{a: , c}",
+		"{labels: {app: web, c}}",
+		"{x: &x {c}, z: {a: b, <<: *x}}",
+	} {
+		s := read(t, middleware("a", spec))
+		require.Len(t, s.Problems, 1, spec)
+		assert.Regexp(t, `^f:4:\d+: note: .*"c" as a name without a value`, s.Problems[0], spec)
+		assert.Equal(t, ingress.Quirk, s.Problems[0].Nature, spec)
 	}
 }
 
