@@ -38,14 +38,15 @@ func (p *Picker) PickLeast(load func(i int) int) (int, error) {
 // which skip returns false. skip may be nil. It may be called four times for an index, and its
 // answer may change in between. A backend is returned only if at least one answer for it was false.
 //
-// The first draw is that of [Picker.PickExcept] with a hash of 0, and so are the errors. It takes
-// time linear in the number of backends.
+// The first draw is that of [Picker.PickExcept] with a hash of 0, and so are the errors. A retry must
+// skip every backend that its request has tried here too. It takes time linear in the number of backends.
 func (p *Picker) PickLeastExcept(load func(i int) int, skip func(i int) bool) (int, error) {
 	if p == nil || p.kind == kindNone {
 		return -1, ErrNoBackend
 	}
-	point := p.nextRetry()
-	first := p.drawExcept(point, skip)
+	total, skipped := p.weightExcept(skip)
+	point := p.nextPoint(skipped)
+	first := p.drawExcept(point, total, skip)
 	if first < 0 {
 		return -1, ErrExhausted
 	}
@@ -56,7 +57,9 @@ func (p *Picker) PickLeastExcept(load func(i int) int, skip func(i int) bool) (i
 	if busy == 0 {
 		return first, nil
 	}
-	second := p.drawExcept(mix(point+p.opts.Salt), func(i int) bool { return i == first || skip != nil && skip(i) })
+	skipFirstToo := func(i int) bool { return i == first || skip != nil && skip(i) }
+	total, _ = p.weightExcept(skipFirstToo)
+	second := p.drawExcept(mix(point+p.opts.Salt), total, skipFirstToo)
 	if second < 0 {
 		return first, nil
 	}

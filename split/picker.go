@@ -45,7 +45,8 @@ const (
 type Options struct {
 	// Phase is the starting position, modulo the cycle length. To stagger replicas, give
 	// each rand.Uint64(). A fraction of Cycle would be 0 on all of them if a canary starts
-	// at 100:0. The smoothness bounds assume phase 0.
+	// at 100:0. It also staggers PickExcept with a hash of 0, and PickLeastExcept, which have
+	// no cycle. The smoothness bounds assume phase 0.
 	Phase uint64
 	// Schedule orders picks without a hash.
 	Schedule Schedule
@@ -98,11 +99,11 @@ type Picker struct {
 
 	// Picks write to the counters, so padding keeps them off the cache lines of the
 	// read-only fields above.
-	_       [64]byte
-	picks   atomic.Uint64
-	_       [64]byte
-	retries atomic.Uint64
-	_       [64]byte
+	_     [64]byte
+	picks atomic.Uint64
+	_     [64]byte
+	draws [len(steps)]atomic.Uint64 // of nextPoint
+	_     [64]byte
 }
 
 // New returns a picker whose picks are indexes into backends. The slice is not
@@ -127,7 +128,6 @@ func New(backends []Backend, opts *Options) (*Picker, error) {
 	p.hadChoice = p.kind > kindOne
 	if p.cycle > 0 {
 		p.picks.Store(p.opts.Phase % p.cycle)
-		p.retries.Store(p.opts.Phase % p.cycle)
 	}
 	return p, nil
 }

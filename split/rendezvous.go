@@ -1,7 +1,6 @@
 package split
 
-// This file has sticky picks, which use weighted rendezvous hashing, and picks
-// for retries.
+// This file has sticky picks, which use weighted rendezvous hashing.
 
 import (
 	"math"
@@ -119,67 +118,6 @@ func skipLosers(targets []target, h, bestScore, bestWeight uint64) []target {
 		}
 	}
 	return nil
-}
-
-// PickExcept picks a backend for a retry, or in place of one that is down. It excludes the indexes
-// for which skip returns true. skip may be nil.
-//
-// skip may be called twice for an index, and its answer may change in between, as that of a health
-// check does. The last answer counts: a backend is returned only if that was false, and
-// [ErrExhausted] only if it was true for every backend of positive weight.
-//
-// With a non-zero hash it acts like PickHash without the skipped backends. With hash 0 it picks
-// by weight on a separate counter. That is less smooth than Pick: the deviation from the exact
-// shares grows with the logarithm of the number of picks.
-//
-// An invalid backend that is not skipped yields [ErrInvalidBackend]. The index
-// is -1 with [ErrNoBackend] and with ErrExhausted.
-func (p *Picker) PickExcept(h uint64, skip func(i int) bool) (int, error) {
-	if p == nil || p.kind == kindNone {
-		return -1, ErrNoBackend
-	}
-	var i int
-	if h == 0 {
-		i = p.drawExcept(p.nextRetry(), skip)
-	} else {
-		i = p.rendezvous(h, skip)
-	}
-	if i < 0 {
-		return -1, ErrExhausted
-	}
-	return p.result(i)
-}
-
-// nextRetry returns the fractional part of the retry count times the golden ratio, in units of
-// 2^-64. Every k-th such point is evenly distributed too, so callers that alternate between skip
-// functions each get the right proportions.
-func (p *Picker) nextRetry() uint64 { return p.retries.Add(1) * goldenRatio }
-
-// drawExcept picks by weight among the backends that are not skipped, or returns -1 if all are.
-// It lays their weights end to end, and selects a point, which is a fraction in units of 2^-64.
-func (p *Picker) drawExcept(point uint64, skip func(i int) bool) int {
-	var total uint64
-	for _, c := range p.targets {
-		if skip == nil || !skip(c.index) {
-			total += c.weight
-		}
-	}
-	if total == 0 {
-		return -1
-	}
-	at, _ := bits.Mul64(point, total)
-	last := -1
-	for _, c := range p.targets {
-		if skip != nil && skip(c.index) {
-			continue
-		}
-		last = c.index
-		if at < c.weight {
-			break
-		}
-		at -= c.weight
-	}
-	return last
 }
 
 const (

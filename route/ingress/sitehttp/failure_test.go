@@ -257,6 +257,19 @@ func TestBackendDown(t *testing.T) {
 	})
 }
 
+func TestBackendsThatAreUpKeepTheirWeights(t *testing.T) {
+	bothPaths(t, func(rig *testRig) {
+		rig.simulate("three of five are down", func(rig *testRig) {
+			e := api(rig.down(), rig.down(), rig.down(), rig.named("a"), rig.named("b"))
+			for i, weight := range []uint32{4, 4, 4, 3, 1} {
+				e.Backends[i].Weight = weight
+			}
+			p := rig.proxy(sitehttp.Options{Retry: ingress.Retry{Attempts: 4}}, e)
+			assert.InDeltaMapValues(rig, map[string]int{"a": 300, "b": 100}, p.tally(400, get()), 15)
+		})
+	})
+}
+
 func TestDownTime(t *testing.T) {
 	// unreachable returns a dialer that refuses addr until up is set.
 	unreachable := func(rig *testRig, addr string, up *atomic.Bool) func(context.Context, string, string) (net.Conn, error) {
