@@ -190,12 +190,13 @@ func appendMatches[T input](re *Regexp, dst []int, text T, n int, m *meter) ([]i
 		if !mayBegin {
 			return dst, false
 		}
-		longer := slices.Grow(dst, re.Offsets())[:len(dst)+re.Offsets()]
+		dst = slices.Grow(dst, re.Offsets()) // the caller keeps this room, even if no match is stored in it
+		longer := dst[:len(dst)+re.Offsets()]
 		s.offsets, s.work, s.surcharge, s.limit = longer[len(dst):], 0, 0, limit
 		result := s.find(re, from)
 		m.add(s.spent())
 		if result != matched {
-			return longer[:len(dst)], result == failed && !s.isOver()
+			return dst, result == failed && !s.isOver()
 		}
 		end := s.offsets[1]
 		if end != lastEnd { // an empty match directly after another does not count
