@@ -23,7 +23,7 @@ func loadText(t *testing.T, text string) (string, error) {
 	var logged strings.Builder
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(&logged)
-	err := load(name)
+	err := load(name, downBackends{})
 	return logged.String(), err
 }
 

@@ -1,5 +1,5 @@
 // Proxy is a reverse proxy with routes, rules and weighted backends from a YAML file.
-// It leaves out backends whose /healthz has no answer or a status of 500 or more.
+// It leaves out backends whose /healthz has no answer or a status of 500 or more, and logs each change.
 // It reads the file again on SIGHUP. On SIGTERM, it gives open requests 30 seconds to finish.
 package main
 
@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httputil"
@@ -95,7 +96,7 @@ func mergingChangesRoute(routes *route.Table[*service], r *http.Request, found *
 
 // load replaces the table, unless the file has an error. Programs, tables and pickers are safe for
 // concurrent use, but cannot be changed, so it builds new ones and stores one pointer.
-func load(name string) error {
+func load(name string, down downBackends) error {
 	text, err := os.ReadFile(name)
 	if err != nil {
 		return err
@@ -127,7 +128,7 @@ func load(name string) error {
 		log.Printf("%s: %v", name, duplicate)
 	}
 	inheritPickers(t, table.Load())
-	checkHealth(t)
+	checkHealth(t, down)
 	table.Store(t)
 	return nil
 }
@@ -246,7 +247,7 @@ func badGateway(w http.ResponseWriter, _ *http.Request) {
 
 // checkHealth continues each picker with its healthy backends, or with all if none is healthy. It asks
 // each backend once, and all of them at once, so that frozen ones cost only one timeout.
-func checkHealth(routes *route.Table[*service]) {
+func checkHealth(routes *route.Table[*service], down downBackends) {
 	var asking sync.WaitGroup
 	healthy := make(map[string]*bool)
 	for _, s := range routes.All() {
@@ -259,11 +260,29 @@ func checkHealth(routes *route.Table[*service]) {
 		}
 	}
 	asking.Wait()
+	down.update(healthy)
 	for _, s := range routes.All() {
 		backends := split.Renormalize(s.Backends, func(i int) bool { return *healthy[s.Backends[i].Name] })
 		picker, _ := s.picker.Load().With(backends) // compile has checked the weights
 		s.picker.Store(picker)
 	}
+}
+
+// downBackends says for the name of each backend whether it has failed its last check.
+type downBackends map[string]bool
+
+// update logs each change once. It leaves out a name that is no address, since that may hold a password.
+func (down downBackends) update(healthy map[string]*bool) {
+	for name, isUp := range healthy {
+		switch {
+		case *isUp && down[name]:
+			log.Printf("backend %q is healthy again", name)
+		case !*isUp && !down[name] && targetOf(name) != nil:
+			log.Printf("backend %q has failed its health check, so each route that has a healthy backend leaves it out", name)
+		}
+		down[name] = !*isUp
+	}
+	maps.DeleteFunc(down, func(name string, _ bool) bool { return healthy[name] == nil }) // no route has it any more
 }
 
 // healthTransport ignores HTTP_PROXY, as the proxies do. It keeps no connection, which could be the only one
@@ -320,8 +339,9 @@ func main() {
 	hangup, terminate := make(chan os.Signal, 1), make(chan os.Signal, 1)
 	signal.Notify(hangup, syscall.SIGHUP)
 	signal.Notify(terminate, syscall.SIGTERM)
+	down := make(downBackends)
 	listener, err := net.Listen("tcp", *address)
-	err = errors.Join(err, load(*name))
+	err = errors.Join(err, load(*name, down))
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -348,12 +368,12 @@ func main() {
 			shutDown(server, &requests)
 			return
 		case <-hangup:
-			err := load(*name)
+			err := load(*name, down)
 			if err != nil {
 				log.Print("keeping the old routes: ", err)
 			}
 		case <-time.After(healthInterval):
-			checkHealth(table.Load())
+			checkHealth(table.Load(), down)
 		}
 	}
 }

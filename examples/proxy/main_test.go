@@ -195,8 +195,10 @@ func TestTheCanaryFollowsItsHealth(t *testing.T) {
 	assert.Equal(t, 10, w.canaryShare())
 	w.canaryDown.Store(true)
 	w.awaitShare(0)
+	w.logged("has failed its health check")
 	w.canaryDown.Store(false)
 	w.awaitShare(10)
+	w.logged("is healthy again")
 }
 
 func TestReload(t *testing.T) {
@@ -332,7 +334,7 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 	require.NoError(t, err)
 	bePatient(t)
 
-	checkHealth(both)
+	checkHealth(both, downBackends{})
 	assert.EqualValues(t, count, asked.Load())
 	for _, r := range routes {
 		assert.EqualValues(t, count, r.Value.picker.Load().Cycle())

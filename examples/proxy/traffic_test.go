@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -24,7 +25,7 @@ import (
 func loadRoutes(t *testing.T, routes string) {
 	file := filepath.Join(t.TempDir(), "routes.yaml")
 	require.NoError(t, os.WriteFile(file, []byte(routes), 0o600))
-	require.NoError(t, load(file))
+	require.NoError(t, load(file, downBackends{}))
 	t.Cleanup(func() { table.Store(nil) })
 }
 
@@ -75,6 +76,43 @@ func TestAReloadContinuesThePickerOfEachRoute(t *testing.T) {
 		}
 	}
 	assert.Equal(t, map[string]int{"GET stable": 198, "GET canary": 2, "POST stable": 196, "POST canary": 4}, got)
+}
+
+func TestEachChangeOfHealthIsLoggedOnce(t *testing.T) {
+	bePatient(t)
+	var status atomic.Int32
+	shared := listen(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(int(status.Load())) })
+	both := fmt.Sprintf(`
+- {path: /a, backends: [{name: %q, weight: 1}, {name: "ann:secret@h:1", weight: 1}]}
+- {path: /b, backends: [{name: %[1]q, weight: 1}]}`, shared)
+	failed, recovered := fmt.Sprintf("%q has failed", shared), fmt.Sprintf("%q is healthy again", shared)
+	var logged strings.Builder
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&logged)
+	t.Cleanup(func() { table.Store(nil) })
+
+	file, down := filepath.Join(t.TempDir(), "routes.yaml"), make(downBackends)
+	for i, step := range []struct {
+		routes               string
+		status               int32
+		failures, recoveries int
+	}{
+		{both, 200, 0, 0},
+		{both, 503, 1, 0},
+		{both, 503, 1, 0},
+		{both, 200, 1, 1},
+		{both, 503, 2, 1},
+		{"- path: /a", 503, 2, 1},
+		{both, 503, 3, 1}, // it is new to the routes
+	} {
+		status.Store(step.status)
+		require.NoError(t, os.WriteFile(file, []byte(step.routes), 0o600))
+		require.NoError(t, load(file, down))
+		checkHealth(table.Load(), down)
+		assert.Equal(t, step.failures, strings.Count(logged.String(), failed), "step %d", i)
+		assert.Equal(t, step.recoveries, strings.Count(logged.String(), recovered), "step %d", i)
+	}
+	assert.NotContains(t, logged.String(), "secret")
 }
 
 // Every chain of redirects ends with 503, so a backend is down only if the check has followed all of it.
