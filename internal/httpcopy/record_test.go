@@ -12,6 +12,6 @@ import (
 // with BenchmarkHandler of rewritehttp before you try to save the room.
 func TestRecordFitsItsSizeClass(t *testing.T) {
 	const sizeClass, allocatorHeader, requestOfGo126 = 640, 8, 304
-	own := reflect.TypeFor[Record]().Size() - reflect.TypeFor[http.Request]().Size() // which grows in Go 1.28
+	own := reflect.TypeFor[Record]().Size() - reflect.TypeFor[http.Request]().Size() // which may grow with Go
 	assert.LessOrEqual(t, int(own)+requestOfGo126, sizeClass-allocatorHeader)
 }

@@ -74,8 +74,8 @@ import (
 // The proxy keeps the exact query, unless the request's form has been parsed. A form lacks the pairs that
 // package url cannot parse, such as x=1;admin=1. Behind such a form, the proxy may drop pairs, sorting and
 // escaping the rest anew, or answer 400. It does not notice every such pair, so [a check that reads the form]
-// has to call ParseForm, and refuse the request if that fails. The same goes for QueryValue and ParseQuery
-// of Go 1.28.
+// has to call ParseForm, and refuse the request if that fails. The same goes for the request's QueryValue
+// and ParseQuery, if your version of Go has them.
 //
 // # Forwarding headers
 //

@@ -1,6 +1,8 @@
-//go:build go1.28
+//go:build go1.28 && requestquery
 
 package rewritehttp_test
+
+// These tests need Request.Query of a release candidate. Set the tag if your version of Go has it.
 
 import (
 	"fmt"

@@ -55,8 +55,9 @@ func readURL(r *http.Request, u *rewrite.URL) error {
 // and keeps RequestURI. The copy has a derived context that [SetUpstream] uses.
 //
 // It sets Host, URL.RawQuery, and URL.Path and URL.RawPath so that EscapedPath
-// returns u.Path. If the query changes, a parsed Form is discarded, and a parsed
-// Query of Go 1.28 is refreshed. u.Scheme is ignored, and URL.Scheme, URL.Host and URL.User are unchanged.
+// returns u.Path. If the query changes, a parsed Form is discarded. If your version
+// of Go also keeps a parsed query in Request.Query, that is refreshed. u.Scheme is
+// ignored, and URL.Scheme, URL.Host and URL.User are unchanged.
 //
 // net/http removes the temporary files of an upload only for its own request. Before you pass the
 // copy, out, to a handler that may parse a multipart form, write:

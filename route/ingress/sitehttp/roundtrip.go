@@ -150,7 +150,8 @@ func isRefusal(err error) bool {
 	if reset, ok := errors.AsType[http2.StreamError](err); ok {
 		return reset.Code == http2.ErrCodeRefusedStream
 	}
-	// Go 1.28 drops that text too. But without GetBody, it tries to rewind only an unprocessed request.
+	// A release candidate of Go 1.28 drops that text too. But without GetBody, it tries to rewind only
+	// an unprocessed request.
 	if err.Error() == "net/http: cannot rewind body after connection loss" {
 		return true
 	}
