@@ -4,24 +4,52 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite/redirect"
 )
 
 // plainRule is a Rule that package json decodes by itself.
 type plainRule redirect.Rule
 
-// FuzzDecodeRule checks that a Rule is read as package json reads it, and that it comes back from JSON
-// and from YAML. Whatever compiles has to be ready for requests.
+// inUsualForm writes the other forms of a rule as package json takes them. A text without any stays as it
+// is, including its repeated keys.
+func inUsualForm(t *testing.T, data []byte) []byte {
+	var members map[string]json.RawMessage
+	require.NoError(t, json.Unmarshal(data, &members))
+	for key, value := range members {
+		var text string
+		if value[0] != '"' || json.Unmarshal(value, &text) != nil {
+			continue
+		}
+		switch {
+		case strings.EqualFold(key, "unless"), strings.EqualFold(key, "query"):
+			members[key] = fmt.Appendf(nil, "[%s]", value)
+		case strings.EqualFold(key, "status"), strings.EqualFold(key, "dropQuery"):
+			members[key] = []byte(strings.ToLower(text))
+		default:
+			continue
+		}
+		var err error
+		data, err = json.Marshal(members)
+		require.NoError(t, err)
+	}
+	return data
+}
+
+// FuzzDecodeRule checks that a Rule is read as package json reads its usual form, and that it comes back
+// from JSON and from YAML. Whatever compiles has to be ready for requests.
 func FuzzDecodeRule(f *testing.F) {
 	for _, text := range []string{
 		`{"scheme": "http", "host": "{host...}", "path": "^/.*", "unless": ["^/a"], "to": "https://${host}$0", "status": 308}`,
 		`{"query": ["p=(?P<p>1.10)", "~"], "headers": {"Accept": "yes"}, "unlessHeaders": {"dnt": "010"}, "to": "/$p#\u00e9", "dropQuery": true}`,
 		`{"PATH": "a", "unless": [], "headers": null}`, `{"from": "/a"}`, `{"status": 3e2}`, `null`, `[]`,
+		`{"sCheme": "httP"}`, `{"scheme": "FTP"}`, `{"unless": "^/a", "Query": "(p)", "status": "302", "dropQuery": "true", "to": "/b"}`,
 	} {
 		f.Add([]byte(text))
 	}
@@ -33,9 +61,10 @@ func FuzzDecodeRule(f *testing.F) {
 			return
 		}
 		var want plainRule
-		decoder := json.NewDecoder(bytes.NewReader(data))
+		decoder := json.NewDecoder(bytes.NewReader(inUsualForm(t, data)))
 		decoder.DisallowUnknownFields()
 		require.NoError(t, decoder.Decode(&want))
+		want.Scheme = token.LowerScheme(want.Scheme)
 		require.Equal(t, redirect.Rule(want), rule)
 
 		asJSON, err := json.Marshal(rule)

@@ -13,25 +13,28 @@ import (
 	"github.com/readdress/readdress/split"
 )
 
+// otherForms has the usual form of each file.
+var otherForms = map[string]string{
+	`backends: [{name: "1", weight: "90", invalid: 'True'}, weight: '0']`:    `backends: [{name: "1", weight: 90, invalid: true}, weight: 0]`,
+	`routes: [{pattern: {priority: "-1", type: "1"}, value: [weight: "5"]}]`: "routes: [{pattern: {priority: -1, type: 1}, value: [weight: 5]}]",
+	`{input: {strict: "false"}, options: {regexp: {budget: "9"}}}`:           "{input: {strict: false}, options: {regexp: {budget: 9}}}",
+	"backends: [weight: &w '5']\nextra: *w":                                  "backends: [weight: 5]\nextra: '5'",
+
+	"routes: [when: {scheme: HTTPS}, when: {scheme: Http}, when: {scheme: FTP}]": "routes: [when: {scheme: https}, when: {scheme: http}, when: {scheme: FTP}]",
+	"routes: [when: {methods: GET, scheme: null}]":                               "routes: [when: {methods: [GET]}]",
+	"sites:\n- when:\n    methods: GET, HEAD,PUT":                                "sites: [when: {methods: [GET, HEAD, PUT]}]",
+	"options:\n  allowedHosts: a.example:8080, *.example, localhost":             "options: {allowedhosts: ['a.example:8080', '*.example', localhost]}",
+	"services: [hosts: bücher.example, hosts: 'a.b., *.c.d']":                    "services: [hosts: [bücher.example], hosts: [a.b., '*.c.d']]",
+	"services: [exportTo: '*', exportTo: '~', exportTo: billing]":                "services: [exportto: ['*'], exportto: ['~'], exportto: [billing]]",
+	"services:\n- exportTo: ., default, team-a":                                  "services: [exportto: [., default, team-a]]",
+	"services:\n- addresses: 192.0.2.7, 2001:db8::1, 10.0.0.0/8":                 "services: [addresses: [192.0.2.7/32, '2001:db8::1/128', 10.0.0.0/8]]",
+	"services: [addresses: [&a 192.0.2.7]]\ntitle: *a":                           "services: [addresses: [192.0.2.7/32]]\ntitle: 192.0.2.7",
+	"redirects: [{unless: ^/a, scheme: HTTP}]":                                   "redirects: [{unless: [^/a], scheme: http}]",
+}
+
 // The package knows these fields only by name, so this also fails if one of them is renamed.
 func TestOtherForms(t *testing.T) {
-	for typed, usual := range map[string]string{
-		`backends: [{name: "1", weight: "90", invalid: 'True'}, weight: '0']`:    `backends: [{name: "1", weight: 90, invalid: true}, weight: 0]`,
-		`routes: [{pattern: {priority: "-1", type: "1"}, value: [weight: "5"]}]`: "routes: [{pattern: {priority: -1, type: 1}, value: [weight: 5]}]",
-		`{input: {strict: "false"}, options: {regexp: {budget: "9"}}}`:           "{input: {strict: false}, options: {regexp: {budget: 9}}}",
-		"backends: [weight: &w '5']\nextra: *w":                                  "backends: [weight: 5]\nextra: '5'",
-
-		"routes: [when: {scheme: HTTPS}, when: {scheme: Http}, when: {scheme: FTP}]": "routes: [when: {scheme: https}, when: {scheme: http}, when: {scheme: FTP}]",
-		"routes: [when: {methods: GET, scheme: null}]":                               "routes: [when: {methods: [GET]}]",
-		"sites:\n- when:\n    methods: GET, HEAD,PUT":                                "sites: [when: {methods: [GET, HEAD, PUT]}]",
-		"options:\n  allowedHosts: a.example:8080, *.example, localhost":             "options: {allowedhosts: ['a.example:8080', '*.example', localhost]}",
-		"services: [hosts: bücher.example, hosts: 'a.b., *.c.d']":                    "services: [hosts: [bücher.example], hosts: [a.b., '*.c.d']]",
-		"services: [exportTo: '*', exportTo: '~', exportTo: billing]":                "services: [exportto: ['*'], exportto: ['~'], exportto: [billing]]",
-		"services:\n- exportTo: ., default, team-a":                                  "services: [exportto: [., default, team-a]]",
-		"services:\n- addresses: 192.0.2.7, 2001:db8::1, 10.0.0.0/8":                 "services: [addresses: [192.0.2.7/32, '2001:db8::1/128', 10.0.0.0/8]]",
-		"services: [addresses: [&a 192.0.2.7]]\ntitle: *a":                           "services: [addresses: [192.0.2.7/32]]\ntitle: 192.0.2.7",
-		"redirects: [{unless: ^/a, scheme: HTTP}]":                                   "redirects: [{unless: [^/a], scheme: http}]",
-	} {
+	for typed, usual := range otherForms {
 		got, want := defaults(), defaults()
 		require.NoError(t, yaml.Unmarshal([]byte(usual), want), usual)
 		assert.NoError(t, rewriteyaml.Unmarshal([]byte(typed), got), typed)

@@ -17,9 +17,11 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 	"github.com/readdress/readdress/rewrite/rewriteyaml"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/visibility"
@@ -150,6 +152,11 @@ func FuzzUnmarshal(f *testing.F) {
 	for _, slip := range slips {
 		f.Add(slip.text)
 	}
+	for typed := range otherForms {
+		f.Add(typed)
+	}
+	f.Add("routes: [when: {scheme: HTTPS}]")
+	f.Add("{modes: [when: {scheme: Http}], sites: [when: {scheme: hTTps}]}")
 	f.Fuzz(func(t *testing.T, text string) {
 		got, want := defaults(), defaults()
 		err := rewriteyaml.Unmarshal([]byte(text), got)
@@ -160,6 +167,7 @@ func FuzzUnmarshal(f *testing.F) {
 		if decodeStrictly(text, want) != nil || mayDiffer(text, got) {
 			return
 		}
+		lowerSchemes(want)
 		gotText, _ := yaml.Marshal(got) // in which a NaN equals itself
 		wantText, _ := yaml.Marshal(want)
 		if len(gotText) == 0 || string(gotText) != string(wantText) {
@@ -168,11 +176,44 @@ func FuzzUnmarshal(f *testing.F) {
 	})
 }
 
+// lowerSchemes converts the only other form that package yaml accepts too, but keeps as it is.
+func lowerSchemes(s *settings) {
+	lower := func(when *route.Conditions) { when.Scheme = token.LowerScheme(when.Scheme) }
+	for i := range s.Routes {
+		lower(&s.Routes[i].When)
+	}
+	for i := range s.Modes {
+		lower(&s.Modes[i].When)
+	}
+	for i := range s.Sites {
+		lower(&s.Sites[i].When)
+	}
+}
+
 // mayDiffer reports whether a file has one of the intended differences.
 func mayDiffer(text string, got *settings) bool {
 	hasLaterByteOrderMark := strings.Contains(text, "\n\ufeff")
 	mayRenameBesideAnInlineMap := len(got.Sites) > 0 && text != strings.ToLower(text)
-	return hasLaterByteOrderMark || mayRenameBesideAnInlineMap || overridesAMergedNumber(text)
+	return hasLaterByteOrderMark || mayRenameBesideAnInlineMap || overridesAMergedNumber(text) || mayOverrideAnotherCase(text)
+}
+
+// mayOverrideAnotherCase reports whether a file with << has a key in two letter cases.
+func mayOverrideAnotherCase(text string) bool {
+	spellings := map[string]string{}
+	var has func(n *yaml.Node) bool
+	has = func(n *yaml.Node) bool {
+		for i := 0; n.Kind == yaml.MappingNode && i < len(n.Content); i += 2 {
+			key := n.Content[i].Value
+			first, isKnown := spellings[strings.ToLower(key)]
+			if isKnown && first != key {
+				return true
+			}
+			spellings[strings.ToLower(key)] = key
+		}
+		return slices.ContainsFunc(n.Content, has)
+	}
+	var tree yaml.Node
+	return strings.Contains(text, "<<") && yaml.Unmarshal([]byte(text), &tree) == nil && has(&tree)
 }
 
 // overridesAMergedNumber reports whether a mapping with << has a key that is no text; see TestAnOwnKeyOverridesAMergedOne.
