@@ -65,6 +65,18 @@ func compare(release string, was, now results, listed []difference) (faults []st
 	return faults
 }
 
+// compareWithNewest is for a list that is emptied at each release, since that becomes the reference.
+func compareWithNewest(t *testing.T, release string, was, now results, file string) {
+	t.Helper()
+	listed := readDifferences(t, file)
+	for _, d := range listed {
+		assert.Equal(t, []string{release}, d.Releases, "%s has an item for another release: see Releases in CONTRIBUTING.md", file)
+	}
+	for _, fault := range compare(release, was, now, listed) {
+		t.Errorf("%s: %s", file, fault)
+	}
+}
+
 func TestCompare(t *testing.T) {
 	listed := func(why, release, result string) []difference {
 		return []difference{{Why: why, Releases: []string{release}, Now: results{"a": result}}}

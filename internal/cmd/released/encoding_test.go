@@ -5,7 +5,6 @@ package main
 
 import (
 	"bytes"
-	"fmt"
 	"go/importer"
 	"go/token"
 	"go/types"
@@ -17,7 +16,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -30,26 +28,8 @@ func TestEncodings(t *testing.T) {
 	if *releases == "" {
 		t.Skip("it needs the git history: run .ci/run released")
 	}
-	listed, now := readDifferences(t, changedEncodings), encodingsOf(t, "../../..")
-	byRelease := make(map[string]results)
-	for commit := range strings.FieldsSeq(*releases) {
-		release := fmt.Sprintf("%.7s", commit)
-		byRelease[release] = encodingsOf(t, checkOut(t, commit))
-		for _, fault := range compare(release, byRelease[release], now, listed) {
-			t.Errorf("%s: %s", changedEncodings, fault)
-		}
-	}
-
-	t.Run("catches the breaks of 84c8ca6", func(t *testing.T) {
-		was, broken := byRelease["6ad1c0e"], byRelease["84c8ca6"]
-		if was == nil || broken == nil {
-			t.Skip("it compiles two older releases: run .ci/run all-releases")
-		}
-		faults := strings.Join(compare("6ad1c0e", was, broken, listed), "")
-		assert.Contains(t, faults, `route/ingress.Entry.Pattern: json:"-"`)
-		assert.Contains(t, faults, `route/ingress.Entry.SendPrefix: json:"send_prefix,omitempty"`)
-		assert.Contains(t, strings.Join(compare("6ad1c0e", was, broken, nil), ""), "rewrite.Rule: MarshalJSON UnmarshalJSON UnmarshalYAML")
-	})
+	release := newestRelease()
+	compareWithNewest(t, release, encodingsOf(t, checkOut(t, release)), encodingsOf(t, "../../.."), changedEncodings)
 }
 
 // encodingsOf describes the exported types of the library in a tree. A type has the names of its

@@ -20,7 +20,13 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var releases = flag.String("releases", "", "the commits whose Examples are run, separated by spaces")
+var releases = flag.String("releases", "", "the commits whose Examples are run, separated by spaces, with the newest last")
+
+// newestRelease returns the first seven digits of the last of those commits.
+func newestRelease() string {
+	commits := strings.Fields(*releases)
+	return fmt.Sprintf("%.7s", commits[len(commits)-1])
+}
 
 const changedExamples = "testdata/changed-examples.yaml"
 

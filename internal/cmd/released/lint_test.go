@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -22,18 +21,12 @@ func TestLint(t *testing.T) {
 	}
 	tool := filepath.Join(t.TempDir(), "readdress.exe")
 	output(t, "go", "build", "-o", tool, "./cmd/readdress")
-	listed, now := readDifferences(t, changedLint), make(results)
-	for _, release := range recordedReleases(t) {
-		was := recorded(t, "lint/"+release)
-		for args := range was {
-			if now[args] == "" {
-				now[args] = lint(t, tool, args)
-			}
-		}
-		for _, fault := range compare(release, was, risen(was, now), listed) {
-			t.Errorf("%s: %s", changedLint, fault)
-		}
+	release, was := recorded(t, "testdata/lint.txt")
+	now := make(results)
+	for args, status := range was {
+		now[args] = max(status, lint(t, tool, args)) // both have one digit, and a status that falls breaks nobody
 	}
+	compareWithNewest(t, release, was, now, changedLint)
 }
 
 // lint returns the exit status of the tool.
@@ -47,21 +40,4 @@ func lint(t *testing.T, tool, args string) string {
 	}
 	require.True(t, cmd.ProcessState.Exited(), "lint %s: %v", args, err)
 	return strconv.Itoa(cmd.ProcessState.ExitCode())
-}
-
-// risen returns the higher of each two statuses, which have one digit. One that falls breaks nobody.
-func risen(was, now results) results {
-	higher := make(results)
-	for args, status := range was {
-		higher[args] = max(status, now[args])
-	}
-	return higher
-}
-
-// 84c8ca6 took two ports of a Service for one, and two releases of a controller for an error.
-func TestLintCatchesBreaks(t *testing.T) {
-	was, now := recorded(t, "lint/6ad1c0e"), recorded(t, "lint/84c8ca6")
-	faults := strings.Join(compare("6ad1c0e", was, risen(was, now), readDifferences(t, changedLint)), "")
-	assert.Contains(t, faults, `-keep-controller two-ports.yaml: "1"`)
-	assert.Contains(t, faults, `-fail-on error two-releases.yaml: "1"`)
 }

@@ -1,6 +1,6 @@
 // Released answers stored requests with the loader and the handler of the commit that it
-// is built in. Its tests compare the checkout with each release: what it answered, what its
-// Examples printed, how its lint exited, and how its types were encoded.
+// is built in. Its tests compare the checkout with the newest release: what it answered, how
+// its lint exited, and how its types were encoded. They also run the Examples of any release.
 //
 //	released FOLDER < recording > recording
 //
@@ -9,8 +9,7 @@
 //	compat shop.yaml POST http://shop.example/ Name:value 1024 => answer
 //
 // The headers and the size of the body are optional. The answers are replaced, and
-// comments are kept. The script .ci/record builds this program in a released commit, so
-// only handler.go may import the library.
+// comments are kept. The script .ci/record builds this program in a released commit.
 package main
 
 import (

@@ -1,13 +1,11 @@
 package main
 
 import (
+	"fmt"
 	"os"
-	"path"
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/tempdir"
@@ -18,55 +16,35 @@ const (
 	manifestFolder = "testdata/manifests"
 )
 
-func recordedReleases(t *testing.T) (releases []string) {
+// recorded returns the release that has made a recording, and its results.
+func recorded(t *testing.T, file string) (release string, was results) {
 	t.Helper()
-	files, err := filepath.Glob("testdata/*.txt")
+	data, err := os.ReadFile(file)
 	require.NoError(t, err)
-	require.NotEmpty(t, files)
-	for _, file := range files {
-		releases = append(releases, strings.TrimSuffix(filepath.Base(file), ".txt"))
+	_, err = fmt.Sscanf(string(data), "# Recorded at %7s.", &release)
+	require.NoError(t, err, "%s does not begin with its release: run .ci/record", file)
+	if *releases != "" {
+		require.Equal(t, newestRelease(), release, "%s is not from the newest release: see Releases in CONTRIBUTING.md", file)
 	}
-	return releases
-}
-
-// recorded returns the results in a recording, which is named after its release.
-func recorded(t *testing.T, release string) results {
-	t.Helper()
-	data, err := os.ReadFile("testdata/" + release + ".txt")
-	require.NoError(t, err, "copy the latest recording, and run .ci/record")
-	answers := make(results)
+	was = make(results)
 	for line := range strings.Lines(string(data)) {
 		if request, answer, ok := cutRequest(line); ok {
-			require.NotEmpty(t, answer, "%s has no answer: run .ci/record %s", request, path.Base(release))
-			answers[request] = answer
+			require.NotEmpty(t, answer, "%s has no answer: run .ci/record %s", request, release)
+			was[request] = answer
 		}
 	}
-	require.NotEmpty(t, answers)
-	return answers
+	require.NotEmpty(t, was)
+	return release, was
 }
 
 func TestReplay(t *testing.T) {
 	tempdir.Set(t, noTempDir)
-	listed, now := readDifferences(t, changedAnswers), make(results)
-	for _, release := range recordedReleases(t) {
-		was := recorded(t, release)
-		for request := range was {
-			if now[request] == "" {
-				answer, err := replay(manifestFolder, request)
-				require.NoError(t, err, request)
-				now[request] = answer
-			}
-		}
-		for _, fault := range compare(release, was, now, listed) {
-			t.Errorf("%s: %s", changedAnswers, fault)
-		}
+	release, was := recorded(t, "testdata/answers.txt")
+	now := make(results)
+	for request := range was {
+		answer, err := replay(manifestFolder, request)
+		require.NoError(t, err, request)
+		now[request] = answer
 	}
-}
-
-// 6ad1c0e refused requests that 3831f50 had served, so its answers must not pass.
-func TestReplayCatchesBreaks(t *testing.T) {
-	faults := strings.Join(compare("3831f50", recorded(t, "3831f50"), recorded(t, "6ad1c0e"), readDifferences(t, changedAnswers)), "")
-	assert.Contains(t, faults, `compat upload.yaml POST http://plain.example/ 3145728: '507`)
-	assert.Contains(t, faults, `compat snippet.yaml GET http://shop.example/: "404"`)
-	assert.Contains(t, faults, `compat tls.yaml GET http://other.example/: '308`)
+	compareWithNewest(t, release, was, now, changedAnswers)
 }

@@ -1,2 +1,2 @@
-# The stored manifests for which lint exits with a higher status than in a release. There are none.
+# The stored manifests for which lint exits with a higher status than in the newest release.
 []
