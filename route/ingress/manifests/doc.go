@@ -41,7 +41,8 @@
 // Warnings point out common mistakes that the API server would not accept, such as
 // a misspelled field or a host with a port, YAML that is not read as it seems, such as a
 // value that a comma cuts inside braces or an alias of an earlier document, and objects that route traffic but are
-// not read, such as an IngressRoute. They are not a complete validation.
+// not read, such as an IngressRoute. They are not a complete validation. Such an alias gets
+// only a note if its file has no object of a kind that is read, since it may be for another tool.
 //
 // # Source repositories
 //

@@ -19,14 +19,19 @@ func (s *Set) reportBareLists(f *document.File) {
 	}
 }
 
-// reportStrayAliases takes all objects of a file. Their kinds do not matter, because the whole file is refused.
+// reportStrayAliases takes all objects of a file, because kubectl refuses it as a whole. A file without a
+// kind that is read may be for another tool, such as Skaffold, so it gets only a note.
 func (s *Set) reportStrayAliases(objects []*Object) {
+	severity, advice := ingress.Note, "if it is meant for them, write the whole value out here"
+	if slices.ContainsFunc(objects, func(o *Object) bool { return isKnown(o.Ref) }) {
+		severity, advice = ingress.Warning, "write the whole value out here"
+	}
 	for _, alias := range objects[0].file.StrayAliases {
 		for len(objects) > 1 && objects[1].Position().Compare(objects[1].position(alias)) <= 0 {
 			objects = objects[1:]
 		}
-		s.report(ingress.Warning, CodeField, objects[0], alias,
-			"the anchor of *%.64s is in an earlier document, so kubectl and kustomize refuse the file: write the whole value out here", alias.Text())
+		s.report(severity, CodeField, objects[0], alias,
+			"the anchor of *%.64s is in an earlier document, so kubectl and kustomize refuse the file: %s", alias.Text(), advice)
 	}
 }
 

@@ -82,6 +82,18 @@ func TestAnAliasOfAnEarlierDocumentGetsAWarning(t *testing.T) {
 	assert.Empty(t, read(t, first+middleware("b", "{a: &s c, b: *s}")).Problems)
 }
 
+func TestSuchAnAliasGetsOnlyANoteIfNoKindOfItsFileIsRead(t *testing.T) {
+	for _, head := range []string{"apiVersion: skaffold/v4beta6\nkind: Config\n", "apiVersion: apps/v1\nkind: Deployment\n"} {
+		file := head + "metadata: {name: a}\nspec: &s {a: b}\n---\n" + head + "metadata: {name: b}\nspec: *s\n"
+		for text, want := range map[string]ingress.Severity{file: ingress.Note, file + "---\n" + middleware("c", "{}"): ingress.Warning} {
+			p := read(t, text).Problems[0]
+			assert.Equal(t, manifests.CodeField, p.Code, text)
+			assert.Equal(t, want, p.Severity, text)
+			assert.Contains(t, p.Detail, "earlier document", text)
+		}
+	}
+}
+
 func TestAMergeThatKubectlReadsOtherwiseGetsANote(t *testing.T) {
 	const anchors = "{a: &a {k: 1, m: {x: yes, z: [2]}}, b: &b {k: 2}, c: "
 	for mapping, want := range map[string]string{
