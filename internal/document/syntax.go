@@ -23,7 +23,10 @@ const (
 	notYAML         = "this is not YAML: "
 	unclosed        = "found unexpected end of stream"
 	noDocumentStart = "did not find expected <document start>"
+	unknownEscape   = "found unknown escape character"
 	backslash       = `write \\ for a backslash, or put the string in single quotes`
+	// JSON and YAML 1.2 have this escape, but package yaml does not.
+	escapedSlash = `write a plain slash in place of each \/ in double quotes, and only for any other escape, `
 )
 
 var remedies = []remedy{
@@ -42,7 +45,7 @@ var remedies = []remedy{
 	{"found undefined tag handle", "put a string that begins with ! in quotes", regexp.MustCompile(`(?:^|[\s\[{,])(!)`)},
 	{"did not find expected hexdecimal number", backslash, nil},
 	{"found invalid Unicode character escape code", backslash, nil},
-	{"found unknown escape character", backslash, regexp.MustCompile(`(?:[^\\]|^)(?:\\\\)*(\\[^\\0abtnvfre "'N_LPxuU\s])`)},
+	{unknownEscape, backslash, regexp.MustCompile(`(?:[^\\]|^)(?:\\\\)*(\\[^\\0abtnvfre "'N_LPxuU\s])`)},
 	{"did not find expected alphabetic or numeric character", "put a string that begins with * or & in quotes", regexp.MustCompile(`(?:^|[\s\[{,])([*&])`)},
 	{"unknown anchor", "put a string that begins with * in quotes, or name an anchor that is written before", regexp.MustCompile(`(?:^|[\s\[{,])(\*)`)},
 	{"found character that cannot start any token", "put a string that begins with @, % or a backquote in quotes", regexp.MustCompile("(?:^|[\\s\\[{,])([@%`])")},
@@ -84,7 +87,11 @@ func (f *File) syntaxError(err error) *Error {
 		if !strings.HasPrefix(problem, r.problem) {
 			continue
 		}
-		detail += ": " + r.advice
+		detail += ": "
+		if r.problem == unknownEscape && strings.Contains(f.text, `\/`) {
+			detail += escapedSlash
+		}
+		detail += r.advice
 		if r.at == nil {
 			break
 		}

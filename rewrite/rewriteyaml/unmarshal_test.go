@@ -147,6 +147,7 @@ var slips = []slip{
 	{"mesh: !include {}", `takes "!include" for a tag`, ""},
 
 	{"backends: [{weight: 99.5}]", "multiply all weights of the list", "backends: [{weight: 995}]"},
+	{`rules: [action: {trimPathPrefix: "\/api"}]`, `write a plain slash in place of each \/`, `rules: [action: {trimPathPrefix: "/api"}]`},
 	{"retries: 2.5", "the fraction would be cut off: write a whole number", "retries: 2"},
 	{"retries: -.inf", "write a whole number", ""},
 	{"entries: [{pattern: {path: /}, backends: [{upstream: 'a:80', weight: 0.5}]}]", "the fraction would be cut off", ""},
