@@ -25,12 +25,14 @@ func (m member) isMerge() bool { return m.key.Value == "<<" && m.key.ShortTag() 
 // An identifier returns a comparable value that is the same for two keys if one would replace the other.
 type identifier func(key *yaml.Node) any
 
-// byType identifies the keys of a map with keys of type t, in which 1 and 0x1 can be the same.
+// byType identifies the keys of a map with keys of type t, in which 1 and 0x1 can be the same, and so can
+// Forward and forward. It calls no method of the caller's, which may need defaults or have other effects.
 func byType(t reflect.Type) identifier {
 	hasMethod := has(t, textMethodType) || has(t, funcMethodType) || has(t, nodeMethodType)
+	hasCallersMethod := hasMethod && !isOurs(t)
 	return func(key *yaml.Node) any {
 		isText := t.Kind() == reflect.String || t.Kind() == reflect.Interface && key.ShortTag() == "!!str"
-		if hasMethod || isText && key.Style&yaml.TaggedStyle == 0 {
+		if hasCallersMethod || isText && key.Style&yaml.TaggedStyle == 0 {
 			return key.Value
 		}
 		decoded := reflect.New(t)

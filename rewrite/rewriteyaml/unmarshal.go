@@ -47,7 +47,8 @@ import (
 //
 // These mistakes are reported together, one on each line of the error, with their line numbers and remedies:
 //
-//   - A key is unknown or repeated, or a value has the wrong type.
+//   - A key is unknown or repeated, or a value has the wrong type. In a map whose keys are one of this
+//     module's enumerations, two spellings of one value, such as Forward and forward, are the same key.
 //   - A second document has content, or text follows the end of the first.
 //   - A list item or a key is null, or a value has a tag such as !beta, and yaml.v3 would drop that.
 //   - An integer is given a fraction.

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -325,6 +326,34 @@ func TestAnOwnKeyOverridesAMergedOne(t *testing.T) {
 	var got map[string]string
 	require.NoError(t, rewriteyaml.Unmarshal([]byte("{80: own, <<: {80: merged}}"), &got))
 	assert.Equal(t, map[string]string{"80": "own"}, got)
+}
+
+func TestTwoSpellingsOfOneOfOurValuesAreOneKey(t *testing.T) {
+	checkSpellings(t, rewrite.Forward, "Forward", "forward")
+	checkSpellings(t, rewrite.MapLocation, rewrite.MapLocation.String(), strings.ToUpper(rewrite.MapLocation.String()))
+	checkSpellings(t, route.Exact, "Exact", "exact")
+	checkSpellings(t, route.Exact, "Exact", strconv.Itoa(int(route.Exact)))
+	checkSpellings(t, split.SmoothWRR, "SmoothWRR", "smoothwrr")
+
+	var got map[rewrite.Hook]string
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("{forward: a, BeforeLocation: b}"), &got))
+	assert.Len(t, got, 2)
+	err := rewriteyaml.Unmarshal([]byte("{froward: a, bakcward: b}"), &got)
+	assert.Regexp(t, `^line 1: .*froward.*\nline 1: .*bakcward.*$`, err)
+}
+
+func checkSpellings[K comparable](t *testing.T, value K, one, other string) {
+	t.Helper()
+	var got map[K]string
+	err := rewriteyaml.Unmarshal([]byte(one+": a\n"+other+": b"), &got)
+	assert.ErrorContains(t, err, `line 2: the key "`+other+`" repeats the one on line 1`)
+	assert.Nil(t, got)
+	for _, text := range []string{"{ONE: own, <<: {OTHER: merged}}", "{<<: {ONE: merged}, OTHER: own}", "<<: [ONE: own, OTHER: merged]"} {
+		text = strings.NewReplacer("ONE", one, "OTHER", other).Replace(text)
+		got = nil
+		require.NoError(t, rewriteyaml.Unmarshal([]byte(text), &got), text)
+		assert.Equal(t, map[K]string{value: "own"}, got, text)
+	}
 }
 
 func TestATargetThatCannotBeFilledIsAnError(t *testing.T) {
