@@ -93,22 +93,39 @@ func (m foreignMethod) takesNode() bool {
 // That node has the keys of untagged fields in lower case, whereas the method may know them as they are written.
 func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err error) {
 	want := m.decodeWithout(checked)
-	isWanted := func(value any) bool { return value != nil && reflect.DeepEqual(value, want) }
-	got, firstErr := m.callAside(checked)
-	if isWanted(got) {
+	isWanted := func(value any) bool { return reflect.DeepEqual(value, want) }
+	first, firstErr := m.callAside(checked)
+	if firstErr == nil && isWanted(first) {
 		return true, nil
 	}
-	if firstErr != nil && isWanted(m.decodeWithout(written)) { // for maxConns: 0, it would agree by skipping that key
+	skipping := m.decodeWithout(written)                      // it lacks the values of the renamed keys
+	if firstErr != nil && want != nil && isWanted(skipping) { // for maxConns: 0, it would agree by skipping that key
 		return false, firstErr
 	}
-	got, err = m.callAside(written)
-	if isWanted(got) {
+	second, err := m.callAside(written)
+	if err == nil && isWanted(second) {
 		return true, nil
+	}
+	firstHasReadAll := firstErr != nil && (isWanted(first) || m.failsWith(err, skipping, checked))
+	if firstHasReadAll {
+		return false, firstErr
 	}
 	return false, cmp.Or(err, firstErr)
 }
 
-// callAside calls m on a zero value and a copy of n. It returns a pointer to that value, or else the error.
+// failsWith reports whether m returns err if it is given value, with its keys in lower case, in place of n. That
+// shows which keys a method reads even if it stores nothing before it has checked all.
+func (m foreignMethod) failsWith(err error, value any, n *yaml.Node) bool {
+	var encoded yaml.Node
+	encodingErr := withoutPanic(func() error { return encoded.Encode(value) })
+	if err == nil || value == nil || encodingErr != nil {
+		return false
+	}
+	_, again := m.callAside(withContent(n, encoded.Content))
+	return again != nil && again.Error() == err.Error()
+}
+
+// callAside calls m on a zero value and a copy of n. It returns a pointer to that value, also after an error.
 func (m foreignMethod) callAside(n *yaml.Node) (any, error) {
 	value := reflect.New(m.of)
 	err := withoutPanic(func() error {
@@ -117,10 +134,7 @@ func (m foreignMethod) callAside(n *yaml.Node) (any, error) {
 		err, _ := m.function.Call([]reflect.Value{value, node})[0].Interface().(error)
 		return err
 	})
-	if err != nil {
-		return nil, err
-	}
-	return value.Interface(), nil
+	return value.Interface(), err
 }
 
 // decodeWithout is like callAside for package yaml, which skips m. It returns nil after an error.

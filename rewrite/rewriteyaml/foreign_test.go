@@ -4,6 +4,8 @@ package rewriteyaml_test
 
 import (
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -188,6 +190,63 @@ func (s *shield) UnmarshalYAML(n *otherNode) error {
 func TestTheSecondCallDoesNotOverruleARefusalOfAZeroValue(t *testing.T) {
 	assert.NoError(t, rewriteyaml.Unmarshal([]byte("verifyTLS: true"), new(shield)))
 	assert.ErrorIs(t, rewriteyaml.Unmarshal([]byte("verifyTLS: false"), new(shield)), errLoud)
+}
+
+// The methods of these pools refuse both 0 and 500, so they fail in both calls. Their errors differ.
+type (
+	pool struct {
+		Name     string
+		MaxConns int
+	}
+	poolInPlace pool // decodes into its receiver
+	poolAside   pool // stores nothing before it has checked all
+	poolWithTag pool // knows the key as it is written
+	strictPool  pool // also refuses it in lower case
+)
+
+func (p pool) check(n *otherNode) error {
+	if p.MaxConns < 1 || p.MaxConns > 100 {
+		return fmt.Errorf("%d in line %d is not from 1 to 100", p.MaxConns, n.Line)
+	}
+	return nil
+}
+
+func (p *poolInPlace) UnmarshalYAML(n *otherNode) error {
+	err := n.Decode((*pool)(p))
+	return errors.Join(err, pool(*p).check(n))
+}
+
+func (p *poolAside) UnmarshalYAML(n *otherNode) error {
+	var read poolInPlace
+	err := read.UnmarshalYAML(n)
+	if err == nil {
+		*p = poolAside(read)
+	}
+	return err
+}
+
+func (p *poolWithTag) UnmarshalYAML(n *otherNode) error {
+	var written struct {
+		Name     string
+		MaxConns int `yaml:"maxConns"`
+	}
+	err := n.Decode(&written)
+	*p = poolWithTag(written)
+	return errors.Join(err, pool(*p).check(n))
+}
+
+func (p *strictPool) UnmarshalYAML(n *otherNode) error {
+	if slices.ContainsFunc(n.Content, func(key *yaml.Node) bool { return key.Value == "maxconns" }) {
+		return errors.New("write maxConns")
+	}
+	return (*poolWithTag)(p).UnmarshalYAML(n)
+}
+
+func TestTheErrorIsThatOfTheCallWhichHasReadTheValue(t *testing.T) {
+	for _, target := range []any{new(poolInPlace), new(poolAside), new(poolWithTag), new(strictPool)} {
+		assert.NoError(t, rewriteyaml.Unmarshal([]byte("{name: a, maxConns: 5}"), target), "%T", target)
+		assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("\n{name: a, maxConns: 500}"), target), ": 500 in line 2 is not", "%T", target)
+	}
 }
 
 func TestANodeThatWouldNotReceiveItsValueIsRefused(t *testing.T) {

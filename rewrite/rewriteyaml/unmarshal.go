@@ -83,7 +83,8 @@ import (
 //
 // The method first gets the keys of untagged fields in lower case. If that does not give the same value, it is called
 // again with the keys as they are written. So if it knows a key as maxConns, give the field that name in a tag, or
-// its check of the field can go unnoticed.
+// its check of the field can go unnoticed. If both calls fail, the error is that of the first if that has read every value. To
+// find that out, Unmarshal may encode the value, and call the method a third time.
 //
 // If such a method does more than check, change its import. If the type is not yours, wrap it in a struct whose own
 // method passes the result of yaml.Marshal(node) to the other library, with a pointer to the wrapped field. That
