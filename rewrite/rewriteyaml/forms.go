@@ -48,7 +48,7 @@ var (
 var forms = map[string]*form{
 	"route.Conditions.Scheme": {clean: token.LowerScheme},
 	"route.Conditions.Methods": {
-		isItem: func(item string) bool { return slices.Contains(token.StandardMethods(), item) },
+		isItem: isStandardMethod,
 		doubt:  "is not a standard method in capitals",
 		remedy: "a list of exact names, such as [GET, HEAD], or [] if every method is meant",
 	},
@@ -122,6 +122,11 @@ func unquoted(n *yaml.Node, t reflect.Type) *yaml.Node {
 // scalarAt returns a scalar with the position of n.
 func scalarAt(n *yaml.Node, tag, value string) *yaml.Node {
 	return &yaml.Node{Kind: yaml.ScalarNode, Tag: tag, Value: value, Line: n.Line, Column: n.Column}
+}
+
+// isStandardMethod also takes QUERY of RFC 10008, which the Gateway API does not have.
+func isStandardMethod(text string) bool {
+	return text == "QUERY" || slices.Contains(token.StandardMethods(), text)
 }
 
 // hostName needs a dot, because a single word may be meant as a keyword, such as any. What uses the name validates it.
