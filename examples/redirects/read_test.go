@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -392,4 +393,24 @@ func TestUTF16NeedsItsMarkAndWholeCharacters(t *testing.T) {
 	}
 	_, faults = sheet.Read([]byte("\xFF\xFE\x00\x00/\x00\x00\x00"))
 	assert.ErrorContains(t, errors.Join(faults...), "neither UTF-8 nor UTF-16")
+}
+
+func TestRowsInSingleBytesBehindUTF16AreRefused(t *testing.T) {
+	var start []byte
+	for _, unit := range utf16.Encode([]rune("\uFEFFfrom,to\r\n/old,/new")) {
+		start = binary.LittleEndian.AppendUint16(start, unit)
+	}
+	for added, line := range map[string]string{
+		"\r\n/shop,/store":                   "line 2: ",
+		"\r\n/shop,/stores":                  "line 2: ",
+		"\r\x00\n\x00/shop,/store\r\n":       "line 3: ",
+		"\r\x00\n\x00/ab,/cd\r\n/ef,/gh\r\n": "line 3: ",
+	} {
+		_, faults := sheet.Read(slices.Concat(start, []byte(added)))
+		assert.ErrorContains(t, errors.Join(faults...), line+"the text is UTF-16, but has rows in another encoding", "%q", added)
+	}
+
+	// In a big-endian file, the same two bytes are a letter of Malayalam.
+	_, faults := sheet.Read([]byte("\xFE\xFF\x00/\x00a\x00,\x00/\r\n"))
+	assert.Empty(t, faults)
 }

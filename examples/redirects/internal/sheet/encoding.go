@@ -6,7 +6,9 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 )
@@ -24,15 +26,22 @@ func inUTF8(data []byte) ([]byte, error) {
 	return bytes.TrimPrefix(data, []byte("\uFEFF")), nil
 }
 
+// singleByteCRLF is what UTF-16 makes of the two bytes CR and LF. It is no character.
+const singleByteCRLF = 0x0A0D
+
 func fromUTF16(data []byte, order binary.ByteOrder) ([]byte, error) {
 	units := make([]uint16, len(data)/2)
 	for i := range units {
 		units[i] = order.Uint16(data[2*i:])
 	}
 	text := utf16.Decode(units)
-	switch {
+	switch end := slices.Index(text, singleByteCRLF); {
 	case slices.Contains(units, 0): // as in UTF-32, whose mark begins in the same way
 		return nil, errors.New("the text is neither UTF-8 nor UTF-16: save it as CSV UTF-8")
+	case end >= 0:
+		line := 1 + strings.Count(string(text[:end]), "\n")
+		return nil, fmt.Errorf("line %d: the text is UTF-16, but has rows in another encoding from here on, as when a script appends them: "+
+			"remove those rows, save the file as CSV UTF-8, and add them again", line)
 	case len(data)%2 != 0, !slices.Equal(utf16.Encode(text), units):
 		return nil, errors.New("the text is UTF-16, but has half of a character: check that the file is complete, and save it again")
 	}
