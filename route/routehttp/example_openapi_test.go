@@ -38,10 +38,16 @@ func loadAPI(document []byte, next http.Handler) (http.Handler, error) {
 		if strings.HasSuffix(path, "/") {
 			path += "{$}" // or else it would match all paths below
 		}
-		for _, method := range []string{"DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", "TRACE"} {
+		for _, method := range []string{"DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", "QUERY", "TRACE"} {
 			if operations[strings.ToLower(method)] != nil {
 				routes = append(routes, routehttp.On(method+" "+path, next))
 			}
+		}
+		others, _ := operations["additionalOperations"].(map[string]any) // such as COPY, since OpenAPI 3.2
+		for _, method := range slices.Sorted(maps.Keys(others)) {
+			r := routehttp.On(path, next)
+			r.When.Methods = []string{method} // in a pattern, an empty one would stand for all
+			routes = append(routes, r)
 		}
 	}
 	return routehttp.NewHandler(nil, routes...)
