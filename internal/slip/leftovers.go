@@ -12,7 +12,7 @@ import (
 )
 
 // A Text says what a value is, and so which signs count.
-type Text uint8
+type Text uint16
 
 // The kinds of text, which can be combined with |.
 const (
@@ -24,6 +24,7 @@ const (
 	OnlyName                   // a BareName, where a list has no other
 	Value                      // the value of a header, a cookie or a query parameter
 	Host                       // a valid host, in which a curly quote becomes Punycode
+	Location                   // the target of a redirect, which is a Path too
 
 	names   = Name | BareName | OnlyName
 	regexes = Regex | DeadRegex
@@ -65,6 +66,8 @@ var leftovers = []leftover{
 	{BareName | OnlyName, partOfQuery, "has %q as part of one name",
 		"write only the name of one parameter here, without escapes, if the action is to apply to every occurrence of that parameter"},
 	{OnlyName, separator, "is one name, although it has %q", "if several names are meant, write each as an item of its own"},
+	{Location, needlessEscape, "has %s, whose backslash is no escape here, and stays in the address", "remove that backslash"},
+	{Location, anyBackslash, "has a %s, which is no escape here", "it stays in the address"},
 }
 
 // Leftover returns a note about the first sign that text has, and its offset. It returns nil for none.
@@ -87,7 +90,7 @@ func (kind Text) Leftover(text string, quote func(string) string) (note *Finding
 	return nil, -1
 }
 
-// leftoverBytes marks the bytes of which every sign has one, apart from some signs in names.
+// leftoverBytes marks the bytes of which every sign has one, apart from some signs in names and locations.
 var leftoverBytes = func() (marked [256]bool) {
 	for b := range marked {
 		marked[b] = b <= ' ' || b >= 0x7F || strings.ContainsRune(`"',;<{$`, rune(b))
@@ -99,6 +102,8 @@ var leftoverBytes = func() (marked [256]bool) {
 func (kind Text) mayHaveLeftover(text string) bool {
 	switch {
 	case kind&names != 0 && (isSwitchWord(text) || strings.ContainsAny(text, "?=%")):
+		return true
+	case kind&Location != 0 && strings.Contains(text, `\`):
 		return true
 	case kind == Host:
 		return text != "" && (text[0] >= utf8.RuneSelf || text[len(text)-1] >= utf8.RuneSelf)
@@ -114,6 +119,20 @@ func (kind Text) mayHaveLeftover(text string) bool {
 // replacementCharacter finds U+FFFD, which encoding/json makes of each byte that is not UTF-8.
 func replacementCharacter(text string) (found string, offset int) {
 	return "\uFFFD", strings.Index(text, "\uFFFD")
+}
+
+// needlessEscape finds the first backslash, which Apache would remove, if that is safe here too.
+// It is not in \$1, which would become a capture.
+func needlessEscape(text string) (found string, offset int) {
+	offset = strings.IndexByte(text, '\\')
+	if offset < 0 || strings.IndexAny(text[offset+1:], ".-%") != 0 {
+		return "", -1
+	}
+	return text[offset : offset+2], offset
+}
+
+func anyBackslash(text string) (found string, offset int) {
+	return "backslash", strings.IndexByte(text, '\\')
 }
 
 // placeholders matches what Go's templates, Helm, ERB, make and Kubernetes leave behind.

@@ -22,6 +22,7 @@ import (
 //
 //   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^/café,
 //     which matches no escaped path, or :splat and \1 in To, which are literal text;
+//   - a backslash in To, as in Apache's /new\.html, which is no escape and stays in the address;
 //   - Firebase's /:1 in To, if Path has such a group;
 //   - a Path such as /news/*, whose star was meant as a wildcard, or one with a query, such as /a?id=7;
 //   - the syntax of a file that has become part of a field: quotes, a space at one end, an unfilled

@@ -30,7 +30,7 @@ func (l *List) findLeftovers(others rewrite.RuleErrors) (found rewrite.RuleError
 		for j, text := range r.Unless {
 			check(unlessField(j), text, slip.Regex)
 		}
-		check("to", r.To, slip.Path)
+		check("to", r.To, slip.Path|slip.Location)
 		if r.conditions == nil {
 			continue
 		}

@@ -45,6 +45,10 @@ func TestFollowingARemedyRedirectsOnlyWhatWasMeant(t *testing.T) {
 		want                  answers
 	}{
 		{
+			`path: ^/old$, to: /new\.html`, `remove that backslash`,
+			`path: ^/old$, to: /new.html`, answers{"a/old": "/new.html"},
+		},
+		{
 			`path: ^/blog/, to: https://n$request_uri`, `$0 with the Path ^/blog/.* for`,
 			`path: "^/blog/.*", to: https://n$0`, answers{"a/blog/x?q": "https://n/blog/x?q", "a/shop": ""},
 		},
