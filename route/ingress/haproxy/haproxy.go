@@ -100,6 +100,8 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	techConfig := techAnnotations.ReadConfig(techMap, w.techHandled, &t)
 	communityConfig := communityAnnotations.ReadConfig(w.communityMap, w.communityHandled, &t)
 	all := w.share(list, c, &t)
+	// After a change of the class's dialect, haproxy-ingress would ignore these, such as an allow-list.
+	hasTechSettings := w.techMap != nil || slices.ContainsFunc(list, hasTechAnnotation)
 	for _, in := range list {
 		if in == nil {
 			continue
@@ -108,6 +110,8 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		config, write := techConfig, r.writeTech
 		if r.community {
 			config, write = communityConfig, r.writeCommunity
+		} else if !hasTechSettings && hasSharedClass(in, c) {
+			r.Namesake = communityAnnotations
 		}
 		firstProblem, firstLocation := len(t.Problems), len(all.list)
 		r.Use(config)
@@ -186,11 +190,21 @@ func hasSnippet(in *ingress.Ingress) bool {
 	return false
 }
 
+func hasTechAnnotation(in *ingress.Ingress) bool {
+	return ingress.HasAnnotation(in, techPrefix, techOldPrefix)
+}
+
+// hasSharedClass reports whether the class of an Ingress can mean either controller.
+func hasSharedClass(in *ingress.Ingress, c *ingress.Cluster) bool {
+	class, _ := c.Class(in)
+	return class == techClass && !dialect.IsMapped(in, c)
+}
+
 // isCommunity reports whether an Ingress is haproxy-ingress's. The name haproxy
 // alone does not decide, because it is the default of both controllers.
 func (w *rewriter) isCommunity(in *ingress.Ingress, c *ingress.Cluster) bool {
 	class, _ := c.Class(in)
-	isTech := ingress.HasAnnotation(in, techPrefix, techOldPrefix)
+	isTech := hasTechAnnotation(in)
 	if class == techClass && (isTech || dialect.IsMapped(in, c)) {
 		return false
 	}

@@ -30,6 +30,8 @@ type Reader[S any] struct {
 	Owner any
 	// Budget is shared with the readers of the Services.
 	Budget *Budget
+	// Namesake is another controller with the same class, if that may be the one that is meant.
+	Namesake *Table[S]
 
 	found   []found // sorted by row and name
 	unknown int
@@ -206,6 +208,12 @@ func (r *Reader[S]) unknownName(on Scope, at rewrite.Origin, name string) {
 	}
 	if hasPrefix(strings.ToLower(at.Key), t.Rejected) {
 		r.Fail(class.Guard, t.Codes.Unknown, at, "%s has no such annotation and rejects the object (%s)", t.Name, advice)
+		return
+	}
+	if r.Namesake != nil && r.Namesake.reads(on, at.Key) {
+		r.Warn(t.Codes.Unknown, at, "%s has no such annotation, but %s has it and uses the same class: "+
+			"if that is your controller, provide its IngressClass, or %[4]v (its dialect is %[2]s); otherwise %[3]s",
+			t.Name, r.Namesake.Name, advice, ingress.Suggest(ingress.OptionClasses)).Nature = nature
 		return
 	}
 	r.Warn(t.Codes.Unknown, at, "%s has no such annotation: %s", t.Name, advice).Nature = nature
