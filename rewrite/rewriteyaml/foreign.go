@@ -93,32 +93,32 @@ func (m foreignMethod) takesNode() bool {
 // That node has the keys of untagged fields in lower case, whereas the method may know them as they are written.
 func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err error) {
 	want := m.decodeWithout(checked)
-	isWanted := func(value any) bool { return reflect.DeepEqual(value, want) }
+	isWanted := func(value any) bool { return value != nil && reflect.DeepEqual(value, want) }
 	first, firstErr := m.callAside(checked)
 	if firstErr == nil && isWanted(first) {
 		return true, nil
 	}
-	skipping := m.decodeWithout(written)                      // it lacks the values of the renamed keys
-	if firstErr != nil && want != nil && isWanted(skipping) { // for maxConns: 0, it would agree by skipping that key
+	withoutRenamed := m.decodeWithout(written)
+	if firstErr != nil && isWanted(withoutRenamed) { // for maxConns: 0, it would agree by skipping that key
 		return false, firstErr
 	}
 	second, err := m.callAside(written)
 	if err == nil && isWanted(second) {
 		return true, nil
 	}
-	firstHasReadAll := firstErr != nil && (isWanted(first) || m.failsWith(err, skipping, checked))
-	if firstHasReadAll {
+	haveBothFailed := firstErr != nil && err != nil
+	if haveBothFailed && (isWanted(first) || m.failsWith(err, withoutRenamed, checked)) { // the first has read every value
 		return false, firstErr
 	}
 	return false, cmp.Or(err, firstErr)
 }
 
-// failsWith reports whether m returns err if it is given value, with its keys in lower case, in place of n. That
-// shows which keys a method reads even if it stores nothing before it has checked all.
+// failsWith reports whether m returns err for a value that is encoded in place of n, and so has its keys in
+// lower case. That shows which keys a method reads, even if it stores nothing before it has checked all.
 func (m foreignMethod) failsWith(err error, value any, n *yaml.Node) bool {
 	var encoded yaml.Node
 	encodingErr := withoutPanic(func() error { return encoded.Encode(value) })
-	if err == nil || value == nil || encodingErr != nil {
+	if value == nil || encodingErr != nil {
 		return false
 	}
 	_, again := m.callAside(withContent(n, encoded.Content))
