@@ -126,7 +126,7 @@ func (r *Reader[S]) Find(on Scope, annotations map[string]string) {
 			r.stranger(on, key, annotations)
 		case v.Text == "" && !t.KeepBlank:
 		case t.Rows[s.row].On == ConfigMap:
-			r.Warn(t.Codes.Unknown, v.Origin(), onlyInConfigMap, t.Name)
+			r.warnUnknown(on, v.Origin(), fmt.Sprintf(onlyInConfigMap, t.Name))
 		case t.Rows[s.row].On&on == 0:
 			r.Warn(t.Codes.Misplaced, v.Origin(), "%s does not read this annotation here: move it to the %v", t.Name, t.Rows[s.row].On&^ConfigMap)
 		case t.Main(&t.Rows[s.row]).Read == nil:
@@ -196,7 +196,7 @@ func (t *Table[S]) intendedKey(key string) string {
 func (r *Reader[S]) unknownName(on Scope, at rewrite.Origin, name string) {
 	t, advice, nature := r.Table, replaceUnknown, r.Table.Codes.Unknown.Nature()
 	if why := t.whyUnread(name); why != "" {
-		r.Warn(t.Codes.Unknown, at, "%s", why)
+		r.warnUnknown(on, at, why)
 		return
 	}
 	r.unknown++
@@ -210,13 +210,16 @@ func (r *Reader[S]) unknownName(on Scope, at rewrite.Origin, name string) {
 		r.Fail(class.Guard, t.Codes.Unknown, at, "%s has no such annotation and rejects the object (%s)", t.Name, advice)
 		return
 	}
-	if r.Namesake != nil && r.Namesake.reads(on, at.Key) {
-		r.Warn(t.Codes.Unknown, at, "%s has no such annotation, but %s has it and uses the same class: "+
-			"if that is your controller, provide its IngressClass, or %[4]v (its dialect is %[2]s); otherwise %[3]s",
-			t.Name, r.Namesake.Name, advice, ingress.Suggest(ingress.OptionClasses)).Nature = nature
-		return
+	r.warnUnknown(on, at, t.Name+" has no such annotation: "+advice).Nature = nature
+}
+
+// warnUnknown puts the Namesake before the detail if that reads the annotation.
+func (r *Reader[S]) warnUnknown(on Scope, at rewrite.Origin, detail string) *ingress.Problem {
+	if r.Namesake == nil || !r.Namesake.reads(on, at.Key) {
+		return r.Warn(r.Table.Codes.Unknown, at, "%s", detail)
 	}
-	r.Warn(t.Codes.Unknown, at, "%s has no such annotation: %s", t.Name, advice).Nature = nature
+	return r.Warn(r.Table.Codes.Unknown, at, "the class can also mean %s, which reads this annotation: if that is your controller, "+
+		"provide its IngressClass, or %[3]v (its dialect is %[1]s); otherwise, %[2]s", r.Namesake.Name, detail, ingress.Suggest(ingress.OptionClasses))
 }
 
 // isCoveredGuard reports whether key is a guard and nothing else, so that there

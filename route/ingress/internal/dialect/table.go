@@ -146,7 +146,7 @@ func (t *Table[S]) lookup(key string) (s spelling, name string, ok bool) {
 // reads reports whether the controller itself reads a key on that kind of object.
 func (t *Table[S]) reads(on Scope, key string) bool {
 	s, _, ok := t.lookup(key)
-	return ok && !t.Rows[s.row].Borrowed && t.Rows[s.row].On&on != 0
+	return ok && t.Rows[s.row].On&on != 0
 }
 
 // has reports whether the named row is among the annotations.
