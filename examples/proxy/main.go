@@ -204,7 +204,8 @@ func (s *service) compile(warn func(any)) error {
 		var proxy http.Handler = http.HandlerFunc(badGateway)
 		if target := targetOf(b.Name); target != nil {
 			proxy = newProxy(target)
-		} else if !b.Invalid {
+		}
+		if !isAddress(b.Name) && !b.Invalid {
 			warn(fmt.Sprintf("backend %d counts as down, because its name is no address: write a host and a port, such as 127.0.0.1:9001", i))
 		}
 		s.proxies = append(s.proxies, proxy)
@@ -239,6 +240,16 @@ func targetOf(name string) *url.URL {
 		return nil
 	}
 	return target
+}
+
+// isAddress reports whether a name can get a health check, for which its port has to be a number.
+func isAddress(name string) bool {
+	target := targetOf(name)
+	if target == nil {
+		return false
+	}
+	_, err := url.Parse(target.String())
+	return err == nil
 }
 
 func badGateway(w http.ResponseWriter, _ *http.Request) {
@@ -277,7 +288,7 @@ func (down downBackends) update(healthy map[string]*bool) {
 		switch {
 		case *isUp && down[name]:
 			log.Printf("backend %q is healthy again", name)
-		case !*isUp && !down[name] && targetOf(name) != nil:
+		case !*isUp && !down[name] && isAddress(name):
 			log.Printf("backend %q has failed its health check, so each route that has a healthy backend leaves it out", name)
 		}
 		down[name] = !*isUp

@@ -84,7 +84,7 @@ func TestEachChangeOfHealthIsLoggedOnce(t *testing.T) {
 	shared := listen(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(int(status.Load())) })
 	both := fmt.Sprintf(`
 - {path: /a, backends: [{name: %q, weight: 1}, {name: "ann:secret@h:1", weight: 1}]}
-- {path: /b, backends: [{name: %[1]q, weight: 1}]}`, shared)
+- {path: /b, backends: [{name: %[1]q, weight: 1}, {name: "ann:secret", weight: 1}, {name: "h:1:ann:secret", weight: 1}]}`, shared)
 	failed, recovered := fmt.Sprintf("%q has failed", shared), fmt.Sprintf("%q is healthy again", shared)
 	var logged strings.Builder
 	defer log.SetOutput(log.Writer())
@@ -113,6 +113,7 @@ func TestEachChangeOfHealthIsLoggedOnce(t *testing.T) {
 		assert.Equal(t, step.recoveries, strings.Count(logged.String(), recovered), "step %d", i)
 	}
 	assert.NotContains(t, logged.String(), "secret")
+	assert.Contains(t, logged.String(), "backend 2 counts as down")
 }
 
 // Every chain of redirects ends with 503, so a backend is down only if the check has followed all of it.
