@@ -407,7 +407,7 @@ func TestRowsInSingleBytesBehindUTF16AreRefused(t *testing.T) {
 		"\r\x00\n\x00/ab,/cd\r\n/ef,/gh\r\n": "line 3: ",
 	} {
 		_, faults := sheet.Read(slices.Concat(start, []byte(added)))
-		assert.ErrorContains(t, errors.Join(faults...), line+"the text is UTF-16, but has rows in another encoding", "%q", added)
+		assert.ErrorContains(t, errors.Join(faults...), line+"the text is UTF-16, but changes to another encoding", "%q", added)
 	}
 
 	// In a big-endian file, the same two bytes are a letter of Malayalam.

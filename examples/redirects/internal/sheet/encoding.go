@@ -40,10 +40,11 @@ func fromUTF16(data []byte, order binary.ByteOrder) ([]byte, error) {
 		return nil, errors.New("the text is neither UTF-8 nor UTF-16: save it as CSV UTF-8")
 	case end >= 0:
 		line := 1 + strings.Count(string(text[:end]), "\n")
-		return nil, fmt.Errorf("line %d: the text is UTF-16, but has rows in another encoding from here on, as when a script appends them: "+
-			"remove those rows, save the file as CSV UTF-8, and add them again", line)
+		return nil, fmt.Errorf("line %d: the text is UTF-16, but changes to another encoding in this line, as when a script appends rows: "+
+			"remove what was appended, save the file as CSV UTF-8, and add those rows again", line)
 	case len(data)%2 != 0, !slices.Equal(utf16.Encode(text), units):
-		return nil, errors.New("the text is UTF-16, but has half of a character: check that the file is complete, and save it again")
+		return nil, errors.New("the text is UTF-16, but has half of a character: " +
+			"check that the file is complete and has no rows in another encoding, and save it again")
 	}
 	return []byte(string(text)), nil
 }
