@@ -26,7 +26,7 @@ const (
 	unknownEscape   = "found unknown escape character"
 	backslash       = `write \\ for a backslash, or put the string in single quotes`
 	// JSON and YAML 1.2 have this escape, but package yaml does not.
-	escapedSlash = `write a plain slash in place of each \/ in double quotes, and only for any other escape, `
+	escapedSlash = `write a plain slash in place of each \/ in double quotes; for any other escape, `
 )
 
 var remedies = []remedy{

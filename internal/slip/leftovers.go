@@ -66,7 +66,7 @@ var leftovers = []leftover{
 	{BareName | OnlyName, partOfQuery, "has %q as part of one name",
 		"write only the name of one parameter here, without escapes, if the action is to apply to every occurrence of that parameter"},
 	{OnlyName, separator, "is one name, although it has %q", "if several names are meant, write each as an item of its own"},
-	{Location, needlessEscape, "has %s, whose backslash is no escape here, and stays in the address", "remove that backslash"},
+	{Location, needlessEscape, "has a backslash before %q, which is no escape here, and stays in the address", "remove that backslash"},
 	{Location, anyBackslash, "has a %s, which is no escape here", "it stays in the address"},
 }
 
@@ -121,14 +121,14 @@ func replacementCharacter(text string) (found string, offset int) {
 	return "\uFFFD", strings.Index(text, "\uFFFD")
 }
 
-// needlessEscape finds the first backslash, which Apache would remove, if that is safe here too.
-// It is not in \$1, which would become a capture.
+// needlessEscape looks at the first backslash, and returns the character after it if the backslash can
+// safely be removed, as Apache does. That is not so in \$1, which would become a capture.
 func needlessEscape(text string) (found string, offset int) {
 	offset = strings.IndexByte(text, '\\')
 	if offset < 0 || strings.IndexAny(text[offset+1:], ".-%") != 0 {
 		return "", -1
 	}
-	return text[offset : offset+2], offset
+	return text[offset+1 : offset+2], offset
 }
 
 func anyBackslash(text string) (found string, offset int) {
