@@ -14,8 +14,8 @@
 //
 // If only haproxy-ingress reads another annotation under the shared prefix, and the class haproxy is not
 // mapped to a dialect, the warning says how to choose that controller. That advice is left out if haproxytech
-// has a ConfigMap, or if one of this rewriter's Ingresses has an annotation under haproxy.org/ or haproxy.com/,
-// because haproxy-ingress would ignore those settings.
+// has a ConfigMap, or if one of this rewriter's Ingresses or their Services has an annotation under haproxy.org/
+// or haproxy.com/, because haproxy-ingress would ignore those settings.
 //
 // A Service's annotation overrides the Ingress's. In values, %% is a percent sign;
 // log-format expressions such as %[src] are unsupported. In a backend snippet,

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -100,8 +101,7 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	techConfig := techAnnotations.ReadConfig(techMap, w.techHandled, &t)
 	communityConfig := communityAnnotations.ReadConfig(w.communityMap, w.communityHandled, &t)
 	all := w.share(list, c, &t)
-	// After a change of the class's dialect, haproxy-ingress would ignore these, such as an allow-list.
-	hasTechSettings := w.techMap != nil || slices.ContainsFunc(list, hasTechAnnotation)
+	namesake := sync.OnceValue(func() *dialect.Table[*reader] { return w.namesakeOfTech(list, c) })
 	for _, in := range list {
 		if in == nil {
 			continue
@@ -110,8 +110,8 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		config, write := techConfig, r.writeTech
 		if r.community {
 			config, write = communityConfig, r.writeCommunity
-		} else if !hasTechSettings && hasSharedClass(in, c) {
-			r.Namesake = communityAnnotations
+		} else if hasSharedClass(in, c) {
+			r.Namesake = namesake
 		}
 		firstProblem, firstLocation := len(t.Problems), len(all.list)
 		r.Use(config)
@@ -188,6 +188,22 @@ func hasSnippet(in *ingress.Ingress) bool {
 		}
 	}
 	return false
+}
+
+// namesakeOfTech returns the annotations of haproxy-ingress. It returns nil if there are settings, such
+// as an allow-list, which that would ignore once the class is mapped to it.
+func (w *rewriter) namesakeOfTech(list []*ingress.Ingress, c *ingress.Cluster) *dialect.Table[*reader] {
+	isOnService := func(p ingress.PathRule) bool {
+		return hasTechAnnotation(&ingress.Ingress{Annotations: dialect.ServiceAnnotations(c, p.Backend.Service)})
+	}
+	hasTechSettings := func(in *ingress.Ingress) bool {
+		paths, _ := c.Paths(in) // Rewrite reports the problems
+		return hasTechAnnotation(in) || slices.ContainsFunc(paths, isOnService)
+	}
+	if w.techMap != nil || slices.ContainsFunc(list, hasTechSettings) {
+		return nil
+	}
+	return communityAnnotations
 }
 
 func hasTechAnnotation(in *ingress.Ingress) bool {

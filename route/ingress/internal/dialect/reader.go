@@ -30,8 +30,9 @@ type Reader[S any] struct {
 	Owner any
 	// Budget is shared with the readers of the Services.
 	Budget *Budget
-	// Namesake is another controller with the same class, if that may be the one that is meant.
-	Namesake *Table[S]
+	// Namesake returns another controller with the same class, if that may be the one that is meant.
+	// It is called only for a warning. Both it and its result may be nil.
+	Namesake func() *Table[S]
 
 	found   []found // sorted by row and name
 	unknown int
@@ -215,11 +216,11 @@ func (r *Reader[S]) unknownName(on Scope, at rewrite.Origin, name string) {
 
 // warnUnknown puts the Namesake before the detail if that reads the annotation.
 func (r *Reader[S]) warnUnknown(on Scope, at rewrite.Origin, detail string) *ingress.Problem {
-	if r.Namesake == nil || !r.Namesake.reads(on, at.Key) {
+	if r.Namesake == nil || !r.Namesake().reads(on, at.Key) {
 		return r.Warn(r.Table.Codes.Unknown, at, "%s", detail)
 	}
 	return r.Warn(r.Table.Codes.Unknown, at, "the class can also mean %s, which reads this annotation: if that is your controller, "+
-		"provide its IngressClass, or %[3]v (its dialect is %[1]s); otherwise, %[2]s", r.Namesake.Name, detail, ingress.Suggest(ingress.OptionClasses))
+		"provide its IngressClass, or %[3]v (its dialect is %[1]s); otherwise, %[2]s", r.Namesake().Name, detail, ingress.Suggest(ingress.OptionClasses))
 }
 
 // isCoveredGuard reports whether key is a guard and nothing else, so that there

@@ -143,8 +143,11 @@ func (t *Table[S]) lookup(key string) (s spelling, name string, ok bool) {
 	return s, "", false
 }
 
-// reads reports whether the controller reads a key on that kind of object.
+// reads reports whether the controller reads a key on that kind of object. t may be nil.
 func (t *Table[S]) reads(on Scope, key string) bool {
+	if t == nil {
+		return false
+	}
 	s, _, ok := t.lookup(key)
 	return ok && t.Rows[s.row].On&on != 0
 }
