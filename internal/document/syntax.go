@@ -25,9 +25,11 @@ const (
 	noDocumentStart = "did not find expected <document start>"
 	unknownEscape   = "found unknown escape character"
 	backslash       = `write \\ for a backslash, or put the string in single quotes`
-	// JSON and YAML 1.2 have this escape, but package yaml does not.
-	escapedSlash = `write a plain slash in place of each \/ in double quotes; for any other escape, `
+	plainSlash      = `write a plain slash in place of each \/ in double quotes; for any other escape, `
 )
+
+// escapedSlash matches an escape that JSON and YAML 1.2 have, but package yaml does not.
+var escapedSlash = regexp.MustCompile(`[^\\](?:\\\\)*\\/`)
 
 var remedies = []remedy{
 	{"did not find expected key", "indent this line like the keys beside it, and write nothing after a closing quote", nil},
@@ -88,8 +90,8 @@ func (f *File) syntaxError(err error) *Error {
 			continue
 		}
 		detail += ": "
-		if r.problem == unknownEscape && strings.Contains(f.text, `\/`) {
-			detail += escapedSlash
+		if r.problem == unknownEscape && escapedSlash.MatchString(f.text) {
+			detail += plainSlash
 		}
 		detail += r.advice
 		if r.at == nil {

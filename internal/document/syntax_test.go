@@ -23,6 +23,7 @@ func TestSyntax(t *testing.T) {
 		"kind: x\na: \"\\\\b\\d\"\n":                         "f:2:8: this is not YAML: found unknown escape character: write \\\\ for a backslash, or put the string in single quotes",
 		"kind: x\na: \"\\/b\"\n":                             "f:2:5: this is not YAML: found unknown escape character: write a plain slash in place of each \\/ in",
 		"a: ['\\d', \"\\/b\"]\n":                             " this is not YAML: found unknown escape character: write a plain slash",
+		"a: \"\\\\/b\\d\"\n":                                 " this is not YAML: found unknown escape character: write \\\\ for a backslash",
 		"kind: x\na@b: @c\n":                                 "f:2:6: this is not YAML: found character that cannot start any token: put a string",
 		"kind: x\na: b: c\n":                                 "f:2:1: this is not YAML: mapping values are not allowed in this context: put a string with a colon in quotes",
 		"kind: x\nfoo\nbar: y\n":                             "f:2:1: this is not YAML: could not find expected ':'",
