@@ -45,8 +45,8 @@ const (
 type Options struct {
 	// Phase is the starting position, modulo the cycle length. To stagger replicas, give
 	// each rand.Uint64(). A fraction of Cycle would be 0 on all of them if a canary starts
-	// at 100:0. It also staggers PickExcept with a hash of 0, and PickLeastExcept, which have
-	// no cycle. The smoothness bounds assume phase 0.
+	// at 100:0. PickExcept with a hash of 0 and PickLeastExcept have no cycle, so they start at
+	// Phase itself. The smoothness bounds assume phase 0.
 	Phase uint64
 	// Schedule orders picks without a hash.
 	Schedule Schedule
