@@ -12,10 +12,10 @@
 // guard under the other's own prefix, as in haproxy.org/allowlist-source-range. That is reported
 // as a mistake, because the controller ignores it and leaves the path open.
 //
-// If only haproxy-ingress reads another annotation under the shared prefix, and the class haproxy is not
-// mapped to a dialect, the warning says how to choose that controller. That advice is left out if haproxytech
-// has a ConfigMap, or if one of this rewriter's Ingresses or their Services has an annotation under haproxy.org/
-// or haproxy.com/, because haproxy-ingress would ignore those settings.
+// If only haproxy-ingress reads another annotation under the shared prefix, and the class haproxy is
+// not mapped to a dialect, the warning says how to choose that controller. That advice is left out
+// if there are settings that haproxy-ingress would ignore: a ConfigMap of haproxytech, or an annotation
+// under haproxy.org/ or haproxy.com/ on one of this rewriter's Ingresses or their Services.
 //
 // A Service's annotation overrides the Ingress's. In values, %% is a percent sign;
 // log-format expressions such as %[src] are unsupported. In a backend snippet,
