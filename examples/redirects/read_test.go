@@ -402,6 +402,8 @@ func TestRowsInSingleBytesBehindUTF16AreRefused(t *testing.T) {
 	}
 	for added, line := range map[string]string{
 		"\r\n/shop,/store":                   "line 2: ",
+		"\r\n":                               "line 2: ",
+		",\x00x\x00/c,/dd\r\n":               "line 2: ",
 		"\r\n/shop,/stores":                  "line 2: ",
 		"\r\x00\n\x00/shop,/store\r\n":       "line 3: ",
 		"\r\x00\n\x00/ab,/cd\r\n/ef,/gh\r\n": "line 3: ",
@@ -413,4 +415,20 @@ func TestRowsInSingleBytesBehindUTF16AreRefused(t *testing.T) {
 	// In a big-endian file, the same two bytes are a letter of Malayalam.
 	_, faults := sheet.Read([]byte("\xFE\xFF\x00/\x00a\x00,\x00/\r\n"))
 	assert.Empty(t, faults)
+}
+
+func TestALineEndInSingleBytesIsHarmlessOutsideAnAddress(t *testing.T) {
+	for _, text := range []string{"from,to,note\r\n/a,/b,x", "from,to,note\r\n/a,/b,да", "from,to\r\n/a,/b\r\n# end"} {
+		var data []byte
+		for _, unit := range utf16.Encode([]rune("\uFEFF" + text)) {
+			data = binary.LittleEndian.AppendUint16(data, unit)
+		}
+		want, _ := sheet.Read(data)
+		require.Len(t, want.Rows, 1, text)
+		for _, added := range []string{"\r\n", "\r\n\r\n"} {
+			got, faults := sheet.Read(slices.Concat(data, []byte(added)))
+			assert.Empty(t, faults, text)
+			assert.Equal(t, want, got, text)
+		}
+	}
 }

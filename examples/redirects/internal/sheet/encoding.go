@@ -26,8 +26,11 @@ func inUTF8(data []byte) ([]byte, error) {
 	return bytes.TrimPrefix(data, []byte("\uFEFF")), nil
 }
 
+// isUTF16 is for data that inUTF8 has accepted, in which only a byte-order mark has these bytes.
+func isUTF16(data []byte) bool { return len(data) > 0 && data[0] >= 0xFE }
+
 // singleByteCRLF is what UTF-16 makes of the two bytes CR and LF. It is no character.
-const singleByteCRLF = 0x0A0D
+const singleByteCRLF = '\u0A0D'
 
 func fromUTF16(data []byte, order binary.ByteOrder) ([]byte, error) {
 	units := make([]uint16, len(data)/2)
@@ -38,13 +41,23 @@ func fromUTF16(data []byte, order binary.ByteOrder) ([]byte, error) {
 	switch end := slices.Index(text, singleByteCRLF); {
 	case slices.Contains(units, 0): // as in UTF-32, whose mark begins in the same way
 		return nil, errors.New("the text is neither UTF-8 nor UTF-16: save it as CSV UTF-8")
-	case end >= 0:
-		line := 1 + strings.Count(string(text[:end]), "\n")
-		return nil, fmt.Errorf("line %d: the text is UTF-16, but changes to another encoding in this line, as when a script appends rows: "+
-			"remove what was appended, save the file as CSV UTF-8, and add those rows again", line)
+	case end >= 0 && !addsOnlyLineEnds(text, end):
+		return nil, errTwoEncodings(1 + strings.Count(string(text[:end]), "\n"))
 	case len(data)%2 != 0, !slices.Equal(utf16.Encode(text), units):
 		return nil, errors.New("the text is UTF-16, but has half of a character: " +
 			"check that the file is complete and has no rows in another encoding, and save it again")
 	}
 	return []byte(string(text)), nil
+}
+
+// addsOnlyLineEnds reports whether no row can be lost at the first singleByteCRLF, because only line ends
+// have been appended. That is sure if the unit before it has a byte below a tab, which no row has.
+func addsOnlyLineEnds(text []rune, first int) bool {
+	followsUTF16 := first > 0 && text[first-1]>>8 < '\t'
+	return followsUTF16 && strings.Trim(string(text[first:]), string(singleByteCRLF)) == ""
+}
+
+func errTwoEncodings(line int) error {
+	return fmt.Errorf("line %d: the text is UTF-16, but changes to another encoding in this line, as when a script appends rows: "+
+		"remove what was appended, save the file as CSV UTF-8, and add those rows again", line)
 }
