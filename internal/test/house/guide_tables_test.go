@@ -43,8 +43,10 @@ const (
 // Two spans that are joined by "with" count as one, of two lines.
 func manualRows(t *testing.T, page, heading string) (rows [][][]string) {
 	const together, bar = "<with>", "<bar>"
-	_, section, found := strings.Cut(read(t, page), "\n## "+heading+"\n")
-	require.True(t, found, heading)
+	marks := regexp.MustCompile(`\n(#+ )` + regexp.QuoteMeta(heading) + `\n`).FindStringSubmatch(read(t, page))
+	require.NotNil(t, marks, heading)
+	_, section, _ := strings.Cut(read(t, page), marks[0])
+	section, _, _ = strings.Cut(section, "\n"+marks[1])
 	section, _, _ = strings.Cut(section, "\n## ")
 	for line := range strings.Lines(section) {
 		if !strings.HasPrefix(line, "| `") {

@@ -24,7 +24,7 @@ func locationAfter(a rewrite.Action, target, location string) (mapped string, is
 }
 
 func TestGuideOnTheExpressionsThatAreMappedBack(t *testing.T) {
-	rows := manualRows(t, guidePage, "Map redirects and cookies back")
+	rows := manualRows(t, guidePage, "After a template or a regular expression")
 	require.NotEmpty(t, rows)
 	for _, row := range rows {
 		action, want := rewrite.ReplacePathRegex(row[0][0], strings.Join(row[1], "")), row[2][0]
