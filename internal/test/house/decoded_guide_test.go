@@ -122,3 +122,17 @@ func TestNeitherTheRawPathNorEscapedPathWillDo(t *testing.T) {
 	ofDecodedPath := url.URL{Path: "/Products(1)/name"}
 	assert.Equal(t, "/Products(1)/name", forwarded(rewrite.TrimPathPrefix("/Products(1)"), ofDecodedPath.EscapedPath()))
 }
+
+// The rules and a check have seen /public/a, but a backend that keeps %2F would get a name outside /public.
+func TestOnlyAClearedRawPathSendsThePathThatWasChecked(t *testing.T) {
+	sent, err := url.ParseRequestURI("/public%2Fa")
+	require.NoError(t, err)
+	checked, err := rewriteDecoded(nil, nil, rewrite.URL{Path: sent.Path})
+	require.NoError(t, err)
+	assert.Equal(t, "/public/a", checked.Path)
+
+	sent.Path = checked.Path
+	assert.Equal(t, "/public%2Fa", sent.RequestURI())
+	sent.RawPath = ""
+	assert.Equal(t, "/public/a", sent.RequestURI())
+}

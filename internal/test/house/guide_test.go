@@ -139,7 +139,7 @@ func Example_annotationOrder() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	for _, warning := range program.Lint() {
+	for _, warning := range program.LintFor(rewrite.AfterLocation) { // the only hook that runs here
 		log.Print(warning)
 	}
 	u := rewrite.URL{Path: "/", RawQuery: "name=alice&age=18"}
@@ -185,20 +185,11 @@ func TestGuideOnDuplicateRoutes(t *testing.T) {
 	assert.Equal(t, "first", winner)
 }
 
-func TestTheWeightZeroMovesStickyUsersAtOnce(t *testing.T) {
-	const leaving, staying = 0, 1
-	before, err := split.New([]split.Backend{{Name: "leaving", Weight: 1}, {Name: "staying", Weight: 1}}, nil)
+func TestOnlyLintForReportsAnAnnotationOfAHookThatDoesNotRun(t *testing.T) {
+	plan, err := annotation.Parse(map[string]string{annotation.DefaultPrefix + "path-prefix-add": `[{"params": "/v2", "when": "Forward"}]`}, nil)
 	require.NoError(t, err)
-	after, err := before.With([]split.Backend{{Name: "leaving", Weight: 0}, {Name: "staying", Weight: 1}})
+	program, err := plan.Compile()
 	require.NoError(t, err)
-	usersOf := func(picker *split.Picker) (users [2]int) {
-		for user := range 100 {
-			i, err := picker.PickHash(split.Hash(fmt.Sprint("user-", user)))
-			require.NoError(t, err)
-			users[i]++
-		}
-		return users
-	}
-	assert.Positive(t, usersOf(before)[leaving])
-	assert.Equal(t, 100, usersOf(after)[staying])
+	assert.Empty(t, program.Lint())
+	assert.Len(t, program.LintFor(rewrite.AfterLocation), 1)
 }

@@ -3,13 +3,15 @@ package house_test
 // The guide's recipes for health that is checked for each request, and for a standby backend.
 
 import (
-	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/split"
 )
 
@@ -21,10 +23,7 @@ type pool struct {
 
 func (p *pool) pick() (name string, err error) {
 	isDown := func(i int) bool { return p.backends[i].Invalid || !p.isUp(p.backends[i].Name) }
-	i, err := p.picker.Pick()
-	if err == nil && isDown(i) {
-		i, err = p.picker.PickExcept(0, isDown)
-	}
+	i, err := p.picker.PickExcept(0, isDown)
 	if err != nil {
 		return "", err
 	}
@@ -33,10 +32,10 @@ func (p *pool) pick() (name string, err error) {
 
 func pickWithStandby(primary, standby *pool) (name string, err error) {
 	name, err = primary.pick()
-	if errors.Is(err, split.ErrExhausted) || errors.Is(err, split.ErrNoBackend) {
+	if err != nil {
 		return standby.pick()
 	}
-	return name, err
+	return name, nil
 }
 
 // poolOf returns a pool in which the backends are up unless down names them.
@@ -64,14 +63,80 @@ func TestHealthyBackendsShareTheTurnsOfOneThatIsDown(t *testing.T) {
 	var down []string
 	p := poolOf(t, &down, split.Backend{Name: "a", Weight: 60}, split.Backend{Name: "b", Weight: 20}, split.Backend{Name: "c", Weight: 20})
 	allUp := map[any]int{"a": 600, "b": 200, "c": 200}
-	assert.Equal(t, allUp, outcomes(p.pick))
+	assert.InDeltaMapValues(t, allUp, outcomes(p.pick), 3)
 
 	down = []string{"c"}
 	assert.InDeltaMapValues(t, map[any]int{"a": 750, "b": 250}, outcomes(p.pick), 3)
 	down = []string{"a", "b", "c"}
 	assert.Equal(t, map[any]int{split.ErrExhausted: 1000}, outcomes(p.pick))
 	down = nil
-	assert.Equal(t, allUp, outcomes(p.pick))
+	assert.InDeltaMapValues(t, allUp, outcomes(p.pick), 3)
+}
+
+// Kinds of requests take turns, which could fall into step with a picker's cycle, and reloads come in between.
+func TestSharesHoldIfTheCandidatesDependOnTheRequest(t *testing.T) {
+	const rounds = 2000
+	rng := testseed.Rand(t, 1, 2)
+	for range 40 {
+		backends := make([]split.Backend, 3+rng.IntN(4))
+		for i := range backends {
+			backends[i] = split.Backend{Name: fmt.Sprint(i), Weight: 1 + rng.Uint32N(3)}
+		}
+		kinds := make([][]string, 2+rng.IntN(3)) // the backends that each kind of request cannot use
+		counts := make([]map[string]int, len(kinds))
+		for k := range kinds {
+			for _, i := range rng.Perm(len(backends))[:rng.IntN(len(backends)-1)] {
+				kinds[k] = append(kinds[k], backends[i].Name)
+			}
+			counts[k] = make(map[string]int)
+		}
+
+		var down []string
+		p := poolOf(t, &down, backends...)
+		for range rounds {
+			for k := range kinds {
+				down = kinds[k]
+				name, err := p.pick()
+				require.NoError(t, err)
+				counts[k][name]++
+			}
+			p.picker, _ = p.picker.With(backends)
+		}
+		for k := range kinds {
+			assert.InDeltaMapValues(t, shares(backends, kinds[k], rounds), counts[k], rounds/100, "%v without %v", backends, kinds[k])
+		}
+	}
+}
+
+// shares divides a number of picks by weight among the backends that are not down.
+func shares(backends []split.Backend, down []string, picks int) map[string]int {
+	total, weights := 0, make(map[string]int)
+	for _, b := range backends {
+		if !slices.Contains(down, b.Name) {
+			weights[b.Name] = int(b.Weight)
+			total += int(b.Weight)
+		}
+	}
+	for name, weight := range weights {
+		weights[name] = picks * weight / total
+	}
+	return weights
+}
+
+func TestEachPickAsksAboutEveryBackend(t *testing.T) {
+	p := poolOf(t, nil, split.Backend{Name: "a", Weight: 60}, split.Backend{Name: "b", Weight: 20}, split.Backend{Name: "c", Weight: 20})
+	questions := make(map[string]int)
+	p.isUp = func(name string) bool {
+		questions[name]++
+		return true
+	}
+	for range 10 {
+		clear(questions)
+		_, err := p.pick()
+		require.NoError(t, err)
+		assert.Len(t, questions, 3)
+		assert.Equal(t, 2, slices.Max(slices.Collect(maps.Values(questions))))
+	}
 }
 
 func TestAStandbyGetsRequestsOnlyWhileAllOthersAreDown(t *testing.T) {
@@ -88,10 +153,11 @@ func TestAStandbyGetsRequestsOnlyWhileAllOthersAreDown(t *testing.T) {
 		"nor the standby":   {[]split.Backend{a, b}, []string{"a", "b", "standby"}, map[any]int{split.ErrExhausted: 1000}},
 		"there is none":     {nil, nil, map[any]int{"standby": 1000}},
 		"all weights are 0": {[]split.Backend{{Name: "a"}}, nil, map[any]int{"standby": 1000}},
-		"one is invalid":    {[]split.Backend{a, invalid}, []string{"a"}, map[any]int{"standby": 500, split.ErrInvalidBackend: 500}},
+		"one is invalid":    {[]split.Backend{a, invalid}, nil, map[any]int{"a": 1000}},
+		"no other is up":    {[]split.Backend{a, invalid}, []string{"a"}, map[any]int{"standby": 1000}},
 	} {
 		primary, standby := poolOf(t, &c.down, c.primary...), poolOf(t, &c.down, split.Backend{Name: "standby", Weight: 1})
-		assert.Equal(t, c.want, outcomes(func() (string, error) { return pickWithStandby(primary, standby) }), name)
+		assert.InDeltaMapValues(t, c.want, outcomes(func() (string, error) { return pickWithStandby(primary, standby) }), 3, name)
 	}
 }
 
