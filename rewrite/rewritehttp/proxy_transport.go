@@ -14,8 +14,8 @@ import (
 //   - It ignores HTTP_PROXY and HTTPS_PROXY. A forward proxy would go by the Host header, and so
 //     let the client choose the destination.
 //   - It asks for no compression that the client has not asked for, and decompresses nothing.
-//   - It allows 10 seconds each for dialing and for the TLS handshake. It waits for a response for as
-//     long as the client does, so set ResponseHeaderTimeout if you want a limit.
+//   - It allows 10 seconds each for dialing and for the TLS handshake. It has no time limit for a response,
+//     so set ResponseHeaderTimeout if you want one.
 //   - It keeps up to 1,024 idle connections to each host, for a minute. [http.DefaultTransport] keeps
 //     two, and so dials for most requests under load.
 //   - It speaks HTTP/2 over TLS, even if you set TLSClientConfig. For a plain gRPC backend, set Protocols.
@@ -24,6 +24,15 @@ import (
 // The proxies of [NewProxy] share one already. Make your own to change a setting, and then use it for
 // all your proxies and across reloads, because each has its own idle connections. A ServerName in
 // TLSClientConfig applies to every backend, though, so make one transport for each such name.
+//
+// ResponseHeaderTimeout begins only when the whole request has been sent. If a backend stops reading a large
+// upload, the proxy stops reading too, and may not notice that the client has left. To end such a request,
+// give its context a deadline before you call the proxy. Do that only on routes for uploads, because the
+// deadline also ends streams and WebSockets:
+//
+//	ctx, cancel := context.WithTimeout(r.Context(), 10*time.Minute)
+//	defer cancel()
+//	proxy.ServeHTTP(w, r.WithContext(ctx))
 func NewProxyTransport() *http.Transport {
 	return &http.Transport{
 		DialContext:           (&net.Dialer{Timeout: 10 * time.Second}).DialContext,

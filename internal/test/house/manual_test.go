@@ -84,6 +84,7 @@ func TestManualBlocks(t *testing.T) {
 		"internal/test/house/config_guide_test.go", "bench/k8sdiff/resource_test.go", "internal/test/house/tenants_test.go",
 		"internal/test/house/proxy_apply_test.go", "internal/test/house/health_guide_test.go", "internal/test/house/decoded_guide_test.go",
 		"internal/test/house/prefix_guide_test.go", "internal/test/house/cookie_guide_test.go", "internal/test/house/controller_guide_test.go",
+		"internal/test/house/proxy_hooks_test.go",
 	} {
 		sources.WriteString(read(t, name))
 	}

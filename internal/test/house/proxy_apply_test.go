@@ -76,15 +76,9 @@ func TestTrafficThroughTheRecipeForApply(t *testing.T) {
 }
 
 func TestTheRecipeForApplyRunsEachHookOnce(t *testing.T) {
-	rules := []rewrite.Rule{
-		{Hook: rewrite.BeforeLocation, Action: rewrite.ReplacePathPrefix("/v1", "/app")},
-		{Action: rewrite.TrimPathPrefix("/app")},
-		{Action: rewrite.SetHost("web.example")},
-		{Hook: rewrite.Forward, Action: rewrite.AddQuery("via", "proxy")},
-	}
-	proxy := serving(t, rewriting(rewrite.MustCompile(rules, nil), serving(t, rewritetest.Echo)).ServeHTTP)
+	proxy := serving(t, rewriting(rewrite.MustCompile(rulesOfEachHook, nil), serving(t, rewritetest.Echo)).ServeHTTP)
 	options := &rewritetest.ProxyOptions{Requests: 300, Seed: testseed.Rand(t, 1, 2).Uint64()}
-	assert.NoError(t, rewritetest.CheckProxy(t.Context(), proxy.String(), rules, options))
+	assert.NoError(t, rewritetest.CheckProxy(t.Context(), proxy.String(), rulesOfEachHook, options))
 }
 
 func TestAPlainHandlerChoosesABackendByTheRewrittenURL(t *testing.T) {
