@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/redirect"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/visibility"
@@ -61,5 +62,18 @@ func TestOnlyTheFirstDocumentIsRead(t *testing.T) {
 		if err != nil || got.B != 0 {
 			t.Errorf("%q: got %+v, %v, but the guide says that b is lost without an error", text, got, err)
 		}
+	}
+}
+
+func TestOnlyUnmarshalStrictRefusesARepeatedKey(t *testing.T) {
+	text := []byte("path: ^/docs/\nunless: [^/docs/a]\nunless: [^/docs/b]\nto: /manual")
+	var got redirect.Rule
+	err := yaml.Unmarshal(text, &got)
+	if err != nil || !reflect.DeepEqual(got.Unless, []string{"^/docs/b"}) {
+		t.Errorf("got %q, %v, but the manual says that the first line is lost without an error", got.Unless, err)
+	}
+	err = yaml.UnmarshalStrict(text, new(redirect.Rule))
+	if err == nil {
+		t.Error("UnmarshalStrict has accepted the repeated key")
 	}
 }
