@@ -52,7 +52,8 @@ type Plan struct {
 	//
 	// The rules keep the orders that the annotations gave them, so a rule that you
 	// append with Order 0 runs before those with a higher one. To run yours last,
-	// first set Order to 0 in each of these, which keeps their sequence.
+	// first set Order to 0 in each of these, which keeps their sequence. It is then
+	// last only within its hook, because the rules of a later hook still follow it.
 	Rules []rewrite.Rule
 	// Warnings are sorted like errors, and occur only with Options.TableOrder.
 	Warnings ErrorList

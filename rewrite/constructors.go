@@ -216,7 +216,8 @@ func KeepQuery(names ...string) Action { return newAction(OpKeepQuery, names...)
 func DropQuery() Action { return newAction(OpDropQuery) }
 
 // SetScheme sets the scheme to http or https. It is meant for redirects and
-// route conditions, and does not affect the connection to the backend.
+// route conditions, and does not affect the connection to the backend. It keeps
+// the port, even :80, so add SetPort("") for a redirect to the default port.
 //
 // The adapters for net/http do not pass the new scheme on: neither the request's
 // URL nor X-Forwarded-Proto gets it. To read it, call [Program.Apply] yourself.

@@ -53,8 +53,9 @@
 //
 // Path arguments other than regular expressions are URL text: a valid %HH is kept, and other
 // characters are escaped as needed. An empty argument, a bare "%", "?", "#", a control byte, a
-// dot-segment or "//" does not compile. Matching is case-sensitive, except for the hexadecimal
-// digits of escapes.
+// dot-segment or "//" does not compile. Only a replacement may be empty: that of a prefix, which
+// is then removed, or that of a regular expression. Matching is case-sensitive, except for the
+// hexadecimal digits of escapes.
 //
 // Query names and values are plain text. They are escaped when written, and names are compared
 // with decoded keys. Only "&" separates the name=value pairs of a query. Backends can read a

@@ -59,8 +59,9 @@ type endpoint struct {
 //
 // The inverse restores the prefix or template that the rules have replaced. It also removes a
 // base path that was added after Apply, as by httputil.ProxyRequest.SetURL. It does not undo
-// query actions. NewInverse takes time linear in the URLs, and allocates only if a template
-// matched or LowerPath changed the path.
+// query actions. NewInverse takes time linear in the URLs. It allocates only if LowerPath has
+// changed the path, or after a template or an expression such as ^/api/(.+), which is undone
+// like a template.
 //
 // # What is not mapped
 //
@@ -88,6 +89,10 @@ type endpoint struct {
 // A path that does not fit the second template is unchanged after RewritePathTemplate. After a
 // RewriteURL that sets no host, a URL that matches neither template is mapped as if the rule had
 // not run.
+//
+// This section does not hold for two templates that only replace a prefix, such as /v1/{rest...}
+// and /v2/{rest...}. Those are undone like [ReplacePathPrefix], except that the Location /v2
+// keeps its path, because /v1 would not match the rule.
 //
 // # Locations that would lead elsewhere
 //

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/rewrite"
@@ -171,5 +173,36 @@ func TestTheOwnPathLosesWhatARuleHasDropped(t *testing.T) {
 	sent, v := inverseAfter("/cart", "", actions(rewrite.RewriteURL("shop.example/", "/index.html")))
 	if got, _ := v.Location(sent); sent != "/index.html" || got != "/" {
 		t.Errorf("%s became %s, want /", sent, got)
+	}
+}
+
+func TestTemplatesThatOnlyReplaceAPrefixAreUndoneLikeOne(t *testing.T) {
+	mapped := func(a rewrite.Action) (values []string) {
+		_, v := inverseAfter("/shop/v1/cart", "", actions(rewrite.TrimPathPrefix("/shop"), a))
+		for _, path := range []string{"/", "/login", "/v2/", "/v2/login"} {
+			location, _ := v.Location(path)
+			cookie, _ := v.SetCookie("a=1; Path=" + path)
+			values = append(values, location, cookie)
+		}
+		return values
+	}
+	want := mapped(rewrite.ReplacePathPrefix("/v1", "/v2"))
+	assert.Equal(t, want, mapped(rewrite.RewriteURL("/v1/{rest...}", "/v2/{rest...}")))
+	assert.Equal(t, want, mapped(rewrite.RewritePathTemplate("/v1/{rest...}", "/v2/{rest...}")))
+	assert.NotEqual(t, want, mapped(rewrite.RewriteURL("/v1/{page}", "/v2/{page}")))
+
+	_, v := inverseAfter("/v1/cart", "", actions(rewrite.RewriteURL("/v1/{rest...}", "/v2/{rest...}")))
+	location, _ := v.Location("/v2")
+	assert.Equal(t, "/v2", location)
+}
+
+func TestNewInverseAllocatesAfterAnExpressionThatIsUndoneLikeATemplate(t *testing.T) {
+	for expr, allocates := range map[string]bool{"^/api/(.*)": false, "^/api/(.+)": true} {
+		client := rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/api/cart"}
+		backend := client
+		result, err := program(rewrite.RewritePath(expr, "/$1")).Apply(rewrite.AfterLocation, &backend, nil)
+		assert.NoError(t, err)
+		allocations := testing.AllocsPerRun(10, func() { rewrite.NewInverse(client, backend, result) })
+		assert.Equal(t, allocates, allocations > 0, expr)
 	}
 }

@@ -13,7 +13,8 @@ type Cursor struct {
 
 // Cursor returns a cursor that starts at position phase, modulo the cycle
 // length. To stagger workers, give worker w the phase w·p.Cycle()/workers.
-// Create new cursors after [Picker.With].
+// Create new cursors after [Picker.With]. If that happens often, give them the phase
+// rand.Uint64() instead, or they repeat the same few picks, and a small backend may get none.
 func (p *Picker) Cursor(phase uint64) Cursor {
 	if p == nil {
 		return Cursor{}

@@ -16,6 +16,10 @@
 // arithmetic, so results are the same on every platform. Replicas of a proxy that start
 // together therefore pick the same backends, unless [Options].Phase staggers them.
 //
+// Like nginx's round robin, a fixed order can fall into step with periodic traffic, or with a
+// second picker that sees the same requests. If a client alternates between two pages, each of two
+// equal backends then gets only one of them. PickHash(rand.Uint64()) avoids that, by picking at random.
+//
 // # Sticky picking
 //
 // To keep a user on one backend, pick by a key, such as a user or session ID:

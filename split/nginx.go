@@ -80,6 +80,10 @@ const (
 // nginx ends the name of a variable at "-" or ".", so the key $http_x-user-id is the same for
 // everyone, and sends them all to one backend. Write $http_x_user_id for that header.
 //
+// If you set a key such as $cookie_id, all blocks with that key divide the users in the same way, so
+// their canaries share their users. To avoid that, write each rule with a call of its own, and put
+// another text in front of its key, as in checkout$cookie_id.
+//
 // Variable names over 46 bytes need a variables_hash_bucket_size above the
 // default of 64.
 func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []byte, targets []string, err error) {

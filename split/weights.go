@@ -44,6 +44,9 @@ func Percentages(weights []uint32) []int {
 // weights, so a backend with the weight 0 is no standby. A nil healthy treats every
 // backend as healthy.
 //
+// healthy decides for an Invalid backend too. If it returns false, that backend's share goes
+// to the others, and no longer fails with [ErrInvalidBackend].
+//
 // The Gateway API instead keeps an unhealthy backend's share and answers it
 // with 503.
 func Renormalize(backends []Backend, healthy func(i int) bool) []Backend {

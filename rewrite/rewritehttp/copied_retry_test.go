@@ -58,6 +58,16 @@ func TestTrafficThroughTheRetrierAfterAFailedDial(t *testing.T) {
 	})
 }
 
+func TestRetrierShowsAnErrorHandlerOnlyTheLastFailure(t *testing.T) {
+	failures := 0
+	dead := deadProxy(t)
+	dead.ErrorHandler = func(http.ResponseWriter, *http.Request, error) { failures++ }
+	outcome(retrierOf(t, dead, newProxy("http://web", showTarget)), read(t, "GET /"))
+	assert.Zero(t, failures)
+	outcome(retrierOf(t, dead, dead, dead), read(t, "GET /"))
+	assert.Equal(t, 1, failures)
+}
+
 func TestRetrierExecutesNoWriteTwice(t *testing.T) {
 	for _, c := range []struct{ method, body, want string }{
 		{"GET", "", "example.com/"}, {"HEAD", "", "example.com/"},

@@ -23,7 +23,9 @@ import (
 // Within one attempt, net/http can repeat a GET on each of its idle connections to that backend.
 const maxAttempts = 3
 
-// A retrier is a handler that picks a backend, and another one if that fails.
+// A retrier is a handler that picks a backend, and another one if that fails. Only the failure of a request's
+// last attempt reaches the ErrorHandler of its proxy, so yours does not see a failed dial that is followed by
+// another attempt. To mark such a backend as down, do that in try.
 type retrier struct {
 	backends []split.Backend
 	picker   *split.Picker

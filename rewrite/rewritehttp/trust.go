@@ -15,6 +15,7 @@ import (
 // Put it outside all mounts, rewrites and lists of redirects. Locations are then mapped back for a client
 // that uses https, package redirecthttp matches that scheme, and [SetForwarded] sends it. The request's
 // URL and TLS fields are not changed, and [URL] and the choice of routes still go by the connection.
+// So on a plain listener, such a request matches the routes with "scheme: http", and not those with https.
 //
 // [NewProxy] takes such a request for one from the balancer. It sends X-Forwarded-Proto: https, and appends
 // to X-Forwarded-For instead of replacing it. So a client that isHTTPS believes can also claim any address.

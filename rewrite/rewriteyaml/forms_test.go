@@ -103,6 +103,7 @@ func TestWhatAMethodReadsIsNotConverted(t *testing.T) {
 	var entry ingress.Entry
 	require.NoError(t, rewriteyaml.Unmarshal([]byte("{pattern: {path: /}, when: {scheme: HTTPS}}"), &entry))
 	assert.Equal(t, "HTTPS", entry.When.Scheme)
+	assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("upstream: a:1\nwhen:\n  methods: GET, HEAD"), &entry), "write a list")
 }
 
 func TestADurationInQuotesStaysText(t *testing.T) {

@@ -42,6 +42,8 @@ import (
 //
 // These forms are not taken in your own fields, where "644" may be meant as octal, or in anything that one of your
 // UnmarshalYAML methods reads. Rules, mappings and redirects take the forms that their UnmarshalJSON describes.
+// These forms do not apply to the gateway's ingress.Entry either, which reads itself, so write
+// "methods: [GET, HEAD]" and "scheme: https" there.
 //
 // # Errors
 //

@@ -77,8 +77,9 @@ type Options struct {
 //     /pub/admin/, unless the route /{tenant}/admin/ has a higher Priority.
 //   - Patterns with "?", "#", "//", a dot-segment, or a stray "%" or "}" are errors.
 //   - The path values of an outer ServeMux stay, unless the route has one of the same name.
-//   - Escapes are always kept. A ServeMux decodes or doubles them in its redirects, and does take %2F
-//     for a slash if it is a whole segment, or if the path has a byte such as "|".
+//   - Escapes are always kept. The ServeMux of Go 1.26 decodes or doubles them in its redirects, whereas that
+//     of Go 1.27 keeps them too. Both take %2F for a slash if it is a whole segment, or if the path has a
+//     byte such as "|".
 //
 // # The request
 //

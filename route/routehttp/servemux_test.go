@@ -3,9 +3,11 @@ package routehttp_test
 // A handler answers as a ServeMux does, apart from the documented differences.
 
 import (
+	"go/build"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -85,8 +87,14 @@ func TestDifferencesFromServeMux(t *testing.T) {
 		assert.Equal(t, want, answer(h, request(line)), line)
 		assert.NotEqual(t, want, answer(mux, request(line)), line)
 	}
+	redirects := map[string]string{"GET /u/a%2Fb": "307 /u/a%2Fb/", "GET //a%20b": "307 /a%20b"}
+	assertAnswers(t, h, redirects)
+	sinceGo127 := slices.Contains(build.Default.ReleaseTags, "go1.27")
+	for line, want := range redirects {
+		assert.Equal(t, sinceGo127, answer(mux, request(line)) == want, line)
+	}
 	// A later ServeMux may well agree on these.
-	assertAnswers(t, h, map[string]string{"GET /u/a%2Fb": "307 /u/a%2Fb/", "GET //a%20b": "307 /a%20b", "GET /dir/%2F": "/", "GET /u%2F|/": "/"})
+	assertAnswers(t, h, map[string]string{"GET /dir/%2F": "/", "GET /u%2F|/": "/"})
 
 	mux.Handle("/o/{a}/{b}", newHandler(t, nil, on("/o/{b}/y", "/{c}/x/y")...))
 	assertAnswers(t, mux, map[string]string{"GET /o/x/y": "/o/{b}/y a=x b=x"})

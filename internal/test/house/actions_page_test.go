@@ -147,6 +147,34 @@ func TestRuleAppendedToThoseOfAnnotations(t *testing.T) {
 	assertBecomes(t, appended(2), "/x", "/eu/v2/x")
 	plan.Rules[0].Order = 0
 	assertBecomes(t, appended(0), "/x", "/eu/v2/x")
+
+	plan.Rules[0].Hook = rewrite.Forward
+	handler := rewritehttp.Handler(rewrite.MustCompile(appended(0), nil), nil, rewritehttp.NewProxy(echoingTarget(t)))
+	assert.Equal(t, "/v2/eu/x", get(handler, "/x").Body.String())
+}
+
+func TestANewSchemeKeepsThePort(t *testing.T) {
+	rules := []rewrite.Rule{{Action: rewrite.SetScheme("https")}, {Action: rewrite.SetPort("")}}
+	for count, want := range map[int]string{1: "https://a.example:80/x", 2: "https://a.example/x"} {
+		u := rewrite.URL{Scheme: "http", Host: "a.example:80", Path: "/x"}
+		_, err := rewrite.MustCompile(rules[:count], nil).Apply(rewrite.AfterLocation, &u, nil)
+		require.NoError(t, err)
+		assert.Equal(t, want, u.String())
+	}
+}
+
+func TestOnlyAReplacementMayBeEmpty(t *testing.T) {
+	for _, action := range []rewrite.Action{
+		rewrite.ReplacePathPrefix("/a", ""), rewrite.ReplacePathText("/a", ""), rewrite.ReplacePathRegex("^/a", ""),
+	} {
+		assertBecomes(t, []rewrite.Rule{{Action: action}}, "/a/x", "/x")
+	}
+	for _, action := range []rewrite.Action{
+		rewrite.ReplacePathPrefix("", "/a"), rewrite.ReplacePathText("", "/a"), rewrite.TrimPathPrefix(""), rewrite.TrimPathText(""),
+		rewrite.AddPathPrefix(""), rewrite.SetPath(""), rewrite.RewritePathTemplate("/a", ""), rewrite.RewriteURL("/a", ""),
+	} {
+		assert.Error(t, rewrite.Validate([]rewrite.Rule{{Action: action}}, nil), action)
+	}
 }
 
 func TestAdaptersDoNotPassOnANewScheme(t *testing.T) {
