@@ -24,7 +24,7 @@
 // A [Config] also decodes from YAML, so it can be a field of your own configuration;
 // see [Config.UnmarshalYAML]. Do not let viper, koanf or a TOML library fill it in. They skip its
 // decoding, so even a correct file can make every service public without an error. The
-// [guide] shows how to use them.
+// [examples] show how to use them.
 //
 // # Defaults
 //
@@ -83,5 +83,5 @@
 // entry, and [Index.VisibleFrom] what a namespace can see. [Diff] previews a
 // change of configuration, and [Index.Conditions] computes an entry's status.
 //
-// [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#other-decoders
+// [examples]: https://github.com/readdress/readdress/blob/main/examples/config/README.md
 package visibility

@@ -60,7 +60,7 @@ func TestOnlyTheFirstDocumentIsRead(t *testing.T) {
 		var got struct{ A, B int }
 		err := yaml.UnmarshalStrict([]byte(text), &got)
 		if err != nil || got.B != 0 {
-			t.Errorf("%q: got %+v, %v, but the guide says that b is lost without an error", text, got, err)
+			t.Errorf("%q: got %+v, %v, but the manual says that b is lost without an error", text, got, err)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 package config_test
 
-// What the guide says that yaml/v4 loses.
+// What README.md says that yaml/v4 loses.
 
 import (
 	"testing"

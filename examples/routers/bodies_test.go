@@ -1,6 +1,6 @@
 package routers_test
 
-// The middleware of gin and echo that damages a proxy's responses, and the manual's remedies.
+// The middleware of gin and echo that damages a proxy's responses, and the remedies in README.md.
 
 import (
 	"compress/gzip"

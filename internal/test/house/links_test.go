@@ -48,28 +48,45 @@ func TestLinksFromDocCommentsToTheManual(t *testing.T) {
 	}
 }
 
-// The doc comments of releases link to these places, and cannot be changed any more. The last two are
-// headings of released pages, which have other titles now.
+// The doc comments of releases link to these places, and cannot be changed any more. The last group are
+// headings of released pages, which have other titles now, or whose text has moved.
 func TestReleasedLinks(t *testing.T) {
 	inRoot(t)
 	docs := parsePages(t)
 	for _, target := range []string{
+		"SECURITY.md#access",
 		"SECURITY.md#what-the-caller-must-do",
 		"docs/actions.md",
+		"docs/embedding.md#a-standby-backend",
+		"docs/embedding.md#check-health-for-each-request",
+		"docs/embedding.md#if-your-proxy-decodes-the-path",
 		"docs/embedding.md#keep-rules-in-your-own-configuration",
+		"docs/embedding.md#other-decoders",
 		"docs/embedding.md#the-keys-of-an-entry-file",
+		"docs/gateway/dialects.md#expansion",
+		"docs/gateway/entries.md#entries-in-your-own-configuration",
+		"docs/gateway/entries.md#the-keys-of-an-entry-file",
 		"docs/logins.md",
+		"docs/proxies.md#a-redirect-keeps-the-backends-address",
 		"docs/proxies.md#choose-a-handler",
 		"docs/proxies.md#guard-a-part-of-a-backend",
 		"docs/proxies.md#incomplete-bodies",
+		"docs/proxies.md#upgrades",
 		"docs/reliability.md#expansion",
 		"docs/reliability.md#loading-rules-from-tenants",
 		"docs/reliability.md#long-lists-of-rules",
 		"docs/reliability.md#requests",
 		"docs/reliability.md#rules-and-routes",
 		"docs/tutorial.md",
+
+		"docs/decisions.md#ingresses",
+		"docs/decisions.md#the-gateway-and-the-tool",
 		"docs/embedding.md#a-prefix-for-each-tenant",
+		"docs/embedding.md#other-frameworks",
 		"docs/proxies.md#a-path-for-each-tenant",
+		"docs/proxies.md#a-proxy-inside-gin",
+		"docs/proxies.md#routes-from-a-file",
+		"docs/reliability.md#testing",
 	} {
 		fault := checkLink(os.DirFS("."), docs, "README.md", target)
 		if fault != "" {

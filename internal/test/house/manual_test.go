@@ -39,7 +39,10 @@ type block struct {
 // is that program's output. Programs that listen on a port and the tutorial are
 // left to internal/test/livetest.
 func manualBlocks(t *testing.T) (programs, others []block) {
-	for _, page := range []string{"README.md", guidePage, actionsPage, proxiesPage, "docs/logins.md", redirectsPage, entriesPage, "docs/gateway/gateway.md", "docs/architecture.md", "docs/reliability.md"} {
+	for _, page := range []string{
+		"README.md", guidePage, actionsPage, proxiesPage, "docs/logins.md", redirectsPage, entriesPage,
+		"docs/gateway/gateway.md", "docs/architecture.md", "docs/reliability.md", "examples/routers/README.md",
+	} {
 		found := codeBlock.FindAllStringSubmatch(read(t, page), -1)
 		require.NotEmpty(t, found, page)
 		for i := 0; i < len(found); i++ {
