@@ -82,7 +82,8 @@ const (
 //
 // If you set a key such as $cookie_id, all blocks with that key divide the users in the same way, so
 // their canaries share their users. To avoid that, write each rule with a call of its own, and put
-// another text in front of its key, as in checkout$cookie_id.
+// another text in front of its key, as in checkout$cookie_id. You then have to check yourself that no
+// two calls return the same variable, because nginx would use only its last block, without an error.
 //
 // Variable names over 46 bytes need a variables_hash_bucket_size above the
 // default of 64.

@@ -87,8 +87,6 @@ func (b nginxBinary) check(t *testing.T, http string) (output string, err error)
 // a function that asks for what a key gets of each.
 func (b nginxBinary) serve(t *testing.T, splits []rows) func(key string) []string {
 	t.Helper()
-	addr := live.ReserveAddr(t)
-
 	var config strings.Builder
 	var values []string
 	for i, rows := range splits {
@@ -99,10 +97,18 @@ func (b nginxBinary) serve(t *testing.T, splits []rows) func(key string) []strin
 		config.WriteString("    }\n")
 		values = append(values, "$v"+strconv.Itoa(i))
 	}
-	fmt.Fprintf(&config, "    server {\n        listen %s;\n        location / { return 200 \"%s\"; }\n    }\n", addr, strings.Join(values, "|"))
+	return b.serveVariables(t, config.String(), values)
+}
+
+// serveVariables starts nginx with blocks that set variables, and returns a function that asks for their
+// values with a key in $arg_k.
+func (b nginxBinary) serveVariables(t *testing.T, blocks string, variables []string) func(key string) []string {
+	t.Helper()
+	addr := live.ReserveAddr(t)
+	server := fmt.Sprintf("    server {\n        listen %s;\n        location / { return 200 \"%s\"; }\n    }\n", addr, strings.Join(variables, "|"))
 
 	ctx, cancel := context.WithCancel(context.Background())
-	cmd := b.command(ctx, b.config(t, config.String()))
+	cmd := b.command(ctx, b.config(t, blocks+server))
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	if err := cmd.Start(); err != nil {
@@ -227,5 +233,38 @@ func TestLiveNginxNeedsTextBeforeAVariable(t *testing.T) {
 		if (err == nil) != isValid {
 			t.Errorf("%s: nginx says\n%s", key, out)
 		}
+	}
+}
+
+// The guide advises this map for a key that can be empty.
+func TestLiveNginxSendsEmptyKeysToOneBackendWithoutAMap(t *testing.T) {
+	config := []byte(`map $arg_k $user { "" $request_id; default $arg_k; }` + "\n")
+	var variables []string
+	for rule, key := range []string{"$arg_k", "$user"} {
+		rules := []split.NginxRule{{Route: "r", Rule: rule, Backends: []split.Backend{{Name: "a", Weight: 1}, {Name: "b", Weight: 1}}}}
+		appended, targets, err := split.AppendNginx(config, rules, &split.NginxOptions{Key: key})
+		if err != nil {
+			t.Fatal(err)
+		}
+		config, variables = appended, append(variables, targets...)
+	}
+	ask := findNginx(t).serveVariables(t, string(config), variables)
+	for key, want := range map[string][2]int{"": {1, 2}, "user-1": {1, 1}} {
+		plain, mapped := make(map[string]bool), make(map[string]bool)
+		for range 60 {
+			backends := ask(key)
+			plain[backends[0]], mapped[backends[1]] = true, true
+		}
+		if len(plain) != want[0] || len(mapped) != want[1] {
+			t.Errorf("the key %q gets %v, and with the map %v", key, plain, mapped)
+		}
+	}
+}
+
+func TestLiveNginxUsesTheLastBlockOfAVariable(t *testing.T) {
+	const blocks = "split_clients $arg_k $v { * first; }\nsplit_clients $arg_k $v { * last; }\n"
+	got := findNginx(t).serveVariables(t, blocks, []string{"$v"})("a")
+	if got[0] != "last" {
+		t.Errorf("got %q", got)
 	}
 }

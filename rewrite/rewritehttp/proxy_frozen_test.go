@@ -80,3 +80,17 @@ func TestADeadlineEndsAnUploadToAFrozenBackend(t *testing.T) {
 	}))
 	assert.ErrorIs(t, cause, context.DeadlineExceeded)
 }
+
+func TestAReadDeadlineEndsTheUploadOfAStalledClient(t *testing.T) {
+	proxy, done := frozenProxy(t), make(chan error, 1)
+	conn, err := net.Dial("tcp", serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(50 * time.Millisecond))
+		proxy.ServeHTTP(w, r)
+		done <- err
+	})))
+	require.NoError(t, err)
+	defer conn.Close()
+	_, err = conn.Write([]byte("PUT / HTTP/1.1\r\nHost: shop.example\r\nContent-Length: 100\r\n\r\nthe beginning"))
+	require.NoError(t, err)
+	assert.NoError(t, <-done)
+}

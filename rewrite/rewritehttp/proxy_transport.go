@@ -33,6 +33,9 @@ import (
 //	ctx, cancel := context.WithTimeout(r.Context(), 10*time.Minute)
 //	defer cancel()
 //	proxy.ServeHTTP(w, r.WithContext(ctx))
+//
+// If it is the client that stalls, that deadline is not enough. Also call SetReadDeadline of an
+// [http.ResponseController] on those routes.
 func NewProxyTransport() *http.Transport {
 	return &http.Transport{
 		DialContext:           (&net.Dialer{Timeout: 10 * time.Second}).DialContext,

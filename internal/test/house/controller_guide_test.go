@@ -85,6 +85,37 @@ func TestTheGuidesRewriterIgnoresALogin(t *testing.T) {
 	assert.Empty(t, withLogin.Problems)
 }
 
+func TestAClosedEntryIsNotServedByTheRouteOfAllHosts(t *testing.T) {
+	closing := func(in *ingress.Ingress, c *ingress.Cluster) ingress.Translation {
+		translation := translatePlain(in, c)
+		for i := range translation.Entries {
+			if len(in.Annotations) > 0 {
+				translation.Entries[i].Close(ingress.CodeUnenforced)
+			}
+		}
+		return translation
+	}
+	dispatcher, err := ingress.NewDispatcher(ingress.Registration{Rewriter: ingress.Each("plain", matchPlain, closing)})
+	require.NoError(t, err)
+	rules := func(host, path string) []ingress.Rule {
+		backend := &ingress.BackendRef{Service: "web", Port: 80}
+		return []ingress.Rule{{Host: host, Paths: []ingress.Path{{Path: path, Type: "Prefix", Backend: backend}}}}
+	}
+	result := dispatcher.Dispatch([]*ingress.Ingress{
+		{Name: "open", ClassName: "plain", Rules: rules("", "/")},
+		{Name: "admin", ClassName: "plain", Rules: rules("shop.example", "/admin"), Annotations: map[string]string{"example.com/login": "on"}},
+	}, nil)
+	table, _ := ingress.Build(result.Entries, nil, func(e *ingress.Entry, _ *ingress.Compiled) (bool, error) {
+		return !e.Backends[0].Invalid, nil
+	})
+	for _, host := range []string{"shop.example", "other.example"} {
+		isServed, _ := table.Lookup(host, "/admin")
+		assert.False(t, isServed, host)
+	}
+	isServed, _ := table.Lookup("other.example", "/Admin")
+	assert.True(t, isServed, "another spelling")
+}
+
 func TestGuideOnTheOptionsForNginx(t *testing.T) {
 	backends := []split.Backend{{Name: "coffee_v1", Weight: 1}, {Name: "gone", Weight: 1, Invalid: true}}
 	rules := []split.NginxRule{{Namespace: "default", Route: "cafe", Backends: backends}}

@@ -143,3 +143,9 @@ func TestTheConsequencesOfKeepingCookiePaths(t *testing.T) {
 		assert.False(t, b.visit(byLanguage(renamed), "/en/login", "/en/logout", "/en/cart"), name)
 	}
 }
+
+func TestPublicHasToWrapTheApplicationDirectly(t *testing.T) {
+	program := programAt(rewrite.AfterLocation, rewrite.ReplacePathPrefix("/user", "/account"))
+	h := rewritehttp.Mount("/shop", rewritehttp.Public(rewritehttp.Handler(program, nil, sessions("sid", "/")), rewrite.MapCookiePath))
+	assert.True(t, newBrowser(t).visit(h, "/shop/account/login", "/shop/user/logout", "/shop/cart"))
+}

@@ -123,6 +123,21 @@ func shares(backends []split.Backend, down []string, picks int) map[string]int {
 	return weights
 }
 
+func TestPickInFrontKeepsTheShareOfAnInvalidBackend(t *testing.T) {
+	const down = 1
+	backends := []split.Backend{{Name: "a", Weight: 3}, {Name: "down", Weight: 4}, {Name: "c", Weight: 1}, {Name: "invalid", Weight: 2, Invalid: true}}
+	picker, err := split.New(backends, nil)
+	require.NoError(t, err)
+	isDown := func(i int) bool { return i == down || backends[i].Invalid }
+	assert.InDeltaMapValues(t, map[any]int{"a": 600, "c": 200, split.ErrInvalidBackend: 200}, outcomes(func() (string, error) {
+		i, err := picker.Pick()
+		if err == nil && isDown(i) {
+			i, err = picker.PickExcept(0, isDown)
+		}
+		return backends[i].Name, err
+	}), 3)
+}
+
 func TestEachPickAsksAboutEveryBackend(t *testing.T) {
 	p := poolOf(t, nil, split.Backend{Name: "a", Weight: 60}, split.Backend{Name: "b", Weight: 20}, split.Backend{Name: "c", Weight: 20})
 	questions := make(map[string]int)

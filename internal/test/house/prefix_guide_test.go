@@ -17,6 +17,8 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/routehttp"
 )
 
 var trimAndRename = rewrite.MustCompile([]rewrite.Rule{
@@ -140,17 +142,46 @@ func TestAMappingMendsTheSingleProgramBehindAGuard(t *testing.T) {
 	assert.Equal(t, "/login", follow(h, "/shop/v1/admin"))
 }
 
-func TestTheMappingForOnePage(t *testing.T) {
+func TestWhichPrefixesAMappingGets(t *testing.T) {
 	proxy := proxyToRedirector("http")
 	mapLogin(proxy)
-	for want, h := range map[string]http.Handler{
-		"/login/mail?a=1":      rewritehttp.Handler(trimAndRename, nil, proxy),
-		"/login/mail?a=2":      rewritehttp.Middleware(trimAndRename, rewrite.AfterLocation, nil, proxy),
-		"/login/mail?a=3":      rewritehttp.Mount("/shop", proxy),
-		"/shop/login/mail?a=4": rewritehttp.Mount("/shop", rewritehttp.Mount("/v1", proxy)),
+	trim := programAt(rewrite.AfterLocation, rewrite.TrimPathPrefix("/v1"))
+	table, err := route.NewTable([]route.Route[*rewrite.Program]{{Value: trim}}, nil)
+	require.NoError(t, err)
+	routed := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, rewritten, err := routehttp.Route(table, func(p *rewrite.Program) *rewrite.Program { return p }, nil, r)
+		require.NoError(t, err)
+		proxy.ServeHTTP(w, rewritten)
+	})
+	for name, c := range map[string]struct {
+		handler http.Handler
+		prefix  string
+	}{
+		"a Handler":               {rewritehttp.Handler(trimAndRename, nil, proxy), ""},
+		"a Middleware":            {rewritehttp.Middleware(trimAndRename, rewrite.AfterLocation, nil, proxy), ""},
+		"a Mount":                 {rewritehttp.Mount("/shop", proxy), ""},
+		"two Mounts":              {rewritehttp.Mount("/shop", rewritehttp.Mount("/v1", proxy)), "/shop"},
+		"a Middleware in a Mount": {rewritehttp.Mount("/shop", rewritehttp.Middleware(trim, rewrite.AfterLocation, nil, proxy)), "/shop"},
+		"a route in a Mount":      {rewritehttp.Mount("/shop", routed), "/shop"},
 	} {
-		_, query, _ := strings.Cut(want, "?")
-		assert.Equal(t, want, mappedLocation(h, "/shop/v1/cart", "http://web/login/mail?"+query))
+		assert.Equal(t, c.prefix+"/login/mail?a=1", mappedLocation(c.handler, "/shop/v1/cart", "http://web/login/mail?a=1"), name)
+	}
+}
+
+func TestAMiddlewareInAMountCanLeaveAnotherNameOfTheBackend(t *testing.T) {
+	rename := rewrite.Rule{Action: rewrite.ReplacePathPrefix("/v1", "/v2")}
+	mounted := func(proxy http.Handler, rules ...rewrite.Rule) http.Handler {
+		return rewritehttp.Mount("/shop", rewritehttp.Middleware(rewrite.MustCompile(rules, nil), rewrite.AfterLocation, nil, proxy))
+	}
+	aliased := proxyToRedirector("http")
+	addAlias(aliased)
+	const location = "http://shop.example:8080/login"
+	for _, h := range []http.Handler{
+		mounted(aliased, rename),
+		mounted(proxyToRedirector("http"), rename, rewrite.Rule{Hook: rewrite.Forward, Action: rewrite.SetHost("shop.example:8080")}),
+	} {
+		assert.Equal(t, "http://example.com/shop/login", mappedLocation(h, "/shop/cart", location))
+		assert.Equal(t, location, mappedLocation(h, "/shop/v1/cart", location))
 	}
 }
 

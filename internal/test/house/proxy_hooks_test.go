@@ -58,6 +58,12 @@ func TestCodeBetweenHooksSeesTheURLSoFar(t *testing.T) {
 	assert.Equal(t, "/app/a%2Fb", seen)
 }
 
+func TestARedirectBetweenHooksIsNotMapped(t *testing.T) {
+	toLogin := func(http.Handler) http.Handler { return http.RedirectHandler("/app/login", http.StatusFound) }
+	handler := betweenHooks(rewrite.MustCompile(rulesOfEachHook, nil), echoingTarget(t), toLogin)
+	assert.Equal(t, "/app/login", follow(handler, "/v1/cart"))
+}
+
 func TestMiddlewaresAloneGiveARedirectToTheRefererThePrefixTwice(t *testing.T) {
 	const referer = "http://example.com/app/cart"
 	program := programAt(rewrite.AfterLocation, rewrite.TrimPathPrefix("/app"))
