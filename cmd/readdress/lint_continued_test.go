@@ -1,9 +1,10 @@
 package main
 
-// What lint says about a route whose expression only continues that of an earlier one.
+// What lint says about a route or rule whose expression only continues that of an earlier one.
 
 import (
 	"fmt"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -64,5 +65,16 @@ func TestAContinuedExpressionIsReportedOnlyIfItIsDeadEverywhere(t *testing.T) {
 			assert.Equal(t, exitOK, exit, "%s\n%s", name, output)
 		}
 		assert.NotContains(t, output, "shadowed", name)
+	}
+}
+
+func TestAContinuedLastRuleFailsAFileOfEntries(t *testing.T) {
+	const short, long = "^/users/[0-9]+", "^/users/[0-9]+/orders"
+	for rules, want := range map[[2]string]int{{short, long}: 1, {long, short}: 0} {
+		dir := t.TempDir()
+		rule := func(expr string) string { return "action: {last: {rewritePath: ['" + expr + "', /x]}}" }
+		writeLines(t, dir, "entries.yaml", "- {upstream: 'a:1', rules: ["+rule(rules[0])+", "+rule(rules[1])+"]}")
+		exit, output := runInProcess("lint " + filepath.Join(dir, "entries.yaml"))
+		assert.Equal(t, want, exit, "%s\n%s", rules, output)
 	}
 }
