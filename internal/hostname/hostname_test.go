@@ -132,6 +132,7 @@ var parseErrors = []struct {
 	{"IDN, A-label that is ASCII", "xn--example-.com", 11, "end with '-'"},
 	{"IDN, right to left only when mapped", "k\u2136", 0, "which is not one"},
 	{"IDN, A-label that decodes to ASCII", "a.xn--0.com", 2, "international"},
+	{"IDN, A-label that decodes to the prefix of one", "a.xn--xn--a--gua.com", 2, "international"},
 	{"IDN, empty A-label", "example.com.xn--", 15, "end with '-'"},
 	{"IDN, A-label that is not ASCII", "a.xn--が-", 2, "must be ASCII"},
 	{"IDN, the same behind a mapping", "ｘn-\u00ad-が-", 0, "must be ASCII"},
