@@ -21,8 +21,19 @@
 // A path is a regular expression if use-regex or rewrite-target is set and its
 // pathType is ImplementationSpecific. A prefix in disguise, such as /p(/|$)(.*),
 // becomes a prefix route, and the target /v2/$2 then trims /p and adds /v2.
+// A PCRE construct that RE2 lacks is reported with its offset.
+//
 // Expressions and the prefixes that compete with them are tried from the longest
-// to the shortest. A PCRE construct that RE2 lacks is reported with its offset.
+// to the shortest. Compat always has the controller's order, which measures each path
+// as it is written. Strict measures a prefix in disguise by its prefix alone, so a
+// longer expression such as /(.+) gets the requests of /api/?(.*).
+//
+// Strict makes an exception for a catch-all, which is an expression that matches every
+// path, such as /?(.*) or /()(.*). A prefix in disguise precedes it if it is longer as
+// written, as in the controller, provided that two conditions hold. First, the catch-all
+// and everything that Strict would try after it, including a default backend, either all
+// lack guards, or all have guards and belong to one Ingress. A closed path counts as
+// guarded. Second, no snippet gives the host routes of its own, as a block or an if does.
 //
 // # Strict and Compat
 //

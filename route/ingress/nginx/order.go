@@ -44,6 +44,33 @@ func (l *location) tieRank() int {
 	return int(l.pattern.Type)
 }
 
+// passCatchAll gives the controller's order to the first expression that matches every path, and to
+// the sorted locations after it, which would get no request. So /api/?(.*) passes /?(.*), although
+// compare counts it as /api. Nothing moves if a request could get past a guard that way.
+func passCatchAll(sorted []*location) {
+	first := slices.IndexFunc(sorted, (*location).isCatchAll)
+	hasSnippetRoutes := slices.ContainsFunc(sorted, func(l *location) bool { return l.block != nil || l.room() > 0 })
+	if first < 0 || hasSnippetRoutes {
+		return
+	}
+	catchAll, rest := sorted[first], sorted[first:]
+	hasOtherGuards := func(l *location) bool {
+		return l.protects() != catchAll.protects() || l.protects() && l.o != catchAll.o
+	}
+	if slices.ContainsFunc(rest, hasOtherGuards) {
+		return
+	}
+	slices.SortStableFunc(rest, func(a, b *location) int { return longerFirst(a.p.Path, b.p.Path) })
+	for _, l := range rest[:slices.Index(rest, catchAll)] {
+		l.passedCatchAll = true
+	}
+}
+
+// isCatchAll reports whether l is routed as an expression, and matches every path.
+func (l *location) isCatchAll() bool {
+	return l.pattern.Type == route.Regex && l.expr != nil && l.expr.MatchesAll()
+}
+
 // enumerate gives each of the sorted locations a range of priorities of its own. The clauses of a
 // location become separate routes, which a table would not otherwise keep in their order.
 func enumerate(sorted []*location) {
@@ -79,9 +106,14 @@ func prioritize(sorted []*location) {
 	slices.Sort(contested)
 	next := 0
 	for i, l := range sorted {
+		if l.passedCatchAll {
+			next = min(next, -1) // with 0, it would take requests from the guarded paths of other controllers
+		}
+		// The table prefers the oldest duplicate, which need not be the one that has passed first.
+		mayShare := i > 0 && !l.o.dropsDuplicates && !l.passedCatchAll
 		if len(l.branches) > 0 {
 			next-- // leave the priority above that of l to its branches
-		} else if i > 0 && !l.o.dropsDuplicates && compare(sorted[i-1], l) == 0 {
+		} else if mayShare && compare(sorted[i-1], l) == 0 {
 			l.pattern.Priority = sorted[i-1].pattern.Priority // the table chooses among duplicates
 			continue
 		}
