@@ -23,6 +23,8 @@ const (
 	PublicPath
 	// HostFilled says that the value was written without a host, and has been given the client's.
 	HostFilled
+	// DomainLeft limits Done to the Path of a cookie.
+	DomainLeft
 )
 
 // A noteList is immutable, and has the latest note first.

@@ -111,7 +111,7 @@ func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
 		to = m.undo(h, value)
 	case c == publicPath:
 		to, _ = h.method(inrewrite.KeepingPaths(m.inverse, m.record.First().Client), value)
-	case c == done && m.place == inMount:
+	case c == done && m.place == inMount && !m.notes.About(h.name, value).Has(httpcopy.DomainLeft):
 		to, _ = h.method(m.inverse.Without(h.kind).Without(rewrite.MapCookieDomain), value)
 	default:
 		to, _ = h.method(m.inverse.Without(h.kind), value)
@@ -152,9 +152,7 @@ func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 	switch {
 	case m.record == nil, c == done:
 	case c == verbatim:
-		for record := range m.record.All {
-			m.tellDone(record, h, to)
-		}
+		m.tellVerbatim(h, to)
 	case c == publicPath:
 		m.tellPublic(h, value, to)
 	case m.place == inMount: // it has undone only its own rewrite
@@ -164,6 +162,18 @@ func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 		}
 	default:
 		m.tellUndone(h, value, to)
+	}
+}
+
+// tellVerbatim keeps all outer handlers from mapping a value. If only a cookie's Path is exempt, the mounts
+// past the innermost one still have to map its Domain, because their rules may have set the host.
+func (m *mapper) tellVerbatim(h mappedHeader, to string) {
+	mapsDomain := h.kind == rewrite.MapCookiePath && !inrewrite.Omits(m.inverse, rewrite.MapCookieDomain)
+	for record := range m.record.All {
+		m.tellDone(record, h, to)
+		if mapsDomain && record.Mount() != m.mount {
+			record.AddNote(httpcopy.Note{Kind: httpcopy.DomainLeft, Header: h.name, Value: to})
+		}
 	}
 }
 

@@ -1,7 +1,9 @@
 package rewritehttp_test
 
 import (
+	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"testing"
@@ -11,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/mounttest"
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
@@ -82,4 +85,77 @@ func TestOuterMountMapsTheResultOfAnExplicitMapping(t *testing.T) {
 	})
 	handler := mountAt("/api", rewritehttp.Middleware(rules(rewrite.SetPath("/a")), rewrite.AfterLocation, nil, inner))
 	assert.Equal(t, "/api/v1/enter", responseHeader(handler, read(t, "GET /api/v1/cart")).Get("Location"))
+}
+
+// cookieProxy has a backend that names its Host in a cookie for the whole site, and maps all but some kinds.
+func cookieProxy(target string, without ...rewrite.MappingKind) http.Handler {
+	proxy := newProxy(target, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Set-Cookie", "sid=1; Path=/; Domain="+r.Host)
+	})
+	return adjusted(proxy, func(r *http.Request) rewrite.Inverse {
+		inverse := rewritehttp.Inverse(r)
+		for _, kind := range without {
+			inverse = inverse.Without(kind)
+		}
+		return inverse
+	})
+}
+
+// mappingWriter puts next behind a writer with explicit mappings.
+func mappingWriter(t *testing.T, next http.Handler, list ...rewrite.Mapping) http.Handler {
+	mappings, err := rewrite.CompileMappings(list, nil)
+	require.NoError(t, err)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		writer := rewritehttp.NewResponseWriter(w, func() rewrite.Inverse { return rewritehttp.Inverse(r).With(mappings) })
+		defer writer.Finish()
+		next.ServeHTTP(writer, r)
+	})
+}
+
+func TestACookieThatKeepsItsPathStillGetsTheClientsDomain(t *testing.T) {
+	setHost := func(next http.Handler) http.Handler {
+		return rewritehttp.Handler(rules(rewrite.SetHost("b.internal")), nil, next)
+	}
+	keepsPath := rewritehttp.Mount("/en", cookieProxy("http://web", rewrite.MapCookiePath))
+	keepsBoth := rewritehttp.Mount("/en", cookieProxy("http://web", rewrite.MapCookiePath, rewrite.MapCookieDomain))
+	toCart := rewrite.Mapping{Kind: rewrite.MapCookiePath, From: "~^/$", To: "/cart"}
+	for want, h := range map[string]http.Handler{
+		"Path=/; Domain=shop.example":          setHost(rewritehttp.Mount("/shop", keepsPath)),
+		"Path=/; Domain=b.internal":            setHost(rewritehttp.Mount("/shop", keepsBoth)),
+		"Path=/shop/cart; Domain=shop.example": setHost(rewritehttp.Mount("/shop", mappingWriter(t, keepsPath, toCart))),
+	} {
+		r := httptest.NewRequest("GET", "http://shop.example/shop/en/login", nil)
+		assert.Equal(t, "sid=1; "+want, headerOf(h, r, "Set-Cookie"))
+	}
+}
+
+// However handlers are nested, leaving out a cookie's Path leaves out nothing else.
+func TestLeavingOutThePathKeepsTheMappingOfTheDomain(t *testing.T) {
+	rng := testseed.Rand(t, 5, 6)
+	for range 3000 {
+		target := []string{"http://web", "http://web:9001/base"}[rng.IntN(2)]
+		h, path, layers := rewritehttp.Mount("/in", cookieProxy(target, rewrite.MapCookiePath)), "/in/login", "a mounted proxy to "+target
+		for depth := range rng.IntN(5) {
+			prefix, host := fmt.Sprint("/p", depth), rewrite.SetHost(fmt.Sprintf("h%d.internal", depth))
+			kind := []string{"Mount", "SetHost", "both", "Middleware", "writer", "Public"}[rng.IntN(6)]
+			switch kind {
+			case "Mount":
+				h, path = rewritehttp.Mount(prefix, h), prefix+path
+			case "SetHost":
+				h = rewritehttp.Handler(rules(host), nil, h)
+			case "both":
+				h, path = rewritehttp.Handler(rules(host, rewrite.TrimPathPrefix(prefix)), nil, h), prefix+path
+			case "Middleware":
+				h, path = behindRules(h, rewrite.TrimPathPrefix(prefix)), prefix+path
+			case "writer":
+				h = mappingWriter(t, h)
+			case "Public":
+				h = rewritehttp.Public(h, rewrite.MapCookiePath)
+			}
+			layers = kind + " around " + layers
+		}
+		r := httptest.NewRequest("GET", path, nil)
+		r.Host = "shop.example"
+		require.Equal(t, "sid=1; Path=/; Domain=shop.example", headerOf(h, r, "Set-Cookie"), layers)
+	}
 }
