@@ -2,7 +2,10 @@ package split
 
 // This file has the picks that leave some backends out, as for a retry.
 
-import "math/bits"
+import (
+	"math/bits"
+	"sync/atomic"
+)
 
 // PickExcept picks a backend for a retry, or in place of one that is down. It excludes the indexes
 // for which skip returns true. skip may be nil. A retry must skip every backend that its request has
@@ -59,11 +62,22 @@ var steps = [...]uint64{
 // too, so callers that alternate between skip functions each get the right proportions.
 //
 // One point of a sequence decides the next, so the attempts of one request must not share a sequence.
-// Each attempt skips one backend more, so that number selects both the counter and the step.
+// Each attempt skips more backends than the last, perhaps a whole zone more, so every number of skipped
+// backends has its own counter. That number also selects the step.
 func (p *Picker) nextPoint(skipped uint) uint64 {
-	k := skipped % uint(len(steps))
-	draw := p.draws[k].Add(1)
-	return (p.opts.Phase + draw) * steps[k]
+	draw := p.draws[skipped].Add(1)
+	return (p.opts.Phase + draw) * steps[skipped%uint(len(steps))]
+}
+
+// setDraws makes the counters of nextPoint, which continue the earlier ones. It also keeps those
+// that p does not need, or their sequences would restart whenever some backends leave and return.
+func (p *Picker) setDraws(earlier []atomic.Uint64) {
+	const padding = 64 / 8 // a cache line on each side, because a neighbor on the heap may be one that Pick reads
+	n := max(len(p.targets)+1, len(earlier))
+	p.draws = make([]atomic.Uint64, padding+n+padding)[padding : padding+n]
+	for k := range earlier {
+		p.draws[k].Store(earlier[k].Load())
+	}
 }
 
 // drawExcept picks by weight among the backends that are not skipped, or returns -1 if all are. It lays

@@ -75,6 +75,36 @@ func TestRetriesKeepTheSharesOfTheSurvivors(t *testing.T) {
 	}
 }
 
+func TestRetriesInAnotherZoneKeepTheSharesOfTheSurvivors(t *testing.T) {
+	t.Parallel()
+	const each = 300
+	rng := testseed.Rand(t, 9, 10)
+	for _, size := range []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 12, 16, 24, 32, 64} {
+		for deadZones := 1; deadZones <= 2; deadZones++ {
+			const zones = 3
+			p := newPicker(t, &split.Options{Phase: rng.Uint64() * rng.Uint64N(2)}, slices.Repeat([]uint32{1}, zones*size)...)
+			pick := p.PickExcept
+			if rng.IntN(2) == 0 {
+				pick = func(_ uint64, skip func(int) bool) (int, error) { return p.PickLeastExcept(nil, skip) }
+			}
+			served := make([]int, zones*size)
+			for range (zones - deadZones) * size * each {
+				var isTried [zones]bool
+				skip := func(i int) bool { return isTried[i/size] }
+				i := index(pick(0, skip))
+				for i/size < deadZones {
+					isTried[i/size] = true
+					i = index(pick(0, skip))
+				}
+				served[i]++
+			}
+			for _, n := range served[deadZones*size:] {
+				require.InEpsilon(t, each, n, 0.1, "%d dead zones of %d: %v", deadZones, size, served)
+			}
+		}
+	}
+}
+
 func TestPickExceptIsSmoothForAnyNumberOfSkippedBackends(t *testing.T) {
 	for skipped := range 10 {
 		weights := append(slices.Repeat([]uint32{1}, skipped), 7, 2, 1)
@@ -111,6 +141,8 @@ func TestWithContinuesEverySequenceOfPickExcept(t *testing.T) {
 	for turn := range 200 {
 		skip := func(i int) bool { return i < turn%10 }
 		require.Equal(t, index(kept.PickExcept(0, skip)), index(renewed.PickExcept(0, skip)), "turn %d", turn)
+		renewed, err = renewed.With(backends[:1+turn%12]) // backends that leave and return restart nothing
+		require.NoError(t, err)
 		renewed, err = renewed.With(backends)
 		require.NoError(t, err)
 	}

@@ -97,12 +97,12 @@ type Picker struct {
 	equalWeights bool     // of all targets
 	hadChoice    bool     // this picker or a predecessor had two or more positive weights
 
-	// Picks write to the counters, so padding keeps them off the cache lines of the
+	draws []atomic.Uint64 // of nextPoint, indexed by the number of skipped targets
+
+	// Picks write to this counter, so padding keeps it off the cache lines of the
 	// read-only fields above.
 	_     [64]byte
 	picks atomic.Uint64
-	_     [64]byte
-	draws [len(steps)]atomic.Uint64 // of nextPoint
 	_     [64]byte
 }
 
@@ -123,6 +123,7 @@ func New(backends []Backend, opts *Options) (*Picker, error) {
 	if err := p.setBackends(backends); err != nil {
 		return nil, err
 	}
+	p.setDraws(nil)
 	p.plan = newPlan(p.opts.Schedule, p.members, nil)
 	p.enableFastPath()
 	p.hadChoice = p.kind > kindOne

@@ -79,9 +79,7 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 		return nil, err
 	}
 	t := p.picks.Load()
-	for k := range p.draws {
-		next.draws[k].Store(p.draws[k].Load())
-	}
+	next.setDraws(p.draws)
 	next.earlierPicks = p.earlierPicks + t
 	if slices.Equal(next.members, p.members) { // the usual case at a reload or a health check
 		next.plan, next.hadChoice = p.plan, p.hadChoice
