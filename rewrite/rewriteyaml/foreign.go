@@ -106,11 +106,20 @@ func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err err
 	if err == nil && isWanted(second) {
 		return true, nil
 	}
-	haveBothFailed := firstErr != nil && err != nil
-	if haveBothFailed && (isWanted(first) || m.failsWith(err, withoutRenamed, checked)) { // the first has read every value
+	if m.acceptsAll(checked, checked) || m.acceptsAll(written, checked) { // the other call has skipped a key
+		return false, nil
+	}
+	if err != nil && (isWanted(first) || m.failsWith(err, withoutRenamed, checked)) { // the first has read every value
 		return false, firstErr
 	}
 	return false, cmp.Or(err, firstErr)
+}
+
+// acceptsAll reports whether m succeeds for n, and stores every value of the checked node beside its defaults.
+func (m foreignMethod) acceptsAll(n, checked *yaml.Node) bool {
+	value, err := m.callAside(n)
+	completed, _ := m.callAside(n)
+	return err == nil && decode(checked, completed) == nil && reflect.DeepEqual(value, completed)
 }
 
 // failsWith reports whether m returns err for a value that is encoded in place of n, and so has its keys in

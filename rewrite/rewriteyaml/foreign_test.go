@@ -249,6 +249,65 @@ func TestTheErrorIsThatOfTheCallWhichHasReadTheValue(t *testing.T) {
 	}
 }
 
+// The methods of these jobs set a default, decode, and check a required field.
+type (
+	job struct {
+		JobName string
+		Scheme  string
+	}
+	jobInPlace job // knows the key in lower case
+	trimmedJob job // also changes what it has read
+	checkedJob job // first checks the field that has a default
+	jobWithTag job // knows the key as it is written
+)
+
+var errNoJobName = errors.New("the job name is empty")
+
+func (j job) check() error {
+	if j.JobName == "" {
+		return errNoJobName
+	}
+	return nil
+}
+
+func (j *jobInPlace) UnmarshalYAML(n *otherNode) error {
+	j.Scheme = "http"
+	err := n.Decode((*job)(j))
+	return errors.Join(err, job(*j).check())
+}
+
+func (j *trimmedJob) UnmarshalYAML(n *otherNode) error {
+	err := (*jobInPlace)(j).UnmarshalYAML(n)
+	j.JobName = strings.TrimSuffix(j.JobName, "-job")
+	return err
+}
+
+func (j *checkedJob) UnmarshalYAML(n *otherNode) error {
+	err := (*jobInPlace)(j).UnmarshalYAML(n)
+	if j.Scheme == "" {
+		return errors.New("the scheme is empty")
+	}
+	return err
+}
+
+func (j *jobWithTag) UnmarshalYAML(n *otherNode) error {
+	written := struct {
+		JobName string `yaml:"jobName"`
+		Scheme  string
+	}{Scheme: "http"}
+	err := n.Decode(&written)
+	*j = jobWithTag(written)
+	return errors.Join(err, job(*j).check())
+}
+
+func TestASkippedDefaultIsNotBlamedOnARequiredField(t *testing.T) {
+	for _, target := range []any{new(jobInPlace), new(trimmedJob), new(checkedJob), new(jobWithTag)} {
+		assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("jobName: web-job"), target), "needs the method", "%T", target)
+		assert.ErrorIs(t, rewriteyaml.Unmarshal([]byte("scheme: https"), target), errNoJobName, "%T", target)
+		assert.NoError(t, rewriteyaml.Unmarshal([]byte("{jobName: web, scheme: https}"), target), "%T", target)
+	}
+}
+
 func TestANodeThatWouldNotReceiveItsValueIsRefused(t *testing.T) {
 	type element struct { // it only resembles a Node
 		Tag, Value string
