@@ -92,10 +92,9 @@ func (k knownRewrite) location(value string) string {
 		return k.client.Scheme + "://" + k.client.Host + path + tail
 	}
 	if scheme != "" {
-		isClientsURL := oneSpelling(cmp.Or(path, "/")) == oneSpelling(k.client.Path) && oneSpelling(m[7]) == oneSpelling(k.client.RawQuery)
 		switch {
 		case k.client.Scheme == "":
-		case isClientsURL && asciiLower(scheme) == "https" && k.upstream.Scheme == "https" && k.client.Scheme == "http":
+		case k.isClientsURL(path, m[7]) && asciiLower(scheme) == "https" && k.upstream.Scheme == "https" && k.client.Scheme == "http":
 			scheme = "https" // or the client would be sent where it has just been
 		case k.upstream.Scheme == "" || asciiLower(scheme) == k.upstream.Scheme:
 			scheme = k.client.Scheme
@@ -105,6 +104,11 @@ func (k knownRewrite) location(value string) string {
 		return scheme + "://" + k.clientHostFor(scheme) + path + tail
 	}
 	return "//" + k.client.Host + path + tail
+}
+
+// isClientsURL reports whether a path and a query are those that the client asked for, in any spelling.
+func (k knownRewrite) isClientsURL(path, query string) bool {
+	return oneSpelling(cmp.Or(path, "/")) == oneSpelling(k.client.Path) && oneSpelling(query) == oneSpelling(k.client.RawQuery)
 }
 
 func (k knownRewrite) clientUsesDefaultPort() bool {

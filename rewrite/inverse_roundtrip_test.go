@@ -70,7 +70,7 @@ func roundTrip(t *testing.T, p *rewrite.Program, rules []rewrite.Rule, k knownRe
 		want := path + query
 		if k.upstream.Scheme != "" {
 			scheme := k.client.Scheme
-			loops := k.upstream.Scheme == "https" && path == k.client.Path && k.upstream.RawQuery == k.client.RawQuery
+			loops := k.upstream.Scheme == "https" && k.isClientsURL(path, k.upstream.RawQuery)
 			if scheme == "" || loops {
 				scheme = k.upstream.Scheme
 			}
@@ -105,6 +105,16 @@ func roundTrip(t *testing.T, p *rewrite.Program, rules []rewrite.Rule, k knownRe
 func hasOwnInverseTest(r rewrite.Rule) bool {
 	op := r.Action.Inner().Op()
 	return op == rewrite.OpRewriteURL || op == rewrite.OpLowerPath
+}
+
+func TestInverseRoundTripOfAQueryThatIsOnlySpelledAnew(t *testing.T) {
+	rules := []rewrite.Rule{{Action: rewrite.SetScheme("https")}, {Action: rewrite.RenameQuery("name", "name")}}
+	p := rewrite.MustCompile(rules, nil)
+	k, err := applyHooks(p, rewrite.URL{Scheme: "http", Host: "shop.example", Path: "/", RawQuery: "%6Eame=a"})
+	if err != nil || k.upstream.RawQuery != "name=a" {
+		t.Fatal(k.upstream, err)
+	}
+	roundTrip(t, p, rules, k)
 }
 
 func TestInverseRoundTrip(t *testing.T) {
