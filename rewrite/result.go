@@ -127,7 +127,8 @@ func (r Result) Splice() (cut, put int, ok bool) {
 
 // Then combines r with the Result of a later Apply on the same URL. The changed
 // components are the union of both, even if the second undid the first. Then
-// allocates only if a path template matched in both.
+// allocates only if both have changed the path in a way that is undone like a template. That
+// is so after a path template, after LowerPath, and after an expression such as ^/api/(.+).
 func (r Result) Then(next Result) Result {
 	r.changed |= next.changed
 	switch between := (entryPoint{r.splice.then(next.entry.splice), next.entry.step}); {

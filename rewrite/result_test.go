@@ -106,6 +106,27 @@ func TestResultZero(t *testing.T) {
 	}
 }
 
+func TestResultThenAllocatesOnlyAfterTwoChangesLikeATemplate(t *testing.T) {
+	apply := func(a rewrite.Action) rewrite.Result {
+		u := rewrite.URL{Host: "h", Path: "/api/A"}
+		r, err := rewrite.MustCompile([]rewrite.Rule{{Action: a}}, nil).Apply(rewrite.AfterLocation, &u, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+	allocates := func(a, b rewrite.Action) bool {
+		first, second := apply(a), apply(b)
+		return testing.AllocsPerRun(10, func() { first.Then(second) }) > 0
+	}
+	prefix := rewrite.TrimPathPrefix("/api")
+	for _, a := range []rewrite.Action{rewrite.RewritePathTemplate("/api/{id}", "/{id}/x"), rewrite.LowerPath(), rewrite.RewritePath("^/api/(.+)", "/$1")} {
+		if !allocates(a, a) || allocates(a, prefix) || allocates(prefix, a) {
+			t.Errorf("%v: twice %t, before a prefix %t, after one %t", a, allocates(a, a), allocates(a, prefix), allocates(prefix, a))
+		}
+	}
+}
+
 // Then says of two runs what Splice says of one, whatever the programs.
 func TestHeavyResultThen(t *testing.T) {
 	r := testseed.Rand(t, 5, 5)

@@ -21,6 +21,10 @@ const maxName = 253
 // visible it tries wildcards, longest first. A wildcard matches subdomains of
 // any depth but not the domain itself.
 //
+// Two options change that order. A [Gateway] does not prefer every entry of its
+// own namespace. With [UnknownAll], an unknown client gets an entry that everyone
+// may see, if the name has one, before any that only some may see.
+//
 // A false result means not found rather than forbidden, so forward the query
 // upstream. LookupHost does not allocate, and hidden entries add no cost.
 func (x *Index) LookupHost(host, clientNS string) (Ref, bool) {
@@ -28,7 +32,8 @@ func (x *Index) LookupHost(host, clientNS string) (Ref, bool) {
 }
 
 // LookupDNS is like LookupHost, but skips entries that have no address, unless
-// their name ends in ".svc." and the cluster domain.
+// their name ends in ".svc." and the cluster domain. On [Ambient], an entry that it
+// skips still shadows the other entries of its namespace for that host.
 func (x *Index) LookupDNS(name, clientNS string) (Ref, bool) {
 	return x.byName(name, clientNS, true).ref()
 }

@@ -22,7 +22,8 @@ const (
 	NegativeOnlyGrant WarningCode = "negative-only-grant"
 	// PolicyEqualsDefault: a policy has no effect, because the result is the same
 	// without it. Fix: change defaultVisibility if the other entries should get another
-	// visibility, and otherwise remove the policy.
+	// visibility, and otherwise remove the policy. If it matches everything, also remove
+	// the policies after it, which would otherwise start to apply and can publish services.
 	PolicyEqualsDefault WarningCode = "policy-equals-default"
 	// NoneReachesSidecars: sidecars and gateways ignore the visibility NONE and only
 	// use exportTo. Fix: set applyToSidecars: true.
