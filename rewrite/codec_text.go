@@ -1,7 +1,7 @@
 package rewrite
 
 // The text form of an action, such as TrimPathPrefix("/a", "/b"), and the checks
-// that it shares with the JSON form.
+// that it shares with the JSON form. The names of the enumerations are here too.
 
 import (
 	"errors"
@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/readdress/readdress/internal/enum"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/names"
 )
@@ -277,3 +278,55 @@ func indexInvalidUTF8(s string) int {
 }
 
 func isLetter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
+
+// These enumerations are read by name or by number, and written as numbers.
+var (
+	dotPolicies = enum.Names[DotSegments]{Type: "rewrite.DotSegments", Names: []string{"RefuseDotSegments", "KeepDotSegments", "ResolveDotSegments"}}
+	ops         = enum.Names[Op]{Type: "rewrite.Op", Names: opNames()}
+)
+
+func opNames() []string {
+	names := make([]string, numOps)
+	for op := Op(1); op < numOps; op++ {
+		names[op] = op.String()
+	}
+	return names
+}
+
+// UnmarshalText reads a name such as KeepDotSegments, in any letter case, or a number.
+func (d *DotSegments) UnmarshalText(text []byte) error { return dotPolicies.ReadText(d, text) }
+
+// UnmarshalJSON reads a name or a number, like [DotSegments.UnmarshalText].
+func (d *DotSegments) UnmarshalJSON(data []byte) error { return dotPolicies.ReadJSON(d, data) }
+
+// UnmarshalText reads a name such as SetPath, in any letter case, or a number.
+func (op *Op) UnmarshalText(text []byte) error { return ops.ReadText(op, text) }
+
+// UnmarshalJSON reads a name or a number, like [Op.UnmarshalText].
+func (op *Op) UnmarshalJSON(data []byte) error { return ops.ReadJSON(op, data) }
+
+// No-break spaces come with rules that are copied from a web page. They look like ordinary
+// spaces, so errors name them.
+const noBreakSpace = "\u00A0"
+
+var errNoBreakSpace = errors.New("there is a no-break space (U+00A0): replace it with an ordinary space")
+
+// unquotedNoBreakSpace returns the offset of the first no-break space in text that is not in a Go
+// string literal, or -1. It gives up at a literal that is not valid.
+func unquotedNoBreakSpace(text string) int {
+	for at := 0; at < len(text); {
+		switch {
+		case strings.HasPrefix(text[at:], noBreakSpace):
+			return at
+		case text[at] == '"' || text[at] == '`':
+			literal, err := strconv.QuotedPrefix(text[at:])
+			if err != nil {
+				return -1
+			}
+			at += len(literal)
+		default:
+			at++
+		}
+	}
+	return -1
+}

@@ -1,6 +1,14 @@
 package rewrite
 
 // Fusing the actions that trim or replace a prefix.
+//
+// At compile time, the path is known only by its form, as fuse.go explains: a constant text that earlier
+// rules have written, followed by the rest, which comes from the request. A prefix is compared with the
+// constant now, and only the part that reaches beyond it needs an instruction. Each outcome of that
+// instruction leads to a position, from which the following steps are compiled: the prefix has missed, or
+// it has matched and is followed by nothing, by a slash, or by the middle of a segment.
+//
+// The tail is what follows a matched prefix. It is on a boundary if the prefix has ended with a whole segment.
 
 import (
 	"cmp"

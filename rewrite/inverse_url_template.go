@@ -1,6 +1,14 @@
 package rewrite
 
 // Mapping back a path and query that went through RewriteURL.
+//
+// The rule's first template is its source, and the second its target. To undo it, solve finds the values
+// of the parameters with which the target gives the backend's URL, and source puts those into the source.
+// Where parameters share a segment, there are several splittings, so each is tried in turn. A result
+// counts only if it arrives, which means that redo, by running the rule on it, comes to the same upstream.
+//
+// A draft is a host, path and query between two rules. The own values are those that the parameters had
+// in this request. A URL passes if the rule would not match it, and so leaves it to the other rules.
 
 import (
 	"strings"
