@@ -83,13 +83,34 @@ func output(t *testing.T, name string, args ...string) []byte {
 	return out
 }
 
+// checkOut returns a folder with the files of a commit, under the module's present path.
 func checkOut(t *testing.T, commit string) (tree string) {
 	data := output(t, "git", "archive", "--format=zip", "-0", commit)
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	require.NoError(t, err)
 	tree = t.TempDir()
 	require.NoError(t, os.CopyFS(tree, archive))
+	renameModule(t, tree)
 	return tree
+}
+
+// renameModule replaces the path in the go.mod of a tree with today's, there and in all Go files.
+func renameModule(t *testing.T, tree string) {
+	old := bytes.TrimSpace(output(t, "go", "-C", tree, "list", "-m"))
+	if string(old) == module {
+		return
+	}
+	err := filepath.WalkDir(tree, func(name string, d fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(name) != ".go" && d.Name() != "go.mod" {
+			return err
+		}
+		text, err := os.ReadFile(name)
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(name, bytes.ReplaceAll(text, old, []byte(module)), 0o600)
+	})
+	require.NoError(t, err)
 }
 
 // findExamples returns the Examples that a user of the root module could have copied.
@@ -129,7 +150,7 @@ func build(t *testing.T, packages []*examplePackage) (program string) {
 		for name, text := range p.files {
 			add(fmt.Sprintf("p%d/%s", i, name), text)
 		}
-		imports += fmt.Sprintf("import p%d \"github.com/readdress/readdress/%s/p%[1]d\"\n", i, folder)
+		imports += fmt.Sprintf("import p%d \"%s/%s/p%[1]d\"\n", i, module, folder)
 		for _, e := range p.examples {
 			cases += fmt.Sprintf("%q: p%d.Example%s,\n", path.Join(p.dir, "Example"+e.Name), i, e.Name)
 		}

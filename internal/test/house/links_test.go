@@ -33,7 +33,7 @@ func TestMarkdownLinks(t *testing.T) {
 func TestLinksFromDocCommentsToTheManual(t *testing.T) {
 	inRoot(t)
 	docs := parsePages(t)
-	definition := regexp.MustCompile(`// \[.+\]: https://github\.com/readdress/readdress/blob/main(/\S+)`)
+	definition := regexp.MustCompile(`// \[.+\]: https://` + regexp.QuoteMeta(modulePath) + `/blob/main(/\S+)`)
 	links := 0
 	for _, name := range filesEndingIn(t, ".go") {
 		for _, link := range definition.FindAllStringSubmatch(read(t, name), -1) {
