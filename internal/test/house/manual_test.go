@@ -134,11 +134,10 @@ func runProgram(t *testing.T, source string) string {
 func TestReadmeHasItsCommandsOnTheFirstScreen(t *testing.T) {
 	readme := read(t, "README.md")
 	firstScreen := strings.Join(strings.Split(readme, "\n")[:40], "\n")
-	const install = "go mod init example.com/proxy\ngo get github.com/readdress/readdress/rewrite/rewritehttp" // go get needs a module
-	for _, command := range []string{install, "go run ./examples/compose", "go test ./..."} {
+	for _, command := range []string{"go run ./examples/compose", "go test ./...", "go mod init example.com/proxy"} {
 		assert.Contains(t, firstScreen, "\n"+command+"\n")
 	}
-	for _, call := range []string{"rewrite.MustCompile(", "rewritehttp.NewProxy(", "rewritehttp.Handler(", "http.ListenAndServe("} {
+	for _, call := range []string{"go get " + modulePath, "rewrite.MustCompile(", "rewritehttp.NewProxy(", "rewritehttp.Handler(", "http.ListenAndServe("} {
 		assert.Contains(t, firstScreen, call)
 	}
 }

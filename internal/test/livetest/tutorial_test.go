@@ -74,11 +74,10 @@ func (l learner) save(paragraph, text string) {
 func (l learner) enter(commands string) {
 	for command := range strings.Lines(commands) {
 		switch {
-		case strings.HasPrefix(command, "go mod init "):
-			l.mustRun(command)
+		case strings.HasPrefix(command, "go mod edit -replace "):
+			l.mustRun(strings.Replace(command, "=../readdress", `="$CHECKOUT"`, 1))
+		case strings.HasPrefix(command, "go get "): // it has to be tested with the checkout, and not with what is published
 			l.mustRun(`go mod edit -replace "github.com/readdress/readdress=$CHECKOUT"`)
-		case strings.HasPrefix(command, "go get "): // without a version, go would ask for the latest published one
-			l.mustRun(strings.TrimSpace(command) + "@v0.0.0")
 		case command == "go run .\n": // which would not pass on the signal that stops the proxy
 			l.mustRun("go build -o proxy")
 			live.Start(l, l.addr, l.dir, "", filepath.Join(l.dir, "proxy"))
