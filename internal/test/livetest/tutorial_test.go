@@ -76,8 +76,6 @@ func (l learner) enter(commands string) {
 		switch {
 		case strings.HasPrefix(command, "go mod edit -replace "):
 			l.mustRun(strings.Replace(command, "=../readdress", `="$CHECKOUT"`, 1))
-		case strings.HasPrefix(command, "go get "): // it has to be tested with the checkout, and not with what is published
-			l.mustRun(`go mod edit -replace "github.com/readdress/readdress=$CHECKOUT"`)
 		case command == "go run .\n": // which would not pass on the signal that stops the proxy
 			l.mustRun("go build -o proxy")
 			live.Start(l, l.addr, l.dir, "", filepath.Join(l.dir, "proxy"))
