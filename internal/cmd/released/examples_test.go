@@ -62,8 +62,10 @@ func TestExamples(t *testing.T) {
 }
 
 // isManual reports whether a folder of a release has the programs of the manual as Examples. Its tests
-// run at the top.
-func isManual(dir string) bool { return dir == "internal/test/house" || dir == "internal/house" }
+// run at the top. Older releases have other names for it.
+func isManual(dir string) bool {
+	return slices.Contains([]string{"internal/test/manual", "internal/test/house", "internal/house"}, dir)
+}
 
 func workDir(dir string) string {
 	if isManual(dir) {

@@ -1,0 +1,99 @@
+package manual_test
+
+// What the page on proxies says about the users of a canary.
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/split"
+)
+
+const canaryTestUsers = 50_000
+
+func pickerOf(t *testing.T, weights map[string]uint32, opts *split.Options) (*split.Picker, []split.Backend) {
+	var backends []split.Backend
+	for name, weight := range weights {
+		backends = append(backends, split.Backend{Name: name, Weight: weight})
+	}
+	picker, err := split.New(backends, opts)
+	require.NoError(t, err)
+	return picker, backends
+}
+
+// assignments returns the name of each user's backend.
+func assignments(picker *split.Picker, backends []split.Backend) []string {
+	names := make([]string, canaryTestUsers)
+	for user := range names {
+		i, _ := picker.PickHash(split.Hash(fmt.Sprint("user-", user)))
+		names[user] = backends[i].Name
+	}
+	return names
+}
+
+// staying returns the fraction of the users of one backend that have another afterwards.
+func staying(before []string, from string, after []string, to string) float64 {
+	all, stay := 0.0, 0.0
+	for user := range before {
+		if before[user] == from {
+			all++
+		}
+		if before[user] == from && after[user] == to {
+			stay++
+		}
+	}
+	return stay / all
+}
+
+func TestWhenTheUsersOfACanaryStay(t *testing.T) {
+	before := assignments(pickerOf(t, map[string]uint32{"a": 30, "b": 30, "c": 30, "canary": 10}, nil))
+	stayingWith := func(weights map[string]uint32, canary string) float64 {
+		return staying(before, "canary", assignments(pickerOf(t, weights, nil)), canary)
+	}
+	assert.Equal(t, 1.0, stayingWith(map[string]uint32{"a": 30, "b": 30, "c": 30, "canary": 50}, "canary"), "raised")
+	assert.Equal(t, 1.0, stayingWith(map[string]uint32{"a": 60, "b": 30, "canary": 20}, "canary"), "one is removed, and none gains")
+	assert.InDelta(t, 0.77, stayingWith(map[string]uint32{"a": 30, "b": 30, "d": 30, "canary": 10}, "canary"), 0.015, "one is replaced")
+	assert.Less(t, stayingWith(map[string]uint32{"a": 30, "b": 30, "c": 30, "d": 1, "canary": 50}, "canary"), 1.0, "one is added")
+	assert.Less(t, stayingWith(map[string]uint32{"a": 70, "b": 5, "c": 5, "canary": 20}, "canary"), 1.0, "one gains")
+	assert.Less(t, stayingWith(map[string]uint32{"a": 30, "b": 30, "c": 30, "next": 10}, "next"), 0.6, "the canary is renamed")
+}
+
+func TestTheServersOfAVersionNeedOtherNames(t *testing.T) {
+	versions := assignments(pickerOf(t, map[string]uint32{"stable": 90, "canary": 10}, nil))
+	otherNames := assignments(pickerOf(t, map[string]uint32{"canary-1": 1, "canary-2": 1}, nil))
+	assert.InDelta(t, 0.5, staying(versions, "canary", otherNames, "canary-1"), 0.02)
+	sameName := assignments(pickerOf(t, map[string]uint32{"canary": 1, "canary-2": 1}, nil))
+	assert.Greater(t, staying(versions, "canary", sameName, "canary"), 0.8)
+}
+
+func TestSkippingAVersionMovesOnlyItsUsers(t *testing.T) {
+	picker, backends := pickerOf(t, map[string]uint32{"stable": 80, "canary": 10, "beta": 10}, nil)
+	isDown := func(i int) bool { return backends[i].Name == "beta" }
+	for user, version := range assignments(picker, backends) {
+		i, err := picker.PickExcept(split.Hash(fmt.Sprint("user-", user)), isDown)
+		require.NoError(t, err)
+		require.False(t, isDown(i))
+		require.True(t, version == "beta" || version == backends[i].Name, user)
+	}
+}
+
+func TestANewSaltNeedsNew(t *testing.T) {
+	weights := map[string]uint32{"stable": 90, "canary": 10}
+	picker, backends := pickerOf(t, weights, &split.Options{Salt: split.Hash("checkout")})
+	before := assignments(picker, backends)
+	derived, err := picker.With(backends)
+	require.NoError(t, err)
+	assert.Equal(t, before, assignments(derived, backends))
+
+	salted := assignments(pickerOf(t, weights, &split.Options{Salt: split.Hash("search")}))
+	assert.InDelta(t, 0.1, staying(before, "canary", salted, "canary"), 0.02)
+}
+
+func TestTheWeightZeroMovesStickyUsersAtOnce(t *testing.T) {
+	before := assignments(pickerOf(t, map[string]uint32{"leaving": 1, "staying": 1}, nil))
+	after := assignments(pickerOf(t, map[string]uint32{"leaving": 0, "staying": 1}, nil))
+	assert.Equal(t, 1.0, staying(before, "leaving", after, "staying"))
+}

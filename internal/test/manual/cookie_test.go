@@ -1,0 +1,151 @@
+package manual_test
+
+// What the guide says about a cookie with Path=/, as a browser with a cookie jar sees it.
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/cookiejar"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"path"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+func keepCookiePaths(proxy *httputil.ReverseProxy) {
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+		return rewritehttp.Inverse(res.Request).Without(rewrite.MapCookiePath)
+	})
+}
+
+// sessions returns an application that keeps its session in a cookie, and answers whether it has got that.
+func sessions(name, cookiePath string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		switch path.Base(r.URL.Path) {
+		case "login":
+			http.SetCookie(w, &http.Cookie{Name: name, Value: "1", Path: cookiePath})
+		case "logout":
+			http.SetCookie(w, &http.Cookie{Name: name, Path: cookiePath, MaxAge: -1})
+		}
+		fmt.Fprint(w, len(r.CookiesNamed(name)) > 0)
+	}
+}
+
+func proxyToApp(app http.HandlerFunc) *httputil.ReverseProxy {
+	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "web"})
+	proxy.Transport = inProcess(app)
+	return proxy
+}
+
+type browser struct{ jar *cookiejar.Jar }
+
+func newBrowser(t *testing.T) browser {
+	jar, err := cookiejar.New(nil)
+	require.NoError(t, err)
+	return browser{jar}
+}
+
+// visit requests the paths in turn, and reports whether the last request was logged in.
+func (b browser) visit(h http.Handler, paths ...string) (isLoggedIn bool) {
+	for _, path := range paths {
+		page := &url.URL{Scheme: "http", Host: "example.com", Path: path}
+		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", path, nil)
+		for _, cookie := range b.jar.Cookies(page) {
+			r.AddCookie(cookie)
+		}
+		h.ServeHTTP(w, r)
+		b.jar.SetCookies(page, w.Result().Cookies())
+		isLoggedIn = w.Body.String() == "true"
+	}
+	return isLoggedIn
+}
+
+// keepingPaths returns app behind each remedy of the guide.
+func keepingPaths(app http.HandlerFunc) map[string]http.Handler {
+	proxy := proxyToApp(app)
+	keepCookiePaths(proxy)
+	return map[string]http.Handler{
+		"Without":               proxy,
+		"Public":                rewritehttp.Public(app, rewrite.MapCookiePath),
+		"Public around a proxy": rewritehttp.Public(proxyToApp(app), rewrite.MapCookiePath),
+	}
+}
+
+func TestANarrowedCookieMakesALogoutFail(t *testing.T) {
+	app := sessions("sid", "/")
+	for _, action := range []rewrite.Action{
+		rewrite.ReplacePathPrefix("/user", "/account"),
+		rewrite.RewriteURL("/user/{rest...}", "/account/{rest...}"),
+		rewrite.RewritePathTemplate("/user/{rest...}", "/account/{rest...}"),
+	} {
+		program := programAt(rewrite.AfterLocation, action)
+		for _, prefix := range []string{"", "/shop"} {
+			isLoggedInAfterLogout := func(next http.Handler) bool {
+				h := rewritehttp.Handler(program, nil, next)
+				if prefix != "" {
+					h = rewritehttp.Mount(prefix, h)
+				}
+				b := newBrowser(t)
+				require.True(t, b.visit(h, prefix+"/account/login", prefix+"/cart"))
+				return b.visit(h, prefix+"/user/logout", prefix+"/cart")
+			}
+			assert.True(t, isLoggedInAfterLogout(app), action)
+			assert.True(t, isLoggedInAfterLogout(proxyToApp(app)), action)
+			for name, remedy := range keepingPaths(app) {
+				assert.False(t, isLoggedInAfterLogout(remedy), "%v, %s", action, name)
+			}
+		}
+	}
+}
+
+func byLanguage(next http.Handler) http.Handler {
+	return rewritehttp.Handler(programAt(rewrite.AfterLocation, rewrite.TrimPathPrefix("/en", "/de")), nil, next)
+}
+
+func TestEachRemovedPrefixHasASessionOfItsOwn(t *testing.T) {
+	app := sessions("sid", "/")
+	assert.True(t, newBrowser(t).visit(byLanguage(app), "/en/login", "/en/cart"))
+	assert.False(t, newBrowser(t).visit(byLanguage(app), "/en/login", "/de/cart"))
+	for name, remedy := range keepingPaths(app) {
+		assert.True(t, newBrowser(t).visit(byLanguage(remedy), "/en/login", "/de/cart"), name)
+	}
+}
+
+func TestPublicKeepsNoCookiePathOfAProxyBehindAMiddleware(t *testing.T) {
+	program := programAt(rewrite.AfterLocation, rewrite.TrimPathPrefix("/en", "/de"))
+	for name, remedy := range keepingPaths(sessions("sid", "/")) {
+		h := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, remedy)
+		assert.Equal(t, name != "Public around a proxy", newBrowser(t).visit(h, "/en/login", "/de/cart"), name)
+	}
+}
+
+func TestTheConsequencesOfKeepingCookiePaths(t *testing.T) {
+	app := sessions("sid", "/")
+	for name, remedy := range keepingPaths(app) {
+		forOnePage := keepingPaths(sessions("sid", "/cart"))[name]
+		assert.False(t, newBrowser(t).visit(byLanguage(forOnePage), "/en/login", "/en/cart"), name)
+
+		b := newBrowser(t)
+		b.visit(byLanguage(remedy), "/en/login")
+		assert.True(t, b.visit(app, "/another-application"), name)
+
+		b = newBrowser(t)
+		b.visit(byLanguage(app), "/en/login")
+		assert.True(t, b.visit(byLanguage(remedy), "/en/logout", "/en/cart"), name)
+		renamed := keepingPaths(sessions("session", "/"))[name]
+		assert.False(t, b.visit(byLanguage(renamed), "/en/login", "/en/logout", "/en/cart"), name)
+	}
+}
+
+func TestPublicHasToWrapTheApplicationDirectly(t *testing.T) {
+	program := programAt(rewrite.AfterLocation, rewrite.ReplacePathPrefix("/user", "/account"))
+	h := rewritehttp.Mount("/shop", rewritehttp.Public(rewritehttp.Handler(program, nil, sessions("sid", "/")), rewrite.MapCookiePath))
+	assert.True(t, newBrowser(t).visit(h, "/shop/account/login", "/shop/user/logout", "/shop/cart"))
+}

@@ -1,0 +1,195 @@
+package manual_test
+
+// The Go fragments of the README and the guide, which TestManualBlocks finds here.
+
+import (
+	"fmt"
+	"log"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/split"
+	"github.com/readdress/readdress/visibility"
+)
+
+func Example_stickyCanary() {
+	backends := []split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}
+	picker, err := split.New(backends, &split.Options{Salt: split.Hash("checkout")})
+	if err != nil {
+		log.Fatal(err)
+	}
+	backends[0].Weight, backends[1].Weight = 50, 50
+	raised, err := picker.With(backends) // a proxy would store it in an atomic.Pointer
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, user := range []string{"user-2", "user-1", "user-5"} {
+		before, _ := picker.PickHash(split.Hash(user))
+		after, _ := raised.PickHash(split.Hash(user))
+		fmt.Println(user, backends[before].Name, backends[after].Name)
+	}
+	// Output:
+	// user-2 stable stable
+	// user-1 stable canary
+	// user-5 canary canary
+}
+
+func Example_pick() {
+	backends := []split.Backend{{Name: "a", Weight: 60}, {Name: "b", Weight: 40}}
+	picker, err := split.New(backends, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for range 10 {
+		i, err := picker.Pick()
+		if err != nil {
+			log.Fatal(err) // a proxy would answer 500
+		}
+		fmt.Print(backends[i].Name)
+	}
+	// Output:
+	// ababaababa
+}
+
+// What the page on actions says about templates.
+func Example_templates() {
+	for _, action := range []rewrite.Action{
+		rewrite.RewritePathTemplate("/users/{id}", "/show?user={id}"),
+		rewrite.RewritePath("^/users/(.*)", "/show?user=$1"),
+		rewrite.RewriteURL("{tenant}.shop.example/", "/t/{tenant}/"),
+		rewrite.RewriteURL("/users/", "/all/"),
+		rewrite.RewriteURL("/users/{$}", "/all/"),
+	} {
+		u := rewrite.URL{Scheme: "http", Host: "acme.shop.example", Path: "/users/7", RawQuery: "user=9"}
+		_, err := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil).Apply(rewrite.AfterLocation, &u, nil)
+		fmt.Println(string(u.AppendTarget(nil)), err)
+	}
+	// Output:
+	// /show?user=7&user=9 <nil>
+	// /show?user=7&user=9 <nil>
+	// /t/acme/users/7?user=9 <nil>
+	// /all/7?user=9 <nil>
+	// /users/7?user=9 <nil>
+}
+
+func Example_conditions() {
+	users := route.Pattern{Host: "*.shop.example", Path: "/users/{id}", Type: route.Template}
+	beta := route.Conditions{Query: []route.Condition{{Name: "beta", Value: "1"}}}
+	table, err := route.NewTable([]route.Route[string]{
+		{Pattern: users, Value: "users"},
+		{Pattern: users, When: beta, Value: "users-beta"},
+	}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, warning := range table.Lint() {
+		log.Print(warning)
+	}
+	u := rewrite.URL{Host: "eu.shop.example", Path: "/users/7", RawQuery: "beta=1"}
+	service, ok := table.Match(&u, nil) // for methods, headers and cookies, pass rewritehttp.Of(r)
+	fmt.Println(service, ok, users.Param(u.Path, "id"))
+	// Output:
+	// users-beta true 7
+}
+
+func Example_bytes() {
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.ReplacePathPrefix("/api", "/v2")}, {Action: rewrite.AddQuery("b", "2")}}, nil)
+
+	var input rewrite.Input
+	var scratch rewrite.Scratch
+	appendRewritten := func(dst, host, target []byte) ([]byte, error) {
+		defer scratch.Reuse()
+		u, err := rewrite.ParseTarget("https", scratch.String(host), scratch.String(target))
+		if err != nil {
+			return dst, err
+		}
+		err = input.Clean(&u, &scratch)
+		if err != nil {
+			return dst, err
+		}
+		_, err = program.Apply(rewrite.AfterLocation, &u, &scratch)
+		if err != nil {
+			return dst, err
+		}
+		return u.AppendTarget(dst), nil
+	}
+
+	var dst []byte
+	host, target := []byte("shop.example"), []byte("/api/a%2Fb?a=1")
+	allocations := testing.AllocsPerRun(100, func() { dst, _ = appendRewritten(dst[:0], host, target) })
+	fmt.Println(string(dst), allocations)
+	// Output:
+	// /v2/a%2Fb?a=1&b=2 0
+}
+
+func Example_annotationOrder() {
+	plan, err := annotation.Parse(map[string]string{
+		"example.com/query-rename":            `[{"params": {"name": "user"}, "order": 1}]`,
+		"example.com/query-delete-all-except": `[{"params": "user", "order": 2}]`,
+	}, &annotation.Options{Prefix: "example.com/"})
+	if err != nil {
+		log.Fatal(err) // lists every error, with its position and a fix
+	}
+	program, err := plan.Compile()
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, warning := range program.LintFor(rewrite.AfterLocation) { // the only hook that runs here
+		log.Print(warning)
+	}
+	u := rewrite.URL{Path: "/", RawQuery: "name=alice&age=18"}
+	_, err = program.Apply(rewrite.AfterLocation, &u, nil)
+	fmt.Println(u.RawQuery, err)
+	// Output:
+	// user=alice <nil>
+}
+
+func Example_visibility() {
+	resolver, _ := visibility.Compile(visibility.NamespaceOnly()) // or a Config of your own
+	for _, warning := range resolver.Warnings() {
+		log.Print(warning)
+	}
+	index, _ := visibility.NewIndex(resolver, nil, []visibility.Entry{
+		{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}},
+	}, nil)
+	for _, client := range []string{"team-a", "team-b"} {
+		ref, found := index.LookupHost("db.example", client)
+		fmt.Println(client, found, ref, index.Explain("db.example", client).Reason)
+	}
+	// Output:
+	// team-a true ServiceEntry team-a/db own-namespace
+	// team-b false none hidden-namespace
+}
+
+func TestGuideOnTheSyntaxThatLintDoesNotKnow(t *testing.T) {
+	for _, path := range []string{"/users/<id>", "/users/[id]"} {
+		table, err := route.NewTable([]route.Route[int]{{Pattern: route.Pattern{Path: path, Type: route.Template}}}, nil)
+		if err != nil || len(table.Lint()) > 0 {
+			t.Errorf("the guide says that %s passes in silence: %v, %v", path, err, table.Lint())
+		}
+	}
+}
+
+func TestGuideOnDuplicateRoutes(t *testing.T) {
+	api := route.Pattern{Path: "/api"}
+	table, err := route.NewTable([]route.Route[string]{{Pattern: api, Value: "first"}, {Pattern: api, Value: "second"}}, nil)
+	require.NoError(t, err)
+	assert.Empty(t, table.Lint())
+	assert.Len(t, table.Shadows(), 1)
+	winner, _ := table.Lookup("shop.example", "/api")
+	assert.Equal(t, "first", winner)
+}
+
+func TestOnlyLintForReportsAnAnnotationOfAHookThatDoesNotRun(t *testing.T) {
+	plan, err := annotation.Parse(map[string]string{annotation.DefaultPrefix + "path-prefix-add": `[{"params": "/v2", "when": "Forward"}]`}, nil)
+	require.NoError(t, err)
+	program, err := plan.Compile()
+	require.NoError(t, err)
+	assert.Empty(t, program.Lint())
+	assert.Len(t, program.LintFor(rewrite.AfterLocation), 1)
+}

@@ -1,0 +1,83 @@
+package manual_test
+
+// What the guide and the comment of Invertible say about the rules that are mapped back.
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+// locationAfter returns what becomes of a handler's Location after an action, and whether that is Invertible.
+func locationAfter(a rewrite.Action, target, location string) (mapped string, isInvertible bool) {
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: a}}, nil)
+	handler := rewritehttp.Handler(program, nil, http.RedirectHandler(location, http.StatusFound))
+	return follow(handler, target), program.Invertible() == nil
+}
+
+func TestGuideOnTheExpressionsThatAreMappedBack(t *testing.T) {
+	rows := manualRows(t, guidePage, "After a template or a regular expression")
+	require.NotEmpty(t, rows)
+	for _, row := range rows {
+		action, want := rewrite.ReplacePathRegex(row[0][0], strings.Join(row[1], "")), row[2][0]
+		got, isInvertible := locationAfter(action, "/api/cart", "/login")
+		assert.Equal(t, want, got, action)
+		assert.Equal(t, want != "/login", isInvertible, action)
+	}
+}
+
+func TestGuideOnTheActionsThatAreMappedBack(t *testing.T) {
+	for _, tt := range []struct {
+		action                 rewrite.Action
+		target, location, want string
+		isInvertible           bool
+	}{
+		{rewrite.TrimPathPrefix("/api"), "/api/x", "/login", "/api/login", true},
+		{rewrite.AddPathPrefix("/v2"), "/x", "/v2/login", "/login", true},
+		{rewrite.ReplacePathPrefix("/api", "/v2"), "/api/x", "/v2/login", "/api/login", true},
+		{rewrite.StripPathSegments(1), "/en/x", "/login", "/en/login", true},
+		{rewrite.RewriteURL("/u/{id}", "/users/{id}"), "/u/7", "/users/8", "/u/8", true},
+		{rewrite.ReplacePathRegex("^/api(.*)", "/$1"), "/api/cart", "/login", "/api/login", false},
+		{rewrite.ReplacePathRegex("^/api(.*)", "/$1"), "/apix", "/login", "/login", false},
+		{rewrite.TrimPathText("/api"), "/api/x", "/login", "/api/login", false},
+		{rewrite.TrimPathText("/api"), "/apix", "/login", "/login", false},
+		{rewrite.ReplacePathText("/api", "/v2"), "/api/x", "/v2/login", "/api/login", false},
+		{rewrite.ReplacePathText("/api", "/v2"), "/apix", "/v2/login", "/v2/login", false},
+	} {
+		got, isInvertible := locationAfter(tt.action, tt.target, tt.location)
+		assert.Equal(t, tt.want, got, "%v on %s", tt.action, tt.target)
+		assert.Equal(t, tt.isInvertible, isInvertible, tt.action)
+	}
+}
+
+func TestAPathTemplateMapsBackOnlyWhatFitsIt(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.TrimPathPrefix("/app")}, {Action: rewrite.RewritePathTemplate("/u/{id}", "/users/{id}")},
+	}, nil)
+	require.NoError(t, program.Invertible())
+	for location, want := range map[string]string{"/users/8": "/app/u/8", "/home": "/home"} {
+		handler := rewritehttp.Handler(program, nil, http.RedirectHandler(location, http.StatusFound))
+		assert.Equal(t, want, follow(handler, "/app/u/7"))
+	}
+}
+
+func TestMiddlewareLeavesMappingBackToAProxy(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}}, nil)
+	app := http.RedirectHandler("/login", http.StatusFound)
+	assert.Equal(t, "/login", follow(rewritehttp.Middleware(program, rewrite.AfterLocation, nil, app), "/api/cart"))
+
+	backend := httptest.NewServer(app)
+	defer backend.Close()
+	target, err := url.Parse(backend.URL)
+	require.NoError(t, err)
+	proxy := rewritehttp.NewProxy(target)
+	assert.Equal(t, "/api/login", follow(rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy), "/api/cart"))
+}

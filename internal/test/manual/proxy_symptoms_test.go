@@ -1,0 +1,120 @@
+package manual_test
+
+// Rows of the table of symptoms on the page on proxies. Each test shows the symptom, and then its remedy.
+
+import (
+	"go/build"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+// upload asks for a 100, as curl does with a large body. It needs a real server, since a recorder keeps the first status.
+func upload(t *testing.T, h http.Handler, path string) *http.Response {
+	r, err := http.NewRequest("PUT", serving(t, h.ServeHTTP).String()+path, strings.NewReader("a large file"))
+	require.NoError(t, err)
+	if path != "/hints" {
+		r.Header.Set("Expect", "100-continue")
+	}
+	res, err := http.DefaultClient.Do(r)
+	require.NoError(t, err)
+	res.Body.Close()
+	return res
+}
+
+func TestRemediesForAnInformationalResponse(t *testing.T) {
+	const policy, value = "Content-Security-Policy", "default-src 'self'"
+	target := serving(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/hints" {
+			w.WriteHeader(http.StatusEarlyHints)
+		}
+		io.Copy(io.Discard, r.Body) // which sends the 100
+		w.WriteHeader(http.StatusInsufficientStorage)
+	})
+	plain := rewritehttp.NewProxy(target)
+	withMiddleware := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(policy, value)
+		plain.ServeHTTP(w, r)
+	})
+
+	mended, transport := rewritehttp.NewProxy(target), rewritehttp.NewProxyTransport()
+	transport.ResponseHeaderTimeout = time.Minute
+	mended.Transport = transport
+	mapBack := mended.ModifyResponse
+	mended.ModifyResponse = func(res *http.Response) error {
+		res.Header.Set(policy, value)
+		return mapBack(res)
+	}
+
+	sinceGo128 := slices.Contains(build.Default.ReleaseTags, "go1.28")
+	for _, path := range []string{"/file", "/hints"} {
+		assert.Equal(t, sinceGo128, upload(t, withMiddleware, path).Header.Get(policy) == value, path)
+		assert.Equal(t, http.StatusOK, upload(t, http.TimeoutHandler(plain, time.Minute, ""), path).StatusCode, path)
+
+		res := upload(t, mended, path)
+		assert.Equal(t, value, res.Header.Get(policy), path)
+		assert.Equal(t, http.StatusInsufficientStorage, res.StatusCode, path)
+	}
+}
+
+func TestRemedyForAnApplicationThatRemovesItsFinalSlash(t *testing.T) {
+	handler := rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/app/" {
+			http.Redirect(w, r, "/app", http.StatusPermanentRedirect)
+		}
+	}))
+	mux := http.NewServeMux()
+	mux.Handle("/app/", handler)
+	assert.Equal(t, "/app", follow(mux, "/app/"))
+	assert.Equal(t, "/app/", follow(mux, "/app"))
+
+	mux.Handle("/app", handler)
+	assert.Equal(t, http.StatusOK, get(mux, "/app").Code)
+}
+
+func TestRemedyForAFrontPageThatRedirectsToItself(t *testing.T) {
+	proxy := rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, r *http.Request) {
+		w.Header()["Set-Cookie"] = []string{"a=1; Path=/app", "b=1; Path=/app/"}
+		path, hadSlash := strings.CutSuffix(r.URL.Path, "/")
+		if hadSlash {
+			http.Redirect(w, r, path, http.StatusPermanentRedirect)
+		}
+	}))
+	rules := []rewrite.Rule{{Action: rewrite.AddPathPrefix("/app")}}
+	looping := rewritehttp.Handler(rewrite.MustCompile(rules, nil), nil, proxy)
+	assert.Equal(t, "/", get(looping, "/").Header().Get("Location"))
+
+	rules = append(rules, rewrite.Rule{Action: rewrite.RewriteURL("/app/{$}", "/app")})
+	mended := rewritehttp.Handler(rewrite.MustCompile(rules, nil), nil, proxy)
+	assert.Equal(t, http.StatusOK, get(mended, "/").Code)
+	assert.Equal(t, "/cart", follow(mended, "/cart/"))
+	assert.Equal(t, []string{"a=1; Path=/", "b=1; Path=/app/"}, get(mended, "/").Header()["Set-Cookie"])
+
+	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapCookiePath, From: "/app", To: "/"}}, nil)
+	require.NoError(t, err)
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+		return rewritehttp.Inverse(res.Request).With(mappings)
+	})
+	for _, path := range []string{"/", "/cart"} {
+		assert.Equal(t, []string{"a=1; Path=/", "b=1; Path=/"}, get(mended, path).Header()["Set-Cookie"], path)
+	}
+}
+
+func TestRemedyForATargetThatIsASingleEndpoint(t *testing.T) {
+	proxy := rewritehttp.NewProxy(echoingTarget(t).JoinPath("/hooks/news"))
+	assert.Equal(t, "/hooks/news/", get(proxy, "/").Body.String())
+
+	mended := rewritehttp.Handler(programAt(rewrite.Forward, rewrite.RewriteURL("/hooks/news/{$}", "/hooks/news")), nil, proxy)
+	assert.Equal(t, "/hooks/news?id=7", get(mended, "/?id=7").Body.String())
+	assert.Equal(t, "/hooks/news/letter", get(mended, "/letter").Body.String())
+	assert.Equal(t, http.StatusBadRequest, get(mended, "/..%2Fadmin").Code)
+}

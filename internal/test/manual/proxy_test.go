@@ -1,0 +1,104 @@
+package manual_test
+
+// The page on proxies. Its section on NewSingleHostReverseProxy is in proxy_migration_test.go, and
+// internal/test/livetest tries its handlers with real applications.
+
+import (
+	"crypto/x509"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+// answering returns a server, not yet started, that answers with a part of each request.
+func answering(t *testing.T, part func(*http.Request) string) *httptest.Server {
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, part(r)) }))
+	t.Cleanup(server.Close)
+	return server
+}
+
+func started(server *httptest.Server) *url.URL {
+	server.Start()
+	return &url.URL{Scheme: "http", Host: server.Listener.Addr().String()}
+}
+
+func TestGuideProxiesInOneCall(t *testing.T) {
+	mux, target := http.NewServeMux(), started(answering(t, func(r *http.Request) string { return r.Host + r.RequestURI }))
+	mux.Handle("/", rewritehttp.NewProxy(target))
+	assert.Equal(t, "example.com/a%2Fb?x;y", get(mux, "/a%2Fb?x;y").Body.String())
+	assert.Equal(t, http.StatusBadRequest, get(mux, "/%2e%2e/a").Code)
+	assert.Equal(t, http.StatusBadRequest, get(rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, mux), "/..%2Fsecret").Code)
+}
+
+func TestGuideKeepsClientsBelowThePrefix(t *testing.T) {
+	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
+	for target, strictStatus := range map[string]int{
+		"/app/..;/": 400, "/app/..%2F": 400, "/app/@scope%2Fname": 400, "/app/cart?next=%2F": 200,
+	} {
+		var handler http.Handler = proxy
+		assert.Equal(t, target, get(handler, target).Body.String())
+		handler = rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy)
+		assert.Equal(t, strictStatus, get(handler, target).Code, target)
+	}
+}
+
+func TestGuideHasACanary(t *testing.T) {
+	named := func(name string) *url.URL { return started(answering(t, func(*http.Request) string { return name })) }
+	mux, stable, canary := http.NewServeMux(), named("stable"), named("canary")
+	addCanary(mux, stable, canary)
+
+	answers := make(map[string]int)
+	for range 20 {
+		answers[get(mux, "/").Body.String()]++
+	}
+	assert.Equal(t, map[string]int{"stable": 18, "canary": 2}, answers)
+}
+
+func TestGuideGivesABackendAnAlias(t *testing.T) {
+	backend := httptest.NewServer(application())
+	defer backend.Close()
+	mux, proxy := mountProcess(backend.Listener.Addr().String())
+	assert.Equal(t, "http://example.com/app/login", follow(mux, "/app/to?url="+backend.URL+"/login"))
+	const target = "/app/to?url=http://shop.example:8080/login"
+	assert.Equal(t, "http://shop.example:8080/login", follow(mux, target))
+	addAlias(proxy)
+	assert.Equal(t, "http://example.com/app/login", follow(mux, target))
+}
+
+func TestGuideAdjustsAProxy(t *testing.T) {
+	backend, roots := answering(t, func(r *http.Request) string { return r.RequestURI }), x509.NewCertPool()
+	backend.StartTLS()
+	roots.AddCert(backend.Certificate())
+	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "https", Host: backend.Listener.Addr().String()})
+	adjustTransport(proxy, roots)
+
+	assert.Equal(t, "/a", get(proxy, "/a").Body.String())
+	assert.Equal(t, http.StatusBadRequest, get(proxy, "/../a").Code)
+}
+
+func TestGuideSpeaksH2C(t *testing.T) {
+	backend, front := answering(t, func(r *http.Request) string { return r.Proto }), httptest.NewUnstartedServer(nil)
+	defer front.Close()
+	backend.Config.Protocols = new(http.Protocols)
+	backend.Config.Protocols.SetUnencryptedHTTP2(true)
+	proxy, server := rewritehttp.NewProxy(started(backend)), front.Config
+	speakH2C(proxy, server)
+
+	h2c := proxy.Transport.(*http.Transport)
+	defer h2c.CloseIdleConnections()
+	server.Handler = proxy
+	res, err := (&http.Client{Transport: h2c}).Get(started(front).String())
+	require.NoError(t, err)
+	defer res.Body.Close()
+	body, _ := io.ReadAll(res.Body)
+	assert.Equal(t, "HTTP/2.0 HTTP/2.0", res.Proto+" "+string(body))
+}
