@@ -29,11 +29,16 @@
 // longer expression such as /(.+) gets the requests of /api/?(.*).
 //
 // Strict makes an exception for a catch-all, which is an expression that matches every
-// path, such as /?(.*) or /()(.*). A prefix in disguise precedes it if it is longer as
-// written, as in the controller, provided that two conditions hold. First, the catch-all
-// and everything that Strict would try after it, including a default backend, either all
-// lack guards, or all have guards and belong to one Ingress. A closed path counts as
-// guarded. Second, no snippet gives the host routes of its own, as a block or an if does.
+// path, such as /?(.*) or /()(.*). A prefix in disguise whose whole text is longer than
+// the catch-all's precedes it, as in the controller, if both of these conditions hold:
+//
+//   - The catch-all and all that Strict would try after it, including a default backend,
+//     either all lack guards, or all have guards and belong to one Ingress. A closed path
+//     counts as guarded. So a guarded Prefix /x of another Ingress breaks this condition,
+//     whereas a guarded /administration does not, because it is tried first anyway.
+//   - No snippet gives the host routes of its own, as a block or an if does.
+//
+// Otherwise the catch-all gets the requests of that prefix, which is reported as shadowed.
 //
 // # Strict and Compat
 //
