@@ -31,8 +31,8 @@ func TestAPrefixInDisguiseBesideACatchAll(t *testing.T) {
 		return withRegex(name, "auth-url", "http://auth/check", paths...)
 	}
 	prefix := func(name, path string) *ingress.Ingress { return named(name, "h", nil, "Prefix "+path) }
-	withBlock := withRegex("pages", "server-snippet", "location /private { deny all; }", "/?(.*)")
 	withClause := withRegex("pages", "configuration-snippet", "if ($http_x = y) { return 302 /y; }", "/?(.*)")
+	withServer := func(snippet string) *ingress.Ingress { return withRegex("pages", "server-snippet", snippet, "/?(.*)") }
 	type list = []*ingress.Ingress
 	for _, c := range []struct {
 		name      string
@@ -57,7 +57,10 @@ func TestAPrefixInDisguiseBesideACatchAll(t *testing.T) {
 		{"a guarded catch-all", list{guarded("pages", "/?(.*)"), open("api", "/api/?(.*)")}, "/api/x", "pages 0"},
 		{"a guarded path behind", list{open("site", "/?(.*)", "/api/?(.*)"), guarded("ops", "/ops(.*)")}, "/api/x", "site 0"},
 		{"a guarded path ahead", list{open("site", "/?(.*)", "/api/?(.*)"), guarded("ops", "/operations")}, "/api/x", "site 1"},
-		{"a block", list{withBlock, open("api", "/api/?(.*)")}, "/api/x", "pages 0"},
+		{"a block", list{withServer("location /private { deny all; }"), open("api", "/api/?(.*)")}, "/api/x", "pages 0"},
+		{"a rewrite of the server", list{withServer("rewrite ^/api/(.*)$ /v2/$1;"), open("api", "/api/?(.*)")}, "/api/x", "pages 0"},
+		{"a redirect of the server", list{withServer("rewrite ^/api/(.*)$ /v2/$1 redirect;"), open("api", "/api/?(.*)")}, "/api/x", "pages 0"},
+		{"a header of the server", list{withServer("add_header X-A b;"), open("api", "/api/?(.*)")}, "/api/x", "api 0"},
 		{"a clause", list{withClause, open("api", "/api/?(.*)")}, "/api/x", "pages 0"},
 	} {
 		source := serve(t, &nginx.Options{Mode: nginx.Strict}, c.ingresses...).decide(c.path).Route.Entry.Source

@@ -36,7 +36,8 @@
 //     either all lack guards, or all have guards and belong to one Ingress. A closed path
 //     counts as guarded. So a guarded Prefix /x of another Ingress breaks this condition,
 //     whereas a guarded /administration does not, because it is tried first anyway.
-//   - No snippet gives the host routes of its own, as a block or an if does.
+//   - No snippet gives the host routes of its own, as a block or an if does, and no
+//     server-snippet rewrites or redirects.
 //
 // Otherwise the catch-all gets the requests of that prefix, which is reported as shadowed.
 //

@@ -49,8 +49,7 @@ func (l *location) tieRank() int {
 // compare counts it as /api. Nothing moves if a request could get past a guard that way.
 func passCatchAll(sorted []*location) {
 	first := slices.IndexFunc(sorted, (*location).isCatchAll)
-	hasSnippetRoutes := slices.ContainsFunc(sorted, func(l *location) bool { return l.block != nil || l.room() > 0 })
-	if first < 0 || hasSnippetRoutes {
+	if first < 0 || slices.ContainsFunc(sorted, (*location).isRoutedBySnippet) {
 		return
 	}
 	catchAll, rest := sorted[first], sorted[first:]
@@ -69,6 +68,13 @@ func passCatchAll(sorted []*location) {
 // isCatchAll reports whether l is routed as an expression, and matches every path.
 func (l *location) isCatchAll() bool {
 	return l.pattern.Type == route.Regex && l.expr != nil && l.expr.MatchesAll()
+}
+
+// isRoutedBySnippet reports whether l is a block, has clauses, or has a server-snippet that rewrites or
+// redirects. The controller would apply that to the whole host, and Strict only to the paths of its Ingress.
+func (l *location) isRoutedBySnippet() bool {
+	server := l.o.serverSnippet
+	return l.block != nil || l.room() > 0 || server != nil && len(server.rules)+len(server.redirects) > 0
 }
 
 // enumerate gives each of the sorted locations a range of priorities of its own. The clauses of a
