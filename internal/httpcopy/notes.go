@@ -25,6 +25,8 @@ const (
 	HostFilled
 	// DomainLeft limits Done to the Path of a cookie.
 	DomainLeft
+	// DomainDone takes DomainLeft back, because a writer inside the mount has mapped or exempted the Domain.
+	DomainDone
 )
 
 // A noteList is immutable, and has the latest note first.

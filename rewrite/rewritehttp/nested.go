@@ -111,12 +111,18 @@ func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
 		to = m.undo(h, value)
 	case c == publicPath:
 		to, _ = h.method(inrewrite.KeepingPaths(m.inverse, m.record.First().Client), value)
-	case c == done && m.place == inMount && !m.notes.About(h.name, value).Has(httpcopy.DomainLeft):
+	case c == done && m.place == inMount && !m.isDomainLeft(h, value):
 		to, _ = h.method(m.inverse.Without(h.kind).Without(rewrite.MapCookieDomain), value)
 	default:
 		to, _ = h.method(m.inverse.Without(h.kind), value)
 	}
 	return to
+}
+
+// isDomainLeft reports whether only the Path of a cookie is done.
+func (m *mapper) isDomainLeft(h mappedHeader, value string) bool {
+	noted := m.notes.About(h.name, value)
+	return noted.Has(httpcopy.DomainLeft) && !noted.Has(httpcopy.DomainDone)
 }
 
 // undo maps all of a value.
@@ -150,7 +156,12 @@ func containsInAnySpelling(value, path string) bool {
 // tellOuter is the third step. It leaves notes on to, the result for a value.
 func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 	switch {
-	case m.record == nil, c == done:
+	case m.record == nil:
+	case c == done:
+		hasDecided := to != value || inrewrite.Omits(m.inverse, rewrite.MapCookieDomain)
+		if hasDecided && m.mount != nil && m.isDomainLeft(h, value) {
+			m.mount.Record.AddNote(httpcopy.Note{Kind: httpcopy.DomainDone, Header: h.name, Value: to})
+		}
 	case c == verbatim:
 		m.tellVerbatim(h, to)
 	case c == publicPath:

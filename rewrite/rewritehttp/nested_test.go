@@ -119,6 +119,12 @@ func TestACookieThatKeepsItsPathStillGetsTheClientsDomain(t *testing.T) {
 	keepsPath := rewritehttp.Mount("/en", cookieProxy("http://web", rewrite.MapCookiePath))
 	keepsBoth := rewritehttp.Mount("/en", cookieProxy("http://web", rewrite.MapCookiePath, rewrite.MapCookieDomain))
 	toCart := rewrite.Mapping{Kind: rewrite.MapCookiePath, From: "~^/$", To: "/cart"}
+	exemptsDomain := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		writer := rewritehttp.NewResponseWriter(w, func() rewrite.Inverse { return rewritehttp.Inverse(r).Without(rewrite.MapCookieDomain) })
+		defer writer.Finish()
+		rewritehttp.Mount("/shop", keepsPath).ServeHTTP(writer, r)
+	})
+	assert.Equal(t, "sid=1; Path=/; Domain=b.internal", headerOf(setHost(exemptsDomain), read(t, "GET /shop/en/login"), "Set-Cookie"))
 	for want, h := range map[string]http.Handler{
 		"Path=/; Domain=shop.example":          setHost(rewritehttp.Mount("/shop", keepsPath)),
 		"Path=/; Domain=b.internal":            setHost(rewritehttp.Mount("/shop", keepsBoth)),
