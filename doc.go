@@ -20,7 +20,7 @@
 //
 // The [tutorial] shows how to write, run and test your first rules.
 //
-// With net/http, start from one of these functions, or read the [guide]:
+// With net/http, start from one of these functions, or read the [manual]:
 //
 //   - [github.com/readdress/readdress/rewrite/rewritehttp.Mount] serves a handler below a
 //     prefix, and gives its redirects and cookies that prefix back.
@@ -64,7 +64,7 @@
 // into a real proxy, and [examples/proxy] shows health checks and reloading.
 //
 // [tutorial]: https://github.com/readdress/readdress/blob/main/docs/tutorial.md
-// [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md
+// [manual]: https://github.com/readdress/readdress/blob/main/docs/README.md
 // [examples/compose]: https://github.com/readdress/readdress/blob/main/examples/compose/proxy.go
 // [examples/proxy]: https://github.com/readdress/readdress/blob/main/examples/proxy/main.go
 package readdress

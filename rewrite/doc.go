@@ -16,7 +16,7 @@
 //	if err != nil { … } // answer 400
 //
 // The [tutorial] builds and tests a small proxy, [Rules and actions] shows each action in YAML
-// and in Go, and the [guide] has examples for common tasks.
+// and in Go, and the [manual] has examples for common tasks.
 //
 // # Contract
 //
@@ -89,7 +89,7 @@
 //
 // [tutorial]: https://github.com/readdress/readdress/blob/main/docs/tutorial.md
 // [Rules and actions]: https://github.com/readdress/readdress/blob/main/docs/actions.md
-// [guide]: https://github.com/readdress/readdress/blob/main/docs/embedding.md
-// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
+// [manual]: https://github.com/readdress/readdress/blob/main/docs/rewriting.md
+// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/configuration.md
 // [long lists]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#long-lists-of-rules
 package rewrite

@@ -52,7 +52,7 @@
 //
 // A Picker knows nothing about health. A backend without healthy endpoints keeps its share
 // too, and those requests should get a 503. To give its share to the others instead, pass
-// the backends through [Renormalize]. The guide has recipes for [health that is checked for each request],
+// the backends through [Renormalize]. The manual has recipes for [health that is checked for each request],
 // and for [a standby backend].
 //
 // # Picking by load
@@ -130,6 +130,6 @@
 // 110 ns among 1,000 backends, instead of 5 ns. BenchmarkNew and BenchmarkPick gave these times on an
 // AMD EPYC.
 //
-// [health that is checked for each request]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#check-health-for-each-request
-// [a standby backend]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#a-standby-backend
+// [health that is checked for each request]: https://github.com/readdress/readdress/blob/main/docs/health.md#check-health-for-each-request
+// [a standby backend]: https://github.com/readdress/readdress/blob/main/docs/health.md#a-standby-backend
 package split

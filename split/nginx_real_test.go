@@ -236,7 +236,7 @@ func TestLiveNginxNeedsTextBeforeAVariable(t *testing.T) {
 	}
 }
 
-// The guide advises this map for a key that can be empty.
+// The manual advises this map for a key that can be empty.
 func TestLiveNginxSendsEmptyKeysToOneBackendWithoutAMap(t *testing.T) {
 	config := []byte(`map $arg_k $user { "" $request_id; default $arg_k; }` + "\n")
 	var variables []string

@@ -172,7 +172,7 @@ var configOutline = func() *yamlread.Outline {
 //
 // Read the [advice on YAML] before you embed a Config in a struct.
 //
-// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
+// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/configuration.md
 func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal, configOutline)
 	if err != nil {

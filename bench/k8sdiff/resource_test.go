@@ -1,6 +1,6 @@
 package k8sdiff
 
-// What the guide says about custom resources, and about noticing a change.
+// What the manual says about custom resources, and about noticing a change.
 
 import (
 	"bytes"

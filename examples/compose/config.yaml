@@ -19,7 +19,7 @@ services:
 
 # A path has no wildcards, and also matches all paths below it. A route can have a host too.
 # A route does not protect a part of a backend: see docs/logins.md.
-# docs/embedding.md lists the annotations under "Read rules from annotations".
+# docs/annotations.md lists the annotations.
 routes:
 # Rules at BeforeLocation can lead to a second route, so this one needs no backends. A request gets
 # only the BeforeLocation rules of its first route, and only the later rules of its second.

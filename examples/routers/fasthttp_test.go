@@ -31,7 +31,7 @@ var pool = sync.Pool{New: func() any { return new(buffers) }}
 // normalized, so it turns /public/..%2Fadmin into /admin.
 //
 // Do not use it in a proxy that routes and forwards the decoded path, where /..%2Fadmin would leave a
-// prefix that the rules add. The guide has [a recipe for such a proxy].
+// prefix that the rules add. The manual has [a recipe for such a proxy].
 //
 // It runs only the hook AfterLocation, so check the program with LintFor.
 //

@@ -108,7 +108,7 @@ func (r *Rule) UnmarshalJSON(data []byte) error {
 // UnmarshalYAML is like [Rule.UnmarshalJSON] for a library such as go.yaml.in/yaml/v3. Read the
 // [advice on YAML] before you embed a Rule in a struct.
 //
-// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/embedding.md#keep-rules-in-your-own-configuration
+// [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/configuration.md
 func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal, ruleOutline)
 	if err != nil {

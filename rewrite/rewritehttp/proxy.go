@@ -106,8 +106,8 @@ import (
 // Only the last two are logged, to the proxy's ErrorLog and without the query.
 //
 // [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
-// [lose bytes]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#incomplete-bodies
-// [other upgrades]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#upgrades
+// [lose bytes]: https://github.com/readdress/readdress/blob/main/docs/uploads.md#incomplete-bodies
+// [other upgrades]: https://github.com/readdress/readdress/blob/main/docs/uploads.md#upgrades
 // [a check that reads the form]: https://github.com/readdress/readdress/blob/main/SECURITY.md#access
 func NewProxy(target *url.URL) *httputil.ReverseProxy {
 	if fault := faultOfTarget(target); fault != "" {

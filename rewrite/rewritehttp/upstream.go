@@ -43,7 +43,7 @@ import (
 // Out.Host is empty. To avoid that, use a target without a path and add the
 // prefix with a rule.
 //
-// [remedies]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#a-redirect-keeps-the-backends-address
+// [remedies]: https://github.com/readdress/readdress/blob/main/docs/mapping-by-hand.md#a-redirect-keeps-the-backends-address
 func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	restoreQuery(pr)
 	sendTo(pr, target)

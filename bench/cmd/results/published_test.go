@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// RESULTS.md and the figures in the README and the guide come from raw.txt.
+// RESULTS.md and the figures in the README and the manual come from raw.txt.
 func TestPublishedFigures(t *testing.T) {
 	file := func(name string) string {
 		text, err := os.ReadFile(name)
@@ -61,7 +61,7 @@ func TestPublishedFigures(t *testing.T) {
 	duration := func(c *scenario, impl string) string { return c.cell(impl, impl) }
 	longList, compiling := row("ExpressionLists", "hit, 10000"), row("CompileExpressions", "10000")
 	small, large := row("Build", "many-hosts, 1000"), row("Build", "many-hosts, 100000")
-	const readme, guide = "README.md", "docs/embedding.md"
+	const readme, routes = "README.md", "docs/routes.md"
 	for _, claim := range []struct {
 		page, about string // about is a word that tells the paragraph
 		figures     []string
@@ -77,7 +77,7 @@ func TestPublishedFigures(t *testing.T) {
 		{readme, "`Clean`", []string{
 			duration(row("Rewriting", "S1-trim-prefix"), "readdress-clean"), duration(row("Rewriting", "S15-trim-japanese"), "readdress-clean"),
 		}},
-		{guide, "RESULTS.md", []string{duration(small, "readdress"), duration(large, "readdress")}},
+		{routes, "RESULTS.md", []string{duration(small, "readdress"), duration(large, "readdress")}},
 	} {
 		hasFigures := func(paragraph string) bool {
 			isMissing := func(figure string) bool { return !strings.Contains(paragraph, " "+figure) }

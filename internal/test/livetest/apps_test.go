@@ -23,15 +23,15 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
-func firstRow(proxy http.Handler) http.Handler { return rewritehttp.Mount("/app", proxy) }
+func stripsAndRestores(proxy http.Handler) http.Handler { return rewritehttp.Mount("/app", proxy) }
 
-func secondRow(proxy http.Handler) http.Handler { return proxy }
+func keepsPrefix(proxy http.Handler) http.Handler { return proxy }
 
-func thirdRow(proxy http.Handler) http.Handler {
+func onlyStrips(proxy http.Handler) http.Handler {
 	return rewritehttp.Mount("/app", rewritehttp.Public(proxy, rewrite.MapLocation, rewrite.MapCookiePath))
 }
 
-func TestTheManualHasTheseRows(t *testing.T) {
+func TestTheManualHasTheseHandlers(t *testing.T) {
 	var handlers []string
 	for _, lastCell := range regexp.MustCompile("(?m)\\| `([^`]+)` \\|$").FindAllStringSubmatch(manualSection(t, "proxies.md", "Choose a handler"), -1) {
 		handlers = append(handlers, lastCell[1])
@@ -102,20 +102,20 @@ func (v *visitor) click(from page, text string) page {
 	return v.get(to.RequestURI())
 }
 
-func TestAppsRcloneHasTheFirstRow(t *testing.T) {
+func TestAppsRcloneNeedsThePrefixStrippedAndRestored(t *testing.T) {
 	rclone, addr := live.FindApp(t, "rclone", "rclone"), live.ReserveAddr(t)
 	start(t, addr, t.TempDir(), "", rclone, "serve", "http", "--config", "%s", "--addr", addr, mounttest.Folder(t))
 	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: addr})
 
-	v := visit(t, httptest.NewServer(belowApp(firstRow(proxy))))
+	v := visit(t, httptest.NewServer(belowApp(stripsAndRestores(proxy))))
 	folder := v.click(v.get("/app"), "docs/")
 	file := v.click(folder, "a.txt")
 	assert.Equal(t, "/app/docs/a.txt", file.path)
 	assert.Contains(t, file.body, "0123456789")
 }
 
-// visitFossil starts a Fossil that is told its public URL, behind the handler of a row.
-func visitFossil(t *testing.T, row func(proxy http.Handler) http.Handler) *visitor {
+// visitFossil starts a Fossil that is told its public URL, behind one of the three handlers.
+func visitFossil(t *testing.T, wrap func(proxy http.Handler) http.Handler) *visitor {
 	fossil, addr, dir := live.FindApp(t, "fossil", "fossil"), live.ReserveAddr(t), t.TempDir()
 	t.Setenv("FOSSIL_HOME", dir)
 	t.Setenv("FOSSIL_USER", "admin")
@@ -129,7 +129,7 @@ func visitFossil(t *testing.T, row func(proxy http.Handler) http.Handler) *visit
 		require.NoError(t, err, "%s", out)
 	}
 	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: addr})
-	v := visit(t, httptest.NewServer(belowApp(row(proxy))))
+	v := visit(t, httptest.NewServer(belowApp(wrap(proxy))))
 	start(t, addr, dir, "", fossil, "server", "--nojail", "--port", addr, "--baseurl", v.origin+"/app", repository)
 	return v
 }
@@ -140,8 +140,8 @@ func logInToFossil(v *visitor) page {
 	return v.send("POST", "/app/login", header, "u=admin&p=secret&g=setup")
 }
 
-func TestAppsFossilHasTheThirdRow(t *testing.T) {
-	v := visitFossil(t, thirdRow)
+func TestAppsFossilNeedsThePrefixOnlyStripped(t *testing.T) {
+	v := visitFossil(t, onlyStrips)
 	login := v.get("/app/setup")
 	assert.Equal(t, "/app/login", login.path)
 	assert.Equal(t, http.StatusOK, v.click(login, "style.css").status)
@@ -155,16 +155,16 @@ func TestAppsFossilFailsWithOtherHandlers(t *testing.T) {
 	withOneKind := func(proxy http.Handler) http.Handler { return rewritehttp.Mount("/app", rewritehttp.Public(proxy)) }
 	for _, tt := range []struct {
 		symptom string
-		row     func(http.Handler) http.Handler
+		wrap    func(http.Handler) http.Handler
 		status  int
 		path    string
 	}{
-		{"a redirect has the prefix twice", firstRow, http.StatusNotFound, "/app/app/setup"},
-		{"every request gets 404", secondRow, http.StatusNotFound, "/app/login"},
+		{"a redirect has the prefix twice", stripsAndRestores, http.StatusNotFound, "/app/app/setup"},
+		{"every request gets 404", keepsPrefix, http.StatusNotFound, "/app/login"},
 		{"the login does not last", withOneKind, http.StatusOK, "/app/login"},
 	} {
 		t.Run(tt.symptom, func(t *testing.T) {
-			got := logInToFossil(visitFossil(t, tt.row))
+			got := logInToFossil(visitFossil(t, tt.wrap))
 			assert.Equal(t, tt.status, got.status)
 			assert.Equal(t, tt.path, got.path)
 		})

@@ -1,6 +1,6 @@
 package livetest
 
-// What docs/proxies.md says about the name that TLS asks for, with the virtual hosts of Apache.
+// What docs/proxy-settings.md says about the name that TLS asks for, with the virtual hosts of Apache.
 
 import (
 	"crypto/tls"

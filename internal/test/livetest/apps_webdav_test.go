@@ -1,6 +1,6 @@
 package livetest
 
-// What docs/proxies.md says about WebDAV, with that of Apache.
+// What docs/uploads.md says about WebDAV, with that of Apache.
 
 import (
 	"fmt"
@@ -49,10 +49,10 @@ func putAndMove(v *visitor, to string) int {
 	return v.send("MOVE", "/app/a.txt", fields{"Destination": v.origin + to}, "").status
 }
 
-func TestAppsWebDAVHasTheSecondRow(t *testing.T) {
+func TestAppsWebDAVNeedsThePrefixKept(t *testing.T) {
 	proxy := rewritehttp.NewProxy(startWebDAV(t))
 	for path, handler := range map[string]http.Handler{
-		"/app/plain.txt":  secondRow(proxy),
+		"/app/plain.txt":  keepsPrefix(proxy),
 		"/app/strict.txt": rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy),
 	} {
 		v := visit(t, httptest.NewServer(belowApp(handler)))
@@ -62,9 +62,9 @@ func TestAppsWebDAVHasTheSecondRow(t *testing.T) {
 	}
 }
 
-func TestAppsWebDAVFailsWithTheOtherRows(t *testing.T) {
+func TestAppsWebDAVFailsWithTheOtherHandlers(t *testing.T) {
 	proxy := rewritehttp.NewProxy(startWebDAV(t))
-	for _, handler := range []http.Handler{firstRow(proxy), thirdRow(proxy)} {
+	for _, handler := range []http.Handler{stripsAndRestores(proxy), onlyStrips(proxy)} {
 		v := visit(t, httptest.NewServer(belowApp(handler)))
 		assert.Equal(t, http.StatusMethodNotAllowed, v.send("PUT", "/app/a.txt", nil, "text").status)
 	}

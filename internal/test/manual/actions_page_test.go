@@ -202,3 +202,13 @@ func TestAdaptersDoNotPassOnANewScheme(t *testing.T) {
 		}
 	}
 }
+
+func TestLaterRulesSeeTheDoubleSlashOfAReplacement(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.ReplacePathRegex("^/api(.*)", "/$1")}, {Action: rewrite.ReplacePathPrefix("/x", "/matched")},
+	}, nil)
+	u := rewrite.URL{Path: "/api/x"}
+	_, err := program.Apply(rewrite.AfterLocation, &u, nil)
+	require.NoError(t, err)
+	assert.Equal(t, "/x", u.Path)
+}

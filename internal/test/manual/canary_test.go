@@ -1,9 +1,10 @@
 package manual_test
 
-// What the page on proxies says about the users of a canary.
+// What the manual says about the users of a canary.
 
 import (
 	"fmt"
+	"math"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -61,12 +62,27 @@ func TestWhenTheUsersOfACanaryStay(t *testing.T) {
 	assert.Less(t, stayingWith(map[string]uint32{"a": 30, "b": 30, "c": 30, "next": 10}, "next"), 0.6, "the canary is renamed")
 }
 
-func TestTheServersOfAVersionNeedOtherNames(t *testing.T) {
-	versions := assignments(pickerOf(t, map[string]uint32{"stable": 90, "canary": 10}, nil))
-	otherNames := assignments(pickerOf(t, map[string]uint32{"canary-1": 1, "canary-2": 1}, nil))
-	assert.InDelta(t, 0.5, staying(versions, "canary", otherNames, "canary-1"), 0.02)
-	sameName := assignments(pickerOf(t, map[string]uint32{"canary": 1, "canary-2": 1}, nil))
-	assert.Greater(t, staying(versions, "canary", sameName, "canary"), 0.8)
+func TestTheServersOfAVersionNeedAnotherSalt(t *testing.T) {
+	for _, names := range [][4]string{{"stable", "canary", "a", "b"}, {"stable", "canary", "canary", "b"}, {}} {
+		versions, err := split.New([]split.Backend{{Name: names[0], Weight: 90}, {Name: names[1], Weight: 10}}, nil)
+		require.NoError(t, err)
+		shareOfFirstServer := func(salt uint64) float64 {
+			servers, err := split.New([]split.Backend{{Name: names[2], Weight: 1}, {Name: names[3], Weight: 1}}, &split.Options{Salt: salt})
+			require.NoError(t, err)
+			var users [2][2]float64
+			for user := range canaryTestUsers {
+				hash := split.Hash(fmt.Sprint("user-", user))
+				version, _ := versions.PickHash(hash)
+				server, _ := servers.PickHash(hash)
+				users[version][server]++
+			}
+			return users[1][0] / (users[1][0] + users[1][1])
+		}
+		assert.InDelta(t, 0.5, shareOfFirstServer(split.Hash("servers")), 0.03, "%q", names)
+		if names[2] != "a" { // a server has the name of a version, or none has a name
+			assert.Greater(t, math.Abs(shareOfFirstServer(0)-0.5), 0.3, "%q", names)
+		}
+	}
 }
 
 func TestSkippingAVersionMovesOnlyItsUsers(t *testing.T) {

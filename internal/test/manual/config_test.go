@@ -1,6 +1,6 @@
 package manual_test
 
-// What the guide says about routes, backends and services in a file.
+// What the manual says about routes, backends and services in a file.
 
 import (
 	"encoding/json"
@@ -23,16 +23,16 @@ import (
 	"github.com/readdress/readdress/visibility"
 )
 
-// guideYAML returns the first block of YAML below a heading of the guide.
-func guideYAML(t *testing.T, heading string) string {
-	_, section, found := strings.Cut(repo.Read(t, guidePage), "# "+heading+"\n")
+// manualYAML returns the first block of YAML below a heading of a page.
+func manualYAML(t *testing.T, page, heading string) string {
+	_, section, found := strings.Cut(repo.Read(t, page), "# "+heading+"\n")
 	require.True(t, found, heading)
 	_, text, _ := strings.Cut(section, "```yaml\n")
 	text, _, _ = strings.Cut(text, "```")
 	return text
 }
 
-func TestGuideYAMLOfAMesh(t *testing.T) {
+func TestManualYAMLOfAMesh(t *testing.T) {
 	labels := map[string]map[string]string{"platform": {"shared": "true"}}
 	entries := []visibility.Entry{
 		{Ref: visibility.Ref{Namespace: "platform", Name: "mail"}, Hosts: []string{"mail.example"}},
@@ -42,7 +42,7 @@ func TestGuideYAMLOfAMesh(t *testing.T) {
 		file        string
 		isAllPublic bool
 	}{
-		{guideYAML(t, "Hide services from other namespaces"), false},
+		{manualYAML(t, "docs/visibility.md", "Choose who sees what"), false},
 		{"mesh: {}", true},
 		{"mesh: {serviceEntryVisibility: {}}", true},
 		{"rules: []", true},
@@ -67,12 +67,12 @@ func TestGuideYAMLOfAMesh(t *testing.T) {
 	}
 }
 
-func TestGuideYAMLOfRoutesBackendsAndServices(t *testing.T) {
+func TestManualYAMLOfRoutesBackendsAndServices(t *testing.T) {
 	var config struct {
 		Routes   []route.Route[[]split.Backend]
 		Services []visibility.Entry
 	}
-	text := guideYAML(t, "Routes, backends and services")
+	text := manualYAML(t, "docs/configuration.md", "Routes, backends and services")
 	require.NoError(t, rewriteyaml.Unmarshal([]byte(text), &config))
 
 	table, err := route.NewTable(config.Routes, nil)

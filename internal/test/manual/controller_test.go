@@ -1,6 +1,6 @@
 package manual_test
 
-// The guide's code for authors of controllers: a block for nginx, and a rewriter of one's own.
+// The manual's code for authors of controllers: a block for nginx, and a rewriter of one's own.
 
 import (
 	"fmt"
@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/ingresstest"
+	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/split"
 )
 
@@ -49,30 +50,40 @@ func translatePlain(in *ingress.Ingress, c *ingress.Cluster) ingress.Translation
 	return t
 }
 
-func Example_ownRewriter() {
-	rewriter := ingress.Each("plain", matchPlain, translatePlain)
-	dispatcher, err := ingress.NewDispatcher(ingress.Registration{Rewriter: rewriter})
-	if err != nil {
-		log.Fatal(err)
-	}
+func TestTheMinimalRewriterTakesThePlaceOfAReadyMadeOne(t *testing.T) {
+	dispatcher, err := ingress.NewDispatcher(ingress.Registration{Rewriter: ingress.Each("plain", matchPlain, translatePlain)})
+	require.NoError(t, err)
 	api := ingress.Path{Path: "/api", Type: "Prefix", Backend: &ingress.BackendRef{Service: "api", Port: 8080}}
 	in := &ingress.Ingress{Namespace: "shop", Name: "web", ClassName: "plain", Rules: []ingress.Rule{{Host: "shop.example", Paths: []ingress.Path{api}}}}
 	result := dispatcher.Dispatch([]*ingress.Ingress{in}, nil)
-	for _, problem := range result.Problems {
-		log.Print(problem.Error())
-	}
-	for _, entry := range result.Entries {
-		fmt.Println(entry.Pattern.Host, entry.Pattern.Path, entry.Backends[0].Upstream)
-	}
-	// Output:
-	// shop.example /api api.shop.svc.cluster.local:8080
+	assert.Empty(t, result.Problems)
+	require.Len(t, result.Entries, 1)
+	assert.Equal(t, route.Pattern{Host: "shop.example", Path: "/api"}, result.Entries[0].Pattern)
+	assert.Equal(t, "api.shop.svc.cluster.local:8080", result.Entries[0].Backends[0].Upstream)
 }
 
-func TestTheGuidesRewriterKeepsTheContract(t *testing.T) {
+func TestWhatAReadyMadeRewriterMakesOfALoginAndOfARedirect(t *testing.T) {
+	dispatcher, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(nil)})
+	require.NoError(t, err)
+	entriesWith := func(annotation, value string) []ingress.Entry {
+		admin := ingress.Path{Path: "/admin", Type: "Prefix", Backend: &ingress.BackendRef{Service: "admin", Port: 80}}
+		in := &ingress.Ingress{Name: "web", ClassName: "nginx", Rules: []ingress.Rule{{Host: "shop.example", Paths: []ingress.Path{admin}}}}
+		in.Annotations = map[string]string{"nginx.ingress.kubernetes.io/" + annotation: value}
+		entries := dispatcher.Dispatch([]*ingress.Ingress{in}, nil).Entries
+		require.NotEmpty(t, entries)
+		return entries
+	}
+	login := entriesWith("auth-url", "http://login.example/check")[0]
+	assert.True(t, login.Backends[0].Invalid)
+	assert.Empty(t, login.Rules)
+	assert.Empty(t, entriesWith("permanent-redirect", "https://other.example/")[0].Backends)
+}
+
+func TestTheManualsRewriterKeepsTheContract(t *testing.T) {
 	assert.NoError(t, ingresstest.Test(ingress.Each("plain", matchPlain, translatePlain), &ingresstest.Options{Class: "plain"}))
 }
 
-func TestTheGuidesRewriterIgnoresALogin(t *testing.T) {
+func TestTheManualsRewriterIgnoresALogin(t *testing.T) {
 	dispatcher, err := ingress.NewDispatcher(ingress.Registration{Rewriter: ingress.Each("plain", matchPlain, translatePlain)})
 	require.NoError(t, err)
 	admin := ingress.Path{Path: "/admin", Type: "Prefix", Backend: &ingress.BackendRef{Service: "admin", Port: 80}}
@@ -117,11 +128,11 @@ func TestAClosedEntryIsNotServedByTheRouteOfAllHosts(t *testing.T) {
 	assert.True(t, isServed, "another spelling")
 }
 
-func TestGuideOnTheOptionsForNginx(t *testing.T) {
+func TestWhatTheManualSaysOnTheOptionsForNginx(t *testing.T) {
 	backends := []split.Backend{{Name: "coffee_v1", Weight: 1}, {Name: "gone", Weight: 1, Invalid: true}}
 	rules := []split.NginxRule{{Namespace: "default", Route: "cafe", Backends: backends}}
 	config, targets, err := split.AppendNginx(nil, rules, &split.NginxOptions{Names: split.NKG, Key: "$cookie_id"})
 	require.NoError(t, err)
-	assert.Contains(t, repo.Read(t, guidePage), "`"+targets[0]+"`")
+	assert.Contains(t, repo.Read(t, "docs/splitting.md"), "`"+targets[0]+"`")
 	assert.Equal(t, "split_clients $cookie_id $default_cafe_rule0 {\n    50.00% coffee_v1;\n    * invalid_backend_ref; # 50.00%\n}\n", string(config))
 }

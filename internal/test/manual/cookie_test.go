@@ -1,9 +1,10 @@
 package manual_test
 
-// What the guide says about a cookie with Path=/, as a browser with a cookie jar sees it.
+// What the manual says about a cookie with Path=/, as a browser with a cookie jar sees it.
 
 import (
 	"fmt"
+	"log"
 	"net/http"
 	"net/http/cookiejar"
 	"net/http/httptest"
@@ -18,6 +19,18 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
+
+func keepCookiesBelowShop(proxy *httputil.ReverseProxy) {
+	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{
+		{Kind: rewrite.MapCookiePath, From: "/", To: "/shop"},
+	}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+		return rewritehttp.Inverse(res.Request).With(mappings).Without(rewrite.MapCookiePath)
+	})
+}
 
 func keepCookiePaths(proxy *httputil.ReverseProxy) {
 	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
@@ -67,7 +80,7 @@ func (b browser) visit(h http.Handler, paths ...string) (isLoggedIn bool) {
 	return isLoggedIn
 }
 
-// keepingPaths returns app behind each remedy of the guide.
+// keepingPaths returns app behind each remedy of the manual.
 func keepingPaths(app http.HandlerFunc) map[string]http.Handler {
 	proxy := proxyToApp(app)
 	keepCookiePaths(proxy)
@@ -148,4 +161,94 @@ func TestPublicHasToWrapTheApplicationDirectly(t *testing.T) {
 	program := programAt(rewrite.AfterLocation, rewrite.ReplacePathPrefix("/user", "/account"))
 	h := rewritehttp.Mount("/shop", rewritehttp.Public(rewritehttp.Handler(program, nil, sessions("sid", "/")), rewrite.MapCookiePath))
 	assert.True(t, newBrowser(t).visit(h, "/shop/account/login", "/shop/user/logout", "/shop/cart"))
+}
+
+// belowShop returns ways to serve next below /shop. In each, the login and the logout get different rewrites.
+func belowShop(next http.Handler) map[string]http.Handler {
+	admit := func(next http.Handler) http.Handler { return next }
+	trim := rewrite.Rule{Action: rewrite.TrimPathPrefix("/shop")}
+	ways := make(map[string]http.Handler)
+	for _, action := range []rewrite.Action{
+		rewrite.ReplacePathPrefix("/user", "/account"),
+		rewrite.RewriteURL("/user/{rest...}", "/account/{rest...}"),
+		rewrite.RewritePathTemplate("/user/{page}", "/account/me/{page}"),
+		rewrite.RewritePath("^/(user|me)/(.*)", "/account/$2"),
+	} {
+		alone, both := programAt(rewrite.AfterLocation, action), rewrite.MustCompile([]rewrite.Rule{trim, {Action: action}}, nil)
+		for name, h := range map[string]http.Handler{
+			"one Handler":             rewritehttp.Handler(both, nil, next),
+			"behind a guard":          rewritehttp.Middleware(both, rewrite.AfterLocation, nil, rewritehttp.GuardExcept(next, admit)),
+			"a Handler in a Mount":    rewritehttp.Mount("/shop", rewritehttp.Handler(alone, nil, next)),
+			"a Middleware in a Mount": rewritehttp.Mount("/shop", rewritehttp.Middleware(alone, rewrite.AfterLocation, nil, next)),
+			"Public in a Mount":       rewritehttp.Mount("/shop", rewritehttp.Handler(alone, nil, rewritehttp.Public(next))),
+		} {
+			ways[fmt.Sprint(name, ", ", action)] = h
+		}
+	}
+	return ways
+}
+
+func TestOnePrefixForAllCookiesKeepsTheSessionFromOtherApplications(t *testing.T) {
+	remedied := func(cookiePath string) map[string]http.Handler {
+		proxy := proxyToApp(sessions("sid", cookiePath))
+		keepCookiesBelowShop(proxy)
+		return belowShop(proxy)
+	}
+	for name, h := range remedied("/") {
+		b := newBrowser(t)
+		assert.True(t, b.visit(h, "/shop/user/login", "/shop/cart"), name)
+		assert.True(t, b.visit(h, "/shop/"), name)
+		assert.False(t, b.visit(sessions("sid", "/"), "/another-application"), name)
+		assert.False(t, b.visit(h, "/shop/account/logout", "/shop/user/cart"), name)
+	}
+	for name, h := range remedied("/cart") {
+		b := newBrowser(t)
+		assert.True(t, b.visit(h, "/shop/user/login", "/shop/cart"), name)
+		assert.False(t, b.visit(h, "/shop/news"), name)
+	}
+}
+
+func TestTheBackendsOwnPathIsMappedFirst(t *testing.T) {
+	mappings := mappingsOf(t,
+		rewrite.Mapping{Kind: rewrite.MapCookiePath, From: "/store", To: "/shop"},
+		rewrite.Mapping{Kind: rewrite.MapCookiePath, From: "/", To: "/shop"})
+	for written, want := range map[string]string{"/": "/shop", "/store": "/shop", "/store/cart": "/shop/cart", "/account": "/shop/account"} {
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "web", Path: "/store"})
+		proxy.Transport = inProcess(sessions("sid", written))
+		proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+			return rewritehttp.Inverse(res.Request).With(mappings).Without(rewrite.MapCookiePath)
+		})
+		for name, h := range belowShop(proxy) {
+			assert.Equal(t, "sid=1; Path="+want, get(h, "/shop/user/login").Header().Get("Set-Cookie"), name)
+		}
+	}
+}
+
+func TestATemplateCanKeepACookieFromGettingThePrefix(t *testing.T) {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.TrimPathPrefix("/app")}, {Action: rewrite.RewritePathTemplate("/user/{page}", "/account/me/{page}")},
+	}, nil)
+	h := rewritehttp.Handler(program, nil, proxyToApp(sessions("sid", "/")))
+	assert.True(t, newBrowser(t).visit(h, "/app/user/login", "/app/logout", "/app/cart"))
+}
+
+func TestRemedyForAParentDomainOfTheBackend(t *testing.T) {
+	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "web.corp.example"})
+	proxy.Transport = inProcess(func(w http.ResponseWriter, r *http.Request) {
+		http.SetCookie(w, &http.Cookie{Name: "sid", Value: "1", Path: "/", Domain: "corp.example"})
+		w.Header().Set("Location", "http://corp.example/about")
+		fmt.Fprint(w, len(r.CookiesNamed("sid")) > 0)
+	})
+	h := rewritehttp.Mount("/app", proxy)
+	assert.False(t, newBrowser(t).visit(h, "/app/login", "/app/cart"))
+
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+		return rewritehttp.Inverse(res.Request).With(mappingsOf(t, rewrite.Mapping{Kind: rewrite.MapCookieDomain, From: "corp.example", To: "example.com"}))
+	})
+	assert.True(t, newBrowser(t).visit(h, "/app/login", "/app/cart"))
+	assert.Equal(t, "http://corp.example/about", follow(h, "/app/"))
+	assert.Contains(t, get(h, "http://other.example/app/").Header().Get("Set-Cookie"), "Domain=example.com", "so that host loses it")
+
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse { return rewritehttp.Inverse(res.Request, "corp.example") })
+	assert.Equal(t, "http://example.com/app/about", follow(h, "/app/"), "an alias captures the redirect")
 }

@@ -1,6 +1,6 @@
 package manual_test
 
-// The guide's recipe for a proxy that routes and forwards the decoded path.
+// The manual's recipe for a proxy that routes and forwards the decoded path.
 
 import (
 	"net/url"

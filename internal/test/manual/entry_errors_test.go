@@ -70,7 +70,7 @@ func eachKey(value any, parent string, visit func(object map[string]any, key, pa
 }
 
 func TestMistakesInEveryKey(t *testing.T) {
-	examples := guideEntries(t)
+	examples := manualEntries(t)
 	for _, policy := range everyPolicy {
 		examples = append(examples, "upstream: web:80\npolicies: [{"+strings.ReplaceAll(policy, "\t", " ")+"}]")
 	}

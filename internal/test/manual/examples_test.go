@@ -1,6 +1,6 @@
 package manual_test
 
-// The Go fragments of the README and the guide, which TestManualBlocks finds here.
+// The Go fragments of the README and the manual, which TestManualBlocks finds here.
 
 import (
 	"fmt"
@@ -14,7 +14,6 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/split"
-	"github.com/readdress/readdress/visibility"
 )
 
 func Example_stickyCanary() {
@@ -37,23 +36,6 @@ func Example_stickyCanary() {
 	// user-2 stable stable
 	// user-1 stable canary
 	// user-5 canary canary
-}
-
-func Example_pick() {
-	backends := []split.Backend{{Name: "a", Weight: 60}, {Name: "b", Weight: 40}}
-	picker, err := split.New(backends, nil)
-	if err != nil {
-		log.Fatal(err)
-	}
-	for range 10 {
-		i, err := picker.Pick()
-		if err != nil {
-			log.Fatal(err) // a proxy would answer 500
-		}
-		fmt.Print(backends[i].Name)
-	}
-	// Output:
-	// ababaababa
 }
 
 // What the page on actions says about templates.
@@ -127,55 +109,16 @@ func Example_bytes() {
 	// /v2/a%2Fb?a=1&b=2 0
 }
 
-func Example_annotationOrder() {
-	plan, err := annotation.Parse(map[string]string{
-		"example.com/query-rename":            `[{"params": {"name": "user"}, "order": 1}]`,
-		"example.com/query-delete-all-except": `[{"params": "user", "order": 2}]`,
-	}, &annotation.Options{Prefix: "example.com/"})
-	if err != nil {
-		log.Fatal(err) // lists every error, with its position and a fix
-	}
-	program, err := plan.Compile()
-	if err != nil {
-		log.Fatal(err)
-	}
-	for _, warning := range program.LintFor(rewrite.AfterLocation) { // the only hook that runs here
-		log.Print(warning)
-	}
-	u := rewrite.URL{Path: "/", RawQuery: "name=alice&age=18"}
-	_, err = program.Apply(rewrite.AfterLocation, &u, nil)
-	fmt.Println(u.RawQuery, err)
-	// Output:
-	// user=alice <nil>
-}
-
-func Example_visibility() {
-	resolver, _ := visibility.Compile(visibility.NamespaceOnly()) // or a Config of your own
-	for _, warning := range resolver.Warnings() {
-		log.Print(warning)
-	}
-	index, _ := visibility.NewIndex(resolver, nil, []visibility.Entry{
-		{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}},
-	}, nil)
-	for _, client := range []string{"team-a", "team-b"} {
-		ref, found := index.LookupHost("db.example", client)
-		fmt.Println(client, found, ref, index.Explain("db.example", client).Reason)
-	}
-	// Output:
-	// team-a true ServiceEntry team-a/db own-namespace
-	// team-b false none hidden-namespace
-}
-
-func TestGuideOnTheSyntaxThatLintDoesNotKnow(t *testing.T) {
+func TestWhatTheManualSaysOnTheSyntaxThatLintDoesNotKnow(t *testing.T) {
 	for _, path := range []string{"/users/<id>", "/users/[id]"} {
 		table, err := route.NewTable([]route.Route[int]{{Pattern: route.Pattern{Path: path, Type: route.Template}}}, nil)
 		if err != nil || len(table.Lint()) > 0 {
-			t.Errorf("the guide says that %s passes in silence: %v, %v", path, err, table.Lint())
+			t.Errorf("the manual says that %s passes in silence: %v, %v", path, err, table.Lint())
 		}
 	}
 }
 
-func TestGuideOnDuplicateRoutes(t *testing.T) {
+func TestWhatTheManualSaysOnDuplicateRoutes(t *testing.T) {
 	api := route.Pattern{Path: "/api"}
 	table, err := route.NewTable([]route.Route[string]{{Pattern: api, Value: "first"}, {Pattern: api, Value: "second"}}, nil)
 	require.NoError(t, err)

@@ -1,6 +1,6 @@
 package manual_test
 
-// The guide's recipes for health that is checked for each request, and for a standby backend.
+// The manual's recipes for health that is checked for each request, and for a standby backend.
 
 import (
 	"fmt"

@@ -2,7 +2,7 @@
 
 package manual_test
 
-// What the guide says about encoding/json/v2.
+// What the manual says about encoding/json/v2.
 
 import (
 	"encoding/json/v2"

@@ -83,11 +83,7 @@ func TestReleasedLinks(t *testing.T) {
 
 		"docs/decisions.md#ingresses",
 		"docs/decisions.md#the-gateway-and-the-tool",
-		"docs/embedding.md#a-prefix-for-each-tenant",
-		"docs/embedding.md#other-frameworks",
-		"docs/proxies.md#a-path-for-each-tenant",
 		"docs/proxies.md#a-proxy-inside-gin",
-		"docs/proxies.md#routes-from-a-file",
 		"docs/reliability.md#testing",
 	} {
 		fault := checkLink(os.DirFS("."), docs, "README.md", target)

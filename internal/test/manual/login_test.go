@@ -55,7 +55,7 @@ func TestDrawingOfARequestAndItsRedirect(t *testing.T) {
 		return follow(router, "http://shop.example/app/cart")
 	}
 	admit := func(next http.Handler) http.Handler { return next }
-	assert.Contains(t, repo.Read(t, guidePage), "^ gets "+redirectBehind(admit)+"\n")
+	assert.Contains(t, repo.Read(t, "docs/mounts.md"), "^ gets "+redirectBehind(admit)+"\n")
 	assert.Contains(t, redirectBehind(requireLogin), "shop.example/login?")
 }
 

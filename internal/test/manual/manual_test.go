@@ -28,16 +28,22 @@ type block struct {
 	output               string // what it prints, if it is a whole program
 }
 
+// manualPages returns the names of the library's pages.
+func manualPages(t *testing.T) []string {
+	repo.Enter(t)
+	pages, err := fs.Glob(os.DirFS("."), "docs/*.md")
+	require.NoError(t, err)
+	require.NotEmpty(t, pages)
+	return pages
+}
+
 // manualBlocks returns the blocks of the pages that show code. The block after a whole program
 // is that program's output. Programs that listen on a port and the tutorial are
 // left to internal/test/livetest.
 func manualBlocks(t *testing.T) (programs, others []block) {
-	for _, page := range []string{
-		"README.md", guidePage, actionsPage, proxiesPage, "docs/logins.md", redirectsPage, entriesPage,
-		"docs/gateway/gateway.md", "docs/architecture.md", "docs/reliability.md", "examples/routers/README.md",
-	} {
+	pages := slices.DeleteFunc(manualPages(t), func(page string) bool { return page == "docs/tutorial.md" })
+	for _, page := range append(pages, "README.md", entriesPage, "docs/gateway/gateway.md", "examples/routers/README.md") {
 		found := codeBlock.FindAllStringSubmatch(repo.Read(t, page), -1)
-		require.NotEmpty(t, found, page)
 		for i := 0; i < len(found); i++ {
 			b := block{page: page, language: found[i][1], text: found[i][2]}
 			isProgram, listens := strings.HasPrefix(b.text, "package main\n"), strings.Contains(b.text, "localhost:8080")
@@ -74,6 +80,7 @@ func TestManualBlocks(t *testing.T) {
 	var sources strings.Builder
 	for _, name := range append(own,
 		"internal/test/mounttest/webdav.go", "route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go",
+		"route/ingress/nginx/example_test.go",
 		"examples/routers/login/main.go", "examples/routers/bodies_test.go", "examples/config/example_test.go", "bench/k8sdiff/resource_test.go",
 	) {
 		sources.WriteString(repo.Read(t, name))
@@ -92,7 +99,7 @@ func TestManualBlocks(t *testing.T) {
 		}
 	}
 	for name, page := range map[string]string{
-		"examples/proxy/routes.yaml":       proxiesPage,
+		"examples/proxy/routes.yaml":       "docs/routes.md",
 		"examples/redirects/redirects.csv": redirectsPage,
 		"examples/gateway/entries.yaml":    entriesPage,
 	} {
@@ -104,9 +111,9 @@ func TestTheEmbeddedGatewayHasTheEntriesOfTheCommand(t *testing.T) {
 	assert.Equal(t, repo.Read(t, "examples/gateway/entries.yaml"), repo.Read(t, "examples/gateway/embedded/entries.yaml"))
 }
 
-func TestTheGuidesRuleIsInATestedFile(t *testing.T) {
+func TestTheManualsRuleIsInATestedFile(t *testing.T) {
 	rules, _, _ := strings.Cut(repo.Read(t, "examples/config/testdata/config.yaml"), "mesh:")
-	assert.Contains(t, repo.Read(t, guidePage), "```yaml\n"+rules+"```")
+	assert.Contains(t, repo.Read(t, "docs/configuration.md"), "```yaml\n"+rules+"```")
 }
 
 func runProgram(t *testing.T, source string) string {
@@ -126,6 +133,25 @@ func TestReadmeHasItsCommandsOnTheFirstScreen(t *testing.T) {
 	}
 	for _, call := range []string{"go get " + repo.Module, "rewrite.MustCompile(", "rewritehttp.NewProxy(", "rewritehttp.Handler(", "http.ListenAndServe("} {
 		assert.Contains(t, firstScreen, call)
+	}
+}
+
+func TestTheIndexLeadsToEveryPage(t *testing.T) {
+	for _, page := range manualPages(t) {
+		if page != "docs/README.md" {
+			assert.Contains(t, repo.Read(t, "docs/README.md"), "]("+strings.TrimPrefix(page, "docs/")+")")
+		}
+	}
+}
+
+func TestThePageOfEachPackageBeginsWithAProgram(t *testing.T) {
+	programs, _ := manualBlocks(t)
+	for _, name := range []string{"rewriting", "annotations", "routes", "splitting", "visibility", "mounts"} {
+		page := "docs/" + name + ".md"
+		opening, _, _ := strings.Cut(repo.Read(t, page), "\n## ")
+		first := codeBlock.FindStringSubmatch(opening)
+		require.NotNil(t, first, page)
+		assert.True(t, slices.ContainsFunc(programs, func(b block) bool { return b.text == first[2] }), page)
 	}
 }
 

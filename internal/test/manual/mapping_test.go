@@ -1,6 +1,6 @@
 package manual_test
 
-// What the guide and the comment of Invertible say about the rules that are mapped back.
+// What the manual and the comment of Invertible say about the rules that are mapped back.
 
 import (
 	"net/http"
@@ -23,8 +23,8 @@ func locationAfter(a rewrite.Action, target, location string) (mapped string, is
 	return follow(handler, target), program.Invertible() == nil
 }
 
-func TestGuideOnTheExpressionsThatAreMappedBack(t *testing.T) {
-	rows := manualRows(t, guidePage, "After a template or a regular expression")
+func TestWhatTheManualSaysOnTheExpressionsThatAreMappedBack(t *testing.T) {
+	rows := manualRows(t, mappingPage, "After a template or a regular expression")
 	require.NotEmpty(t, rows)
 	for _, row := range rows {
 		action, want := rewrite.ReplacePathRegex(row[0][0], strings.Join(row[1], "")), row[2][0]
@@ -34,7 +34,7 @@ func TestGuideOnTheExpressionsThatAreMappedBack(t *testing.T) {
 	}
 }
 
-func TestGuideOnTheActionsThatAreMappedBack(t *testing.T) {
+func TestWhatTheManualSaysOnTheActionsThatAreMappedBack(t *testing.T) {
 	for _, tt := range []struct {
 		action                 rewrite.Action
 		target, location, want string

@@ -1,6 +1,6 @@
 package manual_test
 
-// The guide's table of symptoms and remedies. Each test shows a symptom, and then its remedy. The rows
+// The symptoms of mounts in Troubleshooting. Each test shows a symptom, and then its remedy. The rows
 // about chi are tested in examples/routers.
 
 import (

@@ -1,6 +1,6 @@
 package manual_test
 
-// The guide's section on mounting an application.
+// The manual's section on mounting an application.
 
 import (
 	"fmt"
@@ -80,7 +80,7 @@ func follow(h http.Handler, target string) string {
 	return next.String()
 }
 
-func TestGuideMountsAnApplication(t *testing.T) {
+func TestManualMountsAnApplication(t *testing.T) {
 	backend := httptest.NewServer(application())
 	defer backend.Close()
 	proxying, _ := mountProcess(backend.Listener.Addr().String())
@@ -104,7 +104,7 @@ func TestGuideMountsAnApplication(t *testing.T) {
 	}
 }
 
-func TestGuideMountsATenant(t *testing.T) {
+func TestManualMountsATenant(t *testing.T) {
 	mux, app := http.NewServeMux(), application()
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.StripPathSegments(2)}}, nil)
 	mux.Handle("/t/{tenant}/", rewritehttp.Handler(program, nil, app))
@@ -116,7 +116,7 @@ func TestGuideMountsATenant(t *testing.T) {
 	assert.Equal(t, "cart=1; Path=/t/acme", get(mux, "/t/acme/cart").Header().Get("Set-Cookie"))
 }
 
-func TestGuideMapsTheDestinationOfWebDAV(t *testing.T) {
+func TestManualMapsTheDestinationOfWebDAV(t *testing.T) {
 	mapping := func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if value := r.Header.Get("Destination"); value != "" {

@@ -45,6 +45,12 @@ func mapLogin(proxy *httputil.ReverseProxy) {
 	})
 }
 
+func mappingsOf(t *testing.T, list ...rewrite.Mapping) *rewrite.Mappings {
+	mappings, err := rewrite.CompileMappings(list, nil)
+	require.NoError(t, err)
+	return mappings
+}
+
 // redirector is a backend that redirects to the query's parameter "to", and answers with the path that it got.
 func redirector(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Location", r.FormValue("to"))
@@ -73,8 +79,8 @@ func mappedLocation(h http.Handler, path, to string) string {
 	return get(h, path+"?to="+url.QueryEscape(to)).Header().Get("Location")
 }
 
-func TestGuideOnThePairOfPrefixes(t *testing.T) {
-	rows := manualRows(t, guidePage, "After a prefix action")
+func TestWhatTheManualSaysOnThePairOfPrefixes(t *testing.T) {
+	rows := manualRows(t, mappingPage, "After a prefix action")
 	require.Len(t, rows, 2)
 	proxy := proxyToRedirector("http")
 	for _, h := range []http.Handler{
@@ -153,6 +159,23 @@ func TestWhichPrefixesAMappingGets(t *testing.T) {
 		require.NoError(t, err)
 		proxy.ServeHTTP(w, rewritten)
 	})
+	inTwoMounts := func(next http.Handler) http.Handler {
+		return rewritehttp.Mount("/shop", rewritehttp.Mount("/v1", next))
+	}
+	without := proxyToRedirector("http")
+	without.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+		login := mappingsOf(t, rewrite.Mapping{Kind: rewrite.MapLocation, From: "http://web/login", To: "/login"})
+		return rewritehttp.Inverse(res.Request).With(login).Without(rewrite.MapLocation)
+	})
+	// This is the end of the recipe for Apply, with another proxy.
+	applying := rewritehttp.Handler(nil, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		client, err := rewritehttp.URL(r)
+		require.NoError(t, err)
+		u := client
+		result, err := trim.Apply(rewrite.AfterLocation, &u, nil)
+		require.NoError(t, err)
+		proxy.ServeHTTP(w, rewritehttp.WithInverse(r, client, u, result))
+	}))
 	for name, c := range map[string]struct {
 		handler http.Handler
 		prefix  string
@@ -163,6 +186,10 @@ func TestWhichPrefixesAMappingGets(t *testing.T) {
 		"two Mounts":              {rewritehttp.Mount("/shop", rewritehttp.Mount("/v1", proxy)), "/shop"},
 		"a Middleware in a Mount": {rewritehttp.Mount("/shop", rewritehttp.Middleware(trim, rewrite.AfterLocation, nil, proxy)), "/shop"},
 		"a route in a Mount":      {rewritehttp.Mount("/shop", routed), "/shop"},
+		"Apply in a Mount":        {rewritehttp.Mount("/shop", applying), "/shop"},
+		"Public":                  {inTwoMounts(rewritehttp.Public(proxy)), ""},
+		"Public for another kind": {inTwoMounts(rewritehttp.Public(proxy, rewrite.MapCookiePath)), "/shop"},
+		"Without":                 {inTwoMounts(without), ""},
 	} {
 		assert.Equal(t, c.prefix+"/login/mail?a=1", mappedLocation(c.handler, "/shop/v1/cart", "http://web/login/mail?a=1"), name)
 	}

@@ -1,6 +1,6 @@
 package manual_test
 
-// The recipes of the page on proxies that compute the backend's URL in the user's own handler.
+// The recipes of the manual that compute the backend's URL in the user's own handler.
 
 import (
 	"net/http"

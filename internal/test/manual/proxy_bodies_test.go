@@ -1,6 +1,6 @@
 package manual_test
 
-// The section "Incomplete bodies" of the page on proxies. Its part on gin is tested in examples/routers.
+// The section "Incomplete bodies" of the page on uploads. Its part on gin is tested in examples/routers.
 
 import (
 	"bufio"

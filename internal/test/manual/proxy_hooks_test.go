@@ -1,6 +1,6 @@
 package manual_test
 
-// The recipe of the page on proxies for code between two hooks.
+// The recipe of the manual for code between two hooks.
 
 import (
 	"net/http"

@@ -1,6 +1,6 @@
 package manual_test
 
-// The manual's section "Coming from NewSingleHostReverseProxy", and the mistakes of which it warns.
+// The settings that users of NewSingleHostReverseProxy need, and the mistakes of which the manual warns.
 
 import (
 	"context"

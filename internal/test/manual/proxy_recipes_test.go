@@ -1,6 +1,6 @@
 package manual_test
 
-// The recipes of the page on proxies, and all of them together. Each also has a test of its own, in
+// The manual's recipes for a proxy, and all of them together. Each also has a test of its own, in
 // proxy_test.go or proxy_migration_test.go.
 
 import (

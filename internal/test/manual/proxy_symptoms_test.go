@@ -1,6 +1,6 @@
 package manual_test
 
-// Rows of the table of symptoms on the page on proxies. Each test shows the symptom, and then its remedy.
+// The symptoms of proxies in Troubleshooting. Each test shows the symptom, and then its remedy.
 
 import (
 	"go/build"

@@ -1,6 +1,6 @@
 package manual_test
 
-// The page on proxies. Its section on NewSingleHostReverseProxy is in proxy_migration_test.go, and
+// The pages on proxies. The settings for users of NewSingleHostReverseProxy are in proxy_migration_test.go, and
 // internal/test/livetest tries its handlers with real applications.
 
 import (
@@ -31,7 +31,7 @@ func started(server *httptest.Server) *url.URL {
 	return &url.URL{Scheme: "http", Host: server.Listener.Addr().String()}
 }
 
-func TestGuideProxiesInOneCall(t *testing.T) {
+func TestManualProxiesInOneCall(t *testing.T) {
 	mux, target := http.NewServeMux(), started(answering(t, func(r *http.Request) string { return r.Host + r.RequestURI }))
 	mux.Handle("/", rewritehttp.NewProxy(target))
 	assert.Equal(t, "example.com/a%2Fb?x;y", get(mux, "/a%2Fb?x;y").Body.String())
@@ -39,7 +39,7 @@ func TestGuideProxiesInOneCall(t *testing.T) {
 	assert.Equal(t, http.StatusBadRequest, get(rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, mux), "/..%2Fsecret").Code)
 }
 
-func TestGuideKeepsClientsBelowThePrefix(t *testing.T) {
+func TestManualKeepsClientsBelowThePrefix(t *testing.T) {
 	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
 	for target, strictStatus := range map[string]int{
 		"/app/..;/": 400, "/app/..%2F": 400, "/app/@scope%2Fname": 400, "/app/cart?next=%2F": 200,
@@ -51,7 +51,7 @@ func TestGuideKeepsClientsBelowThePrefix(t *testing.T) {
 	}
 }
 
-func TestGuideHasACanary(t *testing.T) {
+func TestManualHasACanary(t *testing.T) {
 	named := func(name string) *url.URL { return started(answering(t, func(*http.Request) string { return name })) }
 	mux, stable, canary := http.NewServeMux(), named("stable"), named("canary")
 	addCanary(mux, stable, canary)
@@ -63,7 +63,7 @@ func TestGuideHasACanary(t *testing.T) {
 	assert.Equal(t, map[string]int{"stable": 18, "canary": 2}, answers)
 }
 
-func TestGuideGivesABackendAnAlias(t *testing.T) {
+func TestManualGivesABackendAnAlias(t *testing.T) {
 	backend := httptest.NewServer(application())
 	defer backend.Close()
 	mux, proxy := mountProcess(backend.Listener.Addr().String())
@@ -74,7 +74,7 @@ func TestGuideGivesABackendAnAlias(t *testing.T) {
 	assert.Equal(t, "http://example.com/app/login", follow(mux, target))
 }
 
-func TestGuideAdjustsAProxy(t *testing.T) {
+func TestManualAdjustsAProxy(t *testing.T) {
 	backend, roots := answering(t, func(r *http.Request) string { return r.RequestURI }), x509.NewCertPool()
 	backend.StartTLS()
 	roots.AddCert(backend.Certificate())
@@ -85,7 +85,7 @@ func TestGuideAdjustsAProxy(t *testing.T) {
 	assert.Equal(t, http.StatusBadRequest, get(proxy, "/../a").Code)
 }
 
-func TestGuideSpeaksH2C(t *testing.T) {
+func TestManualSpeaksH2C(t *testing.T) {
 	backend, front := answering(t, func(r *http.Request) string { return r.Proto }), httptest.NewUnstartedServer(nil)
 	defer front.Close()
 	backend.Config.Protocols = new(http.Protocols)

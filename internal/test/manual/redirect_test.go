@@ -52,7 +52,7 @@ func redirectAnswer(t *testing.T, file, target, header string) string {
 	return strings.TrimSpace(fmt.Sprint(w.Code, " ", w.Header().Get("Location")))
 }
 
-func TestGuideServesItsFileOfRedirects(t *testing.T) {
+func TestManualServesItsFileOfRedirects(t *testing.T) {
 	file := codeBlock.FindStringSubmatch(repo.Read(t, redirectsPage))[2]
 	for target, want := range map[string]string{
 		"http://de.old.example/a?b=1":      "301 https://de.old.example/a?b=1",
@@ -74,7 +74,7 @@ func TestGuideServesItsFileOfRedirects(t *testing.T) {
 	}
 }
 
-func TestGuideTranslatesRedirects(t *testing.T) {
+func TestManualTranslatesRedirects(t *testing.T) {
 	lastCells := regexp.MustCompile("(?m)\\| `([^`]+)` \\| `([^`]+)`(?: with `([^`]+)`)? \\| `([^`]+)` \\|$")
 	rows := lastCells.FindAllStringSubmatch(repo.Read(t, redirectsPage), -1)
 	require.Len(t, rows, strings.Count(repo.Read(t, redirectsPage), "` |\n"), "rows that end in an answer")

@@ -1,6 +1,6 @@
 package manual_test
 
-// The code of the guide's section for users of package regexp.
+// The code of the manual's section for users of package regexp.
 
 import (
 	"fmt"

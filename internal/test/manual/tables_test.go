@@ -32,9 +32,8 @@ import (
 )
 
 const (
-	guidePage     = "docs/embedding.md"
 	actionsPage   = "docs/actions.md"
-	proxiesPage   = "docs/proxies.md"
+	mappingPage   = "docs/mapping-back.md"
 	redirectsPage = "docs/redirects.md"
 	entriesPage   = "docs/gateway/entries.md"
 )
@@ -119,8 +118,8 @@ func TestLimitsOnTheSizeOfExpressions(t *testing.T) {
 	}
 }
 
-func TestGuideAnnotations(t *testing.T) {
-	rows := manualRows(t, guidePage, "Read rules from annotations")
+func TestManualAnnotations(t *testing.T) {
+	rows := manualRows(t, "docs/annotations.md", "The ten annotations")
 	require.Len(t, rows, 10)
 	parse := func(rows ...[][]string) (*annotation.Plan, error) {
 		annotations := make(map[string]string)
@@ -154,8 +153,8 @@ func TestGuideAnnotations(t *testing.T) {
 	}
 }
 
-// guideEntries returns an entry for each example in the manual's tables of keys, with that key first.
-func guideEntries(t *testing.T) (entries []string) {
+// manualEntries returns an entry for each example in the manual's tables of keys, with that key first.
+func manualEntries(t *testing.T) (entries []string) {
 	for _, row := range manualRows(t, entriesPage, "The keys of an entry file") {
 		for _, example := range row[0] {
 			switch key, _, _ := strings.Cut(example, ":"); {
@@ -173,13 +172,13 @@ func guideEntries(t *testing.T) (entries []string) {
 	return entries
 }
 
-func TestGuideEntryKeys(t *testing.T) {
+func TestManualEntryKeys(t *testing.T) {
 	keys := make(map[string]bool)
 	g := guard.New(&guard.Options{
 		Users:     func(string) []byte { return []byte("ann:{SHA}CEo1Ae3vaEXy8eQZjsOiuBz1xrw=") },
 		Transport: new(http.Transport),
 	})
-	for _, example := range guideEntries(t) {
+	for _, example := range manualEntries(t) {
 		key, _, _ := strings.Cut(example, ":")
 		keys[key] = true
 		var e ingress.Entry
@@ -219,7 +218,7 @@ func withReaddress(expr, template, target string) string {
 	return r.URL.RequestURI()
 }
 
-func TestGuideComparesWithPackageRegexp(t *testing.T) {
+func TestManualComparesWithPackageRegexp(t *testing.T) {
 	rows := manualRows(t, actionsPage, "Coming from package regexp or StripPrefix")
 	require.NotEmpty(t, rows)
 	rows = append(rows, [][][]string{ // the rarer ones, which the page leaves to the doc comments

@@ -1,6 +1,6 @@
 package manual_test
 
-// What the guide says that decoders lose.
+// What the manual says that decoders lose.
 
 import (
 	"encoding/json"
@@ -19,7 +19,7 @@ import (
 	"github.com/readdress/readdress/visibility"
 )
 
-func TestGuideReadsTheWholeFileOfRedirects(t *testing.T) {
+func TestManualReadsTheWholeFileOfRedirects(t *testing.T) {
 	for _, file := range yamlfiles.OfList("{path: ^/a$, to: /new}", "{path: ^/b$, status: 410}") {
 		if file.Complaint == "" {
 			assert.Equal(t, "410", redirectAnswer(t, file.Text, "/b", ""), file.Name)

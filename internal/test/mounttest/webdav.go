@@ -7,7 +7,7 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
-// WebDAV wraps next in the transport that docs/proxies.md shows.
+// WebDAV wraps next in the transport that docs/uploads.md shows.
 func WebDAV(next http.RoundTripper) http.RoundTripper { return webDAV{next} }
 
 type webDAV struct{ next http.RoundTripper }

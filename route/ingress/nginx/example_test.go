@@ -3,6 +3,7 @@ package nginx_test
 import (
 	"crypto/tls"
 	"fmt"
+	"log"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
@@ -17,16 +18,27 @@ func ExampleNew() {
 			Backend: &ingress.BackendRef{Service: "shop", Port: 8080},
 		}}}},
 	}
-	d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(nil)})
+	dispatcher, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(nil)})
 	if err != nil {
-		panic(err)
+		log.Fatal(err)
 	}
-	result := d.Dispatch([]*ingress.Ingress{in}, nil)
-	for _, e := range result.Entries {
-		fmt.Println(e.Pattern, e.Rules[0].Action, e.Backends[0].Upstream)
+	result := dispatcher.Dispatch([]*ingress.Ingress{in}, nil)
+	for _, problem := range result.Problems {
+		log.Print(problem.Error())
+	}
+	for _, entry := range result.Entries {
+		fmt.Println(entry.Pattern)
+		for _, rule := range entry.Rules {
+			fmt.Println(rule.Action)
+		}
+		for _, backend := range entry.Backends {
+			fmt.Println(backend.Upstream, backend.Invalid)
+		}
 	}
 	// Output:
-	// example.com/shop Prefix TrimPathPrefix("/shop") shop.default.svc.cluster.local:8080
+	// example.com/shop Prefix
+	// TrimPathPrefix("/shop")
+	// shop.default.svc.cluster.local:8080 false
 }
 
 // A regular expression of the Perl kind that RE2 does not have is refused, with
