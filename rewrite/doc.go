@@ -89,7 +89,7 @@
 //
 // [tutorial]: https://github.com/readdress/readdress/blob/main/docs/tutorial.md
 // [Rules and actions]: https://github.com/readdress/readdress/blob/main/docs/actions.md
-// [manual]: https://github.com/readdress/readdress/blob/main/docs/rewriting.md
+// [manual]: https://github.com/readdress/readdress/blob/main/docs/README.md
 // [advice on YAML]: https://github.com/readdress/readdress/blob/main/docs/configuration.md
 // [long lists]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#long-lists-of-rules
 package rewrite

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/mounttest"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
@@ -251,4 +252,27 @@ func TestRemedyForAParentDomainOfTheBackend(t *testing.T) {
 
 	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse { return rewritehttp.Inverse(res.Request, "corp.example") })
 	assert.Equal(t, "http://example.com/app/about", follow(h, "/app/"), "an alias captures the redirect")
+}
+
+func TestAWriterAroundTheRemedyHasToBeInsideAHandler(t *testing.T) {
+	proxy := proxyToApp(sessions("sid", "/"))
+	keepCookiesBelowShop(proxy)
+	withWriter := mounttest.Mount(rewrite.TrimPathPrefix("/shop"), proxy)
+	assert.False(t, newBrowser(t).visit(withWriter, "/shop/login", "/shop/cart"))
+	assert.True(t, newBrowser(t).visit(rewritehttp.Handler(nil, nil, withWriter), "/shop/login", "/shop/cart"))
+}
+
+func TestAnApplicationThatWritesThePrefixHasItMappedFirst(t *testing.T) {
+	mappings := mappingsOf(t,
+		rewrite.Mapping{Kind: rewrite.MapCookiePath, From: "/shop", To: "/shop"},
+		rewrite.Mapping{Kind: rewrite.MapCookiePath, From: "/", To: "/shop"})
+	for _, written := range []string{"/shop", "/"} {
+		proxy := proxyToApp(sessions("sid", written))
+		proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+			return rewritehttp.Inverse(res.Request).With(mappings).Without(rewrite.MapCookiePath)
+		})
+		for _, h := range []http.Handler{proxy, rewritehttp.Mount("/shop", rewritehttp.Public(proxy, rewrite.MapLocation, rewrite.MapCookiePath))} {
+			assert.Equal(t, "sid=1; Path=/shop", get(h, "/shop/login").Header().Get("Set-Cookie"))
+		}
+	}
 }
