@@ -40,6 +40,8 @@
 //     server-snippet rewrites or redirects.
 //
 // Otherwise the catch-all gets the requests of that prefix, which is reported as shadowed.
+// If a prefix does precede it, both get negative priorities. As in Compat, an open expression of
+// another controller on that host can then take requests from the catch-all, even a guarded one.
 //
 // # Strict and Compat
 //

@@ -46,7 +46,7 @@ func (l *location) tieRank() int {
 
 // passCatchAll gives the controller's order to the first expression that matches every path, and to
 // the sorted locations after it, which would get no request. So /api/?(.*) passes /?(.*), although
-// compare counts it as /api. Nothing moves if a request could get past a guard that way.
+// compare counts it as /api. Nothing moves if a request could get past a guard of those locations.
 func passCatchAll(sorted []*location) {
 	first := slices.IndexFunc(sorted, (*location).isCatchAll)
 	if first < 0 || slices.ContainsFunc(sorted, (*location).isRoutedBySnippet) {
