@@ -69,6 +69,9 @@ type Cluster struct {
 	// paths to; see [CodeExpansion]. 0 stands for 25,000, and a negative number for no limit.
 	RouteBudget int
 
+	// foreignExpressions is set by a Dispatcher for each rewriter; see hostsWithExpressions.
+	foreignExpressions func() map[string]bool
+
 	//lint:ignore U1000 package budget reaches it through a promoted method
 	ledgerCarrier
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -161,7 +162,11 @@ func (d *Dispatcher) translate(in []*Ingress, c *Cluster) *Result {
 		if len(won[i]) == 0 {
 			continue
 		}
-		t := r.Rewrite(won[i], c)
+		own := *c
+		own.foreignExpressions = sync.OnceValue(func() map[string]bool {
+			return hostsWithExpressions(slices.Concat(won[:i], won[i+1:]))
+		})
+		t := r.Rewrite(won[i], &own)
 		lists = append(lists, t.Entries)
 		result.Problems, outside = append(result.Problems, t.Problems...), append(outside, t.Outside...)
 	}
@@ -171,6 +176,23 @@ func (d *Dispatcher) translate(in []*Ingress, c *Cluster) *Result {
 		keepExactFirst(result.Entries, func(e *Entry) string { return result.Decisions[rank[e.Source.Object()]].Rewriter })
 	}
 	return result
+}
+
+// hostsWithExpressions returns the hosts, in lower case, on which a rewriter may read a path of
+// these Ingresses as a regular expression.
+func hostsWithExpressions(lists [][]*Ingress) map[string]bool {
+	mayBeExpression := func(p Path) bool {
+		return p.Type != "Exact" && p.Type != "Prefix" || regexp.QuoteMeta(p.Path) != p.Path
+	}
+	hosts := make(map[string]bool)
+	for _, in := range slices.Concat(lists...) {
+		for _, rule := range in.Rules {
+			if slices.ContainsFunc(rule.Paths, mayBeExpression) {
+				hosts[strings.ToLower(rule.Host)] = true
+			}
+		}
+	}
+	return hosts
 }
 
 // finish validates and protects the entries of r, and returns it.

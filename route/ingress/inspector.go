@@ -15,3 +15,7 @@ func (inspector) ProtectFrom(t *Translation, rivals rivalsByIndex, c *Cluster) {
 func (inspector) ProtectJoined(t *Translation, others []Entry, c *Cluster, addToLast lastTable) {
 	t.protectTable(others, c, addToLast)
 }
+
+func (inspector) HasForeignExpression(c *Cluster, host string) bool {
+	return c != nil && c.foreignExpressions != nil && c.foreignExpressions()[host]
+}

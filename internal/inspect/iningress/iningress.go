@@ -13,6 +13,7 @@ type Rivals = map[int]func(route *ingress.Entry) bool
 var inspector = inspect.Find[interface {
 	ProtectFrom(*ingress.Translation, Rivals, *ingress.Cluster)
 	ProtectJoined(*ingress.Translation, []ingress.Entry, *ingress.Cluster, LastTable)
+	HasForeignExpression(*ingress.Cluster, string) bool
 }]()
 
 // ProtectFrom is t.Protect(nil, c), except that the rivals of a stand-in are no exceptions to it.
@@ -28,4 +29,10 @@ type LastTable = func(unserved, standIn *ingress.Entry) (isAdded bool)
 // ProtectJoined is t.Protect(others, c) for a caller that joins several tables.
 func ProtectJoined(t *ingress.Translation, others []ingress.Entry, c *ingress.Cluster, addToLast LastTable) {
 	inspector.ProtectJoined(t, others, c, addToLast)
+}
+
+// HasForeignExpression reports whether a Dispatcher, which has passed c to one rewriter, has given
+// another one a path that may be a regular expression on a host. The host is in lower case.
+func HasForeignExpression(c *ingress.Cluster, host string) bool {
+	return inspector.HasForeignExpression(c, host)
 }

@@ -4,10 +4,13 @@ package nginx_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
@@ -57,6 +60,7 @@ func TestAPrefixInDisguiseBesideACatchAll(t *testing.T) {
 		{"a guarded catch-all", list{guarded("pages", "/?(.*)"), open("api", "/api/?(.*)")}, "/api/x", "pages 0"},
 		{"a guarded path behind", list{open("site", "/?(.*)", "/api/?(.*)"), guarded("ops", "/ops(.*)")}, "/api/x", "site 0"},
 		{"a guarded path ahead", list{open("site", "/?(.*)", "/api/?(.*)"), guarded("ops", "/operations")}, "/api/x", "site 1"},
+		{"a closed path behind", list{open("site", "/?(.*)", "/api/?(.*)"), withRegex("ops", "configuration-snippet", "unknown on;", "/ops(.*)")}, "/api/x", "site 0"},
 		{"a block", list{withServer("location /private { deny all; }"), open("api", "/api/?(.*)")}, "/api/x", "pages 0"},
 		{"a rewrite of the server", list{withServer("rewrite ^/api/(.*)$ /v2/$1;"), open("api", "/api/?(.*)")}, "/api/x", "pages 0"},
 		{"a redirect of the server", list{withServer("rewrite ^/api/(.*)$ /v2/$1 redirect;"), open("api", "/api/?(.*)")}, "/api/x", "pages 0"},
@@ -80,5 +84,43 @@ func TestAPathThatPassesACatchAllStaysBelowOtherControllers(t *testing.T) {
 		for _, e := range entries {
 			assert.Negative(t, e.Pattern.Priority, "%v", e.Pattern)
 		}
+	}
+}
+
+func TestACatchAllKeepsItsRequestsFromAnotherControllersExpression(t *testing.T) {
+	other := ingress.Each("other",
+		func(in *ingress.Ingress, c *ingress.Cluster) bool { return c.Claims(in, []string{"other"}, nil) },
+		func(in *ingress.Ingress, c *ingress.Cluster) (t ingress.Translation) {
+			paths, _ := c.Paths(in)
+			pattern := route.Pattern{Host: paths[0].Host, Path: paths[0].Path}
+			if paths[0].Type != "Prefix" {
+				pattern.Type = route.Regex
+			}
+			t.Entries = []ingress.Entry{{Source: paths[0].Source, Pattern: pattern, Backends: []ingress.Backend{paths[0].Backend}}}
+			return t
+		})
+	d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(nil)}, ingress.Registration{Rewriter: other})
+	require.NoError(t, err)
+	for _, c := range []struct{ key, value, host, path, request, want string }{
+		{"", "", "h", "ImplementationSpecific /docs/.*", "/docs/x", "site 0"},
+		{"auth-url", "http://auth/check", "H", "ImplementationSpecific /docs/.*", "/docs/x", "site 0"},
+		{"server-alias", "alias", "alias", "ImplementationSpecific /docs/.*", "/docs/x", "site 0"},
+		{"", "", "h", "Prefix /docs", "/api/x", "site 1"},
+		{"", "", "elsewhere", "ImplementationSpecific /docs/.*", "/api/x", "site 1"},
+	} {
+		newer := named("the-other", c.host, nil, c.path)
+		newer.ClassName = "other"
+		result := d.Dispatch([]*ingress.Ingress{withRegex("site", c.key, c.value, "/?(.*)", "/api/?(.*)"), newer}, nil)
+		table, problems := ingress.Build(result.Entries, nil, func(e *ingress.Entry, _ *ingress.Compiled) (string, error) {
+			return fmt.Sprint(e.Source.Name, " ", e.Source.Path), nil
+		})
+		host := "h"
+		if c.key == "server-alias" {
+			host = c.value
+		}
+		got, _ := table.Lookup(host, c.request)
+		assert.Equal(t, c.want, got, "%+v", c)
+		isShadowed := slices.ContainsFunc(problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeShadowed && p.Source.Name == "site" })
+		assert.Equal(t, c.want == "site 0", isShadowed, "%+v", c)
 	}
 }

@@ -30,7 +30,7 @@
 //
 // Strict makes an exception for a catch-all, which is an expression that matches every
 // path, such as /?(.*) or /()(.*). A prefix in disguise whose whole text is longer than
-// the catch-all's precedes it, as in the controller, if both of these conditions hold:
+// the catch-all's precedes it, as in the controller, if all of these conditions hold:
 //
 //   - The catch-all and all that Strict would try after it, including a default backend,
 //     either all lack guards, or all have guards and belong to one Ingress. A closed path
@@ -38,10 +38,10 @@
 //     whereas a guarded /administration does not, because it is tried first anyway.
 //   - No snippet gives the host routes of its own, as a block or an if does, and no
 //     server-snippet rewrites or redirects.
+//   - No Ingress that the same Dispatcher gives to another rewriter has a path on the host that
+//     may be an expression. Only a plain path of the type Exact or Prefix is known not to be one.
 //
 // Otherwise the catch-all gets the requests of that prefix, which is reported as shadowed.
-// If a prefix does precede it, both get negative priorities. As in Compat, an open expression of
-// another controller on that host can then take requests from the catch-all, even a guarded one.
 //
 // # Strict and Compat
 //

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect/iningress"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 )
@@ -46,7 +47,7 @@ func (l *location) tieRank() int {
 
 // passCatchAll gives the controller's order to the first expression that matches every path, and to
 // the sorted locations after it, which would get no request. So /api/?(.*) passes /?(.*), although
-// compare counts it as /api. Nothing moves if a request could get past a guard of those locations.
+// compare counts it as /api. Nothing moves if the guards of those locations differ.
 func passCatchAll(sorted []*location) {
 	first := slices.IndexFunc(sorted, (*location).isCatchAll)
 	if first < 0 || slices.ContainsFunc(sorted, (*location).isRoutedBySnippet) {
@@ -56,7 +57,7 @@ func passCatchAll(sorted []*location) {
 	hasOtherGuards := func(l *location) bool {
 		return l.protects() != catchAll.protects() || l.protects() && l.o != catchAll.o
 	}
-	if slices.ContainsFunc(rest, hasOtherGuards) {
+	if slices.ContainsFunc(rest, hasOtherGuards) || slices.ContainsFunc(rest, (*location).meetsForeignExpression) {
 		return
 	}
 	slices.SortStableFunc(rest, func(a, b *location) int { return longerFirst(a.p.Path, b.p.Path) })
@@ -75,6 +76,13 @@ func (l *location) isCatchAll() bool {
 func (l *location) isRoutedBySnippet() bool {
 	server := l.o.serverSnippet
 	return l.block != nil || l.room() > 0 || server != nil && len(server.rules)+len(server.redirects) > 0
+}
+
+// meetsForeignExpression reports whether another controller may have an expression under a name of l.
+// A catch-all that is passed gets a lower priority, and would lose its requests to that expression.
+func (l *location) meetsForeignExpression() bool {
+	isShared := func(host string) bool { return iningress.HasForeignExpression(l.o.cluster, host) }
+	return isShared(l.s.name) || slices.ContainsFunc(l.s.aliases(l.o), isShared)
 }
 
 // enumerate gives each of the sorted locations a range of priorities of its own. The clauses of a
