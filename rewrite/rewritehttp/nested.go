@@ -78,6 +78,7 @@ type class uint8
 const (
 	unmapped   class = iota // it is as the upstream or the handler wrote it
 	done                    // it has been mapped further inside
+	pathDone                // it is a cookie of which only the Domain is left
 	verbatim                // it is meant for the client as it is
 	publicPath              // only its scheme, host or domain are left
 )
@@ -88,6 +89,8 @@ func (m *mapper) classify(h mappedHeader, value string, noted httpcopy.NoteKind)
 		noted &^= httpcopy.DoneByOwnProxy | httpcopy.PublicPath
 	}
 	switch {
+	case noted.Has(httpcopy.DomainLeft) && !noted.Has(httpcopy.DomainDone):
+		return pathDone
 	case noted.Has(httpcopy.Done), noted.Has(httpcopy.DoneByOwnProxy):
 		return done
 	case m.mount != nil && m.isVerbatim(h, value):
@@ -111,18 +114,12 @@ func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
 		to = m.undo(h, value)
 	case c == publicPath:
 		to, _ = h.method(inrewrite.KeepingPaths(m.inverse, m.record.First().Client), value)
-	case c == done && m.place == inMount && !m.isDomainLeft(h, value):
+	case c == done && m.place == inMount:
 		to, _ = h.method(m.inverse.Without(h.kind).Without(rewrite.MapCookieDomain), value)
 	default:
 		to, _ = h.method(m.inverse.Without(h.kind), value)
 	}
 	return to
-}
-
-// isDomainLeft reports whether only the Path of a cookie is done.
-func (m *mapper) isDomainLeft(h mappedHeader, value string) bool {
-	noted := m.notes.About(h.name, value)
-	return noted.Has(httpcopy.DomainLeft) && !noted.Has(httpcopy.DomainDone)
 }
 
 // undo maps all of a value.
@@ -156,10 +153,10 @@ func containsInAnySpelling(value, path string) bool {
 // tellOuter is the third step. It leaves notes on to, the result for a value.
 func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 	switch {
-	case m.record == nil:
-	case c == done:
+	case m.record == nil, c == done:
+	case c == pathDone:
 		hasDecided := to != value || inrewrite.Omits(m.inverse, rewrite.MapCookieDomain)
-		if hasDecided && m.mount != nil && m.isDomainLeft(h, value) {
+		if hasDecided && m.mount != nil {
 			m.mount.Record.AddNote(httpcopy.Note{Kind: httpcopy.DomainDone, Header: h.name, Value: to})
 		}
 	case c == verbatim:
