@@ -106,7 +106,8 @@ func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err err
 	if err == nil && isWanted(second) {
 		return true, nil
 	}
-	if m.acceptsAll(checked, checked) || m.acceptsAll(written, checked) { // the other call has skipped a key
+	oneAcceptsAll := firstErr == nil && m.hasStoredAll(first, checked, checked) || err == nil && m.hasStoredAll(second, written, checked)
+	if oneAcceptsAll { // any error of the other call comes from a key that it has skipped
 		return false, nil
 	}
 	if err != nil && (isWanted(first) || m.failsWith(err, withoutRenamed, checked)) { // the first has read every value
@@ -115,11 +116,11 @@ func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err err
 	return false, cmp.Or(err, firstErr)
 }
 
-// acceptsAll reports whether m succeeds for n, and stores every value of the checked node beside its defaults.
-func (m foreignMethod) acceptsAll(n, checked *yaml.Node) bool {
-	value, err := m.callAside(n)
-	completed, _ := m.callAside(n)
-	return err == nil && decode(checked, completed) == nil && reflect.DeepEqual(value, completed)
+// hasStoredAll reports whether value, which m has made of n, has every value of the checked node beside its defaults.
+func (m foreignMethod) hasStoredAll(value any, n, checked *yaml.Node) bool {
+	completed, _ := m.callAside(n) // a copy of value
+	err := decode(checked, completed)
+	return err == nil && reflect.DeepEqual(value, completed)
 }
 
 // failsWith reports whether m returns err for a value that is encoded in place of n, and so has its keys in
