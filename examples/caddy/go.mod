@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20270104180309-3d9109a96ca3
+	github.com/readdress/readdress v0.0.0-20270104183907-444446b8756d
 	github.com/stretchr/testify v1.12.1
 )
 
