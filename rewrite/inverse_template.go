@@ -184,7 +184,12 @@ func (t *tracer) machineAt(leg trailLeg) *machine {
 		query:     newQueryState(u.RawQuery),
 	}
 	for in := leg.hook.start; in != &leg.hook.code[leg.pc] && in.op != codeEnd && !m.rebased && strings.HasPrefix(u.Path, "/"); {
-		outcome, _ := m.step(in) // follow notices if this is not the way that the request took
+		if in.op == codeRefuseHost { // it has no successor
+			break
+		}
+		// If another program has changed the client's URL first, a step can fail here that did not fail for
+		// the request. Later steps may still set the host, and follow notices if the way was a wrong one.
+		outcome, _ := m.step(in)
 		in = &leg.hook.code[in.next[outcome]]
 	}
 	return m

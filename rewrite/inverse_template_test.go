@@ -1,11 +1,13 @@
 package rewrite_test
 
 import (
+	"cmp"
 	"net/url"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testurl"
@@ -204,5 +206,56 @@ func TestNewInverseAllocatesAfterAnExpressionThatIsUndoneLikeATemplate(t *testin
 		assert.NoError(t, err)
 		allocations := testing.AllocsPerRun(10, func() { rewrite.NewInverse(client, backend, result) })
 		assert.Equal(t, allocates, allocations > 0, expr)
+	}
+}
+
+func TestInverseReadsThePairsOfOneNameInOrder(t *testing.T) {
+	for _, c := range []struct{ to, location, want string }{ // an empty want means unchanged
+		{"/search?tag={a}&tag={b}", "/search?tag=go&tag=rust", "/tags/go/rust"},
+		{"/search?tag={a}&tag={b}", "/search?page=2&tag=c&x&t%61g=zig&y=", "/tags/c/zig?page=2&x&y="},
+		{"/search?tag={b}&in=all&tag={a}", "/search?in=all&tag=c&tag=zig", "/tags/zig/c"},
+		{"/search?tag=new&tag={a}&tag={b}", "/search?tag=new&tag=c&tag=zig", "/tags/c/zig"},
+		{"/search?tag={a}&tag={b}", "/search?tag=c", ""},
+	} {
+		_, v := inverseAfter("/tags/go/rust", "", actions(rewrite.RewriteURL("/tags/{a}/{b}", c.to)))
+		got, changed := v.Location(c.location)
+		assert.Equal(t, c.want != "", changed, "%s, %s", c.to, c.location)
+		assert.Equal(t, cmp.Or(c.want, c.location), got, c.to)
+	}
+}
+
+// The second program is traced with the client's URL, for which it refuses a host. It did not for the
+// URL that the first program gave it.
+func TestInverseAfterAProgramThatWouldRefuseTheClientsURL(t *testing.T) {
+	for name, c := range map[string]struct {
+		second []rewrite.Action
+		folder string
+	}{
+		"whatever the rest of the path is": {folder: "/shop/blog", second: actions(
+			rewrite.AddPathPrefix("/refused"),
+			rewrite.ReplacePathPrefix("/refused/blog", "/blog.internal"),
+			rewrite.HostFromPathPrefix(),
+			rewrite.RewritePathTemplate("/{id}", "/posts/{id}"),
+		)},
+		"before it sets the host of a template": {folder: "/shop/blog.internal", second: actions(
+			rewrite.HostFromPathPrefix(),
+			rewrite.SetHost("posts.internal"),
+			rewrite.RewriteURL("posts.internal/{id}", "/posts/{id}"),
+		)},
+	} {
+		client := rewrite.URL{Scheme: "https", Host: "shop.example", Path: c.folder + "/1"}
+		upstream := client
+		first, err := program(rewrite.TrimPathPrefix("/shop")).Apply(rewrite.AfterLocation, &upstream, nil)
+		require.NoError(t, err, name)
+		var rules []rewrite.Rule
+		for _, action := range c.second {
+			rules = append(rules, rewrite.Rule{Action: action})
+		}
+		inner := rewrite.MustCompile(rules, &rewrite.Options{AllowedHosts: []string{"blog.internal"}})
+		second, err := inner.Apply(rewrite.AfterLocation, &upstream, nil)
+		require.NoError(t, err, name)
+
+		got, _ := rewrite.NewInverse(client, upstream, first.Then(second)).Location("/posts/2")
+		assert.Equal(t, c.folder+"/2", got, name)
 	}
 }

@@ -123,13 +123,18 @@ func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) 
 	if !ownPath && !c.bind(values, sub.to, path, inPath, by) {
 		return nil, false
 	}
+	// A target such as ?tag={a}&tag={b} repeats a name, so each search continues behind the last pair of its name.
+	readUpTo := map[string]int{}
 	for _, pair := range sub.template.query.splitPairs() {
-		text, found := query.Find(rawQuery, query.Decode(pair.key))
+		name := query.Decode(pair.key)
+		unread := rawQuery[readUpTo[name]:]
+		start, end, found := query.Locate(unread, name)
+		readUpTo[name] += end
 		for i, part := range pair.value {
 			pair.value[i].Text = escapeQuery(query.Decode(part.Text))
 		}
 		pattern := &pathPattern{pair.value, sub.to.groups, sub.to.rest}
-		if !found || !c.bind(values, pattern, escapeQuery(query.Decode(text)), inQuery, by) {
+		if !found || !c.bind(values, pattern, escapeQuery(query.Decode(unread[start:end])), inQuery, by) {
 			return nil, false
 		}
 	}
