@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/inspect/inroute"
 	"github.com/readdress/readdress/internal/nilcheck"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 )
 
@@ -56,7 +57,21 @@ func newDirectoryFinder(routes []route.Route[*endpoint], opts *route.Options) in
 		return nil
 	}
 	directories := slices.DeleteFunc(slices.Clone(routes), func(r route.Route[*endpoint]) bool { return !r.Value.isDirectory })
-	table, _ := route.NewTable(directories, opts)
+	return newPartFinder(directories, opts)
+}
+
+// newPartFinder returns the Finder of some routes of a valid table.
+//
+// The limit on counted repeats grows with the text of all expressions, so a part can exceed it although
+// the whole does not. Setting Instructions lifts that limit. It also changes what a request pays for a
+// large expression, so it is set only for a part that needs it.
+func newPartFinder(part []route.Route[*endpoint], opts *route.Options) inroute.Finder[*endpoint] {
+	table, err := route.NewTable(part, opts)
+	if err != nil {
+		lifted := *opts
+		lifted.Regexp.Instructions = regex.Limits(opts.Regexp).OrDefaults().Instructions
+		table, _ = route.NewTable(part, &lifted) // a part keeps every other limit that the whole keeps
+	}
 	return inroute.NewFinder(table)
 }
 

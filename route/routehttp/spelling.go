@@ -37,8 +37,7 @@ func newSpellingGroups(routes []route.Route[*endpoint], opts *route.Options) (gr
 	}
 	for _, list := range members {
 		_, kept := findPunctuation(list[0].Pattern)
-		table, _ := route.NewTable(list, opts) // all of them are in a table already
-		groups = append(groups, spellingGroup{kept, inroute.NewFinder(table)})
+		groups = append(groups, spellingGroup{kept, newPartFinder(list, opts)})
 	}
 	return groups
 }

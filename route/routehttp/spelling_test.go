@@ -2,7 +2,9 @@ package routehttp_test
 
 import (
 	"cmp"
+	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -78,4 +80,25 @@ func TestSpellingAgreesWithAReference(t *testing.T) {
 		}
 	}
 	assert.Greater(t, matched, 4000)
+}
+
+// The routes with punctuation and the directories each get a table of their own. It lacks the text of
+// the other expressions, which has raised the limit on counted repeats for the whole.
+func TestAPartOfTheRoutesMayHaveManyCountedRepeats(t *testing.T) {
+	var teams, others []handlerRoute
+	for i := range 16 {
+		team := routehttp.On(fmt.Sprintf("/@team%d/", i), echo)
+		team.When.Headers = []route.Condition{{Name: "X-Key", Test: route.Matches, Value: fmt.Sprintf("%d[a-z]{1,1000}", i)}}
+		teams = append(teams, team)
+		others = append(others, ofType(route.Regex, fmt.Sprintf("/%d/%s/[0-9]+$", i, strings.Repeat("x", 60))))
+	}
+	_, err := routehttp.NewHandler(nil, teams...)
+	require.ErrorContains(t, err, "counted repeats")
+
+	h := newHandler(t, nil, slices.Concat(on("/"), others, teams)...)
+	for line, want := range map[string]string{"GET /@team15/x": "/@team15/", "GET /%40team15/x": "/@team15/", "GET /@team15": "307 /@team15/"} {
+		r := request(line)
+		r.Header.Set("X-Key", "15abc")
+		assert.Equal(t, want, answer(h, r), line)
+	}
 }
