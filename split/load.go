@@ -119,9 +119,12 @@ func (p *Picker) PickBounded(h uint64, percent int, load func(i int) int) (int, 
 	}
 	factor := uint64(min(max(percent, 100), 1_000_000))
 	isFull := func(i int) bool { // load ≥ percent/100 · totalLoad · weight/totalWeight
+		if !p.isValid(i) { // the caller may have no counter for it
+			return true
+		}
 		hi, lo := bits.Mul64(loadOf(load, i), 100*totalWeight)
 		capHi, capLo := bits.Mul64(totalLoad, factor*p.weight(i))
-		return !p.isValid(i) || hi > capHi || hi == capHi && lo >= capLo
+		return hi > capHi || hi == capHi && lo >= capLo
 	}
 	if isFull(home) {
 		if other := p.rendezvous(h, isFull); other >= 0 { // all are full only if the loads have grown

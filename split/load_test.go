@@ -242,10 +242,10 @@ func TestPicksByLoadAtTheEdges(t *testing.T) {
 		}
 	}
 
-	// An invalid backend has no load, which must not attract requests.
+	// An invalid backend has no load, which must neither be asked for nor attract requests.
 	p, err := split.New([]split.Backend{{Name: "a", Weight: 2}, {Name: "b", Weight: 1}, {Name: "gone", Weight: 1, Invalid: true}}, nil)
 	require.NoError(t, err)
-	load, failed := func(i int) int { return []int{90, 10, 0}[i] }, 0
+	load, failed := func(i int) int { return []int{90, 10}[i] }, 0
 	for h := range uint64(400) {
 		if _, err := p.PickLeast(load); err == split.ErrInvalidBackend {
 			failed++
