@@ -8,7 +8,8 @@
 // Without -f it uses an embedded demo. A file contains Namespaces,
 // ServiceEntries, Services and the mesh configuration, which may be bare or in
 // an IstioOperator or istiod's ConfigMap. The files for diff may contain only
-// the configuration, and then take their objects from -f.
+// the configuration, and then take their objects from -f or the demo. One that
+// has no configuration takes that of -f, but never that of the demo.
 //
 // Sidecar objects and discoverySelectors are not applied. If a file has any, a
 // note on standard error says so. There is also a note for a configuration of
@@ -27,6 +28,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -91,6 +93,9 @@ func run(args []string, stdout, stderr io.Writer) error {
 	m.noteIgnored(stderr)
 	switch command {
 	case "diff":
+		if *file == "" { // the demo's configuration would hide that a user's file has none
+			m.config, m.exportTo, m.configured = nil, nil, manifests.Position{}
+		}
 		return diff(m, &opts, args[1], args[2], stdout, stderr)
 	case "services":
 		return services(m, &opts, args[1:], stdout, stderr)

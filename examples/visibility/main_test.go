@@ -251,6 +251,26 @@ func TestCommandLines(t *testing.T) {
 	}
 }
 
+func TestDiffLendsOnlyTheConfigurationOfTheUser(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const config = "serviceEntryVisibility: {defaultVisibility: NAMESPACE}\n"
+	const objects = "{kind: ServiceEntry, metadata: {name: db, namespace: a}, spec: {hosts: [db.example]}}\n"
+	writeFile(t, "config.yaml", config)
+	writeFile(t, "objects.yaml", objects)
+	writeFile(t, "both.yaml", config+"---\n"+objects)
+	writeFile(t, "empty.yaml", "")
+	for args, want := range map[string]string{
+		"diff both.yaml objects.yaml":                 "db.example: none -> ServiceEntry a/db for every namespace but a\n",
+		"-f config.yaml diff both.yaml objects.yaml":  "nothing changes\n",
+		"-f objects.yaml diff config.yaml empty.yaml": "db.example: none -> ServiceEntry a/db for every namespace but a\n",
+	} {
+		var stdout, stderr bytes.Buffer
+		if err := run(strings.Fields(args), &stdout, &stderr); err != nil || stdout.String() != want {
+			t.Errorf("%s: %v, stdout %q, want %q", args, err, &stdout, want)
+		}
+	}
+}
+
 // What diff takes from the other file is not told to be in this one.
 func TestDiffPlaces(t *testing.T) {
 	t.Chdir(t.TempDir())
