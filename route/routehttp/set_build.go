@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"net/http"
 	"slices"
 
 	"github.com/readdress/readdress/internal/inspect/inroute"
 	"github.com/readdress/readdress/internal/nilcheck"
-	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 )
 
@@ -69,7 +69,7 @@ func newPartFinder(part []route.Route[*endpoint], opts *route.Options) inroute.F
 	table, err := route.NewTable(part, opts)
 	if err != nil {
 		lifted := *opts
-		lifted.Regexp.Instructions = regex.Limits(opts.Regexp).OrDefaults().Instructions
+		lifted.Regexp.Instructions = math.MaxInt32
 		table, _ = route.NewTable(part, &lifted) // a part keeps every other limit that the whole keeps
 	}
 	return inroute.NewFinder(table)

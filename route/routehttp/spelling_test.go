@@ -96,9 +96,12 @@ func TestAPartOfTheRoutesMayHaveManyCountedRepeats(t *testing.T) {
 	require.ErrorContains(t, err, "counted repeats")
 
 	h := newHandler(t, nil, slices.Concat(on("/"), others, teams)...)
-	for line, want := range map[string]string{"GET /@team15/x": "/@team15/", "GET /%40team15/x": "/@team15/", "GET /@team15": "307 /@team15/"} {
-		r := request(line)
-		r.Header.Set("X-Key", "15abc")
-		assert.Equal(t, want, answer(h, r), line)
+	for i := range teams {
+		team := fmt.Sprintf("team%d", i)
+		for path, want := range map[string]string{"/@" + team + "/x": "/@", "/%40" + team + "/x": "/@", "/@" + team: "307 /@"} {
+			r := request("GET " + path)
+			r.Header.Set("X-Key", fmt.Sprint(i, "abc"))
+			assert.Equal(t, want+team+"/", answer(h, r), path)
+		}
 	}
 }
