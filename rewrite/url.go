@@ -32,8 +32,8 @@ type URL struct {
 // The fields are substrings of the arguments and are not validated; use
 // [Input.Clean] for that. Other forms, including "*" and CONNECT's host:port,
 // yield [ErrTarget]. To forward OPTIONS *, construct a URL with Path "*".
-func ParseTarget(scheme, host, target string) (URL, error) {
-	u := URL{Scheme: scheme, Host: host}
+func ParseTarget(scheme, host, target string) (u URL, err error) {
+	u.Scheme, u.Host = scheme, host // filling in the named result saves a copy of the URL
 	if target == "" || target[0] == '/' || target[0] == '?' {
 		u.setTarget(target)
 		return u, nil
@@ -65,9 +65,11 @@ func ParseTarget(scheme, host, target string) (URL, error) {
 
 // setTarget splits path[?query].
 func (u *URL) setTarget(target string) {
-	var found bool
-	u.Path, u.RawQuery, found = strings.Cut(target, "?")
-	u.ForceQuery = found && u.RawQuery == ""
+	u.Path = target
+	if i := strings.IndexByte(target, '?'); i >= 0 { // faster than strings.Cut
+		u.Path, u.RawQuery = target[:i], target[i+1:]
+		u.ForceQuery = u.RawQuery == ""
+	}
 	if u.Path == "" {
 		u.Path = "/"
 	}

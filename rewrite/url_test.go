@@ -70,3 +70,17 @@ func TestURLString(t *testing.T) {
 		}
 	}
 }
+
+func BenchmarkParseTarget(b *testing.B) {
+	for _, c := range []struct{ name, target string }{
+		{"path", "/api/v1/users/42"},
+		{"query", "/api/v1/users?page=2&sort=name"},
+		{"absolute", "https://shop.example/api/v1/users?page=2"},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			for b.Loop() {
+				rewrite.ParseTarget("https", "shop.example", c.target)
+			}
+		})
+	}
+}
