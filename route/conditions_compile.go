@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/quoted"
 	"github.com/readdress/readdress/internal/token"
 )
 
@@ -133,7 +134,8 @@ func checkToken(s, what, example string) error {
 		return fmt.Errorf("the name is empty: write the name of %s, such as %s", what, example)
 	}
 	if i := token.Bad(s); i >= 0 {
-		return fmt.Errorf("%s is not the name of %s, which has no %+q (offset %d): write one such as %s", quote(s), what, s[i], i, example)
+		return fmt.Errorf("%s is not the name of %s, which has no %s (offset %d): write one such as %s",
+			quote(s), what, quoted.FirstCharacter(s[i:]), i, example)
 	}
 	return nil
 }

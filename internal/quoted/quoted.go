@@ -3,6 +3,7 @@
 package quoted
 
 import (
+	"fmt"
 	"strconv"
 	"unicode/utf8"
 )
@@ -13,6 +14,19 @@ func Text(s string, most int) string {
 		return strconv.Quote(s)
 	}
 	return strconv.Quote(Beginning(s, most)) + "..."
+}
+
+// FirstCharacter quotes the character with which s begins. One beyond ASCII also gets its code point, as
+// in U+2011 '‑', because it may look like another or like nothing. A byte that is not UTF-8 is escaped.
+func FirstCharacter(s string) string {
+	r, size := utf8.DecodeRuneInString(s)
+	switch {
+	case r < utf8.RuneSelf:
+		return strconv.QuoteRune(r)
+	case size == 1:
+		return fmt.Sprintf(`'\x%02x'`, s[0])
+	}
+	return fmt.Sprintf("%#U", r)
 }
 
 // Beginning returns at most so many bytes of s, and no part of a character.

@@ -327,3 +327,20 @@ func TestBounds(t *testing.T) {
 	}
 	assert.Equal(t, 10, near)
 }
+
+func TestAProblemNamesTheWholeCharacter(t *testing.T) {
+	for _, annotations := range []values{
+		{"rewrite-target": "/größe"},
+		{"x-forwarded-prefix": "/größe"},
+		{"permanent-redirect": "https://shop.example/größe"},
+		{"enable-cors": "true", "cors-allow-headers": "X-Größe"},
+	} {
+		found := problemsSaying("U+00F6 'ö'", nginx.Compat, []*ingress.Ingress{made(annotations)})
+		assert.Len(t, found, 1, annotations)
+	}
+}
+
+func TestADollarBeforeTheRequestURIClosesOnlyItsPath(t *testing.T) {
+	moved := made(values{"permanent-redirect": "https://new.example$$request_uri"})
+	assert.Equal(t, "500", ask(t, nil, []*ingress.Ingress{moved}, "http://h/"))
+}

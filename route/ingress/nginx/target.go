@@ -62,7 +62,7 @@ func parseTarget(text string) (target, *fault) {
 		if !t.whole {
 			continue
 		}
-		if t.query != "" || t.captures() {
+		if t.query != "" || strings.Contains(t.path, "$") {
 			return t, &fault{CodeVariable, at + len(t.path), uri + " must come last, and only plain text may precede it"}
 		}
 		return t, nil

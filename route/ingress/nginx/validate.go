@@ -5,6 +5,7 @@ package nginx
 import (
 	"strings"
 
+	"github.com/readdress/readdress/internal/quoted"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -37,7 +38,8 @@ func (o *object) accepts(v value, set charset) bool {
 		return false
 	}
 	if i := set.outside(v.Raw); o.validatesValues && i >= 0 {
-		o.Error(CodeValue, dialect.Advance(v.Origin(), i), "the controller rejects %q here, so the value is ignored: remove the character, or %v", v.Raw[i], ingress.Suggest(ingress.OptionStrict))
+		o.Error(CodeValue, dialect.Advance(v.Origin(), i), "the controller rejects %s here, so the value is ignored: remove the character, or %v",
+			quoted.FirstCharacter(v.Raw[i:]), ingress.Suggest(ingress.OptionStrict))
 		return false
 	}
 	return true
@@ -51,7 +53,8 @@ func (o *object) dropsIngress(v value, text string, set charset) bool {
 		return false
 	}
 	v.Text = text
-	o.reject(CodeValue, v.At(i), "the controller rejects an Ingress with %q here: remove the character, or %v", text[i], ingress.Suggest(ingress.OptionStrict))
+	o.reject(CodeValue, v.At(i), "the controller rejects an Ingress with %s here: remove the character, or %v",
+		quoted.FirstCharacter(text[i:]), ingress.Suggest(ingress.OptionStrict))
 	return true
 }
 

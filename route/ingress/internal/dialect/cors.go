@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/readdress/readdress/internal/quoted"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -67,6 +68,7 @@ func (r *Reader[S]) nameList(v Value) string {
 	if rest == "" {
 		return v.Text
 	}
-	r.Add(r.Table.Invalid, r.Table.Codes.Value, v.At(len(v.Text)-len(rest)), "%q is not valid here, so the value is ignored: list plain names, without variables", rest[0])
+	r.Add(r.Table.Invalid, r.Table.Codes.Value, v.At(len(v.Text)-len(rest)),
+		"%s is not valid here, so the value is ignored: list plain names, without variables", quoted.FirstCharacter(rest))
 	return r.Table.Rows[r.Table.byName[v.Name]].Default
 }
