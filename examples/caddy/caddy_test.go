@@ -11,8 +11,10 @@ import (
 	"github.com/caddyserver/caddy/v2/caddyconfig"
 	caddycmd "github.com/caddyserver/caddy/v2/cmd"
 	"github.com/caddyserver/caddy/v2/modules/caddyhttp"
+	_ "github.com/caddyserver/caddy/v2/modules/caddyhttp/caddyauth"
 	_ "github.com/caddyserver/caddy/v2/modules/caddyhttp/reverseproxy"
 	_ "github.com/caddyserver/caddy/v2/modules/caddyhttp/reverseproxy/forwardauth"
+	_ "github.com/caddyserver/caddy/v2/modules/logging"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/readdress/readdress/examples/caddy"
@@ -39,6 +41,12 @@ func TestMain(m *testing.M) {
 // adapt returns the JSON configuration of a site with the given directives.
 func adapt(tb testing.TB, directives string) []byte {
 	tb.Helper()
+	return adaptSite(tb, "http://:0", directives)
+}
+
+// adaptSite is adapt for a site with the given address.
+func adaptSite(tb testing.TB, address, directives string) []byte {
+	tb.Helper()
 	config, _, err := caddyconfig.GetAdapter("caddyfile").Adapt([]byte(`{
 		admin off
 		auto_https off
@@ -47,7 +55,7 @@ func adapt(tb testing.TB, directives string) []byte {
 			output discard
 		}
 	}
-	http://:0 {
+	`+address+` {
 		bind 127.0.0.1
 		`+directives+`
 	}`), nil)

@@ -119,8 +119,12 @@ func (h *Handler) check(rules []rewrite.Rule) rewrite.RuleErrors {
 	return errs
 }
 
-// ServeHTTP rewrites r in place, because Caddy's placeholders refer to it.
+// ServeHTTP rewrites r in place, because Caddy's placeholders refer to it. It restores r.Host when it
+// returns, because Caddy then chooses the site's access log and its handle_errors by that field.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request, next caddyhttp.Handler) error {
+	publicHost := r.Host
+	defer func() { r.Host = publicHost }()
+
 	change, err := rewritehttp.Rewrite(h.program, rewrite.AfterLocation, nil, r)
 	if err != nil {
 		return caddyhttp.Error(http.StatusBadRequest, err)

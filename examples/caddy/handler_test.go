@@ -7,8 +7,11 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -177,6 +180,60 @@ func TestForwardAuthKeepsItsRedirectOnlyIfItComesFirstInARoute(t *testing.T) {
 	for want, site := range map[string]string{"/app/login?from=/cart": directives, "/login?from=/app/cart": "route {\n" + directives + "\n}"} {
 		t.Run(want, func(t *testing.T) {
 			assert.Equal(t, want, get(t, start(t, adapt(t, site))+"/app/cart", nil).Header.Get("Location"))
+		})
+	}
+}
+
+// askShop returns the status and the body of the answer for the host shop.example.
+func askShop(t *testing.T, url string) string {
+	r, err := http.NewRequestWithContext(t.Context(), "GET", url, nil)
+	require.NoError(t, err)
+	r.Host = "shop.example"
+	res, err := http.DefaultTransport.RoundTrip(r)
+	require.NoError(t, err)
+	defer res.Body.Close()
+	return fmt.Sprint(res.StatusCode, " ", body(t, res))
+}
+
+func echoHost(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.Host) }
+
+func TestSetHostKeepsTheLogAndTheErrorsOfANamedSite(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "access.log")
+	url := start(t, adaptSite(t, "http://shop.example:0", `readdress set_host api.internal
+		log {
+			output file `+log+`
+		}
+		error /broken 503
+		handle_errors {
+			respond "sorry from {host}"
+		}`+proxyTo(t, echoHost)))
+	assert.Equal(t, "200 api.internal", askShop(t, url+"/cart"))
+	assert.Equal(t, "503 sorry from shop.example", askShop(t, url+"/broken"))
+	assert.Eventually(t, func() bool { // Caddy logs a request after it has answered
+		text, _ := os.ReadFile(log)
+		return strings.Contains(string(text), `"/cart"`)
+	}, time.Minute, 10*time.Millisecond)
+}
+
+func TestAProxyForErrorsGetsThePublicHost(t *testing.T) {
+	for want, options := range map[string]string{"shop.example": "", "api.internal": " {\nheader_up Host api.internal\n}"} {
+		t.Run(want, func(t *testing.T) {
+			url := start(t, adapt(t, "readdress set_host api.internal\nerror 503\nhandle_errors {"+proxyTo(t, echoHost)+options+"\n}"))
+			assert.Equal(t, "200 "+want, askShop(t, url))
+		})
+	}
+}
+
+// The README warns of this.
+func TestHostMatchersSeeTheRewrittenHost(t *testing.T) {
+	const login = "@shop host shop.example\nbasic_auth @shop {\nanna $2a$04$00000000000000000000000000000000000000000000000000000\n}\n"
+	upstream := proxyTo(t, echoHost)
+	for want, directives := range map[string]string{
+		"200 api.internal": "readdress set_host api.internal" + upstream,
+		"401 ":             upstream + " {\nheader_up Host api.internal\n}",
+	} {
+		t.Run(want, func(t *testing.T) {
+			assert.Equal(t, want, askShop(t, start(t, adapt(t, login+directives))))
 		})
 	}
 }
