@@ -15,8 +15,9 @@
 // # Rights and Secrets
 //
 // Rights to CRDs are needed only if they are used. A replica stays unready, and logs why,
-// if it lacks those for a class that it serves. An open watch outlives its right, so a
-// withdrawn one shows at the next read or write, or within ten minutes.
+// if it lacks those for Traefik's objects or for the Gateway API while it serves such a class.
+// Without the right to HTTPProxies it does get ready, and serves none of them. An open watch
+// outlives its right, so a withdrawn one shows at the next read or write, or within ten minutes.
 //
 // Secrets are watched by their metadata, and only those in use are read. If that of an
 // Ingress is damaged, a running replica keeps the last good certificate. The client
@@ -33,6 +34,7 @@
 //
 // A problem is logged and becomes an Event once, but the Event of an error returns when it
 // has expired. One failed request a second is logged. A replica that has lost the API
-// server logs that and raises readdress_stale_watches. It is ready from its first sync
-// until SIGTERM, then serves for -shutdown-delay, and drains.
+// server logs that and raises readdress_stale_watches. So does one whose build of the routes
+// panics, which keeps its last routes and tries again every five seconds. A replica is ready
+// from its first sync until SIGTERM, then serves for -shutdown-delay, and drains.
 package main

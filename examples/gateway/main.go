@@ -9,8 +9,8 @@
 //
 // An invalid object or entry is reported and the others are served. SIGHUP reloads the file,
 // the certificates and the htpasswd files. The old routes stay if no Ingress, HTTPRoute or
-// HTTPProxy can be read from a manifest, or if a file of entries has an error. SIGTERM gives
-// requests and WebSockets ten seconds to finish.
+// HTTPProxy can be read from a manifest, if a file of entries has an error, or if the reload
+// panics. SIGTERM gives requests and WebSockets ten seconds to finish.
 //
 // An Ingress with TLS usually redirects to https, which needs -cert and -key, or
 // -trusted-proxy behind a load balancer that terminates TLS. For a Gateway, http
@@ -36,6 +36,7 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
+	"runtime/debug"
 	"syscall"
 	"time"
 
@@ -166,6 +167,11 @@ func (s *settings) open(log *log.Logger) (net.Listener, error) {
 
 // reload reads the files again. What cannot be used leaves its predecessor in place.
 func (s *settings) reload(handler *sitehttp.Handler, certs *certificates, logger *log.Logger) {
+	defer func() {
+		if cause := recover(); cause != nil { // a bug that one object triggers must not end all the others
+			logger.Printf("panic: %v\n%snot reloaded: the old configuration stays", cause, debug.Stack())
+		}
+	}()
 	err := certs.read(logger)
 	if err != nil {
 		logger.Printf("%v\nthe old certificate stays", err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -14,6 +15,10 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
@@ -227,4 +232,27 @@ func (w lineWriter) Write(p []byte) (int, error) {
 	default:
 	}
 	return len(p), nil
+}
+
+func TestAReloadThatPanicsLeavesTheOldRoutes(t *testing.T) {
+	s := &settings{manifest: filepath.Join(t.TempDir(), "entries.yaml"), loader: newLoader()}
+	s.loader.guard = guard.New(&guard.Options{Users: func(string) []byte { panic("planted") }})
+	handler := sitehttp.New(nil, nil)
+	reload := func(entry string) (logged string, status int) {
+		var out strings.Builder
+		write(t, s.manifest, "- "+entry)
+		s.reload(handler, nil, log.New(&out, "", 0))
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+		return out.String(), w.Code
+	}
+	_, status := reload("{response: {status: 201}}")
+	require.Equal(t, 201, status)
+
+	logged, status := reload("{upstream: 127.0.0.1:1, policies: [{access: {basic: {users: staff}}}]}")
+	assert.Equal(t, 201, status)
+	assert.Regexp(t, `(?s)^panic: planted\n.*reload_test\.go.*the old configuration stays\n$`, logged)
+
+	_, status = reload("{response: {status: 202}}")
+	assert.Equal(t, 202, status)
 }

@@ -69,6 +69,7 @@ type controller struct {
 	ingressBuild                 atomic.Pointer[ingressBuild]
 	gatewayBuild                 atomic.Pointer[gatewayBuild]
 	ingressBuilds, gatewayBuilds atomic.Uint64 // how many there have been
+	ingressPanic, gatewayPanic   buildPanic    // owned by the goroutine that builds
 }
 
 // Run serves until ctx ends, and then drains its connections. It returns an error
@@ -241,7 +242,7 @@ func (c *controller) watchAndServe(ctx context.Context, plain, secure net.Listen
 func (c *controller) firstBuild(ctx context.Context) bool {
 	for pause := time.Duration(0); sleep(ctx, pause); pause = time.Second {
 		c.rebuild()
-		if !slices.ContainsFunc(c.views(), func(v *view) bool { return v.incomplete != nil }) {
+		if c.hasBothBuilds() && !slices.ContainsFunc(c.views(), func(v *view) bool { return v.incomplete != nil }) {
 			return true
 		}
 	}
@@ -265,15 +266,17 @@ func (c *controller) rebuildUntil(ctx context.Context) {
 // rebuild repeats the builds that are out of date.
 func (c *controller) rebuild() {
 	changes, before, start := c.store.takeChanges(), c.builds(), time.Now()
-	if b := c.ingressBuild.Load(); b == nil || b.outdated(changes) {
-		c.buildIngresses()
-		c.ingressBuilds.Add(1)
+	ingresses, gateways := c.ingressBuild.Load(), c.gatewayBuild.Load()
+	if c.ingressPanic.isDue(ingresses == nil || ingresses.outdated(changes)) {
+		c.tryBuild(c.buildIngresses, &c.ingressBuilds, &c.ingressPanic)
 	}
-	if b := c.gatewayBuild.Load(); b == nil || b.outdated(changes) {
-		c.buildGateways()
-		c.gatewayBuilds.Add(1)
+	if c.ingressBuilds.Load() == 0 { // the requests of Gateways need that build too
+		return
 	}
-	if c.builds() != before {
+	if c.gatewayPanic.isDue(gateways == nil || gateways.outdated(changes)) {
+		c.tryBuild(c.buildGateways, &c.gatewayBuilds, &c.gatewayPanic)
+	}
+	if c.builds() != before && c.hasBothBuilds() {
 		c.metrics.rebuilds.Inc()
 		c.metrics.rebuildDuration.Observe(time.Since(start).Seconds())
 		c.observeBuilds()
@@ -282,6 +285,9 @@ func (c *controller) rebuild() {
 }
 
 func (c *controller) builds() uint64 { return c.ingressBuilds.Load() + c.gatewayBuilds.Load() }
+
+// hasBothBuilds is false only until the first build of each kind has ended without a panic.
+func (c *controller) hasBothBuilds() bool { return c.gatewayBuilds.Load() > 0 }
 
 func (c *controller) anyChange() uint64 { return c.builds() + c.store.version.Load() }
 

@@ -44,7 +44,7 @@ func newMetrics() *metrics {
 		rebuildDuration: f.NewHistogram(prometheus.HistogramOpts{Name: "rebuild_duration_seconds", Help: "Time to rebuild the routes."}),
 		routes:          f.NewGauge(prometheus.GaugeOpts{Name: "routes", Help: "Routes being served."}),
 		leader:          f.NewGauge(prometheus.GaugeOpts{Name: "leader", Help: "1 if this replica holds the Lease."}),
-		staleWatches:    f.NewGauge(prometheus.GaugeOpts{Name: "stale_watches", Help: "Watches that get no changes from the API server."}),
+		staleWatches:    f.NewGauge(prometheus.GaugeOpts{Name: "stale_watches", Help: "Watches that get no changes from the API server, and builds that panic."}),
 		objectErrors:    f.NewGaugeVec(prometheus.GaugeOpts{Name: "object_errors", Help: "Errors, by the object that has them."}, []string{"kind", "namespace", "name"}),
 		problems:        f.NewGaugeVec(prometheus.GaugeOpts{Name: "problems", Help: "Problems in the objects being served."}, []string{"severity"}),
 	}
