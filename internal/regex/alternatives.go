@@ -81,6 +81,9 @@ func repetitions(re *syntax.Regexp, fewest, most int) (list []Alternative) {
 	if most == 0 { // the body of {0} compiles to nothing, so no limit has bounded its size
 		return []Alternative{{Expr: whole}}
 	}
+	if fewest == 0 { // even if the body has no sample, as in \s*, since no escaped path has a space
+		list = []Alternative{{Expr: whole}}
+	}
 	body := alternatives(re.Sub[0])
 	for _, n := range slices.Compact([]int{fewest, most}) {
 		for _, once := range body {

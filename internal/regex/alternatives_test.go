@@ -28,6 +28,8 @@ func TestAlternatives(t *testing.T) {
 		`/(x/)*[^/]+`:        "/a /0 /x/a /x/0",
 		`/A(?i)B[cd]{1,2}`:   "/Abc /Abd /Abcc /Abdd",
 		`/a|/b[^\s\S]`:       "/a",
+		`/(ab|cd)\s*`:        "/ab /cd",
+		`/ab|/cd\s+`:         "/ab",
 	} {
 		assert.Equal(t, strings.Fields(want), alternativesOf(expr), expr)
 	}

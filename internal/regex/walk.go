@@ -14,9 +14,15 @@ type Walker struct{ prog *syntax.Prog }
 
 // NewWalker returns a Walker for an expression, or nil if that is invalid.
 func NewWalker(text string) *Walker {
-	// The parser would make v[12] of v1|v2. An empty group keeps the alternatives apart, and does no
-	// harm in a class or behind a backslash, because no escaped path has a bar.
-	parsed, invalid := Parse(strings.ReplaceAll(text, "|", "|()"))
+	// The parser would make v[12] of v1|v2. An empty group keeps the alternatives apart.
+	var apart strings.Builder
+	for _, token := range tokens(text) {
+		apart.WriteString(token)
+		if token == "|" {
+			apart.WriteString("()")
+		}
+	}
+	parsed, invalid := Parse(apart.String())
 	if invalid != nil {
 		return nil
 	}

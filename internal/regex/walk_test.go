@@ -30,7 +30,7 @@ func TestWalkerAdmitsEveryBeginningOfAMatch(t *testing.T) {
 	}
 	matches, denials := 0, 0
 	for range 500 {
-		expr := join("a", "b", "/", "", "[^/]+", ".*", "(a|b/)", "(?i:A)", "(/|$)", `\b`, "(a|)+", "|/a", "$")
+		expr := join("a", "b", "/", "", "[^/]+", ".*", "(a|b/)", "(?i:A)", "(/|$)", `\b`, "(a|)+", "|/a", "$", `\|?`, `\Q|\E*`)
 		reference, walker := regexp.MustCompile("^(?:"+expr+")"), NewWalker(expr)
 		for range 20 {
 			path := join("a", "b", "/", "A", "")

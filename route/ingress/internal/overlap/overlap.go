@@ -86,7 +86,8 @@ func (p *Path) LiteralSegments() int {
 func (p *Path) prepare() {
 	p.compile.Do(func() {
 		p.Beginning()
-		p.table, _ = route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: p.Of.Path, Type: p.Of.Type}}}, sizes.ForRoutes(nil))
+		// The small sizes of entries would not do, because a Cluster may have raised them.
+		p.table, _ = route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: p.Of.Path, Type: p.Of.Type}}}, nil)
 		if below := strings.TrimSuffix(p.samples[0], "/") + "/~"; p.matches(below) {
 			p.samples = append(p.samples, below)
 		}
