@@ -103,6 +103,10 @@ func (c *candidate) schemeBeside(g *candidate) string {
 	return c.When.Scheme
 }
 
+// isRepeatedException reports whether c is a result of repeatException, since all stand-ins are closed.
+// It has the guards of its detour only so as to serve what that route has served, and protects nothing.
+func (c *candidate) isRepeatedException() bool { return c.home == nil && c.forwards() }
+
 // repeatException returns a route for h that gives the requests of the exception inner to detour, or nil
 // if there are none. If scheme is set, the route is only for that.
 //

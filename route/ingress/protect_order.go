@@ -109,7 +109,7 @@ func (r *candidate) isExceptionTo(g *candidate) bool {
 // only if it is a stand-in, or has all guards of r and more. If r leads to another Service, g comes first
 // only if its path lies within that of r.
 func (g *candidate) outranks(r *candidate) bool {
-	if !r.WeakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
+	if g.isRepeatedException() || !r.WeakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {

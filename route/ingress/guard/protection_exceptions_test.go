@@ -213,3 +213,19 @@ func TestGuardedTemplateThatEndsInAStarClosesItsBeginning(t *testing.T) {
 	assert.Equal(t, []int{500, 500, 500, 200}, serveFile(t, fmt.Sprintf(file, "/admin*")).statuses(paths...))
 	assert.Equal(t, []int{200, 200, 200, 200}, serveFile(t, fmt.Sprintf(file, "/admin%2A")).statuses(paths...))
 }
+
+// Under a.example, the wildcard's exception is repeated with the guard of that host's root.
+func TestARepeatedExceptionLeavesAHostItsOwnRoute(t *testing.T) {
+	const others = `
+- {host: "*.example", path: /admin, upstream: "x:1", policies: [%[1]s]}
+- {host: "*.example", path: /admin/status, upstream: "x:1"}
+- {host: a.example, upstream: "x:1", policies: [%[2]s]}
+`
+	const status = "http://a.example/admin/status"
+	r := serveFile(t, fmt.Sprintf(others+`- {host: a.example, path: /admin/status, upstream: "x:1", policies: [%[1]s]}`, onlyOffice, loginOfStaff))
+	assert.Equal(t, 403, r.get(outsider, status, "Authorization", ann).Code, "the route keeps its own guard")
+	r = serveFile(t, fmt.Sprintf(others+`- {host: a.example, path: /admin/status, upstream: "x:1"}`, onlyOffice, loginOfStaff))
+	assert.Equal(t, 200, r.get(outsider, status).Code, "the route stays open")
+	r = serveFile(t, fmt.Sprintf(others, onlyOffice, loginOfStaff))
+	assert.Equal(t, 401, r.get(outsider, status).Code, "without a route of its own, the root's guard applies")
+}
