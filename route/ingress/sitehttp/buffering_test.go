@@ -2,11 +2,15 @@ package sitehttp_test
 
 import (
 	"fmt"
+	"io"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -160,5 +164,39 @@ func TestBufferLimits(t *testing.T) {
 			p.dial().send(post(chunked) + chunk(kilobytes(2048)))
 		}
 		assert.Less(rig, liveHeap()-before, 2<<20+8*128<<10)
+	})
+}
+
+// A lateBody calls meanwhile before its last byte, and takes a second for that.
+type lateBody struct{ meanwhile func() }
+
+func (b lateBody) Read(p []byte) (int, error) {
+	b.meanwhile()
+	time.Sleep(time.Second)
+	return copy(p, "a"), io.EOF
+}
+
+func TestASlowUploadGoesToAnEndpointThatIsStillListed(t *testing.T) {
+	newRig(t).simulate("", func(r *testRig) {
+		first, second := r.named("first"), r.named("second")
+		for _, size := range []int{10, 100_000} { // one is read at once, and the other is buffered
+			for _, c := range []struct {
+				after []string
+				want  string
+			}{
+				{[]string{second}, "200 second"},
+				{[]string{second, first}, "200 first"},
+				{nil, "503 "},
+			} {
+				listed, e := []string{first}, api("files.test:80")
+				e.BufferRequest = true
+				h := sitehttp.New(r.site(e), &sitehttp.Options{DialContext: r.dialContext, Endpoints: func(*ingress.Backend) []string { return listed }})
+				body := io.MultiReader(strings.NewReader(strings.Repeat("a", size-1)), lateBody{func() { listed = c.after }})
+				w, upload := httptest.NewRecorder(), httptest.NewRequest("POST", "http://site.test/api", body)
+				upload.ContentLength = int64(size)
+				h.ServeHTTP(w, upload)
+				assert.Contains(r, fmt.Sprint(w.Code, " ", w.Body), c.want, "%d bytes", size)
+			}
+		}
 	})
 }

@@ -3,6 +3,7 @@ package sitehttp
 import (
 	"cmp"
 	"slices"
+	"time"
 )
 
 // A choice is a backend of the route, or -1, and one of its endpoints, or "".
@@ -48,6 +49,20 @@ func (x *exchange) firstChoice() choice {
 		return c
 	}
 	return x.choose(x.decision.Pick(0))
+}
+
+// slowUpload is the age from which a request with a body checks that its endpoint is still listed.
+// A younger one is spared a second call of Options.Endpoints.
+const slowUpload = 100 * time.Millisecond
+
+// wasRemovedDuringUpload reports whether the endpoint of c has left the list while the body was being
+// buffered. Its address may belong to another server by then.
+func (x *exchange) wasRemovedDuringUpload(c choice) bool {
+	isBuffered := x.body != nil || x.upload != nil && x.upload.complete.Load()
+	if !isBuffered || x.h.opts.Endpoints == nil || time.Since(x.rec.Start) < slowUpload {
+		return false
+	}
+	return !slices.Contains(x.h.opts.Endpoints(c.to.Backend), c.endpoint)
 }
 
 // choose returns the best endpoint of backend i. It turns to other backends only

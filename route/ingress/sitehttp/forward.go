@@ -49,6 +49,12 @@ func (x *exchange) forward() {
 		return
 	}
 	defer x.endUpload()
+	if x.wasRemovedDuringUpload(c) {
+		c = x.choose(c.backend)
+		if !x.prepare(c) {
+			return
+		}
+	}
 	for {
 		var again bool
 		c, again = x.attempt(ctx, c)

@@ -23,6 +23,9 @@ type Options struct {
 	// change without a Swap, but a slice must not change once it is returned. b is one of
 	// [ingress.Entry.AllBackends]. If Endpoints is nil, the endpoints are b.Addresses, or else
 	// b.Upstream alone. Otherwise only its result counts.
+	//
+	// If a request is over 100 ms old when its body has been buffered, Endpoints is called again. The
+	// request goes to another endpoint if its own is no longer listed, and gets 503 if there is none.
 	Endpoints func(b *ingress.Backend) []string
 	// TrustedProxies lists the peers whose forwarding headers are kept, and
 	// believed about the client's address and scheme.
