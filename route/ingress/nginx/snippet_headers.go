@@ -87,7 +87,8 @@ func (r *snippetReader) header(d snippet.Directive, list *[]ingress.HeaderOp, op
 	switch {
 	case err != nil:
 		r.fail(class.Header, CodeVariable, "%s: %v", d, err)
-		if list == &r.request && strings.Contains(text, "ssl_client_") && token.Is(name) && !token.IsFraming(name) {
+		namesClient := strings.Contains(text, "ssl_client_") || snippet.HasRemoteUser(text)
+		if list == &r.request && namesClient && token.Is(name) && !token.IsFraming(name) {
 			*list = append(*list, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name}) // or the client could name itself
 		}
 	case !token.Is(name) || strings.ContainsFunc(text, dialect.IsControl):

@@ -117,7 +117,8 @@ func (d *Decision) Response() *ingress.Response {
 //
 // If /admin is guarded or closed, then spellings such as //admin, /admin%2Fx and
 // /admin;x are refused rather than given to a broader route, because many backends
-// would take them for it. So is /%40corp for /@corp. Checking such a path allocates.
+// would take them for it. So is /%40corp for /@corp, and the method "delete" if only DELETE is
+// guarded. Checking such a request allocates.
 //
 // A hidden "..", as in /img/..%2Fadmin, is refused before and after the rules if the backend has a
 // closed route, or a guard that the request's route lacks. Only a route without path rules serves

@@ -189,7 +189,7 @@ func (s *Site) closesHostFrom(g, r *Route) bool {
 // restricted than the chosen one.
 func (s *Site) checkReadings(d *Decision, r *Request) error {
 	chosen := d.Route
-	for _, read := range s.protected.readings(d) {
+	for _, read := range s.protected.readings(d, r) {
 		g, err := s.match(read, r)
 		switch {
 		case err != nil:

@@ -59,22 +59,38 @@ func (p *spellings) addParam(name string) {
 	}
 }
 
-// A reading is a URL that a backend may take that of a request for.
+// A reading is a URL and a method that a backend may take those of a request for.
 type reading struct {
 	url     rewrite.URL
-	counted bool // its path comes from spelling.Counted, and means something only to a route that counts
-	rare    bool // it comes from spelling.RareReadings
+	method  string // in capitals, or "" for the request's own
+	counted bool   // its path comes from spelling.Counted, and means something only to a route that counts
+	rare    bool   // it comes from spelling.RareReadings
 }
 
-// readings returns the other ways to read the request of d, before and after its BeforeLocation
-// rules. For an ordinary request it returns nil without allocating.
-func (p *spellings) readings(d *Decision) []reading {
+// readings returns the other ways to read r, for which d is the decision, before and after its
+// BeforeLocation rules. For an ordinary request it returns nil without allocating.
+func (p *spellings) readings(d *Decision, r *Request) []reading {
 	list := p.appendReadings(nil, &d.located)
 	if d.located.Path != d.Client.Path {
 		list = p.appendReadings(list, &d.Client)
 	}
+	// Some backends, such as Flask, take the method "delete" for DELETE.
+	if capitals := strings.ToUpper(r.method()); capitals != r.method() {
+		for _, read := range slices.Concat(list, []reading{{url: d.located}, {url: d.Client}}) {
+			read.method = capitals
+			list = append(list, read)
+		}
+	}
 	return list
 }
+
+// withMethod is a request with another method.
+type withMethod struct {
+	route.Request
+	method string
+}
+
+func (r withMethod) Method() string { return r.method }
 
 func (p *spellings) appendReadings(list []reading, u *rewrite.URL) []reading {
 	list = p.appendVariants(list, u, spelling.Readings(u.Path, p.reserved), false)
@@ -89,7 +105,7 @@ func (p *spellings) appendVariants(list []reading, u *rewrite.URL, paths []strin
 	add := func(path, query string, counted bool) {
 		other := *u
 		other.Path, other.RawQuery = path, query
-		list = append(list, reading{other, counted, rare})
+		list = append(list, reading{url: other, counted: counted, rare: rare})
 	}
 	paths = p.appendWithoutDotValues(paths, u.Path)
 	for _, path := range paths {
@@ -125,16 +141,21 @@ func (p *spellings) appendWithoutDotValues(readings []string, path string) []str
 	return readings
 }
 
-// match returns the route that r would get if its URL were as it is read, or nil. It runs no rules.
+// match returns the route that r would get if it were as it is read, or nil. It runs no rules. A
+// method in capitals means something only to a route that tests the method.
 //
 // The error says that the reading is too long for an expression. The request then has to be refused,
 // as its plain spelling would be, or a client could pad a path to hide the route that it is for.
 func (s *Site) match(read reading, r *Request) (best *Route, err error) {
 	var from *Site // whose table has the first route
-	s.eachTable(&Request{read.url, r.Header, r.Port}, func(part *Site) bool {
+	header := r.Header
+	if read.method != "" {
+		header = withMethod{header, read.method}
+	}
+	s.eachTable(&Request{read.url, header, r.Port}, func(part *Site) bool {
 		switch {
 		case from == nil:
-			best, _, err = part.table.Route(&read.url, r.Header, nil, nil)
+			best, _, err = part.table.Route(&read.url, header, nil, nil)
 			if err == route.ErrNoRoute {
 				err = nil
 			} else {
@@ -142,13 +163,16 @@ func (s *Site) match(read reading, r *Request) (best *Route, err error) {
 			}
 		case part.protected.tables > 0:
 			var g *Route
-			g, err = part.overruling(best, from, read.url, r.Header)
+			g, err = part.overruling(best, from, read.url, header)
 			best = cmp.Or(g, best)
 		}
 		return err == nil
 	})
 	if err != nil || best == nil || read.counted && !best.counts {
 		return nil, err
+	}
+	if read.method != "" && len(best.Entry.When.Methods) == 0 {
+		return nil, nil
 	}
 	return best, nil
 }

@@ -150,7 +150,9 @@ func (x *exchange) trailer() http.Header {
 		taken[string(token.Fold(nil, name))] = true
 	}
 	for _, name := range x.upload.trailers {
-		if !taken[string(token.Fold(nil, name))] && passes(name, false) && httpguts.ValidTrailerHeader(name) {
+		// A guard has removed its names from the trailers, but the server adds them again at the end of the body.
+		passesForHeader := taken[string(token.Fold(nil, name))] || namesClient(x.route.Entry, name)
+		if !passesForHeader && passes(name, false) && httpguts.ValidTrailerHeader(name) {
 			trailer[name] = nil
 		}
 	}

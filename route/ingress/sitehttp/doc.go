@@ -35,6 +35,9 @@
 // removed from every request. Options.Forwarded narrows what a trusted proxy may
 // pass, and adds a request ID.
 //
+// The standard hop-by-hop headers are never forwarded. Other headers that a client names in
+// Connection are removed only on a route without a guard, so that a client cannot hide one from a guard.
+//
 // # Failures
 //
 // An endpoint that cannot be reached is left out for Options.DownTime, and the

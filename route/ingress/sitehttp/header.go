@@ -23,7 +23,11 @@ func (x *exchange) prepareHeader() {
 			x.header[name] = values
 		}
 	}
-	removeListed(x.header, in["Connection"])
+	// Conditions and templates have read all headers, so a client must not hide one from a guard
+	// by naming it in Connection. nginx keeps such headers too.
+	if !x.route.Policies.Guarded() {
+		removeListed(x.header, in["Connection"])
+	}
 	if httpguts.HeaderValuesContainsToken(in["Te"], "trailers") {
 		x.header.Set("Te", "trailers") // gRPC servers insist on it
 	}
