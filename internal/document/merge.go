@@ -94,7 +94,7 @@ func (f *File) isSentAs(n, other *Node) bool {
 	switch {
 	case n.Kind() != other.Kind():
 		return false
-	case n.collection == nil: // one value can have several spellings, as true and yes
+	case n.kind != List && n.kind != Object: // one value can have several spellings, as true and yes
 		text, _ := f.JSON(n)
 		otherText, _ := f.JSON(other)
 		return bytes.Equal(text, otherText)

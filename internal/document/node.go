@@ -36,7 +36,7 @@ type Node struct {
 	lacksColon  bool
 	offset      int32
 	text        string // of a scalar, or the reason why it is Invalid
-	*collection        // of a List or Object; apart, because most nodes are scalars
+	*collection        // of a List or Object, or the name of a duplicate key; apart, because most nodes are scalars
 }
 
 type collection struct {
@@ -50,6 +50,12 @@ func newCollection(kind Kind, offset int32, capacity int) Node {
 
 func invalid(offset int32, format string, args ...any) Node {
 	return Node{kind: Invalid, offset: offset, text: fmt.Sprintf(format, args...)}
+}
+
+func duplicate(key Node, remedy string) Node {
+	n := invalid(key.offset, "duplicate key %.64q: %s", key.text, remedy)
+	n.collection = &collection{children: []Node{key}}
+	return n
 }
 
 func tooDeep(offset int32) Node {
@@ -76,6 +82,14 @@ func (n *Node) Text() string {
 		return ""
 	}
 	return n.text
+}
+
+// KeyName is Text for a key, but also returns the name of a duplicate, which is Invalid.
+func (n *Node) KeyName() string {
+	if n.Kind() == Invalid && n.collection != nil {
+		return n.children[0].text
+	}
+	return n.Text()
 }
 
 // Members yields the keys and values of an object in the order written. Those
@@ -146,9 +160,9 @@ func (n *Node) addMember(key, value Node) {
 	case n.Get(key.text) == nil:
 		key.kind = String
 	case key.text == "apiVersion" || (key.text == "kind" || key.text == "metadata") && n.Get("metadata") != nil:
-		key = invalid(key.offset, "duplicate key %q: write --- between two objects, or merge the two values", key.text)
+		key = duplicate(key, "write --- between two objects, or merge the two values")
 	default:
-		key = invalid(key.offset, "duplicate key %.64q: merge the two values, or remove the one that is not needed", key.text)
+		key = duplicate(key, "merge the two values, or remove the one that is not needed")
 	}
 	n.children = append(n.children, key, value)
 	if n.index != nil {

@@ -33,6 +33,17 @@ func (f field) hostFields(names []string, values *unreadValues) (list []hostFiel
 	return list
 }
 
+// tlsFields is hostFields for the TLS of a virtual host, below which an address list is misplaced.
+func (f field) tlsFields(names []string, values *unreadValues) []hostField {
+	list := f.hostFields(slices.DeleteFunc(slices.Clone(names), isIPPolicy), values)
+	own, first := f.apart(), len(f.Out.Problems)
+	own.closeForMisplacedLists(names, values.field("tls"))
+	if len(f.Out.Problems) > first {
+		list = append(list, hostField{"ipAllowPolicy", own.Report, slices.Clone(f.Out.Problems[first:])})
+	}
+	return list
+}
+
 func (h hostField) is(name string) bool { return strings.EqualFold(h.name, name) }
 
 func (h hostField) isAddressList() bool { return h.is("ipAllowPolicy") || h.is("ipDenyPolicy") }

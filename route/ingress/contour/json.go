@@ -65,7 +65,7 @@ func (p *HTTPProxy) decodeUnread(data []byte) {
 		return
 	}
 	for i := range p.Routes {
-		if len(p.Routes[i].Unread) > 0 {
+		if len(p.Routes[i].Unread) > 0 || p.Routes[i].hasUnreadCondition() {
 			p.Routes[i].values = &m.Spec.Routes[i]
 			p.Routes[i].values.whole, p.Routes[i].values.host = raw.Spec.Routes[i], raw.Spec.VirtualHost
 		}

@@ -43,6 +43,38 @@ func isIPPolicy(key string) bool {
 	return strings.HasSuffix(key, "ipAllowPolicy") || strings.HasSuffix(key, "ipDenyPolicy")
 }
 
+// closeForMisplacedLists closes the paths of f if an address list is among the unread fields of an
+// object that cannot have one, such as a condition. That object is f, and written is its JSON if it is known.
+func (f field) closeForMisplacedLists(unread []string, written jsonread.Value) {
+	for _, name := range unread {
+		list := written.Get(name)
+		isEmpty := list.Raw == "null" || list.Kind() == jsonread.List && len(list.Items()) == 0
+		isList := isIPPolicy(name) || name == "cidr" // the items of a list can be misplaced without its key
+		if !isList || isEmpty {
+			continue
+		}
+		f := f.child(name)
+		f.Record(f.at, name, dialect.CanonicalJSON(list), false)
+		f.fail(class.Guard, CodeUnknown, "an address list has no effect here: correct its indentation, so that it is a field of the route or of virtualhost")
+	}
+}
+
+// misplacedInConditions applies closeForMisplacedLists to the conditions of the route f.
+func (f field) misplacedInConditions(r *Route) {
+	if !r.hasUnreadCondition() {
+		return
+	}
+	written := make([]jsonread.Value, len(r.Conditions))
+	copy(written, r.values.field("conditions").Items())
+	for i, c := range r.Conditions {
+		f.item("conditions", i).closeForMisplacedLists(c.Unread, written[i])
+	}
+}
+
+func (r *Route) hasUnreadCondition() bool {
+	return slices.ContainsFunc(r.Conditions, func(c Condition) bool { return len(c.Unread) > 0 })
+}
+
 func ipPolicy(name string, value jsonread.Value) (_ policy.Spec, err error) {
 	a := new(policy.Access)
 	list := &a.Allow

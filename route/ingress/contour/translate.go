@@ -142,7 +142,7 @@ func (w *walk) begin(spec field, root *object, host string) {
 	if !w.toHTTPS {
 		f.warn(CodeUnsupported, "there is no secretName, so http is not redirected to https: add one")
 	}
-	w.fields = append(w.fields, f.hostFields(vh.TLS.Unread, vh.values)...)
+	w.fields = append(w.fields, f.tlsFields(vh.TLS.Unread, vh.values)...)
 }
 
 // serve writes the entries of a root. If a problem closes spec, all routes of the root are closed.

@@ -100,6 +100,7 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 		f.Source.Rule, f.Source.Path = i, 0
 		f.inherit(w.fields, r.values)
 		f.unread(r.Unread, r.values)
+		f.misplacedInConditions(r)
 		if f.Protected() {
 			faults[i] = cmp.Or(faults[i], m.widen(f))
 		}

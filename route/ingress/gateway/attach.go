@@ -79,6 +79,9 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 		a.gateways = append(a.gateways, AttachedGateway{Listeners: a.inferred})
 	}
 	for i, g := range a.gateways {
+		for j := range g.Listeners {
+			g.Listeners[j].Entries = a.opts.yieldToExact(g.Listeners[j].Entries)
+		}
 		a.closeWithheld(i, g.Listeners)
 		a.protect(g.Listeners, a.refused[i])
 	}

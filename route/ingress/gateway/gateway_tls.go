@@ -4,10 +4,12 @@ package gateway
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // A ClientValidation says which certificates an HTTPS port accepts from its clients.
@@ -47,6 +49,25 @@ func (g *Gateway) ClientValidation(port int, c *ingress.Cluster) *ClientValidati
 		}
 	}
 	return v
+}
+
+// istioTerminateMode is the option of a listener with which Istio can require client certificates.
+const istioTerminateMode = "gateway.istio.io/tls-terminate-mode"
+
+// checkIstioMutual warns if l, the listener at of g, requires client certificates only by Istio's option.
+func (g *Gateway) checkIstioMutual(at field, l *Listener, handled []string, c *ingress.Cluster) {
+	if l.Protocol != "HTTPS" || l.TLS == nil || at.Closed() || slices.Contains(handled, istioTerminateMode) {
+		return
+	}
+	mode := l.TLS.Options[istioTerminateMode]
+	if mode != "MUTUAL" && mode != "ISTIO_MUTUAL" {
+		return
+	}
+	if v := g.ClientValidation(l.Port, c); v != nil && !v.InsecureFallback {
+		return
+	}
+	at.Warn(CodeGuard, at.in(".tls.options").origin(), "with %s Istio requires client certificates, but they are not checked here, so the listener's routes are open: "+
+		"require them with spec.tls.frontend too, or %v", mode, dialect.Handle(istioTerminateMode))
 }
 
 // ClientCertificate returns the Secret that spec.tls.backend names, and the Gateway's

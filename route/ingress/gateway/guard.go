@@ -3,6 +3,7 @@ package gateway
 import (
 	"bytes"
 	"cmp"
+	pathpkg "path"
 	"slices"
 	"strings"
 	"sync"
@@ -41,6 +42,7 @@ func (t *translator) readGuards(r *dialect.Report, on dialect.Scope, annotations
 // One guard covers the whole rule, so that access does not depend on which backend is picked.
 func (t *translator) ruleGuards(at field, rule *Rule) dialect.Report {
 	r := t.guards.For(at.Source)
+	r.Out = at.Out
 	for _, ref := range rule.BackendRefs[:min(len(rule.BackendRefs), maxItems)] {
 		if s := ref.service(at.Source.Namespace); ref.isService() && mayRefer(at.Source.Namespace, s, t.c) {
 			r.Where = "on Service " + s.Name + ": "
@@ -63,6 +65,36 @@ func (t *translator) mayBeGuarded(r *Rule) bool {
 	return slices.ContainsFunc(r.Filters, func(f Filter) bool { return t.readsMiddleware(&f) })
 }
 
+// isGuarded reports whether a rule has a guard. Unlike mayBeGuarded it reads the Middlewares, since
+// most guard nothing. It reports no problem.
+func (t *translator) isGuarded(at field, r Rule) bool {
+	quiet := t.object.unreported()
+	quiet.Source = at.Source
+	f := filters{t: t, hook: rewrite.AfterLocation, matches: []Match{{}}}
+	f.read(quiet, r.Filters, t.c)
+	return quiet.Policies.Guarded() || t.ruleGuards(quiet, &r).Policies.Guarded()
+}
+
+// closeIfGuarded is for a rule beyond the API's limits. If it is guarded, it keeps its requests and
+// answers them with 500, so that no broader route gets them.
+func (t *translator) closeIfGuarded(at field, r Rule) {
+	if !t.isGuarded(at, r) {
+		return
+	}
+	at.Error(CodeGuard, at.origin(), "the rule is beyond a limit and is guarded, so its requests answer 500: move it to a second HTTPRoute").Status = 500
+	at.Close(CodeLimit)
+	t.rule(at, r)
+}
+
+// closeForKong returns a closed copy of e, a guarded entry that Kong's rewriter has left out. Kong's
+// conditions would have replaced those of the match, so the copy has none.
+func closeForKong(at field, e ingress.Entry) ingress.Entry {
+	at.Error(CodeGuard, at.origin(), "an annotation of Kong is invalid and the rule is guarded, so all requests for %.64q answer 500: correct the annotation", e.Pattern.Path).Status = 500
+	e.When, e.Backends = route.Conditions{}, nil
+	e.Close(CodeGuard)
+	return e
+}
+
 func (f *Filter) mayGuard() bool { return f.Type == filterExtension || f.Type == "ExternalAuth" }
 
 // specOf returns the spec of a manifest that is valid JSON.
@@ -83,6 +115,19 @@ func (r *HTTPRoute) keepGuardFilters(data []byte) {
 			}
 		}
 	}
+}
+
+// isInvalidLiteral reports whether m has an unknown type, or is no expression and has an invalid value.
+func (m PathMatch) isInvalidLiteral() bool {
+	kind, isKnown := pathTypes[m.Type]
+	return !isKnown || kind != route.Regex && checkPath(cmp.Or(m.Value, "/")) != nil
+}
+
+// covering returns a pattern for the paths that such a match may have meant, as /admin is for "admin"
+// or "/admin/.*".
+func (m PathMatch) covering(host string) route.Pattern {
+	text, _, _ := strings.Cut(strings.TrimSpace(m.Value), "#")
+	return dialect.DroppedPatterns(host, pathpkg.Clean("/"+text), false)[0]
 }
 
 // standIn returns a pattern that covers an invalid match of a guarded rule, so

@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 const kongPrefix = "konghq.com/"
@@ -135,6 +136,15 @@ func (k *kongRoute) translate(at field, p route.Pattern, b *ingress.Backend) []i
 		b.Rules = slices.Concat(from.Rules, b.Rules)
 	}
 	return t.Entries
+}
+
+// yieldToExact keeps the entries that Kong's rewriter adds to a prefix from taking the requests of an
+// Exact match, which the API always tries first. The entries are those of one listener.
+func (o *Options) yieldToExact(entries []ingress.Entry) []ingress.Entry {
+	if o.Kong == nil {
+		return entries
+	}
+	return dialect.YieldToExact(entries, func(*ingress.Entry) bool { return false })
 }
 
 // mergeKong returns e with what one of Kong's entries adds. As in Kong, annotations

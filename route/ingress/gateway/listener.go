@@ -114,6 +114,7 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 			own.Include(&guards)
 		}
 		listenerFilters{handled, c}.read(own.in(".filters"), jsonread.Value{Raw: g.filters[l.Name]})
+		g.checkIstioMutual(own, &l, handled, c)
 		out.Listeners = append(out.Listeners, AttachedListener{Listener: l, guards: &dialect.Report{Policies: own.Policies, Reason: own.Reason}})
 	}
 	for i := range out.Listeners {

@@ -3,6 +3,7 @@ package gateway
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -40,9 +41,10 @@ type Options struct {
 // by "namespace/name", and does not retain them. A nil route is skipped, and c
 // may be nil. The entries of one rule share their slices: do not modify them.
 //
-// The problems report what cannot be served. An invalid match is left out. A
-// rule with an invalid filter, an unhandled guard or no valid backend answers
-// 500, through a backend that is Invalid.
+// The problems report what cannot be served. An invalid match, or a rule beyond the
+// API's limits, is left out unless the rule is guarded, in which case it answers 500.
+// So does a rule with an invalid filter, an unhandled guard or no valid backend,
+// through a backend that is Invalid.
 //
 // Build the table with route.Options{AnyDepthWildcard: true, TryNextHost: true},
 // which is how the API ranks hostnames.
@@ -52,7 +54,9 @@ func Translate(routes []*HTTPRoute, c *ingress.Cluster) ingress.Translation {
 
 // Translate is like the function [Translate], with options.
 func (o *Options) Translate(routes []*HTTPRoute, c *ingress.Cluster) (out ingress.Translation) {
-	t := cmp.Or(o, new(Options)).translate(ordered(routes, &out), nil, nil, c)
+	o = cmp.Or(o, new(Options))
+	t := o.translate(ordered(routes, &out), nil, nil, c)
+	t.Entries = o.yieldToExact(t.Entries)
 	dialect.Protect(&t, nil, c)
 	return ingress.Translation{Entries: t.Entries, Problems: append(t.Problems, out.Problems...)}
 }
@@ -138,6 +142,7 @@ func (t *translator) route(spec field, r *HTTPRoute) {
 		at.Source.Rule = i
 		if n > maxTotal {
 			at.Error(CodeLimit, at.in(".matches").origin(), "the rules up to here have %d matches: at most %d are allowed, and this rule is not served; write a second HTTPRoute", n, maxTotal)
+			t.closeIfGuarded(at, rule)
 			continue
 		}
 		total = n
@@ -147,6 +152,11 @@ func (t *translator) route(spec field, r *HTTPRoute) {
 		if !r.HasTwin(i - 1) {
 			t.rule(at, rule)
 		}
+	}
+	for i := maxItems; i < len(r.Rules); i++ {
+		at := rules.item(i).part()
+		at.Source.Rule = i
+		t.closeIfGuarded(at, r.Rules[i])
 	}
 }
 
@@ -188,6 +198,9 @@ func (t *translator) rule(at field, r Rule) {
 		entries := t.kong.apply(at, e, r.Matches[m.Value].Path)
 		if upgrade != nil {
 			entries = t.withUpgrade(e, *upgrade, &r)
+		}
+		if len(entries) == 0 && e.Policies.Guarded() {
+			entries = []ingress.Entry{closeForKong(at, e)}
 		}
 		if !t.expansion.allows(t.object, t.copiesOf(entries)) {
 			e.Pattern.Host = ""
@@ -234,13 +247,16 @@ func (t *translator) add(out *ingress.Translation, e ingress.Entry) {
 
 // matches returns the routes of a rule's matches, with their indexes as values.
 func (t *translator) matches(at field, rule *Rule, guards *dialect.Report) (routes []route.Route[int]) {
-	list := rule.Matches
+	list, isGuarded := rule.Matches, sync.OnceValue(func() bool { return t.isGuarded(at, *rule) })
 	for i := range bounded(at, list, maxMatches) {
 		at, r := at.item(i).part(), route.Route[int]{Value: i}
 		r.Pattern, r.When = readMatch(at, &list[i], t.hosts[0], t.c)
 		ok := !at.Omitted()
 		if ok && t.traefik {
 			noteSearch(at, list[i].Path)
+		}
+		if !ok && list[i].Path.isInvalidLiteral() && isGuarded() {
+			r.Pattern = list[i].Path.covering(t.hosts[0])
 		}
 		if !ok && (guards.Protected() || t.mayBeGuarded(rule)) {
 			guards.Close(CodeGuard)

@@ -73,6 +73,8 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		ranks.add(in, &r)
 		budgets[r.Source] = r.Budget
 	}
+	// In Compat, Kong tries a prefix with conditions before an Exact path without any.
+	t.Entries = dialect.YieldToExact(t.Entries, func(e *ingress.Entry) bool { return w.compat && ranks.hasConditions(e) })
 	if w.compat {
 		dialect.LeaveResponses(t.Entries)
 		ranks.orderAsKong(&t, budgets)

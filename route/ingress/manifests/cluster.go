@@ -56,7 +56,7 @@ func (s *Set) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
 		ref = s.traefikIDs[ref.Name]
 	}
 	// Without the default TLSOption, the routes that it guards would be open.
-	if o := s.byRef[identity(ref)]; o != nil && (!o.rejected || isDefaultTLSOption(ref)) {
+	if o := s.lookUp(ref); o != nil && (!o.rejected || isDefaultTLSOption(ref)) {
 		return o.JSON, true
 	}
 	return nil, false

@@ -100,8 +100,19 @@ func (o *Object) misplacesGuard() bool {
 		return false
 	}
 	t := &salvager{budget: maxSalvaged}
-	return slices.ContainsFunc(t.collect(o.root()).guards, func(p policy.Policy) bool { return in.Annotations[p.Origin] == "" }) ||
-		in.Default == nil && slices.ContainsFunc(in.Rules, func(r ingress.Rule) bool { return r.Paths == nil })
+	found := t.collect(o.root())
+	switch {
+	case slices.ContainsFunc(found.guards, func(p policy.Policy) bool { return in.Annotations[p.Origin] == "" }):
+		return true
+	case in.Default != nil:
+		return false
+	case len(in.Rules) > 0:
+		return slices.ContainsFunc(in.Rules, func(r ingress.Rule) bool { return r.Paths == nil })
+	}
+	// The key rules or spec may be misspelled or wrongly indented. Most Middlewares guard nothing, and
+	// they are not read here.
+	hasStrayRules := len(t.rules) > 0 || len(found.paths) > 0
+	return hasStrayRules && slices.ContainsFunc(found.guards, func(p policy.Policy) bool { return !strings.HasSuffix(p.Origin, "/router.middlewares") })
 }
 
 // addMisplacedGuards adds to the data of a ConfigMap the guards that are not indented below it.
@@ -194,17 +205,36 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 			t.rules = append(t.rules, n)
 		case key == "host", key == "hostnames", key == "fqdn":
 			f.hosts, f.unrendered = append(f.hosts, text), f.unrendered || isPlaceholder(text)
+		case key == "path" && n.Get("value") != nil: // the path of an HTTPRoute
+			typed := unlessAmbiguous(n)
+			for name, value := range n.Members() {
+				if name.KeyName() == "value" {
+					visit(key, value, typed)
+				}
+			}
 		case text != "" && (key == "path" || key == "prefix" || key == "exact" || key == "regex"):
-			exact := key == "exact" || cmp.Or(parent.Get("pathType"), n.Get("type")).Text() == "Exact"
+			exact := key == "exact" || cmp.Or(parent.Get("pathType"), parent.Get("type")).Text() == "Exact"
 			f.paths, f.unrendered = append(f.paths, dialect.DroppedPatterns("", text, exact)...), f.unrendered || placeholder.MatchString(text)
 		case key != "header" && key != "queryParameter" && !strings.HasSuffix(key, "Policy"):
+			typed := unlessAmbiguous(n)
 			for name, value := range n.Members() {
-				visit(name.Text(), value, n)
+				visit(name.KeyName(), value, typed)
 			}
 		}
 	}
 	visit("", root, nil)
 	return f
+}
+
+// unlessAmbiguous returns n, or nil if it has a duplicate key. A forgotten dash joins two items of a list
+// in that way, so the type of the first path says nothing about the second.
+func unlessAmbiguous(n *document.Node) *document.Node {
+	for key := range n.Members() {
+		if key.Kind() == document.Invalid {
+			return nil
+		}
+	}
+	return n
 }
 
 // isUnrendered reports whether n is a variable, or a template action that YAML has read

@@ -149,11 +149,14 @@ func (o *Object) readMetadata() {
 }
 
 func defaultNamespace(kind string) string {
-	switch kind {
-	case "Namespace", "IngressClass", "IngressClassParams", "GatewayClass":
+	if isClusterWide(kind) {
 		return ""
 	}
 	return "default"
+}
+
+func isClusterWide(kind string) bool {
+	return kind == "Namespace" || kind == "IngressClass" || kind == "IngressClassParams" || kind == "GatewayClass"
 }
 
 func stringMap(n *document.Node) map[string]string {

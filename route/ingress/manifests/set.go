@@ -43,6 +43,7 @@ type Set struct {
 	surveyState
 	objects    []*Object                     // that are usable
 	byRef      map[ingress.ObjectRef]*Object // by identity, including rejected ones
+	namespaced map[ingress.ObjectRef]*Object // the cluster-wide objects that have a namespace, by identity without it
 	paths      map[string]bool               // real paths of the files that ReadPath has added
 	defaultTLS ingress.ObjectRef             // the first TLSOption named default
 	traefikIDs map[string]ingress.ObjectRef  // the first Middleware of each ID
@@ -50,6 +51,8 @@ type Set struct {
 	salvaged   map[ingress.Source]*Object    // which Locate may not find by identity
 	dropped    []ingress.Entry
 	generated  int // number of names generated
+
+	rejectedGateways []*gateway.Gateway // those with a guard, without their listeners
 }
 
 const notAnObject = "this is not a Kubernetes object: write apiVersion, kind and metadata"
@@ -78,6 +81,10 @@ func (s *Set) add(o *Object) {
 		s.salvage(o)
 		return
 	}
+	if ref := identity(o.Ref); ref.Namespace != "" && isClusterWide(ref.Kind) {
+		ref.Namespace = ""
+		put(&s.namespaced, ref, cmp.Or(s.namespaced[ref], o))
+	}
 	if !isKnown(o.Ref) {
 		s.reportUnread(o)
 		s.salvage(o)
@@ -92,6 +99,10 @@ func (s *Set) add(o *Object) {
 	if o.rejected {
 		if o.Ref.Kind == "Service" {
 			o.keepPorts()
+			o.keepServiceGuards()
+		}
+		if o.Ref.Kind == "Gateway" && isKnown(o.Ref) && o.hasListenerGuard() {
+			s.rejectedGateways = append(s.rejectedGateways, &gateway.Gateway{Namespace: o.Ref.Namespace, Name: o.Ref.Name})
 		}
 		for i := before; i < len(s.Problems) && s.Survey && !isKnown(o.Ref); i++ {
 			s.Problems[i].Severity = ingress.Note // it would not have been read anyway
@@ -228,12 +239,19 @@ func (s *Set) OfKind(group, kind string) []*Object {
 }
 
 // Find returns the usable object that ref names, or nil. It treats groups as
-// [Set.OfKind] does.
+// [Set.OfKind] does. A ref without a namespace also finds a cluster-wide object,
+// such as a GatewayClass, into which kustomize has written one.
 func (s *Set) Find(ref ingress.ObjectRef) *Object {
-	if o := s.byRef[identity(ref)]; o != nil && !o.rejected {
+	if o := s.lookUp(ref); o != nil && !o.rejected {
 		return o
 	}
 	return nil
+}
+
+// lookUp is Find, but also returns a rejected object. The API server drops the namespace of a cluster-wide one.
+func (s *Set) lookUp(ref ingress.ObjectRef) *Object {
+	ref = identity(ref)
+	return cmp.Or(s.byRef[ref], s.namespaced[ref])
 }
 
 // Ingresses returns the Ingresses in the order they were read. Like the API
@@ -260,8 +278,12 @@ func (s *Set) defaultClass() string {
 	return ingress.DefaultClass(classes)
 }
 
-// Gateways returns the Gateways of the Gateway API in the order they were read.
-func (s *Set) Gateways() []*gateway.Gateway { return values[gateway.Gateway](s) }
+// Gateways returns the Gateways of the Gateway API in the order they were read. After them come
+// the rejected ones that have a guard, without any listeners. If those were missing, a loader could
+// infer listeners for their routes, and serve them without the guard.
+func (s *Set) Gateways() []*gateway.Gateway {
+	return append(values[gateway.Gateway](s), s.rejectedGateways...)
+}
 
 // HTTPRoutes returns the HTTPRoutes in the order they were read.
 func (s *Set) HTTPRoutes() []*gateway.HTTPRoute { return values[gateway.HTTPRoute](s) }
@@ -273,7 +295,11 @@ func (s *Set) BackendTLSPolicies() (list []*gateway.BackendTLSPolicy) {
 		if ref.Kind != "BackendTLSPolicy" || !isKnown(ref) {
 			continue
 		}
-		if p := new(gateway.BackendTLSPolicy); p.UnmarshalJSON(o.JSON) == nil { // Problems has the error
+		data := o.JSON
+		if data == nil { // as with a duplicate key
+			data = o.onlyTargets()
+		}
+		if p := new(gateway.BackendTLSPolicy); p.UnmarshalJSON(data) == nil { // Problems has the error
 			p.Namespace, p.Name, list = ref.Namespace, ref.Name, append(list, p)
 		}
 	}

@@ -55,6 +55,11 @@ func GuardsAmong(annotations map[string]string) policy.List {
 	return r.Policies
 }
 
+// GuardsService reports whether an annotation of a Service restricts access in any controller.
+func GuardsService(key, value string) bool {
+	return slices.ContainsFunc(guards[key], func(g guard) bool { return g.inForce(Service, key, map[string]string{key: value}) })
+}
+
 // DroppedPatterns returns a valid pattern that covers a path of such an object, whether or not its
 // controller would take it for a regular expression. If the path is an expression that matches only
 // some of those paths, such as /jobs/[^/]+/cancel, it follows as a Regex. Otherwise an open
