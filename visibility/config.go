@@ -123,6 +123,9 @@ func (s *LabelSelector) toJSON() *jsonSelector {
 // UnmarshalJSON reads what [ParseConfig] does. For a mesh without serviceEntryVisibility, it sets
 // only DefaultExportTo, and only if the mesh has a defaultServiceExportTo. It leaves c unchanged
 // for null and on error.
+//
+// Otherwise it replaces c as a whole, so a preset such as [NamespaceOnly] is no default. A document
+// without defaultVisibility makes the entries that match no policy public.
 func (c *Config) UnmarshalJSON(data []byte) error {
 	d := decoder{}
 	parsed := d.document(data)

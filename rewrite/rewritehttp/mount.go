@@ -36,6 +36,10 @@ import (
 // If next sets the Pattern of its request, as a ServeMux does, the original request gets the whole
 // route when next returns, such as "GET /app/u/{id}". That replaces the Pattern of an outer ServeMux.
 //
+// If next mirrors a request through a proxy, give the copy a context that does not descend from that of the
+// client's request, not even by way of context.WithoutCancel. Otherwise the mount can map the response for
+// the mirror's target.
+//
 // Mount panics if next is nil or the prefix is invalid. That includes a prefix that is written as a
 // pattern, such as /app/* or /{tenant}; use Handler for a prefix that varies.
 //

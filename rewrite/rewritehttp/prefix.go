@@ -19,6 +19,10 @@ import (
 // It is for links in pages, as in Prefix(r) + "/login". Do not add it to redirects or cookies, since
 // each mount puts its own prefix back, unless [Public] has exempted them. It never begins with "//", but a
 // rule such as StripPathSegments lets the client choose it, so escape it for HTML like any other text.
+//
+// A path template or a regular expression can make the result wrong. After a template from /home to /,
+// a request for /app/home has the prefix /app/home, although no other page is below that. Beside such
+// rules, call Prefix inside a [Mount] and before they run, and pass the result on.
 func Prefix(r *http.Request) string { return prefixOf(httpcopy.RecordOf(r)) }
 
 // prefixOf follows the root of the handler behind rec outwards, one mount after the other. Joining their

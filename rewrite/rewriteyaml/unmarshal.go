@@ -23,7 +23,8 @@ import (
 //
 // A sound file gives the result of yaml.v3, including your struct's tags, anchors, merge keys, and the defaults
 // that v already has. In addition, the key of a field may have any letter case, as in allowedHosts or exportTo.
-// The kinds of an entry's policies and the keys of a visibility.Config keep their exact case.
+// The kinds of an entry's policies and the keys of a visibility.Config keep their exact case. Such a Config is
+// replaced as a whole, and keeps no default, so write its defaultVisibility in the file.
 //
 // The result differs only where yaml.v3 would lose a key. A mapping's own key overrides a merged one, even
 // in another letter case, and a field of this module gets its key in any case before an inline map does.

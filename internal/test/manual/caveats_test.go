@@ -1,0 +1,68 @@
+package manual_test
+
+// The manual warns of these surprises, because a repair would break set-ups that work. Each test shows the
+// surprise, and that the advice helps.
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
+	"github.com/readdress/readdress/visibility"
+)
+
+func TestPrefixIsRightBeforeATemplateOrAnExpression(t *testing.T) {
+	for path, action := range map[string]rewrite.Action{
+		"/app/home":  rewrite.RewritePathTemplate("/home", "/"),
+		"/app/home/": rewrite.RewritePath("^/home/(.*)$", "/pages/$1"),
+	} {
+		var before, after string
+		app := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { after = rewritehttp.Prefix(r) })
+		rules := rewritehttp.Handler(rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil), nil, app)
+		rewritehttp.Mount("/app", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			before = rewritehttp.Prefix(r)
+			rules.ServeHTTP(w, r)
+		})).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", path, nil))
+		assert.Equal(t, "/app", before, action)
+		assert.Equal(t, "/app/home", after, action)
+	}
+}
+
+func TestAMirroredRequestNeedsAContextOfItsOwn(t *testing.T) {
+	backend := httptest.NewServer(http.NotFoundHandler())
+	defer backend.Close()
+	target, err := url.Parse(backend.URL + "/v2")
+	require.NoError(t, err)
+	mirror := rewritehttp.NewProxy(target)
+
+	location := func(detach func(context.Context) context.Context) string {
+		w := httptest.NewRecorder()
+		rewritehttp.Mount("/app", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			mirror.ServeHTTP(httptest.NewRecorder(), r.Clone(detach(r.Context())))
+			http.Redirect(w, r, "/v2/login", http.StatusFound)
+		})).ServeHTTP(w, httptest.NewRequest("GET", "/app/cart", nil))
+		return w.Header().Get("Location")
+	}
+	assert.Equal(t, "/app/login", location(context.WithoutCancel))
+	assert.Equal(t, "/app/v2/login", location(func(context.Context) context.Context { return context.Background() }))
+}
+
+func TestAFileReplacesAPresetVisibilityConfig(t *testing.T) {
+	const policies = "policies: [{visibility: PUBLIC, matchingRules: [{namespaceSelector: {matchLabels: {team: shop}}}]}]"
+	for settings, want := range map[string]visibility.Level{
+		policies: visibility.Unspecified, // which is public
+		policies + ", defaultVisibility: NAMESPACE": visibility.Namespace,
+	} {
+		config := struct{ Mesh *visibility.Config }{visibility.NamespaceOnly()}
+		require.NoError(t, rewriteyaml.Unmarshal([]byte("mesh: {serviceEntryVisibility: {"+settings+"}}"), &config))
+		assert.Equal(t, want, config.Mesh.DefaultVisibility, settings)
+	}
+}
