@@ -99,16 +99,22 @@ func Run(r io.Reader, w io.Writer) (usable bool, err error) {
 			if err := enc.Encode(a); err != nil {
 				return usable, err
 			}
-			if in.Buffered() == 0 { // whoever asks may wait for the answer
-				if err := out.Flush(); err != nil {
-					return usable, err
-				}
-			}
 		}
 		if err != nil {
 			return usable, out.Flush()
 		}
+		if !hasWholeLine(in) { // the next read may block, while whoever asks waits for an answer
+			if err := out.Flush(); err != nil {
+				return usable, err
+			}
+		}
 	}
+}
+
+// hasWholeLine reports whether r can return a line without reading from its source.
+func hasWholeLine(r *bufio.Reader) bool {
+	waiting, _ := r.Peek(r.Buffered()) // that much is always there
+	return bytes.IndexByte(waiting, '\n') >= 0
 }
 
 // readLine reads up to the end of a line, of which it keeps no more than

@@ -40,6 +40,30 @@ func TestAnswersAtOnce(t *testing.T) {
 	}
 }
 
+// A readerFunc is a function that serves as an [io.Reader].
+type readerFunc func([]byte) (int, error)
+
+func (f readerFunc) Read(p []byte) (int, error) { return f(p) }
+
+// A read can block for ever, so the answer has to be written before it, whatever follows the question.
+func TestAnswersBeforeItReadsAgain(t *testing.T) {
+	const question = `{"rules":[],"url":"h/"}` + "\n"
+	for _, rest := range []string{"", "\n", " \r\n\n", `{"rules":`, "\n" + `{"rules":`} {
+		var out strings.Builder
+		var written string
+		nextRead := readerFunc(func([]byte) (int, error) {
+			written = out.String()
+			return 0, io.EOF
+		})
+		if _, err := Run(io.MultiReader(strings.NewReader(question+rest), nextRead), &out); err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(written, `"url":"http://h/"`) {
+			t.Errorf("with %q after the question, the output before the next read is %q", rest, written)
+		}
+	}
+}
+
 // TestManyConfigurations asks about more configurations than are kept.
 func TestManyConfigurations(t *testing.T) {
 	var in strings.Builder
