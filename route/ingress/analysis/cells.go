@@ -165,7 +165,7 @@ func (x *explorer) hosts() (list []host) {
 	for _, pattern := range slices.Sorted(maps.Keys(x.byHost))[1:] {
 		if suffix, ok := strings.CutPrefix(pattern, "*"); ok {
 			name := unused("a", suffix)
-			list = append(list, host{pattern, name}, host{pattern, "a." + name})
+			list = append(list, host{pattern, name}, host{pattern, unused("a", "."+name)})
 		} else {
 			list = append(list, host{pattern, pattern})
 		}
