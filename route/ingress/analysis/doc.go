@@ -59,7 +59,8 @@ package analysis
 //     (probe). For a host with very many routes, regions.go divides the paths first (region).
 //  2. For each cell, compare.go tries to prove that the two winning routes act alike (trial).
 //     outcome.go says what has to be equal (profile, outcome). Most settings are compared as text;
-//     redirects.go and cors.go deal with redirects and CORS.
+//     redirects.go and cors.go deal with redirects and CORS, and secondary.go with mirrors, error
+//     pages and fallbacks.
 //  3. The rewrite rules of the two routes (chain) are compared in rewrites.go (question).
 //     branches.go runs each chain on all URLs of the cell at once, and splits that set wherever a
 //     rule matches only a part of it (branch). substitutions.go follows the path, query.go the

@@ -45,6 +45,7 @@ type share struct {
 type profile struct {
 	*site.Route
 	answers  []aspect   // the settings that apply to redirects and fixed responses
+	page     []aspect   // the error page that replaces the fixed response, if there is one
 	backends [][]aspect // for each backend, the settings that apply to its requests
 	names    []string   // of the backends
 	// reopened is set if both routes are closed and have guards. A proxy that enforces the guards
@@ -154,10 +155,14 @@ func byEffect(s ingress.Setting) bool {
 		s.Name == ingress.SettingFixedResponse
 }
 
+func hasSetting(list []ingress.Setting, name string) bool {
+	return slices.ContainsFunc(list, func(s ingress.Setting) bool { return s.Name == name })
+}
+
 func newProfile(r, other *site.Route, settings [][]ingress.Setting, known policySettings) profile {
 	p, e := profile{Route: r, names: r.BackendNames()}, r.Entry
 	kept := func(from []ingress.Setting, name string, ops ...[]ingress.HeaderOp) []ingress.HeaderOp {
-		if !slices.ContainsFunc(from, func(s ingress.Setting) bool { return s.Name == name }) {
+		if !hasSetting(from, name) {
 			return nil
 		}
 		return slices.Concat(ops...)
@@ -171,17 +176,22 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting, known policy
 			p.answers = append(p.answers, aspect{s.Name, s.Text})
 		}
 	}
+	if hasSetting(settings[0], ingress.SettingErrorPages) {
+		p.page = replacingPage(e, request)
+	}
 	order := known.order(e, settings[0])
 	for i := range e.Backends {
 		b := &e.Backends[i]
+		all := slices.Concat(settings[0], settings[i+1])
 		var list []aspect
-		for _, s := range slices.Concat(settings[0], settings[i+1]) {
+		for _, s := range all {
 			if !byEffect(s) {
 				list = append(list, aspect{s.Name, s.Text})
 			}
 		}
 		slices.SortFunc(list, compareAspects)
 		list = append(list, aspect{ingress.SettingPolicy, order})
+		list = append(list, secondaryHeaders(all, request, response)...)
 		backendResponse := kept(settings[i+1], ingress.SettingResponseHeaders, b.ResponseHeaders)
 		backendRequest := kept(settings[i+1], ingress.SettingRequestHeaders, b.RequestHeaders)
 		p.backends = append(p.backends, append([]aspect{
@@ -277,7 +287,9 @@ func (p *profile) serve(scheme string, sent func(backend int) []aspect) outcome 
 		return outcome{status: 404}
 	}
 	if r := p.Entry.Response; r != nil {
-		return p.answer(r.Status, scheme, aspect{ingress.SettingFixedResponse, r.String()})
+		o := p.answer(r.Status, scheme, aspect{ingress.SettingFixedResponse, r.String()})
+		o.aspects = append(o.aspects, p.page...)
+		return o
 	}
 	var o outcome
 	refused := make([]bool, len(p.Entry.Backends))

@@ -1,0 +1,49 @@
+package analysis
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// This file describes the secondary backends of a route: its mirrors, its error pages, and the
+// fallbacks of its backends. The header operations of the route apply to them, but those of the
+// chosen backend do not. So it matters which of the two has an operation, although the chosen
+// backend cannot tell. For example, a mirror gets the token of a request once the removal of
+// Authorization has moved from the route to its backend.
+
+// secondaryHeaders returns an aspect for each secondary backend among settings. It says what the
+// route's own operations on requests and on responses do for that backend.
+func secondaryHeaders(settings []ingress.Setting, request, response []ingress.HeaderOp) (list []aspect) {
+	for _, s := range settings {
+		switch s.Name {
+		case ingress.SettingMirrors: // their responses are ignored
+			list = append(list, aspect{s.Name, headersText("request", request)})
+		case ingress.SettingErrorPages, ingress.SettingFallback:
+			list = append(list, aspect{s.Name, headersText("request", request)}, aspect{s.Name, headersText("response", response)})
+		}
+	}
+	return list
+}
+
+func headersText(message string, ops []ingress.HeaderOp) string {
+	return "with " + message + " headers (" + cmp.Or(headerEffect(ops), "unchanged") + ")"
+}
+
+// replacingPage returns the aspects of the error page that is sent in place of the fixed response
+// of e, if there is one. That takes a response without a text, and a page for its status.
+func replacingPage(e *ingress.Entry, request []ingress.HeaderOp) []aspect {
+	if e.Response == nil || e.Response.Text != "" {
+		return nil
+	}
+	for _, page := range e.ErrorPages {
+		if slices.Contains(page.Status, e.Response.Status) {
+			// The other fields of the page only concern requests that are forwarded.
+			alone := ingress.Entry{ErrorPages: []ingress.ErrorPage{{Backend: page.Backend, KeepStatus: page.KeepStatus}}}
+			s := alone.Settings()[0]
+			return []aspect{{s.Name, s.Text}, {s.Name, headersText("request", request)}}
+		}
+	}
+	return nil
+}
