@@ -3,6 +3,7 @@ package gateway
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	pathpkg "path"
 	"slices"
 	"strings"
@@ -38,7 +39,7 @@ func (t *translator) readGuards(r *dialect.Report, on dialect.Scope, annotations
 	}
 }
 
-// ruleGuards returns the guards of the route, of a rule's Services and of its filters.
+// ruleGuards returns the guards of the route, of a rule's Services, and of its own and its backends' filters.
 // One guard covers the whole rule, so that access does not depend on which backend is picked.
 func (t *translator) ruleGuards(at field, rule *Rule) dialect.Report {
 	r := t.guards.For(at.Source)
@@ -51,13 +52,44 @@ func (t *translator) ruleGuards(at field, rule *Rule) dialect.Report {
 	}
 	for i, f := range rule.Filters[:min(len(rule.Filters), maxItems)] {
 		if f.mayGuard() && !t.readsMiddleware(&f) { // unless it is handled, reading the filter closes the rule
-			var ref ingress.ObjectRef
-			_ = jsonread.Unmarshal([]byte(f.config), &ref) // only an ExtensionRef names an object
-			ref.Namespace = at.Source.Namespace
-			r.Record(at.in(".filters").item(i).origin(), f.Type, f.config+dialect.Digest(t.c, ref), t.handles(&f))
+			r.Record(at.in(".filters").item(i).origin(), f.Type, t.guardValue(at, &f), t.handles(&f))
 		}
 	}
+	t.recordBackendGuards(&r, at, rule.BackendRefs[:min(len(rule.BackendRefs), maxItems)])
 	return r
+}
+
+// recordBackendGuards records the handled guards among the filters of a rule's backends, each with
+// the name of its backend. One that is not handled closes the share of its backend instead.
+func (t *translator) recordBackendGuards(r *dialect.Report, at field, refs []BackendRef) {
+	type guard struct {
+		backend string
+		at      field
+		filter  *Filter
+	}
+	var guards []guard
+	for i, ref := range refs {
+		for j := range min(len(ref.Filters), maxItems) {
+			if f := &ref.Filters[j]; t.handles(f) {
+				s := ref.service(at.Source.Namespace)
+				backend := fmt.Sprintf("%s/%s:%d", s.Namespace, s.Name, s.Port)
+				guards = append(guards, guard{backend, at.in(".backendRefs").item(i).in(".filters").item(j), f})
+			}
+		}
+	}
+	// The order of policies counts in a comparison, whereas that of backends means nothing.
+	slices.SortStableFunc(guards, func(a, b guard) int { return cmp.Compare(a.backend, b.backend) })
+	for _, g := range guards {
+		r.Record(g.at.origin(), g.filter.Type, t.guardValue(at, g.filter)+" for backend "+g.backend, true)
+	}
+}
+
+// guardValue returns the configuration of a filter, with a digest of the object that it names.
+func (t *translator) guardValue(at field, f *Filter) string {
+	var ref ingress.ObjectRef
+	_ = jsonread.Unmarshal([]byte(f.config), &ref) // only an ExtensionRef names an object
+	ref.Namespace = at.Source.Namespace
+	return f.config + dialect.Digest(t.c, ref)
 }
 
 // mayBeGuarded reports whether a rule has a Middleware, before that has been read.
@@ -106,15 +138,36 @@ func specOf(data []byte) jsonread.Value {
 // has no field. data is the manifest of r.
 func (r *HTTPRoute) keepGuardFilters(data []byte) {
 	rules := sync.OnceValue(func() []jsonread.Value { return specOf(data).Get("rules").Items() })
+	isGuard := func(f Filter) bool { return f.mayGuard() }
 	for i, rule := range r.Rules {
-		for j := range min(len(rule.Filters), maxItems) {
-			if f := &rule.Filters[j]; f.mayGuard() && i < len(rules()) {
-				if raw := rules()[i].Get("filters").Items(); j < len(raw) {
-					f.config = dialect.CanonicalJSON(cmp.Or(raw[j].Get("extensionRef"), raw[j].Get("externalAuth")))
-				}
+		if slices.ContainsFunc(rule.Filters, isGuard) {
+			keepConfigs(rule.Filters, itemAt(rules(), i))
+		}
+		for j, ref := range rule.BackendRefs[:min(len(rule.BackendRefs), maxItems)] {
+			if slices.ContainsFunc(ref.Filters, isGuard) {
+				keepConfigs(ref.Filters, itemAt(itemAt(rules(), i).Get("backendRefs").Items(), j))
 			}
 		}
 	}
+}
+
+// keepConfigs stores the configuration of the guards among the filters of a rule or a backendRef,
+// whose JSON is owner.
+func keepConfigs(filters []Filter, owner jsonread.Value) {
+	raw := owner.Get("filters").Items()
+	for i := range min(len(filters), len(raw), maxItems) {
+		if f := &filters[i]; f.mayGuard() {
+			f.config = dialect.CanonicalJSON(cmp.Or(raw[i].Get("extensionRef"), raw[i].Get("externalAuth")))
+		}
+	}
+}
+
+// itemAt returns an absent value if the list is too short.
+func itemAt(list []jsonread.Value, i int) jsonread.Value {
+	if i >= len(list) {
+		return jsonread.Value{}
+	}
+	return list[i]
 }
 
 // isInvalidLiteral reports whether m has an unknown type, or is no expression and has an invalid value.

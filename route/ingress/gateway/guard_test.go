@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 func annotatedRoute(t *testing.T, annotations, rules string) []*gateway.HTTPRoute {
@@ -85,4 +86,30 @@ func TestMatchThatDoesNotCompile(t *testing.T) {
 	require.Len(t, got.Entries, 1)
 	require.Len(t, got.Problems, 1)
 	assert.Equal(t, []ingress.Source{got.Entries[0].Source}, got.Problems[0].Related, "the route that gets the requests instead")
+}
+
+func TestHandledGuardsOfBackends(t *testing.T) {
+	const (
+		office = `{"type": "ExtensionRef", "extensionRef": {"group": "example.com", "kind": "Auth", "name": "office"}}`
+		login  = `{"type": "ExternalAuth", "externalAuth": {"protocol": "HTTP"}}`
+		rule   = `{"backendRefs": [{"name": "web", "port": 80, "filters": [` + office + `]}, {"name": "plain", "port": 80},
+			{"name": "api", "port": 81, "filters": [` + login + `]}]}`
+	)
+	opts := gateway.Options{Handled: []string{"Auth", "ExternalAuth"}}
+	got := opts.Translate(annotatedRoute(t, "", rule), nil)
+	require.Empty(t, got.Problems)
+	require.Len(t, got.Entries, 1)
+	assert.Equal(t, policy.List{{
+		Spec:   &policy.Opaque{Name: "ExternalAuth", Value: `{"protocol":"HTTP"} for backend default/api:81`},
+		Origin: "spec.rules[0].backendRefs[2].filters[0]", Handled: true,
+	}, {
+		Spec:   &policy.Opaque{Name: "ExtensionRef", Value: `{"group":"example.com","kind":"Auth","name":"office"} for backend default/web:80`},
+		Origin: "spec.rules[0].backendRefs[0].filters[0]", Handled: true,
+	}}, got.Entries[0].Policies)
+
+	unhandled := gateway.Translate(annotatedRoute(t, "", rule), nil).Entries[0]
+	assert.Empty(t, unhandled.Policies, "such a policy would close the other backends too")
+	for _, b := range unhandled.Backends {
+		assert.Equal(t, b.Service.Name != "plain", b.Invalid, b.Service.Name)
+	}
 }

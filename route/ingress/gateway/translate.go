@@ -16,7 +16,8 @@ type Options struct {
 	// Handled lists the annotations that the caller enforces itself, such as
 	// "konghq.com/plugins" or, as in package kong, "plugins". It can also list the
 	// filter types ExtensionRef and ExternalAuth, or the kind of an extension. They close
-	// no path and are not reported.
+	// no path and are not reported. Such a filter on a backendRef is among the Policies of
+	// the whole rule, with the name of its backend at the end of its value.
 	Handled []string
 	// InferListeners is for tools that see only a part of a cluster. If [Attach] gets
 	// no Gateways, or a parent is of another kind, it assumes one HTTP and one HTTPS
