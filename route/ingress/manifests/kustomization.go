@@ -140,7 +140,7 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 		for item := range value.Items() {
 			selector, text := field(item, "target"), f.patchText(k, cmp.Or(field(item, "patch"), field(item, "path"), item))
 			k.readPatch(selector, text)
-			edits := editsOfPatch(text, targetOf(selector))
+			edits := editsOfPatch(text, selector)
 			k.addPatchText(text, edits)
 			k.addPortPatch(selector, text, edits)
 			if slices.ContainsFunc(edits, edit.changesService) {

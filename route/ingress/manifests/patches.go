@@ -37,7 +37,7 @@ func (k *kustomization) readPatch(selector *document.Node, text string) {
 	k.addPatch(to.name, changes...)
 	k.addNewName(selector, text)
 	if len(changes) > 0 && !k.guards {
-		k.guards = mentionsGuard(text) || strongest(editsOfPatch(text, to)) == changesGuard
+		k.guards = mentionsGuard(text) || strongest(editsOfPatch(text, selector)) == changesGuard
 	}
 }
 
@@ -107,12 +107,13 @@ func selectsRoutes(kind string) bool {
 }
 
 // editsOfPatch returns the fields that a JSON patch or a strategic merge patch sets or
-// removes, or nil if it cannot be parsed.
-func editsOfPatch(text string, to target) (edits []edit) {
+// removes, or nil if it cannot be parsed. selector may be nil.
+func editsOfPatch(text string, selector *document.Node) (edits []edit) {
 	parsed, err := document.Parse("", []byte(text))
 	if err != nil {
 		return nil
 	}
+	to := targetOf(selector)
 	for _, root := range parsed.Documents {
 		for op := range root.Items() {
 			edits = appendEdits(edits, to, splitPointer(op.Get("path").Text()), op.Get("value"))
@@ -120,19 +121,38 @@ func editsOfPatch(text string, to target) (edits []edit) {
 				edits = appendEdits(edits, to, splitPointer(op.Get("from").Text()), nil)
 			}
 		}
-		own := target{cmp.Or(to.kind, root.Get("kind").Text()), cmp.Or(to.name, root.Get("metadata", "name").Text())}
-		for key, value := range root.Members() {
-			switch key.Text() {
-			case "apiVersion", "kind":
-			case "metadata":
-				for name, inner := range value.Members() {
-					if name.Text() != "name" && name.Text() != "namespace" { // those select the object
-						edits = appendEdits(edits, own, []string{"metadata", name.Text()}, inner)
-					}
+		for _, own := range targetsOfMerge(root, selector) {
+			edits = appendMerge(edits, own, root)
+		}
+	}
+	return edits
+}
+
+// targetsOfMerge returns the objects that a strategic merge patch may change. Beside a selector,
+// kustomize ignores the kind and the name in the patch, so people write "name: not-important". Both
+// are still kept as hints, because they may be all that is known about objects from elsewhere.
+func targetsOfMerge(patch, selector *document.Node) []target {
+	to := targetOf(selector)
+	hinted := target{cmp.Or(to.kind, patch.Get("kind").Text()), cmp.Or(to.name, patch.Get("metadata", "name").Text())}
+	if selector.Kind() != document.Object {
+		return []target{hinted}
+	}
+	return slices.Compact([]target{hinted, {hinted.kind, to.name}, to})
+}
+
+// appendMerge appends the edits that a strategic merge patch makes to the objects of a target.
+func appendMerge(edits []edit, to target, patch *document.Node) []edit {
+	for key, value := range patch.Members() {
+		switch key.Text() {
+		case "apiVersion", "kind":
+		case "metadata":
+			for name, inner := range value.Members() {
+				if name.Text() != "name" && name.Text() != "namespace" { // those select the object
+					edits = appendEdits(edits, to, []string{"metadata", name.Text()}, inner)
 				}
-			default:
-				edits = appendEdits(edits, own, []string{key.Text()}, value)
 			}
+		default:
+			edits = appendEdits(edits, to, []string{key.Text()}, value)
 		}
 	}
 	return edits

@@ -212,7 +212,7 @@ func (f *folder) readPatchTransformer(k *kustomization, at place, config *docume
 	known := true
 	for _, n := range patches {
 		text := f.patchText(k, n)
-		edits := editsOfPatch(text, targetOf(selector))
+		edits := editsOfPatch(text, selector)
 		k.addPatchText(text, edits)
 		k.addPortPatch(selector, text, edits)
 		result := strongest(edits)
