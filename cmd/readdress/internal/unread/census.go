@@ -43,6 +43,7 @@ type census struct {
 	hasUnseenRoutes  bool                   // which may name any Service, Middleware or plugin
 	selectsOtherPods func() bool            // see findOtherPods
 	routeWords       func() map[string]referent
+	routeData        func() map[cause.Ref]bool // see dataOfRoutes
 
 	patchesDestinations bool // so that any release may deploy to any namespace
 }
@@ -51,7 +52,7 @@ func newCensus(config *engine.Config, harmless Harmless) *census {
 	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), words: make(map[string]bool)}
 	c.namers = make(map[ingress.ObjectRef]*object)
 	c.hosts, c.hasUnseenRoutes = sync.OnceValue(c.hostsOfRoutes), takesFromElsewhere(config.Set)
-	c.selectsOtherPods = sync.OnceValue(c.findOtherPods)
+	c.selectsOtherPods, c.routeData = sync.OnceValue(c.findOtherPods), sync.OnceValue(c.dataOfRoutes)
 	c.routeWords, c.list = sync.OnceValue(c.wordsOfRoutes), slices.Clone(c.all)
 	for _, unused := range survey.Of(config.Set).Unused {
 		o := &object{Object: unused(), unused: true}
@@ -185,6 +186,30 @@ func (c *census) count(objects []*object, nameable map[[2]string][]*object) []*o
 		objects = append(append(objects, c.attached[o.source()]...), named...)
 	}
 	return objects
+}
+
+// dataOfRoutes returns the ConfigMaps of controllers, and the ConfigMaps and Secrets that those or
+// routes name. Each is there by its kind and name, and by its kind alone, as a patch may select it.
+func (c *census) dataOfRoutes() (targets map[cause.Ref]bool) {
+	var needed []*object
+	for _, o := range c.all {
+		isSettings := o.configures != "" || o.further
+		if isSettings {
+			needed = append(needed, o)
+		}
+		if isSettings || o.isRead() && !o.is("ConfigMap") {
+			for _, l := range c.leavesOf(o, "") {
+				needed = append(needed, l.names...)
+			}
+		}
+	}
+	for _, o := range needed {
+		if o.is("ConfigMap") || o.is("Secret") {
+			put(&targets, cause.Ref{Kind: o.Ref.Kind, Name: o.Ref.Name})
+			put(&targets, cause.Ref{Kind: o.Ref.Kind})
+		}
+	}
+	return targets
 }
 
 // addPatches records the names that patches such as Flux's may be for. A route that is renamed loses its patch.

@@ -1,0 +1,74 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// The expected values follow kustomize 5.8, which applies a patch to all that its target selects,
+// whatever kind and name the patch itself has.
+func TestDiffGoesByTheTargetOfAPatch(t *testing.T) {
+	var (
+		controller = workload("edge", "registry.k8s.io/ingress-nginx/controller:v1.12.0")
+		backend    = workload("web", "web") + manifest("v1", "ConfigMap", "web", "data: {a: b}") + manifest("v1", "Secret", "web", "data: {}")
+		settings   = manifest("v1", "ConfigMap", "ingress-nginx-controller", "data: {use-gzip: 'true'}")
+		named      = hostedIngress("staff", "nginx", "staff.example", "/", "N@auth-type: basic, N@auth-secret: users, N@custom-headers: default/headers") +
+			manifest("v1", "Secret", "users", "data: {auth: YQ==}") + manifest("v1", "ConfigMap", "headers", "data: {X-A: b}")
+	)
+	const (
+		flags     = "{kind: Deployment, metadata: {name: not-important}, spec: {template: {spec: {containers: [{name: a, args: [$]}]}}}}"
+		allowList = "{kind: Deployment, metadata: {name: web, annotations: {nginx.ingress.kubernetes.io/whitelist-source-range: 10.0.0.0/$}}}"
+		merged    = "{kind: ConfigMap, metadata: {name: not-important}, data: {whitelist-source-range: 10.0.0.0/$}}"
+		added     = "[{op: add, path: /data/whitelist-source-range, value: 10.0.0.0/$}]"
+	)
+	for _, c := range []struct {
+		objects, target, patch string
+		proved                 bool
+	}{
+		{controller, "{kind: Deployment}", flags, false},
+		{controller, "{labelSelector: tier=edge}", flags, false},
+		{controller, "{}", flags, false},
+		{controller, "{kind: Deployment, name: web}", flags, true},
+		{controller, "{name: web}", flags, true},
+		{controller, "null", edited(flags, "not-important", "web"), true},
+		{"", "{kind: Deployment}", flags, true},
+		{"", "{labelSelector: tier=edge}", flags, true},
+		{"", "{kind: Deployment}", edited(flags, "not-important", "ingress-nginx-controller"), false}, // it may come from elsewhere
+		{"", "{name: shop}", allowList, false},
+
+		{settings, "{kind: ConfigMap}", added, false},
+		{settings, "{kind: ConfigMap}", merged, false},
+		{settings, "{kind: ConfigMap, name: 'ingress-.*'}", added, false},
+		{settings, "{labelSelector: tier=edge}", merged, false},
+		{settings, "{kind: ConfigMap, name: web}", merged, true},
+		{"", "{kind: ConfigMap}", merged, true},
+		{"", "{kind: Secret}", added, true},
+		{named, "{kind: Secret}", added, false},
+		{named, "{kind: ConfigMap}", added, false},
+		{named, "{kind: ConfigMap, name: headers}", added, false},
+		{named, "{kind: ConfigMap, name: web}", added, true},
+	} {
+		for _, form := range []string{
+			"patches: [{target: %s, patch: %q}]",
+			"transformers: [transformer.yaml]",
+		} {
+			folder := func(value string) string {
+				dir, patch := t.TempDir(), strings.ReplaceAll(c.patch, "$", value)
+				field := form
+				if strings.Contains(form, "%") {
+					field = fmt.Sprintf(form, c.target, patch)
+				} else {
+					writeLines(t, dir, "transformer.yaml", manifest("builtin", "PatchTransformer", "a", fmt.Sprintf("target: %s, patch: %q", c.target, patch)))
+				}
+				writeLines(t, dir, "all.yaml", hostedIngress("shop", "nginx", "shop.example", "/", ""), backend, c.objects)
+				writeLines(t, dir, "kustomization.yaml", "resources: [all.yaml]", field)
+				return dir
+			}
+			exit, output := runInProcess("diff -mode compat -enforce -require-proof " + folder("8") + " " + folder("0"))
+			assert.Equal(t, c.proved, exit == exitOK, "%s\n%s", fmt.Sprint(form, c.target, c.patch), output)
+		}
+	}
+}
