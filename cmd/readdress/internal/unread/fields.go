@@ -6,6 +6,7 @@ package unread
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,10 +23,13 @@ var exactFields = map[string][]string{
 		"spec.tls.hosts", "spec.tls.secretName", "spec.defaultBackend", "spec.backend", "spec.rules.host",
 		"spec.rules.http.paths.path", "spec.rules.http.paths.pathType", "spec.rules.http.paths.backend",
 	},
-	"HTTPRoute":      {"spec.hostnames", "spec.rules", "spec.parentRefs"},
-	"HTTPProxy":      {"spec.routes", "spec.includes", "spec.virtualhost.fqdn", "spec.virtualhost.corsPolicy", "spec.virtualhost.tls.secretName"},
-	"Gateway":        {"spec.listeners.name", "spec.listeners.hostname", "spec.listeners.port"},
-	"TraefikService": {"spec.weighted"},
+	"HTTPRoute": {"spec.hostnames", "spec.rules", "spec.parentRefs"},
+	"HTTPProxy": {"spec.routes", "spec.includes", "spec.virtualhost.fqdn", "spec.virtualhost.corsPolicy", "spec.virtualhost.tls.secretName"},
+	"Gateway":   {"spec.listeners.name", "spec.listeners.hostname", "spec.listeners.port"},
+	"TraefikService": {
+		"spec.weighted.services.name", "spec.weighted.services.namespace", "spec.weighted.services.kind", "spec.weighted.services.port",
+		"spec.weighted.services.weight", "spec.weighted.services.scheme", "spec.weighted.services.passHostHeader",
+	},
 	"Middleware": {
 		"spec.chain.middlewares", "spec.addPrefix.prefix", "spec.replacePath.path", "spec.stripPrefix.prefixes", "spec.stripPrefixRegex.regex",
 		"spec.replacePathRegex.regex", "spec.replacePathRegex.replacement",
@@ -39,6 +43,12 @@ var exactFields = map[string][]string{
 		"spec.forwardAuth.address", "spec.forwardAuth.authSigninURL", "spec.forwardAuth.authRequestHeaders", "spec.forwardAuth.authResponseHeaders",
 		"spec.ipAllowList", "spec.ipWhiteList", "spec.rateLimit", "spec.inFlightReq",
 	},
+}
+
+// reportedAtRoutes reports whether the problems of an object are reported for the routes that name
+// it. Such a problem does not say which of its fields is left out, so all of them count then.
+func (o *object) reportedAtRoutes() bool {
+	return o.Ref.Kind == "Middleware" || o.Ref.Kind == "TraefikService"
 }
 
 // harmlessFields has, by kind or under "" for all, the fields that change no request. The
@@ -124,6 +134,8 @@ func (x *Index) markProblems() {
 		case p.Nature == ingress.NoEffect && p.Status == 0 && !traits.Has(p.Code, traits.Naming|traits.Unapplied):
 			put(&o.idle, key)
 		case !leavesOut(&p):
+		case lostItem(&p) != "":
+			put(&o.inexact, lostItem(&p))
 		case isAnnotation, strings.HasPrefix(key, "spec."), strings.HasPrefix(key, "data."):
 			put(&o.inexact, key)
 		case strings.Contains(key, "/"): // an annotation of a Service, and those are all unread
@@ -133,6 +145,19 @@ func (x *Index) markProblems() {
 			put(&o.inexact, "spec")
 		}
 	}
+}
+
+// itemOfRoute matches the path of a backend or a filter in an HTTPRoute or an HTTPProxy.
+var itemOfRoute = regexp.MustCompile(`^spec\.\w+\[\d+\]\.(backendRefs|services|filters)\[\d+\]`)
+
+// lostItem returns the path of the backend or filter that a problem with one of its fields leaves out as a
+// whole, or "". No route shows the other fields of a backend that is closed, or of a mirror that gets no copies.
+func lostItem(p *ingress.Problem) string {
+	isOfMirror := strings.Contains(strings.ToLower(p.Origin.Key), "mirror")
+	if p.Status == 0 && !isOfMirror {
+		return ""
+	}
+	return itemOfRoute.FindString(p.Origin.Key)
 }
 
 // leavesOut reports whether a problem is about input that is skipped, or applied in another way

@@ -4,6 +4,7 @@ package unread
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
 	"maps"
@@ -108,7 +109,7 @@ func normal(text string) string {
 
 // keep adds a leaf, unless it is exact and says nothing about other objects or about an order.
 func (s *splitter) keep(l leaf) {
-	if l.exact && len(l.names) == 0 && s.Ref.Kind != "Middleware" && l.plain != filterType {
+	if l.exact && len(l.names) == 0 && !s.reportedAtRoutes() && l.plain != filterType {
 		return
 	}
 	rule := ""
@@ -204,8 +205,9 @@ func (s *splitter) value(at leaf, v any) {
 	switch v := v.(type) {
 	case nil:
 	case []any:
+		owners := make(map[string]int)
 		for i, item := range v {
-			s.value(at.item(i, item), item)
+			s.value(at.item(i, item, owners), item)
 		}
 	case map[string]any:
 		if len(v) == 0 && s.Ref.Kind != "ConfigMap" {
@@ -237,9 +239,12 @@ func (l leaf) member(name string) leaf {
 }
 
 // unordered matches the lists whose order the routes show, if it matters at all.
-var unordered = regexp.MustCompile(`^spec\.(rules|routes|includes|tls|rules\.http\.paths)$`)
+var unordered = regexp.MustCompile(`^spec\.(tls|includes|rules\.(http\.paths|backendRefs)|weighted\.services|routes(\.services)?(\.cookieRewritePolicies)?)$`)
 
-func (l leaf) item(i int, v any) leaf {
+// item returns the place of v, which is an item of the list at l. Its key says whose the fields
+// below it are, so that a sibling with the same value cannot stand in for one of them. owners
+// counts the earlier items by their [ownerOf], since two can be for the same thing.
+func (l leaf) item(i int, v any, owners map[string]int) leaf {
 	index := "[" + strconv.Itoa(i) + "]"
 	l.path, l.names = l.path+index, nil
 	switch fields, _ := v.(map[string]any); {
@@ -248,8 +253,30 @@ func (l leaf) item(i int, v any) leaf {
 		l.key += fmt.Sprint(" ", l.port, " ", cmp.Or(fields["protocol"], any("TCP")) == "TCP")
 	case l.plain == "spec.listeners":
 		l.key += fmt.Sprint(" ", fields["port"], " ", fields["hostname"])
-	case !unordered.MatchString(l.plain):
-		l.key += index
+	case l.plain == "spec.rules": // their fields are compared route by route, and their names are harmless
+	case unordered.MatchString(l.plain):
+		owner := ownerOf(fields)
+		l.key += owner + "#" + strconv.Itoa(owners[owner])
+		owners[owner]++
+	default:
+		l.key += index + ownerOf(fields)
 	}
 	return l
 }
+
+// ownerOf tells an item from its siblings by what it is for: the requests of a route, or the
+// Service or cookie that it names. Those fields may be exact, and then have no leaves of their own.
+func ownerOf(item map[string]any) string {
+	conditions, _ := item["conditions"].([]any)
+	var texts []string
+	for _, c := range conditions {
+		if text := fmt.Sprint(c); text != "map[prefix:/]" { // every request meets that one
+			texts = append(texts, text)
+		}
+	}
+	slices.Sort(texts)
+	return keyPart(fmt.Sprint(texts, item["path"], " ", item["name"], " ", item["port"]))
+}
+
+// keyPart returns a digest of a text, which may be long and is repeated in the keys of many fields.
+func keyPart(text string) string { return fmt.Sprintf(" %.16x", sha256.Sum256([]byte(text))) }

@@ -155,8 +155,8 @@ func (x *Index) referred(o *object, field string, ref map[string]any) []*object 
 	case strings.HasSuffix(field, "certificateRefs"):
 		kind = cmp.Or(kind, "Secret")
 	case kind != "" && kind != "Service":
-	case slices.Contains(ownKinds, o.Ref.Kind), !strings.Contains(lower, "service") && !strings.Contains(lower, "backend"):
-		return nil // routes have their own backends
+	case slices.Contains(ownKinds, o.Ref.Kind) && ref["mirror"] != true, !strings.Contains(lower, "service") && !strings.Contains(lower, "backend"):
+		return nil // routes have their own backends, apart from the mirrors of an HTTPProxy
 	default:
 		return x.servicesIn(namespace, "//"+text("name"))
 	}

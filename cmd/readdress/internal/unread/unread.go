@@ -185,7 +185,7 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
 		if !served[source] && (x.config.DialectOf(source) != "" || o.Ref.Kind == "HTTPProxy") {
 			w := x.walk(x.objects[source], "")
-			fields, shared = append(fields, prefixed(x.objects[source].hosts(), w.fields)...), append(shared, w.shared...)
+			fields, shared = append(fields, prefixed(x.objects[source].locations(), w.fields)...), append(shared, w.shared...)
 		}
 	}
 	for _, o := range shared { // such as an authentication service, whose port is not known
@@ -273,7 +273,7 @@ func (w *walker) visit(o *object, rule string, whole bool) {
 		}
 		w.addStep(o, &l)
 		for _, named := range l.names {
-			w.follow(named, whole || !l.exact && named.Ref.Kind == "Middleware")
+			w.follow(named, whole || !l.exact && named.reportedAtRoutes())
 		}
 	}
 	for _, other := range w.attached[o.source()] {
@@ -311,19 +311,25 @@ func sourceOf(kind, namespace, name string) ingress.Source {
 
 func (o *object) source() ingress.Source { return sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name) }
 
-// hosts identifies an Ingress or an HTTPProxy without its name.
-func (o *object) hosts() string {
+// locations identifies an Ingress or an HTTPProxy without its name, by its hosts and their paths.
+func (o *object) locations() string {
 	var v struct {
 		Spec struct {
-			Rules       []struct{ Host string }
+			Rules []struct {
+				Host string
+				HTTP struct{ Paths []struct{ Path string } }
+			}
 			VirtualHost struct{ FQDN string }
 		}
 	}
 	_ = o.Decode(&v) // the Set has decoded it before
-	hosts := []string{v.Spec.VirtualHost.FQDN}
+	list := []string{v.Spec.VirtualHost.FQDN}
 	for _, rule := range v.Spec.Rules {
-		hosts = append(hosts, rule.Host)
+		list = append(list, rule.Host)
+		for _, p := range rule.HTTP.Paths {
+			list = append(list, rule.Host+cmp.Or(p.Path, "/"))
+		}
 	}
-	slices.Sort(hosts)
-	return strings.Join(slices.Compact(hosts), " ")
+	slices.Sort(list)
+	return keyPart(strings.Join(slices.Compact(list), " "))
 }
