@@ -89,16 +89,20 @@
 // Each dropped file, object or path is named with its problem, and counts as not exercised
 // unless its kind is never read. An unreadable file that looks like a routing object fails
 // the table. A table names a file of entries under "manifests". Every failure is listed, but
-// only the first 100 get their causes and, with -v, their traces.
+// only the first 100 get their causes and, with -v, their traces. The expectations backend and
+// backends pass even if that backend answers 500, which lint reports.
 //
 // # Diff
 //
-// Policies count even if they are -handled, so a login that was deleted, changed or moved
-// behind a limit is a difference. Headers are compared by their effect, and CORS by what a
-// browser would permit. A default that only one side's controller has is stated once. The
-// names of objects other than classes and Gateways do not matter, and a route that moves to
-// another one is undecided if it behaves alike. If no route was compared and there is no
-// proof, the exit status is 2. With -converted or -target, what needs a person stays undecided.
+// Routes are compared exactly. The rules for other fields and objects are tested and not proved, so a
+// proof does not replace a review; docs/gateway/diff.md lists the known gaps.
+//
+// Policies count even if they are -handled, so a login that was deleted, changed, or moved to another
+// backend or behind a limit is a difference. Headers are compared by their effect, also on mirrors and
+// error pages, and CORS by what a browser would permit. A default that only one side's controller has
+// is stated once. The names of objects other than classes and Gateways do not matter, and a route
+// that moves to another one is undecided if it behaves alike. If no route was compared and there is
+// no proof, the exit status is 2. With -converted or -target, what needs a person stays undecided.
 //
 // If -mode is not given, manifests are compared in both modes, which takes twice as long. The
 // verdict and the exit status are those of Strict mode. If Compat mode has another verdict, a
@@ -109,8 +113,10 @@
 // object for an overlapping host, to what such an object names, or to a setting for all hosts.
 // With -converted or -target, and in files of entries, it always does.
 //
-// There is no proof if a host's certificate changes, or if the Gateways listen on different
-// ports and -listen-port does not choose one. Nor is there one if the two agree only because
+// There is no proof if a host's certificate changes, even if only a wildcard, a rule without a host or
+// a default backend serves that host. Except after a conversion, each class has to keep the certificates
+// of its own hosts, whatever other classes and Gateways have. Nor is there a proof if the Gateways
+// listen on different ports and -listen-port does not choose one, or if the two agree only because
 // readdress keeps a broader route from a guarded path, which another controller may not do.
 //
 // Requests are generated only for what the proof leaves open, for files of rules, or if -n
@@ -166,6 +172,7 @@
 // namePrefix, nameSuffix, generatorOptions or a generator's options, or in what resources leaves out
 // or takes from elsewhere. The labels and annotations that it adds count as they do on an object.
 // Labels that it adds to the selector of a Service count if that Service's pods are not in the files.
+// A patch with a target counts for all objects of the target's kind and name, whichever name it has itself.
 //
 // A controller's installation is recognised by its names, namespace, labels, chart, image and
 // flags, and includes what selects, scales, limits or authorizes its pods. All of it counts, even a
