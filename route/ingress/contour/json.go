@@ -2,6 +2,7 @@ package contour
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/readdress/readdress/internal/jsonread"
@@ -65,7 +66,7 @@ func (p *HTTPProxy) decodeUnread(data []byte) {
 		return
 	}
 	for i := range p.Routes {
-		if len(p.Routes[i].Unread) > 0 || p.Routes[i].hasUnreadCondition() {
+		if len(p.Routes[i].Unread) > 0 || slices.ContainsFunc(p.Routes[i].Conditions, Condition.hasUnread) {
 			p.Routes[i].values = &m.Spec.Routes[i]
 			p.Routes[i].values.whole, p.Routes[i].values.host = raw.Spec.Routes[i], raw.Spec.VirtualHost
 		}

@@ -59,20 +59,30 @@ func (f field) closeForMisplacedLists(unread []string, written jsonread.Value) {
 	}
 }
 
-// misplacedInConditions applies closeForMisplacedLists to the conditions of the route f.
-func (f field) misplacedInConditions(r *Route) {
-	if !r.hasUnreadCondition() {
+// checkConditions applies closeForMisplacedLists to the conditions of the route or include f.
+func (f field) checkConditions(conditions []Condition, values *unreadValues) {
+	if !slices.ContainsFunc(conditions, Condition.hasUnread) {
 		return
 	}
-	written := make([]jsonread.Value, len(r.Conditions))
-	copy(written, r.values.field("conditions").Items())
-	for i, c := range r.Conditions {
-		f.item("conditions", i).closeForMisplacedLists(c.Unread, written[i])
+	written := make([]jsonread.Value, len(conditions))
+	copy(written, values.field("conditions").Items())
+	for i, c := range conditions {
+		f := f.item("conditions", i)
+		f.closeForMisplacedLists(c.Unread, written[i])
+		f.child("header").closeForMisplacedLists(c.Header.unread(), written[i].Get("header"))
+		f.child("queryParameter").closeForMisplacedLists(c.QueryParameter.unread(), written[i].Get("queryParameter"))
 	}
 }
 
-func (r *Route) hasUnreadCondition() bool {
-	return slices.ContainsFunc(r.Conditions, func(c Condition) bool { return len(c.Unread) > 0 })
+func (c Condition) hasUnread() bool {
+	return len(c.Unread)+len(c.Header.unread())+len(c.QueryParameter.unread()) > 0
+}
+
+func (v *ValueCondition) unread() []string {
+	if v == nil {
+		return nil
+	}
+	return v.Unread
 }
 
 func ipPolicy(name string, value jsonread.Value) (_ policy.Spec, err error) {

@@ -100,7 +100,7 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 		f.Source.Rule, f.Source.Path = i, 0
 		f.inherit(w.fields, r.values)
 		f.unread(r.Unread, r.values)
-		f.misplacedInConditions(r)
+		f.checkConditions(r.Conditions, r.values)
 		if f.Protected() {
 			faults[i] = cmp.Or(faults[i], m.widen(f))
 		}
@@ -175,6 +175,7 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 	default:
 		child.included = true
 		f.unread(in.Unread, nil)
+		f.checkConditions(in.Conditions, nil)
 		if fault != nil {
 			w.dropInclude(f, child, m)
 			return nil, m

@@ -63,6 +63,10 @@ func TestARuleThatCannotBeServedIsClosedOnlyIfItIsGuarded(t *testing.T) {
 		open := routeWithRules("", ruleToApp("{path: "+path+"}", ""))
 		assert.Equal(t, "app", answersOf(t, []string{openRoute, open}, "/admin/users"), path)
 	}
+	onBackend := "{matches: [{path: {value: %s}}], backendRefs: [{name: app, port: 80, filters: [{type: ExternalAuth}]}]}"
+	for _, rules := range [][]string{append(fillers(16, 1), fmt.Sprintf(onBackend, "/admin")), {fmt.Sprintf(onBackend, "admin")}} {
+		assert.Equal(t, "500 app", answersOf(t, []string{openRoute, routeWithRules("", rules...)}, "/admin/users", "/news"), len(rules))
+	}
 	withoutMatches := routeWithRules("", append(fillers(16, 1), ruleToApp("", useFilter))...)
 	assert.Equal(t, "500 app", answersOf(t, []string{withoutMatches, allowList}, "/news", "/page0"))
 }
@@ -71,6 +75,7 @@ func TestAnInvalidConditionOfKongClosesOnlyAGuardedRule(t *testing.T) {
 	for annotations, want := range map[string]string{
 		"konghq.com/methods: GET POST, konghq.com/plugins: key-auth": "500 app",
 		"konghq.com/headers.a: '~*(', konghq.com/plugins: key-auth":  "500 app",
+		"konghq.com/headers.: a, konghq.com/plugins: key-auth":       "500 app",
 		"konghq.com/methods: GET POST":                               "app app",
 	} {
 		route := routeWithRules(annotations, ruleToApp("{path: {value: /admin}}", ""))
@@ -106,6 +111,8 @@ func TestAListInPlaceOfAnAnnotationClosesOnlyAGuardedService(t *testing.T) {
 		"haproxy.org/deny-list: [192.0.2.0/24]":                        "500",
 		"haproxy.org/backend-config-snippet: [http-request deny]":      "500",
 		"haproxy.org/backend-config-snippet: [option http-keep-alive]": "app",
+		"haproxy.org/allow-list: [{cidr: 192.0.2.0/24}]":               "500",
+		"haproxy.org/allow-list: {cidr: 192.0.2.0/24}":                 "500",
 		"haproxy.org/allow-list: []":                                   "app",
 		"haproxy.org/path-rewrite: [/a]":                               "app",
 	} {
@@ -122,10 +129,21 @@ func TestAMisplacedAddressListOfContourClosesUnlessItIsEmpty(t *testing.T) {
 		{"ipDenyPolicy: [{cidr: 192.0.2.0/24, source: Peer}]", "", "500 500"},
 		{"ipAllowPolicy: [{cidr: 192.0.2.0/24, source: Peer}]", "", "500 500"},
 		{"ipAllowPolicy: []", "ipAllowPolicy: []", "app app"},
+		{"", "header: {name: a, present: true, ipAllowPolicy: [{cidr: 192.0.2.0/24, source: Peer}]}", "500 app"},
 		{"", "authPolicy: {disabled: true}", "app app"},
 	} {
 		assert.Equal(t, c.want, answersOf(t, []string{fmt.Sprintf(proxy, c.belowTLS, c.belowCondition)}, "/admin", "/news"), c)
 	}
+	root := strings.Replace(openProxy, "{name: admin}", "{name: admin, conditions: [{prefix: /admin, ipAllowPolicy: [{cidr: 192.0.2.0/24, source: Peer}]}]}", 1)
+	child := "{apiVersion: projectcontour.io/v1, kind: HTTPProxy, metadata: {name: admin}, spec: {routes: [{services: [{name: app, port: 80}]}]}}"
+	assert.Equal(t, "500 app", answersOf(t, []string{root, child}, "/admin", "/news"), "below the condition of an include")
+}
+
+func TestAGuardStaysInForceInAConfigMapWhoseDataIsAList(t *testing.T) {
+	const configMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: ingress-nginx-controller}, data: [{whitelist-source-range: 192.0.2.0/24}]}"
+	s, problems := dialects.Load(read(t, withClass(openIngress, "nginx", ""), configMap), nil, nil)
+	assert.Equal(t, "500", decide(s, "https://shop.example/"))
+	assert.Contains(t, fmt.Sprint(problems), "remove the dashes")
 }
 
 func TestARejectedGatewayWithoutAGuardLeavesItsRoutesServed(t *testing.T) {
@@ -191,4 +209,12 @@ func TestIstiosMutualTLSGetsAWarningUnlessItIsEnforced(t *testing.T) {
 		warns := slices.ContainsFunc(problems, func(p ingress.Problem) bool { return p.Code == gateway.CodeGuard && p.Severity == ingress.Warning })
 		assert.Equal(t, c.warns, warns, c)
 	}
+}
+
+func TestIstiosMutualTLSGetsAWarningOnAListenerSet(t *testing.T) {
+	const set = `{apiVersion: gateway.networking.k8s.io/v1, kind: ListenerSet, metadata: {name: more}, spec: {
+  listeners: [{name: a, port: 443, protocol: HTTPS, tls: {options: {gateway.istio.io/tls-terminate-mode: MUTUAL}}}]}}`
+	route := strings.Replace(openRoute, "hostnames:", "parentRefs: [{kind: ListenerSet, name: more}], hostnames:", 1)
+	_, problems := dialects.Load(read(t, set, route), nil, nil)
+	assert.Contains(t, fmt.Sprint(problems), "routes are open")
 }

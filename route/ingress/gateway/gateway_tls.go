@@ -54,20 +54,19 @@ func (g *Gateway) ClientValidation(port int, c *ingress.Cluster) *ClientValidati
 // istioTerminateMode is the option of a listener with which Istio can require client certificates.
 const istioTerminateMode = "gateway.istio.io/tls-terminate-mode"
 
-// checkIstioMutual warns if l, the listener at of g, requires client certificates only by Istio's option.
-func (g *Gateway) checkIstioMutual(at field, l *Listener, handled []string, c *ingress.Cluster) {
-	if l.Protocol != "HTTPS" || l.TLS == nil || at.Closed() || slices.Contains(handled, istioTerminateMode) {
-		return
+// warnOfIstioMode warns if mode, the value of that option on the listener at, requires client certificates.
+func warnOfIstioMode(at field, mode string, handled []string) {
+	isMutual := mode == "MUTUAL" || mode == "ISTIO_MUTUAL"
+	if isMutual && !at.Closed() && !slices.Contains(handled, istioTerminateMode) {
+		at.Warn(CodeGuard, at.in(".tls.options").origin(), "with %s Istio requires client certificates, which are not checked here, "+
+			"so the listener's routes are open: %v", mode, dialect.Handle(istioTerminateMode))
 	}
-	mode := l.TLS.Options[istioTerminateMode]
-	if mode != "MUTUAL" && mode != "ISTIO_MUTUAL" {
-		return
-	}
-	if v := g.ClientValidation(l.Port, c); v != nil && !v.InsecureFallback {
-		return
-	}
-	at.Warn(CodeGuard, at.in(".tls.options").origin(), "with %s Istio requires client certificates, but they are not checked here, so the listener's routes are open: "+
-		"require them with spec.tls.frontend too, or %v", mode, dialect.Handle(istioTerminateMode))
+}
+
+// requiresCertificates reports whether spec.tls.frontend refuses the clients of a port that have no valid certificate.
+func (g *Gateway) requiresCertificates(port int, c *ingress.Cluster) bool {
+	v := g.ClientValidation(port, c)
+	return v != nil && !v.InsecureFallback
 }
 
 // ClientCertificate returns the Secret that spec.tls.backend names, and the Gateway's

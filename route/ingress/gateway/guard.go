@@ -100,6 +100,11 @@ func (t *translator) mayBeGuarded(r *Rule) bool {
 // isGuarded reports whether a rule has a guard. Unlike mayBeGuarded it reads the Middlewares, since
 // most guard nothing. It reports no problem.
 func (t *translator) isGuarded(at field, r Rule) bool {
+	for _, ref := range r.BackendRefs {
+		if slices.ContainsFunc(ref.Filters, func(f Filter) bool { return f.mayGuard() }) {
+			return true
+		}
+	}
 	quiet := t.object.unreported()
 	quiet.Source = at.Source
 	f := filters{t: t, hook: rewrite.AfterLocation, matches: []Match{{}}}
@@ -118,8 +123,13 @@ func (t *translator) closeIfGuarded(at field, r Rule) {
 	t.rule(at, r)
 }
 
-// closeForKong returns a closed copy of e, a guarded entry that Kong's rewriter has left out. Kong's
-// conditions would have replaced those of the match, so the copy has none.
+// isLeftOut reports whether Kong's rewriter has made no entries of a match, or entries that a table would reject.
+func (t *translator) isLeftOut(entries []ingress.Entry) bool {
+	return t.kong != nil && (len(entries) == 0 || judge.Route(entries[0].Pattern, entries[0].When, t.c) != nil)
+}
+
+// closeForKong returns a closed copy of e, a guarded entry that is left out for one of Kong's annotations.
+// Kong's conditions would have replaced those of the match, so the copy has none.
 func closeForKong(at field, e ingress.Entry) ingress.Entry {
 	at.Error(CodeGuard, at.origin(), "an annotation of Kong is invalid and the rule is guarded, so all requests for %.64q answer 500: correct the annotation", e.Pattern.Path).Status = 500
 	e.When, e.Backends = route.Conditions{}, nil

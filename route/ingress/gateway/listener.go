@@ -114,7 +114,9 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 			own.Include(&guards)
 		}
 		listenerFilters{handled, c}.read(own.in(".filters"), jsonread.Value{Raw: g.filters[l.Name]})
-		g.checkIstioMutual(own, &l, handled, c)
+		if l.Protocol == "HTTPS" && l.TLS != nil && !g.requiresCertificates(l.Port, c) {
+			warnOfIstioMode(own, l.TLS.Options[istioTerminateMode], handled)
+		}
 		out.Listeners = append(out.Listeners, AttachedListener{Listener: l, guards: &dialect.Report{Policies: own.Policies, Reason: own.Reason}})
 	}
 	for i := range out.Listeners {

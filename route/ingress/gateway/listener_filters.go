@@ -127,6 +127,9 @@ func (a *attacher) readListenerSet(ref ingress.ObjectRef) (list []filteredListen
 	for i, l := range bounded(at, listeners, maxListeners) {
 		own := at.item(i).part()
 		listenerFilters{a.opts.Handled, a.c}.read(own.in(".filters"), jsonread.Value{Raw: dialect.CanonicalJSON(l.Get("filters"))})
+		if !slices.Contains(a.opts.Handled, "spec."+clientTLS) { // otherwise the set's Gateway may require the certificates
+			warnOfIstioMode(own, l.Get("tls", "options", istioTerminateMode).Text(), a.opts.Handled)
+		}
 		list = append(list, filteredListener{l.Get("name").Text(), own.Report})
 	}
 	return list

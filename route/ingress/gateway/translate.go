@@ -200,7 +200,7 @@ func (t *translator) rule(at field, r Rule) {
 		if upgrade != nil {
 			entries = t.withUpgrade(e, *upgrade, &r)
 		}
-		if len(entries) == 0 && e.Policies.Guarded() {
+		if e.Policies.Guarded() && t.isLeftOut(entries) {
 			entries = []ingress.Entry{closeForKong(at, e)}
 		}
 		if !t.expansion.allows(t.object, t.copiesOf(entries)) {
@@ -259,7 +259,7 @@ func (t *translator) matches(at field, rule *Rule, guards *dialect.Report) (rout
 		if !ok && list[i].Path.isInvalidLiteral() && isGuarded() {
 			r.Pattern = list[i].Path.covering(t.hosts[0])
 		}
-		if !ok && (guards.Protected() || t.mayBeGuarded(rule)) {
+		if !ok && (guards.Protected() || t.mayBeGuarded(rule) || isGuarded()) {
 			guards.Close(CodeGuard)
 			r.Pattern, ok = standIn(at, r.Pattern, t.c)
 			r.When = route.Conditions{}

@@ -68,6 +68,12 @@ func (o *Object) settings() (data map[string]string, warnings []ingress.Problem)
 			data[key.Text()] = string(text)
 		}
 	}
+	if o.root().Get("data").Item(0) != nil {
+		warnings = append(warnings, ingress.Problem{
+			Severity: ingress.Warning, Code: CodeField, Source: o.Source(), Origin: rewrite.Origin{Key: "data"},
+			Detail: "Kubernetes rejects a list here, and only its guards are read: remove the dashes",
+		})
+	}
 	delete(data, "") // a repeated key, which has been reported
 	o.addMisplacedGuards(data)
 	return data, warnings

@@ -115,11 +115,14 @@ func (o *Object) misplacesGuard() bool {
 	return hasStrayRules && slices.ContainsFunc(found.guards, func(p policy.Policy) bool { return !strings.HasSuffix(p.Origin, "/router.middlewares") })
 }
 
-// addMisplacedGuards adds to the data of a ConfigMap the guards that are not indented below it.
+// addMisplacedGuards adds to the data of a ConfigMap the guards that are not indented below it, or
+// that a dash has made the items of a list.
 func (o *Object) addMisplacedGuards(data map[string]string) {
-	for key, value := range o.root().Members() {
-		if isGuardOfConfigMap(key.Text(), value.Text()) {
-			data[key.Text()] = cmp.Or(data[key.Text()], value.Text())
+	for _, place := range slices.AppendSeq([]*document.Node{o.root()}, o.root().Get("data").Items()) {
+		for key, value := range place.Members() {
+			if isGuardOfConfigMap(key.Text(), value.Text()) {
+				data[key.Text()] = cmp.Or(data[key.Text()], value.Text())
+			}
 		}
 	}
 }

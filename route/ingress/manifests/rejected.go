@@ -41,14 +41,22 @@ func (o *Object) keepServiceGuards() {
 		if parent != "annotations" || o.Annotations[name] != "" {
 			return
 		}
-		var items []string
-		for item := range value.Items() {
-			items = append(items, item.Text())
-		}
-		if dialect.GuardsService(name, cmp.Or(value.Text(), strings.Join(items, "\n"))) {
+		if dialect.GuardsService(name, meantText(value)) {
 			put(&o.Annotations, name, unknownValue)
 		}
 	})
+}
+
+// meantText returns the string that n may stand for. That of a list has a line for each item.
+func meantText(n *document.Node) string {
+	if n.Kind() == document.Object {
+		return unknownValue
+	}
+	lines := []string{n.Text()}
+	for item := range n.Items() {
+		lines = append(lines, cmp.Or(item.Text(), unknownValue))
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
 }
 
 // hasListenerGuard reports whether o, a rejected Gateway, seems to ask for client certificates or to

@@ -169,7 +169,8 @@ func (c *census) counts(target cause.Ref) bool {
 		return true
 	case isPassiveKind("", target.Kind): // the kustomization may generate it
 		isNamed := c.words[target.Name] || c.needs.namerOf(target.Kind, somewhere, target.Name) != ""
-		return isNamed && target.Name != "" || c.routeData()[target]
+		mayBeRemoteSettings := c.hasUnseenRoutes && target == cause.Ref{Kind: "ConfigMap"} // a controller may come from elsewhere
+		return isNamed && target.Name != "" || c.routeData()[target] || mayBeRemoteSettings
 	}
 	isKnown := target.Kind == "" || isHarmlessKind("", target.Kind) || survey.IsRead("", target.Kind)
 	return !isKnown && !c.harmless.hasKindInAnyGroup(target.Kind)
