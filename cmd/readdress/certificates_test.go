@@ -30,6 +30,9 @@ func TestDiffComparesCertificatesOfEachClass(t *testing.T) {
 		"below the wildcard of another Ingress": {
 			secured("web", "nginx", "web.example", changed) + hostedIngress("all", "nginx", "*.shop.example", "/", ""), isNew,
 		},
+		"the second of an Ingress that lists no hosts": {
+			secured("web", "nginx", "eu.shop.example", "{secretName: first}, {secretName: «old¦new»}"), "is now default/first or default/new",
+		},
 		"gained below a wildcard": {
 			secured("web", "traefik", "*.shop.example", "«¦{hosts: [eu.shop.example], secretName: new}»"), "is now default/new",
 		},

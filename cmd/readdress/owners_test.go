@@ -66,11 +66,16 @@ func TestDiffComparesUnreadFieldsWithTheirOwners(t *testing.T) {
 	canary := func(name, path, class string) string {
 		return edited(hostedIngress(name, "CLASS", "shop.example", path, "N@canary: 'true', N@canary-weight: '10'"), "ingressClassName: CLASS, ", class)
 	}
+	exact := func(object string) string { return edited(object, "ImplementationSpecific", "Exact") }
 	const class = "ingressClassName: nginx, "
 	others := hostedIngress("web", "nginx", "shop.example", "/", "") + hostedIngress("api", "nginx", "shop.example", "/api", "") + canary("web-next", "/", "")
 	checkEdits(t, "", map[string]editCase{
 		"a canary loses its class beside one without": {others + canary("api-next", "/api", "«"+class+"¦»"), "spec.ingressClassName"},
-		"a canary without a class is renamed":         {edited(others, "{name: web-next, annotations", "{name: «web-next¦next», annotations"), "proved"},
+		"a canary loses its class beside one for another type of path": {
+			others + canary("api-next", "/api", "") + exact(hostedIngress("root", "nginx", "shop.example", "/api", "")) +
+				exact(canary("root-next", "/api", "«"+class+"¦»")), "spec.ingressClassName",
+		},
+		"a canary without a class is renamed": {edited(others, "{name: web-next, annotations", "{name: «web-next¦next», annotations"), "proved"},
 	})
 }
 
@@ -99,4 +104,11 @@ func TestDiffComparesHandledGuardsOfBackends(t *testing.T) {
 		require.NoError(t, json.Unmarshal([]byte(stdout), &answer), stderr)
 		assert.Equal(t, want, cmp.Or(answer.Status.String(), "forwarded"), path)
 	}
+}
+
+func TestDiffSeesAGatewayClassThatHasANamespace(t *testing.T) {
+	objects := httpRoute("web", "shop.example", "{backendRefs: [{name: web, port: 80}]}") +
+		manifest("gateway.networking.k8s.io/v1", "Gateway", "edge", "spec: {gatewayClassName: main, listeners: [{name: a, protocol: HTTP, port: 80}]}") +
+		manifest("gateway.networking.k8s.io/v1", "GatewayClass", "main, namespace: shop", "spec: {controllerName: «a¦b».example/gateway}")
+	checkEdits(t, "", map[string]editCase{"its controller changes": {objects, "controllerName"}})
 }

@@ -73,15 +73,20 @@ func TestDiffGoesByTheTargetOfAPatch(t *testing.T) {
 	}
 }
 
-func TestDiffCountsAPatchForAllConfigMapsOfARemoteBase(t *testing.T) {
-	for target, proved := range map[string]bool{"{kind: ConfigMap}": false, "{kind: ConfigMap, name: 'ingress-.*'}": false, "{kind: ConfigMap, name: web}": true} {
-		folder := func(bits string) string {
-			dir, patch := t.TempDir(), "{kind: ConfigMap, metadata: {name: not-important}, data: {whitelist-source-range: 10.0.0.0/"+bits+"}}"
-			writeLines(t, dir, "all.yaml", hostedIngress("shop", "nginx", "shop.example", "/", ""))
-			writeLines(t, dir, "kustomization.yaml", "resources: [all.yaml, 'https://git.example/base']", fmt.Sprintf("patches: [{target: %s, patch: %q}]", target, patch))
-			return dir
+func TestDiffCountsAPatchForAllConfigMapsIfSomeAreNotInTheFiles(t *testing.T) {
+	for _, source := range []string{
+		"resources: [all.yaml, 'https://git.example/base']",
+		"resources: [all.yaml]\nconfigMapGenerator: [{name: ingress-nginx-controller, literals: [use-gzip=true]}]",
+	} {
+		for target, proved := range map[string]bool{"{kind: ConfigMap}": false, "{kind: ConfigMap, name: 'ingress-.*'}": false, "{kind: ConfigMap, name: web}": true} {
+			folder := func(bits string) string {
+				dir, patch := t.TempDir(), "{kind: ConfigMap, metadata: {name: not-important}, data: {whitelist-source-range: 10.0.0.0/"+bits+"}}"
+				writeLines(t, dir, "all.yaml", hostedIngress("shop", "nginx", "shop.example", "/", ""))
+				writeLines(t, dir, "kustomization.yaml", source, fmt.Sprintf("patches: [{target: %s, patch: %q}]", target, patch))
+				return dir
+			}
+			exit, output := runInProcess("diff -require-proof " + folder("8") + " " + folder("0"))
+			assert.Equal(t, proved, exit == exitOK, "%s\n%s\n%s", source, target, output)
 		}
-		exit, output := runInProcess("diff -require-proof " + folder("8") + " " + folder("0"))
-		assert.Equal(t, proved, exit == exitOK, "%s\n%s", target, output)
 	}
 }

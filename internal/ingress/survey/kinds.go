@@ -42,3 +42,8 @@ func IsRead(group, kind string) bool {
 
 // GroupOf returns the current API group of one of the [Kinds].
 func GroupOf(kind string) string { return groupsByKind[kind][0] }
+
+// IsClusterWide reports whether the objects of a kind are known to have no namespace.
+func IsClusterWide(kind string) bool {
+	return kind == "Namespace" || kind == "IngressClass" || kind == "IngressClassParams" || kind == "GatewayClass"
+}

@@ -94,9 +94,10 @@ func (d *Diff) compareCertificates() {
 
 // A keyring has the certificates of some objects, and the hosts that those objects serve.
 type keyring struct {
-	hosts   []string          // that a route or a certificate names, in that order
-	routed  map[string]bool   // the hosts of the routes
-	secrets map[string]string // by host
+	hosts   []string                  // that a route or a certificate names, in that order
+	routed  map[string]bool           // the hosts of the routes
+	secrets map[string]string         // by host
+	owners  map[string]ingress.Source // the object whose Secrets a host gets
 }
 
 // allAddresses is the key of the keyring that has all objects.
@@ -109,7 +110,7 @@ func keyringsOf(c *engine.Config) map[string]*keyring {
 	add := func(object ingress.Source, host string) (own []*keyring) {
 		for _, address := range append(c.Addresses(object), allAddresses) {
 			if all[address] == nil {
-				all[address] = &keyring{routed: make(map[string]bool), secrets: make(map[string]string)}
+				all[address] = &keyring{routed: make(map[string]bool), secrets: make(map[string]string), owners: make(map[string]ingress.Source)}
 			}
 			all[address].hosts = append(all[address].hosts, host)
 			own = append(own, all[address])
@@ -128,7 +129,12 @@ func keyringsOf(c *engine.Config) map[string]*keyring {
 	}
 	for _, cert := range Certificates(c.Objects) {
 		for _, k := range add(cert.Of, cert.Host) {
-			k.secrets[cert.Host] = cmp.Or(k.secrets[cert.Host], cert.String())
+			switch owner, isTaken := k.owners[cert.Host]; {
+			case !isTaken:
+				k.secrets[cert.Host], k.owners[cert.Host] = cert.String(), cert.Of
+			case owner == cert.Of && k != all[allAddresses]: // files do not show which of its Secrets covers the host
+				k.secrets[cert.Host] += " or " + cert.String()
+			}
 		}
 	}
 	return all

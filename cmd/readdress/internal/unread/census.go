@@ -209,6 +209,9 @@ func (c *census) dataOfRoutes() (targets map[cause.Ref]bool) {
 			put(&targets, cause.Ref{Kind: o.Ref.Kind})
 		}
 	}
+	if c.hasUnseenRoutes || hasDeparture(c.config.Set, "configmapgenerator") { // such a ConfigMap need not be in the files
+		put(&targets, cause.Ref{Kind: "ConfigMap"})
+	}
 	return targets
 }
 

@@ -169,8 +169,7 @@ func (c *census) counts(target cause.Ref) bool {
 		return true
 	case isPassiveKind("", target.Kind): // the kustomization may generate it
 		isNamed := c.words[target.Name] || c.needs.namerOf(target.Kind, somewhere, target.Name) != ""
-		mayBeRemoteSettings := c.hasUnseenRoutes && target == cause.Ref{Kind: "ConfigMap"} // a controller may come from elsewhere
-		return isNamed && target.Name != "" || c.routeData()[target] || mayBeRemoteSettings
+		return isNamed && target.Name != "" || c.routeData()[target]
 	}
 	isKnown := target.Kind == "" || isHarmlessKind("", target.Kind) || survey.IsRead("", target.Kind)
 	return !isKnown && !c.harmless.hasKindInAnyGroup(target.Kind)

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/readdress/readdress/internal/ingress/controllers"
+	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -56,7 +57,8 @@ func (x *Index) add(o *object) {
 		fallthrough
 	case ofProxy, ref.Kind == "Secret", ref.Kind == "ConfigMap":
 		name(ref.Namespace+"/"+ref.Name, controllers.TraefikID(ref.Namespace, ref.Name)+"@")
-		if ref.Namespace == "" || strings.Contains(ref.Kind, "Cluster") { // package manifests cannot know all such kinds
+		// Package manifests cannot know all cluster-wide kinds, and kustomize writes a namespace into those that it does not know.
+		if ref.Namespace == "" || strings.Contains(ref.Kind, "Cluster") || survey.IsClusterWide(ref.Kind) {
 			name(ref.Name)
 		}
 	}

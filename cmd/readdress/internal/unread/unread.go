@@ -317,7 +317,9 @@ func (o *object) locations() string {
 		Spec struct {
 			Rules []struct {
 				Host string
-				HTTP struct{ Paths []struct{ Path string } }
+				HTTP struct {
+					Paths []struct{ Path, PathType string }
+				}
 			}
 			VirtualHost struct{ FQDN string }
 		}
@@ -327,7 +329,7 @@ func (o *object) locations() string {
 	for _, rule := range v.Spec.Rules {
 		list = append(list, rule.Host)
 		for _, p := range rule.HTTP.Paths {
-			list = append(list, rule.Host+cmp.Or(p.Path, "/"))
+			list = append(list, rule.Host+cmp.Or(p.Path, "/")+" "+p.PathType)
 		}
 	}
 	slices.Sort(list)
