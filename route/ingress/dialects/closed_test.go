@@ -14,7 +14,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
-// These are the mistakes that TestNoSlipWithAnErrorOpensAGuardedPath does not make, and the objects
+// These are the mistakes that the test in slips_test.go does not make, and the objects
 // without a guard that the same mistakes must not close.
 
 const compression = `{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: ip}, spec: {compress: {}}}`
@@ -81,6 +81,9 @@ func TestAnInvalidConditionOfKongClosesOnlyAGuardedRule(t *testing.T) {
 		route := routeWithRules(annotations, ruleToApp("{path: {value: /admin}}", ""))
 		assert.Equal(t, want, answersOf(t, []string{openRoute, route}, "/admin", "/news"), annotations)
 	}
+	aliased := routeWithRules("konghq.com/methods: GET POST, konghq.com/plugins: key-auth, konghq.com/host-aliases: shop.example", ruleToApp("{path: {value: /admin}}", ""))
+	aliased = strings.Replace(aliased, "hostnames: [shop.example]", "hostnames: [ops.example]", 1)
+	assert.Equal(t, "500 app", answersOf(t, []string{openRoute, aliased}, "/admin", "/news"), "under an alias")
 }
 
 func TestAGuardedIngressThatHasLostItsRulesIsClosed(t *testing.T) {
@@ -149,7 +152,7 @@ func TestAGuardStaysInForceInAConfigMapWhoseDataIsAList(t *testing.T) {
 func TestARejectedGatewayWithoutAGuardLeavesItsRoutesServed(t *testing.T) {
 	const rejected = `{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: edge}, spec: {listeners: 1, %s}}`
 	route := strings.Replace(openRoute, "hostnames:", "parentRefs: [{name: edge}], hostnames:", 1)
-	assert.Equal(t, "app", answersOf(t, []string{fmt.Sprintf(rejected, ""), route}, "/"))
+	assert.Equal(t, "app", answersOf(t, []string{fmt.Sprintf(rejected, "infrastructure: {labels: {frontend: 'yes'}}"), route}, "/"))
 	assert.Equal(t, "404", answersOf(t, []string{fmt.Sprintf(rejected, "tls: {frontend: {}}"), route}, "/"))
 }
 
@@ -206,7 +209,9 @@ func TestIstiosMutualTLSGetsAWarningUnlessItIsEnforced(t *testing.T) {
 		{"OPTIONAL_MUTUAL", "", "", false},
 	} {
 		_, problems := dialects.Load(read(t, fmt.Sprintf(edge, c.tls, option, c.mode)), nil, &dialects.Options{Handled: []string{c.handled}})
-		warns := slices.ContainsFunc(problems, func(p ingress.Problem) bool { return p.Code == gateway.CodeGuard && p.Severity == ingress.Warning })
+		warns := slices.ContainsFunc(problems, func(p ingress.Problem) bool {
+			return p.Code == gateway.CodeUnsupported && p.Severity == ingress.Warning
+		})
 		assert.Equal(t, c.warns, warns, c)
 	}
 }

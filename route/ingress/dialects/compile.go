@@ -42,6 +42,8 @@ type Objects struct {
 	inManifests   []*ingress.Ingress // all of them, even if the caller removes some
 	implied       []string           // the dialects that objects other than Ingresses point to
 	problems      []ingress.Problem
+
+	lacksGuardedGateway bool // see dialect.ErrGuardedGateway
 }
 
 // A Config is what objects compile to. None of its Sites is nil.

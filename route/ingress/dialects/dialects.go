@@ -54,7 +54,8 @@ type Options struct {
 	// left to the allowedRoutes of their Gateways.
 	HostOwners bool
 	// RequireGateways serves an HTTPRoute only on the Gateways that are given. By
-	// default, listeners are inferred as gateway.Options.InferListeners describes.
+	// default, listeners are inferred as gateway.Options.InferListeners describes, unless
+	// the manifests have a Gateway with a guard that has been rejected.
 	RequireGateways bool
 	// GuessListener is for tools, which know a URL but not the address and port at
 	// which it would arrive. Config.Site then asks only the Gateway whose route names

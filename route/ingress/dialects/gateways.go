@@ -47,7 +47,8 @@ func (l *loader) gatewayCluster() *ingress.Cluster {
 
 func (l *loader) gatewayOptions() *gateway.Options {
 	opts := Gateway(&l.opts)
-	opts.InferListeners, opts.BackendTLSPolicies = !l.opts.RequireGateways, l.BackendTLSPolicies
+	opts.InferListeners = !l.opts.RequireGateways && !l.lacksGuardedGateway
+	opts.BackendTLSPolicies = l.BackendTLSPolicies
 	return opts
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
@@ -317,7 +318,8 @@ var openings = []opening{
 	{"ConfigMap", manifests.CodeObject, []string{"metadata", "data"}},        // a ConfigMap has the key twice
 }
 
-func TestNoSlipWithAnErrorOpensAGuardedPath(t *testing.T) {
+func TestNoSlipWithAnErrorOpensAGuardedPathHeavy(t *testing.T) {
+	optin.Heavy.Require(t)
 	const path = "/admin/users"
 	opts, isNeeded := &dialects.Options{Enforce: admitAll}, make([]bool, len(openings))
 	for _, f := range guardedFiles {

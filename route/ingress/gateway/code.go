@@ -57,8 +57,7 @@ const (
 	CodeNoBackend ingress.Code = "gateway-no-backend"
 	// CodeGuard: konghq.com/plugins on a route or Service, or spec.tls.frontend of a
 	// Gateway, can restrict access, so requests answer 500, as do those of a guarded rule that
-	// cannot be served. Istio's option for client certificates only gets a warning, and its
-	// routes are open. Fix: correct the rule, or enforce the guard in the proxy and list it in
+	// cannot be served. Fix: correct the rule, or enforce the guard in the proxy and list it in
 	// Options.Handled.
 	CodeGuard ingress.Code = "gateway-guard"
 	// CodeValue: the API server would reject a rule's name, timeouts, retry or

@@ -58,7 +58,7 @@ const istioTerminateMode = "gateway.istio.io/tls-terminate-mode"
 func warnOfIstioMode(at field, mode string, handled []string) {
 	isMutual := mode == "MUTUAL" || mode == "ISTIO_MUTUAL"
 	if isMutual && !at.Closed() && !slices.Contains(handled, istioTerminateMode) {
-		at.Warn(CodeGuard, at.in(".tls.options").origin(), "with %s Istio requires client certificates, which are not checked here, "+
+		at.Warn(CodeUnsupported, at.in(".tls.options").origin(), "with %s Istio requires client certificates, which are not checked here, "+
 			"so the listener's routes are open: %v", mode, dialect.Handle(istioTerminateMode))
 	}
 }

@@ -89,7 +89,10 @@ func (t *translator) guardValue(at field, f *Filter) string {
 	var ref ingress.ObjectRef
 	_ = jsonread.Unmarshal([]byte(f.config), &ref) // only an ExtensionRef names an object
 	ref.Namespace = at.Source.Namespace
-	return f.config + dialect.Digest(t.c, ref)
+	if _, isKnown := t.digests[ref]; !isKnown { // thousands of filters may name one large object
+		t.digests[ref] = dialect.Digest(t.c, ref)
+	}
+	return f.config + t.digests[ref]
 }
 
 // mayBeGuarded reports whether a rule has a Middleware, before that has been read.
@@ -128,13 +131,19 @@ func (t *translator) isLeftOut(entries []ingress.Entry) bool {
 	return t.kong != nil && (len(entries) == 0 || judge.Route(entries[0].Pattern, entries[0].When, t.c) != nil)
 }
 
-// closeForKong returns a closed copy of e, a guarded entry that is left out for one of Kong's annotations.
-// Kong's conditions would have replaced those of the match, so the copy has none.
-func closeForKong(at field, e ingress.Entry) ingress.Entry {
+// closeForKong returns closed copies of e, a guarded entry that is left out for one of Kong's annotations,
+// for its host and its aliases. Kong's conditions would have replaced those of the match, so they have none.
+func (t *translator) closeForKong(at field, e ingress.Entry, match PathMatch) []ingress.Entry {
 	at.Error(CodeGuard, at.origin(), "an annotation of Kong is invalid and the rule is guarded, so all requests for %.64q answer 500: correct the annotation", e.Pattern.Path).Status = 500
 	e.When, e.Backends = route.Conditions{}, nil
 	e.Close(CodeGuard)
-	return e
+	const aliases = kongPrefix + "host-aliases"
+	onlyAliases := *t.kong
+	onlyAliases.annotations = map[string]string{aliases: t.kong.annotations[aliases]}
+	if entries := onlyAliases.apply(at, e, match); !t.isLeftOut(entries) {
+		return entries
+	}
+	return []ingress.Entry{e}
 }
 
 func (f *Filter) mayGuard() bool { return f.Type == filterExtension || f.Type == "ExternalAuth" }

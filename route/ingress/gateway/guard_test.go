@@ -113,3 +113,15 @@ func TestHandledGuardsOfBackends(t *testing.T) {
 		assert.Equal(t, b.Service.Name != "plain", b.Invalid, b.Service.Name)
 	}
 }
+
+func TestAnObjectThatManyFiltersNameIsReadOnce(t *testing.T) {
+	const rule = `{"filters": [{"type": "ExtensionRef", "extensionRef": {"group": "example.com", "kind": "Auth", "name": "a"}}]}`
+	var r gateway.HTTPRoute
+	require.NoError(t, json.Unmarshal([]byte(`{"metadata": {"name": "a"}, "spec": {"rules": [`+strings.Repeat(rule+",", 39)+rule+`]}}`), &r))
+	reads := 0
+	gateway.Translate([]*gateway.HTTPRoute{&r}, &ingress.Cluster{Object: func(ingress.ObjectRef) ([]byte, bool) {
+		reads++
+		return []byte(`{"spec": {}}`), true
+	}})
+	assert.Equal(t, 1, reads)
+}

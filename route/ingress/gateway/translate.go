@@ -85,9 +85,10 @@ func (o *Options) translate(
 ) (out ingress.Translation) {
 	tls, reading := indexTLS(o.BackendTLSPolicies, c), dialect.NewReading(c)
 	c = dialect.WithoutLedger(c) // the entries from Kong's and Traefik's rewriters count only once, for the route
+	digests := make(map[ingress.ObjectRef]string)
 	for _, r := range routes {
 		x.begin(r)
-		t := translator{Options: o, c: c, classes: classes, tls: tls, reading: reading, expansion: x}
+		t := translator{Options: o, c: c, classes: classes, tls: tls, reading: reading, digests: digests, expansion: x}
 		t.route(field{&dialect.Report{Out: &out, Source: r.source()}, "spec"}, r)
 	}
 	out.Entries = keepPrecedence(out.Entries, routes)
@@ -113,7 +114,8 @@ type translator struct {
 	c           *ingress.Cluster
 	classes     map[ingress.Source]gatewayClass // by Gateway
 	tls         tlsPolicies
-	reading     dialect.Reading // of Middlewares
+	reading     dialect.Reading              // of Middlewares
+	digests     map[ingress.ObjectRef]string // of the objects that filters name
 	expansion   *expansion
 	kong        *kongRoute
 	traefik     bool // a parent belongs to Traefik
@@ -201,7 +203,7 @@ func (t *translator) rule(at field, r Rule) {
 			entries = t.withUpgrade(e, *upgrade, &r)
 		}
 		if e.Policies.Guarded() && t.isLeftOut(entries) {
-			entries = []ingress.Entry{closeForKong(at, e)}
+			entries = t.closeForKong(at, e, r.Matches[m.Value].Path)
 		}
 		if !t.expansion.allows(t.object, t.copiesOf(entries)) {
 			e.Pattern.Host = ""

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -149,14 +150,10 @@ func (o *Object) readMetadata() {
 }
 
 func defaultNamespace(kind string) string {
-	if isClusterWide(kind) {
+	if survey.IsClusterWide(kind) {
 		return ""
 	}
 	return "default"
-}
-
-func isClusterWide(kind string) bool {
-	return kind == "Namespace" || kind == "IngressClass" || kind == "IngressClassParams" || kind == "GatewayClass"
 }
 
 func stringMap(n *document.Node) map[string]string {

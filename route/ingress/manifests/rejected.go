@@ -62,8 +62,9 @@ func meantText(n *document.Node) string {
 // hasListenerGuard reports whether o, a rejected Gateway, seems to ask for client certificates or to
 // have a filter that can keep clients out.
 func (o *Object) hasListenerGuard() (found bool) {
-	o.eachField(func(_, name string, _ *document.Node) {
-		found = found || name == "frontend" || slices.Contains(guardFields, name)
+	o.eachField(func(_, name string, value *document.Node) {
+		isLabel := value.Kind() != document.Object && value.Kind() != document.List
+		found = found || !isLabel && (name == "frontend" || name == "caCertificateRefs" || slices.Contains(guardFields, name))
 	})
 	return found
 }

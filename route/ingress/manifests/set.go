@@ -15,10 +15,12 @@ import (
 
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/ingress/controllers"
+	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/endpoints"
 	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // A Set holds the objects of any number of files, as a cluster would after they
@@ -51,8 +53,6 @@ type Set struct {
 	salvaged   map[ingress.Source]*Object    // which Locate may not find by identity
 	dropped    []ingress.Entry
 	generated  int // number of names generated
-
-	rejectedGateways []*gateway.Gateway // those with a guard, without their listeners
 }
 
 const notAnObject = "this is not a Kubernetes object: write apiVersion, kind and metadata"
@@ -81,7 +81,7 @@ func (s *Set) add(o *Object) {
 		s.salvage(o)
 		return
 	}
-	if ref := identity(o.Ref); ref.Namespace != "" && isClusterWide(ref.Kind) {
+	if ref := identity(o.Ref); ref.Namespace != "" && survey.IsClusterWide(ref.Kind) {
 		ref.Namespace = ""
 		put(&s.namespaced, ref, cmp.Or(s.namespaced[ref], o))
 	}
@@ -102,7 +102,7 @@ func (s *Set) add(o *Object) {
 			o.keepServiceGuards()
 		}
 		if o.Ref.Kind == "Gateway" && isKnown(o.Ref) && o.hasListenerGuard() {
-			s.rejectedGateways = append(s.rejectedGateways, &gateway.Gateway{Namespace: o.Ref.Namespace, Name: o.Ref.Name})
+			s.report(ingress.Warning, ingress.CodeDropped, o, nil, "%v: correct the Gateway", dialect.ErrGuardedGateway).Err = dialect.ErrGuardedGateway
 		}
 		for i := before; i < len(s.Problems) && s.Survey && !isKnown(o.Ref); i++ {
 			s.Problems[i].Severity = ingress.Note // it would not have been read anyway
@@ -278,12 +278,8 @@ func (s *Set) defaultClass() string {
 	return ingress.DefaultClass(classes)
 }
 
-// Gateways returns the Gateways of the Gateway API in the order they were read. After them come
-// the rejected ones that have a guard, without any listeners. If those were missing, a loader could
-// infer listeners for their routes, and serve them without the guard.
-func (s *Set) Gateways() []*gateway.Gateway {
-	return append(values[gateway.Gateway](s), s.rejectedGateways...)
-}
+// Gateways returns the Gateways of the Gateway API in the order they were read.
+func (s *Set) Gateways() []*gateway.Gateway { return values[gateway.Gateway](s) }
 
 // HTTPRoutes returns the HTTPRoutes in the order they were read.
 func (s *Set) HTTPRoutes() []*gateway.HTTPRoute { return values[gateway.HTTPRoute](s) }

@@ -286,7 +286,8 @@ func (c *controller) rebuild() {
 
 func (c *controller) builds() uint64 { return c.ingressBuilds.Load() + c.gatewayBuilds.Load() }
 
-// hasBothBuilds is false only until the first build of each kind has ended without a panic.
+// hasBothBuilds reports whether a build of each kind has ended without a panic. Gateways are not built
+// before the Ingresses have been, so their count decides.
 func (c *controller) hasBothBuilds() bool { return c.gatewayBuilds.Load() > 0 }
 
 func (c *controller) anyChange() uint64 { return c.builds() + c.store.version.Load() }

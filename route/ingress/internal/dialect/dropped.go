@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -15,6 +16,10 @@ import (
 )
 
 // This file describes the guarded paths that are not served, for ingress.Translation.Protect.
+
+// ErrGuardedGateway is the Err of the problem by which package manifests tells the loader not to infer
+// listeners. They would lack the guard of the Gateway whose place they take.
+var ErrGuardedGateway = errors.New("the Gateway has a guard and is rejected, so its routes are not served")
 
 // Dropped returns closed copies of the guarded ones among entries.
 func Dropped(entries ...ingress.Entry) (list []ingress.Entry) {
