@@ -43,8 +43,8 @@ func isIPPolicy(key string) bool {
 	return strings.HasSuffix(key, "ipAllowPolicy") || strings.HasSuffix(key, "ipDenyPolicy")
 }
 
-// closeForMisplacedLists closes the paths of f if an address list is among the unread fields of an
-// object that cannot have one, such as a condition. That object is f, and written is its JSON if it is known.
+// closeForMisplacedLists is for a field f that cannot have an address list, such as a condition. It closes
+// the paths of f if such a list is among its unread fields. written is the JSON of f, if that is known.
 func (f field) closeForMisplacedLists(unread []string, written jsonread.Value) {
 	for _, name := range unread {
 		list := written.Get(name)

@@ -83,7 +83,8 @@ func (d *Diff) compareCertificates() {
 		for _, host := range slices.Concat(a.hosts, b.hosts) {
 			was, now := a.secretOf(host), b.secretOf(host)
 			addedByConversion := was == "" && d.Converted != nil
-			if was == now || addedByConversion || reported[host] || !a.serves(host) || !b.serves(host) {
+			isServed := a.serves(host) && b.serves(host)
+			if was == now || addedByConversion || reported[host] || !isServed {
 				continue
 			}
 			reported[host] = true
