@@ -47,7 +47,6 @@ var harmlessChanges = []excuse{
 // knownGaps are the only other changes that may be proved. docs/gateway/diff.md lists them.
 var knownGaps = []excuse{
 	{`: apiVersion is changed`, "only the cluster knows which versions it serves"},
-	{`: spec.rules.http.paths.backend.resource.apiGroup is`, "a TraefikService is recognized by its kind alone"},
 }
 
 // bystanders have nothing to do with the samples, although some of them name the same Secret.

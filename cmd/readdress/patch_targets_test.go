@@ -90,3 +90,28 @@ func TestDiffCountsAPatchForAllConfigMapsIfSomeAreNotInTheFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestDiffCountsAnUnnamedPatchOfWorkloadsIfSomeAreNotInTheFiles(t *testing.T) {
+	const remote, chart = "resources: [all.yaml, 'https://git.example/base']", "resources: [all.yaml]\nhelmCharts: [{name: edge}]"
+	for _, c := range []struct {
+		source, target string
+		proved         bool
+	}{
+		{remote, "{kind: Deployment}", false},
+		{remote, "{kind: DaemonSet, name: 'edge-.*'}", false},
+		{remote, "{labelSelector: tier=edge}", false},
+		{chart, "{kind: Deployment}", false},
+		{remote, "{kind: Deployment, name: web}", true},
+		{remote, "null", true},
+		{"resources: [all.yaml]", "{kind: Deployment}", true},
+	} {
+		folder := func(flag string) string {
+			dir, patch := t.TempDir(), "{kind: Deployment, metadata: {name: web}, spec: {template: {spec: {containers: [{name: a, args: ["+flag+"]}]}}}}"
+			writeLines(t, dir, "all.yaml", hostedIngress("shop", "nginx", "shop.example", "/", ""))
+			writeLines(t, dir, "kustomization.yaml", c.source, fmt.Sprintf("patches: [{target: %s, patch: %q}]", c.target, patch))
+			return dir
+		}
+		exit, output := runInProcess("diff -require-proof " + folder("a") + " " + folder("b"))
+		assert.Equal(t, c.proved, exit == exitOK, "%s\n%s\n%s", c.source, c.target, output)
+	}
+}

@@ -213,6 +213,11 @@ func (s *splitter) value(at leaf, v any) {
 		if len(v) == 0 && s.Ref.Kind != "ConfigMap" {
 			s.value(at, "{}")
 		}
+		if s.Ref.Kind == "Ingress" && v["kind"] == "TraefikService" && v["apiGroup"] != "traefik.io" { // routes show only its kind and name
+			group := at.member("apiGroup")
+			group.value = fmt.Sprint(v["apiGroup"])
+			s.keep(group)
+		}
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			next := at.member(name)
 			if name == "name" {

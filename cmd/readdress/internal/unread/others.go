@@ -167,6 +167,8 @@ func (c *census) counts(target cause.Ref) bool {
 	switch {
 	case c.targets[target], target.Kind == "Secret" && c.routeWords()[target.Name] >= anySecret:
 		return true
+	case c.hasUnseenRoutes && target.Name == "" && slices.Contains(workloadKinds, target.Kind): // a controller may come with them
+		return true
 	case isPassiveKind("", target.Kind): // the kustomization may generate it
 		isNamed := c.words[target.Name] || c.needs.namerOf(target.Kind, somewhere, target.Name) != ""
 		return isNamed && target.Name != "" || c.routeData()[target]
