@@ -115,3 +115,14 @@ func TestDiffCountsAnUnnamedPatchOfWorkloadsIfSomeAreNotInTheFiles(t *testing.T)
 		assert.Equal(t, c.proved, exit == exitOK, "%s\n%s\n%s", c.source, c.target, output)
 	}
 }
+
+func TestLintIgnoresTheNameInAPatchBesideATarget(t *testing.T) {
+	const patch = "{kind: Ingress, metadata: {name: not-important}, spec: {rules: [{host: shop.example}]}}"
+	for target, reported := range map[string]bool{"{labelSelector: tier=edge}": false, "{name: shop}": false, "{name: news}": true, "null": true} {
+		dir := t.TempDir()
+		writeLines(t, dir, "all.yaml", hostedIngress("shop", "nginx", "SET_BY_PATCH", "/", ""))
+		writeLines(t, dir, "kustomization.yaml", "resources: [all.yaml]", fmt.Sprintf("patches: [{target: %s, patch: %q}]", target, patch))
+		_, output := runInProcess("lint " + dir)
+		assert.Equal(t, reported, strings.Contains(output, "SET_BY_PATCH"), "%s\n%s", target, output)
+	}
+}

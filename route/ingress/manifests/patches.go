@@ -35,6 +35,9 @@ func (k *kustomization) readPatch(selector *document.Node, text string) {
 	to := targetOf(selector)
 	changes := sketchPatch(text, to)
 	k.addPatch(to.name, changes...)
+	if len(changes) > 0 && selector.Kind() == document.Object { // the name in the patch then selects nothing
+		put(&k.targets, to.name, true)
+	}
 	k.addNewName(selector, text)
 	if len(changes) > 0 && !k.guards {
 		k.guards = mentionsGuard(text) || strongest(editsOfPatch(text, selector)) == changesGuard
