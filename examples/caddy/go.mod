@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20270104220141-b2bb1078bc08
+	github.com/readdress/readdress v0.0.0-20270104222140-98a904952cfa
 	github.com/stretchr/testify v1.12.1
 )
 

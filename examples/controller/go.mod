@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/prometheus/client_golang v1.23.2
-	github.com/readdress/readdress v0.0.0-20270104220141-b2bb1078bc08
+	github.com/readdress/readdress v0.0.0-20270104222140-98a904952cfa
 	github.com/stretchr/testify v1.12.1
 	golang.org/x/sync v0.25.0
 	k8s.io/client-go v0.36.6
