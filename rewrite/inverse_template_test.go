@@ -216,6 +216,8 @@ func TestInverseReadsThePairsOfOneNameInOrder(t *testing.T) {
 		{"/search?tag={b}&in=all&tag={a}", "/search?in=all&tag=c&tag=zig", "/tags/zig/c"},
 		{"/search?tag=new&tag={a}&tag={b}", "/search?tag=new&tag=c&tag=zig", "/tags/c/zig"},
 		{"/search?tag={a}&tag={b}", "/search?tag=c", ""},
+		{"/search/{b}?tag={a}&tag={a}", "/search/zig?tag=c", "/tags/c/zig"},
+		{"/search/{a}/{b}?in=all&in=all", "/search/c/zig?in=all", "/tags/c/zig"},
 	} {
 		_, v := inverseAfter("/tags/go/rust", "", actions(rewrite.RewriteURL("/tags/{a}/{b}", c.to)))
 		got, changed := v.Location(c.location)

@@ -11,6 +11,7 @@ package rewrite
 // in this request. A URL passes if the rule would not match it, and so leaves it to the other rules.
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/query"
@@ -125,13 +126,17 @@ func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) 
 	}
 	// A target such as ?tag={a}&tag={b} repeats a name, so each search continues behind the last pair of its name.
 	readUpTo := map[string]int{}
-	for _, pair := range sub.template.query.splitPairs() {
+	pairs := sub.template.query.splitPairs()
+	for n, pair := range pairs {
 		name := query.Decode(pair.key)
 		unread := rawQuery[readUpTo[name]:]
 		start, end, found := query.Locate(unread, name)
 		readUpTo[name] += end
 		for i, part := range pair.value {
 			pair.value[i].Text = escapeQuery(query.Decode(part.Text))
+		}
+		if !found && slices.ContainsFunc(pairs[:n], pair.equals) { // a backend may drop a pair that says nothing new
+			continue
 		}
 		pattern := &pathPattern{pair.value, sub.to.groups, sub.to.rest}
 		if !found || !c.bind(values, pattern, escapeQuery(query.Decode(unread[start:end])), inQuery, by) {

@@ -154,6 +154,10 @@ type pairTemplate struct {
 	value templateParts
 }
 
+func (p pairTemplate) equals(other pairTemplate) bool {
+	return p.key == other.key && slices.Equal(p.value, other.value)
+}
+
 // splitPairs splits the query part of a template at each "&".
 func (parts templateParts) splitPairs() (pairs []pairTemplate) {
 	inValue := false
