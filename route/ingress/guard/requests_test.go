@@ -36,6 +36,20 @@ func TestConnectionHidesNoHeaderFromAGuard(t *testing.T) {
 	assert.Empty(t, r.forwarded.Header.Get("X-Tenant"), "an open route removes it")
 }
 
+func TestConnectionRemovesAHeaderBehindAGuardThatCannotReadIt(t *testing.T) {
+	for policies, want := range map[string]string{
+		`{access: {allow: [` + office + `]}}`:                                     "",
+		`{access: {allow: [` + office + `], address_header: X-Forwarded-For}}`:    "bank",
+		`{access: {allow: [` + office + `]}, handled: true}`:                      "bank",
+		`{access: {allow: [` + office + `]}}, {opaque: {name: a}, handled: true}`: "bank",
+		`{header_block: {header: X-Tenant, values: [shop]}}`:                      "bank",
+	} {
+		r := serveFile(t, `[{upstream: "x:1", policies: [`+policies+`]}]`)
+		require.Equal(t, 200, r.get(insider, "/", "X-Tenant", "bank", "Connection", "X-Tenant").Code, policies)
+		assert.Equal(t, want, r.forwarded.Header.Get("X-Tenant"), policies)
+	}
+}
+
 func TestAMethodIsAlsoReadInCapitals(t *testing.T) {
 	const refusal = "if ($request_method = DELETE) { return 403; }\n"
 	r := new(rig).load(

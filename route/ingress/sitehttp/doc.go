@@ -36,7 +36,9 @@
 // pass, and adds a request ID.
 //
 // The standard hop-by-hop headers are never forwarded. Other headers that a client names in
-// Connection are removed only on a route without a guard, so that a client cannot hide one from a guard.
+// Connection are removed too, unless that could hide one from a guard. So a route keeps them if it has
+// any other guard than an address list without AddressHeader, a basic login or a client certificate, or if
+// its guard is handled.
 //
 // # Failures
 //

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -68,6 +69,7 @@ type route struct {
 	middleware  http.Handler                 // nil if there is none
 	limits      map[*policy.Policy]*junction // for the requests of other routes
 	cookieDepth int                          // how many segments the path of the affinity cookie has by default
+	keepsListed bool                         // the headers that Connection names are not removed; see mayRefuseByHeader
 
 	mirrors    []mirror
 	pages      []errorPage
@@ -135,6 +137,7 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 		timeouts:    mergeTimeouts(e.Timeouts, h.opts.Timeouts),
 		maxBodySize: cmp.Or(e.MaxBodySize, h.opts.MaxBodySize),
 		backends:    make([]backend, len(e.Backends)),
+		keepsListed: slices.ContainsFunc(e.Policies, mayRefuseByHeader),
 	}
 	r.middleware, r.limits = h.middleware(from)
 	if e.Affinity != nil {
