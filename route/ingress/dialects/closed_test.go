@@ -222,4 +222,7 @@ func TestIstiosMutualTLSGetsAWarningOnAListenerSet(t *testing.T) {
 	route := strings.Replace(openRoute, "hostnames:", "parentRefs: [{kind: ListenerSet, name: more}], hostnames:", 1)
 	_, problems := dialects.Load(read(t, set, route), nil, nil)
 	assert.Contains(t, fmt.Sprint(problems), "routes are open")
+
+	_, problems = dialects.Load(read(t, strings.Replace(set, "protocol: HTTPS", "protocol: TLS", 1), route), nil, nil)
+	assert.NotContains(t, fmt.Sprint(problems), "routes are open", "such a listener serves no HTTPRoute")
 }

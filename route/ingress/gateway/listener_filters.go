@@ -127,7 +127,8 @@ func (a *attacher) readListenerSet(ref ingress.ObjectRef) (list []filteredListen
 	for i, l := range bounded(at, listeners, maxListeners) {
 		own := at.item(i).part()
 		listenerFilters{a.opts.Handled, a.c}.read(own.in(".filters"), jsonread.Value{Raw: dialect.CanonicalJSON(l.Get("filters"))})
-		if !slices.Contains(a.opts.Handled, "spec."+clientTLS) { // otherwise the set's Gateway may require the certificates
+		gatewayMayCheck := slices.Contains(a.opts.Handled, "spec."+clientTLS) // the certificates, for all of its sets
+		if l.Get("protocol").Text() == "HTTPS" && !gatewayMayCheck {
 			warnOfIstioMode(own, l.Get("tls", "options", istioTerminateMode).Text(), a.opts.Handled)
 		}
 		list = append(list, filteredListener{l.Get("name").Text(), own.Report})
