@@ -75,7 +75,8 @@ func (p *spellings) readings(d *Decision, r *Request) []reading {
 		list = p.appendReadings(list, &d.Client)
 	}
 	// Some backends, such as Flask, take the method "delete" for DELETE.
-	if capitals := strings.ToUpper(r.method()); capitals != r.method() {
+	method := r.method()
+	if capitals := strings.ToUpper(method); capitals != method {
 		for _, read := range slices.Concat(list, []reading{{url: d.located}, {url: d.Client}}) {
 			read.method = capitals
 			list = append(list, read)
