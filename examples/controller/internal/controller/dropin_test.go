@@ -250,6 +250,21 @@ func TestPassthroughBehindProxyProtocol(t *testing.T) {
 	assert.Equal(t, 421, statusOf(r.getTLS(inside, "a.example", &tls.Config{ServerName: "b.example"})))
 }
 
+func TestPassthroughOverridesTheGuardsOfOtherDialects(t *testing.T) {
+	r := newDropIn(t, Config{DefaultCertificate: "shop/cert", IngressClasses: map[string]string{"nginx": "", "traefik": ""}}, "")
+	_, secret := newCertificate(t, "*.example")
+	r.put(secrets, "cert", secret)
+	pod := httptest.NewTLSServer(protocolHandler)
+	r.setEndpoint(pod)
+	r.put(ingresses, "closed", ingressSpec("traefik", "a.example", ``)+`, metadata: {annotations: {traefik.ingress.kubernetes.io/router.middlewares: login@file}}`)
+	assert.Equal(t, 500, statusOf(r.getTLS("", "a.example", new(tls.Config))))
+
+	r.put(ingresses, "passed", ingressSpec("nginx", "a.example", ``)+annotated(`ssl-passthrough: "true"`))
+	res, err := r.getTLS("", "a.example", new(tls.Config))
+	require.NoError(t, err)
+	assert.True(t, pod.Certificate().Equal(res.TLS.PeerCertificates[0]))
+}
+
 func TestTrustedProxyReplacesTheDefaultOfTheConfigMap(t *testing.T) {
 	for trusted, want := range map[string]int{"192.0.2.1/32": 200, "192.0.2.2/32": 403} {
 		r := newDropIn(t, Config{TrustedProxies: []netip.Prefix{netip.MustParsePrefix(trusted)}}, `use-forwarded-headers: "true"`)

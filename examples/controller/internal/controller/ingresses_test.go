@@ -416,6 +416,14 @@ func TestDeniedKinds(t *testing.T) {
 	}
 }
 
+func TestAReplicaGetsReadyWithoutTheRightToHTTPProxies(t *testing.T) {
+	r := newRig(t, Config{})
+	r.feeds = []*feed{newFeed(r.store, key{kind: httpProxies})}
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+	assert.Equal(t, 200, r.get("http://a.example/").Code)
+	assert.NoError(t, r.ingressBuild.Load().incomplete)
+}
+
 func TestMirrorToAnyAddressIsOptIn(t *testing.T) {
 	for cfg, allowed := range map[*Config]bool{{}: false, {ExternalNames: true}: true, {DropIn: true}: true} {
 		r := newRig(t, *cfg)
