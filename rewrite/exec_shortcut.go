@@ -149,7 +149,7 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	case sub.regex.literals != nil:
 		c.offsets = 2 + len(sub.regex.literals[0].Captures)
 	default:
-		c.offsets, c.maxPath = sub.regex.Offsets(), sub.regex.Allowance-1
+		c.offsets, c.maxPath = sub.regex.Offsets(), sub.regex.CoveredBytes-1
 	}
 	last := &c.head
 	c.addLiteral(last, in.pattern.lead)
@@ -174,7 +174,7 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	c.maxOutput = min(maxLength, maxShortcutOutput)
 	c.maxPath = min(c.maxPath, (c.maxOutput-c.literalLen)/c.growth)
 	if c.all && c.maxPath > 0 {
-		c.searches += min(sub.regex.Allowance/(c.maxPath+1), maxShortcutMatches)
+		c.searches += min(sub.regex.CoveredBytes/(c.maxPath+1), maxShortcutMatches)
 	}
 	return c
 }

@@ -60,7 +60,7 @@ func (inspector) WithFinalHost(v Inverse, host string) Inverse {
 	return v
 }
 
-func (inspector) IsDerived(v Inverse) bool { return v.derived }
+func (inspector) KnowsPathRewrite(v Inverse) bool { return v.derived }
 
 func (inspector) HasMappings(v Inverse) bool { return v.mappings != nil }
 

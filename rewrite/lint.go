@@ -300,7 +300,7 @@ func (l *linter) checkEscapes(s *step) {
 		remedy += fmt.Sprintf("; for the beginning of a segment, write %s and %s", quote("/"+expr), quote("/"+template))
 	}
 	problem := fmt.Sprintf("%s can match inside an escape, as it does at the %%20 of %s", quote(s.action.args[0]), quote(example))
-	l.add(s, 0, -1, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: inWords, Works: true})
+	l.add(s, 0, -1, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: inWords, IsOnlyNote: true})
 }
 
 // matchInsideSpace returns a path in which s finds a match that begins at a digit of %20. It returns ""

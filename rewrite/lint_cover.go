@@ -121,7 +121,7 @@ func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bo
 		if opening == nil || mayDeceive && opening != first {
 			return false
 		}
-		if !opening.Sure && (hasLabels || !t.matchesAddress(d, later.ignoresCase(), b)) {
+		if !opening.AlwaysMatches && (hasLabels || !t.matchesAddress(d, later.ignoresCase(), b)) {
 			return false
 		}
 	}
@@ -211,7 +211,7 @@ func samplesOfOpenings(openings *regex.Openings) (samples []draft) {
 			spellings = append(spellings, strings.ToUpper(opening.Text))
 		}
 		for _, path := range spellings {
-			if opening.Whole {
+			if opening.EndsPath {
 				samples = append(samples, draft{path: path})
 			} else {
 				samples = append(samples, startingWith(draft{path: path})...)

@@ -58,7 +58,7 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 		l := linter{parsed: pattern.Expr}
 		s := &steps[i]
 		l.checkPattern(s, pattern, shared[pattern.Expr])
-		earlier := firstCovering(s, chains, pattern.Behind, budget)
+		earlier := firstCovering(s, chains, pattern.BehindChains, budget)
 		if earlier != nil {
 			l.reportCovered(pathTest{step: s}, pathTest{step: earlier})
 		}

@@ -51,7 +51,7 @@ func (l *linter) checkVariables(s *step) {
 	found, offset := slip.FindVariable(text, slip.IsNginxVariable)
 	if offset >= 0 {
 		problem := fmt.Sprintf("%s inserts nginx's variable %.64s as literal text", quote(text), found)
-		l.add(s, last, offset, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: useOwnSyntax, Works: true, Variable: true})
+		l.add(s, last, offset, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: useOwnSyntax, IsOnlyNote: true, Variable: true})
 	}
 }
 
@@ -129,7 +129,7 @@ func (l *linter) checkBraces(s *step) {
 	}
 	problem := fmt.Sprintf("%s inserts %.64s as literal text", quote(text), found)
 	remedy := captureAdvice(l.expression(s), nil, strings.Trim(found, "{.}")) + orEscapeBrace
-	l.add(s, 1, offset, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: useOwnSyntax, Works: true})
+	l.add(s, 1, offset, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: useOwnSyntax, IsOnlyNote: true})
 }
 
 // longCapture returns the offset of the first "$" in template that several digits follow, or -1.

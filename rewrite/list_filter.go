@@ -40,7 +40,7 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex
 				return s, err
 			}
 			c.shortcut = newShortcut(&inst{sub: s.sub}, nil, hook.maxLength)
-			allowance = min(allowance, c.engine.Ordinary())
+			allowance = min(allowance, c.engine.LongPathBytes())
 		case s.slash == needsSlash:
 			b.AddPrefix(s.match[c.arg]+"/", false)
 		default:

@@ -104,7 +104,7 @@ func (sub *substitution) findWithin(b *automata.Budget, hook *hookProgram, d *dr
 	if e == nil {
 		return sub.find(d, s)
 	}
-	if !hook.listsExpressions && len(d.path) < e.Ordinary() { // ruling it out would not pay
+	if !hook.listsExpressions && len(d.path) < e.LongPathBytes() { // ruling it out would not pay
 		return sub.findPaid(b, d, s)
 	}
 	verdict := b.Admit(e, d.path)

@@ -35,7 +35,7 @@ func (h *hookProgram) translate() (steps []inspect.Step) {
 }
 
 func (s *step) translate(h *hookProgram) inspect.Step {
-	out := inspect.Step{Last: s.last, Dots: s.dotEffect(), Spells: s.maySpell()}
+	out := inspect.Step{Last: s.last, Dots: s.dotEffect(), WritesDots: s.maySpell()}
 	replace := func(expr, with string, outlines ...string) {
 		template := []inspect.Part{{Text: with}, {Group: 1}}
 		bySlashes := s.op.has(walked) && !s.fold || s.op == OpSetPath
@@ -177,7 +177,7 @@ func (s *step) outlines() (outlines []string) {
 func caselessOutlines(openings *regex.Openings) (outlines []string) {
 	for _, opening := range openings.List {
 		outline := strings.ToLower(wholeOctets(opening.Text))
-		if !opening.Whole || len(outline) < len(opening.Text) {
+		if !opening.EndsPath || len(outline) < len(opening.Text) {
 			outline += inspect.AnyRest
 		}
 		outlines = append(outlines, outline)

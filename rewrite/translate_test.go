@@ -130,7 +130,7 @@ func TestDotEffectsAreUpperBounds(t *testing.T) {
 			steps, _, err := p.Explain(rewrite.AfterLocation, rewrite.URL{Path: path})
 			before, after := escape.CountParameterDots(path), escape.CountParameterDots(steps[0].After.Path)
 			one, two := escape.CountDots(steps[0].After.Path)
-			hasAdded := after.Exceeds(before) && !translated.Spells || err == rewrite.ErrDotSegment && one+two == 0
+			hasAdded := after.Exceeds(before) && !translated.WritesDots || err == rewrite.ErrDotSegment && one+two == 0
 			if hasAdded || effect == inspect.KeepsDots && after != before {
 				t.Fatalf("%v has the effect %d, but makes %s of %s", action, effect, steps[0].After.Path, path)
 			}

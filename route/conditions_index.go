@@ -51,7 +51,7 @@ func (x *index) newMemberIndex(members []member) *memberIndex {
 				c, field := &tests[j], sieve.Field{Kind: sieve.Kind(kind), Name: tests[j].Name}
 				if c.Test == Equals {
 					needs[i] = append(needs[i], sieve.Need{Field: field, Value: c.Value})
-				} else if c.expr.tooLong != nil && (tightest[field] == nil || c.expr.Allowance < tightest[field].Allowance) {
+				} else if c.expr.tooLong != nil && (tightest[field] == nil || c.expr.CoveredBytes < tightest[field].CoveredBytes) {
 					tightest[field] = &c.expr
 				}
 			}
@@ -71,7 +71,7 @@ func (x *index) newMemberIndex(members []member) *memberIndex {
 // that the sieve rules out might refuse the request first, as it does in a short list.
 func (mi *memberIndex) canSkip(x *index, req *request) bool {
 	for _, b := range mi.budgets {
-		if value, ok := x.value(req, b.field); ok && len(value) >= b.expr.Allowance {
+		if value, ok := x.value(req, b.field); ok && len(value) >= b.expr.CoveredBytes {
 			return false
 		}
 	}

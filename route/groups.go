@@ -31,7 +31,7 @@ func newNamedGroups(e *expression, parsed *regex.Expr) (g *namedGroups, err erro
 	g = &namedGroups{e.Priced, names}
 	g.re.Budget = min(e.Budget, math.MaxInt/2/groupBudgets) * groupBudgets
 	if e.matchesAll { // it has not been compiled, and needs no ^ to match at the beginning
-		g.re.Allowance = min(e.Allowance, math.MaxInt/groupBudgets) * groupBudgets
+		g.re.CoveredBytes = min(e.CoveredBytes, math.MaxInt/groupBudgets) * groupBudgets
 		g.re.Regexp, err = automata.Compile(parsed.String())
 	}
 	return g, err

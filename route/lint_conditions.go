@@ -31,7 +31,7 @@ func (b *builder) noteMethods(route uint32, methods []string) {
 	note := func(i int, cause, remedy string) {
 		b.slips = append(b.slips, routeSlip{route, fmt.Sprintf("When.Methods[%d]", i), slip.Finding{
 			Problem: "the method " + quote(methods[i]) + " matches no ordinary request, because " + cause,
-			Remedy:  remedy, InManifest: remedy, Works: true,
+			Remedy:  remedy, InManifest: remedy, IsOnlyNote: true,
 		}})
 	}
 	for _, standard := range token.StandardMethods() {
@@ -92,9 +92,9 @@ func (b *builder) noteList(route uint32, list string, written []Condition, compi
 			first[name] = c.Value
 		} else if value != c.Value {
 			note(i, "Value", &slip.Finding{
-				Problem: fmt.Sprintf("%s cannot equal both %s and %s, and all conditions have to hold", quote(c.Name), quote(value), quote(c.Value)),
-				Remedy:  "write a route for each value, or one condition with the test Matches and an expression such as a|b",
-				Works:   true,
+				Problem:    fmt.Sprintf("%s cannot equal both %s and %s, and all conditions have to hold", quote(c.Name), quote(value), quote(c.Value)),
+				Remedy:     "write a route for each value, or one condition with the test Matches and an expression such as a|b",
+				IsOnlyNote: true,
 			})
 		}
 	}
@@ -119,9 +119,9 @@ func (c Condition) valueNote(list string) *slip.Finding {
 		return note
 	case needsEmptyValue && list != "Query": // ?debug is an ordinary query
 		return &slip.Finding{
-			Problem: "the condition on " + quote(c.Name) + " has no value, so it holds only if that is sent empty",
-			Remedy:  "write the value, or the test Present if it has to be there, or Absent if it has to be missing",
-			Works:   true,
+			Problem:    "the condition on " + quote(c.Name) + " has no value, so it holds only if that is sent empty",
+			Remedy:     "write the value, or the test Present if it has to be there, or Absent if it has to be missing",
+			IsOnlyNote: true,
 		}
 	case c.Test == Matches, c.Test == NotMatches, !slip.IsPatternValue(c.Value):
 		return nil
@@ -140,7 +140,7 @@ func (c Condition) valueNote(list string) *slip.Finding {
 	return &slip.Finding{
 		Problem: "the value " + quote(c.Value) + " of " + quote(c.Name) + " is compared as text",
 		Remedy:  remedy, InManifest: "if a pattern is meant, use a match for regular expressions, if this controller has one; there, " + syntax,
-		Works: true,
+		IsOnlyNote: true,
 	}
 }
 

@@ -137,7 +137,7 @@ func matchesExpression(e *expression, path string, useFilter bool, b *budget) (b
 	if e.matchesAll {
 		return true, nil
 	}
-	if len(path) >= e.Ordinary() {
+	if len(path) >= e.LongPathBytes() {
 		isMiss := e.certainlyMisses(path, useFilter, b)
 		if isMiss {
 			return false, nil

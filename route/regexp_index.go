@@ -18,7 +18,7 @@ type expressionIndex struct {
 	first    uint32           // records[0], or noRecord
 	records  []uint32         // in ascending order
 	filter   *automata.Filter // yields indexes in records
-	ordinary int              // the lowest Price.Ordinary of the expressions
+	ordinary int              // the lowest Price.LongPathBytes of the expressions
 }
 
 // A filterCache lets hosts with the same list of expressions share a filter.
@@ -42,7 +42,7 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 		e := &x.exprs[id]
 		key = binary.LittleEndian.AppendUint32(key, id)
 		if !e.matchesAll {
-			ei.ordinary = min(ei.ordinary, e.Ordinary())
+			ei.ordinary = min(ei.ordinary, e.LongPathBytes())
 		}
 	}
 	ei.filter = filters.byList[string(key)]

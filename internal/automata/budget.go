@@ -4,7 +4,7 @@ package automata
 //
 // A search is charged for the work that it has taken, and is stopped at the limit. It needs no limit
 // if the budget covers its worst case, in which every instruction runs at every byte. That is so for
-// ordinary paths, whose callers may therefore skip this file; see regex.Price.Allowance.
+// ordinary paths, whose callers may therefore skip this file; see regex.Price.CoveredBytes.
 
 import (
 	"math"
@@ -33,7 +33,7 @@ func (e *Priced) mostWork() int64 {
 // what that has cost. ok is false if the search was stopped, because it exceeds the budget of e.
 func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 	s := search[T]{text: text}
-	if len(text) >= e.Allowance {
+	if len(text) >= e.CoveredBytes {
 		s.limit = e.mostWork()
 		result := s.find(e.Regexp, 0)
 		return result == matched, costOf(s.spent()), result != gaveUp && !s.isOver()
@@ -74,19 +74,19 @@ func (b *Budget) SpentSince(earlier Budget) int64 {
 	return earlier.matching - (b.matching + b.refund) + unitsPerStep*int64(earlier.steps-b.steps)
 }
 
-// BeCautious makes b refuse, at no cost, every search whose worst case it does not cover. That suits a
+// BeginSpeculation makes b refuse, at no cost, every search whose worst case it does not cover. That suits a
 // caller who tries expressions that may turn out not to matter, and must not spend all on them.
-func (b *Budget) BeCautious() { b.isCautious = true }
+func (b *Budget) BeginSpeculation() { b.isCautious = true }
 
-// Relax ends BeCautious. What has been run until then costs only its work.
-func (b *Budget) Relax() {
+// EndSpeculation ends BeginSpeculation. What has been run until then costs only its work.
+func (b *Budget) EndSpeculation() {
 	b.matching += b.refund
 	b.isCautious, b.refund = false, 0
 }
 
 // Covers reports whether e and b can pay for the worst case of one search.
 func (b *Budget) Covers(e *Priced, path string) bool {
-	return len(path) < e.Allowance && (b == nil || e.WorstCase(len(path)) <= b.matching)
+	return len(path) < e.CoveredBytes && (b == nil || e.WorstCase(len(path)) <= b.matching)
 }
 
 // payRoughly takes the worst case of one search from b, if b can spare that. An ordinary request runs
@@ -146,7 +146,7 @@ func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok boo
 	if b.Covers(e, q.Path) {
 		m.covered = 1
 		if q.All {
-			m.covered = e.Allowance / (len(q.Path) + 1)
+			m.covered = e.CoveredBytes / (len(q.Path) + 1)
 		}
 	} else if b != nil && b.isCautious {
 		return dst, false
@@ -205,7 +205,7 @@ func (e *Priced) byOpenings(path string) Verdict {
 	switch {
 	case opening == nil:
 		return Skip
-	case opening.Whole && opening.Sure && len(path) < e.Allowance: // a fixed address
+	case opening.EndsPath && opening.AlwaysMatches && len(path) < e.CoveredBytes: // a fixed address
 		return Free
 	}
 	return Pay

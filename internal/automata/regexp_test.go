@@ -45,7 +45,7 @@ func mustCompile(t testing.TB, expr string) *Regexp {
 
 // unlimited returns re with a budget that covers every text.
 func unlimited(re *Regexp) *Priced {
-	return &Priced{Regexp: re, Price: regex.Price{Budget: math.MaxInt, PerByte: 1, Allowance: math.MaxInt}}
+	return &Priced{Regexp: re, Price: regex.Price{Budget: math.MaxInt, PerByte: 1, CoveredBytes: math.MaxInt}}
 }
 
 // compare checks every method against package regexp.

@@ -25,15 +25,15 @@ func ClaimsHTTPS(r *http.Request) bool {
 	return r.TLS == nil && len(r.RequestURI) >= len(scheme) && strings.EqualFold(r.RequestURI[:len(scheme)], scheme)
 }
 
-// IsBalanced reports whether the client of rec uses https, although its connection is plain. The context
+// IsBehindTLSBalancer reports whether the client of rec uses https, although its connection is plain. The context
 // is searched only here, because most requests never need the answer.
-func (rec *Record) IsBalanced() bool {
+func (rec *Record) IsBehindTLSBalancer() bool {
 	return rec.hadHTTPS || rec.Client.Scheme != "https" && TrustsHTTPS(rec.Context)
 }
 
 // BeforeBalancer returns a URL of the request of rec as it was in front of a balancer that has ended TLS.
 func (rec *Record) BeforeBalancer(u rewrite.URL) rewrite.URL {
-	if rec.IsBalanced() {
+	if rec.IsBehindTLSBalancer() {
 		u.Scheme, u.Host = "https", strings.TrimSuffix(u.Host, ":80")
 	}
 	return u

@@ -33,6 +33,6 @@ type Pattern struct {
 	Exempts              bool     // a match keeps the rule from applying; it follows the rule's own pattern
 
 	// A chain has the patterns that are tried in order for the same requests, until one matches.
-	Chain  int   // the one that it is in, or 0 if a match may not end the search
-	Behind []int // those whose earlier patterns have all failed wherever this one is tried
+	Chain        int   // the one that it is in, or 0 if a match may not end the search
+	BehindChains []int // those whose earlier patterns have all failed wherever this one is tried
 }

@@ -8,12 +8,12 @@ type Step struct {
 	Args []string // its arguments, followed by the hosts that it may choose
 	Last bool     // a match ends the hook
 
-	Paths   []Substitution // the first that matches is applied
-	URL     URLTemplates   // what RewriteURL adds to its only Substitution
-	Dots    DotEffect
-	Spells  bool // its own text has a segment such as "..;", which Apply allows
-	Reverse Reverse
-	Lenient bool // the reverse mapping goes on with a URL that neither template matches
+	Paths      []Substitution // the first that matches is applied
+	URL        URLTemplates   // what RewriteURL adds to its only Substitution
+	Dots       DotEffect
+	WritesDots bool // its own text has a segment such as "..;", which Apply allows
+	Reverse    Reverse
+	Lenient    bool // the reverse mapping goes on with a URL that neither template matches
 
 	// If the step matches, these apply to the query in order.
 	Pass    QueryPass

@@ -11,9 +11,9 @@ const (
 	noSlash  = "/{0}" // matches the empty text, but lets a pattern begin with a slash
 )
 
-// Whole returns the expression by which a route.Pattern matches the paths that
+// FromWholeMatch returns the expression by which a route.Pattern matches the paths that
 // re, which compiles, matches from their beginning to their end.
-func Whole(re string) string {
+func FromWholeMatch(re string) string {
 	if before, ok := strings.CutSuffix(re, anything); ok && isSimple(before) {
 		return before
 	}
@@ -29,10 +29,10 @@ func Whole(re string) string {
 	return noSlash + Enclose(re) + theEnd
 }
 
-// Start is the inverse of Whole, for any expression of a route.Pattern: Whole
+// ToWholeMatch is the inverse of FromWholeMatch, for any expression of a route.Pattern: FromWholeMatch
 // makes of what it returns the same expression again, or one that matches the
 // same.
-func Start(re string) string {
+func ToWholeMatch(re string) string {
 	if inner, ok := unwrap(re, noSlash, theEnd); ok {
 		return inner
 	}
@@ -51,9 +51,9 @@ func Start(re string) string {
 	return re + anything
 }
 
-// Begin returns the expression by which a route.Pattern matches the paths that
+// FromPrefixMatch returns the expression by which a route.Pattern matches the paths that
 // begin with what re, which compiles, matches.
-func Begin(re string) string {
+func FromPrefixMatch(re string) string {
 	re = strings.TrimPrefix(re, "^")
 	if strings.HasPrefix(re, "/") {
 		return re

@@ -94,20 +94,20 @@ type Price struct {
 	// search may run some of them several times, above all in a short text. So that large expressions
 	// are watched sooner, it grows with the square of their size, unless the caller has set that.
 	PerByte int
-	// Allowance is for how many searches × (bytes of the text + 1) the Budget covers that. Within
+	// CoveredBytes is for how many searches × (bytes of the text + 1) the Budget covers that. Within
 	// it, nobody has to count.
-	Allowance int
+	CoveredBytes int
 }
 
 // IsLarge reports whether the expression is beyond a small one, so that even a short text may need counting.
 func (p *Price) IsLarge() bool { return p.PerByte > p.Instructions }
 
-// Ordinary returns the length from which on it pays to rule out a match before running the expression.
-func (p *Price) Ordinary() int {
+// LongPathBytes returns the length from which on it pays to rule out a match before running the expression.
+func (p *Price) LongPathBytes() int {
 	if p.IsLarge() {
 		return p.Budget / small.Instructions
 	}
-	return p.Allowance
+	return p.CoveredBytes
 }
 
 // A Pricer applies Limits to the expressions of one program, list or table.
@@ -138,7 +138,7 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 		return Price{}, raisable("Instructions", tooLarge, quote(e.text), n, "", l.Instructions)
 	}
 	if n <= small.Instructions || p.Instructions > 0 {
-		return Price{Instructions: own, Budget: l.Budget, PerByte: own, Allowance: l.Budget / n}, nil
+		return Price{Instructions: own, Budget: l.Budget, PerByte: own, CoveredBytes: l.Budget / n}, nil
 	}
 	grown := p.grown + max(n-max(small.Instructions, 2*len(e.text)), 0)
 	most := min(freeGrowth+growthPerByte*min(p.bytes, maxGrowth), maxGrowth)
@@ -149,7 +149,7 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	}
 	p.grown = grown
 	perByte := n * n / small.Instructions
-	return Price{Instructions: own, Budget: l.Budget, PerByte: perByte, Allowance: l.Budget / perByte}, nil
+	return Price{Instructions: own, Budget: l.Budget, PerByte: perByte, CoveredBytes: l.Budget / perByte}, nil
 }
 
 // raisable returns the error for a limit that an option raises.

@@ -27,14 +27,14 @@ type Openings struct {
 
 // An Opening is the beginning of some paths.
 type Opening struct {
-	Text  string // as Room.Spell spells it
-	Whole bool   // the path has nothing after it
-	Sure  bool   // the expression matches every such path
+	Text          string // as Room.Spell spells it
+	EndsPath      bool   // the path has nothing after it
+	AlwaysMatches bool   // the expression matches every such path
 }
 
 // AreFixed reports whether the expression matches exactly the texts, as (?i)^/old/?$ does.
 func (s *Openings) AreFixed() bool {
-	return !slices.ContainsFunc(s.List, func(opening Opening) bool { return !opening.Whole || !opening.Sure })
+	return !slices.ContainsFunc(s.List, func(opening Opening) bool { return !opening.EndsPath || !opening.AlwaysMatches })
 }
 
 // Find returns the opening that path has, or nil if the expression certainly does not match it. It
@@ -49,7 +49,7 @@ func (s *Openings) Find(path string) *Opening {
 	for i := range s.List {
 		opening := &s.List[i]
 		n := len(opening.Text)
-		fits := n == len(text) || n < len(text) && !opening.Whole
+		fits := n == len(text) || n < len(text) && !opening.EndsPath
 		if fits && string(text[:n]) == opening.Text {
 			return opening
 		}
@@ -61,11 +61,11 @@ func (s *Openings) Find(path string) *Opening {
 // beginning with ^. e must be the result of EitherCase.
 func (e *Expr) Openings(anchored bool) *Openings {
 	var openings Openings
-	trails := followTrails(e.tree, []trail{{Opening: Opening{Sure: true}, anchored: anchored}})
+	trails := followTrails(e.tree, []trail{{Opening: Opening{AlwaysMatches: true}, anchored: anchored}})
 	openings.Fold = slices.ContainsFunc(trails, func(t trail) bool { return t.hasFolded })
 	for _, t := range trails {
 		if openings.Fold {
-			t.Text, t.Sure = Folded(t.Text), t.Sure && !t.hasExact
+			t.Text, t.AlwaysMatches = Folded(t.Text), t.AlwaysMatches && !t.hasExact
 		}
 		if at := strings.Index(e.text, t.Text); at >= 0 {
 			t.Text = e.text[at:][:len(t.Text)] // a long list of rules keeps many of them
@@ -78,8 +78,8 @@ func (e *Expr) Openings(anchored bool) *Openings {
 // add adds an opening unless s has a wider one, and removes those that are narrower.
 func (s *Openings) add(opening Opening) {
 	for i, other := range s.List {
-		if other.Text == opening.Text && other.Whole == opening.Whole {
-			s.List[i].Sure = other.Sure || opening.Sure
+		if other.Text == opening.Text && other.EndsPath == opening.EndsPath {
+			s.List[i].AlwaysMatches = other.AlwaysMatches || opening.AlwaysMatches
 		}
 		if other.Includes(opening) {
 			return
@@ -90,8 +90,8 @@ func (s *Openings) add(opening Opening) {
 
 // Includes reports whether every path that has other also has s.
 func (s Opening) Includes(other Opening) bool {
-	if s.Whole {
-		return other.Whole && other.Text == s.Text
+	if s.EndsPath {
+		return other.EndsPath && other.Text == s.Text
 	}
 	return strings.HasPrefix(other.Text, s.Text)
 }
@@ -202,15 +202,15 @@ func (t *trail) pass(re *syntax.Regexp) {
 	case re.Op == syntax.OpBeginText && !t.complete && t.Text == "":
 		t.anchored = true
 	case re.Op == syntax.OpEndText && t.complete:
-		t.Sure = t.Sure && t.reachesEnd
+		t.AlwaysMatches = t.AlwaysMatches && t.reachesEnd
 	case re.Op == syntax.OpEndText && t.anchored:
-		t.Whole, t.complete, t.reachesEnd = true, true, true
+		t.EndsPath, t.complete, t.reachesEnd = true, true, true
 	case isAssertion(re) && re.Op != syntax.OpEndText:
-		t.Sure = false
+		t.AlwaysMatches = false
 	case re.Op == syntax.OpLiteral && t.anchored && !t.complete:
 		t.extend(re)
 	default:
-		t.complete, t.Sure = true, t.Sure && !needsText(re)
+		t.complete, t.AlwaysMatches = true, t.AlwaysMatches && !needsText(re)
 		t.reachesEnd = t.reachesEnd || matchesAnyText(re)
 	}
 }
@@ -221,12 +221,12 @@ func (t *trail) extend(literal *syntax.Regexp) {
 	text := append(room[:0], t.Text...)
 	for _, r := range literal.Rune {
 		if len(text)+utf8.UTFMax > MaxOpeningBytes {
-			t.complete, t.Sure = true, false
+			t.complete, t.AlwaysMatches = true, false
 			break
 		}
 		switch {
 		case isLetterOfEscape(r, string(text[max(len(text)-2, 0):])):
-			r, t.Sure = foldRune(r), t.Sure && folds(literal)
+			r, t.AlwaysMatches = foldRune(r), t.AlwaysMatches && folds(literal)
 		case unicode.SimpleFold(r) == r:
 		case folds(literal):
 			t.hasFolded = true

@@ -27,10 +27,10 @@ func describeOpenings(s *Openings) string {
 	}
 	for _, opening := range s.List {
 		word := opening.Text
-		if opening.Whole {
+		if opening.EndsPath {
 			word += "$"
 		}
-		if opening.Sure {
+		if opening.AlwaysMatches {
 			word += "!"
 		}
 		words = append(words, word)
@@ -70,7 +70,7 @@ func TestOpenings(t *testing.T) {
 func TestOpeningsOfLongText(t *testing.T) {
 	path := "/" + strings.Repeat("é", MaxOpeningBytes)
 	openings, _ := openingsOf(t, "^"+path+"$")
-	if opening := openings.List[0]; len(opening.Text) > MaxOpeningBytes || opening.Whole || opening.Sure {
+	if opening := openings.List[0]; len(opening.Text) > MaxOpeningBytes || opening.EndsPath || opening.AlwaysMatches {
 		t.Errorf("the opening is %+v", opening)
 	}
 	if allocs := testing.AllocsPerRun(10, func() { openings.Find(path) }); allocs != 0 || openings.Find(path) == nil {
@@ -97,7 +97,7 @@ func TestOpeningsAgreeWithRegexp(t *testing.T) {
 		for range 200 {
 			path := join("/", texts, 3)
 			matched, found := re.Match(escape.AppendNormal(nil, path, false)), openings.Find(path)
-			isSure := found != nil && found.Sure
+			isSure := found != nil && found.AlwaysMatches
 			if matched && found == nil || isSure && !matched {
 				t.Fatalf("%s has the openings %q; on %q: matched %v, found %v", text, describeOpenings(openings), path, matched, found)
 			}

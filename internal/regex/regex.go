@@ -3,7 +3,7 @@
 // begin with, whether it is a prefix in disguise, and what its groups capture.
 //
 // An expression is parsed once, into an [Expr]. The functions on strings, such
-// as [Whole] and [Beginning], only scan the text. Nothing here compiles an
+// as [FromWholeMatch] and [Beginning], only scan the text. Nothing here compiles an
 // expression.
 package regex
 

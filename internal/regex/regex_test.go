@@ -117,10 +117,10 @@ func checkExpr(t *testing.T, text string) {
 	require.NoError(t, err)
 	prog, err := syntax.Compile(tree.Simplify())
 	require.NoError(t, err)
-	require.Equal(t, len(prog.Inst), budget/price.Allowance, "instructions of %q", text)
+	require.Equal(t, len(prog.Inst), budget/price.CoveredBytes, "instructions of %q", text)
 
 	anywhere, start, whole := regexp.MustCompile(text), regexp.MustCompile(anchored), regexp.MustCompile(anchored+"$")
-	asPattern := regexp.MustCompile(regex.Anchor(regex.Whole(text)))
+	asPattern := regexp.MustCompile(regex.Anchor(regex.FromWholeMatch(text)))
 	expr, fitsURL := e.InURL(0)
 	inURL := regexp.MustCompile("^" + expr + `\?a$`)
 	for _, path := range paths {
@@ -130,7 +130,7 @@ func checkExpr(t *testing.T, text string) {
 			}
 		}
 		m := start.FindStringSubmatch(path)
-		check("Whole", asPattern.MatchString(path) == whole.MatchString(path))
+		check("FromWholeMatch", asPattern.MatchString(path) == whole.MatchString(path))
 		check("InURL", !fitsURL || inURL.MatchString(path+"?a") == anywhere.MatchString(path))
 		check("MatchesAll", m != nil || !e.MatchesAll())
 		if m == nil {

@@ -80,9 +80,9 @@ func TestWhole(t *testing.T) {
 		{`^/a$`, `/{0}(?:^/a$)\z`},
 	} {
 		t.Run(c.re, func(t *testing.T) {
-			got := regex.Whole(c.re)
+			got := regex.FromWholeMatch(c.re)
 			assert.Equal(t, c.want, got)
-			assert.Equal(t, c.re, regex.Start(got))
+			assert.Equal(t, c.re, regex.ToWholeMatch(got))
 			whole, start := regexp.MustCompile("^(?:"+c.re+")$"), regexp.MustCompile("^(?:"+got+")")
 			for _, path := range paths {
 				assert.Equal(t, whole.MatchString(path), start.MatchString(path), path)
@@ -90,7 +90,7 @@ func TestWhole(t *testing.T) {
 		})
 	}
 	for _, re := range []string{`/a`, `/a|/b`, `/a/.*`, `/a\.*`, `/a$`, `/a\z`, `/(?i)a`, `/{0}(?:a)`, `/[0-9]+(/|$)(.*)`} {
-		again := regex.Whole(regex.Start(re))
+		again := regex.FromWholeMatch(regex.ToWholeMatch(re))
 		a, b := regexp.MustCompile("^(?:"+re+")"), regexp.MustCompile("^(?:"+again+")")
 		for _, path := range paths {
 			assert.Equal(t, a.MatchString(path), b.MatchString(path), "%s, again %s, on %s", re, again, path)
@@ -104,10 +104,10 @@ func TestOpenQuotation(t *testing.T) {
 		re    string // a pattern of the path "/a.x", and of no "/abx"
 		whole bool
 	}{
-		{regex.Whole(`/\Qa.x`), true},
-		{regex.Whole(`(?i)/\QA.x`), true},
-		{regex.Begin(`(?i)/\QA.x`), false},
-		{regex.Start(`/\Qa.x`), false},
+		{regex.FromWholeMatch(`/\Qa.x`), true},
+		{regex.FromWholeMatch(`(?i)/\QA.x`), true},
+		{regex.FromPrefixMatch(`(?i)/\QA.x`), false},
+		{regex.ToWholeMatch(`/\Qa.x`), false},
 	} {
 		re, err := regexp.Compile("^(?:" + c.re + ")")
 		if !assert.NoError(t, err, c.re) {
@@ -130,7 +130,7 @@ func TestBeginning(t *testing.T) {
 
 func TestBegin(t *testing.T) {
 	for re, want := range map[string]string{`/a`: `/a`, `^/a`: `/a`, `/a|/b`: `/a|/b`, `(/a)`: `/{0}(?:(/a))`, `(?i)/a`: `/{0}(?:(?i)/a)`} {
-		assert.Equal(t, want, regex.Begin(re))
+		assert.Equal(t, want, regex.FromPrefixMatch(re))
 	}
 }
 

@@ -84,7 +84,7 @@ func (kind Text) Leftover(text string, quote func(string) string) (note *Finding
 		found, offset := sign.find(text)
 		if offset >= 0 {
 			problem := quote(text) + " " + fmt.Sprintf(sign.problem, found)
-			return &Finding{Problem: problem, Remedy: sign.remedy, InManifest: sign.remedy, Works: true}, offset
+			return &Finding{Problem: problem, Remedy: sign.remedy, InManifest: sign.remedy, IsOnlyNote: true}, offset
 		}
 	}
 	return nil, -1

@@ -89,14 +89,14 @@ type Finding struct {
 	InManifest string // takes the place of Remedy; empty if a dialect may have caused the finding itself
 
 	MayBeLiteral bool // the text can be a real address, such as /CSS/:hover, so that all is well
-	Works        bool // the rule may well serve its purpose, so that programs only make a note of it
+	IsOnlyNote   bool // the rule may well serve its purpose, so that programs only make a note of it
 	Variable     bool // it is about a variable of nginx
 }
 
 // IsNote reports whether the finding of a Lint method is about a rule that may work.
 func IsNote(err error) bool {
 	f, ok := errors.AsType[*Finding](err)
-	return ok && f.Works
+	return ok && f.IsOnlyNote
 }
 
 // IsVariable reports whether the finding of a Lint method is about a variable of nginx.

@@ -100,10 +100,10 @@ func (s *search) answer() (Answer, error) {
 // The rules of one group may lose to an earlier one of the next, so what is spent on them can be in
 // vain. A costly expression is therefore run only once all rules before it are known not to apply.
 func (s *search) findFrom(first int) {
-	s.budget.BeCautious()
+	s.budget.BeginSpeculation()
 	s.tryFrom(first)
 	if s.err != nil && s.err != errPassedOver {
-		s.budget.Relax()
+		s.budget.EndSpeculation()
 		s.tryFrom(s.best)
 	}
 }

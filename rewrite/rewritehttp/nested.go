@@ -165,7 +165,7 @@ func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 		m.tellPublic(h, value, to)
 	case m.place == inMount: // it has undone only its own rewrite
 	case m.mount != nil && m.mount.IsLatestRewrite(m.record):
-		if to != value || inrewrite.IsDerived(m.inverse) { // the mount could not do better
+		if to != value || inrewrite.KnowsPathRewrite(m.inverse) { // the mount could not do better
 			m.tellDone(&m.mount.Record, h, to)
 		}
 	default:

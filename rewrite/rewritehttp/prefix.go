@@ -45,7 +45,7 @@ func prefixOf(rec *httpcopy.Record) (prefix string) {
 
 // latestKnownInverse returns the inverse for the paths of rec, without any last rewrites that cannot be undone.
 func latestKnownInverse(rec *httpcopy.Record) (v rewrite.Inverse) {
-	for ; rec != nil && !inrewrite.IsDerived(v); rec = rec.Outer() {
+	for ; rec != nil && !inrewrite.KnowsPathRewrite(v); rec = rec.Outer() {
 		v = rewrite.NewInverse(rec.Client, rewrite.URL{Path: rec.NewPath}, rec.Result)
 	}
 	return v

@@ -211,7 +211,7 @@ func (r *Redirector) compilePattern(from *Redirect, c *compiler) error {
 	if err != nil || c.dry {
 		return err
 	}
-	r.allow, r.template = price.Allowance, from.Template
+	r.allow, r.template = price.CoveredBytes, from.Template
 	r.pattern, err = regexp.Compile(from.Pattern)
 	return err
 }

@@ -20,7 +20,7 @@ type router[T any] struct {
 
 // SameRoute implements rewrite.Router.
 func (c *router[T]) SameRoute(u rewrite.URL) bool {
-	if c.record.IsBalanced() { // the client uses https, but its requests are routed as http
+	if c.record.IsBehindTLSBalancer() { // the client uses https, but its requests are routed as http
 		u.Scheme = c.routed.Scheme
 	}
 	header := new(inspect.UnknownHeader)

@@ -17,7 +17,7 @@ var inspector = inspect.Find[interface {
 	KeepingPaths(rewrite.Inverse, rewrite.URL) rewrite.Inverse
 	FillingHost(string) rewrite.Inverse
 	WithFinalHost(rewrite.Inverse, string) rewrite.Inverse
-	IsDerived(rewrite.Inverse) bool
+	KnowsPathRewrite(rewrite.Inverse) bool
 	HasMappings(rewrite.Inverse) bool
 	Omits(rewrite.Inverse, rewrite.MappingKind) bool
 	Limits(*rewrite.Options) (inspect.Limits, rewrite.RuleErrors)
@@ -76,8 +76,8 @@ func WithFinalHost(v rewrite.Inverse, host string) rewrite.Inverse {
 	return inspector.WithFinalHost(v, host)
 }
 
-// IsDerived reports whether v knows how the path was rewritten. If so, a URL that it leaves alone needs no mapping.
-func IsDerived(v rewrite.Inverse) bool { return inspector.IsDerived(v) }
+// KnowsPathRewrite reports whether v knows how the path was rewritten. If so, a URL that it leaves alone needs no mapping.
+func KnowsPathRewrite(v rewrite.Inverse) bool { return inspector.KnowsPathRewrite(v) }
 
 // HasMappings reports whether v has explicit mappings.
 func HasMappings(v rewrite.Inverse) bool { return inspector.HasMappings(v) }

@@ -118,7 +118,7 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 	}
 	b.reverse, b.applied = max(b.reverse, s.Reverse), append(slices.Clip(b.applied), describeApplied(s, sub))
 	b.lenient += fmt.Sprint(s.Lenient)
-	b.dots, b.spells = max(b.dots, s.Dots), b.spells || s.Spells
+	b.dots, b.spells = max(b.dots, s.Dots), b.spells || s.WritesDots
 	if s.Dots > inspect.KeepsDots {
 		b.mayChangeCount()
 	}

@@ -198,7 +198,7 @@ func (t term) checkFoldable(at int, path string) {
 }
 
 // anyPath matches any beginning of a path that does not end inside an escape.
-var anyPath = regex.Begin(`(?:[^%]|%..)*`)
+var anyPath = regex.FromPrefixMatch(`(?:[^%]|%..)*`)
 
 // pathContains reads a list of texts that occur in the path, before the given end.
 func pathContains(end string) func(term) []alternative {
@@ -227,7 +227,7 @@ func pathMatches(t term) []alternative {
 	if !expr.Anchored() {
 		v.text = anyPath + regex.Enclose(v.text)
 	}
-	return []alternative{{pattern: route.Pattern{Path: regex.Begin(v.text), Type: route.Regex}}}
+	return []alternative{{pattern: route.Pattern{Path: regex.FromPrefixMatch(v.text), Type: route.Regex}}}
 }
 
 const decodedPaths = "BFE matches this regular expression against the decoded path, and a table against the escaped one: check requests whose paths have escapes"

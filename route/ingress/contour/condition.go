@@ -47,7 +47,7 @@ func (m *match) pattern() route.Pattern {
 	case m.kind == kindExact:
 		p.Type = route.Exact
 	case m.kind == kindRegex:
-		p.Type, p.Path = route.Regex, regex.Whole(p.Path)
+		p.Type, p.Path = route.Regex, regex.FromWholeMatch(p.Path)
 	case p.Path != "/":
 		p.Type = route.TextPrefix
 	}

@@ -93,7 +93,7 @@ func (s *settings) write(p *ingress.PathRule, c *ingress.Cluster, hasTLS bool) {
 			}
 			return
 		}
-		e.Pattern.Path = regex.Whole(p.Path)
+		e.Pattern.Path = regex.FromWholeMatch(p.Path)
 	default:
 		e.Pattern.Type = route.TextPrefix
 	}

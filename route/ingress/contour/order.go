@@ -47,7 +47,7 @@ func regexFirst(t *ingress.Translation) {
 		}
 	}
 	slices.SortStableFunc(expressions, func(a, b ingress.Entry) int {
-		x, y := regex.Start(a.Pattern.Path), regex.Start(b.Pattern.Path)
+		x, y := regex.ToWholeMatch(a.Pattern.Path), regex.ToWholeMatch(b.Pattern.Path)
 		return cmp.Or(len(y)-len(x), cmp.Compare(y, x))
 	})
 	for i, place := range places {
@@ -110,7 +110,7 @@ func sortedPathOf(e *ingress.Entry) sortedPath {
 	case p.Type == route.Exact:
 		return sortedPath{tier: 0, text: p.Path}
 	case p.Type == route.Regex, p.Type == route.RegexFirst:
-		return sortedPath{tier: 1, text: regex.Start(p.Path)}
+		return sortedPath{tier: 1, text: regex.ToWholeMatch(p.Path)}
 	case p.Type == route.Prefix && p.Path != "/":
 		return sortedPath{tier: 2, text: strings.TrimRight(p.Path, "/")}
 	default:

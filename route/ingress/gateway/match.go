@@ -54,7 +54,7 @@ func readPath(at field, m PathMatch, host string, c *ingress.Cluster) route.Patt
 	case !parses(at, p.Path):
 		at.cause(&ingress.LeftOutError{Pattern: p})
 	default:
-		p.Path = regex.Whole(unanchored(p.Path))
+		p.Path = regex.FromWholeMatch(unanchored(p.Path))
 		validate(at, p, route.Conditions{}, c)
 	}
 	return p

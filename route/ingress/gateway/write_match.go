@@ -160,7 +160,7 @@ func (d *draft) pathMatch() PathMatch {
 	if _, err := regex.Parse(text); err != nil {
 		d.fail("path %.64q: %v", text, err)
 	}
-	return d.regexMatch(regex.Start(text))
+	return d.regexMatch(regex.ToWholeMatch(text))
 }
 
 func (d *draft) prefixMatch(prefix, note string) PathMatch {

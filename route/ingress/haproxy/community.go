@@ -225,7 +225,7 @@ func (r *reader) communityPattern(report *dialect.Report, p *ingress.PathRule) (
 			ok = report.Unroutable(&pattern, CodeRegexp, dialect.Advance(pathField, err.Offset), err)
 			return pattern, ok
 		}
-		pattern.Path = regex.Begin(p.Path)
+		pattern.Path = regex.FromPrefixMatch(p.Path)
 	}
 	if pattern.Type == route.Prefix && isWildcard(p.Host) && p.Path != "/" {
 		report.Note(CodeDefect, pathField, "under a wildcard host, the controller matches this prefix as text")

@@ -76,11 +76,11 @@ func expressionOf(paths snippet.Paths) string {
 	case beginningOf(paths) != "/" || paths.Match == snippet.Equals:
 		return "/" + textOf(paths, len("/"))
 	case paths.Match == snippet.Expression && paths.AnyCase:
-		return regex.Begin(".*" + regex.Enclose("(?i)"+paths.Text))
+		return regex.FromPrefixMatch(".*" + regex.Enclose("(?i)"+paths.Text))
 	case paths.Match == snippet.Expression:
-		return regex.Begin(".*" + regex.Enclose(paths.Text))
+		return regex.FromPrefixMatch(".*" + regex.Enclose(paths.Text))
 	}
-	return regex.Begin(".*" + textOf(paths, 0))
+	return regex.FromPrefixMatch(".*" + textOf(paths, 0))
 }
 
 // expressionBelow returns an expression for the request paths that match both paths and prefix,

@@ -158,7 +158,7 @@ func (l *location) matchRegex(text string, at rewrite.Origin) bool {
 		l.Fail(class.Route, CodeRegex, at, "the expression in %.64q matches no path: begin it with a slash", l.rule.Path)
 		return false
 	}
-	l.expr, l.pattern.Path = expr, regex.Begin(text)
+	l.expr, l.pattern.Path = expr, regex.FromPrefixMatch(text)
 	return true
 }
 
@@ -172,7 +172,7 @@ func (l *location) matchUnescaped() bool {
 	}
 	if _, literal := expr.Literal(); !literal {
 		l.Note(CodeExactRegex, pathField, "Kong reads %.64q as a regular expression; Strict mode matches it literally", l.rule.Path)
-		l.pattern.Type, l.pattern.Path = route.Regex, regex.Whole(l.rule.Path)
+		l.pattern.Type, l.pattern.Path = route.Regex, regex.FromWholeMatch(l.rule.Path)
 	}
 	return true
 }
@@ -224,11 +224,11 @@ func (l *location) fullMatch() (p route.Pattern, action rewrite.Action, ok bool)
 		if l.baseSlash {
 			finalSlash = "^.*?(/?)$"
 		}
-		p.Path = regex.Whole(l.expr.String())
+		p.Path = regex.FromWholeMatch(l.expr.String())
 		return p, rewrite.RewritePath(finalSlash, strings.ReplaceAll(l.base, "$", "$$")+"$1"), true
 	case l.expr != nil:
 		matchesRoot, _ := regexp.MatchString(regex.Anchor(l.expr.String()), "/")
-		p.Path, ok = regex.Whole("/"), matchesRoot && !l.baseSlash
+		p.Path, ok = regex.FromWholeMatch("/"), matchesRoot && !l.baseSlash
 	case p.Type == route.Prefix:
 		p.Type, ok = route.Exact, strings.Trim(p.Path, "/") == "" && !l.baseSlash
 	case p.Type == route.TextPrefix:

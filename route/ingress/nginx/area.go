@@ -61,7 +61,7 @@ func searchArea(e *regex.Expr, fold bool) area {
 	} else if fold {
 		a.expr = "(?i)" + a.expr
 	}
-	a.expr = regex.Begin(a.expr)
+	a.expr = regex.FromPrefixMatch(a.expr)
 	return a
 }
 

@@ -80,7 +80,7 @@ func (r *snippetReader) rewriteToRedirect(d snippet.Directive, m matcher, to tar
 		if !strings.HasPrefix(text, "^") || !m.expr.Anchored() || regex.HasAlternatives(text) {
 			text = ".*?(?:" + text + ")" // nginx searches the whole path
 		}
-		line.branch = regex.Begin(text)
+		line.branch = regex.FromPrefixMatch(text)
 		if err := judge.Pattern(route.Pattern{Path: line.branch, Type: route.Regex}, r.o.cluster); err != nil {
 			r.fail(class.Answer, CodeSnippet, "%s is invalid: %v", d, err.Err)
 			return

@@ -101,7 +101,7 @@ func (l *location) matchRegex() bool {
 		return false
 	}
 	if regex.HasAlternatives(p.Path) {
-		p.Path = regex.Begin(".*" + regex.Enclose(l.expr)) // the controller anchors only the first
+		p.Path = regex.FromPrefixMatch(".*" + regex.Enclose(l.expr)) // the controller anchors only the first
 	}
 	if l.o.pathRegex == "case_insensitive" && strings.HasPrefix(p.Path, "/") {
 		p.Path, l.expr = regex.Fold(p.Path), "(?i)"+l.expr

@@ -71,7 +71,7 @@ func (r *Route) redirect(request browser.Request) (status int, location string, 
 // onlyNote returns a problem that stays a note even where a program raises others of its code,
 // because the entry may be in use and serve its purpose.
 func onlyNote(code ingress.Code, problem, remedy string) ingress.Problem {
-	finding := &slip.Finding{Problem: problem, Remedy: remedy, Works: true}
+	finding := &slip.Finding{Problem: problem, Remedy: remedy, IsOnlyNote: true}
 	return ingress.Problem{Code: code, Detail: finding.Error(), Err: finding}
 }
 

@@ -70,7 +70,7 @@ func (r *router) matchExpression(p *route.Pattern, report *dialect.Report) bool 
 	checkMatches(report, atPath, x, x.Anchored())
 	path := "/?.*(?:" + p.Path + ")"
 	if x.Anchored() {
-		path = regex.Begin(p.Path)
+		path = regex.FromPrefixMatch(p.Path)
 	}
 	if fault := judge.Pattern(route.Pattern{Path: path, Type: p.Type}, r.cluster); fault != nil {
 		return report.Unroutable(p, CodeRegexp, atPath, fault.Err)

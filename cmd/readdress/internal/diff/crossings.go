@@ -21,7 +21,7 @@ func (g *Generator) crossings(seeds []*seed) (list []seed) {
 	for i, s := range seeds {
 		p := s.pattern
 		if p.Type == route.Regex {
-			p.Path = regex.Begin(p.Path)
+			p.Path = regex.FromPrefixMatch(p.Path)
 		}
 		specimens[i] = specimen{strings.Split(g.path(&s.pattern), "/"), matcher(p)}
 	}

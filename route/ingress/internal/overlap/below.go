@@ -64,7 +64,7 @@ func regexMayEnter(expr, folder string) bool {
 	openings := parsed.Openings(true)
 	folder = string(new(regex.Room).Spell(folder, openings.Fold, regex.MaxOpeningBytes))
 	return slices.ContainsFunc(openings.List, func(o regex.Opening) bool {
-		if o.Whole {
+		if o.EndsPath {
 			return strings.HasPrefix(asFolder(o.Text), folder)
 		}
 		return beginAlike(o.Text, folder)
