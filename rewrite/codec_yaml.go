@@ -1,6 +1,7 @@
 package rewrite
 
-// The YAML forms of rules, actions and mappings, which are their JSON forms.
+// Reading rules, actions and mappings from YAML. Package yamlread converts the YAML value to JSON, which the
+// readers in codec_json.go then read, so both notations have the same keys and the same errors.
 
 import (
 	"fmt"
@@ -10,12 +11,13 @@ import (
 	"github.com/readdress/readdress/internal/yamlread"
 )
 
-// These types tell package yamlread which fields of the JSON forms are numbers or booleans, or
-// contain them. It converts every other YAML scalar to a JSON string.
+// These types tell package yamlread which fields of the JSON are numbers or booleans, or contain them. It
+// converts every other YAML scalar to a JSON string. Count and Flag are like int and bool, but leave the
+// error for a word such as "maybe" to readAction.
 type (
 	ruleForm struct {
 		Order  int
-		Action Action
+		Action Action // not an actionForm, so that Action.UnmarshalYAML runs, which also takes the text form
 	}
 	actionForm struct {
 		StripPathSegments                        yamlread.Count
@@ -24,6 +26,7 @@ type (
 	}
 )
 
+// The outlines tell package rewriteyaml, which checks a file before it is decoded, the keys of each type.
 var (
 	ruleOutline    = &yamlread.Outline{Fields: []string{"hook", "order", "action", "origin"}}
 	mappingOutline = &yamlread.Outline{Fields: []string{"kind", "from", "to"}}
@@ -50,9 +53,9 @@ func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 		return err
 	}
 	origin := r.Origin
-	n, stored := n.Cut("origin")
-	if stored != nil {
-		err := stored.Decode(reflect.TypeFor[Origin](), nil, func(data []byte) error { return jsonread.UnmarshalStrict(data, &origin) })
+	n, originNode := n.Cut("origin") // the JSON of a rule has no such key
+	if originNode != nil {
+		err := originNode.Decode(reflect.TypeFor[Origin](), nil, func(data []byte) error { return jsonread.UnmarshalStrict(data, &origin) })
 		if err != nil {
 			return fmt.Errorf("rewrite: origin: %w", n.Fault(err))
 		}
@@ -89,10 +92,13 @@ func (m *Mapping) UnmarshalYAML(unmarshal func(any) error) error {
 	if err != nil {
 		return err
 	}
+	// A Mapping has no numbers or booleans, and the form string makes every scalar a string.
 	return readYAML[string](n, readMapping, m, mappingOutline.Fields...)
 }
 
-// readYAML sets *out to what read makes of n as JSON. keys are those of a T, and our other words for them.
+// readYAML converts n to JSON with a Form such as ruleForm, and sets *out to what read makes of that JSON.
+// keys are those that a user may have meant for a T. An unknown key that resembles neither one of them nor
+// an action may belong to a struct that embeds T, so its error gets advice on embedding.
 func readYAML[Form, T any](n *yamlread.Node, read func(jsonread.Value) (T, *jsonread.Error), out *T, keys ...string) error {
 	err := n.Decode(reflect.TypeFor[Form](), nil, func(data []byte) error {
 		value, fault := read(jsonread.Value{Raw: string(data)})

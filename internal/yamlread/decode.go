@@ -1,6 +1,14 @@
 package yamlread
 
-// Writing a Node as JSON, and naming the place of an error.
+// Writing a Node (a YAML value, see node.go) as JSON, and naming the place of an error.
+//
+// Every scalar of a Node is text, but JSON has numbers and booleans too. So the caller supplies a form, which
+// is a Go type that has the fields of the JSON. A scalar becomes a number or a boolean only if its field in the
+// form is one, and otherwise a string:
+//
+//	form  struct{ Port int }
+//	YAML  {port: 80, version: 1.10}
+//	JSON  {"port":80,"version":"1.10"}
 
 import (
 	"encoding"
@@ -34,7 +42,7 @@ func (e *Error) Error() string {
 
 func (e *Error) Unwrap() error { return e.Err }
 
-// UnknownKey returns the key of the node itself that names no field, if err from [Node.Decode] is about one.
+// UnknownKey returns the key if err, from [Node.Decode], is about an unknown key at the top level of the node.
 func UnknownKey(err error) (key string, ok bool) {
 	e, ok := errors.AsType[*Error](err)
 	if !ok || !errors.Is(err, jsonread.ErrUnknownField) || strings.ContainsAny(e.Path, ".[") {
@@ -43,17 +51,18 @@ func UnknownKey(err error) (key string, ok bool) {
 	return e.Path, true
 }
 
-// A Flag in a form is a boolean whose other spellings stay text, so that its reader can give its own advice.
+// A Flag is a boolean field of a form. Unlike for a bool, a word such as "maybe" is no error here. It becomes
+// a JSON string, so that the caller's JSON reader can refuse it with better advice.
 type Flag bool
 
-// A Count is like a Flag for an integer: what does not begin with a digit or a sign stays text.
+// A Count is like a Flag for an integer: a scalar that does not begin with a digit or a sign becomes a string.
 type Count int
 
-// Forms says which struct has the JSON fields of a type with an UnmarshalJSON method.
-// The scalars of other such types are all text.
+// Forms gives the form of each nested type that has an UnmarshalJSON method, because the Go fields of such a
+// type say nothing about its JSON. If the type is not in the map, all of its scalars become strings.
 type Forms map[reflect.Type]reflect.Type
 
-// An unmarshaler inside a form reads its own YAML, and is then written as JSON.
+// An unmarshaler reads its own YAML. If a form has a struct of this kind, see writer.delegate.
 type unmarshaler interface {
 	UnmarshalYAML(func(any) error) error
 }
@@ -65,9 +74,9 @@ var (
 	stringType      = reflect.TypeFor[string]()
 )
 
-// Decode calls read with n as JSON. The type form has the fields of that JSON, or at least
-// those that lead to numbers and booleans. The error is an [*Error], whose path is that of
-// the offset of a *jsonread.Error from read.
+// Decode converts n to JSON and passes that to read. The form may leave out the fields that lead to no number
+// or boolean. The error is an [*Error]. If read returns a *jsonread.Error, its offset in the JSON, which the
+// user has never seen, is turned into a path.
 func (n *Node) Decode(form reflect.Type, forms Forms, read func(data []byte) error) error {
 	w := writer{forms: forms}
 	if fault := w.value(n, form); fault != nil {
@@ -92,7 +101,7 @@ func (n *Node) Fault(err error) error {
 	return e
 }
 
-// within returns err as an Error with a step put before its path.
+// within returns err as an Error whose path begins with step, which is a key, an index such as [1], or "".
 func within(step string, err error) *Error {
 	if inner, ok := errors.AsType[*Error](err); ok {
 		return &Error{Path: jsonread.Join(step, inner.Path), Err: inner.Err}
@@ -102,6 +111,7 @@ func within(step string, err error) *Error {
 
 func itemStep(i int) string { return "[" + strconv.Itoa(i) + "]" }
 
+// memberStep returns a key as a step of a path. A key that would be hard to read there is quoted, as in ["a.b"].
 func memberStep(name string) string {
 	if name == "" || len(name) > 64 || strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r > '~' || r == '.' || r == '[' }) {
 		return fmt.Sprintf("[%.64q]", name)
@@ -124,6 +134,7 @@ func pathAt(v jsonread.Value, offset int) string {
 	return ""
 }
 
+// A writer appends JSON to out. Each of its methods takes a node, and the part t of the form for that node.
 type writer struct {
 	forms Forms
 	out   []byte
@@ -153,6 +164,7 @@ func (w *writer) value(n *Node, t reflect.Type) *Error {
 	return w.scalar(n.Text, t)
 }
 
+// delegate lets value read n with its own UnmarshalYAML, and writes the JSON of the result.
 func (w *writer) delegate(n *Node, value unmarshaler) *Error {
 	if err := value.UnmarshalYAML(n.Unmarshal); err != nil {
 		return within("", err)
@@ -201,6 +213,7 @@ func (w *writer) object(n *Node, t reflect.Type) *Error {
 	return nil
 }
 
+// memberType returns the form for the value of a key in a mapping whose form is t.
 func memberType(t reflect.Type, name string) reflect.Type {
 	if t.Kind() == reflect.Map {
 		return t.Elem()
@@ -208,8 +221,9 @@ func memberType(t reflect.Type, name string) reflect.Type {
 	if field, ok := jsonread.FieldType(t, name); ok {
 		return field
 	}
+	// The JSON reader may accept drop_query for the Flag DropQuery, and then needs a boolean there too.
 	joined, _ := jsonread.FieldType(t, names.Joined(name))
-	if joined == reflect.TypeFor[Flag]() { // its reader judges the key, as in drop_query
+	if joined == reflect.TypeFor[Flag]() {
 		return joined
 	}
 	return stringType

@@ -1,6 +1,11 @@
 package yamlread
 
-// This file is about plain structs, which a YAML library reads without an UnmarshalYAML method.
+// Reading back what yaml.Marshal has written for a type that has an UnmarshalYAML method.
+//
+// Such a method expects the keys of the type's JSON, such as send_prefix. But the types have no MarshalYAML,
+// so a YAML library writes them as plain structs, field by field, with keys such as sendprefix. To read that
+// too, a method asks [Node.Fits] whether all keys name Go fields. If so, the method lets the library decode
+// the value into a twin of its type that has no methods.
 
 import (
 	"fmt"
@@ -24,7 +29,9 @@ func JSONNames(f reflect.StructField) string {
 	return name
 }
 
-// NamingOf finds out the naming of the library that has offered n through unmarshal.
+// NamingOf finds out the naming of the library that has offered n through unmarshal. It builds a struct whose
+// only field has the first key of n in its json tag, and lets the library decode n into that struct. Only a
+// library that heeds json tags fills the field.
 func (n *Node) NamingOf(unmarshal func(any) error) Naming {
 	if len(n.Members) == 0 {
 		return GoNames
@@ -39,45 +46,47 @@ func (n *Node) NamingOf(unmarshal func(any) error) Naming {
 	return JSONNames
 }
 
-// Fits reports whether every key in n names a field of t, so that the library loses nothing when
-// it reads a plain t. Values with a form of their own are not examined, unless they are of type t.
-func (n *Node) Fits(t reflect.Type, key Naming) bool {
+// Fits reports whether every key in n, at any depth, names a field, so that the library loses nothing when it
+// reads t as a plain struct. A nested value whose type has an UnmarshalYAML method, such as a rewrite.Rule in
+// a list, always fits, because that method checks its own keys.
+func (n *Node) Fits(t reflect.Type, naming Naming) bool {
 	if n == nil {
 		return true
 	}
 	fits := func(n *Node, t reflect.Type) bool {
-		return reflect.PointerTo(t).Implements(unmarshalerType) || n.Fits(t, key)
+		return reflect.PointerTo(t).Implements(unmarshalerType) || n.Fits(t, naming)
 	}
 	switch t.Kind() {
 	case reflect.Interface:
-		return t.NumMethod() == 0 // a library would panic
+		return t.NumMethod() == 0 // a library would panic on an interface with methods
 	case reflect.Pointer:
 		return fits(n, t.Elem())
 	case reflect.Slice:
+		// A null item does not fit, because a library may drop it.
 		return !slices.ContainsFunc(n.Items, func(item *Node) bool { return item == nil || !fits(item, t.Elem()) })
 	case reflect.Struct:
 		return !slices.ContainsFunc(n.Members, func(m Member) bool {
-			field, ok := fieldOf(t, m.Name, key)
+			field, ok := fieldOf(t, m.Name, naming)
 			return !ok || !fits(m.Value, field)
 		})
 	}
 	return true
 }
 
-// fieldOf returns the type of the exported field of t that has a name.
-func fieldOf(t reflect.Type, name string, key Naming) (reflect.Type, bool) {
+// fieldOf returns the type of the exported field of t to which the naming gives the key name.
+func fieldOf(t reflect.Type, name string, naming Naming) (reflect.Type, bool) {
 	for _, f := range reflect.VisibleFields(t) {
-		if f.IsExported() && key(f) == name {
+		if f.IsExported() && naming(f) == name {
 			return f.Type, true
 		}
 	}
 	return nil, false
 }
 
-// AdviseEmbedder adds advice to err, which is about an unknown key of n. The key may belong to a
-// struct that embeds the type, and has inherited its UnmarshalYAML method.
+// AdviseEmbedder adds advice to err, which is about an unknown key of n. The key may belong to a user's
+// struct that embeds the type typeName, and so has inherited its UnmarshalYAML method.
 func (n *Node) AdviseEmbedder(err error, typeName string) error {
-	if n.relayed {
+	if n.relayed { // n comes from Node.Unmarshal, so no struct of a user is being decoded
 		return err
 	}
 	return fmt.Errorf(`%w; if the key belongs to a struct that embeds %s, give that field a name and a key of its own, `+
