@@ -1,6 +1,14 @@
 package rewriteyaml
 
-// Checking a tree of package yaml against the type that it will be decoded into.
+// Checking a tree of package yaml against the type that it will be decoded into, as step 3 in unmarshal.go.
+//
+// The checker walks the tree and the type together. A type is "ours" if this module declares it, and otherwise
+// "the caller's". The final decoding is step 4. A type may read itself with one of four kinds of method:
+//
+//	UnmarshalYAML(*yaml.Node)           only repeated keys are checked     mapping.go
+//	UnmarshalYAML(func(any) error)      gets a trial on a zero value       method.go
+//	UnmarshalYAML for another library   is "foreign", and must only check  foreign.go
+//	UnmarshalText                       reads a scalar                     scalar.go
 
 import (
 	"encoding"
@@ -14,7 +22,7 @@ import (
 	"github.com/readdress/readdress/internal/document"
 )
 
-// A checker collects the faults of one file.
+// A checker collects the faults of one file, which are the mistakes that Unmarshal will report.
 //
 // Its methods return the node that is to be decoded in place of the one that they were given. That is a copy with
 // resolved aliases and with the keys that package yaml expects. The file's own nodes never change, because one
@@ -22,15 +30,15 @@ import (
 type checker struct {
 	file    document.Trees
 	faults  []fault
-	layouts map[reflect.Type]*layout
-	foreign map[reflect.Type][]foreignMethod
-	calls   []call
+	layouts map[reflect.Type]*layout         // caches layoutOf
+	foreign map[reflect.Type][]foreignMethod // caches foreignMethods
+	calls   []call                           // values that only the final decoding reads, to locate its error
 
-	// needsKnownFields is set if a method of the caller may act differently when unknown keys are accepted.
-	needsKnownFields bool
-
-	hasStoppedMethod bool // it has failed on a zero value, and may decode more with the caller's defaults
-	hasSharedKeys    bool // a key is left to the method of an inline struct or a visibility.Config, and KnownFields would refuse it
+	// These flags decide whether the final decoding uses Decoder.KnownFields, which refuses unknown keys.
+	// It does if the first flag is set, or if the second is set without the third.
+	needsKnownFields bool // a method's trial has decoded nothing, or its course depended on an unknown key
+	hasFailedTrial   bool // a method has failed in its trial, and may decode more with the caller's defaults
+	hasSharedKeys    bool // a mapping has two readers, and KnownFields would make each refuse the other's keys
 }
 
 func newChecker(file document.Trees) *checker {
@@ -39,14 +47,14 @@ func newChecker(file document.Trees) *checker {
 
 // A place is what the checker knows about the surroundings of a value.
 type place struct {
-	key       string // the nearest one, for messages
-	part      string // which part of that key's value it is, such as "an item of ", or "" for the whole
-	isOurs    bool   // it is within a field of one of this module's structs
-	keepsCase bool   // a method reads it
-	mayBeCut  bool   // see member
-	form      *form  // of its field; may be nil
+	key      string // the nearest key above the value, for messages
+	part     string // where the value is below that key, such as "an item of ", or "" if directly below
+	isOurs   bool   // the value is within a field of one of our structs
+	inMethod bool   // an UnmarshalYAML reads the value, so its keys keep their letter case
+	mayBeCut bool   // a comma may have cut the value short, as in {methods: POST, PUT}
+	form     *form  // the other ways to write the value's field (forms.go); may be nil
 
-	foreignDepth int // how many of the values around it have a method for another library
+	foreignDepth int // how many of the values around this one have a foreign method
 }
 
 // subject names the value in a message.
@@ -57,8 +65,9 @@ func (at place) subject() string {
 	return fmt.Sprintf("%s%.64q", at.part, at.key)
 }
 
-// takesOtherForms reports whether the value may be converted. A method could give it another meaning as it is written.
-func (at place) takesOtherForms() bool { return at.isOurs && !at.keepsCase && at.foreignDepth == 0 }
+// takesOtherForms reports whether the value may be converted, as from the text "90" to a number. That is not
+// allowed below an UnmarshalYAML method, which could give the text as written another meaning.
+func (at place) takesOtherForms() bool { return at.isOurs && !at.inMethod && at.foreignDepth == 0 }
 
 // within returns the place of an item or a key of the value.
 func (at place) within(part string) place {
@@ -80,9 +89,9 @@ var (
 
 func has(t, method reflect.Type) bool { return reflect.PointerTo(t).Implements(method) }
 
-// value checks a node for a value of type t. Whether that may be null is for the list or mapping around it to say.
+// value checks a node for a value of type t. It accepts null, which the surrounding list or mapping judges.
 func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node {
-	if t == nodeType {
+	if t == nodeType { // a yaml.Node receives the node as it is written, even an alias
 		c.untyped(written, stringType)
 		return written
 	}
@@ -98,7 +107,7 @@ func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node
 		n = c.untyped(n, t)
 		c.calls = append(c.calls, call{n, t})
 		return n
-	case !c.checkTag(n):
+	case !c.checkTag(n): // the fault has been reported
 		return n
 	case has(t, funcMethodType):
 		return c.method(n, t, at)
@@ -136,7 +145,8 @@ func (c *checker) plainValue(n *yaml.Node, t reflect.Type, at place) *yaml.Node 
 	return n
 }
 
-// checkUnusedNode reports a value for a Node that package yaml would take for a plain struct, with keys such as tag.
+// checkUnusedNode reports a value for a *yaml.Node or for the Node of another library. Package yaml would not
+// store the value there, but take the Node for a plain struct with keys such as "tag".
 func (c *checker) checkUnusedNode(n *yaml.Node, t reflect.Type, at place) {
 	isEmpty := n.Kind == yaml.MappingNode && len(n.Content) == 0
 	if !isEmpty {
@@ -210,7 +220,7 @@ func isNull(n *yaml.Node) bool {
 	return isSpelled && n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null"
 }
 
-// isBlank reports whether n is null in a way in which no encoder writes that.
+// isBlank reports whether n is empty or ~. The word null is not blank, because encoders write it on purpose.
 func isBlank(n *yaml.Node) bool { return isNull(n) && len(n.Value) <= len("~") }
 
 // keepsNull reports whether package yaml stores a null item or key of type t, instead of dropping it.

@@ -1,8 +1,15 @@
 package rewriteyaml
 
-// Checking a value whose type has an UnmarshalYAML for another library, such as gopkg.in/yaml.v3. Package yaml
-// skips that method, which is harmless if it only checks its value. The other library must not decode the real
-// value instead, because it would drop keys such as allowedHosts in silence.
+// Checking a type with a foreign method: an UnmarshalYAML for another library, such as gopkg.in/yaml.v3.
+//
+// Package yaml skips such a method. That is harmless if the method only checks its value, but not if it also
+// sets a default, say. So the checker calls the method "aside", on a zero value and a copy of the node, and
+// refuses the file unless the method succeeds and gives the same value as package yaml does without it. The other
+// library must not decode the real value instead, because it would drop keys such as allowedHosts in silence.
+//
+// Two versions of a node occur here. For struct{ MaxConns int }, the written node may be {maxConns: 5}. The
+// checked node is then {maxconns: 5}, because the checker renames keys to the spelling that package yaml expects.
+// A method may know either spelling and skip the other, so it may have to be called with both.
 
 import (
 	"cmp"
@@ -22,7 +29,7 @@ type foreignMethod struct {
 	function reflect.Value // takes the receiver first
 }
 
-// foreignMethods returns those of t and of its inline structs.
+// foreignMethods returns the foreign methods of t and of its inline structs.
 func (c *checker) foreignMethods(t reflect.Type) []foreignMethod {
 	methods, isKnown := c.foreign[t]
 	if isKnown {
@@ -39,14 +46,14 @@ func (c *checker) foreignMethods(t reflect.Type) []foreignMethod {
 	return methods
 }
 
-// foreignValue is plainValue for a node that the methods would get from their own library.
+// foreignValue checks a node as if t had no methods, and then requires each foreign method to agree with that.
 func (c *checker) foreignValue(written *yaml.Node, t reflect.Type, methods []foreignMethod, at place) *yaml.Node {
 	at.foreignDepth++
 	start := len(c.faults)
 	n := c.plainValue(written, t, at)
 	for _, m := range methods {
 		if !m.takesNode() {
-			c.faults = c.faults[:start] // they are about a form that the method may not read
+			c.faults = c.faults[:start] // the faults assume the fields of t, which the method may not use
 			c.needsForeignMethod(n, m.of, at)
 			break
 		}
@@ -54,14 +61,16 @@ func (c *checker) foreignValue(written *yaml.Node, t reflect.Type, methods []for
 			continue
 		}
 		isSame, err := m.agrees(written, n)
-		if !isSame && n.Kind == yaml.ScalarNode { // do not ask for the number of an enum that is written by name
+		// If the method reads "high" into an integer, drop the misleading fault that asks for a number.
+		if !isSame && n.Kind == yaml.ScalarNode {
 			c.faults = c.faults[:start]
 		}
-		// An unknown key is no cause, because it is forgiven beside a visibility.Config.
+		// The method's error is left out if a fault of the value explains it already. An unknown key does not
+		// count, because that fault is dropped later if a visibility.Config reads the same mapping.
 		hasCause := slices.ContainsFunc(c.faults[start:], func(f fault) bool { return !f.isUnknownKey })
 		switch {
 		case isSame:
-		case err == nil:
+		case err == nil: // the method gives another value, so skipping it would change the result
 			c.needsForeignMethod(n, m.of, at)
 		case !hasCause:
 			c.failf(n, "%s is refused by the method UnmarshalYAML of %v, which sees no defaults: %w", at.subject(), m.of, err)
@@ -89,42 +98,50 @@ func (m foreignMethod) takesNode() bool {
 	return hasContent
 }
 
-// agrees reports whether m gives the value that the checked node has without it, and otherwise returns any error.
-// That node has the keys of untagged fields in lower case, whereas the method may know them as they are written.
+// agrees reports whether m, with one of the two spellings of the keys, gives the value that package yaml makes of
+// the checked node. If not, err is the reason for which m refuses the value, or nil if m gives another value.
+// A call that skips a key can fail merely because the field stays zero, and such an error must not be reported.
 func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err error) {
 	want := m.decodeWithout(checked)
 	isWanted := func(value any) bool { return value != nil && reflect.DeepEqual(value, want) }
-	first, firstErr := m.callAside(checked)
-	if firstErr == nil && isWanted(first) {
+	checkedResult, checkedErr := m.callAside(checked)
+	if checkedErr == nil && isWanted(checkedResult) {
 		return true, nil
 	}
-	withoutRenamed := m.decodeWithout(written)
-	if firstErr != nil && isWanted(withoutRenamed) { // for maxConns: 0, it would agree by skipping that key
-		return false, firstErr
+	withoutRenamedKeys := m.decodeWithout(written) // package yaml skips maxConns, so MaxConns stays zero
+	// If m has refused {maxconns: 0}, do not try {maxConns: 0}, with which m could agree by skipping the key.
+	if checkedErr != nil && isWanted(withoutRenamedKeys) {
+		return false, checkedErr
 	}
-	second, err := m.callAside(written)
-	if err == nil && isWanted(second) {
+	writtenResult, err := m.callAside(written)
+	if err == nil && isWanted(writtenResult) {
 		return true, nil
 	}
-	oneAcceptsAll := firstErr == nil && m.hasStoredAll(first, checked, checked) || err == nil && m.hasStoredAll(second, written, checked)
-	if oneAcceptsAll { // any error of the other call comes from a key that it has skipped
+	// Neither call agrees. If one has succeeded and stored every value of the node, m has added something, such as
+	// a default. An error of the other call then comes from a skipped key.
+	oneAcceptsAll := checkedErr == nil && m.hasStoredAll(checkedResult, checked, checked) || err == nil && m.hasStoredAll(writtenResult, written, checked)
+	if oneAcceptsAll {
 		return false, nil
 	}
-	if err != nil && (isWanted(first) || m.failsWith(err, withoutRenamed, checked)) { // the first has read every value
-		return false, firstErr
+	// For {maxConns: 500}, m may refuse 500 with the checked keys, and 0 with the written ones. The first result
+	// counts if that call has stored the wanted value, or if skipped keys explain the second error.
+	if err != nil && (isWanted(checkedResult) || m.failsWith(err, withoutRenamedKeys, checked)) {
+		return false, checkedErr
 	}
-	return false, cmp.Or(err, firstErr)
+	return false, cmp.Or(err, checkedErr)
 }
 
-// hasStoredAll reports whether value, which m has made of n, has every value of the checked node beside its defaults.
+// hasStoredAll reports whether value, which m has made of n, contains all that the checked node says. That is
+// so if decoding the checked node over a copy of value changes nothing.
 func (m foreignMethod) hasStoredAll(value any, n, checked *yaml.Node) bool {
 	completed, _ := m.callAside(n) // a copy of value
 	err := decode(checked, completed)
 	return err == nil && reflect.DeepEqual(value, completed)
 }
 
-// failsWith reports whether m returns err for a value that is encoded in place of n, and so has its keys in
-// lower case. That shows which keys a method reads, even if it stores nothing before it has checked all.
+// failsWith reports whether m also returns err for the encoding of value, which has the keys that package yaml
+// expects. The encoding gets the position of n, because the error may name a line. Comparing errors works even
+// for a method that stores nothing until it has checked everything.
 func (m foreignMethod) failsWith(err error, value any, n *yaml.Node) bool {
 	var encoded yaml.Node
 	encodingErr := withoutPanic(func() error { return encoded.Encode(value) })
@@ -147,7 +164,7 @@ func (m foreignMethod) callAside(n *yaml.Node) (any, error) {
 	return value.Interface(), err
 }
 
-// decodeWithout is like callAside for package yaml, which skips m. It returns nil after an error.
+// decodeWithout returns a pointer to what package yaml, which skips m, makes of n. It returns nil after an error.
 func (m foreignMethod) decodeWithout(n *yaml.Node) any {
 	value := reflect.New(m.of).Interface()
 	err := decode(n, value)

@@ -176,9 +176,9 @@ func (c *checker) goMap(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 
 func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	l := c.layoutOf(t)
-	at.keepsCase = at.keepsCase || l.hasInlineMethod
+	at.inMethod = at.inMethod || l.hasInlineMethod
 	identify := func(key *yaml.Node) any {
-		if f := l.find(key.Value, at.keepsCase); f != nil {
+		if f := l.find(key.Value, at.inMethod); f != nil {
 			return f
 		}
 		return key.Value
@@ -186,7 +186,7 @@ func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	content := make([]*yaml.Node, 0, len(n.Content))
 	for _, m := range c.members(n, identify) {
 		key, value, inner := m.key, m.value, at
-		switch f := l.find(m.name(), at.keepsCase); {
+		switch f := l.find(m.name(), at.inMethod); {
 		case !c.checkKey(m, stringType, at):
 		case f != nil:
 			inner.isOurs, inner.form = f.isOurs, f.form

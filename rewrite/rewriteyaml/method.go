@@ -1,7 +1,16 @@
 package rewriteyaml
 
-// Checking a value whose type has the method UnmarshalYAML(func(any) error). Only the method knows what it
-// decodes, so it is called on a zero value, with a function that checks before it decodes.
+// Checking a value whose type has the method UnmarshalYAML(func(any) error).
+//
+// Only the method knows into which types it decodes its node. So the checker runs a trial: it calls the method
+// on a zero value, with a function that checks the node against each target before decoding it. One call of
+// that function is an attempt. Take a method that tries struct{ Folder string } and then struct{ URL string }:
+//
+//	{url: a}  attempt 1 fails on the unknown key, and attempt 2 succeeds, so nothing is reported
+//	{ulr: a}  both attempts fail, and so does the method, so the unknown key is reported
+//
+// The faults of a failed attempt are thus held back until the method returns. The result of a trial is thrown
+// away. The final decoding calls the method again, on the real value, which has the caller's defaults.
 
 import (
 	"errors"
@@ -13,17 +22,17 @@ import (
 	"github.com/readdress/readdress/internal/yamlread"
 )
 
-// A trial is one such call.
+// A trial is the state of one call of the method on a zero value.
 type trial struct {
 	c    *checker
-	node *yaml.Node // as the attempts that have succeeded leave it
+	node *yaml.Node // the value, as rewritten by the checks of the successful attempts
 	at   place
 
-	attempts  int       // that have been checked
-	failures  []failure // since the last success
-	readsOurs bool      // the method is one of this module's, or has called one
+	attempts     int       // how many have checked the node
+	failures     []failure // since the last success
+	usesYAMLRead bool      // the method has called yamlread.Read, as the methods of this module do
 
-	lacksEncoderKey bool // see yamlread.Outline
+	lacksEncoderKey bool // the node is not what yaml.Marshal writes; see yamlread.Outline.EncoderKey
 }
 
 // A failure is an attempt that has returned an error, with the faults that explain it.
@@ -34,16 +43,17 @@ type failure struct {
 
 func (f failure) hasUnknownKey() bool { return slices.ContainsFunc(f.faults, isUnknownKey) }
 
+// method checks n by a trial of the UnmarshalYAML of t.
 func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	start := len(c.faults)
 	cleaned := c.untyped(n, stringType)
 	if len(c.faults) > start {
-		n = cleaned // package yaml would report each pair of equal keys
+		n = cleaned // without the repeated keys, which package yaml would report again
 	}
 	start = len(c.faults)
 	tr := trial{c: c, node: n, at: at}
 	err := withoutPanic(func() error { return reflect.New(t).Interface().(funcUnmarshaler).UnmarshalYAML(tr.attempt) })
-	if tr.attempts == 0 { // it needs the caller's defaults
+	if tr.attempts == 0 { // nothing was checked, as when the method's target comes from the caller's defaults
 		c.needsKnownFields = true
 	}
 	_, isOurError := errors.AsType[*yamlread.Error](err) // as in a struct that embeds one of our types
@@ -52,17 +62,17 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 		tr.forgetFailures()
 	case len(cause) > 0:
 		c.faults = append(c.faults, cause...)
-	case isOurs(t), isOurError:
+	case isOurs(t), isOurError: // this module's methods need no defaults, so the error is final
 		c.faults = append(c.faults[:start], fault{line: n.Line, column: n.Column, err: err})
 	default: // the error may be due to the zero value, so the final decoding decides
 		c.calls = append(c.calls, call{tr.node, t})
-		c.hasStoppedMethod = true
+		c.hasFailedTrial = true
 	}
 	return tr.node
 }
 
-// causeOf returns the faults that have made the method return err, if it has any. An unknown key comes first,
-// because Node.Decode would not notice it.
+// causeOf returns the faults that explain the method's error err, or nil. It prefers an attempt that has met
+// an unknown key, which the final decoding may not notice. Otherwise it takes the attempt whose error err wraps.
 func (tr *trial) causeOf(err error) []fault {
 	var passedOn []fault
 	for _, f := range slices.Backward(tr.failures) {
@@ -76,9 +86,10 @@ func (tr *trial) causeOf(err error) []fault {
 	return passedOn
 }
 
-// attempt is the function that the method gets. A method may try several types, so the faults of an attempt
-// that fails are held back until it is known what the method makes of that.
+// attempt is the function that the method gets in place of that of package yaml.
 func (tr *trial) attempt(target any) error {
+	// A method of this module may fall back on decoding into its plain struct, to read what yaml.Marshal writes.
+	// If the node is no such output, the fallback has to fail, so that the method reports its first error.
 	if target == nil || tr.lacksEncoderKey && isOurStruct(reflect.TypeOf(target)) {
 		return errors.ErrUnsupported
 	}
@@ -86,14 +97,16 @@ func (tr *trial) attempt(target any) error {
 	checked := tr.check(target)
 	tr.attempts++
 	found := c.takeFaults(start)
-	if tr.readsOurs { // they judge their own keys, and would take a failure for a sign of another format
+	// This module's methods report unknown keys themselves, and would take a failure here for a sign of another
+	// format. If the target is not one of this module's structs, a second reader shares the mapping with them.
+	if tr.usesYAMLRead {
 		sharesKeys := !isOurStruct(reflect.TypeOf(target)) && slices.ContainsFunc(found, isUnknownKey)
 		c.hasSharedKeys = c.hasSharedKeys || sharesKeys
 		found = slices.DeleteFunc(found, isUnknownKey)
 	}
 	err := decode(checked, target)
 	if err == nil && slices.ContainsFunc(found, isUnknownKey) {
-		err = asTypeError(found)
+		err = asTypeError(found) // decode ignores unknown keys
 	}
 	if err != nil {
 		tr.failures = append(tr.failures, failure{err, found})
@@ -104,8 +117,8 @@ func (tr *trial) attempt(target any) error {
 	return nil
 }
 
-// forgetFailures is for a method that has got over them. If one was due to an unknown key, the method would take
-// another course under Node.Decode.
+// forgetFailures drops the failed attempts once a later attempt or the method has succeeded. If an unknown key
+// caused one of them, the final decoding has to refuse that key too, or the method would take another course.
 func (tr *trial) forgetFailures() {
 	if slices.ContainsFunc(tr.failures, failure.hasUnknownKey) {
 		tr.c.needsKnownFields = true
@@ -113,15 +126,16 @@ func (tr *trial) forgetFailures() {
 	tr.failures = nil
 }
 
+// check checks the node for one target. A yamlread.Node takes any value, so its outline is used (outline.go).
 func (tr *trial) check(target any) *yaml.Node {
 	at := tr.at
 	if ours, ok := target.(*yamlread.Node); ok {
-		tr.readsOurs = true
-		checked := tr.c.ourValue(tr.node, ours.Outline(), at)
+		tr.usesYAMLRead = true
+		checked := tr.c.outlinedValue(tr.node, ours.Outline(), at)
 		tr.lacksEncoderKey = lacksEncoderKey(checked, ours.Outline())
 		return checked
 	}
-	at.keepsCase = true
+	at.inMethod = true
 	return tr.c.value(tr.node, reflect.TypeOf(target), at)
 }
 

@@ -1,7 +1,12 @@
 package rewriteyaml
 
-// Checking a value that one of this module's UnmarshalYAML methods reads. Those refuse unknown keys and wrong types
-// themselves, but never see a tag or a null key, and cannot tell a blank value from the word null.
+// Checking a value that one of this module's UnmarshalYAML methods reads. These methods refuse unknown keys and
+// wrong types themselves. But they never see a tag or a null key, and cannot tell a blank value from the word
+// null, so the checker looks for those. A method describes its keys in a yamlread.Outline, in one of three ways:
+//
+//	Fields  the names of the keys, to which other letter cases are changed, as for a rewrite.Rule
+//	Form    a struct whose fields the method finds in any letter case, as for a redirect.Rule
+//	Only    the few keys that the method reads among many that it ignores, as for a visibility.Config
 
 import (
 	"reflect"
@@ -14,7 +19,9 @@ import (
 	"github.com/readdress/readdress/internal/yamlread"
 )
 
-func (c *checker) ourValue(written *yaml.Node, outline *yamlread.Outline, at place) *yaml.Node {
+// outlinedValue checks a value, and returns the node to decode in its place. The outline of a list applies to
+// each of its items.
+func (c *checker) outlinedValue(written *yaml.Node, outline *yamlread.Outline, at place) *yaml.Node {
 	if outline == nil {
 		outline = new(yamlread.Outline)
 	}
@@ -23,44 +30,46 @@ func (c *checker) ourValue(written *yaml.Node, outline *yamlread.Outline, at pla
 		return n
 	}
 	if n.Kind == yaml.MappingNode {
-		return c.ourMapping(n, outline, at)
+		return c.outlinedMapping(n, outline, at)
 	}
 	items := make([]*yaml.Node, len(n.Content))
 	for i, item := range n.Content {
 		if isNull(resolve(item)) {
 			c.nullItem(item, at)
 		}
-		items[i] = c.ourValue(item, outline, at)
+		items[i] = c.outlinedValue(item, outline, at)
 	}
 	return withContent(n, items)
 }
 
-func (c *checker) ourMapping(n *yaml.Node, outline *yamlread.Outline, at place) *yaml.Node {
-	spelling := func(key string) string {
+func (c *checker) outlinedMapping(n *yaml.Node, outline *yamlread.Outline, at place) *yaml.Node {
+	keyForMethod := func(key string) string {
 		i := slices.IndexFunc(outline.Fields, func(name string) bool { return strings.EqualFold(name, key) })
-		if i < 0 || at.keepsCase {
+		if i < 0 || at.inMethod {
 			return key
 		}
 		return outline.Fields[i]
 	}
+	// Two keys for which identify returns the same are reported as repeated.
 	identify := func(key *yaml.Node) any {
-		if outline.Form != nil && outline.Form.Kind() != reflect.Map { // the method would keep the last spelling
+		// In {status: 301, Status: 302}, the method would take both keys for one field, and lose the first value.
+		if outline.Form != nil && outline.Form.Kind() != reflect.Map {
 			return strings.ToLower(key.Value)
 		}
-		return spelling(key.Value)
+		return keyForMethod(key.Value)
 	}
 	content := make([]*yaml.Node, 0, len(n.Content))
 	for _, m := range c.members(n, identify) {
-		content = append(content, renamedKey(m, spelling(m.name())), c.ourMember(m, outline, at))
+		content = append(content, renamedKey(m, keyForMethod(m.name())), c.outlinedMember(m, outline, at))
 	}
 	return withContent(n, content)
 }
 
-// ourMember checks a member of a mapping with the given outline, and returns its value.
-func (c *checker) ourMember(m member, outline *yamlread.Outline, at place) *yaml.Node {
+// outlinedMember checks a key and its value in a mapping with the given outline, and returns the value.
+func (c *checker) outlinedMember(m member, outline *yamlread.Outline, at place) *yaml.Node {
 	inner, isRead := outline.Only[m.name()]
 	if outline.Only != nil && !isRead {
-		return c.untyped(m.value, stringType)
+		return c.untyped(m.value, stringType) // the method ignores the value, so only repeated keys matter
 	}
 	if !c.checkKey(m, stringType, at) {
 		return m.value
@@ -70,16 +79,16 @@ func (c *checker) ourMember(m member, outline *yamlread.Outline, at place) *yaml
 	}
 	at.key, at.part = m.name(), ""
 	if outline.Form == nil {
-		return c.ourValue(m.value, inner, at)
+		return c.outlinedValue(m.value, inner, at)
 	}
 	t, isField := jsonread.FieldType(outline.Form, m.name())
-	if !isField {
+	if !isField { // the method judges the key; a struct without fields lets the checks go on below it
 		t = reflect.TypeFor[struct{}]()
 	}
-	if has(elementOf(t), funcMethodType) {
+	if has(elementOf(t), funcMethodType) { // the field has a method, and so an outline, of its own
 		return c.value(m.value, t, at)
 	}
-	return c.ourValue(m.value, &yamlread.Outline{Form: elementOf(t)}, at)
+	return c.outlinedValue(m.value, &yamlread.Outline{Form: elementOf(t)}, at)
 }
 
 // elementOf returns the type of the items of t, or t itself if it is no list.
@@ -90,7 +99,8 @@ func elementOf(t reflect.Type) reflect.Type {
 	return withoutPointers(t)
 }
 
-// lacksEncoderKey reports whether a result of ourValue must not be read in the form that an encoder writes.
+// lacksEncoderKey reports whether the mapping n lacks the key by which the method's outline recognizes the output
+// of yaml.Marshal. For an ingress.Entry that key is "pattern", so {sendprefix: true} counts as written by hand.
 func lacksEncoderKey(n *yaml.Node, outline *yamlread.Outline) bool {
 	if outline == nil || outline.EncoderKey == "" || n.Kind != yaml.MappingNode {
 		return false

@@ -7,6 +7,14 @@
 // The five core packages do not import this one, so they do not link yaml.
 package rewriteyaml
 
+// Unmarshal works in four steps:
+//
+//  1. It parses the file into a tree of yaml.Nodes, and picks the one document that has content.
+//  2. It bounds how much the aliases repeat (aliases.go).
+//  3. It checks the tree against the target's type, and makes a copy in which the keys are spelled as package
+//     yaml expects, such as allowedhosts for allowedHosts (check.go). Any mistake ends the work here.
+//  4. It lets package yaml decode that copy into the target, which no earlier step has touched.
+
 import (
 	"fmt"
 	"io"
@@ -24,7 +32,7 @@ import (
 // A sound file gives the result of yaml.v3, including your struct's tags, anchors, merge keys, and the defaults
 // that v already has. In addition, the key of a field may have any letter case, as in allowedHosts or exportTo.
 // The kinds of an entry's policies and the keys of a visibility.Config keep their exact case. Such a Config is
-// replaced as a whole, and keeps no default, so write its defaultVisibility in the file.
+// usually replaced as a whole, and then keeps no default, so write its defaultVisibility in the file.
 //
 // The result differs only where yaml.v3 would lose a key. A mapping's own key overrides a merged one, even
 // in another letter case, and a field of this module gets its key in any case before an inline map does.
@@ -97,10 +105,13 @@ import (
 // A type with the method UnmarshalYAML(func(any) error) gets all checks, but its keys keep their exact case. To
 // learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects. If it
 // fails there, only unknown and repeated keys are refused in what it has not decoded yet. Unknown keys can still be
-// lost in two cases. Either the method succeeds on the zero value, but decodes less than with your defaults. Or it
-// fails half-way, and the file also has keys for an inline struct with UnmarshalYAML(*yaml.Node), or a mapping
-// whose keys another method shares with a visibility.Config, by first passing its function to the Config's
-// UnmarshalYAML.
+// lost in these cases:
+//
+//   - The method succeeds on the zero value, but decodes less than with your defaults. For example, it decodes
+//     the settings of a plugin only if your defaults list that plugin, and otherwise skips them.
+//   - The method fails half-way, say because the plugin is not listed, and the file also has a mapping with
+//     two readers. That is one with keys for an inline struct with UnmarshalYAML(*yaml.Node), or one that a
+//     method first passes to the UnmarshalYAML of a visibility.Config, and then reads its own keys from.
 //
 // An error from one of your methods, including UnmarshalText, is reported alone, once the file has no other
 // mistakes. The method is called again to find the line.
@@ -136,7 +147,9 @@ func Unmarshal(data []byte, v any) error {
 	if len(c.faults) > 0 {
 		return c.err()
 	}
-	gainsFromKnownFields := c.hasStoppedMethod && !c.hasSharedKeys
+	// The checker has not seen all that a method decodes if the method has failed on a zero value. KnownFields
+	// finds unknown keys there, but would also refuse the sound keys of a mapping that has two readers.
+	gainsFromKnownFields := c.hasFailedTrial && !c.hasSharedKeys
 	if c.needsKnownFields || gainsFromKnownFields {
 		return c.locate(decodeKnownFields(file.Text, index, &substitution{checked.Content[0], v}))
 	}
@@ -168,24 +181,24 @@ func (c *checker) onlyDocument() (index int) {
 	return index
 }
 
-// decode is Node.Decode.
+// decode is Node.Decode, which ignores unknown keys, with an error in place of a panic.
 func decode(n *yaml.Node, v any) error {
 	return withoutPanic(func() error { return n.Decode(v) })
 }
 
-// decodeKnownFields decodes one document of the file. Unlike Node.Decode, a Decoder can give an UnmarshalYAML
-// method a function that refuses unknown keys.
+// decodeKnownFields decodes the document of the file that has the given index. Unlike Node.Decode, a Decoder
+// refuses unknown keys, also in the function that it passes to an UnmarshalYAML method.
 func decodeKnownFields(text string, index int, v any) error {
 	decoder := yaml.NewDecoder(strings.NewReader(text))
 	decoder.KnownFields(true)
 	for range index {
-		_ = decoder.Decode(new(yaml.Node)) // it has been parsed before
+		_ = decoder.Decode(new(yaml.Node)) // skips a document, which is known to parse
 	}
 	return withoutPanic(func() error { return decoder.Decode(v) })
 }
 
-// A substitution makes a Decoder, which reads only text, decode the checked tree into the target. That
-// works because both calls of unmarshal get the same node.
+// A substitution makes a Decoder, which reads only text, decode the checked tree instead. Both calls of
+// unmarshal work on the same root node: the first overwrites it with the checked tree, and the second decodes it.
 type substitution struct {
 	checked *yaml.Node
 	target  any
