@@ -2,6 +2,15 @@ package slip
 
 // This file has the signs that literal text was meant as a pattern. Real addresses contain every
 // kind of punctuation, so a sign is a whole idiom: /c++, /a[1] and /wiki/Special:Export have none.
+//
+// Four functions look for the parameters of other routers. They differ because a false finding can be costly:
+// it can make a program refuse a prefix or close a route. Only the last function may guess.
+//
+//	function           searches                   finds    but not
+//	routerParameter    paths and templates        /:post   /:path*
+//	repeatedParameter  templates                  /:path*  /:post*, since post is not in usualName
+//	ParameterInRegex   expressions                /:post   /:post* and /:post$
+//	LikelyParameter    expressions of redirects   /:post*  /:post
 
 import (
 	"regexp"
@@ -66,8 +75,8 @@ func placeholder(path string) int {
 	return -1
 }
 
-// InTemplate returns the sign that a path template has outside its braces, and its offset. The
-// sign is any but Placeholder.
+// InTemplate returns the sign that a path template has, and its offset. The sign is any but Placeholder.
+// It also searches inside braces, so /{id:[0-9]+} has the sign Expression.
 func InTemplate(template string) (sign Sign, offset int) {
 	if !mayHaveSign(template) {
 		return 0, -1
@@ -91,7 +100,7 @@ func InTemplate(template string) (sign Sign, offset int) {
 }
 
 // repeatedParameter returns the offset of a segment such as :path*, or -1. Only the usual names count, since
-// :google+ may be real. InPath does not ask, because Mount would then refuse prefixes that it has accepted.
+// :google+ may be real. InPath does not use it, because programs that mount such a prefix would stop working.
 func repeatedParameter(template string) int {
 	if !strings.Contains(template, ":") || !strings.ContainsAny(template, "*+") {
 		return -1
@@ -100,21 +109,21 @@ func repeatedParameter(template string) int {
 }
 
 // besideParameter returns the offset of text that shares a segment with a parameter, and that other
-// routers read as a part of it, or -1.
+// routers read as a part of the parameter, as with the star of /{path}*. It returns -1 if there is none.
 func besideParameter(template string) int {
-	if !mayHaveForeignParameter(template) {
+	if !mayHaveBesideIdiom(template) {
 		return -1
 	}
-	match := foreignParameter().FindStringIndex(template)
+	match := besideIdioms().FindStringIndex(template)
 	if match == nil {
 		return -1
 	}
 	return match[0]
 }
 
-// mayHaveForeignParameter is a quick test for foreignParameter. It rules out the ordinary templates of
+// mayHaveBesideIdiom is a quick test for besideIdioms. It rules out the ordinary templates of
 // APIs, such as /{id}:cancel, /{base}...{head} and /{id}/$count.
-func mayHaveForeignParameter(template string) bool {
+func mayHaveBesideIdiom(template string) bool {
 	if strings.ContainsAny(template, "*+[< ") {
 		return true
 	}
@@ -128,7 +137,7 @@ func containsOneOf(text, a, b string) bool {
 	return strings.Contains(text, a) || strings.Contains(text, b)
 }
 
-var foreignParameter = lazily(strings.Join([]string{
+var besideIdioms = lazily(strings.Join([]string{
 	`\$\{[^$]`,                             // /${id}
 	`/:\{[^${}]+\}(?:[^:]|$)`,              // /:{id}, but not /:{emoji}:
 	`\}(?:[*+$ ]|\.\*|\.\.\.|\*\*)(?:/|$)`, // /{path}*, /{name}.* and /{rest}...
@@ -171,8 +180,8 @@ func IsPatternValue(value string) bool {
 }
 
 // ParameterInRegex returns the offset of a segment such as :id or :path* in a regular expression, or -1.
-// An expression that ends in "$" is often one real address, such as ^/css/:hover$, so there only the
-// usual names of parameters count. The same holds before an operator, which may be meant, as in /:zzz+.
+// Any name counts, except in two places where only usualName does. An expression that ends in "$" is often one
+// real address, such as ^/css/:hover$. And a *, + or ? after the name may be meant as an operator, as in /:zzz+.
 func ParameterInRegex(expr string) int {
 	if !strings.Contains(expr, "/:") {
 		return -1
@@ -184,7 +193,7 @@ func ParameterInRegex(expr string) int {
 	return segmentOffset(segment(), expr)
 }
 
-// LikelyParameter is like ParameterInRegex for any word before an operator, as in :post* and :lang?. It
+// LikelyParameter is like ParameterInRegex for most words before *, + or ?, as in :post* and :lang?. It
 // can be wrong, so it is only for lists of redirects, where a finding closes no route and fails no command.
 func LikelyParameter(expr string) int {
 	if !strings.Contains(expr, "/:") {
@@ -205,14 +214,15 @@ func segmentOffset(re *regexp.Regexp, text string) int {
 // ForColon is the remedy for what ParameterInRegex and LikelyParameter find.
 const ForColon = `write [^/]+ for a parameter, .* for the rest of the path, or \: for a colon`
 
+// usualName matches the names that people commonly give to parameters, and that are unlikely in a real address.
 const (
-	usualName    = `(?:\w+(?:_id|Id|ID|_name|Name)|id|uuid|slug|splat|name|path|rest|user|username|locale|version|page|key|token|year|file)`
-	withModifier = `/:` + usualName + `[*+?](?:[/$]|$)`
+	usualName         = `(?:\w+(?:_id|Id|ID|_name|Name)|id|uuid|slug|splat|name|path|rest|user|username|locale|version|page|key|token|year|file)`
+	usualWithOperator = `/:` + usualName + `[*+?](?:[/$]|$)`
 )
 
 var (
-	colonSegment     = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)|` + withModifier)
-	usualParameter   = lazily(`/:` + usualName + `[/$(]|` + withModifier)
+	colonSegment     = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)|` + usualWithOperator)
+	usualParameter   = lazily(`/:` + usualName + `[/$(]|` + usualWithOperator)
 	usualRepeat      = lazily(`/:` + usualName + `[*+](?:/|$)`)
 	wordWithOperator = lazily(`/:[A-Za-z]\w+(?:\w[*+](?:[/$]|$)|[a-rt-z]\?(?:/|$))`) // a final s? is a plural
 )
@@ -268,7 +278,7 @@ func routerParameter(path string) int {
 	return -1
 }
 
-// signBytes marks the bytes of which every sign has one.
+// signBytes marks a set of bytes such that every sign contains at least one of them.
 var signBytes = [256]bool{'^': true, '$': true, '|': true, '[': true, '\\': true, '*': true, '+': true, ':': true, '{': true}
 
 // mayHaveSign is a quick test, because every path of a route table is checked while it is built.

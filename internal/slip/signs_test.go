@@ -52,12 +52,12 @@ func TestQuickTests(t *testing.T) {
 		for range 1 + random.IntN(6) {
 			text += pieces[random.IntN(len(pieces))]
 		}
-		if regexIdioms().MatchString(text) != (regexIdiom(text) >= 0) || foreignParameter().MatchString(text) != (besideParameter(text) >= 0) {
+		if regexIdioms().MatchString(text) != (regexIdiom(text) >= 0) || besideIdioms().MatchString(text) != (besideParameter(text) >= 0) {
 			t.Fatalf("a quick test hides the sign of %q", text)
 		}
 	}
 	for _, template := range []string{"/{id}:cancel", "/{base}...{head}", "/{id}/$count", "/a/{$}", "/{rest...}"} {
-		if mayHaveForeignParameter(template) {
+		if mayHaveBesideIdiom(template) {
 			t.Errorf("%s is left to the expression", template)
 		}
 	}

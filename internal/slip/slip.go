@@ -1,5 +1,10 @@
-// Package slip finds the syntax of patterns, captures and files in text that is taken literally.
-// The Lint methods of packages rewrite, redirect and route share it.
+// Package slip finds slips: text that is valid and is taken literally, but whose author probably meant it as
+// syntax. The literal path /users/:id, for example, matches no request for /users/7. The Lint methods of
+// packages rewrite, redirect and route search for three kinds, and report each slip as a [Finding]:
+//
+//   - A [Sign] shows that a path was meant as a pattern, as /assets/* was (signs.go).
+//   - A [Reference] shows that a replacement was meant to insert a capture, as /new/\1 was.
+//   - A leftover is syntax of a file, such as quotes, in a value. A [Text] says what the value is (leftovers.go).
 package slip
 
 import (
@@ -17,12 +22,12 @@ type Reference uint8
 // The references, which can be combined with |.
 const (
 	Backslash Reference = 1 << iota // \1
-	Colon                           // :slug, as a whole segment or query value, or before an extension
+	Colon                           // :slug at the start of the text or after / or =, even in /:slug-old
 	Dollar                          // $1 and ${name}
 	Braces                          // {name}
 )
 
-// references has a group for each Reference, in their order.
+// references has a group for each Reference: group 1 for the lowest bit, and so on.
 var references = regexp.MustCompile(`(\\[0-9])|(?:^|[/=])(:[A-Za-z_]\w*)|(\$[0-9]|\$\{\w+\})|(\{\w+(?:\.\.\.)?\})`)
 
 // Find returns the first of the references in kinds, and its offset.
@@ -36,6 +41,7 @@ func (kinds Reference) Find(text string) (found string, offset int) {
 // All iterates over the references in kinds, with their offsets.
 func (kinds Reference) All(text string) iter.Seq2[string, int] {
 	return func(yield func(string, int) bool) {
+		// Most texts have no reference, and these quick tests spare them the regular expression.
 		lacksBraces := kinds == Braces && !strings.Contains(text, "{")
 		if lacksBraces || !hasLeadingColon(text) && !strings.ContainsAny(text, `\${`) {
 			return
@@ -64,7 +70,7 @@ func LowestNumberedColon(text string) (group, offset int) {
 	}
 	usesCaptures := strings.Contains(text, "$")
 	for _, match := range numberedColon.FindAllStringSubmatchIndex(text, -1) {
-		if usesCaptures && text[match[0]] != '/' { // a value such as range=:1 is then likely meant
+		if usesCaptures && text[match[0]] != '/' { // beside a $1, a value such as range=:1 is likely literal
 			continue
 		}
 		n, _ := strconv.Atoi(text[match[2]:match[3]])
@@ -75,22 +81,25 @@ func LowestNumberedColon(text string) (group, offset int) {
 	return group, offset
 }
 
-// hasLeadingColon reports whether a segment or a query value begins with a colon. That of a
-// scheme is no reason to search, since a list can have 100,000 URLs.
+// hasLeadingColon reports whether a segment or a query value begins with a colon. A test for any colon would
+// hold for every https:// URL, and so make a long list of redirects slow to check.
 func hasLeadingColon(text string) bool {
 	return strings.HasPrefix(text, ":") || strings.Contains(text, "/:") || strings.Contains(text, "=:")
 }
 
-// A Finding is the cause of an error from a Lint method, with two remedies. The authors of Ingresses
-// and the like have neither the library's actions and path types, nor its syntax for captures.
+// A Finding is the cause of an error from a Lint method. It has a second remedy for a rule that the gateway
+// has translated from a Kubernetes manifest, such as an Ingress. The author of a manifest has neither the
+// library's actions and path types, nor its syntax for captures.
 type Finding struct {
-	Problem    string
-	Remedy     string
-	InManifest string // takes the place of Remedy; empty if a dialect may have caused the finding itself
+	Problem string
+	Remedy  string
+	// InManifest is that second remedy. It is empty if the translation, and not the author, may have caused
+	// the finding, which is then not shown for a manifest.
+	InManifest string
 
-	MayBeLiteral bool // the text can be a real address, such as /CSS/:hover, so that all is well
+	MayBeLiteral bool // the text can be a real address, such as /CSS/:hover, and then is no slip
 	IsOnlyNote   bool // the rule may well serve its purpose, so that programs only make a note of it
-	Variable     bool // it is about a variable of nginx
+	Variable     bool // the finding is about a variable of nginx, such as $host
 }
 
 // IsNote reports whether the finding of a Lint method is about a rule that may work.
@@ -108,8 +117,8 @@ func IsVariable(err error) bool {
 // Error returns the problem and the remedy.
 func (f *Finding) Error() string { return f.Problem + ": " + f.Remedy }
 
-// AsRegex returns a clause that says what else to change if path is to be a regular expression,
-// or "".
+// AsRegex continues the advice to make path a regular expression. It returns a clause that says what else has
+// to change then, such as ", and write [^/]+ in place of :id", or "".
 func AsRegex(path string) string {
 	switch found, _ := (Colon | Braces).Find(path); {
 	case regexIdiom(path) >= 0:
