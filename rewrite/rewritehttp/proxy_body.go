@@ -1,6 +1,17 @@
 package rewritehttp
 
 // How the transport of NewProxy reads and closes the body of a request.
+//
+// A transport closes the body even after a failed dial. But the caller may then give the request to another
+// backend, so the client's body has to stay open until it is claimed, which means that no other backend can get
+// it any more. What the transport's Close does therefore depends on the client's protocol:
+//
+//	protocol  claimed by            closes the client's body  closes any other body
+//	HTTP/1    a read                only if it is claimed     at once
+//	HTTP/2    a read or a response  as soon as it is claimed  when the request has ended
+//
+// The client's body is pr.In.Body. Any other body is a substitute that the caller has put in pr.Out, or the
+// wrapper that httputil puts there in Go 1.26, whose Close leaves the client's body open. Go 1.27 has no wrapper.
 
 import (
 	"context"
@@ -12,28 +23,25 @@ import (
 	"sync/atomic"
 )
 
-// wrapBody gives pr.Out the body that suits the client's protocol. A transport closes it after a failed
-// dial, but the caller may then give the request to another backend, so the body of pr.In has to stay open.
+// wrapBody gives pr.Out the body that suits the client's protocol.
 func wrapBody(pr *httputil.ProxyRequest) {
 	body := pr.Out.Body
 	if body == nil || body == http.NoBody {
 		return
 	}
-	// Go 1.27 shares the body of pr.In, and closes it in the end. Any other is a wrapper of Go 1.26 or
-	// a substitute of the caller, and is ours to close.
-	isShared := isSameBody(body, pr.In.Body)
-	buffered, isBuffered := body.(io.ReadSeeker) // by the caller, whose transport may need to seek
+	isClientBody := isSameBody(body, pr.In.Body)
+	buffered, isBuffered := body.(io.ReadSeeker) // the caller has buffered it, and its transport may need Seek
 	switch {
 	case pr.In.ProtoMajor >= 2:
-		pr.Out.Body = &http2Body{body: body, isShared: isShared, client: pr.In.Body, request: pr.In.Context()}
+		pr.Out.Body = &http2Body{body: body, isClientBody: isClientBody, clientBody: pr.In.Body, requestCtx: pr.In.Context()}
 	case !isBuffered:
-		pr.Out.Body = &http1Body{body: body, isShared: isShared, length: pr.Out.ContentLength}
-	case isShared:
+		pr.Out.Body = &http1Body{body: body, isClientBody: isClientBody, length: pr.Out.ContentLength}
+	case isClientBody: // a buffered body can be rewound for another backend, so the transport never closes it
 		pr.Out.Body = seekingNopCloser{buffered}
 	}
 }
 
-// isSameBody goes by the types alone where == would panic.
+// isSameBody reports whether a == b. For a type on which == would panic, it compares only the types.
 func isSameBody(a, b io.ReadCloser) bool {
 	return reflect.TypeOf(a) == reflect.TypeOf(b) && (!reflect.ValueOf(a).Comparable() || a == b)
 }
@@ -43,26 +51,24 @@ type seekingNopCloser struct{ io.ReadSeeker }
 
 func (seekingNopCloser) Close() error { return nil }
 
-// An http2Body lets the transport close the client's body. Go 1.26 prevents that, because closing blocks
-// in HTTP/1. But only that ends a read from a silent client, for which the transport waits, so a gRPC
-// stream would hang whenever its server ends first.
-//
-// Closing takes effect only with the first read, or with a response.
+// An http2Body lets the transport close the client's body. The wrapper of Go 1.26 prevents that, because closing
+// blocks in HTTP/1. But the transport waits for its pending read, and if the client is silent, only closing ends
+// that read. So a gRPC stream would hang whenever its server ends first.
 type http2Body struct {
-	body     io.ReadCloser
-	isShared bool
-	client   io.Closer
-	request  context.Context
+	body         io.ReadCloser // what the transport reads
+	isClientBody bool          // body is clientBody itself
+	clientBody   io.Closer
+	requestCtx   context.Context
 
 	// claim and Close can run at once. Each sets its flag before it reads the other, so one of them sees both.
 	isClaimed, isClosed atomic.Bool
 }
 
-// claim says that no other backend will get the body.
+// claim notes that no other backend will get the body, and carries out a Close that has been put off.
 func (b *http2Body) claim() {
 	b.isClaimed.Store(true)
 	if b.isClosed.Load() {
-		b.client.Close() // a read would report a failure
+		b.clientBody.Close() // the error is dropped, since a read would report it
 	}
 }
 
@@ -73,17 +79,17 @@ func (b *http2Body) Read(p []byte) (int, error) {
 
 func (b *http2Body) Close() error {
 	wasClosed := b.isClosed.Swap(true)
-	if !wasClosed && !b.isShared {
-		context.AfterFunc(b.request, func() { b.body.Close() }) // until then, a retry may read it
+	if !wasClosed && !b.isClientBody {
+		context.AfterFunc(b.requestCtx, func() { b.body.Close() }) // until then, a retry may read it
 	}
 	if !b.isClaimed.Load() {
 		return nil
 	}
-	return b.client.Close()
+	return b.clientBody.Close()
 }
 
-// claimBody is for a request that has got its response. An upload that stays open and unread would hold
-// the window of the client's connection, and stall the other uploads on it.
+// claimBody claims the body of a request that has got its response. An upload that stays open and unread would
+// hold the flow-control window of the client's connection, and stall the other uploads on that connection.
 func claimBody(r *http.Request) {
 	if r == nil {
 		return
@@ -93,17 +99,17 @@ func claimBody(r *http.Request) {
 	}
 }
 
-// An http1Body remembers its end. The transport reads once more after the last byte, and the server closes
-// the body when the response begins. If that comes first, the read would fail, and the transport would cut
-// off the response. See https://go.dev/issue/40747.
+// An http1Body remembers that it has been read to its end. The transport reads once more after the last byte,
+// and the server closes the body when the response begins. If the server is first, that read would fail, and the
+// transport would cut off the response. So the failure becomes io.EOF. See https://go.dev/issue/40747.
 type http1Body struct {
-	body      io.ReadCloser
-	isShared  bool
-	isClaimed atomic.Bool // a read has begun, so no other backend can get all of it
+	body         io.ReadCloser
+	isClientBody bool
+	isClaimed    atomic.Bool // a read has begun, so no other backend can get all of it
 
 	length   int64 // as the request declares it, or -1
-	read     int64
-	hasEnded bool
+	read     int64 // bytes so far
+	hasEnded bool  // the latest Read has returned io.EOF
 }
 
 // Read goes on reading after the end, because a caller may have buffered the body and rewound it.
@@ -121,7 +127,7 @@ func (b *http1Body) Read(p []byte) (int, error) {
 }
 
 func (b *http1Body) Close() error {
-	if b.isShared && !b.isClaimed.Load() {
+	if b.isClientBody && !b.isClaimed.Load() {
 		return nil
 	}
 	return b.body.Close()

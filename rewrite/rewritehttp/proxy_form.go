@@ -1,6 +1,14 @@
 package rewritehttp
 
 // Keeping from the backend of NewProxy what a check has not seen in the request's Form.
+//
+// A check, such as a middleware that refuses FormValue("admin"), sees only the pairs that package url can parse.
+// It misses ?x=1;admin=1, in which a backend may find the pair admin=1. The proxy has two defenses if the form
+// has been parsed. Where formMayLackPairs holds, it drops the pairs that do not parse, and does not send the
+// exact query. Where dropping would not be enough, checkParsedForm refuses the request.
+//
+// Rules may have changed the query on its way here. Each rewrite leaves an httpcopy.Record, with the URL before
+// (Client) and after it (NewPath and Query), so the earlier queries can be examined too.
 
 import (
 	"fmt"
@@ -18,20 +26,22 @@ var (
 	errUnseenValue  = fmt.Errorf("rewritehttp: a rule has used a pair that package url cannot parse: %w", rewrite.ErrQuery)
 )
 
-// formMayLackPairs reports whether r has a parsed form that may lack pairs of the client. The current
-// query cannot tell, since a rule may write a semicolon that the backend needs.
+// formMayLackPairs reports whether r has a parsed form that may lack pairs of the client. It looks at the query
+// before all rules, since a rule may write a semicolon that the backend needs, as in /git?p=shop;a=log.
 func formMayLackPairs(r *http.Request) bool {
 	if !httpcopy.HasParsedForm(r) {
 		return false
 	}
-	if !parses(httpcopy.SentURL(r).RawQuery) {
+	if !parses(httpcopy.SentURL(r).RawQuery) { // the query of the request line
 		return true
 	}
-	// A middleware may have taken the query from elsewhere, such as a header.
+	// A middleware may have replaced that query, say from a header, so look at what the first rewrite got.
 	first := httpcopy.RecordOf(r).First()
 	if first == nil {
+		// Without a Record, drop pairs as httputil does, unless a rule has written the query. A rule that
+		// changes the query sets Form to nil, but leaves PostForm.
 		ruleHasDiscardedForm := r.Form == nil && r.PostForm != nil
-		return !ruleHasDiscardedForm // otherwise as in httputil
+		return !ruleHasDiscardedForm
 	}
 	return !parses(first.Client.RawQuery)
 }
@@ -48,29 +58,31 @@ func checkParsedForm(pr *httputil.ProxyRequest) error {
 		if hasTooManyPairs(pr.In, rec.Client.RawQuery, rec.Query()) {
 			return errTooManyPairs
 		}
-		if rec.FollowsForm && mayHaveEscapedPair(rec) {
+		if rec.FollowsForm && mayHaveEscapedPair(rec) { // FollowsForm: the form was parsed before this rewrite
 			return errUnseenValue
 		}
 	}
 	return nil
 }
 
-// hasTooManyPairs reports whether one of the queries has more than r may have. Package url then parses
-// none, so a check sees nothing, and even a rule's pair is lost.
+// hasTooManyPairs reports whether one of the queries has more pairs than package url parses for r. It then
+// parses none, so a check sees nothing, and dropping would lose even a pair that a rule has added.
 func hasTooManyPairs(r *http.Request, queries ...string) bool {
 	separators := 0
 	for _, query := range queries {
 		separators = max(separators, strings.Count(query, "&"))
 	}
-	_, err := httpcopy.ParseQuery(r, strings.Repeat("&", separators)) // GODEBUG and the server can change the limit
+	// GODEBUG and the server can change the limit, so try a query that has as many separators.
+	_, err := httpcopy.ParseQuery(r, strings.Repeat("&", separators))
 	return err != nil
 }
 
 // mayHaveEscapedPair reports whether a template may have taken its value from a pair that does not parse.
 // RewriteURL removes the pair and escapes the value, so ?id=7; can become /users/7%3B, which nothing drops.
-// It misses a template that keeps the pair, and takes actions such as LowerPath and SetPath for templates.
+// The test is a guess: such a pair has vanished, and the result has an escaped ";" or "%". It misses a
+// template that keeps the pair, and mistakes actions such as LowerPath and SetPath for templates.
 func mayHaveEscapedPair(rec *httpcopy.Record) bool {
-	_, _, isWithoutTemplate := rec.Result.Splice()
+	_, _, isWithoutTemplate := rec.Result.Splice() // holds if at most a prefix of the path has changed
 	if isWithoutTemplate {
 		return false
 	}
