@@ -1,6 +1,6 @@
 package visibility
 
-// This file defines Config and encodes it as JSON.
+// This file defines Config, encodes it as JSON, and reads it from YAML. decode.go has the reader for JSON.
 
 import (
 	"encoding/json"
@@ -92,8 +92,8 @@ type (
 	}
 )
 
-// MarshalJSON writes c in a form that [ParseConfig] reads: the message itself,
-// or a mesh configuration if there is a DefaultExportTo.
+// MarshalJSON writes c in a form that [ParseConfig] reads: serviceEntryVisibility
+// itself, or a mesh configuration if there is a DefaultExportTo.
 func (c Config) MarshalJSON() ([]byte, error) {
 	message := jsonConfig{DefaultVisibility: c.DefaultVisibility, ApplyToSidecars: c.ApplyToSidecars}
 	for _, p := range c.Policies {
@@ -140,8 +140,9 @@ func (c *Config) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// configForm tells package yamlread which fields of the JSON forms are booleans or contain them.
-// It converts every other YAML scalar to a JSON string.
+// configForm tells package yamlread, which converts YAML to JSON, where the booleans are. Every other scalar
+// becomes a JSON string. The only boolean is applyToSidecars, and the other fields are the keys that can lead to
+// it, in both spellings.
 type configForm struct {
 	ApplyToSidecars        bool
 	ProtoApplyToSidecars   bool        `json:"apply_to_sidecars"`
@@ -152,11 +153,18 @@ type configForm struct {
 	Istiod, Pilot          *configForm
 }
 
-// configOutline has the keys that a Config is read from, in each of its formats.
+// configOutline tells package rewriteyaml which keys a Config is read from, so that it checks only those.
+// With(inner, keys...) adds keys whose values have the outline inner, and nil means that all keys below count.
+// Apart from the settings themselves, the top level has these ways to a meshConfig:
+//
+//	meshConfig, pilot.meshConfig                 the values of Istio's Helm chart
+//	istiod.meshConfig, istiod.pilot.meshConfig   the values of an umbrella chart
+//	spec.meshConfig                              an IstioOperator
 var configOutline = func() *yamlread.Outline {
-	mesh := new(yamlread.Outline).With(nil, meshNames...)
+	mesh := new(yamlread.Outline).With(nil, meshNames...) // serviceEntryVisibility and defaultServiceExportTo
 	spec := new(yamlread.Outline).With(mesh, withProtoNames(fieldMesh)...)
-	pilot := &yamlread.Outline{Only: spec.Only, MayBeBlank: true} // a chart has many other values there
+	pilot := &yamlread.Outline{Only: spec.Only, MayBeBlank: true} // like spec, but a blank "pilot:" is no mistake
+	// messageNames are keys such as defaultVisibility, for a document that is serviceEntryVisibility itself.
 	return mesh.With(nil, messageNames...).
 		With(nil, "defaultvisibility", "applytosidecars", "defaultexportto"). // as a YAML library writes them
 		With(mesh, withProtoNames(fieldMesh)...).
@@ -171,7 +179,8 @@ var configOutline = func() *yamlread.Outline {
 //
 // It also reads what such a library writes, which has the names of the Go fields in lower case.
 // A nil DefaultExportTo is written there as an empty list, so in that form an empty list means
-// unset. To store a Config that exports to nobody, give it the item "~".
+// unset. To store a Config that exports to nobody, give it the item "~". That form keeps the fields
+// that it does not name. Any document with only such keys has that form, even "policies: [{visibility: PUBLIC}]".
 //
 // Read the [advice on YAML] before you embed a Config in a struct.
 //
@@ -188,13 +197,15 @@ func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	}
 	err = n.Decode(reflect.TypeFor[configForm](), nil, c.UnmarshalJSON)
 	faults, _ := errors.AsType[Errors](err)
+	// A top-level key that resembles none of a Config may belong to a struct that embeds the Config.
 	if slices.ContainsFunc(faults, (*Error).isForeignKey) {
 		return n.AdviseEmbedder(err, "visibility.Config")
 	}
 	return err
 }
 
-// decodeGoNames returns c with the fields that n sets, if n has the form that a YAML library writes.
+// decodeGoNames reads what a YAML library writes for a Config. If every key in n is the name of a Go field in
+// lower case, it lets the library decode n over c, and returns the result. Otherwise ok is false.
 func decodeGoNames(c Config, n *yamlread.Node, unmarshal func(any) error) (_ Config, ok bool) {
 	type fields Config // without the method UnmarshalYAML
 	if len(n.Members) == 0 || !n.Fits(reflect.TypeFor[fields](), yamlread.GoNames) {
@@ -202,7 +213,7 @@ func decodeGoNames(c Config, n *yamlread.Node, unmarshal func(any) error) (_ Con
 	}
 	err := unmarshal((*fields)(&c))
 	setsExportTo := slices.ContainsFunc(n.Members, func(m yamlread.Member) bool { return m.Name == "defaultexportto" })
-	if setsExportTo && len(c.DefaultExportTo) == 0 {
+	if setsExportTo && len(c.DefaultExportTo) == 0 { // the library writes nil as []
 		c.DefaultExportTo = nil
 	}
 	return c, err == nil

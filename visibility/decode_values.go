@@ -1,6 +1,15 @@
 package visibility
 
-// This file finds the mesh configuration among the values of a Helm chart.
+// This file finds the mesh configuration among the values of a Helm chart. It can be in four places:
+//
+//	meshConfig: {...}             read by Istio's own chart
+//	pilot: {meshConfig: {...}}    merged over the line above
+//	istiod:                       an umbrella chart, which includes Istio's, passes only this on
+//	  meshConfig: {...}
+//	  pilot: {meshConfig: {...}}  merged over the line above
+//
+// A mesh can have a defaultServiceExportTo without any serviceEntryVisibility, and then has a nil Config. So
+// the methods that read a mesh return the Config, and leave that list in d.exportTo as a second result.
 
 import (
 	"reflect"
@@ -19,50 +28,50 @@ const (
 // isValues reports whether an object with these fields has a meshConfig, or a setting of
 // one, where Istio's chart or an umbrella chart has its values.
 func isValues(top []member) bool {
-	return hasField(top, fieldMesh) || slices.ContainsFunc(top, func(m member) bool { return isSection(m) && hasMesh(m.Value, 1) })
+	return hasField(top, fieldMesh) || slices.ContainsFunc(top, func(m member) bool { return isIstiodOrPilot(m) && hasMesh(m.Value, 1) })
 }
 
-func isSection(m member) bool { return m.Name == fieldIstiod || m.Name == fieldPilot }
+func isIstiodOrPilot(m member) bool { return m.Name == fieldIstiod || m.Name == fieldPilot }
 
-// hasMesh reports whether a section, or one at most depth sections below it, has a field
-// that is or resembles meshConfig or one of its settings.
+// hasMesh reports whether an object has a field that is or resembles meshConfig or one of its settings. It also
+// looks inside istiod and pilot, down to depth levels.
 func hasMesh(section jsonread.Value, depth int) bool {
 	names := append(withProtoNames(fieldMesh), meshNames...)
 	for _, m := range section.Members() {
 		_, near := nearest(m.Name, names)
-		if near || depth > 0 && isSection(member(m)) && hasMesh(m.Value, depth-1) {
+		if near || depth > 0 && isIstiodOrPilot(member(m)) && hasMesh(m.Value, depth-1) {
 			return true
 		}
 	}
 	return false
 }
 
-// values reads the values of Istio's chart, or of an umbrella chart. Each chart ignores
-// the settings for the other, and the file does not say which one gets it.
+// values reads the values of Istio's chart, or of an umbrella chart. The file does not say which chart gets it,
+// so settings both at the top and inside istiod have to be equal.
 func (d *decoder) values(top []member) *Config {
-	own := d.chart("", top)
-	ownExportTo := d.exportTo
+	atTop := d.chart("", top)
+	exportToAtTop := d.exportTo
 	d.exportTo = nil
-	passed := d.chart(fieldIstiod, d.nestedMembers("", top, fieldIstiod))
+	inIstiod := d.chart(fieldIstiod, d.nestedMembers("", top, fieldIstiod))
 	switch {
-	case passed == nil && d.exportTo == nil:
-		d.exportTo = ownExportTo
-		return own
-	case own == nil && ownExportTo == nil:
-	case !reflect.DeepEqual(own, passed) || !reflect.DeepEqual(ownExportTo, d.exportTo):
+	case inIstiod == nil && d.exportTo == nil: // istiod has no settings
+		d.exportTo = exportToAtTop
+		return atTop
+	case atTop == nil && exportToAtTop == nil: // only istiod has settings
+	case !reflect.DeepEqual(atTop, inIstiod) || !reflect.DeepEqual(exportToAtTop, d.exportTo):
 		d.errs.addf(joinPath(fieldIstiod, fieldMesh), "an umbrella chart reads these settings, but Istio's own chart reads the different ones outside %s: remove those that your chart ignores", fieldIstiod)
 	}
-	return passed
+	return inIstiod
 }
 
-// chart reads the values that Istio's chart gets.
+// chart reads the values that Istio's chart gets: meshConfig, with pilot.meshConfig merged over it.
 func (d *decoder) chart(path string, values []member) *Config {
-	below := d.mesh(joinPath(path, fieldMesh), d.meshIn(path, values))
+	base := d.mesh(joinPath(path, fieldMesh), d.meshIn(path, values))
 	pilot := joinPath(path, fieldPilot)
-	return d.meshOver(below, joinPath(pilot, fieldMesh), d.meshIn(pilot, d.nestedMembers(path, values, fieldPilot)))
+	return d.meshOver(base, joinPath(pilot, fieldMesh), d.meshIn(pilot, d.nestedMembers(path, values, fieldPilot)))
 }
 
-// meshIn returns the fields of the meshConfig in a section of the values.
+// meshIn returns the fields of the meshConfig in an object, and reports settings that are wrongly beside it.
 func (d *decoder) meshIn(path string, section []member) []member {
 	at := joinPath(path, fieldMesh)
 	d.checkMisplaced(path, section, at, fieldVisibility, fieldExportTo)
@@ -75,25 +84,25 @@ func (d *decoder) meshIn(path string, section []member) []member {
 	return d.members(at, mesh)
 }
 
-// meshOver reads a mesh configuration that Helm merges over another. Objects are merged
-// field by field, while a list, a scalar or null replaces what is below it.
-func (d *decoder) meshOver(below *Config, path string, fields []member) *Config {
-	if hasField(fields, fieldExportTo) {
+// meshOver reads a mesh configuration that Helm merges over base. Objects are merged
+// field by field, while a list, a scalar or null replaces the value in base.
+func (d *decoder) meshOver(base *Config, path string, fields []member) *Config {
+	if hasField(fields, fieldExportTo) { // even null replaces the list of base
 		d.exportTo = nil
 	}
 	c := d.mesh(path, fields)
 	if !hasField(fields, fieldVisibility) {
-		c = below
-	} else if c != nil && below != nil {
-		set := d.nestedMembers(path, fields, fieldVisibility)
-		if !hasField(set, "defaultVisibility") {
-			c.DefaultVisibility = below.DefaultVisibility
+		c = base
+	} else if c != nil && base != nil {
+		overriding := d.nestedMembers(path, fields, fieldVisibility)
+		if !hasField(overriding, "defaultVisibility") {
+			c.DefaultVisibility = base.DefaultVisibility
 		}
-		if !hasField(set, "applyToSidecars") {
-			c.ApplyToSidecars = below.ApplyToSidecars
+		if !hasField(overriding, "applyToSidecars") {
+			c.ApplyToSidecars = base.ApplyToSidecars
 		}
-		if !hasField(set, "policies") {
-			c.Policies = below.Policies
+		if !hasField(overriding, "policies") {
+			c.Policies = base.Policies
 		}
 	}
 	if c != nil {
@@ -109,9 +118,9 @@ func hasField(fields []member, name string) bool {
 // maxSections is how deep a meshConfig is looked for. Each level reads its text again.
 const maxSections = 4
 
-// rejectOtherSections records an error for the visibility settings of each meshConfig below
-// fields, such as that of a subchart with an alias. It is for a document in which none were
-// found, where ignoring these would make every entry public.
+// rejectOtherSections records an error for the visibility settings of each meshConfig below fields that is in
+// none of the four places, such as that of a subchart with an alias. It is called only if the document has no
+// settings that are read, because ignoring the misplaced ones would then make every entry public.
 func (d *decoder) rejectOtherSections(path string, fields []member, depth int) {
 	for _, m := range fields {
 		if depth == 0 || m.Value.Kind() != jsonread.Object || !isLabelText(m.Name) || len(m.Name) > maxLabelName {

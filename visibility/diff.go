@@ -1,7 +1,12 @@
 package visibility
 
-// This file compares the lookups of two indexes. Arrays of two hold the old
-// state and then the new one.
+// This file compares the lookups of two indexes. Arrays of two hold the old state and then the new one.
+//
+// A client is the namespace from which a lookup is made. Trying every client for every name would be too slow.
+// But an index has a view (slot.go) for each host or prefix: at most one canonical entry, which every client can
+// see, and overrides for the clients that get something else. So Diff looks up each name once for defaultClient,
+// and once for each of the few special clients whose result may differ. The exact view is that of the name
+// itself, and the wider views are those of the wildcards or prefixes that contain the name.
 
 import (
 	"cmp"
@@ -61,14 +66,14 @@ func Diff(before, after *Index) []Change {
 	for _, key := range slices.Sorted(maps.Keys(hosts)) {
 		list = append(list, diffHost(key, indexes)...)
 	}
-	owners := make(map[netip.Prefix][]string, len(addresses))
+	changedOwnersOf := make(map[netip.Prefix][]string, len(addresses))
 	for p := range addresses {
 		if clients := changedOwners(p, indexes); len(clients) > 0 {
-			owners[p] = clients
+			changedOwnersOf[p] = clients
 		}
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(addresses), netip.Prefix.Compare) {
-		list = append(list, diffAddress(p, indexes, owners)...)
+		list = append(list, diffAddress(p, indexes, changedOwnersOf)...)
 	}
 	return list
 }
@@ -96,20 +101,20 @@ func diffHost(key string, indexes [2]*Index) []Change {
 	return list
 }
 
-// diffAddress returns the changes for one prefix. owners holds the result of
-// changedOwners for every prefix.
-func diffAddress(p netip.Prefix, indexes [2]*Index, owners map[netip.Prefix][]string) []Change {
+// diffAddress returns the changes for one prefix. changedOwnersOf holds the
+// result of changedOwners for every prefix.
+func diffAddress(p netip.Prefix, indexes [2]*Index, changedOwnersOf map[netip.Prefix][]string) []Change {
 	c := comparison{[2]probe{addressProbe(indexes[0], p), addressProbe(indexes[1], p)}, nil}
 	name := p.String()
 	if p.IsSingleIP() {
 		name = p.Addr().String()
 	} else {
-		// A client's own entry for a wider prefix beats another namespace's entry for
-		// p, so gaining or losing one can change the result.
-		c.widerOwners = make(map[string]bool)
+		// A client's own entry for a wider prefix beats another namespace's entry for p. If namespace a gains
+		// an entry for 10.0.0.0/8, it no longer gets the public entry for 10.1.0.0/16, so that prefix changes too.
+		c.changedWiderOwners = make(map[string]bool)
 		for bits := range p.Bits() {
-			for _, client := range owners[netip.PrefixFrom(p.Addr(), bits).Masked()] {
-				c.widerOwners[client] = true
+			for _, client := range changedOwnersOf[netip.PrefixFrom(p.Addr(), bits).Masked()] {
+				c.changedWiderOwners[client] = true
 			}
 		}
 	}
@@ -203,10 +208,9 @@ type outcome struct{ before, after Ref }
 // A comparison probes the same host or prefix in both indexes.
 type comparison struct {
 	probes [2]probe
-	// widerOwners holds the namespaces that gain or lose their own entry for a
-	// wider prefix. It is nil for hosts and single addresses, where a visible exact
-	// match always wins.
-	widerOwners map[string]bool
+	// changedWiderOwners holds the namespaces that gain or lose their own entry for a wider prefix. It is nil
+	// exactly for hosts and single addresses, where a visible exact match always wins.
+	changedWiderOwners map[string]bool
 }
 
 // resolve returns a client's outcome, and whether either side is an exact
@@ -240,10 +244,16 @@ func (c *comparison) sameViews(other *comparison) bool {
 // namespace name, so it never has one itself.
 const defaultClient = "*"
 
-// specialClients returns the clients whose outcome may differ from that of
-// defaultClient. It includes the overrides of wider views only when they will
-// appear in the result, as a change or as an exception, which keeps the cost of
-// Diff linear.
+// specialClients returns the clients whose outcome may differ from that of defaultClient. Those with an override
+// in an exact view always count. The overrides of wider views count only when they will appear in the result, as
+// a change or as an exception, which keeps the cost of Diff linear. That depends on which exact views have a
+// canonical entry:
+//
+//	neither                              none, since their changes are listed under the wider name
+//	only one                             those of the other index, and for a prefix those of both
+//	both, for a host or single address   none, since the exact view always wins
+//	both, for a prefix, the same entry   only changedWiderOwners
+//	both, for a prefix, another entry    all, since a client's own wider prefix makes it an exception
 func (c *comparison) specialClients() map[string]bool {
 	set := make(map[string]bool)
 	add := func(v *view) {
@@ -260,9 +270,10 @@ func (c *comparison) specialClients() map[string]bool {
 		return set // all other clients fall through to wider views
 	}
 	o, _ := c.resolve(defaultClient)
-	if c.probes[0].hasCanonical() != c.probes[1].hasCanonical() || c.widerOwners != nil && o.before != o.after {
+	// The condition selects the second and the last row of the table. Only a prefix has changedWiderOwners.
+	if c.probes[0].hasCanonical() != c.probes[1].hasCanonical() || c.changedWiderOwners != nil && o.before != o.after {
 		for _, p := range c.probes {
-			if p.hasCanonical() && c.widerOwners == nil {
+			if p.hasCanonical() && c.changedWiderOwners == nil {
 				continue // its exact match wins for every client
 			}
 			for _, v := range p.wider {
@@ -270,7 +281,7 @@ func (c *comparison) specialClients() map[string]bool {
 			}
 		}
 	} else {
-		maps.Copy(set, c.widerOwners)
+		maps.Copy(set, c.changedWiderOwners)
 	}
 	return set
 }
@@ -279,15 +290,15 @@ func (c *comparison) specialClients() map[string]bool {
 // reports. Namespaces that are not in clients share the outcome of
 // defaultClient.
 func groupChanges(name string, clients map[string]bool, changed func(client string) (outcome, bool)) []Change {
-	others, othersChanged := changed(defaultClient)
+	defaultOutcome, defaultChanged := changed(defaultClient)
 	var except []string
 	groups := make(map[outcome][]string)
 	for _, client := range slices.Sorted(maps.Keys(clients)) {
 		o, ok := changed(client)
-		if othersChanged && ok && o == others {
+		if defaultChanged && ok && o == defaultOutcome {
 			continue
 		}
-		if othersChanged {
+		if defaultChanged {
 			except = append(except, client)
 		}
 		if ok {
@@ -295,8 +306,8 @@ func groupChanges(name string, clients map[string]bool, changed func(client stri
 		}
 	}
 	var list []Change
-	if othersChanged {
-		list = append(list, Change{Name: name, Before: others.before, After: others.after, Except: except})
+	if defaultChanged {
+		list = append(list, Change{Name: name, Before: defaultOutcome.before, After: defaultOutcome.after, Except: except})
 	}
 	for _, o := range slices.SortedFunc(maps.Keys(groups), func(a, b outcome) int {
 		return cmp.Or(a.before.Compare(b.before), a.after.Compare(b.after))

@@ -77,8 +77,8 @@ type namespace struct {
 	records  *table[record]
 }
 
-// NewIndex indexes entries, which may be in any order. Only opts is retained,
-// and it may be nil. Do not pass entries from namespaces that
+// NewIndex indexes entries, which may be in any order. It retains only r, and
+// opts may be nil. Do not pass entries from namespaces that
 // discoverySelectors exclude.
 //
 // namespaces maps each namespace to its labels. As in Kubernetes, every namespace
