@@ -65,8 +65,8 @@
 //
 // # Errors
 //
-// [Parse] reports all errors together in a deterministic [ErrorList]. If there
-// are more than 256, one with [CodeLimit] and no key says so. Each [Error] has
+// [Parse] reports all errors together in a deterministic [ErrorList]. If there are
+// 256 or more, it has 255 of them, and one with [CodeLimit] and no key. Each [Error] has
 // the key, item, byte offset, a stable [Code] and a suggested fix.
 // [Error.Caret] marks the position for a terminal, and [Error.FieldPath] names
 // the field for Kubernetes.

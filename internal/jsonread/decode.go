@@ -51,7 +51,8 @@ func (e *NameError) Unwrap() error { return ErrUnknownField }
 //	read:"nonzero"  the member is "" or 0, which would look as if it were absent
 //	known:"a,b"     the field unmarshals itself, and has members besides a and b
 //
-// Of several members for one field the last wins, unless the field has the tag read:"once".
+// Several members for one field are decoded over each other, so the last scalar wins, but two objects are
+// merged. If the field has the tag read:"once", a second member is an error.
 func Unmarshal[T any](data []byte, out *T) error { return unmarshal(data, out, mode{}) }
 
 // UnmarshalStrict is like Unmarshal, but a member without a field is an error.
