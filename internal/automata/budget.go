@@ -1,10 +1,19 @@
 package automata
 
-// What one request may spend on an expression, and on many together.
+// A Budget bounds the time that one request spends on regular expressions.
 //
-// A search is charged for the work that it has taken, and is stopped at the limit. It needs no limit
-// if the budget covers its worst case, in which every instruction runs at every byte. That is so for
-// ordinary paths, whose callers may therefore skip this file; see regex.Price.CoveredBytes.
+// A search counts its work (see work.go), which is paid in the units of regex.Limits.Budget. Its worst case is
+// that every instruction runs at every byte. A search is "covered" if the worst case fits both Limits.Budget
+// and what the request has left. With a default Budget for one expression, ^/a/([^/]+)$ pays
+//
+//	for /a/b             a flat rate, which is its worst case, because counting would slow it down
+//	for a path of 20 KB  its work, but at most its worst case; the search is covered, and has no limit
+//	for a path of 60 KB  its work; the search is not covered, and would be stopped at a limit
+//
+// A caller first gets a Verdict on an expression, from Admit or Select. Unless that is Skip, it then calls
+// Payer(verdict).AppendMatches. Ruling expressions out is paid from a separate account, in filter steps.
+//
+// Two things must stay true: a covered search is never stopped, and a stopped search never counts as a miss.
 
 import (
 	"math"
@@ -14,27 +23,29 @@ import (
 
 // A Priced is an expression with what a Budget has to know about it.
 type Priced struct {
-	*Regexp  // may be set later than the other fields
-	Openings *regex.Openings
+	*Regexp                  // may be set later than the other fields
+	Openings *regex.Openings // the literal texts with which its matches begin
 	regex.Price
 }
 
-// WorstCase returns the most that one search in a text of that length is charged.
+// WorstCase returns the units that one search in a text of that length is assumed to need at worst. A
+// covered search is never charged more. Any other search pays for its work, which can exceed this estimate.
 func (e *Priced) WorstCase(length int) int64 { return int64(e.PerByte) * int64(length+1) }
 
-// ownBudgets is how many budgets one expression may take of those that a request has.
-const ownBudgets = 8
+// budgetsPerExpression is how many times its regex.Limits.Budget one expression may spend on one text.
+const budgetsPerExpression = 8
 
-func (e *Priced) mostWork() int64 {
-	return workOf(min(int64(e.Budget), math.MaxInt64/ownBudgets) * ownBudgets)
+// workLimit returns the work at which a search for e is stopped, however much the request has left.
+func (e *Priced) workLimit() int64 {
+	return workOf(min(int64(e.Budget), math.MaxInt64/budgetsPerExpression) * budgetsPerExpression)
 }
 
-// Match reports whether a string or some bytes contain a match of e, which must be anchored, and about
-// what that has cost. ok is false if the search was stopped, because it exceeds the budget of e.
+// Match reports whether text contains a match of e, which must be anchored, and about how many units that
+// has cost. It is for callers that keep their own account. ok is false if the search exceeds the limit of e.
 func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 	s := search[T]{text: text}
-	if len(text) >= e.CoveredBytes {
-		s.limit = e.mostWork()
+	if len(text) >= e.CoveredBytes { // not covered
+		s.limit = e.workLimit()
 		result := s.find(e.Regexp, 0)
 		return result == matched, costOf(s.spent()), result != gaveUp && !s.isOver()
 	}
@@ -42,56 +53,62 @@ func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 	if result != gaveUp {
 		return result == matched, min(costOf(s.work), e.WorstCase(len(text))), true
 	}
+	// The search is too large for a Regexp. Package regexp does not count its work, so the worst case is due.
 	if b, ok := any(text).([]byte); ok {
 		return e.fallback().Match(b), e.WorstCase(len(text)), true
 	}
 	return e.fallback().MatchString(string(text)), e.WorstCase(len(text)), true
 }
 
-// A Budget is what a request has left. The nil Budget pays for each expression up to its own limit.
+// A Budget is what a request has left. The nil Budget keeps no account, and applies only the limit of each
+// expression.
 type Budget struct {
-	matching int64 // for running expressions, in the unit of regex.Limits.Budget
-	steps    int   // for ruling them out; see Pass
-	rough    int64 // how much of matching may go to worst cases; see payRoughly
+	units         int64 // for running expressions; negative once b is overdrawn
+	steps         int   // filter steps, for ruling expressions out; see Pass.Steps
+	flatRateUnits int64 // how many more of the units payFlatRate may take
 
-	isCautious bool
-	refund     int64 // what it has taken beyond the work while it was
+	isSpeculating bool  // see BeginSpeculation
+	refund        int64 // the units that EndSpeculation gives back
 }
 
-// unitsPerStep is the price of a filter's step, which can take longer than a unit of the slowest expression.
+// unitsPerStep is the price of a filter step, which can take longer than a unit of the slowest expression.
 const unitsPerStep = 8
 
-// NewBudget returns the budget of so many expressions. Filters get steps of the same worth.
+// NewBudget returns a Budget with the units of limits.Budget for each of so many expressions. It also gets
+// filter steps of the same worth, within bounds.
 func NewBudget(limits regex.Limits, expressions int) Budget {
 	const fewestSteps, mostSteps = 1 << 14, 1 << 24
 	each := int64(limits.OrDefaults().Budget)
 	total := each * min(int64(expressions), math.MaxInt64/each)
-	return Budget{matching: total, steps: int(min(max(total/unitsPerStep, fewestSteps), mostSteps)), rough: total / 64}
+	return Budget{units: total, steps: int(min(max(total/unitsPerStep, fewestSteps), mostSteps)), flatRateUnits: total / 64}
 }
 
-// SpentSince returns what b has paid since it was equal to earlier, in the unit of regex.Limits.Budget.
+// SpentSince returns the units that b has paid, filter steps included, since earlier was copied from it.
 func (b *Budget) SpentSince(earlier Budget) int64 {
-	return earlier.matching - (b.matching + b.refund) + unitsPerStep*int64(earlier.steps-b.steps)
+	return earlier.units - (b.units + b.refund) + unitsPerStep*int64(earlier.steps-b.steps)
 }
 
-// BeginSpeculation makes b refuse, at no cost, every search whose worst case it does not cover. That suits a
-// caller who tries expressions that may turn out not to matter, and must not spend all on them.
-func (b *Budget) BeginSpeculation() { b.isCautious = true }
+// BeginSpeculation is for a caller that tries expressions which may turn out not to matter, such as a rule
+// that an earlier rule may still beat. So that these cannot use up b, it now refuses at no cost every search
+// that is not covered. A covered search pays its worst case for the time being.
+func (b *Budget) BeginSpeculation() { b.isSpeculating = true }
 
-// EndSpeculation ends BeginSpeculation. What has been run until then costs only its work.
+// EndSpeculation ends BeginSpeculation. Searches that have counted their work get back what they have paid
+// beyond it. Flat rates are not refunded.
 func (b *Budget) EndSpeculation() {
-	b.matching += b.refund
-	b.isCautious, b.refund = false, 0
+	b.units += b.refund
+	b.isSpeculating, b.refund = false, 0
 }
 
-// Covers reports whether e and b can pay for the worst case of one search.
+// Covers reports whether the worst case of one search in path fits both e.Budget and what b has left.
 func (b *Budget) Covers(e *Priced, path string) bool {
-	return len(path) < e.CoveredBytes && (b == nil || e.WorstCase(len(path)) <= b.matching)
+	return len(path) < e.CoveredBytes && (b == nil || e.WorstCase(len(path)) <= b.units)
 }
 
-// payRoughly takes the worst case of one search from b, if b can spare that. An ordinary request runs
-// few expressions on a short path, and counting their work would add a tenth to its time.
-func (b *Budget) payRoughly(e *Priced, path string) bool {
+// payFlatRate takes the worst case of one search from b in advance, and reports whether it did. An ordinary
+// request runs few expressions on a short path, and counting their work would add a tenth to its time. As
+// the worst case can be far above the work, only a small part of a Budget may be spent in this way.
+func (b *Budget) payFlatRate(e *Priced, path string) bool {
 	if !b.Covers(e, path) {
 		return false
 	}
@@ -99,27 +116,28 @@ func (b *Budget) payRoughly(e *Priced, path string) bool {
 		return true
 	}
 	cost := e.WorstCase(len(path))
-	if cost > b.rough {
+	if cost > b.flatRateUnits {
 		return false
 	}
-	b.rough -= cost
-	b.matching -= cost
+	b.flatRateUnits -= cost
+	b.units -= cost
 	return true
 }
 
 // PayForText takes from b what it costs to write and check a text of that length, and reports whether b had that.
 func (b *Budget) PayForText(length int) bool {
-	b.matching -= costOf(int64(length) * workOfWriting)
-	return b.matching >= 0
+	b.units -= costOf(int64(length) * workOfWriting)
+	return b.units >= 0
 }
 
 // A Query says what [Budget.AppendMatches] looks for.
 type Query struct {
 	Path string
-	// Room is nil if the path is in normal form. Otherwise expressions see it with escapes such
-	// as %61 decoded, for which Room has the capacity. The offsets always refer to Path itself.
+	// Room is nil if the path has no needless escapes, such as %61 for "a". Otherwise it is a buffer for the
+	// path with those decoded, which is what expressions see. The offsets always refer to Path itself.
 	Room []byte
-	// All asks for every match. Pieces says of how many the text consists that the caller writes for each.
+	// All asks for every match. Pieces is the number of parts, such as literals and groups, in the
+	// replacement that the caller writes for each match. Writing them is paid for with the search.
 	All    bool
 	Pieces int
 }
@@ -129,7 +147,7 @@ type Query struct {
 // choose among rules by padding its path.
 func (b *Budget) AppendMatches(dst []int, e *Priced, q *Query) (_ []int, ok bool) {
 	if q.Room == nil && !q.All {
-		isPaid := b.payRoughly(e, q.Path)
+		isPaid := b.payFlatRate(e, q.Path)
 		if isPaid {
 			return e.AppendStringMatches(dst, q.Path, 1), true
 		}
@@ -137,18 +155,20 @@ func (b *Budget) AppendMatches(dst []int, e *Priced, q *Query) (_ []int, ok bool
 	return b.appendCounting(dst, e, q)
 }
 
+// appendCounting is AppendMatches without the flat rate: it counts the work, and pays afterwards.
 func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok bool) {
+	// The limit is that of e, or what b has left if that is less. It applies only beyond the covered matches.
 	var m meter
-	m.limit, m.perMatch = e.mostWork(), workOfMatch+int64(e.Offsets())*workOfOffset+int64(q.Pieces)*workOfPiece
+	m.limit, m.perMatch = e.workLimit(), workOfMatch+int64(e.Offsets())*workOfOffset+int64(q.Pieces)*workOfPiece
 	if b != nil {
-		m.limit = min(m.limit, workOf(b.matching))
+		m.limit = min(m.limit, workOf(b.units))
 	}
 	if b.Covers(e, q.Path) {
 		m.covered = 1
 		if q.All {
-			m.covered = e.CoveredBytes / (len(q.Path) + 1)
+			m.covered = e.CoveredBytes / (len(q.Path) + 1) // each match takes a search of its own
 		}
-	} else if b != nil && b.isCautious {
+	} else if b != nil && b.isSpeculating {
 		return dst, false
 	}
 	m.spent = workOfCall + int64(len(q.Path))*workOfReading
@@ -167,18 +187,18 @@ func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok boo
 	return dst, ok
 }
 
-// pay takes from b what m has counted, given the worst case of one search.
+// pay takes from b the cost of the work that m has counted. Covered searches pay at most worstCase each.
 func (b *Budget) pay(m *meter, worstCase int64) {
 	cost, searches := costOf(m.spent), max(m.matches, 1)
 	if searches <= m.covered {
 		most := int64(searches) * worstCase
 		cost = min(cost, most)
-		if b.isCautious {
+		if b.isSpeculating {
 			b.refund += most - cost
 			cost = most
 		}
 	}
-	b.matching -= cost
+	b.units -= cost
 }
 
 // A Verdict says what to do about an expression.
@@ -186,11 +206,11 @@ type Verdict uint8
 
 const (
 	Pay  Verdict = iota // run it, and take the cost from the budget
-	Free                // run it with the nil Budget, because it is known to be cheap
+	Free                // run it with the nil Budget, because it is known to be cheap; see Payer
 	Skip                // it certainly does not match
 )
 
-// Admit decides on an expression that stands by itself.
+// Admit returns the Verdict on an expression that is not part of a Filter. It may spend filter steps.
 func (b *Budget) Admit(e *Priced, path string) Verdict {
 	verdict := e.byOpenings(path)
 	if verdict == Pay && e.RulesOut(path, &b.steps) {
@@ -199,29 +219,30 @@ func (b *Budget) Admit(e *Priced, path string) Verdict {
 	return verdict
 }
 
-// byOpenings decides by the beginning of the path alone.
+// byOpenings returns the Verdict that follows from comparing the beginning of path with e.Openings.
 func (e *Priced) byOpenings(path string) Verdict {
 	opening := e.Openings.Find(path)
 	switch {
 	case opening == nil:
 		return Skip
-	case opening.EndsPath && opening.AlwaysMatches && len(path) < e.CoveredBytes: // a fixed address
+	case opening.EndsPath && opening.AlwaysMatches && len(path) < e.CoveredBytes: // as for ^/old$ and /old
 		return Free
 	}
 	return Pay
 }
 
-// Select makes a pass of f with the steps of b, and calls try for each candidate until that returns true.
+// Select calls try for each candidate of f, which is an expression that may match path, until try returns
+// true. The pass of f over the path is paid with the filter steps of b.
 //
-// Candidates that a thorough pass might have ruled out are free, so the pass has to be thorough unless
-// the path is short.
+// Unless pass.Thorough is set, f may yield a few candidates unchecked. These are Free, since a request should
+// not pay for what f could have ruled out. The caller must therefore set Thorough unless the path is short.
 func (b *Budget) Select(f *Filter, path string, pass *Pass, try func(index int, v Verdict) (isDone bool)) {
 	given := b.steps
 	pass.Steps = given
 	f.Candidates(path, pass, func(i int) bool {
 		verdict := Pay
 		switch e := f.items[i].priced; {
-		case e == nil || pass.isHasty(i):
+		case e == nil || pass.isUnchecked(i): // e is nil for a plain prefix, among others
 			verdict = Free
 		case pass.GaveUp || !b.Covers(e, path):
 			verdict = b.admitCostly(&f.items[i], path, pass)
@@ -231,11 +252,11 @@ func (b *Budget) Select(f *Filter, path string, pass *Pass, try func(index int, 
 	b.steps = max(b.steps-(given-pass.Steps), 0) // try may have made passes of its own
 }
 
-// Few returns the first n candidates of f with an index below before, in a time that does not grow with
-// f, or none if b is used up. Unlike Select, it can therefore miss an expression that matches.
+// Few returns the first n candidates of f with an index below before, or none if b is used up. Its time does
+// not grow with f. Unlike Select, it can therefore miss an expression that matches.
 func (b *Budget) Few(f *Filter, path string, before, n int) (indexes []int) {
 	const stepsForEach = 32
-	if b.matching <= 0 {
+	if b.units <= 0 {
 		return nil
 	}
 	pass := Pass{Before: before, Steps: stepsForEach * n}
@@ -243,14 +264,16 @@ func (b *Budget) Few(f *Filter, path string, before, n int) (indexes []int) {
 		indexes = append(indexes, i)
 		return len(indexes) < n
 	})
-	// The steps of a Budget have a ceiling that suits a request, but not a pass for each of many rules.
-	b.matching -= unitsPerStep * int64(stepsForEach*n-pass.Steps+len(indexes))
+	// This pays in units. The filter steps have a ceiling that suits one request, but not a caller that makes
+	// a pass for each of many rules.
+	b.units -= unitsPerStep * int64(stepsForEach*n-pass.Steps+len(indexes))
 	return indexes
 }
 
-// admitCostly decides on a candidate that may exceed the budget, or that its pass has not checked.
+// admitCostly makes a further effort to rule out a candidate that is not covered, or whose pass has given up.
 func (b *Budget) admitCostly(it *item, path string, pass *Pass) Verdict {
 	verdict := it.priced.byOpenings(path)
+	// A Filter may shorten large counted repeats. it.exact then has this one expression with all of them.
 	if verdict != Pay || it.exact == nil || b.steps == 0 {
 		return verdict
 	}
@@ -261,7 +284,7 @@ func (b *Budget) admitCostly(it *item, path string, pass *Pass) Verdict {
 	return Pay
 }
 
-// Payer returns the Budget that pays for an expression with the given verdict.
+// Payer returns the Budget on which to call AppendMatches for an expression with the given verdict.
 func (b *Budget) Payer(v Verdict) *Budget {
 	if v == Free {
 		return nil

@@ -1,7 +1,15 @@
 package automata
 
-// Translating a program of package regexp/syntax, which has an instruction for
-// each character, into fewer and larger instructions.
+// Translating a program of package regexp/syntax, which has an instruction for each character, into fewer
+// and larger instructions, which search.go runs. A "run" is a repeated single character or class, and is one
+// instruction. For example, ^/a/([^/]+)$ becomes
+//
+//	opWord        the literal /a/
+//	opRun         saves the beginning of group 1, and consumes [^/]+
+//	opMatchAtEnd  saves the end of group 1, and requires the end of the text
+//
+// The ^ needs no instruction, because the search tries only the beginning of the text. The run never has to
+// give bytes back, because what follows cannot begin with any of them; lookAhead finds that out.
 
 import (
 	"regexp/syntax"
@@ -27,7 +35,7 @@ const (
 	opCapture           // stores the position in offsets[slot], and undoes that if next fails
 	opEnd               // requires the end of the text
 	opAssert            // requires assertion
-	opJoin              // records a visit in the second attempt; see joins.go
+	opJoin              // keeps a search from passing here twice at one position; see joins.go
 )
 
 // An inst is an instruction of a Regexp.
@@ -42,8 +50,8 @@ type inst struct {
 	// instruction runs, or -1. It is used for groups that every match passes exactly once. Their
 	// offsets need not be restored on backtracking, because a successful match overwrites them.
 	save   int32
-	slot   int32
-	choice int32 // numbers the instructions that can backtrack, from 1, and then the joins
+	slot   int32 // for opCapture, which serves all other groups: the index in search.offsets
+	choice int32 // the row in a search's record of visits, from 1: first the choice points, then the joins
 
 	next, alt  *inst
 	literal    string
@@ -68,21 +76,22 @@ func (in *inst) minLen() (n int) {
 	return n
 }
 
+// A translator builds the instructions of one Regexp. A choice point is an instruction that can backtrack.
 type translator struct {
-	prog      *syntax.Prog
-	mandatory []bool  // by group: every match passes it exactly once
-	insts     []*inst // by index in prog
-	choices   []int32 // by index in prog, because one choice can be part of several insts
-	count     int32   // of choices
+	prog         *syntax.Prog
+	mandatory    []bool  // by group: every match passes it exactly once
+	insts        []*inst // by index in prog
+	choicePoints []int32 // their numbers, by index in prog, because several insts can share one
+	count        int32   // of choice points
 }
 
 // translate gives re the instructions for prog, which was compiled from tree.
 func (re *Regexp) translate(tree *syntax.Regexp, prog *syntax.Prog) {
 	t := translator{
-		prog:      prog,
-		mandatory: make([]bool, tree.MaxCap()+1),
-		insts:     make([]*inst, len(prog.Inst)),
-		choices:   make([]int32, len(prog.Inst)),
+		prog:         prog,
+		mandatory:    make([]bool, tree.MaxCap()+1),
+		insts:        make([]*inst, len(prog.Inst)),
+		choicePoints: make([]int32, len(prog.Inst)),
 	}
 	t.markMandatory(tree)
 	start := t.inst(uint32(prog.Start))
@@ -90,7 +99,7 @@ func (re *Regexp) translate(tree *syntax.Regexp, prog *syntax.Prog) {
 	if start.assertion == syntax.EmptyBeginText && start.save < 0 {
 		start = start.next // Regexp.anchored says the same
 	}
-	re.start, re.choices = start, int(t.count)
+	re.start, re.choicePoints = start, int(t.count)
 	re.hasOptional = slices.Contains(t.mandatory[1:], false)
 	beginsWithPlainText := start.literal != "" && !start.fold && start.save < 0
 	if beginsWithPlainText && !re.anchored && !re.hasOptional {
@@ -99,6 +108,7 @@ func (re *Regexp) translate(tree *syntax.Regexp, prog *syntax.Prog) {
 	re.joins = t.addJoins()
 }
 
+// markMandatory marks the groups that stand inside no repeat, option or alternative.
 func (t *translator) markMandatory(re *syntax.Regexp) {
 	if re.Op == syntax.OpCapture {
 		t.mandatory[re.Cap] = true
@@ -110,7 +120,8 @@ func (t *translator) markMandatory(re *syntax.Regexp) {
 	}
 }
 
-// inst returns the instruction that does what the program does from pc on.
+// inst returns the instruction that does what the program does from pc on. It stores the instruction before
+// it translates the successors, so that a loop leads back to it.
 func (t *translator) inst(pc uint32) *inst {
 	if t.insts[pc] != nil {
 		return t.insts[pc]
@@ -130,7 +141,7 @@ func (t *translator) inst(pc uint32) *inst {
 		return in
 	case source.Op == syntax.InstNop:
 		in.op = opNop
-	case t.isSave(pc):
+	case t.isSave(pc): // a second save in a row, as in (a)(b), needs an instruction of its own
 		in.op, next = opNop, pc
 	case source.Op == syntax.InstCapture:
 		in.op, in.slot, in.choice = opCapture, int32(source.Arg), t.choice(pc)
@@ -142,13 +153,13 @@ func (t *translator) inst(pc uint32) *inst {
 		}
 	case source.Op == syntax.InstEmptyWidth:
 		in.op, in.assertion = opAssert, syntax.EmptyOp(source.Arg)
-	case t.repeats(pc, source.Out):
+	case t.repeats(pc, source.Out): // x*
 		next = t.run(in, pc, source.Out)
-	case t.repeats(pc, source.Arg):
+	case t.repeats(pc, source.Arg): // x*?
 		next = t.run(in, pc, source.Arg)
 	case source.Op == syntax.InstAlt:
 		in.op, in.choice, in.alt = opSplit, t.choice(pc), t.inst(source.Arg)
-	case t.repeats(source.Out, pc):
+	case t.repeats(source.Out, pc): // x+ or x+?, in which the character comes before the loop
 		in.nonEmpty, next = true, t.run(in, source.Out, pc)
 	case t.isLiteral(pc):
 		next = t.literal(in, pc)
@@ -163,16 +174,18 @@ func (t *translator) inst(pc uint32) *inst {
 	return in
 }
 
+// isSave reports whether the instruction at pc begins or ends a mandatory group; see inst.save.
 func (t *translator) isSave(pc uint32) bool {
 	return t.prog.Inst[pc].Op == syntax.InstCapture && t.mandatory[t.prog.Inst[pc].Arg/2]
 }
 
+// choice returns the number of the choice point at pc, and assigns one on first use.
 func (t *translator) choice(pc uint32) int32 {
-	if t.choices[pc] == 0 {
+	if t.choicePoints[pc] == 0 {
 		t.count++
-		t.choices[pc] = t.count
+		t.choicePoints[pc] = t.count
 	}
-	return t.choices[pc]
+	return t.choicePoints[pc]
 }
 
 // repeats reports whether the instruction at loop repeats a single character,
@@ -183,13 +196,12 @@ func (t *translator) repeats(loop, body uint32) bool {
 		len(t.prog.Inst[body].Rune) > 0 && t.prog.Inst[body].Out == loop
 }
 
-// run fills in the instruction for such a loop, and returns where the program
-// continues.
+// run makes in the run for a loop that repeats accepts, and returns where the program continues.
 func (t *translator) run(in *inst, loop, body uint32) uint32 {
 	alt, char := &t.prog.Inst[loop], &t.prog.Inst[body]
 	in.choice, in.class = t.choice(loop), classOf(char)
 	in.first = in.class.alphabet()
-	if alt.Out == body {
+	if alt.Out == body { // Out is the preferred way, so the loop is greedy
 		in.op = opRun
 		if char.Op != syntax.InstRuneAnyNotNL {
 			in.members = in.class.bytes.table()

@@ -1,6 +1,19 @@
 package automata
 
-// What a Filter is, and how it hands out its candidates.
+// Running a thousand expressions on each path would be slow. A Filter merges them into one graph of states,
+// and a single "pass" over the path finds the candidates, which are the expressions that may match. For
+// ^/api/v1, ^/api/[0-9]+ and ^/img/, which have the indexes 0, 1 and 2, the graph is
+//
+//	start ── "/" ─┬─ "api/" ─┬─ "v1"      accepts 0
+//	              │          └─ [0-9]+    accepts 1
+//	              └─ "img/"               accepts 2
+//
+// The state "api/" is shared, since it leads to 0 and 1. Its earliest expression is 0. Its side candidate is
+// 1, which does not depend on the literal that follows. So for /api/v1, Quick follows the literals to 0 and
+// notes 1 on the way, while Candidates also tries the class and yields only 0.
+//
+// A Filter may yield too much, but must never miss a match. filter_build.go builds the graph, and
+// filter_walk.go makes the pass.
 
 import (
 	"math"
@@ -11,33 +24,32 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// A Filter finds the few of many expressions that may match a path. It never misses one that
-// matches; the caller runs the candidates to be sure. It reads the path as expressions do, with
-// escapes such as %61 decoded. It is immutable and safe for concurrent use.
+// A Filter finds the few of many expressions that may match a path; the caller runs them to be sure. It reads
+// the path as expressions do, with escapes such as %61 decoded. It is immutable and safe for concurrent use.
 //
-// It is a nondeterministic automaton in which expressions share their states for as long as they
-// agree, as words do in a radix tree. /api/v[0-9]+/ is read once, however many expressions begin
-// like that. Unlike a deterministic automaton it grows no faster than the expressions.
+// It is a nondeterministic automaton, so unlike a deterministic one it grows no faster than the expressions.
 type Filter struct {
 	start      *state
-	states     int
-	hasEscapes bool    // a literal has a %
-	twins      []int32 // for each expression, the next one that ends in the same state, or none
-	items      []item  // for each expression
+	states     int  // how many there are
+	hasEscapes bool // a literal has a %
+	// Expressions that end in the same state are twins. The state names only the first of them, and
+	// nextTwin has for each expression the index of the next, or none.
+	nextTwin []int32
+	items    []item // for each expression
 }
 
-// An item has what FilterBuilder.Compile or AddPrefix were given.
+// An item is what a Filter keeps about one expression besides its states.
 type item struct {
-	priced    *Priced // nil if it is free
-	exact     *Filter // nil unless this one has left out some of its repetitions; see Repeats
-	prefix    string  // in lower case
-	bySegment bool
+	priced    *Priced // nil if no Budget has to pay for running it
+	exact     *Filter // a Filter of this expression alone, if its repeats are shortened here; see Repeats
+	prefix    string  // the text of FilterBuilder.AddPrefix, in lower case
+	bySegment bool    // a slash or the end of the path has to follow prefix
 }
 
 // These stand in place of the index of an expression.
 const (
-	none    = math.MaxInt32 // it is greater than any index
-	several = -2
+	none    = math.MaxInt32 // no expression; it is greater than any index
+	several = -2            // more than one
 )
 
 // A state consumes a part of the path, and then leads to all of its successors.
@@ -45,16 +57,18 @@ type state struct {
 	kind     stateKind
 	literals uint8 // how many of next are of the kind literalState
 	isShared bool  // more than one expression ends here or further on
-	earliest int32 // the first of those expressions, or none
-	accepts  int32 // the first expression that ends here, or none
-	aside    int32 // the one that a longer path can reach from here other than by a literal, or none, or several
-	id       int32
+	earliest int32 // the lowest index among those expressions, or none
+	accepts  int32 // the lowest index of an expression that ends here, or none
+	// sideCandidate is the expression that may match if the path goes on after this state, whichever literal
+	// follows: it ends here, or lies behind a class, a run or a join. It can be none or several.
+	sideCandidate int32
+	id            int32
 
 	literal  string       // of a literalState, in lower case
 	next     []*state     // the literal ones come first, in the order of their first bytes
-	branches *branchTable // finds them
+	branches *branchTable // for a byte, the index in next of the literal that begins with it
 	class    *asciiSet    // of a classState or a run
-	stops    *stopSet     // of a run
+	stops    *stopSet     // of a run: the bytes at which it ends, or at which a successor can begin
 }
 
 type stateKind uint8
@@ -72,59 +86,62 @@ const (
 type Pass struct {
 	// Before limits the candidates to the expressions with a lower index.
 	Before int
-	// Thorough rules out all that the Filter can. Otherwise up to two expressions become candidates
-	// as soon as they are told apart from all others, because running them is as fast.
+	// Thorough rules out all that the Filter can. Otherwise a few expressions become candidates "unchecked",
+	// as soon as they are told apart from all others, because running them is as fast as checking them.
 	Thorough bool
 	// Verbatim is for a text such as a query, whose escapes the expressions see as they are.
 	Verbatim bool
-	// Steps bounds the work, and is reduced by what the pass uses. A step is a visit to a state, or
+	// Steps bounds the work, and is reduced by what the pass uses. A filter step is a visit to a state, or
 	// the reading of a few bytes.
 	Steps int
 	// GaveUp is set before the first candidate is yielded. It says that the pass has run out of steps
 	// or met a byte outside ASCII, so that every expression is a candidate.
 	GaveUp bool
 
-	hasty [maxHasty]int32 // one more than the index of each candidate that was not checked thoroughly, or 0
+	unchecked [maxUnchecked]int32 // the index plus 1 of each unchecked candidate; 0 in unused places
 }
 
-func (p *Pass) isHasty(index int) bool { return slices.Contains(p.hasty[:], int32(index+1)) }
+func (p *Pass) isUnchecked(index int) bool { return slices.Contains(p.unchecked[:], int32(index+1)) }
 
-// Quick is a first try, which follows only the literal text with which the expressions begin. It
-// reports false unless that leaves at most two candidates. They are in no order, and -1 stands for none.
+// Quick is a cheap alternative to Candidates. It follows literals until only one expression lies ahead, and
+// returns that and one side candidate, in no order and with -1 for none. If ok is false, there are more
+// candidates or Quick cannot tell, and the caller has to use Candidates.
 func (f *Filter) Quick(path string) (a, b int, ok bool) {
 	if f.hasEscapes && !isPlain(path) { // the % of a literal must not match that of %61
 		return -1, -1, false
 	}
-	s, pos, aside := f.start, 0, -1
+	s, pos, sideCandidate := f.start, 0, -1
 	for s.isShared {
-		if s.aside != none {
-			if s.aside == several || aside >= 0 {
+		if s.sideCandidate != none {
+			if s.sideCandidate == several || sideCandidate >= 0 {
 				return -1, -1, false
 			}
-			aside = int(s.aside)
+			sideCandidate = int(s.sideCandidate)
 		}
 		if uint(pos) >= uint(len(path)) {
 			return -1, -1, false
 		}
 		branch := s.branches[path[pos]]
 		if branch == noBranch {
-			return -1, aside, standsForItself(path[pos])
+			return -1, sideCandidate, standsForItself(path[pos])
 		}
 		s = s.next[branch]
 		pos++
 		for i, literal := 1, s.literal; i < len(literal); i++ {
 			if uint(pos) >= uint(len(path)) {
-				return -1, aside, true
+				return -1, sideCandidate, true
 			}
 			if c := path[pos]; c != literal[i] && escape.LowerCase[c] != literal[i] {
-				return -1, aside, standsForItself(c)
+				return -1, sideCandidate, standsForItself(c)
 			}
 			pos++
 		}
 	}
-	return int(s.earliest), aside, s.earliest != none
+	return int(s.earliest), sideCandidate, s.earliest != none
 }
 
+// standsForItself reports whether a mismatch at c is final. An escape may decode to the expected letter, and
+// a character outside ASCII may be another case of it.
 func standsForItself(c byte) bool { return c != '%' && c < utf8.RuneSelf }
 
 // Candidates calls yield with the index of each expression that may match path, in ascending
@@ -132,8 +149,8 @@ func standsForItself(c byte) bool { return c != '%' && c < utf8.RuneSelf }
 // need.
 func (f *Filter) Candidates(path string, p *Pass, yield func(index int) bool) {
 	var w walk[string] // a composite literal would be copied
-	w.filter, w.before, w.thorough = f, int32(min(p.Before, len(f.twins))), p.Thorough
-	w.steps, w.quickUntil = p.Steps, max(p.Steps-quickSteps, 0)
+	w.filter, w.before, w.thorough = f, int32(min(p.Before, len(f.nextTwin))), p.Thorough
+	w.steps, w.recordBelow = p.Steps, max(p.Steps-unrecordedSteps, 0)
 	switch {
 	case p.Verbatim:
 		w.visitVerbatim(path)
@@ -143,11 +160,11 @@ func (f *Filter) Candidates(path string, p *Pass, yield func(index int) bool) {
 	default:
 		w.visitDecoded(path)
 	}
-	p.Steps, p.GaveUp, p.hasty = max(w.steps, 0), w.gaveUp, w.hasty
+	p.Steps, p.GaveUp, p.unchecked = max(w.steps, 0), w.gaveUp, w.unchecked
 	switch {
 	case w.gaveUp:
 		f.yieldAll(path, int(w.before), yield)
-	case w.memory != nil && len(w.memory.found) > 0:
+	case w.memory != nil && len(w.memory.found) > 0: // more than w.found can hold
 		f.merge(w.memory.takeFound(), w.before, yield)
 	case w.count > 0:
 		f.merge(w.found[:w.count], w.before, yield)
@@ -168,8 +185,9 @@ func (f *Filter) rulesOut(text string, verbatim bool, steps *int) bool {
 	return ruledOut
 }
 
-// yieldAll yields the candidates of a pass that has given up. No budget bounds the prefixes among them,
-// so it compares those itself, with a path that is decoded only once.
+// yieldAll yields the candidates of a pass that has given up: every expression, apart from prefixes that the
+// path does not have. No Budget bounds the caller's work on prefixes, so they are compared here, with a path
+// that is decoded only once. Other expressions have an empty prefix, and so always pass.
 func (f *Filter) yieldAll(path string, before int, yield func(int) bool) {
 	var room regex.Room
 	text := room.Spell(path, true, regex.MaxOpeningBytes+1)
@@ -177,21 +195,21 @@ func (f *Filter) yieldAll(path string, before int, yield func(int) bool) {
 		n := len(it.prefix)
 		hasText := n <= len(text) && string(text[:n]) == it.prefix
 		hasPrefix := hasText && (!it.bySegment || n == len(text) || text[n] == '/')
-		isCandidate := hasPrefix || n > regex.MaxOpeningBytes
+		isCandidate := hasPrefix || n > regex.MaxOpeningBytes // text is too short to rule out so long a prefix
 		if isCandidate && !yield(i) {
 			return
 		}
 	}
 }
 
-// merge yields the expressions in found and their twins, in ascending order. Thousands of twins thus
-// cost nothing if an early one matches. found serves as a heap.
+// merge yields the expressions in found and their twins, in ascending order. found serves as a heap, in which
+// each yielded index is replaced by its next twin. Thousands of twins thus cost nothing if an early one matches.
 func (f *Filter) merge(found []int32, before int32, yield func(int) bool) {
 	if len(found) > 1 {
 		slices.Sort(found)
 	}
 	for found[0] < before && yield(int(found[0])) {
-		found[0] = f.twins[found[0]]
+		found[0] = f.nextTwin[found[0]]
 		siftDown(found)
 	}
 }

@@ -1,8 +1,15 @@
 package automata
 
-// Building a Filter. A Filter accepts more texts than its expressions do. It ignores the case of
-// literals and all assertions except ^ and $, and it treats a repeated group as a repeated character
-// class, so that (ab)* becomes [ab]*.
+// Building a Filter, a graph of states that finds the expressions which may match a path; see filter.go.
+//
+// The graph may accept more texts than its expressions do, but never fewer. It ignores the case of literals
+// and all assertions except ^ and $, and it treats a repeated group as a repeated class: (ab)* becomes [ab]*.
+//
+// A pass over a path finds the right literal successor of a state with one look-up, but has to try each of
+// the other successors. The builder therefore "spells out" small classes and alternatives: ^/[ab]/x gets the
+// states of the two spellings /a/x and /b/x, instead of a state for [ab]. A thousand such expressions then
+// differ in their literals. This costs states, so it is done only at the beginning of an expression and behind
+// a crowded state. Elsewhere the spellings are joined, which means that they lead to one common state.
 
 import (
 	"math"
@@ -14,25 +21,22 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// A pass chooses among the literal successors of a state at once, but has to try each of the others.
-// The builder therefore spells out small classes and alternatives at the beginning of an expression,
-// and wherever a state has many other successors. A thousand expressions such as
-// ^/(shop|store-7)/item-7/ then part ways in their literals.
 const (
-	crowd      = 2            // the successors other than literals from which on a state has many
-	maxWidth   = 16           // the most spellings of one expression that are followed at once
-	maxSpelled = 2 * maxWidth // the new states of one expression after which it is no longer spelled out
+	crowdedSuccessors = 2                // a state is crowded if at least so many successors are not literals
+	maxSpellings      = 16               // the most spellings of one expression that are followed at once
+	maxSpelledStates  = 2 * maxSpellings // an expression that has added so many states is no longer spelled out
 )
 
-// Repeats has the expressions whose counted repeats have taken many states in one of the Filters of a
-// list or table. The limit on growth counts such an expression once, however many hosts have it. So the
-// later Filters spell out only its first repetitions, and treat the others as a repeated class.
+// Repeats saves memory when many Filters, such as one for each host, have the same expression with a large
+// counted repeat, such as \w{1000}. The limits on loading count that expression only once. So only the first
+// Filter gets states for all repetitions. Later ones shorten the repeat, and treat its rest as a repeated class.
 //
-// The values are exact Filters of one expression each, which those share. They are nil until one is needed.
+// An expression is a key once it has taken many states in a Filter. Its value is nil until a later Filter
+// needs it for a Budget. It is then a Filter of that expression alone, unshortened, which all later ones share.
 type Repeats map[string]*Filter
 
-// modestStates returns how many states an expression may take in every Filter. That is enough for one
-// that has not grown in the sense of package regex.
+// modestStates returns how many states an expression may take in every Filter. That is enough unless counted
+// repeats make the expression much larger than its text.
 func modestStates(expr string) int { return max(256, 2*len(expr)) }
 
 // A FilterBuilder collects the expressions of a Filter, which numbers them from 0. The zero value is
@@ -45,11 +49,11 @@ type FilterBuilder struct {
 	Cache   *regex.Cache // may be nil
 
 	graph
-	ends  []*state // of each expression
+	ends  []*state // for each expression, the state in which it ends
 	items []item
 
-	statesBefore int // how many there were when the current expression began
-	mostStates   int // that it may add by counted repeats
+	statesBefore int // how many states there were when the current expression began
+	mostStates   int // once the current expression has added so many, its counted repeats are shortened
 }
 
 // NewFilter returns a Filter for expressions in the syntax of package regexp. An invalid one is a
@@ -66,7 +70,7 @@ func NewFilter(exprs []string) *Filter {
 func (b *FilterBuilder) Add(expr string) {
 	tree, err := b.Cache.Tree(expr)
 	if err != nil {
-		tree = &syntax.Regexp{Op: syntax.OpBeginText}
+		tree = &syntax.Regexp{Op: syntax.OpBeginText} // a lone ^ matches every path
 	}
 	b.addTree(expr, tree, nil)
 }
@@ -79,7 +83,7 @@ func (b *FilterBuilder) Compile(e *Priced, expr string) error {
 		return err
 	}
 	b.addTree(expr, tree, e)
-	if e.Regexp == nil { // or another Filter has it too
+	if e.Regexp == nil { // it is set if e was added to another Filter before
 		e.Regexp, err = compile(expr, tree)
 	}
 	return err
@@ -97,19 +101,20 @@ func (b *FilterBuilder) AddPrefix(text string, bySegment bool) {
 	b.ends, b.items = append(b.ends, end), append(b.items, item{prefix: text, bySegment: bySegment})
 }
 
+// addTree adds a parsed expression. e is nil unless a Budget has to pay for it.
 func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 	b.begin()
 	b.statesBefore, b.mostStates = len(b.leading), math.MaxInt
-	exact, isCopy := b.Repeats[expr]
-	if isCopy {
+	exact, isKnownLarge := b.Repeats[expr]
+	if isKnownLarge {
 		b.mostStates = modestStates(expr)
 	}
-	if isCopy && exact == nil && e != nil {
+	if isKnownLarge && exact == nil && e != nil {
 		exact = NewFilter([]string{expr})
 	}
 	end := b.join(b.follow([]*state{b.anywhere}, tree))
 	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e, exact: exact})
-	if isCopy || b.Repeats != nil && b.newStates() > modestStates(expr) {
+	if isKnownLarge || b.Repeats != nil && b.newStates() > modestStates(expr) { // exact is nil the first time
 		b.Repeats[expr] = exact
 	}
 }
@@ -117,10 +122,11 @@ func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 // newStates returns how many states the current expression has added.
 func (b *FilterBuilder) newStates() int { return len(b.leading) - b.statesBefore }
 
-// follow returns the states that are reached by matching re in one of the states at, which it may modify.
+// follow adds the states for re behind each of the states at, and returns the states in which re ends. Each
+// element of at is the end of one spelling of what precedes re. follow may modify at.
 func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 	switch re.Op {
-	case syntax.OpBeginText:
+	case syntax.OpBeginText: // an expression begins at b.anywhere, an implied .*, until its ^ is read
 		if i := slices.Index(at, b.anywhere); i >= 0 {
 			at[i] = b.start
 		}
@@ -148,7 +154,8 @@ func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 	return b.narrow(at, b.prefersLiterals)
 }
 
-// narrow joins the states at, unless that would give a new successor to one for which avoid is true.
+// narrow joins the spellings that end in the states at. A join is one more successor that is no literal, so
+// they stay apart if avoid is true for one of the states, unless they are too many or the join exists already.
 func (b *FilterBuilder) narrow(at []*state, avoid func(*state) bool) []*state {
 	if len(at) == 1 {
 		return at
@@ -163,19 +170,22 @@ func (b *FilterBuilder) narrow(at []*state, avoid func(*state) bool) []*state {
 
 // maySpell reports whether the current expression can go on in so many spellings.
 func (b *FilterBuilder) maySpell(width int) bool {
-	return width <= maxWidth && b.newStates() < maxSpelled
+	return width <= maxSpellings && b.newStates() < maxSpelledStates
 }
 
-func (s *state) isCrowded() bool { return len(s.next)-int(s.literals) >= crowd }
+func (s *state) isCrowded() bool { return len(s.next)-int(s.literals) >= crowdedSuccessors }
 
+// prefersLiterals reports whether what follows s should be spelled out. That is so at the beginning of an
+// expression, where only literals lead to s, and if s is crowded.
 func (b *FilterBuilder) prefersLiterals(s *state) bool { return b.leading[s.id] || s.isCrowded() }
 
+// followEach is follow for a single state of the given kind and class.
 func (b *FilterBuilder) followEach(at []*state, kind stateKind, class asciiSet) []*state {
 	if kind != endState {
 		at = b.narrow(at, (*state).isCrowded)
 	}
-	// What an unanchored expression begins with may rule out next to nothing, as with [^/]+, and a
-	// pass would have to try it at every position.
+	// An unanchored expression may begin with something that rules out next to nothing, such as [^/]+. A pass
+	// would have to try that at every position, so it is left out.
 	const mostBytes = 120
 	isVague := kind == starState || class.size() > mostBytes
 	for i, s := range at {
@@ -188,7 +198,7 @@ func (b *FilterBuilder) followEach(at []*state, kind stateKind, class asciiSet) 
 
 func (b *FilterBuilder) followLiteral(at []*state, literal []rune) []*state {
 	// In a case-insensitive literal, the parser stores the ASCII form of a letter if it has
-	// one, so a rune outside ASCII never matches an ASCII byte.
+	// one, so a rune outside ASCII never matches an ASCII byte. It therefore becomes an empty class.
 	if end := slices.IndexFunc(literal, func(r rune) bool { return r >= utf8.RuneSelf }); end >= 0 {
 		return b.followEach(b.followLiteral(at, literal[:end]), classState, asciiSet{})
 	}
@@ -199,8 +209,10 @@ func (b *FilterBuilder) followLiteral(at []*state, literal []rune) []*state {
 	return at
 }
 
+// followClass is follow for a class, which it spells out if that is wanted and the class is small.
 func (b *FilterBuilder) followClass(at []*state, class asciiSet) (reached []*state) {
 	width := len(at) * class.lowered().size()
+	// If another expression has left a state for this very class, sharing that state adds no successor.
 	wantsSpelling := func(s *state) bool { return b.prefersLiterals(s) && !b.hasEdge(s, classState, class) }
 	if width == 0 || !b.maySpell(width) || !slices.ContainsFunc(at, wantsSpelling) {
 		return b.followEach(at, classState, class)
@@ -211,6 +223,8 @@ func (b *FilterBuilder) followClass(at []*state, class asciiSet) (reached []*sta
 	return reached
 }
 
+// followAny is follow for a choice. Each alternative continues each spelling, so if that would make too many,
+// the spellings so far are joined first.
 func (b *FilterBuilder) followAny(at []*state, alternatives []*syntax.Regexp) (reached []*state) {
 	if !b.maySpell(len(at) * len(alternatives)) {
 		at = []*state{b.join(at)}
@@ -221,6 +235,8 @@ func (b *FilterBuilder) followAny(at []*state, alternatives []*syntax.Regexp) (r
 	return reached
 }
 
+// followPlus is follow for body+. A repeated class is one state. Any other body is followed once, and its
+// further repetitions become a repeated class of all the bytes that it can consume.
 func (b *FilterBuilder) followPlus(at []*state, body *syntax.Regexp) []*state {
 	switch body.Op {
 	case syntax.OpCharClass, syntax.OpAnyChar, syntax.OpAnyCharNotNL:
@@ -229,6 +245,7 @@ func (b *FilterBuilder) followPlus(at []*state, body *syntax.Regexp) []*state {
 	return b.followEach(b.follow(at, body), starState, alphabet(body))
 }
 
+// followRepeat is follow for x{n,m}. It adds the required copies of x, and one repeated class for the others.
 func (b *FilterBuilder) followRepeat(at []*state, re *syntax.Regexp) []*state {
 	n := 0
 	for ; n < re.Min && b.newStates() < b.mostStates; n++ {
@@ -244,10 +261,11 @@ func (b *FilterBuilder) followRepeat(at []*state, re *syntax.Regexp) []*state {
 func (b *FilterBuilder) Filter() *Filter {
 	b.begin()
 	f := &Filter{start: b.start, states: len(b.leading), hasEscapes: b.hasEscapes}
-	f.twins, f.items = make([]int32, len(b.ends)), slices.Clone(b.items)
+	f.nextTwin, f.items = make([]int32, len(b.ends)), slices.Clone(b.items)
+	// Chain the expressions that end in the same state. Going backwards leaves the lowest index in front.
 	for i, end := range slices.Backward(b.ends) {
 		end.isShared = end.accepts != none
-		f.twins[i], end.accepts = end.accepts, int32(i)
+		f.nextTwin[i], end.accepts = end.accepts, int32(i)
 	}
 	b.finish()
 	return f

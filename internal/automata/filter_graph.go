@@ -1,6 +1,10 @@
 package automata
 
-// The states of a Filter while it is being built.
+// The states of a Filter while it is being built; filter.go draws an example and explains their fields.
+//
+// Literals form a radix tree. A state can also have successors that are no literals: a class, a run (a
+// repeated class), the end of the path, or a join, in which alternatives meet again. The graph has no cycles.
+// When all expressions are added, finish works out what a pass over a path needs to know about each state.
 
 import (
 	"encoding/binary"
@@ -12,12 +16,12 @@ import (
 type graph struct {
 	start      *state
 	anywhere   *state // the run of any bytes with which an unanchored expression begins
-	leading    []bool // by state: only literals lead to it
+	leading    []bool // by state.id: only literals lead to it; its length is the number of states
 	hasEscapes bool   // for Filter.hasEscapes
 
 	edges   map[edge]*state
-	joins   map[string]*state // by joinKey
-	classes map[asciiSet]*asciiSet
+	joins   map[string]*state      // by joinKey
+	classes map[asciiSet]*asciiSet // lets states share equal classes
 }
 
 // An edge identifies a state that is neither a literal nor a join.
@@ -41,7 +45,7 @@ func (g *graph) newState(kind stateKind, leading bool) *state {
 	return &state{kind: kind, id: int32(len(g.leading) - 1), accepts: none}
 }
 
-// afterLiteral returns the state to which a text in lower case leads from s.
+// afterLiteral returns the state to which a text in lower case leads from s, and adds the missing states.
 func (g *graph) afterLiteral(s *state, text string) *state {
 	g.hasEscapes = g.hasEscapes || strings.Contains(text, "%")
 	for text != "" {
@@ -65,7 +69,7 @@ func (g *graph) afterLiteral(s *state, text string) *state {
 	return s
 }
 
-// split moves the first n bytes of a literal into a new state before s, and returns that.
+// split moves the first n bytes of the literal of s into a new state before s, and returns the new state.
 func (g *graph) split(s *state, n int) *state {
 	head := g.newState(literalState, g.leading[s.id])
 	head.literal, s.literal = s.literal[:n], s.literal[n:]
@@ -96,7 +100,7 @@ func (g *graph) hasEdge(s *state, kind stateKind, class asciiSet) bool {
 	return g.edges[edge{s.id, int32(kind), class}] != nil
 }
 
-// after returns the successor of s with the given kind and class.
+// after returns the successor of s with the given kind and class, and creates it if necessary.
 func (g *graph) after(s *state, kind stateKind, class asciiSet) *state {
 	key := edge{s.id, int32(kind), class}
 	if next := g.edges[key]; next != nil {
@@ -112,7 +116,7 @@ func (g *graph) after(s *state, kind stateKind, class asciiSet) *state {
 }
 
 func joinKey(states []*state) string {
-	key := make([]byte, 0, 4*maxWidth)
+	key := make([]byte, 0, 4*maxSpellings)
 	for _, s := range states {
 		key = binary.LittleEndian.AppendUint32(key, uint32(s.id))
 	}
@@ -151,20 +155,23 @@ func (g *graph) finish() {
 }
 
 type finisher struct {
-	first []asciiSet // by state other than a literal: the bytes with which it or what follows can begin
+	first []asciiSet // by state.id: the bytes with which a match can go on into the state; empty for a literal
 
 	// Equal sets and tables are shared.
 	stops    map[asciiSet]*stopSet
 	branches map[asciiSet]*branchTable
 }
 
+// finish completes s, after all the states behind it. Then s.earliest is the lowest index of an expression
+// that ends in or behind s, and s.isShared says whether there are several. s.sideCandidate is the one among
+// them that needs no literal successor of s. s.branches, s.stops and the entry in f.first are set too.
 func (f *finisher) finish(s *state) {
 	if s.branches != nil {
 		return // a join that was reached before
 	}
-	s.branches, s.earliest, s.aside = f.branchTable(s.labels()), s.accepts, none
+	s.branches, s.earliest, s.sideCandidate = f.branchTable(s.labels()), s.accepts, none
 	if s.accepts != none {
-		s.addAside(s)
+		s.addSideCandidate(s)
 	}
 	var others asciiSet // the first bytes of the successors that are no literals
 	for _, next := range s.next {
@@ -174,15 +181,16 @@ func (f *finisher) finish(s *state) {
 		}
 		addsExpression := s.earliest != none && s.earliest != next.earliest
 		s.isShared = s.isShared || next.isShared || addsExpression
+		// A side candidate is for a path that goes on after s, and such a path cannot pass an endState.
 		if next.kind != literalState && next.kind != endState {
-			s.addAside(next)
+			s.addSideCandidate(next)
 		}
 		s.earliest = min(s.earliest, next.earliest)
 		others = others.union(f.first[next.id])
 	}
 	s.next = slices.DeleteFunc(s.next, func(next *state) bool { return next.kind != literalState && next.earliest == none })
 
-	following := others.union(s.labels().withUpperCase())
+	following := others.union(s.labels().withUpperCase()) // the bytes with which any successor can begin
 	switch s.kind {
 	case classState, plusState:
 		f.first[s.id] = *s.class
@@ -191,9 +199,11 @@ func (f *finisher) finish(s *state) {
 	case joinState:
 		f.first[s.id] = following
 	}
+	// A pass stops in a run wherever a successor can begin. In a .* that several expressions share, that would
+	// be often if several bytes can follow, or the slash. Such a run looks at pairs of bytes instead.
 	stopsOften := following.size() > 1 || following.has('/')
 	switch {
-	case s.kind != starState && s.kind != plusState:
+	case s.kind != starState && s.kind != plusState: // only a run has stops
 	case *s.class == allASCII && s.isShared && s.literals > 0 && stopsOften:
 		s.stops = &stopSet{bytes: following, pairs: newPairSet(s, others)}
 	default:
@@ -201,12 +211,12 @@ func (f *finisher) finish(s *state) {
 	}
 }
 
-// addAside adds the expressions of other to s.aside.
-func (s *state) addAside(other *state) {
-	if other.isShared || s.aside != none && s.aside != other.earliest {
-		s.aside = several
+// addSideCandidate adds the expressions that end in or behind other to s.sideCandidate.
+func (s *state) addSideCandidate(other *state) {
+	if other.isShared || s.sideCandidate != none && s.sideCandidate != other.earliest {
+		s.sideCandidate = several
 	} else {
-		s.aside = other.earliest
+		s.sideCandidate = other.earliest
 	}
 }
 

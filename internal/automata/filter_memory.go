@@ -24,8 +24,8 @@ var memories = sync.Pool{New: func() any { return new(memory) }}
 // addFound adds an expression of f to m.found, unless it is there. It returns the steps that this costs.
 func (m *memory) addFound(index int32, f *Filter) (steps int) {
 	const sorting = 8
-	if len(m.isFound) < len(f.twins) {
-		m.isFound = make([]bool, len(f.twins))
+	if len(m.isFound) < len(f.nextTwin) {
+		m.isFound = make([]bool, len(f.nextTwin))
 	}
 	if m.isFound[index] {
 		return 0

@@ -103,7 +103,7 @@ func newPairSet(s *state, others asciiSet) *pairSet {
 		switch {
 		case len(next.literal) > 1:
 			seconds = 1 << (next.literal[1] % 32)
-		case next.aside != none:
+		case next.sideCandidate != none:
 			seconds = math.MaxUint32
 		default:
 			for _, c := range next.labels().members() {

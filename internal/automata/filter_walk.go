@@ -1,10 +1,14 @@
 package automata
 
-// One pass of a Filter over a path.
+// One pass of a Filter over a path. It finds the candidates, which are the expressions that may match;
+// filter.go draws the graph of states that it walks through.
 //
-// The pass is a depth-first search, which for most paths follows a single branch. Runs and
-// alternatives can bring it to the same state and position more than once. A pass that takes many
-// steps therefore begins to record where it has been, which keeps it linear in the path.
+// The pass is a depth-first search, which for most paths follows a single branch. Runs (repeated classes) and
+// alternatives can bring it to the same state and position more than once. A pass that takes many steps
+// therefore begins to record where it has been, which keeps it linear in the path.
+//
+// A pass gives up if it runs out of steps, or if it needs to read a byte outside ASCII, about which the states
+// know nothing. Every expression is then a candidate, so that no match is missed.
 
 import (
 	"slices"
@@ -15,9 +19,9 @@ import (
 )
 
 const (
-	quickSteps   = 256 // that a pass takes before it begins to record
-	bytesPerStep = 8   // of a run or a literal
-	maxHasty     = 2   // see Pass.Thorough
+	unrecordedSteps = 256 // how many steps a pass takes before it begins to record
+	bytesPerStep    = 8   // reading so many bytes of a run or a literal costs one step
+	maxUnchecked    = 2   // how many candidates a pass that is not thorough may leave unchecked; see walk.run
 )
 
 // A walk is a pass over a text, which is the decoded path up to its first byte outside ASCII.
@@ -26,20 +30,23 @@ type walk[T input] struct {
 	progress
 }
 
-// progress is the part of a walk that does not depend on the type of its text.
+// progress is the part of a walk that does not depend on the type of its text. A walk over a string can thus
+// hand it to a walk over decoded bytes, and take it back afterwards.
 type progress struct {
-	filter     *Filter
-	steps      int // that are left
-	quickUntil int // the walk records once fewer steps are left
-	before     int32
-	thorough   bool
-	isCut      bool // the path goes on after the text
-	gaveUp     bool
+	filter      *Filter
+	steps       int   // how many are left
+	recordBelow int   // the walk records once fewer steps than this are left
+	before      int32 // only expressions with a lower index are wanted
+	thorough    bool  // no candidate may be left unchecked
+	isTruncated bool  // the path goes on after the text, with a byte outside ASCII
+	gaveUp      bool
 
-	hasty  [maxHasty]int32 // for Pass.hasty
-	count  int
-	found  [8]int32 // the first of each group of twins; memory has them if there are more
-	memory *memory  // nil until it is needed
+	unchecked [maxUnchecked]int32 // the index plus 1 of each unchecked candidate; 0 in unused places
+	count     int                 // of the elements of found that are in use
+	// found has the candidates so far. Of expressions that end in the same state, it has only the first. If it
+	// overflows, memory.found takes its place.
+	found  [8]int32
+	memory *memory // nil until it is needed
 }
 
 // isPlain reports whether path has neither an escape such as %61 nor a byte outside ASCII.
@@ -60,9 +67,9 @@ func isASCII(text string) bool {
 	return all&0x8080808080808080 == 0
 }
 
-// visitVerbatim makes the whole pass for Pass.Verbatim.
+// visitVerbatim makes the whole pass over a text whose escapes are not to be decoded.
 func (p *progress) visitVerbatim(text string) {
-	p.steps -= len(text) / (8 * bytesPerStep) // isASCII reads words
+	p.steps -= len(text) / (8 * bytesPerStep) // isASCII reads 8 bytes at a time
 	if p.steps < 0 || !isASCII(text) {
 		p.gaveUp = true
 		return
@@ -74,7 +81,7 @@ func (p *progress) visitVerbatim(text string) {
 
 // visitDecoded makes the whole pass for a path that is not plain.
 func (p *progress) visitDecoded(path string) {
-	decoding := len(path) / 2
+	decoding := len(path) / 2 // its cost in steps
 	if decoding > p.steps {
 		p.gaveUp = true
 		return
@@ -84,13 +91,14 @@ func (p *progress) visitDecoded(path string) {
 	m.text = escape.AppendNormal(m.text[:0], path, false)
 	w := walk[[]byte]{m.text, *p}
 	if end := slices.IndexFunc(w.text, func(c byte) bool { return c >= utf8.RuneSelf }); end >= 0 {
-		w.text, w.isCut = w.text[:end], true
+		w.text, w.isTruncated = w.text[:end], true
 	}
 	w.visit(p.filter.start, 0)
 	*p = w.progress
 }
 
-// visit finds the candidates in s and behind it. s has consumed the text up to pos.
+// visit finds the candidates in s and behind it. s has consumed the text up to pos. The loop follows the one
+// literal successor that fits the text, and all other successors are entered by recursion.
 func (w *walk[T]) visit(s *state, pos int) {
 	text := w.text
 	for {
@@ -150,10 +158,13 @@ func (w *walk[T]) enter(s *state, pos int) {
 	}
 }
 
-// run visits s at each position from pos on at which a successor may follow the run.
+// run is enter for a run, such as [^/]+. It moves from one stop to the next, and visits s at each. A stop is a
+// position at which a successor of s can begin, or at which the run has to end.
 func (w *walk[T]) run(s *state, pos int) {
-	if !s.isShared && !w.thorough && w.count < maxHasty {
-		w.hasty[w.count] = s.earliest + 1
+	// Only one expression lies ahead. Running it is as fast as walking on, so it becomes a candidate unchecked.
+	// The pass notes which candidates those are, because a Budget does not charge for them.
+	if !s.isShared && !w.thorough && w.count < maxUnchecked {
+		w.unchecked[w.count] = s.earliest + 1
 		w.accept(s.earliest)
 		return
 	}
@@ -164,7 +175,7 @@ func (w *walk[T]) run(s *state, pos int) {
 			w.record(s, pos, stop)
 		}
 		w.visit(s, stop)
-		isSettled := !s.isShared && slices.Contains(w.found[:w.count], s.earliest)
+		isSettled := !s.isShared && slices.Contains(w.found[:w.count], s.earliest) // nothing more to find
 		if isSettled || stop == len(w.text) || !s.class.has(w.text[stop]) {
 			return
 		}
@@ -172,7 +183,7 @@ func (w *walk[T]) run(s *state, pos int) {
 	}
 }
 
-// takeStep reports whether the walk can go on.
+// takeStep pays for one step, and reports whether the walk can go on.
 func (p *progress) takeStep() bool {
 	p.steps--
 	if p.steps < 0 {
@@ -181,14 +192,15 @@ func (p *progress) takeStep() bool {
 	return !p.gaveUp
 }
 
-// reachEnd notes that the walk would read beyond its text.
+// reachEnd is called where the walk would read beyond its text. If the path goes on there, an expression might
+// match the part that was cut off, so the walk has to give up.
 func (p *progress) reachEnd() {
-	if p.isCut {
+	if p.isTruncated {
 		p.gaveUp = true
 	}
 }
 
-// accept makes an expression and its later twins candidates.
+// accept makes an expression a candidate, and with it all later ones that end in the same state.
 func (p *progress) accept(index int32) {
 	switch {
 	case slices.Contains(p.found[:p.count], index):
@@ -204,17 +216,19 @@ func (p *progress) accept(index int32) {
 	}
 }
 
+// hasBeenAt reports whether a visit to s at pos is recorded. Visits before the recording began are not.
 func (p *progress) hasBeenAt(s *state, pos int) bool {
 	return p.memory != nil && p.memory.has(s, pos)
 }
 
-func (p *progress) isRecording() bool { return p.steps < p.quickUntil }
+func (p *progress) isRecording() bool { return p.steps < p.recordBelow }
 
 // record notes that s has been visited at the positions from first to last.
 func (w *walk[T]) record(s *state, first, last int) {
 	w.steps -= w.borrow().mark(s, first, last, len(w.text), w.filter)
 }
 
+// borrow returns the pooled memory of the walk, and takes it from the pool on first use.
 func (p *progress) borrow() *memory {
 	if p.memory == nil {
 		p.memory = memories.Get().(*memory)

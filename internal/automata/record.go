@@ -32,7 +32,7 @@ type choice struct {
 
 // findRecording is the second attempt, which visits no state twice.
 func (s *search[T]) findRecording(re *Regexp, from int) result {
-	states, most := int64(re.choices)*int64(len(s.text)+1), int64(maxStates)
+	states, most := int64(re.choicePoints)*int64(len(s.text)+1), int64(maxStates)
 	if s.limit > 0 {
 		most = max(most, min(s.limit, math.MaxInt32/8)*8) // as many bytes as the limit has work
 	}
@@ -46,7 +46,7 @@ func (s *search[T]) findRecording(re *Regexp, from int) result {
 	r.visited = slices.Grow(r.visited[:0], max(words, maxStates/64+1))[:words]
 	clear(r.visited)
 	r.pending = r.pending[:0]
-	s.fuel, s.record = math.MaxInt, r
+	s.choicesLeft, s.record = math.MaxInt, r
 	found := s.attempt(re, from)
 	s.record = nil
 	records.Put(r)

@@ -1,21 +1,17 @@
-// Package automata runs regular expressions on short texts, such as paths. It
-// gives the same results as package regexp, several times as fast and without
-// allocating.
+// Package automata runs regular expressions on short texts, such as paths. It gives the same results as
+// package regexp, several times as fast and without allocating.
 //
-// A [Regexp] is a backtracking matcher whose instructions consume a whole literal
-// or a whole run of a character class, and which looks one byte ahead before it
-// makes a choice. Most searches therefore never backtrack. One that takes more
-// than 64 choices, or enters or leaves an optional group more than 128 times, starts
-// again. It then records the states that it visits, which keeps its time linear in
-// the text, and keeps its open choices in pooled memory, which keeps its stack small.
+// A [Regexp] is a backtracking matcher that can count its work and stop at a limit; see search.go. A [Filter]
+// selects the few of many expressions that are worth running, and a [Budget] bounds what they cost together.
 //
-// A search counts its work, and can be stopped at a limit; see [Budget]. In one that has no limit,
-// package regexp takes over, and may allocate, if the choices in the expression times the
-// positions in the text are more than 262,144, or if the expression compiles to
-// more than 32,768 instructions. Neither happens within the default limits.
+// There are three ways to run an expression:
 //
-// A [Filter] selects the few of many expressions that are worth running, and a
-// [Budget] bounds what they cost together.
+//   - [Budget.AppendMatches] returns the offsets of matches, and charges a request for the search.
+//   - [Match] only reports whether there is a match, and returns the cost for the caller to charge.
+//   - [Regexp.AppendStringMatches] has no limit, and is for a search that is known to be cheap or is paid for.
+//
+// If a search without a limit is too large for a Regexp, package regexp takes over, and may allocate. With
+// the default regex.Limits, that never happens to a search whose worst case fits the budget.
 package automata
 
 import (
@@ -28,26 +24,27 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// The limits that the package comment explains.
+// A search makes a fast first attempt by recursion. Beyond the first two limits it starts again, and records
+// the states that it visits, which keeps its time linear. Beyond the last two it is too large for a Regexp.
 const (
-	quickChoices    = 64
-	quickCaptures   = 128
-	maxStates       = 1 << 18
-	maxInstructions = 1 << 15
+	firstAttemptChoices  = 64      // how often it may choose one of several ways to go on
+	firstAttemptCaptures = 128     // how often it may enter or leave an optional group on one way
+	maxStates            = 1 << 18 // choice points × positions in the text, in a search without a limit
+	maxInstructions      = 1 << 15 // for Regexp.size
 )
 
 // A Regexp is a compiled regular expression. It is immutable and safe for
 // concurrent use.
 type Regexp struct {
-	start       *inst  // nil if the expression is too large
-	anchored    bool   // every match begins at the beginning of the text
-	hasOptional bool   // a match may skip a group, or pass it more than once
-	prefix      string // the literal of start, if appendPrefixed can do the search
-	minLen      int    // no match has fewer bytes; set with prefix
-	groups      int
-	size        int // the instructions that package regexp compiles it to
-	choices     int // the number of instructions that can backtrack
-	joins       int // the number of opJoins
+	start        *inst  // nil if the expression is too large
+	anchored     bool   // every match begins at the beginning of the text
+	hasOptional  bool   // a match may skip a group, or pass it more than once
+	prefix       string // the literal with which every match begins, if appendPrefixed can do the search
+	minLen       int    // no match has fewer bytes; set with prefix
+	groups       int
+	size         int // the instructions that package regexp compiles it to
+	choicePoints int // the number of instructions that can backtrack
+	joins        int // the number of opJoin instructions; see joins.go
 
 	// Few expressions ever need the last two, so they are made from expr on first use.
 	expr     string
@@ -55,6 +52,7 @@ type Regexp struct {
 	filter   lazy[*Filter] // nil if the expression has no ^
 }
 
+// A lazy is a value that is built from an expression on first use.
 type lazy[T any] struct {
 	once  sync.Once
 	value T
@@ -69,7 +67,7 @@ func (l *lazy[T]) get(build func(expr string) T, expr string) T {
 // returns the same errors.
 func Compile(expr string) (*Regexp, error) { return CompileCached(expr, nil) }
 
-// CompileCached is Compile for an expression that a cache, which may be nil, may have parsed.
+// CompileCached is like Compile, but takes the parsed expression from cache, which may be nil.
 func CompileCached(expr string, cache *regex.Cache) (*Regexp, error) {
 	tree, err := cache.Tree(expr)
 	if err != nil {
@@ -98,7 +96,7 @@ func compile(expr string, tree *syntax.Regexp) (*Regexp, error) {
 func (re *Regexp) fallback() *regexp.Regexp { return re.standard.get(regexp.MustCompile, re.expr) }
 
 // RulesOut reports whether re is anchored with ^, and a [Filter] shows that it cannot match path.
-// steps is as in a [Pass].
+// It reduces steps by the filter steps that it uses, and reports false if they run out.
 func (re *Regexp) RulesOut(path string, steps *int) bool {
 	f := re.filter.get(newAnchoredFilter, re.expr)
 	return f != nil && f.rulesOut(path, false, steps)
@@ -128,13 +126,14 @@ func (re *Regexp) Offsets() int { return 2 * (re.groups + 1) }
 // allocate if dst has room for [Regexp.Offsets] elements for each search,
 // including one that fails.
 func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
-	// Most expressions are anchored, so call match directly for them. On a short path, going
-	// through appendMatches, find and attempt would take a good part of the time.
+	// appendMatches is the general loop, and two shortcuts come before it. Most expressions are anchored, so
+	// the first calls match directly: on a short path, the calls in between would take a good part of the
+	// time. If a shortcut gives up, the general loop starts afresh.
 	end := len(dst) + re.Offsets()
 	needsOneAttempt := re.anchored && !re.hasOptional && re.start != nil
 	if needsOneAttempt && n != 0 && end <= cap(dst) {
 		var s search[string] // a composite literal would be copied
-		s.text, s.offsets, s.fuel = text, dst[len(dst):end], quickChoices
+		s.text, s.offsets, s.choicesLeft = text, dst[len(dst):end], firstAttemptChoices
 		switch s.match(re.start, 0) {
 		case matched:
 			s.offsets[0] = 0
@@ -154,17 +153,17 @@ func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
 }
 
 // appendPrefixed is a faster appendMatches for an expression that begins with a
-// literal. It reports false if it runs out of fuel, or of room in dst.
+// literal. It reports false if it needs more choices than a first attempt has, or more room than dst has.
 func (re *Regexp) appendPrefixed(dst []int, text string, n int) ([]int, bool) {
 	var s search[string]
-	s.text, s.fuel = text, quickChoices
-	for pos := 0; n != 0 && len(text)-pos >= re.minLen; s.fuel-- {
+	s.text, s.choicesLeft = text, firstAttemptChoices
+	for pos := 0; n != 0 && len(text)-pos >= re.minLen; s.choicesLeft-- {
 		skipped := strings.Index(text[pos:], re.prefix)
 		if skipped < 0 {
 			break
 		}
 		end := len(dst) + re.Offsets()
-		if end > cap(dst) || s.fuel <= 0 {
+		if end > cap(dst) || s.choicesLeft <= 0 {
 			return nil, false
 		}
 		pos += skipped
@@ -182,7 +181,8 @@ func (re *Regexp) appendPrefixed(dst []int, text string, n int) ([]int, bool) {
 	return dst, true
 }
 
-// appendMatches reports false if package regexp has to take over, or if m, which may be nil, runs out.
+// appendMatches appends the first n matches of any expression, and counts the work in m, which may be nil.
+// It reports false if m reaches its limit, or if the search is too large for a Regexp.
 func appendMatches[T input](re *Regexp, dst []int, text T, n int, m *meter) ([]int, bool) {
 	s := search[T]{text: text}
 	for from, lastEnd := 0, -1; n != 0 && from <= len(text); {
@@ -214,6 +214,7 @@ func appendMatches[T input](re *Regexp, dst []int, text T, n int, m *meter) ([]i
 		if end > from {
 			from = end
 		} else {
+			// Step over one character, or the same empty match would be found again.
 			_, width := decode(text, from)
 			from += max(width, 1)
 		}

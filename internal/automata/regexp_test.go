@@ -144,10 +144,10 @@ func TestAgainstRegexp(t *testing.T) {
 	for range 2000 {
 		compare(t, pick(r, "", "^", "a", "/a")+randomExpr(r, 1+r.IntN(3)), randomTexts(r)...)
 	}
-	for n := range 10 { // literals around the size of a word, and more candidates than fuel
+	for n := range 10 { // literals around the size of a word, and more candidates than a first attempt may try
 		literal := "aabcdefghi"[:n+1]
 		for _, expr := range []string{literal + `(\d)`, "(" + literal + ")"} {
-			compare(t, expr, literal, "a"+literal+"1", literal[:n]+"12345678", strings.Repeat(literal, 2*quickChoices)+"1")
+			compare(t, expr, literal, "a"+literal+"1", literal[:n]+"12345678", strings.Repeat(literal, 2*firstAttemptChoices)+"1")
 		}
 	}
 }
@@ -167,7 +167,7 @@ func FuzzRegexp(f *testing.F) {
 
 func TestFallback(t *testing.T) {
 	const ambiguous = `^(a*)(a*)ab|c`
-	longest := maxStates/mustCompile(t, ambiguous).choices - 1
+	longest := maxStates/mustCompile(t, ambiguous).choicePoints - 1
 	for _, c := range []struct {
 		expr, text string
 		want       result

@@ -1,6 +1,16 @@
 package automata
 
-// Running a Regexp.
+// Running a Regexp, whose instructions (see compile.go) consume a whole literal, or a whole "run" of a
+// character class such as [^/]+. The matcher looks one byte ahead, so most searches never backtrack.
+//
+// A search that does have several ways to go on takes a "choice" for each that it tries. For ^/(.*)/x and
+// the text /a/x/b, the run first consumes a/x/b. It then gives bytes back until a slash follows. The first
+// choice finds /b there and fails, and the second finds /x and matches.
+//
+// The first attempt backtracks by recursion. That is fast, but could take exponential time, so it has only a
+// few choices. If they run out, a second attempt starts afresh with a record (see record.go). The record has
+// the states that were visited, so that none is tried twice, and the choices that are postponed. Both
+// attempts use the same functions, and must try the choices in the order in which package regexp does.
 
 import (
 	"regexp/syntax"
@@ -18,29 +28,32 @@ const (
 
 // A search looks for one match in a text.
 type search[T input] struct {
-	text     T
-	offsets  []int   // of the match and its groups; nil if they are not wanted
-	fuel     int     // how many more choices it may take
-	captures int     // the number of calls of capture on the stack
-	record   *record // nil in the first attempt
+	text        T
+	offsets     []int   // of the match and its groups; nil if they are not wanted
+	choicesLeft int     // before the attempt gives up; unlimited in the second
+	captures    int     // the number of calls of capture on the stack
+	record      *record // nil in the first attempt
 
-	// The work of both attempts; see work.go. The surcharge is for what only matters in a long text.
+	// What both attempts have cost; see work.go. The surcharge is the work that only matters in a long text.
+	// It is kept apart because Match does not charge it for a short one.
 	work, surcharge int64
-	limit           int64 // on their sum, or 0
+	limit           int64 // the search gives up when their sum exceeds it; 0 means no limit
 }
 
-// firstShare is by how much the limit on a search is divided for its first attempt, which may be in vain.
-const firstShare = 4
+// The first attempt may be in vain, so it gets only the limit of the search divided by firstAttemptDivisor.
+const firstAttemptDivisor = 4
 
 // find looks for the leftmost match that begins at or after from.
 func (s *search[T]) find(re *Regexp, from int) result {
 	if re.start == nil {
 		return gaveUp
 	}
-	s.fuel = quickChoices
-	if s.limit > 0 { // the first attempt does not watch the limit, and each choice can go through all the text
+	s.choicesLeft = firstAttemptChoices
+	if s.limit > 0 {
+		// The first attempt does not watch the limit, and each choice can go through all the text.
+		// It therefore gets only as many choices as its part of the limit can pay for at worst.
 		perChoice := int64(len(s.text)-from)*workOfScanning + int64(re.size)*workOfInstruction
-		s.fuel = int(min(quickChoices, s.limit/firstShare/perChoice))
+		s.choicesLeft = int(min(firstAttemptChoices, s.limit/firstAttemptDivisor/perChoice))
 	}
 	if r := s.attempt(re, from); r != gaveUp {
 		return r
@@ -48,6 +61,7 @@ func (s *search[T]) find(re *Regexp, from int) result {
 	return s.findRecording(re, from)
 }
 
+// attempt makes the first attempt or, if s.record is set, the second.
 func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 	offsets := s.offsets
 	if re.hasOptional {
@@ -71,8 +85,8 @@ func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 	return r
 }
 
-// maxSought is how many bytes of a literal scan searches for. A search for more would take a time
-// that grows with them, even if they come at once.
+// maxSought is how many bytes of a leading literal scan looks for. The time of each such look-up grows with
+// the length of what is sought, even if that is found at once.
 const maxSought = 16
 
 // scan tries each position from pos on, and returns the first that does not fail.
@@ -104,13 +118,13 @@ func (s *search[T]) scan(start *inst, pos int) (int, result) {
 	return pos, failed
 }
 
-// try takes one of several choices. pos need not be at the beginning of a character.
+// try takes a choice, which is to go on with in at pos. It fails if pos is inside a character of several bytes.
 func (s *search[T]) try(in *inst, pos int) result {
 	if pos < len(s.text) && !utf8.RuneStart(s.text[pos]) && insideRune(s.text, pos) {
 		return failed
 	}
-	s.fuel--
-	if s.fuel < 0 {
+	s.choicesLeft--
+	if s.choicesLeft < 0 {
 		return gaveUp
 	}
 	return s.match(in, pos)
@@ -118,13 +132,13 @@ func (s *search[T]) try(in *inst, pos int) result {
 
 // match runs the instructions starting with in at pos. Where the next byte allows more than one
 // way to continue, the first attempt (s.record is nil) tries each way by recursion. The second
-// attempt saves the alternatives in s.record instead, so the caller must call backtrack if match
-// fails.
+// attempt postpones the alternatives in s.record instead. There, failed only means that this way has
+// ended, and the caller must call backtrack to try the postponed ones.
 func (s *search[T]) match(in *inst, pos int) result {
 	text := s.text
 	for {
 		s.work += workOfInstruction
-		if uint(in.save) < uint(len(s.offsets)) {
+		if uint(in.save) < uint(len(s.offsets)) { // false for -1, and if no offsets are wanted
 			s.offsets[in.save] = pos
 		}
 		switch in.op {
@@ -146,7 +160,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 			}
 			pos++
 		case opWord:
-			if pos+8 <= len(text) {
+			if pos+8 <= len(text) { // nearer to the end no word can be loaded, so compare as for opLiteral
 				if load64(text, pos)&in.mask != in.word {
 					return failed
 				}
@@ -180,7 +194,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 			}
 			if s.record != nil {
 				pos = s.skipUnvisited(in, pos)
-			} else if members := in.members; members == nil {
+			} else if members := in.members; members == nil { // .* or .+
 				pos += lineLen(text[pos:])
 			} else {
 				for uint(pos) < uint(len(text)) && members[text[pos]] {
@@ -194,7 +208,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 				return failed
 			}
 			s.work += int64(pos - shortest)
-			if in.givesBack {
+			if in.givesBack { // what follows could also begin inside the run
 				s.surcharge += int64(pos - shortest)
 				return s.longestFirst(in, shortest, pos)
 			}
@@ -203,8 +217,8 @@ func (s *search[T]) match(in *inst, pos int) result {
 		case opSplit:
 			// Every split counts against the limit on choices, so that a loop that consumes no
 			// input cannot run forever.
-			s.fuel--
-			if s.fuel < 0 {
+			s.choicesLeft--
+			if s.choicesLeft < 0 {
 				return gaveUp
 			}
 			if s.record != nil {
@@ -216,7 +230,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 				}
 			}
 			if s.mayMatch(in.next, pos) {
-				if !s.mayMatch(in.alt, pos) {
+				if !s.mayMatch(in.alt, pos) { // only in.next is possible, and break goes on with it
 					break
 				}
 				if s.record != nil {
@@ -235,7 +249,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 			}
 			if s.record != nil {
 				s.record.postpone(in, pos, s.offsets[in.slot])
-			} else if !in.next.succeeds(pos == len(text)) {
+			} else if !in.next.succeeds(pos == len(text)) { // the offset may have to be restored
 				return s.capture(in, pos)
 			}
 			s.offsets[in.slot] = pos
@@ -248,7 +262,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 				return failed
 			}
 		case opJoin:
-			s.work -= workOfInstruction // it only saves work, and must not make a search exceed its limit
+			s.work -= workOfInstruction // a join is free: it only saves work, and must not cause a refusal
 			if s.record != nil && !s.visit(in, pos) {
 				return failed
 			}
@@ -262,7 +276,8 @@ func (s *search[T]) mayMatch(in *inst, pos int) bool {
 	return uint(pos) >= uint(len(s.text)) || in.first.has(s.text[pos])
 }
 
-// longestFirst tries what follows an opRun at each position from pos back to shortest.
+// longestFirst tries what follows an opRun at each position from pos back to shortest. The second attempt
+// only postpones those choices, and returns failed so that backtrack takes them.
 func (s *search[T]) longestFirst(in *inst, shortest, pos int) result {
 	if s.record != nil {
 		s.record.postpone(in, pos, shortest)
@@ -279,7 +294,7 @@ func (s *search[T]) longestFirst(in *inst, shortest, pos int) result {
 	return failed
 }
 
-// shortestFirst runs an opLazyRun and what follows it.
+// shortestFirst runs an opLazyRun and what follows it. The second attempt postpones, as in longestFirst.
 func (s *search[T]) shortestFirst(in *inst, pos int) result {
 	if s.record != nil {
 		if in.nonEmpty {
@@ -338,9 +353,9 @@ func (s *search[T]) memberWidth(in *inst, pos int) int {
 	return 0
 }
 
-// capture runs an opCapture and what follows it.
+// capture runs an opCapture and what follows it in the first attempt. It restores the offset if that fails.
 func (s *search[T]) capture(in *inst, pos int) result {
-	if s.captures == quickCaptures {
+	if s.captures == firstAttemptCaptures {
 		return gaveUp
 	}
 	before := s.offsets[in.slot]

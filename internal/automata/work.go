@@ -12,7 +12,7 @@ const (
 	workOfRecording   = 3 // more for each byte of a run, in the second attempt
 )
 
-// What a search adds to its surcharge.
+// What a search adds to its surcharge, which is the work that Match leaves out for a short text.
 const (
 	workOfWideClass = 48 // for a character outside ASCII, if a class has only some of those
 	workOfRune      = 12 // for any other
