@@ -1,6 +1,14 @@
 package regex
 
-// The alternatives of an expression, each with a sample.
+// Splitting an expression into its alternatives, each with a sample, so that a caller can find out for each
+// alternative which other rules match it too. For example, /(a|bc)/x{2,4} has these:
+//
+//	Expr        Sample
+//	/a/x{2,4}   /a/xx and /a/xxxx
+//	/bc/x{2,4}  /bc/xx and /bc/xxxx
+//
+// A class that has no character of an escaped path, such as \s, has no alternatives. The empty list means
+// that no path matches, so a concatenation with such a part has no alternatives either.
 
 import (
 	"regexp"
@@ -11,18 +19,20 @@ import (
 )
 
 const (
-	mostCombined = 64 // beyond so many, not all combinations of alternatives are made
-	mostMembers  = 10 // of a class that counts as a list of alternatives, as (1|2) is parsed to [12]
+	mostCombined = 64 // if a concatenation has more combinations of alternatives, only some are made
+	mostMembers  = 10 // a class up to this size counts as alternatives, since the parser turns (1|2) into [12]
 )
 
 // An Alternative is one way through an expression.
 type Alternative struct {
-	Expr   string // what is left of the expression; repeats and large classes stay whole, so several can share it
+	// Expr is the expression with its choices made. Repeats and large classes stay as they are, so several
+	// Alternatives can have the same Expr.
+	Expr   string
 	Sample string // a text that it probably matches, in lower case where it ignores case
 }
 
-// Alternatives returns ways through e, among which each alternative occurs, and each optional part both
-// occurs and is missing.
+// Alternatives returns ways through e. Each branch of a choice occurs in at least one of them, and each
+// optional part is present in one and missing in another.
 func (e *Expr) Alternatives() []Alternative { return alternatives(e.tree) }
 
 func alternatives(re *syntax.Regexp) (list []Alternative) {
@@ -59,7 +69,8 @@ func alternatives(re *syntax.Regexp) (list []Alternative) {
 	return []Alternative{{re.String(), sample}}
 }
 
-// someMembers returns the characters of paths in a small class, and two of those in a large one.
+// someMembers returns an Alternative for each member of a small class that a path can have. A large class
+// stays whole, and gets two samples.
 func someMembers(class *syntax.Regexp) (members []Alternative) {
 	ignoresCase := class.Flags&syntax.FoldCase != 0
 	for _, r := range pathRunes {
@@ -75,7 +86,8 @@ func someMembers(class *syntax.Regexp) (members []Alternative) {
 	return members
 }
 
-// repetitions returns a repeat with samples of its body, each taken the fewest and the most times.
+// repetitions returns the alternatives of the repeat re. All have the whole repeat as their Expr. Their samples
+// are those of its body, repeated the fewest and the most times.
 func repetitions(re *syntax.Regexp, fewest, most int) (list []Alternative) {
 	whole := textForPaths(re)
 	if most == 0 { // the body of {0} compiles to nothing, so no limit has bounded its size
@@ -93,7 +105,8 @@ func repetitions(re *syntax.Regexp, fewest, most int) (list []Alternative) {
 	return slices.Compact(list)
 }
 
-// combine returns each of heads with each of tails, or with one of them if those would be too many.
+// combine returns each of heads followed by each of tails. If those would be too many, it pairs them off so
+// that each head and each tail still occurs.
 func combine(heads, tails []Alternative) (list []Alternative) {
 	add := func(head, tail Alternative) {
 		list = append(list, Alternative{head.Expr + tail.Expr, head.Sample + tail.Sample})
@@ -112,8 +125,9 @@ func combine(heads, tails []Alternative) (list []Alternative) {
 	return list
 }
 
-// textForPaths returns an expression that matches the same escaped paths as re. Unlike textOf, it is
-// quick for every wide class, but it may print other flags than re.String.
+// textForPaths returns an expression that matches the same escaped paths as re. Printing a class as wide as
+// [^/] is slow, and such paths have only ASCII, so the classes are cut first. The result may therefore have
+// other flags than re.String would print.
 func textForPaths(re *syntax.Regexp) string {
 	const gapBeyondASCII = `\x80-\x{10fffe}]` // which withASCIIClasses leaves at the end of a negated class
 	return strings.ReplaceAll(withASCIIClasses(re).String(), gapBeyondASCII, "]")
@@ -136,7 +150,7 @@ func withASCIIClasses(re *syntax.Regexp) *syntax.Regexp {
 			cut.Rune = append(cut.Rune, bounds[0], min(bounds[1], unicode.MaxASCII))
 		}
 	}
-	hasGap := len(cut.Rune) > 2
+	hasGap := len(cut.Rune) > 2 // more than one range, as [^/] has
 	if hasGap && cut.Rune[0] == 0 && inClass(re.Rune, unicode.MaxRune) {
 		cut.Rune = append(cut.Rune, unicode.MaxRune, unicode.MaxRune)
 	}

@@ -1,7 +1,15 @@
 package regex
 
-// Converting between the ways in which systems anchor an expression. That of a
-// route.Pattern begins with a slash and matches at the beginning of the path.
+// Converting between the ways in which systems anchor an expression. The expression of a route.Pattern has to
+// begin with a slash, and matches a prefix of the path. Some other systems require a match of the whole path.
+//
+//	whole match  route.Pattern
+//	/a           /a\z
+//	/a.*         /a
+//	/a|/b        /{0}(?:/a|/b)\z
+//
+// FromWholeMatch converts from left to right, and ToWholeMatch back. Both undo what the other has added where
+// they can, so that an expression does not grow on a round trip.
 
 import "strings"
 
@@ -11,13 +19,13 @@ const (
 	noSlash  = "/{0}" // matches the empty text, but lets a pattern begin with a slash
 )
 
-// FromWholeMatch returns the expression by which a route.Pattern matches the paths that
-// re, which compiles, matches from their beginning to their end.
+// FromWholeMatch returns the expression of a route.Pattern for the paths that re matches from their beginning
+// to their end. re must be valid.
 func FromWholeMatch(re string) string {
 	if before, ok := strings.CutSuffix(re, anything); ok && isSimple(before) {
 		return before
 	}
-	if inner, ok := unwrap(re, "", anything); ok {
+	if inner, ok := unwrap(re, "", anything); ok { // (?:inner).*, as ToWholeMatch writes it
 		if strings.HasPrefix(inner, "/") {
 			return inner
 		}
@@ -29,9 +37,8 @@ func FromWholeMatch(re string) string {
 	return noSlash + Enclose(re) + theEnd
 }
 
-// ToWholeMatch is the inverse of FromWholeMatch, for any expression of a route.Pattern: FromWholeMatch
-// makes of what it returns the same expression again, or one that matches the
-// same.
+// ToWholeMatch converts the expression of any route.Pattern into one that has to match the whole path.
+// Converting the result back with FromWholeMatch gives re, or an expression that matches the same paths.
 func ToWholeMatch(re string) string {
 	if inner, ok := unwrap(re, noSlash, theEnd); ok {
 		return inner
@@ -51,8 +58,8 @@ func ToWholeMatch(re string) string {
 	return re + anything
 }
 
-// FromPrefixMatch returns the expression by which a route.Pattern matches the paths that
-// begin with what re, which compiles, matches.
+// FromPrefixMatch returns the expression of a route.Pattern for the paths that begin with a match of re, which
+// must be valid. Only the spelling changes: ^/a becomes /a, and .*x becomes /{0}(?:.*x).
 func FromPrefixMatch(re string) string {
 	re = strings.TrimPrefix(re, "^")
 	if strings.HasPrefix(re, "/") {
@@ -61,7 +68,7 @@ func FromPrefixMatch(re string) string {
 	return noSlash + Enclose(re)
 }
 
-// Anchor returns re with a ^ that applies to all of its alternatives.
+// Anchor returns re with a ^ that applies to all of its alternatives: /a|/b becomes ^(?:/a|/b).
 func Anchor(re string) string {
 	if HasAlternatives(re) {
 		return "^" + Enclose(re)
@@ -69,8 +76,8 @@ func Anchor(re string) string {
 	return "^" + strings.TrimPrefix(re, "^")
 }
 
-// Fold returns re, which begins with a slash, as a case-insensitive expression
-// that still does.
+// Fold makes re, which begins with a slash, ignore case. The flag goes behind that slash and any quantifier
+// of it, so that the result still begins with a slash: /a becomes /(?i)a.
 func Fold(re string) string {
 	for at, token := range tokens(re) {
 		if at > 0 && !isQuantifier(token) {
@@ -91,15 +98,14 @@ func Enclose(re string) string {
 	return "(?:" + re + ")"
 }
 
-// isSimple reports whether re begins with a slash and means the same with more
-// after it.
+// isSimple reports whether re begins with a slash, and can be continued without being enclosed in a group.
+// That is not so for /a|/b, where an appended \z would apply only to /b.
 func isSimple(re string) bool {
 	alternatives, complete := outline(re)
 	return complete && !alternatives && strings.HasPrefix(re, "/") && !strings.Contains(re, `\Q`)
 }
 
-// unwrap returns the content of the group that is all of re between before and
-// after.
+// unwrap returns inner if re is before + "(?:" + inner + ")" + after, and those parentheses belong together.
 func unwrap(re, before, after string) (string, bool) {
 	inner, begins := strings.CutPrefix(re, before+"(?:")
 	inner, ends := strings.CutSuffix(inner, ")"+after)

@@ -1,23 +1,29 @@
 package regex
 
-// Expressions that can match the digits of an escape.
+// Expressions that can match the digits of an escape. An expression sees a space in a path as %20, so \d+px
+// finds 20px in /a%20px, and replacing that match would break the escape. To warn of this, a caller needs a
+// text that shows it.
 
 import (
 	"regexp/syntax"
 	"strings"
 )
 
-// MatchFrom returns a short text that e probably matches, and that begins with digits or, if it is
-// shorter, with which digits begins. It returns "" if there is none but the empty text. It ignores all
-// assertions except ^, which cannot hold inside a path, so the caller has to try the text.
+// MatchFrom returns a short text that e probably matches, starting at the given digits. These are the end of
+// an escape, such as "20" or "0" for %20. The match may go on after them or end within them: for "20", the
+// expression \d+px gives "20px", and the expression 2 gives "2". The result is "" if no such text is found.
+//
+// MatchFrom ignores all assertions except ^, which cannot hold inside a path, so the caller has to try the text.
 func (e *Expr) MatchFrom(digits string) string {
-	if e.Anchored() || !e.First().Other {
+	if e.Anchored() || !e.First().Other { // a match begins only at the beginning, or only with a slash
 		return ""
 	}
 	prog, err := syntax.Compile(e.tree.Simplify())
 	if err != nil {
 		return ""
 	}
+	// Search the program breadth first, with the text that was consumed on the way to each instruction. Once the
+	// digits are consumed, it no longer matters which text led to an instruction, so the search ends.
 	type state struct {
 		pc   uint32
 		text string
@@ -48,7 +54,7 @@ func (e *Expr) MatchFrom(digits string) string {
 			if syntax.EmptyOp(in.Arg)&(syntax.EmptyBeginText|syntax.EmptyBeginLine) == 0 {
 				visit(in.Out, text)
 			}
-		default:
+		default: // the instruction consumes a character: the next digit, or after those any that a path can have
 			choices := pathRunes
 			if len(text) < len(digits) {
 				choices = digits[len(text):][:1]

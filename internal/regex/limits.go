@@ -1,6 +1,14 @@
 package regex
 
 // How long a configured expression may be, and what it may cost.
+//
+// Expressions may come from tenants, and paths come from clients, so both loading and matching are bounded.
+// A Pricer refuses an expression that is too large, and gives any other a Price. The Price tells package
+// automata up to which length of a path a search is "covered": even if every instruction runs at every byte,
+// the search fits Limits.Budget, and so it needs no limit while it runs.
+//
+// Setting Limits.Instructions, even to its default, says that large expressions are wanted. It lifts the limit
+// on growth, and changes Price.PerByte.
 
 import (
 	"errors"
@@ -14,28 +22,29 @@ import (
 // Limits are those of rewrite.RegexpLimits, which can be converted.
 type Limits struct {
 	PatternBytes int // length of an expression
-	Instructions int // of the compiled one
-	Budget       int // the work of matching it against one text, in about the time of one instruction
+	Instructions int // size of the compiled expression
+	Budget       int // units for matching it against one text; a unit is about the time of one instruction
 }
 
 // The defaults. Rewrite's doc comments have the numbers too.
 var defaults = Limits{PatternBytes: 4096, Instructions: 4096, Budget: 1 << 18}
 
-// small has the default sizes for those who compile the expressions of many tenants.
+// small has the default sizes for callers that compile the expressions of many tenants. Its Instructions are
+// also the size up to which an expression counts as small in prices and in growth, whatever the limits are.
 var small = Limits{PatternBytes: 512, Instructions: 200}
 
-// maxGrowth bounds what counted repeats add to all expressions of a program, list or table. An
-// expression has grown by the instructions that it has beyond both a small one and twice its bytes.
-// Below that bound, the growth has to be in proportion to the text of the expressions.
+// The limit on growth bounds what counted repeats, as in a{1000}, add to all expressions of a program, list
+// or table. The growth of an expression is the number of its instructions beyond the size of a small
+// expression, or beyond twice its bytes if that is more.
 //
-// This is no budget for loading: it counts neither small expressions nor the work of parsing classes.
+// This does not bound the time of loading: it counts neither small expressions nor the work of parsing classes.
 const (
-	maxGrowth     = 500_000
-	freeGrowth    = 16_384
-	growthPerByte = 32
+	maxGrowth     = 500_000 // the ceiling on the sum of the next two
+	freeGrowth    = 16_384  // always allowed
+	growthPerByte = 32      // allowed in addition, for each byte of the expressions
 )
 
-// OrSmall returns l with a small size for each that is 0 or less.
+// OrSmall returns l with the small default for PatternBytes and Instructions, where they are 0 or less.
 func (l Limits) OrSmall() Limits {
 	if l.PatternBytes <= 0 {
 		l.PatternBytes = small.PatternBytes
@@ -90,19 +99,22 @@ func (l Limits) parse(text string, fold bool, cache *Cache) (*Expr, error) {
 type Price struct {
 	Instructions int
 	Budget       int // Limits.Budget
-	// PerByte is what a byte of the text is taken to cost at worst, when every instruction runs at it. A
-	// search may run some of them several times, above all in a short text. So that large expressions
-	// are watched sooner, it grows with the square of their size, unless the caller has set that.
+	// PerByte is the units that a byte of the text is assumed to cost at worst, normally one for each
+	// instruction. It is an estimate, as a search may run an instruction several times. So that searches for a
+	// large expression get a limit sooner, it grows with the square of the size unless Limits.Instructions is
+	// set: at twice the size of a small expression, each instruction counts double.
 	PerByte int
-	// CoveredBytes is for how many searches × (bytes of the text + 1) the Budget covers that. Within
-	// it, nobody has to count.
+	// CoveredBytes is about Budget divided by PerByte. One search in a shorter text is covered, and so are n
+	// searches if n × (bytes of the text + 1) does not exceed it.
 	CoveredBytes int
 }
 
-// IsLarge reports whether the expression is beyond a small one, so that even a short text may need counting.
+// IsLarge reports whether the expression is priced above its size, so that even a short text may not be
+// covered. That holds for an expression that is not small, but never if Limits.Instructions is set.
 func (p *Price) IsLarge() bool { return p.PerByte > p.Instructions }
 
-// LongPathBytes returns the length from which on it pays to rule out a match before running the expression.
+// LongPathBytes returns the length of a path from which on it pays to rule out a match before running the
+// expression. If IsLarge is true, that is the length for the largest small expression.
 func (p *Price) LongPathBytes() int {
 	if p.IsLarge() {
 		return p.Budget / small.Instructions
@@ -114,7 +126,7 @@ func (p *Price) LongPathBytes() int {
 type Pricer struct {
 	Limits
 	Cache        *Cache // may be nil
-	grown, bytes int    // of the expressions so far; see maxGrowth
+	grown, bytes int    // the growth and the length of the expressions so far; see maxGrowth
 }
 
 // Parse is Limits.Parse with the Cache of p.
@@ -124,11 +136,13 @@ func (p *Pricer) Parse(text string, fold bool) (*Expr, error) { return p.parse(t
 // shows how far to raise the limit.
 const countedExcess = 4096
 
-// Price returns the price of e with so many anchors around it, or an error if it is too large.
+// Price returns the price of e, or an error if it is too large. anchors is how many of ^ and $ the caller
+// will put around e, each of which takes an instruction.
 func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	const tooLarge = "%s compiles to %d instructions%s: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}"
 	l := p.OrDefaults()
 	p.bytes += len(e.text)
+	// Counting exactly expands the repeats, which takes memory, so a lower bound refuses huge ones first.
 	if least := leastInstructions(e.tree); least-l.Instructions > countedExcess {
 		return Price{}, raisable("Instructions", tooLarge, quote(e.text), least, " or more", l.Instructions)
 	}
@@ -137,7 +151,7 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	if n > l.Instructions {
 		return Price{}, raisable("Instructions", tooLarge, quote(e.text), n, "", l.Instructions)
 	}
-	if n <= small.Instructions || p.Instructions > 0 {
+	if n <= small.Instructions || p.Instructions > 0 { // p, unlike l, shows whether the limit was set
 		return Price{Instructions: own, Budget: l.Budget, PerByte: own, CoveredBytes: l.Budget / n}, nil
 	}
 	grown := p.grown + max(n-max(small.Instructions, 2*len(e.text)), 0)

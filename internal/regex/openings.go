@@ -1,7 +1,16 @@
 package regex
 
-// The literal texts that the matches of an expression begin with. They let an index skip the
-// expression, and they prove a miss without reading the rest of a path.
+// The "openings" of an expression are the literal texts that its matches begin with. They let an index skip
+// the expression, and they prove a miss without reading the rest of a path.
+//
+//	expression   Text     EndsPath  AlwaysMatches
+//	^/(a|bc)$    /a, /bc  yes       yes
+//	^/a.*        /a       no        yes
+//	^/a\d+       /a       no        no
+//	/a           empty    no        no
+//
+// It is always safe to end a text early and clear both flags. So AlwaysMatches starts out true, and whatever
+// could fail for some path with the text clears it.
 
 import (
 	"regexp/syntax"
@@ -21,15 +30,15 @@ const (
 // Openings describes the paths that an expression can match: each begins with one of the texts.
 // An expression that is not anchored has only the empty text.
 type Openings struct {
-	List []Opening // never empty; no path has two of them
+	List []Opening // never empty; no path begins with two of them
 	Fold bool      // letter case is ignored
 }
 
 // An Opening is the beginning of some paths.
 type Opening struct {
-	Text          string // as Room.Spell spells it
-	EndsPath      bool   // the path has nothing after it
-	AlwaysMatches bool   // the expression matches every such path
+	Text          string // the digits of escapes are in lower case, and with Openings.Fold so are all letters
+	EndsPath      bool   // the path has nothing after Text
+	AlwaysMatches bool   // the expression matches every path that has this opening
 }
 
 // AreFixed reports whether the expression matches exactly the texts, as (?i)^/old/?$ does.
@@ -58,24 +67,24 @@ func (s *Openings) Find(path string) *Opening {
 }
 
 // Openings returns the texts that the paths matched by e begin with. With anchored, e counts as
-// beginning with ^. e must be the result of EitherCase.
+// beginning with ^. e must be the result of EitherCase, so that its escapes match in both cases, as %2F and %2f.
 func (e *Expr) Openings(anchored bool) *Openings {
 	var openings Openings
 	trails := followTrails(e.tree, []trail{{Opening: Opening{AlwaysMatches: true}, anchored: anchored}})
 	openings.Fold = slices.ContainsFunc(trails, func(t trail) bool { return t.hasFolded })
 	for _, t := range trails {
-		if openings.Fold {
+		if openings.Fold { // the text of ^/a(?i)b now also stands for /Ab, which does not match
 			t.Text, t.AlwaysMatches = Folded(t.Text), t.AlwaysMatches && !t.hasExact
 		}
 		if at := strings.Index(e.text, t.Text); at >= 0 {
-			t.Text = e.text[at:][:len(t.Text)] // a long list of rules keeps many of them
+			t.Text = e.text[at:][:len(t.Text)] // share the memory, since a long list of rules keeps many texts
 		}
 		openings.add(t.Opening)
 	}
 	return &openings
 }
 
-// add adds an opening unless s has a wider one, and removes those that are narrower.
+// add adds an opening unless one in s includes it, and removes those that the new one includes.
 func (s *Openings) add(opening Opening) {
 	for i, other := range s.List {
 		if other.Text == opening.Text && other.EndsPath == opening.EndsPath {
@@ -96,18 +105,18 @@ func (s Opening) Includes(other Opening) bool {
 	return strings.HasPrefix(other.Text, s.Text)
 }
 
-// A trail is the Opening of one choice among the alternatives of an expression, while it is being read.
+// A trail is an Opening under construction. The expression is read from left to right, and a trail splits at
+// each choice, so that there is one for each way through the alternatives.
 type trail struct {
 	Opening
-	anchored   bool // it has passed ^
-	complete   bool // its text cannot grow
-	reachesEnd bool // the match can have got to the end of any path, by $ or .*
+	anchored    bool // it has passed ^
+	isTextFinal bool // it has passed something other than a literal, so Text cannot grow
+	reachesEnd  bool // it has passed $ or .*, so a later $ holds for every path
 
-	hasFolded, hasExact bool // the text has a letter that matches in any case, and one that does not
+	hasFolded, hasExact bool // Text has a letter that matches in any case; a letter that matches in only one
 }
 
-// followTrails returns the trails that continue the given ones through re, which it may modify.
-// It visits each node once.
+// followTrails returns the trails that continue the given ones through re. It may modify trails.
 func followTrails(re *syntax.Regexp, trails []trail) []trail {
 	if re.Op == syntax.OpConcat || re.Op == syntax.OpCapture {
 		for _, sub := range re.Sub {
@@ -119,14 +128,15 @@ func followTrails(re *syntax.Regexp, trails []trail) []trail {
 		return branched
 	}
 	for i := range trails {
-		trails[i].pass(re)
+		trails[i].advance(re)
 	}
 	return trails
 }
 
-// branchTrails is followTrails for a choice. It returns nil if re is none, or makes too many trails.
+// branchTrails is followTrails for a choice such as a|b, a? or [ab]. It returns nil if re is no choice, if no
+// text can grow, or if there would be too many trails.
 func branchTrails(re *syntax.Regexp, trails []trail) (branched []trail) {
-	if !slices.ContainsFunc(trails, func(t trail) bool { return !t.complete }) {
+	if !slices.ContainsFunc(trails, func(t trail) bool { return !t.isTextFinal }) {
 		return nil
 	}
 	options := choices(re)
@@ -135,8 +145,8 @@ func branchTrails(re *syntax.Regexp, trails []trail) (branched []trail) {
 	}
 	var growing []trail
 	for _, t := range trails {
-		if t.complete {
-			t.pass(re)
+		if t.isTextFinal {
+			t.advance(re)
 			branched = append(branched, t)
 		} else {
 			growing = append(growing, t)
@@ -195,22 +205,23 @@ func hasEveryCase(class []rune, r rune) bool {
 	return true
 }
 
-// pass continues t through re without branching.
-func (t *trail) pass(re *syntax.Regexp) {
+// advance continues t through re without branching.
+func (t *trail) advance(re *syntax.Regexp) {
 	switch {
 	case re.Op == syntax.OpEmptyMatch:
-	case re.Op == syntax.OpBeginText && !t.complete && t.Text == "":
+	case re.Op == syntax.OpBeginText && !t.isTextFinal && t.Text == "":
 		t.anchored = true
-	case re.Op == syntax.OpEndText && t.complete:
+	case re.Op == syntax.OpEndText && t.isTextFinal: // always holds in ^/a.*$, but not in ^/a\d*$
 		t.AlwaysMatches = t.AlwaysMatches && t.reachesEnd
-	case re.Op == syntax.OpEndText && t.anchored:
-		t.EndsPath, t.complete, t.reachesEnd = true, true, true
-	case isAssertion(re) && re.Op != syntax.OpEndText:
+	case re.Op == syntax.OpEndText && t.anchored: // directly after the text, as in ^/a$
+		t.EndsPath, t.isTextFinal, t.reachesEnd = true, true, true
+	case isAssertion(re) && re.Op != syntax.OpEndText: // such as \b, which consumes nothing but may fail
 		t.AlwaysMatches = false
-	case re.Op == syntax.OpLiteral && t.anchored && !t.complete:
+	case re.Op == syntax.OpLiteral && t.anchored && !t.isTextFinal:
 		t.extend(re)
 	default:
-		t.complete, t.AlwaysMatches = true, t.AlwaysMatches && !needsText(re)
+		// Anything else ends the text: a repeat, a choice that was not split, or a literal without ^ before it.
+		t.isTextFinal, t.AlwaysMatches = true, t.AlwaysMatches && !needsText(re)
 		t.reachesEnd = t.reachesEnd || matchesAnyText(re)
 	}
 }
@@ -221,13 +232,13 @@ func (t *trail) extend(literal *syntax.Regexp) {
 	text := append(room[:0], t.Text...)
 	for _, r := range literal.Rune {
 		if len(text)+utf8.UTFMax > MaxOpeningBytes {
-			t.complete, t.AlwaysMatches = true, false
+			t.isTextFinal, t.AlwaysMatches = true, false
 			break
 		}
 		switch {
-		case isLetterOfEscape(r, string(text[max(len(text)-2, 0):])):
+		case isLetterOfEscape(r, string(text[max(len(text)-2, 0):])): // Text has %2f for both %2F and %2f
 			r, t.AlwaysMatches = foldRune(r), t.AlwaysMatches && folds(literal)
-		case unicode.SimpleFold(r) == r:
+		case unicode.SimpleFold(r) == r: // it has no other case
 		case folds(literal):
 			t.hasFolded = true
 		default:

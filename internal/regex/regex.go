@@ -3,8 +3,8 @@
 // begin with, whether it is a prefix in disguise, and what its groups capture.
 //
 // An expression is parsed once, into an [Expr]. The functions on strings, such
-// as [FromWholeMatch] and [Beginning], only scan the text. Nothing here compiles an
-// expression.
+// as [FromWholeMatch] and [Beginning], only scan the text. Some analyses compile an
+// expression with package regexp/syntax, but matching requests is left to package automata.
 package regex
 
 import (

@@ -148,7 +148,8 @@ func (e *Expr) spelling(prefix string) string {
 }
 
 // Rest returns the number of the group (.*) that e ends with, or 0, and whether
-// a match plainly reaches the end of the path.
+// a match plainly reaches the end of the path. A final (/.*)? counts as reaching it,
+// although it need not: ^/a(/.*)? matches only the /a of /ab.
 func (e *Expr) Rest() (group int, toEnd bool) {
 	if len(e.parts) == 0 {
 		return 0, false
@@ -160,7 +161,7 @@ func (e *Expr) Rest() (group int, toEnd bool) {
 	return 0, reachesEnd(last)
 }
 
-// reachesEnd reports whether every match of re plainly goes on to the end of the path.
+// reachesEnd reports whether every match of re plainly goes on to the end of the path, or re ends with (/.*)?.
 func reachesEnd(re *syntax.Regexp) bool {
 	re = inside(re)
 	switch {

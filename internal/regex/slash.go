@@ -1,6 +1,10 @@
 package regex
 
-// What to write as a route.Pattern in place of an expression that does not begin with a slash.
+// The expression of a route.Pattern has to begin with a slash, and matches at the beginning of the path. For an
+// expression that begins otherwise, this file finds the patterns that an error message can suggest instead.
+//
+// If the expression has to see the path's first slash itself, it gets noSlash in front. That is /{0}, which
+// begins with a slash but matches the empty text.
 
 import (
 	"regexp/syntax"
@@ -11,25 +15,26 @@ import (
 // AtBeginning returns the pattern that matches e at the beginning of a path. If no match of e can
 // begin with a slash, e is taken to be meant for what follows the first one, as in .htaccess.
 func (e *Expr) AtBeginning() string {
-	if !e.First().Slash {
+	if !e.First().Slash { // ^api becomes /api
 		return "/" + asOne(withoutAnchors(e.text))
 	}
 	flags, rest := cutAnchorAndFlags(e.text)
 	after, hasSlash := strings.CutPrefix(strings.TrimPrefix(rest, `\`), "/")
 	beginsWithStar := strings.HasPrefix(strings.TrimPrefix(rest, "("), ".*") && e.beginsWithAnyText()
 	switch {
-	case mayRepeat(rest): // the anchor is repeated, so it has to stay
+	case mayRepeat(rest): // in ^?/a the ? needs the ^ before it, so that becomes /{0}^?/a
 		return noSlash + e.text
-	case hasSlash && (flags == "" || !mayRepeat(after)):
+	case hasSlash && (flags == "" || !mayRepeat(after)): // (?i)^/api becomes /(?i)api; flags must not split /?
 		return "/" + flags + after
 	case beginsWithStar && !needsFirstSlash(&syntax.Regexp{Op: syntax.OpConcat, Sub: e.openParts()[1:]}):
+		// .*\.png becomes /.*\.png. That would be wrong for .*/a, which has to match the path /a.
 		return "/" + flags + rest
 	}
-	return noSlash + flags + rest
+	return noSlash + flags + rest // (/a|/b) becomes /{0}(/a|/b)
 }
 
-// Anywhere returns the pattern that matches the paths in which package regexp finds e. It returns ""
-// if that is no other reading than AtBeginning, because e begins with an anchor or with any text.
+// Anywhere returns the pattern that matches the paths in which package regexp finds e: \.png$ becomes
+// /.*\.png$. It returns "" if e is anchored or begins with .* or .+, for which AtBeginning is enough.
 func (e *Expr) Anywhere() string {
 	if isAnchored(e.tree) || e.beginsWithAnyText() {
 		return ""
@@ -44,7 +49,8 @@ func (e *Expr) Anywhere() string {
 	return "/" + skipped + asOne(e.text)
 }
 
-// needsFirstSlash reports whether the only match of re in some path may be one at its very beginning.
+// needsFirstSlash reports whether a match of re may have to include the first slash of the path, as that of /a
+// does in the path /a. A pattern must then not consume that slash before re.
 func needsFirstSlash(re *syntax.Regexp) bool {
 	f := first(re)
 	return needsText(re) && (f.Slash || f.Empty)
@@ -91,7 +97,7 @@ func withoutAnchors(text string) string {
 		switch isAnchor := token == "^" || token == `\A`; {
 		case !isAnchor || !atBeginning:
 			b.WriteString(token)
-		case mayRepeat(text[at+len(token):]): // or the repeat would apply to what precedes it
+		case mayRepeat(text[at+len(token):]): // as in ^?a, whose ? must not apply to what precedes the ^
 			b.WriteString("(?:)")
 		}
 		atBeginning = strings.Contains("|(:>)^", token) // these also end (?:, (?P<name> and (?i)
@@ -99,7 +105,7 @@ func withoutAnchors(text string) string {
 	return b.String()
 }
 
-// asOne returns re in a form to all of which a text in front of it applies.
+// asOne encloses re in a group if it has alternatives, so that a text in front of it applies to all of them.
 func asOne(re string) string {
 	if HasAlternatives(re) {
 		return Enclose(re)
