@@ -1,13 +1,16 @@
 package escape
 
-// A Set holds valid escapes, and recognizes them without decoding. That matters for text outside ASCII,
-// which is a long run of escapes, none of which the loops over a path look for.
+// A Set holds valid escapes such as %2F, and recognizes them without decoding. Text outside ASCII is a long
+// run of escapes, which code that scans a path for a few special ones, such as %2E, can thus skip quickly.
+//
+// Both tables are indexed by the character of a digit. For %2F, first['2'] has only bit 2 set, and the escape
+// is in the set if second['F'] has bit 2 too. A character that is no digit has no bits in either table.
 type Set struct {
-	first  [256]uint16 // for a first digit, the bit of its value
-	second [256]uint16 // for a second digit, the bits of the first digits with which it is in the set
+	first  [256]uint16 // the bit 1<<v, where v is the value of the digit
+	second [256]uint16 // the bits of all first digits that form an escape of the set with this second digit
 }
 
-// NewSet returns the escapes of the octets for which has is true. With upper set, their letters have to be capitals.
+// NewSet returns the escapes of the octets for which has is true. If upper is set, it has %2F but not %2f.
 func NewSet(has func(c byte) bool, upper bool) (s Set) {
 	for c := range 256 {
 		first, second := upperHex[c>>4], upperHex[c&15]
@@ -22,7 +25,7 @@ func NewSet(has func(c byte) bool, upper bool) (s Set) {
 	return s
 }
 
-// Skip returns the offset behind the escapes of s that follow each other at text[i:].
+// Skip returns the first offset from i on at which text has no escape of s, stepping over whole escapes.
 func (s *Set) Skip(text string, i int) int {
 	// The first two conditions are written so that the compiler needs no bounds checks.
 	for 0 <= i && i < len(text)-2 && text[i] == '%' && s.first[text[i+1]]&s.second[text[i+2]] != 0 {
@@ -31,7 +34,8 @@ func (s *Set) Skip(text string, i int) int {
 	return i
 }
 
-// The escapes that AppendNormal keeps, without and with upper.
+// The escapes that AppendNormal leaves as they are: normal if it is to keep the case of their digits, and
+// canonical if it is to write them in upper case.
 var normal, canonical = NewSet(isReserved, false), NewSet(isReserved, true)
 
 func isReserved(c byte) bool { return !IsUnreserved(c) }
