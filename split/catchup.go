@@ -1,19 +1,18 @@
 package split
 
-// This file plans the picks between a change of weights and the start of the cycle.
+// This file plans the picks between a change of weights and the start of the repeating cycle.
 //
-// A cycle gives each backend exactly its share, so it cannot reduce a lag (see plan.go) left by
-// the old weights. Two phases before the cycle do that. In the first, a fixed number of catch-up
-// picks each go to the backend furthest behind. That is enough for a few backends, but not for
-// many, nor for a backend of low weight that is ahead and must wait long for its share to catch
-// up. In the second phase, batches of picks called stages are therefore added until the lags are
-// close together. Each stage has as many picks as all that came before it.
+// A backend's lag is its ideal number of picks minus its actual number, so it is positive for a backend
+// that is behind (see plan.go). A cycle gives each backend exactly its share, and cannot reduce a lag left
+// by the old weights. Two phases before the cycle do that. First, a fixed number of catch-up picks each go
+// to the backend furthest behind. That is not enough for many backends, nor for a light backend that is
+// ahead and must wait long for its share to grow. So batches of picks, called stages, follow until the lags
+// are close together. apportion divides the picks of a stage, and a tree (tree.go) interleaves them.
 //
-// A stage gives its picks to the backends that would be furthest behind at its end, and a tree
-// (see tree.go) interleaves them evenly. The weights may change again in the middle of a stage,
-// but at least half of the picks made by then precede that stage. A backend that is x picks
-// ahead is not picked again until its ideal number of picks has grown by x/2, so the rounding
-// errors of the trees cannot add up over many updates.
+// Each stage must have only as many picks as all that came before it, because the weights may change again
+// in its middle. A backend that started x picks ahead takes part in a stage only if its ideal number of
+// picks has grown by about x at the stage's end. Half of that growth precedes the stage. So the backend
+// has lost half of its lead before it is picked again, and leads cannot add up over many changes.
 
 import (
 	"cmp"
@@ -21,9 +20,8 @@ import (
 	"slices"
 )
 
-// The number of catch-up picks, each of which goes to the backend furthest behind. There are
-// more of them before a cycle that is stored as a tree, because a tree follows the weights no
-// more closely than they do.
+// The number of catch-up picks. More of them precede a cycle that is stored as a tree. A table is more
+// exact than they are and should take over soon, but a tree is not, so nothing is lost by starting it late.
 const (
 	catchUpPicks     = 64
 	catchUpPicksTree = 4096
@@ -33,14 +31,13 @@ const (
 // maxStages keeps pick numbers far from overflowing.
 const maxStages = 48
 
-// planCatchUp returns the given number of picks, and updates lag to the state
-// after them. Each pick goes to the largest lag. One change of weights is often
-// followed by another, and this rule has the best worst case when future
-// weights are unknown; with.go has the proof.
+// planCatchUp returns the given number of picks as positions in weights, and updates lag to the state
+// after them. Each pick goes to the largest lag. One change of weights is often followed by another, and
+// this rule has the best worst case when future weights are unknown; with.go has the proof.
 func planCatchUp(weights []int64, total int64, lag []int64, picks int) []int32 {
 	catchUp := make([]int32, picks)
-	rates := make([]int64, len(weights))
-	lags := make([]int64, len(weights))
+	rates := make([]int64, len(weights)) // what each pick adds to a backend's lag, rounded down
+	lags := make([]int64, len(weights))  // a working copy of lag, which only chooses the picks
 	for i, w := range weights {
 		rates[i] = mulDiv(lagUnit, w, uint64(total))
 		lags[i] = lag[i]
@@ -57,14 +54,16 @@ func planCatchUp(weights []int64, total int64, lag []int64, picks int) []int32 {
 		lag[best] -= lagUnit
 		catchUp[t] = int32(best)
 	}
+	// Add the shares of all picks at once, so that lag is rounded once and not at every pick.
 	for i, w := range weights {
 		lag[i] += mulDiv(uint64(w), int64(picks)*lagUnit, uint64(total))
 	}
 	return catchUp
 }
 
-// planStages returns the stages that follow the given number of catch-up picks, and
-// updates lags to the state after them. weights and lags are indexed like active.
+// planStages returns the stages that follow the given number of catch-up picks, and updates lags to the
+// state after them. active lists the backends of positive weight, and weights and lags are indexed like it.
+// The stages yield elements of active, and not positions as planCatchUp does.
 func planStages(active []int32, weights []int64, total int64, lags []int64, picks uint64) []tree {
 	var stages []tree
 	for ; !closeTogether(lags) && len(stages) < maxStages; picks *= 2 {
@@ -94,8 +93,15 @@ func closeTogether(lags []int64) bool {
 	return sum/int64(len(lags))-least <= limit && slices.Max(lags)-least <= 2*limit
 }
 
-// apportion returns how many of the next picks each backend gets if they go to
-// those who would be furthest behind afterwards. It updates lags to that state.
+// apportion returns how many of the next picks each backend gets if they go to the backends that would be
+// furthest behind afterwards. It updates lags to that state. For 8 picks and the weights 1, 1 and 2:
+//
+//	lags before       4.5  1.25  -5.75
+//	with the shares   6.5  3.25  -1.75  the lags if nobody got any of the 8 picks
+//	owed              6    3     -2     rounded down
+//	down to level 1   5    2      0     takes 7 picks and leaves 1 spare; level 0 would take 9
+//	counts            6    2      0     the spare pick goes to the largest fraction
+//	lags after        0.5  1.25  -1.75
 func apportion(weights []int64, total int64, lags []int64, picks uint64) (counts []int64) {
 	// Without any pick, backend j would be behind by owed[j] picks and a fraction, lags[j].
 	owed := make([]int64, len(weights))
@@ -105,7 +111,7 @@ func apportion(weights []int64, total int64, lags []int64, picks uint64) (counts
 		owed[j], lags[j] = int64(whole)+lag>>lagBits, lag&(lagUnit-1)
 	}
 
-	// Bring all of them down to the lowest level for which the picks suffice.
+	// Bring every backend that is owed more than some level down to it, as low as the picks allow.
 	level, spare := lowestLevel(owed, int64(picks))
 	counts = make([]int64, len(weights))
 	var atLevel []int
@@ -116,7 +122,7 @@ func apportion(weights []int64, total int64, lags []int64, picks uint64) (counts
 		}
 	}
 
-	// The picks that are left go to the largest fractions.
+	// The spare picks go to the largest fractions among the backends that are now at the level.
 	slices.SortFunc(atLevel, func(a, b int) int { return cmp.Or(cmp.Compare(lags[b], lags[a]), a-b) })
 	for _, j := range atLevel[:spare] {
 		counts[j]++
@@ -132,6 +138,7 @@ func apportion(weights []int64, total int64, lags []int64, picks uint64) (counts
 // number of picks that are left over.
 func lowestLevel(owed []int64, picks int64) (level, spare int64) {
 	level, spare = slices.Max(owed), picks
+	// A binary search: lower the level by each power of two for which the picks still suffice.
 	for step := int64(1) << (bits.Len64(uint64(picks)) - 1); step > 0; step /= 2 {
 		left := picks
 		for j := 0; j < len(owed) && left >= 0; j++ {

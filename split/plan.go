@@ -1,12 +1,16 @@
 package split
 
-// This file chooses how to represent the order of picks for a set of weights.
+// This file makes a plan, which says which backend gets each pick. With fixed weights the picks repeat
+// in a cycle. A short cycle is stored as a table (schedule.go), and a long one is computed (tree.go).
 //
-// A backend's lag is its ideal number of picks minus its actual number. A
-// backend with a positive lag is behind, and one with a negative lag is ahead.
-// With the weights 3 and 1, for example, the first pick goes to the first
-// backend and leaves the lags -1/4 and +1/4. A backend is active if its weight
-// is positive.
+// A backend's lag is its ideal number of picks minus its actual number. A backend with a positive lag is
+// behind, and one with a negative lag is ahead. With the weights 3 and 1, the first pick goes to the first
+// backend and leaves the lags -1/4 and +1/4. A whole cycle gives each backend exactly its share, and so
+// changes no lag. A plan that inherits lags from earlier weights therefore begins with picks that reduce
+// them: single catch-up picks, and then batches called stages (catchup.go).
+//
+// The members are all backends, and a member is active if its weight is positive. The algorithms see only
+// the active members, and work with positions among those. A finished plan holds indexes of members.
 
 import (
 	"cmp"
@@ -47,7 +51,7 @@ type plan struct {
 	order       []int32  // one cycle, for kindOne and for a longer kindEqual
 	tree        tree     // one cycle, for kindTree
 	catchUp     []int32  // picks that reduce the lags inherited through Picker.With
-	stages      []tree   // reduce them further; stage s has len(catchUp)<<s picks
+	stages      []tree   // reduce those lags further; stage s has len(catchUp)<<s picks
 	cycle       uint64   // length of the cycle
 	initialLags []int64  // each backend's lag before pick 0; nil means all zero
 }
@@ -58,13 +62,12 @@ const (
 	lagUnit = 1 << lagBits
 )
 
-// newPlan returns the plan for members. lag holds their initial lags, or is nil
-// for a fresh start. The lags of the active members need not sum to 0, because
-// inactive and removed backends account for the rest. That remainder is spread
-// equally over the active members.
-func newPlan(s Schedule, members []member, lag []int64) plan {
+// newPlan returns the plan for members. memberLags holds their initial lags, or is nil for a fresh start.
+// The lags of the active members need not sum to 0, because inactive and removed backends account for the
+// rest. That remainder is spread equally over the active members.
+func newPlan(s Schedule, members []member, memberLags []int64) plan {
 	active := activeIndexes(members)
-	p := plan{initialLags: lag}
+	p := plan{initialLags: memberLags}
 	if len(active) == 0 {
 		return p
 	}
@@ -78,10 +81,12 @@ func newPlan(s Schedule, members []member, lag []int64) plan {
 	fitsTable := total <= maxTable && len(members) <= maxTable
 	n := int64(len(active))
 	needsTree := total > n && (!fitsTable || s == SmoothWRR && n*total > maxSmoothSteps)
+	// lags is indexed like active. planCatchUp, planStages and balanceLags each change it in place, so that
+	// it ends up with the lags from which the cycle starts.
 	lags := make([]int64, n)
-	if lag != nil {
+	if memberLags != nil {
 		for j, i := range active {
-			lags[j] = lag[i]
+			lags[j] = memberLags[i]
 		}
 		picks := catchUpPicks
 		if needsTree {
@@ -91,7 +96,7 @@ func newPlan(s Schedule, members []member, lag []int64) plan {
 		p.stages = planStages(active, weights, total, lags, uint64(picks))
 	}
 	switch {
-	case total == n:
+	case total == n: // every reduced weight is 1
 		p.kind = kindEqual
 		p.order = sortedByLag(active, lags)
 		if fitsTable {
@@ -100,13 +105,14 @@ func newPlan(s Schedule, members []member, lag []int64) plan {
 	case needsTree:
 		p.kind = kindTree
 		p.tree = tree{newTree(weights), active}
-		if lag != nil {
+		if memberLags != nil {
 			balanceLags(p.tree.nodes, lags)
 			applyLags(p.tree.nodes, lags)
 		}
 	default:
 		p.kind = kindTable
-		if lag != nil {
+		if memberLags != nil {
+			// This tree only tells balanceLags which light backends must not be ahead together.
 			balanceLags(newTree(weights), lags)
 		}
 		var slots []int32
@@ -120,6 +126,7 @@ func newPlan(s Schedule, members []member, lag []int64) plan {
 		}
 		p.setTable(slots)
 	}
+	// planCatchUp has returned positions in active, whereas the stages have indexes of members already.
 	for t, j := range p.catchUp {
 		p.catchUp[t] = active[j]
 	}
@@ -206,7 +213,7 @@ func reducedWeights(members []member, active []int32) (weights []int64, total in
 	return weights, total
 }
 
-// cycleStart returns the number of the first pick of the cycle.
+// cycleStart returns the number of the first pick of the cycle. Each stage doubles the picks before it.
 func (p *plan) cycleStart() uint64 { return uint64(len(p.catchUp)) << len(p.stages) }
 
 // backendAt returns the backend for pick t. p.kind must not be kindNone.
@@ -216,7 +223,7 @@ func (p *plan) backendAt(t uint64) int {
 	case t < first:
 		return int(p.catchUp[t])
 	case t < start:
-		s := bits.Len64(t/first) - 1
+		s := bits.Len64(t/first) - 1 // stage s begins at pick first<<s
 		return p.stages[s].backendAt(t - first<<s)
 	case p.table != nil:
 		return int(p.table[p.tableLen.mod(t-start)])
@@ -231,7 +238,7 @@ func (p *plan) backendAt(t uint64) int {
 func (p *plan) lagsAfter(members []member, t uint64) []int64 {
 	lags := make([]int64, len(members))
 	copy(lags, p.initialLags)
-	if p.kind <= kindOne {
+	if p.kind <= kindOne { // no picks, or all for one backend, as is ideal
 		return lags
 	}
 	start := p.cycleStart()
@@ -256,7 +263,7 @@ func (p *plan) countPicks(n int, t uint64) []uint64 {
 		counts[i]++
 	}
 	for s := 0; s < len(p.stages) && done < t; s++ {
-		picks := min(done, t-done)
+		picks := min(done, t-done) // a whole stage has as many picks as are done before it
 		p.stages[s].countPicks(picks, counts)
 		done += picks
 	}
@@ -270,8 +277,7 @@ func (p *plan) countPicks(n int, t uint64) []uint64 {
 	return counts
 }
 
-// share returns weight/total of a number of picks, as whole picks and a fraction
-// in units of a lag.
+// share returns picks·weight/total, as whole picks and a fraction of which lagUnit is one pick.
 func share(picks, weight, total uint64) (whole uint64, fraction int64) {
 	hi, lo := bits.Mul64(picks, weight)
 	whole, rest := bits.Div64(hi, lo, total)

@@ -1,6 +1,13 @@
 package split
 
-// This file has sticky picks, which use weighted rendezvous hashing.
+// This file has sticky picks, which send one hash to the same backend each time, by weighted rendezvous
+// hashing. Each backend draws a random number u from the hash and its own identity, and gets the score
+// -log2(u/2^64). The lowest score/weight wins. With the weights 3 and 1 and the scores 2 and 1, the first
+// backend wins, because 2/3 is less than 1. The shortcuts in this file must never change the winner.
+//
+// u is mix(a ^ b), where a comes from the hash and b from the backend. hash.go divides mix into beginMix and
+// endMix, and beginMix distributes over ^. So it is applied to a once per pick and to b once per picker,
+// which leaves u = endMix(key ^ halfMixedID). endMixHigh is cheaper, and gets the top 31 bits of u right.
 
 import (
 	"math"
@@ -9,9 +16,9 @@ import (
 
 // A target is a backend of positive weight, prepared for hashing.
 type target struct {
-	id     uint64 // beginMix of member.hash
-	weight uint64
-	index  int // in the caller's list of backends
+	halfMixedID uint64 // beginMix of member.hash
+	weight      uint64
+	index       int // in the caller's list of backends
 }
 
 func newTargets(members []member) []target {
@@ -46,26 +53,26 @@ func (p *Picker) PickHash(h uint64) (int, error) {
 	return p.result(p.rendezvous(h, nil))
 }
 
-// key returns what is combined with the ID of each target for the hash h.
+// key returns the part of every backend's random number that comes from the hash h and the salt.
 func (p *Picker) key(h uint64) uint64 { return beginMix(mix(h ^ p.salt)) }
 
-// clearWinner is rendezvous for equal weights, or -1 for a close call. The highest random number then
-// has the lowest score, so it needs no logarithm.
+// clearWinner is a faster rendezvous for equal weights, where the highest random number has the lowest
+// score, so that no logarithm is needed. It returns -1 if the two highest are too close to be sure.
 func clearWinner(targets []target, key uint64) int {
 	var best, second uint64
 	enter := func(n uint64, c *target) {
-		n = n&^math.MaxInt32 | uint64(c.index) // the last bits carry the index
+		n = n&^math.MaxInt32 | uint64(c.index) // the low bits are inexact anyway, so they carry the index
 		best, second = max(best, n), max(second, min(best, n))
 	}
-	// The leaders change often among the first targets, so a branch would be mispredicted there.
+	// best and second change often among the first targets, so a branch would be mispredicted there.
 	const unpredictable = 64
 	first := targets[:min(len(targets), unpredictable)]
 	for i := range first {
-		enter(endMixHigh(key^first[i].id), &first[i])
+		enter(endMixHigh(key^first[i].halfMixedID), &first[i])
 	}
 	others := targets[len(first):]
 	for i := range others {
-		if n := endMixHigh(key ^ others[i].id); n > second {
+		if n := endMixHigh(key ^ others[i].halfMixedID); n > second {
 			enter(n, &others[i])
 		}
 	}
@@ -76,17 +83,17 @@ func clearWinner(targets []target, key uint64) int {
 }
 
 // clearLead is a distance between two random numbers at which the error of negLog2 cannot make their
-// scores equal or swap them.
+// scores equal or swap them. The exact scores of such numbers differ by more than clearLead/2^64, and that
+// has to be well above the error, which depends on logBits and logIndex. After a change of any of the
+// three, TestAClearLeadHasTheLowerScore checks this across the whole range of numbers.
 const clearLead = 1 << 42
 
-// rendezvous returns the backend for hash h, or -1 if all are skipped.
+// rendezvous returns the backend for hash h, or -1 if all are skipped. Scores are exponentially
+// distributed, so a backend has the lowest score/weight with a probability proportional to its weight.
+// The quotients are compared by cross-multiplying.
 //
-// Each backend derives an exponentially distributed score from h and its own
-// ID. The lowest score/weight wins, which happens with a probability
-// proportional to the weight. The quotients are compared by cross-multiplying.
-//
-// Most backends lose even with a lower bound of their score, which costs much less
-// than the score. Only about ln n of n need the logarithm, and a call of skip.
+// Most backends lose even with a lower bound of their score, which costs much less than the score. Only
+// about ln n of n backends need the logarithm, and a call of skip.
 func (p *Picker) rendezvous(h uint64, skip func(i int) bool) int {
 	h = p.key(h)
 	best := -1
@@ -95,7 +102,7 @@ func (p *Picker) rendezvous(h uint64, skip func(i int) bool) int {
 		c := &rest[0]
 		rest = rest[1:]
 		if skip == nil || !skip(c.index) {
-			if score := negLog2(endMix(h ^ c.id)); score*bestWeight < bestScore*c.weight {
+			if score := negLog2(endMix(h ^ c.halfMixedID)); score*bestWeight < bestScore*c.weight {
 				best, bestScore, bestWeight = c.index, score, c.weight
 			}
 		}
@@ -106,14 +113,15 @@ func (p *Picker) rendezvous(h uint64, skip func(i int) bool) int {
 	return best
 }
 
-// fewTargets is the number of backends among which the bound rules out too few to pay for itself.
+// fewTargets is the number of remaining backends up to which skipLosers costs more than it saves.
 const fewTargets = 2
 
 // skipLosers drops the first targets as long as even the lower bound of their scores does not beat
-// bestScore/bestWeight. Without calls in its loop, it keeps every value in a register.
+// bestScore/bestWeight. h is the result of Picker.key. The loop is a function of its own, without calls,
+// so that it keeps every value in a register.
 func skipLosers(targets []target, h, bestScore, bestWeight uint64) []target {
 	for i := range targets {
-		if c := &targets[i]; leastNegLog2(endMixHigh(h^c.id))*bestWeight < bestScore*c.weight {
+		if c := &targets[i]; leastNegLog2(endMixHigh(h^c.halfMixedID))*bestWeight < bestScore*c.weight {
 			return targets[i:]
 		}
 	}

@@ -1,7 +1,13 @@
 package split
 
-// This file handles cycles that are too long for a table. A binary tree with
-// one backend per leaf computes each pick from its number.
+// This file handles cycles that are too long for a table. A binary tree with one backend per leaf computes
+// each pick from its number: every node deals the picks that reach it to its two children, by their weights.
+// With the weights 1, 1 and 8, the root sends two of every ten picks to a node that alternates between the
+// two light backends.
+//
+// After a change of weights, a cycle starts from lags. A backend's lag is its ideal number of picks minus
+// its actual number, with lagUnit as one pick (see plan.go). A backend is behind if its lag is positive, and
+// ahead if it is negative. The lag of a subtree is the sum of the lags of its leaves.
 
 import (
 	"cmp"
@@ -71,53 +77,60 @@ func newTree(weights []int64) []node {
 	return nodes
 }
 
-// balanceLags replaces the lags that are left before a cycle by similar ones from which the
-// cycle can start. They sum to nearly 0, and no leaf or subtree is more than 1/2 ahead, which
-// is the rounding error of a node.
+// balanceLags replaces the lags that are left before a cycle by similar ones from which the cycle can
+// start. They sum to nearly 0, and no leaf or subtree is more than 1/2 ahead, which is the rounding error
+// of a node. Without that limit, many light backends could be ahead together, and a heavy backend in the
+// same subtree would get no picks until their leads were gone. TestBalanceLags checks both properties.
 //
-// Without that limit, many light backends could be ahead together, and a heavy backend in the
-// same subtree would get no picks until they had all caught up. What is added to their lags is
-// taken equally from the others. The plan still counts from the true lags, so the next
-// Picker.With makes up the difference.
+// Each round shifts the lags that have not been raised equally, so that all lags sum to 0, and then raises
+// the lags that are too far ahead. With the weights 1, 1 and 8, the light backends share a subtree:
+//
+//	before   -0.5   -0.5   1    the subtree is 1 ahead
+//	raised   -0.25  -0.25  1    the subtree is 1/2 ahead, but the sum is 1/2
+//	shifted  -0.25  -0.25  0.5  nothing is left to raise
+//
+// No lag is lost by this. The plan keeps the true lags, and the next Picker.With starts from those.
 func balanceLags(nodes []node, lags []int64) {
-	const rounds = 16 // taking from the others can put a subtree ahead again, by less each round
+	const rounds = 16 // a shift can put a subtree too far ahead again, by less each round
 	raised := make([]bool, len(lags))
 	for round := 0; ; round++ {
-		var sum, others int64
+		var sum, unraised int64
 		for j, lag := range lags {
 			sum += lag
 			if !raised[j] {
-				others++
+				unraised++
 			}
 		}
-		if others == 0 || round == rounds {
-			if sum > lagUnit/2 { // the cycle would take all of that from the heaviest backends
+		if unraised == 0 || round == rounds {
+			// No further shift will bring the sum to 0. A cycle has no extra picks for a positive sum, and would
+			// take it from the backends by weight, so mostly from the heaviest. If the sum is large, it is better
+			// to start the cycle without lags.
+			if sum > lagUnit/2 {
 				clear(lags)
 			}
 			return
 		}
 		for j := range lags {
 			if !raised[j] {
-				lags[j] -= sum / others
+				lags[j] -= sum / unraised
 			}
 		}
-		if !limitSurplus(nodes, lags, raised) {
+		if !raiseLags(nodes, lags, raised) {
 			return
 		}
 	}
 }
 
-// limitSurplus scales negative lags towards 0 until no leaf or subtree is more
-// than 1/2 ahead. It marks the leaves that it changes in raised, and reports
-// whether there were any.
-func limitSurplus(nodes []node, lags []int64, raised []bool) bool {
-	// A side sums the positive and the negative lags of a subtree. keep is the
-	// factor by which to scale the negative ones, where lagUnit means 1.
-	type side struct{ behind, ahead, keep int64 }
+// raiseLags scales negative lags towards 0 until no leaf or subtree is more than 1/2 ahead. It marks the
+// leaves that it changes in raised, and reports whether there were any.
+func raiseLags(nodes []node, lags []int64, raised []bool) bool {
+	// A side describes one child of a node. behind is the sum of the positive lags below it, and ahead that
+	// of the negative ones, without the sign. scale is the factor for the negative ones; lagUnit means 1.
+	type side struct{ behind, ahead, scale int64 }
 	limit := func(s side) side {
-		s.keep = lagUnit
+		s.scale = lagUnit
 		if allowed := s.behind + lagUnit/2; s.ahead > allowed {
-			s.keep = mulDiv(lagUnit, allowed, uint64(s.ahead))
+			s.scale = mulDiv(lagUnit, allowed, uint64(s.ahead))
 			s.ahead = allowed
 		}
 		return s
@@ -136,13 +149,13 @@ func limitSurplus(nodes []node, lags []int64, raised []bool) bool {
 	}
 	// Multiply the factors from the root down, and apply them to the leaves.
 	changed := false
-	keep := make([]int64, len(nodes))
-	keep[len(nodes)-1] = lagUnit
+	scale := make([]int64, len(nodes))
+	scale[len(nodes)-1] = lagUnit
 	for at := len(nodes) - 1; at >= 0; at-- {
 		for i, child := range nodes[at].children {
-			factor := mulDiv(uint64(keep[at]), sides[at][i].keep, lagUnit)
+			factor := mulDiv(uint64(scale[at]), sides[at][i].scale, lagUnit)
 			if child >= 0 {
-				keep[child] = factor
+				scale[child] = factor
 			} else if j := ^child; lags[j] < 0 && factor < lagUnit {
 				lags[j] = -mulDiv(uint64(factor), -lags[j], lagUnit)
 				raised[j], changed = true, true
@@ -167,6 +180,8 @@ func applyLags(nodes []node, lags []int64) {
 			}
 		}
 		subtreeLag[at] = side[0] + side[1]
+		// The parent passes on the lag of the whole subtree, which the children share by weight. This node
+		// only has to make up for the difference between the left child's lag and its part of that.
 		v.offset += mulDiv(v.total, side[0]-mulDiv(v.left, subtreeLag[at], v.total), lagUnit)
 	}
 }
@@ -190,7 +205,7 @@ func (v *node) leftCount(t uint64) uint64 {
 	return min(q, t)
 }
 
-// root returns the root in the form of node.children.
+// root returns the root in the form of node.children. Without nodes that is -1, which is ^0, the only leaf.
 func (r *tree) root() int32 { return int32(len(r.nodes) - 1) }
 
 // backendAt returns the backend that receives pick t.
@@ -204,11 +219,13 @@ func (r *tree) backendAt(t uint64) int {
 			hi, lo := bits.Mul64(t, v.left)
 			lo, carry := bits.Add64(lo, uint64(v.offset), 0)
 			q, r := bits.Div64(hi+carry, lo, v.total)
+			// q is leftCount(t), and the remainder shows whether leftCount(t+1) is greater.
 			left, goesLeft = q, r+v.left >= v.total
 		} else {
 			left = v.leftCount(t)
 			goesLeft = v.leftCount(t+1) > left
 		}
+		// t becomes the number of this pick among those that reach the child.
 		if goesLeft {
 			at, t = v.children[0], left
 		} else {

@@ -1,6 +1,17 @@
 package split
 
 // This file changes the weights of a picker without restarting its schedule.
+//
+// A backend's lag is its ideal number of picks minus its actual number, so it is positive for a backend
+// that is behind. A backend is active if its weight is positive. With computes the lags that the old plan
+// (plan.go) has left, and hands them to a new plan, whose first picks each go to the largest lag. If a and b
+// have equal weights and a has had the only pick, their lags are -1/2 and +1/2. After a change to the
+// weights 2 and 1, b is therefore picked first, although a new picker would begin with a.
+//
+// While the names stay the same, lags must be carried over unchanged. If they were clamped, the deviation
+// from the ideal could grow without bound for four or more backends. If the lag of an inactive backend were
+// shared among the others, light backends would starve when a heavy one keeps dropping to 0 and returning.
+// Removed names are forgotten to keep memory bounded. The end of this file proves the bound on the lags.
 
 import "slices"
 
@@ -34,38 +45,17 @@ func (m member) identity() member {
 
 func (m member) hash() uint64 { return mix(Hash(m.name) + uint64(m.nth)*goldenRatio) }
 
-// Why no lag exceeds (n-1)/2. A backend's lag is its ideal number of picks minus
-// its actual number. Let F(k) = k(n-k)/2, and assume that any k lags sum to at
-// most F(k). Each backend earns its share of one pick, and i, which then has the
-// largest lag v among the positive weights, is picked. A set that contains i does
-// not grow. Take any other set of k with m ≥ 1 positive weights and sum X. Then
-// X ≤ F(k-m) + m·v and X + v ≤ F(k+1) + 1, so X ≤ F(k) - m/2 + m/(m+1) ≤ F(k).
-//
-// No online algorithm does better. Take two backends whose lags differ by d < 1, and give the
-// share (1-d)/2 to the one further behind and (1+d)/2 to the other. Whichever is picked, their
-// lags then differ by 1, and the sum of their squares has grown by (1-d²)/2. By repeating this,
-// an adversary can spread the lags to (n-1)/2, (n-3)/2, and so on.
-//
-// Lags are therefore carried over unchanged. If they were clamped, the deviation could grow
-// without bound for n ≥ 4. If the lag of a backend with weight 0 were shared among the others,
-// backends of low weight would starve when one of high weight keeps dropping to 0 and returning.
-// Removed names are forgotten to keep memory bounded.
-//
-// A regular cycle starts with no backend, and no node of a Huffman tree over
-// them, more than 1/2 ahead. Otherwise many light backends could be ahead at once,
-// and the schedule could not repay the heavy ones in time.
-
 // With returns a picker for new backends that continues from p's current state,
 // with the same options. p remains usable, but its later picks do not affect
 // the result. If p is nil, With is [New] without options.
 //
 // Backends are matched by name. If the proportions are unchanged, the sequence
-// simply continues. Otherwise each backend keeps its credit or debt against its
-// ideal share, and picks go to the one furthest behind. A backend with weight 0
-// keeps its balance. The package documentation gives the resulting bounds.
+// simply continues. Otherwise each backend keeps its lag, which is how far it is
+// behind its ideal share or ahead of it, and picks go to the one furthest behind. A backend
+// with weight 0 keeps its lag too. The package documentation gives the resulting bounds.
 //
 // Removed names are forgotten and new ones start at zero. When the set of names
-// changes, balances are clamped to one request to avoid bursts.
+// changes, lags are clamped to one request to avoid bursts.
 //
 // With returns the same errors as New. For n backends it takes time in the order
 // of n log n, plus that of building the table. If the names, their order and the
@@ -105,13 +95,13 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 		from[i], lags[i] = j, oldLags[j]
 	}
 
-	// A backend is active if its weight is positive. There are three plans to choose from:
+	// There are three plans to choose from. The targets of a picker are its active backends.
 	//
 	//  1. The same backends are active, in the same proportions. The old plan goes on from the same pick.
-	//  2. No active backend is ahead or behind, so a regular cycle is fair. It begins with its first pick,
-	//     unless there is no history to continue, because all active backends are new or no earlier picker
-	//     had a choice. Then it begins at the old position, or at Options.Phase, to keep replicas out of step.
-	//  3. Otherwise the plan first repays the lags, which are clamped if the set of names has changed.
+	//  2. No active backend has a lag, so a plain cycle is fair. It begins with its first pick, unless there
+	//     is no history to continue: all active backends are new, or no earlier picker had two active ones.
+	//     Then it begins at the old position, or at Options.Phase, so that replicas do not pick in step.
+	//  3. Otherwise the plan first reduces the lags, which are clamped if the set of names has changed.
 	sameActive, anyKnown, anyLag := len(next.targets) == len(p.targets), false, false
 	for _, c := range next.targets {
 		j := from[c.index]
@@ -125,7 +115,7 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 		next.picks.Store(t)
 	case !anyLag:
 		next.plan = newPlan(next.opts.Schedule, next.members, nil)
-		next.initialLags = lags
+		next.initialLags = lags // inactive backends may still have lags
 		if !anyKnown || !p.hadChoice {
 			next.picks.Store(p.scaledPhase(t, next.cycle))
 		}
@@ -161,10 +151,12 @@ func (p *Picker) canReusePlan(old *Picker, from []int) bool {
 	return true
 }
 
-// reindexedPlan returns p's plan with its indexes translated to those of
-// members. from[i] is the index in p of members[i], or -1. The plan keeps p's
-// pick numbers, so active members keep their initial lags. The others take
-// theirs from lags, which is modified and retained.
+// reindexedPlan returns p's plan with its indexes translated to those of members. from[i] is the index in p
+// of members[i], or -1. lags holds the current lags of members, and is modified and retained.
+//
+// The plan keeps p's pick numbers, and later adds the effect of all picks since pick 0 to the initial lags
+// of the active members. So those get p's initial lags back: a lag that has gone from 0 to 1/2 would
+// otherwise be read as 1. Nothing is added for the other members, whose current lags are right as they are.
 func (p *Picker) reindexedPlan(from []int, lags []int64, members []member) plan {
 	q := p.plan
 	q.initialLags = lags
@@ -225,3 +217,21 @@ func (p *Picker) scaledPhase(t, cycle uint64) uint64 {
 	t -= min(t, p.cycleStart())
 	return uint64(mulDiv(cycle, int64(t%p.cycle), p.cycle))
 }
+
+// Why no lag of n backends exceeds (n-1)/2, if each pick goes to the largest lag of an active backend.
+//
+// Let F(k) = k(n-k)/2, so that F(1) is the bound. By induction over the picks, any k lags sum to at most
+// F(k). At a pick, the active backends first gain their shares, which sum to 1. Then backend i, which has
+// the largest lag v among them, loses 1. So the sum of a set cannot grow if the set contains i, or no
+// active backend. Take any other set of k backends, of which m ≥ 1 are active, with the new sum X:
+//
+//	X     ≤ F(k-m) + m·v  its inactive lags have not changed, and each active one is at most v
+//	X + v ≤ F(k+1) + 1    together with i, it has gained at most 1
+//
+// Adding m times the second line to the first removes v. Since F(k-m) + m·F(k+1) = (m+1)·(F(k) - m/2),
+// that leaves X ≤ F(k) - m/2 + m/(m+1), which is at most F(k).
+//
+// No algorithm does better without knowing the future weights. Take two backends whose lags differ by
+// d < 1, and give the share (1-d)/2 to the one further behind and (1+d)/2 to the other. Whichever is picked,
+// their lags then differ by 1, and the sum of their squares has grown by (1-d²)/2. By repeating this, an
+// adversary can spread the lags to (n-1)/2, (n-3)/2, and so on.
