@@ -1,7 +1,15 @@
 package route
 
-// Finding a route among many that share a pattern, by the values that their Equals
-// conditions ask for.
+// Finding a route among many that share a pattern, by the values that their Equals conditions ask for.
+//
+// Such routes are called members, and the first member whose conditions hold wins. If 1,000 members each
+// ask for another value of the header X-Tenant, trying them in turn is slow. A sieve (package sieve) hashes
+// the request's X-Tenant, and yields only the members that ask for that value or for none. Their conditions
+// are then tested in full. A field is one header, cookie or query parameter.
+//
+// The sieve must not change the result. But a member that it skips may have a regular expression that
+// would have refused the request, because a value is too much work. So a request with a value that is long
+// enough for that does not use the sieve, and tries every member.
 
 import (
 	"slices"
@@ -14,17 +22,18 @@ const manyMembers = 8
 
 // A memberIndex narrows down a list of members.
 type memberIndex struct {
-	sieve   *sieve.Sieve
-	budgets []fieldBudget // one for each field that an expression tests
+	sieve  *sieve.Sieve
+	limits []fieldLimit // one for each field that an expression tests
 }
 
-// A fieldBudget is the expression that tolerates the shortest values of a field.
-type fieldBudget struct {
+// A fieldLimit is the expression with the lowest CoveredBytes among those that test a field. A value
+// shorter than that is within the budget of each of them, even in the worst case.
+type fieldLimit struct {
 	field sieve.Field
 	expr  *expression
 }
 
-// indexMembers indexes the long lists of members.
+// indexMembers indexes the long lists of members. The key of an index is the record.target of its list.
 func (x *index) indexMembers() {
 	for list := range uint32(max(len(x.memberStarts)-1, 0)) {
 		mi := x.newMemberIndex(x.membersOf(list))
@@ -43,16 +52,18 @@ func (x *index) newMemberIndex(members []member) *memberIndex {
 	if len(members) < manyMembers {
 		return nil
 	}
-	needs, tightest := make([][]sieve.Need, len(members)), map[sieve.Field]*expression{}
+	// needs[i] has the values that fields must have for member i to match.
+	needs, strictest := make([][]sieve.Need, len(members)), map[sieve.Field]*expression{}
 	for i, m := range members {
 		when := &x.when[m.when]
 		for kind, tests := range [...][]condition{sieve.Header: when.headers, sieve.Cookie: when.cookies, sieve.Parameter: when.query} {
 			for j := range tests {
 				c, field := &tests[j], sieve.Field{Kind: sieve.Kind(kind), Name: tests[j].Name}
+				// Only a condition with a regular expression has the error tooLong set.
 				if c.Test == Equals {
 					needs[i] = append(needs[i], sieve.Need{Field: field, Value: c.Value})
-				} else if c.expr.tooLong != nil && (tightest[field] == nil || c.expr.CoveredBytes < tightest[field].CoveredBytes) {
-					tightest[field] = &c.expr
+				} else if c.expr.tooLong != nil && (strictest[field] == nil || c.expr.CoveredBytes < strictest[field].CoveredBytes) {
+					strictest[field] = &c.expr
 				}
 			}
 		}
@@ -61,16 +72,15 @@ func (x *index) newMemberIndex(members []member) *memberIndex {
 		return nil
 	}
 	mi := &memberIndex{sieve: sieve.New(needs)}
-	for field, expr := range tightest {
-		mi.budgets = append(mi.budgets, fieldBudget{field, expr})
+	for field, expr := range strictest {
+		mi.limits = append(mi.limits, fieldLimit{field, expr})
 	}
 	return mi
 }
 
-// canSkip reports whether no expression can find a value of req too long. Otherwise a route
-// that the sieve rules out might refuse the request first, as it does in a short list.
-func (mi *memberIndex) canSkip(x *index, req *request) bool {
-	for _, b := range mi.budgets {
+// canUseSieve reports whether every value of req is too short for a member's expression to exceed its budget.
+func (mi *memberIndex) canUseSieve(x *index, req *request) bool {
+	for _, b := range mi.limits {
 		if value, ok := x.value(req, b.field); ok && len(value) >= b.expr.CoveredBytes {
 			return false
 		}
@@ -78,13 +88,14 @@ func (mi *memberIndex) canSkip(x *index, req *request) bool {
 	return true
 }
 
-// choose is chooseMember for a request that canSkip accepts.
+// choose returns the position of the first member whose conditions hold or refuse the request, or -1.
+// canUseSieve must have accepted the request.
 func (mi *memberIndex) choose(x *index, members []member, req *request) (int, error) {
-	var refusal error // of the member that the sieve returns, which is the last to end the search
+	var refusal error // of the member that First returns, which is the last one for which it gets true
 	value := func(f sieve.Field) (string, bool) { return x.value(req, f) }
 	i := mi.sieve.First(value, func(i int) bool {
 		lost, _, err := x.firstFailure(&x.when[members[i].when], req)
-		if lost != "" && err == nil {
+		if lost != "" && err == nil { // a condition does not hold
 			return false
 		}
 		refusal = err

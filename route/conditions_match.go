@@ -71,7 +71,7 @@ func (x *index) chooseMember(members []member, mi *memberIndex, req *request) (i
 		}
 		return -1, nil
 	}
-	if mi != nil && mi.canSkip(x, req) {
+	if mi != nil && mi.canUseSieve(x, req) {
 		return mi.choose(x, members, req)
 	}
 	var method token.Methods // of the request, once a route has asked for it

@@ -1,30 +1,39 @@
 package route
 
-// Routes that share a path but not a priority. Each priority has a record of its own, so a
-// first-match list of tenants would be tried one by one. Its records form a family instead, whose
-// conditions share one index. A lookup meets only the family's first record, where it finds the
-// best of all its routes. It holds that route until it has tried the records that come before it.
+// Routes that share a path but not a priority. A table has one record for each path and priority, and tries
+// a host's records in order (see index.go), so a list of tenants with a priority each would be tried one by
+// one. Such records form a family instead, whose conditions share one index. A lookup meets only the first
+// record of a family, where it finds the best route of the whole family. But other records may lie between:
 //
-// The same happens if the routes of two templates that tie are declared in turns.
+//	record 0  /api        priority 3  X-Tenant: a  the first of a family
+//	record 1  /api/admin  priority 2
+//	record 2  /api        priority 1  X-Tenant: b  in the family, as are many more tenants
+//
+// For tenant b, record 0 yields the route of record 2. That route must not win before record 1 has been
+// tried, so the lookup only holds it. For /api/admin, record 1 matches and the held route loses. For /api/x,
+// no record before 2 matches, and chooseBefore in merged.go returns the held route.
+//
+// Two templates of equal precedence also get several records each, if their routes are declared in turns.
 
 import "slices"
 
 // A family has the routes of all records of one host and path that have conditions.
 type family struct {
-	members []member // in order of precedence
-	records []uint32 // of each member
+	members []member // the routes with their conditions, in order of precedence
+	records []uint32 // for each member, the index of its record
 	index   *memberIndex
 }
 
-// A heldRoute is the outcome of a family, which counts unless an earlier record matches.
+// A heldRoute is the best route that a family has yielded. It wins unless an earlier record matches.
 type heldRoute struct {
-	record uint32 // noRecord if there is no outcome
+	record uint32 // of the route, or noRecord if none is held
 	route  int32
-	err    error
+	err    error // not nil if a condition of the route has refused the request
 }
 
 // findFamilies fills in x.families.
 func (x *index) findFamilies() {
+	// Only priorities and ties give one path several records, and only many routes are worth an index.
 	if x.priorities == nil && !x.hasTies || len(x.members) < manyMembers {
 		return
 	}
@@ -35,8 +44,8 @@ func (x *index) findFamilies() {
 		}
 		byPath := map[record][]uint32{}
 		for at := first; at < end; at++ {
-			if r := x.records[at]; r.target&hasMembers != 0 {
-				r.target = 0
+			if r := x.records[at]; r.target&hasMembers != 0 { // the record has conditions
+				r.target = 0 // what is left of this copy identifies the path and its type
 				byPath[r] = append(byPath[r], at)
 			}
 		}
@@ -57,7 +66,7 @@ func (x *index) addFamily(records []uint32) {
 		}
 	}
 	if i := slices.IndexFunc(f.members, func(m member) bool { return m.when == 0 }); i >= 0 {
-		f.members = f.members[:i+1] // it takes every request
+		f.members = f.members[:i+1] // this member has no conditions, so no later one is ever chosen
 	}
 	f.index = x.newMemberIndex(f.members)
 	if f.index == nil {
@@ -71,14 +80,14 @@ func (x *index) addFamily(records []uint32) {
 	}
 }
 
-// followsInFamily reports whether an earlier record stands for this one in a lookup.
+// followsInFamily reports whether a record is in a family and is not its first, so that lookups skip it.
 func (x *index) followsInFamily(at uint32) bool {
 	f := x.families[at]
 	return f != nil && f.records[0] != at
 }
 
-// chooseAt is chooseRoute for a record whose path matches. For a family it returns -1, and
-// leaves the outcome with m.
+// chooseAt returns the route that the conditions choose in a record whose path matches, or -1. For a
+// family it always returns -1, and leaves the route in m.held.
 func (x *index) chooseAt(m *matchCursor, at uint32, req *request) (int32, error) {
 	var f *family
 	if x.families != nil { // even a nil map costs a call
@@ -88,7 +97,7 @@ func (x *index) chooseAt(m *matchCursor, at uint32, req *request) (int32, error)
 		return x.chooseRoute(x.records[at].target, req)
 	}
 	i, err := x.chooseMember(f.members, f.index, req)
-	if i >= 0 && f.records[i] <= m.held.record {
+	if i >= 0 && f.records[i] <= m.held.record { // another family may hold an earlier route already
 		m.held = heldRoute{f.records[i], int32(f.members[i].route), err}
 	}
 	return -1, nil

@@ -1,6 +1,11 @@
 package route
 
 // The named groups of a path's regular expression, which package routehttp makes path values.
+//
+// A lookup only finds out whether an expression matches. To learn that /users/(?P<id>[0-9]+) has the id 7
+// in /users/7, the expression is run a second time. The route has been chosen by then, so that run cannot
+// refuse the request. If it exceeds its budget, which is a limit on the work of matching, all groups are
+// empty. To make that rare, it gets a much larger budget than the lookup had.
 
 import (
 	"math"
@@ -12,26 +17,29 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// groupBudgets is how many budgets the groups of an expression may cost. Finding them takes more work than
-// the lookup, which does not even run an expression that matches every path.
-const groupBudgets = 64
+// groupBudgetFactor multiplies the budget of an expression for finding its groups. That takes more work
+// than the lookup, which does not even run an expression that matches every path.
+const groupBudgetFactor = 64
 
 // namedGroups finds the groups of an expression that has names.
 type namedGroups struct {
-	re    automata.Priced
-	names []string // by group; "" for one without a name
+	re    automata.Priced // the compiled expression, with the larger budget
+	names []string        // by group; "" for one without a name
 }
 
-// newNamedGroups returns nil if e, which was made of parsed, has no named group.
+// newNamedGroups returns the groups of e, or nil if none has a name. parsed is the syntax of e.
 func newNamedGroups(e *expression, parsed *regex.Expr) (g *namedGroups, err error) {
 	names := parsed.Names()
 	if !slices.ContainsFunc(names, func(name string) bool { return name != "" }) {
 		return nil, nil
 	}
 	g = &namedGroups{e.Priced, names}
-	g.re.Budget = min(e.Budget, math.MaxInt/2/groupBudgets) * groupBudgets
-	if e.matchesAll { // it has not been compiled, and needs no ^ to match at the beginning
-		g.re.CoveredBytes = min(e.CoveredBytes, math.MaxInt/groupBudgets) * groupBudgets
+	// The product must not overflow, even when find adds the length of a path to it.
+	g.re.Budget = min(e.Budget, math.MaxInt/2/groupBudgetFactor) * groupBudgetFactor
+	if e.matchesAll {
+		// CoveredBytes is the length of path below which even the worst case fits the budget, so it grows
+		// with the budget. The lookup has not compiled e, which needs no ^ to match at the beginning.
+		g.re.CoveredBytes = min(e.CoveredBytes, math.MaxInt/groupBudgetFactor) * groupBudgetFactor
 		g.re.Regexp, err = automata.Compile(parsed.String())
 	}
 	return g, err
@@ -54,14 +62,14 @@ func indexNamedGroups(exprs []expression) (byText map[string]*namedGroups) {
 
 // find returns each name once, with the text of its first group that takes part in the match.
 func (g *namedGroups) find(path string) []inspect.Capture {
-	if !escape.IsNormal(path) {
+	if !escape.IsNormal(path) { // expressions see escapes such as %61 decoded
 		path = string(escape.AppendNormal(make([]byte, 0, len(path)), path, false))
 	}
 	re := g.re
-	re.Budget += min(len(path), math.MaxInt/2) // the lookup may not have had to read it all
-	var ownLimit *automata.Budget
-	match, isPaid := ownLimit.AppendMatches(make([]int, 0, re.Offsets()), &re, &automata.Query{Path: path})
-	if !isPaid {
+	re.Budget += min(len(path), math.MaxInt/2) // for reading the path, whose end the lookup may not have reached
+	var nilBudget *automata.Budget             // nil on purpose: no request pays, and only the limit of re applies
+	match, isFinished := nilBudget.AppendMatches(make([]int, 0, re.Offsets()), &re, &automata.Query{Path: path})
+	if !isFinished {
 		match = nil
 	}
 	captures := make([]inspect.Capture, 0, len(g.names))
@@ -73,6 +81,8 @@ func (g *namedGroups) find(path string) []inspect.Capture {
 	return captures
 }
 
+// text returns the text of the first group with the name that takes part in the match, or "". match has
+// the start and end of each group, and -1 for a group that takes no part.
 func (g *namedGroups) text(name, path string, match []int) string {
 	for group := range len(match) / 2 {
 		if g.names[group] == name && match[2*group] >= 0 {

@@ -28,16 +28,16 @@ type index struct {
 	testedNames   map[string]string       // of cookies and query parameters; each maps to itself, to get a string without allocating
 
 	// Hosts that are not scanned share these arrays for their indexes.
-	pathTables []pathTable
-	tags       []uint64 // by group of eight cells: one byte of the hash of each
-	cells      []cell
-	parents    []uint32 // by cell: the next best cell that matches its path, plus 1; 0 if none does
-	merged     []mergedHost
-	lists      []uint32 // lists of records, each preceded by its length
-	nodes      []node   // the trees of templates
-	endings    []ending // the trees of their mixed segments
-	forms      []form   // of those endings
-	slots      []uint32 // of the forks in both kinds of tree
+	pathTables  []pathTable
+	tags        []uint64 // by group of eight cells: one byte of the hash of each
+	cells       []cell
+	parents     []uint32 // by cell: the next best cell that matches its path, plus 1; 0 if none does
+	merged      []mergedHost
+	lists       []uint32     // lists of records, each preceded by its length
+	nodes       []node       // the trees of templates
+	suffixNodes []suffixNode // the trees of their mixed segments
+	forms       []form       // of those trees
+	slots       []uint32     // of the forks in both kinds of tree
 
 	// Only reports need these.
 	duplicates []duplicate       // sorted by loser

@@ -18,7 +18,7 @@ func (x *index) find(host, path string, req *request) (route int32, err error) {
 	if path == "" || path[0] != '/' {
 		return -1, nil
 	}
-	route, req.budget.each = -1, x.budget
+	route, req.budget.perExpression = -1, x.budget
 	if x.anyHost == 0 && x.hostCount() == 1 { // the table routes by path alone
 		route, err = x.findInHost(0, path, req)
 	} else {

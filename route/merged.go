@@ -1,9 +1,19 @@
 package route
 
-// Lookups on "merged" hosts. A host is merged if it has templates, a family or many regular
-// expressions, or if it has many paths and its priorities or RegexFirst routes mean that the longest
-// match need not win. Literal paths, templates and expressions each have an index that yields records
-// in ascending order, which is their order of precedence, and the lookup merges the three.
+// Lookups on hosts where the longest literal match need not win, which are called merged hosts.
+//
+// A record is one pattern with its routes, and records are numbered in order of precedence (see index.go).
+// Literal paths, templates and regular expressions each have an index that yields the records that may match
+// a path. A lookup merges the three, and must try the records in ascending order:
+//
+//	record 0  RegexFirst  /users/[0-9]+$
+//	record 1  Template    /users/{id}     only for POST
+//	record 2  Prefix      /users
+//	record 3  Regex       /.*[.]png
+//
+// For GET /users/bob, the literals yield 2 and the templates 1, so a cursor over both starts at 1. An
+// expression comes before that, so the expressions are consulted, and 0 does not match. Record 1 fails on its
+// method, the cursor advances to 2, and that wins. Expression 3 is never run.
 
 import (
 	"cmp"
@@ -11,21 +21,23 @@ import (
 	"slices"
 )
 
+// noRecord is greater than the number of every record.
 const noRecord = math.MaxUint32
 
-// A mergedHost holds the indexes of a merged host's templates and regular expressions. Its literal
-// paths are in the host's pathTable, where each cell refers to a list of the records with that
-// path, one for each priority.
+// A mergedHost holds the indexes of a merged host's templates and regular expressions. Its literal paths
+// are in a hash table, the pathTable. There each path has a cell, whose target refers to a list of the
+// records with that path, one for each priority.
 type mergedHost struct {
 	expressions   expressionIndex
 	templates     uint32 // the root of their tree, or 0
 	firstTemplate uint32 // the best of their records, or noRecord
 	hasLiterals   bool
 	onePriority   bool // all literal paths have the same priority, so the longest match is best
-	onlyTemplates bool // all records are templates, and none is in a family
+	onlyTemplates bool // all records are templates, and none is in a family (see family.go)
 }
 
-// isMerged reports whether a host needs a mergedHost.
+// isMerged reports whether a host needs a mergedHost. It does if it has a family, a template or many
+// expressions, or if it has too many paths to scan and a RegexFirst or a priority can beat a longer match.
 func (x *index) isMerged(h int32) bool {
 	var count [len(pathTypeNames)]int
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
@@ -67,7 +79,7 @@ func (x *index) indexMerged(pt *pathTable, h int32, filters filterCache) {
 		firstTemplate: firstTemplate,
 		hasLiterals:   len(literals) > 0,
 		onePriority:   len(literals) > 0 && x.priority(literals[0]) == x.priority(literals[len(literals)-1]),
-		onlyTemplates: len(templates) == len(x.recordsOf(h)), // which lack all but the first of a family
+		onlyTemplates: len(templates) == len(x.recordsOf(h)), // templates lacks the later records of a family
 	})
 	pt.merged = uint32(len(x.merged))
 
@@ -75,7 +87,7 @@ func (x *index) indexMerged(pt *pathTable, h int32, filters filterCache) {
 		r := &x.records[at]
 		return pathKey(r.path, r.pathType(), int(r.sizeAndType>>typeBits))
 	}
-	slices.SortFunc(literals, func(a, b uint32) int { // parents first
+	slices.SortFunc(literals, func(a, b uint32) int { // shorter paths first, as addCell requires
 		return cmp.Or(cmp.Compare(key(b), key(a)), cmp.Compare(a, b))
 	})
 	for samePath := range runs(literals, func(a, b uint32) bool { return key(a) == key(b) }) {
@@ -83,8 +95,8 @@ func (x *index) indexMerged(pt *pathTable, h int32, filters filterCache) {
 	}
 }
 
-// addList stores a list of records in ascending order, and returns a reference to
-// it that is never 0.
+// addList stores a list of records in ascending order, after its length. It returns the position of the first
+// record in x.lists, which is therefore never 0.
 func (x *index) addList(records []uint32) uint32 {
 	x.lists = append(append(x.lists, uint32(len(records))), records...)
 	return uint32(len(x.lists) - len(records))
@@ -102,8 +114,8 @@ func (x *index) nextInList(list, from uint32) uint32 {
 	return noRecord
 }
 
-// findMerged is findInHost for a merged host. Regular expressions cost the most, so they
-// are left alone until one of them outranks the next match of another kind.
+// findMerged returns the best route of a merged host, or -1. longest is the length of the host's longest
+// path. Regular expressions cost the most, so the records before the first expression are tried first.
 func (x *index) findMerged(pt *pathTable, longest uint32, path string, req *request) (int32, error) {
 	host := &x.merged[pt.merged-1]
 	if host.onlyTemplates {
@@ -111,11 +123,13 @@ func (x *index) findMerged(pt *pathTable, longest uint32, path string, req *requ
 	}
 	m := matchCursor{host: host, path: path, held: heldRoute{record: noRecord}}
 	if m.host.hasLiterals {
-		m.chain = x.longestMatch(pt, longest, path)
+		m.longestCell = x.longestMatch(pt, longest, path)
 	}
 	x.advance(&m, 0)
 	first := m.host.expressions.first
-	if m.record < first && x.records[m.record].target&hasMembers == 0 { // the common case saves two calls
+	// In the common case, the first match precedes all expressions and has no conditions. The target
+	// of such a record is its route.
+	if m.record < first && x.records[m.record].target&hasMembers == 0 {
 		return int32(x.records[m.record].target), nil
 	}
 	route, err := x.chooseBefore(&m, first, req)
@@ -143,22 +157,23 @@ func (x *index) findTemplate(root uint32, path string, req *request) (int32, err
 // A matchCursor visits the records that match a path, other than regular
 // expressions, in order of precedence.
 type matchCursor struct {
-	host   *mergedHost
-	path   string
-	chain  uint32 // the cell of the longest literal match that is left, plus 1
-	record uint32 // the current one, or noRecord after the last
-	held   heldRoute
+	host        *mergedHost
+	path        string
+	longestCell uint32    // of the longest literal match that may have records left, plus 1; 0 if none
+	record      uint32    // the current one, or noRecord after the last
+	held        heldRoute // a route from a family, which waits until the records before it have been tried
 }
 
-// advance moves m to the first matching record that is at least from.
+// advance moves m to the first matching record that is at least from, which must not decrease between calls.
+// It walks the cells of all literal matches, from the longest to the shortest, which x.parents links.
 func (x *index) advance(m *matchCursor, from uint32) {
 	m.record = noRecord
-	for at := m.chain; at != 0; at = x.parents[at-1] {
+	for at := m.longestCell; at != 0; at = x.parents[at-1] {
 		m.record = min(m.record, x.nextInList(x.cells[at-1].target, from))
 		if m.record == noRecord {
-			m.chain = x.parents[at-1]
+			m.longestCell = x.parents[at-1] // the cells so far are used up, so later calls skip them
 		} else if m.host.onePriority {
-			break
+			break // no shorter match can come first
 		}
 	}
 	if m.host.firstTemplate < m.record {
@@ -166,7 +181,8 @@ func (x *index) advance(m *matchCursor, from uint32) {
 	}
 }
 
-// chooseBefore tries the records of m that come before end, and the route that it holds.
+// chooseBefore tries the records of m that come before end, and returns the first route that matches, or -1.
+// A held route takes its turn at the place of its own record.
 func (x *index) chooseBefore(m *matchCursor, end uint32, req *request) (int32, error) {
 	for ; m.record < min(end, m.held.record); x.advance(m, m.record+1) {
 		route, err := x.chooseAt(m, m.record, req)

@@ -1,6 +1,18 @@
 package route
 
-// The order in which routes are tried.
+// The order in which routes are tried. The routes of a host are sorted by priority, then by a key for their
+// path, then by their conditions, and then as they were declared. The lowest key comes first. Its bits are:
+//
+//	63-62  the class: Exact, then RegexFirst, then the three types of prefix, then Regex
+//	61-34  for a prefix or template: a number that falls as its literal beginning gets longer
+//	33-32  for equal lengths: 0 for a Template, 1 for a Prefix, 2 for a TextPrefix
+//	31-0   for a literal path: its offset in index.text, which only keeps equal paths together
+//	       for a template: its place among all templates; see numberTemplates
+//	       for an expression: the index of the first route with its pattern; see numberExpressions
+//
+// So the Prefix /users/admin, with 12 literal bytes, comes before /users/{id} with 7, and that before the
+// Prefix /users with 6. Order, which is for callers, and sortHost, which is for tables, must agree on any
+// two routes that can match the same request.
 
 import (
 	"bytes"
@@ -41,7 +53,7 @@ func Order[T any](routes []Route[T], opts *Options) []int {
 // specificity is greater for a host that is tried earlier.
 func (b *builder) specificity(id uint32) uint32 {
 	h := &b.hosts[id]
-	if h.nameLen() == 0 || b.text[h.name] == '.' {
+	if h.nameLen() == 0 || b.text[h.name] == '.' { // the empty host, or a wildcard, which is stored without its *
 		return h.nameLen()
 	}
 	return math.MaxUint32
@@ -55,10 +67,8 @@ const (
 	regexKey
 )
 
-// pathKey returns the sort key of the path stored at offset in index.text. n is the number of
-// literal bytes that the path begins with. Exact paths sort first, and the others by decreasing
-// n, with ties in the order Template, Prefix, TextPrefix. The Prefix "/" is stored as "", but
-// counts as one byte.
+// pathKey returns the key of the path stored at offset in index.text. n is the number of literal bytes
+// that the path begins with. The Prefix "/" is stored as "", but counts as one byte.
 func pathKey(offset uint32, t PathType, n int) uint64 {
 	key := uint64(offset)
 	switch t {
@@ -72,8 +82,8 @@ func pathKey(offset uint32, t PathType, n int) uint64 {
 	return prefixKey | uint64(1<<28-max(n, 1))<<34 | key
 }
 
-// rank returns the key without the offset of a literal path. The offset only
-// separates paths that never match the same request.
+// rank returns the key without the offset of a literal path. The offset only separates paths that never
+// match the same request, so Order leaves those to their conditions and the order of declaration.
 func (pr *pendingRoute) rank() uint64 {
 	if t := pr.pathType(); t == Template || t.isRegex() {
 		return pr.key
@@ -83,13 +93,14 @@ func (pr *pendingRoute) rank() uint64 {
 
 func (pr *pendingRoute) pathType() PathType { return PathType(pr.sizeAndType & typeMask) }
 
-// numberTemplates replaces the offset in the key of each template with the rank of
-// its outline, which puts a literal segment before a parameter. It reports whether different
-// outlines have one rank, as those of /{a}.{b} and /{a}-{b} do.
+// numberTemplates sorts the templates, so that a literal segment comes before a parameter, and replaces the
+// offset in each key with the template's place in that order. Templates share a place if neither is more
+// specific. hasTies reports that this happens to two that differ in more than the names of their
+// parameters, as /{a}.{b} and /{a}-{b} do.
 func (b *builder) numberTemplates() (hasTies bool) {
 	type template struct {
 		*pendingRoute
-		precedence []byte
+		precedence []byte // sorts lower for the more specific template
 	}
 	templates := make([]template, 0, len(b.templates))
 	for i := range b.pending {
@@ -101,7 +112,7 @@ func (b *builder) numberTemplates() (hasTies bool) {
 	rank := uint64(0)
 	for i, t := range templates {
 		switch {
-		case i == 0 || t.path == templates[i-1].path:
+		case i == 0 || t.path == templates[i-1].path: // the same template, apart from names
 		case bytes.Equal(t.precedence, templates[i-1].precedence):
 			hasTies = true
 		default:
@@ -149,7 +160,7 @@ func (c *conditions) compare(d *conditions) int {
 	return slices.Compare(b[:], a[:])
 }
 
-// rank returns the numbers that decide between conditions, in that order.
+// rank returns the numbers that decide between conditions, the most important first. Higher ones win.
 func (c *conditions) rank() [5]int {
 	return [5]int{min(len(c.scheme), 1), min(len(c.methods), 1), len(c.headers), len(c.cookies), len(c.query)}
 }

@@ -1,6 +1,11 @@
 package route
 
-// Compiling regular expressions within the configured limits.
+// Compiling the regular expressions of paths and conditions within the configured limits.
+//
+// An expression is parsed, priced and then compiled. Its price (regex.Price) has its size in instructions
+// and the bounds on the work of matching it, and pricing fails if the expression is too large. An expression
+// of a path is anchored at the start, and that of a condition at both ends. So /a|/b is run as ^(?:/a|/b).
+// A checker whose compile field is false only validates, and has to find the same errors without compiling.
 
 import (
 	"fmt"
@@ -27,25 +32,27 @@ type expression struct {
 	source     string // the expression, changed to match escapes in either case; empty if matchesAll is set
 	matchesAll bool   // it matches every path, and has no Regexp
 
-	automata.Priced // only the expression of a path has Openings
+	// Priced has the compiled Regexp and its Price. For a path it also has Openings, which are literal
+	// texts with one of which every match begins.
+	automata.Priced
 
-	// A budget needs these.
+	// budget.go needs these to charge a lookup for a match.
 	subject  string // the header, cookie or query parameter that it tests, or "" for the path
-	tooLong  error  // for a text on which it exceeds its own budget
-	ofHeader bool   // its text is neither searched for nor decoded before it runs
+	tooLong  error  // refuses a request on which the expression exceeds its own budget
+	ofHeader bool   // it tests a header, which costs nothing to find or decode
 
 	groups *namedGroups // of the expression of a path; nil if it has none
 
 	// Shadows uses these for the expression of a path.
-	span      span
+	span      span // a path or prefix that includes all of its matches
 	openEnded bool // appending to a path that it matches gives another match
 }
 
 // anchored returns the expression of a path as it is run.
 func (e *expression) anchored() string { return "^" + regex.Enclose(e.source) }
 
-// certainlyMisses reports whether the expression of a path can be ruled out without running it. It
-// reads more than the beginning of the path only with useFilter.
+// certainlyMisses reports whether the expression of a path can be ruled out without running it. The Openings
+// test only the beginning of the path. With useFilter, a filter may read all of it, at the expense of b.
 func (e *expression) certainlyMisses(path string, useFilter bool, b *budget) bool {
 	return e.Openings.Find(path) == nil || useFilter && b.rulesOut(e, path)
 }
@@ -53,15 +60,15 @@ func (e *expression) certainlyMisses(path string, useFilter bool, b *budget) boo
 // pathExpression compiles the path of a Regex or RegexFirst.
 func (c *checker) pathExpression(text string) (e expression, ok bool) {
 	const field = "Pattern.Path"
-	parsed, err := c.pricer.Parse(text, false)
+	parsed, err := c.pricer.Parse(text, false) // case-sensitively
 	if text != "" && text[0] != '/' {
 		err = noSlashExpr(text, parsed, err)
 	}
 	if err == nil {
-		parsed, err = parsed.EitherCase()
+		parsed, err = parsed.EitherCase() // so that %2F also matches %2f
 	}
 	if err == nil {
-		e.Price, err = c.pricer.Price(parsed, 1)
+		e.Price, err = c.pricer.Price(parsed, 1) // with one anchor, ^
 	}
 	if err == nil {
 		err = checkPathNesting(parsed)
@@ -71,7 +78,7 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		e.text, e.span, e.openEnded = text, spanOf(parsed), parsed.OpenEnded()
 		e.matchesAll = matchesEveryPath(parsed)
 		if !e.matchesAll {
-			e.source, e.Openings = parsed.String(), parsed.Openings(true)
+			e.source, e.Openings = parsed.String(), parsed.Openings(true) // true: as if it began with ^
 			e.Regexp, err = automata.Compile(e.anchored())
 		}
 	}
@@ -81,11 +88,12 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 	return e, c.check(field, err)
 }
 
-// matchesEveryPath reports whether an expression need not be run. "/.*$" fails on a newline, which a path
-// that was not cleaned can have.
+// matchesEveryPath reports whether an expression need not be run, as "/.*" need not. "/.*$" has to be run,
+// because it fails on a newline, which a path that was not cleaned can have.
 func matchesEveryPath(e *regex.Expr) bool { return e.MatchesAll() && !e.EndAnchored() }
 
-// checkPathNesting returns the error of compiling e with its anchor, if that is needed.
+// checkPathNesting returns an error if e nests too deeply to be compiled with ^ around it. That does not
+// matter for an expression that matches every path, which gets no anchor.
 func checkPathNesting(e *regex.Expr) error {
 	err := e.CheckNesting("^", "")
 	if err != nil && matchesEveryPath(e) {
@@ -94,18 +102,19 @@ func checkPathNesting(e *regex.Expr) error {
 	return err
 }
 
-// maxAdvised is the length up to which an error spells out what an expression has to become. It
-// cannot quote only the beginning of that, which would match other paths.
+// maxAdvised is the length of the longest expression for which an error spells out a corrected one. A longer
+// correction cannot be cut short as other quotations are, because its beginning would match other paths.
 const maxAdvised = 1024
 
-// noSlashExpr is noSlash for a regular expression, whose meaning a slash in front
-// would often change. parsed and invalid are the results of parsing it.
+// noSlashExpr returns the error for an expression that does not begin with a slash. Simply putting a slash
+// in front would often change its meaning, so the advice depends on the text. parsed and invalid are the
+// results of parsing it.
 func noSlashExpr(text string, parsed *regex.Expr, invalid error) error {
 	var advice string
 	switch {
-	case strings.HasPrefix(strings.TrimPrefix(text, "^"), "*"):
+	case strings.HasPrefix(strings.TrimPrefix(text, "^"), "*"): // a shell pattern, such as *.php
 		advice = `one, and .* for any text, as in /.*\.php$`
-	case slip.HasPreamble(text), slip.BeginsWithQuote(text):
+	case slip.HasPreamble(text), slip.BeginsWithQuote(text): // such as GET /a, or "/a" with its quotes
 		return noSlash(text)
 	case invalid != nil:
 		return invalid
@@ -117,7 +126,7 @@ func noSlashExpr(text string, parsed *regex.Expr, invalid error) error {
 	return fmt.Errorf("%s does not begin with a slash: write %s", quote(text), advice)
 }
 
-// adviseReadings names a pattern for each thing that e can be meant to match.
+// adviseReadings suggests one pattern for matching e at the beginning of the path, and one for anywhere in it.
 func adviseReadings(e *regex.Expr) string {
 	atBeginning, anywhere := e.AtBeginning(), e.Anywhere()
 	var advice string
@@ -138,12 +147,12 @@ func adviseReadings(e *regex.Expr) string {
 // valueExpression compiles the value of a Matches or NotMatches condition.
 func (c *checker) valueExpression(text, subject string) (expression, error) {
 	e := expression{text: text, subject: subject, Priced: c.values[text]}
-	if e.Instructions > 0 {
+	if e.Instructions > 0 { // another condition has the same expression
 		return e, nil
 	}
 	parsed, err := c.pricer.Parse(text, false)
 	if err == nil {
-		e.Price, err = c.pricer.Price(parsed, 2)
+		e.Price, err = c.pricer.Price(parsed, 2) // with two anchors, \A and \z
 	}
 	if err == nil {
 		err = parsed.CheckNesting(`\A`, `\z`)

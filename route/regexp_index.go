@@ -1,6 +1,14 @@
 package route
 
 // Choosing among the regular expressions of a host without running each of them.
+//
+// A filter (automata.Filter) reads the path once, which is called a pass, and yields the candidates: the
+// expressions that may match, in order of precedence. Of /a/[0-9]+, /b/[0-9]+ and /c/[0-9]+, only the second
+// is a candidate for /b/7. A filter never misses a match, but a candidate still has to be run. A pass that
+// runs out of steps (see budget.go) or meets a byte outside ASCII gives up, and yields every expression.
+//
+// A record is one pattern with its routes, and records are numbered in order of precedence. merged.go
+// explains how the candidates take turns with the host's other records, which a matchCursor visits.
 
 import (
 	"encoding/binary"
@@ -15,34 +23,35 @@ const fewExpressions = 8
 
 // An expressionIndex holds the regular expressions of one host.
 type expressionIndex struct {
-	first    uint32           // records[0], or noRecord
-	records  []uint32         // in ascending order
-	filter   *automata.Filter // yields indexes in records
-	ordinary int              // the lowest Price.LongPathBytes of the expressions
+	first         uint32           // records[0], or noRecord
+	records       []uint32         // in ascending order
+	filter        *automata.Filter // yields indexes in records
+	longPathBytes int              // the length from which a path counts as long for one of the expressions
 }
 
 // A filterCache lets hosts with the same list of expressions share a filter.
 type filterCache struct {
 	byList  map[string]*automata.Filter
-	repeats automata.Repeats
+	repeats automata.Repeats // lets later filters abbreviate a large repeat, such as {1,255}
 }
 
 func newFilterCache() filterCache {
 	return filterCache{map[string]*automata.Filter{}, automata.Repeats{}}
 }
 
+// indexExpressions returns the index of the given records, which are the expressions of one host.
 func (x *index) indexExpressions(records []uint32, filters filterCache) expressionIndex {
 	if len(records) == 0 {
 		return expressionIndex{first: noRecord}
 	}
-	ei := expressionIndex{first: records[0], records: records, ordinary: math.MaxInt}
-	key := make([]byte, 0, 4*len(records))
+	ei := expressionIndex{first: records[0], records: records, longPathBytes: math.MaxInt}
+	key := make([]byte, 0, 4*len(records)) // the IDs of the expressions, for the cache
 	for _, at := range records {
 		id := x.records[at].path
 		e := &x.exprs[id]
 		key = binary.LittleEndian.AppendUint32(key, id)
 		if !e.matchesAll {
-			ei.ordinary = min(ei.ordinary, e.LongPathBytes())
+			ei.longPathBytes = min(ei.longPathBytes, e.LongPathBytes())
 		}
 	}
 	ei.filter = filters.byList[string(key)]
@@ -57,18 +66,21 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 	return ei
 }
 
+// newPass returns the settings for a pass over all expressions. A pass normally stops checking a candidate
+// once it is told apart from the others, because running it is as fast. On a long path, running it could
+// exceed its budget and refuse the request, so the pass is Thorough and rules out all that it can.
 func (ei *expressionIndex) newPass(path string, steps int) automata.Pass {
-	return automata.Pass{Before: len(ei.records), Thorough: len(path) >= ei.ordinary, Steps: steps}
+	return automata.Pass{Before: len(ei.records), Thorough: len(path) >= ei.longPathBytes, Steps: steps}
 }
 
-// filterGivesUp reports whether host h has a filter, and that cannot decide on path.
+// filterGivesUp reports whether host h has a filter, and its pass over path gives up.
 func (x *index) filterGivesUp(h int32, path string) bool {
 	table := x.hosts[h].pathTable
 	if table == 0 || x.pathTables[table-1].merged == 0 {
 		return false
 	}
 	ei := &x.merged[x.pathTables[table-1].merged-1].expressions
-	pass := ei.newPass(path, filterSteps)
+	pass := ei.newPass(path, maxStepsPerPass)
 	if ei.filter != nil {
 		ei.filter.Candidates(path, &pass, func(int) bool { return false })
 	}
@@ -81,20 +93,21 @@ func (x *index) mergeExpressions(m *matchCursor, req *request) (route int32, err
 	ei := &m.host.expressions
 	given := req.budget.stepsForPass()
 	pass := ei.newPass(m.path, given)
-	goesOn := true
+	isUndecided := true
 	ei.filter.Candidates(m.path, &pass, func(i int) bool {
 		route, err = x.chooseUpTo(m, ei.records[i], req, !pass.GaveUp)
-		goesOn = route < 0
-		return goesOn
+		isUndecided = route < 0
+		return isUndecided
 	})
 	req.budget.steps += given - pass.Steps
-	if goesOn {
+	if isUndecided {
 		return x.chooseBefore(m, noRecord, req)
 	}
 	return route, err
 }
 
-// chooseUpTo tries the records of m that precede the expression at, and then that expression.
+// chooseUpTo tries the records of m that precede the record at, and then the expression of that record.
+// useFilter lets the expression try a filter of its own, which is futile if that of the host has given up.
 func (x *index) chooseUpTo(m *matchCursor, at uint32, req *request, useFilter bool) (int32, error) {
 	route, err := x.chooseBefore(m, at, req)
 	if route >= 0 {

@@ -1,6 +1,15 @@
 package route
 
 // Routes that never get a request because another is always tried first.
+//
+// A record is one pattern with its routes, and records are numbered in the order in which they are tried.
+// An outer record covers an inner one if it matches all of the inner one's paths, as the Prefix /a covers the
+// Regex /a/[0-9]+. A route is shadowed if an earlier route covers its paths, and the earlier route's conditions
+// hold whenever its own do. A test here may miss a shadow, but must never report a route that can be chosen.
+//
+// There are two proofs of covering. The first starts from spans, which are the literal beginnings of patterns.
+// The second compares the texts of two expressions: /u/[0-9]+/x continues the text of /u/[0-9]+, which
+// therefore matches all of its paths.
 
 import (
 	"cmp"
@@ -30,7 +39,8 @@ type Shadow struct {
 // and of each the first 16 routes and the last.
 func (t *Table[T]) Shadows() []Shadow { return t.shadows(true) }
 
-func (t *Table[T]) shadows(withContinued bool) []Shadow {
+// shadows is Shadows, but uses the second proof only with compareTexts.
+func (t *Table[T]) shadows(compareTexts bool) []Shadow {
 	if t.empty() {
 		return nil
 	}
@@ -39,8 +49,8 @@ func (t *Table[T]) shadows(withContinued bool) []Shadow {
 		s.found = append(s.found, Shadow{Route: c.Loser, By: c.Winner, Equal: true, Witness: c.Witness})
 	}
 	for h := range s.x.hostCount() {
-		if withContinued {
-			s.searchExpressions(h)
+		if compareTexts {
+			s.searchContinued(h)
 		}
 		s.searchHost(h)
 	}
@@ -48,7 +58,7 @@ func (t *Table[T]) shadows(withContinued bool) []Shadow {
 	return s.found
 }
 
-// maxCovers is the bound that Shadows documents.
+// maxCovers is the limit on patterns and on routes that Shadows documents.
 const maxCovers = 16
 
 // A span approximates the paths that a pattern matches by one exact path or one prefix. It
@@ -60,7 +70,8 @@ type span struct {
 	precise bool     // the pattern matches every path of the span
 }
 
-// spanOf returns the span of a path's regular expression.
+// spanOf returns the span of a path's regular expression. It is precise for literal text with a well-known
+// tail: /a$ is Exact, /a(/|$) a Prefix and /a.* a TextPrefix. Of /a/[0-9]+, only the beginning /a/ is known.
 func spanOf(e *regex.Expr) span {
 	shape, ok := e.Shape()
 	if !ok || !regex.IsPlainPath(shape.Prefix) {
@@ -88,7 +99,7 @@ func (x *index) span(r *record) span {
 			return span{text: text, kind: TextPrefix, precise: outline[len(text):] == restMark}
 		}
 		return span{text: outline, kind: Exact, precise: true}
-	case x.pathOf(r) == "":
+	case x.pathOf(r) == "": // the Prefix "/"
 		return span{text: "/", kind: TextPrefix, precise: true}
 	}
 	return span{text: x.pathOf(r), kind: r.pathType(), precise: true}
@@ -98,15 +109,15 @@ func (x *index) span(r *record) span {
 func (s span) contains(inner span) bool {
 	if s.fold {
 		s.text, inner.text = strings.ToLower(s.text), strings.ToLower(inner.text)
-	} else if inner.fold && strings.ToLower(s.text) != strings.ToUpper(s.text) {
-		return false
+	} else if inner.fold && strings.ToLower(s.text) != strings.ToUpper(s.text) { // s.text has letters
+		return false // (?i)/a also matches /A, which /a does not
 	}
 	switch rest, ok := strings.CutPrefix(inner.text, s.text); {
 	case !ok || s.kind == TextPrefix:
 		return ok
-	case rest == "":
+	case rest == "": // for one text, Exact is within Prefix, and Prefix within TextPrefix
 		return inner.kind == Exact || inner.kind == s.kind
-	default:
+	default: // the Prefix /a contains /a/b, but not /ab
 		return s.kind == Prefix && rest[0] == '/'
 	}
 }
@@ -114,34 +125,38 @@ func (s span) contains(inner span) bool {
 // covers reports whether outer provably matches every path that inner matches.
 func (x *index) covers(outer, inner *record) bool {
 	a, b := x.span(outer), x.span(inner)
-	if a.precise {
+	if a.precise { // the Prefix /a covers the Prefix /a/b
 		return a.contains(b)
 	}
-	if outer.pathType() == Template {
+	if outer.pathType() == Template { // /a/{x} covers the Exact /a/b
 		return x.templateCovers(x.pathOf(outer), inner)
 	}
-	if inner.pathType().isRegex() && inner.path == outer.path {
+	if inner.pathType().isRegex() && inner.path == outer.path { // one expression, with two types or priorities
 		return true
 	}
-	text, _, escaped := strings.Cut(b.text, "%")
-	if single := b.kind == Exact && !escaped; b.fold || !single && !x.exprs[outer.path].openEnded {
+	// outer is an expression, so run it on the text that begins all paths of inner. That ends at the first
+	// escape, which has several spellings. A match is a proof if the text is inner's only path, as for
+	// /[a-z]+$ and the Exact /abc, or if outer also matches whatever follows, as for /[a-z]+ and the Prefix
+	// /abc. If inner ignores case, its paths have no one beginning to test.
+	text, _, hasEscapes := strings.Cut(b.text, "%")
+	if isOnePath := b.kind == Exact && !hasEscapes; b.fold || !isOnePath && !x.exprs[outer.path].openEnded {
 		return false
 	}
 	ok, _ := x.matches(outer, text, false, new(budget)) // exceeding the budget proves nothing
 	return ok
 }
 
-// templateCovers reports whether the template with the given outline (see template.go) provably
-// matches every path that inner matches. It tests the outline against the shortest such path. If
-// inner is a template too, its parameters stay in that path as marks, which no literal
-// text matches.
+// templateCovers reports whether a template provably matches every path that inner matches. The outline of a
+// template has marks in place of its parameters, and restMark for "whatever follows" (see template.go). It is
+// tested against the shortest path of inner. If inner is a template too, its marks stay in that path,
+// where only a parameter of the outline can match them.
 func (x *index) templateCovers(outline string, inner *record) bool {
 	s := x.span(inner)
 	shortest, open := s.text, s.kind != Exact
 	if inner.pathType() == Template {
 		shortest, open = strings.CutSuffix(x.pathOf(inner), restMark)
 	}
-	if open && !strings.HasSuffix(outline, restMark) {
+	if open && !strings.HasSuffix(outline, restMark) { // inner has longer paths too
 		return false
 	}
 	if s.fold {
@@ -166,44 +181,46 @@ func isSubset[E any](list, sorted []E, compare func(a, b E) int) bool {
 	})
 }
 
-// A shadowSearch visits the records of a host in the sorted order of a text, which is that of their span or
-// the stem of their expression. A record can cover another only if its text is a prefix of the other's. In
-// this order, the earlier records whose text is a prefix of the current one's can be kept on a stack.
+// A shadowSearch avoids comparing all pairs of a host's records. It gives each record a text, and compares
+// a record only with those whose text is a prefix of its own. When the records are visited in the sorted
+// order of their texts, those are on a stack: at /a/b it holds / and /a, and /b then pops all but /.
 type shadowSearch struct {
 	x             *index
-	sorted, stack []spanStart
+	sorted, stack []keyedRecord
 	continued     map[uint32][]uint32 // for a record, the earlier ones whose expression its own continues
 	found         []Shadow
 }
 
-// A spanStart is a record with that text.
-type spanStart struct {
+// A keyedRecord is a record with the text by which a shadowSearch sorts it.
+type keyedRecord struct {
 	text   string
 	record uint32
 }
 
-// searchExpressions fills s.continued for one host.
-func (s *shadowSearch) searchExpressions(h int32) {
+// searchContinued fills s.continued for one host. The text of a record is the stem of its expression. That
+// is the expression without a final .*, so that /a/[0-9]+ counts as continuing /a/.* too.
+func (s *shadowSearch) searchContinued(h int32) {
 	x := s.x
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
 		if r := &x.records[at]; r.pathType().isRegex() {
-			s.sorted = append(s.sorted, spanStart{regex.Stem(x.exprs[r.path].text), at})
+			s.sorted = append(s.sorted, keyedRecord{regex.Stem(x.exprs[r.path].text), at})
 		}
 	}
 	s.visit(s.findContinued)
 }
 
+// searchHost finds the shadowed routes of one host. The text of a record is that of its span.
 func (s *shadowSearch) searchHost(h int32) {
 	x := s.x
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
-		s.sorted = append(s.sorted, spanStart{strings.ToLower(x.span(&x.records[at]).text), at})
+		s.sorted = append(s.sorted, keyedRecord{strings.ToLower(x.span(&x.records[at]).text), at})
 	}
 	s.visit(func(at uint32) { s.checkRecord(h, at) })
 }
 
 // visit calls check for each of s.sorted with its stack, and empties both.
 func (s *shadowSearch) visit(check func(record uint32)) {
-	slices.SortFunc(s.sorted, func(a, b spanStart) int {
+	slices.SortFunc(s.sorted, func(a, b keyedRecord) int {
 		return cmp.Or(strings.Compare(a.text, b.text), cmp.Compare(a.record, b.record))
 	})
 	for _, next := range s.sorted {
@@ -211,6 +228,7 @@ func (s *shadowSearch) visit(check func(record uint32)) {
 			s.stack = s.stack[:len(s.stack)-1]
 		}
 		check(next.record)
+		// Push the record, unless the stack has maxCovers records with this text already.
 		if n := len(s.stack); n < maxCovers || s.stack[n-maxCovers].text != next.text {
 			s.stack = append(s.stack, next)
 		}
@@ -218,6 +236,7 @@ func (s *shadowSearch) visit(check func(record uint32)) {
 	s.sorted, s.stack = s.sorted[:0], s.stack[:0]
 }
 
+// findContinued notes the earlier records on the stack whose expression that of the record at continues.
 func (s *shadowSearch) findContinued(at uint32) {
 	textOf := func(record uint32) string { return s.x.exprs[s.x.records[record].path].text }
 	for _, outer := range s.stack[:min(len(s.stack), maxCovers)] {
@@ -241,7 +260,7 @@ func (s *shadowSearch) checkRecord(h int32, at uint32) {
 	before := make([]member, 0, maxCovers) // routes that are tried first and match the same paths
 	for _, outer := range covering {
 		routes := x.routesOf(&x.records[outer])
-		last := len(routes) - 1 // it ranks lowest, so a route without conditions would be here
+		last := len(routes) - 1 // a route without conditions would be the last, so that is always included
 		before = append(append(before, routes[:min(last, maxCovers)]...), routes[last])
 	}
 	for i, m := range x.routesOf(r) {

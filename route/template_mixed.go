@@ -1,10 +1,19 @@
 package route
 
-// The mixed segments that branch off at one node of a template tree, such as {x}.json and {x}.xml.
+// Matching mixed segments, which have both text and parameters, such as report-{x}.json.
 //
-// The nodes above have matched their first text. A second tree tells them apart by their last text,
-// which it reads backwards from the end of the request's segment. It tests only the bytes at which
-// those texts differ, because the candidates that it finds are matched in full anyway.
+// The tree of templates (template_tree.go) matches a path up to the segment's first parameter. The rest of
+// the segment, with {} for each parameter, is called its form: {}.json. To avoid trying every form that
+// branches off at one place, a suffix tree sorts them by their last text, which follows the last parameter.
+// It reads the request's segment backwards. For {}.json, {}.geojson and {}.xml it is:
+//
+//	size 0 ─┬─ l ─ size 4, {}.xml
+//	        └─ n ─ size 4 ─┬─ . ─ size 5, {}.json
+//	                       └─ o ─ size 8, {}.geojson
+//
+// A node skips size bytes from the end, and the byte before those chooses its child. So the tree reads only
+// the n and the dot of a.json. It never compares the skipped bytes, so every form that a search finds must
+// still be matched in full.
 
 import (
 	"slices"
@@ -13,27 +22,27 @@ import (
 	"github.com/readdress/readdress/internal/pathtemplate"
 )
 
-// An ending is a node of that tree. The first element of index.endings is unused, so that 0 means none.
-type ending struct {
-	size               uint32 // in how many bytes at their end all texts at or below it agree
-	firstForm, endForm uint32 // in index.forms: those whose last text has just these bytes
-	children           fork   // by the byte before them
+// A suffixNode is a node of a suffix tree. index.suffixNodes[0] is unused, so that 0 means none.
+type suffixNode struct {
+	size               uint32 // the length of the suffix that the last texts at and below this node share
+	firstForm, endForm uint32 // the range in index.forms of the forms whose last text is just that suffix
+	children           fork   // by the byte before the suffix
 }
 
 // A form is a mixed segment from its first parameter on.
 type form struct {
 	text, size uint32 // its place in index.text
-	next       uint32 // the node that continues after the segment
+	next       uint32 // the node of the tree of templates that continues after the segment
 }
 
-// A sibling is a form with its last text reversed.
-type sibling struct {
+// A reversedForm is a form with its last text written backwards, for sorting.
+type reversedForm struct {
 	form
 	backwards string
 }
 
-// addMixedSegments is addTree for records that have a mixedMark after their first depth bytes. It
-// returns the root of their endings.
+// addMixedSegments builds the suffix tree for the templates in records, and returns its root. Their outlines
+// (see template.go) agree in the first depth bytes, after which each has a form.
 func (x *index) addMixedSegments(records []uint32, depth int) uint32 {
 	formOf := func(at uint32) string {
 		rest := x.pathOf(&x.records[at])[depth:]
@@ -41,53 +50,54 @@ func (x *index) addMixedSegments(records []uint32, depth int) uint32 {
 	}
 	// The records of one form need not be neighbors: {}a-b sorts between {}a and {}a/b.
 	slices.SortStableFunc(records, func(a, b uint32) int { return strings.Compare(formOf(a), formOf(b)) })
-	var siblings []sibling
+	var sorted []reversedForm
 	for same := range runs(records, func(a, b uint32) bool { return formOf(a) == formOf(b) }) {
 		text := formOf(same[0])
 		f := form{text: x.records[same[0]].path + uint32(depth), size: uint32(len(text)), next: x.addTree(same, depth+len(text))}
 		backwards := []byte(pathtemplate.LastText(text))
 		slices.Reverse(backwards)
-		siblings = append(siblings, sibling{f, string(backwards)})
+		sorted = append(sorted, reversedForm{f, string(backwards)})
 	}
-	slices.SortFunc(siblings, func(a, b sibling) int { return strings.Compare(a.backwards, b.backwards) })
-	if x.endings == nil {
-		x.endings = make([]ending, 1)
+	slices.SortFunc(sorted, func(a, b reversedForm) int { return strings.Compare(a.backwards, b.backwards) })
+	if x.suffixNodes == nil {
+		x.suffixNodes = make([]suffixNode, 1)
 	}
-	return x.addEndings(siblings, 0)
+	return x.addSuffixTree(sorted, 0)
 }
 
-// addEndings builds the subtree for sorted siblings that agree in at least size bytes, and returns its root.
-func (x *index) addEndings(siblings []sibling, size int) uint32 {
-	first, last := siblings[0].backwards, siblings[len(siblings)-1].backwards
+// addSuffixTree builds the subtree for forms whose last texts share a suffix of at least size bytes, and
+// returns its root. The forms are sorted, so all of them share what the first and the last share.
+func (x *index) addSuffixTree(sorted []reversedForm, size int) uint32 {
+	first, last := sorted[0].backwards, sorted[len(sorted)-1].backwards
 	for size < len(first) && first[size] == last[size] {
 		size++
 	}
-	e := ending{size: uint32(size), firstForm: uint32(len(x.forms))}
-	for ; len(siblings) > 0 && len(siblings[0].backwards) == size; siblings = siblings[1:] {
-		x.forms = append(x.forms, siblings[0].form)
+	e := suffixNode{size: uint32(size), firstForm: uint32(len(x.forms))}
+	for ; len(sorted) > 0 && len(sorted[0].backwards) == size; sorted = sorted[1:] {
+		x.forms = append(x.forms, sorted[0].form)
 	}
 	e.endForm = uint32(len(x.forms))
 	var children []branch
-	for same := range runs(siblings, func(a, b sibling) bool { return a.backwards[size] == b.backwards[size] }) {
-		children = append(children, branch{same[0].backwards[size], x.addEndings(same, size+1)})
+	for same := range runs(sorted, func(a, b reversedForm) bool { return a.backwards[size] == b.backwards[size] }) {
+		children = append(children, branch{same[0].backwards[size], x.addSuffixTree(same, size+1)})
 	}
 	e.children = x.addFork(children)
-	x.endings = append(x.endings, e)
-	return uint32(len(x.endings) - 1)
+	x.suffixNodes = append(x.suffixNodes, e)
+	return uint32(len(x.suffixNodes) - 1)
 }
 
-// searchEndings is searchTree for the mixed segments below an ending. s.padded[pos:end] is what
-// remains of the request's segment.
-func (x *index) searchEndings(s *treeSearch, id uint32, pos, end int) {
+// searchSuffixTree continues the search s behind every form, at or below the node id, that matches
+// s.padded[pos:end]. That is what remains of the request's segment.
+func (x *index) searchSuffixTree(s *treeSearch, id uint32, pos, end int) {
 	for id != 0 {
-		e := &x.endings[id]
+		e := &x.suffixNodes[id]
 		left := end - int(e.size)
-		if left <= pos {
+		if left <= pos { // no byte is left for a parameter
 			return
 		}
 		for _, f := range x.forms[e.firstForm:e.endForm] {
 			form, matches := x.text[f.text:f.text+f.size], false
-			if f.size == e.size+uint32(len(mixedMark)) {
+			if f.size == e.size+uint32(len(mixedMark)) { // the form has one parameter, which allows a faster test
 				matches = pathtemplate.ValueLen(form[len(mixedMark):], s.padded[pos:end]) > 0
 			} else {
 				matches = pathtemplate.Split(form, s.padded[pos:end], nil)
@@ -100,37 +110,38 @@ func (x *index) searchEndings(s *treeSearch, id uint32, pos, end int) {
 	}
 }
 
-// A crowd is the mixed segments that neither tree can tell apart, because they differ only in
-// the text between their parameters. A lookup compares them one by one.
+// A crowd is a set of mixed segments that neither tree can tell apart, because they differ only in the text
+// between their parameters, as {a}-{b}.zip and {a}_{b}.zip do. A lookup tries them one by one, so the
+// size of a crowd is limited.
 type crowd struct {
 	host        uint32
 	first, last string // the outline up to the segment's first mark, and the text after its last
 }
 
-// joinCrowds adds the mixed segments of an outline to their crowds, unless one of those is full.
+// joinCrowds adds the mixed segments of an outline to their crowds. If one of those is full, it adds none.
 func (b *builder) joinCrowds(host uint32, outline string) error {
-	type arrival struct {
+	type newForm struct {
 		crowd
 		form string
 	}
-	var arrivals []arrival
+	var newForms []newForm
 	for end := 0; strings.Contains(outline[end:], mixedMark); {
 		start := end + strings.Index(outline[end:], mixedMark)
 		end = start + indexOrLen(outline[start:], '/')
 		form := outline[start:end]
 		if strings.Count(form, mixedMark) == 1 {
-			continue // no other has the same first and last text, and nothing between them
+			continue // with one parameter, the text before and after it identifies the form
 		}
 		c := crowd{host, outline[:start], pathtemplate.LastText(form)}
 		switch forms := b.crowds[c]; {
-		case slices.Contains(forms, form):
+		case slices.Contains(forms, form): // already counted
 		case len(forms) == pathtemplate.MaxCrowd:
 			return pathtemplate.ErrCrowd
 		default:
-			arrivals = append(arrivals, arrival{c, form})
+			newForms = append(newForms, newForm{c, form})
 		}
 	}
-	for _, a := range arrivals {
+	for _, a := range newForms {
 		b.crowds[a.crowd] = append(b.crowds[a.crowd], a.form)
 	}
 	return nil

@@ -20,7 +20,7 @@ type node struct {
 	isPlain    bool      // it has no param, mixed or rest
 	children   fork      // the nodes that continue with a literal byte
 	param      uint32    // the node that continues after a parameter that is a whole segment
-	mixed      uint32    // the root of the endings of the mixed segments that have their first parameter here
+	mixed      uint32    // the root of the suffix tree of the mixed segments that have their first parameter here
 	exact      uint32    // the list of the records that end here
 	rest       uint32    // the list of the records that match whatever follows
 	best       uint32    // the first of all records at or below it
@@ -181,7 +181,7 @@ func (x *index) searchTree(s *treeSearch, id uint32, pos int) {
 		}
 		end := segmentEnd(s.padded, pos)
 		if n.mixed != 0 {
-			x.searchEndings(s, n.mixed, pos, end)
+			x.searchSuffixTree(s, n.mixed, pos, end)
 		}
 		id, pos = n.param, end
 		if x.nodes[id].best >= s.before {

@@ -168,7 +168,7 @@ func (h *handler) choose(r *http.Request, u *rewrite.URL) (http.Handler, error) 
 	case needsMerging:
 		return redirectTo(u.Path), nil
 	case m.endpoint == nil:
-		return h.chooseForMiss(u, request, m.others)
+		return h.chooseForMiss(u, request, m.otherMethods)
 	case !m.endpoint.hasValues:
 	case m.endpoint.layout != nil && hasSameSegments(r, m.path):
 		m.endpoint.layout.setPathValues(r)
@@ -187,8 +187,8 @@ func (h *handler) merged(u rewrite.URL) rewrite.URL {
 }
 
 // chooseForMiss is choose for a request that has no route.
-func (h *handler) chooseForMiss(u *rewrite.URL, request route.Request, others token.Methods) (http.Handler, error) {
-	allowed, err := h.routes.allowedMethods(u, request, others)
+func (h *handler) chooseForMiss(u *rewrite.URL, request route.Request, otherMethods token.Methods) (http.Handler, error) {
+	allowed, err := h.routes.allowedMethods(u, request, otherMethods)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,15 @@
 package routehttp
 
 // Finding the route for a request as a ServeMux does, which can take several lookups.
+//
+// An endpoint is the value of one route. It is open if it also matches longer paths, and it is a directory
+// if its shortest path ends in a slash, as /admin/ does. A request for /admin must be redirected to that
+// directory, which may have a login, and not be served by a route for /. With those two routes and the
+// RegexFirst /[a-z]+/$, it takes three lookups:
+//
+//  1. /admin finds the route for /. That is open, and a directory has the depth of /admin/, so go on.
+//  2. /admin/ finds the expression. An expression causes no redirect, but may hide a directory.
+//  3. /admin/ among the directories alone finds /admin/, so the request is redirected.
 
 import (
 	"strings"
@@ -14,22 +23,25 @@ import (
 // A routeSet holds the routes of a handler. Its methods take clean URLs, and their errors are refusals.
 type routeSet struct {
 	table           *route.Table[*endpoint]
-	lookUp          inroute.Finder[*endpoint] // of table
-	lookUpDirectory inroute.Finder[*endpoint] // of the directories alone; nil if there is no expression
-	spellings       []spellingGroup
-	directoryDepths map[int]bool // of the endpoints that are directories
-	methods         []string     // all that have a route, sorted
+	lookUp          inroute.Finder[*endpoint] // looks a request up in table
+	lookUpDirectory inroute.Finder[*endpoint] // the same among directories alone; nil if there is no expression
+	spellings       []spellingGroup           // for paths that have %40 where a route has @; see spelling.go
+	directoryDepths map[int]bool              // the numbers of slashes that the paths of directories have
+	methods         []string                  // all that have a route, sorted
 }
 
 // A match is the result of a search.
 type match struct {
-	endpoint   *endpoint     // nil if there is none
-	path       string        // in the spelling that has matched
-	needsSlash bool          // the request has to be redirected to reach the endpoint
-	others     token.Methods // without an endpoint, as from an inroute.Finder
+	endpoint   *endpoint // nil if there is none
+	path       string    // in the spelling that has matched
+	needsSlash bool      // the request has to be redirected to reach the endpoint
+
+	// Without an endpoint, otherMethods has the methods with which the request would have a route. If
+	// it includes token.AnyMethod, the set is not known, and each method has to be looked up.
+	otherMethods token.Methods
 }
 
-// resolve returns the route for u, or the directory whose path it is but for the final slash.
+// resolve returns the route for u, or the directory to which u has to be redirected by adding a slash.
 func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 	m, err := s.find(s.lookUp, u, u.Path, r)
 	if err != nil || m.endpoint != nil && !m.endpoint.isOpen || strings.HasSuffix(u.Path, "/") {
@@ -41,36 +53,39 @@ func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 	}
 	withSlash, err := s.find(s.lookUp, u, u.Path+"/", r)
 	if e := withSlash.endpoint; e != nil && e != m.endpoint && isExpression(e.pattern.Type) {
-		// An expression causes no redirect, but must not hide the directory's route, which may have a login.
 		withSlash, err = s.find(s.lookUpDirectory, u, withSlash.path, r)
 	}
 	if err != nil {
 		return match{}, err
 	}
-	if withSlash.others != 0 {
-		m.others |= token.AnyMethod // their routes need not be directories
+	if withSlash.otherMethods != 0 {
+		// Other methods have routes for the path with a slash. Those count for this path only if they are
+		// directories, which the lookup does not tell.
+		m.otherMethods |= token.AnyMethod
 	}
 	isDirectory := withSlash.endpoint != nil && withSlash.endpoint.isDirectory && withSlash.endpoint.depth == depth
+	// A path that has a route of its own, as /admin has in the Prefix /admin, is not redirected.
 	if !isDirectory || m.endpoint != nil && m.endpoint.isOwnRoute(u.Path) {
 		return m, nil
 	}
 	return match{endpoint: withSlash.endpoint, needsSlash: true}, nil
 }
 
-// find returns the best route for u with the given path, in any spelling of its literal segments.
+// find returns the best route for u with the given path. A path with escaped punctuation, such as /%40me,
+// is also looked up decoded, as /@me, and the route of higher precedence wins.
 func (s *routeSet) find(lookUp inroute.Finder[*endpoint], u *rewrite.URL, path string, r route.Request) (match, error) {
-	e, others, err := lookUp(u.Scheme, u.Host, path, u.RawQuery, r)
-	best := match{endpoint: e, path: path, others: others}
+	e, otherMethods, err := lookUp(u.Scheme, u.Host, path, u.RawQuery, r)
+	best := match{endpoint: e, path: path, otherMethods: otherMethods}
 	if err != nil || len(s.spellings) == 0 || !hasEscapedPunctuation(path) {
 		return best, err
 	}
 	for _, group := range s.spellings {
 		plain := plainSpelling(path, group.kept)
-		e, others, err := group.lookUp(u.Scheme, u.Host, plain, u.RawQuery, r)
+		e, otherMethods, err := group.lookUp(u.Scheme, u.Host, plain, u.RawQuery, r)
 		if err != nil {
 			return match{}, err
 		}
-		best.others |= others
+		best.otherMethods |= otherMethods
 		if e != nil && (best.endpoint == nil || e.rank.beats(best.endpoint.rank)) {
 			best.endpoint, best.path = e, plain
 		}
@@ -79,13 +94,13 @@ func (s *routeSet) find(lookUp inroute.Finder[*endpoint], u *rewrite.URL, path s
 }
 
 // allowedMethods returns the Allow header for a request that has no route, or "" if no method has one.
-// others is that of its match.
-func (s *routeSet) allowedMethods(u *rewrite.URL, r route.Request, others token.Methods) (string, error) {
+// otherMethods comes from the match of the request.
+func (s *routeSet) allowedMethods(u *rewrite.URL, r route.Request, otherMethods token.Methods) (string, error) {
 	allowed := make([]string, 0, 8)
 	for _, method := range s.methods {
-		hasRoute := others&token.MethodBit(method) != 0
-		if others&token.AnyMethod != 0 {
-			m, err := s.resolve(u, otherMethod{r, method})
+		hasRoute := otherMethods&token.MethodBit(method) != 0
+		if otherMethods&token.AnyMethod != 0 {
+			m, err := s.resolve(u, requestWithMethod{r, method})
 			if err != nil {
 				return "", err
 			}
@@ -98,10 +113,10 @@ func (s *routeSet) allowedMethods(u *rewrite.URL, r route.Request, others token.
 	return strings.Join(allowed, ", "), nil
 }
 
-// An otherMethod is a request with its method replaced.
-type otherMethod struct {
+// A requestWithMethod is a request with its method replaced.
+type requestWithMethod struct {
 	route.Request
 	method string
 }
 
-func (r otherMethod) Method() string { return r.method }
+func (r requestWithMethod) Method() string { return r.method }
