@@ -1,6 +1,20 @@
 package rewrite
 
-// Indexing long lists of Last rules by the literal text of their URLs.
+// Compiling lists: long runs of Last rules, in which the first rule that matches ends the hook.
+//
+// Trying thousands of rules in turn would be slow. So each prefix, template or expression becomes an entry
+// that is filed under a key, which is the text that a path must equal (exact) or begin with (below):
+//
+//	/old.html           whole.exact["/old.html"]                    certain
+//	the prefix /docs    whole.exact["/docs"], whole.below["/docs/"] certain
+//	/u/{id}/edit        whole.below["/u/"]                          uncertain
+//	/{lang}/faq         afterFirst.exact["/faq"]                    certain
+//	^/p/(\d+)$          filtered, which has no keys (list_filter.go)
+//
+// The entries with one key form a bucket (list_index.go). A certain entry matches every URL that finds its
+// key, whereas an uncertain entry still has to be compared with the URL. A path can find several buckets,
+// so the search (list_exec.go) takes the match of the lowest rank, which is the position in the list.
+// The result must always be the same as if the rules had been tried in order.
 
 import (
 	"cmp"
@@ -15,8 +29,8 @@ import (
 
 // Limits on the lists of one hook.
 const (
-	minList     = 8        // a shorter one is faster without an index
-	maxLists    = 128      // each can copy the whole path of one request; further ones are not indexed
+	minList     = 8        // entries; a shorter list is faster without an index
+	maxLists    = 128      // each list can copy the whole path of a request; further runs are not indexed
 	maxListed   = 250_000  // prefixes, templates and expressions
 	maxListText = 32 << 20 // bytes of their arguments
 	partCost    = 8        // what each piece of a template, or instruction of an expression, adds to those bytes
@@ -25,68 +39,66 @@ const (
 var errListsTooLong = fmt.Errorf("the lists of Last rules at this hook have more than %d prefixes, templates and expressions, or %d bytes: "+
 	"divide them among routes", maxListed, maxListText)
 
-// A ruleList is a run of consecutive Last rules with prefixes, templates or expressions. Prefixes,
-// templates and fixed addresses are filed under the text that a path must be equal to, or begin with.
-// Where many templates share that text, a sieve tells them apart by their other literal parts. The
-// other entries are found by a filter (list_filter.go).
+// A ruleList is the index of one list. A step is a validated rule of the hook.
 type ruleList struct {
-	start, end int  // its first step, and the one after the list
-	size       int  // its prefixes, templates and expressions
-	usesQuery  bool // one of its templates does
-	isHashed   bool // whole or afterFirst has entries
-	isFixed    bool // all its entries are certain and in whole.exact, so a path can find only one
-	templates  crowd
+	start, end        int  // its first step, and the one after the list
+	size              int  // the number of entries
+	usesQuery         bool // a rule of the list reads or writes the query
+	hasKeys           bool // whole or afterFirst has entries
+	hasOnlyExactPaths bool // all entries are certain and in whole.exact, so one lookup decides
+	templates         templateCount
 
-	whole      pathIndex
-	afterFirst pathIndex // of what follows the first segment, for templates such as /{lang}/old
-	uncertain  []candidate
-	sieves     map[int32]*sieve.Sieve // for the buckets with more than sieve.Few uncertain templates, by from
+	whole      pathIndex              // for the whole path
+	afterFirst pathIndex              // for what follows the first segment
+	uncertain  []uncertainEntry       // of all buckets, each of which owns a range
+	sieves     map[int32]*sieve.Sieve // by bucket.from, for the buckets with more than sieve.Few uncertain entries
 
-	filtered []filteredEntry  // by rank
+	filtered []filteredEntry  // expressions, and prefixes that ignore case, by rank
 	filter   *automata.Filter // yields indexes in filtered; nil if that is empty
 
-	// Running one or two expressions is faster than having the filter check them thoroughly, so they
-	// run for free if the path is shorter than these limits; see setFreeLengths.
-	shortPath int // for two among any number of candidates
-	quickPath int // for the only two that Filter.Quick leaves
+	// On paths shorter than these lengths, up to two expressions run for free; see list_filter.go.
+	thoroughFrom int // from this length on, a pass of the filter rules out all that it can
+	fullPassFrom int // from this length on, even the candidates of Filter.Quick need such a pass
 }
 
-// A crowd is the largest group of templates that one request may have to be compared with.
-type crowd struct {
+// A templateCount says with how many uncertain templates one request may be compared. Compile limits that.
+type templateCount struct {
 	tests int
-	step  int // one of them
+	step  int // one of those templates, for the error message
 }
 
 // A listEntry is a prefix, template or expression of a rule.
 type listEntry struct {
-	rank      int32 // the lowest that matches wins
-	step, arg int32
-	outcome   uint8     // of the instruction, if the entry matches
-	slash     slashMode // of a prefix
-	surplus   uint8     // 1 if the key is the prefix and a slash
-	isClean   bool      // the text of its bucket is the whole new path, and needs no final check
+	rank         int32     // the position in the list; the lowest that matches wins
+	step, arg    int32     // the index of the step, and which of its prefixes this is
+	outcome      uint8     // of the list's instruction, if the entry matches
+	slash        slashMode // of a prefix
+	addedSlash   uint8     // 1 if the key is the prefix plus a slash, and otherwise 0
+	isPrechecked bool      // bucket.text is the whole new path, and cannot fail the final check
 }
 
-// A candidate is a template that has to be compared with the URL. It saves reading its step.
-type candidate struct {
+// An uncertainEntry has its template at hand, which saves reading the step.
+type uncertainEntry struct {
 	listEntry
 	sub *substitution
 }
 
-// canBeListed reports whether s can be part of a ruleList.
+// canBeListed reports whether s is a Last rule with a template, an expression or prefixes to look for.
 func (s *step) canBeListed() bool {
 	return s.last && (s.sub != nil || s.op.has(walked) && s.match != nil)
 }
 
-// isListedByExactText is like canBeListed, but false for the steps that need the filter.
+// isListedByExactText is like canBeListed, but false for the steps that need the filter. Compile falls
+// back on this choice, and then on the next, if the lists of a hook would exceed a limit.
 func (s *step) isListedByExactText() bool { return s.canBeListed() && !s.needsFilter() }
 
-// isListedPrefixOrTemplate is like isListedByExactText, but false for an expression for a few paths.
+// isListedPrefixOrTemplate also leaves out the expressions for a few fixed paths, such as ^/(a|b)$.
 func (s *step) isListedPrefixOrTemplate() bool {
 	return s.isListedByExactText() && (s.sub == nil || s.sub.from != nil)
 }
 
-// findLists returns the lists of a hook by their first step, and marks their steps.
+// findLists returns the lists of a hook by their first step, and sets step.listed for their steps.
+// offender is the step at which the lists exceed a limit.
 func findLists(steps []step, listable func(*step) bool) (lists map[int]*ruleList, offender *step, err error) {
 	listed, text := 0, 0
 	for start, end := 0, 0; start < len(steps) && len(lists) < maxLists; start = max(end, start+1) {
@@ -114,7 +126,7 @@ func findLists(steps []step, listable func(*step) bool) (lists map[int]*ruleList
 	return lists, nil, nil
 }
 
-// hasLeadingList reports whether the walk in Apply takes every path to a list.
+// hasLeadingList reports whether only prefix actions without Last come before the hook's first list.
 func (hook *hookProgram) hasLeadingList() bool {
 	i := slices.IndexFunc(hook.steps, func(s step) bool { return s.last || !s.op.has(walked) })
 	return i >= 0 && hook.steps[i].listed
@@ -143,6 +155,7 @@ func (s *step) listedBytes() (n int) {
 	return n + partCost*(len(s.sub.template.path)+len(s.sub.template.query))
 }
 
+// newRuleList files the entries of steps[start:end].
 func newRuleList(steps []step, start, end int) *ruleList {
 	l := &ruleList{start: start, end: end, sieves: map[int32]*sieve.Sieve{}}
 	whole, afterFirst := filing{}, filing{}
@@ -151,13 +164,13 @@ func newRuleList(steps []step, start, end int) *ruleList {
 		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix, slash: s.slash}
 		if sub := s.sub; sub != nil {
 			e.outcome = onMatch
-			if sub.to == nil {
+			if sub.to == nil { // the rule cannot be mapped back
 				e.outcome = onIrreversible
 			}
 			switch {
 			case s.engine() != nil:
 				l.filtered = append(l.filtered, filteredEntry{listEntry: e, engine: s.engine()})
-			case sub.from == nil:
+			case sub.from == nil: // an expression for a few fixed paths
 				for _, literal := range sub.literals() {
 					whole.add(pathKey{text: literal.Path}, e)
 				}
@@ -170,16 +183,16 @@ func newRuleList(steps []step, start, end int) *ruleList {
 			l.usesQuery = l.usesQuery || sub.usesQuery()
 		}
 		for arg, prefix := range s.match {
-			e.rank, e.arg, e.surplus, l.size = int32(l.size), int32(arg), 0, l.size+1
+			e.rank, e.arg, e.addedSlash, l.size = int32(l.size), int32(arg), 0, l.size+1
 			if s.fold {
 				l.filtered = append(l.filtered, filteredEntry{listEntry: e})
 				continue
 			}
-			if s.bySegment() {
+			if s.bySegment() { // /docs matches /docs and /docs/a, but not /docsa
 				if s.slash != needsSlash {
 					whole.add(pathKey{text: prefix}, e)
 				}
-				prefix, e.surplus = prefix+"/", 1
+				prefix, e.addedSlash = prefix+"/", 1
 			}
 			whole.add(pathKey{text: prefix, below: true}, e)
 		}
@@ -187,15 +200,18 @@ func newRuleList(steps []step, start, end int) *ruleList {
 	l.whole = l.newIndex(whole, steps)
 	l.afterFirst = l.newIndex(afterFirst, steps)                                  // its entries are all certain
 	l.uncertain, l.filtered = slices.Clone(l.uncertain), slices.Clone(l.filtered) // without spare capacity
-	l.isHashed = len(whole)+len(afterFirst) > 0
-	l.isFixed = len(l.whole.below)+len(afterFirst)+len(l.uncertain)+len(l.filtered) == 0
-	l.templates = l.largestCrowd(&l.whole)
+	l.hasKeys = len(whole)+len(afterFirst) > 0
+	l.hasOnlyExactPaths = len(l.whole.below)+len(afterFirst)+len(l.uncertain)+len(l.filtered) == 0
+	l.templates = l.mostTemplateTests(&l.whole)
 	return l
 }
 
-// newSieve returns the sieve for the uncertain entries of a bucket, which are templates.
+// newSieve returns the sieve for the uncertain entries of a bucket. A sieve hashes templates by their
+// needs, which are the values that parts of the URL must have, such as the "/edit" of /u/{id}/edit.
 func newSieve(entries []listEntry, steps []step) *sieve.Sieve {
-	// Paths or hosts of many shapes make many groups, where the other parts alone may make one.
+	// A request is looked up once for each group of templates that need the same parts, so using more
+	// needs can make a sieve worse. A choice says whether to use literal segments (path), the text in
+	// segments such as img-{n}.png (mixed), and the labels of hosts. The fewest comparisons win.
 	type choice struct{ path, mixed, labels bool }
 	choices := []choice{{path: true, labels: true}, {labels: true}, {path: true}, {}}
 	if slices.ContainsFunc(entries, func(e listEntry) bool { return steps[e.step].sub.from.isMixed() }) {
@@ -236,19 +252,20 @@ func (l *ruleList) templateTests(b bucket) int {
 	return int(b.to - b.from)
 }
 
-// largestCrowd adds up the tests of all the buckets of x that one path can find. In sorted order,
-// the keys that a key begins with form a stack.
-func (l *ruleList) largestCrowd(x *pathIndex) (largest crowd) {
+// mostTemplateTests adds up templateTests for all buckets of x that one path can find, and returns the
+// largest sum. A path that finds /a/b/ also finds /a/. The keys are therefore visited in sorted order,
+// with a stack of the keys that the current one begins with.
+func (l *ruleList) mostTemplateTests(x *pathIndex) (largest templateCount) {
 	type tested struct {
 		key   string
-		exact int // 1 sorts it after the key for the paths below
-		crowd
+		exact int // 1 for a key of x.exact, which sorts after the same key of x.below
+		templateCount
 	}
 	var all, stack []tested
 	for exact, buckets := range []map[string]bucket{x.below, x.exact} {
 		for key, b := range buckets {
 			if tests := l.templateTests(b); tests > 0 {
-				all = append(all, tested{key, exact, crowd{tests, int(l.uncertain[b.to-1].step)}})
+				all = append(all, tested{key, exact, templateCount{tests, int(l.uncertain[b.to-1].step)}})
 			}
 		}
 	}
@@ -261,7 +278,7 @@ func (l *ruleList) largestCrowd(x *pathIndex) (largest crowd) {
 			t.tests += stack[len(stack)-1].tests
 		}
 		if t.tests > largest.tests {
-			largest = t.crowd
+			largest = t.templateCount
 		}
 		if t.exact == 0 {
 			stack = append(stack, t)
@@ -270,13 +287,15 @@ func (l *ruleList) largestCrowd(x *pathIndex) (largest crowd) {
 	return largest
 }
 
-// hasConditions reports whether u, which may be nil, can keep a matching path from matching.
+// hasConditions reports whether a URL whose path matches can still fail on u, which is what RewriteURL
+// asks of the host, the query, and the values that go into the new host. u may be nil.
 func (u *urlPattern) hasConditions() bool {
 	return u != nil && (u.host != nil || u.pairs != nil && u.pairs[0].required || u.choosesHost())
 }
 
-// needs returns the literal segments that follow the parameters of p. Those at the end of the path
-// are one need, so that templates of different depths share a group of the sieve.
+// needs returns the literal segments that follow the parameters of p: "/a/b" and "/edit" for
+// /u/{id}/a/b/{x}/edit. The last need extends to the end of the path, however many segments it has, so
+// that templates of different depths share a group of the sieve.
 func (p *pathPattern) needs() (needs []sieve.Need) {
 	slashes, parts := 0, p.bySegment()
 	for i, part := range parts {
@@ -296,8 +315,8 @@ func (p *pathPattern) needs() (needs []sieve.Need) {
 	return needs
 }
 
-// mixedNeeds returns the first and last texts of the mixed segments of p, apart from the text that
-// p begins with.
+// mixedNeeds returns the texts at both ends of the segments that mix text and parameters: "img-" and
+// ".png" for /{x}/img-{n}.png. The text before the first parameter of p is left out, since it is the key.
 func (p *pathPattern) mixedNeeds() (needs []sieve.Need) {
 	slashes, parts := 0, p.bySegment()
 	add := func(kind sieve.Kind, text string) {
@@ -318,7 +337,7 @@ func (p *pathPattern) mixedNeeds() (needs []sieve.Need) {
 	return needs
 }
 
-// needs returns the literal host and values of the source. u may be nil.
+// needs returns the literal host and the literal query values that u asks for. u may be nil.
 func (u *urlPattern) needs() (needs []sieve.Need) {
 	if u == nil {
 		return nil
@@ -357,8 +376,8 @@ func (u *urlPattern) labelNeeds() (needs []sieve.Need) {
 	return needs
 }
 
-// list compiles the list that begins at p. Its rules all end the hook, so the fuser need not
-// know the path that a prefix rule produces: the machine works it out.
+// list emits the one instruction for the list that begins at p, and compiles what follows each outcome.
+// The fuser (fuse.go) knows the path at p as a constant text followed by a part of the request's path.
 func (f *fuser) list(l *ruleList, p position) int32 {
 	in := inst{op: codeList, text: p.form.text, rest: p.form.rest, list: l}
 	in.pattern = patternOperands{trail: f.trail(p), stages: f.stagesBefore(p.step)}
@@ -366,12 +385,14 @@ func (f *fuser) list(l *ruleList, p position) int32 {
 	pc := f.branch(in, p.step, [numOutcomes]position{
 		onMiss: missed, onListedPrefix: missed, onMatch: byTemplate, onIrreversible: f.matched(p, p.form.rebased(false)),
 	})
+	// Above, onListedPrefix has only a placeholder. Which prefix matches is not known until run time, so
+	// all prefixes share one final instruction, which checks the whole path.
 	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source}
 	end.skipStages, end.spelled = byTemplate.skipStages, p.spelled
 	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 {
 		list := &f.hook.code[pc]
 		list.next[onListedPrefix] = at
-		list.endedBy = [numOutcomes]lastRule{onMiss: list.endedBy[onMiss]}
+		list.endedBy = [numOutcomes]lastRule{onMiss: list.endedBy[onMiss]} // the search names the rule
 	}
 	return pc
 }

@@ -1,6 +1,11 @@
 package rewrite
 
-// Running the first rule of a list that matches.
+// Finding and running the first rule that matches in a list of Last rules.
+//
+// list_compile.go has filed the entries (prefixes, templates and expressions) in buckets, by the literal
+// text that a path must have. A search looks up the path, and keeps the matching entry of the lowest rank,
+// which is the position in the list. A bucket's certain entry matches without a further test, whereas its
+// uncertain templates have to be compared. Then the expressions of a lower rank are tried (list_filter.go).
 
 import (
 	"strings"
@@ -12,19 +17,19 @@ import (
 	"github.com/readdress/readdress/internal/sieve"
 )
 
-// runList executes codeList.
+// runList executes the instruction for a list. The machine is the general interpreter of instructions.
 func (m *machine) runList(in *inst) (outcome int, err error) {
 	if in.list.usesQuery {
-		m.runStages(in.pattern.stages)
+		m.runStages(in.pattern.stages) // the list has to see the effect of earlier query actions
 	}
-	var q listSearch // a literal would be built aside and copied
+	var q listSearch // a composite literal would be built in a temporary and copied
 	q.list, q.hook, q.s, q.budget = in.list, m.hook, m.s, m.budget
 	q.url.host, q.url.path, q.url.query = m.authority.host, m.path(in), m.query
 	q.find()
 	return m.runFound(in, &q)
 }
 
-// runFound is the second half of runList. It runs the rule that q has found.
+// runFound runs the rule that q has found. Up to here, the path is the constant in.text + m.base[m.off:].
 func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 	m.budget = q.budget
 	e := q.best
@@ -36,13 +41,15 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 	}
 	switch {
 	case e.outcome == onListedPrefix:
+		// The prefix is the first n bytes of the path. What it leaves of the constant has to stay, so
+		// replacing /v1 with /v2 in the constant "/v1/x" gives m.put = "/v2/x", and m.off does not move.
 		n := q.end
 		m.put = m.s.concat(e.slash.join(q.text, pathForm{text: q.url.path[n:]}), in.text[min(n, len(in.text)):])
 		m.off += max(n-len(in.text), 0)
 		if in.rest == noRest {
 			m.off = len(m.base)
 		}
-		if m.hook.spellsDots {
+		if m.hook.spellsDots { // the final check allows a "..;" that the rule itself has written
 			m.spelled = m.spelled.Plus(m.hook.steps[e.step].spelled())
 		}
 	case q.canUseStoredResult():
@@ -50,49 +57,54 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 	case len(q.match) > 0:
 		err = m.replace(in, q.sub, e.step, &q.url, q.match)
 	default:
-		_, err = m.substitute(in, m.hook.steps[e.step].sub, e.step, &q.url)
+		_, err = m.substitute(in, m.hook.steps[e.step].sub, e.step, &q.url) // q has no match, so match again
 	}
 	return int(q.best.outcome), err
 }
 
-// A listSearch looks for the first entry of a list that matches a URL.
+// A listSearch looks for the first entry of a list that matches a URL. The kind of the winner, best,
+// decides which fields describe the result:
+//
+//	prefix                      text is its replacement, and end is where it ends in url.path
+//	certain pattern             text is its stored result or "", and its key is canonical[start:end]
+//	uncertain template          sub and match, but match is empty if another pattern was compared later
+//	expression from the filter  sub, match and shortcut, or err
 type listSearch struct {
 	list      *ruleList
 	hook      *hookProgram
 	s         *Scratch
 	budget    automata.Budget
 	url       draft
-	canonical string // the path as keys spell it
-	respelled bool   // that is another spelling
+	canonical string // url.path as keys spell it, such as /old for /%6fld
+	respelled bool   // canonical differs from url.path
 
-	// Where value has got to, so that a template of many parts costs one pass over the path.
+	// The latest argument and result of segmentStart, so that a sieve's lookups need not rescan the path.
 	segment, offset int
 
 	best listEntry // its rank is sieve.None if nothing matches
 	err  error     // ErrBudget, if best is an expression that cannot be paid for
 
-	// If best is the certain entry of a bucket: the bucket's text, and where its prefix or key lies in the path.
+	// The result; see the table above.
 	text       string
 	start, end int
 
-	// The pattern of best and its match, if that was the last pattern to be compared.
 	sub      *substitution
 	match    []int
-	shortcut *shortcut // of best, if that is an expression and the path is an ordinary one
+	shortcut *shortcut // nil unless the path is short and plain enough for it
 }
 
-// find sets q.best.
+// find sets q.best. It skips the filter if a bucket has yielded an entry before all filtered ones.
 func (q *listSearch) find() {
 	l, path := q.list, q.url.path
 	q.best.rank = sieve.None
-	if l.isHashed {
+	if l.hasKeys {
 		q.lookUpCanonical()
 	}
 	if l.filter == nil || l.filtered[0].rank > q.best.rank {
 		return
 	}
-	a, b, areKnown := l.filter.Quick(path)
-	if !areKnown || max(a, b) >= 0 && len(path) >= l.quickPath {
+	a, b, areKnown := l.filter.Quick(path) // at most two candidates, in no order; -1 stands for none
+	if !areKnown || max(a, b) >= 0 && len(path) >= l.fullPassFrom {
 		q.tryCandidates()
 	} else if max(a, b) >= 0 {
 		q.tryFiltered(min(a, b), automata.Free)
@@ -100,7 +112,7 @@ func (q *listSearch) find() {
 	}
 }
 
-// lookUpCanonical updates q.best with the entries that are filed under canonical text.
+// lookUpCanonical sets q.canonical, and updates q.best with the buckets that this path finds.
 func (q *listSearch) lookUpCanonical() {
 	l, path := q.list, q.url.path
 	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsCanonical(path[i:]) {
@@ -124,6 +136,8 @@ func (q *listSearch) lookUp(x *pathIndex, start int) {
 			q.try(&b, start, start+len(path))
 		}
 	}
+	// Look up each beginning of the path that is as long as some key. Two cheap tests save most lookups:
+	// keys mostly end in a slash, and x.ends is a Bloom filter of the keys.
 	for _, length := range x.lengths {
 		n := int(length.n)
 		if n > len(path) {
@@ -151,14 +165,15 @@ func (q *listSearch) try(b *bucket, start, end int) {
 		return true
 	}
 	if len(entries) > sieve.Few {
-		q.list.sieves[b.from].First(q.value, improves)
+		q.list.sieves[b.from].First(q.value, improves) // skips templates whose literal parts differ
 	} else {
 		for i := range entries {
 			improves(i)
 		}
 	}
 	e, ok := b.certain, b.certain.rank < q.best.rank
-	end -= int(e.surplus)
+	end -= int(e.addedSlash) // the key /docs/ stands for the prefix /docs
+	// For a respelled path, end is no offset in url.path, so even the certain entry is compared.
 	switch {
 	case !ok || !q.respelled:
 	case e.outcome == onListedPrefix: // this fails only if an expression has left a broken escape in the path
@@ -172,13 +187,15 @@ func (q *listSearch) try(b *bucket, start, end int) {
 	}
 }
 
-// canUseStoredResult reports whether the bucket of q.best, which is no prefix, knows its result.
-// Captures keep the client's spelling, and the rule itself refuses a result that is too long.
+// canUseStoredResult reports whether the new path can come from q.text, which Compile has worked out.
+// q.best must not be a prefix. The rule has to run for a respelled path, because captures keep the
+// client's spelling, and for a result that may be too long, because only the rule reports that error.
 func (q *listSearch) canUseStoredResult() bool {
 	return q.text != "" && !q.respelled && len(q.text)+len(q.canonical) <= defaultMaxLength
 }
 
-// storedResult returns the result that the bucket of q.best has, with its marks replaced.
+// storedResult returns the new path from q.text. For a template such as /{lang}/faq/{rest...}, that text
+// has marks where the first segment and the remainder of the path belong.
 func (q *listSearch) storedResult() string {
 	if q.start == 0 { // only the results in ruleList.afterFirst have marks
 		return q.text
@@ -202,18 +219,18 @@ func (q *listSearch) storedResult() string {
 	return w.end()
 }
 
-// matches compares the URL with a pattern. An error counts as a match, so that running the
-// rule reports it.
+// matches compares the URL with a template or an expression for fixed paths. An error counts as a match,
+// so that running the rule reports it.
 func (q *listSearch) matches(sub *substitution) bool {
 	match, err := sub.find(&q.url, q.s)
-	q.sub, q.match = sub, nil // the Scratch has room for one match
+	q.sub, q.match = sub, nil // find has overwritten the previous match in the Scratch
 	if len(match) > 0 && err == nil {
 		q.match = match
 	}
 	return len(match) > 0 || err != nil
 }
 
-// value returns a field of the URL, for a sieve.
+// value returns the part of the URL that a sieve asks for, and whether the URL has that part.
 func (q *listSearch) value(f sieve.Field) (string, bool) {
 	switch f.Kind {
 	case sieve.Host:

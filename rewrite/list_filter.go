@@ -1,7 +1,12 @@
 package rewrite
 
-// The part of a list that has its regular expressions, and its prefixes that ignore case. A filter
-// only makes them candidates. The rule itself decides whether it matches.
+// The entries of a list (list_compile.go) that no hash table can hold: regular expressions, and prefixes
+// that ignore case. A filter reads the path once and yields candidates, which are the entries that may
+// match. The candidates then run in the order of their rank, until one matches.
+//
+// Expressions normally run at the cost of the request's budget (automata.Pay). But on a short path,
+// running two candidates is faster than having the filter check them thoroughly. Such unchecked candidates
+// run for free (automata.Free), because the filter might have ruled them out without any search.
 
 import (
 	"math"
@@ -21,7 +26,7 @@ func (s *step) needsFilter() bool { return s.fold || s.engine() != nil }
 type filteredEntry struct {
 	listEntry
 	engine   *engine   // nil for a prefix
-	shortcut *shortcut // of the expression
+	shortcut *shortcut // writes the expression's result in one pass (exec_shortcut.go)
 }
 
 // compileFilter compiles the expressions of l, and the filter that chooses among them.
@@ -30,7 +35,7 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex
 		return nil, nil
 	}
 	b := automata.FilterBuilder{Cache: cache}
-	allowance := math.MaxInt // the smallest
+	longPathBytes := math.MaxInt // the smallest among the expressions
 	for i := range l.filtered {
 		c := &l.filtered[i]
 		switch s := &hook.steps[c.step]; {
@@ -40,33 +45,36 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex
 				return s, err
 			}
 			c.shortcut = newShortcut(&inst{sub: s.sub}, nil, hook.maxLength)
-			allowance = min(allowance, c.engine.LongPathBytes())
-		case s.slash == needsSlash:
+			longPathBytes = min(longPathBytes, c.engine.LongPathBytes())
+		case s.slash == needsSlash: // a prefix that must be followed by a slash
 			b.AddPrefix(s.match[c.arg]+"/", false)
 		default:
 			b.AddPrefix(s.match[c.arg], s.bySegment())
 		}
 	}
 	l.filter = b.Filter()
-	l.setFreeLengths(allowance/len(hook.lists), maxRegexps)
+	l.setFreeLengths(longPathBytes/len(hook.lists), maxRegexps)
 	return nil, nil
 }
 
-// setFreeLengths bounds what the lists of a hook run for free. On paths of length share, that would be
-// two budgets in all. Below shortPath it is half a budget, and below quickPath that or a 32nd of what
-// the request may spend.
+// setFreeLengths sets the path lengths below which candidates run for free, so that free work is bounded.
+//
+// share is the length at which the worst case of an expression reaches RegexpLimits.Budget, divided by
+// the number of lists. Each list may run two candidates for free, so on a path of that length all lists
+// together could spend twice that limit. thoroughFrom cuts this to half the limit. fullPassFrom may be
+// higher, because it grows with maxRegexps, as the budget of the whole request does.
 func (l *ruleList) setFreeLengths(share, maxRegexps int) {
-	l.shortPath = share / 4
-	l.quickPath = max(l.shortPath, share/defaultMaxRegexps*min(maxRegexps, defaultMaxRegexps))
+	l.thoroughFrom = share / 4
+	l.fullPassFrom = max(l.thoroughFrom, share/defaultMaxRegexps*min(maxRegexps, defaultMaxRegexps))
 }
 
 // tryCandidates updates q.best with the first entry of ruleList.filtered that matches, or that the
 // budget cannot pay for.
 func (q *listSearch) tryCandidates() {
 	entries, path := q.list.filtered, q.url.path
-	var pass automata.Pass // a literal would be built aside and copied
-	pass.Before, pass.Thorough = len(entries), len(path) >= q.list.shortPath
-	if q.best.rank != sieve.None {
+	var pass automata.Pass // a composite literal would be built in a temporary and copied
+	pass.Before, pass.Thorough = len(entries), len(path) >= q.list.thoroughFrom
+	if q.best.rank != sieve.None { // only entries before the best match so far can win
 		pass.Before = sort.Search(len(entries), func(i int) bool { return entries[i].rank > q.best.rank })
 	}
 	q.budget.Select(q.list.filter, path, &pass, func(i int, v automata.Verdict) bool {
@@ -75,7 +83,8 @@ func (q *listSearch) tryCandidates() {
 	})
 }
 
-// tryFiltered updates q.best with entry i of ruleList.filtered. i may be -1.
+// tryFiltered makes entry i of ruleList.filtered q.best, if it is earlier and either matches or exceeds the
+// budget. i may be -1 for no entry. v says whether the budget pays for the search.
 func (q *listSearch) tryFiltered(i int, v automata.Verdict) {
 	if i < 0 || q.list.filtered[i].rank >= q.best.rank {
 		return
@@ -88,13 +97,14 @@ func (q *listSearch) tryFiltered(i int, v automata.Verdict) {
 		}
 		return
 	}
-	if c.engine.IsLarge() { // the lengths up to which others are free do not bound its cost
+	if c.engine.IsLarge() { // it can exceed its limit even on a path below the free lengths
 		v = automata.Pay
 	}
 	q.sub = c.shortcut.sub
 	escapeAt := strings.IndexByte(path, '%')
-	isOrdinary := len(path) <= c.shortcut.maxPath && (escapeAt < 0 || escape.IsNormal(path[escapeAt:]))
-	if isOrdinary && !c.shortcut.all && v == automata.Free {
+	// A shortcut needs a short path without escapes such as %61, which expressions have to see decoded.
+	fitsShortcut := len(path) <= c.shortcut.maxPath && (escapeAt < 0 || escape.IsNormal(path[escapeAt:]))
+	if fitsShortcut && !c.shortcut.all && v == automata.Free { // one free search needs no accounting
 		q.match = c.engine.AppendStringMatches(q.s.offsets, path, 1)
 		q.s.keepOffsets(q.match)
 	} else {
@@ -104,7 +114,7 @@ func (q *listSearch) tryFiltered(i int, v automata.Verdict) {
 		return
 	}
 	q.best, q.text = c.listEntry, ""
-	if isOrdinary && q.err == nil {
+	if fitsShortcut && q.err == nil {
 		q.shortcut = c.shortcut
 	}
 }

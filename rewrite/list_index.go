@@ -1,6 +1,7 @@
 package rewrite
 
-// The tables in which a list finds its rules by the text of a path.
+// The tables in which a list finds its entries by the text of a path. list_compile.go has an example,
+// and explains certain and uncertain entries.
 
 import (
 	"maps"
@@ -21,9 +22,9 @@ type pathIndex struct {
 func (x *pathIndex) isEmpty() bool { return len(x.exact) == 0 && len(x.below) == 0 }
 
 // A bucket has the entries with one key, up to the first that is certain to match. In a long list
-// each pointer leads out of the processor's cache, so it also has what that entry does.
+// each pointer leads out of the processor's cache, so the bucket also has that entry's result.
 type bucket struct {
-	from, to int32     // the others, in ruleList.uncertain
+	from, to int32     // the range of the uncertain entries in ruleList.uncertain
 	certain  listEntry // its rank is sieve.None if there is none
 	text     string    // the replacement of its prefix, or what storedResult returns
 }
@@ -82,7 +83,7 @@ func (l *ruleList) newBucket(key string, entries []listEntry, steps []step) buck
 	from := int32(len(l.uncertain))
 	b := bucket{from: from, to: from + int32(len(uncertain)), certain: listEntry{rank: sieve.None}}
 	for _, e := range uncertain {
-		l.uncertain = append(l.uncertain, candidate{e, steps[e.step].sub})
+		l.uncertain = append(l.uncertain, uncertainEntry{e, steps[e.step].sub})
 	}
 	if len(uncertain) > sieve.Few {
 		l.sieves[b.from] = newSieve(uncertain, steps)
@@ -95,7 +96,7 @@ func (l *ruleList) newBucket(key string, entries []listEntry, steps []step) buck
 		b.text = s.with()
 	} else {
 		b.text = s.sub.storedResult(key)
-		b.certain.isClean = isCleanResult(b.text) && canonical(key) == key
+		b.certain.isPrechecked = isCleanResult(b.text) && canonical(key) == key
 	}
 	return b
 }
