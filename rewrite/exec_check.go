@@ -1,7 +1,13 @@
 package rewrite
 
-// The final check of a rewritten path, which is still in two pieces at this
-// point.
+// The final check, which keeps rules from turning a harmless path into a dangerous one.
+//
+// The new path is still in two pieces: text, which the rules have put in front, and rest, which is the end
+// of the request's path or of a template's output. The segment in which the pieces meet is the joint.
+// TrimPathText("/a") turns /a../x into the text "/" and the rest "../x", whose joint is a new "..".
+//
+// The check refuses new dot-segments and truncated escapes, and repairs a new leading "//". The compiler
+// has noted in inst.end where a dot-segment can arise, so that most paths need no scan.
 
 import (
 	"strings"
@@ -9,125 +15,126 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// doubleSlash reports whether path starts with "//" or "/\". A browser would
-// read what follows as a host.
-func doubleSlash(path string) bool {
-	return len(path) > 1 && path[0] == '/' && (path[1] == '/' || path[1] == '\\')
+// doubleSlash reports whether a path in one piece, which is all rest, starts with "//" or "/\". A browser
+// would read what follows as a host.
+func doubleSlash(rest string) bool {
+	return len(rest) > 1 && rest[0] == '/' && (rest[1] == '/' || rest[1] == '\\')
 }
 
-// dropSlashes reduces the leading slashes of text + path to one.
-func dropSlashes(text, path string) (string, string) {
-	if rest := strings.TrimLeft(text, "/"); rest != "" {
-		return text[len(text)-len(rest)-1:], path
+// dropSlashes reduces the leading slashes and backslashes of text + rest to one slash.
+func dropSlashes(text, rest string) (string, string) {
+	if afterSlashes := strings.TrimLeft(text, "/"); afterSlashes != "" {
+		return text[len(text)-len(afterSlashes)-1:], rest
 	}
-	trimmed := strings.TrimLeft(path, `/\`)
-	if n := len(path) - len(trimmed); n > 0 && path[n-1] == '/' {
-		return "", path[n-1:]
+	trimmed := strings.TrimLeft(rest, `/\`)
+	if n := len(rest) - len(trimmed); n > 0 && rest[n-1] == '/' {
+		return "", rest[n-1:] // reusing that slash saves joining the pieces
 	}
 	return "/", trimmed
 }
 
-// joinedDoubleSlash returns doubleSlash(text + path) without joining them.
-func joinedDoubleSlash(text, path string) bool {
+// joinedDoubleSlash returns doubleSlash(text + rest) without joining the pieces, which must form a path.
+func joinedDoubleSlash(text, rest string) bool {
 	switch {
 	case len(text) > 1:
-		return text[1] == '/'
-	case len(text)+len(path) > 1:
-		c := path[1-len(text)]
+		return text[1] == '/' // the text of rules is escaped, so it has no backslash
+	case len(text)+len(rest) > 1:
+		c := rest[1-len(text)] // the second byte of the path
 		return c == '/' || c == '\\'
 	}
 	return false
 }
 
-// needsCheck reports whether verify may refuse or repair text + path, with which a hook ends at in.
-func (in *inst) needsCheck(text, path string) bool {
-	return in.end.check != noCheck || joinedDoubleSlash(text, path)
+// needsCheck reports whether verify may refuse or repair text + rest. in is the hook's final instruction.
+func (in *inst) needsCheck(text, rest string) bool {
+	return in.end.check != noCheck || joinedDoubleSlash(text, rest)
 }
 
-// verify checks the new path, text + path, for the problems that the compiler
-// could not rule out: a truncated escape, or more dot-segments than the path had
-// before. It returns the two pieces with any new leading "//" reduced to one
-// slash. m is the machine that has built the path, or nil.
-func (in *inst) verify(text, path, before string, m *machine) (string, string, error) {
+// verify refuses text + rest if it has a truncated escape, or more dot-segments than the original path of
+// the request. It returns the two pieces with any new leading "//" reduced to one slash. m is the machine
+// that has built the path, or nil if only prefix actions have run.
+func (in *inst) verify(text, rest, original string, m *machine) (string, string, error) {
 	check := in.end.check
-	if !doubleSlash(before) && joinedDoubleSlash(text, path) {
-		text, path = dropSlashes(text, path)
+	if !doubleSlash(original) && joinedDoubleSlash(text, rest) {
+		text, rest = dropSlashes(text, rest)
 		if text == "/" {
 			check = checkAll // the text after a dropped backslash is now a segment of its own
 		}
 	}
 	switch check {
-	case noCheck:
-		return text, path, nil
-	case checkJoint:
-		part := text[max(len(text)-int(in.end.jointLen), 0):]
-		if jointDot(part, path) == escape.NoDot && !jointParameterDots(part, path).Any() {
-			return text, path, nil
+	case noCheck: // the compiler has ruled out new dot-segments
+		return text, rest, nil
+	case checkJoint: // a prefix has ended inside a segment, and all other segments are harmless
+		jointStart := text[max(len(text)-int(in.end.jointLen), 0):]
+		if jointDot(jointStart, rest) == escape.NoDot && !jointParameterDots(jointStart, rest).Any() {
+			return text, rest, nil
 		}
 	}
-	if !in.end.dotInText && scanPath(path) == 0 {
-		return text, path, nil
+	if !in.end.dotInText && scanPath(rest) == 0 { // neither piece has a dot-segment, and rest has no escape
+		return text, rest, nil
 	}
-	if in.end.source != fromRequest && !escape.HasValidEscapes(path) {
+	// A capture can end inside an escape, as that of ^/(.{2}) does in /%20.
+	if in.end.source != fromRequest && !escape.HasValidEscapes(rest) {
 		return "", "", ErrPath
 	}
-	if text == "" && !mayHaveDots(path) {
-		return text, path, nil
+	if text == "" && !mayHaveDots(rest) { // no segment begins with what may be a dot
+		return text, rest, nil
 	}
-	spelled := in.end.spelled
+	spelled := in.end.spelled // the segments such as "..;" in the text of the rules that have matched
 	if m != nil {
 		spelled = spelled.Plus(m.spelled)
 	}
-	if addsDots(text, path, before) || addsParameterDots(text, path, before, spelled) {
+	if addsDots(text, rest, original) || addsParameterDots(text, rest, original, spelled) {
 		return "", "", ErrDotSegment
 	}
-	return text, path, nil
+	return text, rest, nil
 }
 
-// addsDots reports whether text + path has more segments "." or ".." than before.
-func addsDots(text, path, before string) bool {
+// addsDots reports whether text + rest has more segments "." or more segments ".." than original. It
+// counts in three parts: before the joint, the joint itself, and after it.
+func addsDots(text, rest, original string) bool {
 	i := strings.LastIndexByte(text, '/')
 	one, two := escape.CountDots(text[:max(i, 0)])
-	switch jointDot(text[i+1:], path) {
+	switch jointDot(text[i+1:], rest) {
 	case escape.OneDot:
 		one++
 	case escape.TwoDot:
 		two++
 	}
-	if end := strings.IndexByte(path, '/'); end >= 0 {
-		o, t := escape.CountDots(path[end:])
+	if end := strings.IndexByte(rest, '/'); end >= 0 {
+		o, t := escape.CountDots(rest[end:])
 		one, two = one+o, two+t
 	}
 	if one+two == 0 {
 		return false
 	}
-	oneBefore, twoBefore := escape.CountDots(before)
+	oneBefore, twoBefore := escape.CountDots(original)
 	return one > oneBefore || two > twoBefore
 }
 
-// addsParameterDots reports whether text + path has more segments such as "..;" than before, apart
-// from those that the rules have spelled out.
-func addsParameterDots(text, path, before string, spelled escape.ParameterDots) bool {
+// addsParameterDots is like addsDots for segments such as "..;x", which some servers read as "..". A rule
+// may write such a segment on purpose, so those counted in spelled are allowed.
+func addsParameterDots(text, rest, original string, spelled escape.ParameterDots) bool {
 	joint := strings.LastIndexByte(text, '/') + 1
 	n := escape.CountParameterDots(text[:joint])
-	n = n.Plus(jointParameterDots(text[joint:], path))
-	n = n.Plus(escape.CountParameterDots(path[segmentEnd(path, 0):]))
-	return n.Any() && n.Exceeds(spelled.Plus(escape.CountParameterDots(before)))
+	n = n.Plus(jointParameterDots(text[joint:], rest))
+	n = n.Plus(escape.CountParameterDots(rest[segmentEnd(rest, 0):]))
+	return n.Any() && n.Exceeds(spelled.Plus(escape.CountParameterDots(original)))
 }
 
-// jointDot classifies the segment that starts with part and continues in path.
-func jointDot(part, path string) escape.Dot {
-	if end := strings.IndexByte(path, '/'); end >= 0 {
-		path = path[:end]
+// jointDot reports which dot-segment, if any, is formed by jointStart and rest up to its first slash.
+func jointDot(jointStart, rest string) escape.Dot {
+	if end := strings.IndexByte(rest, '/'); end >= 0 {
+		rest = rest[:end]
 	}
-	if len(part)+len(path) > len("%2e%2e") {
+	if len(jointStart)+len(rest) > len("%2e%2e") { // the longest spelling of ".."
 		return escape.NoDot
 	}
-	return escape.DotSegment(part + path)
+	return escape.DotSegment(jointStart + rest)
 }
 
-// jointParameterDots counts the segment that starts with part and continues in path.
-func jointParameterDots(part, path string) escape.ParameterDots {
-	part, path = part[:min(len(part), escape.ParameterDotLen)], path[:min(len(path), escape.ParameterDotLen)]
-	return escape.CountParameterDots(part + path[:segmentEnd(path, 0)])
+// jointParameterDots is like jointDot for a segment such as "..;x". Only its first bytes matter.
+func jointParameterDots(jointStart, rest string) escape.ParameterDots {
+	jointStart, rest = jointStart[:min(len(jointStart), escape.ParameterDotLen)], rest[:min(len(rest), escape.ParameterDotLen)]
+	return escape.CountParameterDots(jointStart + rest[:segmentEnd(rest, 0)])
 }

@@ -1,7 +1,13 @@
 package rewrite
 
-// The fast path for regular expressions and path templates. For a short path, the
-// machine and its final scan would take longer than the match.
+// Shortcuts, the fast path for regular expressions and path templates.
+//
+// On a short path, the general interpreter (the machine) and its final check of the new path would take
+// longer than the match. A shortcut is the rule's replacement, compiled to a list of copies. For
+// RewritePath(`^/api/(.*)\.json$`, "/v2/$1"), it writes "/v2/" and then copies path[match[2]:match[3]].
+//
+// A shortcut never refuses or repairs a URL. Where that might be needed, it declines: it leaves the URL
+// unchanged and starts the machine. The rule above declines /api/...json, whose capture is "..".
 
 import (
 	"bytes"
@@ -12,8 +18,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// A shortcut rewrites ordinary requests in one pass. It never rejects or repairs
-// anything: where that might be needed, it leaves the request to the machine.
+// A shortcut rewrites a request by one pattern, in one pass.
 //
 // It usually need not scan the new path for dot-segments. A new one can arise in only three
 // ways: from a dot at the start or end of a capture, from the template's literal text, or from
@@ -22,26 +27,26 @@ import (
 // which stands whole in the literal text is allowed. A label of the host has no dot.
 type shortcut struct {
 	sub         *substitution
-	all         bool       // sub replaces each match
-	lead        int        // the length of the prefix that later rules add
-	via         *trail     // for the Result
+	all         bool       // sub replaces each match, as ReplacePathRegex does, and not the whole path
+	lead        int        // the length of what later AddPathPrefix rules add; head begins with that text
+	via         *trail     // tells the Result how to map a response back
 	pass        *queryPass // the query actions, or nil
 	head        pathCopy   // has only the literal text before the first copy
-	literalLen  int        // of all literal text together, and of the longest labels
-	growth      int        // how many times a byte of the path can be copied
+	literalLen  int        // the most bytes written for one match, apart from those copied from the path
+	maxCopies   int        // how many times a byte of the path can be copied
 	scanForDots bool       // literal text or a repeated capture could form a dot-segment
-	maxPath     int        // a path up to this length cannot exceed a limit
-	maxQuery    int
-	maxOutput   int // for a path with several matches
-	searches    int // for ReplacePathRegex, one more than the matches that it may replace
-	offsets     int // the number of offsets in one match
+	maxPath     int        // a longer path is declined, since it might exceed maxOutput or the budget
+	maxQuery    int        // a longer new query is declined
+	maxOutput   int        // the most bytes to reserve for a new path
+	maxSearches int        // 1, or if all is set, one more than the matches that may be replaced
+	offsets     int        // the number of offsets in one match
 
 	// If other rules run after a miss, onMiss is their first instruction, and next is
 	// its shortcut if it has one.
 	onMiss *inst
 	next   *shortcut
 
-	endedOnMatch, endedOnMiss lastRule // for ApplyIndex
+	endedOnMatch, endedOnMiss lastRule // the Last rule that ApplyIndex reports in each case
 }
 
 // A pathCopy inserts path[match[from]:match[to]] and then literal text.
@@ -52,8 +57,8 @@ type pathCopy struct {
 	next     *pathCopy // a loop over a list keeps fewer values in registers than one over a slice
 }
 
-// maxShortcutOutput bounds the bytes that are reserved for an expansion, because
-// reserving much more than is used would waste chunks.
+// maxShortcutOutput bounds the bytes that are reserved for a new path, because reserving much more than is
+// used would waste the chunks of memory that a Scratch allocates.
 const maxShortcutOutput = chunkSize / 2
 
 // maxShortcutMatches is the most matches that a shortcut replaces in one path. If there are more,
@@ -78,8 +83,8 @@ func findShortcut(hook *hookProgram) (*shortcut, authority) {
 	return shortcutChain(hook, hook.start, maxShortcutChain), authority{}
 }
 
-// shortcutChain returns a linked list of shortcuts for instruction in and those that run after
-// it fails to match, as in a list of Last rules. The list ends before the first instruction that
+// shortcutChain returns a linked list of up to most shortcuts, for instruction in and those that run after
+// it fails to match, as consecutive Last rules do. The chain ends before the first instruction that
 // is not a pattern, does not see the request's path unchanged, or has its output changed later.
 func shortcutChain(hook *hookProgram, in *inst, most int) *shortcut {
 	end := &hook.code[in.next[onMatch]]
@@ -105,7 +110,7 @@ func wholeHookShortcut(hook *hookProgram) (*shortcut, authority) {
 	patterns := 0
 	for i := range hook.steps {
 		switch s := &hook.steps[i]; {
-		case s.last && i < len(hook.steps)-1:
+		case s.last && i < len(hook.steps)-1: // whether the later steps run depends on the request
 			return nil, authority{}
 		case s.op == OpSetHost:
 			to.host = s.args[0]
@@ -132,11 +137,13 @@ func wholeHookShortcut(hook *hookProgram) (*shortcut, authority) {
 	return c, to
 }
 
+// newShortcut returns the shortcut for the pattern of in, or nil for a RewriteURL that sets the host or
+// uses the query.
 func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	sub := in.sub
 	c := &shortcut{
 		sub: sub, all: sub.replacesAll(), lead: len(in.pattern.lead), pass: pass, via: cmp.Or(in.pattern.trail, irreversible),
-		growth: 1, maxPath: maxLength, maxQuery: maxLength, searches: 1,
+		maxCopies: 1, maxPath: maxLength, maxQuery: maxLength, maxSearches: 1,
 		endedOnMatch: in.endedBy[onMatch], endedOnMiss: in.endedBy[onMiss],
 	}
 	switch {
@@ -146,9 +153,11 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 		c.offsets = 2 * (int(sub.url.groups) + 1)
 	case sub.from != nil:
 		c.offsets = 2 * (int(sub.from.groups) + 1)
-	case sub.regex.literals != nil:
+	case sub.regex.literals != nil: // an expression for a few fixed paths
 		c.offsets = 2 + len(sub.regex.literals[0].Captures)
 	default:
+		// A shortcut does not count its work. On a path shorter than CoveredBytes it need not, because the
+		// expression's budget covers even the worst case of a search.
 		c.offsets, c.maxPath = sub.regex.Offsets(), sub.regex.CoveredBytes-1
 	}
 	last := &c.head
@@ -162,19 +171,20 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 			c.addLiteral(last, part.Text)
 			continue
 		}
+		// A group that is used twice, or groups that may contain each other, copy the same bytes again.
 		if used[part.Group] || sub.regex != nil && sub.regex.nested && last != &c.head {
-			c.growth, c.scanForDots = c.growth+1, true
+			c.maxCopies, c.scanForDots = c.maxCopies+1, true
 		}
 		used[part.Group] = true
 		last = last.then(2*part.Group, 2*part.Group+1)
-		if sub.url != nil && part.Group > int(sub.from.groups) {
+		if sub.url != nil && part.Group > int(sub.from.groups) { // a parameter of the host
 			last.ofHost, c.literalLen = true, c.literalLen+maxShortcutLabel
 		}
 	}
 	c.maxOutput = min(maxLength, maxShortcutOutput)
-	c.maxPath = min(c.maxPath, (c.maxOutput-c.literalLen)/c.growth)
-	if c.all && c.maxPath > 0 {
-		c.searches += min(sub.regex.CoveredBytes/(c.maxPath+1), maxShortcutMatches)
+	c.maxPath = min(c.maxPath, (c.maxOutput-c.literalLen)/c.maxCopies)
+	if c.all && c.maxPath > 0 { // allow as many matches as the budget covers on the longest path
+		c.maxSearches += min(sub.regex.CoveredBytes/(c.maxPath+1), maxShortcutMatches)
 	}
 	return c
 }
@@ -185,20 +195,21 @@ func (p *pathCopy) then(from, to int) *pathCopy {
 	return p.next
 }
 
+// addLiteral appends text to what p writes after its copy.
 func (c *shortcut) addLiteral(p *pathCopy, text string) {
 	p.literal += text
 	one, two := escape.CountDots(text)
 	c.literalLen, c.scanForDots = c.literalLen+len(text), c.scanForDots || one+two > 0
 }
 
-// apply is Apply from instruction in on, for a path that begins with a slash. It declines a request by
-// starting the machine there. s must not be nil.
+// apply is Apply from instruction in on, for a path that begins with a slash. To decline a request, it
+// starts the machine at in. s must not be nil.
 func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Result, err error) {
 	path, query := u.Path, u.RawQuery
 	if len(path) > c.maxPath {
 		return hook.applyMachine(u, s, in, 0, nil)
 	}
-	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsNormal(path[i:]) {
+	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsNormal(path[i:]) { // %61 would need decoding
 		return hook.applyMachine(u, s, in, 0, nil)
 	}
 	matches := s.offsets
@@ -209,7 +220,7 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 			matches = c.sub.url.withHostMatch(matches, u.Host)
 		}
 	case c.sub.regex.engine != nil:
-		matches = c.sub.regex.AppendStringMatches(matches, path, c.searches)
+		matches = c.sub.regex.AppendStringMatches(matches, path, c.maxSearches)
 	default:
 		matches = c.sub.regex.appendLiteralMatch(matches, path)
 	}
@@ -223,7 +234,7 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 		return c.next.apply(hook, c.onMiss, u, s)
 	case c.onMiss != nil:
 		s.endedBy = endedBy
-		return hook.applyMachine(u, s, c.onMiss, 0, nil)
+		return hook.applyMachine(u, s, c.onMiss, 0, nil) // the next rule has no shortcut
 	}
 	if ok && c.pass != nil {
 		query, _, ok = c.pass.run(query, query == "", c.maxQuery, s)
@@ -245,16 +256,19 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 	return r, nil
 }
 
-// expand returns the rewritten path and query, or no path if the machine must build them. It
-// modifies matches: the end offset of each match is replaced by that of the previous match, or by
+// expand returns the rewritten path and query, or an empty path to decline. It only reads u.
+//
+// It modifies matches: the end offset of each match is replaced by that of the previous match, or by
 // 0 for the first. Offsets 1 and 0 of a match then delimit the unmatched text before it, which can
-// be copied in the same way as a capture. u has the host and the query, and is not changed.
+// be copied like a capture. For "-" in /a-b-c, [2 3 4 5] becomes [2 0 4 3], which delimits "/a" and "b".
 func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPath, newQuery string) {
-	t, query, size := &c.sub.template, u.RawQuery, c.literalLen+c.growth*len(path)
-	if len(matches) > c.offsets {
+	// size must bound all that is appended to buf, because commit relies on buf staying in the reserved bytes.
+	t, query, size := &c.sub.template, u.RawQuery, c.literalLen+c.maxCopies*len(path)
+	if len(matches) > c.offsets { // several matches
 		n := len(matches) / c.offsets
 		size += (n - 1) * c.literalLen
-		if n >= c.searches || size > c.maxOutput || t.hasQuery {
+		// If every search has found a match, the path may have further ones.
+		if n >= c.maxSearches || size > c.maxOutput || t.hasQuery {
 			return "", ""
 		}
 	} else if t.hasQuery {
@@ -286,7 +300,7 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 			buf = append(buf, p.literal...)
 		}
 	}
-	if c.all && end < len(path) {
+	if c.all && end < len(path) { // the text after the last match
 		if path[end] == '.' {
 			return "", ""
 		}
@@ -316,8 +330,8 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 	return all[:pathEnd], query
 }
 
-// hasSafeEdges reports whether a non-empty capture neither has a dot at an edge
-// nor ends inside an escape.
+// hasSafeEdges reports whether a non-empty capture neither has a dot at an edge, which could become part of
+// a dot-segment, nor ends inside an escape.
 func hasSafeEdges(s string) bool {
 	last := len(s) - 1
 	return s[0] != '.' && s[last] != '.' && s[last] != '%' && (last == 0 || s[last-1] != '%')

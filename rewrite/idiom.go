@@ -20,7 +20,7 @@ import (
 //	^/p(/|$)(.*)  /q/$2   the same, but /p itself becomes /q/
 //	^/p/(.*)      /q/$1   the same, only where a slash follows /p
 //	^/p(/.*)      /q$1    the same, only where a slash follows /p
-//	^(.*)         /q$1    AddPathPrefix(/q)
+//	^(.*)         /q$1    the same with an empty /p, which puts /q before every path
 //	^/p/?(.*)     /$1     TrimPathText(/p)
 //	^/p(.*)       /$1     TrimPathText(/p), with a slash put before every rest
 //

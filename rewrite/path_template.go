@@ -1,6 +1,13 @@
 package rewrite
 
-// Compiling and matching the templates of RewritePathTemplate.
+// Compiling and matching the path templates of RewritePathTemplate(from, to).
+//
+// The source template, from, becomes a list of parts in which literals and parameters alternate, so that
+// parameter n is parts[2*n-1]. A mixed segment has a parameter beside text or beside another parameter.
+// Package pathtemplate splits such a segment as a whole, by its form: the template's text from the first
+// parameter of the segment to its end. That parameter keeps the form in its Text. /a/{name}.{type}/b is:
+//
+//	{Text: "/a/"}, {Group: 1, Text: "{name}.{type}"}, {Text: "."}, {Group: 2}, {Text: "/b"}
 
 import (
 	"errors"
@@ -12,18 +19,16 @@ import (
 	"github.com/readdress/readdress/internal/placeholder"
 )
 
-// A pathPattern is a path template in the form in which it is matched. Its
-// parameters are captures, numbered from 1 in the order of the template from.
-//
-// In a first template, literals and parameters alternate. If they share a segment, the first parameter of
-// that segment has a Text too: the form for pathtemplate.Split, from that parameter to the segment's end.
+// A pathPattern is a path template that paths are matched against. Its parameters are numbered from 1 in
+// the order of the source template. A pattern that is made from the target template, to map responses
+// back, need not have alternating parts.
 type pathPattern struct {
 	parts  templateParts // starts with a literal; literals are canonical
 	groups int32         // the number of parameters
-	rest   int32         // the parameter that can span segments, or 0
+	rest   int32         // the number of the parameter that can span segments, such as {rest...}, or 0
 }
 
-// prepareTemplates prepares RewritePathTemplate.
+// prepareTemplates parses the two arguments of RewritePathTemplate into s, or records their errors.
 func (p *preparer) prepareTemplates(s *step) {
 	var from *pathPattern
 	var groups map[string]int
@@ -43,8 +48,9 @@ func (p *preparer) prepareTemplates(s *step) {
 	}
 }
 
-// setTemplates makes s replace the paths that match from with t. u may be nil. optional
-// is as for reversePattern.
+// setTemplates makes s replace the paths that match from with t, as a prefix action if one is equivalent.
+// u has the host and query of a RewriteURL, or is nil. optional is the number of a parameter that t may
+// drop and still be reversible, or 0.
 func (s *step) setTemplates(from *pathPattern, t template, u *urlPattern, optional int) {
 	if u != nil || !reduceTemplatesToPrefix(s, from, t) {
 		s.sub = &substitution{from: from, back: from, template: t, url: u}
@@ -85,7 +91,7 @@ func parsePattern(text string) (*pathPattern, map[string]int, error) {
 				literal = append(literal, piece...)
 				if name != "" {
 					add(name, form)
-					form = ""
+					form = "" // only the first parameter of the segment has the form
 				}
 			}
 		}
@@ -97,19 +103,20 @@ func parsePattern(text string) (*pathPattern, map[string]int, error) {
 	return pattern, groups, nil
 }
 
-// parseBraceTemplate parses the path and query that replace a path template. groups is as
-// for braceSyntax.
+// parseBraceTemplate parses a target template, which is a path with an optional query. groups has the
+// numbers of the source's parameters by name.
 func parseBraceTemplate(text string, groups map[string]int) (template, error) {
 	path, _, _ := strings.Cut(text, "?")
 	t, err := parseTemplate(text, braceSyntax(groups, strings.HasSuffix(path, "/{$}")), false)
+	// A source that ends in a slash captures the paths below it without a name, so /a/ to /b/ turns /a/x into /b/x.
 	if unnamed := groups[""]; unnamed > 0 && strings.HasSuffix(path, "/") {
 		t.path = append(t.path, templatePart{Group: unnamed})
 	}
 	return t, err
 }
 
-// braceSyntax reads {name} and {name...}, and a final {$} if allowEnd is set. If
-// the template from is invalid, groups is nil and any name is accepted.
+// braceSyntax reads {name} and {name...}, and a final {$} if allowEnd is set. If the source template is
+// invalid, groups is nil and any name is accepted, which avoids a second error for the same mistake.
 func braceSyntax(groups map[string]int, allowEnd bool) placeholder.Syntax {
 	return func(s string) (part templatePart, width int, err *placeholder.Error) {
 		switch {
@@ -134,8 +141,8 @@ func braceSyntax(groups map[string]int, allowEnd bool) placeholder.Syntax {
 	}
 }
 
-// appendMatch appends the offsets of the whole path and of each parameter, if
-// path matches. p must be a first template.
+// appendMatch appends the start and end offsets of the whole path and of each parameter, if path matches.
+// Otherwise it appends nothing. p must be a source template.
 func (p *pathPattern) appendMatch(dst []int, path string) []int {
 	dst = slices.Grow(dst, 2*(int(p.groups)+1))
 	match, at := append(dst, 0, len(path)), 0
@@ -153,7 +160,7 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 			at = len(path)
 		default:
 			at = segmentEnd(path, at)
-			if at == start {
+			if at == start { // a parameter is never empty
 				return dst
 			}
 		}
@@ -161,12 +168,13 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 			match = append(match, start, at)
 			continue
 		}
-		values := valuesIn(part.Text)
+		values := parametersIn(part.Text)
+		// A mixed segment yields all its values at once. Grow has made room for them.
 		match = match[:len(match)+2*values]
 		if !splitAt(part.Text, path[:at], start, match[len(match)-2*values:]) {
 			return dst
 		}
-		i, at = i+2*(values-1), match[len(match)-1] // go on after the last value
+		i, at = i+2*(values-1), match[len(match)-1] // each further parameter has two parts, a literal and itself
 	}
 	if at < len(path) {
 		return dst
@@ -182,14 +190,13 @@ func segmentEnd(path string, at int) int {
 	return at
 }
 
-// isMixed reports whether p is a first template with a segment in which text and parameters are
-// mixed, such as {name}.{type}.
+// isMixed reports whether p is a source template with a mixed segment.
 func (p *pathPattern) isMixed() bool {
 	return slices.ContainsFunc(p.parts, func(part templatePart) bool { return part.Group > 0 && part.Text != "" })
 }
 
-// valuesIn returns the number of parameters in a form.
-func valuesIn(form string) int { return strings.Count(form, "{") }
+// parametersIn returns the number of parameters in a form.
+func parametersIn(form string) int { return strings.Count(form, "{") }
 
 // splitAt is pathtemplate.Split for path[start:], with offsets in path.
 func splitAt(form, path string, start int, offsets []int) bool {
@@ -200,20 +207,21 @@ func splitAt(form, path string, start int, offsets []int) bool {
 	return ok
 }
 
-// bySegment returns the parts of the first template p, without those that a form includes.
+// bySegment returns the parts of the source template p with one parameter for each mixed segment, whose
+// form stands for the remainder of that segment: "/a/", "{name}.{type}" and "/b" in the example above.
 func (p *pathPattern) bySegment() templateParts {
 	if !p.isMixed() {
 		return p.parts
 	}
 	var parts templateParts
-	included := "" // the last text of the form before the next literal
+	included := "" // the text that ends the previous form, which the next literal repeats
 	for i := 0; i < len(p.parts); i++ {
 		part := p.parts[i]
 		if part.Group == 0 {
 			part.Text = part.Text[len(included):]
 		} else {
 			included = pathtemplate.LastText(part.Text)
-			i += 2 * max(valuesIn(part.Text)-1, 0)
+			i += 2 * max(parametersIn(part.Text)-1, 0)
 		}
 		if part != (templatePart{}) {
 			parts = append(parts, part)
@@ -222,10 +230,10 @@ func (p *pathPattern) bySegment() templateParts {
 	return parts
 }
 
-// beginsSegment reports whether a parameter of the first template p has no text before it in its
-// segment. One in the host or the query has none.
+// beginsSegment reports whether a parameter of the source template p has no text before it in its
+// segment. That is also true for the parameters of the host and query, whose numbers exceed p.groups.
 func (p *pathPattern) beginsSegment(group int) bool {
-	return group > int(p.groups) || strings.HasSuffix(p.parts[2*group-2].Text, "/") // text and parameters alternate
+	return group > int(p.groups) || strings.HasSuffix(p.parts[2*group-2].Text, "/") // the literal before it
 }
 
 // endsSegment is like beginsSegment, for the text after a parameter in the path.
@@ -233,7 +241,7 @@ func (p *pathPattern) endsSegment(group int) bool {
 	return strings.HasPrefix(p.textAfter(group)+"/", "/")
 }
 
-// textAfter returns the text that follows a parameter in the path of the first template p.
+// textAfter returns the literal that follows a parameter in the path of the source template p.
 func (p *pathPattern) textAfter(group int) string {
 	if 2*group == len(p.parts) {
 		return ""
@@ -241,14 +249,15 @@ func (p *pathPattern) textAfter(group int) string {
 	return p.parts[2*group].Text
 }
 
-// splitsHostLabel reports whether a parameter of the target's host shares a segment of the source with
-// another one. Whether its value is a label, and so whether sub matches, then depends on the other value.
+// splitsHostLabel reports whether a parameter that goes into the new host shares its segment with another
+// parameter, as {a} does in /{a}-{b}. sub matches only if that value is a valid label, which then depends
+// on where the segment is split.
 func (sub *substitution) splitsHostLabel() bool {
 	if sub.url == nil {
 		return false
 	}
 	for _, part := range sub.from.parts {
-		values := valuesIn(part.Text) // no literal has a brace
+		values := parametersIn(part.Text) // no literal has a brace
 		for i := range values {
 			if values > 1 && sub.url.toHost.has(part.Group+i) {
 				return true
