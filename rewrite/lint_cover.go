@@ -1,10 +1,16 @@
 package rewrite
 
-// Deciding whether one prefix, template or expression matches every URL that another one matches.
+// Deciding whether an earlier prefix, template or expression covers a later one, which means that it
+// matches every URL that the later one matches. If in doubt, the answer is no, so that Lint stays silent.
 //
 // The later one is represented by a few sample URLs, and the earlier one is run on them by the
 // code that matches requests. The samples are chosen so that a prefix or template that matches
-// all of them matches every URL that they stand for.
+// all of them matches every URL that they stand for. With X for anyText, /api/{id} has the sample /api/X,
+// which the prefix /api matches. That prefix has the samples /api/, /api/X, /api//X and /api, of which the
+// template matches only one. So the prefix covers the template, but not the other way round.
+//
+// An expression can tell X from other text, so it is judged by its openings: the literal texts with one of
+// which each path that it matches must begin.
 
 import (
 	"slices"
@@ -19,7 +25,7 @@ import (
 type pathTest struct {
 	step     *step
 	position int // of the step in its hook
-	arg      int
+	arg      int // which of the step's prefixes
 }
 
 // pathTests returns the tests of s, which is at the given position in its hook.
@@ -41,7 +47,7 @@ func (t pathTest) text() string { return t.step.action.args[t.arg] }
 // isRegex reports whether t is a regular expression that is not equivalent to anything simpler.
 func (t pathTest) isRegex() bool { return t.step.engine() != nil }
 
-// ignoresCase reports whether the samples of t stand for their other spellings too.
+// ignoresCase reports whether t ignores letter case, so that its samples stand for all mixtures of cases.
 func (t pathTest) ignoresCase() bool {
 	return t.step.fold || t.isRegex() && t.step.engine().Openings.Fold
 }
@@ -96,20 +102,25 @@ func budgetOfLint(steps []step) *automata.Budget {
 // covers reports whether t matches every URL that later matches. samples are those of later.
 // It reports false for an expression if b cannot pay for the comparison.
 func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bool {
-	// Two samples stand for all letter cases, or for all labels. An expression may list just those two,
-	// and the text in a mixed segment may occur in both.
-	hasLabels := later.url() != nil && later.url().choosesHost() && later.step.sub.from.groups > 0
+	// Where anyText cannot be used, two samples stand for many: lower and upper case for all mixtures, and
+	// "a" and "b" for all values of a path parameter that becomes a label of the new host. A test that
+	// matches both by chance must not count as covering.
+	laterHasLabels := later.url() != nil && later.url().choosesHost() && later.step.sub.from.groups > 0
 	if sub := t.step.sub; sub == nil || sub.regex == nil {
-		mayDeceive := sub != nil && sub.from.isMixed() && (hasLabels || sub.splitsHostLabel())
-		return !mayDeceive && t.matchesAll(samples)
+		// t is a prefix or template. Only a segment that mixes text and parameters can match by chance.
+		samplesMayMislead := sub != nil && sub.from.isMixed() && (laterHasLabels || sub.splitsHostLabel())
+		return !samplesMayMislead && t.matchesAll(samples)
 	}
-	mayDeceive := hasLabels || later.ignoresCase() && !t.ignoresCase()
-	if !t.isRegex() {
-		return !mayDeceive && t.matchesAll(samples)
+	// t is an expression, which can list just the two samples, as ^/(a|b)$ does.
+	samplesMayMislead := laterHasLabels || later.ignoresCase() && !t.ignoresCase()
+	if !t.isRegex() { // it matches only a few fixed paths
+		return !samplesMayMislead && t.matchesAll(samples)
 	}
 	if later.isRegex() && (later.text() == t.text() || t.isContinuedBy(later, b)) {
 		return true
 	}
+	// Each sample needs an opening of t, and the same one if the samples may mislead. Unless t matches
+	// all paths with that opening, the sample also has to be a fixed path that t matches.
 	openings := t.step.engine().Openings
 	first := openings.Find(samples[0].path)
 	for _, d := range samples {
@@ -118,17 +129,18 @@ func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bo
 			return false
 		}
 		opening := openings.Find(d.path)
-		if opening == nil || mayDeceive && opening != first {
+		if opening == nil || samplesMayMislead && opening != first {
 			return false
 		}
-		if !opening.AlwaysMatches && (hasLabels || !t.matchesAddress(d, later.ignoresCase(), b)) {
+		if !opening.AlwaysMatches && (laterHasLabels || !t.matchesFixedPath(d, later.ignoresCase(), b)) {
 			return false
 		}
 	}
 	return true
 }
 
-// isContinuedBy is regex.Continues for two expressions. It reports false if b cannot pay for reading them.
+// isContinuedBy reports whether the expression later is t with more text that only narrows it, as
+// ^/u/[0-9]+/orders is for ^/u/[0-9]+. It reports false if b cannot pay for reading the two.
 func (t pathTest) isContinuedBy(later pathTest, b *automata.Budget) bool {
 	const timesAsCostly = 8 // as writing the text, because both are split into tokens several times
 	if !strings.HasPrefix(later.text(), regex.Stem(t.text())) {
@@ -138,13 +150,13 @@ func (t pathTest) isContinuedBy(later pathTest, b *automata.Budget) bool {
 	return isPaid && regex.Continues(later.text(), t.text())
 }
 
-// matchesAddress reports whether the sample d is a fixed address that t, an expression, matches in
+// matchesFixedPath reports whether the sample d has no anyText, and the expression t matches it in
 // every spelling. With anyCase, that includes the case of its letters.
-func (t pathTest) matchesAddress(d draft, anyCase bool, b *automata.Budget) bool {
+func (t pathTest) matchesFixedPath(d draft, anyCase bool, b *automata.Budget) bool {
 	if strings.Contains(d.path, anyText) || !t.matches(d, b) {
 		return false
 	}
-	hasSpellings := anyCase || strings.Contains(d.path, "%")
+	hasSpellings := anyCase || strings.Contains(d.path, "%") // %2f is also %2F
 	return !hasSpellings || t.step.sub.regex.ignoresCase
 }
 
@@ -171,13 +183,14 @@ const anyText = "\x00"
 // everyURL has the samples of all URLs.
 var everyURL = startingWith(draft{path: "/"})
 
-// startingWith returns the samples of the URLs that are like d, with any text after its path.
+// startingWith returns the samples of the URLs that are like d, with any text after its path: nothing, more
+// of the same segment, or a further segment.
 func startingWith(d draft) []draft {
 	return []draft{d, {d.host, d.path + anyText, d.query}, {d.host, d.path + "/" + anyText, d.query}}
 }
 
-// samples returns the URLs that represent all that t matches. Those of a regular expression
-// represent more, because only its openings are taken into account.
+// samples returns the URLs that represent all that t matches. Those of a regular expression represent
+// more, because only its openings are taken into account. That can lose a finding, but cannot add one.
 func (t pathTest) samples() []draft {
 	switch s := t.step; {
 	case t.isRegex():
@@ -189,7 +202,7 @@ func (t pathTest) samples() []draft {
 		}
 		return samples
 	case s.sub != nil && s.sub.url != nil:
-		// Any valid label or value could be a literal of the other rule, but not two of them.
+		// The other rule could have one of these words as a literal label or value, but not both.
 		return append(s.sub.samples("a"), s.sub.samples("b")...)
 	case s.sub != nil:
 		return s.sub.samples("a")
@@ -204,7 +217,7 @@ func (t pathTest) samples() []draft {
 func samplesOfOpenings(openings *regex.Openings) (samples []draft) {
 	for _, opening := range openings.List {
 		if !strings.HasPrefix(opening.Text, "/") {
-			continue // no path has it, unless it is empty and so the only one
+			continue // every path begins with a slash; an empty opening leads to everyURL below
 		}
 		spellings := []string{opening.Text}
 		if openings.Fold {
@@ -236,8 +249,9 @@ func (s *step) prefixSamples(prefix string) []draft {
 	return append(below, draft{path: prefix})
 }
 
-// samples returns the samples of a template. Each parameter gets a value that contains word, and
-// that is refused wherever the rules for a value are stricter than in this template.
+// samples returns the samples of a template. Each parameter gets the most awkward value that this template
+// accepts, so that a stricter template fails on the sample. In the path, that is anyText, unless the value
+// goes into the new host and so has to be a label. The values for labels and the query contain word.
 func (sub *substitution) samples(word string) []draft {
 	var d draft
 	var toHost templateParts

@@ -1,6 +1,16 @@
 package rewrite
 
-// The index of the earlier tests of a hook, which keeps Lint linear in the number of rules.
+// The index with which Lint finds an earlier rule that hides a later one, without comparing all pairs.
+//
+// A test is one prefix, template or expression. The index is a tree whose branches are the parts of the
+// tests: first the path, then the labels of the host, and then the literal pairs of the query, sorted.
+// The template {t}.example/a/{id}?p=1 is filed at the end of these branches:
+//
+//	caseSensitive -> "/a/" -> anySegment -> endOfPath -> "*." -> "example." -> "p=1" endOfText
+//
+// The tree has no pointers. A node is the hash of all bytes on the way to it, and is a key in one map.
+// A search follows the branches that agree with one sample URL of the later test. It only collects
+// candidates, and pathTest.covers (lint_cover.go) decides whether one matches all that the later test does.
 
 import (
 	"cmp"
@@ -14,25 +24,23 @@ import (
 
 // failedTests has the tests that a URL must have failed to get to the current step.
 //
-// It is a tree whose branches are the literal parts of a test: first the path, then the host, and
-// then the pairs of the query by name. A search follows only the branches that agree with a sample.
 // Few tests share a node, because Compile limits how many a request may be compared with.
-// Expressions have no such limit, so a filter finds those that match a sample.
+// Expressions have no such limit, so a filter finds those that may match a sample.
 type failedTests struct {
-	regexps map[int]pathTest        // by position
-	stems   map[node]pathTest       // the first expression with each regex.Stem that can be continued
-	filter  func() *automata.Filter // see filterOf
-	nodes   map[node][]pathTest     // with an empty list for a node that only leads to others
-	folds   bool                    // a test is filed under caseFolded
-	mixes   bool                    // a test is filed under anyValues
+	regexps         map[int]pathTest        // by the position of the step in its hook
+	stems           map[node]pathTest       // by the hash of the stem; see addStem
+	filter          func() *automata.Filter // see filterOf
+	nodes           map[node][]pathTest     // with an empty list for a node that only leads to others
+	hasCaseFolded   bool                    // a test is filed under caseFolded
+	hasMixedSegment bool                    // a test is filed under mixedSegment
 
-	// The positions of the last steps that may have made a failed test match.
+	// The positions of the latest steps that have set the host, and each name of the query.
 	hostSetAt int
 	nameSetAt map[string]int
 }
 
-// lintedRegexps is with how many earlier expressions a test is compared at most.
-const lintedRegexps = 2 * defaultMaxRegexps
+// maxComparedRegexps is the most expressions that the filter may yield for one test.
+const maxComparedRegexps = 2 * defaultMaxRegexps
 
 // filterOf returns a filter for the Last expressions among steps, which yields their positions.
 // cache may be nil.
@@ -42,7 +50,7 @@ func filterOf(steps []step, cache *regex.Cache) *automata.Filter {
 		if s := &steps[i]; s.last && s.engine() != nil {
 			b.Add(s.sub.regex.source)
 		} else {
-			b.Add("^$") // no path is empty
+			b.Add("^$") // matches no path, and keeps the indexes equal to the positions
 		}
 	}
 	return b.Filter()
@@ -55,17 +63,17 @@ type node uint64
 // The roots of the tree.
 const (
 	caseSensitive node = iota + 0xcbf29ce484222325 // the offset basis of the hash FNV-1a
-	caseFolded
-	expressions
+	caseFolded                                     // for prefixes that ignore case
+	expressions                                    // for expressions, by their text
 )
 
 // These branches are not text. No canonical path has their bytes.
 const (
-	anySegment = "\x01"
-	anyRest    = "\x02"
-	endOfPath  = "\x03"
-	endOfField = "\x04"
-	anyValues  = "\x05" // the parameters of a mixed segment; its last text follows, backwards, and then endOfField
+	anySegment   = "\x01" // a parameter such as {id}
+	anyRest      = "\x02" // any text, as after a prefix or for {rest...}
+	endOfPath    = "\x03"
+	endOfText    = "\x04" // ends a pair of the query, or the text after mixedSegment
+	mixedSegment = "\x05" // as in {name}.png; the text that ends the segment follows, backwards
 )
 
 // then returns the node that text leads to from n.
@@ -107,16 +115,19 @@ func (f *failedTests) add(t pathTest) {
 	case s.sub != nil:
 		f.addAt(f.growTemplate(s.sub.from), t)
 	case s.fold:
-		f.folds = true
+		f.hasCaseFolded = true
 		f.addPrefix(caseFolded.then(regex.Folded(s.match[t.arg])), t)
 	default:
 		f.addPrefix(caseSensitive.then(s.match[t.arg]), t)
 	}
 }
 
+// addStem files the expression t under its stem, which is its text without a final .* or (.*). A later
+// expression whose text begins with the stem may only narrow t, as ^/u/[0-9]+/orders narrows ^/u/[0-9]+.
+// That does not hold for a stem with alternatives. The first expression with each stem is enough.
 func (f *failedTests) addStem(t pathTest) {
 	stem := regex.Stem(t.text())
-	isClosed := strings.HasSuffix(stem, "$") // as in most long lists, which then need no search
+	isClosed := strings.HasSuffix(stem, "$") // as in most long lists, which then need no search by stem
 	if isClosed || strings.Contains(stem, "|") && regex.HasAlternatives(stem) {
 		return
 	}
@@ -126,8 +137,8 @@ func (f *failedTests) addStem(t pathTest) {
 	}
 }
 
-// appendContinued appends the expressions with whose stem text begins.
-func (f *failedTests) appendContinued(found []pathTest, text string) []pathTest {
+// appendByStem appends the expressions whose stem is a prefix of text, which is a later expression.
+func (f *failedTests) appendByStem(found []pathTest, text string) []pathTest {
 	n := expressions
 	for i := 0; i < len(text) && len(f.stems) > 0; i++ {
 		n = n.then(text[i : i+1])
@@ -152,8 +163,8 @@ func (f *failedTests) growTemplate(p *pathPattern) node {
 		default:
 			backwards := []byte(pathtemplate.LastText(part.Text))
 			slices.Reverse(backwards)
-			n = f.grow(f.grow(n, anyValues), string(backwards)+endOfField)
-			f.mixes = true
+			n = f.grow(f.grow(n, mixedSegment), string(backwards)+endOfText)
+			f.hasMixedSegment = true
 		}
 	}
 	return f.grow(n, endOfPath)
@@ -171,10 +182,10 @@ func (f *failedTests) addPrefix(n node, t pathTest) {
 	}
 }
 
-// addAt adds t, whose path leads to n.
+// addAt adds the branches for the host and query of t below n, where its path ends, and files t there.
 func (f *failedTests) addAt(n node, t pathTest) {
-	for _, field := range slices.Concat(t.url().hostBranches(), t.url().literalFields()) {
-		n = f.grow(n, field)
+	for _, edge := range slices.Concat(t.url().hostBranches(), t.url().pairBranches()) {
+		n = f.grow(n, edge)
 	}
 	f.nodes[n] = append(f.nodes[n], t)
 }
@@ -192,22 +203,23 @@ func (u *urlPattern) hostBranches() []string {
 	return branches
 }
 
-// literalFields returns the branches for the literal pairs of the source, in an order
-// that is the same for all templates. u may be nil.
-func (u *urlPattern) literalFields() (fields []string) {
+// pairBranches returns a branch for each literal name=value that the template's query requires, in an
+// order that is the same for all templates. u may be nil.
+func (u *urlPattern) pairBranches() (literalPairs []string) {
 	if u == nil {
 		return nil
 	}
 	for _, pair := range u.pairs {
 		if pair.required && pair.group == 0 {
-			fields = append(fields, pair.name+"="+pair.value+endOfField)
+			literalPairs = append(literalPairs, pair.name+"="+pair.value+endOfText)
 		}
 	}
-	slices.Sort(fields)
-	return fields
+	slices.Sort(literalPairs)
+	return literalPairs
 }
 
-// forget drops the tests that may match after s has changed the URL. s is at the given position.
+// forget notes that s, at the given position, changes the URL, so that a failed test might now match. A new
+// path voids all tests. A new host or query value voids only those that ask for it; see stillFails.
 func (f *failedTests) forget(s *step, position int) {
 	switch {
 	case s.touches()&PathChanged != 0:
@@ -223,7 +235,7 @@ func (f *failedTests) forget(s *step, position int) {
 	}
 }
 
-// stillFails reports whether the host and the pairs that t asks for are those that it has seen.
+// stillFails reports whether no step since t has set the host or a name of the query that t asks for.
 func (f *failedTests) stillFails(t pathTest) bool {
 	u := t.url()
 	if u == nil {
@@ -242,22 +254,22 @@ func (f *failedTests) covering(t pathTest, samplesOf func() []draft, b *automata
 		return first, false
 	}
 	samples := samplesOf()
-	path := canonical(samples[0].path)
-	search := testSearch{failed: f, budget: b, labels: t.url().hostBranches(), fields: t.url().literalFields()}
+	path := canonical(samples[0].path) // a test that covers t matches every sample, so one will do
+	search := testSearch{failed: f, budget: b, labels: t.url().hostBranches(), literalPairs: t.url().pairBranches()}
 	search.followPath(caseSensitive, path)
 	if len(f.regexps) > 0 {
-		for _, position := range b.Few(f.filter(), path, t.position, lintedRegexps) {
+		for _, position := range b.Few(f.filter(), path, t.position, maxComparedRegexps) {
 			if earlier, hasFailed := f.regexps[position]; hasFailed {
 				search.found = append(search.found, earlier)
 			}
 		}
 	}
-	if f.folds {
+	if f.hasCaseFolded {
 		search.followPath(caseFolded, regex.Folded(path))
 	}
 	if t.isRegex() {
 		search.found = append(search.found, f.nodes[expressions.then(t.text())]...)
-		search.found = f.appendContinued(search.found, t.text())
+		search.found = f.appendByStem(search.found, t.text())
 	}
 	slices.SortFunc(search.found, func(a, b pathTest) int { return cmp.Or(a.position-b.position, a.arg-b.arg) })
 	for _, earlier := range search.found {
@@ -270,22 +282,23 @@ func (f *failedTests) covering(t pathTest, samplesOf func() []draft, b *automata
 
 // A testSearch collects the tests whose literal parts agree with one sample.
 type testSearch struct {
-	failed         *failedTests
-	budget         *automata.Budget
-	labels, fields []string // of the sample
-	found          []pathTest
+	failed               *failedTests
+	budget               *automata.Budget
+	labels, literalPairs []string // of the sample
+	found                []pathTest
 }
 
-// followPath searches below n, where path is what remains of the sample's.
+// followPath searches below n, where path is what remains of the sample's path. At each byte it tries
+// the branches that are not text, and then follows the byte itself.
 func (q *testSearch) followPath(n node, path string) {
 	for at := range len(path) {
 		q.followHost(n.then(anyRest))
 		startsSegment := at > 0 && path[at-1] == '/' && path[at] != '/'
 		if startsSegment && q.failed.has(n.then(anySegment)) {
-			q.followRest(n.then(anySegment), path[segmentEnd(path, at):])
+			q.followAfterParameter(n.then(anySegment), path[segmentEnd(path, at):])
 		}
-		if q.failed.mixes && q.failed.has(n.then(anyValues)) {
-			q.followEnding(n.then(anyValues), path[at:])
+		if q.failed.hasMixedSegment && q.failed.has(n.then(mixedSegment)) {
+			q.followMixedSegment(n.then(mixedSegment), path[at:])
 		}
 		n = n.then(path[at : at+1])
 	}
@@ -293,9 +306,9 @@ func (q *testSearch) followPath(n node, path string) {
 	q.followHost(n.then(endOfPath))
 }
 
-// followRest is followPath behind a parameter. Each parameter starts another walk to the end of the
-// path, so those have to be paid for.
-func (q *testSearch) followRest(n node, rest string) {
+// followAfterParameter is followPath for the rest after a parameter. Each parameter starts another walk to
+// the end of the path, so these walks are paid for from the budget of Lint.
+func (q *testSearch) followAfterParameter(n node, rest string) {
 	const timesAsCostly = 8 // as writing the text, because each byte takes several lookups
 	isPaid := q.budget.PayForText(timesAsCostly * len(rest))
 	if isPaid {
@@ -303,12 +316,13 @@ func (q *testSearch) followRest(n node, rest string) {
 	}
 }
 
-// followEnding is followPath for a node that anyValues leads to.
-func (q *testSearch) followEnding(n node, path string) {
+// followMixedSegment searches below a mixedSegment branch. It reads the first segment of path backwards,
+// because the values of the parameters have no known length, whereas the final text ends with the segment.
+func (q *testSearch) followMixedSegment(n node, path string) {
 	end := segmentEnd(path, 0)
 	for at := end; at > 0; at-- {
-		if q.failed.has(n.then(endOfField)) {
-			q.followRest(n.then(endOfField), path[end:])
+		if q.failed.has(n.then(endOfText)) {
+			q.followAfterParameter(n.then(endOfText), path[end:])
 		}
 		n = n.then(path[at-1 : at])
 	}
@@ -316,7 +330,7 @@ func (q *testSearch) followEnding(n node, path string) {
 
 // followHost searches below n, at which a path ends, for the tests with and without a host.
 func (q *testSearch) followHost(n node) {
-	q.followFields(n, q.fields)
+	q.followPairs(n, q.literalPairs)
 	if q.labels != nil {
 		q.followLabels(n, q.labels)
 	}
@@ -326,7 +340,7 @@ func (q *testSearch) followHost(n node) {
 func (q *testSearch) followLabels(n node, labels []string) {
 	switch {
 	case len(labels) == 0:
-		q.followFields(n, q.fields)
+		q.followPairs(n, q.literalPairs)
 	case q.failed.has(n):
 		for _, branch := range slices.Compact([]string{labels[0], "*."}) {
 			q.followLabels(n.then(branch), labels[1:])
@@ -334,14 +348,14 @@ func (q *testSearch) followLabels(n node, labels []string) {
 	}
 }
 
-// followFields searches n and the nodes that any selection of fields leads to.
-func (q *testSearch) followFields(n node, fields []string) {
+// followPairs collects the tests at n, and at each node that a subset of literalPairs leads to.
+func (q *testSearch) followPairs(n node, literalPairs []string) {
 	tests, ok := q.failed.nodes[n]
 	if !ok {
 		return
 	}
 	q.found = append(q.found, tests...)
-	for i, field := range fields {
-		q.followFields(n.then(field), fields[i+1:])
+	for i, edge := range literalPairs {
+		q.followPairs(n.then(edge), literalPairs[i+1:])
 	}
 }

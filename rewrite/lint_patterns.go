@@ -1,6 +1,18 @@
 package rewrite
 
-// Lint for the rules of package redirect, each of which is hidden by only some of the earlier ones.
+// Lint for the expressions of package redirect, which arrive as inspect.Pattern. Each becomes the step of a
+// RewritePath rule, so that the checks of this package apply to it.
+//
+// Redirects also have hosts and other conditions, so not every earlier rule can hide a later one. Rules with
+// the same conditions form a chain, and each pattern lists the chains that all its requests pass first:
+//
+//	Host       Path         Chain  BehindChains
+//	(any)      ^/docs/      1
+//	a.example  ^/blog/      2      1
+//	a.example  ^/docs/v1    2      2, 1          hidden by ^/docs/
+//	b.example  ^/blog/2020  3      1             not hidden, since ^/blog/ is in chain 2
+//
+// A pattern that exempts is an entry of a rule's Unless. It always follows the Path of that rule.
 
 import (
 	"cmp"
@@ -17,20 +29,21 @@ import (
 
 // A patternChain has the patterns with the same inspect.Pattern.Chain.
 type patternChain struct {
-	steps  []step
-	passed int // how many of them come before the current pattern
-	failed failedTests
-	end    *step // the first of those that matches every path, or nil
+	steps    []step
+	seen     int         // how many of the steps come before the current pattern
+	failed   failedTests // the index of those earlier steps (lint_index.go)
+	catchAll *step       // the first earlier step that matches every path, or nil
 }
 
 // A sharedPattern is what the patterns with the same expression have in common.
 type sharedPattern struct {
 	sub       *substitution
-	isChecked bool
-	found     RuleErrors // by linter.checkRegex, for the first of them
+	isChecked bool       // found is set
+	found     RuleErrors // what linter.checkRegex has found for the first of those patterns
 }
 
-// lintPatterns implements inrewrite.LintPatterns.
+// lintPatterns returns the findings for all patterns. It first builds the chains, and then goes through
+// the patterns in order.
 func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 	shared := map[*regex.Expr]*sharedPattern{}
 	steps, chains := make([]step, len(patterns)), map[int]*patternChain{}
@@ -52,7 +65,7 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 	}
 	var found RuleErrors
 	budget := budgetOfLint(steps)
-	var own pathTest // the latest pattern that does not exempt
+	var own pathTest // the Path of the current rule, which is set before its Unless are reached
 	var ownSamples func() []draft
 	for i, pattern := range patterns {
 		l := linter{parsed: pattern.Expr}
@@ -63,8 +76,9 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 			l.reportCovered(pathTest{step: s}, pathTest{step: earlier})
 		}
 		if pattern.Chain != 0 {
-			chains[pattern.Chain].pass(s, earlier != nil)
+			chains[pattern.Chain].advance(s, earlier != nil)
 		}
+		// The checks name the arguments of RewritePath, whereas the findings have to name the redirect's fields.
 		fields := map[string]string{OpRewritePath.param(0): pattern.Field, OpRewritePath.param(1): pattern.TemplateField}
 		for _, e := range l.found {
 			e.Op, e.Param = 0, fields[e.Param]
@@ -82,21 +96,23 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 	return found
 }
 
-// exemptsAllOf reports whether the pattern s plainly matches every path that later does. The other
-// arguments are those of pathTest.covers.
+// exemptsAllOf reports whether s, an entry of Unless, plainly matches every path that later, the Path of
+// its rule, matches. samples are the sample URLs of later (lint_cover.go), and b pays for the comparison.
 func (l *linter) exemptsAllOf(s *step, later pathTest, samples []draft, b *automata.Budget) bool {
 	t := pathTest{step: s}
 	if s.alwaysMatches() || t.text() == later.text() || t.covers(later, samples, b) {
 		return true
 	}
-	// An expression such as /docs/ matches all that begins with a text that it matches.
+	// An expression such as /docs/ still matches if text is added to the path. For such an expression it is
+	// enough to match the fixed beginning of each sample.
 	missesBeginning := func(d draft) bool {
 		d.path, _, _ = strings.Cut(d.path, anyText)
-		return !t.matchesAddress(d, later.ignoresCase(), b)
+		return !t.matchesFixedPath(d, later.ignoresCase(), b)
 	}
 	return l.expression(s).OpenEnded() && !slices.ContainsFunc(samples, missesBeginning)
 }
 
+// newSharedPattern reuses the engine that package redirect has compiled, if the expression needs one.
 func newSharedPattern(pattern inspect.Pattern) *sharedPattern {
 	r, forEngine := newPathRegex(pattern.Expr, false)
 	r.noteForLint(pattern.Expr)
@@ -113,7 +129,7 @@ func (p *sharedPattern) step(pattern inspect.Pattern) step {
 	return step{rule: pattern.Rule, action: action, op: action.op, last: true, sub: p.sub}
 }
 
-// checkRegex is linter.checkRegex, which it runs only once, because that may search all paths.
+// checkRegex reports the findings of linter.checkRegex for s. It runs that slow check once per expression.
 func (p *sharedPattern) checkRegex(l *linter, s *step) {
 	if !p.isChecked {
 		first := linter{parsed: l.expression(s)}
@@ -127,7 +143,7 @@ func (p *sharedPattern) checkRegex(l *linter, s *step) {
 	}
 }
 
-// checkPattern is checkArguments for a pattern.
+// checkPattern looks for mistakes within one pattern and its template, regardless of the other rules.
 func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPattern) {
 	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, l.expression(s), pattern.Names) }
 	checkRegex, forQuery := shared.checkRegex, `end the Path with $ in place of the "?", and write what follows that in Query, `+regex.ForParameter
@@ -145,7 +161,8 @@ func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPa
 		checkCaptures, (*linter).checkNumberedColon, (*linter).checkBraces)
 }
 
-// checkException is checkRegex for a pattern that exempts, where the usual remedy for a "!" would do the opposite.
+// checkException is checkRegex for an entry of Unless. The usual remedy for a leading "!" would there have
+// the opposite effect, so it has its own.
 func (p *sharedPattern) checkException(l *linter, s *step) {
 	if e := l.expression(s); e.LooksNegated() {
 		reason, offset := e.NeverMatches()
@@ -168,7 +185,8 @@ func (l *linter) checkQuestionMark(s *step, remedy string) {
 	}
 }
 
-// checkColon reports the parameters of Vercel and Firebase that checkRegex is not sure enough of.
+// checkColon reports a likely parameter in the syntax of Vercel and Firebase, such as :id, that checkRegex
+// has let pass.
 func (l *linter) checkColon(s *step) {
 	offset := slip.LikelyParameter(s.action.args[0])
 	if offset >= 0 {
@@ -192,7 +210,8 @@ func (l *linter) checkWildcard(s *step) {
 	}
 }
 
-// firstCovering returns the earliest step in the given chains that takes all paths of s, or nil.
+// firstCovering returns the earliest step that matches every path that s does, or nil. It searches the
+// chains with the given numbers, up to the current pattern.
 func firstCovering(s *step, chains map[int]*patternChain, numbers []int, b *automata.Budget) (first *step) {
 	samples := sync.OnceValue(pathTest{step: s}.samples)
 	for _, number := range numbers {
@@ -200,8 +219,8 @@ func firstCovering(s *step, chains map[int]*patternChain, numbers []int, b *auto
 		if c == nil {
 			continue
 		}
-		test, _ := c.failed.covering(pathTest{step: s, position: c.passed}, samples, b)
-		earlier := cmp.Or(test.step, c.end)
+		test, _ := c.failed.covering(pathTest{step: s, position: c.seen}, samples, b)
+		earlier := cmp.Or(test.step, c.catchAll)
 		if earlier != nil && (first == nil || earlier.rule < first.rule) {
 			first = earlier
 		}
@@ -209,14 +228,15 @@ func firstCovering(s *step, chains map[int]*patternChain, numbers []int, b *auto
 	return first
 }
 
-// pass moves on behind s, which is the next step of c.
-func (c *patternChain) pass(s *step, isCovered bool) {
+// advance records s, the next step of c, for the later patterns. isCovered says that an earlier step
+// hides s, in which case s is left out.
+func (c *patternChain) advance(s *step, isCovered bool) {
 	switch {
 	case isCovered:
 	case s.alwaysMatches():
-		c.end = cmp.Or(c.end, s)
+		c.catchAll = cmp.Or(c.catchAll, s)
 	default:
-		c.failed.add(pathTest{step: s, position: c.passed})
+		c.failed.add(pathTest{step: s, position: c.seen})
 	}
-	c.passed++
+	c.seen++
 }

@@ -1,6 +1,7 @@
 package inspect
 
-// This file has what package redirect exchanges with package rewrite.
+// Package redirect borrows the limits and the linter of package rewrite. These are the types that the two
+// exchange.
 
 import (
 	"github.com/readdress/readdress/internal/automata"
@@ -11,28 +12,31 @@ import (
 // Limits are rewrite.Options in the form that a request is checked against.
 type Limits struct {
 	Regexp       regex.Limits
-	Budget       automata.Budget // with which a request begins
+	Budget       automata.Budget // what each request may spend on expressions
 	MaxLength    int
 	AllowedHosts *hostname.AllowList // nil if the option is not set
 }
 
-// Patterns has all expressions of a list that are matched against the path.
+// Patterns has all expressions of a list of redirects that are matched against the path.
 type Patterns struct {
-	List  []Pattern
-	Cache *regex.Cache // that has parsed them
+	List  []Pattern    // in the order of the rules; each Path is followed by the Unless of its rule
+	Cache *regex.Cache // has parsed the expressions already
 }
 
-// A Pattern is a valid expression of a rule that has further conditions, for the linter.
+// A Pattern is the Path of a redirect, or one entry of its Unless, as the linter needs it.
 type Pattern struct {
-	Rule                 int              // the Index of its findings
-	Field, TemplateField string           // their Param
-	Expr                 *regex.Expr      // the same one for equal texts, so that the linter prepares it once
-	Compiled             *automata.Priced // what the list runs for Expr
-	Template             string
-	Names                []string // that Template can insert besides the groups of Expr
-	Exempts              bool     // a match keeps the rule from applying; it follows the rule's own pattern
+	Rule                 int              // the index of the rule, for RuleError.Index
+	Field, TemplateField string           // the fields with Expr and Template, for RuleError.Param
+	Expr                 *regex.Expr      // equal texts share one pointer, so that the linter prepares it once
+	Compiled             *automata.Priced // Expr as the list runs it
+	Template             string           // the To of the rule; empty for an Unless
+	Names                []string         // the names that Template can insert besides the groups of Expr
+	Exempts              bool             // it is an Unless, so a match keeps the rule from applying
 
-	// A chain has the patterns that are tried in order for the same requests, until one matches.
-	Chain        int   // the one that it is in, or 0 if a match may not end the search
-	BehindChains []int // those whose earlier patterns have all failed wherever this one is tried
+	// A rule can hide a later one only if it gets all of that rule's requests first. So the rules with the same
+	// conditions apart from Path form a chain, and the chains are numbered from 1. If rules for any host
+	// are chain 1, and later rules for a.example and b.example are chains 2 and 3, then the second rule for
+	// a.example is behind the chains 1 and 2, but not behind 3.
+	Chain        int   // the number of its own chain, or 0 if a match may not end the search
+	BehindChains []int // the numbers of the chains whose earlier patterns can hide this one
 }

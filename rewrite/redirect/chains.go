@@ -1,6 +1,14 @@
 package redirect
 
-// Which rules can hide later ones from a request, for Lint.
+// Working out for Lint which rules can hide later ones. Package rewrite then compares their Paths.
+//
+// An earlier rule hides a later one only if it takes every request of the later rule for which its own
+// Path matches. It must be for the same or wider hosts, and have the same conditions on the query and
+// headers, or none. Its target must also accept the host, for a rule declines a host that its To cannot use:
+//
+//	Host {x}.old.example  Path ^/   To https://${x}.new.example/  declines a_b.old.example
+//	Host {x}.old.example  Path ^/a  To /x                         not hidden, since it gets that host
+//	Host www.old.example  Path ^/a  To /x                         hidden by the first rule
 
 import (
 	"fmt"
@@ -11,25 +19,26 @@ import (
 	"github.com/readdress/readdress/internal/placeholder"
 )
 
-// A chain has the rules that take the same requests, if their Path matches. See inspect.Pattern.
+// A chain identifies the rules that take the same requests, apart from what their Paths ask for.
 type chain struct {
-	group      *group
+	group      *group // stands for the scheme and host
 	declines   hostKinds
-	conditions string
+	conditions string // on the query and headers; see conditions.text
 }
 
-// hostKinds is a set of the hosts that a target may not accept.
+// hostKinds is a set of the kinds of host that a target may decline.
 type hostKinds uint8
 
 const (
-	oddLabels hostKinds = 1 << iota // such as a_b
-	addresses                       // IP addresses, and the empty host
+	invalidLabels hostKinds = 1 << iota // hosts with a label such as a_b, which cannot go into a new host
+	ipAddresses                         // IP addresses and the empty host, which cannot take a "www."
 )
 
 // chainNumbers numbers the chains of the rules so far, from 1 on.
 type chainNumbers map[chain]int
 
-// add returns the number of the chain of r, or 0 if nothing is known about the requests that it takes.
+// add returns the number of the chain of r. It returns 0 if r may also pass a request on for other reasons:
+// an Unless matches, or a capture of the query does not fit into the target's path.
 func (numbers chainNumbers) add(r *rule, conditions string) int {
 	if r.unless != nil || r.target != nil && r.target.movesQuery {
 		return 0
@@ -41,20 +50,22 @@ func (numbers chainNumbers) add(r *rule, conditions string) int {
 	return numbers[c]
 }
 
-// before returns the chains that are tried for every request that r could get, and whose conditions it meets.
-func (numbers chainNumbers) before(r *rule, conditions string, hosts *hostIndex) (found []int) {
-	never := r.neverGets()
+// triedBefore returns the numbers of the chains so far whose rules can hide r. conditions are those of r.
+func (numbers chainNumbers) triedBefore(r *rule, conditions string, hosts *hostIndex) (found []int) {
+	excluded := r.excludedHosts()
 	visit := func(g *group) {
-		for declines := range (oddLabels | addresses) + 1 {
+		for declines := range (invalidLabels | ipAddresses) + 1 { // each of the four sets
 			for _, text := range slices.Compact([]string{"", conditions}) {
 				number := numbers[chain{g, declines, text}]
-				if number > 0 && declines&^never == 0 {
+				if number > 0 && declines&^excluded == 0 { // the chain declines no host that r could get
 					found = append(found, number)
 				}
 			}
 		}
 	}
-	// Only a parameter matches anyLabel.
+	// Look up the Host of r as if it were a request's. Its key has anyLabel for each parameter, which only
+	// another parameter matches. An open Host, which ends in {name...}, is covered only by another open Host
+	// or by a rule without a Host.
 	if r.host.isOpen() {
 		hosts.visitOpen(r.Scheme, r.host.key, visit)
 		visitForScheme(hosts.anyHost, r.Scheme, visit)
@@ -64,32 +75,33 @@ func (numbers chainNumbers) before(r *rule, conditions string, hosts *hostIndex)
 	return found
 }
 
-// declines returns the hosts that t, which may be nil, does not accept.
+// declines returns the kinds of host that t, which may be nil, does not accept.
 func (t *target) declines() (kinds hostKinds) {
 	if t != nil && slices.ContainsFunc(t.host, isLabel) {
-		kinds |= oddLabels
+		kinds |= invalidLabels
 	}
 	if t != nil && t.relabels {
-		kinds |= addresses
+		kinds |= ipAddresses
 	}
 	return kinds
 }
 
-// neverGets returns the hosts to which r cannot apply.
-func (r *rule) neverGets() hostKinds {
-	kinds := oddLabels | r.target.declines()
+// excludedHosts returns the kinds of host to which r never applies, because of its Host or its target.
+func (r *rule) excludedHosts() hostKinds {
+	kinds := invalidLabels | r.target.declines() // the loop below may take invalidLabels back
 	isName := strings.Trim(r.host.key, "0123456789."+anyLabel) != "" && r.host.key[0] != '['
 	if isName {
-		kinds |= addresses
+		kinds |= ipAddresses
 	}
 	labels := strings.Split(r.host.key, ".")
-	if r.host.isOpen() { // an earlier rule that matches all of its hosts has no {name} there
+	if r.host.isOpen() { // a rule that hides r is open here too, and {name...} accepts invalid labels
 		labels = labels[:len(labels)-1]
 	}
 	for position, label := range labels {
-		isChecked := r.target != nil && slices.Contains(r.target.host, placeholder.Part{Group: firstLabel + position})
-		if !isChecked && !escape.IsLabel(label) {
-			kinds &^= oddLabels
+		// A parameter can match an invalid label, unless the target of r copies that label and so declines it.
+		goesIntoTarget := r.target != nil && slices.Contains(r.target.host, placeholder.Part{Group: firstLabel + position})
+		if !goesIntoTarget && !escape.IsLabel(label) {
+			kinds &^= invalidLabels
 		}
 	}
 	return kinds

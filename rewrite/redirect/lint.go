@@ -102,7 +102,7 @@ func (l *List) patterns(exprs *regex.Cache) (patterns []inspect.Pattern) {
 		patterns = append(patterns, inspect.Pattern{
 			Rule: i, Field: "path", Expr: exprs.Valid(r.Path), Compiled: &r.path.Priced,
 			TemplateField: "to", Template: r.To, Names: r.names(exprs),
-			BehindChains: numbers.before(r, conditions, &l.hosts),
+			BehindChains: numbers.triedBefore(r, conditions, &l.hosts),
 		})
 		patterns[len(patterns)-1].Chain = numbers.add(r, conditions)
 		for j, text := range r.Unless {
