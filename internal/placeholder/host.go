@@ -1,6 +1,15 @@
 package placeholder
 
-// Named parameters, and hosts that have them.
+// Parsing hosts in which a named parameter takes the place of a label.
+//
+// Package hostname validates a host and makes it canonical, but does not accept braces. So each
+// parameter is first masked with as many x's as it has bytes, which keeps the offsets in errors right.
+// The canonical host is then cut at the masked labels:
+//
+//	text       api.{region}.Example.com:8080
+//	masked     api.xxxxxxxx.Example.com:8080
+//	canonical  api.xxxxxxxx.example.com:8080
+//	parts      {Text: "api."}, {Group: 1}, {Text: ".example.com:8080"}
 
 import (
 	"errors"
@@ -15,8 +24,8 @@ import (
 // of the error.
 type Namer func(name string) (int, *Error)
 
-// Whole returns the number of the parameter that s consists of, or 0 if s has no braces.
-// s is a label or a value, which is called what, at an offset in its template.
+// Whole returns the number of the parameter that s consists of, or 0 if s has no braces. For errors,
+// what says whether s is a "label" or a "value", and offset is where s begins in its template.
 func Whole(s, what string, offset int, number Namer) (int, error) {
 	brace := strings.IndexAny(s, "{}")
 	if brace < 0 {
@@ -87,13 +96,14 @@ func ParseLabels(text string, parameter func(label string, offset int) (int, err
 	if slices.Max(groups) == 0 {
 		return []Part{{Text: host}}, nil
 	}
-	if strings.Count(host, ".") != len(labels)-1 {
+	if strings.Count(host, ".") != len(labels)-1 { // Parse has turned a character such as U+3002 into a dot
 		return nil, errors.New("has a dot that is not ASCII in its host: write \".\" between the labels")
 	}
 	var parts []Part
-	start, at := 0, 0
+	start, at := 0, 0 // the offsets in host of the pending literal text, and of label i
 	for i, label := range strings.Split(host, ".") {
 		if groups[i] > 0 {
+			// The mask is as long as labels[i], whereas label may end in the port.
 			parts, start = append(parts, Part{Text: host[start:at]}, Part{Group: groups[i]}), at+len(labels[i])
 		}
 		at += len(label) + 1

@@ -1,6 +1,14 @@
 package redirect
 
-// Finding the first rule that matches a request.
+// Finding the first rule that applies to a request.
+//
+// The rules with the same scheme and host form a group (hosts.go). A request for a.example searches the
+// group of that host, and then the group of the rules without a Host. In each, a filter yields the rules
+// whose Path may match, in order, each with a verdict that says whether the request's budget pays for
+// running it. The earliest rule so far is search.best, and a later group tries only the rules before it.
+//
+// Rules that differ in their Query but have the same group and Path may form a family (query.go). The group
+// has only the first of them, and a second filter chooses among them by the query.
 
 import (
 	"slices"
@@ -34,11 +42,11 @@ type search struct {
 	name       string // the canonical name of its host
 	isNormal   bool   // its path has no escape such as %61
 	budget     automata.Budget
-	passedOver int
+	passedOver int // the rules so far whose Path has matched in vain
 
-	first int   // the earliest rule that may apply
-	best  int   // the earliest rule that applies or cannot be decided, or the number of rules
-	err   error // in the second case
+	first int   // the rules before this one are skipped
+	best  int   // the earliest rule that applies or cannot be decided, or len(list.rules) for none
+	err   error // why best cannot be decided, or nil if it applies
 	match match // of best
 
 	trial   match  // of the rule that is being tried
@@ -97,8 +105,10 @@ func (s *search) answer() (Answer, error) {
 
 // findFrom sets s.best to the earliest rule from first on.
 //
-// The rules of one group may lose to an earlier one of the next, so what is spent on them can be in
-// vain. A costly expression is therefore run only once all rules before it are known not to apply.
+// A rule of one group may lose to an earlier rule of the next, so what is spent on it can be in vain. The
+// first round therefore speculates: it runs no expression whose worst case the budget does not cover. An
+// error of that round usually means "not run yet". If no earlier rule applies, a second round starts at the
+// undecided rule and runs the costly expressions too. Only errPassedOver is final at once.
 func (s *search) findFrom(first int) {
 	s.budget.BeginSpeculation()
 	s.tryFrom(first)
@@ -116,26 +126,26 @@ func (s *search) tryFrom(first int) {
 
 // tryGroup lets the rules of g that come before s.best take its place.
 func (s *search) tryGroup(g *group) {
-	before := len(g.rules)
+	before := len(g.rules) // how many of the group's rules to try
 	if s.best < g.rules[before-1] {
 		before, _ = slices.BinarySearch(g.rules, s.best)
 	}
 	g.paths.try(s.request.Path, before, &s.budget, func(i int, v automata.Verdict) bool {
 		index := g.rules[i]
-		if index > s.best { // a family has had an earlier one
+		if index > s.best { // a family of this group has yielded an earlier rule
 			return true
 		}
 		f := s.list.rules[index].family
 		if f == nil {
 			return s.tryRule(index, v)
 		}
-		s.tryFamily(f, v)
+		s.tryFamily(f, v) // its winner may come after the group's next rule, so the search goes on
 		return false
 	})
 }
 
-// tryRule makes a rule for the request's scheme and host s.best if it applies or cannot be decided, and
-// reports whether it did. v is the verdict on its Path.
+// tryRule tries a rule for the request's scheme and host. If the rule applies or cannot be decided, it
+// becomes s.best. v says whether the budget pays for matching its Path.
 func (s *search) tryRule(index int, v automata.Verdict) (isBest bool) {
 	if index < s.first {
 		return false
@@ -144,7 +154,7 @@ func (s *search) tryRule(index int, v automata.Verdict) (isBest bool) {
 	s.trial.path, err = s.findMatch(s.list.rules[index].path, v, s.trial.path)
 	applies := len(s.trial.path) > 0 && err == nil
 	if applies {
-		applies, err = s.meetsRest(index)
+		applies, err = s.meetsOtherConditions(index)
 		if !applies && err == nil {
 			err = s.passOver()
 		}
@@ -153,14 +163,14 @@ func (s *search) tryRule(index int, v automata.Verdict) (isBest bool) {
 		return false
 	}
 	s.best, s.err = index, err
-	s.match, s.trial = s.trial, s.match
+	s.match, s.trial = s.trial, s.match // a swap, so that both keep their memory
 	return true
 }
 
-// meetsRest reports whether a rule whose Path has matched applies.
-func (s *search) meetsRest(index int) (bool, error) {
+// meetsOtherConditions reports whether a rule whose Path has matched applies.
+func (s *search) meetsOtherConditions(index int) (bool, error) {
 	r := &s.list.rules[index]
-	if !r.target.accepts(s.name) {
+	if !r.target.accepts(s.name) { // the new host cannot be made from the request's
 		return false, nil
 	}
 	isExempt, err := s.matchesAny(r.unless)
@@ -202,7 +212,7 @@ func (s *search) matchesAny(set *expressionSet) (matches bool, err error) {
 // findMatch returns the offsets of the first match of e in the path, if any, in the memory of room.
 func (s *search) findMatch(e *expression, v automata.Verdict, room []int) ([]int, error) {
 	q := automata.Query{Path: s.request.Path}
-	if !s.isNormal {
+	if !s.isNormal { // expressions see %61 as "a", and need room for the decoded path
 		s.text = slices.Grow(s.text[:0], len(q.Path))
 		q.Room = s.text
 	}
@@ -213,7 +223,8 @@ func (s *search) findMatch(e *expression, v automata.Verdict, room []int) ([]int
 	return offsets, nil
 }
 
-// appendVerbatimMatch appends the offsets of the first match of e in the query or a header, if there is one.
+// appendVerbatimMatch appends the offsets of the first match of e, if any, in text. That is the query or a
+// header, whose escapes are not decoded.
 func (s *search) appendVerbatimMatch(dst []int, e *expression, text string) (_ []int, matches bool, err error) {
 	all, isPaid := s.budget.AppendMatches(slices.Grow(dst, e.Offsets()), &e.Priced, &automata.Query{Path: text})
 	if !isPaid {
