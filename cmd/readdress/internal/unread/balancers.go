@@ -33,7 +33,7 @@ var (
 // RestrictedBalancers returns the Balancers among the objects of c.
 func RestrictedBalancers(c *engine.Config) (list []Balancer) {
 	for _, o := range newCensus(c, nil).list {
-		if !o.installs || !o.is("Service") {
+		if !o.ofInstallation || !o.is("Service") {
 			continue
 		}
 		if b := balancerOf(o.Object); b.Ranges != nil || b.Internal != nil {

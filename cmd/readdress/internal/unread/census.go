@@ -1,6 +1,16 @@
 package unread
 
-// This file decides which objects count although no route names them.
+// This file decides which objects "count": those that have to be the same as a whole in two configurations,
+// because they may affect a request in a way that comparing the routes does not show.
+//
+// The search starts from roots, and follows every word in them that may be the name of another object. The
+// roots are the objects that install a controller, those that matter by themselves, such as an object of an
+// unknown kind, and those that the routes of an unrendered Helm chart may need. For example, the Deployment of
+// ingress-nginx counts, and so does a Secret that it mounts. The Deployment of a backend does not count.
+// In doubt an object has to count: one too many only prevents a proof, but one too few makes a proof false.
+//
+// A "passive" object, such as a Secret, a Service or a Middleware, has an effect only if something names it.
+// A "foreign" object is of an unknown kind. An "exempt" object is of a kind that the user has called harmless.
 
 import (
 	"bytes"
@@ -16,38 +26,41 @@ import (
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// A census has all objects of one side, including those that the loader does not use.
+// A census has all objects of one configuration, including those that the loader does not use.
 type census struct {
 	*Index
 	list             []*object
-	copies           map[ingress.ObjectRef][]*object // by identity; a repository has one for each cluster
-	counted          map[ingress.ObjectRef]bool      // those that have to be the same as a whole
-	targets          map[cause.Ref]bool              // the same, by kind and name and by each alone
-	rejected         map[ingress.Source]ingress.Severity
-	served           map[ingress.Source]bool       // the objects that have routes, and their Services
-	addresses        map[string]bool               // of those
-	namespaces       map[string]bool               // that have objects
-	words            map[string]bool               // in the objects that count
-	patched          map[string]bool               // the words in the patches among those
-	namers           map[ingress.ObjectRef]*object // of the objects that count only because they are named
+	copies           map[ingress.ObjectRef][]*object     // by identity; a repository has one for each cluster
+	counted          map[ingress.ObjectRef]bool          // the result: the objects that count
+	targets          map[cause.Ref]bool                  // what the search reached, by kind, name or both, as a patch selects
+	rejected         map[ingress.Source]ingress.Severity // the objects that Kubernetes would reject
+	served           map[ingress.Source]bool             // the objects that have routes, and their Services
+	addresses        map[string]bool                     // the classes and Gateways that have routes
+	namespaces       map[string]bool                     // the namespaces that have objects
+	words            map[string]bool                     // the words in the objects that count
+	patched          map[string]bool                     // the words in the patches that such objects hold
+	namers           map[ingress.ObjectRef]*object       // for an object that is no root, the object that names it
 	documents        map[*manifests.Object]*survey.Document[manifests.Object]
-	destinations     map[string]bool    // the namespaces that kustomizations give to objects
-	dirs             map[string]bool    // that include objects
-	imposed          map[string]imposed // by directory
-	looseFiles       map[string]bool    // the paths of those without objects
-	valuesFiles      fileNames          // that releases name, and that were not found among those
-	holders          holders
-	needs            needs
-	selected         map[selection]bool
-	hosts            func() map[string]bool // see hostsOfRoutes
-	hasUnseenRoutes  bool                   // which may name any Service, Middleware or plugin
-	selectsOtherPods func() bool            // see findOtherPods
-	routeWords       func() map[string]referent
-	routeData        func() map[cause.Ref]bool // see dataOfRoutes
+	destinations     map[string]bool            // the namespaces that kustomizations give to objects
+	dirs             map[string]bool            // the directories that have or include objects
+	imposed          map[string]imposed         // the namespaces, prefixes and suffixes that each directory gets
+	looseFiles       map[string]bool            // the paths of the files without objects
+	valuesFiles      fileNames                  // the files of values that Helm releases name, but looseFiles lacks
+	holders          holders                    // the objects that hold the values of Helm releases
+	needs            needs                      // what the routes in those values may refer to
+	selected         map[selection]bool         // the labels for which a selector may ask
+	hosts            func() map[string]bool     // see hostsOfRoutes
+	hasUnseenRoutes  bool                       // a kustomization adds a chart or outside resources, which may name anything
+	selectsOtherPods func() bool                // see findOtherPods
+	routeWords       func() map[string]referent // see wordsOfRoutes
+	routeData        func() map[cause.Ref]bool  // see dataOfRoutes
 
-	patchesDestinations bool // so that any release may deploy to any namespace
+	patchesDestinations bool // a patch may make any Helm release deploy to any namespace
 }
 
+// newCensus first gathers the facts, and then runs the two searches, which fill in counted, targets, words,
+// patched, namers and selected. The order matters: findNeeds uses the namespaces from indexDocuments, and
+// countOthers has to know the whole installation, because no part of that can be exempt.
 func newCensus(config *engine.Config, harmless Harmless) *census {
 	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), words: make(map[string]bool)}
 	c.namers = make(map[ingress.ObjectRef]*object)
@@ -74,13 +87,13 @@ func newCensus(config *engine.Config, harmless Harmless) *census {
 	return c
 }
 
-// isForTool reports whether o is no object for a cluster. The configuration of a tool can have a kind too.
+// isForTool reports whether o configures a tool such as kustomize, and so never gets into a cluster.
 func (x *Index) isForTool(o *object) bool {
 	isBare := o.Ref.Name == "" && o.isForeign() && !bytes.Contains(o.JSON, []byte(`"spec"`))
 	return isBare || o.Ref.Kind == "" || survey.Of(x.config.Set).ForKustomize[o.Object]
 }
 
-// identity is the same for an object on both sides.
+// identity is the same for an object in both configurations, even if a known kind has changed its API group.
 func (o *object) identity() ingress.ObjectRef {
 	ref := o.Ref
 	if !o.isForeign() {
@@ -108,9 +121,9 @@ func (c *census) markServed() {
 func (c *census) countInstallation() {
 	var roots []*object
 	for _, o := range c.list {
-		// The comparison of routes knows better what matters in their Middlewares and classes.
+		// A Middleware or class that a route names is left to the comparison of routes, which is more precise.
 		isOfRoutes := o.isPassive() && !slices.Contains([]string{"ConfigMap", "Secret", "Service"}, o.Ref.Kind)
-		if o.installs && (!isOfRoutes || !c.isNamedByRoute(o)) {
+		if o.ofInstallation && (!isOfRoutes || !c.isNamedByRoute(o)) {
 			roots = append(roots, o)
 		}
 	}
@@ -118,7 +131,7 @@ func (c *census) countInstallation() {
 		return o.isPassive() || slices.Contains(supportKinds, o.Ref.Kind) || o.isForeign()
 	})
 	for _, o := range c.count(roots, nameable) {
-		o.installs = true
+		o.ofInstallation = true
 	}
 }
 
@@ -131,31 +144,32 @@ func (c *census) countOthers() {
 	nameable := c.byName((*object).isPassive)
 	lacksRoutes := survey.Of(c.config.Set).LacksResources || hasDeparture(c.config.Set, "helmcharts")
 	for _, o := range c.list {
-		if c.writesSecretOfGuard(o) {
+		if c.writesSecretOfGuard(o) { // such as a SealedSecret with the passwords of a login
 			o.exemptible = false
 		}
 		switch {
-		case o.is("Endpoints"), o.is("EndpointSlice") && o.attaches:
-		case o.is("ReferenceGrant") && !c.standsAlone(o):
-			if lacksRoutes || c.neederOf(o) != "" { // what it names is not needed for that
+		case o.is("Endpoints"), o.is("EndpointSlice") && o.isAttached: // compared with their Service, if at all
+		case o.is("ReferenceGrant") && !c.mattersByItself(o):
+			// Routes that are not in the files may need the grant. It is no root, so what it names need not count.
+			if lacksRoutes || c.neederOf(o) != "" {
 				put(&c.counted, o.identity())
 			}
-		case c.neederOf(o) != "":
+		case c.neederOf(o) != "": // the values of a chart may name o
 			roots = append(roots, o)
 		case c.isExempt(o):
-		case o.attaches: // the comparison of routes has it, whatever its name is
+		case o.isAttached:
 			roots = append(roots, c.namedIn(o, c.textsOf(o), nameable)...)
-		case c.standsAlone(o):
+		case c.mattersByItself(o):
 			roots = append(roots, o)
-		case o.is("Gateway"):
+		case o.is("Gateway"): // it is compared with its routes, but the labels by which it admits them matter
 			c.addSelectors(o, o.values())
 		}
 	}
 	c.count(roots, nameable)
 }
 
-// count counts some objects, those that are attached to them, and those of nameable that they name.
-// It returns all of them.
+// count runs a search from the given roots. It follows the policies and endpoints that are attached to an
+// object, and the names in its text that are in nameable. It returns all objects that it has reached.
 func (c *census) count(objects []*object, nameable map[[2]string][]*object) []*object {
 	seen, isRoot := make(map[*object]bool), make(map[*object]bool)
 	for _, o := range objects {
@@ -170,7 +184,7 @@ func (c *census) count(objects []*object, nameable map[[2]string][]*object) []*o
 		for _, target := range []cause.Ref{{Kind: o.Ref.Kind, Name: o.Ref.Name}, {Kind: o.Ref.Kind}, {Name: o.Ref.Name}} {
 			put(&c.targets, target)
 		}
-		if o.configures != "" { // the comparison of routes knows better which of its keys matter
+		if o.configures != "" { // the ConfigMap of a controller is compared key by key with the routes
 			continue
 		}
 		put(&c.counted, o.identity())
@@ -188,7 +202,7 @@ func (c *census) count(objects []*object, nameable map[[2]string][]*object) []*o
 	return objects
 }
 
-// dataOfRoutes returns the ConfigMaps of controllers, and the ConfigMaps and Secrets that those or
+// dataOfRoutes returns the ConfigMaps of controllers, and the ConfigMaps and Secrets that these or the
 // routes name. Each is there by its kind and name, and by its kind alone, as a patch may select it.
 func (c *census) dataOfRoutes() (targets map[cause.Ref]bool) {
 	var needed []*object
@@ -215,7 +229,8 @@ func (c *census) dataOfRoutes() (targets map[cause.Ref]bool) {
 	return targets
 }
 
-// addPatches records the names that patches such as Flux's may be for. A route that is renamed loses its patch.
+// addPatches records the words in patches such as those of a Flux Kustomization. Any of them may be the name
+// of a route, which would lose its patch if it were renamed.
 func (c *census) addPatches(texts []value) {
 	for _, v := range texts {
 		if strings.HasPrefix(v.path, "spec.") && strings.Contains(strings.ToLower(v.path), "patch") {
@@ -226,8 +241,8 @@ func (c *census) addPatches(texts []value) {
 	}
 }
 
-// standsAlone reports whether o may affect a request in a way that the comparison of routes does not show.
-func (c *census) standsAlone(o *object) bool {
+// mattersByItself reports whether o may affect a request in a way that the comparison of routes does not show.
+func (c *census) mattersByItself(o *object) bool {
 	switch {
 	case o.isOfHarmlessKind():
 		return false
@@ -235,11 +250,11 @@ func (c *census) standsAlone(o *object) bool {
 		return true
 	case o.is("Service") && !c.served[o.source()] && isExposed(o):
 		return true
-	case o.isPassive():
-		return o.unused && c.isNamedByRoute(o) || actsUnasked(o) || c.isReachedIndirectly(o)
+	case o.isPassive(): // the comparison of routes sees it only if it is loaded, and named in the usual way
+		return o.unused && c.isNamedByRoute(o) || actsWithoutBeingNamed(o) || c.isReachedIndirectly(o)
 	case o.unused:
 		return true
-	case o.is("Ingress"):
+	case o.is("Ingress"): // this case and the next two find an object from which no route was compiled
 		return c.config.DialectOf(o.source()) == ""
 	case o.is("HTTPRoute"):
 		return !c.served[o.source()]
@@ -258,13 +273,13 @@ func isExposed(service *object) bool {
 	})
 }
 
-// activeAnnotations are patterns for those of the tools that copy an object into other namespaces, and
-// for those in which Emissary finds its configuration.
+// activeAnnotations are patterns for the annotations that make a tool copy an object into other namespaces,
+// and for the annotations in which Emissary finds its configuration.
 var activeAnnotations = []string{"reflector.*/*", "replicator.*/*", "kubed.*/*", "getambassador.io/*"}
 
-// actsUnasked reports whether an object that usually has to be named is found in another way: by a
+// actsWithoutBeingNamed reports whether an object that usually has to be named is found in another way: by a
 // proxy's label such as that of Kong's credentials, or by an annotation.
-func actsUnasked(o *object) bool {
+func actsWithoutBeingNamed(o *object) bool {
 	for key := range o.Labels {
 		if (o.is("Secret") || o.is("KongPlugin")) && labelCounts(o, key) {
 			return true

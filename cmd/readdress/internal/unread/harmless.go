@@ -95,13 +95,13 @@ func (h Harmless) Assumptions() (list []string) {
 
 // classify records whether o belongs to a controller by its names, and whether its kind can be exempt.
 func (x *Index) classify(o *object) {
-	o.installs = hasControllersName(o)
+	o.ofInstallation = hasControllersName(o)
 	o.exemptible = o.isForeign() && !x.guards[o.source()]
 }
 
 // isExempt reports whether the user has exempted the kind of o, and could do so.
 func (x *Index) isExempt(o *object) bool {
-	return o.exemptible && !o.installs && x.harmless.hasKind(o.Ref.Group, o.Ref.Kind)
+	return o.exemptible && !o.ofInstallation && x.harmless.hasKind(o.Ref.Group, o.Ref.Kind)
 }
 
 // isExemptOfProxy reports whether o is exempt but belongs to a proxy, so that it still counts if a route names it.
@@ -112,7 +112,7 @@ func (x *Index) isExemptOfProxy(o *object) bool {
 // isHarmless reports whether an annotation of o changes no request.
 func (x *Index) isHarmless(o *object, key string) bool {
 	isBuiltIn := controllers.IsHarmless(key) && !slices.Contains(deployingAnnotations, key)
-	isExempt := !o.installs && x.harmless.hasAnnotation(key)
+	isExempt := !o.ofInstallation && x.harmless.hasAnnotation(key)
 	return isBuiltIn || isExempt && !o.hasGuard(key)
 }
 
@@ -133,7 +133,7 @@ var deployingAnnotations = []string{
 func (x *Index) exemptionOf(o *object, name string) string {
 	_, isAnnotation := o.Annotations[name]
 	switch {
-	case o.installs, o.hasGuard(name):
+	case o.ofInstallation, o.hasGuard(name):
 		return ""
 	case isAnnotation:
 		return firstValid(name)

@@ -16,7 +16,7 @@ import (
 // isControllers reports whether o seems to be the Deployment with the flags of a controller, its
 // Service or one of its further ConfigMaps.
 func isControllers(o *object) bool {
-	return o.installs && slices.Contains([]string{"ConfigMap", "Service", "Deployment", "DaemonSet"}, o.Ref.Kind)
+	return o.ofInstallation && slices.Contains([]string{"ConfigMap", "Service", "Deployment", "DaemonSet"}, o.Ref.Kind)
 }
 
 // isCalled reports whether a text is a name that the installations of a controller use.
@@ -151,8 +151,8 @@ func markInstallation(objects []*object) {
 	in := installation{selectors: make(map[podLabel][]map[string]string)}
 	markCharts(objects)
 	for _, o := range objects {
-		o.installs = o.installs || installsOtherProxy(o)
-		if o.installs && o.is("Service") {
+		o.ofInstallation = o.ofInstallation || installsOtherProxy(o)
+		if o.ofInstallation && o.is("Service") {
 			in.addService(o)
 		}
 	}
@@ -162,8 +162,8 @@ func markInstallation(objects []*object) {
 		}
 	}
 	for _, o := range objects {
-		if !o.installs && (!o.isRead() || o.is("Service")) {
-			o.installs = in.isServedBy(o)
+		if !o.ofInstallation && (!o.isRead() || o.is("Service")) {
+			o.ofInstallation = in.isServedBy(o)
 		}
 	}
 }
@@ -188,8 +188,8 @@ func (in *installation) addWorkload(o *object) {
 	if o.Ref.Kind == "Pod" {
 		pod, labels = &p.Spec.podSpec, o.Labels
 	}
-	o.installs = o.installs || pod.runsController() || namesController(labels) || in.hasServiceFor(namespace, labels)
-	if !o.installs || o.isForeign() && labels == nil { // only some of those run pods
+	o.ofInstallation = o.ofInstallation || pod.runsController() || namesController(labels) || in.hasServiceFor(namespace, labels)
+	if !o.ofInstallation || o.isForeign() && labels == nil { // only some of those run pods
 		return
 	}
 	put(&in.workloads, [2]string{namespace, o.Ref.Name})
@@ -251,14 +251,14 @@ func markCharts(objects []*object) {
 	var sources map[string]bool
 	for _, o := range objects {
 		if o.isForeign() && installsChart(o) {
-			o.installs = true
+			o.ofInstallation = true
 			put(&sources, o.Ref.Name)
 		}
 	}
 	refersToSource := func(v value) bool { return v.path == "spec.chartRef.name" && sources[v.text] }
 	for _, o := range objects {
 		if o.isForeign() && sources != nil && slices.ContainsFunc(o.values(), refersToSource) {
-			o.installs = true
+			o.ofInstallation = true
 		}
 	}
 }

@@ -1,6 +1,14 @@
 package unread
 
-// This file takes an object apart into its values.
+// This file takes an object apart into leaves, its single values, so that two versions can be compared value
+// by value. Harmless values and defaults are dropped. A leaf has three forms of its path, here for a Service:
+//
+//	path       spec.ports[1].targetPort       for messages
+//	unindexed  spec.ports.targetPort          for the tables of fields.go
+//	key        spec.ports 80 true.targetPort  to find the same leaf in the other version (port 80, TCP)
+//
+// A key should survive a harmless edit, such as reordering the ports, but two leaves that mean different
+// things and are compared in one list must never share a key.
 
 import (
 	"cmp"
@@ -20,14 +28,14 @@ import (
 
 // A leaf is an annotation, or a field that has no parts.
 type leaf struct {
-	path  string
-	plain string // path without indexes
-	key   string // path without the indexes that only depend on how the object is written
-	value string
-	why   string // see Field.WhyRenamed
-	exact bool
-	port  int       // of a Service, if it belongs to one
-	names []*object // that it refers to
+	path      string
+	unindexed string
+	key       string
+	value     string
+	why       string    // see Field.WhyRenamed
+	exact     bool      // the compiled routes show its whole effect
+	port      int       // the number of the Service's port that the leaf describes, or 0
+	names     []*object // the objects to which the value may refer
 }
 
 // leavesOf returns the leaves of o that are not harmless, without those of other rules than the
@@ -58,6 +66,8 @@ type splitter struct {
 	*object
 }
 
+// split adds the annotations and labels, and then the other fields. For some kinds it first edits the decoded
+// tree, so that equivalent spellings give equal leaves. A leaf without a value records only that a fact holds.
 func (s *splitter) split() {
 	s.leaves = make(map[string][]leaf)
 	for _, key := range slices.Sorted(maps.Keys(s.Annotations)) {
@@ -83,16 +93,17 @@ func (s *splitter) split() {
 	case "Secret":
 		prepareSecret(root)
 	}
-	if s.configures != "" { // a flag of the controller names it
+	if s.configures != "" { // a flag of the controller names its ConfigMap, so a renaming matters
 		s.keep(leaf{path: "metadata.name", key: "name"})
 	}
-	if s.hasReleases && (s.Ref.Kind == "IngressClass" || s.configures != "" || s.further) { // it decides which ConfigMap a class has
+	// If a controller is installed several times, Helm's labels decide which ConfigMap belongs to which class.
+	if s.hasReleases && (s.Ref.Kind == "IngressClass" || s.configures != "" || s.further) {
 		release := []string{
 			s.Labels[controllers.NameLabel], s.Labels[controllers.InstanceLabel], s.Annotations[controllers.ReleaseNamespaceAnnotation],
 		}
 		s.keep(leaf{path: "the labels of its release", key: "release", value: strings.Join(release, " ")})
 	}
-	if s.Ref.Group == "traefik.containo.us" { // only Traefik 2 reads it
+	if s.Ref.Group == "traefik.containo.us" { // only Traefik 2 reads this API group
 		s.keep(leaf{path: "apiVersion", key: "group"})
 	}
 	s.value(leaf{}, root)
@@ -107,9 +118,10 @@ func normal(text string) string {
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
 }
 
-// keep adds a leaf, unless it is exact and says nothing about other objects or about an order.
+// keep files a leaf under its item of spec.rules, or under "" if it is in none. An exact leaf is dropped, unless
+// it leads to other objects, gives the order of filters, or is of a kind that may have to be compared whole.
 func (s *splitter) keep(l leaf) {
-	if l.exact && len(l.names) == 0 && !s.reportedAtRoutes() && l.plain != filterType {
+	if l.exact && len(l.names) == 0 && !s.reportedAtRoutes() && l.unindexed != filterType {
 		return
 	}
 	rule := ""
@@ -122,7 +134,7 @@ func (s *splitter) keep(l leaf) {
 const classAnnotation = "kubernetes.io/ingress.class"
 
 // addClass records the lack of a class, which some controllers take as their own and others do
-// not. The class itself is an address, and so is compared by the caller.
+// not, or two classes that disagree. The class itself is left out, because package diff compares it.
 func (s *splitter) addClass(spec map[string]any) {
 	name, _ := spec["ingressClassName"].(string)
 	if annotated := s.Annotations[classAnnotation]; annotated != "" && name != "" && annotated != name {
@@ -133,7 +145,8 @@ func (s *splitter) addClass(spec map[string]any) {
 	delete(spec, "ingressClassName")
 }
 
-// Twin is the name of the field that says that a rule of an HTTPRoute has a twin.
+// Twin is the name of the field that says that a rule of an HTTPRoute has a twin: a next rule with the same
+// matches and nothing else, which answers with an error while Traefik drops the first rule.
 const Twin = "the twin of a rule"
 
 // addRoute records the twins of an HTTPRoute, and the listeners that it names if their Gateway
@@ -157,8 +170,8 @@ func (s *splitter) addRoute() {
 // Parents begins the names of the fields that attach an HTTPRoute to a listener.
 const Parents = "spec.parentRefs"
 
-// prepareService gives each port its target. The name of a port counts if endpoints that were
-// written by hand or a policy can refer to it. Otherwise only the protocol that it selects does.
+// prepareService fills in the default targetPort. It keeps the name of a port if a policy or hand-written
+// endpoints can refer to it. Otherwise only the protocol in the name matters: grpc-orders becomes grpc-*.
 func (s *splitter) prepareService(spec map[string]any) {
 	if spec["clusterIP"] == "None" {
 		s.keep(leaf{path: "spec.clusterIP", key: "headless"})
@@ -192,14 +205,14 @@ func prepareSecret(root map[string]any) {
 	root["data"], root["stringData"] = data, nil
 }
 
-// value adds the leaves of v, which is at the place that at describes.
+// value adds the leaves of v, which is a part of the decoded object. at has the paths of v.
 func (s *splitter) value(at leaf, v any) {
-	if name, ok := v.(string); ok && at.plain == sectionFields[s.Ref.Kind] && s.isNamedSection(s.object, name) {
-		at.value, at.why = name, whySection
+	if name, ok := v.(string); ok && at.unindexed == sectionFields[s.Ref.Kind] && s.isNamedSection(s.object, name) {
+		at.value, at.why = name, whySection // the name of a listener or rule, to which another object may refer
 		s.keep(at)
 		return
 	}
-	if within(harmlessFields[""], at.plain) || within(harmlessFields[s.Ref.Kind], at.plain) {
+	if within(harmlessFields[""], at.unindexed) || within(harmlessFields[s.Ref.Kind], at.unindexed) {
 		return
 	}
 	switch v := v.(type) {
@@ -211,7 +224,7 @@ func (s *splitter) value(at leaf, v any) {
 		}
 	case map[string]any:
 		if len(v) == 0 && s.Ref.Kind != "ConfigMap" {
-			s.value(at, "{}")
+			s.value(at, "{}") // an empty object can turn something on, as compress: {} does
 		}
 		if s.Ref.Kind == "Ingress" && v["kind"] == "TraefikService" && v["apiGroup"] != "traefik.io" { // routes show only its kind and name
 			group := at.member("apiGroup")
@@ -221,45 +234,45 @@ func (s *splitter) value(at leaf, v any) {
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			next := at.member(name)
 			if name == "name" {
-				next.names = s.referred(s.object, at.plain, v)
+				next.names = s.referred(s.object, at.unindexed, v)
 			}
 			s.value(next, v[name])
 		}
 	default:
 		at.value = fmt.Sprint(v)
-		if usual, ok := usualValues[s.Ref.Kind+" "+at.plain]; ok && usual == at.value {
+		if usual, ok := usualValues[s.Ref.Kind+" "+at.unindexed]; ok && usual == at.value {
 			return
 		}
-		if s.Ref.Kind == "Service" && at.plain == "spec.ports.name" {
+		if s.Ref.Kind == "Service" && at.unindexed == "spec.ports.name" {
 			at.why = whyPort
 		}
-		at.exact, at.names = s.readsField(s.object, at.path, at.plain), append(at.names, s.namedBy(s.object, at.plain, at.value)...)
+		at.exact, at.names = s.readsField(s.object, at.path, at.unindexed), append(at.names, s.namedBy(s.object, at.unindexed, at.value)...)
 		s.keep(at)
 	}
 }
 
 func (l leaf) member(name string) leaf {
 	join := func(path string) string { return strings.TrimPrefix(path+"."+name, ".") }
-	return leaf{path: join(l.path), plain: join(l.plain), key: join(l.key), port: l.port}
+	return leaf{path: join(l.path), unindexed: join(l.unindexed), key: join(l.key), port: l.port}
 }
 
-// unordered matches the lists whose order the routes show, if it matters at all.
+// unordered matches the lists whose keys need no index, because the routes show any effect of their order.
 var unordered = regexp.MustCompile(`^spec\.(tls|includes|rules\.(http\.paths|backendRefs)|weighted\.services|routes(\.services)?(\.cookieRewritePolicies)?)$`)
 
-// item returns the place of v, which is an item of the list at l. Its key says whose the fields
-// below it are, so that a sibling with the same value cannot stand in for one of them. owners
-// counts the earlier items by their [ownerOf], since two can be for the same thing.
+// item returns the paths of v, which is item i of the list at l. The key identifies the item, so that a
+// setting which moves to another item is a change. owners counts the earlier items by their [ownerOf],
+// which tells apart two items that are for the same thing.
 func (l leaf) item(i int, v any, owners map[string]int) leaf {
 	index := "[" + strconv.Itoa(i) + "]"
 	l.path, l.names = l.path+index, nil
 	switch fields, _ := v.(map[string]any); {
-	case l.plain == "spec.ports":
+	case l.unindexed == "spec.ports":
 		l.port, _ = strconv.Atoi(fmt.Sprint(fields["port"])) // 0 counts for all ports
 		l.key += fmt.Sprint(" ", l.port, " ", cmp.Or(fields["protocol"], any("TCP")) == "TCP")
-	case l.plain == "spec.listeners":
+	case l.unindexed == "spec.listeners":
 		l.key += fmt.Sprint(" ", fields["port"], " ", fields["hostname"])
-	case l.plain == "spec.rules": // their fields are compared route by route, and their names are harmless
-	case unordered.MatchString(l.plain):
+	case l.unindexed == "spec.rules": // keep files each rule on its own, so the key needs nothing to tell them apart
+	case unordered.MatchString(l.unindexed):
 		owner := ownerOf(fields)
 		l.key += owner + "#" + strconv.Itoa(owners[owner])
 		owners[owner]++

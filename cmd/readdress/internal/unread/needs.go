@@ -1,7 +1,15 @@
 package unread
 
-// This file finds what the routes and guards in the values of a chart may need. The chart is not
-// rendered, so every name among those values is taken for a reference, whether or not they change.
+// This file finds the objects that the routes of an unrendered Helm chart may need. A release, such as a
+// HelmRelease of Flux, has only the chart's values. So each word in the values about routes or guards (access
+// restrictions) is taken for the name of an object, and a change to an object of that name prevents a proof.
+//
+// For example, a release that deploys to the namespace shop has ingress.tls[0].secretName: cert. The word cert
+// is recorded under shop and under somewhere. A Secret cert in shop finds the first entry, and one in blog
+// finds none. Two keys stand in for a namespace that is not known:
+//
+//   - somewhere is for an object whose namespace is not known. Every word is also recorded under it.
+//   - anywhere is for a release whose namespace is not known. Every lookup also tries it.
 
 import (
 	"cmp"
@@ -14,7 +22,7 @@ import (
 	"github.com/readdress/readdress/internal/ingress/mention"
 )
 
-// needs has, for each thing that may be needed, the name of an object or a file whose values say so.
+// needs maps each thing that may be needed to its "needer": the object or file that has the values.
 type needs struct {
 	names map[neededName]string
 	// grantees are the namespaces that may get routes, and so may need a ReferenceGrant.
@@ -24,10 +32,10 @@ type needs struct {
 // A neededName is a word that may name an object in a namespace, [anywhere] or [somewhere].
 type neededName struct {
 	namespace, word string
-	isData          bool // it is that of a Secret or a ConfigMap
+	isData          bool // the entry is for Secrets and ConfigMaps, which fewer fields can name
 }
 
-// somewhere has the entries of all namespaces, for an object whose own namespace is not final.
+// somewhere is the key under which the entries of all namespaces are repeated.
 const somewhere = "?"
 
 // whyNeeded is the advice for a change to what the values in an object or a file may need.
@@ -36,12 +44,13 @@ func whyNeeded(by string) string {
 	return fmt.Sprintf(format, by)
 }
 
-// findNeeds looks at every object that may be a release, and at those from which it takes its values.
+// findNeeds looks at all holders of values: the possible releases, and the ConfigMaps, Secrets, patches and
+// files from which they take values.
 func (c *census) findNeeds() needs {
 	n := needs{names: make(map[neededName]string), grantees: make(map[string]string)}
 	c.findHolders()
 	c.findNeedsOfFragments(n)
-	for _, o := range slices.Backward(c.list) { // the first object is to be the one that is kept
+	for _, o := range slices.Backward(c.list) { // backward, so that the first needer overwrites the later ones
 		if h := c.holderOf(o); h != nil {
 			c.addNeeds(n, o.source().String(), c.textsOf(o), h, c.homesOf(o)...)
 		}
@@ -52,7 +61,8 @@ func (c *census) findNeeds() needs {
 	return n
 }
 
-// addNeeds records those of some values. by names the object or the file that has them, and own are its namespaces.
+// addNeeds records what the values in texts may need. by is their needer, and own has its namespaces.
+// h says to which namespaces the release deploys.
 func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...string) {
 	routes, guards := valuesOfRoutes(texts), c.guardsAmong(texts)
 	if h.feedsRoute {
@@ -70,6 +80,7 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...s
 	}
 
 	names := namesIn(slices.Concat(routes, guards))
+	// A word that is the name of a namespace may say where the other names are to be found.
 	namespaces := slices.Concat(h.destinations, own)
 	for _, name := range names {
 		if c.namespaces[name.word] || c.destinations[name.word] {
@@ -113,8 +124,9 @@ func (c *census) guardsAmong(texts []value) (guards []value) {
 // guardWord matches the values from which a chart may make the guard that its annotations name.
 var guardWord = regexp.MustCompile(`(?i)middleware|basic.?auth|htpasswd`)
 
-// generatedFor returns the values with which an ApplicationSet may fill in the placeholders of its routes.
-// They get the path of a placeholder, preferably of one that may name anything.
+// generatedFor returns the values with which Argo CD's ApplicationSet may fill in placeholders in its routes.
+// The path of a value decides what it may name, so all get the path of one placeholder, and if possible
+// of one that may also name a Secret or a ConfigMap.
 func generatedFor(routes, values []value) (generated []value) {
 	path := ""
 	for _, v := range routes {
@@ -142,7 +154,7 @@ var (
 	keyAsName = regexp.MustCompile(`(?i:middlewares|backends|backendRefs|services|secrets|configMaps|plugins|filters|policies)\.([^.\[]+)`)
 )
 
-// namesIn returns the names in some values. They have no namespace, unless they say more about it.
+// namesIn returns the possible names in some values. Only those from a Traefik ID have their namespace set.
 func namesIn(values []value) (names []neededName) {
 	for _, v := range values {
 		if labelField.MatchString(v.path) {
@@ -155,7 +167,7 @@ func namesIn(values []value) (names []neededName) {
 				names = append(names, neededName{word: word, isData: true})
 			}
 		}
-		add(v.text, true) // a name with a placeholder is no word
+		add(v.text, true) // the whole text, because a name such as ${APP}-tls is not found as one word
 		for _, key := range keyAsName.FindAllStringSubmatch(v.path, -1) {
 			add(key[1], true)
 		}
@@ -183,7 +195,9 @@ func mayNameData(path string) bool {
 // maxTraefikID is the length of the longest namespace and name, with a hyphen between them.
 const maxTraefikID = 63 + 1 + 253
 
-// namesOfTraefikID returns the ID, and the names that its object can have while that lacks its namespace.
+// namesOfTraefikID returns the entries for a reference such as shop-auth@kubernetescrd, whose ID shop-auth
+// joins a namespace and a name. One entry is the ID with "@". The others, shop-auth and auth, are the names
+// that a Middleware can have if its namespace is not known.
 func namesOfTraefikID(id string) []neededName {
 	if len(id) > maxTraefikID {
 		return nil
@@ -195,16 +209,16 @@ func namesOfTraefikID(id string) []neededName {
 	return names
 }
 
-// neederOf returns what has values that may need o, or "".
+// neederOf returns the object or file whose values may need o, or "".
 func (c *census) neederOf(o *object) string {
 	switch {
 	case o.is("ReferenceGrant"):
 		return c.needs.granteeOf(o)
 	case c.isNeededAsDefault(o):
 		return c.needs.names[defaultClass]
-	case !o.isPassive() && !c.isExemptOfProxy(o):
+	case !o.isPassive() && !c.isExemptOfProxy(o): // routes do not refer to this kind by name
 		return ""
-	case c.imposedOn(o).allowsAnyName():
+	case c.imposedOn(o).allowsAnyName(): // o may get too many prefixes and suffixes to try, so any route may need it
 		return c.needs.grantees[somewhere]
 	}
 	needer := ""
@@ -220,7 +234,7 @@ func (c *census) neederOf(o *object) string {
 	return needer
 }
 
-// namerOf returns what has values that may name an object, or "".
+// namerOf returns the object or file whose values have this name for this namespace, or "".
 func (n needs) namerOf(kind, namespace, name string) string {
 	isData := kind == "Secret" || kind == "ConfigMap"
 	return cmp.Or(n.names[neededName{namespace, name, isData}], n.names[neededName{anywhere, name, isData}])

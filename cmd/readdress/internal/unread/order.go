@@ -43,8 +43,8 @@ const filterType = "spec.rules.filters.type"
 var unranked = []string{"addPrefix", "chain", "URLRewrite", "RequestMirror", "ExtensionRef"}
 
 func (w *walker) addStep(o *object, l *leaf) {
-	field, ok := strings.CutPrefix(l.plain, "spec.")
-	if l.plain == filterType {
+	field, ok := strings.CutPrefix(l.unindexed, "spec.")
+	if l.unindexed == filterType {
 		field = l.value
 	} else if o.Ref.Kind != "Middleware" || !ok {
 		return

@@ -117,7 +117,7 @@ func (s Others) neederOf(was, now []*object) (needer string) {
 // exemptionOf returns what exempts a field in all copies of its object, or "". If that counts
 // only because another object names it, it is what exempts the other.
 func (s Others) exemptionOf(f Field, copies []*object) string {
-	if f.ofGuard || slices.ContainsFunc(copies, func(o *object) bool { return o.installs }) {
+	if f.ofGuard || slices.ContainsFunc(copies, func(o *object) bool { return o.ofInstallation }) {
 		return ""
 	}
 	o := copies[max(slices.IndexFunc(copies, func(o *object) bool { return o.Annotations[f.Name] != "" }), 0)]
@@ -132,7 +132,7 @@ func (s Others) exemptionOf(f Field, copies []*object) string {
 
 // HasBackends reports whether there are workloads that are not compared.
 func (s Others) HasBackends() bool {
-	isBackend := func(o *object) bool { return slices.Contains(workloadKinds, o.Ref.Kind) && !o.installs }
+	isBackend := func(o *object) bool { return slices.Contains(workloadKinds, o.Ref.Kind) && !o.ofInstallation }
 	return slices.ContainsFunc(s.a.list, isBackend) || slices.ContainsFunc(s.b.list, isBackend)
 }
 

@@ -48,7 +48,7 @@ func (x *Index) add(o *object) {
 	case ofProxy && x.isExempt(o): // it still counts if a route names it
 		name(ref.Namespace + "/" + ref.Name)
 	case targets != nil:
-		o.attaches = true
+		o.isAttached = true
 		for _, target := range targets {
 			x.attached[target] = append(x.attached[target], o)
 		}

@@ -114,7 +114,7 @@ func mayDeploy(ref cause.Ref) bool {
 	return isForeignKind(ref.Group, ref.Kind) && !isNetworkPolicyKind(ref.Kind) && ref.Kind != "CustomResourceDefinition"
 }
 
-func (o *object) mayDeploy() bool { return mayDeploy(cause.Ref(o.Ref)) && !o.attaches }
+func (o *object) mayDeploy() bool { return mayDeploy(cause.Ref(o.Ref)) && !o.isAttached }
 
 var (
 	// destinationField matches the fields in which Flux, Argo CD and k3s say where they deploy.

@@ -50,7 +50,7 @@ func (r *Roles) objectOf(o *manifests.Object) *object {
 // Of returns the role of an object that is no route.
 func (r *Roles) Of(of *manifests.Object) Role {
 	switch o := r.objectOf(of); {
-	case o.Ref.Kind == "", r.settings[o.source()], o.installs && r.census.counted[o.identity()]:
+	case o.Ref.Kind == "", r.settings[o.source()], o.ofInstallation && r.census.counted[o.identity()]:
 		return Global
 	case r.census.isExemptOfProxy(o):
 		return Named

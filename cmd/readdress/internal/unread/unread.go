@@ -1,9 +1,13 @@
 // Package unread lists the input whose effect the routes of a configuration do not show
 // exactly. Two configurations with equal routes are equal only if that input is equal too.
 //
-// A field is unread unless it is known to be read exactly or to be harmless, so a field that
-// nobody has thought of stands in the way of a proof. So does an object of a kind that nobody
-// has thought of. An [Index] has what routes depend on, and [Others] compares the rest.
+// A field is "exact" if the compiled routes show its whole effect, and "harmless" if it changes no request.
+// Every other field is unread, so a field or a kind of object that nobody has thought of prevents a proof.
+// An [Index] lists the unread fields on which routes depend, and [Others] compares the remaining objects.
+//
+// For example, routes do not show the annotation example.com/tier: gold on an Ingress. It becomes a [Field]
+// with the key "Ingress example.com/tier" and the value "gold". The key leaves out the name of the Ingress,
+// so renaming the Ingress changes no Field. [Missing] finds the Fields that only one configuration has.
 package unread
 
 import (
@@ -17,31 +21,31 @@ import (
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// A Field is one value of an object.
+// A Field is one unread value of an object. Only its key and its value are compared.
 type Field struct {
 	Of   ingress.Source
 	Name string // the path in the object, an annotation, or a description
-	// Derived is set if it only repeats another field, for what depends on several objects.
+	// Derived is set if the field repeats another one, to record an effect that involves several objects.
 	Derived bool
-	// Steps are set if the field says that the first of them comes before the second.
+	// Steps is set if the field records an order: Steps[0] of a Middleware or filter comes before Steps[1].
 	Steps [2]string
 	// Exemption is the item of [Harmless] that would exempt the field, or "" if none can.
 	Exemption string
 	// Why, unless it is empty, says how the field can matter and what to do.
 	Why string
-	// WhyRenamed is the same for the name of a part of the object. It is the advice only if nothing but such names change.
+	// WhyRenamed is like Why for the name of a port, listener or rule. It applies if only such names change.
 	WhyRenamed string
 
 	// key identifies the field in another configuration. It names the object only if routes do.
 	key, value string
-	// ofGuard is set if no item of [Harmless] exempts it, whatever its object is.
+	// ofGuard is set if the field may restrict access or make a route, so that [Harmless] cannot exempt it.
 	ofGuard bool
-	// exact is set if the field is unread only because of a problem with what names its object.
+	// exact is set if the field is usually exact, and is listed only because an unread field names its object.
 	exact bool
 }
 
-// Missing returns the fields of a that b lacks, or has with another value. The likely
-// causes come first.
+// Missing returns the fields of a that b lacks, or has with another value. The lists are compared as sets, so
+// one field of b matches any number of equal fields of a. Exact fields come last, as the least likely causes.
 func Missing(a, b []Field) []Field {
 	has := make(map[[2]string]bool, len(b))
 	for _, f := range b {
@@ -65,17 +69,17 @@ type Index struct {
 	config   *engine.Config
 	harmless Harmless
 	guards   map[ingress.Source]bool // the objects that are not read, but may keep clients out or route them
-	all      []*object               // including the namesakes that objects lacks
+	all      []*object               // also those that differ from an entry of objects only in their API group
 	objects  map[ingress.Source]*object
-	named    map[string][]*object // those that others can name, by each of their spellings
+	named    map[string][]*object // by each spelling of a reference, such as "shop/login" or "class nginx"
 	// attached are the policies that name an object, and the endpoints of a Service.
 	attached    map[ingress.Source][]*object
-	global      []*object // those that concern every route
-	routes      map[routeKey]*Route
-	classless   map[ingress.Source]bool
-	sections    map[section]bool
-	hasReleases bool              // a controller has several ConfigMaps
-	limited     map[string]string // a digest of the paths that count towards each limit
+	global      []*object               // the objects that concern every route, such as a controller's ConfigMap
+	routes      map[routeKey]*Route     // the cache of Index.Route
+	classless   map[ingress.Source]bool // the Ingresses that name no class
+	sections    map[section]bool        // the listeners, rules and ports to which a sectionName may refer
+	hasReleases bool                    // a controller has several ConfigMaps
+	limited     map[string]string       // a digest of the paths that count towards each limit
 }
 
 // New returns the Index of c.
@@ -128,8 +132,8 @@ func (x *Index) HasSame(other *Index, object ingress.Source) bool {
 	return x.Has(object) && other.Has(object) && isSame(x.objects[object], other.objects[object])
 }
 
-// A Route is the unread input of some routes: that of their object, and of the objects that it
-// names and that are not [Index.Shared].
+// A Route is the unread input of the routes that come from one rule or object, and of the objects named there,
+// such as Middlewares. Services, Secrets, classes and Gateways are only noted, for [Index.Shared] to compare.
 type Route struct {
 	Fields []Field
 	shared []*object
@@ -137,11 +141,11 @@ type Route struct {
 
 type routeKey struct {
 	*object
-	rule    string
-	limited bool
+	rule    string // such as "spec.rules[2]"; noRule, or "" for all rules
+	limited bool   // the route has a limit on requests or connections that other paths may share
 }
 
-// Route returns the same value for the routes of an object that have the same input.
+// Route returns the unread input of one route. Routes of an object with the same input get the same pointer.
 func (x *Index) Route(s *engine.Site) *Route {
 	source, limits := s.Entry.Source, x.sharedLimits(s)
 	key := routeKey{x.objects[source.Object()], "", limits != nil}
@@ -188,7 +192,9 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 			fields, shared = append(fields, prefixed(x.objects[source].locations(), w.fields)...), append(shared, w.shared...)
 		}
 	}
-	for _, o := range shared { // such as an authentication service, whose port is not known
+	// Of a backend, only the ports that routes use are compared. If a Service is also named in another way,
+	// as for authentication, the port is not known, so all of its ports are compared.
+	for _, o := range shared {
 		delete(ports, o)
 	}
 	seen := make(map[*object]bool)
@@ -231,10 +237,10 @@ func servicesOf(e *ingress.Entry) (list []ingress.Service) {
 type walker struct {
 	*Index
 	seen   map[*object]bool
-	ports  []int // that routes use, if the object is a Service
+	ports  []int // the ports of a Service that routes use; nil for all
 	fields []Field
-	shared []*object // that were named, and not visited
-	steps  []step
+	shared []*object // the named objects that are left to Index.Shared
+	steps  []step    // what the Middlewares and filters do, in their order
 }
 
 func (x *Index) walk(o *object, rule string) *walker {
@@ -251,13 +257,15 @@ func (x *Index) walk(o *object, rule string) *walker {
 
 const (
 	ruleList = "spec.rules["
-	noRule   = ruleList + "]"
+	noRule   = ruleList + "]" // selects only the fields outside spec.rules
 )
 
-// visit adds the fields of o, without those of other rules than the given one. With whole set,
-// it also adds those that are usually read exactly.
+// visit adds the unread fields of o and of the objects that o names, leaving out other rules than the given
+// one. With whole set, it adds the exact fields too. That is needed for a Middleware or TraefikService that
+// an unread field names, because the routes may then show only a part of that object.
 func (w *walker) visit(o *object, rule string, whole bool) {
-	// A route can find a namesake in place of its Service. What it names of a proxy may be a guard.
+	// An exempt object gets here if, say, it is a Knative Service with the name of a backend. The object
+	// of a proxy is visited although it is exempt, because it may restrict access to the route.
 	if w.seen[o] || w.isExempt(o) && !matches(proxyGroups, o.Ref.Group) {
 		return
 	}
@@ -294,15 +302,15 @@ type object struct {
 	*manifests.Object
 	// inexact has the annotations and the paths of fields that a problem shows to be read only in
 	// part, and idle has the annotations that a problem shows to have no effect.
-	inexact, idle map[string]bool
-	configures    string            // the dialect whose ConfigMap it is, or ""
-	further       bool              // it is the ConfigMap of another release, whose keys all count as unread
-	unused        bool              // the loader has left it out, because it is rejected, repeated or encrypted
-	installs      bool              // it belongs to the installation of a controller
-	attaches      bool              // it is compared together with the objects that it names as its targets
-	exemptible    bool              // [Harmless] can exempt its kind
-	overBudget    bool              // a part of it is not served, so all of it counts as unread
-	leaves        map[string][]leaf // by rule, and under "" all others; nil until they are needed
+	inexact, idle  map[string]bool
+	configures     string            // the dialect whose ConfigMap it is, or ""
+	further        bool              // it is a further ConfigMap of a controller, and all of its keys are unread
+	unused         bool              // the loader has left it out, because it is rejected, repeated or encrypted
+	ofInstallation bool              // it belongs to the installation of a controller
+	isAttached     bool              // it is a policy or endpoints, and is compared together with its targets
+	exemptible     bool              // [Harmless] can exempt its kind
+	overBudget     bool              // it makes more routes than the loader allows, so all of its spec is unread
+	leaves         map[string][]leaf // by rule, and under "" all others; nil until they are needed
 }
 
 func sourceOf(kind, namespace, name string) ingress.Source {
@@ -311,7 +319,8 @@ func sourceOf(kind, namespace, name string) ingress.Source {
 
 func (o *object) source() ingress.Source { return sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name) }
 
-// locations identifies an Ingress or an HTTPProxy without its name, by its hosts and their paths.
+// locations returns a digest of the hosts and paths of an Ingress or an HTTPProxy. In a key, it stands in
+// for the name of the object, which may change without effect.
 func (o *object) locations() string {
 	var v struct {
 		Spec struct {
