@@ -17,38 +17,47 @@ import (
 )
 
 // Comparing a source with HTTPRoutes that were converted earlier, and perhaps edited since.
+//
+// A conversion gives each ingress class a Gateway of its own, because one class is often private: with the
+// classes internal and public, the Gateway edge becomes edge-internal and edge-public. The class is read back
+// from that name, and each class is compared on its own, as one "part". Whatever an edit may have broken
+// without changing a route is added as a gap, which prevents a proof.
 
 // Against returns the comparisons of source, which was loaded with read, and the HTTPRoutes of
-// edited. They make the allowances of [Options.Verify]. Run them, and then call [Result.Remark].
+// edited. They excuse the same differences as [Options.Verify]. Run them, and then call [Result.Remark].
 func Against(source, edited *engine.Config, read *engine.Options, target Target, mergeClasses bool) (*Result, diff.Parts, error) {
 	_, classes := classesOf(source)
 	if mergeClasses {
 		classes = nil
 	}
-	owners := classOfEach(edited, classes)
-	opts := Options{Target: target, Verify: true, Gateway: Ref{Name: "any"}, MergeClasses: owners == nil}
+	// If the map is nil, the classes are merged into one part. Its class is "", so it gets every Gateway below.
+	classOfGateway := classOfEach(edited, classes)
+	opts := Options{Target: target, Verify: true, Gateway: Ref{Name: "any"}, MergeClasses: classOfGateway == nil}
 	for _, g := range edited.Objects.Gateways {
 		opts.Class = cmp.Or(opts.Class, Name(g.ClassName))
 	}
 	r := newResult("httproute", source, read, &opts)
 	var parts diff.Parts
 	for _, c := range r.parts {
-		if err := c.against(edited.Only(func(at string) bool { return owners[at] == c.class })); err != nil {
+		if err := c.against(edited.Only(func(at string) bool { return classOfGateway[at] == c.class })); err != nil {
 			return nil, nil, err
 		}
 		parts = append(parts, c.diff)
 	}
-	doubt := func(format string, args ...any) {
+	addGap := func(format string, args ...any) {
 		parts[0].Gaps = append(parts[0].Gaps, diff.Gap{Reason: fmt.Sprintf(format, args...)})
 	}
-	// A comparison of routes cannot settle these. The others are left to the remarks.
+	// A finding that needs a person becomes a gap, since comparing routes cannot settle it. The findings
+	// about classes are replaced by the check below.
 	leftToRemarks := func(d lint.Diagnostic) bool { return !needsPerson(&d) || d.Code == string(CodeClass) }
 	r.Findings = lint.Sorted(slices.DeleteFunc(r.Findings, leftToRemarks))
 	for _, d := range r.Findings {
-		doubt("%v needs a person: %s: %s", d.At, d.Code, d.Message())
+		addGap("%v needs a person: %s: %s", d.At, d.Code, d.Message())
 	}
-	if len(classes) > 1 && (owners == nil || r.parts[len(r.parts)-1].class != "" && slices.Contains(slices.Collect(maps.Values(owners)), "")) {
-		doubt("the source has several classes, and the routes are not on one Gateway NAME-CLASS for each: check who can reach them, and then add -merge-classes")
+	// Either the classes had to be merged unasked, or some routes are on a Gateway of no class and no part
+	// compares them. The part for such routes has the class "", and byClass puts it last if there is one.
+	if len(classes) > 1 && (classOfGateway == nil || r.parts[len(r.parts)-1].class != "" && slices.Contains(slices.Collect(maps.Values(classOfGateway)), "")) {
+		addGap("the source has several classes, and the routes are not on one Gateway NAME-CLASS for each: check who can reach them, and then add -merge-classes")
 	}
 	if len(edited.Objects.Ingresses)+len(edited.Objects.HTTPProxies) > 0 {
 		r.remark("of the second side, only the HTTPRoutes are compared")
@@ -65,8 +74,9 @@ func (c *conversion) against(edited *engine.Config) (err error) {
 	read := c.readBack()
 	read.Handled, read.Select = c.read.Handled, func(o *dialects.Objects) {
 		*o = *edited.Objects
-		o.Ingresses, o.HTTPProxies = nil, nil // they stay until the new routes have taken over
+		o.Ingresses, o.HTTPProxies = nil, nil // the old objects may stay in the files during a migration
 	}
+	// The routes are loaded twice: in the target proxy's order of precedence, and in the usual order.
 	own, usual, err := served(edited.Set, read, c.opts.implementation())
 	if err != nil {
 		return err
@@ -79,28 +89,28 @@ func (c *conversion) against(edited *engine.Config) (err error) {
 	return c.addFindings()
 }
 
-// classOfEach returns the class whose routes a conversion has put on each Gateway of c, or "" for
-// any other Gateway. It returns nil unless several classes each have their own.
+// classOfEach maps each Gateway that has HTTPRoutes in c to the class in its name, or to "" if there is none.
+// It returns nil unless there are several classes and each has a Gateway.
 func classOfEach(c *engine.Config, classes map[string]ingress.Source) map[string]string {
-	owners, used := make(map[string]string), make(map[string]bool)
+	classOfGateway, used := make(map[string]string), make(map[string]bool)
 	for _, r := range c.Objects.HTTPRoutes {
 		addresses := c.Addresses(engine.RouteSource(r))
-		if addresses == nil {
-			owners[""] = ""
+		if addresses == nil { // a route without a Gateway belongs to no class either
+			classOfGateway[""] = ""
 		}
 		for _, at := range addresses {
-			owners[at] = classIn(at, classes)
-			used[owners[at]] = true
+			classOfGateway[at] = classIn(at, classes)
+			used[classOfGateway[at]] = true
 		}
 	}
 	delete(used, "")
 	if len(classes) < 2 || len(used) < len(classes) {
 		return nil
 	}
-	return owners
+	return classOfGateway
 }
 
-// serial is what a further Gateway has after the name of the first.
+// serial matches the number in a series of Gateways such as edge and edge-2, made for too many listeners.
 var serial = regexp.MustCompile(`-\d+$`)
 
 // classIn returns the longest class that ends the name of a Gateway, or "".
@@ -116,11 +126,13 @@ func classIn(gateway string, classes map[string]ingress.Source) string {
 	return ""
 }
 
-// checkTwins adds a gap for the guarded rules that the target drops while a Middleware is missing.
+// checkTwins adds a gap for the rules that restrict access, name a Middleware and have no twin. Traefik drops
+// a rule while its Middleware is missing. A twin, which is a next rule with only the same matches, then
+// answers with an error, so that no broader rule gets the requests.
 func (c *conversion) checkTwins() {
 	output := c.diff.B
 	routes, guards := routesOf(output.Set), guardsOf(output.Sites)
-	var open []*engine.Site
+	var withoutTwin []*engine.Site
 	for _, s := range output.Sites {
 		at, r := s.Entry.Source, routes[s.Entry.Source.Object()]
 		if guards[s] == nil || r == nil || at.Rule < 0 {
@@ -131,11 +143,11 @@ func (c *conversion) checkTwins() {
 		}
 		needsMiddleware := slices.ContainsFunc(r.Rules[at.Rule].Filters, isExtension)
 		if needsMiddleware && !r.HasTwin(at.Rule) {
-			open = append(open, s)
+			withoutTwin = append(withoutTwin, s)
 		}
 	}
-	if open != nil {
-		c.diff.Gaps = append(c.diff.Gaps, diff.Gap{Sites: open, Reason: "a broader rule gets these guarded requests while a Middleware is missing: follow the rule with one that has only the same matches"})
+	if withoutTwin != nil {
+		c.diff.Gaps = append(c.diff.Gaps, diff.Gap{Sites: withoutTwin, Reason: "a broader rule gets these guarded requests while a Middleware is missing: follow the rule with one that has only the same matches"})
 	}
 }
 
@@ -146,14 +158,14 @@ func (c *conversion) checkGateways() {
 	if len(output.Objects.Gateways) == 0 {
 		c.result.remark("the Gateway is not among the files, so its listeners and certificates are not compared")
 	}
-	var series []string
-	ofHost := make(map[string]string)
+	var series []string // more than one distinct name in it means a gap
+	gatewayOfHost := make(map[string]string)
 	for _, r := range output.Objects.HTTPRoutes {
 		for _, p := range r.Parents {
 			name := (&Ref{p.Namespace, p.Name}).String()
 			for _, host := range r.Hostnames {
-				ofHost[host] = cmp.Or(ofHost[host], name)
-				if ofHost[host] != name {
+				gatewayOfHost[host] = cmp.Or(gatewayOfHost[host], name)
+				if gatewayOfHost[host] != name { // the host is on two Gateways, so their numbers must not be cut off
 					series = append(series, name)
 				}
 			}

@@ -9,30 +9,39 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/unread"
 )
 
-// A Conversion says that B is a conversion of A, which is allowed what every conversion does:
-// it has Gateways of its own, it leaves Services and Secrets where they are, and it has no place
-// for the unread input of A.
+// A Conversion says that configuration B was converted from A, for example from Ingresses to HTTPRoutes.
+// Usually an unread field, one whose effect the routes do not show, prevents a proof if only one side has it.
+// But every conversion brings its own Gateways, need not copy Services and Secrets, and has no place for
+// the unread fields of A, so those differences are excused.
 type Conversion struct {
 	// Writes reports whether a field is one that the conversion writes by itself.
 	Writes func(unread.Field) bool
 	// Excuses reports whether two routes may differ. Either can be nil.
 	Excuses func(was, now *engine.Site) bool
-	// Lost has the unread fields of A that B lacks, once [Diff.CompareInput] has run.
+	// Lost gets from [Diff.CompareInput] the excused fields of A whose loss is worth telling the user.
 	Lost []unread.Field
 }
 
-// excuse returns the fields that only one side has, without those that a conversion explains.
+// excuse removes the excused fields from lost, which only A has, and from gained, which only B has.
+// shared is set if the fields come from [unread.Index.Shared], and not from one pair of routes.
+//
+//	field of                                  only in A   only in B
+//	a shared Service or Secret of both sides  kept        kept, unless c.Writes
+//	any other Service or Secret               excused     excused
+//	a Gateway or GatewayClass                 excused     excused
+//	any other object                          excused     kept, unless c.Writes
 func (c *Conversion) excuse(a, b *unread.Index, lost, gained []unread.Field, shared bool) (_, _ []unread.Field) {
-	inBoth := func(f unread.Field) bool { return shared && a.Has(f.Of) && b.Has(f.Of) }
-	stays := func(f unread.Field) bool { return f.Of.Kind == "Service" || f.Of.Kind == "Secret" }
+	isSharedByBoth := func(f unread.Field) bool { return shared && a.Has(f.Of) && b.Has(f.Of) }
+	isServiceOrSecret := func(f unread.Field) bool { return f.Of.Kind == "Service" || f.Of.Kind == "Secret" }
 	lost = slices.DeleteFunc(lost, func(f unread.Field) bool {
-		if !inBoth(f) && (!shared || f.Of.Kind == "ConfigMap" || f.Of.Kind == "Ingress") {
+		// Record the lost fields of routes, and of the ConfigMaps and Ingresses that B does not have.
+		if !isSharedByBoth(f) && (!shared || f.Of.Kind == "ConfigMap" || f.Of.Kind == "Ingress") {
 			c.Lost = append(c.Lost, f)
 		}
-		return !inBoth(f) || !stays(f)
+		return !isSharedByBoth(f) || !isServiceOrSecret(f)
 	})
 	return lost, slices.DeleteFunc(gained, func(f unread.Field) bool {
 		isGateway := f.Of.Kind == "Gateway" || f.Of.Kind == "GatewayClass"
-		return c.Writes(f) || stays(f) && !inBoth(f) || isGateway
+		return c.Writes(f) || isServiceOrSecret(f) && !isSharedByBoth(f) || isGateway
 	})
 }

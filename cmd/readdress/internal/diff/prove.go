@@ -1,6 +1,12 @@
 package diff
 
-// This file compares two configurations exactly, and samples what that leaves open.
+// This file compares two configurations, A and B. Package analysis first tries to prove that they treat all
+// requests alike. What it cannot decide becomes a Gap, in which generated requests look for a difference.
+// A "site" is one route of a configuration.
+//
+// Run compares only the routes. The command then calls CompareListeners, CompareInput, CompareObjects and
+// AddUnread, which may add gaps, so Proved is final only after those. CompareInput has to follow Run, because
+// it looks at the pairs of sites that Run's requests have reached.
 
 import (
 	"cmp"
@@ -33,20 +39,22 @@ type Sample struct {
 // them only for the routes that the proof leaves open. Rule files always get them, because the
 // proof does not tell which of their rules a request can match.
 func (d *Diff) Run(s Sample) error {
-	known := len(d.Gaps) // requests cannot settle those
+	earlierGaps := len(d.Gaps) // the gaps from before the proof get no requests, which could not settle them
 	report := d.prove(s.Port)
-	a, b, examples, n := d.A, d.B, d.reach, s.N
+	// Requests are generated from a and b, which may be cut down, but always run against d.A and d.B.
+	// The examples of the analysis count as compared requests only if the sample is limited to the gaps.
+	a, b, runExample, n := d.A, d.B, d.reach, s.N
 	switch {
-	case isLongList(a) || isLongList(b):
+	case isLongList(a) || isLongList(b): // a rule file with too many rules to sample them all
 		rules := maxSampledRules
 		if s.N == 0 && report.Verdict != analysis.Undecided {
 			rules, n = rulesBesideVerdict, requestsBesideVerdict
 		}
 		a, b = excerpt(a, b, rules), excerpt(b, a, rules)
-	case s.N == 0 && a.Rules == nil && b.Rules == nil:
-		a, b, examples = undecided(a, d.Gaps[known:]), undecided(b, d.Gaps[known:]), d.Compare
+	case s.N == 0 && a.Rules == nil && b.Rules == nil: // no rule file, so only the gaps need requests
+		a, b, runExample = undecided(a, d.Gaps[earlierGaps:]), undecided(b, d.Gaps[earlierGaps:]), d.Compare
 	}
-	if a == d.A || len(a.Sites)+len(b.Sites) > 0 {
+	if a == d.A || len(a.Sites)+len(b.Sites) > 0 { // unless cutting down has left nothing to sample
 		if err := d.sample(NewGenerator(a, b, s.Seed), n, s); err != nil {
 			return err
 		}
@@ -55,10 +63,12 @@ func (d *Diff) Run(s Sample) error {
 		return err
 	}
 	for _, example := range report.Examples {
-		if err := examples(new(engine.RequestOf(example))); err != nil {
+		if err := runExample(new(engine.RequestOf(example))); err != nil {
 			return err
 		}
 	}
+	// Replay each difference that the analysis has found. If its request shows none, it remains a gap.
+	// Otherwise Compare records the request, unless an earlier request has differed in the same way.
 	for _, found := range report.Found {
 		r := engine.RequestOf(found.Request)
 		result, err := d.run(&r)
@@ -72,12 +82,12 @@ func (d *Diff) Run(s Sample) error {
 			return err
 		}
 	}
-	d.proved = true // unless the report had gaps or differences
+	d.proved = true // Proved also requires that there are no gaps or differences
 	d.addUncompared(s.Port)
 	return nil
 }
 
-// sample compares n requests of a generator or, if n is 0, enough.
+// sample compares n requests of a generator or, if n is 0, as many as the generator recommends.
 func (d *Diff) sample(g *Generator, n int, s Sample) error {
 	n, done := cmp.Or(n, g.Enough()), 0
 	for r := range g.Requests(n) {
@@ -100,6 +110,7 @@ func (d *Diff) options(port int) *analysis.Options {
 	return &analysis.Options{Port: cmp.Or(port, -1), URLsOnly: d.A.RewritesOnly || d.B.RewritesOnly, Ignore: d.ignore}
 }
 
+// prove runs the analysis, and records its assumptions and those of its gaps that the change can affect.
 func (d *Diff) prove(port int) (report analysis.Report[analysis.Difference]) {
 	switch {
 	case d.A.Rules != nil && d.B.Rules != nil:
@@ -134,7 +145,7 @@ func (d *Diff) gapOf(g analysis.Gap) Gap {
 	return gap
 }
 
-// undecided returns a copy of c that lists only the sites of the gaps.
+// undecided returns a copy of c that lists only the sites of the gaps, or c itself if a gap concerns all sites.
 func undecided(c *engine.Config, gaps []Gap) *engine.Config {
 	open := make(map[*engine.Site]bool)
 	for _, g := range gaps {
@@ -157,9 +168,9 @@ func (d *Diff) reach(r *engine.Request) error {
 	return err
 }
 
-// addUncompared adds gaps for the routes that a cluster may serve although no request
-// passes them here: those that both sides close, and those that another kind, class or
-// Gateway hides.
+// addUncompared adds gaps for the routes that a cluster may serve although no request passes them here.
+// These are the routes that are closed (answer with an error) on both sides, and the routes that are hidden
+// by a route of another class or Gateway, which in a cluster has an address of its own.
 func (d *Diff) addUncompared(port int) {
 	for _, s := range d.A.Sites {
 		if d.closed[s] {
@@ -174,32 +185,35 @@ func (d *Diff) addUncompared(port int) {
 		}
 	}
 	for _, c := range []*engine.Config{d.A, d.B} {
+		// The search for hidden routes is needed only if a site was not reached, and no gap explains why.
 		if c.Rules != nil || !slices.ContainsFunc(c.Sites, func(s *engine.Site) bool { return !d.reached[s] && !unexplored[s] }) {
 			continue
 		}
-		named := make(map[*engine.Site]bool)
+		needsGap := make(map[*engine.Site]bool)
 		for _, s := range c.Sites {
-			named[s] = !d.reached[s]
+			needsGap[s] = !d.reached[s]
 		}
-		for _, dead := range analysis.Unreachable(c.Served(), d.options(port)).Found {
-			s := c.SiteOf(dead.Route)
-			i := slices.IndexFunc(dead.By, func(by *site.Route) bool {
+		for _, hidden := range analysis.Unreachable(c.Served(), d.options(port)).Found {
+			s := c.SiteOf(hidden.Route)
+			i := slices.IndexFunc(hidden.By, func(by *site.Route) bool {
 				return !slices.Equal(c.Addresses(s.Entry.Source.Object()), c.Addresses(by.Entry.Source.Object()))
 			})
-			if i >= 0 && named[s] {
-				named[s] = false
-				reason := "the route is hidden by " + dead.By[i].Entry.Source.Object().String() + ", so it is not compared: leave that out to compare it"
+			if i >= 0 && needsGap[s] {
+				needsGap[s] = false
+				reason := "the route is hidden by " + hidden.By[i].Entry.Source.Object().String() + ", so it is not compared: leave that out to compare it"
 				d.doubt(Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: reason})
 			}
 		}
 	}
 }
 
-// ignore excuses the settings that no manifest is to blame for, and the layout of snippets.
+// ignore reports whether the analysis should overlook that the route of has a setting which other lacks.
+// It overlooks the defaults of different controllers, the layout of snippets, and a default of nginx that
+// one side writes out.
 func (d *Diff) ignore(s ingress.Setting, of, other *site.Route) bool {
 	ours, theirs := d.dialectOf(of), d.dialectOf(other)
 	switch {
-	case s.Default && (ours != theirs || s.Name == ingress.SettingVerbatim): // the mode decides the latter
+	case s.Default && (ours != theirs || s.Name == ingress.SettingVerbatim): // this default depends on the mode of loading
 		d.defaults[s.Name+" of "+ours] = true
 		return true
 	case s.Name == ingress.SettingPolicy && d.Converted == nil:
@@ -227,6 +241,6 @@ func (d *Diff) dialectOf(r *site.Route) string {
 	return cmp.Or(side.DialectOf(r.Entry.Source.Object()), r.Entry.Source.Kind)
 }
 
-// Defaults lists what one side's controller does unasked and the other's does not. These
+// Defaults lists what one side's controller does by default and the other's does not. These
 // settings do not count as differences.
 func (r *Result) Defaults() []string { return slices.Sorted(maps.Keys(r.defaults)) }
