@@ -146,7 +146,7 @@ func (k *kustomization) addEdits(at place, source *document.Node, edits []edit) 
 		}
 	}
 	if slices.ContainsFunc(edits, edit.setsSelector) {
-		k.addCompared(at, source, "") // the pods need not get the same labels
+		k.addAlwaysCompared(at, source, "") // the pods need not get the same labels
 	}
 	if !known {
 		k.addUnknown(at, source)

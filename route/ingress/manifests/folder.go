@@ -1,6 +1,10 @@
 package manifests
 
-// This file tells the manifests of a directory from its charts, patches and other files.
+// This file reads a directory, in one of two modes. Without Set.Survey, every file is to be a final manifest,
+// and a file that cannot be read is an error. With Survey, the directory is a source repository, which also
+// has Helm charts, kustomizations and patches. Nothing is rendered. Each such source becomes a "gap": a problem
+// that says how to render it (see survey.go). A "sketch" is what a text search finds in a document that is
+// not read, and it "matters" if the document may route requests or guard (restrict) them.
 
 import (
 	"errors"
@@ -25,13 +29,14 @@ type folder struct {
 
 	charts         map[string]*gap           // by directory
 	kustomizations map[string]*kustomization // by directory
-	resources      map[string]*kustomization // by the files that they list
+	resources      map[string]*kustomization // by each file or directory that they list
 	shared         map[string]bool           // the resources that several kustomizations list
-	patches        map[string]bool
-	gaps           []*gap // of the charts and kustomizations, in order
+	patches        map[string]bool           // the files that kustomizations use as patches
+	gaps           []*gap                    // of the charts and kustomizations, in order
 }
 
-// readAll reads the files under root.
+// readAll reads the files under root. It fails if it finds neither a manifest nor an unrendered source of
+// routes. Otherwise a file that cannot be read is an error without Survey, and only a problem with Survey.
 func (f *folder) readAll(root string) error {
 	s := f.set
 	files, errs := listFiles(f.fsys, root, f.show(root))
@@ -41,9 +46,9 @@ func (f *folder) readAll(root string) error {
 	} else {
 		errs = append(errs, f.unappliedGuards(files)...)
 	}
-	var unread []error
-	var why error = &Error{Position{File: f.show(root)}, "there is no file that ends in .yaml, .yml or .json"}
-	found, first := false, len(s.Problems)
+	var readErrs []error
+	var nothingFound error = &Error{Position{File: f.show(root)}, "there is no file that ends in .yaml, .yml or .json"}
+	foundInput, firstProblem := false, len(s.Problems)
 	for _, file := range files {
 		if f.patches[file] && f.resources[file] == nil || f.addToChart(file) {
 			continue
@@ -53,39 +58,39 @@ func (f *folder) readAll(root string) error {
 		f.addUnlisted(file, s.objects[objects:])
 		f.addLooseFile(file)
 		if other, ok := errors.AsType[*notManifestError](err); ok {
-			why = other.err
+			nothingFound = other.err
 			if !other.empty {
 				s.reportError(ingress.Note, CodeKind, ingress.Source{}, &Error{other.err.Position, "the file is skipped: it is not a Kubernetes manifest"})
 			}
 		} else if err != nil {
-			found = f.skip(file, err) || found
-			unread = append(unread, err)
+			foundInput = f.skip(file, err) || foundInput
+			readErrs = append(readErrs, err)
 		} else {
-			found = true
+			foundInput = true
 			if s.Survey {
 				f.review(file, s.Problems[before:])
 			}
 		}
 	}
-	for _, g := range f.gaps {
+	for _, g := range f.gaps { // a chart or kustomization is reported only if something in it was skipped
 		if g.sketches != nil {
 			s.addGap(g)
-			found = found || anyMatters(g.sketches)
+			foundInput = foundInput || anyMatters(g.sketches)
 		}
 	}
 	f.reportUnknown(kustomizations)
 	f.recordDepartures(kustomizations, files)
-	s.Problems = s.Problems[:first+len(f.withoutSourceNotes(s.Problems[first:]))]
-	if !found && unread == nil {
-		errs = append(errs, why)
-	} else if !found || !s.Survey {
-		errs = append(errs, unread...)
+	s.Problems = s.Problems[:firstProblem+len(f.withoutSourceNotes(s.Problems[firstProblem:]))]
+	if !foundInput && readErrs == nil {
+		errs = append(errs, nothingFound)
+	} else if !foundInput || !s.Survey {
+		errs = append(errs, readErrs...)
 	}
 	return errors.Join(errs...)
 }
 
-// unappliedGuards returns an error for each kustomization that may add a guard, without
-// which its resources would be served.
+// unappliedGuards returns an error for each kustomization that may add a guard. Kustomizations are not
+// applied, so its resources would be served without that guard.
 func (f *folder) unappliedGuards(files []string) (errs []error) {
 	sources := folder{set: new(Set), fsys: f.fsys, around: f.around, show: f.show}
 	for _, k := range sources.findSources(files) {
@@ -96,8 +101,8 @@ func (f *folder) unappliedGuards(files []string) (errs []error) {
 	return errs
 }
 
-// withoutSourceNotes removes the notes that a kustomization, or a file beside Chart.yaml,
-// is no manifest. Those that matter have a problem that says how to render them.
+// withoutSourceNotes removes, in place, the notes that a kustomization or a file beside Chart.yaml is no
+// manifest. If such a source matters, its gap already says how to render it.
 func (f *folder) withoutSourceNotes(problems []Problem) []Problem {
 	sources := make(map[string]bool)
 	for dir := range f.charts {
@@ -111,7 +116,8 @@ func (f *folder) withoutSourceNotes(problems []Problem) []Problem {
 	})
 }
 
-// findSources records the charts and kustomizations, and returns the latter.
+// findSources records the charts and kustomizations among files, links each kustomization to the overlays
+// that include it and to its components, and returns the kustomizations.
 func (f *folder) findSources(files []string) (all []*kustomization) {
 	f.charts, f.patches = make(map[string]*gap), make(map[string]bool)
 	f.kustomizations, f.resources = make(map[string]*kustomization), make(map[string]*kustomization)
@@ -144,12 +150,13 @@ func (f *folder) findSources(files []string) (all []*kustomization) {
 	return all
 }
 
-// addToChart reports whether a file is a template of a chart, and if so adds it.
+// addToChart reports whether a file is a template of a chart, and if so adds its sketches to the chart's gap.
+// The gap points to the first template that matters, or else to the first template.
 func (f *folder) addToChart(file string) bool {
 	for dir := path.Dir(file); dir != "."; dir = path.Dir(dir) {
 		if g := f.charts[path.Dir(dir)]; g != nil && path.Base(dir) == "templates" {
 			text, _ := readText(f.fsys, file)
-			if !strings.Contains(text, "{{") {
+			if !strings.Contains(text, "{{") { // a plain manifest among the templates is read as usual
 				return false
 			}
 			list := append(sketchAll(text), sketch{}) // a chart is reported even if nothing in it is recognized
@@ -169,12 +176,14 @@ var templateAction = regexp.MustCompile(`(?m)(?:^|[:-] )[ \t]*\{[{%]`)
 // variableInFlow matches a variable without quotes in a list or an object on one line.
 var variableInFlow = regexp.MustCompile(`[:-] +[\[{][^"'\n]*\$\{\w`)
 
-// skip accounts for a file that cannot be read, and reports whether it is an unrendered
-// source of routes.
+// skip handles a file that cannot be read. With Survey it adds a gap, and reports whether the file is a
+// template or has variables, and may yield routes once rendered. For any other file that may matter,
+// salvageSketches closes the paths that the file seems to guard.
 func (f *folder) skip(file string, err error) (isSource bool) {
 	text, searched := readText(f.fsys, file)
 	list, name := sketchAll(text), f.show(file)
-	if info, err := fs.Stat(f.fsys, file); !searched && !errors.Is(err, fs.ErrNotExist) && (err != nil || !info.IsDir()) { // a link may lead to no file
+	// A file that cannot even be searched may hold anything, unless it is a link to nothing or to a directory.
+	if info, err := fs.Stat(f.fsys, file); !searched && !errors.Is(err, fs.ErrNotExist) && (err != nil || !info.IsDir()) {
 		list = []sketch{{matters: true}}
 	}
 	g := newGap(Position{File: name}, err.Error())
@@ -190,7 +199,7 @@ func (f *folder) skip(file string, err error) (isSource bool) {
 		g.Detail = "the file is a template and is not read: check the output of helm template, or of the program that renders it"
 	case variableInFlow.MatchString(text):
 		g.Detail = "the file is not YAML until its variables are substituted: set them, and check the output of flux envsubst < " + shellWord(name)
-	case g.Severity == ingress.Note:
+	case g.Severity == ingress.Note: // no sketch matters
 		g.Code, g.Detail = CodeUnreadable, "the file is skipped, and seems to have no routes: "+g.Detail
 	default:
 		g.Code, g.Severity, g.Detail = CodeUnreadable, ingress.Error, "the file is skipped, although it may affect routes: "+g.Detail
@@ -200,8 +209,10 @@ func (f *folder) skip(file string, err error) (isSource bool) {
 	return g.Severity == ingress.Warning
 }
 
-// review relates the objects of a file that was read to their kustomization. If none of
-// them matters, then neither do the documents beside them that are no objects.
+// review finishes a file that was read with Survey. If no object in it matters, the problems of documents
+// that are no Kubernetes objects become notes. Then each object learns which kustomizations list, patch or
+// move it, for Set.Attribute. Its document gets the names and namespaces that it may have once rendered,
+// which readdress diff needs to follow references.
 func (f *folder) review(file string, problems []Problem) {
 	objects := f.set.byFile[f.show(file)]
 	if !slices.ContainsFunc(objects, (*surveyed).matters) {
@@ -221,7 +232,7 @@ func (f *folder) review(file string, problems []Problem) {
 		return
 	}
 	to := k.destination()
-	if f.shared[file] {
+	if f.shared[file] { // k is only one of several kustomizations, so the namespaces are not known
 		to = nil
 	}
 	for _, o := range objects {
@@ -232,9 +243,9 @@ func (f *folder) review(file string, problems []Problem) {
 		if m := k.mover; m != nil && (m.renames() || m.namespace != o.Ref.Namespace) {
 			o.movedBy = &m.gap
 			if slices.Contains(routeKinds, o.Ref.Kind) {
-				m.skip([]sketch{{}}) // to report it
+				m.skip([]sketch{{}}) // an empty sketch gets the kustomization reported, as a note at least
 			}
-		} else if !o.hasNamespace { // Flux and Argo CD set one from outside
+		} else if !o.hasNamespace { // Flux and Argo CD can set a namespace from outside
 			o.movedBy = &k.gap
 		}
 		o.document.Listed, o.document.Destination, o.document.Namespaces = true, to.only(), to.namespacesOf(o)

@@ -1,6 +1,17 @@
 package manifests
 
-// This file reads what the fields of a kustomization do to routes. Nothing is applied.
+// This file reads what the fields of a kustomization do to routes. Nothing is applied. Instead each part, such
+// as one patch, is recorded by methods that decide what a user is told, and what readdress diff has to find
+// equal in two versions before it proves that they behave alike:
+//
+//	method             for a part that            the user gets      diff compares it
+//	addPatch           may change routes          a warning          never: it asks for rendered input
+//	addUnknown         has an unknown effect      a note             always
+//	addAlwaysCompared  is too common for a note   nothing            always
+//	addTargeted        changes other objects      nothing            if those may affect a request
+//
+// addPatchText also keeps the text of a patch, in which diff looks for the values of Helm charts.
+// An "overlay" is a kustomization that lists another, its "base", among its resources.
 
 import (
 	"cmp"
@@ -21,36 +32,36 @@ var kustomizationNames = []string{"kustomization.yaml", "kustomization.yml", "Ku
 
 // A kustomization is what matters here of a kustomization.yaml.
 type kustomization struct {
-	gap
+	gap        // the problem that says how to render it
 	dir        string
-	resources  []string
+	resources  []string         // the paths of its resources, bases and components
 	lists      map[string]bool  // the same, as a set
-	unlisted   []string         // the objects and kustomizations below dir that are not among them
-	components []*document.Node // the items of that list
+	unlisted   []string         // the objects and kustomizations below dir that it does not list
+	components []*document.Node // the items of its field components
 	namespace  string
-	guards     bool            // what it does to its resources mentions a guard
-	mover      *kustomization  // itself or one that includes it, if that sets names or namespaces
-	patcher    *kustomization  // likewise, if that has targets
+	guards     bool            // it may add or change an access restriction
+	mover      *kustomization  // itself or an overlay, whichever sets names or a namespace; or nil
+	patcher    *kustomization  // itself or an overlay, whichever has patches for routes; or nil
 	targets    map[string]bool // the names of the objects that it patches; "" stands for all
 
-	prefix, suffix string               // that it adds to names
-	newNames       map[[2]string]string // by kind and name, those that its patches set
-	overlays       []*kustomization     // that include it directly
+	prefix, suffix string               // namePrefix and nameSuffix
+	newNames       map[[2]string]string // the names that its patches set, by kind and old name
+	overlays       []*kustomization     // the kustomizations that list it directly
 	parts          []*kustomization     // its components
-	goesTo         *destination         // nil until it is needed
+	goesTo         *destination         // caches the namespaces that its resources get
 
 	portPatches map[string][]portPatch // by the name of a Service; "" stands for all
 
 	file      *document.File
-	followed  map[string]bool // the files and directories of its transformers and replacements
-	unknown   []unknownField
-	targeted  []targetedField
-	fragments []survey.Fragment
+	followed  map[string]bool   // the files and directories of its transformers and replacements
+	unknown   []unknownField    // from addUnknown
+	targeted  []targetedField   // from addTargeted and addAlwaysCompared
+	fragments []survey.Fragment // from addPatchText
 }
 
 func (k *kustomization) renames() bool { return k.prefix+k.suffix != "" }
 
-// addKustomization returns nil for a broken file, which is reported when it is read.
+// addKustomization returns nil for a broken file, which is reported later, when it is read as a manifest.
 func (f *folder) addKustomization(file string) *kustomization {
 	text, _ := f.readSource(file)
 	parsed, err := document.Parse(f.show(file), []byte(text))
@@ -68,7 +79,7 @@ func (f *folder) addKustomization(file string) *kustomization {
 	lines := strings.Split(text, "\n")
 	for key, value := range parsed.Documents[0].Members() {
 		name := key.Text()
-		if key.Kind() == document.Invalid { // kustomize accepts a repeated field
+		if key.Kind() == document.Invalid { // a repeated key, which kustomize accepts, so take its name from the text
 			name = wordAt(lines, parsed.Position(key))
 		}
 		f.readField(k, place{name, key}, value)
@@ -93,7 +104,7 @@ func wordAt(lines []string, at document.Position) string {
 // readField records what one field of k does. Like kustomize, it ignores the case of names.
 func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	switch strings.ToLower(at.field) {
-	case "apiversion", "kind", "metadata", "buildmetadata", "sortoptions", "validators":
+	case "apiversion", "kind", "metadata", "buildmetadata", "sortoptions", "validators": // these change no route
 	case "generatoroptions":
 		k.addOptions(at, "", value)
 	case "commonlabels":
@@ -139,7 +150,7 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	case "patches", "patchesstrategicmerge", "patchesjson6902":
 		for item := range value.Items() {
 			selector, text := field(item, "target"), f.patchText(k, cmp.Or(field(item, "patch"), field(item, "path"), item))
-			k.readPatch(selector, text)
+			k.readPatch(selector, text) // calls addPatch for what may change routes
 			edits := editsOfPatch(text, selector)
 			k.addPatchText(text, edits)
 			k.addPortPatch(selector, text, edits)
@@ -157,7 +168,7 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 		}
 	case "vars":
 		for range value.Items() {
-			k.addPatch("", sketch{})
+			k.addPatch("", sketch{}) // a variable may be used in any object; the empty sketch makes it only a note
 		}
 	case "configmapgenerator":
 		k.addGenerated(at.field, "ConfigMap", value)
@@ -241,7 +252,8 @@ func (f *folder) addOutsideComponents(all []*kustomization) []*kustomization {
 	return all
 }
 
-// handDown gives the mover and the patcher of k to the kustomizations that it includes.
+// handDown gives the mover and the patcher of k to its bases, and to theirs, unless they have their own.
+// It descends only where something changes, so a cycle of kustomizations ends.
 func (f *folder) handDown(k *kustomization) {
 	for _, dir := range k.resources {
 		base := f.kustomizations[dir]

@@ -2,6 +2,12 @@ package manifests
 
 // This file finds the problems that arise because objects of different kustomizations have one name
 // until they are rendered. The Set uses the first of such namesakes, even for the routes of the other.
+//
+// For example, prod/ and staging/ each have a kustomization and a Service web, with port 80 in prod and 8080
+// in staging. The Set uses the Service of prod, so an Ingress of staging seems to name a missing port 8080.
+// But that Ingress "means" the Service of its own kustomization, which has the port. So the problem is a
+// "clash", and the user gets the kustomization's gap in its place: the problem that says how to render it.
+// If the Service of staging lacks the port too, the problem is real and has to stay.
 
 import (
 	"cmp"
@@ -15,14 +21,16 @@ import (
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
-// A placed is the identity of an object, and either the kustomization that lists it or the namespace that it gets.
+// A placed is a key that tells namesakes apart. Beside the identity of an object, it has either the
+// kustomization that lists the object, or the namespace that the object gets once rendered.
 type placed struct {
 	ingress.ObjectRef
 	listedBy    *kustomization
 	destination string
 }
 
-// noteDuplicate decodes a Service or a Gateway that the Set does not use. An invalid one has no ports or listeners.
+// noteDuplicate keeps the ports of a Service, or the listeners of a Gateway, that the Set does not use
+// because an earlier object has its name. Errors are ignored: an invalid object then merely lacks them.
 func (s *Set) noteDuplicate(duplicate *Object) {
 	o := s.objectAt(duplicate.Position())
 	if o == nil { // without Survey
@@ -53,7 +61,8 @@ func (s *Set) place(o *surveyed) {
 	}
 }
 
-// placesFor returns the keys of the object that o means by ref, the closest first.
+// placesFor returns the keys under which o looks for the object that ref names: first in the kustomization
+// that lists o, and then in the namespace that o gets.
 func (o *surveyed) placesFor(ref ingress.ObjectRef) (keys []placed) {
 	if o.listedBy != nil {
 		keys = append(keys, placed{ObjectRef: identity(ref), listedBy: o.listedBy})
@@ -73,18 +82,19 @@ func (s *Set) used(source ingress.Source) *surveyed {
 	return s.objectAt(o.Position())
 }
 
-// meantBy returns the object that a route of a kustomization means in place of other, which may be other itself. It
-// returns nil if that is not known.
-func (s *Set) meantBy(route, other *surveyed) *surveyed {
-	for _, key := range route.placesFor(other.Ref) {
-		if own := s.placed[key]; own != nil {
-			return own
+// meantBy returns the object that a route means by the name of inUse, which is the object that the Set uses.
+// The result is inUse itself or a namesake, or nil if it is not known.
+func (s *Set) meantBy(route, inUse *surveyed) *surveyed {
+	for _, key := range route.placesFor(inUse.Ref) {
+		if meant := s.placed[key]; meant != nil {
+			return meant
 		}
 	}
 	return nil
 }
 
-// clashBetween returns the kustomization that may tell an object apart from the first of its name, or nil.
+// clashBetween returns the gap of a kustomization that lists one of two namesakes. It returns nil if the same
+// kustomization, or none, lists both, because they are real duplicates then.
 func clashBetween(first, duplicate *surveyed) *gap {
 	if first == nil || duplicate == nil || first.listedBy == duplicate.listedBy {
 		return nil
@@ -98,8 +108,8 @@ func movedApart(a, b *surveyed) bool {
 	return a.Ref.Namespace == b.Ref.Namespace && first != "" && second != "" && first != second
 }
 
-// clashBehind returns the kustomization without which a problem of a route is about the wrong
-// object, or nil. at is the object that has the position of the problem.
+// clashBehind returns the gap to report if a problem of a route is due to a clash, and otherwise nil.
+// at is the object in whose text the problem lies.
 func (s *Set) clashBehind(at *surveyed, p Problem) *gap {
 	route := s.used(p.Source)
 	if route == nil || !slices.Contains(routeKinds, route.Ref.Kind) {
@@ -112,17 +122,19 @@ func (s *Set) clashBehind(at *surveyed, p Problem) *gap {
 	for _, source := range p.Related {
 		involved = append(involved, s.used(source))
 	}
-	for _, other := range involved {
-		if other == nil {
+	for _, inUse := range involved {
+		if inUse == nil {
 			continue
 		}
-		meetsOnlyByName := errors.Is(p.Err, cause.ErrSameService) || traits.Has(p.Code, traits.Rivalry) && s.haveOwnGateways(route, other)
-		if meetsOnlyByName && movedApart(route, other) {
+		// Two routes that seem to share a Service or a Gateway do not if they end up in different namespaces.
+		meetsOnlyByName := errors.Is(p.Err, cause.ErrSameService) || traits.Has(p.Code, traits.Rivalry) && s.haveOwnGateways(route, inUse)
+		if meetsOnlyByName && movedApart(route, inUse) {
 			return route.movedBy
 		}
-		own := s.meantBy(route, other)
-		if own != nil && own != other && !own.repeats(other.Object) && !own.lacksListenerFor(route) {
-			return clashBetween(other, own)
+		meant := s.meantBy(route, inUse)
+		// The route means a namesake. That excuses the problem, unless the namesake would cause it too.
+		if meant != nil && meant != inUse && !meant.repeats(inUse.Object) && !meant.lacksListenerFor(route) {
+			return clashBetween(inUse, meant)
 		}
 	}
 	return nil
@@ -160,7 +172,7 @@ func (o *surveyed) lacksListenerFor(route *surveyed) bool {
 	})
 }
 
-// hasPort reports whether o is an unused Service with a port.
+// hasPort reports whether o is a Service that the Set does not use, and that has the given port.
 func (o *surveyed) hasPort(port *cause.Port) bool {
 	service, ok := o.unused.(*endpoints.Service)
 	return ok && slices.ContainsFunc(service.Info.Ports, func(p ingress.ServicePort) bool {
@@ -168,20 +180,21 @@ func (o *surveyed) hasPort(port *cause.Port) bool {
 	})
 }
 
-// clashBehindPort is for a Service that lacks a port. The problem stands if the route's own Service lacks it too.
+// clashBehindPort is clashBehind for a port that the Service in use lacks.
 func (s *Set) clashBehindPort(route *surveyed, port *cause.Port) *gap {
-	other := s.used(ingress.Source{Kind: "Service", Namespace: port.Namespace, Name: port.Service})
-	if other == nil {
+	inUse := s.used(ingress.Source{Kind: "Service", Namespace: port.Namespace, Name: port.Service})
+	if inUse == nil {
 		return nil
 	}
-	switch own := s.meantBy(route, other); {
-	case own == nil && slices.Contains(other.listedBy.withOverlays(), route.listedBy): // it is in a base of the route
-	case own == nil && movedApart(route, other):
+	switch meant := s.meantBy(route, inUse); {
+	case meant == nil && slices.Contains(inUse.listedBy.withOverlays(), route.listedBy):
+		// The route's kustomization includes the Service in use through a base, so the port is really missing.
+	case meant == nil && movedApart(route, inUse):
 		return route.movedBy
-	case own == nil && s.unusedPorts[*port] != nil:
-		return clashBetween(other, s.unusedPorts[*port])
-	case own != nil && own.hasPort(port):
-		return clashBetween(other, own)
+	case meant == nil && s.unusedPorts[*port] != nil: // the route may mean a namesake that has the port
+		return clashBetween(inUse, s.unusedPorts[*port])
+	case meant != nil && meant.hasPort(port): // as in the example at the top
+		return clashBetween(inUse, meant)
 	}
 	return nil
 }

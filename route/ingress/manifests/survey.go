@@ -1,7 +1,10 @@
 package manifests
 
-// This file records what a Set lacks because sources were not rendered, and which
-// problems follow from that.
+// This file records what a Set lacks because sources were not rendered, and which problems follow from that.
+//
+// Each unrendered source is a "gap", with a problem that says how to render it. For example, an Ingress with
+// host: ${DOMAIN} has an invalid host only until Flux fills in the placeholder. So Set.Attribute replaces the
+// problem about the host with the problem of the gap. A mistake that rendering cannot mend should stay.
 
 import (
 	"bytes"
@@ -25,13 +28,13 @@ import (
 
 // A surveyState is what a Set remembers if its field Survey is set.
 type surveyState struct {
-	keeper // of what the tool needs
+	keeper // holds the record that the readdress tool reads
 
 	byFile         map[string][]*surveyed   // including rejected objects, in order
-	gaps           map[Position]*gap        // those in Set.Problems
-	names          map[[2]string]*gap       // by kind and name, what hides or moves an object; often nil
+	gaps           map[Position]*gap        // the gaps that are in Set.Problems
+	names          map[[2]string]*gap       // by the kind and name of an object; see addName
 	placed         map[placed]*surveyed     // the first object of each kustomization and namespace
-	unusedPorts    map[cause.Port]*surveyed // a duplicate Service that has each
+	unusedPorts    map[cause.Port]*surveyed // for each port, a duplicate Service that has it
 	installsCharts bool                     // the cluster gets objects that are in no file
 }
 
@@ -43,7 +46,7 @@ func (s *surveyState) forTool() *survey.Record[Object] { return survey.Of(&s.kee
 // A gap is a chart, a kustomization or a file that the Set does not have in its final form.
 type gap struct {
 	Problem
-	sketches []sketch // of what was not read
+	sketches []sketch // what a text search has found in the documents that were not read
 	inValues bool     // the objects were read, but some of their values are placeholders
 }
 
@@ -51,7 +54,7 @@ func newGap(at Position, detail string) *gap {
 	return &gap{Problem: Problem{at, ingress.Problem{Severity: ingress.Note, Code: CodeUnrendered, Detail: detail}}}
 }
 
-// skip adds documents that are not read.
+// skip adds documents that are not read. The gap becomes a warning if one of them may affect routes.
 func (g *gap) skip(list []sketch) {
 	g.sketches = append(g.sketches, list...)
 	if anyMatters(list) {
@@ -67,6 +70,8 @@ func (s *Set) addGap(g *gap) {
 	}
 }
 
+// addName records that an object exists in some namespace. g is the gap that hides or moves it, or nil if
+// it is read as it is. The first gap stays. An empty name stands for an object whose name is not known.
 func (s *surveyState) addName(kind, name string, g *gap) {
 	for _, name := range controllers.Spellings(kind, name) {
 		if key := [2]string{kind, name}; s.names[key] == nil && kind != "Ingress" {
@@ -90,10 +95,10 @@ type surveyed struct {
 	start              Position
 	hasNamespace       bool
 	listedBy           *kustomization
-	movedBy, patchedBy *gap         // kustomizations
+	movedBy, patchedBy *gap         // of the kustomizations that may change its name or namespace, or patch it
 	unused             any          // the decoded Service or Gateway, if it is a duplicate
-	variables          *gap         // about the first placeholder in the file so far
-	lines              map[int]bool // on which this object has placeholders
+	variables          *gap         // for the first placeholder in the file, up to the end of this object
+	lines              map[int]bool // the lines on which this object has placeholders
 }
 
 // matters reports whether o may be, or be a stray part of, an object that is read.
@@ -107,7 +112,7 @@ func (o *surveyed) isData() bool {
 	return lacksAPI && o.Ref.Name == "" && !o.matters() && o.root().Get("spec") == nil
 }
 
-// examine records o, and reports whether it can be read.
+// examine records an object and its placeholders. It reports false if the object is encrypted.
 func (s *Set) examine(object *Object) bool {
 	root := object.root()
 	o := &surveyed{Object: object, start: object.Position(), hasNamespace: root.Get("metadata", "namespace") != nil}
@@ -149,16 +154,18 @@ func (o *Object) mayHavePlaceholders() bool {
 // placeholder matches an action of a Helm template, or a variable that is not escaped.
 var placeholder = regexp.MustCompile(`\{\{-?\s*(?:[.$]|include|tpl|template)|\$+\{([A-Za-z_]\w*)([^{}]{0,64})\}`)
 
-// nameFields hold no variables of nginx and no groups of an expression, which look like
-// those of Flux but for their lower case.
+// nameFields are the fields in which even a lower-case ${name} is taken for a variable of Flux. Elsewhere it
+// may be a variable of nginx or the group of a regular expression.
 var nameFields = strings.Fields("fqdn host hostname hostnames hosts ingressClassName name namespace number path port secretName sectionName sourceRange weight")
 
+// findPlaceholders searches n, which is the value of key. It skips the annotations of other tools.
 func (s *Set) findPlaceholders(o *surveyed, key string, n *document.Node) {
 	if strings.Contains(key, "/") && !isControllerAnnotation(key) {
 		return
 	}
 	for _, m := range placeholder.FindAllStringSubmatchIndex(n.Text(), -1) {
 		text, name := n.Text()[m[0]:m[1]], n.Text()[max(m[2], 0):max(m[3], 0)]
+		// m[5] > m[4] means that text follows the name, as in ${name:=default}. $${name} is escaped.
 		isFlux := name == strings.ToUpper(name) || m[5] > m[4] || slices.Contains(nameFields, key) || strings.HasSuffix(key, "-range")
 		if isFlux && !strings.HasPrefix(text, "$$") {
 			s.addPlaceholder(o, Position(o.file.PositionIn(n, m[0])), text)
@@ -226,29 +233,31 @@ func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
 	case o.lines[p.Position.Line] && isAboutValue(p),
 		o.lines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || quotesPlaceholder(p)),
 		p.Code == ingress.CodeUnmatched && o.lines[o.Locate("spec.ingressClassName").Line]:
-		return o.variables
-	case p.Code == CodeDuplicate:
+		return o.variables // a placeholder is in the faulty value, has made o unusable, or is its class
+	case p.Code == CodeDuplicate: // two kustomizations may each have an object of this name
 		return clashBetween(s.objectAt(s.byRef[identity(o.Ref)].Position()), o)
-	case p.Code == gateway.CodeGrant, p.Code == contour.CodeOrphan:
+	case p.Code == gateway.CodeGrant, p.Code == contour.CodeOrphan: // grants and includes depend on final namespaces
 		return o.movedBy
-	case o.patchedBy != nil && isAboutStandIn(p):
+	case o.patchedBy != nil && isAboutStandIn(p): // a patch may fill in the value
 		return o.patchedBy
 	case refusal != nil && refusal.Accepted.Reason == "NoMatchingListenerHostname":
+		// The hostname of the route, or else that of the Gateway's listener, may be a placeholder.
 		if o.lines != nil {
 			return o.variables
 		}
-		if g := s.hides("Gateway", p.Related[0].Name, nil); g != nil && g.inValues {
+		if g := s.gapHiding("Gateway", p.Related[0].Name, nil); g != nil && g.inValues {
 			return g
 		}
-	case refusal != nil && errors.Is(refusal, cause.ErrNamespace):
-		return cmp.Or(s.hides("Gateway", p.Related[0].Name, o.movedBy), o.patchedBy)
+	case refusal != nil && errors.Is(refusal, cause.ErrNamespace): // the Gateway may admit the route's final namespace
+		return cmp.Or(s.gapHiding("Gateway", p.Related[0].Name, o.movedBy), o.patchedBy)
 	case p.Missing.Name != "" && p.Missing.Kind != "ConfigMap" && p.Missing.Kind != "Secret":
-		return cmp.Or(s.hides(p.Missing.Kind, p.Missing.Name, o.movedBy), o.patchedBy)
+		// The missing object may be in an unrendered source, or a kustomization may change the reference.
+		return cmp.Or(s.gapHiding(p.Missing.Kind, p.Missing.Name, o.movedBy), o.patchedBy)
 	}
 	return nil
 }
 
-// isAboutValue reports whether another value could end p. A setting that needs an option of
+// isAboutValue reports whether another value could mend p. A setting that needs an option of
 // the program needs it with any value.
 func isAboutValue(p Problem) bool {
 	return p.Remedy == nil || p.Nature == ingress.Mistake || traits.Has(p.Code, traits.Directive)
@@ -266,9 +275,10 @@ func isAboutStandIn(p Problem) bool {
 	return traits.Has(p.Code, traits.Overlaid) || p.Code == ingress.CodeBadEntry && p.Origin.Key == "host" || errors.Is(p.Err, cause.ErrHost)
 }
 
-// hides returns the gap because of which an object is not found. movedBy is that of the
-// object which refers to it.
-func (s *surveyState) hides(kind, name string, movedBy *gap) *gap {
+// gapHiding returns the gap that may explain why an object is not found, or nil. movedBy is the gap that moves the
+// referring object, and is the answer if the name exists in any namespace. An unread object of unknown name
+// may be the missing one too, except that Attribute makes a note of that case for a Service.
+func (s *surveyState) gapHiding(kind, name string, movedBy *gap) *gap {
 	for candidate := range controllers.NamesOfMissing(kind, name) {
 		if g, exists := s.names[[2]string{kind, candidate}]; exists {
 			return cmp.Or(movedBy, g)

@@ -1,6 +1,13 @@
 package manifests
 
-// This file records the parts of a kustomization that get no note, so that the tool can compare them.
+// This file records the parts of a kustomization that change no route, such as a new image for a Deployment.
+// Users get no problem for them. But the Deployment may be that of the ingress controller, so readdress diff
+// gets a digest of each part with its "targets", which say what the part changes. If a target may affect a
+// request, diff requires the digest to be the same in both versions. A target has one of three forms:
+//
+//	{"Deployment", "web"}   objects by kind and name, of which one may be empty
+//	{cause.Label, "team"}   no object, but a label; likewise cause.Annotation, cause.Image and cause.Selector
+//	{}                      the part is always compared
 
 import (
 	"cmp"
@@ -13,10 +20,12 @@ import (
 
 // A targetedField is a part of a kustomization that changes no route, but other objects.
 type targetedField struct {
-	unknownField
-	targets []target
+	unknownField // where the part is, and what goes into its digest
+	targets      []target
 }
 
+// addTargeted records a part with its targets. It drops a target without a kind and a name, which would be
+// taken for "always compare". Only addAlwaysCompared asks for that.
 func (k *kustomization) addTargeted(at place, value *document.Node, targets ...target) {
 	targets = slices.DeleteFunc(targets, func(t target) bool { return t == target{} })
 	if len(targets) > 0 {
@@ -24,16 +33,16 @@ func (k *kustomization) addTargeted(at place, value *document.Node, targets ...t
 	}
 }
 
-// addCompared records a part that has to be the same on both sides, and is too common for a note.
-func (k *kustomization) addCompared(at place, value *document.Node, text string) {
+// addAlwaysCompared records a part that has to be the same in both versions, but is too common for a note.
+func (k *kustomization) addAlwaysCompared(at place, value *document.Node, text string) {
 	k.targeted = append(k.targeted, targetedField{unknownField{place: at, value: value, text: text, dir: k.dir}, []target{{}}})
 }
 
-// addOptions records the options of a generator, or of all. They decide the names of the generated
-// objects, and kustomize does not know every reference to those.
+// addOptions records the options of a generator of ConfigMaps or Secrets, or of all if generator is "". They
+// decide the names of the generated objects, and kustomize does not update every reference to such a name.
 func (k *kustomization) addOptions(at place, generator string, options *document.Node) {
 	if !isEmpty(options) {
-		k.addCompared(at, options, generator)
+		k.addAlwaysCompared(at, options, generator)
 	}
 }
 
@@ -45,7 +54,7 @@ func (k *kustomization) addPairs(at place, kind string, pairs *document.Node) {
 	}
 }
 
-// addSelectors records labels that both the selectors and the pods get.
+// addSelectors records labels that kustomize adds both to the selectors of Services and to pods.
 func (k *kustomization) addSelectors(at place, labels *document.Node) {
 	if !isEmpty(labels) {
 		k.addTargeted(at, labels, target{kind: cause.Selector})
@@ -58,22 +67,23 @@ func (k *kustomization) addImage(at place, image *document.Node) {
 	}
 }
 
-// addReplicas records a scale to 0, which is also what a missing count means.
+// addReplicas records an item of replicas only if it stops all pods: its count is 0 or missing.
 func (k *kustomization) addReplicas(at place, replica *document.Node) {
 	if cmp.Or(field(replica, "count").Text(), "0") == "0" {
 		k.addTargeted(at, replica, target{name: field(replica, "name").Text()})
 	}
 }
 
-// targetsOf returns the targets of the edits, without those that only get labels. The labels of a
-// Namespace count, because Gateways select by them. On the kinds that are read, a label or an
-// annotation counts as it would if it were written there.
+// targetsOf returns the targets of some edits, each of which sets one field. The edited object is a target
+// unless it only gets a label. A Namespace is a target even then, because Gateways select by its labels.
+// The key of a label or an annotation is a target too, if the object may be of a kind that this package
+// reads, other than a ConfigMap.
 func targetsOf(edits []edit) (targets []target) {
 	for _, e := range edits {
 		if e.kind == "Namespace" || !e.isBelow("metadata", "labels") {
 			targets = append(targets, e.target)
 		}
-		switch key := e.step(2); {
+		switch key := e.step(2); { // as in metadata, labels, KEY
 		case key == "", e.kind == "ConfigMap", e.kind != "" && !isKnown(ingress.ObjectRef{Kind: e.kind}):
 		case e.isBelow("metadata", "labels"):
 			targets = append(targets, target{cause.Label, key})
@@ -84,8 +94,8 @@ func targetsOf(edits []edit) (targets []target) {
 	return slices.Compact(targets)
 }
 
-// allTargetsOf returns the targets of t. A generated object has no document that could hold its new
-// names, so each of those is a target too.
+// allTargetsOf returns the targets of t. If t generates an object, the names that prefixes, suffixes and
+// patches give to that object are targets too, because no manifest exists under which to record them.
 func (k *kustomization) allTargetsOf(t targetedField) []target {
 	targets := slices.Clone(t.targets)
 	if t.generates != "" {
@@ -97,7 +107,7 @@ func (k *kustomization) allTargetsOf(t targetedField) []target {
 	return targets
 }
 
-// addTargeted records a departure for each target of t.
+// addTargeted hands t to diff, as one survey.Departure for each target.
 func (s *Set) addTargeted(k *kustomization, t targetedField, digest string) {
 	at := k.Position
 	if t.node != nil {
