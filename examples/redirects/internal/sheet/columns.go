@@ -1,6 +1,11 @@
 package sheet
 
-// This file decides which columns have the addresses and the status.
+// This file decides which columns have the old address, the new address and the status.
+//
+// Sheets come from people and from other tools, so the header may be missing or unclear. A name either "means"
+// one address, as "Old URL" does, or only "suggests" it, as "URL" does (see header.go). Browsers remember a
+// redirect that leads the wrong way, so the old address is taken to come first unless the header clearly says
+// the reverse. The README of this example has the same rules for users.
 
 import (
 	"cmp"
@@ -30,13 +35,13 @@ func isStatus(cell string) bool { return statusText.MatchString(cell) }
 
 func isGone(cell string) bool { return isStatus(cell) && strings.HasPrefix(cell, "410") }
 
-// A sheet is the list with its header, which may be zero.
+// A sheet is the list of rows with its header, which is the zero row if there is none.
 type sheet struct {
 	header row
 	list   []row
 }
 
-// columns follows the header as far as it is understood.
+// columns chooses the columns by the header as far as it is understood, and otherwise by the cells.
 func (s sheet) columns() (c columns, err error) {
 	var isRecognised bool
 	c.from, c.to, isRecognised, err = s.addressColumns()
@@ -66,16 +71,19 @@ func (s sheet) columns() (c columns, err error) {
 }
 
 // addressColumns returns the columns of the old and the new address, and whether the header names one.
-// The old address comes first unless both names say otherwise, or one name and the cells do and the
-// names do not conflict. One word alone is not enough, because the "Original URL" beside a "Short link"
-// is where that link leads.
+// One name alone cannot put the old address second, because the "Original URL" beside a "Short link" is
+// where that link leads. If the names put the old address second, the last switch decides:
+//
+//	New URL,URL                 second, because both names say so
+//	Destination URL,Short link  second only if the cells confirm it: paths there, and full URLs in the first
+//	Target URL,Redirect         first, because the names conflict: both point to the new address
 func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	from, fromErr := s.named(oldAddress, IsAddress)
 	to, toErr := s.named(newAddress, IsAddress)
 	err = cmp.Or(fromErr, toErr)
 	withAddresses := s.addressesBeside()
 	switch {
-	case err != nil && len(withAddresses) > 2:
+	case err != nil && len(withAddresses) > 2: // two names mean the same, and the order cannot decide either
 		return none, none, true, err
 	case err != nil:
 		s.logOrder("is not followed, because two columns have names for the same address")
@@ -90,12 +98,12 @@ func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	case to == none:
 		to = s.likeliest(newAddress, s.addressesBeside(from))
 	}
-	isTurned := from > to && slices.Contains(withAddresses, from) && slices.Contains(withAddresses, to)
+	oldComesSecond := from > to && slices.Contains(withAddresses, from) && slices.Contains(withAddresses, to)
 	fromName, toName := s.header.cell(from), s.header.cell(to)
 	namesAgree := pointsTo(fromName, oldAddress) && pointsTo(toName, newAddress)
 	switch {
-	case !isTurned || namesAgree:
-	case !conflict(fromName, toName) && s.leadsFromPathsToURLs(from, to):
+	case !oldComesSecond || namesAgree:
+	case !namesConflict(fromName, toName) && s.leadsFromPathsToURLs(from, to):
 		log.Printf("warning: line %d: the header is unclear, so the old address is taken from %s, "+
 			"because it has paths and %s has full URLs: write from and to", s.header.line, s.describe(from), s.describe(to))
 	default:
@@ -111,8 +119,9 @@ func (s sheet) leadsFromPathsToURLs(from, to int) bool {
 	return s.count(isURL)[from] == 0 && s.count(isPath)[to] == 0
 }
 
-// faultyAddresses returns the column that was probably meant to have the addresses that c lacks, so
-// that the errors can quote its cells. It returns none if no row needs such an address.
+// faultyAddresses is for a sheet in which only one column has valid addresses. It returns the column that was
+// probably meant to have the others, such as "new-page" without its slash, so that the errors can quote its
+// cells. It returns none if there is no such column, or if every row is a 410 and needs no new address.
 func (s sheet) faultyAddresses(c columns) int {
 	for _, fits := range []func(cell string) bool{mayBeAddress, isText} {
 		for _, r := range s.list {
@@ -136,8 +145,8 @@ func (s sheet) logOrder(why string) {
 	}
 }
 
-// named returns the column whose name has a meaning, and that is not taken. Of several, only those
-// count that have a fitting cell, because a column "source" may also say who has reported a row.
+// named returns the column that is not taken and whose name means m, or none. Of several such columns, it picks
+// the only one with a cell that fits, because a column "source" may also say who has reported a row.
 func (s sheet) named(m meaning, fits func(cell string) bool, taken ...int) (int, error) {
 	var all []int
 	for column, name := range s.header.cells {
@@ -178,7 +187,7 @@ func (s sheet) count(test func(cell string) bool) map[int]int {
 	return counts
 }
 
-// inOrder returns the first column with addresses and the next one, which a status may precede.
+// inOrder chooses the columns without the header: the first with an address, and the next that is no status.
 func (s sheet) inOrder() (from, to int) {
 	i := slices.IndexFunc(s.list, row.isComplete)
 	if i < 0 {
@@ -187,7 +196,8 @@ func (s sheet) inOrder() (from, to int) {
 	first := s.list[i]
 	from = slices.IndexFunc(first.cells, IsAddress)
 	lacksOne := first.count(IsAddress) == 1 && first.count(isGone) == 0
-	if lacksOne && mayBeAddress(first.cell(from-1)) { // the row is refused either way, but this quotes the faulty cell
+	// A row such as "old.html,/new,301" is refused either way, but this choice lets the error quote "old.html".
+	if lacksOne && mayBeAddress(first.cell(from-1)) {
 		return from - 1, from
 	}
 	if s.count(isStatus)[from+1] > s.count(IsAddress)[from+1] {
@@ -196,7 +206,7 @@ func (s sheet) inOrder() (from, to int) {
 	return from, from + 1
 }
 
-// addressesBeside returns the other columns with addresses.
+// addressesBeside returns the columns that have an address in some row, apart from the taken ones.
 func (s sheet) addressesBeside(taken ...int) (others []int) {
 	addresses := s.count(IsAddress)
 	for column := range len(addresses) {
@@ -220,7 +230,8 @@ func (s sheet) likeliest(m meaning, candidates []int) int {
 	return candidates[0]
 }
 
-// isInDoubt reports whether, for all that the header says, a further column may have m instead.
+// isInDoubt reports whether the header leaves open that one of the further columns has the address m, and
+// not the chosen column.
 func (s sheet) isInDoubt(column int, m meaning, further []int) bool {
 	name := s.header.cell(column)
 	return slices.ContainsFunc(further, func(other int) bool {
@@ -228,9 +239,9 @@ func (s sheet) isInDoubt(column int, m meaning, further []int) bool {
 		switch m {
 		case suggestedBy(rival): // "Source" beside "URL" may be the page with the link
 			return true
-		case meaningOf(name):
+		case meaningOf(name): // the chosen column is clearly named
 			return false
-		case suggestedBy(name): // "Page" is no plainer than "Current URL"
+		case suggestedBy(name): // "Page" is no clearer than a rival such as "Current URL"
 			return nouns.MatchString(strings.ToLower(rival)) && !referrer.MatchString(rival)
 		}
 		return true
@@ -249,17 +260,17 @@ func (s sheet) describe(column int) string {
 	return fmt.Sprintf("column %d (%q)", column+1, name)
 }
 
-// guessStatus returns a column that is not called status but plainly has one. Beside a header that
-// is understood, a name such as "hits" says that it does not.
+// guessStatus returns a column that is not called status but plainly has statuses, or none. If the header is
+// recognised, a column with a name such as "hits" is not taken, because its 301 may be any number.
 func (s sheet) guessStatus(isRecognised bool) int {
 	statuses := s.count(isStatus)
 	others := s.count(func(cell string) bool { return cell != "" && !isStatus(cell) })
 	for column := range len(statuses) {
 		switch name := s.header.cell(column); {
 		case statuses[column] == 0:
-		case meaningOf(name) == maybeStatus:
+		case meaningOf(name) == maybeStatus: // such as "code" or "type"
 			return column
-		case others[column] > statuses[column]: // fewer are typing mistakes, which their rows report
+		case others[column] > statuses[column]: // mostly other text; a few such cells would be typing mistakes
 		case name == "" || !isRecognised:
 			return column
 		default:
@@ -281,7 +292,7 @@ func (s sheet) logPermanence(c columns) {
 	}
 }
 
-// width returns the length of the header, or else that of the shortest complete row.
+// width returns the length of the header, or else that of the shortest row that has a whole redirect.
 func (s sheet) width() int {
 	width := len(s.header.cells)
 	if width > 0 {

@@ -2,7 +2,14 @@ package sheet
 
 // This file tells comments from rows that merely begin with "#", as a ticket's number or the #N/A of
 // a spreadsheet does. Only the columns can decide that, but comments must not influence the choice
-// of the columns. So likely comments are set aside first, and looked at again afterwards.
+// of the columns. So setCommentsAside first removes the likely comments, and settleComments decides
+// on every line with isComment once the columns are known:
+//
+//	line            isLikelyComment  isCommentedOut  under from,to  under id,from,to
+//	# a remark      yes              yes             comment        comment
+//	#/old,/new      yes              yes             comment        comment
+//	#N/A,/old,/new  yes              no              comment        redirect
+//	#12,/old,/new   no               no              comment        redirect
 
 import (
 	"cmp"
@@ -12,46 +19,48 @@ import (
 	"unicode"
 )
 
-func (r row) hasMark() bool { return strings.HasPrefix(r.cell(0), "#") }
+func (r row) startsWithHash() bool { return strings.HasPrefix(r.cell(0), "#") }
 
 // isLikelyComment reports whether r begins with "#", other than in a column of its own that numbers
-// or labels the rows, as in "#,from,to" and "#12,/old,/new".
+// or labels the rows, as in "#,from,to" and "#12,/old,/new". A first cell with a slash is not taken for a
+// label, because it may be an address.
 func (r row) isLikelyComment() bool {
 	first := r.cell(0)
 	isNumbering := first == "#" && r.count(isFilled) > 2
 	isLabel := r.isComplete() && !strings.Contains(first, "/")
-	return r.hasMark() && !isNumbering && !isLabel
+	return r.startsWithHash() && !isNumbering && !isLabel
 }
 
-// hidesAddress reports whether the first cell has an address behind its "#".
-func (r row) hidesAddress() bool {
+// hasAddressAfterHash reports whether any word of the first cell is an address, as in "#was /old".
+func (r row) hasAddressAfterHash() bool {
 	return slices.ContainsFunc(strings.Fields(strings.TrimLeft(r.cell(0), "#")), IsAddress)
 }
 
-// isTurnedOff reports whether a space or an address follows the "#" of a likely comment, as neither
-// does in #N/A or #2026/17.
-func (r row) isTurnedOff() bool {
+// isCommentedOut reports whether r is a comment whatever the columns are: it is a likely comment, and a
+// space or an address directly follows its "#".
+func (r row) isCommentedOut() bool {
 	text := strings.TrimLeft(r.cell(0), "#")
 	hasSpace := strings.IndexFunc(text, unicode.IsSpace) == 0
 	return r.isLikelyComment() && (hasSpace || IsAddress(text))
 }
 
-// mayBeRedirect reports whether a likely comment has a redirect behind its first cell.
+// mayBeRedirect reports whether a likely comment may be a label and a redirect, as "#N/A,/old,/new" may.
 func (r row) mayBeRedirect() bool {
 	addresses := r.count(IsAddress)
 	hasRedirect := addresses >= 2 || addresses == 1 && r.count(isGone) > 0
-	return hasRedirect && !r.isTurnedOff() && !r.hidesAddress()
+	return hasRedirect && !r.isCommentedOut() && !r.hasAddressAfterHash()
 }
 
-// setCommentsAside moves the likely comments out of the rows. It leaves one such as "# from,to" that
-// is the only header, and possible redirects unless the first column has addresses.
+// setCommentsAside moves the likely comments from f.rows to f.comments, with two exceptions. A line such as
+// "# from,to" stays if there is no other header. A possible redirect stays to help in choosing the columns,
+// unless other rows begin with an address, which shows that the first column is not for labels.
 func (f *file) setCommentsAside() {
 	all := f.rows
-	plain := slices.DeleteFunc(slices.Clone(all), row.isLikelyComment)
-	beginsWithAddresses := slices.ContainsFunc(plain, func(r row) bool { return IsAddress(r.cell(0)) })
+	nonComments := slices.DeleteFunc(slices.Clone(all), row.isLikelyComment)
+	beginsWithAddresses := slices.ContainsFunc(nonComments, func(r row) bool { return IsAddress(r.cell(0)) })
 	headerLine := 0
-	if i := namedHeader(plain); i >= 0 {
-		headerLine = plain[i].line
+	if i := namedHeader(nonComments); i >= 0 {
+		headerLine = nonComments[i].line
 	} else if i := namedHeader(all); i >= 0 {
 		headerLine = all[i].line
 	}
@@ -92,14 +101,15 @@ func (c columns) isComment(r row) bool {
 	hasOld := IsAddress(r.cell(c.from))
 	isMoved, isRemoved := hasOld && IsAddress(r.cell(c.to)), hasOld && isGone(r.cell(c.status))
 	switch {
-	case !r.hasMark():
-		return r.cells == nil
-	case r.isTurnedOff():
+	case !r.startsWithHash():
+		return r.cells == nil // a comment that was no valid CSV has been kept without its cells
+	case r.isCommentedOut():
 		return true
-	case c.to == 0 && isRemoved: // that cell is not needed, and may be #N/A
-		return r.hidesAddress()
-	case c.isRead(0):
+	case c.to == 0 && isRemoved: // a 410 needs no new address, so that first cell may be #N/A
+		return r.hasAddressAfterHash()
+	case c.isRead(0): // no address or status begins with "#"
 		return true
 	}
+	// The first column is not read, so a row that has a whole redirect in the other columns is in force.
 	return r.isLikelyComment() && !isMoved && !isRemoved
 }

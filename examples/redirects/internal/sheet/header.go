@@ -92,9 +92,9 @@ func suggestedBy(name string) meaning {
 // pointsTo reports whether a name means or suggests m.
 func pointsTo(name string, m meaning) bool { return meaningOf(name) == m || suggestedBy(name) == m }
 
-// conflict reports whether one of the names that are taken for the old and the new address says the
+// namesConflict reports whether one of the names that are taken for the old and the new address says the
 // opposite. A "Target" may be the broken link, but a word such as "from" or "new" leaves no doubt.
-func conflict(from, to string) bool {
+func namesConflict(from, to string) bool {
 	isPlain := func(word string) bool { return slices.Contains([]string{"from", "old", "to", "new"}, word) }
 	leavesNoDoubt := func(name string, m meaning) bool {
 		return meaningOf(name) == m && slices.ContainsFunc(splitWords(name), isPlain)
