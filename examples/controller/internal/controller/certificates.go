@@ -1,6 +1,17 @@
 package controller
 
 // The certificates of Ingresses and HTTPProxies.
+//
+// In an sni.Store the first certificate for a host wins, and the host "" has the default. So the order in
+// which buildIngresses takes these steps decides what is served:
+//
+//  1. loadCertificates parses the Secrets into b.bySecret. It adds them to b.certificates or, with -host-owners,
+//     to b.byNamespace, so that only the namespace that owns a host can give it a certificate.
+//  2. Compiling the routes asks hasCertificate, and reports the hosts of ingress-nginx's Ingresses. They go into
+//     b.hosts, and those with spec.tls into the list "secured". Only now is b.owner known, for certificateFor.
+//  3. chooseCertificates adds ingress-nginx's choice for each secured host to b.certificates.
+//  4. The check functions run. The self-signed default of -drop-in is added later, or it would hide problems.
+//  5. noteExpiries goes through b.tlsHosts, in which steps 1 and 3 have collected the hosts.
 
 import (
 	"cmp"
@@ -24,7 +35,8 @@ import (
 )
 
 // loadCertificates loads all certificates, and gives each host that of the oldest object
-// that lists it. With -drop-in, only chooseCertificates applies to ingress-nginx's Ingresses.
+// that lists it. The Secrets of ignored Ingresses are loaded but given to no host. With -drop-in, the same
+// goes for ingress-nginx's Ingresses, whose hosts are left to chooseCertificates.
 func (c *controller) loadCertificates(b *ingressBuild, objects *dialects.Objects) {
 	offers, skipped := objects.Certificates(), make(map[ingress.Source]bool)
 	for _, in := range objects.Ingresses {
@@ -45,7 +57,8 @@ func (c *controller) loadCertificates(b *ingressBuild, objects *dialects.Objects
 	b.certificates.Add("", c.loadCertificate(b, parseKey(secrets, c.Namespace, c.DefaultCertificate), c.DefaultCertificate))
 }
 
-// chooseCertificates applies ingress-nginx's rules to the hosts that have no certificate yet.
+// chooseCertificates applies ingress-nginx's rule to the hosts that have no certificate yet: the first Secret
+// that is valid for the host wins. Then it checks the hosts that each Ingress lists in spec.tls.
 func (b *ingressBuild) chooseCertificates(objects *dialects.Objects, secured []nginx.Host) {
 	for _, h := range secured {
 		b.certificates.Add(h.Name, b.firstValid(h))
@@ -59,8 +72,8 @@ func (b *ingressBuild) chooseCertificates(objects *dialects.Objects, secured []n
 // noteExpiries records the certificate that each host with TLS really gets, which may be a
 // wildcard, the default, or the last good one of a damaged Secret.
 func (b *ingressBuild) noteExpiries(objects *dialects.Objects) {
-	secretOf := make(map[*tls.Certificate]key, len(b.inUse))
-	for k, certificate := range b.inUse {
+	secretOf := make(map[*tls.Certificate]key, len(b.bySecret))
+	for k, certificate := range b.bySecret {
 		secretOf[certificate] = k
 	}
 	for _, in := range objects.Ingresses {
@@ -78,16 +91,16 @@ func (b *ingressBuild) noteExpiries(objects *dialects.Objects) {
 // firstValid returns the first certificate in the Secrets of h that is valid for it, or nil.
 func (b *ingressBuild) firstValid(h nginx.Host) *tls.Certificate {
 	for _, name := range h.Secrets {
-		if certificate := b.inUse[parseKey(secrets, h.Source.Namespace, name)]; sni.Covers(certificate, h.Name) {
+		if certificate := b.bySecret[parseKey(secrets, h.Source.Namespace, name)]; sni.Covers(certificate, h.Name) {
 			return certificate
 		}
 	}
 	return nil
 }
 
-// hasCertificate reports whether a handshake for h will get any certificate.
+// hasCertificate predicts, before chooseCertificates has run, whether h will get a certificate from a Secret.
 func (b *ingressBuild) hasCertificate(h nginx.Host) bool {
-	return cmp.Or(b.offered[h.Source.Namespace].Lookup(h.Name), b.certificates.Lookup(h.Name), b.firstValid(h)) != nil
+	return cmp.Or(b.byNamespace[h.Source.Namespace].Lookup(h.Name), b.certificates.Lookup(h.Name), b.firstValid(h)) != nil
 }
 
 // certificateFor returns the certificate that is served for a name, or nil.
@@ -95,36 +108,36 @@ func (b *ingressBuild) certificateFor(name string) *tls.Certificate {
 	if b.owner == nil {
 		return b.certificates.Lookup(name)
 	}
-	return cmp.Or(b.offered[b.owner(name)].Lookup(name), b.certificates.Lookup(name))
+	return cmp.Or(b.byNamespace[b.owner(name)].Lookup(name), b.certificates.Lookup(name))
 }
 
-// loadCertificate returns the certificate in a Secret that the object from names, or
-// nil. A Secret that has been damaged keeps its last good one until it is deleted.
+// loadCertificate returns the certificate in a Secret, or nil. Errors are reported for from, the object that
+// names the Secret. A Secret that has been damaged keeps its last good certificate until it is deleted.
 func (c *controller) loadCertificate(b *ingressBuild, from key, secretName string) *tls.Certificate {
 	if secretName == "" {
 		return nil
 	}
 	k := parseKey(secrets, from.namespace, secretName)
 	certificate, err := b.certificate(from, k)
-	if last := c.ingressBuild.Load(); errors.Is(err, errKeyPair) && last != nil && last.inUse[k] != nil {
-		certificate, err = last.inUse[k], fmt.Errorf("%w; its last good certificate is served until the controller restarts", err)
+	if last := c.ingressBuild.Load(); errors.Is(err, errKeyPair) && last != nil && last.bySecret[k] != nil {
+		certificate, err = last.bySecret[k], fmt.Errorf("%w; its last good certificate is served until the controller restarts", err)
 	}
 	if err != nil {
 		b.errorf(from.source(), codeCertificate, "%v", err)
 	}
 	if certificate != nil {
-		b.inUse[k] = certificate
+		b.bySecret[k] = certificate
 	}
 	return certificate
 }
 
-// addCertificate serves a certificate, which may be nil, for some hosts, or without any
-// for the names in it.
+// addCertificate offers a certificate, which may be nil, for some hosts. If no hosts are given, it offers
+// the certificate for its own DNS names.
 func (b *ingressBuild) addCertificate(namespace string, certificate *tls.Certificate, hosts ...string) {
 	store := &b.certificates
-	if b.offered != nil {
-		store = cmp.Or(b.offered[namespace], new(sni.Store))
-		b.offered[namespace] = store
+	if b.byNamespace != nil {
+		store = cmp.Or(b.byNamespace[namespace], new(sni.Store))
+		b.byNamespace[namespace] = store
 	}
 	if len(hosts) == 0 && certificate != nil {
 		hosts = certificate.Leaf.DNSNames
@@ -141,11 +154,12 @@ func (b *ingressBuild) addCertificate(namespace string, certificate *tls.Certifi
 // Secret is missing or invalid.
 func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 	for _, item := range in.TLS {
-		own := b.inUse[parseKey(secrets, in.Namespace, item.Secret)]
+		own := b.bySecret[parseKey(secrets, in.Namespace, item.Secret)]
 		for _, host := range item.Hosts {
 			switch served := b.certificateFor(host); {
-			case sni.Covers(served, host), item.Secret != "" && own == nil:
-			case b.hosts[host] == nil && served == b.certificates.Lookup("") && sni.Covers(own, host): // no rule has it
+			case sni.Covers(served, host), item.Secret != "" && own == nil: // all is well, or the Secret has its own error
+			case b.hosts[host] == nil && served == b.certificates.Lookup("") && sni.Covers(own, host):
+				// The Secret is right, but no rule has the host, and ingress-nginx chooses certificates only for rules.
 			case served == nil && own == nil:
 				b.errorf(in.Source(), codeCertificate, "there is no certificate for %s: write secretName, or start the controller with -default-certificate", host)
 			default:
@@ -155,19 +169,19 @@ func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 	}
 }
 
-// checkCrossings warns both Ingresses if a host gets a certificate of another namespace only because
-// of the names in it. The loader reports the hosts that spec.tls lists.
+// checkCrossings warns both Ingresses, once each, if a host gets a certificate of another namespace only because
+// of the DNS names in that certificate. If spec.tls lists the host, compiling the routes has warned already.
 func (b *ingressBuild) checkCrossings(objects *dialects.Objects) {
-	offeredBy, told := make(map[*tls.Certificate]ingress.Source), make(map[ingress.Source]bool)
-	for _, offer := range slices.Backward(objects.Certificates()) {
-		certificate := b.inUse[parseKey(secrets, offer.Of.Namespace, offer.Secret)]
+	offeredBy, warned := make(map[*tls.Certificate]ingress.Source), make(map[ingress.Source]bool)
+	for _, offer := range slices.Backward(objects.Certificates()) { // backward, so that the oldest offer stays
+		certificate := b.bySecret[parseKey(secrets, offer.Of.Namespace, offer.Secret)]
 		if len(offer.Hosts) == 0 && certificate != b.certificates.Lookup("") {
 			offeredBy[certificate] = offer.Of
 		}
 	}
 	delete(offeredBy, nil)
 	warn := func(to ingress.Source, format string, args ...any) {
-		if !told[to] {
+		if !warned[to] {
 			detail := fmt.Sprintf(format, args...) + ": list the hosts in spec.tls"
 			b.problems = append(b.problems, ingress.Problem{
 				Severity: ingress.Warning,
@@ -175,7 +189,7 @@ func (b *ingressBuild) checkCrossings(objects *dialects.Objects) {
 				Source:   to,
 				Detail:   detail,
 			})
-			told[to] = true
+			warned[to] = true
 		}
 	}
 	for _, in := range objects.Ingresses {
@@ -201,8 +215,9 @@ func listedHosts(in *ingress.Ingress) map[string]bool {
 	return listed
 }
 
-// checkRedirects reports the hosts that spec.tls redirects to https although it does not
-// list them, if their certificate is not valid for them.
+// checkRedirects reports the hosts that are redirected to https but have no valid certificate. ingress-nginx
+// redirects every host of an Ingress with spec.tls, also a host that is not listed there. Listed hosts are
+// left to checkCertificates, and a Secret that did not load has its own error.
 func (b *ingressBuild) checkRedirects(s *site.Site, secured []nginx.Host) {
 	lacking, listed := make(map[string]ingress.Source), make(map[ingress.Source]map[string]bool)
 	for _, h := range secured {
@@ -210,13 +225,13 @@ func (b *ingressBuild) checkRedirects(s *site.Site, secured []nginx.Host) {
 			listed[h.Source] = listedHosts(valueOf[ingress.Ingress](b.read[keyOf(h.Source)]))
 		}
 		_, parent, _ := strings.Cut(h.Name, ".")
-		reported := func(secret string) bool { return b.inUse[parseKey(secrets, h.Source.Namespace, secret)] == nil }
+		failedToLoad := func(secret string) bool { return b.bySecret[parseKey(secrets, h.Source.Namespace, secret)] == nil }
 		own := listed[h.Source]
 		isListed := own[""] || own[h.Name] || own["*."+parent]
 		if isListed || sni.Covers(b.certificateFor(h.Name), h.Name) {
 			continue
 		}
-		if !slices.ContainsFunc(h.Secrets, reported) {
+		if !slices.ContainsFunc(h.Secrets, failedToLoad) {
 			lacking[h.Name] = h.Source
 		}
 	}

@@ -33,9 +33,9 @@ type ingressBuild struct {
 	accessLog    bool
 
 	certificates sni.Store
-	offered      map[string]*sni.Store    // by namespace, for the hosts that it owns; nil without -host-owners
+	byNamespace  map[string]*sni.Store    // each for the hosts that its namespace owns; nil without -host-owners
 	owner        func(host string) string // nil without that flag, and until the routes are compiled
-	inUse        map[key]*tls.Certificate // by Secret
+	bySecret     map[key]*tls.Certificate // every certificate that was loaded
 	tlsHosts     []string                 // those that ask for a certificate, some repeatedly
 	hosts        map[string]*host
 	passthrough  bool // one of the hosts has it
@@ -43,7 +43,7 @@ type ingressBuild struct {
 
 // buildIngresses translates the Ingresses and HTTPProxies and starts serving them.
 func (c *controller) buildIngresses() {
-	b := &ingressBuild{view: newView(c.store), accessLog: c.AccessLog, inUse: make(map[key]*tls.Certificate), hosts: make(map[string]*host)}
+	b := &ingressBuild{view: newView(c.store), accessLog: c.AccessLog, bySecret: make(map[key]*tls.Certificate), hosts: make(map[string]*host)}
 	objects, opts := c.selectObjects(b), c.loadOptions(b.view)
 	opts.ConfigMaps = c.readConfigMaps(b.view)
 	opts.Handled = []string{"enable-access-log", "disable-access-log"}
@@ -62,7 +62,7 @@ func (c *controller) buildIngresses() {
 	}
 	opts.HostOwners = c.HostOwners
 	if c.HostOwners {
-		b.offered = make(map[string]*sni.Store)
+		b.byNamespace = make(map[string]*sni.Store)
 	}
 	var secured []nginx.Host
 	opts.OnNginxHost = func(h nginx.Host) {
