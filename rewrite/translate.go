@@ -1,7 +1,17 @@
 package rewrite
 
-// This file translates a compiled program to the form that package analysis reads, in which each
-// action that only changes the path is written as regular expressions with replacements.
+// This file translates a compiled program into inspect.Steps, from which package analysis proves that two
+// programs rewrite alike. Each action on the path becomes regular expressions with templates:
+//
+//	ReplacePathPrefix("/api", "/v2")            ^/api(/.*)?$   /v2$1   outlines /api and /api/*
+//	RewritePathTemplate("/u/{id}", "/v/{id}")   ^/u/([^/]+)$   /v/$1   outline /u/{x}
+//
+// An outline is a simple pattern that shows cheaply which paths a rule cannot match. Above, * stands for the
+// mark inspect.AnyRest and {x} for inspect.AnySegment. internal/inspect/step.go defines all fields.
+//
+// A proof is only as good as this translation. An expression must do exactly what its action does, an outline
+// must cover every path that the action matches, and an action that cannot be written exactly must become
+// inspect.OpUnknown.
 
 import (
 	"bytes"
@@ -23,7 +33,7 @@ func (h *hookProgram) translate() (steps []inspect.Step) {
 	steps = slices.Grow(steps, len(h.steps))
 	stages := h.query
 	for i := range h.steps {
-		// Query actions are described by the passes into which they were fused.
+		// Consecutive query actions were fused into one stage, which is translated in their place.
 		if len(stages) > 0 && stages[0].firstStep == i {
 			steps, stages = stages[0].appendTranslated(steps), stages[1:]
 		}
@@ -36,15 +46,18 @@ func (h *hookProgram) translate() (steps []inspect.Step) {
 
 func (s *step) translate(h *hookProgram) inspect.Step {
 	out := inspect.Step{Last: s.last, Dots: s.dotEffect(), WritesDots: s.maySpell()}
+	// replace adds a substitution whose result is the text with, followed by group 1 of expr.
 	replace := func(expr, with string, outlines ...string) {
 		template := []inspect.Part{{Text: with}, {Group: 1}}
-		bySlashes := s.op.has(walked) && !s.fold || s.op == OpSetPath
-		out.Paths = append(out.Paths, inspect.Substitution{Expr: expr, Template: template, Outlines: outlines, BySlashes: bySlashes})
-		if !s.op.has(walked) {
+		onlyTestsSlashes := s.op.has(walked) && !s.fold || s.op == OpSetPath
+		out.Paths = append(out.Paths, inspect.Substitution{Expr: expr, Template: template, Outlines: outlines, OnlyTestsSlashes: onlyTestsSlashes})
+		if !s.op.has(walked) { // SetPath, which unlike the prefix actions loses the old path
 			out.Reverse = inspect.Irreversible
 		}
 	}
-	if s.sub != nil && s.sub.splitsHostLabel() { // an expression would try other values until one is a label
+	// If {a} of the segment {a}-{b} goes into the host, the rule splits the segment once and misses unless
+	// {a} is a label. An expression would go on to try other splits.
+	if s.sub != nil && s.sub.splitsHostLabel() {
 		out.Op, out.Args = inspect.OpUnknown, append([]string{s.action.String()}, h.allowedHosts.Entries()...)
 		return out
 	}
@@ -53,13 +66,13 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 		replace("^()", s.args[0], inspect.AnyRest)
 	case OpAddPathPrefix:
 		replace("^(.*)", s.args[0], inspect.AnyRest)
-	case OpStripPathSegments:
+	case OpStripPathSegments: // the second expression is for a path with no further segment
 		replace(fmt.Sprintf("^(?:/[^/]*){%d}(/.*)", s.segments()), "", inspect.AnyRest)
 		replace(fmt.Sprintf("^(?:/[^/]*){%d}/[^/]+()$", s.segments()-1), "", inspect.AnyRest)
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		for _, prefix := range s.match {
 			expr, with := s.translatePrefix(prefix)
-			if s.fold {
+			if s.fold { // Outlines are case-sensitive, so only Caseless can have the prefix
 				replace(expr, with, inspect.AnyRest)
 				out.Paths[len(out.Paths)-1].Caseless = s.prefixOutlines(strings.ToLower(prefix))
 			} else {
@@ -78,21 +91,22 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 	return out
 }
 
+// translateSubstitution fills in out for a rule whose pattern is a regular expression or a template.
 func (s *step) translateSubstitution(out *inspect.Step, h *hookProgram) {
 	sub, t := s.sub, &s.sub.template
 	out.Paths = []inspect.Substitution{{
 		Expr: sub.expression(), Template: t.path.translate(), All: sub.replacesAll(),
-		Outlines: s.outlines(), BySlashes: sub.from != nil && !sub.from.isMixed() && (sub.url == nil || !sub.url.choosesHost()),
+		Outlines: s.outlines(), OnlyTestsSlashes: sub.from != nil && !sub.from.isMixed() && (sub.url == nil || !sub.url.choosesHost()),
 	}}
 	if e := s.engine(); e != nil {
 		out.Paths[0].Caseless = caselessOutlines(e.Openings)
 	}
 	out.Pass.DropsOthers, out.Prepend, out.Reverse = t.dropsQuery, t.query.translate(), inspect.Irreversible
-	if sub.to != nil {
+	if sub.to != nil { // the target can be matched, so responses can be mapped back
 		out.Reverse, out.Lenient = inspect.ByTemplate, t.ofURL
 	}
 	u := sub.url
-	if u == nil {
+	if u == nil { // the rest is for a RewriteURL that concerns the host or the query
 		return
 	}
 	out.URL.Host, _ = u.host.translateHost()
@@ -143,7 +157,8 @@ func (s *step) prefixOutlines(prefix string) []string {
 	return []string{prefix + inspect.AnyRest}
 }
 
-// outlines returns those of the paths that s.sub matches.
+// outlines returns outlines that cover the paths which s.sub matches. For an expression, they are its few
+// fixed paths, as for ^/(a|b)$, or else its literal beginning followed by any text.
 func (s *step) outlines() (outlines []string) {
 	sub := s.sub
 	if sub.from != nil {
@@ -154,7 +169,7 @@ func (s *step) outlines() (outlines []string) {
 				outline = append(outline, part.Text...)
 			case int(sub.from.rest):
 				outline = append(outline, inspect.AnyRest...)
-			default: // the mark stands for the first text of a mixed segment too
+			default: // the mark stands for a whole segment, so the v of /v{n} is taken off again
 				outline = append(outline[:bytes.LastIndexByte(outline, '/')+1], inspect.AnySegment...)
 			}
 		}
@@ -173,10 +188,11 @@ func (s *step) outlines() (outlines []string) {
 	return []string{beginning + inspect.AnyRest}
 }
 
-// caselessOutlines returns an outline in lower case for each opening of an expression.
+// caselessOutlines returns an outline in lower case for each opening of an expression. An opening is a text
+// with which some of the matching paths begin.
 func caselessOutlines(openings *regex.Openings) (outlines []string) {
 	for _, opening := range openings.List {
-		outline := strings.ToLower(wholeOctets(opening.Text))
+		outline := strings.ToLower(validBeginning(opening.Text))
 		if !opening.EndsPath || len(outline) < len(opening.Text) {
 			outline += inspect.AnyRest
 		}
@@ -185,8 +201,8 @@ func caselessOutlines(openings *regex.Openings) (outlines []string) {
 	return outlines
 }
 
-// wholeOctets returns text up to its first incomplete escape, or the first byte that no path has.
-func wholeOctets(text string) string {
+// validBeginning returns text up to its first incomplete escape, or the first byte that no path has.
+func validBeginning(text string) string {
 	for i := 0; i < len(text); i++ {
 		_, isEscape := escape.Octet(text, i)
 		if c := text[i]; c <= ' ' || c > '~' || c == '%' && !isEscape {
@@ -196,8 +212,9 @@ func wholeOctets(text string) string {
 	return text
 }
 
-// translatePrefix returns an expression that captures what follows prefix, and the text that
-// is put before that.
+// translatePrefix returns an expression that captures what follows prefix, and the text that the action puts
+// before the capture. If that text ends with a slash, the expression leaves a slash after the prefix out of
+// the capture, because the action merges the two.
 func (s *step) translatePrefix(prefix string) (expr, with string) {
 	expr, with = "^"+regex.QuotePath(prefix), strings.Join(s.args, "")
 	if s.fold {
@@ -206,7 +223,7 @@ func (s *step) translatePrefix(prefix string) (expr, with string) {
 	switch {
 	case s.slash == needsSlash:
 		return expr + "(/.*)", with
-	case s.slash == putSlash:
+	case s.slash == putSlash: // a pattern that was reduced to this action, and does not merge them
 		return expr + "(.*)", "/"
 	case s.bySegment() && strings.HasSuffix(with, "/"):
 		return expr + "(?:/|$)(.*)", with
@@ -221,6 +238,7 @@ func (s *step) translatePrefix(prefix string) (expr, with string) {
 // labelGroup captures what [escape.IsLabel] accepts.
 const labelGroup = "([0-9A-Za-z](?:[-0-9A-Za-z]{0,61}[0-9A-Za-z])?)"
 
+// expression returns a regular expression for the paths that sub matches, with the same groups.
 func (sub *substitution) expression() string {
 	if sub.from == nil {
 		return sub.regex.source
@@ -230,13 +248,13 @@ func (sub *substitution) expression() string {
 		switch {
 		case part.Group == 0:
 			expr += regex.QuotePath(part.Text)
-		case sub.url != nil && sub.url.toHost.has(part.Group):
+		case sub.url != nil && sub.url.toHost.has(part.Group): // the value goes into the host
 			expr += labelGroup
 		case part.Group == int(sub.from.rest):
 			expr += "(.*)"
 		case sub.from.beginsSegment(part.Group) && sub.from.endsSegment(part.Group):
 			expr += "([^/]+)"
-		default:
+		default: // the parameter shares its segment, as in {name}.{type}
 			expr += "(" + pathtemplate.ValueExpression(sub.from.textAfter(part.Group)) + ")"
 		}
 	}
@@ -250,6 +268,7 @@ func (parts templateParts) translate() (out []inspect.Part) {
 	return out
 }
 
+// appendTranslated appends a step for the pass of q, unless that does nothing, and one for each default.
 func (q *queryStage) appendTranslated(steps []inspect.Step) []inspect.Step {
 	if p := &q.pass; !p.appendOnly || p.added != "" {
 		steps = append(steps, inspect.Step{Pass: p.translate()})
@@ -260,14 +279,15 @@ func (q *queryStage) appendTranslated(steps []inspect.Step) []inspect.Step {
 	return steps
 }
 
+// translate lists a name in Fates only if it is renamed, or is an exception to what p does by default.
 func (p *queryPass) translate() inspect.QueryPass {
 	out := inspect.QueryPass{DropsOthers: p.others == drop}
 	for i, name := range p.names {
-		f, droppedUnnamed := p.fates[i], out.DropsOthers || p.keys.hasPrefix(escapeQuery(name))
+		f, droppedByDefault := p.fates[i], out.DropsOthers || p.keys.hasPrefix(escapeQuery(name))
 		switch {
-		case f > keep:
+		case f > keep: // a rename
 			out.Fates = append(out.Fates, inspect.Fate{Name: name, NewName: query.Decode(p.newNames[f-1][len("&"):])})
-		case droppedUnnamed != (f == drop):
+		case droppedByDefault != (f == drop):
 			out.Fates = append(out.Fates, inspect.Fate{Name: name, Dropped: f == drop})
 		}
 	}
@@ -281,11 +301,15 @@ func (p *queryPass) translate() inspect.QueryPass {
 	return out
 }
 
-// dotBytes are those of the spellings of a dot. A capture can end in the middle of %2e.
+// The rest of this file is about segments such as "..;", which some servers read as "..". Apply refuses a
+// path that gains one during a hook, so package analysis has to know which steps can form one.
+
+// dotBytes are the bytes of ".", "%2e" and "%2E". They count singly, since a capture can end within %2e.
 const dotBytes = ".%2eE"
 
-// dotEffect says what s can do to the segments such as "..;". Where that is not plain, the answer is
-// the greater effect.
+// dotEffect says whether s keeps the number of segments such as "..;" (KeepsDots), may lower it or write some
+// from its own text (MovesDots), or may form new ones from the request (AddsDots). In doubt it returns the
+// greater effect, which can cost a proof but cannot make a false one.
 func (s *step) dotEffect() inspect.DotEffect {
 	isTextPrefix := s.op == OpTrimPathText || s.op == OpReplacePathText
 	switch {
@@ -293,7 +317,7 @@ func (s *step) dotEffect() inspect.DotEffect {
 		return inspect.AddsDots
 	case isTextPrefix, s.op == OpSetPath, s.op == OpStripPathSegments, s.op == OpHostFromPathPrefix, s.sub != nil:
 		return inspect.MovesDots
-	case s.maySpell(), s.bySegment() && strings.Contains(strings.Join(s.match, ""), ";"):
+	case s.maySpell(), s.bySegment() && strings.Contains(strings.Join(s.match, ""), ";"): // as TrimPathPrefix("/..;")
 		return inspect.MovesDots
 	case s.bySegment(), s.op == OpAddPathPrefix, s.op == OpLowerPath, s.touches()&PathChanged == 0:
 		return inspect.KeepsDots
@@ -306,7 +330,8 @@ func anyCapture(afterSlash bool) regex.Group {
 	return regex.Group{First: regex.First{Dot: true, Other: true}, AfterSlash: afterSlash}
 }
 
-// restMayCompleteDots is mayCompleteDots for what follows a text prefix.
+// restMayCompleteDots reports whether what follows a text prefix can form a new segment such as "..;".
+// TrimPathText("/api") makes /..;x of /api..;x, but ReplacePathText("/api", "/v2") cannot make one.
 func (s *step) restMayCompleteDots() bool {
 	for _, prefix := range s.match {
 		if mayCompleteDots(cmp.Or(s.with(), "/"), anyCapture(strings.HasSuffix(prefix, "/"))) {
@@ -316,8 +341,8 @@ func (s *step) restMayCompleteDots() bool {
 	return false
 }
 
-// copiesWholeSegments reports whether each segment such as "..;" in the result of a pattern is
-// spelled out, or is the only copy of one in the request.
+// copiesWholeSegments reports whether a pattern cannot form a new segment such as "..;". Each one in its
+// result then stands in the template, or is the only copy of one that the request had.
 func (sub *substitution) copiesWholeSegments() bool {
 	// Most rules of a long list have no capture, and parsing takes long.
 	var expr *regex.Expr
@@ -332,7 +357,7 @@ func (sub *substitution) copiesWholeSegments() bool {
 	used := map[int]bool{}
 	for _, part := range sub.template.path {
 		if part.Group == 0 {
-			if strings.HasPrefix(strings.TrimLeft(part.Text, dotBytes), ";") {
+			if strings.HasPrefix(strings.TrimLeft(part.Text, dotBytes), ";") { // as in /$1;v, where $1 may be ".."
 				return false
 			}
 			before = part.Text
@@ -342,25 +367,26 @@ func (sub *substitution) copiesWholeSegments() bool {
 		if expr != nil {
 			group = expr.Group(part.Group)
 		}
+		// A capture that is used twice, as in /$1/$1, or lies within another can duplicate a segment.
 		mayOverlap := used[part.Group] || len(used) > 0 && expr != nil && sub.regex.nested
 		if mayOverlap || mayCompleteDots(before, group) {
 			return false
 		}
 		used[part.Group], before = true, ""
 	}
-	keepsTail := sub.replacesAll() && !expr.EndAnchored()
+	keepsTail := sub.replacesAll() && !expr.EndAnchored() // the path goes on after a replaced match
 	return !keepsTail || !mayCompleteDots(before, anyCapture(false))
 }
 
-// mayCompleteDots reports whether text of the request, written after the literal text before, can help
-// to form the beginning of a segment such as "..;" that the request did not have.
+// mayCompleteDots reports whether the capture g, written after the literal text before, can help to form a
+// segment such as "..;" that the request did not have. With ^/@(.+) and /u/$1, /@..;x becomes /u/..;x.
 func mayCompleteDots(before string, g regex.Group) bool {
 	segment := before[strings.LastIndexByte(before, '/')+1:]
 	switch {
-	case !g.Other: // it is empty, or begins with a slash
+	case !g.Other: // the capture is empty, or begins with a slash
 		return false
-	case strings.HasSuffix(before, "/"):
+	case strings.HasSuffix(before, "/"): // the capture begins a segment here, but perhaps not in the request
 		return g.Dot && (!g.AfterSlash || g.Repeated)
 	}
-	return strings.Trim(segment, dotBytes) == ""
+	return strings.Trim(segment, dotBytes) == "" // the capture continues a segment that may have only dots so far
 }

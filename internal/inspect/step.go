@@ -1,43 +1,59 @@
 package inspect
 
-// This file describes the rules of a program for package analysis and for lint.
+// This file describes the rules of a rewrite.Program for package analysis and for lint.
+//
+// Package analysis proves that two programs rewrite alike. So that it need not know every action, package
+// rewrite translates each rule into a Step, in which a change of the path is a regular expression with a
+// template. ReplacePathPrefix("/api", "/v2") becomes a Step with this Substitution:
+//
+//	Expr      ^/api(/.*)?$
+//	Template  {Text: "/v2"}, {Group: 1}
+//	Outlines  "/api", "/api/" + AnyRest
+//
+// An outline is a simple pattern for paths: literal text with the marks AnySegment and AnyRest. Outlines show
+// cheaply that two rules cannot match the same path. They may therefore stand for more paths than Expr
+// matches, but never for fewer.
 
 // A Step is a rule in a form that is the same for all ways of writing it.
 type Step struct {
-	Op   uint8    // the rewrite.Op of an action that the other fields do not describe, or 0
-	Args []string // its arguments, followed by the hosts that it may choose
-	Last bool     // a match ends the hook
+	Op   uint8    // the rewrite.Op of an action that the other fields cannot describe, or 0
+	Args []string // the arguments of Op, followed by the allow list if a request can choose the host
+	Last bool     // if the step matches, the remaining steps of its hook are skipped
 
 	Paths      []Substitution // the first that matches is applied
 	URL        URLTemplates   // what RewriteURL adds to its only Substitution
 	Dots       DotEffect
-	WritesDots bool // its own text has a segment such as "..;", which Apply allows
+	WritesDots bool // the rule's own text has a segment such as "..;", which Apply then allows
 	Reverse    Reverse
-	Lenient    bool // the reverse mapping goes on with a URL that neither template matches
+	// Lenient is set if mapping back passes on a URL that does not fit the step's templates, so that the
+	// changes of other steps are still undone. RewriteURL does that, and RewritePathTemplate does not.
+	Lenient bool
 
-	// If the step matches, these apply to the query in order.
+	// If the step matches, Pass is applied to the query, and then Prepend is put before the query.
 	Pass    QueryPass
-	Prepend []Part // once for each match that is replaced
+	Prepend []Part // a template for pairs, which is expanded once for each match that is replaced
 }
 
-// OpUnknown is the Op of an action that has no translation. It may read and change all of the URL, and
-// equals only itself, so its Args have its whole text.
+// OpUnknown is the Op of an action that has no translation. Such an action may read and change all of the
+// URL. Its Args have the action's whole text, so that it compares equal only to the same action.
 const OpUnknown = 1<<8 - 1
 
-// A Substitution replaces the path, or all matches in it. A missing first slash is added.
+// A Substitution replaces a path that Expr matches by Template. If All is set, it replaces each match within
+// the path instead. A result that does not begin with a slash gets one.
 type Substitution struct {
 	Expr     string
 	Template []Part
 	All      bool
-	// Outlines are canonical paths with the marks AnySegment and AnyRest. Together they stand for
-	// at least the paths that Expr matches. Only a path template has the mark AnySegment, once for
-	// each segment that has parameters, so at least that many of its first groups have no slash.
+	// Outlines together stand for at least the paths that Expr matches. Their text is canonical. Only a path
+	// template has the mark AnySegment, once for each segment with parameters. So if the outline has n such
+	// marks, groups 1 to n capture no slash.
 	Outlines []string
-	// Caseless has outlines in lower case, which stand for their paths in any letter case. It is set
-	// where they can say more than Outlines: for a regular expression, and a prefix that ignores case.
+	// Caseless has outlines in lower case, which stand for their paths in any letter case. It may be nil. For
+	// (?i)^/Old/\d+ it has "/old/" + AnyRest, while Outlines can only say AnyRest.
 	Caseless []string
-	// BySlashes is set if, apart from the text of its outlines, Expr only tells slashes from other bytes.
-	BySlashes bool
+	// OnlyTestsSlashes is set if, apart from the text of its outlines, Expr only tells slashes from other
+	// bytes. That holds for ^/u/([^/]+)$, but not for ^/u/(\d+)$.
+	OnlyTestsSlashes bool
 }
 
 // The marks in an outline. No path has these bytes.
@@ -52,29 +68,29 @@ type Part = struct {
 	Group int
 }
 
-// URLTemplates are the hosts and the query of RewriteURL. Its groups are numbered in the order
-// path, host, query.
+// URLTemplates are the parts of a RewriteURL rule that concern the host and the query. The groups of the
+// whole rule share one numbering: first those of the path, then the host's, then the query's.
 type URLTemplates struct {
 	Host    []Part // one for each label that the request's host must have, or nil for any host
-	Pairs   []Pair // that the query must have
+	Pairs   []Pair // the parameters that the request's query must have
 	ToHost  []Part // one for each label of the new host, or nil if the host stays
 	ToPort  string
-	Allowed []string // the entries of the allow list, if ToHost has a group
+	Allowed []string // the hosts that a request may choose, if ToHost has a group
 }
 
-// A Pair is a name that a query must have.
+// A Pair is a parameter that a query must have, either with a fixed value or with a captured one.
 type Pair struct {
 	Name, Value string // decoded
-	Group       int    // that stands in place of Value, or 0
+	Group       int    // the group that captures the value, or 0 if it must equal Value
 }
 
 // A QueryPass changes the pairs of a query by their decoded names. The zero value changes nothing.
 type QueryPass struct {
-	Fates       []Fate   // of the names that the other fields do not describe, sorted by name
-	Prefixes    []string // of the names that are dropped
-	DropsOthers bool
+	Fates       []Fate   // the exceptions to Prefixes and DropsOthers, sorted by name
+	Prefixes    []string // a name without a Fate is dropped if it begins with one of these
+	DropsOthers bool     // every name without a Fate is dropped
 	RawDrops    []string // keys that do not decode and are dropped
-	Append      []string // escaped pairs
+	Append      []string // escaped pairs that are added at the end
 }
 
 // A Fate says what becomes of the pairs with one name.
@@ -84,34 +100,36 @@ type Fate struct {
 	NewName string // empty unless they are renamed
 }
 
-// A DotEffect is the most that a step can do to the segments such as "..;". Apply counts them at
-// the beginning and the end of a hook, and refuses a path that has gained one.
+// A DotEffect is the most that a step can do to the number of segments that begin with ".;" or "..;". Some
+// servers read those as "." and "..". A client may send them, but Program.Apply refuses a path that has more
+// of them at the end of a hook than at its beginning, unless a rule's own text has the new ones.
 type DotEffect int8
 
 const (
-	KeepsDots DotEffect = iota
-	MovesDots           // it may remove some, and adds only those that it spells out
-	AddsDots            // it can make one of the request's text
+	KeepsDots DotEffect = iota // the number stays, as with AddPathPrefix("/a")
+	MovesDots                  // it may fall, as with StripPathSegments, and rises only by the rule's own text
+	AddsDots                   // it may rise: TrimPathText("/api") makes /..;x of /api..;x
 )
 
-// Reverse says how the paths of responses are mapped after a step.
+// Reverse says how a path in a response, such as a Location, is mapped back to the client's form after a
+// step. Of several steps, the greatest value counts.
 type Reverse int8
 
 const (
-	ByPrefix Reverse = iota
-	ByTemplate
+	ByPrefix   Reverse = iota // by exchanging prefixes
+	ByTemplate                // by matching the rule's target and filling in its source
 	Irreversible
 )
 
-// A Scope has the rules of a program that may match more or less than was meant. Each error is a
-// *rewrite.RuleError that says so.
+// A Scope lists, for lint, the RewriteURL rules of a program that may match more or less than was meant. Each
+// error is a *rewrite.RuleError that says so.
 type Scope struct {
 	AnyPath []error     // rules such as /?p={id}, which match every path
 	Hosts   []HostScope // for each host with parameters, the first rule that has it
 }
 
-// A HostScope is a source host with parameters.
+// A HostScope is a host with parameters in the source of a rule, such as {tenant}.example.com.
 type HostScope struct {
 	Labels []string // with "*" for a parameter
-	Skips  error    // to report for a route that matches deeper names
+	Skips  error    // to report if a route also matches names with more labels, which the rule skips
 }

@@ -14,14 +14,20 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// This file runs rules on whole sets of URLs.
+// This file runs rules on whole sets of URLs, so that two configurations can be proved to rewrite alike.
+//
+// A chain has the rules that a request runs through, as a list of inspect.Steps for each hook. A runner
+// starts with one branch for all URLs in question, and each step that matches only some of them splits the
+// branch. TrimPathPrefix("/a") leaves a branch in which /a/b has become /b, and one for the paths outside /a,
+// which are unchanged. Paths are held as regular.Machines: automata that accept a set of the client's paths
+// and write a new path for each. rewrites.go compares the branches of two chains.
+//
+// While the budget lasts, every URL in question must end up in a branch. A step that cannot be followed
+// exactly therefore never drops its URLs or guesses their result, but ends the branch with runner.stop.
 
-// A branch is a set of URLs that the same rules of a chain match, together with what those rules
-// have made of the URLs. A chain starts with one branch for all URLs in question, and each rule
-// that matches only some of them splits it. TrimPathPrefix("/a"), for example, leaves one branch
-// in which /a/b has become /b, and one for the paths outside /a, which are unchanged.
+// A branch is a set of URLs that the same steps match, together with what those steps have made of them.
 type branch struct {
-	// path has transducers that accept the client's paths of this branch and write the new path.
+	// path has Machines that accept the client's paths of this branch and write the new path.
 	// Usually there is one. A template that reorders captures, such as /$2/$1, needs several,
 	// whose outputs are the consecutive pieces of the new path.
 	path  []regular.Machine
@@ -30,28 +36,29 @@ type branch struct {
 	name  hostName
 	query queryState
 
-	// outline (see outlines.go) is set once the Machines no longer write the path just as the next
-	// rule would see it: the path has several pieces, placeholders (see value) or escapes that are
-	// not in normal form. Few expressions can run on such a path, but its outline still shows
-	// which of them cannot match.
-	outline    string
-	withValues bool // the path has placeholders
-	mixedCase  bool // the path may have upper-case letters that the Machines cannot find
-	lowered    bool // LowerPath has run while mixedCase was set, which the Machines do not reflect
-	sealed     bool // a hook has ended since outline was set
-	frozen     bool // no expression at all can run on the path
+	// outline is a simple pattern for the new path, such as /posts/{x}; see outlines.go. It is empty while
+	// path writes just what the next rule would see, and then all flags of this group are false. It is set
+	// for good once the path has several pieces, an escape that is not in normal form, or a placeholder,
+	// which stands for a query value or a host label. Few expressions can run on such a path (see canRun),
+	// but the outline still shows which of them cannot match.
+	outline           string
+	withValues        bool // the path has placeholders
+	mixedCase         bool // the path may have upper-case letters that the Machines cannot find
+	lowered           bool // LowerPath has run despite mixedCase, which path does not reflect
+	pastHookEnd       bool // a hook has ended since outline was set
+	blocksExpressions bool // no expression can run on the path; set whenever lowered or pastHookEnd is
 
 	// doubled is set if the path began with "//" at the start of the hook, or if the hook leaves
 	// the path alone. Otherwise the end of the hook reduces leading slashes to one.
 	doubled bool
 
 	// These decide, beside the path, whether Apply refuses a segment such as "..;"; see refusals.go.
-	dots     inspect.DotEffect // the greatest of the steps that have matched
-	spells   bool              // one of them has such a segment in its own text
-	between  []regular.Machine // write the paths at the ends of earlier hooks
-	kept     []regular.Machine // the same for the latest hook, until it is known to matter
-	hookEnds []int             // the length of applied at the end of each hook that has added to it
-	// afterHooks write the path at the end of each hook. One that is not exact is nil.
+	dots       inspect.DotEffect // the greatest effect of the steps that have matched
+	writesDots bool              // one of those steps has such a segment in its own text
+	between    []regular.Machine // the paths at those ends of hooks after which the count may have changed
+	pending    []regular.Machine // the path at the end of a hook, until a later step may change the count
+	hookEnds   []int             // the length of applied at the end of each hook that has added to it
+	// afterHooks write the path at the end of each hook. An element is nil if outline was set by then.
 	afterHooks []regular.Machine
 
 	chosenHosts string            // describes the hosts built from parts of the request, with their allow lists
@@ -59,10 +66,10 @@ type branch struct {
 	rest        string            // describes the steps that could not be followed; see runner.stop
 	unknown     bool              // the steps in rest may change the path
 
-	reverse inspect.Reverse // how the paths in responses are mapped back
-	applied []string        // describes each step that has changed the path
-	lenient string          // "true" or "false" for the Step.Lenient of each applied substitution
-	merges  []int           // the length of applied wherever the end of a hook has dropped slashes; see endHook
+	reverse    inspect.Reverse // how the paths in responses are mapped back
+	applied    []string        // describes each step that has changed the path
+	lenient    string          // has "true" or "false" for the Step.Lenient of each applied substitution
+	slashDrops []int           // the length of applied wherever the end of a hook has dropped slashes
 }
 
 // An endpoint is the scheme and the port of a URL.
@@ -71,7 +78,7 @@ type endpoint struct{ scheme, port string }
 // asSent stands for the port of the client's URL.
 const asSent = "<sent>"
 
-// asSentUnlessDefault stands for that port too, but for none if it is the default of the client's scheme.
+// asSentUnlessDefault is like asSent, but stands for no port if the client's is the default of its scheme.
 const asSentUnlessDefault = "<sent unless default>"
 
 func (e *endpoint) omitDefaultPort() {
@@ -94,7 +101,7 @@ func (r *runner) run(c chain, start branch) []branch {
 	return r.branches
 }
 
-// only narrows b to the requests whose rewritten path is in d. It reports whether there are any.
+// only narrows b to the requests whose rewritten path is in the set d. It reports whether there are any.
 func (r *runner) only(b branch, d domain) (branch, bool) {
 	b.path = []regular.Machine{b.path[0].Then(r.texts(d), &r.budget)}
 	return b, len(b.path[0]) > 0
@@ -103,9 +110,9 @@ func (r *runner) only(b branch, d domain) (branch, bool) {
 // stop ends a branch at a step that cannot be followed, and records the remaining steps as text.
 // The branch can then be proved equal only to one that has stopped before the same steps.
 func (r *runner) stop(b branch, steps []inspect.Step, later chain) {
-	b.mayChangeCount()
+	b.beforeCountChange()
 	ahead := append(chain{steps}, later...)
-	b.rest, b.unknown = fmt.Sprint(b.doubled, b.sealed, ahead), ahead.has(readsPath)
+	b.rest, b.unknown = fmt.Sprint(b.doubled, b.pastHookEnd, ahead), ahead.has(readsPath)
 	mayUseTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate || hasOp(s, opList, opReplaced) }
 	if b.reverse != inspect.Irreversible && ahead.has(mayUseTemplate) {
 		b.reverse = inspect.ByTemplate
@@ -119,7 +126,7 @@ func (r *runner) beginHook(b branch, c chain) {
 	switch {
 	case len(c) == 0:
 		r.branches = append(r.branches, b)
-	case b.sealed:
+	case b.pastHookEnd: // the path cannot be tested for "//"
 		r.step(b, c[0], c[1:])
 	case !c[:1].has(readsPath):
 		b.doubled = true // there will be no new slashes to drop
@@ -134,6 +141,7 @@ func (r *runner) beginHook(b branch, c chain) {
 	}
 }
 
+// supplySlash adds a missing first slash to a path, and dropSlashes reduces leading slashes to one.
 var (
 	supplySlash = inspect.Substitution{Expr: "^/?(.*)", Template: []inspect.Part{{Text: "/"}, {Group: 1}}}
 	dropSlashes = inspect.Substitution{Expr: "^/*(.*)", Template: supplySlash.Template}
@@ -141,8 +149,9 @@ var (
 
 // endHook does what Program.Apply does after the last rule of a hook, and goes on to the next hook.
 //
-// The slashes that it drops become a part of the prefix that is put back. A template in a later hook
-// can hide that from the path, so the paths that lose slashes before one get a branch of their own.
+// TrimPathPrefix("/a") makes /x of both /a/x and /a//x, because the end of the hook drops a slash. That slash
+// becomes a part of the prefix that is put back in responses. A template in a later hook can hide the
+// difference, so the paths that lose slashes before a template get a branch of their own.
 func (r *runner) endHook(b branch, later chain) {
 	usesTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate }
 	if !b.mayLoseSlashes() || !later.has(usesTemplate) {
@@ -150,7 +159,7 @@ func (r *runner) endHook(b branch, later chain) {
 		return
 	}
 	if doubled, ok := r.only(b, domain{with: "^//"}); ok {
-		doubled.merges = append(slices.Clip(b.merges), len(b.applied))
+		doubled.slashDrops = append(slices.Clip(b.slashDrops), len(b.applied))
 		r.finishHook(doubled, later)
 	}
 	if single, ok := r.only(b, domain{without: "^//"}); ok {
@@ -158,27 +167,27 @@ func (r *runner) endHook(b branch, later chain) {
 	}
 }
 
-func (b *branch) mayLoseSlashes() bool { return !b.doubled && !b.sealed && len(b.path) == 1 }
+func (b *branch) mayLoseSlashes() bool { return !b.doubled && !b.pastHookEnd && len(b.path) == 1 }
 
-// innerMerges returns the merges that a further change of the path has followed.
-func (b *branch) innerMerges() []int {
-	n, _ := slices.BinarySearch(b.merges, len(b.applied))
-	return b.merges[:n]
+// innerSlashDrops returns those of b.slashDrops after which another step has changed the path.
+func (b *branch) innerSlashDrops() []int {
+	n, _ := slices.BinarySearch(b.slashDrops, len(b.applied))
+	return b.slashDrops[:n]
 }
 
-// finishHook is the rest of endHook.
+// finishHook ends the hook for one of the branches that endHook has made.
 //
-// Apply refuses a path with new dot segments. Two sides that make the same path refuse alike, so
+// Apply refuses a path with a new "." or ".." segment. Two chains that make the same path refuse alike, so
 // such paths need a branch of their own only if a later hook could change them again.
 func (r *runner) finishHook(b branch, later chain) {
 	b.query.endHook(len(later) == 0)
 	if b.mayLoseSlashes() {
 		b.path = r.substitute(b.path[0], dropSlashes)
 	}
-	b.sealed, b.frozen = b.outline != "", b.outline != ""
+	b.pastHookEnd, b.blocksExpressions = b.outline != "", b.outline != ""
 	b.recordEndOfHook()
 	ok := true
-	if !b.sealed && later.has(readsPath) {
+	if !b.pastHookEnd && later.has(readsPath) {
 		if refused, some := r.only(b, domain{with: dotSegment}); some {
 			r.stop(refused, nil, later)
 			b, ok = r.only(b, domain{without: dotSegment})
@@ -224,8 +233,8 @@ func (r *runner) step(b branch, steps []inspect.Step, later chain) {
 	case hasOp(s, rewrite.OpDefaultQuery):
 		r.addDefault(b, at)
 	case hasOp(s, opReplaced) && b.applied != nil && b.applied[len(b.applied)-1] != loweredPath:
-		r.step(b, steps[1:], later)
-	case s.Op == 0:
+		r.step(b, steps[1:], later) // a marker of lists.go, which lets the results of substitutions pass
+	case s.Op == 0: // a step with neither Paths nor Op changes only the query
 		r.passOverQuery(b, at)
 	case hasOp(s, rewrite.OpSetScheme, rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort):
 		b.setAuthority(s)
@@ -235,7 +244,8 @@ func (r *runner) step(b branch, steps []inspect.Step, later chain) {
 	}
 }
 
-// miss continues with the branches that the step at a position does not match.
+// miss continues with the branches that the current step does not match. If that step is the marker opFocus
+// of lists.go, they are outside the question and are dropped.
 func (r *runner) miss(at position, branches ...branch) {
 	if at.steps[0].Op == opFocus {
 		return
@@ -269,7 +279,7 @@ func (r *runner) replaceHostSuffix(b branch, at position) {
 	s := r.sort(b)
 	s.requireLabels(labels)
 	for _, m := range s.passed {
-		if m.unsure {
+		if m.unsure { // the test could not be decided for these URLs
 			r.stop(m.branch, at.steps, at.later)
 			continue
 		}
@@ -319,9 +329,9 @@ func (r *runner) lowerPath(b branch, at position) {
 	if b.outline != "" {
 		b.outline = string(escape.AppendNormal(nil, strings.ToLower(b.outline), true))
 	}
-	if b.mixedCase {
+	if b.mixedCase { // the Machine cannot lower this path, so only record that it was lowered
 		if !b.lowered {
-			b.lowered, b.frozen, b.applied = true, true, append(slices.Clip(b.applied), loweredPath)
+			b.lowered, b.blocksExpressions, b.applied = true, true, append(slices.Clip(b.applied), loweredPath)
 		}
 		r.step(b, at.afterMatch(), at.later)
 		return

@@ -9,15 +9,17 @@ import (
 	"github.com/readdress/readdress/internal/inspect"
 )
 
-// This file compares chains with long lists of Last rules. Running such a list step by step is
-// too slow, and one automaton for all of it would have a state for each of its bytes. So the
-// proof is divided into many small questions.
+// This file compares two chains of rules, the two sides, that have long lists of Last rules (rules whose
+// match ends the hook). Running such a list step by step is too slow, and one automaton for all of it would
+// have a state for each of its bytes. So the proof is divided into many small questions.
 //
-// First, both sides must have made the same of every URL when it reaches a list, and must do the
-// same with it if no rule of the list matches. A list then gives the same result wherever both
-// sides choose the same rule. They can choose differently only for the URLs of a rule that one side
-// lacks, or that has changed places with a rule that can match the same URL. Each such rule is
-// compared together with just its rivals (see listRule), on just the URLs that it matches.
+// First, both sides must have made the same of every URL when it reaches a list, and must do the same with it
+// if no rule of the list matches. A list then gives the same result wherever both sides choose the same rule.
+// They can choose differently only for the URLs of a rule that one side lacks, or that has changed places
+// with a rule that can match the same URL, a rival. Each such rule is compared together with just its rivals,
+// on just the URLs that it matches.
+//
+// A question that fails returns a doubt, which has the reason and example URLs. The zero doubt is a proof.
 
 const (
 	// minLongList is how many consecutive Last rules make a long list.
@@ -75,10 +77,10 @@ func (p *prover) compareHooks(q question) doubt {
 	var later [2]chain
 	for side, hook := range hooks {
 		whole := q.sides[side].chain
-		if hook < 0 {
+		if hook < 0 { // only the other side has a long list
 			hook = min(hooks[1-side], len(whole))
 		}
-		c.earlier[side] = whole[:hook]
+		c.earlierHooks[side] = whole[:hook]
 		if hook < len(whole) {
 			steps[side], later[side] = whole[hook], whole[hook+1:]
 		}
@@ -87,6 +89,7 @@ func (p *prover) compareHooks(q question) doubt {
 	c.prover, c.question = p, q
 	c.compare(align(steps[0], steps[1]))
 
+	// The later hooks are compared for all URLs, since the list may have made any of them.
 	q = q.with(later[0], later[1])
 	q.paths, q.host = p.allPaths(domain{with: normalPath}), ""
 	for _, scheme := range []string{"http", "https"} {
@@ -119,7 +122,8 @@ func align(a, b []inspect.Step) []section {
 		}
 		return sections
 	}
-	// A rule that does not end the hook has come or gone, perhaps in the middle of a list.
+	// A rule without Last has come or gone, perhaps in the middle of a list, so the runs do not pair up. Cut
+	// off the steps that both hooks begin and end with, or else cut at the longest runs, and align the parts.
 	head, tail := 0, 0
 	for head < min(len(a), len(b)) && reflect.DeepEqual(&a[head], &b[head]) {
 		head++
@@ -157,11 +161,19 @@ func runs(steps []inspect.Step) (list [][]inspect.Step) {
 type listComparison struct {
 	*prover
 	question
-	earlier   [2]chain
-	doubt     doubt
-	exhausted bool // a question has taken too long, so no further ones are asked about rules
+	earlierHooks [2]chain
+	doubt        doubt
+	exhausted    bool // a question has taken too long, so no further ones are asked about rules
 }
 
+// compare asks all questions about the hook. For the steps A, list 0, B, list 1 and C, it compares these
+// sequences. "stop" is the marker opList, which makes the URLs that reach it compare as they are.
+//
+//	A, stop                        do both sides reach list 0 with the same URL?
+//	A, B, stop                     and list 1, if no rule of list 0 matches?
+//	A, B, C                        do they end alike if no list matches?
+//	A, part of list 0, B, stop     once for each changed rule of list 0; see compareList
+//	A, B, part of list 1, C        likewise for list 1
 func (c *listComparison) compare(sections []section) {
 	// between[i] has the steps that precede list i, and the last has those after all lists.
 	var lists []versions
@@ -179,7 +191,7 @@ func (c *listComparison) compare(sections []section) {
 		}
 		return joined(between[i], onBothSides(inspect.Step{Op: opList, Args: []string{strconv.Itoa(i)}}))
 	}
-	var before versions // without the lists
+	var before versions // between[:i], joined
 	for i := range between {
 		d := c.ask(joined(before, upToList(i)))
 		if d.reason != "" && i < len(lists) {
@@ -193,16 +205,16 @@ func (c *listComparison) compare(sections []section) {
 	}
 }
 
-// followIntoList makes a second attempt at a proof, after the steps before a list have left the
-// doubt d. This time it includes the rules of the list that can match the paths which those steps
-// make. That proves, for example, that removing Last from a rule changes nothing if no later rule
-// matches its result.
+// followIntoList makes a second attempt at a proof, after the steps before a list have left the doubt d. This
+// time it includes the rules of the list that can match the paths which those steps make. That proves, for
+// example, that removing Last from a rule changes nothing if no later rule matches its result. before and
+// after are as in compareList.
 func (c *listComparison) followIntoList(d doubt, before, list, after versions) doubt {
-	var taking versions
+	var reachable versions
 	isComplete := true
 	for side := range list {
-		var results footprint
-		for _, s := range slices.Concat(slices.Concat(c.earlier[side]...), before[side]) {
+		var results footprint // simple patterns for the paths that the preceding steps can make
+		for _, s := range slices.Concat(slices.Concat(c.earlierHooks[side]...), before[side]) {
 			for _, sub := range s.Paths {
 				results.outlines = append(results.outlines, strings.ToLower(outlineOfResult(sub)))
 			}
@@ -218,17 +230,19 @@ func (c *listComparison) followIntoList(d doubt, before, list, after versions) d
 				rules = append(rules, &listRule{step: s, footprint: f, places: [2]int{i, i}})
 			}
 		}
-		taking[side], isComplete = stepsOf(mostGeneral(rules), side), isComplete && len(rules) <= maxRivals
+		reachable[side], isComplete = stepsOf(mostGeneral(rules), side), isComplete && len(rules) <= maxRivals
 	}
-	closer := c.ask(joined(before, onBothSides(inspect.Step{Op: opReplaced}), taking, after))
-	if closer.reason == "" && isComplete {
-		return closer
+	// opReplaced lets only the URLs that a substitution has made go on into the rules, and stops the others.
+	retry := c.ask(joined(before, onBothSides(inspect.Step{Op: opReplaced}), reachable, after))
+	if retry.reason == "" && isComplete {
+		return retry
 	}
-	d.add(closer)
+	d.add(retry)
 	return d
 }
 
-// compareList compares two versions of a list between other steps.
+// compareList compares two versions of a list. before has the steps of the hook that precede the list,
+// without other lists. after has the steps that follow, up to the next list.
 func (c *listComparison) compareList(before, list, after versions) {
 	rules := newListRules(list)
 	findRivals(rules, &c.budget)
@@ -243,14 +257,14 @@ func (c *listComparison) compareList(before, list, after versions) {
 			return c.ask(joined(before, focusOn(r.step), versions{stepsOf(rules, 0), stepsOf(rules, 1)}, after))
 		}
 		d := doubt{reason: tooComplex}
-		if !r.crowded && !c.exhausted {
+		if !r.crowded && !c.exhausted { // crowded means that it has too many rivals
 			d = among(append([]*listRule{r}, r.rivals...))
 		}
 		if d.reason != "" && d.reason != tooComplex { // another rule may take the URLs that are in doubt
 			c.budget.Spend(len(rules))
-			closer := among(r.neighbors(rules))
-			if closer.reason != tooComplex {
-				d = closer
+			retry := among(r.neighbors(rules))
+			if retry.reason != tooComplex {
+				d = retry
 			}
 		}
 		if d.reason == tooComplex {
@@ -271,7 +285,7 @@ func focusOn(s *inspect.Step) versions {
 // ask compares the two sides step by step, with the earlier hooks in full and the given steps in
 // place of the hook that has the list.
 func (c *listComparison) ask(steps versions) (d doubt) {
-	q := c.with(append(slices.Clip(c.earlier[0]), steps[0]), append(slices.Clip(c.earlier[1]), steps[1]))
+	q := c.with(append(slices.Clip(c.earlierHooks[0]), steps[0]), append(slices.Clip(c.earlierHooks[1]), steps[1]))
 	spent := c.opts.MaxSteps
 	answered := c.apart(c.opts.MaxSteps, func() {
 		d = c.compareStepByStep(q)

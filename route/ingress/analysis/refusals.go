@@ -7,21 +7,25 @@ import (
 	"github.com/readdress/readdress/internal/inspect"
 )
 
-// This file decides whether two branches that make the same paths also refuse the same ones for a
-// segment such as "..;".
+// This file decides whether two branches (sets of URLs with what a chain of rules makes of them; see
+// branches.go) that make the same paths also refuse the same ones for a segment such as "..;".
 //
-// Apply refuses a path that has more of them at the end of a hook than at its beginning. Unlike "..",
-// a client may send such segments, so their mere presence decides nothing. The counts are equal
-// wherever the paths are, so it is mostly enough to compare the paths between the hooks too.
+// A client may send such segments. Program.Apply counts them, and refuses a path that has more at the end of
+// a hook than at its beginning. So it matters where the hooks end. Take one rule from ^/@(.+) to /u/$1 and
+// another from ^/u/(.*) to /v$1. In one hook, they turn /@..;x into /v..;x. In two hooks, the request is
+// refused, because the first hook ends with /u/..;x.
+//
+// Equal paths have equal counts, so it is mostly enough to compare the paths between the hooks too. Where
+// those differ, refusals_counts.go compares the counts themselves.
 
-// recordEndOfHook notes which steps the hook has applied. It also keeps the current path of b, unless
-// the number of such segments in it equals that in the client's path, or in one that is kept already.
+// recordEndOfHook notes which steps the hook has applied, and the path at its end. That path also becomes
+// b.pending, unless its count must equal that of the client's path, or of the path that is pending.
 func (b *branch) recordEndOfHook() {
 	if len(b.applied) > 0 && !slices.Contains(b.hookEnds, len(b.applied)) {
 		b.hookEnds = append(slices.Clip(b.hookEnds), len(b.applied))
 	}
-	if b.dots > inspect.KeepsDots && b.kept == nil {
-		b.kept = b.path
+	if b.dots > inspect.KeepsDots && b.pending == nil {
+		b.pending = b.path
 	}
 	var exact regular.Machine
 	if b.outline == "" {
@@ -30,17 +34,18 @@ func (b *branch) recordEndOfHook() {
 	b.afterHooks = append(slices.Clip(b.afterHooks), exact)
 }
 
-// mayChangeCount notes that a step may now change the number of such segments. Only then does the kept
-// path say more than the final one.
-func (b *branch) mayChangeCount() { b.between, b.kept = slices.Concat(b.between, b.kept), nil }
+// beforeCountChange is called for a step that may change the count. Until then, the pending path had the
+// count of the final path, which is compared anyway. From now on it has to be compared too.
+func (b *branch) beforeCountChange() { b.between, b.pending = slices.Concat(b.between, b.pending), nil }
 
-// refusedAlike reports whether that is certain for two branches with equal paths and effects.
+// refusedAlike reports whether x and y certainly refuse the same paths. The caller has found that they make
+// the same URLs and, if they stopped early (rest is set), stopped before the same steps.
 func (r *runner) refusedAlike(x, y *branch) bool {
 	effect, isFinished := max(x.dots, y.dots), x.rest == ""
 	switch {
 	case effect < inspect.AddsDots && isFinished:
-		return true // neither refuses anything
-	case x.spells || y.spells: // what a rule spells out excuses a segment, but only in its own hook
+		return true // no step can form such a segment from the request, so neither refuses anything
+	case x.writesDots || y.writesDots: // a segment in a rule's own text is allowed, but only in that rule's hook
 		return slices.Equal(x.applied, y.applied) && slices.Equal(x.hookEnds, y.hookEnds)
 	}
 	return slices.EqualFunc(x.between, y.between, func(m, n regular.Machine) bool {
@@ -49,8 +54,8 @@ func (r *runner) refusedAlike(x, y *branch) bool {
 	})
 }
 
-// pathsWithParameterDots returns paths of both branches from which one of them makes a path with
-// such a segment, at the end or between two hooks.
+// pathsWithParameterDots returns example paths that may show a difference. Each is in both branches and has
+// no such segment, but gains one in x or y, at the end or between two hooks.
 func (r *runner) pathsWithParameterDots(x, y *branch) (paths []string) {
 	withoutAny, withSome := r.texts(domain{without: parameterDots}), r.texts(domain{with: parameterDots})
 	for _, both := range [][2]*branch{{x, y}, {y, x}} {

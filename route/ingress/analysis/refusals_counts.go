@@ -23,7 +23,7 @@ var tallies = []inspect.Substitution{
 func (r *runner) countedAlike(x, y *branch) bool {
 	ours, isKnown := r.checkedPaths(x)
 	theirs, isKnownToo := r.checkedPaths(y)
-	mayExcuse := ours != nil && (x.spells || y.spells)
+	mayExcuse := ours != nil && (x.writesDots || y.writesDots)
 	return isKnown && isKnownToo && !mayExcuse && slices.EqualFunc(ours, theirs, r.haveEqualCounts)
 }
 

@@ -166,7 +166,7 @@ func reversedAlike(x, y *branch, q *question) bool {
 	keepsAuthority := x.name == hostName{} && x.endpoint == q.sides[0].start
 	allStepsKnown := x.rest == "" && !q.partial
 	nothingElse := len(x.applied) == 1 && keepsAuthority && allStepsKnown
-	changeAlike := slices.Equal(x.applied, y.applied) && slices.Equal(x.innerMerges(), y.innerMerges())
+	changeAlike := slices.Equal(x.applied, y.applied) && slices.Equal(x.innerSlashDrops(), y.innerSlashDrops())
 	return changeAlike && (x.lenient == y.lenient || nothingElse)
 }
 

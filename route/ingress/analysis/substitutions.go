@@ -13,7 +13,14 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// This file follows the steps that replace the path.
+// This file follows the steps that replace the path, for a branch: a set of URLs whose new path is written by
+// an automaton, a Machine (see branches.go). Normally a step's expression is just composed with that Machine.
+//
+// That fails once the Machine no longer writes the real path. After RewriteURL("/post?p={id}", "/posts/{id}")
+// it writes "/posts/" and a placeholder for the value of p. The branch then gets an outline, which is a
+// simple pattern for its paths: /posts/{x}, where {x} is any one segment. A following
+// TrimPathPrefix("/posts") can still run, because the value makes no difference to it. TrimPathPrefix("/b")
+// cannot match the outline. TrimPathPrefix("/posts/7") depends on the value, so the branch stops there.
 
 // trySubstitutions divides b by which substitution of a step is the first to match.
 func (r *runner) trySubstitutions(b branch, at position) {
@@ -35,22 +42,22 @@ func (r *runner) trySubstitutions(b branch, at position) {
 	r.miss(at, b)
 }
 
-// canRun reports whether the expressions of s can be run on the Machine of b with the same result
-// as on the real paths. That is so while b has no outline. If its path has placeholders, the
-// expressions must not depend on the text that those stand for, and s must not copy captures into
-// the query.
+// canRun reports whether the expressions of s give the same result on the Machine of b as on the real paths.
+// They always do while b has no outline. With placeholders in the path, s must not copy captures into the
+// query, and no expression may depend on the text behind a placeholder. So each may only test for slashes,
+// and for literal text that lies within the fixed beginning of b's outline or rules out a match.
 func (b *branch) canRun(s *inspect.Step) bool {
 	if b.outline == "" {
 		return true
 	}
-	if b.frozen || slices.ContainsFunc(s.Prepend, func(p inspect.Part) bool { return p.Group > 0 }) {
+	if b.blocksExpressions || slices.ContainsFunc(s.Prepend, func(p inspect.Part) bool { return p.Group > 0 }) {
 		return false
 	}
-	known := b.outline[:strings.IndexAny(b.outline+inspect.AnyRest, inspect.AnySegment+inspect.AnyRest)]
+	fixedBeginning := b.outline[:strings.IndexAny(b.outline+inspect.AnyRest, inspect.AnySegment+inspect.AnyRest)]
 	return !slices.ContainsFunc(s.Paths, func(sub inspect.Substitution) bool {
-		return !sub.BySlashes || slices.ContainsFunc(sub.Outlines, func(outline string) bool {
+		return !sub.OnlyTestsSlashes || slices.ContainsFunc(sub.Outlines, func(outline string) bool {
 			text := strings.TrimRight(outline, "/"+inspect.AnySegment+inspect.AnyRest)
-			return !strings.HasPrefix(known, text) && outlinesOverlap(outline, b.outline)
+			return !strings.HasPrefix(fixedBeginning, text) && outlinesOverlap(outline, b.outline)
 		})
 	})
 }
@@ -73,7 +80,7 @@ func (r *runner) skipSubstitutions(b branch, at position) {
 
 func (r *runner) applySubstitution(m candidateMatch, sub inspect.Substitution, at position) {
 	s := &at.steps[0]
-	if s.Op == opFocus {
+	if s.Op == opFocus { // a marker of lists.go, which selects URLs and changes nothing
 		r.step(m.branch, at.steps[1:], at.later)
 		return
 	}
@@ -93,17 +100,17 @@ func (r *runner) proceed(b branch, sub inspect.Substitution, steps []inspect.Ste
 		r.step(b, steps, later)
 		return
 	}
-	if odd, ok := r.only(b, domain{without: normalPath}); ok {
-		odd.outline, odd.frozen, odd.mixedCase = outlineOfResult(sub), true, true
-		r.step(odd, steps, later)
+	if abnormal, ok := r.only(b, domain{without: normalPath}); ok {
+		abnormal.outline, abnormal.blocksExpressions, abnormal.mixedCase = outlineOfResult(sub), true, true
+		r.step(abnormal, steps, later)
 	}
 	if ordinary, ok := r.only(b, domain{with: normalPath}); ok {
 		r.step(ordinary, steps, later)
 	}
 }
 
-// replace returns the branch of m after a substitution that matches all its paths. It reports false
-// if the result cannot be worked out.
+// replace returns the branch of m after a substitution that matches all its paths. m has passed the step's
+// tests of the host and the query, and has their captures. ok is false if the result cannot be worked out.
 func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitution) (b branch, ok bool) {
 	if m.unsure || s.Prepend != nil && mayMatchAgain(sub) { // each match adds to the query
 		return b, false
@@ -118,9 +125,9 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 	}
 	b.reverse, b.applied = max(b.reverse, s.Reverse), append(slices.Clip(b.applied), describeApplied(s, sub))
 	b.lenient += fmt.Sprint(s.Lenient)
-	b.dots, b.spells = max(b.dots, s.Dots), b.spells || s.WritesDots
+	b.dots, b.writesDots = max(b.dots, s.Dots), b.writesDots || s.WritesDots
 	if s.Dots > inspect.KeepsDots {
-		b.mayChangeCount()
+		b.beforeCountChange()
 	}
 
 	filled := sub
@@ -130,10 +137,10 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 		b.path = r.substitute(b.path[0], supplySlash)
 	}
 	b.withValues = b.withValues || slices.ContainsFunc(filled.Template, func(p inspect.Part) bool { return hasPlaceholder(p.Text) })
-	if len(b.path) > 1 || b.withValues {
+	if len(b.path) > 1 || b.withValues { // the Machines no longer write the real path in one piece
 		b.outline = outlineOfResult(filled)
-		b.frozen = len(b.path) > 1 || slices.ContainsFunc(filled.Template, func(p inspect.Part) bool { return normal(p.Text) != p.Text })
-		b.mixedCase = b.mixedCase || b.frozen || slices.ContainsFunc(filled.Template, r.isFromQuery)
+		b.blocksExpressions = len(b.path) > 1 || slices.ContainsFunc(filled.Template, func(p inspect.Part) bool { return normal(p.Text) != p.Text })
+		b.mixedCase = b.mixedCase || b.blocksExpressions || slices.ContainsFunc(filled.Template, r.isFromQuery)
 	}
 	return b, followed && !x.failed && b.path != nil
 }
@@ -170,11 +177,11 @@ type expansion struct {
 	failed bool // the text of some group could not be worked out
 }
 
-// texts returns the parts of a template for the host or the query, with placeholders.
+// texts returns the parts of a template for the host or the query, with a placeholder for each group.
 func (x *expansion) texts(parts []inspect.Part, to component) (texts []string) {
 	for _, part := range parts {
 		text, ok := part.Text, true
-		if param, isParam := x.params[part.Group]; isParam {
+		if param, isParam := x.params[part.Group]; isParam { // captured from the host or the query
 			text, ok = x.move(param, to)
 		} else if part.Group > 0 {
 			capture := x.capture(part.Group)
@@ -207,6 +214,8 @@ func (x *expansion) pathTemplate(template []inspect.Part) []inspect.Part {
 	return filled
 }
 
+// setHost gives b the host that u builds. For each capture of the path in that host, it also records paths
+// whose capture is a label from the allow list, as examples that the rule does not refuse.
 func (x *expansion) setHost(b *branch, u *inspect.URLTemplates) {
 	b.name, b.port = hostName{wholeName, strings.Join(x.texts(u.ToHost, intoHost), ".")}, u.ToPort
 	if slices.ContainsFunc(u.ToHost, func(p inspect.Part) bool { return p.Group > 0 }) {
@@ -221,7 +230,9 @@ func (x *expansion) setHost(b *branch, u *inspect.URLTemplates) {
 	}
 }
 
-// outlineOfResult returns an outline of the paths that a substitution makes.
+// outlineOfResult returns an outline of the paths that a substitution makes. If the outline of its source has
+// n marks AnySegment, groups 1 to n lie within one segment. Any later group may have slashes. So /u/{id} to
+// /v/{id} gives /v/{x}, while ^/u/(.+) to /v/$1 gives /v/ followed by AnyRest.
 func outlineOfResult(sub inspect.Substitution) string {
 	segments, text := strings.Count(sub.Outlines[0], inspect.AnySegment), ""
 	for _, part := range sub.Template {
@@ -238,6 +249,7 @@ func outlineOfResult(sub inspect.Substitution) string {
 	if sub.All || !strings.HasPrefix(text, "/") {
 		return inspect.AnyRest
 	}
+	// A mark must stand for a whole segment or for the end, so widen each segment that has one.
 	outline := ""
 	for segment := range strings.SplitSeq(text[1:], "/") {
 		if before, _, isOpen := strings.Cut(segment, inspect.AnyRest); isOpen {

@@ -124,7 +124,7 @@ func samples(r Request, s *inspect.Step) (list []Request) {
 			r = r.withParam(pair.Name, pair.Value)
 		}
 		list = []Request{r.withPath(fillOutline(exampleOutline(s.Paths[0]), "y", "z"))}
-		if sub := s.Paths[0]; !sub.BySlashes && strings.Contains(sub.Outlines[0], inspect.AnySegment) { // its segments may need some text
+		if sub := s.Paths[0]; !sub.OnlyTestsSlashes && strings.Contains(sub.Outlines[0], inspect.AnySegment) { // its segments may need some text
 			list = append(list, r.withPath(regex.Example(sub.Expr)))
 		}
 		if mayMatchAgain(s.Paths[0]) {
