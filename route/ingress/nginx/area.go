@@ -1,6 +1,9 @@
 package nginx
 
-// This file describes the paths to which a part of a snippet applies.
+// This file describes the paths to which a part of a snippet applies. (A snippet is nginx configuration in an
+// annotation.) nginx can test a path several times, in a location and again in an if, but a route has only
+// one pattern. So each test becomes an area, and areas are intersected: the prefix /api and a test for \.php$
+// give one expression with the meaning of /api/.*\.php$.
 
 import (
 	"regexp"
@@ -17,10 +20,10 @@ import (
 
 // An area is a set of paths. The zero area is empty.
 type area struct {
-	kind route.PathType // Regex unless text alone describes the paths
-	text string         // what they all begin with
+	kind route.PathType // Exact, Prefix or TextPrefix if text alone describes the paths, or else Regex
+	text string         // the literal text with which all of the paths begin
 	fold bool           // text may have any letter case
-	expr string         // matches them from their beginning
+	expr string         // matches the paths from their beginning, whatever the kind is
 }
 
 var everywhere = literalArea(route.TextPrefix, "/", false)
@@ -42,7 +45,7 @@ func literalArea(kind route.PathType, text string, fold bool) area {
 	return area{kind, text, fold, expr}
 }
 
-// searchArea returns the paths in which e matches anywhere.
+// searchArea returns the paths in which e matches anywhere. For ^/api(/|$), that is the Prefix /api.
 func searchArea(e *regex.Expr, fold bool) area {
 	a := area{kind: route.Regex, text: "/", fold: fold, expr: e.String()}
 	anchored := strings.HasPrefix(a.expr, "^") && e.Anchored() && !regex.HasAlternatives(a.expr)
@@ -77,7 +80,7 @@ func (a area) pattern(host string, priority int) route.Pattern {
 	return route.Pattern{Host: host, Path: a.expr, Type: route.Regex, Priority: priority}
 }
 
-// contains reports whether b plainly lies within a.
+// contains reports whether b lies within a, as far as their texts show. It may miss such a case.
 func (a area) contains(b area) bool {
 	if a == everywhere || a.expr == b.expr {
 		return true
@@ -98,9 +101,9 @@ func (a area) contains(b area) bool {
 	return false
 }
 
-// and returns the paths that are in both areas, or a and false if no route can match
-// just those. Where only one of the two ignores letter case, the result errs on the
-// side of more spellings if wide is set, and of fewer otherwise.
+// and returns the paths that are in both areas, or a and false if no route can match just those. If only one
+// of the two ignores letter case, the result may be inexact. It then has too many paths if wide is set, which
+// is safe for a refusal, and too few otherwise.
 func (a area) and(b area, wide bool) (both area, ok bool) {
 	switch {
 	case a == area{}, b == area{}, !nested(strings.ToLower(a.text), strings.ToLower(b.text)):
@@ -110,9 +113,9 @@ func (a area) and(b area, wide bool) (both area, ok bool) {
 	case a.contains(b):
 		return b, true
 	case a.kind == route.Regex && b.kind != route.Regex:
-		both, ok = b.narrow(a, wide)
+		both, ok = b.andByText(a, wide)
 	default:
-		both, ok = a.narrow(b, wide)
+		both, ok = a.andByText(b, wide)
 	}
 	if !ok {
 		return a, false
@@ -120,8 +123,10 @@ func (a area) and(b area, wide bool) (both area, ok bool) {
 	return both, true
 }
 
-// narrow joins the text of a with what remains of b's expression after it.
-func (a area) narrow(b area, wide bool) (area, bool) {
+// andByText is the general case of area.and. It runs b's expression over the text of a, and joins that text
+// with the rests: expressions for what b still requires after the text. There are none if b cannot match any
+// path that continues the text, and an empty one if b matches them all.
+func (a area) andByText(b area, wide bool) (area, bool) {
 	fold := a.fold && (wide || b.fold)
 	slash, flags := "", ""
 	if a.kind == route.Prefix {
@@ -131,25 +136,26 @@ func (a area) narrow(b area, wide bool) (area, bool) {
 		flags = "(?i)"
 	}
 	rests, ok := snippet.Remainders(b.expr, a.text+slash, fold)
-	itself, all := lazyMatch(flags+regex.Anchor(b.expr))(a.text), slices.Contains(rests, "")
+	matchesText, matchesAllBelow := lazyMatch(flags+regex.Anchor(b.expr))(a.text), slices.Contains(rests, "")
 	switch {
-	case a.kind == route.Exact && !itself, ok && rests == nil && !itself:
+	case a.kind == route.Exact && !matchesText, ok && rests == nil && !matchesText: // Prefix /api and ^/[0-9]: no path
 		return area{}, true
-	case a.kind == route.Regex:
-		return a, all
-	case a.kind == route.Exact, ok && rests == nil:
+	case a.kind == route.Regex: // two expressions can be joined only if b accepts all paths of a
+		return a, matchesAllBelow
+	case a.kind == route.Exact, ok && rests == nil: // Prefix /api and ^/[a-z]+$: only /api itself
 		return literalArea(route.Exact, a.text, fold), true
-	case all && itself:
+	case matchesAllBelow && matchesText: // Prefix /api and ^/[a-z]: all of a
 		return literalArea(a.kind, a.text, fold), true
 	}
-	tail := slash + "(?:" + strings.Join(rests, "|") + ")"
-	if itself {
+	tail := slash + "(?:" + strings.Join(rests, "|") + ")" // Prefix /api and \.php$: a new expression
+	if matchesText {
 		tail += "|$"
 	}
 	return area{route.Regex, a.text, fold, literalArea(route.TextPrefix, a.text, fold).expr + "(?-i:" + tail + ")"}, ok
 }
 
-// not returns the paths outside a, which the expression source describes, if that is simple.
+// not returns the paths outside a. source is the expression that a was made from. not reports false unless a
+// is literal, or source is ^/ followed by a short list of words, as in ^/(a|b).
 func (a area) not(source string) (area, bool) {
 	if a == everywhere {
 		return area{}, true
@@ -178,6 +184,7 @@ func normalize(path string) string {
 	return string(escape.AppendNormal(nil, string(escape.AppendPath(nil, path)), true))
 }
 
+// isPrefixShape reports whether a route can match an expression of shape s as plain text.
 func isPrefixShape(s *regex.Shape) bool {
 	twoSlashes := strings.HasSuffix(s.Prefix, "/") && s.Tail != regex.NoTail && s.Tail != regex.AnyTail
 	return !s.Fold && regex.IsPlainPath(s.Prefix) && !twoSlashes && (s.Tail != regex.BoundaryTail || !s.End)

@@ -1,6 +1,12 @@
 package nginx
 
-// This file decides which clauses of snippets apply to a location.
+// This file decides which clauses of snippets apply to a location, which is a path of an Ingress or a
+// location block. A snippet is nginx configuration in an annotation. A clause is one thing that it does to
+// some requests, such as if ($uri ~ "\.php$") { return 403; }, and an area is a set of paths.
+//
+// Each clause becomes a route of its own, ahead of its location, for the paths that both have in common. A
+// clause either answers its requests (l.answers), or rewrites and forwards them (l.variants). A refusal must
+// never be lost: where it cannot be expressed, more requests are closed, which means that they get 500.
 
 import (
 	"cmp"
@@ -28,7 +34,8 @@ func (l *location) area() area {
 	return area{route.Regex, regex.Beginning(l.text), l.o.foldsCase, l.pattern.Path}
 }
 
-// narrow returns the paths of l that are in all areas, or more of its paths and false.
+// narrow returns the paths of l that are in all areas. If a route cannot express that, it returns more of l's
+// paths and false. wide is passed on to area.and.
 func (l *location) narrow(wide bool, areas ...area) (paths area, exact bool) {
 	paths, exact = l.area(), true
 	for _, a := range areas {
@@ -55,7 +62,7 @@ func (l *location) repeatClauses(clauses []clause) {
 // addClauses gives l those of the clauses that some of its requests reach.
 func (l *location) addClauses(clauses []clause) {
 	for _, c := range clauses {
-		if l.answered || l.always {
+		if l.answered || l.always { // an earlier clause or a redirect takes every request
 			return
 		}
 		paths, exact := l.narrow(c.refuses(), c.areas...)
@@ -86,26 +93,30 @@ func (l *location) addClauses(clauses []clause) {
 	}
 }
 
-// appendBlocks adds a location for each location block of o's server-snippet, and one for the
-// clauses outside those blocks, which nginx runs before it chooses a location. Of a snippet that the
-// controller ignores, only what [closeClauses] keeps is added. first is o's first path on the host.
+// appendBlocks adds a location for each location block of o's server-snippet. If the clauses outside those
+// blocks apply to the whole host (s.hoists), it adds one more for them, which comes first. first is o's first
+// path on the host.
+//
+// In Compat mode, as in the controller, only the oldest server-snippet of a host applies. If a younger
+// Ingress has location /admin { return 403; }, its snippet is ignored. So that /admin does not become public,
+// what an ignored snippet would keep from the Service is closed; see [closeClauses].
 func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
 	own := o.serverSnippet
 	blocks := own.blocks
 	answers := slices.DeleteFunc(slices.Clone(own.clauses), clause.forwards)
-	ignored := o.rejected || o.hostWideSnippet && s.snippet != own
+	ignored := o.rejected || o.hostWideSnippet && s.snippet != own // rejected: the controller drops the Ingress
 	if ignored {
 		answers = closeClauses(own.clauses)
 	}
 	if len(answers) > 0 && s.hoists(o) {
 		blocks = append([]*block{{area: everywhere, modifier: serverModifier, clauses: answers}}, blocks...)
 	}
-	if own.closes && s.snippet == own || s.placed == own.text {
+	if own.closes && s.snippet == own || s.placedText == own.text {
 		return list // the whole host is closed, or another Ingress has added the same snippet
 	}
-	s.placed = cmp.Or(s.placed, own.text)
-	refused := !s.payForBlocks(o, first, countClauses(blocks))
-	if refused {
+	s.placedText = cmp.Or(s.placedText, own.text)
+	overBudget := !s.payForBlocks(o, first, countClauses(blocks))
+	if overBudget {
 		// The blocks that exceed the budget might guard any path, so the whole host is closed.
 		blocks = []*block{{area: everywhere, modifier: serverModifier, clauses: []clause{{at: own.origin, closed: true}}}}
 	}
@@ -120,12 +131,12 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 			block:   new(*b),
 			pattern: b.pattern(first.Host, 0),
 		}
-		l.lostGuards = refused && own.withholds()
+		l.lostGuards = overBudget && own.withholds()
 		l.Outcome, l.Policies = class.Served, nil
 		if ignored {
 			l.block.clauses = closeClauses(b.clauses)
 		}
-		if b.modifier == "" && l.allRegex() {
+		if b.modifier == "" && l.allRegex() { // a plain prefix block, without =, ^~ or ~
 			l.Warn(CodeHostWide, b.clauses[0].at, "on a host with regular expressions, the controller never reaches location %.64s, and here it applies only if it refuses requests: write location ^~", b.text)
 			if !b.refuses() {
 				continue
@@ -160,6 +171,6 @@ func (s *server) payForBlocks(o *object, first *ingress.PathRule, routes int) bo
 	return true
 }
 
-// room returns how many priorities above its own the clauses of l need. Variants also
-// need one for the redirect to https, which precedes them.
-func (l *location) room() int { return len(l.answers) + len(l.variants) + min(len(l.variants), 1) }
+// headroom returns how many priorities above its own l needs: one for each clause and, if it has
+// variants, one for the redirect to https, which precedes them.
+func (l *location) headroom() int { return len(l.answers) + len(l.variants) + min(len(l.variants), 1) }

@@ -61,7 +61,7 @@ func (l *location) addRedirect(line *redirectLine) {
 	case line.exact:
 		l.exact = append(l.exact, line)
 	case l.redirect == nil && line.expr != nil && l.covers(line.literal):
-		l.branches = append(l.branches, line)
+		l.regexRedirects = append(l.regexRedirects, line)
 	case !l.s.moves && !strings.Contains(l.literal, "%") && !nested(line.literal, l.literal):
 		// No request of l matches.
 	case l.redirect != nil:
@@ -83,7 +83,7 @@ func (l *location) addNarrowed(line *redirectLine) bool {
 	if exact && paths != (area{}) {
 		line = new(*line)
 		line.branch, line.literal = paths.expr, l.literal
-		l.branches = append(l.branches, line)
+		l.regexRedirects = append(l.regexRedirects, line)
 	}
 	return exact
 }
@@ -131,7 +131,7 @@ func (l *location) lintChain(own *script, rewrites []rewrite.Rule) {
 // lintRedirects warns where redirects run in another order than in nginx.
 func (l *location) lintRedirects() {
 	testsURL := l.redirect != nil && !l.always
-	partial := len(l.branches) > 0 || testsURL
+	partial := len(l.regexRedirects) > 0 || testsURL
 	rewritesPath := func(r rewrite.Rule) bool { return r.Action.Op() == rewrite.OpRewritePath }
 	usesPath := l.redirect != nil && slices.ContainsFunc(l.redirect.Rules, rewritesPath)
 	if l.s.moves && (partial || usesPath) {

@@ -1,6 +1,9 @@
 package nginx
 
-// This file writes the clauses of snippets as entries.
+// This file writes the clauses of snippets as entries. A clause is one thing that a snippet does to some
+// requests, such as a return inside an if, and a branch is a clause with the paths of one location to which
+// it applies. The entries get priorities above their location's, so that they are tried in nginx's order:
+// first the answers, then the variants (which rewrite and forward), and last the location itself.
 
 import (
 	"cmp"
@@ -13,10 +16,10 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-// route returns the pattern of b and the part that names its entry.
+// route returns the pattern of b, with a priority that exceeds l's by above, and a unique name for its entry.
 func (l *location) route(b branch, above int) (_ route.Pattern, part string) {
 	p := b.paths.pattern(l.p.Host, l.pattern.Priority+above)
-	if b.original {
+	if b.original { // b tests the client's path before any rewrite, so it precedes all paths of the host
 		p.Priority = l.s.top
 	}
 	if l.Source.Path < 0 && (p.Type == route.Regex || b.paths == everywhere) {
@@ -28,13 +31,16 @@ func (l *location) route(b branch, above int) (_ route.Pattern, part string) {
 
 func (l *location) writeAnswers() {
 	for i, b := range l.answers {
-		pattern, part := l.route(b, l.room()-i)
+		pattern, part := l.route(b, l.headroom()-i)
 		l.emit(l.answer(b.clause, pattern), l.part, part)
 		l.restrict(len(l.Out.Entries)-1, b.host)
 	}
 }
 
-// answer returns the entry of a clause that does not forward.
+// answer returns the entry of a clause that does not forward: it redirects, has a fixed response, or is
+// closed (answers 500) because it cannot be applied. For a refusing or closed clause, Respond or Finish gives
+// the entry one invalid backend, Backends[0]. Naming a Service there protects the path: neither a broader
+// route nor another spelling, such as //admin for /admin, then takes it to that Service.
 func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 	e := ingress.Entry{Pattern: pattern, When: c.when, Redirect: c.redirect, Response: c.response}
 	server := cmp.Or(l.s.snippet, l.o.serverSnippet)
@@ -47,7 +53,7 @@ func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 		report.Finish(&e)
 	case c.response != nil:
 		e.Respond(c.response.Status, c.response.Text)
-	case c.screens() && pattern.Path != "/":
+	case c.screens() && pattern.Path != "/": // a redirect that may test a credential is a guard too
 		c.response = &ingress.Response{Status: 403}
 		e.Respond(403, "") // the redirect comes first; this protects other spellings of the path
 	}
@@ -56,21 +62,26 @@ func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 	switch {
 	case !c.closed && !protectsService:
 		e.Closed, e.Backends = "", nil // it protects no path of a Service under other hosts
-	case l.block != nil && l.s.services != nil:
+	case l.block != nil && l.s.services != nil: // a block of a server-snippet guards all Services of the host
 		e.Backends = l.s.services
 	default:
 		e.Backends[0].Service = l.p.Backend.Service
 	}
-	located := !inServer || l.block != nil && l.block.modifier != serverModifier
+	// nginx runs the rewrites of the server-snippet before it enters a location, so they precede its clauses.
+	afterServerRules := !inServer || l.block != nil && l.block.modifier != serverModifier
 	e.Rules = c.rules
-	if server != nil && located && !c.closed && !c.original {
+	if server != nil && afterServerRules && !c.closed && !c.original {
 		e.Rules = slices.Concat(server.rules, c.rules)
 	}
 	return e
 }
 
-// spareMethods limits e to the methods that all clauses spare, and writes the answer to the
-// others behind it. It reports whether any are left.
+// spareMethods handles the clauses that answer all methods except some, the spared ones:
+//
+//	if ($request_method != GET) { return 405; }
+//
+// A route cannot exclude methods. So e is limited to the methods that all clauses spare, and the answer is
+// written behind e for any method. spareMethods reports whether e has any method left.
 func (l *location) spareMethods(e *ingress.Entry) bool {
 	for _, s := range l.s.snippetsOf(l.o) {
 		for _, c := range s.clauses {
@@ -87,7 +98,7 @@ func (l *location) spareMethods(e *ingress.Entry) bool {
 	return e.When.Methods == nil || len(e.When.Methods) > 0
 }
 
-// writeVariants writes a copy of e for each conditional rewrite.
+// writeVariants writes a copy of e, the location's own entry, for each conditional rewrite.
 func (l *location) writeVariants(e ingress.Entry) {
 	for i, b := range l.variants {
 		first, variant := len(l.Out.Entries), e

@@ -216,7 +216,7 @@ func (l *location) writeHTTPS() {
 // writeSnippetRedirects writes the redirects that are routes of their own.
 func (l *location) writeSnippetRedirects() {
 	previous := ""
-	for _, line := range slices.Concat(l.exact, l.branches) {
+	for _, line := range slices.Concat(l.exact, l.regexRedirects) {
 		e, part := ingress.Entry{Redirect: line.to}, strings.TrimPrefix(line.at.Key, prefix)
 		if part == "configuration-snippet" {
 			e.Rules, e.CORS, e.ResponseHeaders = l.s.rules(), l.o.CORS, l.o.cors
@@ -230,7 +230,7 @@ func (l *location) writeSnippetRedirects() {
 			part += "@" + strconv.Itoa(line.at.Offset)
 		}
 		previous = line.at.Key
-		e.Pattern = route.Pattern{Host: l.p.Host, Path: line.branch, Type: route.Regex, Priority: l.pattern.Priority + l.room() + 1}
+		e.Pattern = route.Pattern{Host: l.p.Host, Path: line.branch, Type: route.Regex, Priority: l.pattern.Priority + l.headroom() + 1}
 		if l.toHTTPS() && !l.o.httpsRedirectLast {
 			l.emit(l.httpsEntry(e.Pattern, e.Rules), l.part, part, "https")
 		}

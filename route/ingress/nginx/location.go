@@ -43,14 +43,14 @@ type location struct {
 	passedCatchAll bool // compare puts it after a catch-all, and passCatchAll has moved it ahead
 
 	// What happens to them.
-	rules           []rewrite.Rule
-	forwardedPrefix *string
-	redirect        *ingress.Redirect
-	redirectKey     string          // of the snippet, if redirect answers only some requests
-	always          bool            // redirect answers every request
-	branches, exact []*redirectLine // redirects that are routes of their own
-	canary          *object
-	canaryBackend   *ingress.Backend
+	rules                 []rewrite.Rule
+	forwardedPrefix       *string
+	redirect              *ingress.Redirect
+	redirectKey           string          // of the snippet, if redirect answers only some requests
+	always                bool            // redirect answers every request
+	regexRedirects, exact []*redirectLine // redirects that are routes of their own
+	canary                *object
+	canaryBackend         *ingress.Backend
 
 	block             *block   // set if it is a block of a server-snippet, and p only names its source
 	answers, variants []branch // the clauses that answer requests, and those that rewrite them

@@ -1,6 +1,14 @@
 package nginx
 
-// This file decides in which order the locations of a host are tried.
+// This file decides in which order the locations (the paths and location blocks) of a host are tried.
+//
+// They are sorted by compare and passCatchAll, and prioritize then turns that order into the priorities of
+// routes, of which the highest is tried first. Priorities are needed because a table would otherwise try all
+// prefixes before any expression. In sorted order, a host may get:
+//
+//	/api/v1/users 0    /api/v\d+ -1    /docs 0    /api -2    / -3
+//
+// /docs keeps 0 because it overlaps no expression. For hosts with snippet clauses, see assignRanges.
 
 import (
 	"cmp"
@@ -45,9 +53,9 @@ func (l *location) tieRank() int {
 	return int(l.pattern.Type)
 }
 
-// passCatchAll gives the controller's order to the first expression that matches every path, and to
-// the sorted locations after it, which would get no request. So /api/?(.*) passes /?(.*), although
-// compare counts it as /api. Nothing moves if the guards of those locations differ.
+// passCatchAll reorders the locations from the first catch-all on, which is an expression that matches every
+// path. Those after it would get no request, so all are put in the controller's order. /api/?(.*) thus passes
+// /?(.*), although compare counts it as /api. Nothing moves if their guards differ.
 func passCatchAll(sorted []*location) {
 	first := slices.IndexFunc(sorted, (*location).isCatchAll)
 	if first < 0 || slices.ContainsFunc(sorted, (*location).isRoutedBySnippet) {
@@ -75,7 +83,7 @@ func (l *location) isCatchAll() bool {
 // redirects. The controller would apply that to the whole host, and Strict only to the paths of its Ingress.
 func (l *location) isRoutedBySnippet() bool {
 	server := l.o.serverSnippet
-	return l.block != nil || l.room() > 0 || server != nil && len(server.rules)+len(server.redirects) > 0
+	return l.block != nil || l.headroom() > 0 || server != nil && len(server.rules)+len(server.redirects) > 0
 }
 
 // meetsForeignExpression reports whether another controller may have an expression under a name of l.
@@ -85,25 +93,27 @@ func (l *location) meetsForeignExpression() bool {
 	return isShared(l.s.name) || slices.ContainsFunc(l.s.aliases(l.o), isShared)
 }
 
-// enumerate gives each of the sorted locations a range of priorities of its own. The clauses of a
-// location become separate routes, which a table would not otherwise keep in their order.
-func enumerate(sorted []*location) {
+// assignRanges gives each of the sorted locations a range of priorities of its own. It is for hosts with
+// clauses, such as a return inside an if of a snippet, which become separate routes that must keep their
+// order. From the bottom, a range has the location, its clauses (headroom), and its regexRedirects. So
+// / gets 0, and /api with one clause gets 2, and 3 for the clause. l.s.top ends up above all ranges, except
+// that of the clauses which a server-snippet has outside its blocks.
+func assignRanges(sorted []*location) {
 	next := 0
 	for _, l := range slices.Backward(sorted) {
 		l.pattern.Priority = next
-		next += l.room() + 2
+		next += l.headroom() + 2
 		if l.block == nil || l.block.modifier != serverModifier {
 			l.s.top = next
 		}
 	}
 }
 
-// prioritize makes a table try the locations in their sorted order. A table tries expressions after
-// all prefixes, so the locations that may overlap an expression get falling priorities. The others
-// keep priority 0, like the paths that other controllers have on the host.
+// prioritize makes a table try the locations in their sorted order. Those that may overlap an expression get
+// falling priorities. The others keep 0, like the paths that other controllers have on the host.
 func prioritize(sorted []*location) {
-	if slices.ContainsFunc(sorted, func(l *location) bool { return l.room() > 0 }) {
-		enumerate(sorted)
+	if slices.ContainsFunc(sorted, func(l *location) bool { return l.headroom() > 0 }) {
+		assignRanges(sorted)
 		return
 	}
 	var contested []string // the literal beginnings of all expressions
@@ -111,8 +121,8 @@ func prioritize(sorted []*location) {
 		if l.pattern.Type == route.Regex {
 			contested = append(contested, l.literal)
 		}
-		for _, line := range l.branches {
-			if !l.isRoot() { // every other path precedes the branches of "/"
+		for _, line := range l.regexRedirects {
+			if !l.isRoot() { // every other path precedes the redirects of "/"
 				contested = append(contested, line.literal)
 			}
 		}
@@ -125,8 +135,8 @@ func prioritize(sorted []*location) {
 		}
 		// The table prefers the oldest duplicate, which need not be the one that has passed first.
 		mayShare := i > 0 && !l.o.dropsDuplicates && !l.passedCatchAll
-		if len(l.branches) > 0 {
-			next-- // leave the priority above that of l to its branches
+		if len(l.regexRedirects) > 0 {
+			next-- // leave the priority above that of l to its regexRedirects
 		} else if mayShare && compare(sorted[i-1], l) == 0 {
 			l.pattern.Priority = sorted[i-1].pattern.Priority // the table chooses among duplicates
 			continue

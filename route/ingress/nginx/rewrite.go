@@ -1,6 +1,8 @@
 package nginx
 
-// This file decides what rewrite-target and its companions do to a location.
+// This file decides what rewrite-target and its companions do to a location, which is a path of an Ingress.
+// The target replaces the whole path of a request, and $1 to $9 in it are the captures of the location's
+// expression: the path /a(/|$)(.*) with the target /b/$2 turns /a/x into /b/x.
 
 import (
 	"cmp"
@@ -26,6 +28,7 @@ func (l *location) targetRules() []rewrite.Rule {
 	case t == nil:
 		return nil
 	case l.fallback && t.absolute, l.p.Default && !l.fallback && l.o.oldestDefaultBackend && t.Text != "/":
+		// The default location and a default backend have no expression, and so no captures.
 		l.setForwardedPrefix()
 		return rules(t.Origin(), t.upTo(0).actions("")...)
 	case l.p.Default:
@@ -118,8 +121,12 @@ func (l *location) inline(template string) (text string, variable int) {
 	return b.String(), variable
 }
 
-// prefixActions returns actions that do the rewrite without running a regular
-// expression, if the path is a prefix and the target is text followed by the rest.
+// prefixActions returns actions that do the rewrite without running a regular expression, if the path is a
+// prefix and the target is text followed by the capture of the rest. Otherwise ok is false.
+//
+// l.shape splits the path into a literal Prefix and a Tail, such as /a and (/|$)(.*). The comment on each
+// case is a path and a target that the case handles. A case that does not return only removes the old prefix,
+// and the new prefix is added at the end.
 func (l *location) prefixActions(to target) (actions []rewrite.Action, ok bool) {
 	s, fold := l.shape, l.o.foldsCase
 	if s == nil || to.query != "" || to.dropArgs {
@@ -136,9 +143,10 @@ func (l *location) prefixActions(to target) (actions []rewrite.Action, ok bool) 
 	if !ok || strings.Contains(text, "$") || len(to.path) > maxText {
 		return nil, false
 	}
-	base, inDir := strings.CutSuffix(s.Prefix, "/")
-	dir := withSlash(text)
-	// Only expressions ignore letter case. Package rewrite runs these as prefixes.
+	base, fromDir := strings.CutSuffix(s.Prefix, "/")
+	toPrefix := withSlash(text)
+	// No prefix action ignores letter case. So if fold is set, choose returns the same rewrite as an
+	// expression, of a form that package rewrite runs as a prefix.
 	choose := func(plain rewrite.Action, tail, template string) []rewrite.Action {
 		if fold {
 			plain = rewrite.RewritePath("(?i)^"+regexp.QuoteMeta(base)+tail, template)
@@ -146,28 +154,28 @@ func (l *location) prefixActions(to target) (actions []rewrite.Action, ok bool) 
 		return []rewrite.Action{plain}
 	}
 	switch toDir := strings.HasSuffix(text, "/"); {
-	case s.Tail == regex.SegmentTail && (subpath && text == "" || !subpath && toDir):
+	case s.Tail == regex.SegmentTail && (subpath && text == "" || !subpath && toDir): // /a(/|$)(.*) to /b/$2
 		actions = choose(rewrite.TrimPathPrefix(base), "(/|$)(.*)", "/$2")
-	case s.Tail == regex.SubpathTail && dir == "/":
+	case s.Tail == regex.SubpathTail && toPrefix == "/": // /a(/.*)?$ to $1
 		actions = choose(rewrite.TrimPathPrefix(base), "(/.*)?$", "$1")
-	case s.Tail == regex.OptionalSlashTail && toDir:
+	case s.Tail == regex.OptionalSlashTail && toDir: // /a/?(.*) to /b/$1
 		actions = choose(rewrite.TrimPathText(base), "/?(.*)", "/$1")
-	case subpath:
-		return []rewrite.Action{rewrite.ReplacePathPrefix(base, dir)}, !fold && !toDir
-	case s.Tail != regex.AnyTail:
+	case subpath: // /a(/.*)?$ to /b$1
+		return []rewrite.Action{rewrite.ReplacePathPrefix(base, toPrefix)}, !fold && !toDir
+	case s.Tail != regex.AnyTail: // /a(/|$)(.*) to /b$2, which drops a slash
 		return nil, false
-	case base == "" && (toDir || text == ""):
-	case inDir && (toDir || text == "" && !fold):
+	case base == "" && (toDir || text == ""): // /(.*) to /b/$1, with nothing to remove
+	case fromDir && (toDir || text == "" && !fold): // /a/(.*) to /b/$1
 		actions = choose(rewrite.TrimPathPrefix(base), "/(.*)$", "/$1")
-	case text == "/":
+	case text == "/": // /a(.*) to /$1, which puts a slash even before another
 		actions = choose(rewrite.RewritePath("^"+regexp.QuoteMeta(base)+"(.*)$", "/$1"), "(.*)$", "/$1")
-	case text == "":
+	case text == "": // /a(.*) to $1
 		return []rewrite.Action{rewrite.TrimPathText(base)}, !fold
-	default:
-		return []rewrite.Action{rewrite.ReplacePathText(s.Prefix, dir)}, !fold && base != ""
+	default: // /a(.*) to /b$1
+		return []rewrite.Action{rewrite.ReplacePathText(s.Prefix, toPrefix)}, !fold && base != ""
 	}
-	if dir != "/" {
-		actions = append(actions, rewrite.AddPathPrefix(dir))
+	if toPrefix != "/" {
+		actions = append(actions, rewrite.AddPathPrefix(toPrefix))
 	}
 	return actions, true
 }

@@ -29,7 +29,7 @@ type server struct {
 	listed    bool                          // the spec.tls of an Ingress covers the host
 	certified bool                          // the proxy is known or assumed to have its certificate
 
-	placed     string          // the text of the first server-snippet whose blocks became locations
+	placedText string          // the text of the first server-snippet whose blocks became locations
 	allAliases dialect.Aliases // the aliases that any of the Ingresses gives the host
 	top        int             // the priority of exact routes, such as app-root, that precede all paths
 
