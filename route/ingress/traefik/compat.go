@@ -1,6 +1,7 @@
 package traefik
 
-// This file has what only Compat mode does, apart from the order of paths.
+// This file has what only Compat mode does, apart from the order of paths. That mode copies Traefik's quirks:
+// entry points that limit a router to one scheme, redirects of other ports, and empty paths.
 
 import (
 	"regexp"
@@ -46,7 +47,7 @@ func (r *router) restrict(entries []ingress.Entry) []ingress.Entry {
 	case !r.noHTTP:
 		return entries
 	}
-	redirectsAll := entries[0].When.Scheme == scheme
+	redirectsAll := entries[0].When.Scheme == scheme // a redirectScheme, which comes first, takes that scheme
 	entries = slices.DeleteFunc(entries, func(e ingress.Entry) bool {
 		return e.When.Scheme == otherScheme[scheme] || e.When.Scheme == "" && redirectsAll
 	})
@@ -56,9 +57,9 @@ func (r *router) restrict(entries []ingress.Entry) []ingress.Entry {
 	return entries
 }
 
-// redirectGuarded adds a redirect from http to https for each entry in t.secure, unless an earlier
-// entry with the same pattern already redirects http. A redirect of a later Ingress does not count,
-// because the Dispatcher would drop it.
+// redirectGuarded adds a redirect from http to https for each entry in t.secure, which has the guarded paths
+// of routers that serve only https. It skips an entry if an earlier one with the same pattern already
+// redirects http. A redirect of a later Ingress does not count, because the Dispatcher would drop it.
 func (t *translation) redirectGuarded() {
 	redirected, next := make(map[route.Pattern]bool), 0
 	for _, i := range t.secure {
@@ -93,7 +94,9 @@ func isOpen(e *ingress.Entry) bool { return e.Protection() < ingress.ClosedForCa
 // somePort is the condition that the Host header names any port.
 var somePort = route.Condition{Name: "Host", Test: route.Matches, Value: `^.*:\d+$`}
 
-// otherPort returns a condition that the Host header does not name a port.
+// otherPort returns a condition that the Host header does not end with the given port. Expressions have no
+// negation, so it lists the ways to differ, from the last digit backwards. For 80, the expression is
+// ^.*(?:[^0]|(?:[^8]|[^:]8)0)$.
 func otherPort(port string) route.Condition {
 	rest := "[^:]"
 	for _, digit := range strings.Split(strings.TrimLeft(port, "0"), "") {
@@ -102,15 +105,16 @@ func otherPort(port string) route.Condition {
 	return route.Condition{Name: "Host", Test: route.Matches, Value: "^.*" + rest + "$"}
 }
 
-// An emptying is a middleware that can strip a whole path. Traefik then has an empty
-// path where package rewrite has "/", which shows if addPrefix follows.
+// An emptying describes a middleware that can strip a whole path. Traefik then has an empty path where
+// package rewrite has "/", which shows if addPrefix follows: after stripPrefix /api and addPrefix /v1,
+// Traefik sends /api to /v1 and not to /v1/.
 type emptying struct {
-	paths       string // an expression for those that it strips to nothing
-	prefix      string // of addPrefix, once that has followed
-	strip, next int    // the indexes of its rule, and of the one after addPrefix
+	paths       string // an expression for the paths that are stripped to nothing
+	prefix      string // of the addPrefix middleware; empty until one has followed
+	strip, next int    // indexes into router.rules: of the stripping rule, and of the rule after addPrefix
 }
 
-// mayEmpty records that the last rule strips all of the paths that an expression matches.
+// mayEmpty records that the latest rule leaves nothing of a path that one of the expressions matches in full.
 func (r *router) mayEmpty(expressions []string) {
 	if r.compat && r.emptying.prefix == "" && len(expressions) > 0 && !r.Closed() {
 		r.emptying = emptying{paths: "^(?:" + strings.Join(expressions, "|") + ")$", strip: len(r.rules) - 1}
@@ -130,13 +134,15 @@ func wholePaths(prefixes []string) (expressions []string) {
 	return expressions
 }
 
-// withEmptyPath adds a rule that gives the paths of r.emptying their final value.
-// Other paths keep the prefix rules, which are faster and can be mapped back.
+// withEmptyPath adds a Last rule that gives the paths of r.emptying their final value, such as ^(?:/api)$ to
+// /v1. Other paths keep the prefix rules, which are faster and can be mapped back. rules begin like r.rules,
+// but those of a redirect have only the middlewares before it, and so may lack addPrefix.
 func (r *router) withEmptyPath(rules []rewrite.Rule) []rewrite.Rule {
 	e := r.emptying
-	if e.prefix == "" || e.next > len(rules) || !changesPath(rules[e.next-1]) { // a redirect can come before addPrefix
+	if e.prefix == "" || e.next > len(rules) || !changesPath(rules[e.next-1]) {
 		return rules
 	}
+	// The final value is what the rules after addPrefix make of the bare prefix.
 	u := rewrite.URL{Path: "/"}
 	rest, err := rewrite.Compile(append([]rewrite.Rule{{Action: rewrite.SetPath(e.prefix)}}, rules[e.next:]...), r.cluster.Rewrite)
 	if err == nil {
@@ -146,6 +152,7 @@ func (r *router) withEmptyPath(rules []rewrite.Rule) []rewrite.Rule {
 	if err != nil || judge.Action(last, r.cluster) != nil {
 		return rules
 	}
+	// The new rule ends the hook, so the rules that do not change the path move ahead of it.
 	before, after := slices.Clip(rules[:e.strip]), []rewrite.Rule{{Action: last, Origin: rules[e.next-1].Origin}}
 	for _, rule := range rules[e.strip:] {
 		if changesPath(rule) {

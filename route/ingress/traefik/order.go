@@ -1,5 +1,14 @@
 package traefik
 
+// This file gives entries the priorities that make a table try them in Traefik's order. Traefik tries the
+// router with the highest priority first, which by default is the length of its rule. Without priorities, a
+// table tries exact paths, then this dialect's expressions in their order, and then prefixes by length. Where
+// the two orders differ, the length of a path (less one, for its first slash) serves as its priority:
+//
+//	prefix /api/v1/users 12    expression ^/api/v. 7    prefix /api 0    prefix /docs/guide/intro 0
+//
+// Of these prefixes, only /api/v1/users has to overtake the expression, so the others keep 0.
+
 import (
 	"math"
 	"slices"
@@ -11,12 +20,11 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// A rank is the place of a path in Traefik's order, in which the highest comes
-// first. It is the router's priority or else the length of its rule, counted
-// from the rule for "/" of the same host.
+// A rank is the place of a path in Traefik's order, highest first. It is the router's priority or else the
+// length of its rule, in both cases less the length of the rule for "/" on the same host.
 type rank struct {
-	n        int
-	explicit bool
+	n        int  // becomes the Priority of the entry
+	explicit bool // it comes from router.priority
 }
 
 // rank returns the rank of an expression, or of any path of a router with a priority.
@@ -40,14 +48,15 @@ const maxBeginning = 64
 type hostOrder struct {
 	// lowest has the lowest rank that is not negative, by the literal text with which an expression
 	// begins. Entries with a priority are listed under "".
-	lowest  map[string]int
-	longest int  // the highest rank of an expression without a priority
-	last    int  // the rank of the entry that was added last
-	differs bool // Traefik's order is not the one that a table has without priorities
+	lowest          map[string]int
+	longest         int  // the highest rank of an expression without a priority
+	last            int  // the rank of the entry that was added last
+	needsPriorities bool // Traefik's order is not the one that a table has without priorities
 }
 
+// add records a ranked entry. Entries are added in the order in which a table tries expressions.
 func (h *hostOrder) add(p route.Pattern, r rank) {
-	h.differs, h.last = h.differs || r.explicit || r.n > h.last, r.n
+	h.needsPriorities, h.last = h.needsPriorities || r.explicit || r.n > h.last, r.n
 	text := ""
 	if !r.explicit {
 		h.longest = max(h.longest, r.n)
@@ -59,9 +68,9 @@ func (h *hostOrder) add(p route.Pattern, r rank) {
 	}
 }
 
-// priority returns the priority of an exact path or prefix without a rank of its
-// own. A prefix keeps zero unless it must overtake a ranked entry, so that it
-// still competes by length with other controllers' paths on the host.
+// priority returns the priority of an exact path or prefix without a rank of its own. A prefix keeps zero, so
+// that it still competes by length with other controllers' paths on the host. Only if it must overtake a
+// ranked entry does it get its length, and then priority also sets h.needsPriorities.
 func (h *hostOrder) priority(p route.Pattern) int {
 	if p.Type == route.Exact { // it precedes every prefix and expression without a priority
 		return max(h.longest, len(p.Path))
@@ -69,7 +78,7 @@ func (h *hostOrder) priority(p route.Pattern) int {
 	n, path := len(p.Path)-len("/"), p.Canonical().Path+"/"
 	for i := range min(len(path), maxBeginning) + 1 {
 		if other, ok := h.lowest[path[:i]]; ok && other < n {
-			h.differs = true
+			h.needsPriorities = true
 			return n
 		}
 	}
@@ -110,8 +119,9 @@ func exactYields(entries []ingress.Entry, indexes []int, ranks map[int]rank, exa
 	})
 }
 
-// order sets the priorities of the hosts on which Traefik's order is not the
-// table's. ranks and exact are keyed by the index of the entry.
+// order sets the priorities of the hosts on which Traefik's order is not the table's. Both maps are keyed by
+// the index of the entry. ranks has the expressions and the paths of routers with a priority, and order adds
+// the rest. exact has the exact paths that may lose to another route: unprotected ones in Compat mode.
 func order(entries []ingress.Entry, ranks map[int]rank, exact map[int]bool) {
 	if len(ranks)+len(exact) == 0 {
 		return
@@ -140,7 +150,7 @@ func order(entries []ingress.Entry, ranks map[int]rank, exact map[int]bool) {
 				ranks[i] = rank{n: h.priority(entries[i].Pattern)}
 			}
 		}
-		if h.differs || byLength {
+		if h.needsPriorities || byLength {
 			for _, i := range indexes {
 				entries[i].Pattern.Priority = ranks[i].n
 			}
