@@ -1,5 +1,10 @@
 package dialect
 
+// This file reads a controller's ConfigMap. A key there is either described by a Row, often as the default of
+// an annotation, or is a "global": an unsupported setting of the whole controller, for which the Table has
+// only a class. Guards (settings that keep clients out) are collected first and applied to each Ingress
+// later, because its annotations may override them or switch them off.
+
 import (
 	"cmp"
 	"maps"
@@ -25,12 +30,12 @@ type Config struct {
 	source   ingress.Source
 	values   map[int]Value            // the supported keys, by row
 	guards   []Value                  // the keys that close paths, or are policies
-	handled  []Value                  // those that would, but for the caller
+	handled  []Value                  // the keys that would be in guards if the caller did not handle them
 	snippets []Value                  // the supported keys that may keep clients out
-	data     map[string]string        // without the keys that the caller handles
-	switches map[string]string        // the options that can switch those off, as annotations
-	enforced map[string]policy.Policy // by key, those that no annotation can change
-	claimed  map[claim]int            // indexes into out.Problems
+	data     map[string]string        // the ConfigMap's data, without the keys that the caller handles
+	switches map[string]string        // the options that can switch guards off, keyed like annotations
+	enforced map[string]policy.Policy // by key, the policies that no annotation can change, for reuse
+	claimed  map[claim]int            // the problems that Claim has kept, as indexes into out.Problems
 }
 
 type claim struct {
@@ -78,6 +83,7 @@ func (t *Table[S]) ReadConfig(m *ingress.ConfigMap, handled []string, out *ingre
 
 var snippetClasses = map[class.Class]func(string) class.Class{"nginx": snippet.NginxGlobalClass, "haproxy": snippet.HAProxyGlobalClass}
 
+// readKey files one key of the ConfigMap in c, or reports it. The first case that fits decides.
 func (r *Reader[S]) readKey(c *Config, key, text string) {
 	t, row := r.Table, &Row[S]{Type: Bool} // a key without a row is off if it is false
 	s, name, hasRow := t.lookup(t.Prefixes[0] + key)
@@ -85,20 +91,20 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 		row = &t.Rows[s.row]
 	}
 	v := Value{Key: ConfigPrefix + key, Name: cmp.Or(name, key), Set: true, Raw: text, Text: strings.TrimSpace(text)}
-	global := t.globals[v.Name]
+	global := t.globals[v.Name] // the class of a global, which takes precedence over a row; else ""
 	v.Class = cmp.Or(global, row.Class)
 	switch {
 	case r.isHandled(key, name), r.Handles(v.Key):
 		delete(c.data, key)
 		c.handled = append(c.handled, t.restrictions(&ingress.ConfigMap{Data: map[string]string{key: text}}, nil)...)
-	case global == "" && row.On&ConfigMap == 0:
+	case global == "" && row.On&ConfigMap == 0: // unknown, or only an annotation
 		advice, nature := r.adviseKey(key, hasRow && !row.Borrowed)
 		r.Warn(t.Codes.Unknown, v.Origin(), "%s does not read this key from its ConfigMap: %s", t.Name, advice).Nature = nature
-	case v.Text == "" && row.On != ConfigMap:
-	case snippetClasses[global] != nil:
+	case v.Text == "" && row.On != ConfigMap: // a blank value counts as absent, unless the row is only for the ConfigMap
+	case snippetClasses[global] != nil: // raw configuration, whose directives decide its class
 		v.Class = snippetClasses[global](text)
 		r.unsupportedKey(c, v)
-	case global == "" && t.Main(row).Read != nil:
+	case global == "" && t.Main(row).Read != nil: // supported
 		v = r.convert(&found{Value: v, spelling: s})
 		if v.Set {
 			c.values[s.row] = v
@@ -106,12 +112,13 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 		if v.Class == class.Snippet && t.restricts(row, v.Text) {
 			c.snippets = append(c.snippets, v)
 		}
-	case global == "" && row.With != "":
+	case global == "" && row.With != "": // an option of a guard or of an unsupported key
 		if row.Off != nil {
-			c.switches[t.Prefixes[len(t.Prefixes)-1]+name] = v.Text // the prefix that loses
+			// The last prefix has the lowest precedence, so an annotation of the Ingress wins over this.
+			c.switches[t.Prefixes[len(t.Prefixes)-1]+name] = v.Text
 		}
-	case row.isOff(v.Text):
-	case row.Policy != nil:
+	case row.isOff(v.Text): // it asks for nothing
+	case row.Policy != nil: // Inherit makes a policy of it for each Ingress
 		c.guards = append(c.guards, v)
 	default:
 		r.unsupportedKey(c, v)
@@ -217,6 +224,7 @@ func (r *Reader[S]) Inherit() {
 		if j, ok := t.byName[strings.TrimPrefix(v.Name, globalPrefix)]; ok {
 			row = &t.Rows[j]
 		}
+		// offer asks the proxy to enforce the key as a policy. The keys after c.guards are the handled ones.
 		if _, settled := r.offer(row, v, i >= len(c.guards), r.ofIngress); !settled {
 			r.Fail(v.Class, t.codeOf(v.Class), v.Origin(), unsupportedSetting, v.Class.Effect(), r.EnforceOrHandle(v.Class, v.Origin(), ""))
 		} else if row.On == ConfigMap && row.Class == class.Guard && len(r.Policies) > n && r.Policies[n].Enforcer != nil {

@@ -288,7 +288,7 @@ func (r *Reader[S]) options(p *PolicyReader, name string, annotations map[string
 			values = append(values, r.config.get(name))
 		}
 		for _, service := range r.ofServices {
-			if !r.overriding && row.With != "" && row.On&Service != 0 && t.has(name, service) {
+			if !r.readsService && row.With != "" && row.On&Service != 0 && t.has(name, service) {
 				p.Decline(p.Origin(), "a Service changes its option %s, which is unsupported: put both annotations on the same object", name)
 			}
 		}

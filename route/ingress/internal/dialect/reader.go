@@ -1,5 +1,12 @@
 package dialect
 
+// This file reads the annotations of an Ingress or a Service against a controller's Table, which has a Row
+// for each annotation. A supported annotation goes to the function of its row. For any other, the row's class
+// says what ignoring it would do. Above all, a guard (an annotation that keeps clients out) that cannot be
+// applied closes the path, which then answers 500.
+//
+// The "shared prefix" is ingress.kubernetes.io/, which several controllers read.
+
 import (
 	"cmp"
 	"fmt"
@@ -34,15 +41,13 @@ type Reader[S any] struct {
 	// It is called only for a warning. Both it and its result may be nil.
 	Namesake func() *Table[S]
 
-	found   []found // sorted by row and name
-	unknown int
-	config  *Config
-	cluster *ingress.Cluster
-	// ofIngress are the annotations that Open found, and overriding is set once
-	// OpenService has put a Service's over them.
-	ofIngress  map[string]string
-	overriding bool
-	ofServices []map[string]string
+	found        []found // sorted by row and name
+	unknown      int     // counts unknown names, to limit the search for suggestions
+	config       *Config
+	cluster      *ingress.Cluster
+	ofIngress    map[string]string // the annotations that Open found on the Ingress
+	readsService bool              // OpenService was called, so a Service's annotations are being read
+	ofServices   []map[string]string
 }
 
 // A found is an annotation that has a row.
@@ -75,7 +80,7 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 	for i, p := range annotated {
 		r.Where = "on Service " + p.Backend.Service.Name + ": "
 		others := maps.Clone(r.closeForCloud(cloud, Service, r.ofServices[i]))
-		maps.DeleteFunc(others, func(key, _ string) bool {
+		maps.DeleteFunc(others, func(key, _ string) bool { // the reader of the Service closes the path for these
 			s, ok := r.Table.byKey[key]
 			return ok && r.Table.Rows[s.row].On&Service != 0 && r.Table.Rows[s.row].Class.Outcome() == class.Closed
 		})
@@ -89,17 +94,17 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 // OpenService turns a copy of an Ingress's reader into the reader of the Service
 // of one of its paths.
 func (r *Reader[S]) OpenService(p *ingress.PathRule, annotations map[string]string) {
-	r.Source, r.Where, r.overriding = p.Source, "on Service "+p.Backend.Service.Name+": ", true
+	r.Source, r.Where, r.readsService = p.Source, "on Service "+p.Backend.Service.Name+": ", true
 	r.Find(Service, annotations)
 }
 
 // Handles reports whether the caller enforces the named annotation.
 func (r *Reader[S]) Handles(name string) bool { return r.isHandled(name, name) }
 
-// rearms reports whether row is a Service's option that switches on a guard which
-// the Ingress has switched off.
-func (r *Reader[S]) rearms(row *Row[S]) bool {
-	isSwitchOfService := r.overriding && row.Off != nil
+// reenablesGuard reports whether row is a Service's option that switches on a guard which the Ingress has
+// switched off.
+func (r *Reader[S]) reenablesGuard(row *Row[S]) bool {
+	isSwitchOfService := r.readsService && row.Off != nil
 	if !isSwitchOfService || r.Handles(row.With) {
 		return false
 	}
@@ -122,16 +127,16 @@ func (r *Reader[S]) Find(on Scope, annotations map[string]string) {
 		s, name, ok := t.lookup(key)
 		v := Value{Key: key, Name: name, Set: true, Raw: annotations[key], Text: strings.TrimSpace(annotations[key])}
 		switch {
-		case r.isHandled(key, name), slices.Contains(settled, key):
+		case r.isHandled(key, name), slices.Contains(settled, key): // the caller enforces it, or offerAll has dealt with it
 		case !ok:
-			r.stranger(on, key, annotations)
+			r.reportKeyWithoutRow(on, key, annotations)
 		case v.Text == "" && !t.KeepBlank:
 		case t.Rows[s.row].On == ConfigMap:
 			r.warnUnknown(on, v.Origin(), fmt.Sprintf(onlyInConfigMap, t.Name))
 		case t.Rows[s.row].On&on == 0:
 			r.Warn(t.Codes.Misplaced, v.Origin(), "%s does not read this annotation here: move it to the %v", t.Name, t.Rows[s.row].On&^ConfigMap)
 		case t.Main(&t.Rows[s.row]).Read == nil:
-			r.unsupported(on, &t.Rows[s.row], v, annotations)
+			r.reportUnsupported(on, &t.Rows[s.row], v, annotations)
 		default:
 			v.Class = t.Rows[s.row].Class
 			r.found = append(r.found, found{Value: v, spelling: s})
@@ -149,8 +154,9 @@ func (r *Reader[S]) isHandled(key, rowName string) bool {
 	})
 }
 
-// stranger reports a key that has no row.
-func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string) {
+// reportKeyWithoutRow reports a key that the controller does not know, if it looks as if it was meant to have
+// an effect. The first case that fits decides, and an empty case means that nothing more is to be said.
+func (r *Reader[S]) reportKeyWithoutRow(on Scope, key string, annotations map[string]string) {
 	t, at := r.Table, rewrite.Origin{Key: key}
 	prefix, name := cutPrefix(strings.ToLower(key), t.Prefixes)
 	short, isShared := strings.CutPrefix(key, sharedPrefix)
@@ -159,13 +165,14 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 	case on == Ingress && r.namesUnknownPlugins(key, annotations[key]):
 		r.Note(codeForeign, at, "%s does not run the plugins of APISIX, so the path is open: "+
 			"if one of them keeps clients out, use this controller's own access control", t.Name)
-	case on == Ingress && r.leftover(t.Controller, on, key, annotations), isShared && slices.Contains(gceStatus, short):
-	case prefix != "" || hasPrefix(key, t.Labels):
+	case on == Ingress && r.warnForeignGuard(t.Controller, on, key, annotations), isShared && slices.Contains(gceStatus, short):
+		// Another controller's guard has just been reported, and GKE's records of its status need no report.
+	case prefix != "" || hasPrefix(key, t.Labels): // under one of the controller's own prefixes
 		r.unknownName(on, at, name)
-	case r.overriding || isCoveredGuard(on, key):
+	case r.readsService || isCoveredGuard(on, key): // Open reports the foreign guards of Services
 	case hasPrefix(key, t.Foreign):
 		r.Warn(codeForeign, at, "this annotation belongs to another controller and is ignored: use one that begins with %s", t.Prefixes[0])
-	case on != Ingress:
+	case on != Ingress: // the remaining hints are only for Ingresses
 	case isShared && hasRow && !t.has(short, annotations): // charts for several controllers set both
 		r.Warn(codeForeign, at, "%s does not read this prefix: write %s", t.Name, t.keys(short, nil)[0])
 	case !isShared && t.intendedKey(key) != "":
@@ -224,25 +231,27 @@ func (r *Reader[S]) warnUnknown(on Scope, at rewrite.Origin, detail string) *ing
 }
 
 // isCoveredGuard reports whether key is a guard and nothing else, so that there
-// is no more to say about it than leftover says.
+// is no more to say about it than warnForeignGuard says.
 func isCoveredGuard(on Scope, key string) bool {
 	return slices.ContainsFunc(guards[key], func(g guard) bool { return g.row.Class != class.Snippet && cmp.Or(g.row.On, Ingress)&on != 0 })
 }
 
-// unsupported gives an annotation that no function reads the outcome of its class.
-func (r *Reader[S]) unsupported(on Scope, row *Row[S], v Value, annotations map[string]string) {
+// reportUnsupported handles an annotation that has a row, but no function that reads it. The row's class
+// decides whether the path is served, left out or closed. row.With names the annotation that an option is
+// for.
+func (r *Reader[S]) reportUnsupported(on Scope, row *Row[S], v Value, annotations map[string]string) {
 	t := r.Table
 	switch outcome := row.Class.Outcome(); {
 	case outcome == class.Served:
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it does not affect routing or rewriting")
-	case row.isOff(v.Text), t.isDisabled(row, annotations):
-	case row.Borrowed && !strings.HasPrefix(v.Key, sharedPrefix):
+	case row.isOff(v.Text), t.isDisabled(row, annotations): // it asks for nothing, or an option switches it off
+	case row.Borrowed && !strings.HasPrefix(v.Key, sharedPrefix): // another controller's guard, under this one's prefix
 		_, name := cutPrefix(v.Key, t.Prefixes)
 		r.Fail(row.Class, t.Codes.Closed, v.Origin(), "%s has no such annotation, so there it keeps nobody out (%s)",
 			t.Name, r.adviseName(on, name)).Nature = ingress.Mistake
-	case row.With != "" && !r.overriding && !t.has(row.With, annotations) && r.leftover(t.Controller, row.On, v.Key, annotations):
+	case row.With != "" && !r.readsService && !t.has(row.With, annotations) && r.warnForeignGuard(t.Controller, row.On, v.Key, annotations):
 		// On its own, an option under the shared prefix can be another controller's guard.
-	case row.With != "" && !r.rearms(row):
+	case row.With != "" && !r.reenablesGuard(row): // the main annotation decides the outcome
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it only configures %s", row.With)
 	default:
 		code := [...]ingress.Code{class.Warned: t.Codes.Unsupported, class.Omitted: t.Codes.Omitted, class.Closed: t.Codes.Closed}[outcome]
@@ -295,7 +304,7 @@ func (r *Reader[S]) Apply(s S) {
 			continue
 		}
 		// A Service has the ConfigMap's values already, through its Ingress.
-		if v := r.fallback(i); v.Set && !r.overriding || !v.Set && row.Default != "" {
+		if v := r.fallback(i); v.Set && !r.readsService || !v.Set && row.Default != "" {
 			row.Read(s, v)
 		}
 	}

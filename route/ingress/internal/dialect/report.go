@@ -226,12 +226,12 @@ func (r *Report) Leftovers(own *Controller, on Scope, annotations map[string]str
 	}
 	slices.Sort(keys)
 	for _, key := range keys {
-		r.leftover(own, on, key, annotations)
+		r.warnForeignGuard(own, on, key, annotations)
 	}
 }
 
-// leftover warns about key if it is another controller's guard and is in force.
-func (r *Report) leftover(own *Controller, on Scope, key string, annotations map[string]string) (warned bool) {
+// warnForeignGuard warns about key if it is another controller's guard and is in force.
+func (r *Report) warnForeignGuard(own *Controller, on Scope, key string, annotations map[string]string) (warned bool) {
 	var owners []string
 	for _, g := range guards[key] {
 		if g.of == own {
