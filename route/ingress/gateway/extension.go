@@ -1,7 +1,12 @@
 package gateway
 
-// ExtensionRef filters. A Middleware of Traefik is given to Traefik's rewriter as the
-// annotation of an Ingress with one path, and the result is merged into the rule.
+// ExtensionRef filters. The only kind that is translated is a Middleware of Traefik. Package traefik can
+// already do that for an Ingress, so it is given a made-up Ingress with one path and that Middleware, and the
+// entries that come back are merged into the rule.
+//
+// The last of those entries is the path's own, with the Middleware's rewrites, headers and policies. A
+// redirectScheme to https puts another before it, the "upgrade": an entry for the same path that redirects,
+// and applies only to http.
 
 import (
 	"cmp"
@@ -95,7 +100,7 @@ func (f *filters) middleware(at field, name string) {
 		at.badFilter("Middleware %s cannot be applied to this path: use a filter of the Gateway API", name)
 		return
 	}
-	e, upgrades := &entries[len(entries)-1], len(entries) > 1
+	e, upgrades := &entries[len(entries)-1], len(entries) > 1 // the path's own entry, and whether an upgrade precedes it
 	for _, p := range e.Policies {
 		p.Origin = at.key
 		at.Policies = append(slices.Clip(at.Policies), p)
@@ -125,18 +130,18 @@ func (f *filters) middleware(at field, name string) {
 		f.rule(at, rule.Action)
 	}
 	f.request = append(f.request, e.RequestHeaders...)
-	f.response = slices.Concat(e.ResponseHeaders, f.response)
+	f.response = slices.Concat(e.ResponseHeaders, f.response) // a response passes the Middlewares in reverse
 	f.byURL = cmp.Or(f.byURL, e.Redirect)
 	f.cors = cmp.Or(f.cors, e.CORS)
 	f.retry = cmp.Or(f.retry, e.Retry)
-	f.maxBody = min(cmp.Or(f.maxBody, e.MaxBodySize), cmp.Or(e.MaxBodySize, f.maxBody))
+	f.maxBody = min(cmp.Or(f.maxBody, e.MaxBodySize), cmp.Or(e.MaxBodySize, f.maxBody)) // the lower limit; 0 is none
 	f.buffers = f.buffers || e.BufferRequest
 	f.sendPrefix = f.sendPrefix || e.SendPrefix
 	f.corsFirst = f.corsFirst || e.CORS != nil && !redirects
 }
 
-// corsFor returns the CORS policy of an entry with a redirect, which may be nil. An earlier
-// Middleware answers preflights itself.
+// corsFor returns the CORS policy for an entry with the redirect r, which may be nil. If the Middleware for
+// CORS comes before the one that redirects, preflights are answered and not redirected.
 func (f *filters) corsFor(r *ingress.Redirect) *ingress.CORS {
 	if r == nil || !f.corsFirst {
 		return f.cors
@@ -152,8 +157,8 @@ func concernsAuth(op ingress.HeaderOp) bool {
 	return op.Op != ingress.RemoveHeader || !strings.HasPrefix(op.Name, "X-Original-")
 }
 
-// translateMiddleware returns the entries of a path with only that Middleware. If there
-// are several, the first redirects one scheme.
+// translateMiddleware returns the entries of the made-up Ingress with the named Middleware. Its path is the
+// rule's own if the rule has one literal match and no earlier filter rewrites it, and otherwise "/".
 func (f *filters) translateMiddleware(at field, name string) []ingress.Entry {
 	const key = "traefik.ingress.kubernetes.io/router.middlewares"
 	path := ingress.Path{Path: "/", Type: "Prefix", Backend: &ingress.BackendRef{Service: "none", Port: 80}}
@@ -180,7 +185,8 @@ func (f *filters) translateMiddleware(at field, name string) []ingress.Entry {
 	return out.Entries
 }
 
-// withUpgrade returns the entries of a match whose rule redirects one scheme.
+// withUpgrade returns the entry e of a match, preceded by a copy of its rule's upgrade for the same requests.
+// e is left out if the rule has no backends and the route gets only the scheme that is redirected.
 func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.Entry {
 	scheme := upgrade.When.Scheme
 	upgrade.Source, upgrade.Role = dialect.Part(e.Source, controllers.PartUpgrade), ingress.RoleUpgrade

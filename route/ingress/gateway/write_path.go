@@ -1,7 +1,12 @@
 package gateway
 
-// Reducing path rewrites to the two that the API has: replacing the matched
-// prefix, and replacing the whole path.
+// This file reduces path rewrites to the two that the Gateway API has: replacing the matched prefix, and
+// replacing the whole path. The API's prefixes match whole segments.
+//
+// The paths of a match are a text, alone (Exact) or with all paths below it. The actions are applied to that
+// text in turn. For the prefix /a, TrimPathPrefix("/a") leaves "" and AddPathPrefix("/b") makes "/b", which
+// is written as ReplacePrefixMatch /b. A small difference from the original gets a note, here that /a itself
+// becomes /b and not /b/. Any other difference must make apply report false.
 
 import (
 	"cmp"
@@ -14,15 +19,15 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/export"
 )
 
-// How a prefix by segment differs from what it stands in for.
+// The notes for an expression that is written as a prefix. Each says how the prefix differs.
 const (
 	noteNeedsSlash = "the prefix itself, without a final slash, matches too"
 	noteOpenEnd    = "paths that continue the last segment of the prefix do not match"
 	noteFold       = "matching is case-sensitive"
 )
 
-// A prefixForm is a regular expression that is, or is close to, a prefix by
-// segment. Its Prefix is canonical.
+// A prefixForm is a regular expression that matches the same paths as a prefix of the API, or nearly. The
+// Shape splits it into a literal Prefix, which is canonical here, and a Tail, as in /a and (/|$)(.*).
 type prefixForm struct {
 	regex.Shape
 	keepsSlash bool   // the group Rest includes the slash after the prefix
@@ -39,18 +44,18 @@ func parsePrefixForm(expression string) (f prefixForm, ok bool) {
 		return f, false
 	}
 	f.Shape, ok = re.Shape()
-	text, slash := strings.CutSuffix(f.Prefix, "/")
+	text, endsInSlash := strings.CutSuffix(f.Prefix, "/")
 	switch {
 	case text == "": // every path begins with the slash of /(.*) or /?(.*)
 		f.Prefix = "/"
-		return f, ok && (slash && f.Tail == regex.AnyTail || !slash && f.Tail == regex.OptionalSlashTail)
-	case slash:
+		return f, ok && (endsInSlash && f.Tail == regex.AnyTail || !endsInSlash && f.Tail == regex.OptionalSlashTail)
+	case endsInSlash: // /a/(.*)
 		ok, f.note = f.Tail == regex.AnyTail, noteNeedsSlash
-	case f.Tail == regex.SubpathTail:
+	case f.Tail == regex.SubpathTail: // /a(/.*)?$; without the $ it would match /ab too
 		ok, f.keepsSlash = f.End, true
-	case f.Tail == regex.NoTail && f.End:
+	case f.Tail == regex.NoTail && f.End: // /a$ is a single path
 		ok = false
-	case f.Tail != regex.BoundaryTail && f.Tail != regex.SegmentTail:
+	case f.Tail != regex.BoundaryTail && f.Tail != regex.SegmentTail: // /a, /a(.*) and /a/?(.*), unlike /a(/|$)
 		f.keepsSlash, f.note = f.Tail == regex.AnyTail, noteOpenEnd
 	}
 	ok = ok && checkPath(f.Prefix) == nil
@@ -62,7 +67,7 @@ func parsePrefixForm(expression string) (f prefixForm, ok bool) {
 type path struct {
 	export.Path
 	root    bool           // the match is the prefix "/", so a slash always follows Text
-	opaque  bool           // only SetPath can be followed from here
+	opaque  bool           // Text does not describe the paths well enough for any action but SetPath
 	notes   []string       // how the HTTPRoute differs from the entry
 	pending []rewrite.Rule // still to be applied to an Exact path
 }
@@ -89,7 +94,7 @@ func (p *path) apply(a rewrite.Action) bool {
 		return true
 	case p.opaque, op == rewrite.OpRewriteURL: // even for one path, it can depend on the host
 		return false
-	case p.Exact:
+	case p.Exact: // there is only one path, so finish can simply run the action on it
 		p.pending = append(p.pending, rewrite.Rule{Action: a})
 		program, err := rewrite.Compile([]rewrite.Rule{{Action: a}}, nil)
 		return err == nil && program.Touches(rewrite.AfterLocation) == rewrite.PathChanged
@@ -100,7 +105,7 @@ func (p *path) apply(a rewrite.Action) bool {
 	case op == rewrite.OpRewritePath:
 		return p.rewrite(args[0], args[1])
 	}
-	wasEmpty := p.Text == ""
+	wasEmpty := p.Text == "" // the prefix itself is "/" by now, and a new prefix keeps that slash
 	p.Path = next
 	p.losesSlash(wasEmpty)
 	return precise
@@ -121,19 +126,19 @@ func (p *path) finish() bool {
 	return err == nil && !strings.Contains(u.Path, "//")
 }
 
-// replaceText replaces the first of the prefixes that the path has, which may end
-// inside a segment.
+// replaceText follows an action that replaces the first matching one of prefixes by with. Unlike the API's,
+// these prefixes may end inside a segment. It reports false if only some of the paths have a prefix.
 func (p *path) replaceText(with string, prefixes ...string) bool {
 	with = export.Canonical(with)
 	for _, prefix := range prefixes {
 		prefix = export.Canonical(prefix)
-		switch rest, found := strings.CutPrefix(p.Text, prefix); {
-		case found && (rest == "" || rest[0] == '/'):
-			p.Text = strings.TrimSuffix(with, "/") + rest
-			p.losesSlash(rest == "" && p.Text != with)
+		switch afterPrefix, found := strings.CutPrefix(p.Text, prefix); {
+		case found && (afterPrefix == "" || afterPrefix[0] == '/'):
+			p.Text = strings.TrimSuffix(with, "/") + afterPrefix
+			p.losesSlash(afterPrefix == "" && p.Text != with)
 			return true
 		case found:
-			p.Text = with + rest
+			p.Text = with + afterPrefix
 			return true
 		case strings.HasPrefix(prefix, p.Text): // only some of the paths have it
 			return false
@@ -142,27 +147,32 @@ func (p *path) replaceText(with string, prefixes ...string) bool {
 	return true
 }
 
-// rewrite follows a RewritePath whose expression is a prefixForm, and whose
-// template is constant or ends with the rest of the path.
+// rewrite follows a RewritePath whose expression is a prefixForm, and whose template is constant or ends with
+// the capture of the rest of the path. Exactly one of the template and the capture must supply the slash
+// between them, except in a template such as /$1, where the end of the hook drops a second slash:
+//
+//	^/a(/|$)(.*)    /b/$2 replaces the prefix by /b    /b$2 fails: it makes /bx of /a/x
+//	^/a(/.*)?$      /b$1 replaces the prefix by /b     /b/$1 fails: it makes /b//x of /a/x
 func (p *path) rewrite(expression, template string) bool {
 	f, ok := parsePrefixForm(expression)
 	if !ok || !f.Anchored || !export.Prefix(f.Prefix).Contains(p.Path) || strings.Contains(template, "?") {
 		return false
 	}
-	rest := p.Text[len(export.Prefix(f.Prefix).Text):]
+	// afterPrefix is empty unless the expression's prefix is shorter than p.Text.
+	afterPrefix := p.Text[len(export.Prefix(f.Prefix).Text):]
 	with, group, captures := strings.Cut(template, "$")
 	number := strconv.Itoa(f.Rest)
-	switch slash := strings.HasSuffix(with, "/"); {
+	switch endsInSlash := strings.HasSuffix(with, "/"); {
 	case !captures:
 		p.Path = export.Path{Text: export.Canonical(template), Exact: true}
-	case f.Rest == 0 || group != number && group != "{"+number+"}" || slash == f.keepsSlash && with != "/":
+	case f.Rest == 0 || group != number && group != "{"+number+"}" || endsInSlash == f.keepsSlash && with != "/":
 		return false
 	default:
 		// "/$1" can double the leading slash, which later actions would see.
-		p.Text, p.opaque = export.Prefix(with).Text+rest, slash && f.keepsSlash
-		p.losesSlash(!f.keepsSlash && rest == "" && f.note != noteNeedsSlash)
+		p.Text, p.opaque = export.Prefix(with).Text+afterPrefix, endsInSlash && f.keepsSlash
+		p.losesSlash(!f.keepsSlash && afterPrefix == "" && f.note != noteNeedsSlash)
 	}
-	p.differs(f.Tail != regex.NoTail && rest == "", f.note)
+	p.differs(f.Tail != regex.NoTail && afterPrefix == "", f.note)
 	p.differs(f.Fold, noteFold)
 	return true
 }
