@@ -8,11 +8,13 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// An inspector implements the functions of internal/inspect/inrewrite, which documents them.
+// An inspector lets other packages of this module reach private state of this one. They call the functions of
+// the same names in internal/inspect/inrewrite, which say what each is for.
 type inspector struct{}
 
 func init() { inspect.Register(inspector{}) }
 
+// Steps returns the compiled rules of a hook, in the form in which other packages analyse them.
 func (inspector) Steps(p *Program, h Hook) []inspect.Step {
 	if p == nil {
 		return nil
@@ -20,20 +22,25 @@ func (inspector) Steps(p *Program, h Hook) []inspect.Step {
 	return p.hooks[h.index()].translate()
 }
 
+// Matched is Explain without the rules that did not match or were not reached.
 func (inspector) Matched(p *Program, h Hook, u URL) []Step {
 	steps, _, _ := p.explain(h, u, true)
 	return slices.DeleteFunc(steps, func(s Step) bool { return s.Code == StepNoMatch || s.Code == StepSkipped })
 }
 
+// Touches returns the components of a URL that an action can change.
 func (inspector) Touches(op Op) Changes { return opInfo[op].touches }
 
+// Scope returns the rules that may match more or less than their author meant.
 func (inspector) Scope(p *Program) inspect.Scope { return p.scope() }
 
+// WithFollower gives v a way to ask the gateway where a mapped Location would lead.
 func (inspector) WithFollower(v Inverse, f follower) Inverse {
 	v.follower = f
 	return v
 }
 
+// WithExchange stores in v what package rewritehttp knows about the request, and Exchange reads it back.
 func (inspector) WithExchange(v Inverse, x inspect.Exchange) Inverse {
 	v.exchange = x
 	return v
@@ -41,16 +48,22 @@ func (inspector) WithExchange(v Inverse, x inspect.Exchange) Inverse {
 
 func (inspector) Exchange(v Inverse) inspect.Exchange { return v.exchange }
 
+// KeepingPaths makes v map only schemes and hosts, by claiming that the path rewrite is known and has changed
+// nothing. asked is the client's URL, with which v avoids turning a redirect to https into a loop.
 func (inspector) KeepingPaths(v Inverse, asked URL) Inverse {
 	v.client.prefix, v.upstream.prefix, v.templates, v.derived = "", "", nil, true
 	v.path, v.query = asked.Path, asked.RawQuery
 	return v
 }
 
+// FillingHost returns an Inverse that only puts host into URLs such as https:///x.
 func (inspector) FillingHost(host string) Inverse {
 	return Inverse{client: endpoint{host: host}, fillsHost: true}
 }
 
+// WithFinalHost makes v map the paths of URLs that have the client's host already. As an alias of the upstream
+// and as the client's host, host is mapped to itself. An empty upstream scheme stands for any scheme, and an
+// empty client scheme keeps that of the URL, so http may become https, but never the reverse.
 func (inspector) WithFinalHost(v Inverse, host string) Inverse {
 	v.aliases = append(slices.Clip(v.aliases), host)
 	v.client.host, v.upstream.scheme = host, ""
@@ -60,12 +73,14 @@ func (inspector) WithFinalHost(v Inverse, host string) Inverse {
 	return v
 }
 
+// KnowsPathRewrite reports whether v can undo the rewrite of the path.
 func (inspector) KnowsPathRewrite(v Inverse) bool { return v.derived }
 
 func (inspector) HasMappings(v Inverse) bool { return v.mappings != nil }
 
 func (inspector) Omits(v Inverse, kind MappingKind) bool { return v.omits(kind) }
 
+// Limits returns the limits that Compile would derive from opts, and the errors in opts.
 func (inspector) Limits(opts *Options) (inspect.Limits, RuleErrors) {
 	p := newPreparer(opts)
 	limits := regex.Limits(p.opts.Regexp)
@@ -77,6 +92,7 @@ func (inspector) Limits(opts *Options) (inspect.Limits, RuleErrors) {
 	}, p.errs
 }
 
+// LintPatterns is Program.Lint for the patterns of a list of redirects.
 func (inspector) LintPatterns(patterns inspect.Patterns) RuleErrors {
 	return lintPatterns(patterns.List, patterns.Cache)
 }

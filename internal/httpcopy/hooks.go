@@ -1,6 +1,14 @@
 package httpcopy
 
 // Which Forward rules are left for rewritehttp.NewProxy to run.
+//
+// A program's Forward rules run just before the request is sent, so the handler that runs its AfterLocation
+// rules cannot run them. That handler leaves the program in its Record (see record.go), where the proxy finds
+// it. Suppose that a request has passed these handlers, and that the programs A, B and C have Forward rules:
+//
+//	AfterLocation of A, AfterLocation of B, AfterLocation of C, a Middleware for Forward of B
+//
+// Then A and C are due, in that order, and B has already run.
 
 import (
 	"context"
@@ -11,35 +19,38 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// HasForwardRules reports whether p has any. p may be nil.
+// HasForwardRules reports whether p has rules for the hook Forward. p may be nil.
 func HasForwardRules(p *rewrite.Program) bool { return p.Touches(rewrite.Forward) != 0 }
 
-// ForwardPrograms returns the programs with Forward rules whose AfterLocation has run on r, each once and
-// the outermost first. They are due unless their Forward rules have run too, and are then done.
-func ForwardPrograms(r *http.Request) (due, done []*rewrite.Program) {
+// ForwardPrograms returns two lists of programs that have Forward rules. due has those whose AfterLocation
+// rules have run on r and whose Forward rules have not, each once and the outermost first. alreadyRun has
+// those for which a Middleware has run the Forward rules, the innermost first and perhaps more than once.
+func ForwardPrograms(r *http.Request) (due, alreadyRun []*rewrite.Program) {
+	// A request passes two proxies if, for example, the ErrorHandler of the first hands it to a fallback.
 	earlierProxy := ProxiedOf(r)
-	for rec := range RecordOf(r).All {
-		if earlierProxy != nil && rec == earlierProxy.Record { // it has run the rules from here on
+	for rec := range RecordOf(r).All { // from the innermost to the outermost
+		if earlierProxy != nil && rec == earlierProxy.Record { // that proxy has dealt with the remaining Records
 			break
 		}
 		switch {
 		case !HasForwardRules(rec.Program):
 		case rec.Hook == rewrite.Forward:
-			done = append(done, rec.Program)
+			alreadyRun = append(alreadyRun, rec.Program)
 		case rec.Hook == rewrite.AfterLocation:
 			due = slices.DeleteFunc(due, func(inner *rewrite.Program) bool { return inner == rec.Program })
 			due = append(due, rec.Program)
 		}
 	}
 	slices.Reverse(due)
-	return slices.DeleteFunc(due, func(p *rewrite.Program) bool { return slices.Contains(done, p) }), done
+	return slices.DeleteFunc(due, func(p *rewrite.Program) bool { return slices.Contains(alreadyRun, p) }), alreadyRun
 }
 
-// A Proxied is the context of a request that rewritehttp.NewProxy has prepared.
+// A Proxied is the context of a request that rewritehttp.NewProxy has prepared. It keeps a later proxy or a
+// rewritehttp.Transport from running the same Forward rules again.
 type Proxied struct {
 	context.Context
-	Record    *Record            // the latest one of that request
-	Forwarded []*rewrite.Program // whose Forward rules have run
+	Record    *Record            // the latest Record of the prepared request
+	Forwarded []*rewrite.Program // the programs whose Forward rules have run
 }
 
 type proxiedKey struct{}

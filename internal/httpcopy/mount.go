@@ -1,6 +1,16 @@
 package httpcopy
 
-// Copies that are made by a handler that maps the response back itself.
+// Mounts: the handlers, rewritehttp.Handler and Mount, that map the response back themselves.
+//
+// Each rewrite leaves a Record in the request's context (see record.go). A Record normally includes the
+// rewrites before it, but that of a mount starts afresh, because the mount undoes only its own. So there are
+// two ways back along the Records: Record.Outer stops at a mount, and Mount.Earlier steps past it.
+//
+//	handler, outermost first   Record   Outer()   Mount()   Mount().Earlier()
+//	Middleware                 a        nil       nil       nil
+//	Mount                      b        nil       of b      a
+//	Mount                      c        nil       of c      b
+//	Middleware                 d        c         of c      b
 
 import (
 	"cmp"
@@ -10,13 +20,13 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A Mount is the state of a request in rewritehttp.Handler. Its Record has no outer one, so its
-// rewrite is not combined with the earlier ones, and can be undone alone.
+// A Mount is the state of one request in a mount.
 type Mount struct {
 	Record   Record
-	Original *http.Request // of which Record has the copy
+	Original *http.Request // the request that the mount was given; Record has the rewritten copy
 
-	// The handler may change its request, even from another goroutine, so these are read beforehand.
+	// The Host after the rewrite, and the Referer. They are saved here, because the next handler may change
+	// its request, even from another goroutine.
 	NewHost, Referer string
 
 	upstream atomic.Pointer[Upstream]
@@ -25,15 +35,16 @@ type Mount struct {
 // An Upstream is where a request has been sent.
 type Upstream struct {
 	Scheme, Address string
-	Host            string // the header
+	Host            string // the Host header that was sent
 	Base            string // the path that was put in front of the request's, or "/"
-	Path            string // the result of that
+	Path            string // Base joined with the request's path
 }
 
 // HasBase reports whether a path was put in front of the request's.
 func (u *Upstream) HasBase() bool { return u.Base != "/" }
 
-// SetUpstream records where rewritehttp.SetUpstream sends the request.
+// SetUpstream records where rewritehttp.SetUpstream sends the request. Every proxy that shares the request's
+// context overwrites the value, be it a retry or a mirror.
 func (m *Mount) SetUpstream(u *Upstream) { m.upstream.Store(u) }
 
 // Upstream returns what SetUpstream was last given, or nil. m may be nil.
@@ -47,14 +58,16 @@ func (m *Mount) Upstream() *Upstream {
 // Copy is [Record.Copy] for the Record of m.
 func (m *Mount) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
 	m.NewHost, m.Original, m.Record.mount = c.After.Host, r, m
-	if r.URL.Scheme == "https" { // an earlier rule may have changed the host by which that is recognized
+	// A middleware can signal https with this scheme and the request's own host in r.URL (see scheme.go). If
+	// an earlier rule has changed the Host since, only the earlier Record still knows of the signal.
+	if r.URL.Scheme == "https" {
 		earlier := RecordOf(r)
-		m.Record.hadHTTPS = earlier != nil && earlier.hadHTTPS
+		m.Record.hadHTTPSInURL = earlier != nil && earlier.hadHTTPSInURL
 	}
 	return m.Record.Copy(r, c, oldPath)
 }
 
-// Earlier returns the latest Record before m, or nil. m may be nil.
+// Earlier returns the latest Record before that of m, or nil. m may be nil.
 func (m *Mount) Earlier() *Record {
 	if m == nil {
 		return nil
@@ -73,7 +86,8 @@ func (rec *Record) Mount() *Mount {
 // IsOfMount reports whether rec is the Record of a Mount, and not that of a later rewrite.
 func (rec *Record) IsOfMount() bool { return rec.mount != nil && rec == &rec.mount.Record }
 
-// IsLatestRewrite reports whether no rules but those of m, and those of the hook Forward, have led to rec.
+// IsLatestRewrite reports whether rec is the Record of m, or follows it with nothing in between but the
+// Forward rules that a proxy or transport has run.
 func (m *Mount) IsLatestRewrite(rec *Record) bool {
 	for rec != nil && rec.isForward {
 		rec = rec.Outer()
@@ -92,7 +106,7 @@ func SentURL(r *http.Request) rewrite.URL {
 // URLForRedirect is like SentURL, but its query is the client's even under CGI, FastCGI and Lambda, which
 // leave RequestURI empty. An outer rule may have added a secret, which a Location must not show.
 //
-// A guard cannot rely on that query, because r may merely share the context of the recorded request.
+// An access check must not use that query, because r may merely share the context of the recorded request.
 func URLForRedirect(r *http.Request) rewrite.URL {
 	u, first := SentURL(r), RecordOf(r).First()
 	if first != nil && first.request.RequestURI == "" && beforeMounts(r).RequestURI == "" {
@@ -101,6 +115,7 @@ func URLForRedirect(r *http.Request) rewrite.URL {
 	return u
 }
 
+// beforeMounts returns the request that the outermost mount was given, or r if there is no mount.
 func beforeMounts(r *http.Request) *http.Request {
 	for m := RecordOf(r).Mount(); m != nil; m = m.Earlier().Mount() {
 		r = m.Original

@@ -1,6 +1,11 @@
 package httpcopy
 
 // What an inner handler tells the outer ones about the response.
+//
+// Several places can map one response back to the client's URLs: a proxy, then the writers around it. Each
+// reads the notes in one Record (see record.go), so as not to undo a rewrite twice. A proxy inside
+// Mount("/en") that has turned the Location /login into /en/login leaves a note about /en/login in the mount's
+// Record, and the mount then adds no second /en. rewritehttp/nested.go has the whole protocol.
 
 import "strings"
 
@@ -14,18 +19,22 @@ type Note struct {
 type NoteKind uint8
 
 const (
-	// Done says that the rewrites of the Record must not be undone in the value, or not again.
+	// Done is left by a place that has mapped or exempted the value. The reader keeps its URL or Path.
 	Done NoteKind = 1 << iota
-	// DoneByOwnProxy is Done from a proxy that has used the Record's own inverse. If a proxy
-	// finds it, it is from an earlier attempt, and does not apply.
+	// DoneByOwnProxy is the Done that a proxy leaves in the Record that it reads itself. Writers obey it, but
+	// a proxy ignores it, because after a retry the backend's new response may have the same value.
 	DoneByOwnProxy
-	// PublicPath says that the value has the client's own path, but perhaps not its scheme and host.
+	// PublicPath is left in all Records for a value from inside rewritehttp.Public, which has the client's
+	// path already. The reader maps only the scheme and host, or a cookie's Domain.
 	PublicPath
-	// HostFilled says that the value was written without a host, and has been given the client's.
+	// HostFilled is left in all Records by a place that has given the client's host to a URL such as
+	// https:///x. The reader keeps that host, and maps the path.
 	HostFilled
-	// DomainLeft limits Done to the Path of a cookie.
+	// DomainLeft accompanies Done in the Records outside a mount, if a place inside has exempted only a
+	// cookie's Path. In "id=1; Path=/; Domain=internal", the reader keeps the Path but maps the Domain.
 	DomainLeft
-	// DomainDone takes DomainLeft back, because a writer inside the mount has mapped or exempted the Domain.
+	// DomainDone cancels DomainLeft in the Record of a mount. It is left by a writer inside that mount which
+	// has since mapped or exempted the Domain.
 	DomainDone
 )
 
@@ -44,7 +53,7 @@ func (rec *Record) AddNote(n Note) {
 	}
 }
 
-// AddNoteToAll adds n to [Record.All].
+// AddNoteToAll adds n to rec and to all Records before it, even those outside a mount.
 func (rec *Record) AddNoteToAll(n Note) {
 	for record := range rec.All {
 		record.AddNote(n)
@@ -63,7 +72,7 @@ func (rec *Record) Notes(yield func(Note) bool) {
 // A NoteIndex finds the notes of one Record by their values.
 type NoteIndex map[identity]NoteKind
 
-// IndexNotes indexes those that rec has now. It allocates only if there are any.
+// IndexNotes indexes the notes that rec has now. It allocates only if there are any.
 func (rec *Record) IndexNotes() (all NoteIndex) {
 	for n := range rec.Notes {
 		if all == nil {
@@ -85,8 +94,8 @@ func (all NoteIndex) About(header, value string) NoteKind {
 // Has reports whether k includes kind.
 func (k NoteKind) Has(kind NoteKind) bool { return k&kind != 0 }
 
-// An identity is the part of a value by which an outer handler recognizes it, even if a middleware in
-// between has added to a URL's query, or has signed a cookie or changed its other attributes.
+// An identity is the part of a value by which its notes are found: a cookie's name and Path, or a URL without
+// its query and fragment. A middleware between two places may change the rest, as by signing the cookie.
 type identity struct{ header, cookie, url string }
 
 func identityOf(header, value string) identity {

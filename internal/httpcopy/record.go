@@ -1,6 +1,11 @@
 package httpcopy
 
-// Copies that remember their rewrite, so that the response can be mapped back.
+// Copies of a request that remember their rewrite, so that the response can be mapped back.
+//
+// Each rewriting handler passes on a copy whose context is a Record, so nested handlers form a chain. A Record
+// includes the rewrites of the Records before it, which are called its outer ones. If one Middleware removes
+// /shop from /shop/en/cart and the next removes /en, the second Record has the Client path /shop/en/cart, the
+// NewPath /cart, and one Result for both. Only the Record of a mount starts afresh; see mount.go.
 
 import (
 	"context"
@@ -27,18 +32,18 @@ type Record struct {
 	Program *rewrite.Program // whose rules have run, or nil
 	Hook    rewrite.Hook     // the last one of Program that has run
 
-	FollowsForm bool // the form of the request had been parsed when it was copied
-	isForward   bool // the request was on its way to an upstream when it was copied
-	hadHTTPS    bool // hasHTTPSInURL held for this request or an earlier one
+	FollowsForm   bool // the form of the request had been parsed when it was copied
+	isForward     bool // the request was on its way to an upstream when it was copied
+	hadHTTPSInURL bool // a middleware has signalled https in the URL, here or earlier; see scheme.go
 
 	// Only these change once the copy has been made. They are atomic, because a handler behind
 	// http.TimeoutHandler may still be mapping its header while an outer one reads them.
-	hasSecureBackend atomic.Bool
-	notes            atomic.Pointer[noteList]
+	hasSecureBackend atomic.Bool              // see SetSecureBackend
+	notes            atomic.Pointer[noteList] // what has been done to the response; see notes.go
 
 	mount   *Mount      // the latest one that the request went through, or nil
 	Client  rewrite.URL // before the rewrites of this Record and its outer ones
-	NewPath string      // kept apart from the URL, which a handler may change
+	NewPath string      // after the rewrites; kept apart from the URL, which a handler may change
 	Result  rewrite.Result
 }
 
@@ -50,9 +55,10 @@ func (rec *Record) Copy(r *http.Request, c *Change, oldPath string) *http.Reques
 	if outer := rec.Outer(); outer != nil {
 		rec.inherit(outer)
 	}
+	// Once a proxy has pointed the URL at an upstream, an https in it says nothing about the client.
 	namesUpstream := rec.isForward || r.URL.Host != "" && r.URL.Host != rec.Client.Host
 	if !namesUpstream && hasHTTPSInURL(r) {
-		rec.hadHTTPS = true
+		rec.hadHTTPSInURL = true
 	}
 	rec.request = *r.WithContext(rec) // inlined, so this copy stays on the stack
 	rec.request.URL = &rec.url
@@ -67,6 +73,11 @@ func (rec *Record) CopyForward(r *http.Request, c *Change) *http.Request {
 }
 
 // inherit makes rec, which has only its own rewrite, include those of outer.
+//
+// A splice is a Result that replaces a prefix, and records only byte counts. If something else has changed the
+// path since outer, as a proxy does by adding the base path /v2, those counts do not add up with the outer
+// ones. The new splice is then dropped. An Inverse does without it, by taking all that stands in front of the
+// remainder of the client's path for a base path.
 func (rec *Record) inherit(outer *Record) {
 	_, _, isSplice := rec.Result.Splice()
 	if !isSplice || rec.Client.Path == EscapedPath(&outer.url, "") {
@@ -74,7 +85,7 @@ func (rec *Record) inherit(outer *Record) {
 	} else {
 		rec.Result = outer.Result
 	}
-	rec.Client, rec.mount, rec.hadHTTPS = outer.Client, outer.mount, outer.hadHTTPS
+	rec.Client, rec.mount, rec.hadHTTPSInURL = outer.Client, outer.mount, outer.hadHTTPSInURL
 	rec.hasSecureBackend.Store(outer.HasSecureBackend())
 	if rec.Router == nil {
 		rec.Router = outer.Router
@@ -84,7 +95,7 @@ func (rec *Record) inherit(outer *Record) {
 // previous returns the Record that the request went through before rec, or nil.
 func (rec *Record) previous() *Record { return recordIn(rec.Context) }
 
-// Outer is like previous, but does not look past a [Mount].
+// Outer returns the previous Record if rec includes its rewrite. It returns nil for the Record of a [Mount].
 func (rec *Record) Outer() *Record {
 	if rec.IsOfMount() {
 		return nil
@@ -112,7 +123,8 @@ func (rec *Record) First() (first *Record) {
 // Query returns the query of the copy that rec has made.
 func (rec *Record) Query() string { return rec.url.RawQuery }
 
-// OwnsURL reports whether r has the very URL of the copy that rec made for a handler.
+// OwnsURL reports whether r.URL is the very pointer that rec has given to a handler, and not a copy of that
+// URL, such as a proxy or http.StripPrefix makes.
 func (rec *Record) OwnsURL(r *http.Request) bool { return r.URL == &rec.url && !rec.isForward }
 
 type recordKey struct{}
@@ -122,7 +134,7 @@ func (rec *Record) Value(key any) any {
 	switch {
 	case key == recordKey{}:
 		return rec
-	case key == publicKey{} && rec.IsOfMount():
+	case key == publicKey{} && rec.IsOfMount(): // a rewritehttp.Public outside a mount does not apply inside it
 		return nil
 	}
 	return rec.copyContext.Value(key)

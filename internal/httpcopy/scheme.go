@@ -1,6 +1,15 @@
 package httpcopy
 
 // Which scheme the client uses, if the connection does not show it.
+//
+// Behind a balancer that ends TLS, the connection is plain although the client uses https, and a Location has
+// to get the client's scheme. A request can show "https" in four ways, of which only two are believed:
+//
+//	sign              set by                                   means that the client uses https
+//	TrustsHTTPS       the program, in rewritehttp.TrustHTTPS   yes
+//	hasHTTPSInURL     a middleware, in r.URL.Scheme            yes
+//	ClaimsHTTPS       the client, in its request line          no, anybody can send it
+//	HasSecureBackend  a proxy, in rewritehttp.SetUpstream      no, it is about the backend
 
 import (
 	"net/http"
@@ -9,8 +18,8 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// hasHTTPSInURL reports whether a middleware has given the URL of a plain connection the scheme https, and
-// no other host. Released programs and some libraries say in that way what rewritehttp.TrustHTTPS does.
+// hasHTTPSInURL reports whether a middleware has set r.URL.Scheme to https on a plain connection, as some
+// libraries do for X-Forwarded-Proto. A URL with another host than the request's names an upstream instead.
 func hasHTTPSInURL(r *http.Request) bool {
 	if r.URL.Scheme != "https" || r.TLS != nil || ClaimsHTTPS(r) {
 		return false
@@ -25,10 +34,10 @@ func ClaimsHTTPS(r *http.Request) bool {
 	return r.TLS == nil && len(r.RequestURI) >= len(scheme) && strings.EqualFold(r.RequestURI[:len(scheme)], scheme)
 }
 
-// IsBehindTLSBalancer reports whether the client of rec uses https, although its connection is plain. The context
-// is searched only here, because most requests never need the answer.
+// IsBehindTLSBalancer reports whether the client of rec uses https, although its connection is plain. The
+// context is searched here and not when the Record is made, because most requests never need the answer.
 func (rec *Record) IsBehindTLSBalancer() bool {
-	return rec.hadHTTPS || rec.Client.Scheme != "https" && TrustsHTTPS(rec.Context)
+	return rec.hadHTTPSInURL || rec.Client.Scheme != "https" && TrustsHTTPS(rec.Context)
 }
 
 // BeforeBalancer returns a URL of the request of rec as it was in front of a balancer that has ended TLS.
@@ -39,8 +48,8 @@ func (rec *Record) BeforeBalancer(u rewrite.URL) rewrite.URL {
 	return u
 }
 
-// SetSecureBackend tells rec and its outer Records whether the https URLs in the response are those
-// of a backend, rather than those of the client.
+// SetSecureBackend tells rec and its outer Records whether the backend uses https while the client, as far as
+// is known, does not. If so, an https Location has only the backend's scheme, and is mapped to http.
 func (rec *Record) SetSecureBackend(isSecure bool) {
 	for ; rec != nil && rec.HasSecureBackend() != isSecure; rec = rec.Outer() {
 		rec.hasSecureBackend.Store(isSecure)

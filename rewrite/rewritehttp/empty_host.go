@@ -2,6 +2,14 @@ package rewritehttp
 
 // Repairing a URL without a host. If a middleware has set only r.URL.Scheme, a handler that redirects to
 // its own URL writes https:///other.example/, in which a browser takes the first segment for the host.
+//
+// Several places, a proxy or writers, may map one response (see nested.go). Inside a mount, the first fills in
+// the client's host, and leaves the note HostFilled, so that the later ones keep that host but still add their
+// prefixes. With Mount("/shop", Mount("/en", app)) and a request to shop.example:
+//
+//	app writes              https:///x
+//	the inner mount makes   https://shop.example/en/x
+//	the outer mount makes   https://shop.example/shop/en/x
 
 import (
 	"strings"
@@ -11,8 +19,9 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// fillHost gives the client's host to the URLs in a value that have none. It returns that host if it has
-// done so, or if a place further inside has. Outside a mount, it leaves them as they are.
+// fillHost gives the client's host to the URLs in a value that have none, if this place is inside a mount.
+// noted has the kinds of the notes on the value. host is "" unless the value has been filled, here or at an
+// earlier place. Filling such a value again does not change it, but this place needs the host too.
 func (m *mapper) fillHost(h mappedHeader, value string, noted httpcopy.NoteKind) (filled, host string) {
 	wasFilled := noted.Has(httpcopy.HostFilled)
 	if !wasFilled && (m.mount == nil || !mayLackHost(h, value)) {
@@ -20,14 +29,15 @@ func (m *mapper) fillHost(h mappedHeader, value string, noted httpcopy.NoteKind)
 	}
 	host = withoutDefaultPort(m.record.BeforeBalancer(m.record.First().Client))
 	filled, changed := h.method(inrewrite.FillingHost(host), value)
-	if filled == "" || !changed && !wasFilled { // an invalid value is removed later
+	if filled == "" || !changed && !wasFilled { // "" means a control byte, for which the value is removed later
 		return value, ""
 	}
 	return filled, host
 }
 
-// mapFilled takes the last two steps of mapValue for the results of fillHost. A rule may have changed the
-// host since, so this and the outer places have to be told that the URL is still theirs to map.
+// mapFilled maps a filled value and leaves notes about the result, as mapValue does for other values. If a
+// rule has changed the request's host, the ordinary Inverse would take the client's host for a foreign one
+// and leave the path alone. So m, which is a copy, gets an Inverse that accepts this host and keeps it.
 func (m mapper) mapFilled(h mappedHeader, c class, value, host string) string {
 	m.inverse, m.filledHost = inrewrite.WithFinalHost(m.inverse, host), host
 	to := m.convert(h, c, value)
@@ -36,7 +46,7 @@ func (m mapper) mapFilled(h mappedHeader, c class, value, host string) string {
 	return to
 }
 
-// mayLackHost is a quick test that rules out ordinary values.
+// mayLackHost is a quick test for a "://" that no host follows. It is false for cookies.
 func mayLackHost(h mappedHeader, value string) bool {
 	for found := h.kind == rewrite.MapLocation; found; {
 		_, value, found = strings.Cut(value, "://")

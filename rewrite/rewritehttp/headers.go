@@ -71,7 +71,7 @@ func mapForOuterMounts(res *http.Response) {
 // It calls inverse at most once. If h has nothing to map, it does not call
 // inverse, and allocates only to process more.
 func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {
-	mappedHeaders(more).apply(h, nil, anywhere, inverse)
+	mappedHeaders(more).apply(h, nil, inMapHeader, inverse)
 }
 
 // A mappedHeader is a response header and the method that maps its values.

@@ -1,6 +1,17 @@
 package rewritehttp
 
 // Finding the inverse of the rewrites that a request went through.
+//
+// rewrite.NewInverse needs the URL on the client's side and on the upstream's. The first is in the Record that
+// the rewrites have left in the request's context. What is known of the second depends on who asks:
+//
+//	inverseOfProxy    has an outgoing request, whose URL names the upstream
+//	inverseOfHandler  has the request of a handler in this process, which may have edited the URL
+//	inverseOfMount    has only what a mount (a Handler or Mount) and SetUpstream have recorded
+//
+// Each adds an inspect.Exchange, which holds the facts that NewInverse has no parameter for. In the examples
+// below, the client asks shop.example for /shop/cart, and a rule removes /shop. A base path is the path of a
+// proxy's target, such as the /v2 of http://web/v2, which the proxy puts in front of the request's path.
 
 import (
 	"net/http"
@@ -34,7 +45,7 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 // not pass through Middleware or [WithInverse], the result is the zero Inverse. A request that
 // [NewProxy] has sent always has one.
 //
-// For NewProxy, it also recognizes a host name of the request with the target's port, as nginx
+// For NewProxy, it also recognizes a host name of the request with the target's scheme and port, as nginx
 // writes it, unless the port is 80 or 443. Inside a mount, it recognizes the client's host as well.
 //
 // Behind [Handler] or [Mount], it undoes the rewrite of the innermost one and any later rewrites.
@@ -84,8 +95,9 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	if r.URL.Host != "" && r.URL.Host != httpcopy.Host(r) {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
-	isCompleted := rec.OwnsURL(r) && strings.EqualFold(r.URL.Host, rec.Client.Host) // by the handler, to make links of it
-	if namesUpstream(r) && !isCompleted || httpcopy.ProxiedOf(r) != nil {
+	// A handler may put the client's scheme and host into its URL to build links. That does not make it a proxy.
+	namesOwnHost := rec.OwnsURL(r) && strings.EqualFold(r.URL.Host, rec.Client.Host)
+	if namesUpstream(r) && !namesOwnHost || httpcopy.ProxiedOf(r) != nil {
 		return inverseOfProxy(rec, r, aliases).WithRouter(rec.Router)
 	}
 	return inverseOfHandler(rec, r, aliases).WithRouter(rec.Router)
@@ -99,46 +111,55 @@ func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rew
 	}
 	x := exchangeOf(rec, r, upstream.Path)
 	isMounted, isOfNewProxy := rec.Mount() != nil, httpcopy.ProxiedOf(r) != nil
-	if isMounted || isOfNewProxy {
+	if isMounted || isOfNewProxy { // for the target http://web:9001, nginx writes http://shop.example:9001/login
 		x.UpstreamPort = unusualPort(r.URL.Host)
 	}
-	if isMounted && isOfNewProxy { // which has sent that host in X-Forwarded-Host
+	// Inside a mount, NewProxy sends the client's host in X-Forwarded-Host. The backend may then write
+	// http://shop.example/login even if a rule has set another Host.
+	if isMounted && isOfNewProxy {
 		asked := rec.First().Client
 		aliases = append(slices.Clip(aliases), asked.Host, withoutDefaultPort(rec.BeforeBalancer(asked)))
 	}
-	return inrewrite.WithExchange(rewrite.NewInverse(publicURL(rec), upstream, rec.Result, aliases...), x)
+	return inrewrite.WithExchange(rewrite.NewInverse(urlBeforeBalancer(rec), upstream, rec.Result, aliases...), x)
 }
 
 // inverseOfHandler returns the inverse for the request of a handler in this process. If that handler is
 // a proxy, only what SetUpstream has recorded is known of its upstream.
 func inverseOfHandler(rec *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
 	client, upstream := rec.Client, currentURL(r)
-	// A handler may change the path that it was given, as gin does to redirect to a final slash.
+	// A handler may change the path that it was given, as gin does to redirect /cart to /cart/. That path
+	// would not fit the recorded rewrite, so the recorded path is used instead.
 	isEdited := rec.OwnsURL(r) && !namesUpstream(r) && !strings.HasSuffix(upstream.Path, rec.NewPath)
 	if isEdited || rec.IsOfMount() {
 		upstream.Path = rec.NewPath
 	}
-	if upstream.Scheme == "" && r.TLS == nil && httpcopy.TrustsHTTPS(rec) { // it decides which port is the default
+	// Behind a balancer that ends TLS, the default port is 443, so //shop.example:443/login names this host.
+	if upstream.Scheme == "" && r.TLS == nil && httpcopy.TrustsHTTPS(rec) {
 		upstream.Scheme, client.Host = "https", strings.TrimSuffix(client.Host, ":443")
 	}
 	x := exchangeOf(rec, r, upstream.Path)
 	x.InProcess = true
+	// The handler is a proxy to an https backend, whose https URLs have to get the client's scheme. An empty
+	// upstream.Scheme stands for any scheme, and replaces an "http" that the request line may have supplied.
 	if rec.HasSecureBackend() {
-		x.SecureBackend, upstream.Scheme = true, "" // any other came from the request line
+		x.SecureBackend, upstream.Scheme = true, ""
 	}
-	if to := rec.Mount().Upstream(); to != nil && !to.HasBase() { // or the mount would map it without the later rewrites
+	// In a mount, SetUpstream has recorded the backend's address. If http://web:9001/login were not recognized
+	// here, the mount would map it, and would leave out the prefix of a Middleware between the mount and r.
+	// This Inverse knows no base path, so the URLs of a target that has one are left to the mount all the same.
+	if to := rec.Mount().Upstream(); to != nil && !to.HasBase() {
 		aliases, x.UpstreamPort = append(slices.Clip(aliases), to.Address), unusualPort(to.Address)
 		upstream.Scheme = to.Scheme
 	}
 	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, rec.Result, aliases...), x)
 }
 
-// inverseOfMount returns the inverse for the writer of a Handler, whose request has gone to an upstream
-// unless to is nil. It reads nothing of the request, which the next handler may have changed, or may
-// still be changing behind http.TimeoutHandler.
+// inverseOfMount returns the inverse for the writer of a mount. to is where SetUpstream has sent the request,
+// or nil if a handler has answered. It reads nothing of the request, which the next handler may have
+// changed, or may still be changing behind http.TimeoutHandler.
 func inverseOfMount(m *httpcopy.Mount, to *httpcopy.Upstream) rewrite.Inverse {
 	rec := &m.Record
-	client, upstream := publicURL(rec), rewrite.URL{Host: m.NewHost, Path: rec.NewPath}
+	client, upstream := urlBeforeBalancer(rec), rewrite.URL{Host: m.NewHost, Path: rec.NewPath}
 	x := inspect.Exchange{Record: rec, InProcess: true}
 	var aliases []string
 	if to != nil {
@@ -154,7 +175,8 @@ func currentURL(r *http.Request) rewrite.URL {
 	return rewrite.URL{Scheme: r.URL.Scheme, Host: httpcopy.Host(r), Path: httpcopy.EscapedPath(r.URL, "")}
 }
 
-// exchangeOf returns what is known about r for both a proxy and a handler. sent is the upstream's path.
+// exchangeOf returns what is known about r for both a proxy and a handler. sent is the upstream's path. If
+// that is the client's path again, although the rules have made another, a base path has restored the prefix.
 func exchangeOf(rec *httpcopy.Record, r *http.Request, sent string) inspect.Exchange {
 	x := inspect.Exchange{Record: rec, RestoresPrefix: sent == rec.Client.Path && sent != rec.NewPath}
 	if rec.Mount() != nil {
@@ -163,11 +185,12 @@ func exchangeOf(rec *httpcopy.Record, r *http.Request, sent string) inspect.Exch
 	return x
 }
 
-// publicURL returns the client's URL as it was in front of a balancer that has ended TLS.
-func publicURL(rec *httpcopy.Record) rewrite.URL { return rec.BeforeBalancer(rec.Client) }
+// urlBeforeBalancer returns the client's URL as it was in front of a balancer that has ended TLS.
+func urlBeforeBalancer(rec *httpcopy.Record) rewrite.URL { return rec.BeforeBalancer(rec.Client) }
 
-// withoutEdits returns the path that an upstream would have got in place of sent, had no handler
-// changed it between m and SetUpstream. Such a change must not be taken for a base path.
+// withoutEdits returns the path that an upstream would have got in place of sent, had no handler changed
+// it between m and SetUpstream. If a handler has made /x/cart of /cart, and the base path is /v2, then sent is
+// /v2/x/cart and the result is /v2/cart. Otherwise the Inverse would take /v2/x for the base path.
 func withoutEdits(sent string, m *httpcopy.Mount) string {
 	to := m.Upstream()
 	if to == nil {
@@ -189,7 +212,7 @@ func withoutDefaultPort(u rewrite.URL) string {
 	return u.Host
 }
 
-// unusualPort returns the port of an address, unless the client's own URLs are likely to have it.
+// unusualPort returns the port of an address, or "" for 80 and 443, which the client's own URLs may have.
 func unusualPort(address string) string {
 	_, port := hostname.Split(address)
 	if port == "80" || port == "443" {

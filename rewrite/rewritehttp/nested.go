@@ -1,11 +1,20 @@
 package rewritehttp
 
-// Undoing each rewrite once where several places map one response.
+// Undoing each rewrite only once where several places, such as a proxy and a writer, map one response.
 //
-// The Inverse of a request leads all the way back to the client, or to the innermost Handler, because it
-// cannot know whether an outer handler will map the response too. So it leaves notes in the Records
-// on that way, and their Inverses skip its results. Asking the outer writer instead would fail behind any
-// middleware whose own writer has no Unwrap method. docs/architecture.md follows an example.
+// Each rewrite leaves a Record in the request's context. An Inverse made from a Record undoes that rewrite and
+// the earlier ones, back to the innermost mount (a Handler or Mount). A place cannot ask whether an outer
+// writer will map the response too, because a middleware's writer may hide that one. So each place classifies
+// a value by the notes in its Record, converts what is left to map, and leaves notes for the later places.
+//
+// Take Mount("/shop", Mount("/en", proxy)), where the backend redirects to /login:
+//
+//	ModifyResponse   finds no note, makes /en/login, and notes that value in the Record of /en
+//	writer of /en    finds the note, and keeps /en/login
+//	writer of /shop  finds no note in its own Record, and makes /shop/en/login
+//
+// The invariant: a place that has undone a rewrite notes its result where the later places for that rewrite
+// look (see tellOuter). A place that could not undo it leaves no note, so that the later places still try.
 
 import (
 	"bytes"
@@ -17,28 +26,29 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A place is where a response is mapped. With one Record, a proxy comes first and a mount last.
+// A place is where a response is mapped. Of those that share a Record, a proxy comes first and a mount last.
 type place uint8
 
 const (
-	anywhere place = iota // MapHeader
-	inProxy               // ModifyResponse
-	inWriter              // a ResponseWriter of the caller
-	inMount               // the writer of a Handler
+	inMapHeader place = iota // MapHeader
+	inProxy                  // ModifyResponse
+	inWriter                 // a ResponseWriter of the caller
+	inMount                  // the writer of a Handler
 )
 
-// A mapper applies an Inverse to the header of one response.
+// A mapper applies an Inverse to the header of one response, at one place. The kinds of notes are described
+// in internal/httpcopy/notes.go.
 type mapper struct {
-	inverse  rewrite.Inverse
-	place    place
-	record   *httpcopy.Record   // nil unless the Inverse is that of a request
-	mount    *httpcopy.Mount    // nil unless that request is behind a Handler
-	notes    httpcopy.NoteIndex // of the Record
-	public   httpcopy.Kinds     // what a Public around this place exempts
-	cancels  bool               // the rewrites have led back to the client's path
-	restored string             // the prefix, if a base path has put it back
+	inverse        rewrite.Inverse
+	place          place
+	record         *httpcopy.Record   // from which the Inverse was made, or nil
+	mount          *httpcopy.Mount    // the innermost mount around this place, or nil
+	notes          httpcopy.NoteIndex // of the Record
+	public         httpcopy.Kinds     // the kinds of values in which Public says that the paths are the client's
+	rewritesCancel bool               // the rules have changed the path, and then changed it back
+	restoredPrefix string             // the removed prefix, if the upstream's base path has put it back
 
-	filledHost string // set only in mapFilled
+	filledHost string // the host given to a URL that had none; see empty_host.go
 }
 
 func newMapper(inverse rewrite.Inverse, at place) mapper {
@@ -48,12 +58,12 @@ func newMapper(inverse rewrite.Inverse, at place) mapper {
 	if record == nil {
 		return m
 	}
-	if at == anywhere && !x.InProcess {
+	if at == inMapHeader && !x.InProcess { // a proxy calls MapHeader in place of ModifyResponse
 		m.place = inProxy
 	}
-	m.cancels = record.Result.Changed()&rewrite.PathChanged != 0 && record.NewPath == record.Client.Path
+	m.rewritesCancel = record.Result.Changed()&rewrite.PathChanged != 0 && record.NewPath == record.Client.Path
 	if x.RestoresPrefix {
-		m.restored = inverse.Prefix()
+		m.restoredPrefix = inverse.Prefix()
 	}
 	m.notes = record.IndexNotes()
 	return m
@@ -72,20 +82,20 @@ func (m *mapper) mapValue(h mappedHeader, value string) (string, bool) {
 	return to, to != value
 }
 
-// A class says how much of a value is left to map.
+// A class says how much of a value is left to map. It also decides which notes tellOuter leaves.
 type class uint8
 
 const (
-	unmapped   class = iota // it is as the upstream or the handler wrote it
-	done                    // it has been mapped further inside
+	unmapped   class = iota // all is left: the value is as the upstream or the handler wrote it
+	done                    // a place further inside has mapped it
 	pathDone                // it is a cookie of which only the Domain is left
-	verbatim                // it is meant for the client as it is
-	publicPath              // only its scheme, host or domain are left
+	verbatim                // its URL or Path is exempt from mapping; see isVerbatim
+	publicPath              // it has the client's path (see Public), so only scheme, host or Domain are left
 )
 
-// classify is the first step of mapValue.
+// classify is the first step of mapValue. noted has the kinds of the notes on the value.
 func (m *mapper) classify(h mappedHeader, value string, noted httpcopy.NoteKind) class {
-	if m.place == inProxy { // these are from an earlier attempt
+	if m.place == inProxy { // a proxy is the first place, so such notes are from an attempt before a retry
 		noted &^= httpcopy.DoneByOwnProxy | httpcopy.PublicPath
 	}
 	switch {
@@ -101,20 +111,21 @@ func (m *mapper) classify(h mappedHeader, value string, noted httpcopy.NoteKind)
 	return unmapped
 }
 
-// isVerbatim reports whether the caller has exempted a value with Inverse.Without, or whether it sends
-// the client back to the page that it came from.
+// isVerbatim reports whether the caller has exempted a value with Inverse.Without, or whether the value is
+// the request's Referer and has the prefix already, as when a handler sends the client back to its last page.
 func (m *mapper) isVerbatim(h mappedHeader, value string) bool {
 	return inrewrite.Omits(m.inverse, h.kind) || value == m.mount.Referer && liesBelow(value, prefixOf(m.record))
 }
 
-// convert is the second step, which maps a value. Explicit mappings apply to every class.
+// convert is the second step, which maps a value. Inverse.Without(h.kind) keeps a URL or a cookie's Path,
+// but still maps a cookie's Domain, applies explicit mappings and rejects control bytes.
 func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
 	switch {
 	case c == unmapped:
 		to = m.undo(h, value)
 	case c == publicPath:
 		to, _ = h.method(inrewrite.KeepingPaths(m.inverse, m.record.First().Client), value)
-	case c == done && m.place == inMount:
+	case c == done && m.place == inMount: // the place inside has decided about the Domain too
 		to, _ = h.method(m.inverse.Without(h.kind).Without(rewrite.MapCookieDomain), value)
 	default:
 		to, _ = h.method(m.inverse.Without(h.kind), value)
@@ -122,7 +133,9 @@ func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
 	return to
 }
 
-// undo maps all of a value.
+// undo maps all of a value. If a proxy's target is http://web/v2, it puts the base path /v2 in front of each
+// path, and the mount around it expects URLs such as /v2/login. But a handler between the two writes /login.
+// So a mount tries such a value again as if there were no upstream.
 func (m *mapper) undo(h mappedHeader, value string) string {
 	to, changed := h.method(m.inverse, value)
 	if changed || m.place != inMount || !m.isOutsideBase(value) {
@@ -136,45 +149,59 @@ func (m *mapper) undo(h mappedHeader, value string) string {
 	return to
 }
 
-// isOutsideBase reports whether a value was left alone because it is not below the base path of the
-// mount's upstream. No URL of a client leads there, so it is taken for one that a handler has written.
+// isOutsideBase reports whether a value that the mount has left unchanged lies outside the upstream's base
+// path. If that base path is the removed prefix, /shop, then /shop/login is unchanged although it lies inside.
 func (m *mapper) isOutsideBase(value string) bool {
 	to := m.mount.Upstream()
-	needsNoChange := m.restored != "" && containsInAnySpelling(value, m.restored)
+	needsNoChange := m.restoredPrefix != "" && containsInAnySpelling(value, m.restoredPrefix)
 	return to != nil && to.HasBase() && !needsNoChange
 }
 
-// containsInAnySpelling reports whether value has a spelling of path. It allocates unless that is the same one.
+// containsInAnySpelling reports whether value contains path, however the two are escaped. It allocates
+// unless value contains the very bytes of path.
 func containsInAnySpelling(value, path string) bool {
 	canonical := func(s string) []byte { return escape.AppendNormal(nil, string(escape.AppendPath(nil, s)), true) }
 	return strings.Contains(value, path) || bytes.Contains(canonical(value), canonical(path))
 }
 
-// tellOuter is the third step. It leaves notes on to, the result for a value.
+// tellOuter is the third step. It leaves notes about to, which is what convert has made of value. The outer
+// Records are the earlier ones up to the innermost mount, and "all" includes those outside that mount.
+//
+//	class       note                     in which Records
+//	unmapped    Done                     the outer ones; also its own, from a proxy or if that is a mount's
+//	done        none
+//	pathDone    DomainDone               that of the innermost mount
+//	verbatim    Done, maybe DomainLeft   all
+//	publicPath  PublicPath, maybe Done   all; Done only in its own and the outer ones
+//
+// A proxy writes DoneByOwnProxy in place of Done into its own Record. A mount's writer never writes Done for
+// what it has mapped.
 func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 	switch {
-	case m.record == nil, c == done:
+	case m.record == nil, c == done: // there is no Record to write to, or nothing new to say
 	case c == pathDone:
 		hasDecided := to != value || inrewrite.Omits(m.inverse, rewrite.MapCookieDomain)
-		if hasDecided && m.mount != nil {
+		if hasDecided && m.mount != nil { // keep the mount around this writer from mapping the Domain again
 			m.mount.Record.AddNote(httpcopy.Note{Kind: httpcopy.DomainDone, Header: h.name, Value: to})
 		}
 	case c == verbatim:
 		m.tellVerbatim(h, to)
 	case c == publicPath:
 		m.tellPublic(h, value, to)
-	case m.place == inMount: // it has undone only its own rewrite
+	case m.place == inMount: // a mount undoes only its own rewrite, and is the last to use its Record
 	case m.mount != nil && m.mount.IsLatestRewrite(m.record):
-		if to != value || inrewrite.KnowsPathRewrite(m.inverse) { // the mount could not do better
+		// This place has undone the mount's rewrite, unless a Forward rule such as SetPath has made the
+		// path irreversible. Only then may the mount, which ignores Forward rules, still add its prefix.
+		if to != value || inrewrite.KnowsPathRewrite(m.inverse) {
 			m.tellDone(&m.mount.Record, h, to)
 		}
 	default:
-		m.tellUndone(h, value, to)
+		m.tellUndone(h, value, to) // the latest rewrite is not a mount's, but for example a Middleware's
 	}
 }
 
-// tellVerbatim keeps all outer handlers from mapping a value. If only a cookie's Path is exempt, the mounts
-// past the innermost one still have to map its Domain, because their rules may have set the host.
+// tellVerbatim keeps all later places from mapping a value. If only a cookie's Path is exempt, the places
+// outside the innermost mount still have to map its Domain, because their rules may have set the host.
 func (m *mapper) tellVerbatim(h mappedHeader, to string) {
 	mapsDomain := h.kind == rewrite.MapCookiePath && !inrewrite.Omits(m.inverse, rewrite.MapCookieDomain)
 	for record := range m.record.All {
@@ -185,14 +212,14 @@ func (m *mapper) tellVerbatim(h mappedHeader, to string) {
 	}
 }
 
-// tellPublic keeps all outer handlers from mapping the path of to, and those up to the mount from
-// mapping its origin again.
+// tellPublic keeps all later places from mapping the path of to. If this place has mapped the origin (the
+// scheme and host), it also keeps the places up to the innermost mount from mapping the origin again.
 func (m *mapper) tellPublic(h mappedHeader, value, to string) {
 	if !m.notes.About(h.name, to).Has(httpcopy.PublicPath) {
 		m.record.AddNoteToAll(httpcopy.Note{Kind: httpcopy.PublicPath, Header: h.name, Value: to})
 	}
-	hasOrigin := m.place == inProxy || to != value // a writer may not know the upstream's address
-	if m.place == inMount || !hasOrigin {
+	isOriginMapped := m.place == inProxy || to != value // a writer may not know the upstream's address
+	if m.place == inMount || !isOriginMapped {
 		return
 	}
 	for record := m.record; record != nil; record = record.Outer() {
@@ -200,10 +227,12 @@ func (m *mapper) tellPublic(h mappedHeader, value, to string) {
 	}
 }
 
-// tellUndone records what undoing the rewrites makes of a value, which has been mapped to to. The
-// result of an explicit mapping, or a cookie that only gets another domain, still lacks the outer prefixes.
+// tellUndone marks a value as done in the Records that the Inverse covers, if their rewrites have been undone.
+// The note is about what undoing alone makes of value. If an explicit mapping has made something else of it,
+// no note applies to that result, which therefore still gets the outer prefixes.
 func (m *mapper) tellUndone(h mappedHeader, value, to string) {
 	outer := m.record.Outer()
+	// Only a proxy writes to its own Record here. A writer is assumed to be the last place that uses its Record.
 	if outer == nil && m.place != inProxy {
 		return
 	}
@@ -211,18 +240,21 @@ func (m *mapper) tellUndone(h mappedHeader, value, to string) {
 	if inrewrite.HasMappings(m.inverse) {
 		undone, _ = h.method(m.inverse.With(nil), value)
 	}
+	// A changed URL or Path shows that the rewrites were undone; a changed Domain does not. An unchanged
+	// /shop/login needs a note too if the rules have removed /shop and a base path or a later rule has put
+	// it back, because a place that knows only of the removal would make /shop/shop/login.
 	before := httpcopy.URLOf(h.name, value)
-	hasPrefixes := httpcopy.URLOf(h.name, undone) != before || liesBelow(before, m.restored)
-	if hasPrefixes && m.place == inProxy {
+	isUndone := httpcopy.URLOf(h.name, undone) != before || liesBelow(before, m.restoredPrefix)
+	if isUndone && m.place == inProxy { // a writer around the proxy may use the same Record
 		m.tellDone(m.record, h, undone)
 	}
-	for record := outer; record != nil && (hasPrefixes || m.cancels); record = record.Outer() {
+	for record := outer; record != nil && (isUndone || m.rewritesCancel); record = record.Outer() {
 		m.tellDone(record, h, undone)
 	}
 }
 
-// tellDone keeps the inverse of a Record from mapping a value. It does not repeat itself if a caller
-// maps many responses for one request.
+// tellDone keeps the places that use record from mapping a value. It does not add a note to its own Record
+// twice, because a caller may map many responses for one request.
 func (m *mapper) tellDone(record *httpcopy.Record, h mappedHeader, value string) {
 	kind, isOwn := httpcopy.Done, record == m.record
 	if isOwn && m.place == inProxy {

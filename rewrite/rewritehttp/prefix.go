@@ -25,15 +25,19 @@ import (
 // rules, call Prefix inside a [Mount] and before they run, and pass the result on.
 func Prefix(r *http.Request) string { return prefixOf(httpcopy.RecordOf(r)) }
 
-// prefixOf follows the root of the handler behind rec outwards, one mount after the other. Joining their
-// prefixes would be wrong where an outer rule has added what an inner one removes.
+// prefixOf returns the client's path for the root of the handler behind rec, the Record of its latest rewrite.
+// It maps the Location "/" back through one mount after the other, from the inside out. In
+// Mount("/shop", Mount("/en", app)), "/" becomes "/en/" and then "/shop/en/". Joining the removed prefixes
+// instead would be wrong if an outer rule has added the /en that an inner one removes.
 func prefixOf(rec *httpcopy.Record) (prefix string) {
 	for ; rec != nil; rec = rec.Mount().Earlier() {
 		v := latestKnownInverse(rec)
 		root, isMapped := v.Location(prefix + "/")
 		if !isMapped && prefix == "" && rec.Mount() != nil {
-			root = v.Prefix() // it was replaced by another
+			// After a rule that replaces /app with /v2, no URL of a client leads to "/". The prefix is /app.
+			root = v.Prefix()
 		}
+		// A template can map the root to a URL with a query, such as /app?v=1, to which no path can be added.
 		isPath := strings.HasPrefix(root, "/") && !strings.Contains(root, "?")
 		if !isPath {
 			root = ""
@@ -43,7 +47,8 @@ func prefixOf(rec *httpcopy.Record) (prefix string) {
 	return prefix
 }
 
-// latestKnownInverse returns the inverse for the paths of rec, without any last rewrites that cannot be undone.
+// latestKnownInverse returns the inverse for the paths of rec. If that cannot be derived, as after SetPath, it
+// tries the earlier Records up to the innermost mount, and so ignores the rewrites that cannot be undone.
 func latestKnownInverse(rec *httpcopy.Record) (v rewrite.Inverse) {
 	for ; rec != nil && !inrewrite.KnowsPathRewrite(v); rec = rec.Outer() {
 		v = rewrite.NewInverse(rec.Client, rewrite.URL{Path: rec.NewPath}, rec.Result)
@@ -51,7 +56,7 @@ func latestKnownInverse(rec *httpcopy.Record) (v rewrite.Inverse) {
 	return v
 }
 
-// liesBelow reports whether a URL's path is a prefix that is not empty, or is below it.
+// liesBelow reports whether the path of a URL is prefix or lies below it. It is false for an empty prefix.
 func liesBelow(reference, prefix string) bool {
 	if prefix == "" {
 		return false

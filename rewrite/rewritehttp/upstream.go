@@ -78,7 +78,7 @@ func noteUpstream(pr *httputil.ProxyRequest, base string) {
 	if rec == nil {
 		return
 	}
-	rec.SetSecureBackend(out.Scheme == "https" && publicURL(rec).Scheme != "https" && !isForwardedFromHTTPS(pr.In))
+	rec.SetSecureBackend(out.Scheme == "https" && urlBeforeBalancer(rec).Scheme != "https" && !isForwardedFromHTTPS(pr.In))
 	if m := rec.Mount(); m != nil {
 		path := httpcopy.EscapedPath(out, "")
 		m.SetUpstream(&httpcopy.Upstream{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: path})

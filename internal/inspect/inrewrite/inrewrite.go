@@ -1,4 +1,9 @@
-// Package inrewrite is the way into package rewrite that package inspect describes.
+// Package inrewrite lets other packages of this module reach private state of package rewrite, without
+// adding to its public API. Each function calls a method in rewrite/inspector.go; package inspect says why.
+//
+// The functions from WithExchange to Omits serve package rewritehttp. It calls WithExchange when it makes an
+// Inverse, and Exchange when it is about to map a response header with one. For single values of that header
+// it then derives a variant: KeepingPaths, or FillingHost followed by WithFinalHost.
 package inrewrite
 
 import (
@@ -24,8 +29,8 @@ var inspector = inspect.Find[interface {
 	LintPatterns(inspect.Patterns) rewrite.RuleErrors
 }]()
 
-// Steps returns the rules of a hook as they were compiled. p may be nil. A proof has to be about
-// what a program runs, and a second reading of its rules could differ from that.
+// Steps returns the rules of a hook as they were compiled, for proving that two programs are equivalent. p may
+// be nil. A second reading of the source rules could differ from what the program really runs.
 func Steps(p *rewrite.Program, h rewrite.Hook) []inspect.Step { return inspector.Steps(p, h) }
 
 // Matched returns the steps of Explain without the rules that do not match or are not reached.
@@ -34,8 +39,8 @@ func Matched(p *rewrite.Program, h rewrite.Hook, u rewrite.URL) []rewrite.Step {
 	return inspector.Matched(p, h, u)
 }
 
-// LeavesPath reports whether an action neither changes the path nor ends the hook. A list of such
-// actions outside package rewrite would go out of date.
+// LeavesPath reports whether an action neither changes the path nor ends the hook. It asks package rewrite,
+// because a list of such actions elsewhere would go out of date.
 func LeavesPath(a rewrite.Action) bool {
 	touches := inspector.Touches(a.Op()) // none for Last and the zero Action
 	return touches != 0 && touches&rewrite.PathChanged == 0
@@ -45,14 +50,14 @@ func LeavesPath(a rewrite.Action) bool {
 // worth a note, whereas callers treat the findings of Lint as warnings.
 func Scope(p *rewrite.Program) inspect.Scope { return inspector.Scope(p) }
 
-// WithFollower returns v with a Follower to ask where a Location leads. A rewrite.Router cannot
-// say what the backend would be sent, and would cost an allocation for each response.
+// WithFollower returns v with a Follower, which v asks where a client would arrive who follows a Location. A
+// rewrite.Router cannot say what the backend would be sent, and would cost an allocation for each response.
 func WithFollower(v rewrite.Inverse, f inspect.Follower[rewrite.URL]) rewrite.Inverse {
 	return inspector.WithFollower(v, f)
 }
 
-// WithExchange returns v with what is known about its request. It has to travel in v, which is all
-// that the functions for mapping a header get from their caller.
+// WithExchange returns v with further facts about its request. They have to travel in v, because the public
+// functions that map a header get nothing but an Inverse from their caller.
 func WithExchange(v rewrite.Inverse, x inspect.Exchange) rewrite.Inverse {
 	return inspector.WithExchange(v, x)
 }
@@ -60,23 +65,25 @@ func WithExchange(v rewrite.Inverse, x inspect.Exchange) rewrite.Inverse {
 // Exchange returns what WithExchange has put into v.
 func Exchange(v rewrite.Inverse) inspect.Exchange { return inspector.Exchange(v) }
 
-// KeepingPaths returns v for values that have the client's paths already. Unlike Inverse.Without, it still
-// maps schemes and hosts, even after an irreversible rule. asked is the URL that the client has sent.
+// KeepingPaths returns a variant of v for header values that have the client's paths already, so that
+// http://web/shop/login becomes http://shop.example/shop/login. Unlike Inverse.Without, it still maps schemes
+// and hosts, even after a rule that cannot be undone. asked is the URL that the client has sent.
 func KeepingPaths(v rewrite.Inverse, asked rewrite.URL) rewrite.Inverse {
 	return inspector.KeepingPaths(v, asked)
 }
 
-// FillingHost returns an Inverse that only gives host to the http and https URLs that have none. An
-// Inverse knows where the URLs are in each kind of header.
+// FillingHost returns an Inverse that only puts host into http and https URLs that have none, such as
+// https:///x. It is an Inverse because the methods of that type can find the URLs in each kind of header.
 func FillingHost(host string) rewrite.Inverse { return inspector.FillingHost(host) }
 
-// WithFinalHost returns v for the results of FillingHost. It maps their paths, keeps their host, and never
-// turns https into http.
+// WithFinalHost returns a variant of v for the URLs to which FillingHost has given host. It maps their paths,
+// keeps their host, and never turns https into http.
 func WithFinalHost(v rewrite.Inverse, host string) rewrite.Inverse {
 	return inspector.WithFinalHost(v, host)
 }
 
-// KnowsPathRewrite reports whether v knows how the path was rewritten. If so, a URL that it leaves alone needs no mapping.
+// KnowsPathRewrite reports whether v can undo the rewrite of the path, which it cannot after a rule such as
+// SetPath. If it can, a URL that it leaves alone needs no mapping.
 func KnowsPathRewrite(v rewrite.Inverse) bool { return inspector.KnowsPathRewrite(v) }
 
 // HasMappings reports whether v has explicit mappings.
@@ -85,13 +92,13 @@ func HasMappings(v rewrite.Inverse) bool { return inspector.HasMappings(v) }
 // Omits reports whether Inverse.Without was called for a kind.
 func Omits(v rewrite.Inverse, kind rewrite.MappingKind) bool { return inspector.Omits(v, kind) }
 
-// Limits returns what opts, which may be nil, mean to the engine, and their faults.
+// Limits returns the limits that Compile would derive from opts, and the errors in opts. opts may be nil.
 func Limits(opts *rewrite.Options) (inspect.Limits, rewrite.RuleErrors) {
 	return inspector.Limits(opts)
 }
 
-// LintPatterns is Program.Lint for patterns. A Program for each set of conditions
-// would have to repeat the rules that have none, which takes quadratic time.
+// LintPatterns is Program.Lint for the patterns of a list of redirects, whose rules can have conditions. A
+// Program for each set of conditions would have to repeat the unconditional rules, which takes quadratic time.
 func LintPatterns(patterns inspect.Patterns) rewrite.RuleErrors {
 	return inspector.LintPatterns(patterns)
 }
