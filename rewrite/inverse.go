@@ -35,7 +35,7 @@ type Inverse struct {
 	path, query string // that the client asked for
 	exchange    inspect.Exchange
 
-	// For checking that a mapped URL arrives.
+	// For checking that a client who follows a mapped URL arrives; see inverse_arrival.go.
 	sentPath string
 	program  *Program // that changed the path, or one of several
 	router   Router

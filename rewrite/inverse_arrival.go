@@ -1,6 +1,14 @@
 package rewrite
 
 // Checking that a client who follows a mapped URL arrives where the upstream sent it.
+//
+// Undoing the rules that this request matched can give a URL that another rule takes. Suppose that one rule
+// replaces /docs/old with /archive, and the next replaces /docs with /manual. After a request for /docs/a, the
+// Location /manual/old is mapped to /docs/old, which would lead to /archive. No rule changes /manual/old
+// itself, so the client is better served with the path that the upstream wrote.
+//
+// So the rules are tried on both URLs. The goal is the path and query that the upstream wrote, and a URL
+// arrives if the rules turn it into the goal. The mapped URL is given up only if the unmapped one arrives.
 
 import (
 	"cmp"
@@ -29,9 +37,8 @@ func (v Inverse) WithRouter(r Router) Inverse {
 	return v
 }
 
-// A follower is what package site knows about a request beyond one Program. With it, the check
-// asks the Site's routes, and runs the rules of both the route and the backend. It is zero for
-// others.
+// A follower lets the check ask the gateway, whose Site (its table of routes) chooses among many Programs, and
+// runs the rules of both a route and its backend. Outside the gateway it is zero, and only v.program is tried.
 type follower = inspect.Follower[URL]
 
 // mayMisleadLocations reports whether a mapped URL could fail to arrive where the upstream's own
@@ -58,13 +65,13 @@ func (p *Program) mayMisleadLocations() bool {
 	return false
 }
 
-// trialScratches has the memory for the URLs of prefersOwnURL, none of which outlives it.
+// trialScratches has the memory for the URLs of prefersUnmapped, none of which outlives it.
 var trialScratches = sync.Pool{New: func() any { return new(Scratch) }}
 
-// prefersOwnURL reports whether the path and query of own, which the upstream wrote, lead a client
-// to that same URL, while those of mapped do not.
-func (v *Inverse) prefersOwnURL(own reference, mapped *urlPieces) bool {
-	unchanged := splitText{mapped[piecePrefix], mapped[pieceRest]}.equal(own.path) && mapped[pieceTail] == own.tail
+// prefersUnmapped reports whether the path and query that the upstream has written arrive, while those of
+// mapped do not. v.program is nil if the rules are too simple to need this check.
+func (v *Inverse) prefersUnmapped(written reference, mapped *urlPieces) bool {
+	unchanged := splitText{mapped[piecePrefix], mapped[pieceRest]}.equal(written.path) && mapped[pieceTail] == written.tail
 	if unchanged || v.program == nil {
 		return false
 	}
@@ -72,11 +79,14 @@ func (v *Inverse) prefersOwnURL(own reference, mapped *urlPieces) bool {
 	defer trialScratches.Put(s)
 	defer s.Reuse()
 
-	goal, goalIsClean := v.followUp(own.path, own.tail, s)
-	next, nextIsClean := v.followUp(s.concat(mapped[piecePrefix], mapped[pieceRest]), mapped[pieceTail], s)
-	if !goalIsClean || !nextIsClean || doubleSlash(goal.Path) { // rules reduce "//" to one slash on purpose
+	// The client would ask for goal if the URL stayed unmapped, and for viaMapped otherwise.
+	goal, goalIsClean := v.requestAfter(written.path, written.tail, s)
+	viaMapped, mappedIsClean := v.requestAfter(s.concat(mapped[piecePrefix], mapped[pieceRest]), mapped[pieceTail], s)
+	if !goalIsClean || !mappedIsClean || doubleSlash(goal.Path) { // rules reduce "//" to one slash on purpose
 		return false
 	}
+	// Run the program on this request again. If that does not give the path that the upstream got, a base path
+	// or a second Program is involved, and this program alone cannot predict where a URL leads.
 	sent, ok := v.program.applyAll(URL{Scheme: v.client.scheme, Host: v.client.host, Path: v.path, RawQuery: v.query}, s)
 	rulesAreKnown := ok && sent.Path == v.sentPath
 	goal.Host = sent.Host
@@ -85,20 +95,20 @@ func (v *Inverse) prefersOwnURL(own reference, mapped *urlPieces) bool {
 		u, ok := v.program.applyAll(u, s)
 		return ok && arrives(u, goal)
 	}
-	if rulesAreKnown && rulesLead(next) {
+	if rulesAreKnown && rulesLead(viaMapped) {
 		return false
 	}
 	scheme := mapped[pieceScheme]
 	if v.follower.Site != nil {
-		ok = !v.siteLeads(next, goal, scheme) && v.siteLeads(goal, goal, scheme)
+		ok = !v.siteLeads(viaMapped, goal, scheme) && v.siteLeads(goal, goal, scheme)
 	} else {
 		ok = rulesAreKnown && rulesLead(goal)
 	}
 	return ok && (v.router == nil || v.router.SameRoute(v.asRequest(goal, scheme)))
 }
 
-// followUp returns the clean path and query that a client asks for after a redirect to path and tail.
-func (v *Inverse) followUp(path, tail string, s *Scratch) (u URL, ok bool) {
+// requestAfter returns the clean URL that a client asks for after a redirect to path and tail (query, fragment).
+func (v *Inverse) requestAfter(path, tail string, s *Scratch) (u URL, ok bool) {
 	tail, _, _ = strings.Cut(tail, "#")
 	u = URL{Scheme: v.client.scheme, Path: cmp.Or(path, "/"), RawQuery: strings.TrimPrefix(tail, "?")}
 	err := new(Input).Clean(&u, s)
@@ -127,14 +137,14 @@ func (v *Inverse) asRequest(u URL, scheme string) URL {
 func (v *Inverse) siteLeads(u, goal URL, scheme string) bool {
 	f, request := v.follower, v.asRequest(u, scheme)
 	if request.Scheme != v.client.scheme {
-		f.Port = 0
+		f.Port = 0 // the client will connect to another listener, whose port is unknown
 	}
 	sent, ok := f.Site.Follow(f, request)
 	goal.Host = v.upstream.host
 	return ok && arrives(sent, goal)
 }
 
-// arrives reports whether an upstream that asked for goal gets that if it is sent u.
+// arrives reports whether u, as the upstream gets it, has the host, the path and the query values of goal.
 func arrives(u, goal URL) bool {
 	return equalFoldASCII(u.Host, goal.Host) && samePath(u.Path, goal.Path) && keepsPairs(u.RawQuery, goal.RawQuery)
 }
@@ -169,7 +179,7 @@ func keepsPairs(got, goal string) bool {
 	return slices.EqualFunc(have, want, rawPair.equal)
 }
 
-// A rawPair is a pair of a query, as that spells it.
+// A rawPair is a name and value of a query, with their escapes.
 type rawPair struct{ name, value string }
 
 func compareNames(a, b rawPair) int { return query.Compare(a.name, b.name) }

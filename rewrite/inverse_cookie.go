@@ -158,6 +158,7 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 	}
 	to[0], to[1], ok = movePath(path, from, prefix)
 	if !ok {
+		// A parent of the upstream's prefix, such as /v2 of /v2/app, becomes the client's prefix.
 		above := strings.TrimSuffix(path, "/")
 		if _, ok = cutSegments(from, above); !ok {
 			return to, false
@@ -167,25 +168,33 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 	if to[0] == "" && to[1] == "" {
 		to[1] = "/"
 	} else if from == "" && to[1] == "/" {
-		to[1] = ""
+		to[1] = "" // Path=/ becomes /shop, since /shop/ would not apply to a request for /shop
 	}
 	return to, !to.equal(path)
 }
 
 // mapCookiePath maps a cookie's Path after templates. Clients keep one cookie for each Path, so the
 // prefixes have to come back exactly as they do for a request that no template has matched.
+//
+// RewriteURL lets a path that fits neither of its templates pass unchanged. The first try forbids that, or a
+// Path that fits only with a final slash would pass instead of being mapped. The second try allows it. After
+// TrimPathPrefix("/shop") and RewriteURL("/{lang}/docs/{rest...}", "/docs/{lang}/{rest}"):
+//
+//	/docs/en/a   /shop/en/docs/a   first try
+//	/docs/en     /shop/en/docs     first try, as /docs/en/
+//	/            /shop             second try
 func (v *templateInverse) mapCookiePath(path string) (string, bool) {
-	strict := v.forCookies(false) // or the path would pass unchanged before it is tried with a slash
-	mapped, ok := strict.mapFolder(path)
+	strict := v.forCookies(false)
+	mapped, ok := strict.mapScope(path)
 	if !ok && slices.ContainsFunc(*v, func(c pathChange) bool { return c.passesOthers }) {
 		passing := v.forCookies(true)
-		mapped, ok = passing.mapFolder(path)
+		mapped, ok = passing.mapScope(path)
 	}
 	return mapped, ok && !strings.ContainsAny(mapped, ";,")
 }
 
-// forCookies returns v without the extra slashes that this request had after a prefix. Its
-// changes pass no other paths unless mayPass is set.
+// forCookies returns v without the extra slashes that this request had after a prefix. Unless mayPass is set,
+// its changes refuse every path that does not fit their templates.
 func (v *templateInverse) forCookies(mayPass bool) templateInverse {
 	changes := slices.Clone(*v)
 	for i := range changes {
@@ -198,21 +207,22 @@ func (v *templateInverse) forCookies(mayPass bool) templateInverse {
 	return changes
 }
 
-// mapFolder maps a path that also stands for those below it. It therefore matches a template that continues
-// with a slash and a remainder, and the root becomes a prefix without its final slash.
-func (v *templateInverse) mapFolder(path string) (string, bool) {
+// mapScope maps a cookie's Path, which also stands for the paths below it. So a Path without a final slash is
+// also tried with one, which is removed from the result again. The result for "/" loses its final slash too.
+func (v *templateInverse) mapScope(path string) (string, bool) {
 	mapped, ok := v.mapPath(path)
 	if path != "/" && strings.HasSuffix(path, "/") {
 		return mapped, ok
 	}
-	below, fitsBelow := mapped, ok
+	withSlash, fitsWithSlash := mapped, ok
 	if path != "/" && (!ok || strings.HasSuffix(mapped, "/")) {
-		below, fitsBelow = v.mapPath(path + "/")
+		withSlash, fitsWithSlash = v.mapPath(path + "/")
 	}
-	if ok && (!fitsBelow || below != mapped) { // the template itself has written the final slash
+	// Keep a final slash that the rule's first template demands, as /a/{id}/{$} does.
+	if ok && (!fitsWithSlash || withSlash != mapped) {
 		return mapped, true
 	}
-	return cmp.Or(strings.TrimSuffix(below, "/"), "/"), fitsBelow
+	return cmp.Or(strings.TrimSuffix(withSlash, "/"), "/"), fitsWithSlash
 }
 
 // mapPath is mapTarget for a path that has no query on either side.

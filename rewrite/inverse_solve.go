@@ -1,6 +1,17 @@
 package rewrite
 
 // Finding the values with which a template expands to a given path.
+//
+// A rule has a first template, which it matches, and a second one, which it writes. Mapping a path back means
+// matching it against the second. That is harder, because there a parameter can repeat or touch another, and
+// the remainder (the one parameter that can contain slashes, p.rest) need not come last.
+//
+// The path is read from left to right without backtracking, because the remainder's slashes can be counted
+// first. Take /{rest}/v{id}.json and the path /a/b/v8.json. The path has three slashes and the literals have
+// two, so rest has one. It ends at the first "/v" after that slash, and is a/b. Then id is 8.
+//
+// A match holds offsets as in package regexp: parameter n is path[match[2*n]:match[2*n+1]]. A part of a
+// template is the parameter with the number Group, or a literal if Group is 0.
 
 import (
 	"slices"
@@ -23,7 +34,7 @@ var splittings = [...]splitting{leastFirst, mostFirst}
 // solve returns a match whose parameters make p expand to path, or nil. Unlike appendMatch, it is also
 // for a second template, whose parameters can repeat or touch. It never backtracks.
 func (p *pathPattern) solve(path string, by splitting) []int {
-	if p.isMixed() {
+	if p.isMixed() { // a first template with a segment such as {name}.{type} is matched as for a request
 		match := p.appendMatch(nil, path)
 		if len(match) == 0 {
 			return nil
@@ -37,7 +48,7 @@ func (p *pathPattern) solve(path string, by splitting) []int {
 	// An empty remainder leaves two slashes at the beginning, which Apply reduces to one.
 	match = p.unknownMatch()
 	match[2*p.rest], match[2*p.rest+1] = 0, 0
-	return p.solveFrom(2, path, match, by)
+	return p.solveFrom(2, path, match, by) // skip the first slash and the remainder
 }
 
 func (p *pathPattern) unknownMatch() []int { return slices.Repeat([]int{-1}, 2*(int(p.groups)+1)) }
@@ -54,14 +65,14 @@ func (p *pathPattern) solveFrom(first int, path string, match []int, by splittin
 	at := 0
 	for i := first; i < len(p.parts); i++ {
 		part := p.parts[i]
-		isOpen := part.Group > 0 && part.Group != int(p.rest) && match[2*part.Group] < 0
-		if isOpen && by == mostFirst {
+		isUnknown := part.Group > 0 && part.Group != int(p.rest) && match[2*part.Group] < 0
+		if isUnknown && by == mostFirst {
 			fits := p.splitSegment(i, path, at, match)
 			if !fits {
 				return nil
 			}
 		}
-		if part.Group == 0 || match[2*part.Group] >= 0 {
+		if part.Group == 0 || match[2*part.Group] >= 0 { // a literal, or a parameter whose value is known
 			n, ok := escape.CutPrefix(path[at:], canonical(part.Value(path, match)), false)
 			if !ok {
 				return nil
@@ -85,7 +96,7 @@ func (p *pathPattern) solveFrom(first int, path string, match []int, by splittin
 // splitSegment gives the unknown parameters from parts[i] to the end of its segment the values that a
 // first template would find at path[start]. It reports false if that would not match.
 func (p *pathPattern) splitSegment(i int, path string, start int, match []int) bool {
-	var form strings.Builder
+	var form strings.Builder // the rest of the segment without names, such as {}.{}
 	var groups []int
 	for _, part := range p.parts[i:] {
 		if part.Group > 0 {

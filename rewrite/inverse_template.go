@@ -1,6 +1,19 @@
 package rewrite
 
 // Mapping back paths that went through path templates.
+//
+// Apply does not record what each template did, since few responses need that. Its Result (see result.go) has
+// only the byte counts of replaced prefixes, and a leg for each hook in which a template matched, which points
+// to the first such instruction. retrace replays each leg on the client's URL, and lists the changes. To map a
+// path back, they are undone from last to first. For the request /shop/items/7 and the Location /v2/p/8.html:
+//
+//	change                        the Result has        request, downwards   Location, upwards
+//	remove /shop                  entry: cut 5, put 0   /items/7             /shop/items/8
+//	/items/{id} to /p/{id}.html   a leg                 /p/7.html            /items/8
+//	add /v2                       splice: cut 0, put 3  /v2/p/7.html         /p/8.html
+//
+// A replay can go wrong, because other programs may have changed the URL too. The invariant is that the listed
+// changes lead from the client's path to the one that the upstream got. If they do not, no path is mapped.
 
 import (
 	"cmp"
@@ -10,10 +23,10 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// reversePattern returns the pattern of the paths that the template of sub produces,
-// or nil if the result lacks a parameter. Those of the host are never lost, because
-// a response is mapped only to the client's host. Nor is the one with the number
-// optional, which can be left empty.
+// reversePattern returns the pattern that matches the paths which sub writes. It returns nil if the new URL
+// lacks a parameter, whose value could then not be recovered. Two kinds may be missing: a parameter of the
+// host, because a response is mapped only to the client's host, and the one with the number optional (0 for
+// none), which can be left empty.
 func (sub *substitution) reversePattern(optional int) *pathPattern {
 	t := &sub.template
 	p := &pathPattern{parts: t.path, groups: sub.from.groups, rest: sub.from.rest}
@@ -42,28 +55,26 @@ func (sub *substitution) reversePattern(optional int) *pathPattern {
 // the upstream's.
 type templateInverse []pathChange
 
-// A pathChange applied RewriteURL, or a path template, or else replaced a prefix.
+// A pathChange is one of three things: a RewriteURL, a pair of path templates, or a replaced prefix.
 type pathChange struct {
-	url               *urlChange
-	from, to          *pathPattern
-	removed, inserted string // the prefixes
-	before, after     string // the whole paths of this request
+	url               *urlChange   // for a RewriteURL that concerns the host or query too
+	from, to          *pathPattern // for templates: what the rule matches, and what it writes
+	removed, inserted string       // for a prefix
+	before, after     string       // the whole paths of this request, unless url is set
 
 	// passesOthers lets a path that neither template matches pass unchanged, so that the other changes
 	// of the request are still undone. RewriteURL does that, and RewritePathTemplate does not.
 	passesOthers bool
 }
 
-// retrace recovers the changes behind a Result by running its hooks again, which
-// saves Apply from recording them for every request. It returns nil if they do
-// not lead to upstreamPath.
+// retrace recovers the changes behind a Result with legs. It returns nil if they do not lead to upstreamPath.
 func retrace(client URL, upstreamPath string, r Result) *templateInverse {
 	t := &tracer{client: client, path: client.Path}
 	for i, leg := range r.via.legs {
-		if i == 0 {
+		if i == 0 { // the first leg is shared by all requests, so the Result holds its entry
 			leg.entry = r.entry
 		}
-		if !t.follow(leg) {
+		if !t.replayLeg(leg) {
 			return nil
 		}
 	}
@@ -80,7 +91,7 @@ type tracer struct {
 	changes templateInverse
 }
 
-// spliceTo records that replacing the first cut bytes of t.path gave path.
+// spliceTo records that replacing the first cut bytes of t.path gave path. It reports false if that is not so.
 func (t *tracer) spliceTo(path string, cut int) bool {
 	cut -= t.dropExtraSlashes(cut)
 	removed, inserted, ok := splicedPrefixes(t.path, path, cut)
@@ -91,9 +102,9 @@ func (t *tracer) spliceTo(path string, cut int) bool {
 	return ok
 }
 
-// dropExtraSlashes reduces the leading slashes that the last template has written to one, if the
-// next cut bytes include them, and returns how many it has dropped. They come from an empty
-// remainder in this request, so they are no prefix that other paths have lost too.
+// dropExtraSlashes reduces the leading slashes that the last template has written to one, if the next cut
+// bytes include them, and returns how many it has dropped. With an empty remainder, /{rest}/index.html gives
+// //index.html, from which Apply cuts a slash. That slash is no prefix that other paths have lost too.
 func (t *tracer) dropExtraSlashes(cut int) int {
 	extra := len(t.path) - len(strings.TrimLeft(t.path, "/")) - 1
 	if extra <= 0 || extra > cut || len(t.changes) == 0 || doubleSlash(t.client.Path) {
@@ -109,8 +120,12 @@ func (t *tracer) dropExtraSlashes(cut int) int {
 	return extra
 }
 
-// follow runs one leg and records the changes up to its last matching template.
-func (t *tracer) follow(leg trailLeg) bool {
+// replayLeg runs a hook from the instruction of leg to its end, and records the changes up to the last
+// template that matches. It reports false if the first template does not match, or a change cannot be undone.
+//
+// The machine holds a path as m.base[m.off:], behind the constant text of the current instruction. Prefix
+// rules leave m.base alone. A template that matches makes its output the new m.base, and sets m.rebased.
+func (t *tracer) replayLeg(leg trailLeg) bool {
 	first := &leg.hook.code[leg.pc]
 	cut := int(leg.entry.cut)
 	if cut < 0 || cut > len(t.path) {
@@ -123,13 +138,13 @@ func (t *tracer) follow(leg trailLeg) bool {
 	m := t.machineAt(leg)
 	m.base, m.off = inserted+t.path[cut:], 0
 	for in := first; in.op != codeEnd; {
-		if in != first {
+		if in != first { // before the first instruction, the Result has supplied cut
 			cut = m.off
 		}
-		var before draft
+		var before draft // the URL that this instruction finds, if it is one that can build a new path
 		m.rebased = false
 		if in.op == codeSubstitute || in.op == codeList || in.op == codeLowerPath {
-			m.runStages(in.pattern.stages)
+			m.runStages(in.pattern.stages) // the query actions that precede it
 			before = draft{m.authority.host, m.path(in), m.query}
 		}
 		outcome, err := m.step(in)
@@ -138,14 +153,14 @@ func (t *tracer) follow(leg trailLeg) bool {
 			return false
 		}
 		if m.rebased {
-			spliced := t.spliceTo(before.path, cut)
+			spliced := t.spliceTo(before.path, cut) // what prefix rules have done since the last template
 			if !spliced {
 				return false
 			}
 		}
 		switch sub := leg.hook.substitutionOf(in, m.listStep); {
-		case !m.rebased || sub == nil: // LowerPath leaves the paths of a response as they are
-		case sub.to == nil:
+		case !m.rebased || sub == nil: // no match, or LowerPath, which is not undone
+		case sub.to == nil: // the rule has lost a part of the URL
 			return false
 		case sub.url != nil:
 			change := &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}
@@ -162,8 +177,8 @@ func (t *tracer) follow(leg trailLeg) bool {
 	return true
 }
 
-// substitutionOf returns the substitution of an instruction, if it has one. For a list it is that
-// of the given step.
+// substitutionOf returns the pattern and template of an instruction, or nil. A list of Last rules is a single
+// instruction, so step says which of its rules is meant.
 func (hook *hookProgram) substitutionOf(in *inst, step int32) *substitution {
 	if in.list != nil {
 		return hook.steps[step].sub
@@ -171,8 +186,8 @@ func (hook *hookProgram) substitutionOf(in *inst, step int32) *substitution {
 	return in.sub
 }
 
-// machineAt returns a machine with the host and query that the first instruction of leg found,
-// as far as the program of leg has produced them.
+// machineAt returns a machine with the host and query that the instruction of leg found, which a RewriteURL
+// may match or copy. A Result records neither, so the program of leg is run on the client's URL up to there.
 func (t *tracer) machineAt(leg trailLeg) *machine {
 	u, _ := t.beforeHook(leg.hook)
 	m := &machine{
@@ -187,8 +202,8 @@ func (t *tracer) machineAt(leg trailLeg) *machine {
 		if in.op == codeRefuseHost { // it has no successor
 			break
 		}
-		// If another program has changed the client's URL first, a step can fail here that did not fail for
-		// the request. Later steps may still set the host, and follow notices if the way was a wrong one.
+		// If another program has changed the client's URL first, a step can fail here that did not fail for the
+		// request. The error is ignored, since later steps may still set the host. replayLeg checks the outcome.
 		outcome, _ := m.step(in)
 		in = &leg.hook.code[in.next[outcome]]
 	}
@@ -197,41 +212,41 @@ func (t *tracer) machineAt(leg trailLeg) *machine {
 
 // beforeHook returns what the earlier hooks of the same program make of the client's URL, and
 // whether they insert a prefix.
-func (t *tracer) beforeHook(hook *hookProgram) (u URL, putText bool) {
+func (t *tracer) beforeHook(hook *hookProgram) (u URL, insertsPrefix bool) {
 	u = t.client
 	for _, h := range Hooks() {
 		if &hook.program.hooks[h.index()] == hook {
 			break
 		}
 		r, _ := hook.program.Apply(h, &u, nil) // an error leaves u unchanged
-		putText = putText || r.splice.put > 0
+		insertsPrefix = insertsPrefix || r.splice.put > 0
 	}
-	return u, putText
+	return u, insertsPrefix
 }
 
-// insertedBefore returns the prefix that earlier hooks had inserted in front of rest by the time
-// the hook of leg started. A Result records only the length of that prefix, so the text has to be
-// reconstructed. It reports false if that is not possible.
+// insertedBefore returns the prefix that earlier hooks had inserted in front of rest by the time the hook of
+// leg started, such as the /en of AddPathPrefix("/en") in BeforeLocation. A Result records only its length,
+// so the text has to be reconstructed. It reports false if that is not possible.
 func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 	first := &leg.hook.code[leg.pc]
-	n := int(leg.entry.put) - len(first.text)
+	n := int(leg.entry.put) - len(first.text) // first.text is what the hook of leg has inserted itself
 	if n <= 0 {
 		return "", n == 0
 	}
-	u, putText := t.beforeHook(leg.hook)
-	if text, ok := strings.CutSuffix(u.Path, rest); ok && len(text) >= n && putText {
+	u, insertsPrefix := t.beforeHook(leg.hook)
+	if text, ok := strings.CutSuffix(u.Path, rest); ok && len(text) >= n && insertsPrefix {
 		return text[len(text)-n:], true
 	}
-	// Another program inserted it, so it is known only if it matched literal text.
+	// Another program has inserted it. It is known only if it lies within the literal that begins the pattern.
 	if sub := leg.hook.substitutionOf(first, leg.entry.step); sub != nil && int(leg.entry.put) <= len(sub.back.parts[0].Text) {
 		return sub.back.parts[0].Text[len(first.text):leg.entry.put], true
 	}
 	return "", false
 }
 
-// reversed returns the inverse of v, which maps the client's paths to the
-// upstream's. Only a rule that keeps the path still passes others, or a client could name any
-// path of the upstream. It returns nil if v is nil.
+// reversed returns changes whose undo maps the client's paths to the upstream's, as Inverse.Destination needs.
+// It returns nil if v is nil. A path that matches no template passes only a rule that keeps the path;
+// otherwise a client could name any path of the upstream.
 func (v *templateInverse) reversed() *templateInverse {
 	if v == nil {
 		return nil
@@ -240,15 +255,16 @@ func (v *templateInverse) reversed() *templateInverse {
 	for _, c := range slices.Backward(*v) {
 		if c.url != nil {
 			c.url = new(*c.url)
-			c.url.forward = true
+			c.url.isReversed = true
 		}
 		keepsPath := c.url != nil && slices.Equal(c.url.sub.from.parts, c.url.sub.template.path)
+		// Each pair of fields is exchanged: from and to, removed and inserted, before and after.
 		out = append(out, pathChange{c.url, c.to, c.from, c.inserted, c.removed, c.after, c.before, c.passesOthers && keepsPath})
 	}
 	return &out
 }
 
-// asSplice returns the changes as one, if they all replace prefixes.
+// asSplice returns the changes as one prefix replacement, if none has a template. That is so after LowerPath.
 func (v *templateInverse) asSplice() (all splice, ok bool) {
 	for _, c := range *v {
 		if c.url != nil || c.from != nil {
@@ -261,7 +277,7 @@ func (v *templateInverse) asSplice() (all splice, ok bool) {
 
 // mapTarget undoes the changes, and reports false if they cannot have produced path and query.
 func (v *templateInverse) mapTarget(path, query string) (newPath, newQuery string, ok bool) {
-	escaped := asItArrives(path) // in which form the templates have their text
+	escaped := asItArrives(path) // with bytes such as a space escaped, as they are in the templates
 	newPath, newQuery, ok = v.undo(escaped, query)
 	if !ok || escaped == path {
 		return newPath, newQuery, ok
@@ -307,14 +323,16 @@ func (c *pathChange) undo(path string) string {
 	return prefix + rest
 }
 
+// undoTemplate finds the values with which c.to gives path, and puts them into c.from. If parameters share a
+// segment, it tries both ways to split that segment. It returns "" if there is no such path.
 func (c *pathChange) undoTemplate(path string) string {
-	fitsTarget := false
+	fitsTarget := false // if path fits c.to, the rule may have written it, so it must not pass unchanged
 	for _, by := range splittings {
 		match := c.to.solve(path, by)
 		if match == nil {
 			continue
 		}
-		fitsTarget = fitsTarget || by == leastFirst // as in urlChange.undo
+		fitsTarget = fitsTarget || by == leastFirst
 		if c.from.parts.size(match) > defaultMaxLength {
 			continue
 		}

@@ -1,6 +1,11 @@
 package rewrite
 
 // Mapping one URL from the upstream's side of the proxy to the client's.
+//
+// If https://shop.example/shop/cart was sent on as http://web/v2/cart, the Location http://web/v2/login gets
+// the client's scheme, host and prefix, and becomes https://shop.example/shop/login. A URL with a foreign host,
+// or with a path outside /v2, stays as it is. That is the derived inverse; the user's explicit mappings are
+// tried first. v.exchange has what package rewritehttp knows about the request, and is zero for other callers.
 
 import (
 	"cmp"
@@ -92,7 +97,7 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		if to[pieceRest], mapped, ok = v.templates.mapTarget(ref.path, query); !ok {
 			return to, false
 		}
-		if mapped != query {
+		if mapped != query { // "?" only before a query that is not empty; the fragment is kept
 			to[pieceTail] = "?"[:min(len(mapped), 1)] + mapped + ref.tail[len(tail):]
 		}
 	} else if v.client.prefix != "" || v.upstream.prefix != "" {
@@ -100,9 +105,10 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 			return to, false
 		}
 	}
-	if v.prefersOwnURL(ref, &to) {
+	if v.prefersUnmapped(ref, &to) { // another rule would take the mapped path; see inverse_arrival.go
 		to[piecePrefix], to[pieceRest], to[pieceTail] = "", ref.path, ref.tail
 	}
+	// A redirect to the https form of the request's own URL would become a loop if it were mapped to http.
 	if equalLower(ref.scheme, "https") && equalLower(to[pieceScheme], "http") && v.wasAsked(&to) {
 		to[pieceScheme], to[pieceHost] = ref.scheme, v.client.hostFor(ref.scheme)
 	}
@@ -146,12 +152,19 @@ func looksLikeHost(a, b string) bool {
 	return b != "" && (b[0] == '/' || b[0] == '\\')
 }
 
-// mapScheme returns the scheme of a mapped URL. It reports false if the client's
-// port is not known to serve that scheme.
+// mapScheme returns the scheme of a mapped URL. It reports false if the client's port is not known to serve
+// that scheme. An empty upstream scheme stands for any scheme, and an empty client scheme keeps that of ref.
+//
+//	client          upstream                   ref     result
+//	https           http                       http    https: the upstream's scheme becomes the client's
+//	http            https                      https   http, for the same reason
+//	http            http                       https   https: the upstream asks for an upgrade
+//	http on :8080   http                       https   false: the client's port for https is unknown
+//	http            a handler in the process   https   https: a balancer may have ended TLS
 func (v *Inverse) mapScheme(ref reference) (scheme string, ok bool) {
 	client := &v.client
-	isOfUpstream := v.upstream.scheme == "" || equalFoldASCII(ref.scheme, v.upstream.scheme)
-	isForClient := v.exchange.InProcess && !v.exchange.SecureBackend
+	hasUpstreamScheme := v.upstream.scheme == "" || equalFoldASCII(ref.scheme, v.upstream.scheme)
+	isForClient := v.exchange.InProcess && !v.exchange.SecureBackend // no second connection explains an https
 	keepsHTTPS := isForClient && equalLower(ref.scheme, "https") && !equalLower(client.scheme, "https")
 	switch {
 	case ref.scheme == "" || client.scheme == "":
@@ -159,8 +172,8 @@ func (v *Inverse) mapScheme(ref reference) (scheme string, ok bool) {
 	case keepsHTTPS: // behind a balancer that ends TLS, the client's own port is the one for https
 		_, port := hostname.Split(client.host)
 		_, wanted := hostname.Split(ref.authority)
-		return ref.scheme, isOfUpstream || client.usesDefaultPort() || port == cmp.Or(wanted, "443")
-	case isOfUpstream:
+		return ref.scheme, hasUpstreamScheme || client.usesDefaultPort() || port == cmp.Or(wanted, "443")
+	case hasUpstreamScheme:
 		return client.scheme, isHTTP(client.scheme)
 	}
 	return ref.scheme, client.usesDefaultPort() || equalFoldASCII(ref.scheme, client.scheme)
@@ -194,28 +207,30 @@ func (v *Inverse) isUpstream(ref reference) bool {
 	return false
 }
 
-// pointsTo reports whether ref has the given host[:port] of the upstream.
+// pointsTo reports whether ref has the given host[:port] of the upstream. The schemes decide which ports are
+// the defaults. A handler in the same process that has no scheme of its own shares the client's.
 func (v *Inverse) pointsTo(ref reference, host string) bool {
-	own := v.upstream.scheme
+	upstreamScheme := v.upstream.scheme
 	if v.exchange.InProcess {
-		own = cmp.Or(own, v.client.scheme)
+		upstreamScheme = cmp.Or(upstreamScheme, v.client.scheme)
 	}
-	scheme := cmp.Or(ref.scheme, own)
-	if sameAuthority(ref.authority, scheme, host, own) {
+	scheme := cmp.Or(ref.scheme, upstreamScheme)
+	if sameAuthority(ref.authority, scheme, host, upstreamScheme) {
 		return true
 	}
-	// The upstream's Host may have kept the client's port, which can be the default of another scheme than its own.
+	// The Host header may have kept a port that is the default only on the client's side. An http upstream that
+	// gets shop.example:443 may write http://shop.example/, so the name is compared without that port too.
 	name, port := hostname.Split(host)
 	if port != "80" && port != "443" {
 		return false
 	}
 	askedName, askedPort := hostname.Split(v.client.host)
 	isFromClient := port == askedPort || sameName(name, askedName) // behind a balancer, the client's host has lost its :80
-	return isFromClient && v.client.usesDefaultPort() && sameAuthority(ref.authority, scheme, name, own)
+	return isFromClient && v.client.usesDefaultPort() && sameAuthority(ref.authority, scheme, name, upstreamScheme)
 }
 
-// hasUpstreamsPort reports whether ref joins a host name of the request to the scheme and port on
-// which the upstream listens, as nginx does by default.
+// hasUpstreamsPort reports whether ref joins a host name of the request to the scheme and port on which the
+// upstream listens, as nginx does by default: http://shop.example:9001/ for the upstream http://web:9001.
 func (v *Inverse) hasUpstreamsPort(ref reference) bool {
 	if v.exchange.UpstreamPort == "" || !equalFoldASCII(ref.scheme, v.upstream.scheme) {
 		return false

@@ -2,10 +2,14 @@ package rewrite
 
 // Mapping back a path and query that went through RewriteURL.
 //
-// The rule's first template is its source, and the second its target. To undo it, solve finds the values
-// of the parameters with which the target gives the backend's URL, and source puts those into the source.
-// Where parameters share a segment, there are several splittings, so each is tried in turn. A result
-// counts only if it arrives, which means that redo, by running the rule on it, comes to the same upstream.
+// The rule's first template is its source, and the second its target. Take RewriteURL("/posts/{id}",
+// "/index.php?p={id}") and the Location /index.php?p=8&a=1. Undoing the rule takes three steps:
+//
+//  1. solve finds the values with which the target gives that URL. Here id is 8.
+//  2. source puts them into the source, and keeps the pairs that neither template names: /posts/8?a=1.
+//  3. redo runs the rule on the result, which counts only if it matches and leads to this request's upstream.
+//
+// Parameters that share a segment, as in {name}.{type}, can be split in two ways, so each is tried in turn.
 //
 // A draft is a host, path and query between two rules. The own values are those that the parameters had
 // in this request. A URL passes if the rule would not match it, and so leaves it to the other rules.
@@ -22,21 +26,21 @@ type urlChange struct {
 	sub           *substitution
 	hook          *hookProgram
 	before, after draft
-	forward       bool // undo repeats the change instead; see templateInverse.reversed
+	isReversed    bool // undo applies the rule instead, to map a Destination header towards the upstream
 }
 
 // undo returns a path and query that c turns into those given, for the same hosts as in this
-// request. The path is "" if there are none. passesOthers is as in a pathChange.
+// request. The path is "" if there are none. With passesOthers, a URL that fits neither template is kept.
 func (c *urlChange) undo(path, rawQuery string, passesOthers bool) (string, string) {
 	d := draft{c.before.host, path, newQueryState(rawQuery)}
-	if c.forward {
+	if c.isReversed {
 		if !c.matches(&d) {
 			return c.pass(d, passesOthers)
 		}
 		result, _ := c.redo(d)
 		return result.path, result.query.text
 	}
-	fitsTarget := false // if it does, the URL is none that the rule has left alone
+	fitsTarget := false // if the URL fits the target, the rule may have written it, so it must not pass
 	for _, by := range splittings {
 		values, ok := c.solve(path, rawQuery, by)
 		if !ok {
@@ -45,10 +49,12 @@ func (c *urlChange) undo(path, rawQuery string, passesOthers bool) (string, stri
 		fitsTarget = fitsTarget || by == leastFirst
 		source := d
 		source.path, source.query = c.source(values, d.query)
-		if source.path == "" && c.areOwn(values) { // the query has lost the spellings by which the path was split
+		// The values may not fit the source because a query has lost the escapes that decided how the path was
+		// split. If they are this request's own values, the right path is known all the same.
+		if source.path == "" && c.areOwn(values) {
 			source.path = c.before.path
 		}
-		if _, arrives := c.redo(source); arrives {
+		if _, keepsUpstream := c.redo(source); keepsUpstream {
 			return source.path, source.query.text
 		}
 	}
@@ -69,8 +75,8 @@ func (c *urlChange) redo(d draft) (draft, bool) {
 	return d, true
 }
 
-// pass returns the path and query of d if the rule would leave them alone, so that the other
-// changes of the request are still undone. That is not so if the rule has chosen the upstream.
+// pass returns the path and query of d if the rule would leave them alone, so that the other changes of the
+// request are still undone. Nothing passes a rule that sets the host, since only its matches reach that upstream.
 func (c *urlChange) pass(d draft, mayPass bool) (path, rawQuery string) {
 	if !mayPass || c.sub.url.toHost != nil || c.matches(&d) {
 		return "", ""
@@ -81,8 +87,9 @@ func (c *urlChange) pass(d draft, mayPass bool) (path, rawQuery string) {
 // bindings are the values of parameters by number, spelled as in a path.
 type bindings map[int]string
 
-// bind sets the parameters that a match of text has. It reports false if there is no match, or
-// if a parameter has a different value already. Those in hosts ignore case.
+// bind matches text, which is a path or a query value as from says, against p, and adds the parameters to
+// values. It reports false if there is no match, or if a parameter has a different value already. Parameters
+// of a host ignore case.
 func (c *urlChange) bind(values bindings, p *pathPattern, text string, from component, by splitting) bool {
 	match := p.solve(text, by)
 	for _, part := range p.parts {
@@ -114,11 +121,13 @@ func (c *urlChange) inHost(group int) bool {
 // solve returns the values with which the target has the given path and the pairs of rawQuery.
 func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) {
 	sub, values := c.sub, bindings{}
-	own := sub.appendURLMatch(sub.from.appendMatch(nil, c.before.path), &c.before)
-	ownPath := path == c.after.path // it could be split in several ways; see pathChange.undo
+	ownMatch := sub.appendURLMatch(sub.from.appendMatch(nil, c.before.path), &c.before)
+	// Parameters of a host keep their own values. So do those of the path if it is the very path that the
+	// upstream got, which might otherwise be split differently.
+	ownPath := path == c.after.path
 	for group := 1; group <= int(sub.url.groups); group++ {
 		if c.inHost(group) || ownPath && sub.template.path.has(group) {
-			values[group] = string(sub.valueOf(group, &c.before, own).appendTo(nil, inPath))
+			values[group] = string(sub.valueOf(group, &c.before, ownMatch).appendTo(nil, inPath))
 		}
 	}
 	if !ownPath && !c.bind(values, sub.to, path, inPath, by) {
@@ -148,9 +157,9 @@ func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) 
 
 // areOwn reports whether the parameters of the path have the values that they had in this request.
 func (c *urlChange) areOwn(values bindings) bool {
-	own := c.sub.from.appendMatch(nil, c.before.path)
+	ownMatch := c.sub.from.appendMatch(nil, c.before.path)
 	for group := 1; group <= int(c.sub.from.groups); group++ {
-		if asQuery(values[group]) != asQuery(c.before.path[own[2*group]:own[2*group+1]]) {
+		if asQuery(values[group]) != asQuery(c.before.path[ownMatch[2*group]:ownMatch[2*group+1]]) {
 			return false
 		}
 	}

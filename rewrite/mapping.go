@@ -83,7 +83,8 @@ func parseMappingKind(s string) (MappingKind, error) {
 //
 // A From that starts with "~" is an unanchored RE2 expression. It ignores case
 // if it starts with "~*" or the kind is MapCookieDomain. To then replaces the
-// whole value, with captures and dollar signs written as in [RewritePath]. A
+// whole value. It has $1 to $9, ${n} and ${name} for captures and $$ for a dollar
+// sign, as in [RewritePath], but $0 and $name without braces are errors. A
 // result counts as no match if it is empty, starts with a space or backslash,
 // or is not a valid cookie path or domain. If To alone shows this, it does not
 // compile. A cookie path also counts as no match if it changes the text after a

@@ -1,6 +1,14 @@
 package rewrite
 
 // Result: what Apply did to a URL.
+//
+// An Inverse has to know how the path was rewritten, but Apply must not allocate to record that. So a Result
+// holds only the byte counts of replaced prefixes, and a pointer to the first template that matched, from which
+// inverse_template.go runs the rules again. For the request /shop/items/7:
+//
+//	TrimPathPrefix("/shop")                             /items/7       entry   cut 5, put 0
+//	RewritePathTemplate("/items/{id}", "/p/{id}.html")  /p/7.html      via     one leg: this instruction
+//	AddPathPrefix("/v2")                                /v2/p/7.html   splice  cut 0, put 3
 
 import (
 	"cmp"
@@ -40,22 +48,22 @@ func (c Changes) String() string {
 // [Result.Changed] and [Result.Splice] return.
 type Result struct {
 	changed Changes
-	// If via is nil or has no legs, the only change to the path was
-	// the prefix replacement in splice. Otherwise the prefix replacement in entry came first, then
-	// the path templates that via lists, and then splice. If via is irreversible, the change is not
-	// recorded.
+	// via says how the path was changed:
+	//   - nil or without legs: at most a prefix was replaced, as splice says. A trail without legs
+	//     only adds the Program.
+	//   - with legs: entry came first, then the templates that the legs point to, and then splice.
+	//   - irreversible: the change is not recorded, as after SetPath.
 	//
-	// With one more field, a Result would not stay in registers, and the cheapest actions would
-	// take half as long again.
+	// With one more field, a Result would not stay in registers, which would slow down the cheapest actions.
 	entry  entryPoint
 	via    *trail
 	splice splice
 }
 
-// An entryPoint says how a path came to the first template that matched.
+// An entryPoint is the prefix replacement that a path had undergone when it reached the template of a leg.
 type entryPoint struct {
 	splice
-	step int32 // the rule with that template, if it is in a list
+	step int32 // which step of the hook has that template, if its instruction is a whole list of Last rules
 }
 
 // A splice replaces the first cut bytes of a path with put other bytes. Its
@@ -69,30 +77,30 @@ func (s splice) then(next splice) splice {
 	return splice{s.cut + next.cut - overlap, s.put + next.put - overlap}
 }
 
-// A trail says which rules changed a path, so that an Inverse can run them again. Compile makes
-// one without legs for a program, and one with a single leg for each template that can be the
-// first to match in its hook, so that Apply need not allocate one.
+// A trail tells an Inverse which rules to run again. Compile makes the trails in advance, so that Apply need
+// not allocate: one with a single leg for each template that can be the first to match in its hook, and at
+// most one without legs for the program. Only Result.Then makes longer trails.
 type trail struct {
-	program *Program   // one of those that changed the path
-	legs    []trailLeg // the hooks in which path templates matched
+	program *Program   // the program that changed the path, or one of several
+	legs    []trailLeg // one for each hook in which a template matched, in order
 }
 
 // isSplice reports whether nothing but a prefix of the path was replaced. t may be nil.
 func (t *trail) isSplice() bool { return t == nil || t != irreversible && t.legs == nil }
 
-// A trailLeg is one element of a trail. It identifies the part of a hook to run again, which
-// starts at the first path template that matched.
+// A trailLeg is the part of one hook to run again: from the first template that matched to the hook's end.
+// LowerPath and an expression such as ^/api/(.+) count as templates here.
 type trailLeg struct {
 	hook  *hookProgram
-	pc    int32      // the instruction of that template
+	pc    int32      // the index of that template's instruction in hook.code
 	entry entryPoint // applied since the previous leg; the first leg uses Result.entry
 }
 
 // irreversible is the trail of a path that cannot be mapped back.
 var irreversible = new(trail)
 
-// result returns the Result of a run whose last step replaced cut bytes of the
-// base with put others. m is needed only if source is fromTemplate.
+// result returns the Result of a run that ended by replacing cut bytes with put others, in the request's path
+// or in the output of the last template, as source says. m is needed only if source is fromTemplate.
 func (p *Program) result(changed Changes, source pathSource, m *machine, cut, put int) Result {
 	r := Result{changed: changed, splice: splice{int32(cut), int32(put)}}
 	switch {
@@ -131,6 +139,7 @@ func (r Result) Splice() (cut, put int, ok bool) {
 // is so after a path template, after LowerPath, and after an expression such as ^/api/(.+).
 func (r Result) Then(next Result) Result {
 	r.changed |= next.changed
+	// between is the prefix replacement from the last template of r, if any, to the first template of next.
 	switch between := (entryPoint{r.splice.then(next.entry.splice), next.entry.step}); {
 	case r.via == irreversible || next.via == irreversible:
 		return Result{changed: r.changed, via: irreversible}

@@ -1,23 +1,31 @@
 package inspect
 
-// This file describes the request of a client who follows a redirect.
+// Predicting the request of a client who follows a redirect.
+//
+// Before a rewrite.Inverse maps the Location /manual/old back to /docs/old, it checks that a request for
+// /docs/old would reach the backend as /manual/old, since another rule might take that path. By itself it can
+// run only one Program. In the gateway, routes choose among many Programs, so the Inverse asks a Follower.
 
-// A Follower tells a rewrite.Inverse what a Site would send for a further URL. It holds the
-// arguments beside the Site, because a closure would allocate for every response.
+// A Follower tells a rewrite.Inverse what the gateway would send to the backend for another URL. It stands for
+// a closure over Route, Backend and Port, which would allocate for every response; that is why Follow gets the
+// Follower as an argument. URL is always rewrite.URL, which this package cannot import.
 type Follower[URL any] struct {
+	// Site is the gateway's table of routes, from package route/ingress/site.
 	Site interface {
-		// Follow returns what the backend is sent for u, if Route is certain to forward u.
+		// Follow returns what the backend is sent for a request to u. It reports false unless that request is
+		// certain to take f.Route and to be forwarded.
 		Follow(f Follower[URL], u URL) (sent URL, ok bool)
 	}
-	Route   any // a *site.Route, which is only compared
-	Backend int // its index in the Route
+	Route   any // the *site.Route that the current request took; it is only compared
+	Backend int // the index of the request's backend in that Route
 	Port    int // of the listener, or 0 if it is unknown
 }
 
-// An UnknownHeader is the route.Request of a request that has not been made yet. The headers of
-// the last one cannot serve, because a proxy may have reused their memory.
+// An UnknownHeader is the route.Request, the source of method and headers, for looking up the route of a
+// request that has not been made yet. The headers of the current request cannot serve, because a proxy may
+// have reused their memory.
 type UnknownHeader struct {
-	Asked bool // so the outcome of a lookup may differ for the real request
+	Asked bool // a route has looked at the method or a header, so the real request may take another route
 }
 
 // Method returns GET, with which clients follow most redirects.
