@@ -11,17 +11,20 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file keeps broader routes from serving guarded and closed paths, which are together called
-// protected. docs/gateway/architecture.md follows an example through it. For each host, Protect
+// This file keeps broader routes from serving guarded and closed paths, which are together called protected.
+// If /admin needs a login, an open / to the same Service must never get a request for /admin.
+// docs/gateway/architecture.md follows an example. For each host, Protect
 //
-//  1. closes the paths that are protected elsewhere, if a route of this host would take their
-//     requests to the same Service (protect_hosts.go, protect_exceptions.go, protect_gaps.go and
-//     protect_alternatives.go), and
+//  1. adds a stand-in, which is a closed copy of a protected path, if the path is protected elsewhere and
+//     a route of this host would take its requests to the same Service (protect_hosts.go), and
 //  2. puts the host's protected routes before its broader ones (protect_order.go).
 //
-// protect_refused.go first adds what both steps need to know about the hosts that are not served
-// for lack of budget, and protect_unserved.go finally closes the paths that would fall to a wider host.
-// In all these files, g is a protected route, and r a route that may take the requests of g.
+// A more specific route, such as an open /admin/logo, is an exception and stays open in both steps.
+//
+// protect_refused.go first adds what both steps need to know about refused hosts, which are not served for
+// lack of budget. protect_unserved.go finally closes the paths of rejected objects that would fall to a wider
+// host. In all these files, g is a protected route (a guard, for short), and r is a route that may take the
+// requests of g. A target is the Service or address that a route leads to.
 
 // Protect changes t, whose entries are valid and make up one table, so that no
 // request for a guarded or closed path reaches its Service through a broader route.
@@ -71,10 +74,13 @@ func (t *Translation) protectTable(others []Entry, c *Cluster, addToLast lastTab
 	}
 }
 
-// rivalsByIndex is iningress.Rivals.
+// rivalsByIndex is for guarded paths with a mistake, of which the caller could close only the plain beginning.
+// For the index of such a closed entry, it has a function that recognizes the entry's rivals: the routes that
+// may take the requests that the path was meant for, and so must not count as exceptions.
 type rivalsByIndex = map[int]func(*Entry) bool
 
-// protect is one pass of Protect. It protects the paths of t and of others from the routes of t.
+// protect is one pass of Protect. It protects the paths of t and of others from the routes of t. It changes
+// the entries of t in place, and appends the new ones.
 func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *route.Options, ledger *budget.Ledger) {
 	if !hasProtected(t.Entries) && !hasProtected(others) {
 		return
@@ -103,8 +109,8 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 			p.closeHost(h)
 		}
 		for _, r := range slices.Concat(h.list, detours) {
-			if !r.IsClosed() { // by closeHost, which its copies must not undo
-				detours = append(detours, r.forGaps...)
+			if !r.IsClosed() { // if closeHost has closed r, the copies of r must not forward either
+				detours = append(detours, r.insertedBefore...)
 			}
 		}
 		for _, d := range detours {
@@ -177,18 +183,21 @@ func hasProtected(entries []Entry) bool {
 }
 
 // A candidate is an entry with what Protect has learned about it.
+//
+// Protect adds entries of two kinds, and both have a nil home: stand-ins, which are closed, and copies of a
+// broader route, which forward the requests of an exception that a stand-in would otherwise close.
 type candidate struct {
 	*Entry
 	overlap.Path
-	home      *hostRoutes       // the routes of its host, or nil if Protect has added the entry
-	isRival   func(*Entry) bool // set if it stands in for a guarded path with a mistake
-	original  *candidate        // the route of another host whose path it has, if Protect has added it
-	standsFor []*candidate      // the protected entries that it stands in for
-	rank      int               // its place in the order in which a table would try the host's routes
-	yieldsTo  []*candidate      // the routes that have to be moved before it
-	forGaps   []*candidate      // the added routes that are tried directly before it
-	placed    bool              // hostRoutes.sorted has begun to place it
-	ordered   bool              // hostRoutes.sorted has appended it to the new order
+	home           *hostRoutes       // the routes of its host, or nil if Protect has added the entry
+	isRival        func(*Entry) bool // nil for most entries; see rivalsByIndex
+	original       *candidate        // for an added entry, the route whose path it has
+	standsFor      []*candidate      // for a stand-in, the protected entries whose path it closes
+	rank           int               // its place in the order of the host before Protect changes it
+	yieldsTo       []*candidate      // the routes that have to be moved before it
+	insertedBefore []*candidate      // the added routes that are tried directly before it
+	isVisited      bool              // hostRoutes.sorted has begun to place it
+	isAppended     bool              // hostRoutes.sorted has appended it to the new order
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {
@@ -204,18 +213,20 @@ type hostRoutes struct {
 
 	// These are filled when they are first needed.
 	indexed  *overlap.Index[*candidate]
-	leadsTo  map[Target]*candidate   // see routeTo
-	byPath   map[Source][]*candidate // by Source without its Part
-	turns    map[*candidate]int      // see triesBefore
+	leadsTo  map[Target]*candidate   // the first route to each target
+	byPath   map[Source][]*candidate // the entries that were made of each path of an object
+	turns    map[*candidate]int      // the place of each route in the order of a table
 	isRanked bool                    // the routes have their ranks
 
-	closedGaps map[gapKey]bool
+	closedGaps map[gapKey]bool // the gaps that have a stand-in; see protect_gaps.go
 
-	work       int             // how many pairs of routes have been compared
-	gapWork    int             // the same in the search for gaps
-	copies     int             // how many routes have been added
+	// These count the work for this host, and protector.spent and protector.detours count that for a
+	// namespace. If a limit leaves a guard unchecked, closeHost closes the routes to its Service.
+	work       int             // pairs of routes compared, limited by maxWork
+	gapWork    int             // pairs compared in the search for gaps, which just ends at its limit
+	copies     int             // routes added; with work, they are charged to protector.spent
 	unchecked  map[Target]bool // targets whose guards were skipped, because their namespace is past a limit
-	overBudget bool            // that limit was the route budget, and not maxDetours
+	overBudget bool            // that limit was protector.limit, and not maxStandIns
 }
 
 func (h *hostRoutes) index() *overlap.Index[*candidate] {
@@ -236,8 +247,8 @@ func (h *hostRoutes) routeTo(to Target) *candidate {
 	return h.leadsTo[to]
 }
 
-// triesBefore reports whether a table tries a before b, which are both routes of h. Unlike their
-// ranks, this also holds for a duplicate.
+// triesBefore reports whether a table tries a before b, which are both routes of h. Comparing their ranks
+// would be wrong for a duplicate route, which a table omits and which is therefore ranked last.
 func (h *hostRoutes) triesBefore(a, b *candidate) bool {
 	if h.turns == nil {
 		h.turns = make(map[*candidate]int, len(h.list))
@@ -288,16 +299,16 @@ func groupByHost(entries []Entry, rivals rivalsByIndex, options *route.Options) 
 // A protector is the state of one pass of Protect.
 type protector struct {
 	options   *route.Options
-	guards    map[guardKey][]*candidate // the protected entries
+	guards    map[guardKey][]*candidate // the protected entries, by host and target
 	guarded   map[string][]Target       // the targets of the protected entries, by host
-	inherited map[*Entry]string         // see findAliases
-	spent     map[string]int64          // the work done for each namespace, less workPerEntry for each of its entries
+	inherited map[*Entry]string         // for each copy that a dialect has made from a wider host, that host
+	spent     map[string]int64          // by namespace, the comparisons for its guards, less a credit for each entry
 	limit     int64                     // the most that a namespace may have spent
 	detours   map[[2]string]int         // the number of stand-ins, by host and by the namespace of the guard
 	problems  []Problem
 
 	hosts       map[string]*hostRoutes          // of the table, by name
-	withoutRoot func() map[string][]*hostRoutes // hostsWithoutRoot of the other tables
+	withoutRoot func() map[string][]*hostRoutes // narrower hosts of other tables; see protect_hidden.go
 }
 
 type guardKey struct {
@@ -307,8 +318,9 @@ type guardKey struct {
 
 const everyHost = "*"
 
-// indexGuards records the protected entries of the hosts. It leaves out stand-ins and inherited
-// entries, which are copies of a protected entry, and default backends, which have no path.
+// indexGuards records the protected entries of the hosts, and credits each entry to its namespace. It leaves
+// out stand-ins (closed with CodeBypass) and inherited entries, which are only copies of a protected entry,
+// and default backends, which have no path.
 func (p *protector) indexGuards(hosts []*hostRoutes) {
 	for _, h := range hosts {
 		for _, g := range h.list {
@@ -320,8 +332,8 @@ func (p *protector) indexGuards(hosts []*hostRoutes) {
 	}
 }
 
-// withDecoded returns g and, if it matches further requests in a controller that decodes paths, a
-// path for those that no table serves.
+// withDecoded returns g and, if its path has escapes, a closed copy with the decoded path. A controller that
+// decodes paths applies the guard of /a%2Fb to /a/b too, so that path has to be protected as well.
 func (g *candidate) withDecoded() []*candidate {
 	list := []*candidate{g}
 	if pattern, ok := overlap.Decoded(g.Pattern); ok {

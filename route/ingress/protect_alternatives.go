@@ -8,34 +8,49 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file closes the other alternatives of a protected expression. Paths are compared by the first
-// one, so a host's own /admin counts as its route for the very path of /(admin|metrics). It keeps its
-// requests, but those for /metrics must not reach a broader route.
+// This file closes the other alternatives of a guarded or closed expression g. Paths are compared by sample
+// requests, which for an expression come from its first alternative. So the open /admin of a host counts as
+// its own route for all of /(admin|metrics), and the requests for /metrics would reach a broader route:
+//
+//	*.example           /(admin|metrics) (guarded)
+//	a.example, before   /admin, /
+//	a.example, after    /admin, /(admin|metrics) (closed), /
+//
+// Each alternative is therefore checked by itself. Its Expr is the expression reduced to that alternative, and
+// its Sample a literal path that it matches. The requests that reach a broader route are a gap, and the closed
+// copy before that route is a stand-in; protect_gaps.go finds and adds those. A stand-in must not take
+// requests that the broader route does not match.
 
-// closeAlternatives closes those of own.g that the equal routes leave to a broader one.
+// closeAlternatives closes the alternatives of own.g that h leaves to a route in own.broader. own.samePath are
+// the routes of h that were found to have the path of own.g.
 func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 	g := own.g
 	isWrittenAlike := func(e *candidate) bool { return e.Pattern.Path == g.Pattern.Path && !overlap.IsLiteral(&e.Pattern) }
-	if allOf(own.equal, isWrittenAlike) {
+	if allOf(own.samePath, isWrittenAlike) {
 		return
 	}
 	key, list := h.matchOf(g), g.Alternatives()
-	if a, ok := g.InCapitals(); ok && g.Source.Kind != "Ingress" { // whose controller may ignore case unasked
+	// If g ignores case, /ADMIN is one more alternative. That is not checked for an Ingress, whose controller
+	// may ignore case although the author never asked for it.
+	if a, ok := g.InCapitals(); ok && g.Source.Kind != "Ingress" {
 		list = append(slices.Clip(list), a)
 	}
-	if g.isUnserved() && g.Pattern.Type == route.Prefix { // /admin/(.*) passes for the very path of /admin, but lacks that itself
+	// For a prefix /admin that is in no table, /admin itself is checked too. An open /admin/(.*) counts as
+	// having the same path, but does not match that request.
+	if g.isUnserved() && g.Pattern.Type == route.Prefix {
 		bare := &overlap.Path{Of: &route.Pattern{Path: g.Pattern.Path, Type: route.Exact}}
 		list = append(list, overlap.Alternative{Expr: g.Pattern.Path, Sample: bare})
 	}
 	for _, a := range list {
-		isPaid := h.payForGaps(len(own.equal))
+		isPaid := h.payForGaps(len(own.samePath))
 		if !isPaid {
 			return
 		}
-		if allOf(own.equal, func(e *candidate) bool { return e.Covers(a.Sample) }) {
-			continue // it fares like the first
+		if allOf(own.samePath, func(e *candidate) bool { return e.Covers(a.Sample) }) {
+			continue // the host has routes for it just as for the first alternative, which has been checked
 		}
 		for _, gap := range p.findGaps(h, h.ownPathOf(a, own), a.Sample) {
+			// A stand-in for all of g, which an earlier step may have put there, closes this alternative too.
 			if h.closedGaps[gapKey{key, gap.broader}] || h.isExcepted(g, a, gap) {
 				continue
 			}
@@ -48,10 +63,12 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 	}
 }
 
-// ownPathOf returns own with the routes that were written for one alternative as the equal ones.
+// ownPathOf sorts the routes of h anew for the alternative a. A broader route moves to samePath if its author
+// meant to open a, as the open /(metrics|health) shows for /metrics.
 func (h *hostRoutes) ownPathOf(a overlap.Alternative, own ownPath) ownPath {
 	result := ownPath{g: own.g, scheme: own.scheme}
-	spellsIt := func(other overlap.Alternative) bool {
+	isWrittenForIt := func(other overlap.Alternative) bool {
+		// Matching a is not enough, since /.* does that too. other has to begin like a, or lie within g.
 		isSameText := path.Clean(other.Sample.Beginning()) == path.Clean(a.Sample.Beginning())
 		return other.Sample.Covers(a.Sample) && (isSameText || own.g.Covers(other.Sample))
 	}
@@ -61,16 +78,17 @@ func (h *hostRoutes) ownPathOf(a overlap.Alternative, own ownPath) ownPath {
 			continue
 		}
 		h.gapWork += len(e.Alternatives())
-		if slices.Contains(own.broader, e) && !slices.ContainsFunc(e.Alternatives(), spellsIt) {
+		if slices.Contains(own.broader, e) && !slices.ContainsFunc(e.Alternatives(), isWrittenForIt) {
 			result.broader = append(result.broader, e)
 		} else {
-			result.equal = append(result.equal, e)
+			result.samePath = append(result.samePath, e)
 		}
 	}
 	return result
 }
 
-// isExcepted reports whether the exceptions to g leave nothing of an alternative to close in a gap.
+// isExcepted reports whether the host of g itself leaves all requests of the gap for the alternative a open,
+// through more specific routes. Then there is nothing to close.
 func (h *hostRoutes) isExcepted(g *candidate, a overlap.Alternative, gap gap) bool {
 	var open []*route.Conditions
 	for e := range g.home.index().Near(a.Sample.Beginning()) {
@@ -82,7 +100,7 @@ func (h *hostRoutes) isExcepted(g *candidate, a overlap.Alternative, gap gap) bo
 	return !overlap.GetsPast(&gap.when, open)
 }
 
-// partsWithin returns the alternatives of an open expression e that lie within g.
+// partsWithin returns a route for each alternative of an open expression e that lies within g.
 func (p *protector) partsWithin(g, e *candidate) (parts []*candidate) {
 	seen := make(map[string]bool)
 	for _, a := range e.Alternatives() {
@@ -97,8 +115,8 @@ func (p *protector) partsWithin(g, e *candidate) (parts []*candidate) {
 	return parts
 }
 
-// partWithin returns as much of g as a stand-in can close without taking requests that r does not match.
-// That is g itself, or only the alternative a, as for /api beside /(admin|api/keys), or else nil.
+// partWithin returns as much of g as a stand-in can close without taking requests that r does not match: g
+// itself, only the alternative a, or nil. Before /api, only /api/keys of /(admin|api/keys) is closed.
 func (p *protector) partWithin(r, g *candidate, a overlap.Alternative) *candidate {
 	if r.coversAlternatives(g) {
 		return g
@@ -110,6 +128,7 @@ func (p *protector) partWithin(r, g *candidate, a overlap.Alternative) *candidat
 func (p *protector) onlyPart(c *candidate, a overlap.Alternative, outer *candidate) *candidate {
 	part := *c.Entry
 	part.Pattern.Path = a.Expr
+	// Several alternatives can share one Expr, and then outer has to match the samples of them all.
 	isOutside := func(other overlap.Alternative) bool { return other.Expr == a.Expr && !outer.Covers(other.Sample) }
 	isWithin := a.Expr != c.Pattern.Path && !slices.ContainsFunc(c.Alternatives(), isOutside)
 	if !isWithin || route.Validate(part.Pattern, route.Conditions{}, p.options) != nil {

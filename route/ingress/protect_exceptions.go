@@ -1,8 +1,16 @@
 package ingress
 
-// This file decides which exceptions to a guard hold under other hosts. A more specific route is an
-// exception only if it gets those requests under its own host. An open /admin does not, if a table
-// tries the guarded expression /admin/(.*) before it, or a guarded / with a higher priority.
+// This file decides which exceptions to a guard hold under other hosts. An exception is a route that is more
+// specific than a guarded or closed route g, as /admin/logo is beside /admin. Under another host, a broader
+// route (the detour) may lead to the Service of g. Protect then adds a closed copy of g there (the stand-in),
+// and must keep open no more than is open under the host of g, which is g.home:
+//
+//   - An open exception really gets its requests under g.home. The other host gets a copy of the detour for it.
+//   - A losing route is tried after g, as /admin/logo is after a guarded / with a higher priority. It gets no copy.
+//   - A false exception is a copy of a losing route that the other host has already, for example as an alias.
+//     It looks like an exception there, but the stand-in has to come before it.
+//
+// A route exposes g if it forwards to the Service of g without all of its guards.
 
 import (
 	"cmp"
@@ -12,23 +20,25 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// isOpenExceptionTo reports whether c, a route of the host of g, is an exception to g whose requests detour may
-// serve. It is none if its dialect has closed those that g matches, because the controller tries g first.
+// isOpenExceptionTo reports whether c, a route of the host of g, is an open exception to g, and detour has all
+// guards of c and so may serve its requests.
 func (c *candidate) isOpenExceptionTo(g, detour *candidate) bool {
 	if !c.Exposes(g.Entry) || detour.WeakerThan(c.Entry) || !c.isExceptionTo(g) || c.losesTo(g) {
 		return false
 	}
+	// If the controller tries g first, the dialect may have added a closed entry beside c to say so.
 	isClosedPart := func(s *candidate) bool {
 		return s.Closed == CodeBypass && s.Pattern.Path == c.Pattern.Path && s.Policies.Guarded() && s.Policies.Covers(g.Policies)
 	}
 	return !slices.ContainsFunc(c.home.routesOf(c.Source), isClosedPart)
 }
 
-// losesTo reports whether g is tried before c, which is a route of the same host, once that is in order.
+// losesTo reports whether g is tried before c, a route of the same host, once Protect has ordered that host.
 func (c *candidate) losesTo(g *candidate) bool {
 	if g.isRival != nil {
-		return false // it closes more than the guarded path, and isRivalOf says which copies must not escape it
+		return false // g closes more than a guarded path with a mistake meant, so isRivalOf decides
 	}
+	// Each kind of object has its own table, and an unserved g is in none. Only one table has an order.
 	inOneTable := c.Source.Kind == g.Source.Kind && !g.isUnserved()
 	if !inOneTable || !overlap.CanMeet(&c.When, &g.When) {
 		return false
@@ -45,16 +55,16 @@ func (c *candidate) isDuplicateOf(other *candidate) bool {
 	return hasScheme && c.home.matchOf(other) == c.home.matchOf(c) && c.home.triesBefore(other, c)
 }
 
-// isFalseException reports whether r exposes one of the guards, and is a copy of a route that would come
-// after that guard under the guard's own host. However specific r is, it must not get those requests.
+// isFalseException reports whether r is a false exception to one of the guards, and exposes that guard.
 func (p *protector) isFalseException(r *candidate, guards ...*candidate) bool {
 	return slices.ContainsFunc(guards, func(g *candidate) bool {
-		return p.repeatsLoser(r, g) && r.Exposes(g.Entry) && g.Compare(&r.Path) != overlap.Apart
+		return p.copiesLosingRoute(r, g) && r.Exposes(g.Entry) && g.Compare(&r.Path) != overlap.Apart
 	})
 }
 
-func (p *protector) repeatsLoser(r, g *candidate) bool {
-	if g.isUnserved() { // a host's own routes come before those that it gets from a wider one
+// copiesLosingRoute reports whether r is a copy of a route that would lose to g under the host of g.
+func (p *protector) copiesLosingRoute(r, g *candidate) bool {
+	if g.isUnserved() { // g is in no table, but would come before the routes inherited from a wider host
 		from, isCopy := p.inherited[r.Entry], p.isInherited(r)
 		if r.original != nil {
 			from, isCopy = r.original.home.name, true
@@ -64,13 +74,16 @@ func (p *protector) repeatsLoser(r, g *candidate) bool {
 	if !p.mayComeFrom(r, g.home) {
 		return false
 	}
+	// The originals are the routes of the host of g that come from the same path of an object, and match as r
+	// does.
 	originals := slices.DeleteFunc(slices.Clone(g.home.routesOf(r.Source)), func(c *candidate) bool {
 		return !c.forwards() || g.home.matchOf(c) != g.home.matchOf(r)
 	})
 	return len(originals) > 0 && allOf(originals, func(c *candidate) bool { return c.losesTo(g) && !c.liesInExceptionTo(g) })
 }
 
-// liesInExceptionTo reports whether an open prefix of the same host keeps all requests of c from g.
+// liesInExceptionTo reports whether an open prefix of the same host keeps all requests of c from g. They are
+// then open there although c loses to g, so a copy of c opens nothing new.
 func (c *candidate) liesInExceptionTo(g *candidate) bool {
 	for e := range c.home.index().Near(c.Beginning()) {
 		c.home.work++
@@ -86,7 +99,7 @@ func (p *protector) mayComeFrom(r *candidate, h *hostRoutes) bool {
 	if from, isInherited := p.inherited[r.Entry]; isInherited {
 		return from == h.name
 	}
-	return r.home == nil || slices.Contains(r.home.aliasOf, h.name)
+	return r.home == nil || slices.Contains(r.home.aliasOf, h.name) // a nil home means that Protect has added r
 }
 
 // An exception identifies the requests that an exception keeps open under another host.
@@ -95,7 +108,8 @@ type exception struct {
 	scheme string
 }
 
-// schemeBeside returns the scheme of the exception c if g gets its requests with the other one, or else "".
+// schemeBeside returns the scheme to which a copy of the exception c has to be limited, or "". An exception
+// for https alone is limited to https, unless g is only for https too.
 func (c *candidate) schemeBeside(g *candidate) string {
 	if c.When.Scheme == g.When.Scheme {
 		return ""
@@ -103,41 +117,41 @@ func (c *candidate) schemeBeside(g *candidate) string {
 	return c.When.Scheme
 }
 
-// isRepeatedException reports whether c is a result of repeatException, since all stand-ins are closed.
-// It has the guards of its detour only so as to serve what that route has served, and protects nothing.
-func (c *candidate) isRepeatedException() bool { return c.home == nil && c.forwards() }
+// isExceptionCopy reports whether Protect has added c for an exception; the stand-ins that it adds never
+// forward. Such a copy has the guards of its detour only to serve requests as before, and protects nothing.
+func (c *candidate) isExceptionCopy() bool { return c.home == nil && c.forwards() }
 
-// repeatException returns a route for h that gives the requests of the exception inner to detour, or nil
-// if there are none. If scheme is set, the route is only for that.
+// copyException returns a route for h that gives the requests of the exception inner to detour, or nil if
+// there are none or that would be unsafe. If scheme is set, the route is only for that scheme.
 //
-// If detour matches only some of those requests, as /.*\.php does, the new route gets further ones. These
-// can belong to other guards of the exception's host, which detour itself gives no reason to close.
-func (h *hostRoutes) repeatException(inner, detour *candidate, scheme string) *candidate {
+// The copy matches all of inner, even if detour does not. So it must not open another guard g to which inner
+// loses, such as a guarded /pub/admin/keys within the exception /pub/admin.
+func (h *hostRoutes) copyException(inner, detour *candidate, scheme string) *candidate {
 	if scheme != "" && detour.When.Scheme == otherScheme[scheme] {
 		return nil
 	}
-	repeated := h.repeat(inner, *detour.Entry)
-	repeated.When.Scheme = cmp.Or(scheme, repeated.When.Scheme)
+	copied := h.countedCopyOf(inner, *detour.Entry)
+	copied.When.Scheme = cmp.Or(scheme, copied.When.Scheme)
 	for g := range inner.home.index().Near(inner.Beginning()) {
 		h.work++
 		if inner.isDuplicateOf(g) {
 			return nil
 		}
-		isExposed := g.isProtected() && repeated.Exposes(g.Entry) && g.Compare(&inner.Path) != overlap.Apart
+		isExposed := g.isProtected() && copied.Exposes(g.Entry) && g.Compare(&inner.Path) != overlap.Apart
 		if !isExposed || !inner.losesTo(g) {
 			continue
 		}
 		switch relation := g.Compare(&detour.Path); {
-		case g.Covers(&inner.Path) && !g.isConditional():
+		case g.Covers(&inner.Path) && !g.isConditional(): // g leaves no request to inner
 			return nil
-		case detour.Covers(&inner.Path):
-		case relation == overlap.Apart:
-			standIn := h.repeat(g, Entry{Closed: CodeBypass})
-			standIn.standIn(g, repeated)
-			repeated.putBefore(standIn, standIn.When)
+		case detour.Covers(&inner.Path): // the copy forwards nothing that detour did not
+		case relation == overlap.Apart: // only the copy leads to g, so the copy needs a stand-in before it
+			standIn := h.countedCopyOf(g, Entry{Closed: CodeBypass})
+			standIn.standIn(g, copied)
+			copied.putBefore(standIn, standIn.When)
 		case relation == overlap.Wider, relation == overlap.Same:
 			return nil // a stand-in for g would take the detour's own requests
 		}
 	}
-	return repeated
+	return copied
 }

@@ -7,18 +7,25 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file closes gaps. A host can have a route of its own for a path that is protected elsewhere,
-// such as an open /admin for GET. That route is left alone. But requests that it does not get, such
-// as those with POST, can still reach the Service through a broader route. They are a gap.
+// This file closes gaps. A host h can have a route of its own for a path g that is guarded or closed
+// elsewhere. That route is left alone. But the requests that it does not get can still reach the Service
+// through a broader route r. They are a gap. Here plain http requests for /admin fall to /:
 //
-// The remedy is a stand-in with the conditions of both routes, which is tried directly before the broader
-// one. If that matches the whole path, the stand-in takes only requests that it would have got. No pattern
-// can express the part of a path that /.*\.php matches, so such a route is left to package analysis.
+//	*.example           /admin/logo, /admin (guarded)
+//	a.example, before   /admin (https only), /
+//	a.example, after    /admin (https only), /admin/logo (a copy of /), /admin (closed), /
+//
+// The remedy is a stand-in: a closed copy of g with the conditions of both g and r, which is tried directly
+// before r. An exception to g, which is a more specific open route such as /admin/logo, gets a copy of r.
+//
+// No route but r may lose requests to the stand-in, so r has to match the whole path. No pattern can express
+// the part of /admin that /.*\.php matches, so such a route is left for package analysis to report.
 
-// The search for gaps has a budget of its own, so that it never makes a host pass the other limits.
+// The search for gaps has a budget of its own, counted in comparisons of routes, so that it never makes a host
+// exceed the other limits. When the budget is used up, the remaining gaps stay open.
 const (
 	freeGapWork    = 64 * workPerCopy
-	gapWorkPerWork = 8 // by how much each comparison for the host raises it
+	gapWorkPerWork = 8 // by how much each of the other comparisons for the host raises the budget
 )
 
 // payForGaps charges work to that budget, and reports whether it has sufficed.
@@ -27,23 +34,23 @@ func (h *hostRoutes) payForGaps(work int) bool {
 	return h.gapWork <= freeGapWork+gapWorkPerWork*h.work
 }
 
-// A gap has the requests for the path of a protected route that reach a broader one.
+// A gap is the requests for the path of a protected route that reach a broader route.
 type gap struct {
 	broader *candidate
-	when    route.Conditions // those of both routes
+	when    route.Conditions // the conditions of both routes
 
-	isOfAlternative bool // closeAlternatives has found it, so exceptions are judged by all their alternatives too
+	isOfAlternative bool // the gap is in one alternative of an expression; see protect_alternatives.go
 }
 
 // An ownPath is a protected path for which a host has both routes of its own and broader ones.
 type ownPath struct {
-	g              *candidate
-	scheme         string // empty, or the only one for which g needs a stand-in
-	equal, broader []*candidate
+	g                 *candidate
+	scheme            string       // empty, or the only one for which g needs a stand-in
+	samePath, broader []*candidate // the routes of the host that lead to the Service of g without its guards
 }
 
-// findGaps returns the gaps that the equal routes leave to the broader ones. path is that of own.g, or
-// one of its alternatives.
+// findGaps returns the gaps that the routes in own.samePath leave to those in own.broader. path is the path of
+// own.g, or one of its alternatives.
 func (p *protector) findGaps(h *hostRoutes, own ownPath, path *overlap.Path) (gaps []gap) {
 	guarded := own.g.When
 	guarded.Scheme = own.scheme
@@ -51,12 +58,13 @@ func (p *protector) findGaps(h *hostRoutes, own ownPath, path *overlap.Path) (ga
 		if !h.payForGaps(1) {
 			break
 		}
-		spellsPath := r.Pattern.Path == own.g.Pattern.Path // as a Prefix beside an Exact path
-		if spellsPath || !overlap.CanMeet(&guarded, &r.When) || !r.Covers(path) {
+		hasSameText := r.Pattern.Path == own.g.Pattern.Path // a Prefix /admin was written for an Exact /admin too
+		if hasSameText || !overlap.CanMeet(&guarded, &r.When) || !r.Covers(path) {
 			continue
 		}
 		when := overlap.Both(&guarded, &r.When)
-		before, size := p.conditionsBefore(h, r, path, own.equal), overlap.Size(&when)
+		// There is a gap if some request meets the conditions of g and r, but those of no earlier route.
+		before, size := p.conditionsBefore(h, r, path, own.samePath), overlap.Size(&when)
 		for _, c := range before {
 			size += overlap.Size(c)
 		}
@@ -67,11 +75,12 @@ func (p *protector) findGaps(h *hostRoutes, own ownPath, path *overlap.Path) (ga
 	return gaps
 }
 
-// conditionsBefore returns the conditions of the routes that keep requests for a path from r. One
-// of the equal routes counts even if it is tried after r, provided that it is no better guarded than r.
-func (p *protector) conditionsBefore(h *hostRoutes, r *candidate, path *overlap.Path, equal []*candidate) (before []*route.Conditions) {
+// conditionsBefore returns the conditions of the routes that get the requests for a path before r can. A route
+// in samePath counts even if it is tried after r, provided that it is no better guarded than r: its requests
+// are meant to be open, whichever of the two serves them.
+func (p *protector) conditionsBefore(h *hostRoutes, r *candidate, path *overlap.Path, samePath []*candidate) (before []*route.Conditions) {
 	isMovedAhead := func(e *candidate) bool { return e.isProtected() && e.outranks(r) && !p.staysBehind(e, r) }
-	for _, e := range equal {
+	for _, e := range samePath {
 		h.gapWork++
 		if r.WeakerThan(e.Entry) && !e.surelyPrecedes(r) && !isMovedAhead(e) {
 			continue
@@ -81,6 +90,7 @@ func (p *protector) conditionsBefore(h *hostRoutes, r *candidate, path *overlap.
 		}
 		before = append(before, &e.When)
 	}
+	// The rank of a route is its place in the order in which a table tries the routes of h.
 	if !h.isRanked {
 		p.rank(h.list, nil)
 		h.isRanked = true
@@ -100,8 +110,9 @@ type gapKey struct {
 	broader *candidate
 }
 
-// closeGap gives the broader route a stand-in for a gap beside g. Before that come copies of the route, for
-// the requests that somebody meant to be open: the exceptions to g, and the routes of h that it hides.
+// closeGap puts a stand-in for g before the broader route r of a gap. Before the stand-in come copies of r for
+// the routes whose requests have to stay open. These are the exceptions to g under its own host, and the
+// shadowed routes of h: open routes within g, whose requests r has served so far because r is tried first.
 func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 	r := gap.broader
 	key := gapKey{h.matchOf(g), r}
@@ -112,34 +123,36 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 		h.closedGaps = make(map[gapKey]bool)
 	}
 	h.closedGaps[key] = true
-	var meant, guardedBelow []*candidate
+	// guardedBelow are the protected routes of h whose paths are longer than that of g.
+	var stayOpen, guardedBelow []*candidate
 	if g.home != h {
 		for e := range g.home.index().Near(g.Beginning()) {
 			h.gapWork++
 			if e.isOpenExceptionTo(g, r) {
-				meant = append(meant, e)
+				stayOpen = append(stayOpen, e)
 			}
 		}
 	}
 	for e := range h.index().Near(g.Beginning()) {
 		h.gapWork++
-		isHidden := e.rank > r.rank && e.Exposes(g.Entry) && !r.WeakerThan(e.Entry)
-		if isHidden && (e.isExceptionTo(g) || g.Compare(&e.Path) == overlap.Same) {
-			meant = append(meant, e)
+		isShadowed := e.rank > r.rank && e.Exposes(g.Entry) && !r.WeakerThan(e.Entry)
+		if isShadowed && (e.isExceptionTo(g) || g.Compare(&e.Path) == overlap.Same) {
+			stayOpen = append(stayOpen, e)
 		}
-		if isHidden && gap.isOfAlternative {
+		if isShadowed && gap.isOfAlternative {
 			h.gapWork += len(e.Alternatives())
-			meant = append(meant, p.partsWithin(g, e)...)
+			stayOpen = append(stayOpen, p.partsWithin(g, e)...)
 		}
 		if e.isProtected() && len(e.Beginning()) > len(g.Beginning()) {
 			guardedBelow = append(guardedBelow, e)
 		}
 	}
-	if !h.payForGaps((workPerCopy + len(guardedBelow)) * (len(meant) + 1)) {
+	if !h.payForGaps((workPerCopy + len(guardedBelow)) * (len(stayOpen) + 1)) {
 		return
 	}
-	for _, e := range meant {
-		// A later pass of Protect would take the copy for an exception to such a guard, too.
+	for _, e := range stayOpen {
+		// If h guards /admin/keys, an exception /admin/keys/public gets no copy. A later pass of Protect would
+		// take that copy for an exception to /admin/keys too, which nobody has written.
 		isGuarded := slices.ContainsFunc(guardedBelow, func(below *candidate) bool { return below.Covers(&e.Path) })
 		isWithin := r.Covers(&e.Path) && (!gap.isOfAlternative || r.coversAlternatives(e))
 		if !isGuarded && overlap.CanMeet(&e.When, &gap.when) && isWithin {
@@ -155,5 +168,5 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 // putBefore gives c, which is a new route, its conditions and its place directly before r.
 func (r *candidate) putBefore(c *candidate, when route.Conditions) {
 	c.When = when
-	r.forGaps = append(r.forGaps, c)
+	r.insertedBefore = append(r.insertedBefore, c)
 }

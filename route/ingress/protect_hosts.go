@@ -14,12 +14,19 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-// This file closes detours. A detour is a route by which the requests for a protected path would
-// reach its Service without ever meeting the protected route, because that route belongs to another
-// host, scheme or table, or is not served at all. For example, if /admin is guarded on
-// shop.example, then an open / on the alias www.shop.example is a detour.
+// This file closes detours. A detour is a route by which the requests for a protected (guarded or closed) path
+// would reach its Service without ever meeting the protected route, because that route belongs to another
+// host, scheme or table, or is not served at all. The remedy is a stand-in: a closed copy of the protected
+// path under the host of the detour. Here the open / of an alias is a detour:
 //
-// The remedy is a stand-in: a closed copy of the protected path under the host of the detour.
+//	shop.example               /admin/logo, /admin (guarded), /
+//	www.shop.example, before   /
+//	www.shop.example, after    /admin/logo (a copy of /), /admin (the stand-in), /
+//
+// The open /admin/logo is an exception to the guard, so its requests stay open under the alias too.
+//
+// h is the host that is checked, g a protected route, g.home the host of g, and r a route of h. r exposes g if
+// it forwards to the Service of g without all of its guards. g is unserved if it is in no table.
 
 // findAliases looks for Ingress paths that a dialect has repeated under further hosts. The first
 // host of a path is the one that it was written for.
@@ -54,9 +61,9 @@ func (p *protector) isInherited(c *candidate) bool {
 	return isCopy || c.isInheritedFromRoot()
 }
 
-// isInheritedFromRoot reports whether e is a copy of a route that the root HTTPProxy of a wildcard
-// has. Finding the same route under both hosts would not show that, because two roots can include
-// it. Only the Part does: it begins with the host of the root, and that of a copy ends with its own.
+// isInheritedFromRoot reports whether e was copied to its host from the root HTTPProxy of a wildcard. Finding
+// the same route under both hosts would not prove that, because two roots can include one route. Only
+// Source.Part shows it: the Part begins with the host of the root, and in a copy it ends with the new host.
 func (e *Entry) isInheritedFromRoot() bool {
 	if e.Source.Kind != "HTTPProxy" {
 		return false
@@ -122,7 +129,8 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 // triesFirst reports whether the requests for h meet g itself, so that they have no detour around it.
 // A guard for one scheme does not count, because the requests with the other scheme pass it by.
 func (p *protector) triesFirst(h *hostRoutes, g *candidate) bool {
-	inEarlierTable := h.sharesWith(g) && g.Source.Kind == "Ingress" && !p.isHidden(h, g) // Ingresses are asked first
+	// The table of Ingresses is asked first, unless a narrower host in it hides g (protect_hidden.go).
+	inEarlierTable := h.sharesWith(g) && g.Source.Kind == "Ingress" && !p.isHidden(h, g)
 	isTried := (g.home == h || inEarlierTable) && !g.isUnserved()
 	guardsOneScheme := g.When.Scheme != "" && g.Policies.Guarded()
 	return isTried && !guardsOneScheme
@@ -130,7 +138,7 @@ func (p *protector) triesFirst(h *hostRoutes, g *candidate) bool {
 
 // isPastLimit reports whether no more guards of a namespace are to be checked against h.
 func (p *protector) isPastLimit(h *hostRoutes, namespace string) bool {
-	return p.spent[namespace] > p.limit || h.name != "" && p.detours[[2]string{h.name, namespace}] > maxDetours
+	return p.spent[namespace] > p.limit || h.name != "" && p.detours[[2]string{h.name, namespace}] > maxStandIns
 }
 
 func (h *hostRoutes) cost() int { return h.work + workPerCopy*h.copies }
@@ -167,13 +175,13 @@ func (h *hostRoutes) targets(yield func(Target, *candidate) bool) {
 	}
 }
 
-// closeDetours returns the entries to add to h: a stand-in for each protected path that has a detour
-// there. The exceptions to such a path, such as an open /admin/logo below a guarded /admin, have to
-// stay open. So each gets a copy of the detour, and these copies precede the stand-ins.
+// closeDetours returns the entries to add to h: a stand-in for each protected path that has a detour there,
+// and before the stand-ins a copy of the detour for each exception to such a path. If h has a route of its own
+// for the path, only the requests that pass that route by are closed (protect_gaps.go).
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	var open, closed []*candidate
 	var ownPaths []ownPath
-	opened, standIns := make(map[exception]bool), make(map[match]*candidate)
+	isCopied, standIns := make(map[exception]bool), make(map[match]*candidate)
 	for g := range p.guardsNear(h) {
 		h.work++
 		if h.work > maxWork {
@@ -191,7 +199,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			continue
 		}
 		if standIns[key] == nil {
-			standIns[key] = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
+			standIns[key] = h.countedCopyOf(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
 			closed = append(closed, standIns[key])
 			p.detours[[2]string{h.name, g.Source.Namespace}]++
 			p.report(h, g, detour)
@@ -200,6 +208,8 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 		if standIns[key].When.Scheme != scheme {
 			standIns[key].When.Scheme = "" // two guards of the path need it for different schemes
 		}
+		// Near yields the routes whose paths may overlap that of g. Each open exception among them is copied
+		// once.
 		for inner := range g.home.index().Near(g.Beginning()) {
 			h.work++
 			if g.home == h {
@@ -209,16 +219,16 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 				continue
 			}
 			x := exception{h.matchOf(inner), inner.schemeBeside(g)}
-			if opened[x] {
+			if isCopied[x] {
 				continue
 			}
-			repeated := h.repeatException(inner, detour, x.scheme)
-			if repeated != nil {
-				open, opened[x] = append(open, repeated), true
+			copied := h.copyException(inner, detour, x.scheme)
+			if copied != nil {
+				open, isCopied[x] = append(open, copied), true
 			}
 		}
 	}
-	h.gapWork = 0 // so that neither search uses up the budget of the other
+	h.gapWork = 0 // so that findGaps and closeAlternatives each have the whole budget for gaps
 	for _, own := range ownPaths {
 		p.closeAlternatives(h, own)
 	}
@@ -234,15 +244,16 @@ func (c *candidate) standIn(g, detour *candidate) {
 		invalid := Backend{Service: b.Service, Upstream: b.Upstream, Addresses: b.Addresses, Weight: 1, Invalid: true}
 		c.Backends = append(c.Backends, invalid)
 	}
-	// A stand-in is put only before the routes that lack one of its guards, and c has those of the
-	// first entry that it stood in for. If this detour has them all, it would stay in front. So c
-	// drops them: a closed entry without guards is put before every route to its Service.
+	// Ordering puts a stand-in only before the routes that lack one of its guards, and c has the guards of the
+	// first entry that it stood in for. A detour that has all of those would stay in front. So c then drops
+	// its guards, because a closed entry without guards is put before every route to its Service.
 	if !detour.WeakerThan(c.Entry) {
 		c.Policies = nil
 	}
 }
 
-// report warns of a new stand-in for g under h, if that is news.
+// report warns of a new stand-in for g under h. It is silent if the table of g serves the requests anyway, or
+// if the detour is inherited from a wider host, which gets the warning.
 func (p *protector) report(h *hostRoutes, g, detour *candidate) {
 	isHidden := h.sharesWith(g) && g.Source.Kind == "Ingress" && p.isHidden(h, g)
 	servedByOtherTable := h.sharesWith(g) && !g.isUnserved() && !isHidden
@@ -298,14 +309,14 @@ func (h *hostRoutes) matchOf(c *candidate) match {
 	return match{route.Pattern{Host: h.name, Path: c.Pattern.Path, Type: c.Pattern.Type}, when.Key()}
 }
 
-// repeat is copyOf for a route that counts against the limits of h.
-func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
+// countedCopyOf is copyOf for a route that counts against the limit on work.
+func (h *hostRoutes) countedCopyOf(c *candidate, e Entry) *candidate {
 	h.copies++
 	return h.copyOf(c, e)
 }
 
-// copyOf returns a new route for h, which has the path and conditions of c and does what e does. It
-// keeps the condition that e has on the scheme.
+// copyOf returns a new route for h, which has the path and conditions of c and does what e does. Of the
+// conditions of e, it keeps only the scheme: the copy of a detour for GET is not limited to GET.
 func (h *hostRoutes) copyOf(c *candidate, e Entry) *candidate {
 	m, scheme := h.matchOf(c), e.When.Scheme
 	e.Source, e.Pattern, e.When = c.Source, m.pattern, c.When
@@ -315,36 +326,35 @@ func (h *hostRoutes) copyOf(c *candidate, e Entry) *candidate {
 	if c.Role == RoleRejected || c.Role == RoleOverBudget { // these say which requests c is for, not what it does
 		e.Role = c.Role
 	}
-	repeated := newCandidate(&e, nil)
-	repeated.original, repeated.isRival = c, c.isRival
-	return repeated
+	copied := newCandidate(&e, nil)
+	copied.original, copied.isRival = c, c.isRival
+	return copied
 }
 
 var otherScheme = map[string]string{"http": "https", "https": "http"}
 
-// detour returns a route of h that would take requests for the path of g to its Service, or nil. It
-// passes over the routes that standIn, which may be nil, already keeps from that path.
+// detour looks for a route of h that would take requests for the path of g to its Service. It passes over the
+// routes that standIn, which may be nil, already keeps from that path. There are three outcomes:
 //
-// A broader route is a detour, unless h has a route for the very path of g that its author meant to
-// be open. Such a route gets the requests first, and is left alone. The third result then has it, because
-// it may leave gaps. If it has that path only by accident, it is itself the detour.
-//
-// If h has inherited g for only one scheme, the second result is the other scheme, which is the only
-// one that needs a stand-in.
+//   - A route is returned, and needs a stand-in. If h has inherited g for only one scheme, scheme is the other.
+//   - An ownPath is returned. h has a broader route, but also one for the very path of g that its author
+//     meant to be open. That route is left alone, and the caller checks which requests get past it.
+//   - Both are nil, because h has no detour.
 func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, _ *ownPath) {
-	covered := make(map[string]bool) // the schemes for which h protects the path itself
-	var redirect *candidate          // a route that redirects all requests for the path
+	// First find out whether h protects the path itself. The scheme "" stands for both.
+	protectedSchemes := make(map[string]bool)
+	var redirect *candidate // a route that redirects all requests for the path
 	for r := range h.index().Near(g.Beginning()) {
 		h.work++
 		if r.Pattern.Path == g.Pattern.Path && r.redirectsAll() && h.matchOf(r) == h.matchOf(g) {
 			redirect = r
 		}
 		if r.isPlainTwinOf(g) {
-			covered["http"] = true
+			protectedSchemes["http"] = true
 		}
-		if r.Pattern.Path == g.Pattern.Path && r.isCopyOf(g) && h.matchOf(r) == h.matchOf(g) {
-			covered[r.When.Scheme] = true
-			if covered[""] || len(covered) > 1 {
+		if r.Pattern.Path == g.Pattern.Path && r.actsAsStandInFor(g) && h.matchOf(r) == h.matchOf(g) {
+			protectedSchemes[r.When.Scheme] = true
+			if protectedSchemes[""] || len(protectedSchemes) > 1 {
 				return nil, "", nil
 			}
 			if p.isInherited(r) {
@@ -355,10 +365,14 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	if standIn != nil && standIn.When.Scheme != "" {
 		standIn = nil // it covers only one scheme, and g may need the other
 	}
-	var broader, equal []*candidate
-	var accident *candidate
+	// Then sort the routes that expose g. Narrower means that g is more specific than r, and Crossing that
+	// neither is. The first case that fits decides, and that matters for a more specific r. It passes as an
+	// exception, unless g stands for guards that are not known exactly (mayReplace, isRivalOf) or r is a false
+	// exception.
+	var broader, samePath []*candidate
+	var accident *candidate // a route that is a detour although it is not broader than g
 	for r := range h.index().Near(g.Beginning()) {
-		if covered[r.When.Scheme] || !r.Exposes(g.Entry) {
+		if protectedSchemes[r.When.Scheme] || !r.Exposes(g.Entry) {
 			continue
 		}
 		isClosedAlready := standIn != nil && r.Exposes(standIn.Entry)
@@ -367,25 +381,25 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 			continue
 		}
 		switch relation := g.Compare(&r.Path); {
-		case r.hasOwnPartsLike(g):
+		case r.hasOwnPartsLike(g): // the path of r has closed entries of its own for what g closes
 		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g), r.isRivalOf(g):
 			broader = append(broader, r)
-		case p.isFalseException(r, g):
+		case p.isFalseException(r, g): // r is a copy of a route that loses to g under the host of g
 			accident = cmp.Or(accident, r)
 		case relation == overlap.Apart, relation == overlap.Wider, r.isExceptionTo(g): // r is unrelated to g, or more specific
 		case p.isAccident(h, r, g):
 			accident = cmp.Or(accident, r)
 		default:
-			equal = append(equal, r)
+			samePath = append(samePath, r)
 		}
 	}
 	switch {
 	case accident != nil, broader == nil:
 		return accident, scheme, nil
-	case equal == nil:
+	case samePath == nil:
 		return broader[0], scheme, nil
 	}
-	return nil, "", &ownPath{g, scheme, equal, broader}
+	return nil, "", &ownPath{g, scheme, samePath, broader}
 }
 
 // isPlainTwinOf reports whether r and g come from the same path of an object, and r serves it over
@@ -420,13 +434,13 @@ func (p *protector) isAccident(h *hostRoutes, r, g *candidate) bool {
 	return r.isDefaultBackend() && h.name == "" || slices.Contains(h.aliasOf, g.home.name)
 }
 
-// isCopyOf reports whether c, which has the path and conditions of g, already does what a stand-in
-// would. It does if it protects all Services of g as well as g does, or if it is the redirect that the
-// object of g has for one scheme.
-func (c *candidate) isCopyOf(g *candidate) bool {
+// actsAsStandInFor reports whether c, which has the path and conditions of g, already does what a stand-in
+// would. It does if it protects all Services of g as well as g does, or if it is the redirect that the object
+// of g has for one scheme.
+func (c *candidate) actsAsStandInFor(g *candidate) bool {
 	if g.isRefused() && c.Source.Kind == "Ingress" {
-		// An Ingress's route can lose to an open one for the same path, which is older or belongs to a
-		// narrower host. Only a stand-in is sure to be put in front of that.
+		// The host of g is not served for lack of budget. An Ingress's route can lose to an open one for the
+		// same path, which is older or belongs to a narrower host. Only a stand-in is sure to be put in front.
 		return false
 	}
 	if len(c.Backends) == 0 {

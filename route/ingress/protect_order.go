@@ -10,20 +10,30 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file puts the protected routes of a host before the broader ones, such as a guarded /admin
-// before an open /.*\.php. A table does that by itself only among literal paths without priorities.
-// But dialects that share a host number their priorities independently of each other, and a table
-// may try an expression before or after all prefixes, whatever it matches.
+// This file puts the protected (guarded or closed) routes of a host before the broader ones. A table does that
+// by itself only among literal paths without priorities. But dialects that share a host number their
+// priorities independently, and a table may try an expression before all prefixes. With one Service:
+//
+//	before  /.*\.php, /admin/logo, /admin (guarded)
+//	after   /admin/logo, /admin (guarded), /.*\.php
+//
+// reorder finds that /admin outranks /.*\.php but is tried later, and notes /admin in the yieldsTo of that
+// route. sorted then moves /admin ahead, and /admin/logo moves with it so as to keep its requests. Last,
+// setPriorities turns the new order into priorities. A change has to keep two rules: a protected route comes
+// before the routes that it outranks, and a route that only moves along overtakes no guard that it lacks.
+//
+// g is a protected route, and r a route that may take its requests. A stand-in is a closed copy of a protected
+// path. The routes that Protect has added, such as stand-ins, have a nil home.
 
 // Routes are compared in pairs, and a wildcard's guards are repeated for each host. These limits
 // for one host bound that work.
 const (
-	maxWork    = 1 << 20 // pairs of routes that are compared
-	maxDetours = 256     // stand-ins for the guards of one namespace
+	maxWork     = 1 << 20 // pairs of routes that are compared
+	maxStandIns = 256     // stand-ins for the protected routes of one namespace
 )
 
-// The work that the guards of a namespace cause under all other hosts together is limited too. It
-// is counted in comparisons, and its limit is what adding as many routes as the route budget costs.
+// The work that the protected routes of a namespace cause under all other hosts together is limited too. It is
+// counted in comparisons. The limit is the cost of adding as many routes as Cluster.RouteBudget allows.
 const (
 	workPerCopy  = 100             // the cost of adding one route
 	workPerEntry = 4 * workPerCopy // by how much each entry of the namespace raises the limit
@@ -57,13 +67,13 @@ func (c *candidate) isRejectedPart() bool {
 	return c.Closed != "" && c.Role == RoleRejected
 }
 
-// hasOwnPartsLike reports whether g is a rejected part of another path, and that of r has such parts too.
-// For example, if a snippet rejects /admin for a Service, each path that leads to that Service gets
-// its own closed /admin. The one of r already closes what the snippet could reject among the requests
-// of r. So g need not move before r, where it would also take requests from routes to other Services.
+// hasOwnPartsLike reports whether g is a rejected part of another path, and the path of r has rejected parts
+// too. For example, if a snippet rejects /admin for a Service, each path that leads to that Service gets its
+// own closed /admin. The part of r already closes what the snippet could reject among the requests of r. So g
+// need not move before r, where it would also take requests from routes to other Services.
 //
-// The parts of r itself may have to move. They are declared before r, but a table tries r earlier if
-// another route, such as its redirect to https, has the same expression.
+// The parts of r itself may have to move. They are declared before r, but a table tries r earlier if another
+// route, such as its redirect to https, has the same expression.
 func (r *candidate) hasOwnPartsLike(g *candidate) bool {
 	if !g.isRejectedPart() || r.home == nil {
 		return false
@@ -73,8 +83,8 @@ func (r *candidate) hasOwnPartsLike(g *candidate) bool {
 	return !slices.Contains(siblings, g) && slices.ContainsFunc(siblings, (*candidate).isRejectedPart)
 }
 
-// cannotMatch reports whether the expression of g plainly matches no request of r, a literal path.
-// Compare ignores letter case, so it takes /A for a way to /a/b.?c. Moving g before it would close
+// cannotMatch reports whether the expression of g plainly matches no request of r, a literal path. Compare
+// ignores letter case, so it finds that /A overlaps /a/b.?c. Moving that expression before /A would close
 // nothing there, but would take requests from a route for /a.
 func (g *candidate) cannotMatch(r *candidate) bool {
 	isExpression := g.Pattern.Type == route.Regex || g.Pattern.Type == route.RegexFirst
@@ -90,7 +100,9 @@ func (g *candidate) cannotMatch(r *candidate) bool {
 	return !strings.HasPrefix(beginning, path) && !strings.HasPrefix(path, beginning)
 }
 
-// isRivalOf reports whether g stands in for a guarded path with a mistake, and r may take what that meant.
+// isRivalOf reports whether r is a rival of g. If the guarded path /users/{id has a mistake, g closes all that
+// begins with /users. An open /users/{name} is then a rival: it looks more specific than g, but may take the
+// very requests that the guard was meant for.
 func (r *candidate) isRivalOf(g *candidate) bool { return g.isRival != nil && g.isRival(r.Entry) }
 
 // isExceptionTo reports whether r was written to be more specific than g, as an open /admin/logo is
@@ -102,27 +114,28 @@ func (r *candidate) isExceptionTo(g *candidate) bool {
 	})
 }
 
-// outranks reports whether g, which is protected, has to be tried before r.
+// outranks reports whether g, which is protected, has to be tried before r. That can be so only if r is
+// weaker, which means that r forwards requests that g would refuse. r exposes g if it also leads to the
+// Service of g. As a rule, g outranks a route that exposes it, unless that route is more specific.
 //
-// If r leads to the Service of g, then g comes first unless r is more specific, though a path of a
-// refused host precedes even such a route, and a stand-in its rivals. With the same path, g comes first
-// only if it is a stand-in, or has all guards of r and more. If r leads to another Service, g comes first
-// only if its path lies within that of r.
+// The relation is Narrower if the path of g is more specific than that of r, and Apart if no request has both.
 func (g *candidate) outranks(r *candidate) bool {
-	if g.isRepeatedException() || !r.WeakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
+	if g.isExceptionCopy() || !r.WeakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
-	case r.mayReplace(g), r.isRivalOf(g):
+	case r.mayReplace(g), r.isRivalOf(g): // g stands for guards whose paths are not known exactly
 		return true
-	case relation == overlap.Apart, r.isExceptionTo(g), r.hasOwnPartsLike(g):
+	case relation == overlap.Apart, r.isExceptionTo(g), r.hasOwnPartsLike(g): // r takes nothing that g has to keep
 		return false
-	case g.isRejectedPart() && (!r.Exposes(g.Entry) || g.cannotMatch(r)):
+	case g.isRejectedPart() && (!r.Exposes(g.Entry) || g.cannotMatch(r)): // the snippet rejects nothing of r
 		return false
 	case !r.Exposes(g.Entry):
-		// A positive priority can be meant to divert a whole host, as for maintenance.
+		// r leads to another Service, so g only gets back a path that lies within that of r. But a positive
+		// priority of r can be meant to divert a whole host, as for maintenance.
 		return relation == overlap.Narrower && g.home != nil && r.Pattern.Priority <= 0 && len(g.Beginning()) > len(r.Beginning())
 	case relation == overlap.Same:
+		// Of two routes with the same path, g wins if it is a stand-in, or has all guards of r and more.
 		addsTo := func(s *candidate) bool { return s.WeakerThan(g.Entry) && g.Policies.Covers(s.Policies) }
 		return g.home == nil || g.Policies.Guarded() && (addsTo(r) || r.hasSibling(addsTo))
 	}
@@ -148,11 +161,11 @@ func (g *candidate) needsNoReordering(r *candidate) bool {
 	return overlap.IsLiteral(a) && overlap.IsLiteral(b) && len(g.Beginning()) != len(r.Beginning())
 }
 
-// reorder gives the entries of h, and those that closeDetours has added, new priorities if any were
-// added, or if a table would try a route before a protected one that outranks it.
+// reorder gives new priorities to the routes of h and to the added ones, which are stand-ins and copies for
+// exceptions. It does so only if routes were added, or if a route would be tried before one that outranks it.
 func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	all := append(slices.Clip(h.list), added...)
-	hasGaps := slices.ContainsFunc(h.list, func(r *candidate) bool { return r.forGaps != nil })
+	hasGaps := slices.ContainsFunc(h.list, func(r *candidate) bool { return r.insertedBefore != nil })
 	if h.work <= maxWork && !hasGaps && (len(all) == 1 || !slices.ContainsFunc(all, (*candidate).isProtected)) {
 		return
 	}
@@ -163,11 +176,13 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 		if !g.isProtected() || h.work > maxWork {
 			continue
 		}
+		// Near yields the routes whose paths may overlap that of g, judging by their literal beginnings.
 		for r := range index().Near(g.Beginning()) {
 			h.work++
 			if r == g || g.needsNoReordering(r) || p.staysBehind(g, r) {
 				continue
 			}
+			// A stand-in also precedes a more specific r whose original loses to the guard under its own host.
 			if !g.outranks(r) && !p.isFalseException(r, g.standsFor...) {
 				continue
 			}
@@ -184,9 +199,9 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	}
 }
 
-// staysBehind reports whether g is inherited from a wider host, and so has to leave r its requests.
-// The controller tries the host's own routes first, and that opens nothing if r leads to another
-// Service, or if r was written for this host with the very path of g.
+// staysBehind reports whether a dialect has copied g from a wider host, and g may stay behind r. The
+// controller tries the host's own routes first, and that opens nothing if r leads to another Service, or if r
+// was written for this host with the very path of g.
 func (p *protector) staysBehind(g, r *candidate) bool {
 	if !p.isInherited(g) {
 		return false
@@ -207,37 +222,40 @@ func (p *protector) rank(list, added []*candidate) {
 	}
 }
 
-// sorted returns all in their new order. That is the order of their ranks, except that the routes in
-// the yieldsTo of a route are moved before it, along with the routes that move with those.
+// sorted returns all in their new order. It visits the routes by rank, and appends each after the routes in
+// its yieldsTo, depth first. A route that is reached through yieldsTo is moving ahead, so the routes that have
+// to move with it are first added to its own yieldsTo. A route that is visited but not yet appended is waiting
+// further up in the recursion. Skipping such a route ends any cycle.
 func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (order []*candidate) {
 	var place func(list []*candidate, moved bool)
 	place = func(list []*candidate, moved bool) {
 		for _, c := range slices.SortedFunc(slices.Values(list), func(a, b *candidate) int { return a.rank - b.rank }) {
-			if c.placed {
+			if c.isVisited {
 				continue
 			}
-			c.placed = true
+			c.isVisited = true
 			if moved && h.work <= maxWork {
 				for r := range index.Near(c.Beginning()) {
 					h.work++
-					if !r.placed && r.movesWith(c) && !h.wouldOvertakeGuard(r, c, index) {
+					if !r.isVisited && r.movesWith(c) && !h.wouldOvertakeGuard(r, c, index) {
 						c.yieldsTo = append(c.yieldsTo, r)
 					}
 				}
 			}
 			place(c.yieldsTo, true)
-			order = append(append(order, c.forGaps...), c)
-			c.ordered = true
+			order = append(append(order, c.insertedBefore...), c)
+			c.isAppended = true
 		}
 	}
 	place(all, false)
 	return order
 }
 
-// movesWith reports whether r has to move along when c moves ahead, so that c does not take its
-// requests. That is so for an earlier route that is more specific than c or is a rejected part of its
-// path, and for a route of the same object with the same pattern, such as its redirect to https.
-// A stand-in that moves ahead of its rivals spares all other earlier routes that begin as it does.
+// movesWith reports whether r has to move along when c moves ahead, so that c does not take its requests:
+//
+//   - r has the object and the pattern of c, as its redirect to https has, and is earlier or for the other scheme.
+//   - r is earlier, and is more specific than c or is a rejected part of the path of c.
+//   - r is earlier and begins like c, which moves only to get ahead of its rivals.
 func (r *candidate) movesWith(c *candidate) bool {
 	if r.isDefaultBackend() && !c.isDefaultBackend() && c.IsClosed() {
 		return false // r would overtake the paths, or the default backend that is in use
@@ -251,19 +269,20 @@ func (r *candidate) movesWith(c *candidate) bool {
 	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart || isSpared)
 }
 
-// wouldOvertakeGuard reports whether r, by moving ahead with c, would take requests from a protected
-// route that is tried before it and stays behind, or from one that outranks it and is waiting for c.
+// wouldOvertakeGuard reports whether r, by moving ahead with c, would take requests from a protected route.
+// That is either a route that outranks r and is waiting in sorted until c has been appended, or a route that
+// is tried before r so far and does not move along.
 func (h *hostRoutes) wouldOvertakeGuard(r, c *candidate, index overlap.Index[*candidate]) bool {
 	h.work += len(r.yieldsTo)
-	if slices.ContainsFunc(r.yieldsTo, func(g *candidate) bool { return g.placed && !g.ordered }) {
+	if slices.ContainsFunc(r.yieldsTo, func(g *candidate) bool { return g.isVisited && !g.isAppended }) {
 		return true
 	}
 	for g := range index.Near(r.Beginning()) {
 		h.work++
-		if g.ordered || g.rank >= r.rank || !g.isProtected() || !r.WeakerThan(g.Entry) {
+		if g.isAppended || g.rank >= r.rank || !g.isProtected() || !r.WeakerThan(g.Entry) {
 			continue
 		}
-		movesToo := !g.placed && (g.within(r) || g.movesWith(c))
+		movesToo := !g.isVisited && (g.within(r) || g.movesWith(c))
 		if !movesToo && g.Compare(&r.Path) != overlap.Apart {
 			return true
 		}
