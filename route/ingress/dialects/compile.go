@@ -19,7 +19,16 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// This file is the loader, which turns objects into a Site.
+// This file is the loader, which turns objects into a Site. Ingresses, HTTPProxies and each listener of a
+// Gateway get separate routing tables. An open / in one table must not serve an /admin that another table
+// guards for the same Service, so Compile works in this order:
+//
+//  1. Translate all objects into entries, and collect in loader.unserved the guarded paths that are in no
+//     table, such as those of rejected objects.
+//  2. Index the guarded and closed (protected) entries of all tables. This needs all of step 1.
+//  3. Protect each table against the paths of 1 and 2 (see finish), and compile it. Where a wider host would
+//     get an unserved path, this collects a stand-in, which is a closed copy of the path.
+//  4. Join the tables. Those for the stand-ins come last, and are complete only after all of step 3.
 
 // Objects are the objects that define routes. Get them from files with [ObjectsOf], or
 // fill them in from a controller's caches. The objects that they refer to, such as
@@ -43,7 +52,7 @@ type Objects struct {
 	implied       []string           // the dialects that objects other than Ingresses point to
 	problems      []ingress.Problem
 
-	lacksGuardedGateway bool // see dialect.ErrGuardedGateway
+	lacksGuardedGateway bool // a Gateway with a guard was rejected, so no listeners may be inferred
 }
 
 // A Config is what objects compile to. None of its Sites is nil.
@@ -66,8 +75,8 @@ type Config struct {
 	Routes    []gateway.RouteStatus // the status of each HTTPRoute
 	Problems  []ingress.Problem
 
-	owners  owners
-	written *site.Site // Site without the tables of stand-ins
+	owners          owners
+	withoutStandIns *site.Site // Site without the tables of stand-ins
 }
 
 // Compile translates and compiles the objects, which it does not modify. An object with
@@ -92,23 +101,25 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes, owners: l.owners}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
-	entries, last := l.cutDefaultServer(ingresses.Entries)
+	// The default server answers for unknown hosts. It is cut off if it would hide the hosts of later tables.
+	entries, defaultServer := l.cutDefaultServer(ingresses.Entries)
 	config.Ingresses, ingressProblems = l.compile(entries, nil, l.ingressCluster(ingresses))
 	config.Gateways, routeProblems = l.compileGateways(attached.Gateways)
 	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, proxies.Outside, &l.cluster)
+	// The Ingresses are asked first, so they are made to pass on the hosts that are not theirs to answer.
 	parts := []*site.Site{l.sparingDeeperNames(l.sparingProxies(config.Ingresses)), l.joinGateways(config.Gateways)}
 	if l.merged {
-		proxyProblems = nil
+		proxyProblems = nil // the table of Ingresses has these entries, and has reported them
 	} else {
 		parts, ingressProblems = append(parts, config.HTTPProxies), withoutRepeated(ingressProblems, proxyProblems)
 	}
-	if last != nil {
+	if defaultServer != nil {
 		// The default server belongs to the same controller as the Ingresses, so their entries are
 		// passed as its Outside, which is protected before the paths of other tables.
-		s, problems := l.compile(last, entries, &l.cluster)
+		s, problems := l.compile(defaultServer, entries, &l.cluster)
 		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)
 	}
-	config.written = site.Join(parts...)
+	config.withoutStandIns = site.Join(parts...)
 	config.Site = site.Join(append(parts, l.compileStandIns()...)...)
 	config.Problems = slices.Concat(ingresses.Problems, ingressProblems, attached.Problems, routeProblems, proxies.Problems, proxyProblems)
 	return config
@@ -133,16 +144,16 @@ func (o *Objects) Dispatch(c *ingress.Cluster, opts *Options) *ingress.Result {
 // A loader is the state of one translation.
 type loader struct {
 	Objects
-	opts      Options
-	cluster   ingress.Cluster
-	unserved  []ingress.Entry // guarded paths that are in no table
-	protected map[tableKey][]*ingress.Entry
-	guards    map[ingress.Target][]*ingress.Entry // see guardsByTarget
-	hiding    map[string][]*ingress.Entry         // by the wider host; see addHiding
-	assumed   map[ingress.Source]bool             // the Ingresses that were given a class
-	releaseOf map[ingress.Source]*release         // of the Ingresses whose class has one
-	owners    owners                              // empty without Options.HostOwners
-	standIns  *standIns                           // nil unless the tables are joined to one Site
+	opts             Options
+	cluster          ingress.Cluster
+	unserved         []ingress.Entry                     // guarded paths that are in no table
+	ofProtectedHosts map[tableKey][]*ingress.Entry       // all entries of the hosts that have a protected one
+	guards           map[ingress.Target][]*ingress.Entry // the guarded entries, served or not, by Service
+	hiding           map[string][]*ingress.Entry         // Ingress entries, by the wider guarded host that theirs hides
+	assumed          map[ingress.Source]bool             // the Ingresses without a class that were given one
+	releaseOf        map[ingress.Source]*release         // the installation of a controller that serves each Ingress
+	owners           owners                              // empty without Options.HostOwners
+	standIns         *standIns                           // nil unless the tables are joined to one Site
 
 	// What the objects translate to.
 	ingresses *ingress.Result
@@ -171,7 +182,7 @@ func (o *Objects) load(c *ingress.Cluster, opts *Options, translate func(*loader
 }
 
 func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
-	l := &loader{Objects: *o, opts: *opts, cluster: *c, unserved: slices.Clip(o.Dropped), protected: make(map[tableKey][]*ingress.Entry)}
+	l := &loader{Objects: *o, opts: *opts, cluster: *c, unserved: slices.Clip(o.Dropped), ofProtectedHosts: make(map[tableKey][]*ingress.Entry)}
 	if opts.OnNginxHost != nil { // budget.Run may translate twice, so load calls it at the end
 		l.opts.OnNginxHost = func(h nginx.Host) { l.hosts = append(l.hosts, h) }
 	}
@@ -240,17 +251,18 @@ func (l *loader) dispatch() {
 	l.ingresses = result
 }
 
-// finish keeps the entries of one table from bypassing guarded paths. The dialects leave this step
-// to the loader, because none of them sees the paths of the other tables. finish also applies the
-// options Edit, AppProtocol and CheckBackend.
+// finish keeps the entries of one table from bypassing guarded paths. The dialects leave this step to the
+// loader, because none of them sees the paths of the other tables. outside becomes Translation.Outside:
+// further paths of the same controller, which are protected before those of the other tables. finish also
+// applies the options Edit, AppProtocol and CheckBackend.
 func (l *loader) finish(entries, outside []ingress.Entry, c *ingress.Cluster) ingress.Translation {
 	t := ingress.Translation{Entries: entries, Outside: outside}
 	switch {
-	case l.opts.unprotected:
-	case l.standIns != nil:
-		iningress.ProtectJoined(&t, l.around(entries), c, l.standIns.add)
+	case l.opts.unprotected: // only for predicting what a real controller does
+	case l.standIns != nil: // for Compile
+		iningress.ProtectJoined(&t, l.protectedElsewhere(entries), c, l.standIns.add)
 	default:
-		t.Protect(l.around(entries), c)
+		t.Protect(l.protectedElsewhere(entries), c)
 	}
 	for i := range t.Entries {
 		e := &t.Entries[i]
@@ -291,18 +303,18 @@ func (l *loader) ingressCluster(r *ingress.Result) *ingress.Cluster {
 			anyDepth[d.Ingress] = true
 		}
 	}
-	var own, others, guarded bool
+	var hasAnyDepth, hasOneLabel, guarded bool // what kinds of wildcard the table has
 	for i := 0; i < len(r.Entries) && len(anyDepth) > 0; i++ {
 		if e := &r.Entries[i]; strings.HasPrefix(e.Pattern.Host, "*") {
-			isOwn := anyDepth[e.Source.Object()]
-			own = own || isOwn
-			others = others || !isOwn
-			guarded = guarded || isOwn && e.Protection() >= ingress.ClosedForCause
+			isAnyDepth := anyDepth[e.Source.Object()]
+			hasAnyDepth = hasAnyDepth || isAnyDepth
+			hasOneLabel = hasOneLabel || !isAnyDepth
+			guarded = guarded || isAnyDepth && e.Protection() >= ingress.ClosedForCause
 		}
 	}
 	c := l.cluster
-	follows := l.opts.Mode == ingress.Compat && (l.opts.RefuseLikeController || l.opts.DropIn)
-	if own && !others && (guarded || follows) {
+	imitatesController := l.opts.Mode == ingress.Compat && (l.opts.RefuseLikeController || l.opts.DropIn)
+	if hasAnyDepth && !hasOneLabel && (guarded || imitatesController) {
 		c.Table = new(*cmp.Or(c.Table, &route.Options{}))
 		c.Table.AnyDepthWildcard = true
 	}

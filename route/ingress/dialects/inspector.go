@@ -19,4 +19,4 @@ func (inspector) IsGuard(key, value string) bool {
 
 func (inspector) Unprotect(o *Options) { o.unprotected = true }
 
-func (inspector) WithoutStandIns(c *Config) *site.Site { return c.written }
+func (inspector) WithoutStandIns(c *Config) *site.Site { return c.withoutStandIns }

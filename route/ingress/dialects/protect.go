@@ -44,7 +44,7 @@ func (l *loader) addUnserved(in *ingress.Ingress, why ingress.Code) {
 // A tableKey selects the entries of one kind of object that lead into one namespace.
 type tableKey struct{ kind, namespace string }
 
-// addProtected adds to l.protected the entries of every host that has a guarded or closed path,
+// addProtected adds to l.ofProtectedHosts the entries of every host that has a guarded or closed path,
 // including the open entries of such a host.
 func (l *loader) addProtected(entries []ingress.Entry) {
 	hosts := make(map[string]bool)
@@ -57,15 +57,15 @@ func (l *loader) addProtected(entries []ingress.Entry) {
 		e := &entries[i]
 		for j := 0; j < len(e.Backends) && hosts[e.Pattern.Host]; j++ {
 			key := tableKey{e.Source.Kind, cmp.Or(e.Backends[j].Service.Namespace, e.Source.Namespace)}
-			if list := l.protected[key]; len(list) == 0 || list[len(list)-1] != e {
-				l.protected[key] = append(list, e)
+			if list := l.ofProtectedHosts[key]; len(list) == 0 || list[len(list)-1] != e {
+				l.ofProtectedHosts[key] = append(list, e)
 			}
 		}
 	}
 	l.addHiding(entries)
 }
 
-// guardsByTarget indexes the guarded entries of l.unserved and l.protected.
+// guardsByTarget indexes the guarded entries of l.unserved and l.ofProtectedHosts.
 func (l *loader) guardsByTarget() map[ingress.Target][]*ingress.Entry {
 	index := make(map[ingress.Target][]*ingress.Entry)
 	add := func(e *ingress.Entry) {
@@ -78,7 +78,7 @@ func (l *loader) guardsByTarget() map[ingress.Target][]*ingress.Entry {
 	for i := range l.unserved {
 		add(&l.unserved[i])
 	}
-	for _, list := range l.protected {
+	for _, list := range l.ofProtectedHosts {
 		for _, e := range list {
 			add(e)
 		}
@@ -125,15 +125,15 @@ func (l *loader) hidingFor(entries []ingress.Entry) (list []ingress.Entry) {
 	return list
 }
 
-// around returns the paths outside a table that its entries must not expose: all of l.unserved,
-// and the entries in l.protected that come from another kind of object and lead into a namespace
-// to which the table leads too. It adds the paths that can hide those.
-func (l *loader) around(entries []ingress.Entry) []ingress.Entry {
+// protectedElsewhere returns the paths outside a table that its entries must not expose: all of l.unserved,
+// and the entries in l.ofProtectedHosts that come from another kind of object and lead into a namespace to
+// which the table leads too. It adds the paths that can hide those.
+func (l *loader) protectedElsewhere(entries []ingress.Entry) []ingress.Entry {
 	if len(entries) == 0 {
 		return nil
 	}
 	list, seen := slices.Clip(l.unserved), make(map[string]bool)
-	for i := 0; i < len(entries) && len(l.protected) > 0; i++ {
+	for i := 0; i < len(entries) && len(l.ofProtectedHosts) > 0; i++ {
 		for _, b := range entries[i].Backends {
 			if seen[b.Service.Namespace] {
 				continue
@@ -143,7 +143,7 @@ func (l *loader) around(entries []ingress.Entry) []ingress.Entry {
 				if kind == entries[0].Source.Kind {
 					continue
 				}
-				for _, e := range l.protected[tableKey{kind, b.Service.Namespace}] {
+				for _, e := range l.ofProtectedHosts[tableKey{kind, b.Service.Namespace}] {
 					list = append(list, *e)
 				}
 			}

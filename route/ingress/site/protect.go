@@ -13,13 +13,18 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file keeps requests for a guarded or closed path from reaching another route. Within one
-// table, ingress.Translation.Protect has already seen to that for paths as they are usually spelled.
-// Two cases can only be decided for each request, after a route has been found:
+// This file keeps requests for a protected (guarded or closed) path from reaching another route. Within one
+// table, ingress.Translation.Protect has already seen to that for paths as they are usually spelled. Two cases
+// can only be decided for each request, after a route has been found:
 //
-//   - A protected route in a later table matches too, and overrules the route that was found.
-//   - The request is disguised: a backend may read it as one for a protected path, as it may read
-//     //admin as /admin. It is refused. So is a hidden "..", which protect_dots.go is about.
+//   - A protected route g in a later table matches too, and overrules the route r that was found. A guarded
+//     /admin of an HTTPRoute overrules the open / of an Ingress for the same Service.
+//   - The request is disguised: one of its readings, which are the ways in which a backend may understand it,
+//     is a protected path, as //admin may be /admin. It is refused. So is a hidden ".." (protect_dots.go).
+//
+// Either route can be a stand-in, which is a closed copy of a protected path. Entry.Closed tells two kinds
+// apart. With CodeBypass, the original is a route of another host or table. With CodeDropped, the original is
+// unserved: it is in no table, for example because its object was rejected.
 
 var errDisguised = fmt.Errorf("site: a backend may take this for another spelling of a guarded or closed path: %w", rewrite.ErrRefused)
 
@@ -28,11 +33,11 @@ type protection struct {
 	spellings
 	tables   int                                // how many tables have such routes
 	services map[ingress.Target]*protectedPaths // by target, but only for the Site's own table
-	guarded  map[ingress.Source][]string        // the hosts of its guarded routes, by pathOf
-	unserved map[hostTarget]bool                // what the stand-ins for unserved paths lead to
+	guarded  map[ingress.Source][]string        // for each guarded path of an object, the hosts that have it
+	unserved map[hostTarget]bool                // the hosts and Services of the stand-ins with CodeDropped
 	refusing []string                           // the hosts of its routes with a fixed response that refuses
 
-	neighbours *sync.Map // what hasStricterNeighbour has found for each *Route
+	neighbours *sync.Map // caches for each *Route whether its backends have a stricter route too
 }
 
 type hostTarget struct {
@@ -59,7 +64,7 @@ func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scr
 
 // overrule gives the request to a protected route of another table, if there is one.
 func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Scratch) (err error) {
-	if s.protected.tables > from.protected.tables {
+	if s.protected.tables > from.protected.tables { // some table other than from has protected routes
 		s.eachTable(r, func(part *Site) bool {
 			if part == from || part.protected.tables == 0 {
 				return true
@@ -82,7 +87,7 @@ func (s *Site) overruling(r *Route, from *Site, u rewrite.URL, header route.Requ
 	if err == nil && from.hasOriginalOf(g) {
 		return nil, nil
 	}
-	if err == nil && g.redirectsHTTP() && g.hides(r) {
+	if err == nil && g.redirectsHTTP() && g.winsByHost(r) {
 		u.Scheme = "https" // the guard is on the route to which g redirects
 		g, _, err = s.table.Route(&u, header, nil, nil)
 	}
@@ -100,9 +105,10 @@ func (s *Site) overruling(r *Route, from *Site, u rewrite.URL, header route.Requ
 	return nil, nil
 }
 
-// hasOriginalOf reports whether g only stands in for a guarded Ingress path in the table of s, either under
-// the same host or for a gap beside an expression. That table has then decided by itself which of its
-// routes may get those requests.
+// hasOriginalOf reports whether g, a route of a later table, only stands in for a guarded Ingress path that
+// the table of s has itself. That table has then decided which of its routes may get those requests, and g
+// must not overrule it. The original has to be under the same host, unless g is an expression without guards:
+// such a stand-in closes only the requests that other routes leave over (a gap).
 func (s *Site) hasOriginalOf(g *Route) bool {
 	e := g.Entry
 	if e.Closed != ingress.CodeBypass || e.Source.Kind != "Ingress" {
@@ -120,8 +126,10 @@ func pathOf(e *ingress.Entry) ingress.Source {
 	return path
 }
 
-// overrules reports whether g is protected, and has to get a request that r, of an earlier table,
-// matches too. The rules resemble those by which ingress.Translation.Protect orders one table.
+// overrules reports whether g is protected, and has to get a request that r, of an earlier table, matches too.
+// Among the open routes to its own Service, a guarded /admin overrules "/", /admin and /.*\.php (Crossing:
+// neither is more specific), but not the more specific /admin/logo. Among the routes to other Services, it
+// overrules only the broader ones of the same host, such as "/".
 func (g *Route) overrules(r *Route) bool {
 	switch {
 	case !g.protected:
@@ -129,17 +137,17 @@ func (g *Route) overrules(r *Route) bool {
 	case r.Entry.Closed == ingress.CodeDropped: // r is only there to keep the request from a wider host of its table
 		return true
 	case r.Entry.Closed == ingress.CodeBypass: // r only stands in for a route such as g
-		return g.path.Compare(r.path) >= overlap.Same
-	case !r.Entry.WeakerThan(g.Entry):
+		return g.path.Compare(r.path) >= overlap.Same // g overlaps r and is not the broader one
+	case !r.Entry.WeakerThan(g.Entry): // r forwards nothing that g would refuse
 		return false
 	}
 	relation, guards := g.path.Compare(r.path), g.Entry.Policies
-	if r.Entry.Exposes(g.Entry) {
-		if guards.Guarded() && g.hides(r) {
+	if r.Entry.Exposes(g.Entry) { // r leads to a Service of g
+		if guards.Guarded() && g.winsByHost(r) {
 			return true
 		}
 		if relation == overlap.Same {
-			return guards.Guarded() && guards.Covers(r.Entry.Policies)
+			return guards.Guarded() && guards.Covers(r.Entry.Policies) // g has all guards of r, and more
 		}
 		return relation == overlap.Narrower || relation == overlap.Crossing
 	}
@@ -151,9 +159,9 @@ func (g *Route) overrules(r *Route) bool {
 	return relation == overlap.Narrower && keepsClientsOut && sameHost
 }
 
-// hides reports whether g belongs to an HTTPProxy, and r, which matches the same request, to a wider
-// host. Contour chooses the host first, so a longer path of r is no exception to a guard of g.
-func (g *Route) hides(r *Route) bool {
+// winsByHost reports whether g belongs to an HTTPProxy, and r, which matches the same request, to a wider
+// host. Contour chooses the host first, so /admin on a.example wins even over /admin/logo on *.example.
+func (g *Route) winsByHost(r *Route) bool {
 	return g.Entry.Source.Kind == "HTTPProxy" && r.hasWiderHostThan(g)
 }
 
@@ -163,20 +171,20 @@ func (r *Route) hasWiderHostThan(g *Route) bool {
 	return (isWildcard || suffix == "") && len(suffix) < len(strings.TrimPrefix(g.Entry.Pattern.Host, "*"))
 }
 
-// guardsHostFrom reports whether g, a guarded route in the table of s, hides r, and r leads to a
-// Service that has a protected route in s. That need not be the Service of g. If several guarded
-// routes of an HTTPProxy match a request, Strict mode may choose another one as g than Contour would,
-// and the Service of Contour's choice has to be protected as well.
+// guardsHostFrom reports whether g, a guarded route in the table of s, wins over r by its host, and r leads to
+// a Service that has a protected route in s. That need not be the Service of g. If several guarded routes of
+// an HTTPProxy match a request, Strict mode may choose another one as g than Contour would, and the Service of
+// Contour's choice has to be protected as well.
 func (s *Site) guardsHostFrom(g, r *Route) bool {
-	if !g.hides(r) || !g.Entry.Policies.Guarded() || !r.Entry.WeakerThan(g.Entry) {
+	if !g.winsByHost(r) || !g.Entry.Policies.Guarded() || !r.Entry.WeakerThan(g.Entry) {
 		return false
 	}
 	return slices.ContainsFunc(r.Entry.Backends, func(b ingress.Backend) bool { return s.protected.services[b.Target(r.Entry.Source)] != nil })
 }
 
-// closesHostFrom reports whether g stands in for a guarded path that is not served, and r belongs to a
-// wider host and leads to a Service of such a path of that host. Whatever its own path is, r gets the
-// request only because the guarded one is missing.
+// closesHostFrom reports whether g stands in for an unserved path, such as /admin on a.example, and r belongs
+// to a wider host and leads to a Service that an unserved path of the host of g guards. Even a more specific
+// r, such as /admin/logo on *.example, gets the request only because the guarded route is missing.
 func (s *Site) closesHostFrom(g, r *Route) bool {
 	if g.Entry.Closed != ingress.CodeDropped || !r.forwards || !r.hasWiderHostThan(g) {
 		return false
@@ -199,7 +207,7 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 			// So few backends read it this way that it counts only if it would get past a guard of this one.
 		case g.protected && chosen.Entry.WeakerThan(g.Entry):
 			return errDisguised
-		case g.protected, read.counted:
+		case g.protected, read.counted: // chosen is as strict as g, or the reading says nothing about an open g
 		case g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r) && !s.isHarmless(read, g, d):
 			return errDisguised // g, such as a redirect to https, may stand in front of a protected route
 		}
