@@ -1,7 +1,12 @@
 package ingress
 
-// This file bounds the rules that have a host and no paths. Each takes a few bytes, and yet
-// a default backend and redirects make several routes of it.
+// This file limits bare hosts, which are the rules of an Ingress that have a host and no paths. Each takes a
+// few bytes, and yet a default backend and redirects make several routes of it.
+//
+// The routes that the objects of a namespace expand into are limited by its route budget (package budget).
+// Each path may make a few routes for free, which are worth budget.PerPath, and a bare host gets that credit
+// too. So beyond the first freeBareHosts of an Ingress, each bare host is charged as much as it gets. When the
+// budget is used up, the remaining ones are refused, which means that they are not served.
 
 import (
 	"fmt"
@@ -12,19 +17,20 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
-// freeBareHosts is how many of them an Ingress has without drawing on the budget.
+// freeBareHosts is how many bare hosts an Ingress has without drawing on the budget.
 const freeBareHosts = 4
 
-// limitBareHosts returns in without the hosts that the budget does not cover, and reports those.
-// It adds them to Outside, for [protectedOnly]. Each pays for the credit that it gets as a path. A
-// host stays if any Ingress has paths for it, because in may have a guard for that whole host.
+// limitBareHosts returns in without the bare hosts that the budget does not cover, and reports those. If in
+// has a default backend, it adds a closed entry for each to r.Outside, so that Protect keeps wider hosts from
+// taking their requests to that Service. A host stays if any Ingress has paths for it, because in may have a
+// guard for that whole host.
 func (r *Result) limitBareHosts(in *Ingress, withPaths func() map[string]bool, ledger *budget.Ledger) *Ingress {
 	if len(in.Rules) <= freeBareHosts {
 		return in
 	}
 	payer := budget.Payer{Ledger: ledger, Object: budget.Object{Kind: "Ingress", Namespace: in.namespace(), Name: in.Name, Created: in.Created}}
 	allowance := payer.Allowance("hosts without paths")
-	allowance.Pay(0, freeBareHosts*budget.PerPath)
+	allowance.Pay(0, freeBareHosts*budget.PerPath) // Pay takes a cost and a credit, so this is a deposit
 	var refused []int
 	for i, rule := range in.Rules {
 		isBare := rule.Host != "" && len(rule.Paths) == 0 && !withPaths()[strings.ToLower(rule.Host)]
@@ -56,7 +62,8 @@ func (r *Result) limitBareHosts(in *Ingress, withPaths func() map[string]bool, l
 	return &limited
 }
 
-// protectedOnly returns the refused hosts of those Ingresses that have a protected entry.
+// protectedOnly keeps those entries for refused hosts whose Ingress has turned out to have a guarded or closed
+// entry among the translated ones. The other Ingresses have nothing to protect.
 func protectedOnly(refused []Entry, translated [][]Entry) []Entry {
 	if len(refused) == 0 {
 		return nil

@@ -1,8 +1,19 @@
 package gateway
 
-// The API limits the length of each list, but a route makes an entry for every combination of a
-// hostname, a match and a listener. This file charges those entries to the budget of the route's
-// namespace (see package budget), and keeps the guarded paths of rejected routes protected.
+// The API limits the length of each list, but a route makes an entry for every combination of a hostname, a
+// match and a listener. This file charges those entries to the budget of the route's namespace, and keeps the
+// guarded paths of rejected routes protected.
+//
+// Charges go through a budget.Allowance, whose Pay(cost, credit) reports whether the cost beyond the credit
+// fits the budget. Each match brings enough credit for a few entries, so ordinary routes draw nothing. An
+// HTTPRoute is charged at up to three points:
+//
+//  1. expansion.allows charges the copies of each match for the hostnames, before they are made.
+//  2. attacher.fits charges the copies for the listeners. If 1 or 2 fails, the route is not served.
+//  3. attacher.refuse charges the closed copies of its guarded paths, for each Gateway that rejects it.
+//
+// Only 2 counts entries that are served. 1 and 3 use Scratch allowances, which have accounts of their own with
+// the same limit, so that no entry counts twice against one account.
 
 import (
 	"maps"
@@ -32,12 +43,13 @@ func (r *HTTPRoute) credit() budget.Cost {
 type expansion struct {
 	ledger   *budget.Ledger
 	attaches func(*HTTPRoute) bool
-	current  budget.Allowance
-	// refused are the routes that have exceeded the budget. Each of their remaining matches gets
-	// only one entry, without a host, which is enough to protect it if it is guarded.
+	current  budget.Allowance // of the route that is being translated
+	// refused are the routes whose hostnames have exceeded the budget. Each of their remaining matches gets
+	// only one entry, without a host, which is enough to protect the match if it is guarded.
 	refused map[*HTTPRoute]bool
 }
 
+// begin makes r the current route.
 func (x *expansion) begin(r *HTTPRoute) {
 	switch {
 	case x == nil:
@@ -80,7 +92,7 @@ func (a *attacher) attaches(r *HTTPRoute) bool {
 // whether the budget covers them.
 func (a *attacher) fits(r *HTTPRoute, entries []ingress.Entry, listeners map[*AttachedListener]bool) bool {
 	if a.expansion.refused[r] {
-		return len(listeners) == 0
+		return len(listeners) == 0 // a route without listeners is not served anyway
 	}
 	var meter dialect.Meter
 	byHost, total := make(map[string]budget.Cost), budget.Cost(0)
@@ -106,14 +118,14 @@ type withheld struct {
 	to        ingress.Target
 }
 
-// refuse records the guarded paths of r, given as dropped, for the Gateways that reject r, so that
-// no other route there serves them. If the budget does not cover a copy of these paths for each
-// listener, it records their Services as withheld instead.
+// refuse handles the Gateways that reject r, given by index. dropped are closed copies of the guarded paths of
+// r. It adds them to a.refused for each Gateway, so that no other route there serves those paths. If the
+// budget does not cover a copy of them for each listener, it records their whole Services as withheld instead.
 func (a *attacher) refuse(r *HTTPRoute, gateways map[int]bool, dropped []ingress.Entry) {
 	allowance := r.payer(a.expansion.ledger).Scratch("refused routes")
-	allowance.Pay(0, r.credit())
+	allowance.Pay(0, r.credit()) // deposits the credit once for all Gateways
 	for _, g := range slices.Sorted(maps.Keys(gateways)) {
-		listeners := a.inferred
+		listeners := a.inferred // the index after the last Gateway stands for the inferred listeners
 		if g < len(a.gateways) {
 			listeners = a.gateways[g].Listeners
 		}
@@ -156,6 +168,7 @@ func (a *attacher) closeWithheld(g int, listeners []AttachedListener) {
 func (a *attacher) withholder(g int, e *ingress.Entry) (by ingress.Source, found bool) {
 	for i := range e.Backends {
 		b := &e.Backends[i]
+		// A Target without a name stands for all Services of its namespace.
 		for _, to := range []ingress.Target{b.Target(e.Source), {Namespace: b.Service.Namespace}} {
 			by, found = a.withheld[withheld{g, e.Source.Namespace, to}]
 			if found && !b.Invalid {
