@@ -9,12 +9,13 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// haproxytech's path-rewrite. Most lines only strip or replace the prefix of their
-// route, and become prefix actions.
+// This file translates haproxytech's annotation path-rewrite. Each line of it has an expression and a target.
+// HAProxy searches for the expression anywhere in the path, and replaces the whole path by the target. Most
+// lines only strip or replace the prefix of their route, and become prefix actions, which need no expression.
 
 // A span is the set of request paths that a pattern matches.
 type span struct {
-	start string // with which all of them begin
+	start string // the text with which all of them begin
 	kind  route.PathType
 }
 
@@ -48,8 +49,9 @@ func rewriteRules(r *dialect.Report, lines []*replacement, p route.Pattern, comp
 		}
 		shape, _ := l.expr.Shape()
 		text := l.expr.Prefix()
-		onPath := shape.Tail == regex.AnyTail && strings.HasPrefix(s.start, strings.TrimSuffix(text, "/"))
-		if !l.expr.Anchored() && strings.HasPrefix(text, "/") && !onPath && s.excludes(text) {
+		// A line such as /a/(.*) was written for the Exact path /a too, and gets no warning there.
+		isForThisPath := shape.Tail == regex.AnyTail && strings.HasPrefix(s.start, strings.TrimSuffix(text, "/"))
+		if !l.expr.Anchored() && strings.HasPrefix(text, "/") && !isForThisPath && s.excludes(text) {
 			r.Warn(CodeScope, l.origin, "this path does not begin with %.64q: HAProxy and Compat mode search for it in the middle, "+
 				"and Strict mode skips the line; begin the line with .* to search in both modes", text)
 			if !compat {
@@ -63,33 +65,43 @@ func rewriteRules(r *dialect.Report, lines []*replacement, p route.Pattern, comp
 
 func (p *replacement) rule() rewrite.Rule { return rewrite.Rule{Action: p.action(), Origin: p.origin} }
 
-// simplest returns the simplest action that does to the paths of s what p does.
+// simplest returns the simplest action that does to the paths of s what p does. shape describes the expression
+// as literal text (shape.Prefix) and a Tail, in which the group Rest captures the rest of the path. On a route
+// for the prefix /a, these expressions and targets become these actions:
+//
+//	(.*)          /b      SetPath("/b")
+//	(.*)          /b\1    AddPathPrefix("/b")
+//	/a(.*)        /b\1    ReplacePathPrefix("/a", "/b")
+//	/a(/|$)(.*)   /\2     TrimPathPrefix("/a")
+//	/a(.*)        /b/\1   RewritePath with ^/a(.*), because the target adds a slash
 func (p *replacement) simplest(r *dialect.Report, shape regex.Shape, s span, compat bool) rewrite.Action {
-	if shape.Rest == 0 || shape.Fold {
+	if shape.Rest == 0 || shape.Fold { // it has another form, or ignores case
 		return p.action()
 	}
-	tail, with := shape.Tail, p.target[0].Text
+	tail, with := shape.Tail, p.target[0].Text // with is the text of the target before any group
 	prefix, slash := strings.CutSuffix(shape.Prefix, "/")
 	newPrefix, newSlash := strings.CutSuffix(with, "/")
 	matchesAll := shape.Prefix == "" && tail == regex.AnyTail
+	// All paths of s begin with the text of the expression: as whole segments, or at least as text.
 	bySegment, byText := s.within(prefix), strings.HasPrefix(s.start, shape.Prefix)
+	// The target is some text and then the rest of the path, and nothing else.
 	keepsRest := len(p.target) == 2 && p.target[1].Text == "" && (matchesAll || p.target[0].Group == shape.Rest)
 	switch {
-	case with != "" && !regex.IsPlainPath(with):
+	case with != "" && !regex.IsPlainPath(with): // the cases without a body keep the expression
 	case matchesAll && len(p.target) == 1 && with != "":
 		return rewrite.SetPath(with)
 	case matchesAll && keepsRest && with != "" && !newSlash:
 		return rewrite.AddPathPrefix(with)
 	case !keepsRest || prefix == "" || !regex.IsPlainPath(shape.Prefix):
-	case slash && newSlash && s.start == prefix && s.kind != route.Exact:
+	case slash && newSlash && s.start == prefix && s.kind != route.Exact: // /a/(.*) misses /a itself
 		r.Note(CodeSlash, p.origin, "HAProxy and Compat mode forward %s itself unchanged, and Strict mode rewrites it: write %[1]s(/.*)? to rewrite it in both modes", prefix)
 		if !compat {
 			return replacePrefix(prefix, newPrefix, true)
 		}
-	case tail == regex.AnyTail && byText && slash == newSlash,
-		tail == regex.OptionalSlashTail && byText && with == "/",
-		tail == regex.SegmentTail && bySegment && with == "/",
-		tail == regex.SubpathTail && bySegment && !newSlash:
+	case tail == regex.AnyTail && byText && slash == newSlash, // /a(.*) to /b\1, or /a/(.*) to /b/\1
+		tail == regex.OptionalSlashTail && byText && with == "/", // /a/?(.*) to /\1
+		tail == regex.SegmentTail && bySegment && with == "/",    // /a(/|$)(.*) to /\2
+		tail == regex.SubpathTail && bySegment && !newSlash:      // /a(/.*)? to /b\1
 		return replacePrefix(prefix, newPrefix, bySegment)
 	}
 	// An anchor saves the search where a match is at the start or nowhere.

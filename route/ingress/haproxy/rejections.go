@@ -1,10 +1,13 @@
 package haproxy
 
-// A snippet belongs to a backend, so its rules see the requests of every path that leads there. The
-// rules that reject requests are not translated, so this file closes the requests that they could
-// match. For "http-request deny if { path_beg /admin }" and the path "/", it adds a closed entry for
-// /admin. Such an entry is called a part of the path. If the condition does not narrow the requests
-// down, the whole path is closed.
+// A snippet is HAProxy configuration in an annotation. It belongs to a backend, so its rules see the requests
+// of every path that leads there. The rules that reject requests are not translated, so this file closes the
+// requests that they could match, which then get 500. A scope is such a set of requests, by host, method and
+// path.
+//
+// For "http-request deny if { path_beg /admin }" and the path "/", this file adds a closed entry for /admin.
+// Such an entry is called a part of the path. If the condition does not narrow the requests down, the whole
+// path is closed. findRejection records the scopes of each path, and closeRejected adds the parts at the end.
 
 import (
 	"cmp"
@@ -53,7 +56,7 @@ func (r *reader) findRejection(report *dialect.Report, p *ingress.PathRule) {
 		return
 	}
 	if !r.community {
-		rejections = rejections.With(r.shared.techEffects)
+		rejections = rejections.With(r.shared.techEffects) // what the ConfigMap's snippet does to their conditions
 	}
 	scopes, bounded := rejections.Scopes()
 	j := &rejection{scopes: scopes, report: *report, by: by, budget: r.Budget}
@@ -116,7 +119,7 @@ func (all *shared) closeRejected() {
 // A closer is the state of closeRejected.
 type closer struct {
 	cluster *ingress.Cluster
-	routes  map[match]*ingress.Entry // the first entry for each, ignoring priorities
+	routes  map[match]*ingress.Entry // the first entry for each match, ignoring priorities
 	seen    map[match]bool
 }
 
@@ -196,7 +199,7 @@ func (c closer) partsOf(e *ingress.Entry, scopes []snippet.Scope) (parts []ingre
 		if pattern == e.Pattern && s.Method == "" || judge.Pattern(pattern, c.cluster) != nil {
 			return nil, true
 		}
-		if e.Source.Path < 0 && pattern != e.Pattern {
+		if e.Source.Path < 0 && pattern != e.Pattern { // e is a default backend
 			pattern = behindPaths(pattern)
 		}
 		part := ingress.Entry{
@@ -248,20 +251,23 @@ func behindPaths(part route.Pattern) route.Pattern {
 	return part
 }
 
-// goesElsewhere reports whether all requests of part, which is a part of the entry own, go to a more
-// specific path of the host. They never reach the backend of own, so they need not be closed.
+// goesElsewhere reports whether all requests of part, which is a part of the entry own, go to a more specific
+// path of the host. They never reach the backend of own, so they need not be closed. For example, / needs no
+// part /admin/keys if the host has a route for /admin. The loop looks up each beginning of the part that is at
+// least as long as the path of own.
 func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 	if part == own.Pattern || !overlap.IsLiteral(&part) {
 		return false
 	}
-	mine, conditions := own.Pattern.Canonical(), []string{own.When.Key(), new(route.Conditions).Key()}
-	for n := len(mine.Path); n <= len(part.Path); n++ {
+	ownPattern, conditions := own.Pattern.Canonical(), []string{own.When.Key(), new(route.Conditions).Key()}
+	for n := len(ownPattern.Path); n <= len(part.Path); n++ {
 		for _, kind := range []route.PathType{route.Exact, route.Prefix, route.TextPrefix} {
-			pattern := route.Pattern{Host: mine.Host, Path: part.Path[:n], Type: kind}
-			precedes := n > len(mine.Path) || kind != mine.Type && kind != route.TextPrefix
+			pattern := route.Pattern{Host: ownPattern.Host, Path: part.Path[:n], Type: kind}
+			// A table tries longer paths first, and for the same text Exact, then Prefix, then TextPrefix.
+			precedes := n > len(ownPattern.Path) || kind != ownPattern.Type && kind != route.TextPrefix
 			takesPart := func(when string) bool {
 				other := c.routes[match{pattern: pattern, when: when}]
-				return other != nil && other.Pattern.Priority >= mine.Priority && contains(pattern, part) && !mayOvertake(own, other)
+				return other != nil && other.Pattern.Priority >= ownPattern.Priority && contains(pattern, part) && !mayOvertake(own, other)
 			}
 			if precedes && slices.ContainsFunc(conditions, takesPart) {
 				return true
@@ -271,19 +277,20 @@ func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 	return false
 }
 
-// mayOvertake reports whether ingress.Translation.Protect can put own before other. It moves guarded
-// paths ahead, and takes only the more specific ones along, which /a/ is not beside /a.
+// mayOvertake reports whether own may end up before other after all. ingress.Translation.Protect can later
+// move a guarded path ahead, and only the routes that it finds more specific move along. It takes /a and /a/
+// for the same path, so a guarded /a can overtake /a/, and then needs its parts below /a/.
 func mayOvertake(own, other *ingress.Entry) bool {
 	path := &overlap.Path{Of: &own.Pattern}
 	return own.Policies.Guarded() && path.Compare(&overlap.Path{Of: &other.Pattern}) == overlap.Same
 }
 
-// keepBehindNarrower keeps the parts that are expressions from taking the requests of more specific
-// paths. A table would try a part of "/" for the suffix .php before all prefixes, including /static.
-// So a path with such a part, the part itself and all paths that are tried later get a lower priority.
-// pathOfPart maps the index of each such part in entries to the pattern of its path.
+// keepBehindNarrower keeps the parts that are expressions from taking the requests of more specific paths. A
+// table would try a part of "/" for the suffix .php before all prefixes, including /static. So a path with
+// such a part, the part itself and all paths that are tried later get a lower priority: /static keeps 0, and
+// "/" and its part get -1. pathOfPart maps the index of each such part in entries to the pattern of its path.
 func keepBehindNarrower(entries []ingress.Entry, pathOfPart map[int]route.Pattern) {
-	steps := make(map[route.Pattern]int) // by how much the priority of each pattern falls
+	lowerBy := make(map[route.Pattern]int) // by how much the priority of each pattern falls
 	hasPart, byHost := make(map[route.Pattern]bool), make(map[string][]route.Route[bool])
 	for _, path := range pathOfPart {
 		hasPart[path], byHost[path.Host] = true, nil
@@ -291,24 +298,25 @@ func keepBehindNarrower(entries []ingress.Entry, pathOfPart map[int]route.Patter
 	for i := range entries {
 		pattern := entries[i].Pattern.Canonical()
 		_, isPart := pathOfPart[i]
-		_, listed := steps[pattern]
+		_, listed := lowerBy[pattern]
+		// List each path once for the hosts that have such a part, without the parts and default backends.
 		if routes, concerned := byHost[pattern.Host]; concerned && !isPart && !listed && entries[i].Source.Path >= 0 {
-			byHost[pattern.Host], steps[pattern] = append(routes, route.Route[bool]{Pattern: pattern}), 0
+			byHost[pattern.Host], lowerBy[pattern] = append(routes, route.Route[bool]{Pattern: pattern}), 0
 		}
 	}
 	for _, routes := range byHost {
-		step := 0
+		amount := 0
 		for n, i := range route.Order(routes, sizes.ForRoutes(nil)) {
 			pattern := routes[i].Pattern
-			if hasPart[pattern] && n > 0 {
-				step++
+			if hasPart[pattern] && n > 0 { // the first path has nothing to stay behind
+				amount++
 			}
-			steps[pattern] = step
+			lowerBy[pattern] = amount
 		}
 	}
 	for i := range entries {
 		if e := &entries[i]; e.Source.Path >= 0 {
-			e.Pattern.Priority -= steps[cmp.Or(pathOfPart[i], e.Pattern.Canonical())]
+			e.Pattern.Priority -= lowerBy[cmp.Or(pathOfPart[i], e.Pattern.Canonical())]
 		}
 	}
 }
