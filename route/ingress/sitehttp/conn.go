@@ -1,5 +1,18 @@
 package sitehttp
 
+// This file is one HTTP/1 connection to a backend. A request on a reused connection takes these steps:
+//
+//  1. encrypt turns the request into TLS records in memory, if the connection has TLS.
+//  2. send sets the deadline, and has checkAndWrite verify that the backend has neither closed the idle
+//     connection nor written to it. Only then is the request written, and send waits for the response.
+//  3. Read supplies the response to c.reader.
+//  4. release returns the connection to the pool, if isDrained finds no bytes beyond the response.
+//
+// Most requests begin unwatched: the only deadline is the alarm (see alarmInterval), and nothing notices if
+// the context is canceled. When the alarm interrupts step 2 or 3, that step calls watch and goes on. So the
+// alarm must never reach a caller as an error. A request with a streamed body, or on a socket that cannot be
+// probed, calls begin in place of steps 1 and 2, and is watched from the start.
+
 import (
 	"bufio"
 	"cmp"
@@ -18,10 +31,9 @@ import (
 const (
 	maxResponseHeader = 1 << 20
 
-	// Most exchanges end long before any timeout, and watching each one would cost a
-	// tenth of the proxy's time. Consecutive exchanges therefore share one deadline,
-	// the alarm, at most this far ahead. Only an exchange that meets it gets its real
-	// deadlines and is canceled with its request.
+	// Most requests end long before any timeout, and watching each one would cost a tenth of the proxy's time.
+	// Consecutive requests on a connection therefore share one deadline, the alarm, which is at most this far
+	// ahead. Watching can then wait until the alarm interrupts a request.
 	alarmInterval = 200 * time.Millisecond
 	// Shorter timeouts are set at once, as the alarm would noticeably extend them.
 	shortTimeout = 50 * alarmInterval
@@ -32,41 +44,42 @@ var (
 	errLongHeader = errors.New("sitehttp: the upstream's response headers exceed 1 MiB")
 )
 
-// A conn is an HTTP/1 connection. It belongs to the pool or to one
-// request at a time. Its Read and Write are below TLS, which could not go on after
-// the alarm had interrupted a write.
+// A conn is an HTTP/1 connection. It belongs to the pool or to one request at a time. It works on the socket,
+// below TLS, and absorbs the alarm there, because a tls.Conn cannot go on after a write has timed out.
 type conn struct {
 	net.Conn
 	pool       *pool
 	to         destination
-	retires    time.Time       // by its age
-	expires    time.Time       // by its age, or for being idle
+	retires    time.Time       // when it is too old to be reused
+	expires    time.Time       // when it is too old or has been idle for too long
 	used       time.Time       // when the last response began
-	raw        syscall.RawConn // nil if the socket is hidden, or cannot be probed
-	ahead      *readAhead      // takes the place of raw while the connection is idle
+	raw        syscall.RawConn // for probing the socket without reading; nil if that is impossible
+	ahead      *readAhead      // without raw, a pending read that notices if an idle connection closes
 	tls        *tls.Conn       // nil for cleartext
 	reader     *bufio.Reader   // above TLS
 	writer     io.Writer       // above TLS
 	reused     bool
-	alarm      time.Time
-	onReadable func(uintptr) bool // checkAndWrite, bound once
+	alarm      time.Time          // zero after watch has replaced it
+	onReadable func(uintptr) bool // checkAndWrite, kept here so that send need not allocate it
 
 	// These fields concern the current request.
-	idle     time.Duration // since the last response
-	ctx      context.Context
-	timeouts *ingress.Timeouts
-	unsent   []byte
-	offline  bool        // Write appends to unsent, and Read finds nothing
-	answered bool        // the response has begun
-	unwatch  func() bool // nil until the exchange is watched
-	budget   int64       // the bytes that may still be read
-	err      error       // the first failure
+	idle        time.Duration // how long the connection was idle before this request
+	ctx         context.Context
+	timeouts    *ingress.Timeouts
+	unsent      []byte      // what has yet to be written to the socket
+	skipsSocket bool        // for encrypt and isDrained: Write appends to unsent, and Read finds nothing
+	answered    bool        // the response has begun
+	unwatch     func() bool // undoes watch; nil while the request is unwatched
+	budget      int64       // the bytes that may still be read, which limits headers and trailers
+	err         error       // the first failure
 }
 
 // send writes a whole request. It returns errStale, having written nothing, if anything
 // has arrived since the last response.
 func (c *conn) send(ctx context.Context, request []byte, timeouts *ingress.Timeouts) error {
 	c.ctx, c.timeouts, c.unsent, c.budget = ctx, timeouts, request, maxResponseHeader
+	// The alarm is used only on a reused connection, and only if no real deadline may come soon. It is renewed
+	// when half of its time has passed, so most requests set no deadline at all.
 	if _, ok := ctx.Deadline(); ok || !c.reused || isShort(timeouts.Read) || isShort(timeouts.Write) {
 		c.watch()
 	} else if time.Until(c.alarm) < alarmInterval/2 {
@@ -87,21 +100,21 @@ func (c *conn) send(ctx context.Context, request []byte, timeouts *ingress.Timeo
 	return cmp.Or(c.err, err)
 }
 
-// seal returns the request in buf as it goes to the socket. TLS records are put
-// behind it, where buf may grow.
-func (c *conn) seal(buf *[]byte) ([]byte, error) {
+// encrypt returns the request in buf as it goes to the socket. It appends the TLS records to the plain
+// request, so that they use the spare room of buf, and leaves the plain request in buf for another attempt.
+func (c *conn) encrypt(buf *[]byte) ([]byte, error) {
 	request := *buf
 	if c.tls == nil {
 		return request, nil
 	}
-	c.unsent, c.offline = request, true
+	c.unsent, c.skipsSocket = request, true
 	_, err := c.tls.Write(request)
-	*buf, c.offline = c.unsent[:len(request)], false
+	*buf, c.skipsSocket = c.unsent[:len(request)], false
 	return c.unsent[len(request):], err
 }
 
-// begin prepares for a request whose trip enforces the timeouts. Like send, it can
-// return errStale.
+// begin prepares for a request whose timeouts the caller enforces by canceling ctx. Like send, it can return
+// errStale.
 func (c *conn) begin(ctx context.Context) error {
 	c.ctx, c.timeouts, c.budget = ctx, &noTimeouts, maxResponseHeader
 	c.watch()
@@ -113,9 +126,10 @@ func (c *conn) begin(ctx context.Context) error {
 
 var noTimeouts ingress.Timeouts
 
-// checkAndWrite is called in place of a read, which would find the socket empty
-// and then wait. Writing the request between those two steps checks the connection
-// without an extra system call.
+// checkAndWrite is the callback of raw.Read, which calls it once at the start and, if it returns false, again
+// when the socket is readable. The first call probes the socket and writes the request, and the second ends
+// the wait. The probe costs no extra system call, because it replaces the read that would find the socket
+// empty before waiting for the response.
 func (c *conn) checkAndWrite(fd uintptr) (done bool) {
 	switch {
 	case len(c.unsent) == 0:
@@ -139,7 +153,7 @@ func (c *conn) write() error {
 }
 
 func (c *conn) Write(p []byte) (int, error) {
-	if c.offline {
+	if c.skipsSocket {
 		c.unsent = append(c.unsent, p...)
 		return len(p), nil
 	}
@@ -147,7 +161,7 @@ func (c *conn) Write(p []byte) (int, error) {
 }
 
 func (c *conn) Read(p []byte) (int, error) {
-	if c.offline {
+	if c.skipsSocket {
 		return 0, os.ErrDeadlineExceeded // TLS survives only a timeout
 	}
 	if c.budget <= 0 {
@@ -178,6 +192,7 @@ func (c *conn) isAlarm(err error) bool {
 	return c.unwatch == nil && c.ctx != nil && errors.Is(err, os.ErrDeadlineExceeded)
 }
 
+// watch replaces the alarm by the real timeouts, and has c closed if the request is canceled.
 func (c *conn) watch() {
 	c.alarm = time.Time{}
 	c.unwatch = context.AfterFunc(c.ctx, func() { c.Close() })
@@ -190,7 +205,7 @@ func (c *conn) watch() {
 func (c *conn) release(keep bool) {
 	open := true
 	if c.unwatch != nil {
-		open = c.unwatch()
+		open = c.unwatch() // false if the request was canceled, which closes c
 	}
 	if open && keep && c.err == nil && c.isDrained() {
 		c.reused, c.answered, c.ctx, c.timeouts, c.unsent, c.unwatch = true, false, nil, nil, nil, nil
@@ -203,11 +218,12 @@ func (c *conn) release(keep bool) {
 	}
 }
 
-// isDrained reports whether all that was read from the socket has been used.
+// isDrained reports whether all that was read from the socket has been used, and TLS has nothing to write. It
+// peeks without touching the socket, so only the buffers of c.reader and of TLS can supply a byte.
 func (c *conn) isDrained() bool {
-	c.offline, c.unsent = true, nil
+	c.skipsSocket, c.unsent = true, nil
 	_, err := c.reader.Peek(1)
-	c.offline = false
+	c.skipsSocket = false
 	return err == os.ErrDeadlineExceeded && c.unsent == nil
 }
 

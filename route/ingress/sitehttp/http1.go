@@ -108,7 +108,7 @@ func (x *exchange) exchangeOn(ctx context.Context, c *conn) (*http.Response, err
 		t := x.newTrip(ctx)
 		return t.result(x.exchangeWithin(t, c))
 	}
-	request, err := c.seal(&x.wire)
+	request, err := c.encrypt(&x.wire)
 	if err == nil {
 		err = c.send(ctx, request, &x.route.timeouts)
 	}
