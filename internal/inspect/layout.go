@@ -1,19 +1,24 @@
 package inspect
 
-// A Layout is what a Site's choice of a route depends on. insite.Layout has its type arguments.
+// A Layout is what a site.Site's choice of a route depends on. Package site fills it in, and package analysis
+// reads it to cover all tables and listeners in a proof. A Site is a tree of parts: some have a routing table,
+// and others join further Sites or choose among them with a function.
+//
+// Package site imports this one, so its types cannot be named here. The type parameters stand for the types of
+// the same names in site, and Input for rewrite.Input. Use the alias insite.Layout, which supplies them.
 type Layout[Site, Route, Request, Listener, Input any] struct {
 	Tables    []Table[Site, Input]
-	Listeners []Listener
-	Opaque    bool // a part is chosen by a function that has not declared its listeners
-	Protected bool // it refuses other spellings of some paths
-	Limited   bool // it counts other spellings of some paths against their limits
-	// Locate returns the route for a request, even if its spelling would be refused.
+	Listeners []Listener // the schemes, hosts and ports that Site.Declare has named
+	Opaque    bool       // a function chooses among parts, and Site.Declare has not said by what
+	Protected bool       // the Site refuses other spellings of guarded paths, such as //admin
+	Limited   bool       // the Site counts other spellings of some paths against their limits
+	// Locate returns the route for a request, or nil, even if the Site would refuse its spelling.
 	Locate func(Request) *Route
 }
 
 // A Table is a part of a Site that has routes of its own.
 type Table[Site, Input any] struct {
 	Site        *Site
-	Input       Input
-	TryNextHost bool // as in route.Options
+	Input       Input // how the table cleans a URL before it looks for a route
+	TryNextHost bool  // as in route.Options
 }
