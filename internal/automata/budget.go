@@ -1,18 +1,18 @@
 package automata
 
-// A Budget bounds the time that one request spends on regular expressions.
+// A Budget bounds the time that one request spends on regular expressions. It has two accounts. Units pay for
+// running expressions: a search counts its work, and work.go converts that to units. Filter steps pay for
+// ruling expressions out without running them; see filter.go.
 //
-// A search counts its work (see work.go), which is paid in the units of regex.Limits.Budget. Its worst case is
-// that every instruction runs at every byte. A search is "covered" if the worst case fits both Limits.Budget
-// and what the request has left. With a default Budget for one expression, ^/a/([^/]+)$ pays
+// Each expression also has an allowance of its own, regex.Limits.Budget. The worst case of a search is that
+// every instruction runs at every byte. The search is "covered" if that fits both the allowance and the units
+// that the request has left. With a default Budget for one expression, ^/a/([^/]+)$ pays
 //
 //	for /a/b             a flat rate, which is its worst case, because counting would slow it down
 //	for a path of 20 KB  its work, but at most its worst case; the search is covered, and has no limit
 //	for a path of 60 KB  its work; the search is not covered, and would be stopped at a limit
 //
-// A caller first gets a Verdict on an expression, from Admit or Select. Unless that is Skip, it then calls
-// Payer(verdict).AppendMatches. Ruling expressions out is paid from a separate account, in filter steps.
-//
+// A caller gets a Verdict from Admit or Select and, unless that is Skip, calls Payer(verdict).AppendMatches.
 // Two things must stay true: a covered search is never stopped, and a stopped search never counts as a miss.
 
 import (
@@ -23,16 +23,16 @@ import (
 
 // A Priced is an expression with what a Budget has to know about it.
 type Priced struct {
-	*Regexp                  // may be set later than the other fields
-	Openings *regex.Openings // the literal texts with which its matches begin
-	regex.Price
+	*Regexp                     // may be nil until FilterBuilder.Compile or the caller sets it
+	Openings    *regex.Openings // the literal texts with which its matches begin
+	regex.Price                 // its Budget is the allowance, which covers a text shorter than CoveredBytes
 }
 
 // WorstCase returns the units that one search in a text of that length is assumed to need at worst. A
 // covered search is never charged more. Any other search pays for its work, which can exceed this estimate.
 func (e *Priced) WorstCase(length int) int64 { return int64(e.PerByte) * int64(length+1) }
 
-// budgetsPerExpression is how many times its regex.Limits.Budget one expression may spend on one text.
+// budgetsPerExpression is how many times its allowance an expression may spend on a text, if not covered.
 const budgetsPerExpression = 8
 
 // workLimit returns the work at which a search for e is stopped, however much the request has left.
@@ -65,7 +65,7 @@ func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 type Budget struct {
 	units         int64 // for running expressions; negative once b is overdrawn
 	steps         int   // filter steps, for ruling expressions out; see Pass.Steps
-	flatRateUnits int64 // how many more of the units payFlatRate may take
+	flatRateUnits int64 // how many more of the units payFlatRate may take; a small part of them
 
 	isSpeculating bool  // see BeginSpeculation
 	refund        int64 // the units that EndSpeculation gives back
@@ -74,7 +74,7 @@ type Budget struct {
 // unitsPerStep is the price of a filter step, which can take longer than a unit of the slowest expression.
 const unitsPerStep = 8
 
-// NewBudget returns a Budget with the units of limits.Budget for each of so many expressions. It also gets
+// NewBudget returns a Budget whose units are the allowances of the given number of expressions. It also gets
 // filter steps of the same worth, within bounds.
 func NewBudget(limits regex.Limits, expressions int) Budget {
 	const fewestSteps, mostSteps = 1 << 14, 1 << 24
@@ -89,18 +89,18 @@ func (b *Budget) SpentSince(earlier Budget) int64 {
 }
 
 // BeginSpeculation is for a caller that tries expressions which may turn out not to matter, such as a rule
-// that an earlier rule may still beat. So that these cannot use up b, it now refuses at no cost every search
-// that is not covered. A covered search pays its worst case for the time being.
+// that an earlier rule may still beat. Such attempts must not use up b. Until EndSpeculation, a search that is
+// not covered is therefore refused at no cost, and a covered search pays its worst case as a deposit.
 func (b *Budget) BeginSpeculation() { b.isSpeculating = true }
 
-// EndSpeculation ends BeginSpeculation. Searches that have counted their work get back what they have paid
-// beyond it. Flat rates are not refunded.
+// EndSpeculation ends BeginSpeculation. Searches that have counted their work get back the rest of their
+// deposit. Flat rates are not refunded.
 func (b *Budget) EndSpeculation() {
 	b.units += b.refund
 	b.isSpeculating, b.refund = false, 0
 }
 
-// Covers reports whether the worst case of one search in path fits both e.Budget and what b has left.
+// Covers reports whether the worst case of one search in path fits both the allowance of e and b.
 func (b *Budget) Covers(e *Priced, path string) bool {
 	return len(path) < e.CoveredBytes && (b == nil || e.WorstCase(len(path)) <= b.units)
 }
@@ -133,8 +133,8 @@ func (b *Budget) PayForText(length int) bool {
 // A Query says what [Budget.AppendMatches] looks for.
 type Query struct {
 	Path string
-	// Room is nil if the path has no needless escapes, such as %61 for "a". Otherwise it is a buffer for the
-	// path with those decoded, which is what expressions see. The offsets always refer to Path itself.
+	// Room is nil if the path has no needless escapes, such as %61 for "a". Otherwise it is a buffer with the
+	// capacity for the decoded path, which is what expressions see. The offsets always refer to Path itself.
 	Room []byte
 	// All asks for every match. Pieces is the number of parts, such as literals and groups, in the
 	// replacement that the caller writes for each match. Writing them is paid for with the search.
@@ -157,7 +157,7 @@ func (b *Budget) AppendMatches(dst []int, e *Priced, q *Query) (_ []int, ok bool
 
 // appendCounting is AppendMatches without the flat rate: it counts the work, and pays afterwards.
 func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok bool) {
-	// The limit is that of e, or what b has left if that is less. It applies only beyond the covered matches.
+	// The meter stops a search at the limit of e, or when b is used up. Its first m.covered matches are exempt.
 	var m meter
 	m.limit, m.perMatch = e.workLimit(), workOfMatch+int64(e.Offsets())*workOfOffset+int64(q.Pieces)*workOfPiece
 	if b != nil {
@@ -225,7 +225,7 @@ func (e *Priced) byOpenings(path string) Verdict {
 	switch {
 	case opening == nil:
 		return Skip
-	case opening.EndsPath && opening.AlwaysMatches && len(path) < e.CoveredBytes: // as for ^/old$ and /old
+	case opening.EndsPath && opening.AlwaysMatches && len(path) < e.CoveredBytes: // ^/old$ on the path /old
 		return Free
 	}
 	return Pay
@@ -234,15 +234,16 @@ func (e *Priced) byOpenings(path string) Verdict {
 // Select calls try for each candidate of f, which is an expression that may match path, until try returns
 // true. The pass of f over the path is paid with the filter steps of b.
 //
-// Unless pass.Thorough is set, f may yield a few candidates unchecked. These are Free, since a request should
-// not pay for what f could have ruled out. The caller must therefore set Thorough unless the path is short.
+// Unless pass.Thorough is set, f may yield a few candidates that it has not checked to the end. Their verdict
+// is Free, since a request should not pay for what f could have ruled out. On a long path that could be much
+// unpaid work, so the caller must set Thorough unless the path is short.
 func (b *Budget) Select(f *Filter, path string, pass *Pass, try func(index int, v Verdict) (isDone bool)) {
 	given := b.steps
 	pass.Steps = given
 	f.Candidates(path, pass, func(i int) bool {
 		verdict := Pay
 		switch e := f.items[i].priced; {
-		case e == nil || pass.isUnchecked(i): // e is nil for a plain prefix, among others
+		case e == nil || pass.isUnchecked(i): // e is nil unless FilterBuilder.Compile added the candidate
 			verdict = Free
 		case pass.GaveUp || !b.Covers(e, path):
 			verdict = b.admitCostly(&f.items[i], path, pass)
@@ -264,8 +265,8 @@ func (b *Budget) Few(f *Filter, path string, before, n int) (indexes []int) {
 		indexes = append(indexes, i)
 		return len(indexes) < n
 	})
-	// This pays in units. The filter steps have a ceiling that suits one request, but not a caller that makes
-	// a pass for each of many rules.
+	// The steps are paid in units. NewBudget caps b.steps at what one request needs, which is too little for a
+	// caller that makes a pass for each of many rules.
 	b.units -= unitsPerStep * int64(stepsForEach*n-pass.Steps+len(indexes))
 	return indexes
 }
@@ -273,7 +274,7 @@ func (b *Budget) Few(f *Filter, path string, before, n int) (indexes []int) {
 // admitCostly makes a further effort to rule out a candidate that is not covered, or whose pass has given up.
 func (b *Budget) admitCostly(it *item, path string, pass *Pass) Verdict {
 	verdict := it.priced.byOpenings(path)
-	// A Filter may shorten large counted repeats. it.exact then has this one expression with all of them.
+	// A Filter may have shortened a large repeat such as \w{1000}. it.exact then checks the whole expression.
 	if verdict != Pay || it.exact == nil || b.steps == 0 {
 		return verdict
 	}

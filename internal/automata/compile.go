@@ -24,7 +24,7 @@ const (
 	opFail       opcode = iota
 	opMatch             // the match ends here
 	opMatchAtEnd        // opEnd and opMatch in one
-	opByte              // consumes one byte of first, which are all ASCII
+	opByte              // consumes one byte of the set first, which has only ASCII
 	opNop               // only saves the position
 	opWord              // an opLiteral of at most 8 bytes that does not fold
 	opLiteral           // consumes literal
@@ -38,7 +38,8 @@ const (
 	opJoin              // keeps a search from passing here twice at one position; see joins.go
 )
 
-// An inst is an instruction of a Regexp.
+// An inst is an instruction of a Regexp. It is a "choice point" if a search can backtrack to it: a split, a
+// run, or an opCapture, whose offset is then restored.
 type inst struct {
 	op        opcode
 	assertion syntax.EmptyOp
@@ -51,7 +52,7 @@ type inst struct {
 	// offsets need not be restored on backtracking, because a successful match overwrites them.
 	save   int32
 	slot   int32 // for opCapture, which serves all other groups: the index in search.offsets
-	choice int32 // the row in a search's record of visits, from 1: first the choice points, then the joins
+	choice int32 // the number of a choice point or a join, from 1, under which a search records its visits
 
 	next, alt  *inst
 	literal    string
@@ -61,10 +62,10 @@ type inst struct {
 	first      byteSet // includes every byte at which a match can continue from here
 }
 
-// succeeds reports whether in is certain to complete the match.
+// succeeds reports whether the instruction is certain to complete the match.
 func (in *inst) succeeds(atEnd bool) bool { return in.op == opMatch || in.op == opMatchAtEnd && atEnd }
 
-// minLen returns how many bytes a match must consume between in and the next split.
+// minLen returns how many bytes a match must consume from this instruction to the next split.
 func (in *inst) minLen() (n int) {
 	for ; in != nil && in.op != opSplit; in = in.next {
 		if in.op == opByte || in.op == opChar || in.nonEmpty {
@@ -76,12 +77,12 @@ func (in *inst) minLen() (n int) {
 	return n
 }
 
-// A translator builds the instructions of one Regexp. A choice point is an instruction that can backtrack.
+// A translator builds the instructions of one Regexp.
 type translator struct {
 	prog         *syntax.Prog
 	mandatory    []bool  // by group: every match passes it exactly once
 	insts        []*inst // by index in prog
-	choicePoints []int32 // their numbers, by index in prog, because several insts can share one
+	choicePoints []int32 // inst.choice, by index in prog, because several insts can share one choice point
 	count        int32   // of choice points
 }
 
@@ -167,6 +168,7 @@ func (t *translator) inst(pc uint32) *inst {
 		in.op, in.class = opChar, classOf(source)
 		in.first = in.class.alphabet()
 	}
+	// A single character that can only be ASCII needs no decoding.
 	if (in.op == opChar || len(in.literal) == 1) && !in.first.overlaps(highBytes) {
 		in.op = opByte
 	}
@@ -196,7 +198,7 @@ func (t *translator) repeats(loop, body uint32) bool {
 		len(t.prog.Inst[body].Rune) > 0 && t.prog.Inst[body].Out == loop
 }
 
-// run makes in the run for a loop that repeats accepts, and returns where the program continues.
+// run fills in the instruction for a loop over a single character, and returns where the program continues.
 func (t *translator) run(in *inst, loop, body uint32) uint32 {
 	alt, char := &t.prog.Inst[loop], &t.prog.Inst[body]
 	in.choice, in.class = t.choice(loop), classOf(char)

@@ -8,9 +8,9 @@ package automata
 //	              │          └─ [0-9]+    accepts 1
 //	              └─ "img/"               accepts 2
 //
-// The state "api/" is shared, since it leads to 0 and 1. Its earliest expression is 0. Its side candidate is
-// 1, which does not depend on the literal that follows. So for /api/v1, Quick follows the literals to 0 and
-// notes 1 on the way, while Candidates also tries the class and yields only 0.
+// Candidates makes the whole pass, and for /api/v1 yields only 0. Quick is cheaper, because it follows only
+// literals and never tries a class. It arrives at 0 too, but cannot rule out 1, which branches off at "api/".
+// It returns 1 as a "side candidate".
 //
 // A Filter may yield too much, but must never miss a match. filter_build.go builds the graph, and
 // filter_walk.go makes the pass.
@@ -59,8 +59,8 @@ type state struct {
 	isShared bool  // more than one expression ends here or further on
 	earliest int32 // the lowest index among those expressions, or none
 	accepts  int32 // the lowest index of an expression that ends here, or none
-	// sideCandidate is the expression that may match if the path goes on after this state, whichever literal
-	// follows: it ends here, or lies behind a class, a run or a join. It can be none or several.
+	// sideCandidate is the expression that Quick cannot rule out when it goes on after this state: one that
+	// ends here, or lies behind a successor that is a class, a run or a join. It can be none or several.
 	sideCandidate int32
 	id            int32
 
@@ -95,7 +95,7 @@ type Pass struct {
 	// the reading of a few bytes.
 	Steps int
 	// GaveUp is set before the first candidate is yielded. It says that the pass has run out of steps
-	// or met a byte outside ASCII, so that every expression is a candidate.
+	// or met a byte outside ASCII, so that every expression is a candidate, except prefixes that do not fit.
 	GaveUp bool
 
 	unchecked [maxUnchecked]int32 // the index plus 1 of each unchecked candidate; 0 in unused places
@@ -104,9 +104,9 @@ type Pass struct {
 func (p *Pass) isUnchecked(index int) bool { return slices.Contains(p.unchecked[:], int32(index+1)) }
 
 // Quick is a cheap alternative to Candidates. It follows literals until only one expression lies ahead, and
-// returns that and one side candidate, in no order and with -1 for none. If ok is false, there are more
-// candidates or Quick cannot tell, and the caller has to use Candidates.
-func (f *Filter) Quick(path string) (a, b int, ok bool) {
+// returns that expression and the side candidate that it has passed, each -1 if there is none. If ok is false,
+// there are more candidates or Quick cannot tell, and the caller has to use Candidates.
+func (f *Filter) Quick(path string) (ahead, side int, ok bool) {
 	if f.hasEscapes && !isPlain(path) { // the % of a literal must not match that of %61
 		return -1, -1, false
 	}
@@ -190,7 +190,7 @@ func (f *Filter) rulesOut(text string, verbatim bool, steps *int) bool {
 // that is decoded only once. Other expressions have an empty prefix, and so always pass.
 func (f *Filter) yieldAll(path string, before int, yield func(int) bool) {
 	var room regex.Room
-	text := room.Spell(path, true, regex.MaxOpeningBytes+1)
+	text := room.Spell(path, true, regex.MaxOpeningBytes+1) // the beginning of the path, decoded and in lower case
 	for i, it := range f.items[:before] {
 		n := len(it.prefix)
 		hasText := n <= len(text) && string(text[:n]) == it.prefix

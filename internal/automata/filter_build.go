@@ -29,10 +29,11 @@ const (
 
 // Repeats saves memory when many Filters, such as one for each host, have the same expression with a large
 // counted repeat, such as \w{1000}. The limits on loading count that expression only once. So only the first
-// Filter gets states for all repetitions. Later ones shorten the repeat, and treat its rest as a repeated class.
+// Filter gets states for all repetitions, and adds the expression as a key. Later Filters shorten the repeat:
+// they get states for the first repetitions, and \w* for the others.
 //
-// An expression is a key once it has taken many states in a Filter. Its value is nil until a later Filter
-// needs it for a Budget. It is then a Filter of that expression alone, unshortened, which all later ones share.
+// A shortened repeat rules out fewer paths, which a Budget would have to pay for. The value is therefore an
+// "exact" Filter of the unshortened expression alone, which the later Filters share. It is nil until needed.
 type Repeats map[string]*Filter
 
 // modestStates returns how many states an expression may take in every Filter. That is enough unless counted
@@ -48,7 +49,7 @@ type FilterBuilder struct {
 	Repeats Repeats      // nil unless several Filters can have the same expression
 	Cache   *regex.Cache // may be nil
 
-	graph
+	graph          // the states; see filter_graph.go
 	ends  []*state // for each expression, the state in which it ends
 	items []item
 
@@ -106,20 +107,21 @@ func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 	b.begin()
 	b.statesBefore, b.mostStates = len(b.leading), math.MaxInt
 	exact, isKnownLarge := b.Repeats[expr]
-	if isKnownLarge {
+	if isKnownLarge { // an earlier Filter has all the repetitions
 		b.mostStates = modestStates(expr)
 	}
-	if isKnownLarge && exact == nil && e != nil {
+	if isKnownLarge && exact == nil && e != nil { // only a Budget uses the exact Filter
 		exact = NewFilter([]string{expr})
 	}
 	end := b.join(b.follow([]*state{b.anywhere}, tree))
 	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e, exact: exact})
-	if isKnownLarge || b.Repeats != nil && b.newStates() > modestStates(expr) { // exact is nil the first time
+	// Keep the exact Filter for later ones or, if expr has only now turned out to be large, add it with nil.
+	if isKnownLarge || b.Repeats != nil && b.newStates() > modestStates(expr) {
 		b.Repeats[expr] = exact
 	}
 }
 
-// newStates returns how many states the current expression has added.
+// newStates returns how many states the current expression has added. b.leading has an entry for each state.
 func (b *FilterBuilder) newStates() int { return len(b.leading) - b.statesBefore }
 
 // follow adds the states for re behind each of the states at, and returns the states in which re ends. Each
@@ -154,15 +156,16 @@ func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 	return b.narrow(at, b.prefersLiterals)
 }
 
-// narrow joins the spellings that end in the states at. A join is one more successor that is no literal, so
-// they stay apart if avoid is true for one of the states, unless they are too many or the join exists already.
-func (b *FilterBuilder) narrow(at []*state, avoid func(*state) bool) []*state {
+// narrow joins the spellings that end in the states at, or leaves them apart. A join is one more successor
+// that a pass has to try, so they stay apart if staysApart is true for one of the states. They are joined
+// all the same if they are too many, or if that join exists already and so costs nothing.
+func (b *FilterBuilder) narrow(at []*state, staysApart func(*state) bool) []*state {
 	if len(at) == 1 {
 		return at
 	}
 	slices.SortFunc(at, func(p, q *state) int { return int(p.id - q.id) })
 	at = slices.Compact(at)
-	if b.maySpell(len(at)) && slices.ContainsFunc(at, avoid) && !b.hasJoin(at) {
+	if b.maySpell(len(at)) && slices.ContainsFunc(at, staysApart) && !b.hasJoin(at) {
 		return at
 	}
 	return append(at[:0], b.join(at))
@@ -179,14 +182,14 @@ func (s *state) isCrowded() bool { return len(s.next)-int(s.literals) >= crowded
 // expression, where only literals lead to s, and if s is crowded.
 func (b *FilterBuilder) prefersLiterals(s *state) bool { return b.leading[s.id] || s.isCrowded() }
 
-// followEach is follow for a single state of the given kind and class.
+// followEach is follow for a class, a run or $: each spelling goes on to a state of the given kind and class.
 func (b *FilterBuilder) followEach(at []*state, kind stateKind, class asciiSet) []*state {
-	if kind != endState {
+	if kind != endState { // one join and one new state serve all spellings, unless a state is crowded
 		at = b.narrow(at, (*state).isCrowded)
 	}
 	// An unanchored expression may begin with something that rules out next to nothing, such as [^/]+. A pass
 	// would have to try that at every position, so it is left out.
-	const mostBytes = 120
+	const mostBytes = 120 // of the 128 in ASCII
 	isVague := kind == starState || class.size() > mostBytes
 	for i, s := range at {
 		if s != b.anywhere || !isVague {

@@ -2,7 +2,7 @@ package automata
 
 // The states of a Filter while it is being built; filter.go draws an example and explains their fields.
 //
-// Literals form a radix tree. A state can also have successors that are no literals: a class, a run (a
+// Literals form a radix tree. A state can also have successors of other kinds: a class, a run (a
 // repeated class), the end of the path, or a join, in which alternatives meet again. The graph has no cycles.
 // When all expressions are added, finish works out what a pass over a path needs to know about each state.
 
@@ -16,7 +16,7 @@ import (
 type graph struct {
 	start      *state
 	anywhere   *state // the run of any bytes with which an unanchored expression begins
-	leading    []bool // by state.id: only literals lead to it; its length is the number of states
+	leading    []bool // for every state, by id: whether the way from start to it has only literals
 	hasEscapes bool   // for Filter.hasEscapes
 
 	edges   map[edge]*state
@@ -154,6 +154,7 @@ func (g *graph) finish() {
 	f.finish(g.start)
 }
 
+// A finisher has what graph.finish needs only while it works.
 type finisher struct {
 	first []asciiSet // by state.id: the bytes with which a match can go on into the state; empty for a literal
 
@@ -162,9 +163,8 @@ type finisher struct {
 	branches map[asciiSet]*branchTable
 }
 
-// finish completes s, after all the states behind it. Then s.earliest is the lowest index of an expression
-// that ends in or behind s, and s.isShared says whether there are several. s.sideCandidate is the one among
-// them that needs no literal successor of s. s.branches, s.stops and the entry in f.first are set too.
+// finish completes s, after all the states behind it. It works out which expressions end in or behind s, with
+// which bytes a path can go on into s and, if s is a run, at which bytes a pass has to stop in it.
 func (f *finisher) finish(s *state) {
 	if s.branches != nil {
 		return // a join that was reached before
@@ -173,7 +173,7 @@ func (f *finisher) finish(s *state) {
 	if s.accepts != none {
 		s.addSideCandidate(s)
 	}
-	var others asciiSet // the first bytes of the successors that are no literals
+	var others asciiSet // the first bytes of the successors other than literals
 	for _, next := range s.next {
 		f.finish(next)
 		if next.earliest == none {
@@ -199,8 +199,8 @@ func (f *finisher) finish(s *state) {
 	case joinState:
 		f.first[s.id] = following
 	}
-	// A pass stops in a run wherever a successor can begin. In a .* that several expressions share, that would
-	// be often if several bytes can follow, or the slash. Such a run looks at pairs of bytes instead.
+	// A pass stops in a run wherever a successor can begin. In a .* that several expressions share, it would
+	// stop often if a slash or several different bytes can follow. Such a run looks at pairs of bytes instead.
 	stopsOften := following.size() > 1 || following.has('/')
 	switch {
 	case s.kind != starState && s.kind != plusState: // only a run has stops

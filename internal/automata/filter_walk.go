@@ -8,7 +8,7 @@ package automata
 // therefore begins to record where it has been, which keeps it linear in the path.
 //
 // A pass gives up if it runs out of steps, or if it needs to read a byte outside ASCII, about which the states
-// know nothing. Every expression is then a candidate, so that no match is missed.
+// know nothing. So that no match is missed, Filter.yieldAll then rules out nothing but plain prefixes.
 
 import (
 	"slices"
@@ -49,7 +49,7 @@ type progress struct {
 	memory *memory // nil until it is needed
 }
 
-// isPlain reports whether path has neither an escape such as %61 nor a byte outside ASCII.
+// isPlain reports whether path is ASCII and needs no decoding. It may have %2F, but not %61 or a lone %.
 func isPlain(path string) bool {
 	escapeAt := strings.IndexByte(path, '%')
 	return isASCII(path) && (escapeAt < 0 || escape.IsNormal(path[escapeAt:]))
@@ -128,7 +128,7 @@ func (w *walk[T]) visit(s *state, pos int) {
 	}
 }
 
-// enter is like visit for a state that is no literal, and has yet to consume its part.
+// enter is like visit for a state that is not a literal, and has yet to consume its part.
 func (w *walk[T]) enter(s *state, pos int) {
 	if !w.takeStep() || s.earliest >= w.before {
 		return
@@ -212,7 +212,7 @@ func (p *progress) accept(index int32) {
 		if len(m.found) == 0 {
 			m.found = append(m.found, p.found[:]...)
 		}
-		p.steps -= m.addFound(index, p.filter)
+		p.steps -= m.addFound(index, p.filter) // which returns its cost
 	}
 }
 

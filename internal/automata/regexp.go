@@ -24,13 +24,15 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// A search makes a fast first attempt by recursion. Beyond the first two limits it starts again, and records
-// the states that it visits, which keeps its time linear. Beyond the last two it is too large for a Regexp.
 const (
-	firstAttemptChoices  = 64      // how often it may choose one of several ways to go on
-	firstAttemptCaptures = 128     // how often it may enter or leave an optional group on one way
-	maxStates            = 1 << 18 // choice points × positions in the text, in a search without a limit
-	maxInstructions      = 1 << 15 // for Regexp.size
+	// A search makes a fast first attempt by recursion. Beyond these limits it starts again, and records the
+	// states that it visits, which keeps its time linear.
+	firstAttemptChoices  = 64  // how often it may choose one of several ways to go on
+	firstAttemptCaptures = 128 // how many beginnings and ends of optional groups it may have to undo at once
+
+	// Beyond these limits a search is too large for a Regexp.
+	maxStates       = 1 << 18 // Regexp.choicePoints × positions in the text, in a search without a limit
+	maxInstructions = 1 << 15 // the largest Regexp.size
 )
 
 // A Regexp is a compiled regular expression. It is immutable and safe for
@@ -46,7 +48,7 @@ type Regexp struct {
 	choicePoints int // the number of instructions that can backtrack
 	joins        int // the number of opJoin instructions; see joins.go
 
-	// Few expressions ever need the last two, so they are made from expr on first use.
+	// Few expressions ever need standard or filter, so these are made from expr on first use.
 	expr     string
 	standard lazy[*regexp.Regexp]
 	filter   lazy[*Filter] // nil if the expression has no ^
@@ -96,7 +98,7 @@ func compile(expr string, tree *syntax.Regexp) (*Regexp, error) {
 func (re *Regexp) fallback() *regexp.Regexp { return re.standard.get(regexp.MustCompile, re.expr) }
 
 // RulesOut reports whether re is anchored with ^, and a [Filter] shows that it cannot match path.
-// It reduces steps by the filter steps that it uses, and reports false if they run out.
+// steps bounds the work and is reduced by it, as [Pass.Steps] is. If the steps run out, the result is false.
 func (re *Regexp) RulesOut(path string, steps *int) bool {
 	f := re.filter.get(newAnchoredFilter, re.expr)
 	return f != nil && f.rulesOut(path, false, steps)
@@ -126,9 +128,9 @@ func (re *Regexp) Offsets() int { return 2 * (re.groups + 1) }
 // allocate if dst has room for [Regexp.Offsets] elements for each search,
 // including one that fails.
 func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
-	// appendMatches is the general loop, and two shortcuts come before it. Most expressions are anchored, so
-	// the first calls match directly: on a short path, the calls in between would take a good part of the
-	// time. If a shortcut gives up, the general loop starts afresh.
+	// Two shortcuts come before the general loop, appendMatches, which starts afresh if they give up. Most
+	// expressions are anchored, and for those the calls that lead from that loop to search.match would take a
+	// good part of the time on a short path.
 	end := len(dst) + re.Offsets()
 	needsOneAttempt := re.anchored && !re.hasOptional && re.start != nil
 	if needsOneAttempt && n != 0 && end <= cap(dst) {
@@ -153,7 +155,8 @@ func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
 }
 
 // appendPrefixed is a faster appendMatches for an expression that begins with a
-// literal. It reports false if it needs more choices than a first attempt has, or more room than dst has.
+// literal. Each place at which it finds the literal counts as a choice. It reports false if it needs more
+// choices than a first attempt has, or more room than dst has.
 func (re *Regexp) appendPrefixed(dst []int, text string, n int) ([]int, bool) {
 	var s search[string]
 	s.text, s.choicesLeft = text, firstAttemptChoices

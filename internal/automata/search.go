@@ -30,12 +30,12 @@ const (
 type search[T input] struct {
 	text        T
 	offsets     []int   // of the match and its groups; nil if they are not wanted
-	choicesLeft int     // before the attempt gives up; unlimited in the second
+	choicesLeft int     // how many more choices the first attempt may take; the second has no such limit
 	captures    int     // the number of calls of capture on the stack
 	record      *record // nil in the first attempt
 
-	// What both attempts have cost; see work.go. The surcharge is the work that only matters in a long text.
-	// It is kept apart because Match does not charge it for a short one.
+	// What both attempts have cost, in weights that follow the time of each operation; see work.go. The
+	// surcharge is the work that only matters in a long text, which Match does not charge for a short one.
 	work, surcharge int64
 	limit           int64 // the search gives up when their sum exceeds it; 0 means no limit
 }
@@ -118,7 +118,7 @@ func (s *search[T]) scan(start *inst, pos int) (int, result) {
 	return pos, failed
 }
 
-// try takes a choice, which is to go on with in at pos. It fails if pos is inside a character of several bytes.
+// try is match at the price of one choice. It fails if pos is inside a character of several bytes.
 func (s *search[T]) try(in *inst, pos int) result {
 	if pos < len(s.text) && !utf8.RuneStart(s.text[pos]) && insideRune(s.text, pos) {
 		return failed
@@ -130,7 +130,7 @@ func (s *search[T]) try(in *inst, pos int) result {
 	return s.match(in, pos)
 }
 
-// match runs the instructions starting with in at pos. Where the next byte allows more than one
+// match runs an instruction at pos, and those after it. Where the next byte allows more than one
 // way to continue, the first attempt (s.record is nil) tries each way by recursion. The second
 // attempt postpones the alternatives in s.record instead. There, failed only means that this way has
 // ended, and the caller must call backtrack to try the postponed ones.
@@ -234,7 +234,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 					break
 				}
 				if s.record != nil {
-					s.record.postpone(in, pos, 0)
+					s.record.postpone(in, pos, 0) // backtrack will run in.alt at pos
 					break
 				}
 				if r := s.match(in.next, pos); r != failed {
@@ -248,7 +248,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 				break
 			}
 			if s.record != nil {
-				s.record.postpone(in, pos, s.offsets[in.slot])
+				s.record.postpone(in, pos, s.offsets[in.slot]) // backtrack will restore this offset
 			} else if !in.next.succeeds(pos == len(text)) { // the offset may have to be restored
 				return s.capture(in, pos)
 			}
@@ -300,7 +300,7 @@ func (s *search[T]) shortestFirst(in *inst, pos int) result {
 		if in.nonEmpty {
 			s.extendLater(in, pos)
 		} else {
-			s.record.postpone(in, pos, 0)
+			s.record.postpone(in, pos, 0) // backtrack will end the run at pos, and then later
 		}
 		return failed
 	}
@@ -327,7 +327,7 @@ func (s *search[T]) shortestFirst(in *inst, pos int) result {
 	}
 }
 
-// memberWidth returns the length of the character at pos if it is in the class of in, or else 0.
+// memberWidth returns the length of the character at pos if in.class has it, or else 0.
 func (s *search[T]) memberWidth(in *inst, pos int) int {
 	if pos == len(s.text) {
 		return 0
@@ -341,10 +341,10 @@ func (s *search[T]) memberWidth(in *inst, pos int) int {
 	}
 	s.surcharge += workOfRune
 	r, width := decode(s.text, pos)
-	if c.bytes.has(first) {
+	if c.bytes.has(first) { // the class has every character outside ASCII
 		return width
 	}
-	if c.wide != nil {
+	if c.wide != nil { // it has only some of them
 		s.surcharge += workOfWideClass
 		if c.wide.MatchRune(r) {
 			return width
