@@ -1,7 +1,7 @@
 package escape
 
 // A Set holds valid escapes such as %2F, and recognizes them without decoding. Text outside ASCII is a long
-// run of escapes, which code that scans a path for a few special ones, such as %2E, can thus skip quickly.
+// run of escapes. Code that looks for a few special escapes, such as %2E, can skip that run quickly with a Set.
 //
 // Both tables are indexed by the character of a digit. For %2F, first['2'] has only bit 2 set, and the escape
 // is in the set if second['F'] has bit 2 too. A character that is no digit has no bits in either table.

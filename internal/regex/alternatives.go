@@ -1,11 +1,13 @@
 package regex
 
 // Splitting an expression into its alternatives, each with a sample, so that a caller can find out for each
-// alternative which other rules match it too. For example, /(a|bc)/x{2,4} has these:
+// alternative which other rules match it too. For example, /(a|bc)/x{2,4} has four:
 //
 //	Expr        Sample
-//	/a/x{2,4}   /a/xx and /a/xxxx
-//	/bc/x{2,4}  /bc/xx and /bc/xxxx
+//	/a/x{2,4}   /a/xx
+//	/a/x{2,4}   /a/xxxx
+//	/bc/x{2,4}  /bc/xx
+//	/bc/x{2,4}  /bc/xxxx
 //
 // A class that has no character of an escaped path, such as \s, has no alternatives. The empty list means
 // that no path matches, so a concatenation with such a part has no alternatives either.
@@ -32,7 +34,7 @@ type Alternative struct {
 }
 
 // Alternatives returns ways through e. Each branch of a choice occurs in at least one of them, and each
-// optional part is present in one and missing in another.
+// optional part is present in one and missing in another, except for parts that no path can use, as in (a|\s).
 func (e *Expr) Alternatives() []Alternative { return alternatives(e.tree) }
 
 func alternatives(re *syntax.Regexp) (list []Alternative) {
@@ -126,15 +128,15 @@ func combine(heads, tails []Alternative) (list []Alternative) {
 }
 
 // textForPaths returns an expression that matches the same escaped paths as re. Printing a class as wide as
-// [^/] is slow, and such paths have only ASCII, so the classes are cut first. The result may therefore have
-// other flags than re.String would print.
+// [^/] is slow, and such paths have only ASCII, so the classes are cut first. [^/] is then printed as
+// [^/\x80-\x{10fffe}], from which the added range is removed. The flags may differ from those of re.String.
 func textForPaths(re *syntax.Regexp) string {
-	const gapBeyondASCII = `\x80-\x{10fffe}]` // which withASCIIClasses leaves at the end of a negated class
+	const gapBeyondASCII = `\x80-\x{10fffe}]`
 	return strings.ReplaceAll(withASCIIClasses(re).String(), gapBeyondASCII, "]")
 }
 
 // withASCIIClasses returns a copy of re whose classes are cut to ASCII. A negated class also keeps
-// the last rune, so that it is still printed as one: users see this text in problems.
+// the last rune of Unicode, so that it is still printed with a ^, as users expect in messages.
 func withASCIIClasses(re *syntax.Regexp) *syntax.Regexp {
 	cut := *re
 	cut.Sub = nil

@@ -101,7 +101,7 @@ func Enclose(re string) string {
 // isSimple reports whether re begins with a slash, and can be continued without being enclosed in a group.
 // That is not so for /a|/b, where an appended \z would apply only to /b.
 func isSimple(re string) bool {
-	alternatives, complete := outline(re)
+	alternatives, complete := outline(re) // complete: no group or escape is cut in two
 	return complete && !alternatives && strings.HasPrefix(re, "/") && !strings.Contains(re, `\Q`)
 }
 

@@ -23,7 +23,7 @@ func (e *Expr) MatchFrom(digits string) string {
 		return ""
 	}
 	// Search the program breadth first, with the text that was consumed on the way to each instruction. Once the
-	// digits are consumed, it no longer matters which text led to an instruction, so the search ends.
+	// digits are consumed, it no longer matters which text led to an instruction, so the search is finite.
 	type state struct {
 		pc   uint32
 		text string

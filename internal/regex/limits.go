@@ -7,8 +7,9 @@ package regex
 // automata up to which length of a path a search is "covered": even if every instruction runs at every byte,
 // the search fits Limits.Budget, and so it needs no limit while it runs.
 //
-// Setting Limits.Instructions, even to its default, says that large expressions are wanted. It lifts the limit
-// on growth, and changes Price.PerByte.
+// An expression is "small" up to small.Instructions. A larger one is treated with suspicion: it is priced above
+// its size, and its counted repeats are limited; see maxGrowth. Setting Limits.Instructions, even to its
+// default, says that large expressions are wanted, and turns both off.
 
 import (
 	"errors"
@@ -19,27 +20,26 @@ import (
 	"github.com/readdress/readdress/internal/quoted"
 )
 
-// Limits are those of rewrite.RegexpLimits, which can be converted.
+// Limits has the same fields as rewrite.RegexpLimits, so that either type converts to the other.
 type Limits struct {
 	PatternBytes int // length of an expression
 	Instructions int // size of the compiled expression
 	Budget       int // units for matching it against one text; a unit is about the time of one instruction
 }
 
-// The defaults. Rewrite's doc comments have the numbers too.
+// The documentation of rewrite.RegexpLimits repeats these numbers, and has to be kept in step.
 var defaults = Limits{PatternBytes: 4096, Instructions: 4096, Budget: 1 << 18}
 
-// small has the default sizes for callers that compile the expressions of many tenants. Its Instructions are
-// also the size up to which an expression counts as small in prices and in growth, whatever the limits are.
+// small has the sizes of a small expression. OrSmall makes them the limits, for expressions of many tenants.
 var small = Limits{PatternBytes: 512, Instructions: 200}
 
-// The limit on growth bounds what counted repeats, as in a{1000}, add to all expressions of a program, list
-// or table. The growth of an expression is the number of its instructions beyond the size of a small
-// expression, or beyond twice its bytes if that is more.
+// A counted repeat makes a short expression large: a{1000} has a thousand instructions. The "growth" of an
+// expression is the number of its instructions beyond the size of a small expression, or beyond twice its
+// bytes if that is more. These constants bound the total growth in one program, list or table.
 //
 // This does not bound the time of loading: it counts neither small expressions nor the work of parsing classes.
 const (
-	maxGrowth     = 500_000 // the ceiling on the sum of the next two
+	maxGrowth     = 500_000 // never exceeded, however many bytes there are
 	freeGrowth    = 16_384  // always allowed
 	growthPerByte = 32      // allowed in addition, for each byte of the expressions
 )
@@ -100,9 +100,8 @@ type Price struct {
 	Instructions int
 	Budget       int // Limits.Budget
 	// PerByte is the units that a byte of the text is assumed to cost at worst, normally one for each
-	// instruction. It is an estimate, as a search may run an instruction several times. So that searches for a
-	// large expression get a limit sooner, it grows with the square of the size unless Limits.Instructions is
-	// set: at twice the size of a small expression, each instruction counts double.
+	// instruction. It is an estimate, as a search may run an instruction several times. If IsLarge is true, it
+	// grows with the square of the size, so that searches get a limit sooner.
 	PerByte int
 	// CoveredBytes is about Budget divided by PerByte. One search in a shorter text is covered, and so are n
 	// searches if n × (bytes of the text + 1) does not exceed it.
@@ -113,8 +112,9 @@ type Price struct {
 // covered. That holds for an expression that is not small, but never if Limits.Instructions is set.
 func (p *Price) IsLarge() bool { return p.PerByte > p.Instructions }
 
-// LongPathBytes returns the length of a path from which on it pays to rule out a match before running the
-// expression. If IsLarge is true, that is the length for the largest small expression.
+// LongPathBytes returns the length from which a path is worth ruling out before the expression runs. That is
+// where searches stop being covered. For a large expression this would be so early that ordinary paths count
+// as long, so it gets the length of an expression that is only just small.
 func (p *Price) LongPathBytes() int {
 	if p.IsLarge() {
 		return p.Budget / small.Instructions
@@ -140,7 +140,7 @@ const countedExcess = 4096
 // will put around e, each of which takes an instruction.
 func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	const tooLarge = "%s compiles to %d instructions%s: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}"
-	l := p.OrDefaults()
+	l := p.OrDefaults() // p.Instructions stays 0 if the user has not set it
 	p.bytes += len(e.text)
 	// Counting exactly expands the repeats, which takes memory, so a lower bound refuses huge ones first.
 	if least := leastInstructions(e.tree); least-l.Instructions > countedExcess {
@@ -151,7 +151,7 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	if n > l.Instructions {
 		return Price{}, raisable("Instructions", tooLarge, quote(e.text), n, "", l.Instructions)
 	}
-	if n <= small.Instructions || p.Instructions > 0 { // p, unlike l, shows whether the limit was set
+	if n <= small.Instructions || p.Instructions > 0 { // it is small, or large ones are wanted
 		return Price{Instructions: own, Budget: l.Budget, PerByte: own, CoveredBytes: l.Budget / n}, nil
 	}
 	grown := p.grown + max(n-max(small.Instructions, 2*len(e.text)), 0)

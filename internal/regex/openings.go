@@ -9,8 +9,8 @@ package regex
 //	^/a\d+       /a       no        no
 //	/a           empty    no        no
 //
-// It is always safe to end a text early and clear both flags. So AlwaysMatches starts out true, and whatever
-// could fail for some path with the text clears it.
+// The expression is read from left to right. AlwaysMatches starts out true, and any part that could fail for
+// some path with the text clears it. When in doubt, it is safe to end a text early and clear both flags.
 
 import (
 	"regexp/syntax"
@@ -30,7 +30,7 @@ const (
 // Openings describes the paths that an expression can match: each begins with one of the texts.
 // An expression that is not anchored has only the empty text.
 type Openings struct {
-	List []Opening // never empty; no path begins with two of them
+	List []Opening // never empty; none includes another, so a path has at most one of them
 	Fold bool      // letter case is ignored
 }
 
@@ -54,7 +54,7 @@ func (s *Openings) Find(path string) *Opening {
 		longest = max(longest, len(opening.Text))
 	}
 	var room Room
-	text := room.Spell(path, s.Fold, longest+1)
+	text := room.Spell(path, s.Fold, longest+1) // the beginning of the path, written as Opening.Text is
 	for i := range s.List {
 		opening := &s.List[i]
 		n := len(opening.Text)
@@ -105,18 +105,19 @@ func (s Opening) Includes(other Opening) bool {
 	return strings.HasPrefix(other.Text, s.Text)
 }
 
-// A trail is an Opening under construction. The expression is read from left to right, and a trail splits at
-// each choice, so that there is one for each way through the alternatives.
+// A trail is an Opening under construction. A trail splits at each choice, so that there is one for each way
+// through the alternatives.
 type trail struct {
 	Opening
 	anchored    bool // it has passed ^
 	isTextFinal bool // it has passed something other than a literal, so Text cannot grow
 	reachesEnd  bool // it has passed $ or .*, so a later $ holds for every path
 
-	hasFolded, hasExact bool // Text has a letter that matches in any case; a letter that matches in only one
+	hasFolded, hasExact bool // whether Text has a letter under (?i), and whether it has one without
 }
 
 // followTrails returns the trails that continue the given ones through re. It may modify trails.
+// It follows each node of re at most once, with all trails together.
 func followTrails(re *syntax.Regexp, trails []trail) []trail {
 	if re.Op == syntax.OpConcat || re.Op == syntax.OpCapture {
 		for _, sub := range re.Sub {
@@ -221,6 +222,7 @@ func (t *trail) advance(re *syntax.Regexp) {
 		t.extend(re)
 	default:
 		// Anything else ends the text: a repeat, a choice that was not split, or a literal without ^ before it.
+		// The rest of a path is unknown, so only a part that can match the empty text is sure to match.
 		t.isTextFinal, t.AlwaysMatches = true, t.AlwaysMatches && !needsText(re)
 		t.reachesEnd = t.reachesEnd || matchesAnyText(re)
 	}
@@ -236,7 +238,8 @@ func (t *trail) extend(literal *syntax.Regexp) {
 			break
 		}
 		switch {
-		case isLetterOfEscape(r, string(text[max(len(text)-2, 0):])): // Text has %2f for both %2F and %2f
+		case isLetterOfEscape(r, string(text[max(len(text)-2, 0):])): // as the F of %2F
+			// Text has %2f, which stands for both cases. The literal matches both only if it ignores case.
 			r, t.AlwaysMatches = foldRune(r), t.AlwaysMatches && folds(literal)
 		case unicode.SimpleFold(r) == r: // it has no other case
 		case folds(literal):

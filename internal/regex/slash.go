@@ -19,15 +19,17 @@ func (e *Expr) AtBeginning() string {
 		return "/" + asOne(withoutAnchors(e.text))
 	}
 	flags, rest := cutAnchorAndFlags(e.text)
-	after, hasSlash := strings.CutPrefix(strings.TrimPrefix(rest, `\`), "/")
+	after, hasSlash := strings.CutPrefix(strings.TrimPrefix(rest, `\`), "/") // the slash may be written \/
 	beginsWithStar := strings.HasPrefix(strings.TrimPrefix(rest, "("), ".*") && e.beginsWithAnyText()
 	switch {
-	case mayRepeat(rest): // in ^?/a the ? needs the ^ before it, so that becomes /{0}^?/a
+	case mayRepeat(rest): // a quantifier follows the ^, which therefore has to stay: ^?/a becomes /{0}^?/a
 		return noSlash + e.text
-	case hasSlash && (flags == "" || !mayRepeat(after)): // (?i)^/api becomes /(?i)api; flags must not split /?
+	case hasSlash && (flags == "" || !mayRepeat(after)):
+		// (?i)^/api becomes /(?i)api. In (?i)^/?a, the flags would come between the slash and its quantifier.
 		return "/" + flags + after
 	case beginsWithStar && !needsFirstSlash(&syntax.Regexp{Op: syntax.OpConcat, Sub: e.openParts()[1:]}):
-		// .*\.png becomes /.*\.png. That would be wrong for .*/a, which has to match the path /a.
+		// .*\.png becomes /.*\.png. The condition looks at what follows the .*, because that would be wrong
+		// for .*/a, which has to match the path /a.
 		return "/" + flags + rest
 	}
 	return noSlash + flags + rest // (/a|/b) becomes /{0}(/a|/b)
@@ -100,7 +102,8 @@ func withoutAnchors(text string) string {
 		case mayRepeat(text[at+len(token):]): // as in ^?a, whose ? must not apply to what precedes the ^
 			b.WriteString("(?:)")
 		}
-		atBeginning = strings.Contains("|(:>)^", token) // these also end (?:, (?P<name> and (?i)
+		// A ^ may come after | or ( or another ^, or after the last character of (?: or (?P<name> or (?i).
+		atBeginning = strings.Contains("|(:>)^", token)
 	}
 	return b.String()
 }
