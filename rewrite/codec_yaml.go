@@ -1,7 +1,8 @@
 package rewrite
 
 // Reading rules, actions and mappings from YAML. Package yamlread converts the YAML value to JSON, which the
-// readers in codec_json.go then read, so both notations have the same keys and the same errors.
+// readers in codec_json.go then read, so both notations share their keys and their checks. Only YAML also has
+// the key origin.
 
 import (
 	"fmt"
@@ -41,12 +42,12 @@ var (
 // Arguments keep their text, so 1.10 needs no quotes. A library that converts YAML to JSON,
 // such as sigs.k8s.io/yaml, loses that text, so there an unquoted number is an error.
 //
-// The key origin, which these libraries write, is read too.
+// It also reads the key origin, under which a YAML library writes the rule's Origin.
 //
 // A struct that embeds a Rule inherits this method, which does not read the struct's own keys. To keep all
-// keys side by side, declare a type without it, such as "type Fields rewrite.Rule", and embed that with
-// the tag yaml:",inline". It knows only the names of its Go fields, in lower case, so tell the library to
-// refuse other keys, as Decoder.KnownFields does. An [Action] always needs a named field.
+// keys side by side, declare a type without the method, such as "type Fields rewrite.Rule", and embed that type
+// with the tag yaml:",inline". Its only keys are the names of its Go fields, in lower case, so tell the library
+// to refuse other keys, as Decoder.KnownFields does. An [Action] always needs a named field.
 func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal, ruleOutline)
 	if err != nil {
@@ -97,8 +98,8 @@ func (m *Mapping) UnmarshalYAML(unmarshal func(any) error) error {
 }
 
 // readYAML converts n to JSON with a Form such as ruleForm, and sets *out to what read makes of that JSON.
-// keys are those that a user may have meant for a T. An unknown key that resembles neither one of them nor
-// an action may belong to a struct that embeds T, so its error gets advice on embedding.
+// An unknown key may belong to a struct that embeds T, so its error gets advice on embedding. That advice is
+// left out if the key looks like a misspelling of one of keys, or of the name of an action.
 func readYAML[Form, T any](n *yamlread.Node, read func(jsonread.Value) (T, *jsonread.Error), out *T, keys ...string) error {
 	err := n.Decode(reflect.TypeFor[Form](), nil, func(data []byte) error {
 		value, fault := read(jsonread.Value{Raw: string(data)})

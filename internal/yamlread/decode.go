@@ -59,10 +59,11 @@ type Flag bool
 type Count int
 
 // Forms gives the form of each nested type that has an UnmarshalJSON method, because the Go fields of such a
-// type say nothing about its JSON. If the type is not in the map, all of its scalars become strings.
+// type say nothing about its JSON. If such a type is not in the map, all of its scalars become strings,
+// unless it is a struct with an UnmarshalYAML method.
 type Forms map[reflect.Type]reflect.Type
 
-// An unmarshaler reads its own YAML. If a form has a struct of this kind, see writer.delegate.
+// An unmarshaler reads its own YAML. Such a struct in a form decodes its node, and is then written as JSON.
 type unmarshaler interface {
 	UnmarshalYAML(func(any) error) error
 }
@@ -221,7 +222,7 @@ func memberType(t reflect.Type, name string) reflect.Type {
 	if field, ok := jsonread.FieldType(t, name); ok {
 		return field
 	}
-	// The JSON reader may accept drop_query for the Flag DropQuery, and then needs a boolean there too.
+	// A JSON reader may take the key drop_query for the field DropQuery, so a Flag is also found by that spelling.
 	joined, _ := jsonread.FieldType(t, names.Joined(name))
 	if joined == reflect.TypeFor[Flag]() {
 		return joined

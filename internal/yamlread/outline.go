@@ -2,10 +2,10 @@ package yamlread
 
 // What an UnmarshalYAML method tells package rewriteyaml about its value.
 //
-// That package looks for mistakes that a YAML library hides from the method, such as a blank "host:", and so
-// has to know which keys the method reads. The method passes an Outline to [Read], and the checker gets it
-// from [Node.Outline]. For example, with Outline{Fields: []string{"kind", "from", "to"}}, the checker hands
-// {From: /a} to the method as {from: /a}, and reports {from: /a, From: /b} as a repeated key.
+// The checker of that package looks for mistakes that a YAML library hides from the method, such as a blank
+// "host:", and so has to know which keys the method reads. The method passes an Outline to [Read], and the checker
+// gets it from [Node.Outline]. For example, with Outline{Fields: []string{"kind", "from", "to"}}, the checker
+// renames the key From to from, and finds a repeated key in {from: /a, From: /b, to: /c}.
 
 import (
 	"maps"
@@ -15,13 +15,13 @@ import (
 // An Outline describes the keys of a value. Set at most one of Fields, Form and Only. A nil Outline means
 // that the method reads every key, and that the checker leaves the letter case of the keys alone.
 type Outline struct {
-	// Fields are the keys that the method reads. The checker gives other letter cases these spellings.
+	// Fields are the keys that the method reads. The checker corrects a key's letter case to match them.
 	Fields []string
 	// Form is a struct with the fields of the method's JSON, whose keys the method reads in any letter case.
 	Form reflect.Type
-	// EncoderKey is for a method that also reads what yaml.Marshal writes for its type (see plain.go). It
-	// is a key that occurs only in such output. If a value lacks this key, the checker keeps the method from
-	// reading it as such output, so that sendprefix is reported as a misspelling of send_prefix.
+	// EncoderKey is for a method that reads two sets of keys: those of its JSON, such as send_prefix, and those
+	// that yaml.Marshal writes, such as sendprefix (plain.go). It names a key that is only in the second set. In
+	// a value without that key, the checker allows only the first set, so sendprefix is reported as misspelled.
 	EncoderKey string
 	// Only, unless it is nil, lists the keys that the method reads, each with the outline of its value.
 	// The method ignores all other keys, so the checker tolerates a blank value there.

@@ -46,9 +46,9 @@ func (n *Node) NamingOf(unmarshal func(any) error) Naming {
 	return JSONNames
 }
 
-// Fits reports whether every key in n, at any depth, names a field, so that the library loses nothing when it
-// reads t as a plain struct. A nested value whose type has an UnmarshalYAML method, such as a rewrite.Rule in
-// a list, always fits, because that method checks its own keys.
+// Fits reports whether every key in n names a field of t or of a struct nested in t, so that the library loses
+// nothing when it reads t as a plain struct. The values of a map are not examined. Nor is a nested value whose
+// type has an UnmarshalYAML method, such as a rewrite.Rule in a list, because that method checks its own keys.
 func (n *Node) Fits(t reflect.Type, naming Naming) bool {
 	if n == nil {
 		return true
@@ -86,7 +86,7 @@ func fieldOf(t reflect.Type, name string, naming Naming) (reflect.Type, bool) {
 // AdviseEmbedder adds advice to err, which is about an unknown key of n. The key may belong to a user's
 // struct that embeds the type typeName, and so has inherited its UnmarshalYAML method.
 func (n *Node) AdviseEmbedder(err error, typeName string) error {
-	if n.relayed { // n comes from Node.Unmarshal, so no struct of a user is being decoded
+	if n.relayed { // this module has called the method, through Node.Unmarshal, so no user's struct is involved
 		return err
 	}
 	return fmt.Errorf(`%w; if the key belongs to a struct that embeds %s, give that field a name and a key of its own, `+

@@ -36,9 +36,9 @@ type checker struct {
 
 	// These flags decide whether the final decoding uses Decoder.KnownFields, which refuses unknown keys.
 	// It does if the first flag is set, or if the second is set without the third.
-	needsKnownFields bool // a method's trial has decoded nothing, or its course depended on an unknown key
+	needsKnownFields bool // a method has decoded nothing in its trial, or has recovered from an unknown key
 	hasFailedTrial   bool // a method has failed in its trial, and may decode more with the caller's defaults
-	hasSharedKeys    bool // a mapping has two readers, and KnownFields would make each refuse the other's keys
+	hasSharedKeys    bool // two readers share a mapping, such as a struct and the method of its inline struct
 }
 
 func newChecker(file document.Trees) *checker {
@@ -87,9 +87,11 @@ var (
 	textMethodType = reflect.TypeFor[encoding.TextUnmarshaler]()
 )
 
+// has reports whether a pointer to t implements method, which is one of the interface types above.
 func has(t, method reflect.Type) bool { return reflect.PointerTo(t).Implements(method) }
 
 // value checks a node for a value of type t. It accepts null, which the surrounding list or mapping judges.
+// Where no type describes the value, untyped looks for repeated keys, and compares them as the given type.
 func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if t == nodeType { // a yaml.Node receives the node as it is written, even an alias
 		c.untyped(written, stringType)
@@ -162,6 +164,7 @@ func (c *checker) list(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	items, inList := make([]*yaml.Node, len(n.Content)), at.within("an item")
 	for i, item := range n.Content {
 		isLost := isNull(resolve(item)) && !keepsNull(t.Elem())
+		// A list of pointers keeps a null item, but a blank in place of one of our structs is a mistake even there.
 		if isLost || isBlank(resolve(item)) && isOurStruct(t.Elem()) {
 			c.nullItem(item, at)
 		}

@@ -3,9 +3,9 @@ package rewriteyaml
 // Checking a type with a foreign method: an UnmarshalYAML for another library, such as gopkg.in/yaml.v3.
 //
 // Package yaml skips such a method. That is harmless if the method only checks its value, but not if it also
-// sets a default, say. So the checker calls the method "aside", on a zero value and a copy of the node, and
-// refuses the file unless the method succeeds and gives the same value as package yaml does without it. The other
-// library must not decode the real value instead, because it would drop keys such as allowedHosts in silence.
+// sets a default, say. So the checker calls the method on a zero value and a copy of the node, and refuses the
+// file unless the method succeeds and gives the same value as package yaml does without it. The other library
+// must not decode the real value instead, because it would drop keys such as allowedHosts in silence.
 //
 // Two versions of a node occur here. For struct{ MaxConns int }, the written node may be {maxConns: 5}. The
 // checked node is then {maxconns: 5}, because the checker renames keys to the spelling that package yaml expects.
@@ -49,7 +49,7 @@ func (c *checker) foreignMethods(t reflect.Type) []foreignMethod {
 // foreignValue checks a node as if t had no methods, and then requires each foreign method to agree with that.
 func (c *checker) foreignValue(written *yaml.Node, t reflect.Type, methods []foreignMethod, at place) *yaml.Node {
 	at.foreignDepth++
-	start := len(c.faults)
+	start := len(c.faults) // c.faults[start:] will be the faults of this value
 	n := c.plainValue(written, t, at)
 	for _, m := range methods {
 		if !m.takesNode() {
@@ -98,62 +98,65 @@ func (m foreignMethod) takesNode() bool {
 	return hasContent
 }
 
-// agrees reports whether m, with one of the two spellings of the keys, gives the value that package yaml makes of
-// the checked node. If not, err is the reason for which m refuses the value, or nil if m gives another value.
-// A call that skips a key can fail merely because the field stays zero, and such an error must not be reported.
+// agrees reports whether m gives the value that package yaml makes of the checked node. If not, err is the reason
+// for which m refuses the value, or nil if m accepts the value but changes it.
+//
+// It calls m with the checked keys, and then with the written ones, since it is not known which spelling m reads.
+// The call with the wrong spelling skips the key, and can fail merely because the field stays zero. That error
+// would mislead, so most of the code picks the call that has read the key. In the examples, m allows 1 to 100.
 func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err error) {
-	want := m.decodeWithout(checked)
+	want := m.decodeWithoutMethod(checked)
 	isWanted := func(value any) bool { return value != nil && reflect.DeepEqual(value, want) }
-	checkedResult, checkedErr := m.callAside(checked)
+	checkedResult, checkedErr := m.callOnZeroValue(checked)
 	if checkedErr == nil && isWanted(checkedResult) {
 		return true, nil
 	}
-	withoutRenamedKeys := m.decodeWithout(written) // package yaml skips maxConns, so MaxConns stays zero
-	// If m has refused {maxconns: 0}, do not try {maxConns: 0}, with which m could agree by skipping the key.
+	withoutRenamedKeys := m.decodeWithoutMethod(written) // the value if maxConns is skipped, so MaxConns is zero
+	// For {maxConns: 0}, skipping the key changes nothing, so the error is real. A second call could only hide it.
 	if checkedErr != nil && isWanted(withoutRenamedKeys) {
 		return false, checkedErr
 	}
-	writtenResult, err := m.callAside(written)
+	writtenResult, err := m.callOnZeroValue(written)
 	if err == nil && isWanted(writtenResult) {
 		return true, nil
 	}
-	// Neither call agrees. If one has succeeded and stored every value of the node, m has added something, such as
-	// a default. An error of the other call then comes from a skipped key.
+	// Neither call agrees. If one has succeeded and has read every key, m accepts the value but changes it, say
+	// by adding a default. An error of the other call then comes from a skipped key.
 	oneAcceptsAll := checkedErr == nil && m.hasStoredAll(checkedResult, checked, checked) || err == nil && m.hasStoredAll(writtenResult, written, checked)
 	if oneAcceptsAll {
 		return false, nil
 	}
-	// For {maxConns: 500}, m may refuse 500 with the checked keys, and 0 with the written ones. The first result
-	// counts if that call has stored the wanted value, or if skipped keys explain the second error.
+	// For {maxConns: 500}, the call that has read the key refuses 500, and the other call refuses 0. The first
+	// call has read it if it has stored 500, or if the second error is the one that m also gives for a 0.
 	if err != nil && (isWanted(checkedResult) || m.failsWith(err, withoutRenamedKeys, checked)) {
 		return false, checkedErr
 	}
 	return false, cmp.Or(err, checkedErr)
 }
 
-// hasStoredAll reports whether value, which m has made of n, contains all that the checked node says. That is
-// so if decoding the checked node over a copy of value changes nothing.
+// hasStoredAll reports whether m has read every key when it made value from the node n. That is so if decoding
+// the checked node over a copy of value changes nothing.
 func (m foreignMethod) hasStoredAll(value any, n, checked *yaml.Node) bool {
-	completed, _ := m.callAside(n) // a copy of value
+	completed, _ := m.callOnZeroValue(n) // calling m again is the way to copy value
 	err := decode(checked, completed)
 	return err == nil && reflect.DeepEqual(value, completed)
 }
 
-// failsWith reports whether m also returns err for the encoding of value, which has the keys that package yaml
-// expects. The encoding gets the position of n, because the error may name a line. Comparing errors works even
-// for a method that stores nothing until it has checked everything.
+// failsWith reports whether m returns the same error as err when it is given the YAML encoding of value. The
+// encoding gets the position of n, because the error may name a line. Comparing errors, and not results, works
+// even for a method that stores nothing until it has checked everything.
 func (m foreignMethod) failsWith(err error, value any, n *yaml.Node) bool {
 	var encoded yaml.Node
 	encodingErr := withoutPanic(func() error { return encoded.Encode(value) })
 	if value == nil || encodingErr != nil {
 		return false
 	}
-	_, again := m.callAside(withContent(n, encoded.Content))
+	_, again := m.callOnZeroValue(withContent(n, encoded.Content))
 	return again != nil && again.Error() == err.Error()
 }
 
-// callAside calls m on a zero value and a copy of n. It returns a pointer to that value, also after an error.
-func (m foreignMethod) callAside(n *yaml.Node) (any, error) {
+// callOnZeroValue calls m on a zero value and a copy of n. It returns a pointer to that value, also after an error.
+func (m foreignMethod) callOnZeroValue(n *yaml.Node) (any, error) {
 	value := reflect.New(m.of)
 	err := withoutPanic(func() error {
 		node := reflect.New(m.function.Type().In(1)).Elem()
@@ -164,8 +167,8 @@ func (m foreignMethod) callAside(n *yaml.Node) (any, error) {
 	return value.Interface(), err
 }
 
-// decodeWithout returns a pointer to what package yaml, which skips m, makes of n. It returns nil after an error.
-func (m foreignMethod) decodeWithout(n *yaml.Node) any {
+// decodeWithoutMethod returns a pointer to what package yaml makes of n, or nil after an error.
+func (m foreignMethod) decodeWithoutMethod(n *yaml.Node) any {
 	value := reflect.New(m.of).Interface()
 	err := decode(n, value)
 	if err != nil {

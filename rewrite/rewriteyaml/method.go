@@ -50,7 +50,7 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if len(c.faults) > start {
 		n = cleaned // without the repeated keys, which package yaml would report again
 	}
-	start = len(c.faults)
+	start = len(c.faults) // from here on, the faults are those of the trial
 	tr := trial{c: c, node: n, at: at}
 	err := withoutPanic(func() error { return reflect.New(t).Interface().(funcUnmarshaler).UnmarshalYAML(tr.attempt) })
 	if tr.attempts == 0 { // nothing was checked, as when the method's target comes from the caller's defaults
@@ -88,8 +88,8 @@ func (tr *trial) causeOf(err error) []fault {
 
 // attempt is the function that the method gets in place of that of package yaml.
 func (tr *trial) attempt(target any) error {
-	// A method of this module may fall back on decoding into its plain struct, to read what yaml.Marshal writes.
-	// If the node is no such output, the fallback has to fail, so that the method reports its first error.
+	// After an error, a method of this module may try its plain struct, whose keys are those of yaml.Marshal. In a
+	// node written by hand, that would accept a misspelling such as sendprefix for send_prefix, so it has to fail.
 	if target == nil || tr.lacksEncoderKey && isOurStruct(reflect.TypeOf(target)) {
 		return errors.ErrUnsupported
 	}
@@ -97,8 +97,9 @@ func (tr *trial) attempt(target any) error {
 	checked := tr.check(target)
 	tr.attempts++
 	found := c.takeFaults(start)
-	// This module's methods report unknown keys themselves, and would take a failure here for a sign of another
-	// format. If the target is not one of this module's structs, a second reader shares the mapping with them.
+	// This module's methods find unknown keys themselves, so such keys do not fail an attempt after yamlread.Read.
+	// If the target is not one of our structs, the caller's method has called ours, and now reads its own keys from
+	// the same mapping. The keys that are unknown to that target then belong to our method.
 	if tr.usesYAMLRead {
 		sharesKeys := !isOurStruct(reflect.TypeOf(target)) && slices.ContainsFunc(found, isUnknownKey)
 		c.hasSharedKeys = c.hasSharedKeys || sharesKeys
@@ -118,7 +119,8 @@ func (tr *trial) attempt(target any) error {
 }
 
 // forgetFailures drops the failed attempts once a later attempt or the method has succeeded. If an unknown key
-// caused one of them, the final decoding has to refuse that key too, or the method would take another course.
+// caused one of them, the final decoding has to refuse that key too. Otherwise it would read {url: a}, in the
+// example at the top, as a struct{ Folder string } with an empty Folder.
 func (tr *trial) forgetFailures() {
 	if slices.ContainsFunc(tr.failures, failure.hasUnknownKey) {
 		tr.c.needsKnownFields = true
@@ -126,7 +128,8 @@ func (tr *trial) forgetFailures() {
 	tr.failures = nil
 }
 
-// check checks the node for one target. A yamlread.Node takes any value, so its outline is used (outline.go).
+// check checks the node for one target. This module's methods decode into a yamlread.Node, whose type fits any
+// value. So the node is checked against the method's outline instead, which lists the keys (outline.go).
 func (tr *trial) check(target any) *yaml.Node {
 	at := tr.at
 	if ours, ok := target.(*yamlread.Node); ok {

@@ -4,7 +4,7 @@ package rewriteyaml
 // wrong types themselves. But they never see a tag or a null key, and cannot tell a blank value from the word
 // null, so the checker looks for those. A method describes its keys in a yamlread.Outline, in one of three ways:
 //
-//	Fields  the names of the keys, to which other letter cases are changed, as for a rewrite.Rule
+//	Fields  the exact keys, as for a rewrite.Rule; the checker renames a written Hook to hook
 //	Form    a struct whose fields the method finds in any letter case, as for a redirect.Rule
 //	Only    the few keys that the method reads among many that it ignores, as for a visibility.Config
 
@@ -53,6 +53,7 @@ func (c *checker) outlinedMapping(n *yaml.Node, outline *yamlread.Outline, at pl
 	// Two keys for which identify returns the same are reported as repeated.
 	identify := func(key *yaml.Node) any {
 		// In {status: 301, Status: 302}, the method would take both keys for one field, and lose the first value.
+		// The form of a nested value may be a map, whose keys are distinct in different letter cases.
 		if outline.Form != nil && outline.Form.Kind() != reflect.Map {
 			return strings.ToLower(key.Value)
 		}
@@ -82,7 +83,7 @@ func (c *checker) outlinedMember(m member, outline *yamlread.Outline, at place) 
 		return c.outlinedValue(m.value, inner, at)
 	}
 	t, isField := jsonread.FieldType(outline.Form, m.name())
-	if !isField { // the method judges the key; a struct without fields lets the checks go on below it
+	if !isField { // the method reports an unknown key, but the value is still checked for blanks and tags
 		t = reflect.TypeFor[struct{}]()
 	}
 	if has(elementOf(t), funcMethodType) { // the field has a method, and so an outline, of its own

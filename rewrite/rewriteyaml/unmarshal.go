@@ -4,7 +4,7 @@
 // reads the weight 0.5 as 0, drops the item in "exportto: [~]", and skips a blank "host:", which then matches
 // every host. [Unmarshal] checks the file first, and then lets that library decode it.
 //
-// The five core packages do not import this one, so they do not link yaml.
+// The core packages of this module do not import this one, so they do not link yaml.
 package rewriteyaml
 
 // Unmarshal works in four steps:
@@ -31,11 +31,12 @@ import (
 //
 // A sound file gives the result of yaml.v3, including your struct's tags, anchors, merge keys, and the defaults
 // that v already has. In addition, the key of a field may have any letter case, as in allowedHosts or exportTo.
-// The kinds of an entry's policies and the keys of a visibility.Config keep their exact case. Such a Config is
-// usually replaced as a whole, and then keeps no default, so write its defaultVisibility in the file.
+// The kinds of an entry's policies and the keys of a visibility.Config keep their exact case. Reading a Config
+// usually discards the defaults that v has for it, so write its defaultVisibility in the file.
 //
-// The result differs only where yaml.v3 would lose a key. A mapping's own key overrides a merged one, even
-// in another letter case, and a field of this module gets its key in any case before an inline map does.
+// The result differs only where yaml.v3 would lose a key. A mapping's own key overrides a merged one, even in
+// another letter case. And a key that names a field of this module's structs, whatever its letter case, goes to
+// that field and not to an inline map.
 //
 // # Other forms
 //
@@ -84,23 +85,35 @@ import (
 // keys can be checked. A field of the type *yaml.Node, or with the Node of another library, would not receive its
 // value, so anything but null or {} is refused there.
 //
-// The Node of a method has to be the one of go.yaml.in/yaml/v3 too. An UnmarshalYAML for another library, such as gopkg.in/yaml.v3,
-// does not decode your value, so it may only check it, as an enum's does. Unmarshal calls such a method aside, on
-// a zero value and a copy of the node, so it and the methods of its fields must have no other effects. The file is
-// refused if the method fails, takes no Node, or gives another value than decoding without it. The method never
-// sees your defaults, so one that would reset or reject them goes unnoticed. It is not called for a value that
-// the type's UnmarshalText reads. A struct that embeds such a type inherits the method, which does not read the
-// struct's other fields, so give the embedded field a name.
+// An error from one of your methods, including UnmarshalText, is reported alone, once the file has no other
+// mistakes. The method is called again to find the line.
 //
-// The method first gets the keys of untagged fields in lower case. If that does not give the same value, it is called
-// again with the keys as they are written. So if it knows a key as maxConns, give the field that name in a tag, or
-// its check of the field can go unnoticed. If both calls fail, the error is that of the first if that has read every value. To
-// find that out, Unmarshal may encode the value, and call the method a third time.
+// A type that you define from one of this module's, as in "type Fields rewrite.Rule", counts as your own.
 //
-// If such a method does more than check, change its import. If the type is not yours, wrap it in a struct whose own
-// method passes the result of yaml.Marshal(node) to the other library, with a pointer to the wrapped field. That
+// # Methods for another library
+//
+// An UnmarshalYAML for another library than go.yaml.in/yaml/v3, such as gopkg.in/yaml.v3, does not decode your
+// value. It may therefore only validate the value, as the method of an enum does. Unmarshal tests that by calling
+// the method on a zero value and a copy of the node. The file is refused if the method fails, takes no Node, or
+// gives another value than decoding without it.
+//
+//   - The method, and those of the type's fields, must have no other effects.
+//   - The method never sees your defaults, so one that would reset or reject them goes unnoticed.
+//   - The method is not called for a value that the type's UnmarshalText reads.
+//   - A struct that embeds such a type inherits the method, which does not read the struct's other fields, so give
+//     the embedded field a name.
+//   - The method first gets the keys of untagged fields in lower case, and as they are written only if the first
+//     call does not give the same value. So if it knows a key as maxConns, give the field that name in a tag, or
+//     its check of the field can go unnoticed.
+//   - If both calls fail, the first error is reported if that call has read every value, and otherwise the second.
+//     To find that out, Unmarshal may encode the value, and call the method a third time.
+//
+// If such a method does more than validate, change its import. If the type is not yours, wrap it in a struct whose
+// own method passes the result of yaml.Marshal(node) to the other library, with a pointer to the wrapped field. That
 // library then sees no anchor outside the value. If a type with a method for the Node of go.yaml.in/yaml/v3 has a
 // field with a method for another library, the field's method is skipped without an error, so wrap that field too.
+//
+// # Methods that take a function
 //
 // A type with the method UnmarshalYAML(func(any) error) gets all checks, but its keys keep their exact case. To
 // learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects. If it
@@ -109,14 +122,9 @@ import (
 //
 //   - The method succeeds on the zero value, but decodes less than with your defaults. For example, it decodes
 //     the settings of a plugin only if your defaults list that plugin, and otherwise skips them.
-//   - The method fails half-way, say because the plugin is not listed, and the file also has a mapping with
-//     two readers. That is one with keys for an inline struct with UnmarshalYAML(*yaml.Node), or one that a
-//     method first passes to the UnmarshalYAML of a visibility.Config, and then reads its own keys from.
-//
-// An error from one of your methods, including UnmarshalText, is reported alone, once the file has no other
-// mistakes. The method is called again to find the line.
-//
-// A type that you define from one of this module's, as in "type Fields rewrite.Rule", counts as your own.
+//   - The method fails half-way, say because the plugin is not listed, and the file also has a mapping that two
+//     readers share. A struct shares its mapping with an inline struct that has UnmarshalYAML(*yaml.Node). So does
+//     a method that first calls the UnmarshalYAML of a visibility.Config, and then reads keys of its own.
 //
 // # Limits
 //
@@ -147,8 +155,8 @@ func Unmarshal(data []byte, v any) error {
 	if len(c.faults) > 0 {
 		return c.err()
 	}
-	// The checker has not seen all that a method decodes if the method has failed on a zero value. KnownFields
-	// finds unknown keys there, but would also refuse the sound keys of a mapping that has two readers.
+	// A method that has failed on a zero value may decode more now, which the checker has not seen. KnownFields
+	// refuses unknown keys there. But if two readers share a mapping, it would make each refuse the other's keys.
 	gainsFromKnownFields := c.hasFailedTrial && !c.hasSharedKeys
 	if c.needsKnownFields || gainsFromKnownFields {
 		return c.locate(decodeKnownFields(file.Text, index, &substitution{checked.Content[0], v}))
