@@ -3,8 +3,8 @@ package slip
 // This file has the signs that literal text was meant as a pattern. Real addresses contain every
 // kind of punctuation, so a sign is a whole idiom: /c++, /a[1] and /wiki/Special:Export have none.
 //
-// Four functions look for the parameters of other routers. They differ because a false finding can be costly:
-// it can make a program refuse a prefix or close a route. Only the last function may guess.
+// Four functions look for a parameter in the syntax of other routers, such as /:post. A false finding can make a
+// program refuse a sound rule or route, so the first three are cautious. Only the last function may guess.
 //
 //	function           searches                   finds    but not
 //	routerParameter    paths and templates        /:post   /:path*
@@ -29,7 +29,7 @@ const (
 	FinalWildcard                 // /assets/*
 	Parameter                     // /users/:id and /users/*/files
 	Placeholder                   // /users/{id}
-	Beside                        // /files/{path}*, in a template
+	Beside                        // /files/{path}*, with another router's syntax beside a parameter
 )
 
 // InPath returns the sign that a literal path has, and its offset.
@@ -100,7 +100,7 @@ func InTemplate(template string) (sign Sign, offset int) {
 }
 
 // repeatedParameter returns the offset of a segment such as :path*, or -1. Only the usual names count, since
-// :google+ may be real. InPath does not use it, because programs that mount such a prefix would stop working.
+// :google+ may be real. InPath does not use it, because a program that mounts the prefix /:path+ would then fail.
 func repeatedParameter(template string) int {
 	if !strings.Contains(template, ":") || !strings.ContainsAny(template, "*+") {
 		return -1
@@ -180,8 +180,10 @@ func IsPatternValue(value string) bool {
 }
 
 // ParameterInRegex returns the offset of a segment such as :id or :path* in a regular expression, or -1.
-// Any name counts, except in two places where only usualName does. An expression that ends in "$" is often one
-// real address, such as ^/css/:hover$. And a *, + or ? after the name may be meant as an operator, as in /:zzz+.
+// Any name counts, except in two cases, in which the name has to match usualName:
+//
+//   - The expression ends in "$", since it is then often one real address, such as ^/css/:hover$.
+//   - A *, + or ? follows the name, since that may be meant as an operator, as in /:zzz+.
 func ParameterInRegex(expr string) int {
 	if !strings.Contains(expr, "/:") {
 		return -1
@@ -193,8 +195,9 @@ func ParameterInRegex(expr string) int {
 	return segmentOffset(segment(), expr)
 }
 
-// LikelyParameter is like ParameterInRegex for most words before *, + or ?, as in :post* and :lang?. It
-// can be wrong, so it is only for lists of redirects, where a finding closes no route and fails no command.
+// LikelyParameter returns the offset of a segment such as :post* or :lang?, whose name need not be a usual one,
+// or -1. It can be wrong, so it is only for lists of redirects, where a finding disables no route and fails no
+// command.
 func LikelyParameter(expr string) int {
 	if !strings.Contains(expr, "/:") {
 		return -1
@@ -221,10 +224,10 @@ const (
 )
 
 var (
-	colonSegment     = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)|` + usualWithOperator)
-	usualParameter   = lazily(`/:` + usualName + `[/$(]|` + usualWithOperator)
-	usualRepeat      = lazily(`/:` + usualName + `[*+](?:/|$)`)
-	wordWithOperator = lazily(`/:[A-Za-z]\w+(?:\w[*+](?:[/$]|$)|[a-rt-z]\?(?:/|$))`) // a final s? is a plural
+	colonSegment     = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)|` + usualWithOperator)   // /:post and /:path*
+	usualParameter   = lazily(`/:` + usualName + `[/$(]|` + usualWithOperator)       // /:id$ and /:path*
+	usualRepeat      = lazily(`/:` + usualName + `[*+](?:/|$)`)                      // /:path+
+	wordWithOperator = lazily(`/:[A-Za-z]\w+(?:\w[*+](?:[/$]|$)|[a-rt-z]\?(?:/|$))`) // /:lang?, but not the plural /:posts?
 )
 
 // lazily compiles an expression when it is first needed, which it never is in most programs.

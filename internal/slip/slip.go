@@ -30,7 +30,7 @@ const (
 // references has a group for each Reference: group 1 for the lowest bit, and so on.
 var references = regexp.MustCompile(`(\\[0-9])|(?:^|[/=])(:[A-Za-z_]\w*)|(\$[0-9]|\$\{\w+\})|(\{\w+(?:\.\.\.)?\})`)
 
-// Find returns the first of the references in kinds, and its offset.
+// Find returns the first reference in text that is of one of the kinds, and its offset, or "" and -1.
 func (kinds Reference) Find(text string) (found string, offset int) {
 	for found, offset := range kinds.All(text) {
 		return found, offset
@@ -38,7 +38,7 @@ func (kinds Reference) Find(text string) (found string, offset int) {
 	return "", -1
 }
 
-// All iterates over the references in kinds, with their offsets.
+// All iterates over the references in text that are of one of the kinds, with their offsets.
 func (kinds Reference) All(text string) iter.Seq2[string, int] {
 	return func(yield func(string, int) bool) {
 		// Most texts have no reference, and these quick tests spare them the regular expression.
@@ -87,14 +87,13 @@ func hasLeadingColon(text string) bool {
 	return strings.HasPrefix(text, ":") || strings.Contains(text, "/:") || strings.Contains(text, "=:")
 }
 
-// A Finding is the cause of an error from a Lint method. It has a second remedy for a rule that the gateway
-// has translated from a Kubernetes manifest, such as an Ingress. The author of a manifest has neither the
-// library's actions and path types, nor its syntax for captures.
+// A Finding is the cause of an error from a Lint method. It describes one slip, and how to mend it.
 type Finding struct {
 	Problem string
 	Remedy  string
-	// InManifest is that second remedy. It is empty if the translation, and not the author, may have caused
-	// the finding, which is then not shown for a manifest.
+	// InManifest replaces Remedy for a rule that the gateway has translated from a Kubernetes manifest, such as an
+	// Ingress, whose author cannot use the library's actions, path types or syntax for captures. It is empty if
+	// the translation itself may have caused the finding, which is then not shown for a manifest.
 	InManifest string
 
 	MayBeLiteral bool // the text can be a real address, such as /CSS/:hover, and then is no slip
@@ -117,8 +116,8 @@ func IsVariable(err error) bool {
 // Error returns the problem and the remedy.
 func (f *Finding) Error() string { return f.Problem + ": " + f.Remedy }
 
-// AsRegex continues the advice to make path a regular expression. It returns a clause that says what else has
-// to change then, such as ", and write [^/]+ in place of :id", or "".
+// AsRegex returns a clause to append to the advice that path should be a regular expression. The clause says
+// what else has to change then, such as ", and write [^/]+ in place of :id". It is "" if there is nothing to add.
 func AsRegex(path string) string {
 	switch found, _ := (Colon | Braces).Find(path); {
 	case regexIdiom(path) >= 0:
