@@ -3,15 +3,16 @@ package rewritehttp
 // How the transport of NewProxy reads and closes the body of a request.
 //
 // A transport closes the body even after a failed dial. But the caller may then give the request to another
-// backend, so the client's body has to stay open until it is claimed, which means that no other backend can get
-// it any more. What the transport's Close does therefore depends on the client's protocol:
+// backend, so the client's body, pr.In.Body, has to stay open until it is "claimed" by this backend. A read claims
+// it, and in HTTP/2 a response does too. The transport may also be reading a substitute, which is a body that the
+// caller has put in pr.Out, or the wrapper that httputil puts there in Go 1.26. The transport's Close does this:
 //
-//	protocol  claimed by            closes the client's body  closes any other body
-//	HTTP/1    a read                only if it is claimed     at once
-//	HTTP/2    a read or a response  as soon as it is claimed  when the request has ended
+//	client  the transport reads  the client's body is closed             the substitute is closed
+//	HTTP/1  the client's body    if it is claimed, unless it has Seek    -
+//	HTTP/1  a substitute         only if the substitute closes it        at once
+//	HTTP/2  either               now if it is claimed, or on the claim   when the request has ended
 //
-// The client's body is pr.In.Body. Any other body is a substitute that the caller has put in pr.Out, or the
-// wrapper that httputil puts there in Go 1.26, whose Close leaves the client's body open. Go 1.27 has no wrapper.
+// In Go 1.27, httputil has no wrapper, and closes the client's body itself when ServeHTTP returns.
 
 import (
 	"context"
@@ -51,9 +52,9 @@ type seekingNopCloser struct{ io.ReadSeeker }
 
 func (seekingNopCloser) Close() error { return nil }
 
-// An http2Body lets the transport close the client's body. The wrapper of Go 1.26 prevents that, because closing
-// blocks in HTTP/1. But the transport waits for its pending read, and if the client is silent, only closing ends
-// that read. So a gRPC stream would hang whenever its server ends first.
+// An http2Body lets the transport close the client's body even through the wrapper of Go 1.26, which ignores Close
+// because closing blocks in HTTP/1. The transport waits for its pending read, and if the client is silent, only
+// closing ends that read. Without this type, a gRPC stream would hang whenever the backend ends first.
 type http2Body struct {
 	body         io.ReadCloser // what the transport reads
 	isClientBody bool          // body is clientBody itself
@@ -99,9 +100,9 @@ func claimBody(r *http.Request) {
 	}
 }
 
-// An http1Body remembers that it has been read to its end. The transport reads once more after the last byte,
-// and the server closes the body when the response begins. If the server is first, that read would fail, and the
-// transport would cut off the response. So the failure becomes io.EOF. See https://go.dev/issue/40747.
+// An http1Body remembers that it has been read to its end. The transport reads once more after the last byte, and
+// the proxy's http.Server closes the body when the response begins. A read after that close fails, which would make
+// the transport cut off the response. So that failure becomes io.EOF. See https://go.dev/issue/40747.
 type http1Body struct {
 	body         io.ReadCloser
 	isClientBody bool

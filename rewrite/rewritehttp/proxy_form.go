@@ -1,14 +1,15 @@
 package rewritehttp
 
-// Keeping from the backend of NewProxy what a check has not seen in the request's Form.
+// How NewProxy keeps a backend from getting query pairs that a check of the request's Form has not seen.
 //
 // A check, such as a middleware that refuses FormValue("admin"), sees only the pairs that package url can parse.
-// It misses ?x=1;admin=1, in which a backend may find the pair admin=1. The proxy has two defenses if the form
-// has been parsed. Where formMayLackPairs holds, it drops the pairs that do not parse, and does not send the
-// exact query. Where dropping would not be enough, checkParsedForm refuses the request.
+// It misses ?x=1;admin=1, in which a backend may find the pair admin=1. The proxy normally sends the query byte
+// for byte, but has two defenses if the form has been parsed. Where formMayLackPairs holds, it drops the pairs
+// that do not parse. Where dropping would not be enough, checkParsedForm refuses the request.
 //
-// Rules may have changed the query on its way here. Each rewrite leaves an httpcopy.Record, with the URL before
-// (Client) and after it (NewPath and Query), so the earlier queries can be examined too.
+// Rules may have changed the query on its way here, so earlier queries are examined too. A handler that copies
+// the request to rewrite it leaves an httpcopy.Record. That has the URL before this rewrite and those around it
+// (Client), and the URL afterwards (NewPath and Query). A rewrite in place leaves no Record.
 
 import (
 	"fmt"
@@ -38,8 +39,8 @@ func formMayLackPairs(r *http.Request) bool {
 	// A middleware may have replaced that query, say from a header, so look at what the first rewrite got.
 	first := httpcopy.RecordOf(r).First()
 	if first == nil {
-		// Without a Record, drop pairs as httputil does, unless a rule has written the query. A rule that
-		// changes the query sets Form to nil, but leaves PostForm.
+		// No Record tells the earlier query, so drop pairs as httputil does. The exception is a query that a rule has
+		// rewritten in place, which shows because that sets Form to nil, but leaves PostForm.
 		ruleHasDiscardedForm := r.Form == nil && r.PostForm != nil
 		return !ruleHasDiscardedForm
 	}
@@ -58,15 +59,15 @@ func checkParsedForm(pr *httputil.ProxyRequest) error {
 		if hasTooManyPairs(pr.In, rec.Client.RawQuery, rec.Query()) {
 			return errTooManyPairs
 		}
-		if rec.FollowsForm && mayHaveEscapedPair(rec) { // FollowsForm: the form was parsed before this rewrite
+		if rec.FollowsForm && mayUseUnparsedPair(rec) { // FollowsForm: the form was parsed before this rewrite
 			return errUnseenValue
 		}
 	}
 	return nil
 }
 
-// hasTooManyPairs reports whether one of the queries has more pairs than package url parses for r. It then
-// parses none, so a check sees nothing, and dropping would lose even a pair that a rule has added.
+// hasTooManyPairs reports whether one of the queries has more pairs than package url parses for r. Package url
+// then parses none of them, so a check sees nothing, and dropping would lose even a pair that a rule has added.
 func hasTooManyPairs(r *http.Request, queries ...string) bool {
 	separators := 0
 	for _, query := range queries {
@@ -77,11 +78,11 @@ func hasTooManyPairs(r *http.Request, queries ...string) bool {
 	return err != nil
 }
 
-// mayHaveEscapedPair reports whether a template may have taken its value from a pair that does not parse.
-// RewriteURL removes the pair and escapes the value, so ?id=7; can become /users/7%3B, which nothing drops.
-// The test is a guess: such a pair has vanished, and the result has an escaped ";" or "%". It misses a
-// template that keeps the pair, and mistakes actions such as LowerPath and SetPath for templates.
-func mayHaveEscapedPair(rec *httpcopy.Record) bool {
+// mayUseUnparsedPair reports whether a template may have taken its value from a pair that does not parse.
+// RewriteURL removes the pair and escapes the value, so ?id=7; can become /users/7%3B, and no pair is left to drop.
+// The function guesses from two signs: such a pair has vanished, and the result has an escaped ";" or "%". It
+// misses a template that keeps the pair, and mistakes actions such as LowerPath and SetPath for templates.
+func mayUseUnparsedPair(rec *httpcopy.Record) bool {
 	_, _, isWithoutTemplate := rec.Result.Splice() // holds if at most a prefix of the path has changed
 	if isWithoutTemplate {
 		return false
