@@ -124,7 +124,7 @@ func (s *LabelSelector) toJSON() *jsonSelector {
 // only DefaultExportTo, and only if the mesh has a defaultServiceExportTo. It leaves c unchanged
 // for null and on error.
 //
-// Otherwise it replaces c as a whole, so a preset such as [NamespaceOnly] is no default. A document
+// Otherwise it replaces c as a whole, so nothing remains of a preset such as [NamespaceOnly]. A document
 // without defaultVisibility makes the entries that match no policy public.
 func (c *Config) UnmarshalJSON(data []byte) error {
 	d := decoder{}
@@ -154,7 +154,7 @@ type configForm struct {
 }
 
 // configOutline tells package rewriteyaml which keys a Config is read from, so that it checks only those.
-// With(inner, keys...) adds keys whose values have the outline inner, and nil means that all keys below count.
+// With(inner, keys...) adds keys whose values have the outline inner. A nil inner checks the whole value.
 // Apart from the settings themselves, the top level has these ways to a meshConfig:
 //
 //	meshConfig, pilot.meshConfig                 the values of Istio's Helm chart
@@ -167,7 +167,7 @@ var configOutline = func() *yamlread.Outline {
 	// messageNames are keys such as defaultVisibility, for a document that is serviceEntryVisibility itself.
 	return mesh.With(nil, messageNames...).
 		With(nil, "defaultvisibility", "applytosidecars", "defaultexportto"). // as a YAML library writes them
-		With(mesh, withProtoNames(fieldMesh)...).
+		With(mesh, withProtoNames(fieldMesh)...).                             // meshConfig and mesh_config
 		With(spec, "spec").
 		With(pilot, fieldPilot).
 		With(pilot.With(pilot, fieldPilot), fieldIstiod)
@@ -177,10 +177,13 @@ var configOutline = func() *yamlread.Outline {
 // Labels keep their text, so 1.10 and true need no quotes. It treats errors, and a mesh without
 // serviceEntryVisibility, as [Config.UnmarshalJSON] does.
 //
-// It also reads what such a library writes, which has the names of the Go fields in lower case.
-// A nil DefaultExportTo is written there as an empty list, so in that form an empty list means
-// unset. To store a Config that exports to nobody, give it the item "~". That form keeps the fields
-// that it does not name. Any document with only such keys has that form, even "policies: [{visibility: PUBLIC}]".
+// It also reads what such a library writes for a Config, in which every key is the name of a Go field in lower
+// case. Any document whose keys are all such names is read that way, even "policies: [{visibility: PUBLIC}]",
+// and differs in two points:
+//
+//   - The fields that it does not name keep their values in c.
+//   - An empty defaultexportto means unset, because the library writes nil as an empty list. To store a Config
+//     that exports to nobody, give it the item "~".
 //
 // Read the [advice on YAML] before you embed a Config in a struct.
 //

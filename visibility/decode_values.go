@@ -4,7 +4,7 @@ package visibility
 //
 //	meshConfig: {...}             read by Istio's own chart
 //	pilot: {meshConfig: {...}}    merged over the line above
-//	istiod:                       an umbrella chart, which includes Istio's, passes only this on
+//	istiod:                       all that Istio's chart gets if an umbrella chart includes it
 //	  meshConfig: {...}
 //	  pilot: {meshConfig: {...}}  merged over the line above
 //
@@ -50,7 +50,7 @@ func hasMesh(section jsonread.Value, depth int) bool {
 // so settings both at the top and inside istiod have to be equal.
 func (d *decoder) values(top []member) *Config {
 	atTop := d.chart("", top)
-	exportToAtTop := d.exportTo
+	exportToAtTop := d.exportTo // the second result, which the next call of chart would overwrite
 	d.exportTo = nil
 	inIstiod := d.chart(fieldIstiod, d.nestedMembers("", top, fieldIstiod))
 	switch {
@@ -66,13 +66,13 @@ func (d *decoder) values(top []member) *Config {
 
 // chart reads the values that Istio's chart gets: meshConfig, with pilot.meshConfig merged over it.
 func (d *decoder) chart(path string, values []member) *Config {
-	base := d.mesh(joinPath(path, fieldMesh), d.meshIn(path, values))
+	base := d.mesh(joinPath(path, fieldMesh), d.meshConfigFields(path, values))
 	pilot := joinPath(path, fieldPilot)
-	return d.meshOver(base, joinPath(pilot, fieldMesh), d.meshIn(pilot, d.nestedMembers(path, values, fieldPilot)))
+	return d.mergeMeshOver(base, joinPath(pilot, fieldMesh), d.meshConfigFields(pilot, d.nestedMembers(path, values, fieldPilot)))
 }
 
-// meshIn returns the fields of the meshConfig in an object, and reports settings that are wrongly beside it.
-func (d *decoder) meshIn(path string, section []member) []member {
+// meshConfigFields returns the fields of the meshConfig in an object, and reports settings that are wrongly beside it.
+func (d *decoder) meshConfigFields(path string, section []member) []member {
 	at := joinPath(path, fieldMesh)
 	d.checkMisplaced(path, section, at, fieldVisibility, fieldExportTo)
 	mesh, found := d.find(path, section, fieldMesh)
@@ -84,9 +84,9 @@ func (d *decoder) meshIn(path string, section []member) []member {
 	return d.members(at, mesh)
 }
 
-// meshOver reads a mesh configuration that Helm merges over base. Objects are merged
+// mergeMeshOver reads a mesh configuration that Helm merges over base. Objects are merged
 // field by field, while a list, a scalar or null replaces the value in base.
-func (d *decoder) meshOver(base *Config, path string, fields []member) *Config {
+func (d *decoder) mergeMeshOver(base *Config, path string, fields []member) *Config {
 	if hasField(fields, fieldExportTo) { // even null replaces the list of base
 		d.exportTo = nil
 	}
@@ -123,6 +123,7 @@ const maxSections = 4
 // settings that are read, because ignoring the misplaced ones would then make every entry public.
 func (d *decoder) rejectOtherSections(path string, fields []member, depth int) {
 	for _, m := range fields {
+		// A key that is no valid label name, such as one with a space, is not taken for the name of a subchart.
 		if depth == 0 || m.Value.Kind() != jsonread.Object || !isLabelText(m.Name) || len(m.Name) > maxLabelName {
 			continue
 		}

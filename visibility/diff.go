@@ -221,9 +221,9 @@ func (c *comparison) resolve(client string) (o outcome, exact bool) {
 	return outcome{before, after}, exactBefore || exactAfter
 }
 
-// changed returns a client's outcome, and whether Diff should list it as a change of this host or
-// prefix. If the old and the new entry both come from a wider wildcard or prefix, the change is
-// listed under that wildcard or prefix instead.
+// changed returns a client's outcome, and whether Diff should list it as a change of this host or prefix. That
+// needs two different entries, of which at least one is from an exact view. If both come from a wider wildcard
+// or prefix, the change is listed under that wider name instead.
 func (c *comparison) changed(client string) (o outcome, exact bool) {
 	o, exact = c.resolve(client)
 	return o, exact && o.before != o.after
@@ -244,16 +244,17 @@ func (c *comparison) sameViews(other *comparison) bool {
 // namespace name, so it never has one itself.
 const defaultClient = "*"
 
-// specialClients returns the clients whose outcome may differ from that of defaultClient. Those with an override
-// in an exact view always count. The overrides of wider views count only when they will appear in the result, as
-// a change or as an exception, which keeps the cost of Diff linear. That depends on which exact views have a
-// canonical entry:
+// specialClients returns the clients whose outcome may differ from that of defaultClient. A client with an
+// override in an exact view always counts. One with an override in a wider view counts only if it will appear in
+// the result, as a change or as an exception, which keeps the cost of Diff linear:
 //
-//	neither                              none, since their changes are listed under the wider name
-//	only one                             those of the other index, and for a prefix those of both
-//	both, for a host or single address   none, since the exact view always wins
-//	both, for a prefix, the same entry   only changedWiderOwners
-//	both, for a prefix, another entry    all, since a client's own wider prefix makes it an exception
+//	row  exact views with a canonical entry   clients that are added from the wider views
+//	1    neither                              none, since their changes are listed under the wider name
+//	2    one, for a host or single address    those in the index that lacks the canonical entry
+//	3    one, for a prefix                    those in both indexes
+//	4    both, for a host or single address   none, since the exact view always wins
+//	5    both, for a prefix, the same entry   only changedWiderOwners
+//	6    both, for a prefix, another entry    those in both indexes, since a client's own wider prefix wins
 func (c *comparison) specialClients() map[string]bool {
 	set := make(map[string]bool)
 	add := func(v *view) {
@@ -267,21 +268,21 @@ func (c *comparison) specialClients() map[string]bool {
 		}
 	}
 	if !c.probes[0].hasCanonical() && !c.probes[1].hasCanonical() {
-		return set // all other clients fall through to wider views
+		return set // row 1
 	}
 	o, _ := c.resolve(defaultClient)
-	// The condition selects the second and the last row of the table. Only a prefix has changedWiderOwners.
+	// Rows 2, 3 and 6. changedWiderOwners is not nil exactly if the name is a prefix.
 	if c.probes[0].hasCanonical() != c.probes[1].hasCanonical() || c.changedWiderOwners != nil && o.before != o.after {
 		for _, p := range c.probes {
 			if p.hasCanonical() && c.changedWiderOwners == nil {
-				continue // its exact match wins for every client
+				continue // row 2: in this index, the exact view wins for every client
 			}
 			for _, v := range p.wider {
 				add(v)
 			}
 		}
 	} else {
-		maps.Copy(set, c.changedWiderOwners)
+		maps.Copy(set, c.changedWiderOwners) // rows 4 and 5
 	}
 	return set
 }
