@@ -9,10 +9,10 @@ package split
 // ahead and must wait long for its share to grow. So batches of picks, called stages, follow until the lags
 // are close together. apportion divides the picks of a stage, and a tree (tree.go) interleaves them.
 //
-// Each stage must have only as many picks as all that came before it, because the weights may change again
-// in its middle. A backend that started x picks ahead takes part in a stage only if its ideal number of
-// picks has grown by about x at the stage's end. Half of that growth precedes the stage. So the backend
-// has lost half of its lead before it is picked again, and leads cannot add up over many changes.
+// Each stage has only as many picks as all that came before it, because the weights may change again in
+// its middle. Take a backend that starts 10 picks ahead. It gets no picks until a stage at whose end its
+// ideal number has grown by about 10. Half of that growth precedes the stage. So a backend loses half of its
+// lead before it is picked again, and leads cannot add up over many changes.
 
 import (
 	"cmp"
@@ -20,8 +20,8 @@ import (
 	"slices"
 )
 
-// The number of catch-up picks. More of them precede a cycle that is stored as a tree. A table is more
-// exact than they are and should take over soon, but a tree is not, so nothing is lost by starting it late.
+// The number of catch-up picks. More of them precede a cycle that is stored as a tree, because a tree
+// follows the weights no more closely than catch-up picks do, so nothing is lost by starting it late.
 const (
 	catchUpPicks     = 64
 	catchUpPicksTree = 4096

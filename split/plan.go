@@ -5,8 +5,8 @@ package split
 //
 // A backend's lag is its ideal number of picks minus its actual number. A backend with a positive lag is
 // behind, and one with a negative lag is ahead. With the weights 3 and 1, the first pick goes to the first
-// backend and leaves the lags -1/4 and +1/4. A whole cycle gives each backend exactly its share, and so
-// changes no lag. A plan that inherits lags from earlier weights therefore begins with picks that reduce
+// backend and leaves the lags -1/4 and +1/4. A whole cycle gives each backend exactly its share, so repeating
+// it reduces no lag. A plan that inherits lags from earlier weights therefore begins with picks that reduce
 // them: single catch-up picks, and then batches called stages (catchup.go).
 //
 // The members are all backends, and a member is active if its weight is positive. The algorithms see only
@@ -80,6 +80,7 @@ func newPlan(s Schedule, members []member, memberLags []int64) plan {
 
 	fitsTable := total <= maxTable && len(members) <= maxTable
 	n := int64(len(active))
+	// Equal weights need no tree. Other weights do if their table would be too long, or too slow to build.
 	needsTree := total > n && (!fitsTable || s == SmoothWRR && n*total > maxSmoothSteps)
 	// lags is indexed like active. planCatchUp, planStages and balanceLags each change it in place, so that
 	// it ends up with the lags from which the cycle starts.
@@ -112,7 +113,7 @@ func newPlan(s Schedule, members []member, memberLags []int64) plan {
 	default:
 		p.kind = kindTable
 		if memberLags != nil {
-			// This tree only tells balanceLags which light backends must not be ahead together.
+			// balanceLags limits how far groups of backends are ahead. This tree only defines those groups.
 			balanceLags(newTree(weights), lags)
 		}
 		var slots []int32
@@ -164,7 +165,7 @@ func newDivisor(n uint64) divisor {
 	return divisor{n, magic, uint8(shift)}
 }
 
-// mod returns t modulo n, for t below 2^63.
+// mod returns t modulo n, for t below 2^63. The &63 spares the compiler a test for an oversized shift.
 func (d *divisor) mod(t uint64) uint64 {
 	q, _ := bits.Mul64(t, d.magic)
 	return t - q>>(d.shift&63)*d.n
@@ -242,8 +243,9 @@ func (p *plan) lagsAfter(members []member, t uint64) []int64 {
 		return lags
 	}
 	start := p.cycleStart()
+	// Whole cycles cancel out, except in a tree, whose first cycles may make up for initial lags.
 	if t > start && p.kind != kindTree {
-		t = start + (t-start)%p.cycle // whole cycles cancel out
+		t = start + (t-start)%p.cycle
 	}
 	counts := p.countPicks(len(members), t)
 	active := activeIndexes(members)

@@ -5,9 +5,10 @@ package split
 // -log2(u/2^64). The lowest score/weight wins. With the weights 3 and 1 and the scores 2 and 1, the first
 // backend wins, because 2/3 is less than 1. The shortcuts in this file must never change the winner.
 //
-// u is mix(a ^ b), where a comes from the hash and b from the backend. hash.go divides mix into beginMix and
-// endMix, and beginMix distributes over ^. So it is applied to a once per pick and to b once per picker,
-// which leaves u = endMix(key ^ halfMixedID). endMixHigh is cheaper, and gets the top 31 bits of u right.
+// u is mix(a ^ b), where mix scrambles bits, a comes from the hash and b from the backend. To save work per
+// backend, hash.go divides mix into two halves, so that u = endMix(beginMix(a) ^ beginMix(b)). beginMix(a) is
+// the key, computed once per pick, and beginMix(b) is halfMixedID, computed once per picker. endMixHigh is a
+// cheaper endMix that gets only the top 31 bits of u right.
 
 import (
 	"math"

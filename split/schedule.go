@@ -36,15 +36,17 @@ func goesBefore(turns []turn, a, b int32) bool {
 	return a < b
 }
 
-// maxUrgentLag caps the initial lag, in picks, that counts towards a deadline.
+// maxUrgentLag caps the initial lag, in picks, that counts towards a deadline. That limits how far a
+// deadline can lie in the past, so that a fixed shift makes every deadline positive.
 const maxUrgentLag = 4
 
 // tijdeman returns a cycle of total slots, of which backend i gets exactly weights[i]. It requires n ≥ 2
 // backends and total ≤ maxTable.
 //
-// This is earliest-deadline-first scheduling. With d = 2n-2, a backend's next turn is released, which means
-// that it may be taken, when its lag reaches 1/d. Its deadline is when the lag reaches 1 - 1/d. Each slot
-// goes to the released turn with the earliest deadline. In slots, counted from 1, the two times are:
+// This is earliest-deadline-first scheduling, with the constant d = 2n-2 from Tijdeman's theorem. A backend's
+// next turn is released, which means that it may be taken, when the backend's lag reaches 1/d. The turn's
+// deadline is when the lag reaches 1 - 1/d. Each slot goes to the released turn with the earliest deadline.
+// In slots, counted from 1, the two times are:
 //
 //	release  = (received + 1/d - initial lag) · total/weight, rounded up
 //	deadline = (received + 1 - 1/d - initial lag) · total/weight
@@ -63,13 +65,14 @@ func tijdeman(weights []int64, total int64, initialLags []int64) []int32 {
 	// enqueue computes backend i's next turn. It adds the turn to ready if it is
 	// released by slot t, and otherwise to the list for its slot.
 	enqueue := func(i int32, t int64) {
-		// key/weight is the deadline times d·lagUnit/total, which clears its fractions. The middle term adds
-		// the same amount to every backend's quotient, and keeps an overdue deadline from being negative.
+		// Both formulas are multiplied by d·lagUnit to clear their fractions. The deadline is not converted to
+		// slots: goesBefore divides the key by the weight, and the factor total is the same for all. The term
+		// w·d·maxUrgentLag·lagUnit shifts all deadlines alike, so that an overdue one has no negative key.
 		x := &turns[i]
 		w := uint64(weights[i])
 		x.key = (uint64(x.received+1)*d-1)*lagUnit + w*d*maxUrgentLag*lagUnit - uint64(min(initialLags[i], maxUrgentLag*lagUnit)*int64(d))
 		x.weight = w
-		// slot is the release. missing is the first factor of its formula, times d·lagUnit.
+		// slot becomes the release. missing is the ideal number of picks that the backend must reach by then.
 		slot := int64(0)
 		if missing := int64((1+uint64(x.received)*d)*lagUnit) - initialLags[i]*int64(d); missing > 0 {
 			hi, lo := bits.Mul64(uint64(total), uint64(missing))

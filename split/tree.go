@@ -34,12 +34,11 @@ type node struct {
 // newTree returns the nodes of a Huffman tree over positive weights, the root
 // last.
 //
-// Each ancestor of a leaf makes a rounding error of at most 1/2, which reaches
-// the leaf in proportion to its share of the subtree on that side. In a Huffman
-// tree, weights grow towards the root at least as fast as the Fibonacci
-// numbers. A leaf therefore deviates by less than
-// 1/2·(1/1 + 1/1 + 1/2 + 1/3 + 1/5 + …) = 1.68, for any number of leaves. Heavy
-// leaves are also near the root, which keeps the average pick short.
+// Each node rounds the picks of its children by at most 1/2. A leaf with a third of a child's weight bears
+// a third of that child's error. In a Huffman tree, weights grow towards the root at least as fast as the
+// Fibonacci numbers, so the errors of all ancestors add up to less than
+// 1/2·(1/1 + 1/1 + 1/2 + 1/3 + 1/5 + …) = 1.68, for any number of leaves. Heavy leaves are also near the
+// root, which keeps the average pick short.
 func newTree(weights []int64) []node {
 	n := len(weights)
 	type subtree struct {
@@ -82,8 +81,9 @@ func newTree(weights []int64) []node {
 // of a node. Without that limit, many light backends could be ahead together, and a heavy backend in the
 // same subtree would get no picks until their leads were gone. TestBalanceLags checks both properties.
 //
-// Each round shifts the lags that have not been raised equally, so that all lags sum to 0, and then raises
-// the lags that are too far ahead. With the weights 1, 1 and 8, the light backends share a subtree:
+// Each round has two steps. It shifts all lags by one amount so that they sum to 0, but spares those that
+// it has raised before. Then it raises the lags that are too far ahead. With the weights 1, 1 and 8, the
+// light backends share a subtree:
 //
 //	before   -0.5   -0.5   1    the subtree is 1 ahead
 //	raised   -0.25  -0.25  1    the subtree is 1/2 ahead, but the sum is 1/2

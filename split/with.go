@@ -59,7 +59,7 @@ func (m member) hash() uint64 { return mix(Hash(m.name) + uint64(m.nth)*goldenRa
 //
 // With returns the same errors as New. For n backends it takes time in the order
 // of n log n, plus that of building the table. If the names, their order and the
-// weights are unchanged, it shares p's table, and the length of the cycle costs nothing.
+// weights are unchanged, it shares p's table and builds none.
 func (p *Picker) With(backends []Backend) (*Picker, error) {
 	if p == nil {
 		p = new(Picker)
@@ -98,9 +98,9 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 	// There are three plans to choose from. The targets of a picker are its active backends.
 	//
 	//  1. The same backends are active, in the same proportions. The old plan goes on from the same pick.
-	//  2. No active backend has a lag, so a plain cycle is fair. It begins with its first pick, unless there
-	//     is no history to continue: all active backends are new, or no earlier picker had two active ones.
-	//     Then it begins at the old position, or at Options.Phase, so that replicas do not pick in step.
+	//  2. No active backend has a lag, so a plain cycle is fair. It normally begins with its first pick.
+	//     But if all active backends are new, or no earlier picker had a choice between two, it begins at
+	//     the old position or at Options.Phase, so that replicas of a proxy do not pick in step.
 	//  3. Otherwise the plan first reduces the lags, which are clamped if the set of names has changed.
 	sameActive, anyKnown, anyLag := len(next.targets) == len(p.targets), false, false
 	for _, c := range next.targets {
@@ -154,9 +154,9 @@ func (p *Picker) canReusePlan(old *Picker, from []int) bool {
 // reindexedPlan returns p's plan with its indexes translated to those of members. from[i] is the index in p
 // of members[i], or -1. lags holds the current lags of members, and is modified and retained.
 //
-// The plan keeps p's pick numbers, and later adds the effect of all picks since pick 0 to the initial lags
-// of the active members. So those get p's initial lags back: a lag that has gone from 0 to 1/2 would
-// otherwise be read as 1. Nothing is added for the other members, whose current lags are right as they are.
+// The plan keeps p's pick numbers, so lagsAfter will count all picks since pick 0 for the active members.
+// Their initial lags must therefore be those of p: with their current lags, the picks so far would count
+// twice. lagsAfter counts nothing for the inactive members, so these start from their current lags.
 func (p *Picker) reindexedPlan(from []int, lags []int64, members []member) plan {
 	q := p.plan
 	q.initialLags = lags
