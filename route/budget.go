@@ -79,7 +79,7 @@ func matchWithin[T string | []byte](b *budget, e *expression, text T) (bool, err
 		// A path, cookie or query value had to be found or decoded before the match.
 		work += int64(len(text) / preparedBytes)
 	}
-	b.spent += min(work, e.WorstCase(len(text))) // the extra charge must not exceed the worst case of e
+	b.spent += min(work, e.WorstCase(len(text))) // one match is never charged more than that estimate
 	if !isFinished {
 		return false, e.tooLong
 	}

@@ -59,11 +59,10 @@ func (x *index) newMemberIndex(members []member) *memberIndex {
 		for kind, tests := range [...][]condition{sieve.Header: when.headers, sieve.Cookie: when.cookies, sieve.Parameter: when.query} {
 			for j := range tests {
 				c, field := &tests[j], sieve.Field{Kind: sieve.Kind(kind), Name: tests[j].Name}
-				// Only a condition with a regular expression has the error tooLong set.
 				if c.Test == Equals {
 					needs[i] = append(needs[i], sieve.Need{Field: field, Value: c.Value})
 				} else if c.expr.tooLong != nil && (strictest[field] == nil || c.expr.CoveredBytes < strictest[field].CoveredBytes) {
-					strictest[field] = &c.expr
+					strictest[field] = &c.expr // tooLong is set only if c has a regular expression
 				}
 			}
 		}
@@ -91,7 +90,7 @@ func (mi *memberIndex) canUseSieve(x *index, req *request) bool {
 // choose returns the position of the first member whose conditions hold or refuse the request, or -1.
 // canUseSieve must have accepted the request.
 func (mi *memberIndex) choose(x *index, members []member, req *request) (int, error) {
-	var refusal error // of the member that First returns, which is the last one for which it gets true
+	var refusal error // of the member that First returns, which is the last one that the callback accepts
 	value := func(f sieve.Field) (string, bool) { return x.value(req, f) }
 	i := mi.sieve.First(value, func(i int) bool {
 		lost, _, err := x.firstFailure(&x.when[members[i].when], req)

@@ -13,11 +13,12 @@ package route
 // tried, so the lookup only holds it. For /api/admin, record 1 matches and the held route loses. For /api/x,
 // no record before 2 matches, and chooseBefore in merged.go returns the held route.
 //
-// Two templates of equal precedence also get several records each, if their routes are declared in turns.
+// Families also arise without priorities, from a tie between templates such as /{a}.{b} and /{a}-{b}. If
+// their routes are declared alternately, each template needs several records to keep the routes in order.
 
 import "slices"
 
-// A family has the routes of all records of one host and path that have conditions.
+// A family joins the records that have conditions and share a host and a path.
 type family struct {
 	members []member // the routes with their conditions, in order of precedence
 	records []uint32 // for each member, the index of its record

@@ -37,9 +37,9 @@ func newNamedGroups(e *expression, parsed *regex.Expr) (g *namedGroups, err erro
 	// The product must not overflow, even when find adds the length of a path to it.
 	g.re.Budget = min(e.Budget, math.MaxInt/2/groupBudgetFactor) * groupBudgetFactor
 	if e.matchesAll {
-		// CoveredBytes is the length of path below which even the worst case fits the budget, so it grows
-		// with the budget. The lookup has not compiled e, which needs no ^ to match at the beginning.
+		// CoveredBytes is the path length below which even the worst case fits the budget, so it grows too.
 		g.re.CoveredBytes = min(e.CoveredBytes, math.MaxInt/groupBudgetFactor) * groupBudgetFactor
+		// Lookups never run e, so it is not compiled yet. It matches at the start of any path, even without ^.
 		g.re.Regexp, err = automata.Compile(parsed.String())
 	}
 	return g, err
@@ -66,8 +66,8 @@ func (g *namedGroups) find(path string) []inspect.Capture {
 		path = string(escape.AppendNormal(make([]byte, 0, len(path)), path, false))
 	}
 	re := g.re
-	re.Budget += min(len(path), math.MaxInt/2) // for reading the path, whose end the lookup may not have reached
-	var nilBudget *automata.Budget             // nil on purpose: no request pays, and only the limit of re applies
+	re.Budget += min(len(path), math.MaxInt/2) // groups may need the whole path, unlike the lookup
+	var nilBudget *automata.Budget             // a nil Budget charges nobody, so only re.Budget applies
 	match, isFinished := nilBudget.AppendMatches(make([]int, 0, re.Offsets()), &re, &automata.Query{Path: path})
 	if !isFinished {
 		match = nil

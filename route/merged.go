@@ -14,6 +14,8 @@ package route
 // For GET /users/bob, the literals yield 2 and the templates 1, so a cursor over both starts at 1. An
 // expression comes before that, so the expressions are consulted, and 0 does not match. Record 1 fails on its
 // method, the cursor advances to 2, and that wins. Expression 3 is never run.
+//
+// The functions return a route or -1. An error refuses the request, and always comes with the route at fault.
 
 import (
 	"cmp"
@@ -24,9 +26,9 @@ import (
 // noRecord is greater than the number of every record.
 const noRecord = math.MaxUint32
 
-// A mergedHost holds the indexes of a merged host's templates and regular expressions. Its literal paths
-// are in a hash table, the pathTable. There each path has a cell, whose target refers to a list of the
-// records with that path, one for each priority.
+// A mergedHost holds the indexes of a merged host's templates and regular expressions. The host's literal
+// paths are in a hash table, the pathTable. Each path has one entry there, called a cell, and the cell's
+// target is the list of the records with that path, one for each priority.
 type mergedHost struct {
 	expressions   expressionIndex
 	templates     uint32 // the root of their tree, or 0
@@ -36,8 +38,9 @@ type mergedHost struct {
 	onlyTemplates bool // all records are templates, and none is in a family (see family.go)
 }
 
-// isMerged reports whether a host needs a mergedHost. It does if it has a family, a template or many
-// expressions, or if it has too many paths to scan and a RegexFirst or a priority can beat a longer match.
+// isMerged reports whether a host needs a mergedHost. A family, a template or many expressions always
+// need one. Without those, a small host is scanned in order, and a large one is left to its pathTable,
+// unless a RegexFirst or a higher priority can beat the longest match that the pathTable finds.
 func (x *index) isMerged(h int32) bool {
 	var count [len(pathTypeNames)]int
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
@@ -49,6 +52,7 @@ func (x *index) isMerged(h int32) bool {
 	if count[Template] > 0 || count[Regex]+count[RegexFirst] > fewExpressions {
 		return true
 	}
+	// The records from regexTail on are all of type Regex and are tried last in any case, so they do not count.
 	host := &x.hosts[h]
 	return host.regexTail-host.first > fewRecords && (count[RegexFirst] > 0 || x.priority(host.first) != x.priority(host.regexTail-1))
 }
@@ -81,7 +85,7 @@ func (x *index) indexMerged(pt *pathTable, h int32, filters filterCache) {
 		onePriority:   len(literals) > 0 && x.priority(literals[0]) == x.priority(literals[len(literals)-1]),
 		onlyTemplates: len(templates) == len(x.recordsOf(h)), // templates lacks the later records of a family
 	})
-	pt.merged = uint32(len(x.merged))
+	pt.merged = uint32(len(x.merged)) // the index plus 1, because 0 means not merged
 
 	key := func(at uint32) uint64 {
 		r := &x.records[at]
@@ -127,8 +131,8 @@ func (x *index) findMerged(pt *pathTable, longest uint32, path string, req *requ
 	}
 	x.advance(&m, 0)
 	first := m.host.expressions.first
-	// In the common case, the first match precedes all expressions and has no conditions. The target
-	// of such a record is its route.
+	// In the common case, the first match precedes all expressions and has no conditions. The flag hasMembers
+	// is then clear, which means that the record's target is a route, and not a list of routes to choose from.
 	if m.record < first && x.records[m.record].target&hasMembers == 0 {
 		return int32(x.records[m.record].target), nil
 	}
@@ -159,13 +163,13 @@ func (x *index) findTemplate(root uint32, path string, req *request) (int32, err
 type matchCursor struct {
 	host        *mergedHost
 	path        string
-	longestCell uint32    // of the longest literal match that may have records left, plus 1; 0 if none
+	longestCell uint32    // 1 + the cell of the longest literal match that may have records left, or 0
 	record      uint32    // the current one, or noRecord after the last
 	held        heldRoute // a route from a family, which waits until the records before it have been tried
 }
 
 // advance moves m to the first matching record that is at least from, which must not decrease between calls.
-// It walks the cells of all literal matches, from the longest to the shortest, which x.parents links.
+// It visits all literal matches, the longest first: x.parents leads from a cell to the next shorter match.
 func (x *index) advance(m *matchCursor, from uint32) {
 	m.record = noRecord
 	for at := m.longestCell; at != 0; at = x.parents[at-1] {

@@ -68,7 +68,8 @@ const (
 )
 
 // pathKey returns the key of the path stored at offset in index.text. n is the number of literal bytes
-// that the path begins with. The Prefix "/" is stored as "", but counts as one byte.
+// that the path begins with. The Prefix "/" is stored as "", but counts as one byte,
+// like the TextPrefix "/". The table at the top of this file explains the shifts.
 func pathKey(offset uint32, t PathType, n int) uint64 {
 	key := uint64(offset)
 	switch t {
@@ -94,9 +95,9 @@ func (pr *pendingRoute) rank() uint64 {
 func (pr *pendingRoute) pathType() PathType { return PathType(pr.sizeAndType & typeMask) }
 
 // numberTemplates sorts the templates, so that a literal segment comes before a parameter, and replaces the
-// offset in each key with the template's place in that order. Templates share a place if neither is more
-// specific. hasTies reports that this happens to two that differ in more than the names of their
-// parameters, as /{a}.{b} and /{a}-{b} do.
+// offset in each key with the template's place in that order. Two templates share a place if neither is more
+// specific. hasTies reports whether different templates do so, such as /{a}.{b} and /{a}-{b}. Templates that
+// differ only in the names of their parameters count as the same.
 func (b *builder) numberTemplates() (hasTies bool) {
 	type template struct {
 		*pendingRoute

@@ -32,8 +32,8 @@ type expression struct {
 	source     string // the expression, changed to match escapes in either case; empty if matchesAll is set
 	matchesAll bool   // it matches every path, and has no Regexp
 
-	// Priced has the compiled Regexp and its Price. For a path it also has Openings, which are literal
-	// texts with one of which every match begins.
+	// Priced has the compiled Regexp and its Price. For a path it also has Openings, a set of literal texts.
+	// Every match begins with one of them.
 	automata.Priced
 
 	// budget.go needs these to charge a lookup for a match.
@@ -102,13 +102,13 @@ func checkPathNesting(e *regex.Expr) error {
 	return err
 }
 
-// maxAdvised is the length of the longest expression for which an error spells out a corrected one. A longer
-// correction cannot be cut short as other quotations are, because its beginning would match other paths.
+// maxAdvised is the length of the longest expression for which an error spells out a corrected one. Errors
+// shorten other long texts, but a shortened expression would be wrong advice, as it matches other paths.
 const maxAdvised = 1024
 
 // noSlashExpr returns the error for an expression that does not begin with a slash. Simply putting a slash
 // in front would often change its meaning, so the advice depends on the text. parsed and invalid are the
-// results of parsing it.
+// results of parsing it. Some advice begins with /{0}, which passes as a leading slash but consumes no text.
 func noSlashExpr(text string, parsed *regex.Expr, invalid error) error {
 	var advice string
 	switch {

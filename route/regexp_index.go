@@ -26,7 +26,7 @@ type expressionIndex struct {
 	first         uint32           // records[0], or noRecord
 	records       []uint32         // in ascending order
 	filter        *automata.Filter // yields indexes in records
-	longPathBytes int              // the length from which a path counts as long for one of the expressions
+	longPathBytes int              // from this path length on, some expression is costly to run; see newPass
 }
 
 // A filterCache lets hosts with the same list of expressions share a filter.
@@ -66,14 +66,15 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 	return ei
 }
 
-// newPass returns the settings for a pass over all expressions. A pass normally stops checking a candidate
-// once it is told apart from the others, because running it is as fast. On a long path, running it could
-// exceed its budget and refuse the request, so the pass is Thorough and rules out all that it can.
+// newPass returns the settings for a pass over all expressions. On a short path, the filter may yield a
+// candidate before it has read the whole path, because running the expression is as fast as reading on. On a
+// long path, that run could exceed its budget and refuse the request, so a Thorough pass rules out all it can.
 func (ei *expressionIndex) newPass(path string, steps int) automata.Pass {
 	return automata.Pass{Before: len(ei.records), Thorough: len(path) >= ei.longPathBytes, Steps: steps}
 }
 
-// filterGivesUp reports whether host h has a filter, and its pass over path gives up.
+// filterGivesUp reports whether host h has a filter, and its pass over path gives up. Explanations run
+// every expression, and need this to choose useFilter as a lookup does (see chooseUpTo).
 func (x *index) filterGivesUp(h int32, path string) bool {
 	table := x.hosts[h].pathTable
 	if table == 0 || x.pathTables[table-1].merged == 0 {
@@ -115,7 +116,7 @@ func (x *index) chooseUpTo(m *matchCursor, at uint32, req *request, useFilter bo
 	}
 	matched, err := x.matches(&x.records[at], m.path, useFilter, &req.budget)
 	if err != nil {
-		return x.firstRoute(&x.records[at]), err
+		return x.firstRoute(&x.records[at]), err // a refusal names a route, which ends the search
 	}
 	if !matched {
 		return -1, nil

@@ -8,8 +8,8 @@ package route
 // hold whenever its own do. A test here may miss a shadow, but must never report a route that can be chosen.
 //
 // There are two proofs of covering. The first starts from spans, which are the literal beginnings of patterns.
-// The second compares the texts of two expressions: /u/[0-9]+/x continues the text of /u/[0-9]+, which
-// therefore matches all of its paths.
+// The second compares the texts of two expressions. One continues another if it only appends parts that
+// narrow the match, as /u/[0-9]+/x does to /u/[0-9]+. The shorter expression then covers the longer one.
 
 import (
 	"cmp"
@@ -110,7 +110,7 @@ func (s span) contains(inner span) bool {
 	if s.fold {
 		s.text, inner.text = strings.ToLower(s.text), strings.ToLower(inner.text)
 	} else if inner.fold && strings.ToLower(s.text) != strings.ToUpper(s.text) { // s.text has letters
-		return false // (?i)/a also matches /A, which /a does not
+		return false // /(?i)a also matches /A, which /a does not
 	}
 	switch rest, ok := strings.CutPrefix(inner.text, s.text); {
 	case !ok || s.kind == TextPrefix:
@@ -134,10 +134,10 @@ func (x *index) covers(outer, inner *record) bool {
 	if inner.pathType().isRegex() && inner.path == outer.path { // one expression, with two types or priorities
 		return true
 	}
-	// outer is an expression, so run it on the text that begins all paths of inner. That ends at the first
-	// escape, which has several spellings. A match is a proof if the text is inner's only path, as for
-	// /[a-z]+$ and the Exact /abc, or if outer also matches whatever follows, as for /[a-z]+ and the Prefix
-	// /abc. If inner ignores case, its paths have no one beginning to test.
+	// outer is an expression. Run it on the text that begins all paths of inner, up to the first escape, which
+	// has several spellings. If inner ignores case, there is no such text. Otherwise a match is a proof if
+	//  - the text is inner's only path: /[a-z]+$ covers the Exact /abc, or
+	//  - outer is open-ended, so that it matches whatever follows too: /[a-z]+ covers the Prefix /abc.
 	text, _, hasEscapes := strings.Cut(b.text, "%")
 	if isOnePath := b.kind == Exact && !hasEscapes; b.fold || !isOnePath && !x.exprs[outer.path].openEnded {
 		return false
@@ -236,7 +236,7 @@ func (s *shadowSearch) visit(check func(record uint32)) {
 	s.sorted, s.stack = s.sorted[:0], s.stack[:0]
 }
 
-// findContinued notes the earlier records on the stack whose expression that of the record at continues.
+// findContinued fills s.continued[at] from the records on the stack.
 func (s *shadowSearch) findContinued(at uint32) {
 	textOf := func(record uint32) string { return s.x.exprs[s.x.records[record].path].text }
 	for _, outer := range s.stack[:min(len(s.stack), maxCovers)] {

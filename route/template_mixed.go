@@ -41,8 +41,9 @@ type reversedForm struct {
 	backwards string
 }
 
-// addMixedSegments builds the suffix tree for the templates in records, and returns its root. Their outlines
-// (see template.go) agree in the first depth bytes, after which each has a form.
+// addMixedSegments builds the suffix tree for the templates in records, and returns its root. A template is
+// stored as its outline, which has a mark for each parameter; mixedMark is the {} of a form. The outlines of
+// records agree in the first depth bytes, after which each has a form.
 func (x *index) addMixedSegments(records []uint32, depth int) uint32 {
 	formOf := func(at uint32) string {
 		rest := x.pathOf(&x.records[at])[depth:]
@@ -87,12 +88,12 @@ func (x *index) addSuffixTree(sorted []reversedForm, size int) uint32 {
 }
 
 // searchSuffixTree continues the search s behind every form, at or below the node id, that matches
-// s.padded[pos:end]. That is what remains of the request's segment.
+// s.padded[pos:end]. s.padded holds the request's path, and that range is what remains of its segment.
 func (x *index) searchSuffixTree(s *treeSearch, id uint32, pos, end int) {
 	for id != 0 {
 		e := &x.suffixNodes[id]
-		left := end - int(e.size)
-		if left <= pos { // no byte is left for a parameter
+		suffixStart := end - int(e.size)
+		if suffixStart <= pos { // no byte is left for a parameter
 			return
 		}
 		for _, f := range x.forms[e.firstForm:e.endForm] {
@@ -106,7 +107,7 @@ func (x *index) searchSuffixTree(s *treeSearch, id uint32, pos, end int) {
 				x.searchTree(s, f.next, end)
 			}
 		}
-		id = x.child(&e.children, s.padded[left-1])
+		id = x.child(&e.children, s.padded[suffixStart-1])
 	}
 }
 

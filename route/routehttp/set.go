@@ -3,9 +3,9 @@ package routehttp
 // Finding the route for a request as a ServeMux does, which can take several lookups.
 //
 // An endpoint is the value of one route. It is open if it also matches longer paths, and it is a directory
-// if its shortest path ends in a slash, as /admin/ does. A request for /admin must be redirected to that
-// directory, which may have a login, and not be served by a route for /. With those two routes and the
-// RegexFirst /[a-z]+/$, it takes three lookups:
+// if its shortest path ends in a slash, as /admin/ does. The depth of a path is its number of slashes. A
+// request for /admin must be redirected to /admin/, which may have a login, and not be served by a route
+// for /. With those two routes and the RegexFirst /[a-z]+/$, it takes three lookups:
 //
 //  1. /admin finds the route for /. That is open, and a directory has the depth of /admin/, so go on.
 //  2. /admin/ finds the expression. An expression causes no redirect, but may hide a directory.
@@ -26,7 +26,7 @@ type routeSet struct {
 	lookUp          inroute.Finder[*endpoint] // looks a request up in table
 	lookUpDirectory inroute.Finder[*endpoint] // the same among directories alone; nil if there is no expression
 	spellings       []spellingGroup           // for paths that have %40 where a route has @; see spelling.go
-	directoryDepths map[int]bool              // the numbers of slashes that the paths of directories have
+	directoryDepths map[int]bool              // the depths at which there is a directory
 	methods         []string                  // all that have a route, sorted
 }
 
@@ -45,13 +45,14 @@ type match struct {
 func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 	m, err := s.find(s.lookUp, u, u.Path, r)
 	if err != nil || m.endpoint != nil && !m.endpoint.isOpen || strings.HasSuffix(u.Path, "/") {
-		return m, err
+		return m, err // only a miss or an open route can give way to a directory, and only if a slash is missing
 	}
 	depth := strings.Count(u.Path, "/") + 1
 	if !s.directoryDepths[depth] {
 		return m, nil
 	}
 	withSlash, err := s.find(s.lookUp, u, u.Path+"/", r)
+	// Look behind an expression for a directory, unless that expression has matched without the slash too.
 	if e := withSlash.endpoint; e != nil && e != m.endpoint && isExpression(e.pattern.Type) {
 		withSlash, err = s.find(s.lookUpDirectory, u, withSlash.path, r)
 	}
