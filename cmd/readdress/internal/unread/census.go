@@ -11,6 +11,7 @@ package unread
 //
 // A "passive" object, such as a Secret, a Service or a Middleware, has an effect only if something names it.
 // A "foreign" object is of an unknown kind. An "exempt" object is of a kind that the user has called harmless.
+// isRead holds for the kinds that the loader understands, such as Ingress.
 
 import (
 	"bytes"
@@ -29,25 +30,31 @@ import (
 // A census has all objects of one configuration, including those that the loader does not use.
 type census struct {
 	*Index
-	list             []*object
-	copies           map[ingress.ObjectRef][]*object     // by identity; a repository has one for each cluster
-	counted          map[ingress.ObjectRef]bool          // the result: the objects that count
-	targets          map[cause.Ref]bool                  // what the search reached, by kind, name or both, as a patch selects
-	rejected         map[ingress.Source]ingress.Severity // the objects that Kubernetes would reject
-	served           map[ingress.Source]bool             // the objects that have routes, and their Services
-	addresses        map[string]bool                     // the classes and Gateways that have routes
-	namespaces       map[string]bool                     // the namespaces that have objects
-	words            map[string]bool                     // the words in the objects that count
-	patched          map[string]bool                     // the words in the patches that such objects hold
-	namers           map[ingress.ObjectRef]*object       // for an object that is no root, the object that names it
-	documents        map[*manifests.Object]*survey.Document[manifests.Object]
-	destinations     map[string]bool            // the namespaces that kustomizations give to objects
-	dirs             map[string]bool            // the directories that have or include objects
-	imposed          map[string]imposed         // the namespaces, prefixes and suffixes that each directory gets
-	looseFiles       map[string]bool            // the paths of the files without objects
-	valuesFiles      fileNames                  // the files of values that Helm releases name, but looseFiles lacks
-	holders          holders                    // the objects that hold the values of Helm releases
-	needs            needs                      // what the routes in those values may refer to
+	list   []*object
+	copies map[ingress.ObjectRef][]*object // by identity; a repository has one for each cluster
+
+	counted map[ingress.ObjectRef]bool // the result of the search: the objects that count
+	targets map[cause.Ref]bool         // the objects reached, by kind, by name and by both, to look up a patch's target
+
+	rejected   map[ingress.Source]ingress.Severity // the objects that Kubernetes would reject
+	served     map[ingress.Source]bool             // the objects that have routes, and their Services
+	addresses  map[string]bool                     // the classes and Gateways that have routes
+	namespaces map[string]bool                     // the namespaces that have objects
+
+	words   map[string]bool               // the words in the objects that count
+	patched map[string]bool               // the words in the patches that such objects hold
+	namers  map[ingress.ObjectRef]*object // for an object that is no root, the object that names it
+
+	// What a source repository has beside its objects: kustomizations, and the values of Helm releases.
+	documents    map[*manifests.Object]*survey.Document[manifests.Object]
+	destinations map[string]bool    // the namespaces that kustomizations give to objects
+	dirs         map[string]bool    // the directories that have or include objects
+	imposed      map[string]imposed // the namespaces, prefixes and suffixes that each directory gets
+	looseFiles   map[string]bool    // the paths of the files without objects
+	valuesFiles  fileNames          // the files of values that Helm releases name, but looseFiles lacks
+	holders      holders            // the objects that hold the values of Helm releases
+	needs        needs              // what the routes in those values may refer to
+
 	selected         map[selection]bool         // the labels for which a selector may ask
 	hosts            func() map[string]bool     // see hostsOfRoutes
 	hasUnseenRoutes  bool                       // a kustomization adds a chart or outside resources, which may name anything
@@ -142,6 +149,7 @@ var supportKinds = strings.Fields("ServiceAccount Role ClusterRole PersistentVol
 func (c *census) countOthers() {
 	var roots []*object
 	nameable := c.byName((*object).isPassive)
+	// A kustomization may list resources that were not read, or have the field helmCharts.
 	lacksRoutes := survey.Of(c.config.Set).LacksResources || hasDeparture(c.config.Set, "helmcharts")
 	for _, o := range c.list {
 		if c.writesSecretOfGuard(o) { // such as a SealedSecret with the passwords of a login
@@ -157,7 +165,7 @@ func (c *census) countOthers() {
 		case c.neederOf(o) != "": // the values of a chart may name o
 			roots = append(roots, o)
 		case c.isExempt(o):
-		case o.isAttached:
+		case o.isAttached: // a policy is compared with the routes of its target, but what it names has to count
 			roots = append(roots, c.namedIn(o, c.textsOf(o), nameable)...)
 		case c.mattersByItself(o):
 			roots = append(roots, o)
@@ -252,7 +260,7 @@ func (c *census) mattersByItself(o *object) bool {
 		return true
 	case o.isPassive(): // the comparison of routes sees it only if it is loaded, and named in the usual way
 		return o.unused && c.isNamedByRoute(o) || actsWithoutBeingNamed(o) || c.isReachedIndirectly(o)
-	case o.unused:
+	case o.unused: // the loader has left it out, so no route shows it
 		return true
 	case o.is("Ingress"): // this case and the next two find an object from which no route was compiled
 		return c.config.DialectOf(o.source()) == ""
@@ -263,7 +271,7 @@ func (c *census) mattersByItself(o *object) bool {
 	case o.is("ReferenceGrant"):
 		return grantsMore(o)
 	}
-	return !o.is("HTTPProxy")
+	return !o.is("HTTPProxy") // Index.Shared covers an HTTPProxy even if it has no route
 }
 
 // isExposed reports whether clients can reach a Service from outside. It may be that of a controller.

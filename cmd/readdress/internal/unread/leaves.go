@@ -118,8 +118,9 @@ func normal(text string) string {
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
 }
 
-// keep files a leaf under its item of spec.rules, or under "" if it is in none. An exact leaf is dropped, unless
-// it leads to other objects, gives the order of filters, or is of a kind that may have to be compared whole.
+// keep files a leaf under its item of spec.rules, or under "" if it is in none. It keeps an exact leaf only if
+// the leaf names other objects, gives the order of filters, or is in a Middleware or TraefikService, of which
+// the routes may show only a part.
 func (s *splitter) keep(l leaf) {
 	if l.exact && len(l.names) == 0 && !s.reportedAtRoutes() && l.unindexed != filterType {
 		return
@@ -146,7 +147,8 @@ func (s *splitter) addClass(spec map[string]any) {
 }
 
 // Twin is the name of the field that says that a rule of an HTTPRoute has a twin: a next rule with the same
-// matches and nothing else, which answers with an error while Traefik drops the first rule.
+// matches and nothing else. Traefik drops a rule while its Middleware is missing, and the twin then answers
+// with an error, so that no broader rule gets the requests.
 const Twin = "the twin of a rule"
 
 // addRoute records the twins of an HTTPRoute, and the listeners that it names if their Gateway
@@ -218,15 +220,16 @@ func (s *splitter) value(at leaf, v any) {
 	switch v := v.(type) {
 	case nil:
 	case []any:
-		owners := make(map[string]int)
+		earlier := make(map[string]int)
 		for i, item := range v {
-			s.value(at.item(i, item, owners), item)
+			s.value(at.item(i, item, earlier), item)
 		}
 	case map[string]any:
 		if len(v) == 0 && s.Ref.Kind != "ConfigMap" {
 			s.value(at, "{}") // an empty object can turn something on, as compress: {} does
 		}
-		if s.Ref.Kind == "Ingress" && v["kind"] == "TraefikService" && v["apiGroup"] != "traefik.io" { // routes show only its kind and name
+		// Routes show only the kind and name of a resource backend, so an unusual API group needs a leaf.
+		if s.Ref.Kind == "Ingress" && v["kind"] == "TraefikService" && v["apiGroup"] != "traefik.io" {
 			group := at.member("apiGroup")
 			group.value = fmt.Sprint(v["apiGroup"])
 			s.keep(group)
@@ -260,9 +263,9 @@ func (l leaf) member(name string) leaf {
 var unordered = regexp.MustCompile(`^spec\.(tls|includes|rules\.(http\.paths|backendRefs)|weighted\.services|routes(\.services)?(\.cookieRewritePolicies)?)$`)
 
 // item returns the paths of v, which is item i of the list at l. The key identifies the item, so that a
-// setting which moves to another item is a change. owners counts the earlier items by their [ownerOf],
-// which tells apart two items that are for the same thing.
-func (l leaf) item(i int, v any, owners map[string]int) leaf {
+// setting which moves to another item is a change. earlier counts the items before v by their [subjectOf],
+// so that two items for the same path or Service still get different keys.
+func (l leaf) item(i int, v any, earlier map[string]int) leaf {
 	index := "[" + strconv.Itoa(i) + "]"
 	l.path, l.names = l.path+index, nil
 	switch fields, _ := v.(map[string]any); {
@@ -273,18 +276,18 @@ func (l leaf) item(i int, v any, owners map[string]int) leaf {
 		l.key += fmt.Sprint(" ", fields["port"], " ", fields["hostname"])
 	case l.unindexed == "spec.rules": // keep files each rule on its own, so the key needs nothing to tell them apart
 	case unordered.MatchString(l.unindexed):
-		owner := ownerOf(fields)
-		l.key += owner + "#" + strconv.Itoa(owners[owner])
-		owners[owner]++
+		subject := subjectOf(fields)
+		l.key += subject + "#" + strconv.Itoa(earlier[subject])
+		earlier[subject]++
 	default:
-		l.key += index + ownerOf(fields)
+		l.key += index + subjectOf(fields)
 	}
 	return l
 }
 
-// ownerOf tells an item from its siblings by what it is for: the requests of a route, or the
+// subjectOf returns a digest of what an item of a list is for: the requests of a route, or the
 // Service or cookie that it names. Those fields may be exact, and then have no leaves of their own.
-func ownerOf(item map[string]any) string {
+func subjectOf(item map[string]any) string {
 	conditions, _ := item["conditions"].([]any)
 	var texts []string
 	for _, c := range conditions {

@@ -4,12 +4,12 @@ package unread
 // HelmRelease of Flux, has only the chart's values. So each word in the values about routes or guards (access
 // restrictions) is taken for the name of an object, and a change to an object of that name prevents a proof.
 //
-// For example, a release that deploys to the namespace shop has ingress.tls[0].secretName: cert. The word cert
-// is recorded under shop and under somewhere. A Secret cert in shop finds the first entry, and one in blog
-// finds none. Two keys stand in for a namespace that is not known:
+// For example, a release that deploys to the namespace shop has ingress.tls[0].secretName: cert. Then a Secret
+// cert in shop may be needed, and one in blog is not. Either namespace can be unknown, so there are two more keys:
 //
-//   - somewhere is for an object whose namespace is not known. Every word is also recorded under it.
-//   - anywhere is for a release whose namespace is not known. Every lookup also tries it.
+//	the release deploys to  its words are recorded under  and are found for an object in
+//	shop                    shop and somewhere            shop, or an unknown namespace
+//	an unknown namespace    anywhere and somewhere        any namespace, known or not
 
 import (
 	"cmp"
@@ -35,7 +35,7 @@ type neededName struct {
 	isData          bool // the entry is for Secrets and ConfigMaps, which fewer fields can name
 }
 
-// somewhere is the key under which the entries of all namespaces are repeated.
+// somewhere is the key for looking up an object of unknown namespace. It repeats the entries of all namespaces.
 const somewhere = "?"
 
 // whyNeeded is the advice for a change to what the values in an object or a file may need.
@@ -61,11 +61,11 @@ func (c *census) findNeeds() needs {
 	return n
 }
 
-// addNeeds records what the values in texts may need. by is their needer, and own has its namespaces.
-// h says to which namespaces the release deploys.
+// addNeeds records what the values in texts may need: a ReferenceGrant, the default IngressClass, and objects
+// by name. by is their needer, and own has its namespaces. h says to which namespaces the release deploys.
 func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...string) {
 	routes, guards := valuesOfRoutes(texts), c.guardsAmong(texts)
-	if h.feedsRoute {
+	if h.feedsRoute { // a release puts all of these values below a key such as ingress
 		routes = texts
 	}
 	routes = append(routes, generatedFor(routes, texts)...)
@@ -99,13 +99,14 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...s
 	}
 }
 
-// guardsAmong returns the values about guards. It takes a text such as a chart's values.yaml apart, so
-// that one annotation does not make a name of each word. A text that is no YAML counts as a whole.
+// guardsAmong returns the values about guards. One value may be the text of a whole values.yaml. If a guard's
+// annotation is in that text, it is split into its own values, or every word of the file would become a name.
+// A text that is no YAML stays whole. mentionsReserved finds what no user may call harmless, such as a guard.
 func (c *census) guardsAmong(texts []value) (guards []value) {
 	var values []value
 	for _, v := range texts {
 		holdsGuards := keyInText.MatchString(v.text) && mentionsReserved(v.text) && !mentionsReserved(v.path)
-		refersToItself := strings.Contains(v.text, ".Values.") // an annotation may then take any other value
+		refersToItself := strings.Contains(v.text, ".Values.") // a template may copy any value into the annotation
 		if !holdsGuards || refersToItself {
 			values = append(values, v)
 			continue
@@ -196,8 +197,8 @@ func mayNameData(path string) bool {
 const maxTraefikID = 63 + 1 + 253
 
 // namesOfTraefikID returns the entries for a reference such as shop-auth@kubernetescrd, whose ID shop-auth
-// joins a namespace and a name. One entry is the ID with "@". The others, shop-auth and auth, are the names
-// that a Middleware can have if its namespace is not known.
+// joins a namespace and a name. The entry shop-auth@ is for a Middleware whose namespace is known, so that
+// neederOf can compute its ID. The entries shop-auth and auth are the names that any other Middleware may have.
 func namesOfTraefikID(id string) []neededName {
 	if len(id) > maxTraefikID {
 		return nil
@@ -234,7 +235,7 @@ func (c *census) neederOf(o *object) string {
 	return needer
 }
 
-// namerOf returns the object or file whose values have this name for this namespace, or "".
+// namerOf returns the needer whose values have this name for this namespace, or "".
 func (n needs) namerOf(kind, namespace, name string) string {
 	isData := kind == "Secret" || kind == "ConfigMap"
 	return cmp.Or(n.names[neededName{namespace, name, isData}], n.names[neededName{anywhere, name, isData}])

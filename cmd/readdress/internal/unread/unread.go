@@ -7,7 +7,7 @@
 //
 // For example, routes do not show the annotation example.com/tier: gold on an Ingress. It becomes a [Field]
 // with the key "Ingress example.com/tier" and the value "gold". The key leaves out the name of the Ingress,
-// so renaming the Ingress changes no Field. [Missing] finds the Fields that only one configuration has.
+// so a renamed Ingress still matches. [Missing] finds the Fields that only one configuration has.
 package unread
 
 import (
@@ -79,7 +79,7 @@ type Index struct {
 	classless   map[ingress.Source]bool // the Ingresses that name no class
 	sections    map[section]bool        // the listeners, rules and ports to which a sectionName may refer
 	hasReleases bool                    // a controller has several ConfigMaps
-	limited     map[string]string       // a digest of the paths that count towards each limit
+	limited     map[string]string       // for each limit on requests or connections, a digest of its paths
 }
 
 // New returns the Index of c.
@@ -166,6 +166,7 @@ func (x *Index) Route(s *engine.Site) *Route {
 // classes, and the settings of controllers. That includes the Ingresses and HTTPProxies which
 // have none of the given routes, because they can add a canary or set something for a host.
 func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
+	// First collect the objects that the routes name, and the ports that they use of each backend.
 	served, shared := make(map[ingress.Source]bool), slices.Clone(x.global)
 	counted := make(map[*Route]bool)
 	ports, backends := make(map[*object][]int), []*object(nil)
@@ -185,6 +186,7 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 			}
 		}
 	}
+	// Then add the Ingresses and HTTPProxies that have none of the routes.
 	for _, o := range x.config.Set.Objects() {
 		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
 		if !served[source] && (x.config.DialectOf(source) != "" || o.Ref.Kind == "HTTPProxy") {
@@ -197,6 +199,7 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 	for _, o := range shared {
 		delete(ports, o)
 	}
+	// Last, visit each shared object once. The list grows by the objects that those name in turn.
 	seen := make(map[*object]bool)
 	shared, fields = append(shared, backends...), append(fields, x.winners()...)
 	for i := 0; i < len(shared); i++ {
@@ -243,6 +246,7 @@ type walker struct {
 	steps  []step    // what the Middlewares and filters do, in their order
 }
 
+// walk visits o, and notes its class or Gateways as shared.
 func (x *Index) walk(o *object, rule string) *walker {
 	w := &walker{Index: x, seen: make(map[*object]bool)}
 	if o == nil { // the controller's own route
@@ -264,8 +268,8 @@ const (
 // one. With whole set, it adds the exact fields too. That is needed for a Middleware or TraefikService that
 // an unread field names, because the routes may then show only a part of that object.
 func (w *walker) visit(o *object, rule string, whole bool) {
-	// An exempt object gets here if, say, it is a Knative Service with the name of a backend. The object
-	// of a proxy is visited although it is exempt, because it may restrict access to the route.
+	// An object of a kind that [Harmless] exempts gets here if, say, it is a Knative Service with the name of a
+	// backend. If its API group is that of a proxy, it is visited anyway, because it may restrict access.
 	if w.seen[o] || w.isExempt(o) && !matches(proxyGroups, o.Ref.Group) {
 		return
 	}
@@ -304,7 +308,7 @@ type object struct {
 	// part, and idle has the annotations that a problem shows to have no effect.
 	inexact, idle  map[string]bool
 	configures     string            // the dialect whose ConfigMap it is, or ""
-	further        bool              // it is a further ConfigMap of a controller, and all of its keys are unread
+	further        bool              // it is a second or later ConfigMap of a controller, so all of its keys are unread
 	unused         bool              // the loader has left it out, because it is rejected, repeated or encrypted
 	ofInstallation bool              // it belongs to the installation of a controller
 	isAttached     bool              // it is a policy or endpoints, and is compared together with its targets
