@@ -1,5 +1,12 @@
 package convert
 
+// This file compares a source with HTTPRoutes that were converted earlier, and perhaps edited since.
+//
+// If the source has several ingress classes, a conversion gives each its own Gateway, because one class is often
+// private: with the classes internal and public, -gateway edge makes edge-internal and edge-public. The class is
+// read back from that name, and each class is compared on its own, as one "part". An edit can also do harm
+// without changing a route. The checks here report that as a "gap": a doubt that prevents a proof of equality.
+
 import (
 	"cmp"
 	"fmt"
@@ -15,13 +22,6 @@ import (
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
-
-// Comparing a source with HTTPRoutes that were converted earlier, and perhaps edited since.
-//
-// A conversion gives each ingress class a Gateway of its own, because one class is often private: with the
-// classes internal and public, the Gateway edge becomes edge-internal and edge-public. The class is read back
-// from that name, and each class is compared on its own, as one "part". Whatever an edit may have broken
-// without changing a route is added as a gap, which prevents a proof.
 
 // Against returns the comparisons of source, which was loaded with read, and the HTTPRoutes of
 // edited. They excuse the same differences as [Options.Verify]. Run them, and then call [Result.Remark].
@@ -47,15 +47,17 @@ func Against(source, edited *engine.Config, read *engine.Options, target Target,
 	addGap := func(format string, args ...any) {
 		parts[0].Gaps = append(parts[0].Gaps, diff.Gap{Reason: fmt.Sprintf(format, args...)})
 	}
-	// A finding that needs a person becomes a gap, since comparing routes cannot settle it. The findings
-	// about classes are replaced by the check below.
-	leftToRemarks := func(d lint.Diagnostic) bool { return !needsPerson(&d) || d.Code == string(CodeClass) }
-	r.Findings = lint.Sorted(slices.DeleteFunc(r.Findings, leftToRemarks))
+	// A finding about the source that a person has to decide becomes a gap, since comparing routes cannot
+	// settle it. The findings about classes are dropped, because the classes are checked below.
+	makesNoGap := func(d lint.Diagnostic) bool { return !needsPerson(&d) || d.Code == string(CodeClass) }
+	r.Findings = lint.Sorted(slices.DeleteFunc(r.Findings, makesNoGap))
 	for _, d := range r.Findings {
 		addGap("%v needs a person: %s: %s", d.At, d.Code, d.Message())
 	}
-	// Either the classes had to be merged unasked, or some routes are on a Gateway of no class and no part
-	// compares them. The part for such routes has the class "", and byClass puts it last if there is one.
+	// With several classes, there is a gap in two cases:
+	//   - A class has no Gateway of its own (the map is nil), so the classes were merged.
+	//   - Some routes belong to no class ("" is among the map's values), and no part compares them. Such a part
+	//     has the class "" and comes last. It exists only if the source has HTTPRoutes or HTTPProxies too.
 	if len(classes) > 1 && (classOfGateway == nil || r.parts[len(r.parts)-1].class != "" && slices.Contains(slices.Collect(maps.Values(classOfGateway)), "")) {
 		addGap("the source has several classes, and the routes are not on one Gateway NAME-CLASS for each: check who can reach them, and then add -merge-classes")
 	}
@@ -71,12 +73,13 @@ func (c *conversion) against(edited *engine.Config) (err error) {
 	if c.source, err = c.reference(); err != nil {
 		return err
 	}
-	read := c.readBack()
+	read := c.readBack() // the options for loading the HTTPRoutes; c.read has those for the source
 	read.Handled, read.Select = c.read.Handled, func(o *dialects.Objects) {
 		*o = *edited.Objects
 		o.Ingresses, o.HTTPProxies = nil, nil // the old objects may stay in the files during a migration
 	}
-	// The routes are loaded twice: in the target proxy's order of precedence, and in the usual order.
+	// usual ranks routes by host first, as the Gateway API does. own is the same, unless the target proxy puts
+	// the rules of all hosts in one order.
 	own, usual, err := served(edited.Set, read, c.opts.implementation())
 	if err != nil {
 		return err
@@ -113,7 +116,7 @@ func classOfEach(c *engine.Config, classes map[string]ingress.Source) map[string
 // serial matches the number in a series of Gateways such as edge and edge-2, made for too many listeners.
 var serial = regexp.MustCompile(`-\d+$`)
 
-// classIn returns the longest class that ends the name of a Gateway, or "".
+// classIn returns the longest class that ends the name of a Gateway, or "". edge-public-2 has the class public.
 func classIn(gateway string, classes map[string]ingress.Source) string {
 	for _, name := range []string{gateway, serial.ReplaceAllString(gateway, "")} {
 		for rest, more := name, true; more; {
@@ -158,14 +161,14 @@ func (c *conversion) checkGateways() {
 	if len(output.Objects.Gateways) == 0 {
 		c.result.remark("the Gateway is not among the files, so its listeners and certificates are not compared")
 	}
-	var series []string // more than one distinct name in it means a gap
+	var series []string // the name of each parent without its number, so that edge and edge-2 count as one
 	gatewayOfHost := make(map[string]string)
 	for _, r := range output.Objects.HTTPRoutes {
 		for _, p := range r.Parents {
 			name := (&Ref{p.Namespace, p.Name}).String()
 			for _, host := range r.Hostnames {
 				gatewayOfHost[host] = cmp.Or(gatewayOfHost[host], name)
-				if gatewayOfHost[host] != name { // the host is on two Gateways, so their numbers must not be cut off
+				if gatewayOfHost[host] != name { // a host on two Gateways: add the name with its number too
 					series = append(series, name)
 				}
 			}

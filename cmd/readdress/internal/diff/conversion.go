@@ -18,7 +18,7 @@ type Conversion struct {
 	Writes func(unread.Field) bool
 	// Excuses reports whether two routes may differ. Either can be nil.
 	Excuses func(was, now *engine.Site) bool
-	// Lost gets from [Diff.CompareInput] the excused fields of A whose loss is worth telling the user.
+	// Lost has the excused fields of A that a user may miss in B. [Diff.CompareInput] fills it in.
 	Lost []unread.Field
 }
 

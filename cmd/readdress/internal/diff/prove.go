@@ -4,9 +4,8 @@ package diff
 // requests alike. What it cannot decide becomes a Gap, in which generated requests look for a difference.
 // A "site" is one route of a configuration.
 //
-// Run compares only the routes. The command then calls CompareListeners, CompareInput, CompareObjects and
-// AddUnread, which may add gaps, so Proved is final only after those. CompareInput has to follow Run, because
-// it looks at the pairs of sites that Run's requests have reached.
+// Run compares only the routes. The comparisons of listeners, unread fields and other objects come after it and
+// may add gaps, so Proved is final only then. CompareInput needs the pairs of sites that Run has reached.
 
 import (
 	"cmp"
@@ -42,7 +41,7 @@ func (d *Diff) Run(s Sample) error {
 	earlierGaps := len(d.Gaps) // the gaps from before the proof get no requests, which could not settle them
 	report := d.prove(s.Port)
 	// Requests are generated from a and b, which may be cut down, but always run against d.A and d.B.
-	// The examples of the analysis count as compared requests only if the sample is limited to the gaps.
+	// The analysis also gives example requests. By default they only mark the sites that they reach.
 	a, b, runExample, n := d.A, d.B, d.reach, s.N
 	switch {
 	case isLongList(a) || isLongList(b): // a rule file with too many rules to sample them all
@@ -51,7 +50,7 @@ func (d *Diff) Run(s Sample) error {
 			rules, n = rulesBesideVerdict, requestsBesideVerdict
 		}
 		a, b = excerpt(a, b, rules), excerpt(b, a, rules)
-	case s.N == 0 && a.Rules == nil && b.Rules == nil: // no rule file, so only the gaps need requests
+	case s.N == 0 && a.Rules == nil && b.Rules == nil: // no rule file: sample only the gaps, and count the examples
 		a, b, runExample = undecided(a, d.Gaps[earlierGaps:]), undecided(b, d.Gaps[earlierGaps:]), d.Compare
 	}
 	if a == d.A || len(a.Sites)+len(b.Sites) > 0 { // unless cutting down has left nothing to sample
@@ -67,8 +66,8 @@ func (d *Diff) Run(s Sample) error {
 			return err
 		}
 	}
-	// Replay each difference that the analysis has found. If its request shows none, it remains a gap.
-	// Otherwise Compare records the request, unless an earlier request has differed in the same way.
+	// Replay each difference that the analysis has found. If its request shows none, and no conversion excuses
+	// the two routes, it remains a gap. Compare records the request, unless another has differed in the same way.
 	for _, found := range report.Found {
 		r := engine.RequestOf(found.Request)
 		result, err := d.run(&r)
@@ -110,7 +109,8 @@ func (d *Diff) options(port int) *analysis.Options {
 	return &analysis.Options{Port: cmp.Or(port, -1), URLsOnly: d.A.RewritesOnly || d.B.RewritesOnly, Ignore: d.ignore}
 }
 
-// prove runs the analysis, and records its assumptions and those of its gaps that the change can affect.
+// prove runs the analysis, and records its assumptions and gaps. d.doubt drops a gap that no edit from A to B
+// can affect.
 func (d *Diff) prove(port int) (report analysis.Report[analysis.Difference]) {
 	switch {
 	case d.A.Rules != nil && d.B.Rules != nil:
@@ -170,7 +170,7 @@ func (d *Diff) reach(r *engine.Request) error {
 
 // addUncompared adds gaps for the routes that a cluster may serve although no request passes them here.
 // These are the routes that are closed (answer with an error) on both sides, and the routes that are hidden
-// by a route of another class or Gateway, which in a cluster has an address of its own.
+// by a route of another kind, class or Gateway, which in a cluster has an address of its own.
 func (d *Diff) addUncompared(port int) {
 	for _, s := range d.A.Sites {
 		if d.closed[s] {
@@ -207,13 +207,13 @@ func (d *Diff) addUncompared(port int) {
 	}
 }
 
-// ignore reports whether the analysis should overlook that the route of has a setting which other lacks.
-// It overlooks the defaults of different controllers, the layout of snippets, and a default of nginx that
-// one side writes out.
+// ignore reports whether the analysis should overlook the setting s, in which the routes of and other differ.
+// It overlooks the defaults of different controllers, the layout of snippets, and a default of ingress-nginx
+// that one side writes out.
 func (d *Diff) ignore(s ingress.Setting, of, other *site.Route) bool {
 	ours, theirs := d.dialectOf(of), d.dialectOf(other)
 	switch {
-	case s.Default && (ours != theirs || s.Name == ingress.SettingVerbatim): // this default depends on the mode of loading
+	case s.Default && (ours != theirs || s.Name == ingress.SettingVerbatim): // the default of Verbatim depends on -mode
 		d.defaults[s.Name+" of "+ours] = true
 		return true
 	case s.Name == ingress.SettingPolicy && d.Converted == nil:
