@@ -46,7 +46,7 @@ func (f *folder) readAll(root string) error {
 	} else {
 		errs = append(errs, f.unappliedGuards(files)...)
 	}
-	var readErrs []error
+	var readErrs []error // returned unless Survey is set and some input is found; errs is always returned
 	var nothingFound error = &Error{Position{File: f.show(root)}, "there is no file that ends in .yaml, .yml or .json"}
 	foundInput, firstProblem := false, len(s.Problems)
 	for _, file := range files {
@@ -80,6 +80,7 @@ func (f *folder) readAll(root string) error {
 	}
 	f.reportUnknown(kustomizations)
 	f.recordDepartures(kustomizations, files)
+	// Filter only the problems of this directory, which begin at firstProblem.
 	s.Problems = s.Problems[:firstProblem+len(f.withoutSourceNotes(s.Problems[firstProblem:]))]
 	if !foundInput && readErrs == nil {
 		errs = append(errs, nothingFound)
@@ -210,9 +211,7 @@ func (f *folder) skip(file string, err error) (isSource bool) {
 }
 
 // review finishes a file that was read with Survey. If no object in it matters, the problems of documents
-// that are no Kubernetes objects become notes. Then each object learns which kustomizations list, patch or
-// move it, for Set.Attribute. Its document gets the names and namespaces that it may have once rendered,
-// which readdress diff needs to follow references.
+// that are no Kubernetes objects become notes. Then it relates each object to its kustomizations.
 func (f *folder) review(file string, problems []Problem) {
 	objects := f.set.byFile[f.show(file)]
 	if !slices.ContainsFunc(objects, (*surveyed).matters) {
@@ -236,6 +235,7 @@ func (f *folder) review(file string, problems []Problem) {
 		to = nil
 	}
 	for _, o := range objects {
+		// Set.Attribute needs to know which kustomizations list, patch or move (rename or relocate) the object.
 		o.listedBy = k
 		if p := k.patcher; p != nil && (p.targets[""] || p.targets[o.Ref.Name]) {
 			o.patchedBy = &p.gap
@@ -248,6 +248,7 @@ func (f *folder) review(file string, problems []Problem) {
 		} else if !o.hasNamespace { // Flux and Argo CD can set a namespace from outside
 			o.movedBy = &k.gap
 		}
+		// To follow references, record the namespaces and names that the object may have once rendered.
 		o.document.Listed, o.document.Destination, o.document.Namespaces = true, to.only(), to.namespacesOf(o)
 		o.document.Moved = o.movedBy != nil || !slices.Equal(o.document.Namespaces, []string{o.Ref.Namespace})
 		f.set.place(o)

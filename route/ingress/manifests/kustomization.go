@@ -10,6 +10,7 @@ package manifests
 //	addAlwaysCompared  is too common for a note   nothing            always
 //	addTargeted        changes other objects      nothing            if those may affect a request
 //
+// The field vars is an exception: it goes to addPatch, but gets only a note, and diff does not compare it.
 // addPatchText also keeps the text of a patch, in which diff looks for the values of Helm charts.
 // An "overlay" is a kustomization that lists another, its "base", among its resources.
 

@@ -126,13 +126,15 @@ func (s *Set) clashBehind(at *surveyed, p Problem) *gap {
 		if inUse == nil {
 			continue
 		}
-		// Two routes that seem to share a Service or a Gateway do not if they end up in different namespaces.
+		// inUse may be another route, which seems to share a Service or to compete on a Gateway with this one.
+		// If the two end up in different namespaces, each has its own Service or Gateway there.
 		meetsOnlyByName := errors.Is(p.Err, cause.ErrSameService) || traits.Has(p.Code, traits.Rivalry) && s.haveOwnGateways(route, inUse)
 		if meetsOnlyByName && movedApart(route, inUse) {
 			return route.movedBy
 		}
 		meant := s.meantBy(route, inUse)
-		// The route means a namesake. That excuses the problem, unless the namesake would cause it too.
+		// If the route means a namesake, that excuses the problem, unless the namesake would cause it too:
+		// it is equivalent to inUse, or it is a Gateway that also lacks the route's listener.
 		if meant != nil && meant != inUse && !meant.repeats(inUse.Object) && !meant.lacksListenerFor(route) {
 			return clashBetween(inUse, meant)
 		}

@@ -70,8 +70,9 @@ func (s *Set) addGap(g *gap) {
 	}
 }
 
-// addName records that an object exists in some namespace. g is the gap that hides or moves it, or nil if
-// it is read as it is. The first gap stays. An empty name stands for an object whose name is not known.
+// addName records that an object exists in some namespace, for gapHiding. g is the gap that hides or moves it,
+// or nil if it is read as it is. A gap replaces nil, but not an earlier gap. An empty name stands for an object
+// whose name is not known. Ingresses are left out, because nothing refers to one by name.
 func (s *surveyState) addName(kind, name string, g *gap) {
 	for _, name := range controllers.Spellings(kind, name) {
 		if key := [2]string{kind, name}; s.names[key] == nil && kind != "Ingress" {
@@ -143,7 +144,7 @@ func (s *Set) examine(object *Object) bool {
 	if o.lines != nil {
 		s.addName(o.Ref.Kind, o.Ref.Name, o.variables)
 	}
-	s.addName(o.Ref.Kind, o.Ref.Name, nil)
+	s.addName(o.Ref.Kind, o.Ref.Name, nil) // no effect if the name has a gap already
 	return true
 }
 
@@ -165,7 +166,8 @@ func (s *Set) findPlaceholders(o *surveyed, key string, n *document.Node) {
 	}
 	for _, m := range placeholder.FindAllStringSubmatchIndex(n.Text(), -1) {
 		text, name := n.Text()[m[0]:m[1]], n.Text()[max(m[2], 0):max(m[3], 0)]
-		// m[5] > m[4] means that text follows the name, as in ${name:=default}. $${name} is escaped.
+		// name is empty for a Helm action, so that always counts. m[5] > m[4] means that the second group has
+		// text, as in ${name:=default}. $${name} is escaped.
 		isFlux := name == strings.ToUpper(name) || m[5] > m[4] || slices.Contains(nameFields, key) || strings.HasSuffix(key, "-range")
 		if isFlux && !strings.HasPrefix(text, "$$") {
 			s.addPlaceholder(o, Position(o.file.PositionIn(n, m[0])), text)
@@ -218,8 +220,9 @@ func (s *Set) Attribute(p Problem) Problem {
 		p.Severity = ingress.Note
 	case g != nil:
 		p = g.Problem
-		p.Severity = min(p.Severity, ingress.Warning)
+		p.Severity = min(p.Severity, ingress.Warning) // a lower value is more severe
 	case p.Code == ingress.CodeUnknownService && (s.installsCharts || s.names[[2]string{"Service"}] != nil):
+		// A chart is installed, or an unread document is a Service of unknown name.
 		p.Severity, p.Status = ingress.Note, 0
 		p.Detail = fmt.Sprintf("there is no Service %s in namespace %s among these files, but one of their charts may provide it", p.Missing.Name, p.Missing.Namespace)
 	}
@@ -275,9 +278,9 @@ func isAboutStandIn(p Problem) bool {
 	return traits.Has(p.Code, traits.Overlaid) || p.Code == ingress.CodeBadEntry && p.Origin.Key == "host" || errors.Is(p.Err, cause.ErrHost)
 }
 
-// gapHiding returns the gap that may explain why an object is not found, or nil. movedBy is the gap that moves the
-// referring object, and is the answer if the name exists in any namespace. An unread object of unknown name
-// may be the missing one too, except that Attribute makes a note of that case for a Service.
+// gapHiding returns the gap that may explain why a reference finds no object, or nil. If the name exists in
+// some namespace, that is movedBy, the gap that moves the referring object, or else the object's own gap.
+// Otherwise it is the gap of an unread object of unknown name. For a Service, Attribute handles that case.
 func (s *surveyState) gapHiding(kind, name string, movedBy *gap) *gap {
 	for candidate := range controllers.NamesOfMissing(kind, name) {
 		if g, exists := s.names[[2]string{kind, candidate}]; exists {

@@ -95,7 +95,7 @@ func targetsOf(edits []edit) (targets []target) {
 }
 
 // allTargetsOf returns the targets of t. If t generates an object, the names that prefixes, suffixes and
-// patches give to that object are targets too, because no manifest exists under which to record them.
+// patches give to that object are targets too. Other objects have such names in their own survey.Document.
 func (k *kustomization) allTargetsOf(t targetedField) []target {
 	targets := slices.Clone(t.targets)
 	if t.generates != "" {
