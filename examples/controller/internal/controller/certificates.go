@@ -7,11 +7,12 @@ package controller
 //
 //  1. loadCertificates parses the Secrets into b.bySecret. It adds them to b.certificates or, with -host-owners,
 //     to b.byNamespace, so that only the namespace that owns a host can give it a certificate.
-//  2. Compiling the routes asks hasCertificate, and reports the hosts of ingress-nginx's Ingresses. They go into
-//     b.hosts, and those with spec.tls into the list "secured". Only now is b.owner known, for certificateFor.
+//  2. The routes are compiled, which calls hasCertificate. That yields the hosts of ingress-nginx's Ingresses
+//     (b.hosts), those of them with spec.tls (secured), and the namespace that owns each host (b.owner).
 //  3. chooseCertificates adds ingress-nginx's choice for each secured host to b.certificates.
-//  4. The check functions run. The self-signed default of -drop-in is added later, or it would hide problems.
-//  5. noteExpiries goes through b.tlsHosts, in which steps 1 and 3 have collected the hosts.
+//  4. The check functions report problems. Only then is the self-signed default of -drop-in added, so that
+//     they can tell a host without a certificate from one with a wrong certificate.
+//  5. noteExpiries records the certificate that each host ends up with.
 
 import (
 	"cmp"
@@ -34,9 +35,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/sni"
 )
 
-// loadCertificates loads all certificates, and gives each host that of the oldest object
-// that lists it. The Secrets of ignored Ingresses are loaded but given to no host. With -drop-in, the same
-// goes for ingress-nginx's Ingresses, whose hosts are left to chooseCertificates.
+// loadCertificates loads all certificates. Each host gets that of the oldest Ingress that lists it, or else
+// that of the oldest HTTPProxy. The Secrets of ignored Ingresses are loaded but given to no host. With -drop-in,
+// the same goes for ingress-nginx's Ingresses, whose hosts are left to chooseCertificates.
 func (c *controller) loadCertificates(b *ingressBuild, objects *dialects.Objects) {
 	offers, skipped := objects.Certificates(), make(map[ingress.Source]bool)
 	for _, in := range objects.Ingresses {
@@ -170,7 +171,7 @@ func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 }
 
 // checkCrossings warns both Ingresses, once each, if a host gets a certificate of another namespace only because
-// of the DNS names in that certificate. If spec.tls lists the host, compiling the routes has warned already.
+// of the DNS names in that certificate. The hosts that spec.tls lists are checked when routes are compiled.
 func (b *ingressBuild) checkCrossings(objects *dialects.Objects) {
 	offeredBy, warned := make(map[*tls.Certificate]ingress.Source), make(map[ingress.Source]bool)
 	for _, offer := range slices.Backward(objects.Certificates()) { // backward, so that the oldest offer stays

@@ -71,12 +71,13 @@ func (s sheet) columns() (c columns, err error) {
 }
 
 // addressColumns returns the columns of the old and the new address, and whether the header names one.
-// One name alone cannot put the old address second, because the "Original URL" beside a "Short link" is
-// where that link leads. If the names put the old address second, the last switch decides:
+// One name alone cannot put the old address in the later column: in "Short link,Original URL", the name that
+// sounds old is where the link leads. If the names suggest that reversed order, the last switch decides:
 //
-//	New URL,URL                 second, because both names say so
-//	Destination URL,Short link  second only if the cells confirm it: paths there, and full URLs in the first
-//	Target URL,Redirect         first, because the names conflict: both point to the new address
+//	header                      column of the old address
+//	New URL,URL                 2, because both names say so
+//	Destination URL,Short link  2 if column 2 has only paths and column 1 only full URLs, and otherwise 1
+//	Target URL,Redirect         1, because the names conflict: both point to the new address
 func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	from, fromErr := s.named(oldAddress, IsAddress)
 	to, toErr := s.named(newAddress, IsAddress)
@@ -230,8 +231,8 @@ func (s sheet) likeliest(m meaning, candidates []int) int {
 	return candidates[0]
 }
 
-// isInDoubt reports whether the header leaves open that one of the further columns has the address m, and
-// not the chosen column.
+// isInDoubt reports whether, by the header, the address m (old or new) may be in one of the further columns
+// instead of the chosen column.
 func (s sheet) isInDoubt(column int, m meaning, further []int) bool {
 	name := s.header.cell(column)
 	return slices.ContainsFunc(further, func(other int) bool {
