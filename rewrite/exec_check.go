@@ -15,8 +15,8 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// doubleSlash reports whether a path in one piece, which is all rest, starts with "//" or "/\". A browser
-// would read what follows as a host.
+// doubleSlash reports whether its argument, a whole path, starts with "//" or "/\". A browser would read
+// what follows as a host.
 func doubleSlash(rest string) bool {
 	return len(rest) > 1 && rest[0] == '/' && (rest[1] == '/' || rest[1] == '\\')
 }
@@ -61,11 +61,12 @@ func (in *inst) verify(text, rest, original string, m *machine) (string, string,
 			check = checkAll // the text after a dropped backslash is now a segment of its own
 		}
 	}
+	// addsDots and addsParameterDots decide. Each early success before them only saves their scans.
 	switch check {
 	case noCheck: // the compiler has ruled out new dot-segments
 		return text, rest, nil
 	case checkJoint: // a prefix has ended inside a segment, and all other segments are harmless
-		jointStart := text[max(len(text)-int(in.end.jointLen), 0):]
+		jointStart := text[max(len(text)-int(in.end.jointLen), 0):] // the last segment of text
 		if jointDot(jointStart, rest) == escape.NoDot && !jointParameterDots(jointStart, rest).Any() {
 			return text, rest, nil
 		}
@@ -73,7 +74,7 @@ func (in *inst) verify(text, rest, original string, m *machine) (string, string,
 	if !in.end.dotInText && scanPath(rest) == 0 { // neither piece has a dot-segment, and rest has no escape
 		return text, rest, nil
 	}
-	// A capture can end inside an escape, as that of ^/(.{2}) does in /%20.
+	// If a pattern has built rest, a capture may have ended inside an escape, as that of ^/(.{2}) does in /%20.
 	if in.end.source != fromRequest && !escape.HasValidEscapes(rest) {
 		return "", "", ErrPath
 	}
@@ -102,8 +103,8 @@ func addsDots(text, rest, original string) bool {
 		two++
 	}
 	if end := strings.IndexByte(rest, '/'); end >= 0 {
-		o, t := escape.CountDots(rest[end:])
-		one, two = one+o, two+t
+		oneAfter, twoAfter := escape.CountDots(rest[end:])
+		one, two = one+oneAfter, two+twoAfter
 	}
 	if one+two == 0 {
 		return false

@@ -18,17 +18,19 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// A shortcut rewrites a request by one pattern, in one pass.
+// A shortcut rewrites a request by one pattern, sub, in one pass. That is a path template (sub.from) or an
+// expression (sub.regex). A RewriteURL can also match the host (sub.url), and copy its labels into the path.
 //
-// It usually need not scan the new path for dot-segments. A new one can arise in only three
-// ways: from a dot at the start or end of a capture, from the template's literal text, or from
-// copying part of the path twice. The first is checked while copying. The other two are detected
-// at compile time and set scanForDots. The same holds for a segment such as "..;", except that one
-// which stands whole in the literal text is allowed. A label of the host has no dot.
+// A shortcut usually need not scan the new path for dot-segments, or for segments such as "..;" that some
+// servers read so. A new one can arise in only three ways:
+//
+//   - A capture begins or ends with a dot. expand checks that while it copies. A label has no dots.
+//   - The template's literal text has a dot-segment. That sets scanForDots. A whole "..;" there is allowed.
+//   - A part of the path is copied twice. That sets scanForDots too.
 type shortcut struct {
 	sub         *substitution
 	all         bool       // sub replaces each match, as ReplacePathRegex does, and not the whole path
-	lead        int        // the length of what later AddPathPrefix rules add; head begins with that text
+	lead        int        // how many bytes of head.literal come from later AddPathPrefix rules
 	via         *trail     // tells the Result how to map a response back
 	pass        *queryPass // the query actions, or nil
 	head        pathCopy   // has only the literal text before the first copy
@@ -39,7 +41,7 @@ type shortcut struct {
 	maxQuery    int        // a longer new query is declined
 	maxOutput   int        // the most bytes to reserve for a new path
 	maxSearches int        // 1, or if all is set, one more than the matches that may be replaced
-	offsets     int        // the number of offsets in one match
+	offsets     int        // the number of offsets in one match: two for the whole, and two for each capture
 
 	// If other rules run after a miss, onMiss is their first instruction, and next is
 	// its shortcut if it has one.
@@ -88,7 +90,7 @@ func findShortcut(hook *hookProgram) (*shortcut, authority) {
 // is not a pattern, does not see the request's path unchanged, or has its output changed later.
 func shortcutChain(hook *hookProgram, in *inst, most int) *shortcut {
 	end := &hook.code[in.next[onMatch]]
-	matchesRequest := in.op == codeSubstitute && in.text == ""
+	matchesRequest := in.op == codeSubstitute && in.text == "" // text is what other rules put before the path
 	outputIsFinal := end.op == codeEnd && end.text == ""
 	if most == 0 || !matchesRequest || !outputIsFinal {
 		return nil
@@ -167,7 +169,7 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	}
 	used := make([]bool, c.offsets/2)
 	for _, part := range sub.template.path {
-		if part.Group == 0 {
+		if part.Group == 0 { // literal text
 			c.addLiteral(last, part.Text)
 			continue
 		}
@@ -221,10 +223,10 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 		}
 	case c.sub.regex.engine != nil:
 		matches = c.sub.regex.AppendStringMatches(matches, path, c.maxSearches)
-	default:
+	default: // an expression for a few fixed paths
 		matches = c.sub.regex.appendLiteralMatch(matches, path)
 	}
-	s.keepOffsets(matches)
+	s.keepOffsets(matches) // the next search reuses the memory
 	ok, endedBy := true, c.endedOnMiss
 	switch {
 	case len(matches) > 0:
@@ -262,7 +264,8 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 // 0 for the first. Offsets 1 and 0 of a match then delimit the unmatched text before it, which can
 // be copied like a capture. For "-" in /a-b-c, [2 3 4 5] becomes [2 0 4 3], which delimits "/a" and "b".
 func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPath, newQuery string) {
-	// size must bound all that is appended to buf, because commit relies on buf staying in the reserved bytes.
+	// First work out size. It must bound all that is appended to buf, because commit relies on buf staying
+	// in the reserved bytes.
 	t, query, size := &c.sub.template, u.RawQuery, c.literalLen+c.maxCopies*len(path)
 	if len(matches) > c.offsets { // several matches
 		n := len(matches) / c.offsets
@@ -275,12 +278,13 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 		if t.dropsQuery {
 			query = ""
 		}
-		added := 3*int(t.query.size(matches)) + len("&") // if every byte is escaped
+		added := 3*int(t.query.size(matches)) + len("&") // every byte may become an escape such as %26
 		if added > maxShortcutOutput || added+len(query) > c.maxQuery {
 			return "", ""
 		}
 		size += added + len(query)
 	}
+	// Write the path. end is where the previous match has ended.
 	buf, end := append(s.reserve(size), c.head.literal...), 0
 	for at := 0; at < len(matches); at += c.offsets {
 		matches[at+1], end = end, matches[at+1]
@@ -306,7 +310,7 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 		}
 		buf = append(buf, path[end:]...)
 	}
-	pathEnd := len(buf)
+	pathEnd := len(buf) // the query follows in the same buffer
 	if pathEnd <= c.lead || buf[c.lead] != '/' {
 		return "", "" // the template's output needs a leading slash
 	}

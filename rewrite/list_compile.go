@@ -39,7 +39,9 @@ const (
 var errListsTooLong = fmt.Errorf("the lists of Last rules at this hook have more than %d prefixes, templates and expressions, or %d bytes: "+
 	"divide them among routes", maxListed, maxListText)
 
-// A ruleList is the index of one list. A step is a validated rule of the hook.
+// A ruleList is the index of one list. A step is a validated rule of the hook. It has either prefixes
+// (step.match) or a pattern (step.sub), which is a path template (sub.from) or an expression. An expression
+// has an engine, unless it matches only a few fixed paths, as ^/(a|b)$ does.
 type ruleList struct {
 	start, end        int  // its first step, and the one after the list
 	size              int  // the number of entries
@@ -50,15 +52,16 @@ type ruleList struct {
 
 	whole      pathIndex              // for the whole path
 	afterFirst pathIndex              // for what follows the first segment
-	uncertain  []uncertainEntry       // of all buckets, each of which owns a range
+	uncertain  []uncertainEntry       // of all buckets, each of which owns uncertain[bucket.from:bucket.to]
 	sieves     map[int32]*sieve.Sieve // by bucket.from, for the buckets with more than sieve.Few uncertain entries
 
 	filtered []filteredEntry  // expressions, and prefixes that ignore case, by rank
 	filter   *automata.Filter // yields indexes in filtered; nil if that is empty
 
-	// On paths shorter than these lengths, up to two expressions run for free; see list_filter.go.
-	thoroughFrom int // from this length on, a pass of the filter rules out all that it can
-	fullPassFrom int // from this length on, even the candidates of Filter.Quick need such a pass
+	// On a short path, running two expressions is faster than ruling them out. list_filter.go sets the
+	// path lengths from which that is no longer done.
+	thoroughFrom int // the filter rules out all that it can
+	fullPassFrom int // the filter runs even if its quick look at the path has left only two candidates
 }
 
 // A templateCount says with how many uncertain templates one request may be compared. Compile limits that.
@@ -71,10 +74,10 @@ type templateCount struct {
 type listEntry struct {
 	rank         int32     // the position in the list; the lowest that matches wins
 	step, arg    int32     // the index of the step, and which of its prefixes this is
-	outcome      uint8     // of the list's instruction, if the entry matches
+	outcome      uint8     // which branch the list's instruction takes if the entry matches
 	slash        slashMode // of a prefix
 	addedSlash   uint8     // 1 if the key is the prefix plus a slash, and otherwise 0
-	isPrechecked bool      // bucket.text is the whole new path, and cannot fail the final check
+	isPrechecked bool      // its bucket stores the whole new path, which is known to be safe
 }
 
 // An uncertainEntry has its template at hand, which saves reading the step.
@@ -84,6 +87,7 @@ type uncertainEntry struct {
 }
 
 // canBeListed reports whether s is a Last rule with a template, an expression or prefixes to look for.
+// The flag walked marks the prefix actions, as other actions keep query names in s.match.
 func (s *step) canBeListed() bool {
 	return s.last && (s.sub != nil || s.op.has(walked) && s.match != nil)
 }
@@ -92,7 +96,7 @@ func (s *step) canBeListed() bool {
 // back on this choice, and then on the next, if the lists of a hook would exceed a limit.
 func (s *step) isListedByExactText() bool { return s.canBeListed() && !s.needsFilter() }
 
-// isListedPrefixOrTemplate also leaves out the expressions for a few fixed paths, such as ^/(a|b)$.
+// isListedPrefixOrTemplate also leaves out the expressions for a few fixed paths.
 func (s *step) isListedPrefixOrTemplate() bool {
 	return s.isListedByExactText() && (s.sub == nil || s.sub.from != nil)
 }
@@ -174,9 +178,9 @@ func newRuleList(steps []step, start, end int) *ruleList {
 				for _, literal := range sub.literals() {
 					whole.add(pathKey{text: literal.Path}, e)
 				}
-			case sub.isLiteralAfterFirstSegment():
+			case sub.isLiteralAfterFirstSegment(): // the parts of /{lang}/faq are "/", {lang} and "/faq"
 				afterFirst.add(pathKey{text: sub.from.parts[2].Text, below: sub.from.rest > 0}, e)
-			default:
+			default: // the key is the text before the first parameter, if there is one
 				whole.add(pathKey{text: sub.from.parts[0].Text, below: sub.from.groups > 0}, e)
 			}
 			l.size++
@@ -184,7 +188,7 @@ func newRuleList(steps []step, start, end int) *ruleList {
 		}
 		for arg, prefix := range s.match {
 			e.rank, e.arg, e.addedSlash, l.size = int32(l.size), int32(arg), 0, l.size+1
-			if s.fold {
+			if s.fold { // it ignores case
 				l.filtered = append(l.filtered, filteredEntry{listEntry: e})
 				continue
 			}
@@ -209,9 +213,10 @@ func newRuleList(steps []step, start, end int) *ruleList {
 // newSieve returns the sieve for the uncertain entries of a bucket. A sieve hashes templates by their
 // needs, which are the values that parts of the URL must have, such as the "/edit" of /u/{id}/edit.
 func newSieve(entries []listEntry, steps []step) *sieve.Sieve {
-	// A request is looked up once for each group of templates that need the same parts, so using more
-	// needs can make a sieve worse. A choice says whether to use literal segments (path), the text in
-	// segments such as img-{n}.png (mixed), and the labels of hosts. The fewest comparisons win.
+	// Templates that need the same parts form a group, and a request is looked up once in each group. More
+	// needs tell more templates apart, but can also make more groups. So several choices of needs are tried,
+	// until one leaves few comparisons. A choice says whether to use literal segments (path), the text in
+	// segments such as img-{n}.png (mixed), and the labels of hosts.
 	type choice struct{ path, mixed, labels bool }
 	choices := []choice{{path: true, labels: true}, {labels: true}, {path: true}, {}}
 	if slices.ContainsFunc(entries, func(e listEntry) bool { return steps[e.step].sub.from.isMixed() }) {
@@ -294,12 +299,12 @@ func (u *urlPattern) hasConditions() bool {
 }
 
 // needs returns the literal segments that follow the parameters of p: "/a/b" and "/edit" for
-// /u/{id}/a/b/{x}/edit. The last need extends to the end of the path, however many segments it has, so
-// that templates of different depths share a group of the sieve.
+// /u/{id}/a/b/{x}/edit. A literal that ends the template is compared with all the rest of the path, however
+// many segments it has, so that templates of different depths share a group of the sieve.
 func (p *pathPattern) needs() (needs []sieve.Need) {
 	slashes, parts := 0, p.bySegment()
 	for i, part := range parts {
-		if part.Group > 0 {
+		if part.Group > 0 { // a parameter
 			continue
 		}
 		field, text := sieve.Field{Kind: sieve.Segments, Skip: slashes}, part.Text
@@ -308,7 +313,7 @@ func (p *pathPattern) needs() (needs []sieve.Need) {
 			text = text[:strings.LastIndexByte(text, '/')] // the rest is in the segment of the next parameter
 			field.Count = strings.Count(text, "/")
 		}
-		if i > 0 && text != "" {
+		if i > 0 && text != "" { // parts[0] is the bucket's key
 			needs = append(needs, sieve.Need{Field: field, Value: text})
 		}
 	}
@@ -376,8 +381,13 @@ func (u *urlPattern) labelNeeds() (needs []sieve.Need) {
 	return needs
 }
 
-// list emits the one instruction for the list that begins at p, and compiles what follows each outcome.
-// The fuser (fuse.go) knows the path at p as a constant text followed by a part of the request's path.
+// list emits the one instruction for the list that begins at p, and returns its index. The fuser (fuse.go)
+// compiles the steps of a hook. It knows the path at p as p.form: a constant text, followed by a part of the
+// request's path. What it compiles next depends on the outcome of the search:
+//
+//	onMiss                   the steps after the list, for the same path
+//	onMatch, onIrreversible  the end of the hook, for the new path that a pattern has built
+//	onListedPrefix           the end of the hook, for a path whose prefix has been replaced
 func (f *fuser) list(l *ruleList, p position) int32 {
 	in := inst{op: codeList, text: p.form.text, rest: p.form.rest, list: l}
 	in.pattern = patternOperands{trail: f.trail(p), stages: f.stagesBefore(p.step)}
@@ -392,7 +402,7 @@ func (f *fuser) list(l *ruleList, p position) int32 {
 	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 {
 		list := &f.hook.code[pc]
 		list.next[onListedPrefix] = at
-		list.endedBy = [numOutcomes]lastRule{onMiss: list.endedBy[onMiss]} // the search names the rule
+		list.endedBy = [numOutcomes]lastRule{onMiss: list.endedBy[onMiss]} // on a match, the search names the rule
 	}
 	return pc
 }

@@ -29,7 +29,8 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 	return m.runFound(in, &q)
 }
 
-// runFound runs the rule that q has found. Up to here, the path is the constant in.text + m.base[m.off:].
+// runFound runs the rule that q has found, and returns which branch of in to take. The machine keeps the
+// path in two pieces: in.text, a constant that earlier rules have put in front, and the rest, m.base[m.off:].
 func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 	m.budget = q.budget
 	e := q.best
@@ -41,23 +42,24 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 	}
 	switch {
 	case e.outcome == onListedPrefix:
-		// The prefix is the first n bytes of the path. What it leaves of the constant has to stay, so
-		// replacing /v1 with /v2 in the constant "/v1/x" gives m.put = "/v2/x", and m.off does not move.
+		// The prefix is the first n bytes of the path. m.put becomes the new constant: the replacement, and
+		// what the prefix leaves of in.text. Replacing /v1 with /v2 in the constant "/v1/x" gives "/v2/x".
+		// If the prefix is longer than the constant, m.off skips the excess.
 		n := q.end
 		m.put = m.s.concat(e.slash.join(q.text, pathForm{text: q.url.path[n:]}), in.text[min(n, len(in.text)):])
 		m.off += max(n-len(in.text), 0)
-		if in.rest == noRest {
+		if in.rest == noRest { // the constant is the whole path
 			m.off = len(m.base)
 		}
 		if m.hook.spellsDots { // the final check allows a "..;" that the rule itself has written
 			m.spelled = m.spelled.Plus(m.hook.steps[e.step].spelled())
 		}
 	case q.canUseStoredResult():
-		m.rebase(in, q.storedResult(), e.step)
-	case len(q.match) > 0:
+		m.rebase(in, q.storedResult(), e.step) // makes it the machine's path
+	case len(q.match) > 0: // the search has kept the offsets of the captures
 		err = m.replace(in, q.sub, e.step, &q.url, q.match)
 	default:
-		_, err = m.substitute(in, m.hook.steps[e.step].sub, e.step, &q.url) // q has no match, so match again
+		_, err = m.substitute(in, m.hook.steps[e.step].sub, e.step, &q.url) // matches again, and replaces
 	}
 	return int(q.best.outcome), err
 }
@@ -66,7 +68,7 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 // decides which fields describe the result:
 //
 //	prefix                      text is its replacement, and end is where it ends in url.path
-//	certain pattern             text is its stored result or "", and its key is canonical[start:end]
+//	other certain entry         text is its stored result or "", and its key is canonical[start:end]
 //	uncertain template          sub and match, but match is empty if another pattern was compared later
 //	expression from the filter  sub, match and shortcut, or err
 type listSearch struct {
@@ -74,7 +76,7 @@ type listSearch struct {
 	hook      *hookProgram
 	s         *Scratch
 	budget    automata.Budget
-	url       draft
+	url       draft  // the host, path and query as the list sees them
 	canonical string // url.path as keys spell it, such as /old for /%6fld
 	respelled bool   // canonical differs from url.path
 
@@ -90,7 +92,7 @@ type listSearch struct {
 
 	sub      *substitution
 	match    []int
-	shortcut *shortcut // nil unless the path is short and plain enough for it
+	shortcut *shortcut // a fast way to write the result (exec_shortcut.go), or nil
 }
 
 // find sets q.best. It skips the filter if a bucket has yielded an entry before all filtered ones.
@@ -173,9 +175,10 @@ func (q *listSearch) try(b *bucket, start, end int) {
 	}
 	e, ok := b.certain, b.certain.rank < q.best.rank
 	end -= int(e.addedSlash) // the key /docs/ stands for the prefix /docs
-	// For a respelled path, end is no offset in url.path, so even the certain entry is compared.
+	// For a respelled path, end is an offset in q.canonical but not in url.path, so even the certain entry
+	// is compared with the URL.
 	switch {
-	case !ok || !q.respelled:
+	case !ok || !q.respelled: // nothing to compare
 	case e.outcome == onListedPrefix: // this fails only if an expression has left a broken escape in the path
 		end, ok = escape.CutPrefix(q.url.path, q.hook.steps[e.step].match[e.arg], false)
 	default:

@@ -4,9 +4,9 @@ package rewrite
 // that ignore case. A filter reads the path once and yields candidates, which are the entries that may
 // match. The candidates then run in the order of their rank, until one matches.
 //
-// Expressions normally run at the cost of the request's budget (automata.Pay). But on a short path,
-// running two candidates is faster than having the filter check them thoroughly. Such unchecked candidates
-// run for free (automata.Free), because the filter might have ruled them out without any search.
+// Each request has a budget for expressions, and a candidate normally pays from it (automata.Pay). But on a
+// short path, running two candidates is faster than having the filter check them thoroughly. The request
+// should not pay for that choice, so such unchecked candidates run for free (automata.Free).
 
 import (
 	"math"
@@ -35,7 +35,7 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex
 		return nil, nil
 	}
 	b := automata.FilterBuilder{Cache: cache}
-	longPathBytes := math.MaxInt // the smallest among the expressions
+	longPathBytes := math.MaxInt // the shortest path on which an expression may use up its own limit
 	for i := range l.filtered {
 		c := &l.filtered[i]
 		switch s := &hook.steps[c.step]; {
@@ -59,10 +59,10 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex
 
 // setFreeLengths sets the path lengths below which candidates run for free, so that free work is bounded.
 //
-// share is the length at which the worst case of an expression reaches RegexpLimits.Budget, divided by
-// the number of lists. Each list may run two candidates for free, so on a path of that length all lists
-// together could spend twice that limit. thoroughFrom cuts this to half the limit. fullPassFrom may be
-// higher, because it grows with maxRegexps, as the budget of the whole request does.
+// The worst case of an expression grows with the length of the path. If each list of the hook ran one
+// expression on a path of share bytes, they would together cost at most RegexpLimits.Budget. Each list may
+// run two for free, which makes half that limit below thoroughFrom. The two that Filter.Quick leaves may
+// cost more, up to twice the limit, in proportion to maxRegexps, which sets the budget of the whole request.
 func (l *ruleList) setFreeLengths(share, maxRegexps int) {
 	l.thoroughFrom = share / 4
 	l.fullPassFrom = max(l.thoroughFrom, share/defaultMaxRegexps*min(maxRegexps, defaultMaxRegexps))
@@ -79,18 +79,18 @@ func (q *listSearch) tryCandidates() {
 	}
 	q.budget.Select(q.list.filter, path, &pass, func(i int, v automata.Verdict) bool {
 		q.tryFiltered(i, v)
-		return q.best.rank == entries[i].rank
+		return q.best.rank == entries[i].rank // stop at the first that has won
 	})
 }
 
-// tryFiltered makes entry i of ruleList.filtered q.best, if it is earlier and either matches or exceeds the
-// budget. i may be -1 for no entry. v says whether the budget pays for the search.
+// tryFiltered tries entry i of ruleList.filtered, unless i is -1 or q.best comes earlier. The entry becomes
+// q.best if it matches or exceeds the budget. v says whether the budget pays for the search.
 func (q *listSearch) tryFiltered(i int, v automata.Verdict) {
 	if i < 0 || q.list.filtered[i].rank >= q.best.rank {
 		return
 	}
 	c, path := &q.list.filtered[i], q.url.path
-	if c.engine == nil {
+	if c.engine == nil { // a prefix
 		s := &q.hook.steps[c.step]
 		if end, ok := s.cutPrefix(path, int(c.arg)); ok {
 			q.best, q.text, q.end = c.listEntry, s.with(), end

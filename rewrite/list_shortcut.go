@@ -16,18 +16,18 @@ import (
 	"github.com/readdress/readdress/internal/sieve"
 )
 
-// applyList is Apply for such a hook, and a path that begins with a slash. s is nil only if the hook has
-// no template or expression, and then no fast path writes anything.
+// applyList is Apply for such a hook, and a path that begins with a slash. s may be nil only if the hook
+// has no template or expression, and then writeListed is never reached.
 func (hook *hookProgram) applyList(u *URL, s *Scratch) (Result, error) {
 	in, off, path := hook.start, 0, u.Path
-	if in.op != codeList || in.text != "" { // prefix actions come first
+	if in.op != codeList || in.text != "" { // run the prefix actions before the list
 		in, off = in.walk(hook.code, path, 0)
-		path = in.path(path[off:], s)
+		path = in.path(path[off:], s) // they have replaced the first off bytes with in.text
 	}
 	// If those actions have put text before the path, they may have formed a dot-segment, which only the
 	// machine's final check would find.
 	mayWrite := in.text == ""
-	mayMatch := true
+	mayMatch := true // false once a lookup has shown that the search would find nothing
 	if in.list.hasOnlyExactPaths && mayWrite {
 		b, found := in.list.whole.exact[path] // the zero bucket of a miss is not prechecked
 		if b.certain.isPrechecked && len(b.text) <= hook.maxLength {

@@ -3,9 +3,10 @@ package rewrite
 // Compiling and matching the path templates of RewritePathTemplate(from, to).
 //
 // The source template, from, becomes a list of parts in which literals and parameters alternate, so that
-// parameter n is parts[2*n-1]. A mixed segment has a parameter beside text or beside another parameter.
-// Package pathtemplate splits such a segment as a whole, by its form: the template's text from the first
-// parameter of the segment to its end. That parameter keeps the form in its Text. /a/{name}.{type}/b is:
+// parameter n is parts[2*n-1]. A segment is mixed if it has both parameters and text, as img-{n}.png does.
+//
+// Package pathtemplate matches a mixed segment in one go, given its form. The form is the segment from its
+// first parameter on, such as {n}.png, and is kept in the Text of that parameter. /a/{name}.{type}/b is:
 //
 //	{Text: "/a/"}, {Group: 1, Text: "{name}.{type}"}, {Text: "."}, {Group: 2}, {Text: "/b"}
 
@@ -49,13 +50,13 @@ func (p *preparer) prepareTemplates(s *step) {
 }
 
 // setTemplates makes s replace the paths that match from with t, as a prefix action if one is equivalent.
-// u has the host and query of a RewriteURL, or is nil. optional is the number of a parameter that t may
-// drop and still be reversible, or 0.
+// u has the host and query of a RewriteURL, or is nil. A response can be mapped back only if the new URL
+// keeps each parameter of the path, except the one with the number optional (0 for none).
 func (s *step) setTemplates(from *pathPattern, t template, u *urlPattern, optional int) {
 	if u != nil || !reduceTemplatesToPrefix(s, from, t) {
 		s.sub = &substitution{from: from, back: from, template: t, url: u}
 		s.sub.template.ofURL = s.action.op == OpRewriteURL
-		s.sub.to = s.sub.reversePattern(optional)
+		s.sub.to = s.sub.reversePattern(optional) // a response's path that matches to is mapped to back
 	}
 }
 
@@ -137,7 +138,7 @@ func braceSyntax(groups map[string]int, allowEnd bool) placeholder.Syntax {
 		if name == "" || groups != nil && groups[name] == 0 {
 			return part, 0, &placeholder.Error{Found: "the unknown parameter " + quote(s[:width]), Remedy: "a parameter of the first template"}
 		}
-		return templatePart{Group: max(groups[name], 1)}, width, nil
+		return templatePart{Group: max(groups[name], 1)}, width, nil // 1 if groups is nil, as 0 means a literal
 	}
 }
 
@@ -149,7 +150,7 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 	for i := 0; i < len(p.parts); i++ {
 		part, start := &p.parts[i], at
 		switch part.Group {
-		case 0:
+		case 0: // a literal
 			n, ok := escape.CutPrefix(path[at:], part.Text, false)
 			if !ok {
 				return dst
@@ -164,7 +165,7 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 				return dst
 			}
 		}
-		if part.Text == "" {
+		if part.Text == "" { // the segment is not mixed
 			match = append(match, start, at)
 			continue
 		}
@@ -174,7 +175,7 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 		if !splitAt(part.Text, path[:at], start, match[len(match)-2*values:]) {
 			return dst
 		}
-		i, at = i+2*(values-1), match[len(match)-1] // each further parameter has two parts, a literal and itself
+		i, at = i+2*(values-1), match[len(match)-1] // skip the further parameters and their literals
 	}
 	if at < len(path) {
 		return dst
@@ -214,7 +215,7 @@ func (p *pathPattern) bySegment() templateParts {
 		return p.parts
 	}
 	var parts templateParts
-	included := "" // the text that ends the previous form, which the next literal repeats
+	included := "" // /{n}.png/b has the form {n}.png and then the literal ".png/b", which loses the ".png"
 	for i := 0; i < len(p.parts); i++ {
 		part := p.parts[i]
 		if part.Group == 0 {
