@@ -9,8 +9,8 @@ package rewrite
 // which the prefix /api matches. That prefix has the samples /api/, /api/X, /api//X and /api, of which the
 // template matches only one. So the prefix covers the template, but not the other way round.
 //
-// An expression can tell X from other text, so it is judged by its openings: the literal texts with one of
-// which each path that it matches must begin.
+// Samples prove less about an expression, which may match X and yet miss other text. So it is judged by its
+// openings, which are literal texts such as /a/ and /b/ for ^/(a|b)/\d+. Each match begins with one of them.
 
 import (
 	"slices"
@@ -44,12 +44,13 @@ func (s *step) pathTests(position int) (tests []pathTest) {
 // text returns t as the rule has it.
 func (t pathTest) text() string { return t.step.action.args[t.arg] }
 
-// isRegex reports whether t is a regular expression that is not equivalent to anything simpler.
-func (t pathTest) isRegex() bool { return t.step.engine() != nil }
+// isGeneralRegex reports whether t is an expression that Compile has not reduced to a prefix or to a few
+// fixed paths.
+func (t pathTest) isGeneralRegex() bool { return t.step.engine() != nil }
 
 // ignoresCase reports whether t ignores letter case, so that its samples stand for all mixtures of cases.
 func (t pathTest) ignoresCase() bool {
-	return t.step.fold || t.isRegex() && t.step.engine().Openings.Fold
+	return t.step.fold || t.isGeneralRegex() && t.step.engine().Openings.Fold
 }
 
 // url returns what t asks of the host and query, or nil.
@@ -80,7 +81,7 @@ func (s *step) alwaysMatches() bool {
 
 // needsUpperCase reports whether every path that t matches has an upper-case letter.
 func (t pathTest) needsUpperCase() bool {
-	if t.step.fold || t.isRegex() {
+	if t.step.fold || t.isGeneralRegex() {
 		return false
 	}
 	return !slices.ContainsFunc(t.samples(), func(d draft) bool { return !hasUpperCase(d.path) })
@@ -102,25 +103,25 @@ func budgetOfLint(steps []step) *automata.Budget {
 // covers reports whether t matches every URL that later matches. samples are those of later.
 // It reports false for an expression if b cannot pay for the comparison.
 func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bool {
-	// Where anyText cannot be used, two samples stand for many: lower and upper case for all mixtures, and
-	// "a" and "b" for all values of a path parameter that becomes a label of the new host. A test that
-	// matches both by chance must not count as covering.
-	laterHasLabels := later.url() != nil && later.url().choosesHost() && later.step.sub.from.groups > 0
+	// Samples can mislead where anyText cannot be used. If later ignores case, they have only the lower and
+	// the upper case. If a parameter of its path chooses the new host, as in /{t} to {t}.example/, they have
+	// only the values "a" and "b". ^/(a|b)$ matches both of those samples, and yet does not cover /{t}.
+	laterChoosesHost := later.url() != nil && later.url().choosesHost() && later.step.sub.from.groups > 0
 	if sub := t.step.sub; sub == nil || sub.regex == nil {
 		// t is a prefix or template. Only a segment that mixes text and parameters can match by chance.
-		samplesMayMislead := sub != nil && sub.from.isMixed() && (laterHasLabels || sub.splitsHostLabel())
+		samplesMayMislead := sub != nil && sub.from.isMixed() && (laterChoosesHost || sub.splitsHostLabel())
 		return !samplesMayMislead && t.matchesAll(samples)
 	}
-	// t is an expression, which can list just the two samples, as ^/(a|b)$ does.
-	samplesMayMislead := laterHasLabels || later.ignoresCase() && !t.ignoresCase()
-	if !t.isRegex() { // it matches only a few fixed paths
+	// From here on, t is an expression.
+	samplesMayMislead := laterChoosesHost || later.ignoresCase() && !t.ignoresCase()
+	if !t.isGeneralRegex() { // it matches only a few fixed paths
 		return !samplesMayMislead && t.matchesAll(samples)
 	}
-	if later.isRegex() && (later.text() == t.text() || t.isContinuedBy(later, b)) {
+	if later.isGeneralRegex() && (later.text() == t.text() || t.isContinuedBy(later, b)) {
 		return true
 	}
-	// Each sample needs an opening of t, and the same one if the samples may mislead. Unless t matches
-	// all paths with that opening, the sample also has to be a fixed path that t matches.
+	// Each sample has to begin with an opening of t. If the samples may mislead, they all need the same
+	// opening, which then cannot depend on the text in which they differ.
 	openings := t.step.engine().Openings
 	first := openings.Find(samples[0].path)
 	for _, d := range samples {
@@ -132,7 +133,8 @@ func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bo
 		if opening == nil || samplesMayMislead && opening != first {
 			return false
 		}
-		if !opening.AlwaysMatches && (laterHasLabels || !t.matchesFixedPath(d, later.ignoresCase(), b)) {
+		// t matches all paths with this opening, or else the sample has to stand for one path that t matches.
+		if !opening.AlwaysMatches && (laterChoosesHost || !t.matchesFixedPath(d, later.ignoresCase(), b)) {
 			return false
 		}
 	}
@@ -162,7 +164,7 @@ func (t pathTest) matchesFixedPath(d draft, anyCase bool, b *automata.Budget) bo
 
 // matchesAll reports whether t is a prefix or template that matches all samples.
 func (t pathTest) matchesAll(samples []draft) bool {
-	return !t.isRegex() && !slices.ContainsFunc(samples, func(d draft) bool { return !t.matches(d, nil) })
+	return !t.isGeneralRegex() && !slices.ContainsFunc(samples, func(d draft) bool { return !t.matches(d, nil) })
 }
 
 // matches reports whether t matches d. An expression takes its cost from b, and misses if that cannot pay.
@@ -193,20 +195,20 @@ func startingWith(d draft) []draft {
 // more, because only its openings are taken into account. That can lose a finding, but cannot add one.
 func (t pathTest) samples() []draft {
 	switch s := t.step; {
-	case t.isRegex():
+	case t.isGeneralRegex():
 		return samplesOfOpenings(s.engine().Openings)
-	case s.sub != nil && s.sub.regex != nil:
+	case s.sub != nil && s.sub.regex != nil: // an expression for a few fixed paths
 		var samples []draft
 		for _, l := range s.sub.literals() {
 			samples = append(samples, draft{path: l.Path})
 		}
 		return samples
 	case s.sub != nil && s.sub.url != nil:
-		// The other rule could have one of these words as a literal label or value, but not both.
+		// A RewriteURL. The earlier test could have one of these words as a literal label or value, but not both.
 		return append(s.sub.samples("a"), s.sub.samples("b")...)
 	case s.sub != nil:
 		return s.sub.samples("a")
-	case s.fold:
+	case s.fold: // a prefix that ignores case
 		prefix := s.match[t.arg]
 		return append(s.prefixSamples(strings.ToLower(prefix)), s.prefixSamples(strings.ToUpper(prefix))...)
 	}

@@ -1,6 +1,7 @@
 package rewrite
 
-// The index with which Lint finds an earlier rule that hides a later one, without comparing all pairs.
+// The index with which Lint finds an earlier rule that hides a later one. It keeps Lint's time linear in the
+// number of rules.
 //
 // A test is one prefix, template or expression. The index is a tree whose branches are the parts of the
 // tests: first the path, then the labels of the host, and then the literal pairs of the query, sorted.
@@ -8,7 +9,7 @@ package rewrite
 //
 //	caseSensitive -> "/a/" -> anySegment -> endOfPath -> "*." -> "example." -> "p=1" endOfText
 //
-// The tree has no pointers. A node is the hash of all bytes on the way to it, and is a key in one map.
+// The tree has no pointers. A node is the hash of all bytes on the way to it, and a map says which exist.
 // A search follows the branches that agree with one sample URL of the later test. It only collects
 // candidates, and pathTest.covers (lint_cover.go) decides whether one matches all that the later test does.
 
@@ -22,15 +23,16 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// failedTests has the tests that a URL must have failed to get to the current step.
+// failedTests is the index. It has the tests of the earlier Last rules, all of which a URL must have failed
+// to get to the current step.
 //
-// Few tests share a node, because Compile limits how many a request may be compared with.
-// Expressions have no such limit, so a filter finds those that may match a sample.
+// A search can afford to try all tests at a node, because Compile limits how many templates a request may be
+// compared with. Expressions have no such limit, so a filter finds those that may match a sample.
 type failedTests struct {
 	regexps         map[int]pathTest        // by the position of the step in its hook
 	stems           map[node]pathTest       // by the hash of the stem; see addStem
 	filter          func() *automata.Filter // see filterOf
-	nodes           map[node][]pathTest     // with an empty list for a node that only leads to others
+	nodes           map[node][]pathTest     // nil for a node that only leads on; literal text of a path adds no key
 	hasCaseFolded   bool                    // a test is filed under caseFolded
 	hasMixedSegment bool                    // a test is filed under mixedSegment
 
@@ -73,7 +75,7 @@ const (
 	anyRest      = "\x02" // any text, as after a prefix or for {rest...}
 	endOfPath    = "\x03"
 	endOfText    = "\x04" // ends a pair of the query, or the text after mixedSegment
-	mixedSegment = "\x05" // as in {name}.png; the text that ends the segment follows, backwards
+	mixedSegment = "\x05" // {name}.png is filed as mixedSegment, "gnp.", endOfText; see followMixedSegment
 )
 
 // then returns the node that text leads to from n.
@@ -104,11 +106,11 @@ func (f *failedTests) add(t pathTest) {
 		f.nodes, f.regexps, f.stems = map[node][]pathTest{}, map[int]pathTest{}, map[node]pathTest{}
 	}
 	switch s := t.step; {
-	case t.isRegex():
+	case t.isGeneralRegex():
 		f.regexps[t.position] = t
 		f.addAt(expressions.then(t.text()), t)
 		f.addStem(t)
-	case s.sub != nil && s.sub.regex != nil:
+	case s.sub != nil && s.sub.regex != nil: // an expression for a few fixed paths
 		for _, l := range s.sub.literals() {
 			f.addAt(f.grow(caseSensitive.then(l.Path), endOfPath), t)
 		}
@@ -122,9 +124,9 @@ func (f *failedTests) add(t pathTest) {
 	}
 }
 
-// addStem files the expression t under its stem, which is its text without a final .* or (.*). A later
-// expression whose text begins with the stem may only narrow t, as ^/u/[0-9]+/orders narrows ^/u/[0-9]+.
-// That does not hold for a stem with alternatives. The first expression with each stem is enough.
+// addStem files the expression t under its stem, which is its text without a final .* or (.*). That finds
+// t for a later expression that continues the stem: ^/u/[0-9]+ matches all that ^/u/[0-9]+/orders does.
+// A stem with alternatives is left out. The first expression with each stem is enough.
 func (f *failedTests) addStem(t pathTest) {
 	stem := regex.Stem(t.text())
 	isClosed := strings.HasSuffix(stem, "$") // as in most long lists, which then need no search by stem
@@ -257,7 +259,7 @@ func (f *failedTests) covering(t pathTest, samplesOf func() []draft, b *automata
 	path := canonical(samples[0].path) // a test that covers t matches every sample, so one will do
 	search := testSearch{failed: f, budget: b, labels: t.url().hostBranches(), literalPairs: t.url().pairBranches()}
 	search.followPath(caseSensitive, path)
-	if len(f.regexps) > 0 {
+	if len(f.regexps) > 0 { // add the first few expressions before t that the filter cannot rule out
 		for _, position := range b.Few(f.filter(), path, t.position, maxComparedRegexps) {
 			if earlier, hasFailed := f.regexps[position]; hasFailed {
 				search.found = append(search.found, earlier)
@@ -267,7 +269,7 @@ func (f *failedTests) covering(t pathTest, samplesOf func() []draft, b *automata
 	if f.hasCaseFolded {
 		search.followPath(caseFolded, regex.Folded(path))
 	}
-	if t.isRegex() {
+	if t.isGeneralRegex() { // add the expressions with the same text, and those that t continues
 		search.found = append(search.found, f.nodes[expressions.then(t.text())]...)
 		search.found = f.appendByStem(search.found, t.text())
 	}

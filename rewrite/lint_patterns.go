@@ -42,8 +42,9 @@ type sharedPattern struct {
 	found     RuleErrors // what linter.checkRegex has found for the first of those patterns
 }
 
-// lintPatterns returns the findings for all patterns. It first builds the chains, and then goes through
-// the patterns in order.
+// lintPatterns returns the findings for all patterns. It first builds the chains. It then asks of each pattern
+// whether it has a mistake of its own, whether an earlier one hides it, and, for an Unless, whether it
+// exempts everything.
 func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 	shared := map[*regex.Expr]*sharedPattern{}
 	steps, chains := make([]step, len(patterns)), map[int]*patternChain{}
@@ -96,18 +97,18 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 	return found
 }
 
-// exemptsAllOf reports whether s, an entry of Unless, plainly matches every path that later, the Path of
-// its rule, matches. samples are the sample URLs of later (lint_cover.go), and b pays for the comparison.
-func (l *linter) exemptsAllOf(s *step, later pathTest, samples []draft, b *automata.Budget) bool {
+// exemptsAllOf reports whether s, an entry of Unless, plainly matches every path that the Path of its rule
+// matches. samples are the sample URLs of that Path (lint_cover.go), and b pays for the comparison.
+func (l *linter) exemptsAllOf(s *step, rulePath pathTest, samples []draft, b *automata.Budget) bool {
 	t := pathTest{step: s}
-	if s.alwaysMatches() || t.text() == later.text() || t.covers(later, samples, b) {
+	if s.alwaysMatches() || t.text() == rulePath.text() || t.covers(rulePath, samples, b) {
 		return true
 	}
 	// An expression such as /docs/ still matches if text is added to the path. For such an expression it is
 	// enough to match the fixed beginning of each sample.
 	missesBeginning := func(d draft) bool {
 		d.path, _, _ = strings.Cut(d.path, anyText)
-		return !t.matchesFixedPath(d, later.ignoresCase(), b)
+		return !t.matchesFixedPath(d, rulePath.ignoresCase(), b)
 	}
 	return l.expression(s).OpenEnded() && !slices.ContainsFunc(samples, missesBeginning)
 }
@@ -144,6 +145,7 @@ func (p *sharedPattern) checkRegex(l *linter, s *step) {
 }
 
 // checkPattern looks for mistakes within one pattern and its template, regardless of the other rules.
+// For an Unless, two checks need other remedies. Most checks are skipped once one has a finding.
 func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPattern) {
 	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, l.expression(s), pattern.Names) }
 	checkRegex, forQuery := shared.checkRegex, `end the Path with $ in place of the "?", and write what follows that in Query, `+regex.ForParameter
