@@ -34,9 +34,8 @@ type Pattern struct {
 	Exempts              bool             // it is an Unless, so a match keeps the rule from applying
 
 	// A rule can hide a later one only if it gets all of that rule's requests first. So the rules with the same
-	// conditions apart from Path form a chain, and the chains are numbered from 1. If rules for any host
-	// are chain 1, and later rules for a.example and b.example are chains 2 and 3, then the second rule for
-	// a.example is behind the chains 1 and 2, but not behind 3.
-	Chain        int   // the number of its own chain, or 0 if a match may not end the search
+	// conditions apart from Path form a chain, and the chains are numbered from 1. A rule for a.example is
+	// behind the chains for a.example and for any host, but not behind that for b.example.
+	Chain        int   // the number of its own chain, or 0 if it can hide nothing, as with an Unless
 	BehindChains []int // the numbers of the chains whose earlier patterns can hide this one
 }

@@ -99,6 +99,7 @@ func ParseLabels(text string, parameter func(label string, offset int) (int, err
 	if strings.Count(host, ".") != len(labels)-1 { // Parse has turned a character such as U+3002 into a dot
 		return nil, errors.New("has a dot that is not ASCII in its host: write \".\" between the labels")
 	}
+	// Cut host at the masked labels.
 	var parts []Part
 	start, at := 0, 0 // the offsets in host of the pending literal text, and of label i
 	for i, label := range strings.Split(host, ".") {

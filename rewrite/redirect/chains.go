@@ -31,7 +31,7 @@ type hostKinds uint8
 
 const (
 	invalidLabels hostKinds = 1 << iota // hosts with a label such as a_b, which cannot go into a new host
-	ipAddresses                         // IP addresses and the empty host, which cannot take a "www."
+	ipAddresses                         // IP addresses and the empty host, to which no label can be added
 )
 
 // chainNumbers numbers the chains of the rules so far, from 1 on.
@@ -77,24 +77,26 @@ func (numbers chainNumbers) triedBefore(r *rule, conditions string, hosts *hostI
 
 // declines returns the kinds of host that t, which may be nil, does not accept.
 func (t *target) declines() (kinds hostKinds) {
-	if t != nil && slices.ContainsFunc(t.host, isLabel) {
+	if t != nil && slices.ContainsFunc(t.host, isLabel) { // it copies a label of the request's host
 		kinds |= invalidLabels
 	}
-	if t != nil && t.relabels {
+	if t != nil && t.relabels { // it changes the labels before a {name...}, as www.${host} does
 		kinds |= ipAddresses
 	}
 	return kinds
 }
 
-// excludedHosts returns the kinds of host to which r never applies, because of its Host or its target.
+// excludedHosts returns the kinds of host to which r never applies, because of its Host or its target. The
+// Host www.old.example excludes both kinds, whereas {x}.old.example matches a_b.old.example.
 func (r *rule) excludedHosts() hostKinds {
 	kinds := invalidLabels | r.target.declines() // the loop below may take invalidLabels back
+	// A Host with only digits and parameters can match an IPv4 address, and one in brackets is IPv6.
 	isName := strings.Trim(r.host.key, "0123456789."+anyLabel) != "" && r.host.key[0] != '['
 	if isName {
 		kinds |= ipAddresses
 	}
 	labels := strings.Split(r.host.key, ".")
-	if r.host.isOpen() { // a rule that hides r is open here too, and {name...} accepts invalid labels
+	if r.host.isOpen() { // no rule that can hide r declines a host for the labels in this {name...}
 		labels = labels[:len(labels)-1]
 	}
 	for position, label := range labels {

@@ -2,9 +2,9 @@ package redirect
 
 // Finding the first rule that applies to a request.
 //
-// The rules with the same scheme and host form a group (hosts.go). A request for a.example searches the
-// group of that host, and then the group of the rules without a Host. In each, a filter yields the rules
-// whose Path may match, in order, each with a verdict that says whether the request's budget pays for
+// The rules with the same scheme and host form a group (hosts.go). A request for a.example searches each
+// group that fits it, such as those for a.example, for {x}.example and for any host. In each, a filter yields
+// the rules whose Path may match, in order, with a verdict that says whether the request's budget pays for
 // running it. The earliest rule so far is search.best, and a later group tries only the rules before it.
 //
 // Rules that differ in their Query but have the same group and Path may form a family (query.go). The group
@@ -21,7 +21,7 @@ import (
 )
 
 // maxPassedOver is how many rules may match the path of one request without applying to it. The
-// budget alone does not bound them, because fixed addresses are free.
+// budget alone does not bound them, because a Path such as ^/old$ runs even if the budget is used up.
 const maxPassedOver = 16_384
 
 // A budgetError is ErrBudget with a cause other than the length of the path.
@@ -97,18 +97,19 @@ func (s *search) answer() (Answer, error) {
 	switch {
 	case err != nil:
 		return noAnswer, err
-	case location == "":
+	case location == "": // it would be the request's own URL
 		return Answer{Rule: s.best}, nil
 	}
 	return Answer{Rule: s.best, Status: r.Status, Location: location}, nil
 }
 
-// findFrom sets s.best to the earliest rule from first on.
+// findFrom sets s.best to the earliest rule that applies, from first on.
 //
-// A rule of one group may lose to an earlier rule of the next, so what is spent on it can be in vain. The
-// first round therefore speculates: it runs no expression whose worst case the budget does not cover. An
-// error of that round usually means "not run yet". If no earlier rule applies, a second round starts at the
-// undecided rule and runs the costly expressions too. Only errPassedOver is final at once.
+// A costly expression in one group must not use up the budget if an earlier rule of the next group applies
+// anyway. So there are up to two rounds. The first speculates: where the budget might not suffice for an
+// expression, it does not run it, and leaves its rule undecided, with an error. If that rule is still s.best
+// after all groups, the second round starts there and runs the costly expressions too. It would not help
+// against errPassedOver.
 func (s *search) findFrom(first int) {
 	s.budget.BeginSpeculation()
 	s.tryFrom(first)
@@ -124,7 +125,8 @@ func (s *search) tryFrom(first int) {
 	s.list.hosts.visit(s.request.Scheme, s.name, s.tryGroup)
 }
 
-// tryGroup lets the rules of g that come before s.best take its place.
+// tryGroup lets the rules of g that come before s.best take its place. The callback returns true to
+// end the search of g.
 func (s *search) tryGroup(g *group) {
 	before := len(g.rules) // how many of the group's rules to try
 	if s.best < g.rules[before-1] {
