@@ -49,9 +49,9 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 	// replace adds a substitution whose result is the text with, followed by group 1 of expr.
 	replace := func(expr, with string, outlines ...string) {
 		template := []inspect.Part{{Text: with}, {Group: 1}}
-		onlyTestsSlashes := s.op.has(walked) && !s.fold || s.op == OpSetPath
+		onlyTestsSlashes := s.op.has(walked) && !s.fold || s.op == OpSetPath // walked marks the prefix actions
 		out.Paths = append(out.Paths, inspect.Substitution{Expr: expr, Template: template, Outlines: outlines, OnlyTestsSlashes: onlyTestsSlashes})
-		if !s.op.has(walked) { // SetPath, which unlike the prefix actions loses the old path
+		if !s.op.has(walked) { // SetPath loses the old path
 			out.Reverse = inspect.Irreversible
 		}
 	}
@@ -91,7 +91,8 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 	return out
 }
 
-// translateSubstitution fills in out for a rule whose pattern is a regular expression or a template.
+// translateSubstitution fills in out for a rule whose pattern is a regular expression (sub.regex) or a path
+// template (sub.from). A template is "mixed" if a parameter shares its segment, as in /v{n}.
 func (s *step) translateSubstitution(out *inspect.Step, h *hookProgram) {
 	sub, t := s.sub, &s.sub.template
 	out.Paths = []inspect.Substitution{{
@@ -223,7 +224,7 @@ func (s *step) translatePrefix(prefix string) (expr, with string) {
 	switch {
 	case s.slash == needsSlash:
 		return expr + "(/.*)", with
-	case s.slash == putSlash: // a pattern that was reduced to this action, and does not merge them
+	case s.slash == putSlash: // from ^/a(.*)$ to /$1, which writes its slash even before another
 		return expr + "(.*)", "/"
 	case s.bySegment() && strings.HasSuffix(with, "/"):
 		return expr + "(?:/|$)(.*)", with
@@ -285,7 +286,7 @@ func (p *queryPass) translate() inspect.QueryPass {
 	for i, name := range p.names {
 		f, droppedByDefault := p.fates[i], out.DropsOthers || p.keys.hasPrefix(escapeQuery(name))
 		switch {
-		case f > keep: // a rename
+		case f > keep: // a positive fate is a rename, and counts from 1 in p.newNames
 			out.Fates = append(out.Fates, inspect.Fate{Name: name, NewName: query.Decode(p.newNames[f-1][len("&"):])})
 		case droppedByDefault != (f == drop):
 			out.Fates = append(out.Fates, inspect.Fate{Name: name, Dropped: f == drop})
@@ -325,7 +326,8 @@ func (s *step) dotEffect() inspect.DotEffect {
 	return inspect.AddsDots
 }
 
-// anyCapture describes a part of the path that can begin with any byte.
+// anyCapture describes a capture that can begin with a dot (Dot), or with any other byte but a slash (Other).
+// afterSlash says that it begins a segment of the request.
 func anyCapture(afterSlash bool) regex.Group {
 	return regex.Group{First: regex.First{Dot: true, Other: true}, AfterSlash: afterSlash}
 }
@@ -341,8 +343,9 @@ func (s *step) restMayCompleteDots() bool {
 	return false
 }
 
-// copiesWholeSegments reports whether a pattern cannot form a new segment such as "..;". Each one in its
-// result then stands in the template, or is the only copy of one that the request had.
+// copiesWholeSegments reports whether a pattern cannot form a new segment such as "..;". It walks through the
+// template, and looks for three ways to form one: literal text that completes a capture, a capture that is
+// copied twice, and text of the request that completes what stands before it.
 func (sub *substitution) copiesWholeSegments() bool {
 	// Most rules of a long list have no capture, and parsing takes long.
 	var expr *regex.Expr

@@ -18,15 +18,15 @@ package inspect
 type Step struct {
 	Op   uint8    // the rewrite.Op of an action that the other fields cannot describe, or 0
 	Args []string // the arguments of Op, followed by the allow list if a request can choose the host
-	Last bool     // if the step matches, the remaining steps of its hook are skipped
+	Last bool     // if the step matches, the rest of its hook (the rules that run together) is skipped
 
 	Paths      []Substitution // the first that matches is applied
 	URL        URLTemplates   // what RewriteURL adds to its only Substitution
 	Dots       DotEffect
 	WritesDots bool // the rule's own text has a segment such as "..;", which Apply then allows
 	Reverse    Reverse
-	// Lenient is set if mapping back passes on a URL that does not fit the step's templates, so that the
-	// changes of other steps are still undone. RewriteURL does that, and RewritePathTemplate does not.
+	// Lenient concerns a URL in a response that does not fit the step's target. If it is set, mapping back
+	// skips this step and still undoes the others. RewriteURL sets it, and RewritePathTemplate does not.
 	Lenient bool
 
 	// If the step matches, Pass is applied to the query, and then Prepend is put before the query.
@@ -44,15 +44,15 @@ type Substitution struct {
 	Expr     string
 	Template []Part
 	All      bool
-	// Outlines together stand for at least the paths that Expr matches. Their text is canonical. Only a path
-	// template has the mark AnySegment, once for each segment with parameters. So if the outline has n such
-	// marks, groups 1 to n capture no slash.
+	// Outlines together stand for at least the paths that Expr matches. Their escapes are in normal form.
+	// Only a path template such as /u/{id} has the mark AnySegment, once for each segment with parameters. If
+	// an outline has n such marks, groups 1 to n of Expr thus capture no slash.
 	Outlines []string
 	// Caseless has outlines in lower case, which stand for their paths in any letter case. It may be nil. For
 	// (?i)^/Old/\d+ it has "/old/" + AnyRest, while Outlines can only say AnyRest.
 	Caseless []string
-	// OnlyTestsSlashes is set if, apart from the text of its outlines, Expr only tells slashes from other
-	// bytes. That holds for ^/u/([^/]+)$, but not for ^/u/(\d+)$.
+	// OnlyTestsSlashes promises that, apart from the text of its outlines, Expr only tells slashes from other
+	// bytes. It is set for the template /u/{id}, but not for the expression ^/u/(\d+)$.
 	OnlyTestsSlashes bool
 }
 
@@ -112,7 +112,7 @@ const (
 )
 
 // Reverse says how a path in a response, such as a Location, is mapped back to the client's form after a
-// step. Of several steps, the greatest value counts.
+// step. If several steps have matched, the greatest of their values applies.
 type Reverse int8
 
 const (

@@ -36,11 +36,10 @@ type branch struct {
 	name  hostName
 	query queryState
 
-	// outline is a simple pattern for the new path, such as /posts/{x}; see outlines.go. It is empty while
-	// path writes just what the next rule would see, and then all flags of this group are false. It is set
-	// for good once the path has several pieces, an escape that is not in normal form, or a placeholder,
-	// which stands for a query value or a host label. Few expressions can run on such a path (see canRun),
-	// but the outline still shows which of them cannot match.
+	// Normally path writes just what the next rule would see, and this group of fields is zero. That ends for
+	// good once the path has several pieces, an escape that is not in normal form, or a placeholder for a
+	// query value or a host label. Few expressions can run on such a path (see canRun), so the branch gets an
+	// outline, a simple pattern such as /posts/{x} that shows which expressions cannot match.
 	outline           string
 	withValues        bool // the path has placeholders
 	mixedCase         bool // the path may have upper-case letters that the Machines cannot find
@@ -48,25 +47,27 @@ type branch struct {
 	pastHookEnd       bool // a hook has ended since outline was set
 	blocksExpressions bool // no expression can run on the path; set whenever lowered or pastHookEnd is
 
-	// doubled is set if the path began with "//" at the start of the hook, or if the hook leaves
-	// the path alone. Otherwise the end of the hook reduces leading slashes to one.
+	// doubled is set if the end of the hook keeps leading slashes and does not reduce them to one. That is so
+	// if the path began with "//" at the start of the hook, or if the hook leaves the path alone.
 	doubled bool
 
-	// These decide, beside the path, whether Apply refuses a segment such as "..;"; see refusals.go.
+	// Program.Apply counts the segments such as "..;", and refuses a path that gains one during a hook. These
+	// fields let refusals.go decide whether two branches refuse the same paths.
 	dots       inspect.DotEffect // the greatest effect of the steps that have matched
 	writesDots bool              // one of those steps has such a segment in its own text
-	between    []regular.Machine // the paths at those ends of hooks after which the count may have changed
-	pending    []regular.Machine // the path at the end of a hook, until a later step may change the count
+	between    []regular.Machine // paths between hooks, whose count a later step may have changed
+	pending    []regular.Machine // such a path, while no step has followed that may change its count
 	hookEnds   []int             // the length of applied at the end of each hook that has added to it
 	// afterHooks write the path at the end of each hook. An element is nil if outline was set by then.
 	afterHooks []regular.Machine
 
 	chosenHosts string            // describes the hosts built from parts of the request, with their allow lists
 	allowed     []regular.Machine // accept client paths from which such a host is on its allow list
-	rest        string            // describes the steps that could not be followed; see runner.stop
-	unknown     bool              // the steps in rest may change the path
+	stoppedAt   string            // describes the steps that could not be followed, or is empty; see runner.stop
+	pathUnknown bool              // the steps in stoppedAt may change the path
 
-	reverse    inspect.Reverse // how the paths in responses are mapped back
+	// Two branches with equal URLs can still differ in how they map the paths in responses back.
+	reverse    inspect.Reverse // the greatest of the steps that have matched
 	applied    []string        // describes each step that has changed the path
 	lenient    string          // has "true" or "false" for the Step.Lenient of each applied substitution
 	slashDrops []int           // the length of applied wherever the end of a hook has dropped slashes
@@ -101,8 +102,8 @@ func (r *runner) run(c chain, start branch) []branch {
 	return r.branches
 }
 
-// only narrows b to the requests whose rewritten path is in the set d. It reports whether there are any.
-func (r *runner) only(b branch, d domain) (branch, bool) {
+// narrow limits b to the requests whose rewritten path is in the set d. It reports whether there are any.
+func (r *runner) narrow(b branch, d domain) (branch, bool) {
 	b.path = []regular.Machine{b.path[0].Then(r.texts(d), &r.budget)}
 	return b, len(b.path[0]) > 0
 }
@@ -112,7 +113,7 @@ func (r *runner) only(b branch, d domain) (branch, bool) {
 func (r *runner) stop(b branch, steps []inspect.Step, later chain) {
 	b.beforeCountChange()
 	ahead := append(chain{steps}, later...)
-	b.rest, b.unknown = fmt.Sprint(b.doubled, b.pastHookEnd, ahead), ahead.has(readsPath)
+	b.stoppedAt, b.pathUnknown = fmt.Sprint(b.doubled, b.pastHookEnd, ahead), ahead.has(readsPath)
 	mayUseTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate || hasOp(s, opList, opReplaced) }
 	if b.reverse != inspect.Irreversible && ahead.has(mayUseTemplate) {
 		b.reverse = inspect.ByTemplate
@@ -133,7 +134,7 @@ func (r *runner) beginHook(b branch, c chain) {
 		r.step(b, c[0], c[1:])
 	default:
 		for i, d := range []domain{{without: "^//"}, {with: "^//"}} {
-			if part, ok := r.only(b, d); ok {
+			if part, ok := r.narrow(b, d); ok {
 				part.doubled = i == 1
 				r.step(part, c[0], c[1:])
 			}
@@ -149,20 +150,20 @@ var (
 
 // endHook does what Program.Apply does after the last rule of a hook, and goes on to the next hook.
 //
-// TrimPathPrefix("/a") makes /x of both /a/x and /a//x, because the end of the hook drops a slash. That slash
-// becomes a part of the prefix that is put back in responses. A template in a later hook can hide the
-// difference, so the paths that lose slashes before a template get a branch of their own.
+// TrimPathPrefix("/a") makes /x of both /a/x and /a//x, because the end of the hook drops a slash. Yet
+// responses are mapped back differently, since the dropped slash is put back with the prefix. If a template
+// in a later hook could hide that difference, the paths that lose slashes get a branch of their own.
 func (r *runner) endHook(b branch, later chain) {
 	usesTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate }
 	if !b.mayLoseSlashes() || !later.has(usesTemplate) {
 		r.finishHook(b, later)
 		return
 	}
-	if doubled, ok := r.only(b, domain{with: "^//"}); ok {
+	if doubled, ok := r.narrow(b, domain{with: "^//"}); ok {
 		doubled.slashDrops = append(slices.Clip(b.slashDrops), len(b.applied))
 		r.finishHook(doubled, later)
 	}
-	if single, ok := r.only(b, domain{without: "^//"}); ok {
+	if single, ok := r.narrow(b, domain{without: "^//"}); ok {
 		r.finishHook(single, later)
 	}
 }
@@ -188,9 +189,9 @@ func (r *runner) finishHook(b branch, later chain) {
 	b.recordEndOfHook()
 	ok := true
 	if !b.pastHookEnd && later.has(readsPath) {
-		if refused, some := r.only(b, domain{with: dotSegment}); some {
+		if refused, some := r.narrow(b, domain{with: dotSegment}); some {
 			r.stop(refused, nil, later)
-			b, ok = r.only(b, domain{without: dotSegment})
+			b, ok = r.narrow(b, domain{without: dotSegment})
 		}
 	}
 	if ok {
@@ -233,7 +234,7 @@ func (r *runner) step(b branch, steps []inspect.Step, later chain) {
 	case hasOp(s, rewrite.OpDefaultQuery):
 		r.addDefault(b, at)
 	case hasOp(s, opReplaced) && b.applied != nil && b.applied[len(b.applied)-1] != loweredPath:
-		r.step(b, steps[1:], later) // a marker of lists.go, which lets the results of substitutions pass
+		r.step(b, steps[1:], later) // this marker (see chain.go) stops all but the results of substitutions
 	case s.Op == 0: // a step with neither Paths nor Op changes only the query
 		r.passOverQuery(b, at)
 	case hasOp(s, rewrite.OpSetScheme, rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort):
@@ -244,8 +245,8 @@ func (r *runner) step(b branch, steps []inspect.Step, later chain) {
 	}
 }
 
-// miss continues with the branches that the current step does not match. If that step is the marker opFocus
-// of lists.go, they are outside the question and are dropped.
+// miss continues with the branches that the current step does not match. If that step is the marker opFocus,
+// which selects the URLs that a comparison is about, they are dropped.
 func (r *runner) miss(at position, branches ...branch) {
 	if at.steps[0].Op == opFocus {
 		return
@@ -276,7 +277,7 @@ func (r *runner) replaceHostSuffix(b branch, at position) {
 	for _, label := range slices.Backward(splitLabels(at.steps[0].Args[0])) {
 		labels = append(labels, inspect.Part{Text: label})
 	}
-	s := r.sort(b)
+	s := r.newSorting(b)
 	s.requireLabels(labels)
 	for _, m := range s.passed {
 		if m.unsure { // the test could not be decided for these URLs
@@ -302,8 +303,8 @@ func (r *runner) passOverQuery(b branch, at position) {
 // default where it does not.
 func (r *runner) addDefault(b branch, at position) {
 	name, pair := at.steps[0].Args[0], at.steps[0].Args[1]
-	s := r.sort(b)
-	s.requireParameter(name, 0, fact{grades: gradeAbsent})
+	s := r.newSorting(b)
+	s.requireParameter(name, 0, fact{grades: gradeAbsent}) // the URLs without the parameter pass
 	for _, m := range s.passed {
 		if m.unsure {
 			r.stop(m.branch, at.steps, at.later)
@@ -336,10 +337,10 @@ func (r *runner) lowerPath(b branch, at position) {
 		r.step(b, at.afterMatch(), at.later)
 		return
 	}
-	if unchanged, ok := r.only(b, domain{without: upperCase}); ok {
+	if unchanged, ok := r.narrow(b, domain{without: upperCase}); ok {
 		r.step(unchanged, at.afterMatch(), at.later)
 	}
-	if changed, ok := r.only(b, domain{with: upperCase}); ok {
+	if changed, ok := r.narrow(b, domain{with: upperCase}); ok {
 		changed.path[0] = changed.path[0].Then(regular.LowerPath(), &r.budget)
 		changed.applied = append(slices.Clip(changed.applied), loweredPath)
 		r.step(changed, at.afterMatch(), at.later)
@@ -350,20 +351,20 @@ func (r *runner) lowerPath(b branch, at position) {
 // be compared with ==.
 type effects struct {
 	endpoint
-	name, query, chosenHosts, rest string
-	lowered                        bool
+	name, query, chosenHosts, stoppedAt string
+	lowered                             bool
 }
 
 // describe returns the effects of b on the requests of which the known facts hold. It also returns
 // the captures of the path that b has put into the host or the query, which the caller has to
 // compare as Machines.
 func (r *runner) describe(b *branch, known facts) (e effects, captures []regular.Machine) {
-	e = effects{b.endpoint, b.name.tail, b.query.describe(known, b.rest == ""), b.chosenHosts, b.rest, b.lowered}
+	e = effects{b.endpoint, b.name.tail, b.query.describe(known, b.stoppedAt == ""), b.chosenHosts, b.stoppedAt, b.lowered}
 	if b.name.cut != wholeName && !known.isAbsent(field{label: b.name.cut}) {
 		e.name = openMark + "from label " + strconv.Itoa(b.name.cut) + closeMark + e.name
 	}
 	if len(b.path) > 1 { // the slashes at its beginning have not been dropped
-		e.rest = cmp.Or(e.rest, strconv.FormatBool(b.doubled))
+		e.stoppedAt = cmp.Or(e.stoppedAt, strconv.FormatBool(b.doubled))
 	}
 	for _, text := range []*string{&e.name, &e.query, &e.chosenHosts} {
 		*text = r.withoutCaptures(*text, &captures)

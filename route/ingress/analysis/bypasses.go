@@ -313,9 +313,9 @@ func (b *bypasses) sentBy(f *flow) []regular.Machine {
 	for _, branch := range r.run(rules, branch{path: []regular.Machine{f.cell.texts()}}) {
 		m := branch.path[0]
 		switch {
-		case (branch.unknown || branch.withValues || branch.lowered) && len(m) > 0:
+		case (branch.pathUnknown || branch.withValues || branch.lowered) && len(m) > 0:
 			m = regular.All()
-		case branch.rest != "" || len(branch.path) > 1:
+		case branch.stoppedAt != "" || len(branch.path) > 1:
 			// The pieces are taken as independent, and the hook may still change the first slashes.
 			for _, piece := range branch.path[1:] {
 				m = m.Concat(piece)

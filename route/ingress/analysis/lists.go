@@ -50,10 +50,11 @@ func longestRun(steps []inspect.Step) (from, to int) {
 	return from, to
 }
 
-// compareWithLists is compareRewritings for chains of which one has a long list.
+// compareWithLists compares two chains of which at least one has a long list. If the small questions leave a
+// doubt and the chains are short enough, it also compares them as a whole.
 func (p *prover) compareWithLists(q question) (d doubt) {
 	a, b := q.sides[0].chain, q.sides[1].chain
-	finished := p.apart(p.allowance(a.size()+b.size())+p.opts.MaxSteps, func() { d = p.compareHooks(q) })
+	finished := p.onOwnBudget(p.allowance(a.size()+b.size())+p.opts.MaxSteps, func() { d = p.compareHooks(q) })
 	if !finished {
 		d.reason = tooComplex
 	}
@@ -61,7 +62,7 @@ func (p *prover) compareWithLists(q question) (d doubt) {
 		return d
 	}
 	var whole doubt
-	finished = p.apart(p.allowance(a.size())+p.opts.MaxSteps, func() { whole = p.compareStepByStep(q) })
+	finished = p.onOwnBudget(p.allowance(a.size())+p.opts.MaxSteps, func() { whole = p.compareStepByStep(q) })
 	if finished {
 		return whole
 	}
@@ -85,7 +86,7 @@ func (p *prover) compareHooks(q question) doubt {
 			steps[side], later[side] = whole[hook], whole[hook+1:]
 		}
 	}
-	q.partial = q.partial || len(later[0])+len(later[1]) > 0
+	q.partial = q.partial || len(later[0])+len(later[1]) > 0 // more hooks run than are compared here
 	c.prover, c.question = p, q
 	c.compare(align(steps[0], steps[1]))
 
@@ -166,14 +167,15 @@ type listComparison struct {
 	exhausted    bool // a question has taken too long, so no further ones are asked about rules
 }
 
-// compare asks all questions about the hook. For the steps A, list 0, B, list 1 and C, it compares these
-// sequences. "stop" is the marker opList, which makes the URLs that reach it compare as they are.
+// compare asks all questions about the hook. Suppose that it has the steps A, list 0, B, list 1 and C. Each
+// question compares the two sides on one of these shorter hooks. The marker opList stands for a list that is
+// left out: it stops the URLs, which are then compared as they have arrived.
 //
-//	A, stop                        do both sides reach list 0 with the same URL?
-//	A, B, stop                     and list 1, if no rule of list 0 matches?
-//	A, B, C                        do they end alike if no list matches?
-//	A, part of list 0, B, stop     once for each changed rule of list 0; see compareList
-//	A, B, part of list 1, C        likewise for list 1
+//	A, opList                       do both sides reach list 0 with the same URL?
+//	A, B, opList                    and list 1, if no rule of list 0 matches?
+//	A, B, C                         do they end alike if no list matches?
+//	A, rules of list 0, B, opList   for each new, removed or moved rule, with its rivals; see compareList
+//	A, B, rules of list 1, C        likewise for list 1
 func (c *listComparison) compare(sections []section) {
 	// between[i] has the steps that precede list i, and the last has those after all lists.
 	var lists []versions
@@ -287,7 +289,7 @@ func focusOn(s *inspect.Step) versions {
 func (c *listComparison) ask(steps versions) (d doubt) {
 	q := c.with(append(slices.Clip(c.earlierHooks[0]), steps[0]), append(slices.Clip(c.earlierHooks[1]), steps[1]))
 	spent := c.opts.MaxSteps
-	answered := c.apart(c.opts.MaxSteps, func() {
+	answered := c.onOwnBudget(c.opts.MaxSteps, func() {
 		d = c.compareStepByStep(q)
 		spent -= max(int(c.budget), 0)
 	})

@@ -66,9 +66,9 @@ func (p *prover) allowance(n int) int {
 	return int(min(int64(n)*int64(p.opts.MaxSteps/100), maxBudget))
 }
 
-// apart runs a part of a task on a separate budget of steps, and reports whether that was enough.
+// onOwnBudget runs a part of a task on a separate budget of steps, and reports whether that was enough.
 // The budget of the task itself is not charged.
-func (p *prover) apart(steps int, part func()) bool {
+func (p *prover) onOwnBudget(steps int, part func()) bool {
 	outer := p.budget
 	p.budget = regular.Budget(steps)
 	part()

@@ -291,5 +291,5 @@ func (t *trial) expand(urls regular.Machine, r *ingress.Redirect) branch {
 	if pieces := t.substitute(urls, inspect.Substitution{Expr: r.Pattern, Template: template, All: true}); supported && pieces != nil {
 		return branch{path: pieces}
 	}
-	return branch{path: []regular.Machine{urls}, rest: strconv.Quote(r.Pattern) + r.Template}
+	return branch{path: []regular.Machine{urls}, stoppedAt: strconv.Quote(r.Pattern) + r.Template}
 }

@@ -18,8 +18,9 @@ import (
 // Equal paths have equal counts, so it is mostly enough to compare the paths between the hooks too. Where
 // those differ, refusals_counts.go compares the counts themselves.
 
-// recordEndOfHook notes which steps the hook has applied, and the path at its end. That path also becomes
-// b.pending, unless its count must equal that of the client's path, or of the path that is pending.
+// recordEndOfHook notes which steps the hook has applied, and the path at its end. That path may have to be
+// compared later, so it becomes b.pending. There is no need if no step so far can have changed the count, or
+// if a path is pending already, since no step can have changed the count after that one.
 func (b *branch) recordEndOfHook() {
 	if len(b.applied) > 0 && !slices.Contains(b.hookEnds, len(b.applied)) {
 		b.hookEnds = append(slices.Clip(b.hookEnds), len(b.applied))
@@ -34,14 +35,15 @@ func (b *branch) recordEndOfHook() {
 	b.afterHooks = append(slices.Clip(b.afterHooks), exact)
 }
 
-// beforeCountChange is called for a step that may change the count. Until then, the pending path had the
-// count of the final path, which is compared anyway. From now on it has to be compared too.
+// beforeCountChange is called before a step that may change the count. Without such a step, the pending path
+// would have the count of the final path, which is compared anyway. Now it joins b.between, the paths
+// that refusedAlike compares.
 func (b *branch) beforeCountChange() { b.between, b.pending = slices.Concat(b.between, b.pending), nil }
 
 // refusedAlike reports whether x and y certainly refuse the same paths. The caller has found that they make
-// the same URLs and, if they stopped early (rest is set), stopped before the same steps.
+// the same URLs and, if they stopped early (stoppedAt is set), did so at the same steps.
 func (r *runner) refusedAlike(x, y *branch) bool {
-	effect, isFinished := max(x.dots, y.dots), x.rest == ""
+	effect, isFinished := max(x.dots, y.dots), x.stoppedAt == ""
 	switch {
 	case effect < inspect.AddsDots && isFinished:
 		return true // no step can form such a segment from the request, so neither refuses anything

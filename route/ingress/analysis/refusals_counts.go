@@ -40,7 +40,7 @@ func (r *runner) checkedPaths(b *branch) (paths []regular.Machine, ok bool) {
 		}
 		before = after
 	}
-	if b.rest != "" {
+	if b.stoppedAt != "" {
 		paths = append(paths, before)
 	}
 	return paths, true

@@ -104,7 +104,7 @@ func (r *runner) branchesOf(side *rewriting, s scope) []branch {
 		if side.redirect {
 			b.omitDefaultPort()
 		}
-		keepsScheme := b.scheme == side.start.scheme && b.rest == ""
+		keepsScheme := b.scheme == side.start.scheme && b.stoppedAt == ""
 		if keepsScheme && b.port == asSentUnlessDefault {
 			b.port = asSent // a default port makes no difference
 		}
@@ -164,7 +164,7 @@ func reversedAlike(x, y *branch, q *question) bool {
 	// Where a lenient template does not match a response's URL, the other changes are still undone.
 	// So leniency makes no difference if the template is the only change.
 	keepsAuthority := x.name == hostName{} && x.endpoint == q.sides[0].start
-	allStepsKnown := x.rest == "" && !q.partial
+	allStepsKnown := x.stoppedAt == "" && !q.partial
 	nothingElse := len(x.applied) == 1 && keepsAuthority && allStepsKnown
 	changeAlike := slices.Equal(x.applied, y.applied) && slices.Equal(x.innerSlashDrops(), y.innerSlashDrops())
 	return changeAlike && (x.lenient == y.lenient || nothingElse)

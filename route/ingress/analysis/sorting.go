@@ -68,7 +68,7 @@ type sorting struct {
 	failed []branch
 }
 
-func (r *runner) sort(b branch) *sorting {
+func (r *runner) newSorting(b branch) *sorting {
 	return &sorting{runner: r, passed: []candidateMatch{{branch: b}}}
 }
 
@@ -257,7 +257,7 @@ func (found finding) given(list []finding, f field, grades grade) []finding {
 // must match, and each captured value must fit the place in the target where it goes. For any other
 // step, all of b passes.
 func (r *runner) sortByURL(b branch, step *inspect.Step) *sorting {
-	s, u := r.sort(b), &step.URL
+	s, u := r.newSorting(b), &step.URL
 	if u.Host != nil {
 		s.requireLabels(u.Host)
 		s.each(func(m candidateMatch) { s.require(m, s.labelOf(m.name, len(u.Host)), fact{grades: gradeAbsent}) })

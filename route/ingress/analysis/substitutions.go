@@ -26,14 +26,14 @@ import (
 func (r *runner) trySubstitutions(b branch, at position) {
 	s := &at.steps[0]
 	for _, sub := range s.Paths {
-		if matching, ok := r.only(b, domain{with: sub.Expr}); ok {
-			sorted := r.sortByURL(matching, s)
+		if matching, ok := r.narrow(b, domain{with: sub.Expr}); ok {
+			sorted := r.sortByURL(matching, s) // by the tests of the host and the query
 			for _, m := range sorted.passed {
 				r.applySubstitution(m, sub, at)
 			}
 			r.miss(at, sorted.failed...)
 		}
-		others, ok := r.only(b, domain{without: cmp.Or(sub.Expr, "^")})
+		others, ok := r.narrow(b, domain{without: cmp.Or(sub.Expr, "^")}) // an empty "without" would exclude nothing
 		if !ok {
 			return
 		}
@@ -43,9 +43,9 @@ func (r *runner) trySubstitutions(b branch, at position) {
 }
 
 // canRun reports whether the expressions of s give the same result on the Machine of b as on the real paths.
-// They always do while b has no outline. With placeholders in the path, s must not copy captures into the
-// query, and no expression may depend on the text behind a placeholder. So each may only test for slashes,
-// and for literal text that lies within the fixed beginning of b's outline or rules out a match.
+// They always do while b has no outline. Otherwise s must not copy captures into the query, and no expression
+// may depend on what a placeholder stands for. Apart from slashes, an expression may then test only for
+// literal text that is decided already: for /posts/{x}, /posts is certain and /b is impossible.
 func (b *branch) canRun(s *inspect.Step) bool {
 	if b.outline == "" {
 		return true
@@ -80,7 +80,7 @@ func (r *runner) skipSubstitutions(b branch, at position) {
 
 func (r *runner) applySubstitution(m candidateMatch, sub inspect.Substitution, at position) {
 	s := &at.steps[0]
-	if s.Op == opFocus { // a marker of lists.go, which selects URLs and changes nothing
+	if s.Op == opFocus { // a marker (see chain.go), which selects URLs and changes nothing
 		r.step(m.branch, at.steps[1:], at.later)
 		return
 	}
@@ -100,11 +100,11 @@ func (r *runner) proceed(b branch, sub inspect.Substitution, steps []inspect.Ste
 		r.step(b, steps, later)
 		return
 	}
-	if abnormal, ok := r.only(b, domain{without: normalPath}); ok {
+	if abnormal, ok := r.narrow(b, domain{without: normalPath}); ok {
 		abnormal.outline, abnormal.blocksExpressions, abnormal.mixedCase = outlineOfResult(sub), true, true
 		r.step(abnormal, steps, later)
 	}
-	if ordinary, ok := r.only(b, domain{with: normalPath}); ok {
+	if ordinary, ok := r.narrow(b, domain{with: normalPath}); ok {
 		r.step(ordinary, steps, later)
 	}
 }
@@ -182,7 +182,7 @@ func (x *expansion) texts(parts []inspect.Part, to component) (texts []string) {
 	for _, part := range parts {
 		text, ok := part.Text, true
 		if param, isParam := x.params[part.Group]; isParam { // captured from the host or the query
-			text, ok = x.move(param, to)
+			text, ok = x.move(param, to) // escapes it for its new place
 		} else if part.Group > 0 {
 			capture := x.capture(part.Group)
 			text, ok = x.placeholder(value{capture: capture, in: to}), capture != nil
