@@ -59,7 +59,7 @@ func searchArea(e *regex.Expr, fold bool) area {
 	case regex.IsPlainPath(e.Prefix()):
 		a.text = e.Prefix()
 	}
-	if fold && a.text != "/" && a.expr[1] == '/' {
+	if fold && a.text != "/" && a.expr[1] == '/' { // ^/api becomes /(?i)api, which still begins with a slash
 		a.expr = regex.Fold(a.expr[1:])
 	} else if fold {
 		a.expr = "(?i)" + a.expr
@@ -123,9 +123,9 @@ func (a area) and(b area, wide bool) (both area, ok bool) {
 	return both, true
 }
 
-// andByText is the general case of area.and. It runs b's expression over the text of a, and joins that text
-// with the rests: expressions for what b still requires after the text. There are none if b cannot match any
-// path that continues the text, and an empty one if b matches them all.
+// andByText is the general case of area.and. It feeds the text of a to b's expression, which leaves the
+// rests: expressions for what b still requires after that text. The result is the text followed by any of the
+// rests. There are none if b matches no path that continues the text, and an empty one if it matches all.
 func (a area) andByText(b area, wide bool) (area, bool) {
 	fold := a.fold && (wide || b.fold)
 	slash, flags := "", ""
@@ -155,7 +155,7 @@ func (a area) andByText(b area, wide bool) (area, bool) {
 }
 
 // not returns the paths outside a. source is the expression that a was made from. not reports false unless a
-// is literal, or source is ^/ followed by a short list of words, as in ^/(a|b).
+// is literal, or source is ^/ followed by a choice among a few fixed texts, as in ^/(a|b) and ^/[0-9].
 func (a area) not(source string) (area, bool) {
 	if a == everywhere {
 		return area{}, true
@@ -184,7 +184,8 @@ func normalize(path string) string {
 	return string(escape.AppendNormal(nil, string(escape.AppendPath(nil, path)), true))
 }
 
-// isPrefixShape reports whether a route can match an expression of shape s as plain text.
+// isPrefixShape reports whether a route can match an expression of shape s as plain text. A shape is a
+// literal Prefix and a Tail, such as /a and (/|$)(.*). End is set if the expression ends with $.
 func isPrefixShape(s *regex.Shape) bool {
 	twoSlashes := strings.HasSuffix(s.Prefix, "/") && s.Tail != regex.NoTail && s.Tail != regex.AnyTail
 	return !s.Fold && regex.IsPlainPath(s.Prefix) && !twoSlashes && (s.Tail != regex.BoundaryTail || !s.End)

@@ -67,8 +67,8 @@ func (l *location) addClauses(clauses []clause) {
 		}
 		paths, exact := l.narrow(c.refuses(), c.areas...)
 		hasOnePathTest := len(c.areas) == 1 && c.areas[0] != area{}
-		refusesByClientPath := c.original && c.refuses() && hasOnePathTest
-		reachedByRewrites := l.s.moves && l.block == nil
+		refusesByClientPath := c.testsClientPath && c.refuses() && hasOnePathTest
+		reachedByRewrites := l.s.moves && l.block == nil // moves: a snippet rewrites one path to another
 		if refusesByClientPath && reachedByRewrites {
 			// The clause tests the path that the client sent, and a rewrite can bring a request
 			// to l from any path. The test therefore cannot be narrowed to the paths of l.
@@ -81,7 +81,7 @@ func (l *location) addClauses(clauses []clause) {
 			report.Fail(class.Guard, CodeSnippet, c.at, "this directive's expression cannot be combined with that of %.64s: make one of the two a plain prefix", l.text)
 			c = clause{at: c.at, condition: c.condition, closed: true}
 		}
-		c.original = false
+		c.testsClientPath = false // from here on, the clause is bound to the paths of l
 		switch {
 		case paths == area{}:
 		case c.forwards():
@@ -93,9 +93,9 @@ func (l *location) addClauses(clauses []clause) {
 	}
 }
 
-// appendBlocks adds a location for each location block of o's server-snippet. If the clauses outside those
-// blocks apply to the whole host (s.hoists), it adds one more for them, which comes first. first is o's first
-// path on the host.
+// appendBlocks adds a location for each location block of the server-snippet of the Ingress o. The clauses
+// outside those blocks may apply to the whole host (s.hoists). They then get a block of their own, with
+// serverModifier, ahead of the others. first is o's first path on the host.
 //
 // In Compat mode, as in the controller, only the oldest server-snippet of a host applies. If a younger
 // Ingress has location /admin { return 403; }, its snippet is ignored. So that /admin does not become public,
@@ -104,7 +104,8 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 	own := o.serverSnippet
 	blocks := own.blocks
 	answers := slices.DeleteFunc(slices.Clone(own.clauses), clause.forwards)
-	ignored := o.rejected || o.hostWideSnippet && s.snippet != own // rejected: the controller drops the Ingress
+	// The controller ignores the snippet if it rejects the Ingress, or has another one for the host.
+	ignored := o.rejected || o.hostWideSnippet && s.snippet != own
 	if ignored {
 		answers = closeClauses(own.clauses)
 	}
@@ -131,7 +132,7 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 			block:   new(*b),
 			pattern: b.pattern(first.Host, 0),
 		}
-		l.lostGuards = overBudget && own.withholds()
+		l.lostGuards = overBudget && own.withholds() // the snippet would have kept requests from the Service
 		l.Outcome, l.Policies = class.Served, nil
 		if ignored {
 			l.block.clauses = closeClauses(b.clauses)

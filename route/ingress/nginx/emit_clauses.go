@@ -19,11 +19,11 @@ import (
 // route returns the pattern of b, with a priority that exceeds l's by above, and a unique name for its entry.
 func (l *location) route(b branch, above int) (_ route.Pattern, part string) {
 	p := b.paths.pattern(l.p.Host, l.pattern.Priority+above)
-	if b.original { // b tests the client's path before any rewrite, so it precedes all paths of the host
+	if b.testsClientPath { // the test is of the path before any rewrite, so it precedes all paths of the host
 		p.Priority = l.s.top
 	}
 	if l.Source.Path < 0 && (p.Type == route.Regex || b.paths == everywhere) {
-		// ingress.DefaultsLast would take the plain form for the default backend itself.
+		// l is a default backend, and ingress.DefaultsLast would take the plain form for l's own entry.
 		p.Path, p.Type = b.paths.expr+".*", route.RegexFirst
 	}
 	return p, strings.TrimPrefix(b.at.Key, prefix) + "@" + strconv.Itoa(b.at.Offset) + "." + strconv.Itoa(above)
@@ -38,9 +38,10 @@ func (l *location) writeAnswers() {
 }
 
 // answer returns the entry of a clause that does not forward: it redirects, has a fixed response, or is
-// closed (answers 500) because it cannot be applied. For a refusing or closed clause, Respond or Finish gives
-// the entry one invalid backend, Backends[0]. Naming a Service there protects the path: neither a broader
-// route nor another spelling, such as //admin for /admin, then takes it to that Service.
+// closed (answers 500) because it cannot be applied.
+//
+// An entry that refuses requests has a backend that is never used, and only names the Service to protect. A
+// refusal of /admin then also keeps broader routes, and spellings such as //admin, from that Service.
 func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 	e := ingress.Entry{Pattern: pattern, When: c.when, Redirect: c.redirect, Response: c.response}
 	server := cmp.Or(l.s.snippet, l.o.serverSnippet)
@@ -50,12 +51,12 @@ func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 	case c.closed:
 		report := l.For(l.Source)
 		report.Close(CodeSnippet)
-		report.Finish(&e)
+		report.Finish(&e) // like Respond for a refusal, it adds that backend
 	case c.response != nil:
 		e.Respond(c.response.Status, c.response.Text)
 	case c.screens() && pattern.Path != "/": // a redirect that may test a credential is a guard too
-		c.response = &ingress.Response{Status: 403}
-		e.Respond(403, "") // the redirect comes first; this protects other spellings of the path
+		c.response = &ingress.Response{Status: 403} // makes c.refuses() true below
+		e.Respond(403, "")                          // the redirect comes first; this protects other spellings of the path
 	}
 	dependsOnHostOrScheme := c.host != nil || c.when.Scheme != ""
 	protectsService := c.refuses() && !l.fallback && !dependsOnHostOrScheme
@@ -70,7 +71,7 @@ func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 	// nginx runs the rewrites of the server-snippet before it enters a location, so they precede its clauses.
 	afterServerRules := !inServer || l.block != nil && l.block.modifier != serverModifier
 	e.Rules = c.rules
-	if server != nil && afterServerRules && !c.closed && !c.original {
+	if server != nil && afterServerRules && !c.closed && !c.testsClientPath {
 		e.Rules = slices.Concat(server.rules, c.rules)
 	}
 	return e
@@ -80,8 +81,8 @@ func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 //
 //	if ($request_method != GET) { return 405; }
 //
-// A route cannot exclude methods. So e is limited to the methods that all clauses spare, and the answer is
-// written behind e for any method. spareMethods reports whether e has any method left.
+// A route cannot exclude methods. So e is limited to the methods that all clauses spare, and the answer gets
+// an entry for any method, which a table tries after e. spareMethods reports whether e has any method left.
 func (l *location) spareMethods(e *ingress.Entry) bool {
 	for _, s := range l.s.snippetsOf(l.o) {
 		for _, c := range s.clauses {
@@ -108,7 +109,7 @@ func (l *location) writeVariants(e ingress.Entry) {
 			variant.When.Methods = e.When.Methods
 		}
 		if b.screens() && pattern.Path != "/" {
-			// The rewrite may lead to a login page, which other spellings of the path must not avoid.
+			// The rewrite may test a credential and lead to a login page, which other spellings must not avoid.
 			guard := &policy.Opaque{Name: strings.TrimPrefix(b.at.Key, prefix), Value: "conditional rewrite"}
 			variant.Policies = append(slices.Clip(e.Policies), policy.Policy{Spec: guard, Handled: true})
 		}

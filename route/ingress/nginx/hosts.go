@@ -57,7 +57,7 @@ func newPlan(objects, canaries []*object) *plan {
 		h.locations = slices.DeleteFunc(h.locations, h.hides)
 		h.placeBlocks()
 		slices.SortStableFunc(h.locations, compare)
-		passCatchAll(h.locations)
+		overtakeCatchAll(h.locations)
 		prioritize(h.locations)
 		keepReachable(h.locations)
 		h.lintLetterCase()

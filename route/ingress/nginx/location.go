@@ -40,7 +40,7 @@ type location struct {
 	match   string       // expr as a rewrite needs it
 	groups  int
 
-	passedCatchAll bool // compare puts it after a catch-all, and passCatchAll has moved it ahead
+	overtookCatchAll bool // compare puts it after a catch-all, and overtakeCatchAll has moved it ahead
 
 	// What happens to them.
 	rules                 []rewrite.Rule

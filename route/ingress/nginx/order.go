@@ -2,9 +2,9 @@ package nginx
 
 // This file decides in which order the locations (the paths and location blocks) of a host are tried.
 //
-// They are sorted by compare and passCatchAll, and prioritize then turns that order into the priorities of
-// routes, of which the highest is tried first. Priorities are needed because a table would otherwise try all
-// prefixes before any expression. In sorted order, a host may get:
+// They are sorted by compare and overtakeCatchAll, and prioritize turns that order into the priorities of
+// routes, of which the highest is tried first. Without priorities, a routing table would try all prefixes
+// before any expression. In sorted order, a host may get:
 //
 //	/api/v1/users 0    /api/v\d+ -1    /docs 0    /api -2    / -3
 //
@@ -53,10 +53,11 @@ func (l *location) tieRank() int {
 	return int(l.pattern.Type)
 }
 
-// passCatchAll reorders the locations from the first catch-all on, which is an expression that matches every
-// path. Those after it would get no request, so all are put in the controller's order. /api/?(.*) thus passes
-// /?(.*), although compare counts it as /api. Nothing moves if their guards differ.
-func passCatchAll(sorted []*location) {
+// overtakeCatchAll rescues the locations that are sorted after a catch-all, an expression that matches every
+// path. They would get no request, so they and the catch-all are put in the controller's order. /api/?(.*)
+// thus overtakes /?(.*), although compare counts it as /api. Nothing moves if one of them differs from the
+// catch-all in its guards (access controls), since requests could then avoid a guard.
+func overtakeCatchAll(sorted []*location) {
 	first := slices.IndexFunc(sorted, (*location).isCatchAll)
 	if first < 0 || slices.ContainsFunc(sorted, (*location).isRoutedBySnippet) {
 		return
@@ -70,7 +71,7 @@ func passCatchAll(sorted []*location) {
 	}
 	slices.SortStableFunc(rest, func(a, b *location) int { return longerFirst(a.p.Path, b.p.Path) })
 	for _, l := range rest[:slices.Index(rest, catchAll)] {
-		l.passedCatchAll = true
+		l.overtookCatchAll = true
 	}
 }
 
@@ -95,16 +96,15 @@ func (l *location) meetsForeignExpression() bool {
 
 // assignRanges gives each of the sorted locations a range of priorities of its own. It is for hosts with
 // clauses, such as a return inside an if of a snippet, which become separate routes that must keep their
-// order. From the bottom, a range has the location, its clauses (headroom), and its regexRedirects. So
-// / gets 0, and /api with one clause gets 2, and 3 for the clause. l.s.top ends up above all ranges, except
-// that of the clauses which a server-snippet has outside its blocks.
+// order. From the bottom, a range has the location, its clauses (headroom), and its regexRedirects. So / gets
+// 0, and /api with one clause gets 2, and 3 for the clause.
 func assignRanges(sorted []*location) {
 	next := 0
 	for _, l := range slices.Backward(sorted) {
 		l.pattern.Priority = next
 		next += l.headroom() + 2
-		if l.block == nil || l.block.modifier != serverModifier {
-			l.s.top = next
+		if l.block == nil || l.block.modifier != serverModifier { // only a server-snippet's own clauses stay higher
+			l.s.top = next // the priority of the routes that precede all paths of the host
 		}
 	}
 }
@@ -130,11 +130,12 @@ func prioritize(sorted []*location) {
 	slices.Sort(contested)
 	next := 0
 	for i, l := range sorted {
-		if l.passedCatchAll {
+		if l.overtookCatchAll {
 			next = min(next, -1) // with 0, it would take requests from the guarded paths of other controllers
 		}
-		// The table prefers the oldest duplicate, which need not be the one that has passed first.
-		mayShare := i > 0 && !l.o.dropsDuplicates && !l.passedCatchAll
+		// Equal paths may share a priority, and the table then prefers the oldest. That would undo the order
+		// that overtakeCatchAll has given them.
+		mayShare := i > 0 && !l.o.dropsDuplicates && !l.overtookCatchAll
 		if len(l.regexRedirects) > 0 {
 			next-- // leave the priority above that of l to its regexRedirects
 		} else if mayShare && compare(sorted[i-1], l) == 0 {
@@ -159,9 +160,9 @@ func anyNested(sorted []string, text string) bool {
 	return i < len(sorted) && strings.HasPrefix(sorted[i], text)
 }
 
-// keepReachable removes the redirects of a single path, such as "rewrite ^/old$ /new permanent",
-// that no request reaches. Every location of an Ingress has a copy of such a redirect. Only the
-// location that matches /old keeps it, and only if no earlier directive redirects /old.
+// keepReachable removes the redirects of a single path (l.exact) that no request reaches. Every location of
+// an Ingress has a copy of "rewrite ^/old$ /new permanent". Only the location that matches /old keeps it, and
+// only if no earlier directive redirects /old.
 func keepReachable(sorted []*location) {
 	if !slices.ContainsFunc(sorted, func(l *location) bool { return l.exact != nil }) {
 		return

@@ -3,6 +3,9 @@ package nginx
 // This file decides what rewrite-target and its companions do to a location, which is a path of an Ingress.
 // The target replaces the whole path of a request, and $1 to $9 in it are the captures of the location's
 // expression: the path /a(/|$)(.*) with the target /b/$2 turns /a/x into /b/x.
+//
+// l.p is the path of a location, and l.o its Ingress. Compat mode copies the controller's quirks, which
+// Strict mode does not. The default location (l.fallback) takes the requests that no path of a host matches.
 
 import (
 	"cmp"
@@ -28,7 +31,8 @@ func (l *location) targetRules() []rewrite.Rule {
 	case t == nil:
 		return nil
 	case l.fallback && t.absolute, l.p.Default && !l.fallback && l.o.oldestDefaultBackend && t.Text != "/":
-		// The default location and a default backend have no expression, and so no captures.
+		// The default location applies a target only if it redirects, and a default backend (l.p.Default)
+		// only in Compat mode. Neither has an expression, so upTo(0) removes all captures.
 		l.setForwardedPrefix()
 		return rules(t.Origin(), t.upTo(0).actions("")...)
 	case l.p.Default:
@@ -82,7 +86,7 @@ func (l *location) lintEqualTarget(t *setting) {
 	switch impliesRegex := !l.o.useRegex && t.Text != "/"; {
 	case !impliesRegex && !slices.ContainsFunc(l.o.paths, isOther):
 		l.Note(CodeNoEffect, t.Origin(), "the target equals the path %.64s, so nothing is rewritten: remove it, or use a path with captures", l.text)
-	case impliesRegex && l.p.Type != "Exact" && !strings.HasSuffix(l.text, "/") && !l.allRegex(): // in Compat, the location below reports it
+	case impliesRegex && l.p.Type != "Exact" && !strings.HasSuffix(l.text, "/") && !l.allRegex(): // with allRegex, the twin location for path+"/" reports it
 		l.Warn(CodeNoCapture, t.Origin(), "the controller and Compat mode rewrite every path below %.64s to the target, but Strict mode does not: use a path such as /app(/|$)(.*) and $2", l.text)
 	}
 }
@@ -122,7 +126,7 @@ func (l *location) inline(template string) (text string, variable int) {
 }
 
 // prefixActions returns actions that do the rewrite without running a regular expression, if the path is a
-// prefix and the target is text followed by the capture of the rest. Otherwise ok is false.
+// prefix and the target is text followed by the capture of the rest. If ok is false, ignore the actions.
 //
 // l.shape splits the path into a literal Prefix and a Tail, such as /a and (/|$)(.*). The comment on each
 // case is a path and a target that the case handles. A case that does not return only removes the old prefix,

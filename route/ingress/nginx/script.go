@@ -40,9 +40,9 @@ func (c *condition) screens() bool { return c.host == nil && len(c.when.Headers)
 type clause struct {
 	at rewrite.Origin
 	condition
-	areas    []area  // the path must be in all of them
-	original bool    // they test the client's path, even after a rewrite
-	body     *script // of the block that it comes from, or nil
+	areas           []area  // the path must be in all of them
+	testsClientPath bool    // they test the client's path, even after a rewrite
+	body            *script // of the block that it comes from, or nil
 
 	rules    []rewrite.Rule
 	redirect *ingress.Redirect

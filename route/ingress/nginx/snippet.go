@@ -222,7 +222,7 @@ func (r *snippetReader) ifBlock(d snippet.Directive) bool {
 	}
 	r.chained, r.varies = r.chained || inner.chained, r.varies || inner.rules != nil
 	for _, c := range inner.clauses {
-		c.original = inner.withQuery
+		c.testsClientPath = inner.withQuery
 		for _, c.condition = range conditions {
 			if c.refuses() || !c.unsure {
 				r.clauses = append(r.clauses, c.within(paths))
