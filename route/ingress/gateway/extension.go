@@ -5,8 +5,8 @@ package gateway
 // entries that come back are merged into the rule.
 //
 // The last of those entries is the path's own, with the Middleware's rewrites, headers and policies. A
-// redirectScheme to https puts another before it, the "upgrade": an entry for the same path that redirects,
-// and applies only to http.
+// redirectScheme puts another before it, the "upgrade": an entry for the same path that applies to one
+// scheme, usually http, and redirects to the other.
 
 import (
 	"cmp"
@@ -33,10 +33,10 @@ const (
 	traefikGroup    = "traefik.io"
 )
 
-// HasTwin reports whether a rule has an ExtensionRef filter, and is followed by one with the
-// same matches and nothing else. Traefik drops a rule while its Middleware is missing, and the
-// twin then answers with an error in place of a broader rule. Here such a rule is closed and
-// not dropped, so a twin gets no entry.
+// HasTwin reports whether a rule has an ExtensionRef filter, and is followed by one with the same matches and
+// nothing else, its twin. Traefik drops a rule while its Middleware is missing. The twin then answers with an
+// error, so that the requests do not reach a broader rule. Here such a rule is closed and not dropped, so a
+// twin gets no entry.
 func (r *HTTPRoute) HasTwin(rule int) bool {
 	if rule < 0 || rule+1 >= len(r.Rules) || !hasFilter(r.Rules[rule].Filters, filterExtension) {
 		return false
@@ -74,7 +74,7 @@ func (t *translator) readsMiddleware(f *Filter) bool {
 func (t *translator) mayBeTraefiks(r *HTTPRoute) bool {
 	return !slices.ContainsFunc(r.Parents, func(p ParentRef) bool {
 		c := t.classes[r.parent(p)]
-		return !c.is(traefik) && (c.controller != "" || c.ranking() != nil)
+		return !c.is(traefik) && (c.controller != "" || c.ranking() != nil) // only a known implementation has a ranking
 	})
 }
 
@@ -110,7 +110,7 @@ func (f *filters) middleware(at field, name string) {
 			at.badFilter("the authentication service would not see what earlier filters change in the request: list this one before them")
 		}
 	}
-	redirects := f.redirect != nil || f.byURL != nil
+	redirects := f.redirect != nil || f.byURL != nil // byURL redirects only the URLs that match an expression
 	addsRedirect := upgrades || e.Redirect != nil
 	followsURLChange := f.rules != nil || redirects
 	switch {
@@ -206,10 +206,10 @@ func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.En
 // path, which the API does not. The rules that can get requests with that scheme therefore get a copy
 // with the same condition.
 func keepPrecedence(entries []ingress.Entry, routes []*HTTPRoute) (out []ingress.Entry) {
-	redirected, own := make(map[route.Pattern]string), make(map[ingress.Source]bool)
+	redirected, upgradeSources := make(map[route.Pattern]string), make(map[ingress.Source]bool)
 	for i := range entries {
 		if e := &entries[i]; e.Role == ingress.RoleUpgrade && e.When.Scheme != "" {
-			redirected[e.Pattern.Canonical()], own[e.Source] = e.When.Scheme, true
+			redirected[e.Pattern.Canonical()], upgradeSources[e.Source] = e.When.Scheme, true
 		}
 	}
 	if len(redirected) == 0 {
@@ -226,7 +226,7 @@ func keepPrecedence(entries []ingress.Entry, routes []*HTTPRoute) (out []ingress
 		if !servesScheme || e.When.Scheme != "" {
 			continue
 		}
-		redirectsItself := own[dialect.Part(e.Source, controllers.PartUpgrade)]
+		redirectsItself := upgradeSources[dialect.Part(e.Source, controllers.PartUpgrade)]
 		if !redirectsItself {
 			e.Source, e.When.Scheme = dialect.Part(e.Source, scheme), scheme
 			out = append(out, e)

@@ -3,10 +3,10 @@ package gateway
 // This file reduces path rewrites to the two that the Gateway API has: replacing the matched prefix, and
 // replacing the whole path. The API's prefixes match whole segments.
 //
-// The paths of a match are a text, alone (Exact) or with all paths below it. The actions are applied to that
-// text in turn. For the prefix /a, TrimPathPrefix("/a") leaves "" and AddPathPrefix("/b") makes "/b", which
-// is written as ReplacePrefixMatch /b. A small difference from the original gets a note, here that /a itself
-// becomes /b and not /b/. Any other difference must make apply report false.
+// A match is one path (Exact) or a prefix, and is held as the Text of an export.Path. Each action is applied
+// to that text in turn. For the prefix /a, TrimPathPrefix("/a") leaves "" and AddPathPrefix("/b") makes "/b",
+// which is written as ReplacePrefixMatch /b. A small difference from the original gets a note, here that /a
+// itself becomes /b and not /b/. Any other difference must make apply report false.
 
 import (
 	"cmp"
@@ -87,7 +87,7 @@ func (p *path) losesSlash(cond bool) {
 
 // apply follows one action, and reports whether the API can express the result.
 func (p *path) apply(a rewrite.Action) bool {
-	next, precise := p.After(a)
+	next, precise := p.After(a) // precise: the action does no more than to change Text
 	switch op, args := a.Op(), a.Args(); {
 	case op == rewrite.OpSetPath:
 		*p = path{Path: next, notes: p.notes}
@@ -166,7 +166,7 @@ func (p *path) rewrite(expression, template string) bool {
 	case !captures:
 		p.Path = export.Path{Text: export.Canonical(template), Exact: true}
 	case f.Rest == 0 || group != number && group != "{"+number+"}" || endsInSlash == f.keepsSlash && with != "/":
-		return false
+		return false // the template does not end with the rest of the path, or the slash is missing or doubled
 	default:
 		// "/$1" can double the leading slash, which later actions would see.
 		p.Text, p.opaque = export.Prefix(with).Text+afterPrefix, endsInSlash && f.keepsSlash

@@ -74,10 +74,10 @@ func (t *translation) redirectGuarded() {
 	}
 }
 
-// unmaskGuards handles a host and path for which one router is guarded or closed, and another is open
-// and has a redirectScheme with a port. It removes the open router's redirect of requests for other
-// ports. That entry would hide the protected one from package site, which then would not refuse other
-// spellings of the path, such as //admin for /admin.
+// unmaskGuards handles a host and path for which one router is guarded or closed, and another is open and has
+// a redirectScheme with a port. It removes the open router's redirect of requests for other ports, which is
+// known by its test of the Host header. That entry would hide the protected one from package site, which then
+// would not refuse other spellings of the path, such as //admin for /admin.
 func (t *translation) unmaskGuards() {
 	key := func(e *ingress.Entry) [2]string { return [2]string{dialect.HostKey(e.Pattern.Host), e.Pattern.Path} }
 	protected := make(map[[2]string]bool)
@@ -135,8 +135,8 @@ func wholePaths(prefixes []string) (expressions []string) {
 }
 
 // withEmptyPath adds a Last rule that gives the paths of r.emptying their final value, such as ^(?:/api)$ to
-// /v1. Other paths keep the prefix rules, which are faster and can be mapped back. rules begin like r.rules,
-// but those of a redirect have only the middlewares before it, and so may lack addPrefix.
+// /v1. Other paths keep the prefix rules, which are faster and can be mapped back. For a redirect, rules has
+// only the middlewares that precede the redirect, and so may lack addPrefix.
 func (r *router) withEmptyPath(rules []rewrite.Rule) []rewrite.Rule {
 	e := r.emptying
 	if e.prefix == "" || e.next > len(rules) || !changesPath(rules[e.next-1]) {

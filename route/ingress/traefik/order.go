@@ -3,7 +3,7 @@ package traefik
 // This file gives entries the priorities that make a table try them in Traefik's order. Traefik tries the
 // router with the highest priority first, which by default is the length of its rule. Without priorities, a
 // table tries exact paths, then this dialect's expressions in their order, and then prefixes by length. Where
-// the two orders differ, the length of a path (less one, for its first slash) serves as its priority:
+// the two orders differ, a prefix or an expression gets its length, less one, as its priority:
 //
 //	prefix /api/v1/users 12    expression ^/api/v. 7    prefix /api 0    prefix /docs/guide/intro 0
 //
@@ -69,8 +69,8 @@ func (h *hostOrder) add(p route.Pattern, r rank) {
 }
 
 // priority returns the priority of an exact path or prefix without a rank of its own. A prefix keeps zero, so
-// that it still competes by length with other controllers' paths on the host. Only if it must overtake a
-// ranked entry does it get its length, and then priority also sets h.needsPriorities.
+// that it still competes by length with other controllers' paths on the host. Only a prefix that must
+// overtake a ranked entry gets its length. That also sets h.needsPriorities.
 func (h *hostOrder) priority(p route.Pattern) int {
 	if p.Type == route.Exact { // it precedes every prefix and expression without a priority
 		return max(h.longest, len(p.Path))
@@ -97,10 +97,9 @@ func lengthRank(p route.Pattern) int {
 	return len(p.Path) - len("/")
 }
 
-// exactYields reports whether Traefik may try another route before an exact path of one host, as it
-// tries the prefix / before the exact path /login. indexes are the entries of the host, and only the
-// exact paths that are in exact count.
-func exactYields(entries []ingress.Entry, indexes []int, ranks map[int]rank, exact map[int]bool) bool {
+// exactYields reports whether Traefik may try another route before an exact path that is in mayYield, as it
+// tries the prefix / before the exact path /login. indexes are the entries of one host.
+func exactYields(entries []ingress.Entry, indexes []int, ranks map[int]rank, mayYield map[int]bool) bool {
 	prefixes, highest := make(map[string]bool), math.MinInt
 	for _, i := range indexes {
 		if r, ok := ranks[i]; ok {
@@ -115,20 +114,20 @@ func exactYields(entries []ingress.Entry, indexes []int, ranks map[int]rank, exa
 		for cut := range min(exactHandicap, len(p.Path)) {
 			yields = yields || prefixes[p.Path[:len(p.Path)-cut]]
 		}
-		return exact[i] && yields
+		return mayYield[i] && yields
 	})
 }
 
 // order sets the priorities of the hosts on which Traefik's order is not the table's. Both maps are keyed by
 // the index of the entry. ranks has the expressions and the paths of routers with a priority, and order adds
-// the rest. exact has the exact paths that may lose to another route: unprotected ones in Compat mode.
-func order(entries []ingress.Entry, ranks map[int]rank, exact map[int]bool) {
-	if len(ranks)+len(exact) == 0 {
+// the rest. mayYield has the exact paths that may lose to another route: unprotected ones in Compat mode.
+func order(entries []ingress.Entry, ranks map[int]rank, mayYield map[int]bool) {
+	if len(ranks)+len(mayYield) == 0 {
 		return
 	}
 	hosts := make(map[string][]int)
 	for i := range entries {
-		if entries[i].Source.Path >= 0 {
+		if entries[i].Source.Path >= 0 { // not a default backend
 			host := entries[i].Pattern.Canonical().Host
 			hosts[host] = append(hosts[host], i)
 		}
@@ -140,11 +139,11 @@ func order(entries []ingress.Entry, ranks map[int]rank, exact map[int]bool) {
 				h.add(entries[i].Pattern, r)
 			}
 		}
-		byLength := len(exact) > 0 && exactYields(entries, indexes, ranks, exact)
+		byLength := len(mayYield) > 0 && exactYields(entries, indexes, ranks, mayYield)
 		for _, i := range indexes {
 			switch _, ok := ranks[i]; {
 			case ok:
-			case byLength && (exact[i] || entries[i].Pattern.Type != route.Exact):
+			case byLength && (mayYield[i] || entries[i].Pattern.Type != route.Exact):
 				ranks[i] = rank{n: lengthRank(entries[i].Pattern)}
 			default:
 				ranks[i] = rank{n: h.priority(entries[i].Pattern)}

@@ -1,9 +1,11 @@
 package dialect
 
-// This file reads a controller's ConfigMap. A key there is either described by a Row, often as the default of
-// an annotation, or is a "global": an unsupported setting of the whole controller, for which the Table has
-// only a class. Guards (settings that keep clients out) are collected first and applied to each Ingress
-// later, because its annotations may override them or switch them off.
+// This file reads a controller's ConfigMap. A key there is described by a Row (see row.go), often as the
+// default of an annotation. Or it is a "global": a setting of the whole controller, whose class says what
+// ignoring it would do. A key is "handled" if the caller enforces it itself.
+//
+// Guards (settings that keep clients out) are collected first and applied to each Ingress later, because its
+// annotations may override them or switch them off.
 
 import (
 	"cmp"
@@ -112,8 +114,8 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 		if v.Class == class.Snippet && t.restricts(row, v.Text) {
 			c.snippets = append(c.snippets, v)
 		}
-	case global == "" && row.With != "": // an option of a guard or of an unsupported key
-		if row.Off != nil {
+	case global == "" && row.With != "": // an option of the guard or unsupported key that With names
+		if row.Off != nil { // some of its values switch that key off
 			// The last prefix has the lowest precedence, so an annotation of the Ingress wins over this.
 			c.switches[t.Prefixes[len(t.Prefixes)-1]+name] = v.Text
 		}
@@ -228,7 +230,7 @@ func (r *Reader[S]) Inherit() {
 		if _, settled := r.offer(row, v, i >= len(c.guards), r.ofIngress); !settled {
 			r.Fail(v.Class, t.codeOf(v.Class), v.Origin(), unsupportedSetting, v.Class.Effect(), r.EnforceOrHandle(v.Class, v.Origin(), ""))
 		} else if row.On == ConfigMap && row.Class == class.Guard && len(r.Policies) > n && r.Policies[n].Enforcer != nil {
-			c.enforced[v.Key] = r.Policies[n]
+			c.enforced[v.Key] = r.Policies[n] // no annotation can change it, so later Ingresses reuse it
 		}
 	}
 	for _, v := range c.snippets {
@@ -280,8 +282,9 @@ func (r *Reader[S]) fallback(i int) Value {
 	return r.Table.absent(i)
 }
 
-// Claim moves the problems with c's keys, from index first on, from the Ingresses
-// to the ConfigMap, and keeps one of each. Successive calls must not overlap.
+// Claim makes the ConfigMap the source of the problems with its keys, which every Ingress has reported again.
+// One of each remains, and an error lists those Ingresses as Related. Claim looks at the problems from index
+// first on. Successive calls must not overlap.
 func (c *Config) Claim(first int) {
 	if c == nil {
 		return

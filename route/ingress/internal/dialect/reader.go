@@ -3,7 +3,7 @@ package dialect
 // This file reads the annotations of an Ingress or a Service against a controller's Table, which has a Row
 // for each annotation. A supported annotation goes to the function of its row. For any other, the row's class
 // says what ignoring it would do. Above all, a guard (an annotation that keeps clients out) that cannot be
-// applied closes the path, which then answers 500.
+// applied closes the path, which then answers with an error, normally 500.
 //
 // The "shared prefix" is ingress.kubernetes.io/, which several controllers read.
 
@@ -21,8 +21,8 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/class"
 )
 
-// A Reader reads the annotations of one object. A dialect embeds it in its S,
-// calls Open or Find, and then Apply.
+// A Reader reads the annotations of one object. S is the state that the functions of the rows fill in. A
+// dialect (the package for one controller) embeds a Reader in that state, calls Open or Find, and then Apply.
 type Reader[S any] struct {
 	Report
 	Table *Table[S]
@@ -37,17 +37,17 @@ type Reader[S any] struct {
 	Owner any
 	// Budget is shared with the readers of the Services.
 	Budget *Budget
-	// Namesake returns another controller with the same class, if that may be the one that is meant.
-	// It is called only for a warning. Both it and its result may be nil.
+	// Namesake returns another controller that uses the same name for its IngressClass, if that may be the
+	// one that is meant. It is called only for a warning. Both it and its result may be nil.
 	Namesake func() *Table[S]
 
 	found        []found // sorted by row and name
 	unknown      int     // counts unknown names, to limit the search for suggestions
 	config       *Config
 	cluster      *ingress.Cluster
-	ofIngress    map[string]string // the annotations that Open found on the Ingress
-	readsService bool              // OpenService was called, so a Service's annotations are being read
-	ofServices   []map[string]string
+	ofIngress    map[string]string   // the annotations that Open found on the Ingress
+	readsService bool                // OpenService was called, so a Service's annotations are being read
+	ofServices   []map[string]string // the annotations of those Services of the Ingress that have any
 }
 
 // A found is an annotation that has a row.
@@ -74,7 +74,7 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 			}
 		}
 	}
-	cloud := cloudClassOf(in, c)
+	cloud := cloudClassOf(in, c) // a cloud's load balancer may have guards, which close the paths here
 	r.closeForClass(cloud)
 	r.Find(Ingress, r.closeForCloud(cloud, Ingress, WithoutOpenPlugins(in, c)))
 	for i, p := range annotated {
@@ -250,7 +250,7 @@ func (r *Reader[S]) reportUnsupported(on Scope, row *Row[S], v Value, annotation
 		r.Fail(row.Class, t.Codes.Closed, v.Origin(), "%s has no such annotation, so there it keeps nobody out (%s)",
 			t.Name, r.adviseName(on, name)).Nature = ingress.Mistake
 	case row.With != "" && !r.readsService && !t.has(row.With, annotations) && r.warnForeignGuard(t.Controller, row.On, v.Key, annotations):
-		// On its own, an option under the shared prefix can be another controller's guard.
+		// Without its main annotation, an option can be another controller's guard, as just reported.
 	case row.With != "" && !r.reenablesGuard(row): // the main annotation decides the outcome
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it only configures %s", row.With)
 	default:
@@ -301,7 +301,7 @@ func (r *Reader[S]) Apply(s S) {
 			}
 		}
 		if first < next || row.Read == nil || row.Default == "" && r.config == nil {
-			continue
+			continue // the row was set, has no function, or has nothing to fall back on
 		}
 		// A Service has the ConfigMap's values already, through its Ingress.
 		if v := r.fallback(i); v.Set && !r.readsService || !v.Set && row.Default != "" {
