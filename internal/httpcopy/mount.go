@@ -106,7 +106,7 @@ func SentURL(r *http.Request) rewrite.URL {
 // URLForRedirect is like SentURL, but its query is the client's even under CGI, FastCGI and Lambda, which
 // leave RequestURI empty. An outer rule may have added a secret, which a Location must not show.
 //
-// An access check must not use that query, because r may merely share the context of the recorded request.
+// An access check must not use that query. It comes from the context, which r may have from another request.
 func URLForRedirect(r *http.Request) rewrite.URL {
 	u, first := SentURL(r), RecordOf(r).First()
 	if first != nil && first.request.RequestURI == "" && beforeMounts(r).RequestURI == "" {

@@ -2,10 +2,10 @@ package httpcopy
 
 // What an inner handler tells the outer ones about the response.
 //
-// Several places can map one response back to the client's URLs: a proxy, then the writers around it. Each
-// reads the notes in one Record (see record.go), so as not to undo a rewrite twice. A proxy inside
-// Mount("/en") that has turned the Location /login into /en/login leaves a note about /en/login in the mount's
-// Record, and the mount then adds no second /en. rewritehttp/nested.go has the whole protocol.
+// Several places can map one response back to the client's URLs: a proxy, then the ResponseWriters around it.
+// Each reads the notes in the Record (see record.go) of its own request, so as not to undo a rewrite twice. A
+// proxy inside Mount("/en") that has turned the Location /login into /en/login leaves a note about /en/login in
+// the mount's Record, and the mount then adds no second /en. rewritehttp/nested.go has the whole protocol.
 
 import "strings"
 
@@ -15,13 +15,14 @@ type Note struct {
 	Header, Value string
 }
 
-// A NoteKind is what a Note says. Each is one bit, so that several can be combined.
+// A NoteKind is what a Note says to its reader, the later place that finds it. Each is one bit, so that several
+// can be combined. A value is exempt if it must stay as it is, as after rewrite.Inverse.Without.
 type NoteKind uint8
 
 const (
 	// Done is left by a place that has mapped or exempted the value. The reader keeps its URL or Path.
 	Done NoteKind = 1 << iota
-	// DoneByOwnProxy is the Done that a proxy leaves in the Record that it reads itself. Writers obey it, but
+	// DoneByOwnProxy is the Done that a proxy leaves in the Record of its own request. Writers obey it, but
 	// a proxy ignores it, because after a retry the backend's new response may have the same value.
 	DoneByOwnProxy
 	// PublicPath is left in all Records for a value from inside rewritehttp.Public, which has the client's

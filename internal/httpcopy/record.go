@@ -5,7 +5,8 @@ package httpcopy
 // Each rewriting handler passes on a copy whose context is a Record, so nested handlers form a chain. A Record
 // includes the rewrites of the Records before it, which are called its outer ones. If one Middleware removes
 // /shop from /shop/en/cart and the next removes /en, the second Record has the Client path /shop/en/cart, the
-// NewPath /cart, and one Result for both. Only the Record of a mount starts afresh; see mount.go.
+// NewPath /cart, and one Result for both. Only a mount, which is a handler that maps the response back itself,
+// starts afresh; see mount.go.
 
 import (
 	"context"
@@ -48,7 +49,7 @@ type Record struct {
 }
 
 // Copy implements rewritehttp.WithInverse in the memory of rec, which becomes the context of the
-// copy. oldPath is as for [SetURL].
+// copy. oldPath is the escaped path of r if the caller has it and c.After is clean, and otherwise empty.
 func (rec *Record) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
 	rec.Context, rec.url, rec.FollowsForm = r.Context(), *r.URL, HasParsedForm(r)
 	rec.Client, rec.NewPath, rec.Result = c.Before, c.After.Path, c.Result
@@ -76,8 +77,8 @@ func (rec *Record) CopyForward(r *http.Request, c *Change) *http.Request {
 //
 // A splice is a Result that replaces a prefix, and records only byte counts. If something else has changed the
 // path since outer, as a proxy does by adding the base path /v2, those counts do not add up with the outer
-// ones. The new splice is then dropped. An Inverse does without it, by taking all that stands in front of the
-// remainder of the client's path for a base path.
+// ones, so the new splice is dropped. An Inverse still finds the inserted prefix by comparing the paths: if
+// the outer rules have left /cart, and /x/v2/cart is sent, then /x/v2 was inserted.
 func (rec *Record) inherit(outer *Record) {
 	_, _, isSplice := rec.Result.Splice()
 	if !isSplice || rec.Client.Path == EscapedPath(&outer.url, "") {

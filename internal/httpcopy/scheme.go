@@ -6,7 +6,7 @@ package httpcopy
 // to get the client's scheme. A request can show "https" in four ways, of which only two are believed:
 //
 //	sign              set by                                   means that the client uses https
-//	TrustsHTTPS       the program, in rewritehttp.TrustHTTPS   yes
+//	TrustsHTTPS       the user, with rewritehttp.TrustHTTPS    yes
 //	hasHTTPSInURL     a middleware, in r.URL.Scheme            yes
 //	ClaimsHTTPS       the client, in its request line          no, anybody can send it
 //	HasSecureBackend  a proxy, in rewritehttp.SetUpstream      no, it is about the backend
@@ -19,7 +19,7 @@ import (
 )
 
 // hasHTTPSInURL reports whether a middleware has set r.URL.Scheme to https on a plain connection, as some
-// libraries do for X-Forwarded-Proto. A URL with another host than the request's names an upstream instead.
+// libraries and released programs do in place of TrustHTTPS. A URL with another host names an upstream instead.
 func hasHTTPSInURL(r *http.Request) bool {
 	if r.URL.Scheme != "https" || r.TLS != nil || ClaimsHTTPS(r) {
 		return false

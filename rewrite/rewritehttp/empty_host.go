@@ -28,7 +28,7 @@ func (m *mapper) fillHost(h mappedHeader, value string, noted httpcopy.NoteKind)
 		return value, ""
 	}
 	host = withoutDefaultPort(m.record.BeforeBalancer(m.record.First().Client))
-	filled, changed := h.method(inrewrite.FillingHost(host), value)
+	filled, changed := h.mapWith(inrewrite.FillingHost(host), value)
 	if filled == "" || !changed && !wasFilled { // "" means a control byte, for which the value is removed later
 		return value, ""
 	}
@@ -48,7 +48,7 @@ func (m mapper) mapFilled(h mappedHeader, c class, value, host string) string {
 
 // mayLackHost is a quick test for a "://" that no host follows. It is false for cookies.
 func mayLackHost(h mappedHeader, value string) bool {
-	for found := h.kind == rewrite.MapLocation; found; {
+	for found := h.kind == rewrite.MapLocation; found; { // a cookie skips the loop
 		_, value, found = strings.Cut(value, "://")
 		if found && (value == "" || strings.IndexByte("/?#", value[0]) >= 0) {
 			return true

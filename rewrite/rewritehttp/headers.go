@@ -76,9 +76,9 @@ func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {
 
 // A mappedHeader is a response header and the method that maps its values.
 type mappedHeader struct {
-	name   string              // canonical
-	kind   rewrite.MappingKind // the part of an Inverse that maps its paths
-	method func(rewrite.Inverse, string) (string, bool)
+	name    string              // canonical
+	kind    rewrite.MappingKind // the part of an Inverse that maps its paths
+	mapWith func(rewrite.Inverse, string) (string, bool)
 }
 
 type headerList []mappedHeader
@@ -96,7 +96,7 @@ func mappedHeaders(more []string) headerList {
 	for _, name := range more {
 		h := mappedHeader{http.CanonicalHeaderKey(name), rewrite.MapLocation, rewrite.Inverse.Location}
 		if h.name == "Link" {
-			h.method = rewrite.Inverse.Link
+			h.mapWith = rewrite.Inverse.Link
 		}
 		if !slices.ContainsFunc(headers, func(has mappedHeader) bool { return has.name == h.name }) {
 			headers = append(headers, h)

@@ -51,18 +51,22 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 // Behind [Handler] or [Mount], it undoes the rewrite of the innermost one and any later rewrites.
 // The outer ones are left to their own handlers.
 //
-// The backend's scheme becomes the client's, which is that of the connection unless [TrustHTTPS]
-// says otherwise. If it is http, an https Location is mapped like this:
+// # Schemes
 //
-//   - That of an http backend, or of a handler in the same process, stays https, because a balancer may
-//     have ended TLS.
-//   - That of an https backend becomes http. If only a mount or a [ResponseWriter] maps it, after
-//     [SetUpstream], it stays https for a request with X-Forwarded-Proto: https. That includes one from
-//     the proxy's ErrorHandler.
+// The backend's scheme becomes the client's, which is that of the connection unless [TrustHTTPS]
+// says otherwise. If the client uses http, an https Location is mapped like this:
+//
+//   - From an http backend, or from a handler in the same process, it stays https, because a balancer
+//     may have ended TLS.
+//   - From an https backend, it becomes http. But it stays https if the request has X-Forwarded-Proto: https
+//     and only a mount or a [ResponseWriter] maps it, after [SetUpstream]. A Location from the
+//     proxy's ErrorHandler counts as the backend's here.
 //   - A redirect to the request's own URL stays https, because http would make a loop. The proxy then
 //     has to listen for https as well.
 //
-// It also undoes a base path added by SetUpstream and the Forward rules run by
+// # Base paths and Forward rules
+//
+// The inverse also undoes a base path added by SetUpstream and the Forward rules run by
 // NewProxy or [Transport]. It does not map paths after a rule that cannot be undone.
 //
 // With a base path, it also does not map them if a Forward rule has matched a path template, or has
@@ -70,6 +74,8 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 // is /base. A Forward rule that trims /base is undone, but one that trims /base/users is not. If a Location
 // that is left alone for this reason lies below the base path, a Handler or Mount around the proxy
 // still maps it, as if the Forward rules had not run.
+//
+// # WebDAV
 //
 // To map the Destination header of a WebDAV request, call this once inside each Mount or Handler, and
 // refuse the request if the result is false:
@@ -97,7 +103,7 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	}
 	// A handler may put the client's scheme and host into its URL to build links. That does not make it a proxy.
 	namesOwnHost := rec.OwnsURL(r) && strings.EqualFold(r.URL.Host, rec.Client.Host)
-	if namesUpstream(r) && !namesOwnHost || httpcopy.ProxiedOf(r) != nil {
+	if namesUpstream(r) && !namesOwnHost || httpcopy.ProxiedOf(r) != nil { // the last is a request of NewProxy
 		return inverseOfProxy(rec, r, aliases).WithRouter(rec.Router)
 	}
 	return inverseOfHandler(rec, r, aliases).WithRouter(rec.Router)
@@ -144,9 +150,9 @@ func inverseOfHandler(rec *httpcopy.Record, r *http.Request, aliases []string) r
 	if rec.HasSecureBackend() {
 		x.SecureBackend, upstream.Scheme = true, ""
 	}
-	// In a mount, SetUpstream has recorded the backend's address. If http://web:9001/login were not recognized
-	// here, the mount would map it, and would leave out the prefix of a Middleware between the mount and r.
-	// This Inverse knows no base path, so the URLs of a target that has one are left to the mount all the same.
+	// In a mount, SetUpstream has recorded the backend's address, so http://web:9001/login can be mapped here.
+	// That is better than leaving it to the mount, which does not know the prefix of a Middleware inside it.
+	// Only the mount knows a base path, however, so the URLs of a target that has one are left to the mount.
 	if to := rec.Mount().Upstream(); to != nil && !to.HasBase() {
 		aliases, x.UpstreamPort = append(slices.Clip(aliases), to.Address), unusualPort(to.Address)
 		upstream.Scheme = to.Scheme
@@ -196,7 +202,7 @@ func withoutEdits(sent string, m *httpcopy.Mount) string {
 	if to == nil {
 		return sent
 	}
-	addedLater, ok := strings.CutSuffix(sent, to.Path)
+	addedLater, ok := strings.CutSuffix(sent, to.Path) // a prefix that was added after SetUpstream
 	if !ok {
 		return sent
 	}

@@ -1,20 +1,20 @@
 package rewritehttp
 
-// Undoing each rewrite only once where several places, such as a proxy and a writer, map one response.
+// Undoing each rewrite only once where several places map one response.
 //
-// Each rewrite leaves a Record in the request's context. An Inverse made from a Record undoes that rewrite and
-// the earlier ones, back to the innermost mount (a Handler or Mount). A place cannot ask whether an outer
-// writer will map the response too, because a middleware's writer may hide that one. So each place classifies
-// a value by the notes in its Record, converts what is left to map, and leaves notes for the later places.
+// A place is a proxy's ModifyResponse or a ResponseWriter, such as that of a mount (a Handler or Mount). Each
+// rewrite leaves a Record in the request's context. A place undoes the rewrites of its request's Record and of
+// the outer (earlier) ones, back to the innermost mount. It cannot ask whether a writer around it will map the
+// response too, because a middleware's writer may hide that one. So each place classifies a value by the notes
+// in its own Record, converts what is left to map, and leaves notes in the Records that later places read.
 //
 // Take Mount("/shop", Mount("/en", proxy)), where the backend redirects to /login:
 //
-//	ModifyResponse   finds no note, makes /en/login, and notes that value in the Record of /en
+//	ModifyResponse   finds no note, makes /en/login, and notes that value as done in the Record of /en
 //	writer of /en    finds the note, and keeps /en/login
 //	writer of /shop  finds no note in its own Record, and makes /shop/en/login
 //
-// The invariant: a place that has undone a rewrite notes its result where the later places for that rewrite
-// look (see tellOuter). A place that could not undo it leaves no note, so that the later places still try.
+// A change has to keep this: no later place undoes a rewrite again. tellUndone names an exception.
 
 import (
 	"bytes"
@@ -117,27 +117,27 @@ func (m *mapper) isVerbatim(h mappedHeader, value string) bool {
 	return inrewrite.Omits(m.inverse, h.kind) || value == m.mount.Referer && liesBelow(value, prefixOf(m.record))
 }
 
-// convert is the second step, which maps a value. Inverse.Without(h.kind) keeps a URL or a cookie's Path,
-// but still maps a cookie's Domain, applies explicit mappings and rejects control bytes.
+// convert is the second step, which maps a value. Whatever the class, it applies explicit mappings and rejects
+// control bytes. Inverse.Without(h.kind) keeps a URL or a cookie's Path, but still maps a cookie's Domain.
 func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
 	switch {
 	case c == unmapped:
 		to = m.undo(h, value)
 	case c == publicPath:
-		to, _ = h.method(inrewrite.KeepingPaths(m.inverse, m.record.First().Client), value)
+		to, _ = h.mapWith(inrewrite.KeepingPaths(m.inverse, m.record.First().Client), value)
 	case c == done && m.place == inMount: // the place inside has decided about the Domain too
-		to, _ = h.method(m.inverse.Without(h.kind).Without(rewrite.MapCookieDomain), value)
-	default:
-		to, _ = h.method(m.inverse.Without(h.kind), value)
+		to, _ = h.mapWith(m.inverse.Without(h.kind).Without(rewrite.MapCookieDomain), value)
+	default: // pathDone, verbatim, or done at another place
+		to, _ = h.mapWith(m.inverse.Without(h.kind), value)
 	}
 	return to
 }
 
-// undo maps all of a value. If a proxy's target is http://web/v2, it puts the base path /v2 in front of each
-// path, and the mount around it expects URLs such as /v2/login. But a handler between the two writes /login.
-// So a mount tries such a value again as if there were no upstream.
+// undo maps all of a value. If a proxy's target is http://web/v2, the mount around it expects URLs below the
+// base path /v2. No URL of a client leads to the upstream's /login, so the mount takes that value for one from
+// a handler in this process, such as the proxy's ErrorHandler, and tries it again as if there were no upstream.
 func (m *mapper) undo(h mappedHeader, value string) string {
-	to, changed := h.method(m.inverse, value)
+	to, changed := h.mapWith(m.inverse, value)
 	if changed || m.place != inMount || !m.isOutsideBase(value) {
 		return to
 	}
@@ -145,7 +145,7 @@ func (m *mapper) undo(h mappedHeader, value string) string {
 	if m.filledHost != "" {
 		inProcess = inrewrite.WithFinalHost(inProcess, m.filledHost)
 	}
-	to, _ = h.method(inProcess, value)
+	to, _ = h.mapWith(inProcess, value)
 	return to
 }
 
@@ -164,18 +164,10 @@ func containsInAnySpelling(value, path string) bool {
 	return strings.Contains(value, path) || bytes.Contains(canonical(value), canonical(path))
 }
 
-// tellOuter is the third step. It leaves notes about to, which is what convert has made of value. The outer
-// Records are the earlier ones up to the innermost mount, and "all" includes those outside that mount.
-//
-//	class       note                     in which Records
-//	unmapped    Done                     the outer ones; also its own, from a proxy or if that is a mount's
-//	done        none
-//	pathDone    DomainDone               that of the innermost mount
-//	verbatim    Done, maybe DomainLeft   all
-//	publicPath  PublicPath, maybe Done   all; Done only in its own and the outer ones
-//
-// A proxy writes DoneByOwnProxy in place of Done into its own Record. A mount's writer never writes Done for
-// what it has mapped.
+// tellOuter is the third step. It leaves notes about to, which is what convert has made of value. Each case
+// writes to the Records of the later places that would otherwise repeat the work. Usually those end at the
+// innermost mount, because the mounts around it still have to add their prefixes. Only a verbatim value and a
+// public path must get no prefix at all, so their notes go to all Records.
 func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 	switch {
 	case m.record == nil, c == done: // there is no Record to write to, or nothing new to say
@@ -188,15 +180,16 @@ func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 		m.tellVerbatim(h, to)
 	case c == publicPath:
 		m.tellPublic(h, value, to)
-	case m.place == inMount: // a mount undoes only its own rewrite, and is the last to use its Record
+	case m.place == inMount: // c is unmapped from here on; a mount is the last to read its Record
 	case m.mount != nil && m.mount.IsLatestRewrite(m.record):
-		// This place has undone the mount's rewrite, unless a Forward rule such as SetPath has made the
-		// path irreversible. Only then may the mount, which ignores Forward rules, still add its prefix.
+		// This place has undone the mount's rewrite, so the mount must not. The exception is a value that has
+		// stayed unchanged because a Forward rule such as SetPath cannot be undone. The mount ignores Forward
+		// rules, so it can still add its prefix to that value.
 		if to != value || inrewrite.KnowsPathRewrite(m.inverse) {
 			m.tellDone(&m.mount.Record, h, to)
 		}
 	default:
-		m.tellUndone(h, value, to) // the latest rewrite is not a mount's, but for example a Middleware's
+		m.tellUndone(h, value, to)
 	}
 }
 
@@ -227,18 +220,19 @@ func (m *mapper) tellPublic(h mappedHeader, value, to string) {
 	}
 }
 
-// tellUndone marks a value as done in the Records that the Inverse covers, if their rewrites have been undone.
-// The note is about what undoing alone makes of value. If an explicit mapping has made something else of it,
-// no note applies to that result, which therefore still gets the outer prefixes.
+// tellUndone marks a value as done in the outer Records, where the latest rewrite is not a mount's but, for
+// example, a Middleware's. The note is about the value as it would be without explicit mappings. If such a
+// mapping has given another result, that result has no note, and so still gets the outer prefixes.
 func (m *mapper) tellUndone(h mappedHeader, value, to string) {
 	outer := m.record.Outer()
-	// Only a proxy writes to its own Record here. A writer is assumed to be the last place that uses its Record.
+	// Only a proxy writes to its own Record here. A writer is assumed to be the last place that reads its Record,
+	// so two writers with the same Record both add the prefix.
 	if outer == nil && m.place != inProxy {
 		return
 	}
 	undone := to
 	if inrewrite.HasMappings(m.inverse) {
-		undone, _ = h.method(m.inverse.With(nil), value)
+		undone, _ = h.mapWith(m.inverse.With(nil), value)
 	}
 	// A changed URL or Path shows that the rewrites were undone; a changed Domain does not. An unchanged
 	// /shop/login needs a note too if the rules have removed /shop and a base path or a later rule has put
@@ -253,7 +247,7 @@ func (m *mapper) tellUndone(h mappedHeader, value, to string) {
 	}
 }
 
-// tellDone keeps the places that use record from mapping a value. It does not add a note to its own Record
+// tellDone keeps the places that read record from mapping a value. It does not add a note to m's own Record
 // twice, because a caller may map many responses for one request.
 func (m *mapper) tellDone(record *httpcopy.Record, h mappedHeader, value string) {
 	kind, isOwn := httpcopy.Done, record == m.record

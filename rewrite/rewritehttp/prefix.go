@@ -16,8 +16,8 @@ import (
 // and without a final slash. It is escaped as the client wrote it, and is empty if none has been removed.
 // It includes a prefix that a [Middleware] has removed, even outside a mount, but not one of http.StripPrefix.
 //
-// It is for links in pages, as in Prefix(r) + "/login". Do not add it to redirects or cookies, since
-// each mount puts its own prefix back, unless [Public] has exempted them. It never begins with "//", but a
+// It is for links in pages, as in Prefix(r) + "/login". Outside [Public], do not add it to redirects
+// or cookies, since each mount puts its own prefix back into those. It never begins with "//", but a
 // rule such as StripPathSegments lets the client choose it, so escape it for HTML like any other text.
 //
 // A path template or a regular expression can make the result wrong. After a template from /home to /,
