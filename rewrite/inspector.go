@@ -8,8 +8,8 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// An inspector lets other packages of this module reach private state of this one. They call the functions of
-// the same names in internal/inspect/inrewrite, which say what each is for.
+// An inspector lets other packages of this module reach private state of this one. They call its methods
+// through internal/inspect/inrewrite, which says what each is for.
 type inspector struct{}
 
 func init() { inspect.Register(inspector{}) }
@@ -61,9 +61,9 @@ func (inspector) FillingHost(host string) Inverse {
 	return Inverse{client: endpoint{host: host}, fillsHost: true}
 }
 
-// WithFinalHost makes v map the paths of URLs that have the client's host already. As an alias of the upstream
-// and as the client's host, host is mapped to itself. An empty upstream scheme stands for any scheme, and an
-// empty client scheme keeps that of the URL, so http may become https, but never the reverse.
+// WithFinalHost makes v map the paths of URLs that have the client's host already, and keep that host. For
+// that, host becomes both an alias of the upstream and the client's host. The schemes are set so that a URL
+// becomes https for an https client, and otherwise keeps its own; see mapScheme.
 func (inspector) WithFinalHost(v Inverse, host string) Inverse {
 	v.aliases = append(slices.Clip(v.aliases), host)
 	v.client.host, v.upstream.scheme = host, ""

@@ -56,8 +56,8 @@ func (p *Program) mayMisleadLocations() bool {
 				continue
 			}
 			pathRules++
-			onePrefix := s.bySegment() && len(s.match) == 1 && s.slash == mergeSlash && !strings.HasSuffix(s.with(), "/")
-			if pathRules > 1 || !onePrefix && s.op != OpAddPathPrefix {
+			replacesOnePrefix := s.bySegment() && len(s.match) == 1 && s.slash == mergeSlash && !strings.HasSuffix(s.with(), "/")
+			if pathRules > 1 || !replacesOnePrefix && s.op != OpAddPathPrefix {
 				return true
 			}
 		}
@@ -79,7 +79,8 @@ func (v *Inverse) prefersUnmapped(written reference, mapped *urlPieces) bool {
 	defer trialScratches.Put(s)
 	defer s.Reuse()
 
-	// The client would ask for goal if the URL stayed unmapped, and for viaMapped otherwise.
+	// The client would ask for viaMapped after the mapped URL. goal serves twice: it is what the upstream
+	// should get, and also what the client would ask for if the URL stayed unmapped.
 	goal, goalIsClean := v.requestAfter(written.path, written.tail, s)
 	viaMapped, mappedIsClean := v.requestAfter(s.concat(mapped[piecePrefix], mapped[pieceRest]), mapped[pieceTail], s)
 	if !goalIsClean || !mappedIsClean || doubleSlash(goal.Path) { // rules reduce "//" to one slash on purpose
@@ -90,19 +91,20 @@ func (v *Inverse) prefersUnmapped(written reference, mapped *urlPieces) bool {
 	sent, ok := v.program.applyAll(URL{Scheme: v.client.scheme, Host: v.client.host, Path: v.path, RawQuery: v.query}, s)
 	rulesAreKnown := ok && sent.Path == v.sentPath
 	goal.Host = sent.Host
-	rulesLead := func(u URL) bool {
+	arrivesByRules := func(u URL) bool {
 		u.Host = v.client.host
 		u, ok := v.program.applyAll(u, s)
 		return ok && arrives(u, goal)
 	}
-	if rulesAreKnown && rulesLead(viaMapped) {
+	if rulesAreKnown && arrivesByRules(viaMapped) {
 		return false
 	}
+	// Ask the gateway about both URLs, or else the rules about the unmapped one. A Router has the last word.
 	scheme := mapped[pieceScheme]
 	if v.follower.Site != nil {
-		ok = !v.siteLeads(viaMapped, goal, scheme) && v.siteLeads(goal, goal, scheme)
+		ok = !v.arrivesBySite(viaMapped, goal, scheme) && v.arrivesBySite(goal, goal, scheme)
 	} else {
-		ok = rulesAreKnown && rulesLead(goal)
+		ok = rulesAreKnown && arrivesByRules(goal)
 	}
 	return ok && (v.router == nil || v.router.SameRoute(v.asRequest(goal, scheme)))
 }
@@ -132,9 +134,9 @@ func (v *Inverse) asRequest(u URL, scheme string) URL {
 	return u.Clone()
 }
 
-// siteLeads reports whether the request's route takes the path and query of u and turns them into
+// arrivesBySite reports whether the request's route takes the path and query of u and turns them into
 // those of goal. scheme is as for asRequest.
-func (v *Inverse) siteLeads(u, goal URL, scheme string) bool {
+func (v *Inverse) arrivesBySite(u, goal URL, scheme string) bool {
 	f, request := v.follower, v.asRequest(u, scheme)
 	if request.Scheme != v.client.scheme {
 		f.Port = 0 // the client will connect to another listener, whose port is unknown

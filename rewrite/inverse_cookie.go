@@ -29,7 +29,10 @@ import (
 // and no Domain. The Path is also unchanged if the client's prefix has a
 // semicolon, which ends the attribute, or a comma, at which some clients start
 // another cookie. Escaping would not help, because clients compare paths byte
-// by byte. Tabs do not count as control bytes here.
+// by byte.
+//
+// For a value with a control byte other than a tab, it returns "" and true, and
+// the caller must remove the header.
 func (v Inverse) SetCookie(value string) (string, bool) {
 	for i := range len(value) {
 		if c := value[i]; c < ' ' && c != '\t' || c == 0x7F {
@@ -150,8 +153,8 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 		to[0], ok = v.templates.mapCookiePath(path)
 		return to, ok && !to.equal(path)
 	}
-	// Drop any extra slashes that this request had after the prefix, so that the
-	// cookie also applies to requests without them.
+	// For the request /shop//cart, the removed prefix is /shop/. Drop such extra slashes,
+	// so that the cookie also applies to requests without them.
 	from, prefix := v.upstream.prefix, strings.TrimRight(v.client.prefix, "/")
 	if !v.derived || from == prefix || strings.ContainsAny(prefix, ";,") {
 		return to, false
@@ -193,7 +196,7 @@ func (v *templateInverse) mapCookiePath(path string) (string, bool) {
 	return mapped, ok && !strings.ContainsAny(mapped, ";,")
 }
 
-// forCookies returns v without the extra slashes that this request had after a prefix. Unless mayPass is set,
+// forCookies returns v without extra slashes after a removed prefix, as in cookiePath. Unless mayPass is set,
 // its changes refuse every path that does not fit their templates.
 func (v *templateInverse) forCookies(mayPass bool) templateInverse {
 	changes := slices.Clone(*v)
@@ -207,18 +210,20 @@ func (v *templateInverse) forCookies(mayPass bool) templateInverse {
 	return changes
 }
 
-// mapScope maps a cookie's Path, which also stands for the paths below it. So a Path without a final slash is
-// also tried with one, which is removed from the result again. The result for "/" loses its final slash too.
+// mapScope maps a cookie's Path. /docs/en also covers the paths below it, but only /docs/en/ may fit a
+// template. So such a Path is tried with a final slash too, which is removed from the result again.
 func (v *templateInverse) mapScope(path string) (string, bool) {
 	mapped, ok := v.mapPath(path)
-	if path != "/" && strings.HasSuffix(path, "/") {
+	if path != "/" && strings.HasSuffix(path, "/") { // the upstream wants the slash
 		return mapped, ok
 	}
+	// Try again if the Path did not fit, or to learn where a final slash of mapped comes from. "/" has its slash.
 	withSlash, fitsWithSlash := mapped, ok
 	if path != "/" && (!ok || strings.HasSuffix(mapped, "/")) {
 		withSlash, fitsWithSlash = v.mapPath(path + "/")
 	}
-	// Keep a final slash that the rule's first template demands, as /a/{id}/{$} does.
+	// The slash does not fit or changes the result, so mapped is right as it is. It may end in a slash that
+	// the rule demands, as /a/{id}/{$} does.
 	if ok && (!fitsWithSlash || withSlash != mapped) {
 		return mapped, true
 	}

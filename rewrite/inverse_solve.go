@@ -2,9 +2,9 @@ package rewrite
 
 // Finding the values with which a template expands to a given path.
 //
-// A rule has a first template, which it matches, and a second one, which it writes. Mapping a path back means
-// matching it against the second. That is harder, because there a parameter can repeat or touch another, and
-// the remainder (the one parameter that can contain slashes, p.rest) need not come last.
+// A rule has two templates: the source, which it matches, and the target, which it writes. Mapping a path back
+// means matching it against the target. That is harder, because there a parameter can repeat or touch another,
+// and the remainder (the one parameter that can contain slashes, p.rest) need not come last.
 //
 // The path is read from left to right without backtracking, because the remainder's slashes can be counted
 // first. Take /{rest}/v{id}.json and the path /a/b/v8.json. The path has three slashes and the literals have
@@ -20,21 +20,21 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// A splitting says how the parameters of a second template divide a segment that they share.
+// A splitting says how the parameters of a target divide a segment that they share.
 type splitting uint8
 
 const (
 	leastFirst splitting = iota // {name}.{type} reads a.tar.gz as a and tar.gz
-	mostFirst                   // it reads a.tar and gz, as a first template does
+	mostFirst                   // it reads a.tar and gz, as a source does
 )
 
 // splittings are in the order in which they are tried.
 var splittings = [...]splitting{leastFirst, mostFirst}
 
 // solve returns a match whose parameters make p expand to path, or nil. Unlike appendMatch, it is also
-// for a second template, whose parameters can repeat or touch. It never backtracks.
+// for a target, whose parameters can repeat or touch. It never backtracks.
 func (p *pathPattern) solve(path string, by splitting) []int {
-	if p.isMixed() { // a first template with a segment such as {name}.{type} is matched as for a request
+	if p.isMixed() { // p is a source with a segment such as {name}.{type}, so match it as for a request
 		match := p.appendMatch(nil, path)
 		if len(match) == 0 {
 			return nil
@@ -66,7 +66,7 @@ func (p *pathPattern) solveFrom(first int, path string, match []int, by splittin
 	for i := first; i < len(p.parts); i++ {
 		part := p.parts[i]
 		isUnknown := part.Group > 0 && part.Group != int(p.rest) && match[2*part.Group] < 0
-		if isUnknown && by == mostFirst {
+		if isUnknown && by == mostFirst { // this solves the whole segment, so that the parameter is known below
 			fits := p.splitSegment(i, path, at, match)
 			if !fits {
 				return nil
@@ -80,7 +80,7 @@ func (p *pathPattern) solveFrom(first int, path string, match []int, by splittin
 			at += n
 			continue
 		}
-		end := p.parameterEnd(i, path, at)
+		end := p.parameterEnd(i, path, at) // any other parameter takes as little as it can
 		if end < 0 {
 			return nil
 		}
@@ -94,7 +94,7 @@ func (p *pathPattern) solveFrom(first int, path string, match []int, by splittin
 }
 
 // splitSegment gives the unknown parameters from parts[i] to the end of its segment the values that a
-// first template would find at path[start]. It reports false if that would not match.
+// source would find at path[start]. It reports false if that would not match.
 func (p *pathPattern) splitSegment(i int, path string, start int, match []int) bool {
 	var form strings.Builder // the rest of the segment without names, such as {}.{}
 	var groups []int

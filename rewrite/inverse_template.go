@@ -2,18 +2,18 @@ package rewrite
 
 // Mapping back paths that went through path templates.
 //
-// Apply does not record what each template did, since few responses need that. Its Result (see result.go) has
-// only the byte counts of replaced prefixes, and a leg for each hook in which a template matched, which points
-// to the first such instruction. retrace replays each leg on the client's URL, and lists the changes. To map a
-// path back, they are undone from last to first. For the request /shop/items/7 and the Location /v2/p/8.html:
+// Apply does not record what each template did, since few responses need that. For each hook in which a template
+// matched, its Result (see result.go) has only a leg: the position of the first such template, and its entry,
+// the byte counts of the prefix replaced before it. retrace replays the legs on the client's URL and lists the
+// changes, and mapTarget undoes them from last to first. For the request /shop/items/7 and a redirect to item 8:
 //
-//	change                        the Result has        request, downwards   Location, upwards
-//	remove /shop                  entry: cut 5, put 0   /items/7             /shop/items/8
-//	/items/{id} to /p/{id}.html   a leg                 /p/7.html            /items/8
-//	add /v2                       splice: cut 0, put 3  /v2/p/7.html         /p/8.html
+//	change                        makes of the request   undoing it gives
+//	remove /shop                  /items/7               3. /shop/items/8
+//	/items/{id} to /p/{id}.html   /p/7.html              2. /items/8
+//	add /v2                       /v2/p/7.html           1. /p/8.html, from the Location /v2/p/8.html
 //
-// A replay can go wrong, because other programs may have changed the URL too. The invariant is that the listed
-// changes lead from the client's path to the one that the upstream got. If they do not, no path is mapped.
+// A replay can go wrong, because other programs may have changed the URL too. So no path is mapped unless the
+// replay ends in the path that the upstream got. LowerPath is replayed, but is neither listed nor undone.
 
 import (
 	"cmp"
@@ -23,14 +23,14 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// reversePattern returns the pattern that matches the paths which sub writes. It returns nil if the new URL
-// lacks a parameter, whose value could then not be recovered. Two kinds may be missing: a parameter of the
-// host, because a response is mapped only to the client's host, and the one with the number optional (0 for
-// none), which can be left empty.
+// reversePattern makes sub.to, the pattern that matches the paths which the rule writes. It returns nil if the
+// rule drops a parameter, as /{a}/{b} to /{a} does, because the value could not be recovered. Two kinds may be
+// dropped: a parameter of the host, because a response is mapped only to the client's host, and the parameter
+// with the number optional (0 for none), which can be left empty.
 func (sub *substitution) reversePattern(optional int) *pathPattern {
 	t := &sub.template
 	p := &pathPattern{parts: t.path, groups: sub.from.groups, rest: sub.from.rest}
-	keeping := t.path
+	keeping := t.path // the parts in which a parameter counts as kept
 	if u := sub.url; u != nil {
 		p.groups, keeping = u.groups, slices.Concat(u.host, u.toHost, t.path, t.query)
 	}
@@ -42,6 +42,7 @@ func (sub *substitution) reversePattern(optional int) *pathPattern {
 	if slices.Contains(kept[1:], false) {
 		return nil
 	}
+	// A pattern needs its literals in canonical escaping. The parts are shared, so they are cloned first.
 	if slices.ContainsFunc(t.path, func(part templatePart) bool { return canonical(part.Text) != part.Text }) {
 		p.parts = slices.Clone(t.path)
 		for i, part := range t.path {
@@ -102,9 +103,9 @@ func (t *tracer) spliceTo(path string, cut int) bool {
 	return ok
 }
 
-// dropExtraSlashes reduces the leading slashes that the last template has written to one, if the next cut
-// bytes include them, and returns how many it has dropped. With an empty remainder, /{rest}/index.html gives
-// //index.html, from which Apply cuts a slash. That slash is no prefix that other paths have lost too.
+// dropExtraSlashes handles a template such as /{rest}/index.html, which gives //index.html if rest is empty.
+// Apply then cuts one slash, which must not be recorded as a removed prefix, since other paths do not lose it.
+// If the next cut bytes include such slashes, it drops them from the template's output and returns their number.
 func (t *tracer) dropExtraSlashes(cut int) int {
 	extra := len(t.path) - len(strings.TrimLeft(t.path, "/")) - 1
 	if extra <= 0 || extra > cut || len(t.changes) == 0 || doubleSlash(t.client.Path) {
@@ -123,9 +124,11 @@ func (t *tracer) dropExtraSlashes(cut int) int {
 // replayLeg runs a hook from the instruction of leg to its end, and records the changes up to the last
 // template that matches. It reports false if the first template does not match, or a change cannot be undone.
 //
-// The machine holds a path as m.base[m.off:], behind the constant text of the current instruction. Prefix
-// rules leave m.base alone. A template that matches makes its output the new m.base, and sets m.rebased.
+// It steps a machine, as Apply does. The path at an instruction is a constant prefix, in.text, followed by
+// m.base[m.off:]. So prefix rules only move m.off, and all that they have done is recorded as one change when
+// the next template matches. That match sets m.rebased, and makes the template's output the new m.base.
 func (t *tracer) replayLeg(leg trailLeg) bool {
+	// Rebuild the path that the first template found.
 	first := &leg.hook.code[leg.pc]
 	cut := int(leg.entry.cut)
 	if cut < 0 || cut > len(t.path) {
@@ -137,11 +140,12 @@ func (t *tracer) replayLeg(leg trailLeg) bool {
 	}
 	m := t.machineAt(leg)
 	m.base, m.off = inserted+t.path[cut:], 0
+
 	for in := first; in.op != codeEnd; {
 		if in != first { // before the first instruction, the Result has supplied cut
 			cut = m.off
 		}
-		var before draft // the URL that this instruction finds, if it is one that can build a new path
+		var before draft // the host, path and query that this instruction finds, if it can build a new path
 		m.rebased = false
 		if in.op == codeSubstitute || in.op == codeList || in.op == codeLowerPath {
 			m.runStages(in.pattern.stages) // the query actions that precede it
@@ -152,21 +156,23 @@ func (t *tracer) replayLeg(leg trailLeg) bool {
 		if err != nil || firstMissed {
 			return false
 		}
+
+		// After a match, record first what the prefix rules have done, and then the template itself.
 		if m.rebased {
-			spliced := t.spliceTo(before.path, cut) // what prefix rules have done since the last template
+			spliced := t.spliceTo(before.path, cut)
 			if !spliced {
 				return false
 			}
 		}
 		switch sub := leg.hook.substitutionOf(in, m.listStep); {
 		case !m.rebased || sub == nil: // no match, or LowerPath, which is not undone
-		case sub.to == nil: // the rule has lost a part of the URL
+		case sub.to == nil: // the rule drops a part of the URL; see reversePattern
 			return false
-		case sub.url != nil:
+		case sub.url != nil: // a RewriteURL with a host or query
 			change := &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}
 			t.changes = append(t.changes, pathChange{url: change, passesOthers: true})
-		default:
-			isRewriteURL := sub.template.ofURL // one that has only paths in its templates
+		default: // two templates for paths; sub.back is the one that the rule matches
+			isRewriteURL := sub.template.ofURL
 			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base, passesOthers: isRewriteURL})
 		}
 		if m.rebased {
@@ -198,6 +204,7 @@ func (t *tracer) machineAt(leg trailLeg) *machine {
 		authority: authority{u.Scheme, u.Host},
 		query:     newQueryState(u.RawQuery),
 	}
+	// Stop at the instruction of leg. A run that ends or matches a template before it has gone another way.
 	for in := leg.hook.start; in != &leg.hook.code[leg.pc] && in.op != codeEnd && !m.rebased && strings.HasPrefix(u.Path, "/"); {
 		if in.op == codeRefuseHost { // it has no successor
 			break
@@ -224,20 +231,22 @@ func (t *tracer) beforeHook(hook *hookProgram) (u URL, insertsPrefix bool) {
 	return u, insertsPrefix
 }
 
-// insertedBefore returns the prefix that earlier hooks had inserted in front of rest by the time the hook of
-// leg started, such as the /en of AddPathPrefix("/en") in BeforeLocation. A Result records only its length,
-// so the text has to be reconstructed. It reports false if that is not possible.
+// insertedBefore returns the prefix that earlier hooks had put in front of rest when the hook of leg started,
+// such as the /en of AddPathPrefix("/en") in BeforeLocation. A Result records only a length: the first template
+// found leg.entry.put inserted bytes, which are first.text, from its own hook, and then the n bytes sought here.
+// It reports false if their text cannot be reconstructed.
 func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 	first := &leg.hook.code[leg.pc]
-	n := int(leg.entry.put) - len(first.text) // first.text is what the hook of leg has inserted itself
+	n := int(leg.entry.put) - len(first.text)
 	if n <= 0 {
 		return "", n == 0
 	}
-	u, insertsPrefix := t.beforeHook(leg.hook)
+	u, insertsPrefix := t.beforeHook(leg.hook) // if this program has inserted them, running it again shows them
 	if text, ok := strings.CutSuffix(u.Path, rest); ok && len(text) >= n && insertsPrefix {
 		return text[len(text)-n:], true
 	}
-	// Another program has inserted it. It is known only if it lies within the literal that begins the pattern.
+	// Another program has inserted them. The template has matched them, so they are known if they lie within
+	// the literal with which it begins.
 	if sub := leg.hook.substitutionOf(first, leg.entry.step); sub != nil && int(leg.entry.put) <= len(sub.back.parts[0].Text) {
 		return sub.back.parts[0].Text[len(first.text):leg.entry.put], true
 	}
@@ -245,8 +254,8 @@ func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 }
 
 // reversed returns changes whose undo maps the client's paths to the upstream's, as Inverse.Destination needs.
-// It returns nil if v is nil. A path that matches no template passes only a rule that keeps the path;
-// otherwise a client could name any path of the upstream.
+// It returns nil if v is nil. The result refuses a path that a rule does not match, unless that rule never
+// changes the path. Otherwise a client could name any path of the upstream.
 func (v *templateInverse) reversed() *templateInverse {
 	if v == nil {
 		return nil
@@ -326,7 +335,7 @@ func (c *pathChange) undo(path string) string {
 // undoTemplate finds the values with which c.to gives path, and puts them into c.from. If parameters share a
 // segment, it tries both ways to split that segment. It returns "" if there is no such path.
 func (c *pathChange) undoTemplate(path string) string {
-	fitsTarget := false // if path fits c.to, the rule may have written it, so it must not pass unchanged
+	fitsTarget := false // path fits c.to in the usual splitting, so the rule may have written it
 	for _, by := range splittings {
 		match := c.to.solve(path, by)
 		if match == nil {
@@ -341,7 +350,7 @@ func (c *pathChange) undoTemplate(path string) string {
 			return source
 		}
 	}
-	if c.passesOthers && !fitsTarget && c.from.solve(path, leastFirst) == nil {
+	if c.passesOthers && !fitsTarget && c.from.solve(path, leastFirst) == nil { // neither template matches
 		return path
 	}
 	return ""

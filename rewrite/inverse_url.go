@@ -73,13 +73,15 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		}
 	}
 	ref, ok := splitReference(value)
-	if ok && v.fillsHost {
+	if ok && v.fillsHost { // a special Inverse that only turns https:///x into https://shop.example/x
 		lacksHost := ref.scheme != "" && ref.authority == ""
 		return urlPieces{ref.scheme, "://", v.client.host, "", ref.path, ref.tail}, lacksHost && hostname.Check(v.client.host)
 	}
 	if !ok || !v.derived || v.omits(MapLocation) {
 		return to, false
 	}
+
+	// Map the scheme and host.
 	to[pieceRest], to[pieceTail] = ref.path, ref.tail
 	if ref.absolute {
 		to[pieceScheme], ok = v.mapScheme(ref)
@@ -91,13 +93,15 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 			to[pieceSlashes] = "://"
 		}
 	}
+
+	// Map the path, and after templates also the query.
 	if v.templates != nil {
-		tail, _, _ := strings.Cut(ref.tail, "#")
+		tail, _, _ := strings.Cut(ref.tail, "#") // so ref.tail[len(tail):] is the fragment
 		query, mapped := strings.TrimPrefix(tail, "?"), ""
 		if to[pieceRest], mapped, ok = v.templates.mapTarget(ref.path, query); !ok {
 			return to, false
 		}
-		if mapped != query { // "?" only before a query that is not empty; the fragment is kept
+		if mapped != query { // the slice of "?" is empty if the new query is
 			to[pieceTail] = "?"[:min(len(mapped), 1)] + mapped + ref.tail[len(tail):]
 		}
 	} else if v.client.prefix != "" || v.upstream.prefix != "" {
@@ -105,6 +109,7 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 			return to, false
 		}
 	}
+
 	if v.prefersUnmapped(ref, &to) { // another rule would take the mapped path; see inverse_arrival.go
 		to[piecePrefix], to[pieceRest], to[pieceTail] = "", ref.path, ref.tail
 	}
@@ -164,8 +169,9 @@ func looksLikeHost(a, b string) bool {
 func (v *Inverse) mapScheme(ref reference) (scheme string, ok bool) {
 	client := &v.client
 	hasUpstreamScheme := v.upstream.scheme == "" || equalFoldASCII(ref.scheme, v.upstream.scheme)
-	isForClient := v.exchange.InProcess && !v.exchange.SecureBackend // no second connection explains an https
-	keepsHTTPS := isForClient && equalLower(ref.scheme, "https") && !equalLower(client.scheme, "https")
+	// A handler in this process has no connection of its own, so it writes the scheme that the client is to use.
+	writesClientsScheme := v.exchange.InProcess && !v.exchange.SecureBackend
+	keepsHTTPS := writesClientsScheme && equalLower(ref.scheme, "https") && !equalLower(client.scheme, "https")
 	switch {
 	case ref.scheme == "" || client.scheme == "":
 		return ref.scheme, true
@@ -225,7 +231,8 @@ func (v *Inverse) pointsTo(ref reference, host string) bool {
 		return false
 	}
 	askedName, askedPort := hostname.Split(v.client.host)
-	isFromClient := port == askedPort || sameName(name, askedName) // behind a balancer, the client's host has lost its :80
+	// Equal names suffice, because behind a balancer that ends TLS, the :80 has been cut from v.client.host.
+	isFromClient := port == askedPort || sameName(name, askedName)
 	return isFromClient && v.client.usesDefaultPort() && sameAuthority(ref.authority, scheme, name, upstreamScheme)
 }
 

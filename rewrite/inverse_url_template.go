@@ -2,12 +2,12 @@ package rewrite
 
 // Mapping back a path and query that went through RewriteURL.
 //
-// The rule's first template is its source, and the second its target. Take RewriteURL("/posts/{id}",
+// The rule matches one template, its source, and writes another, its target. Take RewriteURL("/posts/{id}",
 // "/index.php?p={id}") and the Location /index.php?p=8&a=1. Undoing the rule takes three steps:
 //
 //  1. solve finds the values with which the target gives that URL. Here id is 8.
 //  2. source puts them into the source, and keeps the pairs that neither template names: /posts/8?a=1.
-//  3. redo runs the rule on the result, which counts only if it matches and leads to this request's upstream.
+//  3. redo runs the rule on the result, which counts only if the rule matches and gives the upstream's host.
 //
 // Parameters that share a segment, as in {name}.{type}, can be split in two ways, so each is tried in turn.
 //
@@ -40,7 +40,7 @@ func (c *urlChange) undo(path, rawQuery string, passesOthers bool) (string, stri
 		result, _ := c.redo(d)
 		return result.path, result.query.text
 	}
-	fitsTarget := false // if the URL fits the target, the rule may have written it, so it must not pass
+	fitsTarget := false // the URL fits the target in the usual splitting, so the rule may have written it
 	for _, by := range splittings {
 		values, ok := c.solve(path, rawQuery, by)
 		if !ok {
@@ -97,7 +97,7 @@ func (c *urlChange) bind(values bindings, p *pathPattern, text string, from comp
 			continue
 		}
 		found := part.Value(text, match)
-		if from == inQuery && part.Group == int(p.rest) {
+		if from == inQuery && part.Group == int(p.rest) { // the slashes of {rest...} are escaped in a query
 			found = strings.ReplaceAll(found, "%2F", "/")
 		}
 		known, ok := values[part.Group]
@@ -133,7 +133,9 @@ func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) 
 	if !ownPath && !c.bind(values, sub.to, path, inPath, by) {
 		return nil, false
 	}
-	// A target such as ?tag={a}&tag={b} repeats a name, so each search continues behind the last pair of its name.
+
+	// Find each pair of the target, such as p={id}, in rawQuery, and match the value there against {id}. A target
+	// such as ?tag={a}&tag={b} repeats a name, so each search continues behind the last pair of its name.
 	readUpTo := map[string]int{}
 	pairs := sub.template.query.splitPairs()
 	for n, pair := range pairs {
@@ -141,10 +143,10 @@ func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) 
 		unread := rawQuery[readUpTo[name]:]
 		start, end, found := query.Locate(unread, name)
 		readUpTo[name] += end
-		for i, part := range pair.value {
+		for i, part := range pair.value { // spell the literals as the value is spelled below
 			pair.value[i].Text = escapeQuery(query.Decode(part.Text))
 		}
-		if !found && slices.ContainsFunc(pairs[:n], pair.equals) { // a backend may drop a pair that says nothing new
+		if !found && slices.ContainsFunc(pairs[:n], pair.equals) { // a backend may drop a repeated pair
 			continue
 		}
 		pattern := &pathPattern{pair.value, sub.to.groups, sub.to.rest}
@@ -166,12 +168,12 @@ func (c *urlChange) areOwn(values bindings) bool {
 	return true
 }
 
-// source fills in the first template, and adds the pairs of q that the templates do not name.
+// source fills in the rule's source, and adds the pairs of q that the templates do not name.
 // The path is "" if the values do not fit; see pathPattern.fill.
 func (c *urlChange) source(values bindings, q queryState) (path string, _ queryState) {
 	var pairs []string
 	for _, pair := range c.sub.url.pairs {
-		if pair.required {
+		if pair.required { // the source has it, with either a constant value or a parameter
 			pairs = append(pairs, escapeQuery(pair.name)+"="+escapeQuery(pair.value)+asQuery(values[int(pair.group)]))
 		}
 	}
@@ -179,6 +181,7 @@ func (c *urlChange) source(values bindings, q queryState) (path string, _ queryS
 	return c.sub.from.fill(func(group int) string { return values[group] }), queryState{text: string(text), noPairs: noPairs}
 }
 
+// matches reports whether the rule matches d. An error counts as a match, so that such a URL does not pass.
 func (c *urlChange) matches(d *draft) bool {
 	match, err := c.sub.find(d, &Scratch{lent: true})
 	return len(match) > 0 || err != nil

@@ -2,13 +2,14 @@ package rewrite
 
 // Result: what Apply did to a URL.
 //
-// An Inverse has to know how the path was rewritten, but Apply must not allocate to record that. So a Result
-// holds only the byte counts of replaced prefixes, and a pointer to the first template that matched, from which
-// inverse_template.go runs the rules again. For the request /shop/items/7:
+// An Inverse has to know how the path was rewritten, but Apply must not allocate to record that. A replaced
+// prefix needs only two byte counts, called a splice. For path templates, a Result points to the first one that
+// matched, from which the Inverse runs the rules again (see inverse_template.go). For the request /shop/items/7:
 //
-//	TrimPathPrefix("/shop")                             /items/7       entry   cut 5, put 0
-//	RewritePathTemplate("/items/{id}", "/p/{id}.html")  /p/7.html      via     one leg: this instruction
-//	AddPathPrefix("/v2")                                /v2/p/7.html   splice  cut 0, put 3
+//	rule                                                path afterwards   field of the Result
+//	TrimPathPrefix("/shop")                             /items/7          entry: cut 5, put 0
+//	RewritePathTemplate("/items/{id}", "/p/{id}.html")  /p/7.html         via: points to this rule
+//	AddPathPrefix("/v2")                                /v2/p/7.html      splice: cut 0, put 3
 
 import (
 	"cmp"
@@ -48,22 +49,18 @@ func (c Changes) String() string {
 // [Result.Changed] and [Result.Splice] return.
 type Result struct {
 	changed Changes
-	// via says how the path was changed:
-	//   - nil or without legs: at most a prefix was replaced, as splice says. A trail without legs
-	//     only adds the Program.
-	//   - with legs: entry came first, then the templates that the legs point to, and then splice.
-	//   - irreversible: the change is not recorded, as after SetPath.
-	//
-	// With one more field, a Result would not stay in registers, which would slow down the cheapest actions.
-	entry  entryPoint
-	via    *trail
-	splice splice
+
+	// The path went through these three in order. With one more field, a Result would not stay in
+	// registers, which would slow down the cheapest actions.
+	entry  entryPoint // the prefix replacement before the first template; zero if no template matched
+	via    *trail     // the templates that matched, if any; see trail
+	splice splice     // the prefix replacement after the last template, or the only change
 }
 
-// An entryPoint is the prefix replacement that a path had undergone when it reached the template of a leg.
+// An entryPoint says how a path reached the first template of a trailLeg.
 type entryPoint struct {
 	splice
-	step int32 // which step of the hook has that template, if its instruction is a whole list of Last rules
+	step int32 // the template's index in the hook's steps; needed where one instruction runs a list of rules
 }
 
 // A splice replaces the first cut bytes of a path with put other bytes. Its
@@ -77,11 +74,15 @@ func (s splice) then(next splice) splice {
 	return splice{s.cut + next.cut - overlap, s.put + next.put - overlap}
 }
 
-// A trail tells an Inverse which rules to run again. Compile makes the trails in advance, so that Apply need
-// not allocate: one with a single leg for each template that can be the first to match in its hook, and at
-// most one without legs for the program. Only Result.Then makes longer trails.
+// A trail tells an Inverse which rules to run again. Result.via is one of these:
+//   - nil, or a trail without legs: at most a prefix was replaced. Such a trail only supplies the program.
+//   - a trail with legs: templates matched.
+//   - irreversible: the change is not recorded, as after SetPath.
+//
+// Compile makes the trails in advance, so that Apply need not allocate: one for each template that can be the
+// first to match in its hook, and at most one without legs, Program.spliced. Only Result.Then joins legs.
 type trail struct {
-	program *Program   // the program that changed the path, or one of several
+	program *Program   // that changed the path, or one of several; an Inverse tries mapped Locations on it
 	legs    []trailLeg // one for each hook in which a template matched, in order
 }
 
@@ -139,15 +140,15 @@ func (r Result) Splice() (cut, put int, ok bool) {
 // is so after a path template, after LowerPath, and after an expression such as ^/api/(.+).
 func (r Result) Then(next Result) Result {
 	r.changed |= next.changed
-	// between is the prefix replacement from the last template of r, if any, to the first template of next.
+	// between joins the prefix replacement that ends r and the one before the first template of next.
 	switch between := (entryPoint{r.splice.then(next.entry.splice), next.entry.step}); {
 	case r.via == irreversible || next.via == irreversible:
 		return Result{changed: r.changed, via: irreversible}
-	case next.via.isSplice():
+	case next.via.isSplice(): // next has no template
 		r.via, r.splice = cmp.Or(r.via, next.via), r.splice.then(next.splice)
-	case r.via.isSplice():
+	case r.via.isSplice(): // only next has templates
 		r.entry, r.via, r.splice = between, next.via, next.splice
-	default:
+	default: // both have
 		both := slices.Concat(r.via.legs, next.via.legs)
 		both[len(r.via.legs)].entry = between
 		r.via, r.splice = &trail{r.via.program, both}, next.splice

@@ -9,8 +9,8 @@ type Exchange struct {
 	// InProcess says that a handler of the same process answers. There is no second connection whose scheme
 	// would have to be mapped, so the Location https://shop.example/login is meant for the client and stays https.
 	InProcess bool
-	// SecureBackend overrules InProcess: the handler is a proxy to an https backend. The same Location then has
-	// only the backend's scheme, and becomes http.
+	// SecureBackend overrules InProcess: the handler is a proxy to an https backend. The https of that
+	// Location is then taken for the backend's scheme, and becomes the client's http.
 	SecureBackend bool
 	// UpstreamPort is the port on which the upstream listens, or "". Servers such as nginx join their own
 	// scheme and port to the request's host name. For the upstream http://web:9001, the value "9001" makes

@@ -21,7 +21,7 @@ type Follower[URL any] struct {
 	Port    int // of the listener, or 0 if it is unknown
 }
 
-// An UnknownHeader is the route.Request, the source of method and headers, for looking up the route of a
+// An UnknownHeader is a route.Request, which gives the route lookup its method and headers. It stands for a
 // request that has not been made yet. The headers of the current request cannot serve, because a proxy may
 // have reused their memory.
 type UnknownHeader struct {

@@ -50,7 +50,7 @@ func LeavesPath(a rewrite.Action) bool {
 // worth a note, whereas callers treat the findings of Lint as warnings.
 func Scope(p *rewrite.Program) inspect.Scope { return inspector.Scope(p) }
 
-// WithFollower returns v with a Follower, which v asks where a client would arrive who follows a Location. A
+// WithFollower returns v with a Follower, which tells v where a mapped Location would lead the client. A
 // rewrite.Router cannot say what the backend would be sent, and would cost an allocation for each response.
 func WithFollower(v rewrite.Inverse, f inspect.Follower[rewrite.URL]) rewrite.Inverse {
 	return inspector.WithFollower(v, f)
