@@ -8,10 +8,11 @@ package sitehttp
 //  3. Read supplies the response to c.reader.
 //  4. release returns the connection to the pool, if isDrained finds no bytes beyond the response.
 //
-// Most requests begin unwatched: the only deadline is the alarm (see alarmInterval), and nothing notices if
-// the context is canceled. When the alarm interrupts step 2 or 3, that step calls watch and goes on. So the
-// alarm must never reach a caller as an error. A request with a streamed body, or on a socket that cannot be
-// probed, calls begin in place of steps 1 and 2, and is watched from the start.
+// To watch a request is to set its real timeouts, and to have the connection closed if its context is
+// canceled. That is costly, so most requests begin unwatched, under a short deadline called the alarm. When
+// the alarm interrupts step 2 or 3, that step calls watch and goes on. The alarm must never reach a caller as
+// a timeout. A request with a streamed body, or on a socket that cannot be probed, calls begin in place of
+// steps 1 and 2, and is watched from the start.
 
 import (
 	"bufio"
@@ -54,7 +55,7 @@ type conn struct {
 	expires    time.Time       // when it is too old or has been idle for too long
 	used       time.Time       // when the last response began
 	raw        syscall.RawConn // for probing the socket without reading; nil if that is impossible
-	ahead      *readAhead      // without raw, a pending read that notices if an idle connection closes
+	ahead      *readAhead      // without raw, a pending read that probes an idle connection instead
 	tls        *tls.Conn       // nil for cleartext
 	reader     *bufio.Reader   // above TLS
 	writer     io.Writer       // above TLS
@@ -63,7 +64,7 @@ type conn struct {
 	onReadable func(uintptr) bool // checkAndWrite, kept here so that send need not allocate it
 
 	// These fields concern the current request.
-	idle        time.Duration // how long the connection was idle before this request
+	idle        time.Duration // from used until the pool gave the connection to this request
 	ctx         context.Context
 	timeouts    *ingress.Timeouts
 	unsent      []byte      // what has yet to be written to the socket
@@ -74,8 +75,8 @@ type conn struct {
 	err         error       // the first failure
 }
 
-// send writes a whole request. It returns errStale, having written nothing, if anything
-// has arrived since the last response.
+// send writes a whole request. It returns errStale, having written nothing, if anything has arrived since the
+// last response, or if the alarm has come before it could check that. The caller then takes another connection.
 func (c *conn) send(ctx context.Context, request []byte, timeouts *ingress.Timeouts) error {
 	c.ctx, c.timeouts, c.unsent, c.budget = ctx, timeouts, request, maxResponseHeader
 	// The alarm is used only on a reused connection, and only if no real deadline may come soon. It is renewed
@@ -89,10 +90,10 @@ func (c *conn) send(ctx context.Context, request []byte, timeouts *ingress.Timeo
 	if !c.reused {
 		return c.write()
 	}
-	err := c.raw.Read(c.onReadable)
+	err := c.raw.Read(c.onReadable) // this probes, writes the request and waits; see checkAndWrite
 	if c.err == nil && c.isAlarm(err) {
 		c.watch()
-		err = nil // Read goes on waiting
+		err = nil // c.Read will go on waiting for the response
 		if len(c.unsent) > 0 {
 			err = errStale // the alarm came before the connection was checked
 		}
@@ -108,7 +109,7 @@ func (c *conn) encrypt(buf *[]byte) ([]byte, error) {
 		return request, nil
 	}
 	c.unsent, c.skipsSocket = request, true
-	_, err := c.tls.Write(request)
+	_, err := c.tls.Write(request) // afterwards, unsent has the request and then the records
 	*buf, c.skipsSocket = c.unsent[:len(request)], false
 	return c.unsent[len(request):], err
 }
@@ -162,7 +163,7 @@ func (c *conn) Write(p []byte) (int, error) {
 
 func (c *conn) Read(p []byte) (int, error) {
 	if c.skipsSocket {
-		return 0, os.ErrDeadlineExceeded // TLS survives only a timeout
+		return 0, os.ErrDeadlineExceeded // after any other read error, the tls.Conn would be unusable
 	}
 	if c.budget <= 0 {
 		c.err = errLongHeader
