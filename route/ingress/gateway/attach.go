@@ -40,11 +40,11 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 		opts:         cmp.Or(opts, new(Options)),
 		index:        make(map[ingress.Source]int),
 		classes:      make(map[ingress.Source]gatewayClass),
-		refused:      make(map[int][]ingress.Entry),
+		unserved:     make(map[int][]ingress.Entry),
 		withheld:     make(map[withheld]ingress.Source),
 		labels:       make(map[string]map[string]string),
 		listenerSets: make(map[ingress.ObjectRef][]filteredListener),
-		expansion:    expansion{ledger: dialect.Ledger(c), refused: make(map[*HTTPRoute]bool)},
+		expansion:    expansion{ledger: dialect.Ledger(c), unserved: make(map[*HTTPRoute]bool)},
 	}
 	a.expansion.attaches = a.attaches
 	for _, g := range gateways {
@@ -83,7 +83,7 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 			g.Listeners[j].Entries = a.opts.yieldToExact(g.Listeners[j].Entries)
 		}
 		a.closeWithheld(i, g.Listeners)
-		a.protect(g.Listeners, a.refused[i])
+		a.protect(g.Listeners, a.unserved[i])
 	}
 	return Attachment{a.gateways, a.routes, a.log.Problems, a.log.Outside}
 }
@@ -96,7 +96,7 @@ type attacher struct {
 	classes      map[ingress.Source]gatewayClass // by Gateway
 	inferred     []AttachedListener
 	routes       []RouteStatus
-	refused      map[int][]ingress.Entry      // by index of a Gateway, the guarded paths of routes that it rejects
+	unserved     map[int][]ingress.Entry      // by index of a Gateway, the guarded paths of routes that it rejects
 	withheld     map[withheld]ingress.Source  // the rejected route because of which each Service is withheld
 	labels       map[string]map[string]string // by namespace
 	listenerSets map[ingress.ObjectRef][]filteredListener
@@ -129,11 +129,11 @@ func (a *attacher) addGateway(g *Gateway) {
 
 // protect keeps broader routes from serving guarded paths. Ports 80 and 443 count as one
 // address, so a path that is guarded on one of them is not open on the other.
-func (a *attacher) protect(listeners []AttachedListener, refused []ingress.Entry) {
+func (a *attacher) protect(listeners []AttachedListener, unserved []ingress.Entry) {
 	isUsual := func(l *AttachedListener) bool { return l.Port == 80 || l.Port == 443 }
 	c := &ingress.Cluster{Table: &route.Options{AnyDepthWildcard: true, TryNextHost: true}}
 	budget.Carry(c, a.expansion.ledger)
-	guarded := slices.Clip(refused)
+	guarded := slices.Clip(unserved)
 	for i := range listeners {
 		for _, e := range listeners[i].Entries {
 			if isUsual(&listeners[i]) && e.Policies.Guarded() {
@@ -143,7 +143,7 @@ func (a *attacher) protect(listeners []AttachedListener, refused []ingress.Entry
 	}
 	for i := range listeners {
 		l := &listeners[i]
-		l.Outside = refused
+		l.Outside = unserved
 		if isUsual(l) {
 			l.Outside = guarded
 		}
@@ -173,8 +173,8 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 	conditions := routeConditions(r, t, a.c)
 	status := RouteStatus{Source: r.source()}
 	listeners := make(map[*AttachedListener]bool)
-	named, refusing := make(map[int]bool), make(map[int]bool) // by index of the Gateway
-	var filtered dialect.Report                               // by the parents whose listeners are inferred
+	named, rejecting := make(map[int]bool), make(map[int]bool) // by index of the Gateway
+	var filtered dialect.Report                                // by the parents whose listeners are inferred
 	parents := bounded(at, r.Parents, maxParents)
 	inferAll := a.opts.InferListeners && len(a.gateways) == 0
 	if len(parents) == 0 && inferAll {
@@ -194,7 +194,7 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 			if c := a.bind(listeners, &a.gateways[g], p, r.namespace(), hosts); !c.holds() {
 				at.Error(CodeParent, at.origin(), "%v does not accept the route (%s): %s", parent, c.Reason, c.Message).Err = &ParentError{c}
 				at.Relate(parent)
-				refusing[g] = true
+				rejecting[g] = true
 				s.Conditions = []Condition{c, conditions[1]}
 			}
 			status.Parents = append(status.Parents, s)
@@ -219,11 +219,11 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 			status.Parents[i].Conditions = []Condition{unmet(accepted, "UnsupportedValue", "%s", p.Reword(nil)), conditions[1]}
 		}
 		listeners = nil
-		refusing = named
+		rejecting = named
 		a.log.Outside = append(a.log.Outside, dialect.Dropped(t.Entries...)...)
 	}
-	if len(refusing) > 0 {
-		a.refuse(r, refusing, dialect.Dropped(t.Entries...))
+	if len(rejecting) > 0 {
+		a.protectRejected(r, rejecting, dialect.Dropped(t.Entries...))
 	}
 	for l := range listeners {
 		l.add(t.Entries, hosts, cmp.Or(l.guards, &filtered))

@@ -10,7 +10,8 @@ package gateway
 //
 //  1. expansion.allows charges the copies of each match for the hostnames, before they are made.
 //  2. attacher.fits charges the copies for the listeners. If 1 or 2 fails, the route is not served.
-//  3. attacher.refuse charges the closed copies of its guarded paths, for each Gateway that rejects it.
+//  3. attacher.protectRejected charges the closed copies of its guarded paths, for each Gateway that rejects
+//     it. After a failure of 2, that is each Gateway that the route names.
 //
 // Only 2 counts entries that are served. 1 and 3 use Scratch allowances, which have accounts of their own with
 // the same limit, so that no entry counts twice against one account.
@@ -29,7 +30,8 @@ func (r *HTTPRoute) payer(ledger *budget.Ledger) budget.Payer {
 	return budget.Payer{Ledger: ledger, Object: budget.Object{Kind: routeKind, Namespace: r.namespace(), Name: r.Name, Created: r.Created}}
 }
 
-// credit returns what the matches of r may cost without drawing on the budget.
+// credit returns what the matches of r may cost without drawing on the budget. Matches beyond the API's limit
+// (maxTotal) bring none.
 func (r *HTTPRoute) credit() budget.Cost {
 	matches := 0
 	for _, rule := range r.Rules {
@@ -44,9 +46,9 @@ type expansion struct {
 	ledger   *budget.Ledger
 	attaches func(*HTTPRoute) bool
 	current  budget.Allowance // of the route that is being translated
-	// refused are the routes whose hostnames have exceeded the budget. Each of their remaining matches gets
+	// unserved are the routes whose hostnames have exceeded the budget. Each of their remaining matches gets
 	// only one entry, without a host, which is enough to protect the match if it is guarded.
-	refused map[*HTTPRoute]bool
+	unserved map[*HTTPRoute]bool
 }
 
 // begin makes r the current route.
@@ -65,12 +67,12 @@ func (x *expansion) allows(r *HTTPRoute, entries int) bool {
 	if x == nil {
 		return true
 	}
-	if x.refused[r] {
+	if x.unserved[r] {
 		return false
 	}
 	withinBudget := x.current.Pay(budget.Routes(entries), budget.PerPath)
 	if !withinBudget {
-		x.refused[r] = true
+		x.unserved[r] = true
 	}
 	return withinBudget
 }
@@ -91,8 +93,8 @@ func (a *attacher) attaches(r *HTTPRoute) bool {
 // fits charges the budget for a copy of the entries of r on each of its listeners, and reports
 // whether the budget covers them.
 func (a *attacher) fits(r *HTTPRoute, entries []ingress.Entry, listeners map[*AttachedListener]bool) bool {
-	if a.expansion.refused[r] {
-		return len(listeners) == 0 // a route without listeners is not served anyway
+	if a.expansion.unserved[r] {
+		return len(listeners) == 0 // without listeners it makes no copies, and needs no error about the budget
 	}
 	var meter dialect.Meter
 	byHost, total := make(map[string]budget.Cost), budget.Cost(0)
@@ -111,17 +113,18 @@ func (a *attacher) fits(r *HTTPRoute, entries []ingress.Entry, listeners map[*At
 }
 
 // A withheld is a Service that the routes of one namespace must not reach on one Gateway, because
-// a rejected route guards it and has too many paths to protect one by one.
+// a rejected route guards it, and the budget does not suffice to protect that route's paths one by one.
 type withheld struct {
 	gateway   int
 	namespace string
 	to        ingress.Target
 }
 
-// refuse handles the Gateways that reject r, given by index. dropped are closed copies of the guarded paths of
-// r. It adds them to a.refused for each Gateway, so that no other route there serves those paths. If the
-// budget does not cover a copy of them for each listener, it records their whole Services as withheld instead.
-func (a *attacher) refuse(r *HTTPRoute, gateways map[int]bool, dropped []ingress.Entry) {
+// protectRejected keeps other routes from serving the guarded paths of r on the Gateways that reject r, which
+// are given by index. dropped are closed copies of those paths, and are added to a.unserved for each Gateway.
+// If the budget does not cover a copy for each listener, or did not cover the hostnames of r, their whole
+// Services are withheld instead.
+func (a *attacher) protectRejected(r *HTTPRoute, gateways map[int]bool, dropped []ingress.Entry) {
 	allowance := r.payer(a.expansion.ledger).Scratch("refused routes")
 	allowance.Pay(0, r.credit()) // deposits the credit once for all Gateways
 	for _, g := range slices.Sorted(maps.Keys(gateways)) {
@@ -129,15 +132,15 @@ func (a *attacher) refuse(r *HTTPRoute, gateways map[int]bool, dropped []ingress
 		if g < len(a.gateways) {
 			listeners = a.gateways[g].Listeners
 		}
-		if !a.expansion.refused[r] {
+		if !a.expansion.unserved[r] {
 			withinBudget := allowance.Pay(budget.Routes(len(dropped)*len(listeners)), 0)
 			if withinBudget {
-				a.refused[g] = append(a.refused[g], dropped...)
+				a.unserved[g] = append(a.unserved[g], dropped...)
 				continue
 			}
 		}
 		for i := range dropped {
-			e := &dropped[i]
+			e := &dropped[i] // a closed copy has one backend, with the first Service of the original
 			a.withheld[withheld{g, e.Source.Namespace, e.Backends[0].Target(e.Source)}] = e.Source.Object()
 		}
 	}
