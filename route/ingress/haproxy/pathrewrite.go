@@ -49,7 +49,8 @@ func rewriteRules(r *dialect.Report, lines []*replacement, p route.Pattern, comp
 		}
 		shape, _ := l.expr.Shape()
 		text := l.expr.Prefix()
-		// A line such as /a/(.*) was written for the Exact path /a too, and gets no warning there.
+		// If no path begins with the text of the expression, only a search in the middle can find it. But a
+		// line such as /a/(.*) was written for the Exact path /a too, and gets no warning there.
 		isForThisPath := shape.Tail == regex.AnyTail && strings.HasPrefix(s.start, strings.TrimSuffix(text, "/"))
 		if !l.expr.Anchored() && strings.HasPrefix(text, "/") && !isForThisPath && s.excludes(text) {
 			r.Warn(CodeScope, l.origin, "this path does not begin with %.64q: HAProxy and Compat mode search for it in the middle, "+
@@ -78,30 +79,32 @@ func (p *replacement) simplest(r *dialect.Report, shape regex.Shape, s span, com
 	if shape.Rest == 0 || shape.Fold { // it has another form, or ignores case
 		return p.action()
 	}
-	tail, with := shape.Tail, p.target[0].Text // with is the text of the target before any group
+	tail, newText := shape.Tail, p.target[0].Text // each piece of a target is a text and then a group, if any
+	// Split a final slash off the expression's text and off the target's.
 	prefix, slash := strings.CutSuffix(shape.Prefix, "/")
-	newPrefix, newSlash := strings.CutSuffix(with, "/")
+	newPrefix, newSlash := strings.CutSuffix(newText, "/")
 	matchesAll := shape.Prefix == "" && tail == regex.AnyTail
 	// All paths of s begin with the text of the expression: as whole segments, or at least as text.
 	bySegment, byText := s.within(prefix), strings.HasPrefix(s.start, shape.Prefix)
 	// The target is some text and then the rest of the path, and nothing else.
 	keepsRest := len(p.target) == 2 && p.target[1].Text == "" && (matchesAll || p.target[0].Group == shape.Rest)
 	switch {
-	case with != "" && !regex.IsPlainPath(with): // the cases without a body keep the expression
-	case matchesAll && len(p.target) == 1 && with != "":
-		return rewrite.SetPath(with)
-	case matchesAll && keepsRest && with != "" && !newSlash:
-		return rewrite.AddPathPrefix(with)
+	case newText != "" && !regex.IsPlainPath(newText): // the cases without a body keep the expression
+	case matchesAll && len(p.target) == 1 && newText != "":
+		return rewrite.SetPath(newText)
+	case matchesAll && keepsRest && newText != "" && !newSlash:
+		return rewrite.AddPathPrefix(newText)
 	case !keepsRest || prefix == "" || !regex.IsPlainPath(shape.Prefix):
-	case slash && newSlash && s.start == prefix && s.kind != route.Exact: // /a/(.*) misses /a itself
+	case slash && newSlash && s.start == prefix && s.kind != route.Exact:
+		// /a/(.*) to /b/\1 on the prefix /a misses /a itself. Strict mode departs from HAProxy, and rewrites it.
 		r.Note(CodeSlash, p.origin, "HAProxy and Compat mode forward %s itself unchanged, and Strict mode rewrites it: write %[1]s(/.*)? to rewrite it in both modes", prefix)
 		if !compat {
 			return replacePrefix(prefix, newPrefix, true)
 		}
 	case tail == regex.AnyTail && byText && slash == newSlash, // /a(.*) to /b\1, or /a/(.*) to /b/\1
-		tail == regex.OptionalSlashTail && byText && with == "/", // /a/?(.*) to /\1
-		tail == regex.SegmentTail && bySegment && with == "/",    // /a(/|$)(.*) to /\2
-		tail == regex.SubpathTail && bySegment && !newSlash:      // /a(/.*)? to /b\1
+		tail == regex.OptionalSlashTail && byText && newText == "/", // /a/?(.*) to /\1
+		tail == regex.SegmentTail && bySegment && newText == "/",    // /a(/|$)(.*) to /\2
+		tail == regex.SubpathTail && bySegment && !newSlash:         // /a(/.*)? to /b\1
 		return replacePrefix(prefix, newPrefix, bySegment)
 	}
 	// An anchor saves the search where a match is at the start or nowhere.
@@ -114,14 +117,14 @@ func (p *replacement) simplest(r *dialect.Report, shape regex.Shape, s span, com
 }
 
 // replacePrefix returns the action that replaces whole segments, or else text.
-func replacePrefix(prefix, with string, bySegment bool) rewrite.Action {
-	switch strip := with == "" || with == "/"; {
+func replacePrefix(prefix, newText string, bySegment bool) rewrite.Action {
+	switch strip := newText == "" || newText == "/"; {
 	case bySegment && strip:
 		return rewrite.TrimPathPrefix(prefix)
 	case bySegment:
-		return rewrite.ReplacePathPrefix(prefix, with)
+		return rewrite.ReplacePathPrefix(prefix, newText)
 	case strip:
 		return rewrite.TrimPathText(prefix)
 	}
-	return rewrite.ReplacePathText(prefix, with)
+	return rewrite.ReplacePathText(prefix, newText)
 }

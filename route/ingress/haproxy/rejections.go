@@ -26,7 +26,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
-// rejectsAnything reports whether a snippet of r can reject requests of any path.
+// rejectsAnything reports whether the requests that a snippet of r can reject cannot be narrowed down to scopes.
 func (r *reader) rejectsAnything() bool {
 	_, bounded := r.rejections.Scopes()
 	return !bounded
@@ -34,16 +34,16 @@ func (r *reader) rejectsAnything() bool {
 
 // A rejection describes which requests of one path a snippet can reject.
 type rejection struct {
-	scopes []snippet.Scope
-	report dialect.Report // of the path
-	by     *reader        // the Ingress with the snippet, or nil if that is the path's own
-	budget *dialect.Budget
-	told   bool // tell has been called
+	scopes     []snippet.Scope
+	report     dialect.Report // of the path
+	by         *reader        // the Ingress with the snippet, or nil if that is the path's own
+	budget     *dialect.Budget
+	isReported bool // reportOnce has been called
 }
 
-// findRejection closes p if the snippets of its backend could reject any of its requests. If their
-// conditions narrow the requests down, it records those for closeRejected instead. r is the reader
-// of p's Service.
+// findRejection looks for snippets of the backend of p that reject requests. If their conditions narrow the
+// requests down to scopes (bounded), it records the scopes for closeRejected. Otherwise it closes all of p.
+// r is the reader of p's Service.
 func (r *reader) findRejection(report *dialect.Report, p *ingress.PathRule) {
 	rejections, by := r.rejections, (*reader)(nil)
 	if b := r.backendOf(p); b != nil {
@@ -55,15 +55,15 @@ func (r *reader) findRejection(report *dialect.Report, p *ingress.PathRule) {
 	if report.Closed() || !rejections.Some() {
 		return
 	}
-	if !r.community {
-		rejections = rejections.With(r.shared.techEffects) // what the ConfigMap's snippet does to their conditions
+	if !r.community { // haproxytech's ConfigMap has a snippet for all backends, which can affect the conditions
+		rejections = rejections.With(r.shared.techEffects)
 	}
 	scopes, bounded := rejections.Scopes()
 	j := &rejection{scopes: scopes, report: *report, by: by, budget: r.Budget}
 	if bounded {
 		r.shared.rejections[pathOf(p.Source)] = j
 	} else {
-		j.explain(report, p.Backend.Service.Name)
+		j.closeWhole(report, p.Backend.Service.Name)
 	}
 }
 
@@ -73,8 +73,8 @@ func pathOf(s ingress.Source) ingress.Source {
 	return s
 }
 
-// explain closes a whole path, and says why.
-func (j *rejection) explain(path *dialect.Report, service string) {
+// closeWhole closes a whole path, and says why.
+func (j *rejection) closeWhole(path *dialect.Report, service string) {
 	path.Decline(class.Guard, CodeSnippet, pathField, "a snippet can reject requests, and the controller applies it to "+
 		"all paths of Service %s: use another Service, or %v", service, dialect.Handle(""))
 	if j.by != nil {
@@ -84,6 +84,7 @@ func (j *rejection) explain(path *dialect.Report, service string) {
 
 // closeRejected closes the requests that findRejection has recorded. It runs last, so that it sees
 // every route with its final priority, including the copies under aliases and other hosts.
+// Here and below, a negative Source.Path marks an entry without a path of its own, such as a default backend.
 func (all *shared) closeRejected() {
 	if len(all.rejections) == 0 {
 		return
@@ -150,7 +151,7 @@ func (c closer) close(e *ingress.Entry, j *rejection) []ingress.Entry {
 	if !whole && len(parts) == 0 {
 		return nil
 	}
-	j.tell(e, whole)
+	j.reportOnce(e, whole)
 	path := j.report.For(j.report.Source)
 	if !whole && !j.budget.Pay("rejections", len(parts)) {
 		j.budget.Refuse(&path)
@@ -167,20 +168,20 @@ func (c closer) close(e *ingress.Entry, j *rejection) []ingress.Entry {
 	return parts
 }
 
-// tell reports the rejection as an error of the path, at most once. A snippet of the path's own
+// reportOnce reports the rejection as an error of the path, at most once. A snippet of the path's own
 // Ingress already has an error, so there it reports only that a rewritten path is closed as a whole.
-func (j *rejection) tell(e *ingress.Entry, whole bool) {
+func (j *rejection) reportOnce(e *ingress.Entry, whole bool) {
 	path, service := j.report.For(j.report.Source), e.Backends[0].Service.Name
 	switch {
-	case j.told:
+	case j.isReported:
 	case whole && (j.by != nil || len(e.Rules) > 0):
-		j.explain(&path, service)
+		j.closeWhole(&path, service)
 	case j.by != nil:
 		path.Error(CodeSnippet, pathField, "another Ingress has a snippet for Service %s, and the requests that it can reject answer 500: use another Service, or %v",
 			service, dialect.Handle("")).Status = 500
 		path.Relate(j.by.in.Source())
 	}
-	j.told = true
+	j.isReported = true
 }
 
 // partsOf returns an entry for the requests of e within each scope. It returns whole instead if a
@@ -295,15 +296,16 @@ func keepBehindNarrower(entries []ingress.Entry, pathOfPart map[int]route.Patter
 	for _, path := range pathOfPart {
 		hasPart[path], byHost[path.Host] = true, nil
 	}
+	// List each path once for the hosts that have such a part, without the parts and default backends.
 	for i := range entries {
 		pattern := entries[i].Pattern.Canonical()
 		_, isPart := pathOfPart[i]
 		_, listed := lowerBy[pattern]
-		// List each path once for the hosts that have such a part, without the parts and default backends.
 		if routes, concerned := byHost[pattern.Host]; concerned && !isPart && !listed && entries[i].Source.Path >= 0 {
 			byHost[pattern.Host], lowerBy[pattern] = append(routes, route.Route[bool]{Pattern: pattern}), 0
 		}
 	}
+	// Go through each host in the order of a table, and step down at each path that has such a part.
 	for _, routes := range byHost {
 		amount := 0
 		for n, i := range route.Order(routes, sizes.ForRoutes(nil)) {
@@ -314,7 +316,7 @@ func keepBehindNarrower(entries []ingress.Entry, pathOfPart map[int]route.Patter
 			lowerBy[pattern] = amount
 		}
 	}
-	for i := range entries {
+	for i := range entries { // a part falls as far as its path
 		if e := &entries[i]; e.Source.Path >= 0 {
 			e.Pattern.Priority -= lowerBy[cmp.Or(pathOfPart[i], e.Pattern.Canonical())]
 		}
