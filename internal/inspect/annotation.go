@@ -1,7 +1,7 @@
 package inspect
 
-// An Annotation is one annotation of an Ingress, with the context that its meaning depends on. The tool fills
-// it in and passes it to indialects.IsExact, to ask whether the translated routes show its whole effect.
+// An Annotation is one annotation of an Ingress, with the context that its meaning depends on. The readdress
+// command passes it to indialects.IsExact, to ask whether the translated routes show its whole effect.
 type Annotation struct {
 	Rewriter string            // the name of the rewriter that has translated the Ingress, such as "nginx"
 	Key      string            // the full key of the annotation in question

@@ -1,8 +1,8 @@
 package inspect
 
 // A Layout is what a site.Site's choice of a route depends on. Package site fills it in, and package analysis
-// reads it to cover all tables and listeners in a proof. A Site is a tree of parts: some have a routing table,
-// and others join further Sites or choose among them with a function.
+// reads it to check every table and listener. A Site is a tree of parts: some have a routing table, and others
+// join further Sites or choose among them with a function.
 //
 // Package site imports this one, so its types cannot be named here. The type parameters stand for the types of
 // the same names in site, and Input for rewrite.Input. Use the alias insite.Layout, which supplies them.
