@@ -4,8 +4,8 @@ package ingress
 // few bytes, and yet a default backend and redirects make several routes of it.
 //
 // The routes that the objects of a namespace expand into are limited by its route budget (package budget).
-// Each path may make a few routes for free, which are worth budget.PerPath, and a bare host gets that credit
-// too. So beyond the first freeBareHosts of an Ingress, each bare host is charged as much as it gets. When the
+// But each path may make a few routes for free, which are worth budget.PerPath, and a bare host counts as a
+// path. Bare hosts would thus escape the budget, so each is charged budget.PerPath here in advance. When the
 // budget is used up, the remaining ones are refused, which means that they are not served.
 
 import (
@@ -20,10 +20,10 @@ import (
 // freeBareHosts is how many bare hosts an Ingress has without drawing on the budget.
 const freeBareHosts = 4
 
-// limitBareHosts returns in without the bare hosts that the budget does not cover, and reports those. If in
-// has a default backend, it adds a closed entry for each to r.Outside, so that Protect keeps wider hosts from
-// taking their requests to that Service. A host stays if any Ingress has paths for it, because in may have a
-// guard for that whole host.
+// limitBareHosts returns the Ingress without the bare hosts that the budget does not cover, and reports those.
+// If the Ingress has a default backend, each refused host gets a closed entry in r.Outside, so that Protect
+// keeps wider hosts from taking its requests to that Service. A host for which any Ingress has paths is never
+// refused, because this Ingress may have a guard for that whole host.
 func (r *Result) limitBareHosts(in *Ingress, withPaths func() map[string]bool, ledger *budget.Ledger) *Ingress {
 	if len(in.Rules) <= freeBareHosts {
 		return in

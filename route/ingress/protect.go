@@ -11,15 +11,15 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file keeps broader routes from serving guarded and closed paths, which are together called protected.
-// If /admin needs a login, an open / to the same Service must never get a request for /admin.
-// docs/gateway/architecture.md follows an example. For each host, Protect
+// This file keeps broader routes from serving protected paths. A path is protected if it is guarded, as by a
+// login, or closed, which means that it answers 500. If /admin needs a login, an open / to the same Service
+// must never get a request for /admin. docs/gateway/architecture.md follows an example. For each host, Protect
 //
 //  1. adds a stand-in, which is a closed copy of a protected path, if the path is protected elsewhere and
 //     a route of this host would take its requests to the same Service (protect_hosts.go), and
 //  2. puts the host's protected routes before its broader ones (protect_order.go).
 //
-// A more specific route, such as an open /admin/logo, is an exception and stays open in both steps.
+// A more specific route that is tried first, such as an open /admin/logo, is an exception and stays open.
 //
 // protect_refused.go first adds what both steps need to know about refused hosts, which are not served for
 // lack of budget. protect_unserved.go finally closes the paths of rejected objects that would fall to a wider
@@ -36,10 +36,10 @@ import (
 // wildcard covers, and the unknown hosts of a default backend.
 //
 // A guarded path that is not served is closed under its own host, if a wider host would take its
-// requests to its Service. Unless the table has the option TryNextHost, that is possible only for a whole
-// host, because the closed entry would hide the wider host from the other paths. Any other path then
-// stays open, and gets a warning with [CodeDropped] and without a Status. Objects.Compile of package
-// dialects closes those too.
+// requests to its Service. In a table without the option TryNextHost, the closed entry would keep
+// the host's other paths from the wider host too. So there a host is closed only if all of it is
+// guarded. Otherwise the path stays open, and gets a warning with [CodeDropped] and without a
+// Status. Objects.Compile of package dialects closes such paths too.
 //
 // The work is limited. For one host, up to a million pairs of routes are compared. Under one named
 // host, a namespace's guards are checked until more than 256 of its paths are closed. Under all hosts
@@ -57,6 +57,8 @@ func (t *Translation) Protect(others []Entry, c *Cluster) {
 	t.protectTable(others, c, nil)
 }
 
+// protectTable is Protect. If t will be joined with other tables, addToLast takes the stand-ins that belong
+// in the last of them (protect_unserved.go). Otherwise it is nil.
 func (t *Translation) protectTable(others []Entry, c *Cluster, addToLast lastTable) {
 	// The table's own paths are protected first. Suppose that it has to close /admin/logo, and that
 	// another table guards /admin but leaves /admin/logo open. In a single pass, that exception
@@ -74,9 +76,9 @@ func (t *Translation) protectTable(others []Entry, c *Cluster, addToLast lastTab
 	}
 }
 
-// rivalsByIndex is for guarded paths with a mistake, of which the caller could close only the plain beginning.
-// For the index of such a closed entry, it has a function that recognizes the entry's rivals: the routes that
-// may take the requests that the path was meant for, and so must not count as exceptions.
+// If a guarded path is malformed, as /users/{id is, the caller closes all that begins with /users instead. An
+// open /users/{name} is then a rival of that closed entry: it looks like an exception, but may take the very
+// requests that were to be guarded. rivalsByIndex maps the index of each such entry to a test for its rivals.
 type rivalsByIndex = map[int]func(*Entry) bool
 
 // protect is one pass of Protect. It protects the paths of t and of others from the routes of t. It changes
@@ -90,34 +92,36 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 	}
 	p := protector{
 		options: options, guards: make(map[guardKey][]*candidate), guarded: make(map[string][]Target),
-		detours: make(map[[2]string]int),
+		additions: make(map[[2]string]int),
 	}
+	// The budget is converted from bytes to routes, and from routes to comparisons.
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
-	own, byName := groupByHost(t.Entries, rivals, options)
-	foreign, _ := groupByHost(others, nil, options)
+	ownHosts, byName := groupByHost(t.Entries, rivals, options)
+	otherHosts, _ := groupByHost(others, nil, options)
 	p.hosts = byName
-	p.withoutRoot = sync.OnceValue(func() map[string][]*hostRoutes { return hostsWithoutRoot(foreign) })
+	p.withoutRoot = sync.OnceValue(func() map[string][]*hostRoutes { return hostsWithoutRoot(otherHosts) })
 	p.inherited = findAliases(t.Entries, byName)
-	p.indexGuards(slices.Concat(own, foreign))
+	p.indexGuards(slices.Concat(ownHosts, otherHosts))
 	refused := findRefusedHosts(others)
-	p.adoptRefused(refused, own, byName)
-	added := p.occupyRefused(refused, byName)
-	for _, h := range own {
-		detours := p.closeDetours(h)
-		p.reorder(h, detours)
+	p.adoptRefused(refused, ownHosts, byName)
+	newEntries := p.occupyRefused(refused, byName)
+	for _, h := range ownHosts {
+		additions := p.closeDetours(h) // step 1: a detour is a route that leads around a guard
+		p.reorder(h, additions)        // step 2
 		if h.work > maxWork || h.unchecked != nil {
 			p.closeHost(h)
 		}
-		for _, r := range slices.Concat(h.list, detours) {
+		// Step 1 has attached further new routes to the route r that they precede.
+		for _, r := range slices.Concat(h.list, additions) {
 			if !r.IsClosed() { // if closeHost has closed r, the copies of r must not forward either
-				detours = append(detours, r.insertedBefore...)
+				additions = append(additions, r.insertedBefore...)
 			}
 		}
-		for _, d := range detours {
-			added = append(added, *d.Entry)
+		for _, d := range additions {
+			newEntries = append(newEntries, *d.Entry)
 		}
 	}
-	t.Add(Translation{Entries: added, Problems: p.problems})
+	t.Add(Translation{Entries: newEntries, Problems: p.problems})
 }
 
 // reportErrorPages warns of error pages that come from a Service whose path / is guarded. An error
@@ -218,9 +222,9 @@ type hostRoutes struct {
 	turns    map[*candidate]int      // the place of each route in the order of a table
 	isRanked bool                    // the routes have their ranks
 
-	closedGaps map[gapKey]bool // the gaps that have a stand-in; see protect_gaps.go
+	closedGaps map[gapKey]bool // so that protect_gaps.go adds each stand-in once
 
-	// These count the work for this host, and protector.spent and protector.detours count that for a
+	// These count the work for this host, and protector.spent and protector.additions count that for a
 	// namespace. If a limit leaves a guard unchecked, closeHost closes the routes to its Service.
 	work       int             // pairs of routes compared, limited by maxWork
 	gapWork    int             // pairs compared in the search for gaps, which just ends at its limit
@@ -302,9 +306,9 @@ type protector struct {
 	guards    map[guardKey][]*candidate // the protected entries, by host and target
 	guarded   map[string][]Target       // the targets of the protected entries, by host
 	inherited map[*Entry]string         // for each copy that a dialect has made from a wider host, that host
-	spent     map[string]int64          // by namespace, the comparisons for its guards, less a credit for each entry
+	spent     map[string]int64          // the comparisons charged to each namespace, less its credit
 	limit     int64                     // the most that a namespace may have spent
-	detours   map[[2]string]int         // the number of stand-ins, by host and by the namespace of the guard
+	additions map[[2]string]int         // the number of stand-ins, by host and by the namespace of the guard
 	problems  []Problem
 
 	hosts       map[string]*hostRoutes          // of the table, by name

@@ -27,16 +27,16 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 	g := own.g
 	isWrittenAlike := func(e *candidate) bool { return e.Pattern.Path == g.Pattern.Path && !overlap.IsLiteral(&e.Pattern) }
 	if allOf(own.samePath, isWrittenAlike) {
-		return
+		return // h has the very same expression, and so all of its alternatives
 	}
 	key, list := h.matchOf(g), g.Alternatives()
-	// If g ignores case, /ADMIN is one more alternative. That is not checked for an Ingress, whose controller
-	// may ignore case although the author never asked for it.
+	// A guarded (?i)/admin also matches /ADMIN, which counts as one more alternative. That is not checked for
+	// an Ingress, whose controller may ignore case although the author never asked for it.
 	if a, ok := g.InCapitals(); ok && g.Source.Kind != "Ingress" {
 		list = append(slices.Clip(list), a)
 	}
-	// For a prefix /admin that is in no table, /admin itself is checked too. An open /admin/(.*) counts as
-	// having the same path, but does not match that request.
+	// If g is the prefix /admin of an object that is not served, the request /admin is checked too. An open
+	// /admin/(.*) counts as having the same path, but does not match that request.
 	if g.isUnserved() && g.Pattern.Type == route.Prefix {
 		bare := &overlap.Path{Of: &route.Pattern{Path: g.Pattern.Path, Type: route.Exact}}
 		list = append(list, overlap.Alternative{Expr: g.Pattern.Path, Sample: bare})
@@ -55,7 +55,7 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 				continue
 			}
 			h.gapWork += len(g.Alternatives())
-			if part := p.partWithin(gap.broader, g, a); part != nil {
+			if part := p.closablePart(gap.broader, g, a); part != nil {
 				gap.isOfAlternative = true
 				p.closeGap(h, part, gap)
 			}
@@ -100,32 +100,32 @@ func (h *hostRoutes) isExcepted(g *candidate, a overlap.Alternative, gap gap) bo
 	return !overlap.GetsPast(&gap.when, open)
 }
 
-// partsWithin returns a route for each alternative of an open expression e that lies within g.
-func (p *protector) partsWithin(g, e *candidate) (parts []*candidate) {
+// alternativesWithin returns a route for each alternative of an open expression e that lies within g.
+func (p *protector) alternativesWithin(g, e *candidate) (parts []*candidate) {
 	seen := make(map[string]bool)
 	for _, a := range e.Alternatives() {
 		if seen[a.Expr] || !g.Covers(a.Sample) {
 			continue
 		}
 		seen[a.Expr] = true
-		if part := p.onlyPart(e, a, g); part != nil {
+		if part := p.reduceTo(e, a, g); part != nil {
 			parts = append(parts, part)
 		}
 	}
 	return parts
 }
 
-// partWithin returns as much of g as a stand-in can close without taking requests that r does not match: g
-// itself, only the alternative a, or nil. Before /api, only /api/keys of /(admin|api/keys) is closed.
-func (p *protector) partWithin(r, g *candidate, a overlap.Alternative) *candidate {
+// closablePart returns as much of g as a stand-in can close without taking requests that r does not match: g
+// itself, only the alternative a, or nil. If r is /api and g is /(admin|api/keys), that is /api/keys.
+func (p *protector) closablePart(r, g *candidate, a overlap.Alternative) *candidate {
 	if r.coversAlternatives(g) {
 		return g
 	}
-	return p.onlyPart(g, a, r)
+	return p.reduceTo(g, a, r)
 }
 
-// onlyPart returns c with only its alternative a, or nil unless outer matches all of that.
-func (p *protector) onlyPart(c *candidate, a overlap.Alternative, outer *candidate) *candidate {
+// reduceTo returns c with only its alternative a, or nil unless outer matches all of that.
+func (p *protector) reduceTo(c *candidate, a overlap.Alternative, outer *candidate) *candidate {
 	part := *c.Entry
 	part.Pattern.Path = a.Expr
 	// Several alternatives can share one Expr, and then outer has to match the samples of them all.

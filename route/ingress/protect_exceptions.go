@@ -36,13 +36,14 @@ func (c *candidate) isOpenExceptionTo(g, detour *candidate) bool {
 // losesTo reports whether g is tried before c, a route of the same host, once Protect has ordered that host.
 func (c *candidate) losesTo(g *candidate) bool {
 	if g.isRival != nil {
-		return false // g closes more than a guarded path with a mistake meant, so isRivalOf decides
+		return false // g only approximates a malformed guarded path, so isRivalOf decides instead
 	}
-	// Each kind of object has its own table, and an unserved g is in none. Only one table has an order.
+	// Only routes in the same table have an order. Each kind of object has a table, and an unserved g has none.
 	inOneTable := c.Source.Kind == g.Source.Kind && !g.isUnserved()
 	if !inOneTable || !overlap.CanMeet(&c.When, &g.When) {
 		return false
 	}
+	// Either Protect will move g ahead, or g is ahead already. surelyPrecedes is the cheaper test.
 	return g.outranks(c) || !c.surelyPrecedes(g) && g.home.triesBefore(g, c)
 }
 
@@ -124,8 +125,9 @@ func (c *candidate) isExceptionCopy() bool { return c.home == nil && c.forwards(
 // copyException returns a route for h that gives the requests of the exception inner to detour, or nil if
 // there are none or that would be unsafe. If scheme is set, the route is only for that scheme.
 //
-// The copy matches all of inner, even if detour does not. So it must not open another guard g to which inner
-// loses, such as a guarded /pub/admin/keys within the exception /pub/admin.
+// The copy matches all of inner, even if detour does not. So it could open a further guard to which inner
+// loses, such as a guarded /pub/admin/keys within the exception /pub/admin. Here g is each such guard. If no
+// case of the switch fits, detour itself exposes g, and closeDetours deals with that.
 func (h *hostRoutes) copyException(inner, detour *candidate, scheme string) *candidate {
 	if scheme != "" && detour.When.Scheme == otherScheme[scheme] {
 		return nil

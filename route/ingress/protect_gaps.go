@@ -52,17 +52,18 @@ type ownPath struct {
 // findGaps returns the gaps that the routes in own.samePath leave to those in own.broader. path is the path of
 // own.g, or one of its alternatives.
 func (p *protector) findGaps(h *hostRoutes, own ownPath, path *overlap.Path) (gaps []gap) {
-	guarded := own.g.When
-	guarded.Scheme = own.scheme
+	guardWhen := own.g.When
+	guardWhen.Scheme = own.scheme
 	for _, r := range own.broader {
 		if !h.payForGaps(1) {
 			break
 		}
-		hasSameText := r.Pattern.Path == own.g.Pattern.Path // a Prefix /admin was written for an Exact /admin too
-		if hasSameText || !overlap.CanMeet(&guarded, &r.When) || !r.Covers(path) {
+		// An open Prefix /admin is broader than a guarded Exact /admin, but its author meant to open that path.
+		hasSameText := r.Pattern.Path == own.g.Pattern.Path
+		if hasSameText || !overlap.CanMeet(&guardWhen, &r.When) || !r.Covers(path) {
 			continue
 		}
-		when := overlap.Both(&guarded, &r.When)
+		when := overlap.Both(&guardWhen, &r.When)
 		// There is a gap if some request meets the conditions of g and r, but those of no earlier route.
 		before, size := p.conditionsBefore(h, r, path, own.samePath), overlap.Size(&when)
 		for _, c := range before {
@@ -123,7 +124,7 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 		h.closedGaps = make(map[gapKey]bool)
 	}
 	h.closedGaps[key] = true
-	// guardedBelow are the protected routes of h whose paths are longer than that of g.
+	// First collect the routes that stay open, and the protected routes of h with longer paths than g.
 	var stayOpen, guardedBelow []*candidate
 	if g.home != h {
 		for e := range g.home.index().Near(g.Beginning()) {
@@ -141,7 +142,7 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 		}
 		if isShadowed && gap.isOfAlternative {
 			h.gapWork += len(e.Alternatives())
-			stayOpen = append(stayOpen, p.partsWithin(g, e)...)
+			stayOpen = append(stayOpen, p.alternativesWithin(g, e)...)
 		}
 		if e.isProtected() && len(e.Beginning()) > len(g.Beginning()) {
 			guardedBelow = append(guardedBelow, e)
@@ -150,9 +151,10 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 	if !h.payForGaps((workPerCopy + len(guardedBelow)) * (len(stayOpen) + 1)) {
 		return
 	}
+	// Then insert the copies of r, and last the stand-in.
 	for _, e := range stayOpen {
-		// If h guards /admin/keys, an exception /admin/keys/public gets no copy. A later pass of Protect would
-		// take that copy for an exception to /admin/keys too, which nobody has written.
+		// If h itself guards /admin/keys, an exception /admin/keys/public of another host gets no copy. In a
+		// later pass, Protect would mistake the copy for an exception to that guard of h.
 		isGuarded := slices.ContainsFunc(guardedBelow, func(below *candidate) bool { return below.Covers(&e.Path) })
 		isWithin := r.Covers(&e.Path) && (!gap.isOfAlternative || r.coversAlternatives(e))
 		if !isGuarded && overlap.CanMeet(&e.When, &gap.when) && isWithin {

@@ -106,7 +106,7 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 		for to := range h.targets {
 			for _, host := range hosts {
 				for _, g := range p.guards[guardKey{host, to}] {
-					if p.triesFirst(h, g) {
+					if p.requestsMeet(h, g) {
 						continue
 					}
 					if g.home != h && p.isPastLimit(h, g.Source.Namespace) {
@@ -126,9 +126,9 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 	}
 }
 
-// triesFirst reports whether the requests for h meet g itself, so that they have no detour around it.
+// requestsMeet reports whether the requests for h meet g itself, so that there is no detour around it.
 // A guard for one scheme does not count, because the requests with the other scheme pass it by.
-func (p *protector) triesFirst(h *hostRoutes, g *candidate) bool {
+func (p *protector) requestsMeet(h *hostRoutes, g *candidate) bool {
 	// The table of Ingresses is asked first, unless a narrower host in it hides g (protect_hidden.go).
 	inEarlierTable := h.sharesWith(g) && g.Source.Kind == "Ingress" && !p.isHidden(h, g)
 	isTried := (g.home == h || inEarlierTable) && !g.isUnserved()
@@ -138,7 +138,7 @@ func (p *protector) triesFirst(h *hostRoutes, g *candidate) bool {
 
 // isPastLimit reports whether no more guards of a namespace are to be checked against h.
 func (p *protector) isPastLimit(h *hostRoutes, namespace string) bool {
-	return p.spent[namespace] > p.limit || h.name != "" && p.detours[[2]string{h.name, namespace}] > maxStandIns
+	return p.spent[namespace] > p.limit || h.name != "" && p.additions[[2]string{h.name, namespace}] > maxStandIns
 }
 
 func (h *hostRoutes) cost() int { return h.work + workPerCopy*h.copies }
@@ -163,7 +163,7 @@ func (h *hostRoutes) targets(yield func(Target, *candidate) bool) {
 	seen := make(map[Target]bool)
 	for _, r := range h.list {
 		for i := range r.Backends {
-			for _, to := range r.Backends[i].partOf() {
+			for _, to := range r.Backends[i].exposedTargets() {
 				if !r.Backends[i].Invalid && !seen[to] {
 					seen[to] = true
 					if !yield(to, r) {
@@ -179,7 +179,7 @@ func (h *hostRoutes) targets(yield func(Target, *candidate) bool) {
 // and before the stand-ins a copy of the detour for each exception to such a path. If h has a route of its own
 // for the path, only the requests that pass that route by are closed (protect_gaps.go).
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
-	var open, closed []*candidate
+	var forExceptions, newStandIns []*candidate
 	var ownPaths []ownPath
 	isCopied, standIns := make(map[exception]bool), make(map[match]*candidate)
 	for g := range p.guardsNear(h) {
@@ -189,7 +189,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 		}
 		key := h.matchOf(g)
 		detour, scheme, own := p.detour(h, g, standIns[key])
-		if own != nil {
+		if own != nil { // h has a route of its own for the path, and detour is nil
 			ownPaths = append(ownPaths, *own)
 			for _, gap := range p.findGaps(h, *own, &g.Path) {
 				p.closeGap(h, g, gap)
@@ -198,18 +198,18 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 		if detour == nil {
 			continue
 		}
+		// Close the path. The guards that have the same path and conditions share one stand-in.
 		if standIns[key] == nil {
 			standIns[key] = h.countedCopyOf(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
-			closed = append(closed, standIns[key])
-			p.detours[[2]string{h.name, g.Source.Namespace}]++
+			newStandIns = append(newStandIns, standIns[key])
+			p.additions[[2]string{h.name, g.Source.Namespace}]++
 			p.report(h, g, detour)
 		}
 		standIns[key].standIn(g, detour)
 		if standIns[key].When.Scheme != scheme {
 			standIns[key].When.Scheme = "" // two guards of the path need it for different schemes
 		}
-		// Near yields the routes whose paths may overlap that of g. Each open exception among them is copied
-		// once.
+		// Keep each exception to g open. Near yields the routes whose paths may overlap that of g.
 		for inner := range g.home.index().Near(g.Beginning()) {
 			h.work++
 			if g.home == h {
@@ -224,19 +224,20 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			}
 			copied := h.copyException(inner, detour, x.scheme)
 			if copied != nil {
-				open, isCopied[x] = append(open, copied), true
+				forExceptions, isCopied[x] = append(forExceptions, copied), true
 			}
 		}
 	}
-	h.gapWork = 0 // so that findGaps and closeAlternatives each have the whole budget for gaps
+	// An own /admin settles only one alternative of a guarded /(admin|metrics), so check the others too.
+	h.gapWork = 0 // this search gets a fresh budget
 	for _, own := range ownPaths {
 		p.closeAlternatives(h, own)
 	}
-	return append(open, closed...)
+	return append(forExceptions, newStandIns...)
 }
 
-// standIn makes the stand-in c protect the Services of g from detour. One stand-in serves all
-// protected entries that have the same path and conditions.
+// standIn makes c stand in for g: it gives c the Services of g, as invalid backends, so that ordering puts c
+// before detour.
 func (c *candidate) standIn(g, detour *candidate) {
 	c.standsFor = append(c.standsFor, g)
 	for _, b := range g.Backends {
@@ -244,9 +245,9 @@ func (c *candidate) standIn(g, detour *candidate) {
 		invalid := Backend{Service: b.Service, Upstream: b.Upstream, Addresses: b.Addresses, Weight: 1, Invalid: true}
 		c.Backends = append(c.Backends, invalid)
 	}
-	// Ordering puts a stand-in only before the routes that lack one of its guards, and c has the guards of the
-	// first entry that it stood in for. A detour that has all of those would stay in front. So c then drops
-	// its guards, because a closed entry without guards is put before every route to its Service.
+	// Ordering puts c only before the routes that lack one of its guards. Suppose that c has the login of an
+	// earlier entry, g has an allowlist, and detour has that login too. Then detour would stay in front. So c
+	// drops its guards, because a closed entry without guards counts as stricter than any route that forwards.
 	if !detour.WeakerThan(c.Entry) {
 		c.Policies = nil
 	}
@@ -289,7 +290,7 @@ func (r *candidate) describe() string {
 }
 
 // repeats reports whether e has a policy from each annotation or field that one of guards comes
-// from. That is the case if the object of e is another version of the object with the guards.
+// from. The object of e then counts as another version of the object with the guards.
 func (e *Entry) repeats(guards policy.List) bool {
 	return !slices.ContainsFunc(guards, func(g policy.Policy) bool {
 		return !slices.ContainsFunc(e.Policies, func(p policy.Policy) bool { return strings.HasSuffix(p.Origin, g.Origin) })
@@ -336,7 +337,8 @@ var otherScheme = map[string]string{"http": "https", "https": "http"}
 // detour looks for a route of h that would take requests for the path of g to its Service. It passes over the
 // routes that standIn, which may be nil, already keeps from that path. There are three outcomes:
 //
-//   - A route is returned, and needs a stand-in. If h has inherited g for only one scheme, scheme is the other.
+//   - A route is returned, and needs a stand-in. scheme is usually empty. But if h has inherited g from a
+//     wider host for https alone, only http needs the stand-in, and scheme is "http"; and vice versa.
 //   - An ownPath is returned. h has a broader route, but also one for the very path of g that its author
 //     meant to be open. That route is left alone, and the caller checks which requests get past it.
 //   - Both are nil, because h has no detour.
@@ -366,11 +368,10 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		standIn = nil // it covers only one scheme, and g may need the other
 	}
 	// Then sort the routes that expose g. Narrower means that g is more specific than r, and Crossing that
-	// neither is. The first case that fits decides, and that matters for a more specific r. It passes as an
-	// exception, unless g stands for guards that are not known exactly (mayReplace, isRivalOf) or r is a false
-	// exception.
+	// neither is. A more specific r is left alone, unless one of the earlier cases takes it: for example,
+	// mayReplace and isRivalOf hold if g stands for guards whose paths are not known exactly.
 	var broader, samePath []*candidate
-	var accident *candidate // a route that is a detour although it is not broader than g
+	var accident *candidate // a route that is not broader than g, but opens its path although nobody meant that
 	for r := range h.index().Near(g.Beginning()) {
 		if protectedSchemes[r.When.Scheme] || !r.Exposes(g.Entry) {
 			continue
@@ -419,7 +420,7 @@ func (e *Entry) redirectsAll() bool {
 // meant to open that path. Somebody who writes an open /admin for internal.example beside a guarded
 // /admin for shop.example means it. These cases are accidents:
 //
-//   - g was dropped, and r was written for the same host without being a version of its object.
+//   - The object of g was rejected, and r was written for the same host without repeating its guards.
 //   - r is on the host of g, in another table or for another scheme, and has only some of its guards.
 //   - r is the default backend for unknown hosts, or its host is an alias of the host of g.
 func (p *protector) isAccident(h *hostRoutes, r, g *candidate) bool {

@@ -20,10 +20,10 @@ import (
 // reorder finds that /admin outranks /.*\.php but is tried later, and notes /admin in the yieldsTo of that
 // route. sorted then moves /admin ahead, and /admin/logo moves with it so as to keep its requests. Last,
 // setPriorities turns the new order into priorities. A change has to keep two rules: a protected route comes
-// before the routes that it outranks, and a route that only moves along overtakes no guard that it lacks.
+// before the routes that it outranks, and a route that moves along takes no requests from a stricter one.
 //
 // g is a protected route, and r a route that may take its requests. A stand-in is a closed copy of a protected
-// path. The routes that Protect has added, such as stand-ins, have a nil home.
+// path. home == nil means that Protect has added a route, such as a stand-in.
 
 // Routes are compared in pairs, and a wildcard's guards are repeated for each host. These limits
 // for one host bound that work.
@@ -100,14 +100,14 @@ func (g *candidate) cannotMatch(r *candidate) bool {
 	return !strings.HasPrefix(beginning, path) && !strings.HasPrefix(path, beginning)
 }
 
-// isRivalOf reports whether r is a rival of g. If the guarded path /users/{id has a mistake, g closes all that
-// begins with /users. An open /users/{name} is then a rival: it looks more specific than g, but may take the
-// very requests that the guard was meant for.
+// isRivalOf reports whether g closes the beginning of a malformed guarded path, such as /users for
+// /users/{id, and r may take the requests that were to be guarded, as /users/{name} does.
 func (r *candidate) isRivalOf(g *candidate) bool { return g.isRival != nil && g.isRival(r.Entry) }
 
 // isExceptionTo reports whether r was written to be more specific than g, as an open /admin/logo is
-// beside a guarded /admin. A route that is specific only because a canary or an if block has split it
-// off an open path around g, such as /, is no exception.
+// beside a guarded /admin. A route that a canary or an if block has split off an open / is no exception,
+// however narrow it is. Such a route is recognized by its sibling s, the / itself, which is weaker than g and
+// overlaps g without being more specific (>= overlap.Same).
 func (r *candidate) isExceptionTo(g *candidate) bool {
 	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.hasSibling(func(s *candidate) bool {
 		return s.WeakerThan(g.Entry) && g.Compare(&s.Path) >= overlap.Same && !s.within(g)
@@ -120,11 +120,15 @@ func (r *candidate) isExceptionTo(g *candidate) bool {
 //
 // The relation is Narrower if the path of g is more specific than that of r, and Apart if no request has both.
 func (g *candidate) outranks(r *candidate) bool {
+	// A route that Protect has added to keep an exception open protects nothing, and a default backend
+	// must stay behind all paths.
 	if g.isExceptionCopy() || !r.WeakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
-	case r.mayReplace(g), r.isRivalOf(g): // g stands for guards whose paths are not known exactly
+	case r.mayReplace(g), r.isRivalOf(g):
+		// g stands for guards whose paths are not known exactly, because their host has exceeded the budget
+		// or their path is malformed. So even a more specific r loses, and this case has to come first.
 		return true
 	case relation == overlap.Apart, r.isExceptionTo(g), r.hasOwnPartsLike(g): // r takes nothing that g has to keep
 		return false
@@ -139,7 +143,7 @@ func (g *candidate) outranks(r *candidate) bool {
 		addsTo := func(s *candidate) bool { return s.WeakerThan(g.Entry) && g.Policies.Covers(s.Policies) }
 		return g.home == nil || g.Policies.Guarded() && (addsTo(r) || r.hasSibling(addsTo))
 	}
-	return true
+	return true // r exposes g, and is broader or overlaps it in part
 }
 
 // surelyPrecedes reports whether a table tries g before r, as far as a quick test can tell: g has the
@@ -163,6 +167,7 @@ func (g *candidate) needsNoReordering(r *candidate) bool {
 
 // reorder gives new priorities to the routes of h and to the added ones, which are stand-ins and copies for
 // exceptions. It does so only if routes were added, or if a route would be tried before one that outranks it.
+// The routes that protect_gaps.go has added are not in added, but in the insertedBefore of another route.
 func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	all := append(slices.Clip(h.list), added...)
 	hasGaps := slices.ContainsFunc(h.list, func(r *candidate) bool { return r.insertedBefore != nil })
@@ -182,7 +187,7 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 			if r == g || g.needsNoReordering(r) || p.staysBehind(g, r) {
 				continue
 			}
-			// A stand-in also precedes a more specific r whose original loses to the guard under its own host.
+			// A false exception looks more specific, but copies a route that loses to the guard on its own host.
 			if !g.outranks(r) && !p.isFalseException(r, g.standsFor...) {
 				continue
 			}
@@ -255,7 +260,7 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 //
 //   - r has the object and the pattern of c, as its redirect to https has, and is earlier or for the other scheme.
 //   - r is earlier, and is more specific than c or is a rejected part of the path of c.
-//   - r is earlier and begins like c, which moves only to get ahead of its rivals.
+//   - r is earlier and begins like c, and c has rivals (see isRivalOf). c is to overtake only those.
 func (r *candidate) movesWith(c *candidate) bool {
 	if r.isDefaultBackend() && !c.isDefaultBackend() && c.IsClosed() {
 		return false // r would overtake the paths, or the default backend that is in use
@@ -314,7 +319,7 @@ func (p *protector) closeHost(h *hostRoutes) {
 	isGuarded := func(to Target) bool {
 		return h.unchecked[to] || h.work > maxWork && p.guards[guardKey{everyHost, to}] != nil
 	}
-	leadsToGuard := func(b Backend) bool { return slices.ContainsFunc(b.partOf(), isGuarded) }
+	leadsToGuard := func(b Backend) bool { return slices.ContainsFunc(b.exposedTargets(), isGuarded) }
 	detail := "too many protected paths overlap the routes of this host to check them, so the path answers 500: use fewer paths, or more hosts"
 	var remedy *Remedy
 	if h.overBudget {

@@ -78,7 +78,7 @@ func (e *Entry) WeakerThan(protected *Entry) bool {
 func (e *Entry) Exposes(protected *Entry) bool {
 	return e.WeakerThan(protected) && slices.ContainsFunc(e.Backends, func(b Backend) bool {
 		return !b.Invalid && slices.ContainsFunc(protected.Backends, func(other Backend) bool {
-			return slices.ContainsFunc(other.Targets(protected.Source), b.isPartOf)
+			return slices.ContainsFunc(other.Targets(protected.Source), b.exposesTarget)
 		})
 	})
 }
@@ -108,14 +108,14 @@ func (b *Backend) Targets(source Source) []Target {
 	return targets
 }
 
-// partOf returns the targets that stand for b: its own, and the one for all Services of its
-// namespace.
-func (b *Backend) partOf() []Target {
+// exposedTargets returns the targets that stand for b: its own, and the one for all Services of
+// its namespace.
+func (b *Backend) exposedTargets() []Target {
 	return append(b.Targets(Source{}), Target{Namespace: b.Service.Namespace})
 }
 
-// isPartOf reports whether to is among the results of partOf, without allocating them.
-func (b *Backend) isPartOf(to Target) bool {
+// exposesTarget reports whether to is among the results of exposedTargets, without allocating them.
+func (b *Backend) exposesTarget(to Target) bool {
 	return to == b.Target(Source{}) || to == Target{Namespace: b.Service.Namespace} ||
 		to.Namespace == "" && slices.Contains(b.Addresses, to.Name)
 }

@@ -23,8 +23,8 @@ import (
 // Gateway get separate routing tables. An open / in one table must not serve an /admin that another table
 // guards for the same Service, so Compile works in this order:
 //
-//  1. Translate all objects into entries, and collect in loader.unserved the guarded paths that are in no
-//     table, such as those of rejected objects.
+//  1. Translate all objects into entries, and collect the guarded paths that are in no table (unserved),
+//     such as those of rejected objects.
 //  2. Index the guarded and closed (protected) entries of all tables. This needs all of step 1.
 //  3. Protect each table against the paths of 1 and 2 (see finish), and compile it. Where a wider host would
 //     get an unserved path, this collects a stand-in, which is a closed copy of the path.
@@ -63,7 +63,8 @@ type Config struct {
 	// mode Contour's Ingresses and HTTPProxies share one table.
 	//
 	// It also closes the guarded paths that are not served and would fall to a wider host. If you
-	// serve its parts alone, those in Gateways close such paths of HTTPRoutes, and all others stay open.
+	// serve its parts alone, such paths stay open, except that the Sites in Gateways close those of
+	// HTTPRoutes.
 	Site *site.Site
 
 	// These are the parts of Site. In Compat mode, Ingresses also has the routes of HTTPProxies
@@ -85,9 +86,11 @@ type Config struct {
 // An HTTPRoute is served on the ports of its listeners, as [site.Select] describes.
 // Without any Gateway, those are 80 and 443.
 func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
+	// Step 1: translate.
 	l := o.load(c, opts, (*loader).translateAll)
 	ingresses, attached, proxies := l.ingresses, l.attached, l.proxies
 
+	// Step 2: index the protected entries.
 	l.addProtected(ingresses.Entries)
 	l.addProtected(proxies.Entries)
 	l.addProtected(attached.Outside)
@@ -99,14 +102,16 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 
 	l.guards, l.standIns = l.guardsByTarget(), l.newStandIns()
 
+	// Steps 3 and 4: protect and compile each table, and join the tables.
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes, owners: l.owners}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
-	// The default server answers for unknown hosts. It is cut off if it would hide the hosts of later tables.
+	// The default server answers for unknown hosts. If other tables follow, it moves to a table behind them.
 	entries, defaultServer := l.cutDefaultServer(ingresses.Entries)
 	config.Ingresses, ingressProblems = l.compile(entries, nil, l.ingressCluster(ingresses))
 	config.Gateways, routeProblems = l.compileGateways(attached.Gateways)
 	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, proxies.Outside, &l.cluster)
-	// The Ingresses are asked first, so they are made to pass on the hosts that are not theirs to answer.
+	// The Ingresses are asked first. The two wrappers keep their rules without a host from taking the hosts
+	// of another namespace's HTTPProxies, and names such as a.b.example below Contour's *.example.
 	parts := []*site.Site{l.sparingDeeperNames(l.sparingProxies(config.Ingresses)), l.joinGateways(config.Gateways)}
 	if l.merged {
 		proxyProblems = nil // the table of Ingresses has these entries, and has reported them
@@ -146,12 +151,12 @@ type loader struct {
 	Objects
 	opts             Options
 	cluster          ingress.Cluster
-	unserved         []ingress.Entry                     // guarded paths that are in no table
-	ofProtectedHosts map[tableKey][]*ingress.Entry       // all entries of the hosts that have a protected one
+	unserved         []ingress.Entry                     // guarded paths in no table; attached has those of HTTPRoutes
+	ofProtectedHosts map[tableKey][]*ingress.Entry       // the entries, open ones too, of hosts with a protected entry
 	guards           map[ingress.Target][]*ingress.Entry // the guarded entries, served or not, by Service
-	hiding           map[string][]*ingress.Entry         // Ingress entries, by the wider guarded host that theirs hides
+	hiding           map[string][]*ingress.Entry         // by a host with a guarded Ingress, the entries of narrower hosts
 	assumed          map[ingress.Source]bool             // the Ingresses without a class that were given one
-	releaseOf        map[ingress.Source]*release         // the installation of a controller that serves each Ingress
+	releaseOf        map[ingress.Source]*release         // the controller's installation, if the Ingress's class has one
 	owners           owners                              // empty without Options.HostOwners
 	standIns         *standIns                           // nil unless the tables are joined to one Site
 

@@ -13,9 +13,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file keeps requests for a protected (guarded or closed) path from reaching another route. Within one
-// table, ingress.Translation.Protect has already seen to that for paths as they are usually spelled. Two cases
-// can only be decided for each request, after a route has been found:
+// This file keeps requests for a protected (guarded or closed) path from reaching another route. A Site can
+// join several parts, each with a routing table, and the first table that has a route for a request wins.
+// ingress.Translation.Protect has put each table in order. Two cases are left to decide for each request:
 //
 //   - A protected route g in a later table matches too, and overrules the route r that was found. A guarded
 //     /admin of an HTTPRoute overrules the open / of an Ingress for the same Service.
@@ -48,8 +48,8 @@ type hostTarget struct {
 // exists reports whether the Site has anything to protect, in its own tables or elsewhere.
 func (p *protection) exists() bool { return p.neighbours != nil }
 
-// protect checks the route that the table of from has found for a request. It replaces the route if a
-// protected one overrules it, and returns an error if the request is disguised.
+// protect checks d.Route, which was found for a request in the table of from, a part of s. It replaces the
+// route if a protected one overrules it, and returns an error if the request is disguised.
 func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scratch) error {
 	err := s.overrule(d, r, from, scratch)
 	if err != nil || !d.Route.forwards {
@@ -69,9 +69,10 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 			if part == from || part.protected.tables == 0 {
 				return true
 			}
-			// After an error, a protected route might have matched, so the lookup is repeated to refuse the request.
-			g, miss := part.overruling(d.Route, from, d.Client, r.Header)
-			if g != nil || miss != nil {
+			// findOverruler only asks, and lookup then puts the route of part into d. If the path is too long for
+			// an expression, a protected route might have matched. lookup then fails too, which refuses the request.
+			g, routeErr := part.findOverruler(d.Route, from, d.Client, r.Header)
+			if g != nil || routeErr != nil {
 				err = part.lookup(d, r, scratch)
 			}
 			return err == nil
@@ -80,9 +81,9 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 	return err
 }
 
-// overruling returns the protected route in the table of s that takes a request from r, which the table
-// of from has found for it, or nil. The error says that the path is too long for an expression.
-func (s *Site) overruling(r *Route, from *Site, u rewrite.URL, header route.Request) (*Route, error) {
+// findOverruler returns the protected route in the table of s that takes a request away from the route r,
+// which is in the table of from, or nil. The error says that the path is too long for an expression.
+func (s *Site) findOverruler(r *Route, from *Site, u rewrite.URL, header route.Request) (*Route, error) {
 	g, _, err := s.table.Route(&u, header, nil, nil)
 	if err == nil && from.hasOriginalOf(g) {
 		return nil, nil
@@ -99,16 +100,17 @@ func (s *Site) overruling(r *Route, from *Site, u rewrite.URL, header route.Requ
 	case g.overrules(r) || s.guardsHostFrom(g, r) || s.closesHostFrom(g, r):
 		return g, nil
 	case g.Entry.Closed == ingress.CodeDropped && g.Entry.Pattern.Host != "" && s.tryNextHost:
-		u.Host = slices.Collect(hostname.Wider(g.host()))[1] // the stand-in must not hide the guard of a wider host
-		return s.overruling(r, from, u, header)
+		// The stand-in must not hide the guard of a wider host, so ask again with the next wider one.
+		u.Host = slices.Collect(hostname.Wider(g.host()))[1] // [0] is the host itself
+		return s.findOverruler(r, from, u, header)
 	}
 	return nil, nil
 }
 
 // hasOriginalOf reports whether g, a route of a later table, only stands in for a guarded Ingress path that
 // the table of s has itself. That table has then decided which of its routes may get those requests, and g
-// must not overrule it. The original has to be under the same host, unless g is an expression without guards:
-// such a stand-in closes only the requests that other routes leave over (a gap).
+// must not overrule it. The original has to be under the same host, unless g is an expression without guards.
+// That is taken for the stand-in of a gap, which closes only the requests that other routes leave over.
 func (s *Site) hasOriginalOf(g *Route) bool {
 	e := g.Entry
 	if e.Closed != ingress.CodeBypass || e.Source.Kind != "Ingress" {
@@ -172,9 +174,9 @@ func (r *Route) hasWiderHostThan(g *Route) bool {
 }
 
 // guardsHostFrom reports whether g, a guarded route in the table of s, wins over r by its host, and r leads to
-// a Service that has a protected route in s. That need not be the Service of g. If several guarded routes of
-// an HTTPProxy match a request, Strict mode may choose another one as g than Contour would, and the Service of
-// Contour's choice has to be protected as well.
+// any Service that has a protected route in s. Testing only the Service of g would not do: if several guarded
+// routes of an HTTPProxy match a request, the table may (in Strict mode) choose g where Contour itself would
+// choose another, and the Service of that other route has to be protected as well.
 func (s *Site) guardsHostFrom(g, r *Route) bool {
 	if !g.winsByHost(r) || !g.Entry.Policies.Guarded() || !r.Entry.WeakerThan(g.Entry) {
 		return false
@@ -193,8 +195,9 @@ func (s *Site) closesHostFrom(g, r *Route) bool {
 	return slices.ContainsFunc(r.exposedTargets(), isGuarded)
 }
 
-// checkReadings returns an error if a backend may take the request for one of a route that is more
-// restricted than the chosen one.
+// checkReadings looks up the route g of each reading of the request, such as /admin for //admin. It returns an
+// error if g is, or may stand in front of, a stricter route than the chosen one. The cases without a body
+// accept the reading. A counted reading has one character for each escape, for expressions such as .{1,4}.
 func (s *Site) checkReadings(d *Decision, r *Request) error {
 	chosen := d.Route
 	for _, read := range s.protected.readings(d, r) {
@@ -204,10 +207,10 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 			return err
 		case g == nil, g == chosen:
 		case read.rare && !g.Entry.Response.Refuses() && !s.protectsPath(chosen, read.url.Path):
-			// So few backends read it this way that it counts only if it would get past a guard of this one.
+			// Few backends read it so. It matters only if g refuses, or a Service of chosen protects that path.
 		case g.protected && chosen.Entry.WeakerThan(g.Entry):
 			return errDisguised
-		case g.protected, read.counted: // chosen is as strict as g, or the reading says nothing about an open g
+		case g.protected, read.counted: // chosen is as strict as g, or the path is made up and g is open
 		case g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r) && !s.isHarmless(read, g, d):
 			return errDisguised // g, such as a redirect to https, may stand in front of a protected route
 		}

@@ -164,7 +164,7 @@ func (s *Site) match(read reading, r *Request) (best *Route, err error) {
 			}
 		case part.protected.tables > 0:
 			var g *Route
-			g, err = part.overruling(best, from, read.url, header)
+			g, err = part.findOverruler(best, from, read.url, header)
 			best = cmp.Or(g, best)
 		}
 		return err == nil
