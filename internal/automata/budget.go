@@ -1,19 +1,20 @@
 package automata
 
-// A Budget bounds the time that one request spends on regular expressions. It has two accounts. Units pay for
-// running expressions: a search counts its work, and work.go converts that to units. Filter steps pay for
-// ruling expressions out without running them; see filter.go.
+// A client can make a regular expression slow by sending a long path. Each request therefore has a Budget, and
+// runs its expressions with Budget.AppendMatches, which fails if the request cannot pay.
 //
-// Each expression also has an allowance of its own, regex.Limits.Budget. The worst case of a search is that
-// every instruction runs at every byte. The search is "covered" if that fits both the allowance and the units
-// that the request has left. With a default Budget for one expression, ^/a/([^/]+)$ pays
+// It pays in "units", about one for each instruction that runs. At worst, every instruction runs at every byte.
+// A search is "covered" if that worst case fits both what the request has left and the "allowance" of one
+// expression, regex.Limits.Budget. With the default allowance, ^/a/([^/]+)$ pays
 //
-//	for /a/b             a flat rate, which is its worst case, because counting would slow it down
-//	for a path of 20 KB  its work, but at most its worst case; the search is covered, and has no limit
-//	for a path of 60 KB  its work; the search is not covered, and would be stopped at a limit
+//	for /a/b             covered      its worst case as a "flat rate", because counting would slow it down
+//	for a path of 20 KB  covered      the work that it counts, but at most its worst case
+//	for a path of 60 KB  not covered  the work that it counts, and it would be stopped at a limit
 //
-// A caller gets a Verdict from Admit or Select and, unless that is Skip, calls Payer(verdict).AppendMatches.
 // Two things must stay true: a covered search is never stopped, and a stopped search never counts as a miss.
+//
+// The second half of the file, from Verdict on, saves searches: Admit and Select rule expressions out without
+// running them. That is paid from a separate account, in "filter steps"; see filter.go.
 
 import (
 	"math"
@@ -25,19 +26,20 @@ import (
 type Priced struct {
 	*Regexp                     // may be nil until FilterBuilder.Compile or the caller sets it
 	Openings    *regex.Openings // the literal texts with which its matches begin
-	regex.Price                 // its Budget is the allowance, which covers a text shorter than CoveredBytes
+	regex.Price                 // Budget is the allowance, and a text shorter than CoveredBytes fits it
 }
 
 // WorstCase returns the units that one search in a text of that length is assumed to need at worst. A
 // covered search is never charged more. Any other search pays for its work, which can exceed this estimate.
 func (e *Priced) WorstCase(length int) int64 { return int64(e.PerByte) * int64(length+1) }
 
-// budgetsPerExpression is how many times its allowance an expression may spend on a text, if not covered.
-const budgetsPerExpression = 8
+// allowancesPerText is how many times its allowance an expression may spend on a text, if not covered.
+const allowancesPerText = 8
 
 // workLimit returns the work at which a search for e is stopped, however much the request has left.
+// Searches count "work", a finer measure than units. workOf converts units to work, and costOf converts back.
 func (e *Priced) workLimit() int64 {
-	return workOf(min(int64(e.Budget), math.MaxInt64/budgetsPerExpression) * budgetsPerExpression)
+	return workOf(min(int64(e.Budget), math.MaxInt64/allowancesPerText) * allowancesPerText)
 }
 
 // Match reports whether text contains a match of e, which must be anchored, and about how many units that
@@ -53,7 +55,7 @@ func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 	if result != gaveUp {
 		return result == matched, min(costOf(s.work), e.WorstCase(len(text))), true
 	}
-	// The search is too large for a Regexp. Package regexp does not count its work, so the worst case is due.
+	// Too large for a Regexp. Package regexp takes over, and counts no work, so the worst case is due.
 	if b, ok := any(text).([]byte); ok {
 		return e.fallback().Match(b), e.WorstCase(len(text)), true
 	}
@@ -88,9 +90,9 @@ func (b *Budget) SpentSince(earlier Budget) int64 {
 	return earlier.units - (b.units + b.refund) + unitsPerStep*int64(earlier.steps-b.steps)
 }
 
-// BeginSpeculation is for a caller that tries expressions which may turn out not to matter, such as a rule
-// that an earlier rule may still beat. Such attempts must not use up b. Until EndSpeculation, a search that is
-// not covered is therefore refused at no cost, and a covered search pays its worst case as a deposit.
+// BeginSpeculation is for a caller that tries a rule which an earlier rule may still beat. Such an attempt may
+// be in vain, and must not use up b. So until EndSpeculation, a search that is not covered is refused at no
+// cost. A covered search pays its worst case as a deposit.
 func (b *Budget) BeginSpeculation() { b.isSpeculating = true }
 
 // EndSpeculation ends BeginSpeculation. Searches that have counted their work get back the rest of their
@@ -157,20 +159,22 @@ func (b *Budget) AppendMatches(dst []int, e *Priced, q *Query) (_ []int, ok bool
 
 // appendCounting is AppendMatches without the flat rate: it counts the work, and pays afterwards.
 func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok bool) {
-	// The meter stops a search at the limit of e, or when b is used up. Its first m.covered matches are exempt.
+	// Set up a meter, which counts the work. It stops at the limit of e, or earlier if b is used up.
 	var m meter
 	m.limit, m.perMatch = e.workLimit(), workOfMatch+int64(e.Offsets())*workOfOffset+int64(q.Pieces)*workOfPiece
 	if b != nil {
 		m.limit = min(m.limit, workOf(b.units))
 	}
+	// Tell it how many searches are covered, and so must not be stopped. Each match takes a search of its own.
 	if b.Covers(e, q.Path) {
 		m.covered = 1
 		if q.All {
-			m.covered = e.CoveredBytes / (len(q.Path) + 1) // each match takes a search of its own
+			m.covered = e.CoveredBytes / (len(q.Path) + 1) // as many worst cases as the allowance holds
 		}
 	} else if b != nil && b.isSpeculating {
 		return dst, false
 	}
+	// Search, and pay even if the search was stopped.
 	m.spent = workOfCall + int64(len(q.Path))*workOfReading
 	n := 1
 	if q.All {
@@ -201,12 +205,13 @@ func (b *Budget) pay(m *meter, worstCase int64) {
 	b.units -= cost
 }
 
-// A Verdict says what to do about an expression.
+// A Verdict says whether an expression has to run on a path, and who pays. Unless it is Skip, the caller goes
+// on with b.Payer(verdict).AppendMatches.
 type Verdict uint8
 
 const (
 	Pay  Verdict = iota // run it, and take the cost from the budget
-	Free                // run it with the nil Budget, because it is known to be cheap; see Payer
+	Free                // run it with the nil Budget, because it is known to be cheap
 	Skip                // it certainly does not match
 )
 
@@ -223,7 +228,7 @@ func (b *Budget) Admit(e *Priced, path string) Verdict {
 func (e *Priced) byOpenings(path string) Verdict {
 	opening := e.Openings.Find(path)
 	switch {
-	case opening == nil:
+	case opening == nil: // ^/old$ on the path /new
 		return Skip
 	case opening.EndsPath && opening.AlwaysMatches && len(path) < e.CoveredBytes: // ^/old$ on the path /old
 		return Free
@@ -231,12 +236,12 @@ func (e *Priced) byOpenings(path string) Verdict {
 	return Pay
 }
 
-// Select calls try for each candidate of f, which is an expression that may match path, until try returns
-// true. The pass of f over the path is paid with the filter steps of b.
+// Select is Admit for all the expressions of f at once. It calls try for each "candidate", which is an
+// expression that f cannot rule out, until try returns true. b pays the filter steps.
 //
-// Unless pass.Thorough is set, f may yield a few candidates that it has not checked to the end. Their verdict
-// is Free, since a request should not pay for what f could have ruled out. On a long path that could be much
-// unpaid work, so the caller must set Thorough unless the path is short.
+// Unless pass.Thorough is set, f saves time by leaving a few candidates "unchecked". Those are Free, since a
+// request should not pay for what f could have ruled out. On a long path that could be much unpaid work, so the
+// caller must set Thorough unless the path is short.
 func (b *Budget) Select(f *Filter, path string, pass *Pass, try func(index int, v Verdict) (isDone bool)) {
 	given := b.steps
 	pass.Steps = given
@@ -245,12 +250,12 @@ func (b *Budget) Select(f *Filter, path string, pass *Pass, try func(index int, 
 		switch e := f.items[i].priced; {
 		case e == nil || pass.isUnchecked(i): // e is nil unless FilterBuilder.Compile added the candidate
 			verdict = Free
-		case pass.GaveUp || !b.Covers(e, path):
-			verdict = b.admitCostly(&f.items[i], path, pass)
+		case pass.GaveUp || !b.Covers(e, path): // f could not finish, or the search could be stopped
+			verdict = b.recheck(&f.items[i], path, pass)
 		}
 		return verdict == Skip || !try(i, verdict)
 	})
-	b.steps = max(b.steps-(given-pass.Steps), 0) // try may have made passes of its own
+	b.steps = max(b.steps-(given-pass.Steps), 0) // subtract, as try may have spent steps of b too
 }
 
 // Few returns the first n candidates of f with an index below before, or none if b is used up. Its time does
@@ -271,10 +276,10 @@ func (b *Budget) Few(f *Filter, path string, before, n int) (indexes []int) {
 	return indexes
 }
 
-// admitCostly makes a further effort to rule out a candidate that is not covered, or whose pass has given up.
-func (b *Budget) admitCostly(it *item, path string, pass *Pass) Verdict {
+// recheck makes a further effort to rule out a candidate of Select, before b has to pay for running it.
+func (b *Budget) recheck(it *item, path string, pass *Pass) Verdict {
 	verdict := it.priced.byOpenings(path)
-	// A Filter may have shortened a large repeat such as \w{1000}. it.exact then checks the whole expression.
+	// If the Filter has checked only a part of a large repeat such as \w{1000}, it.exact can check all of it.
 	if verdict != Pay || it.exact == nil || b.steps == 0 {
 		return verdict
 	}

@@ -17,8 +17,8 @@ type meter struct {
 	covered      int   // how many matches may be found regardless of limit; 0 if not even one search is covered
 }
 
-// isCovered reports whether the next search needs no limit. After the last covered match, one more search is
-// allowed, which has to show that there is no further match.
+// isCovered reports whether the next search needs no limit. If covered is 2, that holds for three searches:
+// two that find the matches, and one that has to show that there is no third.
 func (m *meter) isCovered() bool { return m == nil || m.covered > 0 && m.matches <= m.covered }
 
 // limitOfSearch returns the work that the next search may do, or 0 for any amount, and whether it may begin.
@@ -52,11 +52,11 @@ func appendMetered[T input](re *Regexp, dst []int, text T, n int, m *meter) ([]i
 	if ok || !m.isCovered() {
 		return dst, ok
 	}
-	// m does not stop a covered search, so this one was too large for a Regexp, as can happen with raised
-	// limits. Package regexp takes over. It is asked for one match more than is covered, to detect an excess.
-	// The conversion to uint makes a negative n larger than that.
+	// m does not stop a covered search, so this one has failed because it is too large for a Regexp. That takes
+	// raised limits, and is rare. Package regexp starts again, but cannot be stopped. So it is asked for at most
+	// one match more than is covered, which shows whether there are too many. As a uint, a negative n is huge.
 	all := re.fallback().FindAllStringSubmatchIndex(string(text), int(min(uint(n), uint(m.covered+1))))
-	// The work of package regexp is unknown. Budget.pay reduces this amount to the worst case of the matches.
+	// Its work is unknown, so claim the most. Budget.pay caps that at the worst case of each covered match.
 	m.spent, m.matches = math.MaxInt64, min(len(all), m.covered)
 	return append(dst[:start], slices.Concat(all...)...), len(all) <= m.covered
 }
