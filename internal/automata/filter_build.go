@@ -1,15 +1,19 @@
 package automata
 
 // Building a Filter, a graph of states that finds the expressions which may match a path; see filter.go.
+// addTree adds one expression, by following its syntax tree from left to right.
 //
 // The graph may accept more texts than its expressions do, but never fewer. It ignores the case of literals
 // and all assertions except ^ and $, and it treats a repeated group as a repeated class: (ab)* becomes [ab]*.
 //
-// A pass over a path finds the right literal successor of a state with one look-up, but has to try each of
-// the other successors. The builder therefore "spells out" small classes and alternatives: ^/[ab]/x gets the
-// states of the two spellings /a/x and /b/x, instead of a state for [ab]. A thousand such expressions then
-// differ in their literals. This costs states, so it is done only at the beginning of an expression and behind
-// a crowded state. Elsewhere the spellings are joined, which means that they lead to one common state.
+// A pass over a path finds the right literal successor of a state with one look-up, but has to try every other
+// successor, such as a class. So small classes and alternatives are "spelled out" as literals. ^/[ab]/x\d+ has
+// the two "spellings" /a/x and /b/x, which meet again in a "join" so that they can share the rest:
+//
+//	start ── "/" ─┬─ "a" ── "/x" ─┬─ join ── \d+
+//	              └─ "b" ── "/x" ─┘
+//
+// Spellings cost states, so they are made only where they help most; see prefersLiterals.
 
 import (
 	"math"
@@ -28,16 +32,15 @@ const (
 )
 
 // Repeats saves memory when many Filters, such as one for each host, have the same expression with a large
-// counted repeat, such as \w{1000}. The limits on loading count that expression only once. So only the first
-// Filter gets states for all repetitions, and adds the expression as a key. Later Filters shorten the repeat:
-// they get states for the first repetitions, and \w* for the others.
+// repeat, such as \w{1000}. The limits on loading count that expression only once, so only the first Filter
+// gets states for all repetitions. Later Filters "shorten" the repeat to its first repetitions and \w*.
 //
-// A shortened repeat rules out fewer paths, which a Budget would have to pay for. The value is therefore an
-// "exact" Filter of the unshortened expression alone, which the later Filters share. It is nil until needed.
+// The keys are the expressions to shorten. A shortened one is a candidate for more paths, on which a Budget
+// would have to pay for running it. So the value is an "exact" Filter of that expression alone, unshortened,
+// with which the Budget can check again. The value is nil until it is needed.
 type Repeats map[string]*Filter
 
-// modestStates returns how many states an expression may take in every Filter. That is enough unless counted
-// repeats make the expression much larger than its text.
+// modestStates returns how many states expr may add without counting as large. Only counted repeats need more.
 func modestStates(expr string) int { return max(256, 2*len(expr)) }
 
 // A FilterBuilder collects the expressions of a Filter, which numbers them from 0. The zero value is
@@ -113,9 +116,10 @@ func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 	if isKnownLarge && exact == nil && e != nil { // only a Budget uses the exact Filter
 		exact = NewFilter([]string{expr})
 	}
+	// Add the states. They begin at b.anywhere, the .* that is implied before an expression without ^.
 	end := b.join(b.follow([]*state{b.anywhere}, tree))
 	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e, exact: exact})
-	// Keep the exact Filter for later ones or, if expr has only now turned out to be large, add it with nil.
+	// Tell later Filters that expr is large. If this Filter is the first to find that out, exact is still nil.
 	if isKnownLarge || b.Repeats != nil && b.newStates() > modestStates(expr) {
 		b.Repeats[expr] = exact
 	}
@@ -124,11 +128,11 @@ func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 // newStates returns how many states the current expression has added. b.leading has an entry for each state.
 func (b *FilterBuilder) newStates() int { return len(b.leading) - b.statesBefore }
 
-// follow adds the states for re behind each of the states at, and returns the states in which re ends. Each
-// element of at is the end of one spelling of what precedes re. follow may modify at.
+// follow adds the states for re behind each of the states at, and returns the states in which re ends. at has
+// one state for each spelling so far: in the example, \d+ is followed at both "/x". follow may modify at.
 func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 	switch re.Op {
-	case syntax.OpBeginText: // an expression begins at b.anywhere, an implied .*, until its ^ is read
+	case syntax.OpBeginText: // ^ takes the implied .* away
 		if i := slices.Index(at, b.anywhere); i >= 0 {
 			at[i] = b.start
 		}
@@ -146,20 +150,19 @@ func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 		at = b.followAny(at, re.Sub)
 	case syntax.OpQuest:
 		at = b.followAny(at, []*syntax.Regexp{{Op: syntax.OpEmptyMatch}, re.Sub[0]})
-	case syntax.OpStar:
+	case syntax.OpStar: // alphabet gives the bytes that re can consume, such as [ab] for (ab)*
 		at = b.followEach(at, starState, alphabet(re))
 	case syntax.OpPlus:
 		at = b.followPlus(at, re.Sub[0])
 	case syntax.OpRepeat:
 		at = b.followRepeat(at, re)
 	}
-	return b.narrow(at, b.prefersLiterals)
+	return b.joinUnless(at, b.prefersLiterals)
 }
 
-// narrow joins the spellings that end in the states at, or leaves them apart. A join is one more successor
-// that a pass has to try, so they stay apart if staysApart is true for one of the states. They are joined
-// all the same if they are too many, or if that join exists already and so costs nothing.
-func (b *FilterBuilder) narrow(at []*state, staysApart func(*state) bool) []*state {
+// joinUnless joins the spellings that end in the states at, unless staysApart is true for one of those states.
+// Even then it joins them if they are too many, or if their join exists already and so adds no successor.
+func (b *FilterBuilder) joinUnless(at []*state, staysApart func(*state) bool) []*state {
 	if len(at) == 1 {
 		return at
 	}
@@ -178,14 +181,14 @@ func (b *FilterBuilder) maySpell(width int) bool {
 
 func (s *state) isCrowded() bool { return len(s.next)-int(s.literals) >= crowdedSuccessors }
 
-// prefersLiterals reports whether what follows s should be spelled out. That is so at the beginning of an
-// expression, where only literals lead to s, and if s is crowded.
+// prefersLiterals reports whether what follows s should be spelled out. That is so if only literals lead to s,
+// as to the "/" of the example, or if s is crowded, so that a pass has enough successors to try there already.
 func (b *FilterBuilder) prefersLiterals(s *state) bool { return b.leading[s.id] || s.isCrowded() }
 
-// followEach is follow for a class, a run or $: each spelling goes on to a state of the given kind and class.
+// followEach is follow for a class, a repeated class or $: each spelling goes on to a state of that kind.
 func (b *FilterBuilder) followEach(at []*state, kind stateKind, class asciiSet) []*state {
 	if kind != endState { // one join and one new state serve all spellings, unless a state is crowded
-		at = b.narrow(at, (*state).isCrowded)
+		at = b.joinUnless(at, (*state).isCrowded)
 	}
 	// An unanchored expression may begin with something that rules out next to nothing, such as [^/]+. A pass
 	// would have to try that at every position, so it is left out.
@@ -214,7 +217,7 @@ func (b *FilterBuilder) followLiteral(at []*state, literal []rune) []*state {
 
 // followClass is follow for a class, which it spells out if that is wanted and the class is small.
 func (b *FilterBuilder) followClass(at []*state, class asciiSet) (reached []*state) {
-	width := len(at) * class.lowered().size()
+	width := len(at) * class.lowered().size() // the spellings that would result: 1 × 2 for [ab] in the example
 	// If another expression has left a state for this very class, sharing that state adds no successor.
 	wantsSpelling := func(s *state) bool { return b.prefersLiterals(s) && !b.hasEdge(s, classState, class) }
 	if width == 0 || !b.maySpell(width) || !slices.ContainsFunc(at, wantsSpelling) {

@@ -1,10 +1,13 @@
 package automata
 
-// The states of a Filter while it is being built; filter.go draws an example and explains their fields.
+// The states of a Filter while it is being built. For ^/api/v1 (expression 0) and ^/api/[0-9]+ (1) they are
+//
+//	start ── "/api/" ─┬─ "v1"    accepts 0
+//	                  └─ [0-9]+  accepts 1
 //
 // Literals form a radix tree. A state can also have successors of other kinds: a class, a run (a
 // repeated class), the end of the path, or a join, in which alternatives meet again. The graph has no cycles.
-// When all expressions are added, finish works out what a pass over a path needs to know about each state.
+// afterLiteral, after and join add states. In the end, finish fills in the fields that filter.go explains.
 
 import (
 	"encoding/binary"
@@ -163,12 +166,13 @@ type finisher struct {
 	branches map[asciiSet]*branchTable
 }
 
-// finish completes s, after all the states behind it. It works out which expressions end in or behind s, with
-// which bytes a path can go on into s and, if s is a run, at which bytes a pass has to stop in it.
+// finish fills in the fields of s, after those of all the states behind it.
 func (f *finisher) finish(s *state) {
 	if s.branches != nil {
 		return // a join that was reached before
 	}
+	// Sum up the expressions that end in or behind s. For "/api/" in the example, the earliest is 0, isShared
+	// says that there are several, and the side candidate is 1, which comparing literals cannot rule out.
 	s.branches, s.earliest, s.sideCandidate = f.branchTable(s.labels()), s.accepts, none
 	if s.accepts != none {
 		s.addSideCandidate(s)
@@ -176,7 +180,7 @@ func (f *finisher) finish(s *state) {
 	var others asciiSet // the first bytes of the successors other than literals
 	for _, next := range s.next {
 		f.finish(next)
-		if next.earliest == none {
+		if next.earliest == none { // it leads to no expression
 			continue
 		}
 		addsExpression := s.earliest != none && s.earliest != next.earliest
@@ -190,17 +194,18 @@ func (f *finisher) finish(s *state) {
 	}
 	s.next = slices.DeleteFunc(s.next, func(next *state) bool { return next.kind != literalState && next.earliest == none })
 
-	following := others.union(s.labels().withUpperCase()) // the bytes with which any successor can begin
+	// Find the bytes with which any successor can begin: v, V and the digits for "/api/". Then those for s itself.
+	following := others.union(s.labels().withUpperCase())
 	switch s.kind {
 	case classState, plusState:
 		f.first[s.id] = *s.class
-	case starState:
+	case starState: // it may consume nothing
 		f.first[s.id] = s.class.union(following)
 	case joinState:
 		f.first[s.id] = following
 	}
-	// A pass stops in a run wherever a successor can begin. In a .* that several expressions share, it would
-	// stop often if a slash or several different bytes can follow. Such a run looks at pairs of bytes instead.
+	// Give a run its "stops". Matching skips through a run to the next byte that ends it or begins a successor.
+	// The .* that .*/a and .*/b share would stop at every slash, so it looks for the pairs /a and /b instead.
 	stopsOften := following.size() > 1 || following.has('/')
 	switch {
 	case s.kind != starState && s.kind != plusState: // only a run has stops
