@@ -38,8 +38,8 @@ const (
 	opJoin              // keeps a search from passing here twice at one position; see joins.go
 )
 
-// An inst is an instruction of a Regexp. It is a "choice point" if a search can backtrack to it: a split, a
-// run, or an opCapture, whose offset is then restored.
+// An inst is an instruction of a Regexp. It is a "choice point" if a search can backtrack to it: to try the
+// other way of a split, to end a run elsewhere, or to undo an opCapture.
 type inst struct {
 	op        opcode
 	assertion syntax.EmptyOp
@@ -59,7 +59,7 @@ type inst struct {
 	word, mask uint64     // for opWord: the literal is at pos if load64(text, pos)&mask == word
 	members    *[256]bool // class.bytes of a run in a faster form; nil for .* and .+
 	class      class
-	first      byteSet // includes every byte at which a match can continue from here
+	first      byteSet // the bytes that can come next when a search arrives here; it may have too many
 }
 
 // succeeds reports whether the instruction is certain to complete the match.
@@ -77,7 +77,12 @@ func (in *inst) minLen() (n int) {
 	return n
 }
 
-// A translator builds the instructions of one Regexp.
+// A translator builds the instructions of one Regexp. Each instruction of prog has an index, its "pc", and
+// goes on to the one at Out. An InstAlt tries Out first and then Arg, so a repeated character x looks like this:
+//
+//	x*   begins at an InstAlt, whose Out is x and whose Arg leaves the loop; the Out of x is the InstAlt again
+//	x*?  is the same loop with Out and Arg of the InstAlt swapped
+//	x+   is the same loop as x*, but begins at x
 type translator struct {
 	prog         *syntax.Prog
 	mandatory    []bool  // by group: every match passes it exactly once
@@ -129,7 +134,7 @@ func (t *translator) inst(pc uint32) *inst {
 	}
 	in := &inst{save: -1}
 	t.insts[pc] = in
-	if t.isSave(pc) {
+	if t.isSave(pc) { // a parenthesis of the example becomes part of the instruction after it
 		in.save, pc = int32(t.prog.Inst[pc].Arg), t.prog.Inst[pc].Out
 	}
 	source := &t.prog.Inst[pc]
@@ -144,27 +149,27 @@ func (t *translator) inst(pc uint32) *inst {
 		in.op = opNop
 	case t.isSave(pc): // a second save in a row, as in (a)(b), needs an instruction of its own
 		in.op, next = opNop, pc
-	case source.Op == syntax.InstCapture:
+	case source.Op == syntax.InstCapture: // a parenthesis of a group that is not mandatory, as in (a)?
 		in.op, in.slot, in.choice = opCapture, int32(source.Arg), t.choice(pc)
-	case source.Op == syntax.InstEmptyWidth && syntax.EmptyOp(source.Arg) == syntax.EmptyEndText:
+	case source.Op == syntax.InstEmptyWidth && syntax.EmptyOp(source.Arg) == syntax.EmptyEndText: // $
 		in.op = opEnd
 		if t.prog.Inst[next].Op == syntax.InstMatch {
 			in.op = opMatchAtEnd
 			return in
 		}
-	case source.Op == syntax.InstEmptyWidth:
+	case source.Op == syntax.InstEmptyWidth: // such as ^ or \b
 		in.op, in.assertion = opAssert, syntax.EmptyOp(source.Arg)
-	case t.repeats(pc, source.Out): // x*
+	case t.isCharLoop(pc, source.Out): // x*
 		next = t.run(in, pc, source.Out)
-	case t.repeats(pc, source.Arg): // x*?
+	case t.isCharLoop(pc, source.Arg): // x*?
 		next = t.run(in, pc, source.Arg)
-	case source.Op == syntax.InstAlt:
+	case source.Op == syntax.InstAlt: // as in ab|cd, x? or (?:ab)*
 		in.op, in.choice, in.alt = opSplit, t.choice(pc), t.inst(source.Arg)
-	case t.repeats(source.Out, pc): // x+ or x+?, in which the character comes before the loop
+	case t.isCharLoop(source.Out, pc): // x+ or x+?
 		in.nonEmpty, next = true, t.run(in, source.Out, pc)
 	case t.isLiteral(pc):
 		next = t.literal(in, pc)
-	default:
+	default: // one character of a class, or one outside ASCII
 		in.op, in.class = opChar, classOf(source)
 		in.first = in.class.alphabet()
 	}
@@ -190,9 +195,8 @@ func (t *translator) choice(pc uint32) int32 {
 	return t.choicePoints[pc]
 }
 
-// repeats reports whether the instruction at loop repeats a single character,
-// which the one at body consumes.
-func (t *translator) repeats(loop, body uint32) bool {
+// isCharLoop reports whether loop is the pc of the InstAlt, and body that of the x, of a loop such as x*.
+func (t *translator) isCharLoop(loop, body uint32) bool {
 	alt := &t.prog.Inst[loop]
 	return alt.Op == syntax.InstAlt && (alt.Out == body || alt.Arg == body) &&
 		len(t.prog.Inst[body].Rune) > 0 && t.prog.Inst[body].Out == loop
@@ -217,7 +221,7 @@ func (t *translator) run(in *inst, loop, body uint32) uint32 {
 // isLiteral reports whether the instruction at pc consumes one ASCII character, once.
 func (t *translator) isLiteral(pc uint32) bool {
 	char := &t.prog.Inst[pc]
-	return len(char.Rune) == 1 && char.Rune[0] < utf8.RuneSelf && !t.repeats(char.Out, pc)
+	return len(char.Rune) == 1 && char.Rune[0] < utf8.RuneSelf && !t.isCharLoop(char.Out, pc)
 }
 
 // maxLiteral bounds the time of one instruction.
@@ -243,7 +247,7 @@ func (t *translator) literal(in *inst, pc uint32) uint32 {
 		text = append(text, c)
 	}
 	in.op, in.literal, in.first = opLiteral, string(text), first.alphabet()
-	if len(text) <= 8 && !in.fold {
+	if len(text) <= 8 && !in.fold { // it fits a uint64, and mask selects the bytes that are in use
 		in.op, in.word, in.mask = opWord, load64(text[:8], 0), allBits>>(64-8*len(text))
 	}
 	return pc
@@ -258,8 +262,8 @@ func classOf(char *syntax.Inst) class {
 	return newClass(char.Rune)
 }
 
-// lookAhead completes inst.first for the instructions that may consume nothing,
-// and sets inst.givesBack. Loops make it necessary to repeat until nothing changes.
+// lookAhead sets inst.givesBack. It also adds the first bytes of its successors to inst.first of an instruction
+// that may consume nothing, so that x*y gets x and y. Loops make it necessary to repeat until nothing changes.
 func (t *translator) lookAhead() {
 	for changed := true; changed; {
 		changed = false

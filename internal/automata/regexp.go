@@ -10,8 +10,8 @@
 //   - [Match] only reports whether there is a match, and returns the cost for the caller to charge.
 //   - [Regexp.AppendStringMatches] has no limit, and is for a search that is known to be cheap or is paid for.
 //
-// If a search without a limit is too large for a Regexp, package regexp takes over, and may allocate. With
-// the default regex.Limits, that never happens to a search whose worst case fits the budget.
+// If a search without a limit or its expression is too large, package regexp takes over, and may allocate.
+// With the default regex.Limits, that never happens to a search whose worst case fits regex.Limits.Budget.
 package automata
 
 import (
@@ -25,12 +25,12 @@ import (
 )
 
 const (
-	// A search makes a fast first attempt by recursion. Beyond these limits it starts again, and records the
-	// states that it visits, which keeps its time linear.
-	firstAttemptChoices  = 64  // how often it may choose one of several ways to go on
-	firstAttemptCaptures = 128 // how many beginnings and ends of optional groups it may have to undo at once
+	// A search makes a fast "first attempt" by recursion, which could take exponential time. Beyond these limits
+	// it gives up. A second attempt then records the states that it visits, which keeps its time linear.
+	firstAttemptChoices  = 64  // a "choice" is one of several ways to go on, such as a branch of ab|cd
+	firstAttemptCaptures = 128 // how many offsets of groups such as (a)? it may have to undo at once
 
-	// Beyond these limits a search is too large for a Regexp.
+	// Beyond these limits a search is "too large" for a Regexp; see the package comment.
 	maxStates       = 1 << 18 // Regexp.choicePoints × positions in the text, in a search without a limit
 	maxInstructions = 1 << 15 // the largest Regexp.size
 )
@@ -38,7 +38,7 @@ const (
 // A Regexp is a compiled regular expression. It is immutable and safe for
 // concurrent use.
 type Regexp struct {
-	start        *inst  // nil if the expression is too large
+	start        *inst  // the first instruction; nil if the expression is too large
 	anchored     bool   // every match begins at the beginning of the text
 	hasOptional  bool   // a match may skip a group, or pass it more than once
 	prefix       string // the literal with which every match begins, if appendPrefixed can do the search
@@ -128,9 +128,8 @@ func (re *Regexp) Offsets() int { return 2 * (re.groups + 1) }
 // allocate if dst has room for [Regexp.Offsets] elements for each search,
 // including one that fails.
 func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
-	// Two shortcuts come before the general loop, appendMatches, which starts afresh if they give up. Most
-	// expressions are anchored, and for those the calls that lead from that loop to search.match would take a
-	// good part of the time on a short path.
+	// The first shortcut is for an expression such as ^/a/([^/]+)$, as most are. It can match only at position 0,
+	// and the calls that lead from appendMatches to search.match would take a good part of its time.
 	end := len(dst) + re.Offsets()
 	needsOneAttempt := re.anchored && !re.hasOptional && re.start != nil
 	if needsOneAttempt && n != 0 && end <= cap(dst) {
@@ -143,20 +142,20 @@ func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
 		case failed:
 			return dst
 		}
-	} else if re.prefix != "" {
+	} else if re.prefix != "" { // the second shortcut, for an expression such as /a/([^/]+)
 		if out, ok := re.appendPrefixed(dst, text, n); ok {
 			return out
 		}
 	}
+	// No shortcut applies, or it has given up. Start afresh, and turn to package regexp as the last resort.
 	if out, ok := appendMatches(re, dst, text, n, nil); ok {
 		return out
 	}
 	return append(dst, slices.Concat(re.fallback().FindAllStringSubmatchIndex(text, n)...)...)
 }
 
-// appendPrefixed is a faster appendMatches for an expression that begins with a
-// literal. Each place at which it finds the literal counts as a choice. It reports false if it needs more
-// choices than a first attempt has, or more room than dst has.
+// appendPrefixed is a faster appendMatches that skips to each place at which text has re.prefix. It makes only
+// a first attempt, with one choice for each such place. It reports false if it runs out of choices or of room.
 func (re *Regexp) appendPrefixed(dst []int, text string, n int) ([]int, bool) {
 	var s search[string]
 	s.text, s.choicesLeft = text, firstAttemptChoices
@@ -171,7 +170,7 @@ func (re *Regexp) appendPrefixed(dst []int, text string, n int) ([]int, bool) {
 		}
 		pos += skipped
 		s.offsets = dst[len(dst):end]
-		switch s.match(re.start.next, pos+len(re.prefix)) {
+		switch s.match(re.start.next, pos+len(re.prefix)) { // re.start would only compare the prefix again
 		case matched:
 			s.offsets[0] = pos
 			dst, pos, n = dst[:end], s.offsets[1], n-1
@@ -189,6 +188,7 @@ func (re *Regexp) appendPrefixed(dst []int, text string, n int) ([]int, bool) {
 func appendMatches[T input](re *Regexp, dst []int, text T, n int, m *meter) ([]int, bool) {
 	s := search[T]{text: text}
 	for from, lastEnd := 0, -1; n != 0 && from <= len(text); {
+		// Search once, beginning at from. The offsets are written to the spare room behind dst.
 		limit, mayBegin := m.limitOfSearch()
 		if !mayBegin {
 			return dst, false
@@ -201,6 +201,7 @@ func appendMatches[T input](re *Regexp, dst []int, text T, n int, m *meter) ([]i
 		if result != matched {
 			return dst, result == failed && !s.isOver()
 		}
+		// Keep the match, and move behind it.
 		end := s.offsets[1]
 		if end != lastEnd { // an empty match directly after another does not count
 			dst = longer

@@ -1,16 +1,20 @@
 package automata
 
-// Running a Regexp, whose instructions (see compile.go) consume a whole literal, or a whole "run" of a
-// character class such as [^/]+. The matcher looks one byte ahead, so most searches never backtrack.
+// Running a Regexp; the entry point is search.find. An instruction (see compile.go) consumes a whole literal, or
+// a whole "run" of a class such as [^/]+. The matcher looks one byte ahead, so most searches never backtrack.
 //
 // A search that does have several ways to go on takes a "choice" for each that it tries. For ^/(.*)/x and
 // the text /a/x/b, the run first consumes a/x/b. It then gives bytes back until a slash follows. The first
 // choice finds /b there and fails, and the second finds /x and matches.
 //
-// The first attempt backtracks by recursion. That is fast, but could take exponential time, so it has only a
-// few choices. If they run out, a second attempt starts afresh with a record (see record.go). The record has
-// the states that were visited, so that none is tried twice, and the choices that are postponed. Both
-// attempts use the same functions, and must try the choices in the order in which package regexp does.
+// A search makes up to two attempts. They share the functions of this file, and both must try the choices in
+// the order in which package regexp does.
+//
+//   - The first (s.record is nil) tries each choice by recursion. That is fast, but could take exponential
+//     time, so it gives up after a few choices.
+//   - The second starts afresh, and takes linear time. It notes each place with visit, and fails where it has
+//     been before. Instead of recursing, it puts choices on a stack with postpone, and backtrack takes them
+//     off again. Those functions are in record.go.
 
 import (
 	"regexp/syntax"
@@ -34,8 +38,8 @@ type search[T input] struct {
 	captures    int     // the number of calls of capture on the stack
 	record      *record // nil in the first attempt
 
-	// What both attempts have cost, in weights that follow the time of each operation; see work.go. The
-	// surcharge is the work that only matters in a long text, which Match does not charge for a short one.
+	// The cost of both attempts is work plus surcharge, in weights that follow the time of each operation; see
+	// work.go. They are kept apart because the function Match charges only work if the text is short.
 	work, surcharge int64
 	limit           int64 // the search gives up when their sum exceeds it; 0 means no limit
 }
@@ -64,7 +68,7 @@ func (s *search[T]) find(re *Regexp, from int) result {
 // attempt makes the first attempt or, if s.record is set, the second.
 func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 	offsets := s.offsets
-	if re.hasOptional {
+	if re.hasOptional { // a group that the match skips has to be left at -1
 		for i := range offsets {
 			offsets[i] = -1
 		}
@@ -130,10 +134,8 @@ func (s *search[T]) try(in *inst, pos int) result {
 	return s.match(in, pos)
 }
 
-// match runs an instruction at pos, and those after it. Where the next byte allows more than one
-// way to continue, the first attempt (s.record is nil) tries each way by recursion. The second
-// attempt postpones the alternatives in s.record instead. There, failed only means that this way has
-// ended, and the caller must call backtrack to try the postponed ones.
+// match runs an instruction at pos, and those after it. In the second attempt, failed only means that this way
+// has ended, and the caller must call backtrack to try the postponed ones.
 func (s *search[T]) match(in *inst, pos int) result {
 	text := s.text
 	for {
@@ -192,16 +194,16 @@ func (s *search[T]) match(in *inst, pos int) result {
 			if in.nonEmpty {
 				shortest++
 			}
-			if s.record != nil {
+			if s.record != nil { // the run also ends before a position that it has visited
 				pos = s.skipUnvisited(in, pos)
 			} else if members := in.members; members == nil { // .* or .+
 				pos += lineLen(text[pos:])
-			} else {
+			} else { // any other class, byte by byte
 				for uint(pos) < uint(len(text)) && members[text[pos]] {
 					pos++
 				}
 				if in.class.wide != nil && pos < len(text) && text[pos] >= utf8.RuneSelf {
-					return gaveUp // the second attempt decodes characters
+					return gaveUp // a class such as \pL needs decoding, which only the second attempt does
 				}
 			}
 			if pos < shortest {
@@ -215,8 +217,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 		case opLazyRun:
 			return s.shortestFirst(in, pos)
 		case opSplit:
-			// Every split counts against the limit on choices, so that a loop that consumes no
-			// input cannot run forever.
+			// Every split takes a choice, so that a loop that consumes nothing cannot run forever.
 			s.choicesLeft--
 			if s.choicesLeft < 0 {
 				return gaveUp
@@ -229,8 +230,9 @@ func (s *search[T]) match(in *inst, pos int) result {
 					return failed
 				}
 			}
+			// Try in.next and then in.alt, but skip a way that the next byte rules out. break goes on with in.next.
 			if s.mayMatch(in.next, pos) {
-				if !s.mayMatch(in.alt, pos) { // only in.next is possible, and break goes on with it
+				if !s.mayMatch(in.alt, pos) {
 					break
 				}
 				if s.record != nil {
@@ -243,7 +245,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 			}
 			in = in.alt
 			continue
-		case opCapture:
+		case opCapture: // a parenthesis of a group such as (a)?, which the final match may not pass
 			if len(s.offsets) == 0 {
 				break
 			}
@@ -261,7 +263,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 			if in.assertion&^s.context(pos) != 0 {
 				return failed
 			}
-		case opJoin:
+		case opJoin: // several ways meet here, and the second attempt goes on only once for each position
 			s.work -= workOfInstruction // a join is free: it only saves work, and must not cause a refusal
 			if s.record != nil && !s.visit(in, pos) {
 				return failed
@@ -298,7 +300,7 @@ func (s *search[T]) longestFirst(in *inst, shortest, pos int) result {
 func (s *search[T]) shortestFirst(in *inst, pos int) result {
 	if s.record != nil {
 		if in.nonEmpty {
-			s.extendLater(in, pos)
+			s.extendLater(in, pos) // as below, but after one character
 		} else {
 			s.record.postpone(in, pos, 0) // backtrack will end the run at pos, and then later
 		}
