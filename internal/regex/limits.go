@@ -7,9 +7,10 @@ package regex
 // automata up to which length of a path a search is "covered": even if every instruction runs at every byte,
 // the search fits Limits.Budget, and so it needs no limit while it runs.
 //
-// An expression is "small" up to small.Instructions. A larger one is treated with suspicion: it is priced above
-// its size, and its counted repeats are limited; see maxGrowth. Setting Limits.Instructions, even to its
-// default, says that large expressions are wanted, and turns both off.
+// An expression is "small" up to small.Instructions. A larger one, such as a{1000}, is accepted up to
+// Limits.Instructions, with two precautions. Its price is raised, so that fewer paths are covered. And only so
+// many such repeats may be loaded together; see maxGrowth. A user who sets Limits.Instructions, even to its
+// default, wants large expressions, and gets neither precaution.
 
 import (
 	"errors"
@@ -33,9 +34,9 @@ var defaults = Limits{PatternBytes: 4096, Instructions: 4096, Budget: 1 << 18}
 // small has the sizes of a small expression. OrSmall makes them the limits, for expressions of many tenants.
 var small = Limits{PatternBytes: 512, Instructions: 200}
 
-// A counted repeat makes a short expression large: a{1000} has a thousand instructions. The "growth" of an
-// expression is the number of its instructions beyond the size of a small expression, or beyond twice its
-// bytes if that is more. These constants bound the total growth in one program, list or table.
+// A counted repeat makes a short expression large: a{1000} has a thousand instructions. Any expression may have
+// the size of a small one, or two instructions for each of its bytes if that is more. What it has beyond that
+// is its "growth". These constants bound the total growth of the expressions that one Pricer sees.
 //
 // This does not bound the time of loading: it counts neither small expressions nor the work of parsing classes.
 const (
@@ -112,9 +113,9 @@ type Price struct {
 // covered. That holds for an expression that is not small, but never if Limits.Instructions is set.
 func (p *Price) IsLarge() bool { return p.PerByte > p.Instructions }
 
-// LongPathBytes returns the length from which a path is worth ruling out before the expression runs. That is
-// where searches stop being covered. For a large expression this would be so early that ordinary paths count
-// as long, so it gets the length of an expression that is only just small.
+// LongPathBytes returns the length from which it pays to try to rule a path out before the expression runs.
+// That is normally CoveredBytes. For a large expression, CoveredBytes can be so low that ordinary paths would
+// count as long, so the result is that of the largest small expression instead.
 func (p *Price) LongPathBytes() int {
 	if p.IsLarge() {
 		return p.Budget / small.Instructions
@@ -146,7 +147,7 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	if least := leastInstructions(e.tree); least-l.Instructions > countedExcess {
 		return Price{}, raisable("Instructions", tooLarge, quote(e.text), least, " or more", l.Instructions)
 	}
-	own := e.Instructions()
+	own := e.Instructions() // without the anchors
 	n := own + anchors
 	if n > l.Instructions {
 		return Price{}, raisable("Instructions", tooLarge, quote(e.text), n, "", l.Instructions)
@@ -154,6 +155,7 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	if n <= small.Instructions || p.Instructions > 0 { // it is small, or large ones are wanted
 		return Price{Instructions: own, Budget: l.Budget, PerByte: own, CoveredBytes: l.Budget / n}, nil
 	}
+	// The two precautions for a large expression: limit the total growth, and raise the price.
 	grown := p.grown + max(n-max(small.Instructions, 2*len(e.text)), 0)
 	most := min(freeGrowth+growthPerByte*min(p.bytes, maxGrowth), maxGrowth)
 	if grown > most {
@@ -162,7 +164,7 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 		return Price{}, &cause.InGo{Err: err, Remedy: "set Options.Regexp.Instructions, which lifts this limit"}
 	}
 	p.grown = grown
-	perByte := n * n / small.Instructions
+	perByte := n * n / small.Instructions // at five times the small size, each instruction counts five times
 	return Price{Instructions: own, Budget: l.Budget, PerByte: perByte, CoveredBytes: l.Budget / perByte}, nil
 }
 

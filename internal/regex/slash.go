@@ -1,10 +1,10 @@
 package regex
 
-// The expression of a route.Pattern has to begin with a slash, and matches at the beginning of the path. For an
-// expression that begins otherwise, this file finds the patterns that an error message can suggest instead.
+// The expression of a route.Pattern has to begin with a slash, and matches at the beginning of the path. If a
+// user writes \.png$, the error suggests what may be meant: /\.png$ (AtBeginning) or /.*\.png$ (Anywhere).
 //
-// If the expression has to see the path's first slash itself, it gets noSlash in front. That is /{0}, which
-// begins with a slash but matches the empty text.
+// A slash in front would be wrong for (/a|/b), which has to see the path's first slash itself. Such an
+// expression gets noSlash in front. That is /{0}, which begins with a slash but matches the empty text.
 
 import (
 	"regexp/syntax"
@@ -18,18 +18,19 @@ func (e *Expr) AtBeginning() string {
 	if !e.First().Slash { // ^api becomes /api
 		return "/" + asOne(withoutAnchors(e.text))
 	}
+	// A match can begin with a slash. For (?i)^/api, flags is (?i), rest is /api, and after is api.
 	flags, rest := cutAnchorAndFlags(e.text)
 	after, hasSlash := strings.CutPrefix(strings.TrimPrefix(rest, `\`), "/") // the slash may be written \/
 	beginsWithStar := strings.HasPrefix(strings.TrimPrefix(rest, "("), ".*") && e.beginsWithAnyText()
 	switch {
-	case mayRepeat(rest): // a quantifier follows the ^, which therefore has to stay: ^?/a becomes /{0}^?/a
+	case mayRepeat(rest): // rest begins with a quantifier, so the ^ has to stay: ^?/a becomes /{0}^?/a
 		return noSlash + e.text
 	case hasSlash && (flags == "" || !mayRepeat(after)):
-		// (?i)^/api becomes /(?i)api. In (?i)^/?a, the flags would come between the slash and its quantifier.
+		// (?i)^/api becomes /(?i)api. (?i)^/?a is left to the last line, as the flags would split its /?.
 		return "/" + flags + after
 	case beginsWithStar && !needsFirstSlash(&syntax.Regexp{Op: syntax.OpConcat, Sub: e.openParts()[1:]}):
-		// .*\.png becomes /.*\.png. The condition looks at what follows the .*, because that would be wrong
-		// for .*/a, which has to match the path /a.
+		// .*\.png becomes /.*\.png. The Concat is what follows the .*, here \.png. If that needs the first
+		// slash, as in .*/a, the pattern would miss the path /a.
 		return "/" + flags + rest
 	}
 	return noSlash + flags + rest // (/a|/b) becomes /{0}(/a|/b)
@@ -42,7 +43,7 @@ func (e *Expr) Anywhere() string {
 		return ""
 	}
 	skipped := anything
-	if strings.Join(e.names, "") != "" { // a greedy star would take most of a named group's value
+	if strings.Join(e.names, "") != "" { // e has a named group, and a greedy star would take most of its value
 		skipped += "?"
 	}
 	if needsFirstSlash(e.tree) {
