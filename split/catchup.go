@@ -2,17 +2,15 @@ package split
 
 // This file plans the picks between a change of weights and the start of the repeating cycle.
 //
-// A backend's lag is its ideal number of picks minus its actual number, so it is positive for a backend
-// that is behind (see plan.go). A cycle gives each backend exactly its share, and cannot reduce a lag left
-// by the old weights. Two phases before the cycle do that. First, a fixed number of catch-up picks each go
-// to the backend furthest behind. That is not enough for many backends, nor for a light backend that is
-// ahead and must wait long for its share to grow. So batches of picks, called stages, follow until the lags
-// are close together. apportion divides the picks of a stage, and a tree (tree.go) interleaves them.
+// A backend's lag is its ideal number of picks minus its actual number, with lagUnit as one pick. It is
+// positive for a backend that is behind. A cycle gives each backend exactly its share, so it cannot reduce a
+// lag that the old weights have left. Two phases before the cycle do that:
 //
-// Each stage has only as many picks as all that came before it, because the weights may change again in
-// its middle. Take a backend that starts 10 picks ahead. It gets no picks until a stage at whose end its
-// ideal number has grown by about 10. Half of that growth precedes the stage. So a backend loses half of its
-// lead before it is picked again, and leads cannot add up over many changes.
+//  1. planCatchUp gives a fixed number of single picks, each to the backend that is furthest behind.
+//  2. planStages adds batches of picks, called stages, until the lags are close together. They are needed for
+//     many backends, and for a light backend that is ahead and must wait long for its share to grow.
+//
+// In all functions, total is the sum of the weights.
 
 import (
 	"cmp"
@@ -20,8 +18,8 @@ import (
 	"slices"
 )
 
-// The number of catch-up picks. More of them precede a cycle that is stored as a tree, because a tree
-// follows the weights no more closely than catch-up picks do, so nothing is lost by starting it late.
+// The number of catch-up picks. A cycle that is stored as a table is smoother than they are, so it should
+// start soon. A long cycle, which a tree computes (tree.go), is not smoother, so more of them may precede it.
 const (
 	catchUpPicks     = 64
 	catchUpPicksTree = 4096
@@ -37,7 +35,7 @@ const maxStages = 48
 func planCatchUp(weights []int64, total int64, lag []int64, picks int) []int32 {
 	catchUp := make([]int32, picks)
 	rates := make([]int64, len(weights)) // what each pick adds to a backend's lag, rounded down
-	lags := make([]int64, len(weights))  // a working copy of lag, which only chooses the picks
+	lags := make([]int64, len(weights))  // a scratch copy that chooses the picks; the caller's slice is lag
 	for i, w := range weights {
 		rates[i] = mulDiv(lagUnit, w, uint64(total))
 		lags[i] = lag[i]
@@ -64,9 +62,14 @@ func planCatchUp(weights []int64, total int64, lag []int64, picks int) []int32 {
 // planStages returns the stages that follow the given number of catch-up picks, and updates lags to the
 // state after them. active lists the backends of positive weight, and weights and lags are indexed like it.
 // The stages yield elements of active, and not positions as planCatchUp does.
+//
+// Each stage is only as long as all picks before it, because the weights may change again in its middle. A
+// backend that is 10 picks ahead is left out until a stage by whose end it has earned about 10 picks. That
+// stage begins half way there, when 5 of the lead are gone. So leads cannot add up over many changes.
 func planStages(active []int32, weights []int64, total int64, lags []int64, picks uint64) []tree {
 	var stages []tree
 	for ; !closeTogether(lags) && len(stages) < maxStages; picks *= 2 {
+		// Decide how many picks each backend gets, and build a tree that interleaves them.
 		var stage tree
 		counts := apportion(weights, total, lags, picks)
 		for j, count := range counts {
@@ -103,7 +106,7 @@ func closeTogether(lags []int64) bool {
 //	counts            6    2      0     the spare pick goes to the largest fraction
 //	lags after        0.5  1.25  -1.75
 func apportion(weights []int64, total int64, lags []int64, picks uint64) (counts []int64) {
-	// Without any pick, backend j would be behind by owed[j] picks and a fraction, lags[j].
+	// Add the shares, and split each sum into whole picks, owed[j], and a fraction, which stays in lags[j].
 	owed := make([]int64, len(weights))
 	for j, w := range weights {
 		whole, fraction := share(picks, uint64(w), uint64(total))

@@ -1,16 +1,15 @@
 package split
 
-// This file makes a plan, which says which backend gets each pick. With fixed weights the picks repeat
-// in a cycle. A short cycle is stored as a table (schedule.go), and a long one is computed (tree.go).
+// A plan says which backend gets each pick. newPlan builds one, and backendAt reads it. With fixed weights
+// the picks repeat in a cycle: for the weights 3 and 1 it has four picks, of which the first backend gets
+// three. A short cycle is stored as a table (schedule.go), and a long one is computed by a tree (tree.go).
 //
-// A backend's lag is its ideal number of picks minus its actual number. A backend with a positive lag is
-// behind, and one with a negative lag is ahead. With the weights 3 and 1, the first pick goes to the first
-// backend and leaves the lags -1/4 and +1/4. A whole cycle gives each backend exactly its share, so repeating
-// it reduces no lag. A plan that inherits lags from earlier weights therefore begins with picks that reduce
-// them: single catch-up picks, and then batches called stages (catchup.go).
+// When the weights change, the new plan makes up for what the old one still owes. A backend's lag is its
+// ideal number of picks minus its actual number. After one pick of the cycle above, the lags are -1/4 and
+// +1/4: the first backend is ahead, and the second is behind. A whole cycle changes no lag. So a plan that
+// inherits lags begins with single catch-up picks, and then batches of picks called stages (catchup.go).
 //
-// The members are all backends, and a member is active if its weight is positive. The algorithms see only
-// the active members, and work with positions among those. A finished plan holds indexes of members.
+// A member is any backend of the caller's list, and it is active if its weight is positive.
 
 import (
 	"cmp"
@@ -62,9 +61,12 @@ const (
 	lagUnit = 1 << lagBits
 )
 
-// newPlan returns the plan for members. memberLags holds their initial lags, or is nil for a fresh start.
-// The lags of the active members need not sum to 0, because inactive and removed backends account for the
-// rest. That remainder is spread equally over the active members.
+// newPlan returns the plan for members. s chooses the algorithm that fills a table. memberLags holds the
+// initial lags, or is nil for a fresh start. If those of the active members do not sum to 0, because inactive
+// or removed backends have the rest, the difference is spread equally over the active members.
+//
+// The algorithms see only the active members: their position j stands for members[active[j]]. The finished
+// plan holds indexes of members.
 func newPlan(s Schedule, members []member, memberLags []int64) plan {
 	active := activeIndexes(members)
 	p := plan{initialLags: memberLags}
@@ -82,20 +84,21 @@ func newPlan(s Schedule, members []member, memberLags []int64) plan {
 	n := int64(len(active))
 	// Equal weights need no tree. Other weights do if their table would be too long, or too slow to build.
 	needsTree := total > n && (!fitsTable || s == SmoothWRR && n*total > maxSmoothSteps)
-	// lags is indexed like active. planCatchUp, planStages and balanceLags each change it in place, so that
-	// it ends up with the lags from which the cycle starts.
+	// Plan the picks before the cycle. lags is indexed like active. planCatchUp, planStages and balanceLags
+	// each change it in place, so that it ends up with the lags from which the cycle starts.
 	lags := make([]int64, n)
 	if memberLags != nil {
 		for j, i := range active {
 			lags[j] = memberLags[i]
 		}
 		picks := catchUpPicks
-		if needsTree {
+		if needsTree { // a tree gets more catch-up picks, as far as their cost allows
 			picks = max(picks, min(catchUpPicksTree, maxCatchUpSteps/len(active)))
 		}
 		p.catchUp = planCatchUp(weights, total, lags, picks)
 		p.stages = planStages(active, weights, total, lags, uint64(picks))
 	}
+	// Plan the cycle.
 	switch {
 	case total == n: // every reduced weight is 1
 		p.kind = kindEqual
@@ -113,7 +116,7 @@ func newPlan(s Schedule, members []member, memberLags []int64) plan {
 	default:
 		p.kind = kindTable
 		if memberLags != nil {
-			// balanceLags limits how far groups of backends are ahead. This tree only defines those groups.
+			// This tree makes no picks. balanceLags needs it to group the backends.
 			balanceLags(newTree(weights), lags)
 		}
 		var slots []int32
@@ -127,15 +130,14 @@ func newPlan(s Schedule, members []member, memberLags []int64) plan {
 		}
 		p.setTable(slots)
 	}
-	// planCatchUp has returned positions in active, whereas the stages have indexes of members already.
+	// Of all the parts, only the catch-up picks still hold positions in active.
 	for t, j := range p.catchUp {
 		p.catchUp[t] = active[j]
 	}
 	return p
 }
 
-// setTable stores one cycle of backend indexes as p.table, which replaces
-// p.order.
+// setTable stores one cycle of backend indexes as p.table, which replaces p.order.
 func (p *plan) setTable(slots []int32) {
 	p.table = make([]uint16, len(slots))
 	for t, i := range slots {
@@ -214,7 +216,8 @@ func reducedWeights(members []member, active []int32) (weights []int64, total in
 	return weights, total
 }
 
-// cycleStart returns the number of the first pick of the cycle. Each stage doubles the picks before it.
+// cycleStart returns the number of the first pick of the cycle. Each stage is as long as all that precedes
+// it, so 64 catch-up picks and two stages, of 64 and 128 picks, put the start at 256.
 func (p *plan) cycleStart() uint64 { return uint64(len(p.catchUp)) << len(p.stages) }
 
 // backendAt returns the backend for pick t. p.kind must not be kindNone.
@@ -234,8 +237,7 @@ func (p *plan) backendAt(t uint64) int {
 	return int(p.order[(t-start)%p.cycle])
 }
 
-// lagsAfter returns each member's lag after t picks, from which the plan for
-// the next weights starts.
+// lagsAfter returns each member's lag after t picks. The plan for the next weights starts from those.
 func (p *plan) lagsAfter(members []member, t uint64) []int64 {
 	lags := make([]int64, len(members))
 	copy(lags, p.initialLags)
@@ -243,7 +245,7 @@ func (p *plan) lagsAfter(members []member, t uint64) []int64 {
 		return lags
 	}
 	start := p.cycleStart()
-	// Whole cycles cancel out, except in a tree, whose first cycles may make up for initial lags.
+	// Skip whole cycles, which change no lag. A tree is an exception: its first cycles may differ from the rest.
 	if t > start && p.kind != kindTree {
 		t = start + (t-start)%p.cycle
 	}

@@ -1,21 +1,21 @@
 package split
 
-// This file has sticky picks, which send one hash to the same backend each time, by weighted rendezvous
-// hashing. Each backend draws a random number u from the hash and its own identity, and gets the score
-// -log2(u/2^64). The lowest score/weight wins. With the weights 3 and 1 and the scores 2 and 1, the first
-// backend wins, because 2/3 is less than 1. The shortcuts in this file must never change the winner.
+// This file has sticky picks, which send one hash to the same backend each time. PickHash is the entry point.
 //
-// u is mix(a ^ b), where mix scrambles bits, a comes from the hash and b from the backend. To save work per
-// backend, hash.go divides mix into two halves, so that u = endMix(beginMix(a) ^ beginMix(b)). beginMix(a) is
-// the key, computed once per pick, and beginMix(b) is halfMixedID, computed once per picker. endMixHigh is a
-// cheaper endMix that gets only the top 31 bits of u right.
+// The method is weighted rendezvous hashing. Each backend draws a random number u from the hash and its own
+// identity, and gets the score -log2(u/2^64). The lowest score/weight wins. With the weights 3 and 1 and the
+// scores 2 and 1, the first backend wins, because 2/3 is less than 1. The function rendezvous does this.
+// clearWinner and skipLosers are shortcuts that avoid logarithms, and must never change the winner.
 
 import (
 	"math"
 	"math/bits"
 )
 
-// A target is a backend of positive weight, prepared for hashing.
+// A target is a backend of positive weight, prepared for hashing. Its random number is
+// u = endMix(key ^ halfMixedID), where key stands for the hash. beginMix and endMix are the two halves of a
+// bit scrambler (hash.go). The first half is applied to each operand beforehand, to save work per backend.
+// The shortcuts use endMixHigh, a cheaper endMix that gets only the top 31 bits of u right.
 type target struct {
 	halfMixedID uint64 // beginMix of member.hash
 	weight      uint64
@@ -61,20 +61,21 @@ func (p *Picker) key(h uint64) uint64 { return beginMix(mix(h ^ p.salt)) }
 // score, so that no logarithm is needed. It returns -1 if the two highest are too close to be sure.
 func clearWinner(targets []target, key uint64) int {
 	var best, second uint64
-	enter := func(n uint64, c *target) {
+	keepTopTwo := func(n uint64, c *target) {
 		n = n&^math.MaxInt32 | uint64(c.index) // the low bits are inexact anyway, so they carry the index
 		best, second = max(best, n), max(second, min(best, n))
 	}
-	// best and second change often among the first targets, so a branch would be mispredicted there.
-	const unpredictable = 64
-	first := targets[:min(len(targets), unpredictable)]
+	// Most later targets are below second, and a test skips them. Among the first targets that test would
+	// often be mispredicted, so those go without it.
+	const branchFreeTargets = 64
+	first := targets[:min(len(targets), branchFreeTargets)]
 	for i := range first {
-		enter(endMixHigh(key^first[i].halfMixedID), &first[i])
+		keepTopTwo(endMixHigh(key^first[i].halfMixedID), &first[i])
 	}
 	others := targets[len(first):]
 	for i := range others {
 		if n := endMixHigh(key ^ others[i].halfMixedID); n > second {
-			enter(n, &others[i])
+			keepTopTwo(n, &others[i])
 		}
 	}
 	if best-second < clearLead {
@@ -83,20 +84,19 @@ func clearWinner(targets []target, key uint64) int {
 	return int(best & math.MaxInt32)
 }
 
-// clearLead is a distance between two random numbers at which the error of negLog2 cannot make their
-// scores equal or swap them. The exact scores of such numbers differ by more than clearLead/2^64, and that
-// has to be well above the error, which depends on logBits and logIndex. After a change of any of the
-// three, TestAClearLeadHasTheLowerScore checks this across the whole range of numbers.
+// clearLead is how far apart two random numbers must be for the higher one to be sure of the lower score,
+// although negLog2 is inexact. Their exact scores differ by more than clearLead/2^64, which has to be well
+// above the error. TestAClearLeadHasTheLowerScore checks that; run it if you change this, logBits or logIndex.
 const clearLead = 1 << 42
 
 // rendezvous returns the backend for hash h, or -1 if all are skipped. Scores are exponentially
 // distributed, so a backend has the lowest score/weight with a probability proportional to its weight.
 // The quotients are compared by cross-multiplying.
 //
-// Most backends lose even with a lower bound of their score, which costs much less than the score. Only
-// about ln n of n backends need the logarithm, and a call of skip.
+// After each backend, skipLosers drops those that cannot beat the best so far. So only about ln n of n
+// backends need the logarithm, and a call of skip.
 func (p *Picker) rendezvous(h uint64, skip func(i int) bool) int {
-	h = p.key(h)
+	h = p.key(h) // from here on, h is the key
 	best := -1
 	bestScore, bestWeight := uint64(1), uint64(0) // an infinite quotient
 	for rest := p.targets; len(rest) > 0; {
@@ -154,8 +154,8 @@ var log2 = func() (log [1<<logIndex + 1]int64) {
 	return log
 }()
 
-// negLog2 returns -log2(u/2^64) with logBits fractional bits, and never 0. The
-// result is exponentially distributed if u is uniform.
+// negLog2 returns -log2(u/2^64) with logBits fractional bits, and never 0. The leading zeros of u give the
+// whole part, and the table log2 gives the fraction. The result is exponentially distributed if u is uniform.
 func negLog2(u uint64) uint64 {
 	zeros := bits.LeadingZeros64(u | 1)
 	m := u << zeros << 1 // the mantissa without its leading 1

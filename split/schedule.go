@@ -1,24 +1,26 @@
 package split
 
-// This file computes one cycle of each Schedule, as a list of slots that each hold the backend of one pick.
+// This file orders the picks of one cycle so that each backend's picks are spread evenly. For the weights
+// 3, 2 and 1, a cycle has six slots, which hold the backends 0 1 0 2 1 0 rather than 0 0 0 1 1 2. There are
+// two algorithms, tijdeman and smoothWRR. In both, total is the sum of the weights.
 //
-// A backend's lag is its ideal number of picks minus its actual number, in fixed point with lagUnit as one
-// pick (see plan.go). Each slot adds weight/total to every lag, and takes 1 from the lag of the backend that
-// it holds. Both schedules keep the lags small, and must give each backend exactly as many slots as its
-// weight, whatever the initial lags are, because the cycle is repeated.
+// Both keep the lags small. A backend's lag is its ideal number of picks minus its actual number, so after
+// the first slot above the lags are -1/2, 1/3 and 1/6. They are stored in fixed point, with lagUnit as one
+// pick. Earlier weights may have left initial lags. Those change only the order of the slots: the cycle is
+// repeated, so each backend must still get exactly as many slots as its weight.
 
 import (
 	"math"
 	"math/bits"
 )
 
-// A turn is the next pick of one backend. A heap of turns yields the lowest quotient key/weight first. For
-// tijdeman that quotient stands for a deadline. smoothWRR sets every weight to 1, and has keys of its own.
+// A turn is the next pick of one backend. Both algorithms have one turn for each backend, and keep the
+// backends in heaps that yield the lowest key/weight first. Each algorithm explains its own keys.
 type turn struct {
 	key      uint64
-	weight   uint64
-	received int64 // picks that the backend has received so far
-	next     int32 // for tijdeman: the next backend released in the same slot, or -1
+	weight   uint64 // always 1 in smoothWRR
+	received int64  // picks that the backend has received so far
+	next     int32  // for tijdeman: the next backend released in the same slot, or -1
 }
 
 // goesBefore reports whether turn a has a lower key/weight than turn b, by cross-multiplying in 128 bits.
@@ -43,39 +45,38 @@ const maxUrgentLag = 4
 // tijdeman returns a cycle of total slots, of which backend i gets exactly weights[i]. It requires n ≥ 2
 // backends and total ≤ maxTable.
 //
-// This is earliest-deadline-first scheduling, with the constant d = 2n-2 from Tijdeman's theorem. A backend's
-// next turn is released, which means that it may be taken, when the backend's lag reaches 1/d. The turn's
-// deadline is when the lag reaches 1 - 1/d. Each slot goes to the released turn with the earliest deadline.
-// In slots, counted from 1, the two times are:
+// Tijdeman's theorem says that lags which start at 0 can be kept within ±(1 - 1/d), where d = 2n-2. For that,
+// each turn has a window. It opens at the release, when the backend's lag has grown to 1/d: an earlier pick
+// would put the backend too far ahead. It closes at the deadline, when the lag has grown to 1 - 1/d. Each
+// slot goes to the released turn with the earliest deadline. In slots, counted from 1:
 //
 //	release  = (received + 1/d - initial lag) · total/weight, rounded up
 //	deadline = (received + 1 - 1/d - initial lag) · total/weight
 //
-// With the weights 3, 2 and 1 and no lags, the first turns are released in the slots 1, 1 and 2, and have
-// the deadlines 1.5, 2.25 and 4.5. The cycle is 0 1 0 2 1 0.
+// With the weights 3, 2 and 1, the first turns have the windows 1 to 1.5, 1 to 2.25 and 2 to 4.5.
 func tijdeman(weights []int64, total int64, initialLags []int64) []int32 {
 	n := len(weights)
 	d := uint64(2*n - 2)
 	turns := make([]turn, n)
-	ready := make([]int32, 0, n)       // a heap of the backends whose turns have been released
-	released := make([]int32, total+1) // per slot, the head of a list linked by turn.next, or -1
-	for t := range released {
-		released[t] = -1
+	ready := make([]int32, 0, n)      // a heap of the backends whose turns have been released
+	waiting := make([]int32, total+1) // by slot: the backends released then, linked by turn.next; -1 ends a list
+	for t := range waiting {
+		waiting[t] = -1
 	}
-	// enqueue computes backend i's next turn. It adds the turn to ready if it is
-	// released by slot t, and otherwise to the list for its slot.
+	// enqueue computes the window of backend i's next turn. The backend joins ready if the turn is released
+	// by slot t, and otherwise waits for its release.
 	enqueue := func(i int32, t int64) {
-		// Both formulas are multiplied by d·lagUnit to clear their fractions. The deadline is not converted to
-		// slots: goesBefore divides the key by the weight, and the factor total is the same for all. The term
-		// w·d·maxUrgentLag·lagUnit shifts all deadlines alike, so that an overdue one has no negative key.
+		// The deadline. key/weight is (deadline/total + maxUrgentLag)·d·lagUnit, which sorts as the deadlines
+		// do. Adding maxUrgentLag keeps an overdue key positive, and the factor d·lagUnit clears the fractions.
 		x := &turns[i]
 		w := uint64(weights[i])
 		x.key = (uint64(x.received+1)*d-1)*lagUnit + w*d*maxUrgentLag*lagUnit - uint64(min(initialLags[i], maxUrgentLag*lagUnit)*int64(d))
 		x.weight = w
-		// slot becomes the release. missing is the ideal number of picks that the backend must reach by then.
+		// The release, which is 0 for a turn that is released from the start. idealPicks is the bracket in the
+		// formula for the release, also times d·lagUnit.
 		slot := int64(0)
-		if missing := int64((1+uint64(x.received)*d)*lagUnit) - initialLags[i]*int64(d); missing > 0 {
-			hi, lo := bits.Mul64(uint64(total), uint64(missing))
+		if idealPicks := int64((1+uint64(x.received)*d)*lagUnit) - initialLags[i]*int64(d); idealPicks > 0 {
+			hi, lo := bits.Mul64(uint64(total), uint64(idealPicks))
 			q, r := bits.Div64(hi, lo, w*d*lagUnit)
 			slot = int64(q)
 			if r != 0 {
@@ -87,8 +88,8 @@ func tijdeman(weights []int64, total int64, initialLags []int64) []int32 {
 			ready = pushTurn(turns, ready, i)
 			return
 		}
-		x.next = released[slot]
-		released[slot] = i
+		x.next = waiting[slot]
+		waiting[slot] = i
 	}
 	for i := range turns {
 		enqueue(int32(i), 0)
@@ -97,15 +98,16 @@ func tijdeman(weights []int64, total int64, initialLags []int64) []int32 {
 	slots := make([]int32, total)
 	clock := int64(0) // turns released up to this slot have been moved to ready
 	for t := range slots {
-		// Initial lags can leave a slot with no released turn. The clock then runs on to the next release.
+		// Release the turns of this slot. If initial lags leave none ready, run on to the next release.
 		for clock <= int64(t) || len(ready) == 0 {
 			clock++
-			for i := released[clock]; i >= 0; {
+			for i := waiting[clock]; i >= 0; {
 				next := turns[i].next
 				ready = pushTurn(turns, ready, i)
 				i = next
 			}
 		}
+		// Give the slot to the earliest deadline.
 		var i int32
 		i, ready = popTurn(turns, ready)
 		slots[t] = i
@@ -165,8 +167,8 @@ func popTurn(turns []turn, ready []int32) (int32, []int32) {
 // goes to the largest lag, with ties going to the lower index. Backend i gets
 // exactly weights[i] slots.
 //
-// The lags of equal weights grow alike, so each weight has a heap of its backends,
-// and a slot compares only the first of each heap.
+// Searching all backends for each slot would be slow. The lags of equal weights grow alike, so the backends
+// of one weight form a group with a heap, and a slot compares only the first backend of each group.
 func smoothWRR(weights []int64, total int64, initialLags []int64) []int32 {
 	type group struct {
 		weight int64
@@ -174,9 +176,9 @@ func smoothWRR(weights []int64, total int64, initialLags []int64) []int32 {
 	}
 	var groups []group
 	groupOf := make(map[int64]int)
-	// The heaps put the lowest key first, so a key is origin minus the backend's lag, in units of 1/total
-	// picks. origin keeps it positive. A key omits the lag gained since the cycle began, which is the same
-	// for all backends of one weight and is subtracted when the heaps are compared.
+	// The largest lag must have the lowest key, so a key is origin minus the lag, in units of 1/total picks.
+	// origin keeps it positive. In these units, each slot adds the backend's weight to its lag. That growth is
+	// left out of the stored keys, and applied only when groups are compared.
 	const origin = math.MaxInt64 / 2
 	turns := make([]turn, len(weights))
 	for i, w := range weights {

@@ -1,13 +1,14 @@
 package split
 
-// This file handles cycles that are too long for a table. A binary tree with one backend per leaf computes
-// each pick from its number: every node deals the picks that reach it to its two children, by their weights.
-// With the weights 1, 1 and 8, the root sends two of every ten picks to a node that alternates between the
-// two light backends.
+// This file handles cycles of picks that are too long for a table. newTree builds a binary tree with one
+// backend per leaf, and backendAt computes a pick from its number by walking down from the root. Every node
+// deals the picks that reach it to its two children, by their weights. With the weights 1, 1 and 8, the root
+// sends eight of every ten picks to the heavy backend, and two to a node that alternates between the others.
 //
-// After a change of weights, a cycle starts from lags. A backend's lag is its ideal number of picks minus
-// its actual number, with lagUnit as one pick (see plan.go). A backend is behind if its lag is positive, and
-// ahead if it is negative. The lag of a subtree is the sum of the lags of its leaves.
+// Earlier weights may have left lags. A backend's lag is its ideal number of picks minus its actual number,
+// with lagUnit as one pick. The backend is behind if its lag is positive, and ahead if it is negative. The lag
+// of a subtree is the sum over its leaves. balanceLags limits the lags, and applyLags builds them into the
+// nodes, so that a backend that is behind is picked earlier.
 
 import (
 	"cmp"
@@ -21,24 +22,22 @@ type tree struct {
 	leaves []int32 // the backend of each leaf
 }
 
-// A node divides the picks that reach it between its two children. Of the first
-// t picks, floor((t·left + offset)/total) go left, clamped to the range 0 to t.
-// Without initial lags offset is total/2, which rounds the left child's share
-// to the nearest integer.
+// A node divides the picks that reach it between its two children. Of the first t picks,
+// floor((t·left + offset)/total) go left, clamped to the range 0 to t. Without lags, offset is total/2, which
+// rounds to the nearest integer. A greater offset serves the left child earlier.
 type node struct {
 	total, left uint64 // weights of the whole subtree and of the left child
 	offset      int64
 	children    [2]int32 // left and right: the index of a node, or ^i for leaf i
 }
 
-// newTree returns the nodes of a Huffman tree over positive weights, the root
-// last.
+// newTree returns the nodes of a Huffman tree over positive weights: it joins the two lightest subtrees until
+// one is left. So children precede their parents, and heavy leaves are near the root, where picks are fast.
 //
-// Each node rounds the picks of its children by at most 1/2. A leaf with a third of a child's weight bears
-// a third of that child's error. In a Huffman tree, weights grow towards the root at least as fast as the
-// Fibonacci numbers, so the errors of all ancestors add up to less than
-// 1/2·(1/1 + 1/1 + 1/2 + 1/3 + 1/5 + …) = 1.68, for any number of leaves. Heavy leaves are also near the
-// root, which keeps the average pick short.
+// That shape also keeps a backend close to its share. Each node above it rounds by at most 1/2 pick, and a
+// leaf with a third of the weight on its side bears a third of that error. Towards the root, weights grow at
+// least as fast as the Fibonacci numbers, so the errors add up to less than
+// 1/2·(1/1 + 1/1 + 1/2 + 1/3 + 1/5 + …) = 1.68 picks, for any number of leaves.
 func newTree(weights []int64) []node {
 	n := len(weights)
 	type subtree struct {
@@ -76,14 +75,13 @@ func newTree(weights []int64) []node {
 	return nodes
 }
 
-// balanceLags replaces the lags that are left before a cycle by similar ones from which the cycle can
-// start. They sum to nearly 0, and no leaf or subtree is more than 1/2 ahead, which is the rounding error
-// of a node. Without that limit, many light backends could be ahead together, and a heavy backend in the
-// same subtree would get no picks until their leads were gone. TestBalanceLags checks both properties.
+// balanceLags adjusts lags so that a cycle can start from them. Afterwards they sum to nearly 0, and no leaf
+// or subtree is more than 1/2 pick ahead. A subtree that is far ahead gets no picks for a while, and that
+// would starve a heavy backend in it whose light neighbors have the lead. TestBalanceLags checks both rules.
 //
-// Each round has two steps. It shifts all lags by one amount so that they sum to 0, but spares those that
-// it has raised before. Then it raises the lags that are too far ahead. With the weights 1, 1 and 8, the
-// light backends share a subtree:
+// Each round first shifts the lags by one amount so that they sum to 0, and then raises those that are too
+// far ahead. A lag that has been raised is not shifted again. With the weights 1, 1 and 8, the light
+// backends share a subtree:
 //
 //	before   -0.5   -0.5   1    the subtree is 1 ahead
 //	raised   -0.25  -0.25  1    the subtree is 1/2 ahead, but the sum is 1/2
@@ -129,7 +127,7 @@ func raiseLags(nodes []node, lags []int64, raised []bool) bool {
 	type side struct{ behind, ahead, scale int64 }
 	limit := func(s side) side {
 		s.scale = lagUnit
-		if allowed := s.behind + lagUnit/2; s.ahead > allowed {
+		if allowed := s.behind + lagUnit/2; s.ahead > allowed { // the subtree's lag, behind - ahead, is below -1/2
 			s.scale = mulDiv(lagUnit, allowed, uint64(s.ahead))
 			s.ahead = allowed
 		}
@@ -180,8 +178,8 @@ func applyLags(nodes []node, lags []int64) {
 			}
 		}
 		subtreeLag[at] = side[0] + side[1]
-		// The parent passes on the lag of the whole subtree, which the children share by weight. This node
-		// only has to make up for the difference between the left child's lag and its part of that.
+		// The parent makes up for the lag of the whole subtree, and the children share those picks by weight.
+		// What remains for this node is the left child's lag minus left/total of the subtree's lag.
 		v.offset += mulDiv(v.total, side[0]-mulDiv(v.left, subtreeLag[at], v.total), lagUnit)
 	}
 }

@@ -2,16 +2,13 @@ package split
 
 // This file changes the weights of a picker without restarting its schedule.
 //
-// A backend's lag is its ideal number of picks minus its actual number, so it is positive for a backend
-// that is behind. A backend is active if its weight is positive. With computes the lags that the old plan
-// (plan.go) has left, and hands them to a new plan, whose first picks each go to the largest lag. If a and b
-// have equal weights and a has had the only pick, their lags are -1/2 and +1/2. After a change to the
-// weights 2 and 1, b is therefore picked first, although a new picker would begin with a.
+// A backend's lag is its ideal number of picks minus its actual number, with lagUnit as one pick. If a and b
+// have equal weights and a has had the only pick, their lags are -1/2 and +1/2: b is behind. After a change
+// to the weights 2 and 1, b should therefore be picked first, although a new picker would begin with a.
 //
-// While the names stay the same, lags must be carried over unchanged. If they were clamped, the deviation
-// from the ideal could grow without bound for four or more backends. If the lag of an inactive backend were
-// shared among the others, light backends would starve when a heavy one keeps dropping to 0 and returning.
-// Removed names are forgotten to keep memory bounded. The end of this file proves the bound on the lags.
+// A Picker embeds a plan (plan.go), which maps the number of a pick to a backend. With computes the lags
+// that the old plan has left, and hands them to a new plan, whose first picks each go to the largest lag.
+// A backend is active if its weight is positive, and Picker.targets lists the active ones.
 
 import "slices"
 
@@ -68,6 +65,7 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 	if err := next.setBackends(backends); err != nil {
 		return nil, err
 	}
+	// Carry the counters over. t is the number of p's next pick; the other two serve other ways of picking.
 	t := p.picks.Load()
 	next.setDraws(p.draws)
 	next.earlierPicks = p.earlierPicks + t
@@ -78,6 +76,7 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 		return next, nil
 	}
 
+	// Find each backend in the old list, and take over its lag. Removed names are forgotten, to bound memory.
 	oldIndex := make(map[member]int, len(p.members))
 	for i, m := range p.members {
 		oldIndex[m.identity()] = i
@@ -95,13 +94,13 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 		from[i], lags[i] = j, oldLags[j]
 	}
 
-	// There are three plans to choose from. The targets of a picker are its active backends.
+	// Choose the plan. The cases of the switch are:
 	//
 	//  1. The same backends are active, in the same proportions. The old plan goes on from the same pick.
 	//  2. No active backend has a lag, so a plain cycle is fair. It normally begins with its first pick.
-	//     But if all active backends are new, or no earlier picker had a choice between two, it begins at
-	//     the old position or at Options.Phase, so that replicas of a proxy do not pick in step.
-	//  3. Otherwise the plan first reduces the lags, which are clamped if the set of names has changed.
+	//     But if all active backends are new, or no earlier picker had two active ones (hadChoice), it begins
+	//     at the old position or at Options.Phase, so that replicas of a proxy do not pick in step.
+	//  3. Otherwise the new plan first reduces the lags.
 	sameActive, anyKnown, anyLag := len(next.targets) == len(p.targets), false, false
 	for _, c := range next.targets {
 		j := from[c.index]
@@ -120,6 +119,9 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 			next.picks.Store(p.scaledPhase(t, next.cycle))
 		}
 	default:
+		// While the names stay the same, lags must be carried over unchanged. Clamping them would let the error
+		// grow without bound for four or more backends. Sharing out the lag of an inactive backend would starve
+		// light backends when a heavy one keeps dropping to 0 and returning. The end of this file proves a bound.
 		if namesChanged {
 			for i := range lags {
 				lags[i] = min(max(lags[i], -lagUnit), lagUnit)
@@ -132,8 +134,8 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 	return next, nil
 }
 
-// canReusePlan reports whether old's plan also serves p: the shares are equal,
-// and p's indexes fit in the table. Both must have the same active backends.
+// canReusePlan reports whether old's plan also serves p: the shares are equal, and p's indexes fit in the
+// 16 bits of a table's entries. Both must have the same active backends. from maps p's indexes to old's.
 func (p *Picker) canReusePlan(old *Picker, from []int) bool {
 	if len(p.members) > maxTable && old.table != nil {
 		return false
@@ -154,9 +156,9 @@ func (p *Picker) canReusePlan(old *Picker, from []int) bool {
 // reindexedPlan returns p's plan with its indexes translated to those of members. from[i] is the index in p
 // of members[i], or -1. lags holds the current lags of members, and is modified and retained.
 //
-// The plan keeps p's pick numbers, so lagsAfter will count all picks since pick 0 for the active members.
-// Their initial lags must therefore be those of p: with their current lags, the picks so far would count
-// twice. lagsAfter counts nothing for the inactive members, so these start from their current lags.
+// The plan goes on from p's pick number, and lagsAfter adds all picks since pick 0 to the initial lags. So
+// an active member keeps its initial lag from p: with its current lag, the picks so far would count twice.
+// lagsAfter adds nothing for an inactive member, which therefore starts from its current lag.
 func (p *Picker) reindexedPlan(from []int, lags []int64, members []member) plan {
 	q := p.plan
 	q.initialLags = lags
