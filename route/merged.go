@@ -1,19 +1,18 @@
 package route
 
-// Lookups on hosts where the longest literal match need not win, which are called merged hosts.
+// Lookups on a host that mixes literal paths, templates and regular expressions, or has several priorities.
 //
-// A record is one pattern with its routes, and records are numbered in order of precedence (see index.go).
-// Literal paths, templates and regular expressions each have an index that yields the records that may match
-// a path. A lookup merges the three, and must try the records in ascending order:
+// On such a host the longest literal match need not win. Each of the three kinds has its own index, and
+// findMerged merges what they find, so the host is called merged. The indexes yield records. A record is one
+// pattern with its routes, and records are numbered in the order in which they must be tried:
 //
 //	record 0  RegexFirst  /users/[0-9]+$
 //	record 1  Template    /users/{id}     only for POST
 //	record 2  Prefix      /users
 //	record 3  Regex       /.*[.]png
 //
-// For GET /users/bob, the literals yield 2 and the templates 1, so a cursor over both starts at 1. An
-// expression comes before that, so the expressions are consulted, and 0 does not match. Record 1 fails on its
-// method, the cursor advances to 2, and that wins. Expression 3 is never run.
+// For GET /users/bob, a cursor over the matching literals and templates starts at 1. Expression 0 comes
+// before that and does not match. Record 1 fails on its method, so the cursor advances to 2, which wins.
 //
 // The functions return a route or -1. An error refuses the request, and always comes with the route at fault.
 
@@ -38,9 +37,9 @@ type mergedHost struct {
 	onlyTemplates bool // all records are templates, and none is in a family (see family.go)
 }
 
-// isMerged reports whether a host needs a mergedHost. A family, a template or many expressions always
-// need one. Without those, a small host is scanned in order, and a large one is left to its pathTable,
-// unless a RegexFirst or a higher priority can beat the longest match that the pathTable finds.
+// isMerged reports whether host h needs a mergedHost. The cheaper ways are to scan a small host in order, and
+// to take the longest match from the pathTable of a large one. Neither handles templates, many expressions,
+// or a family: records with one path and different priorities that are searched as one (family.go).
 func (x *index) isMerged(h int32) bool {
 	var count [len(pathTypeNames)]int
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
@@ -52,7 +51,8 @@ func (x *index) isMerged(h int32) bool {
 	if count[Template] > 0 || count[Regex]+count[RegexFirst] > fewExpressions {
 		return true
 	}
-	// The records from regexTail on are all of type Regex and are tried last in any case, so they do not count.
+	// A large host is also merged if a RegexFirst or a higher priority can beat the longest match. The records
+	// from regexTail on do not count, because they are all of type Regex and are tried last in any case.
 	host := &x.hosts[h]
 	return host.regexTail-host.first > fewRecords && (count[RegexFirst] > 0 || x.priority(host.first) != x.priority(host.regexTail-1))
 }
@@ -87,6 +87,7 @@ func (x *index) indexMerged(pt *pathTable, h int32, filters filterCache) {
 	})
 	pt.merged = uint32(len(x.merged)) // the index plus 1, because 0 means not merged
 
+	// Give each literal path a cell in pt, with the list of its records.
 	key := func(at uint32) uint64 {
 		r := &x.records[at]
 		return pathKey(r.path, r.pathType(), int(r.sizeAndType>>typeBits))
@@ -130,9 +131,9 @@ func (x *index) findMerged(pt *pathTable, longest uint32, path string, req *requ
 		m.longestCell = x.longestMatch(pt, longest, path)
 	}
 	x.advance(&m, 0)
-	first := m.host.expressions.first
-	// In the common case, the first match precedes all expressions and has no conditions. The flag hasMembers
-	// is then clear, which means that the record's target is a route, and not a list of routes to choose from.
+	first := m.host.expressions.first // the record of the first expression, or noRecord
+	// The common case: the first match precedes all expressions and has no conditions. Such a record lacks
+	// the flag hasMembers, and its target is the route itself.
 	if m.record < first && x.records[m.record].target&hasMembers == 0 {
 		return int32(x.records[m.record].target), nil
 	}
@@ -186,7 +187,7 @@ func (x *index) advance(m *matchCursor, from uint32) {
 }
 
 // chooseBefore tries the records of m that come before end, and returns the first route that matches, or -1.
-// A held route takes its turn at the place of its own record.
+// A family may yield a route whose record comes later. That route is held in m until its record's turn.
 func (x *index) chooseBefore(m *matchCursor, end uint32, req *request) (int32, error) {
 	for ; m.record < min(end, m.held.record); x.advance(m, m.record+1) {
 		route, err := x.chooseAt(m, m.record, req)

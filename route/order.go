@@ -1,18 +1,15 @@
 package route
 
-// The order in which routes are tried. The routes of a host are sorted by priority, then by a key for their
-// path, then by their conditions, and then as they were declared. The lowest key comes first. Its bits are:
+// The order in which the routes of a host are tried: by priority, then by path, then by conditions, and then
+// as they were declared. sortHost sorts them for a table, and Order does so for callers. The two must agree
+// on any two routes that can match the same request.
 //
-//	63-62  the class: Exact, then RegexFirst, then the three types of prefix, then Regex
-//	61-34  for a prefix or template: a number that falls as its literal beginning gets longer
-//	33-32  for equal lengths: 0 for a Template, 1 for a Prefix, 2 for a TextPrefix
-//	31-0   for a literal path: its offset in index.text, which only keeps equal paths together
-//	       for a template: its place among all templates; see numberTemplates
-//	       for an expression: the index of the first route with its pattern; see numberExpressions
+// Among paths, Exact comes first, then RegexFirst, then prefixes and templates, and last Regex. Prefixes and
+// templates go by the length of their literal beginning. So the Prefix /users/admin, with 12 literal bytes,
+// comes before /users/{id} with 7, and that before the Prefix /users with 6.
 //
-// So the Prefix /users/admin, with 12 literal bytes, comes before /users/{id} with 7, and that before the
-// Prefix /users with 6. Order, which is for callers, and sortHost, which is for tables, must agree on any
-// two routes that can match the same request.
+// The code sorts pendingRoutes, which are the valid routes that a builder has collected (build.go). Each has
+// a key, a number that packs the rules for paths so that the lowest key comes first.
 
 import (
 	"bytes"
@@ -59,7 +56,14 @@ func (b *builder) specificity(id uint32) uint32 {
 	return math.MaxUint32
 }
 
-// The top bits of pendingRoute.key, in order of precedence.
+// The class of a path, which is the top of pendingRoute.key. The bits of a key are:
+//
+//	63-62  the class
+//	61-34  for a prefix or template: a number that falls as its literal beginning gets longer
+//	33-32  for equal lengths: 0 for a Template, 1 for a Prefix, 2 for a TextPrefix
+//	31-0   for a literal path: its offset in the text of all paths, which only keeps equal paths together
+//	       for a template: its place among all templates, from numberTemplates
+//	       for an expression: the index of the first route with its pattern, from numberExpressions
 const (
 	exactKey = iota << 62
 	regexFirstKey
@@ -67,9 +71,8 @@ const (
 	regexKey
 )
 
-// pathKey returns the key of the path stored at offset in index.text. n is the number of literal bytes
-// that the path begins with. The Prefix "/" is stored as "", but counts as one byte,
-// like the TextPrefix "/". The table at the top of this file explains the shifts.
+// pathKey returns the key of a path that is no expression. n is the number of literal bytes that the path
+// begins with. The Prefix "/" is stored as "", but counts as one byte, like the TextPrefix "/".
 func pathKey(offset uint32, t PathType, n int) uint64 {
 	key := uint64(offset)
 	switch t {
@@ -83,8 +86,8 @@ func pathKey(offset uint32, t PathType, n int) uint64 {
 	return prefixKey | uint64(1<<28-max(n, 1))<<34 | key
 }
 
-// rank returns the key without the offset of a literal path. The offset only separates paths that never
-// match the same request, so Order leaves those to their conditions and the order of declaration.
+// rank is the key as Order compares it, without the offset of a literal path. The Exact paths /a and /b never
+// match the same request, so Order leaves them to their conditions and the order of declaration.
 func (pr *pendingRoute) rank() uint64 {
 	if t := pr.pathType(); t == Template || t.isRegex() {
 		return pr.key
@@ -94,10 +97,10 @@ func (pr *pendingRoute) rank() uint64 {
 
 func (pr *pendingRoute) pathType() PathType { return PathType(pr.sizeAndType & typeMask) }
 
-// numberTemplates sorts the templates, so that a literal segment comes before a parameter, and replaces the
-// offset in each key with the template's place in that order. Two templates share a place if neither is more
-// specific. hasTies reports whether different templates do so, such as /{a}.{b} and /{a}-{b}. Templates that
-// differ only in the names of their parameters count as the same.
+// numberTemplates completes the keys of templates. It sorts the templates so that /{a}/x, which has a literal
+// segment, comes before /{a}/{b}, and puts each one's place in that order into the low bits of its key.
+// Two different templates share a place if neither is more specific, as /{a}.{b} and /{a}-{b} do, and hasTies
+// reports that. Templates that differ only in the names of their parameters count as the same.
 func (b *builder) numberTemplates() (hasTies bool) {
 	type template struct {
 		*pendingRoute
@@ -127,7 +130,7 @@ func (b *builder) numberTemplates() (hasTies bool) {
 // numberExpressions completes the keys of regular expressions. Routes with one
 // pattern are tried together, at the place of the first that was declared.
 func numberExpressions(routes []pendingRoute) {
-	firsts := map[pendingRoute]uint32{}
+	firsts := map[pendingRoute]uint32{} // by pattern, which is a route with the other fields cleared
 	for i := range routes {
 		pr := &routes[i]
 		if !pr.pathType().isRegex() {
@@ -161,7 +164,8 @@ func (c *conditions) compare(d *conditions) int {
 	return slices.Compare(b[:], a[:])
 }
 
-// rank returns the numbers that decide between conditions, the most important first. Higher ones win.
+// rank returns the numbers that decide between conditions, the most important first. Higher ones win, so a
+// route that asks for a method beats one that only tests headers.
 func (c *conditions) rank() [5]int {
 	return [5]int{min(len(c.scheme), 1), min(len(c.methods), 1), len(c.headers), len(c.cookies), len(c.query)}
 }

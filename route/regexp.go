@@ -2,10 +2,12 @@ package route
 
 // Compiling the regular expressions of paths and conditions within the configured limits.
 //
-// An expression is parsed, priced and then compiled. Its price (regex.Price) has its size in instructions
-// and the bounds on the work of matching it, and pricing fails if the expression is too large. An expression
-// of a path is anchored at the start, and that of a condition at both ends. So /a|/b is run as ^(?:/a|/b).
-// A checker whose compile field is false only validates, and has to find the same errors without compiling.
+// pathExpression compiles the expression of a path, which is anchored at the start: /a|/b is run as
+// ^(?:/a|/b). valueExpression compiles that of a condition, which is anchored at both ends. Both first price
+// the expression, which means to compute its size and its worst-case work, and to reject it if it is too large.
+//
+// Both are methods of checker, which validates routes and collects their errors. A checker whose compile
+// field is false only validates, and has to find the same errors without compiling.
 
 import (
 	"fmt"
@@ -32,8 +34,8 @@ type expression struct {
 	source     string // the expression, changed to match escapes in either case; empty if matchesAll is set
 	matchesAll bool   // it matches every path, and has no Regexp
 
-	// Priced has the compiled Regexp and its Price. For a path it also has Openings, a set of literal texts.
-	// Every match begins with one of them.
+	// Priced has the compiled Regexp and its Price. For a path it also has Openings, the literal texts that a
+	// match can begin with.
 	automata.Priced
 
 	// budget.go needs these to charge a lookup for a match.
@@ -52,7 +54,7 @@ type expression struct {
 func (e *expression) anchored() string { return "^" + regex.Enclose(e.source) }
 
 // certainlyMisses reports whether the expression of a path can be ruled out without running it. The Openings
-// test only the beginning of the path. With useFilter, a filter may read all of it, at the expense of b.
+// test only the beginning of the path. useFilter adds a test that may read all of it, and charges that to b.
 func (e *expression) certainlyMisses(path string, useFilter bool, b *budget) bool {
 	return e.Openings.Find(path) == nil || useFilter && b.rulesOut(e, path)
 }
@@ -60,6 +62,7 @@ func (e *expression) certainlyMisses(path string, useFilter bool, b *budget) boo
 // pathExpression compiles the path of a Regex or RegexFirst.
 func (c *checker) pathExpression(text string) (e expression, ok bool) {
 	const field = "Pattern.Path"
+	// Validate. Each step runs only if those before it have succeeded.
 	parsed, err := c.pricer.Parse(text, false) // case-sensitively
 	if text != "" && text[0] != '/' {
 		err = noSlashExpr(text, parsed, err)
@@ -73,6 +76,7 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 	if err == nil {
 		err = checkPathNesting(parsed)
 	}
+	// Compile, and note what lookups and Shadows need to know about the expression.
 	if err == nil && c.compile {
 		e.tooLong = rewrite.ErrBudget
 		e.text, e.span, e.openEnded = text, spanOf(parsed), parsed.OpenEnded()
@@ -106,9 +110,9 @@ func checkPathNesting(e *regex.Expr) error {
 // shorten other long texts, but a shortened expression would be wrong advice, as it matches other paths.
 const maxAdvised = 1024
 
-// noSlashExpr returns the error for an expression that does not begin with a slash. Simply putting a slash
-// in front would often change its meaning, so the advice depends on the text. parsed and invalid are the
-// results of parsing it. Some advice begins with /{0}, which passes as a leading slash but consumes no text.
+// noSlashExpr returns the error for an expression that does not begin with a slash. parsed and invalid are
+// the results of parsing it. Simply putting a slash in front would often change its meaning, so the advice
+// depends on the text. Some advice begins with /{0}, a slash zero times, which satisfies the rule and is empty.
 func noSlashExpr(text string, parsed *regex.Expr, invalid error) error {
 	var advice string
 	switch {
@@ -144,10 +148,11 @@ func adviseReadings(e *regex.Expr) string {
 	return advice
 }
 
-// valueExpression compiles the value of a Matches or NotMatches condition.
+// valueExpression compiles the value of a Matches or NotMatches condition. subject names what it tests.
+// c.values caches the results by text, because many routes may share a condition.
 func (c *checker) valueExpression(text, subject string) (expression, error) {
 	e := expression{text: text, subject: subject, Priced: c.values[text]}
-	if e.Instructions > 0 { // another condition has the same expression
+	if e.Instructions > 0 { // found in the cache
 		return e, nil
 	}
 	parsed, err := c.pricer.Parse(text, false)

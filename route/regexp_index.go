@@ -2,13 +2,14 @@ package route
 
 // Choosing among the regular expressions of a host without running each of them.
 //
-// A filter (automata.Filter) reads the path once, which is called a pass, and yields the candidates: the
-// expressions that may match, in order of precedence. Of /a/[0-9]+, /b/[0-9]+ and /c/[0-9]+, only the second
-// is a candidate for /b/7. A filter never misses a match, but a candidate still has to be run. A pass that
-// runs out of steps (see budget.go) or meets a byte outside ASCII gives up, and yields every expression.
+// indexExpressions builds one filter (automata.Filter) for them all, and mergeExpressions uses it in a lookup.
+// The filter reads the path once, which is called a pass, and yields the candidates: the expressions that may
+// match. Of /a/[0-9]+, /b/[0-9]+ and /c/[0-9]+, only the second is a candidate for /b/7. A filter never misses
+// a match, but a candidate still has to be run. A pass gives up if it exceeds its limit of work, counted in
+// steps, or meets a byte outside ASCII. It then rules out next to nothing.
 //
-// A record is one pattern with its routes, and records are numbered in order of precedence. merged.go
-// explains how the candidates take turns with the host's other records, which a matchCursor visits.
+// A record is one pattern with its routes, and records are numbered in the order in which they must be tried.
+// The host's literal paths and templates lie between its expressions, and a matchCursor visits them (merged.go).
 
 import (
 	"encoding/binary"
@@ -66,18 +67,18 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 	return ei
 }
 
-// newPass returns the settings for a pass over all expressions. On a short path, the filter may yield a
-// candidate before it has read the whole path, because running the expression is as fast as reading on. On a
+// newPass returns the settings for a pass over all expressions, which is what Before says. On a short path,
+// the filter may stop early and yield a doubtful candidate, because running it is as fast as reading on. On a
 // long path, that run could exceed its budget and refuse the request, so a Thorough pass rules out all it can.
 func (ei *expressionIndex) newPass(path string, steps int) automata.Pass {
 	return automata.Pass{Before: len(ei.records), Thorough: len(path) >= ei.longPathBytes, Steps: steps}
 }
 
-// filterGivesUp reports whether host h has a filter, and its pass over path gives up. Explanations run
-// every expression, and need this to choose useFilter as a lookup does (see chooseUpTo).
+// filterGivesUp reports whether host h has a filter whose pass over path gives up. It is for the code that
+// explains a lookup, which tries the expressions one by one, but must set useFilter as mergeExpressions does.
 func (x *index) filterGivesUp(h int32, path string) bool {
 	table := x.hosts[h].pathTable
-	if table == 0 || x.pathTables[table-1].merged == 0 {
+	if table == 0 || x.pathTables[table-1].merged == 0 { // both are an index plus 1, or 0 for none
 		return false
 	}
 	ei := &x.merged[x.pathTables[table-1].merged-1].expressions
@@ -88,8 +89,8 @@ func (x *index) filterGivesUp(h int32, path string) bool {
 	return pass.GaveUp
 }
 
-// mergeExpressions tries the host's expressions and the remaining records of m in
-// order of precedence.
+// mergeExpressions tries the candidates in order, each after the records of m that precede it. If none of
+// that decides, it tries the rest of m. It returns the first route that matches or refuses the request, or -1.
 func (x *index) mergeExpressions(m *matchCursor, req *request) (route int32, err error) {
 	ei := &m.host.expressions
 	given := req.budget.stepsForPass()
@@ -98,9 +99,9 @@ func (x *index) mergeExpressions(m *matchCursor, req *request) (route int32, err
 	ei.filter.Candidates(m.path, &pass, func(i int) bool {
 		route, err = x.chooseUpTo(m, ei.records[i], req, !pass.GaveUp)
 		isUndecided = route < 0
-		return isUndecided
+		return isUndecided // true asks for the next candidate
 	})
-	req.budget.steps += given - pass.Steps
+	req.budget.steps += given - pass.Steps // pass.Steps is what is left
 	if isUndecided {
 		return x.chooseBefore(m, noRecord, req)
 	}

@@ -2,14 +2,16 @@ package route
 
 // Routes that never get a request because another is always tried first.
 //
-// A record is one pattern with its routes, and records are numbered in the order in which they are tried.
-// An outer record covers an inner one if it matches all of the inner one's paths, as the Prefix /a covers the
-// Regex /a/[0-9]+. A route is shadowed if an earlier route covers its paths, and the earlier route's conditions
-// hold whenever its own do. A test here may miss a shadow, but must never report a route that can be chosen.
+// The Regex /a/[0-9]+ is never chosen if there is also the Prefix /a. Table.Shadows finds such routes. It may
+// miss one, but must never report a route that can be chosen.
 //
-// There are two proofs of covering. The first starts from spans, which are the literal beginnings of patterns.
-// The second compares the texts of two expressions. One continues another if it only appends parts that
-// narrow the match, as /u/[0-9]+/x does to /u/[0-9]+. The shorter expression then covers the longer one.
+// The search compares records. A record is one pattern with its routes, and records are numbered in the order
+// in which they are tried. An outer record, here /a, covers an inner one if it matches all of the inner one's
+// paths. checkRecord then compares the conditions of their routes. There are two ways to prove covering:
+//
+//   - covers starts from the literal beginnings of the two patterns, here /a and /a/.
+//   - findContinued compares the texts of two expressions. /a/[0-9]+/x continues /a/[0-9]+, as it only
+//     appends parts that narrow the match, so the shorter expression covers it.
 
 import (
 	"cmp"
@@ -39,7 +41,7 @@ type Shadow struct {
 // and of each the first 16 routes and the last.
 func (t *Table[T]) Shadows() []Shadow { return t.shadows(true) }
 
-// shadows is Shadows, but uses the second proof only with compareTexts.
+// shadows is Shadows, but looks for continued expressions only if compareTexts is set.
 func (t *Table[T]) shadows(compareTexts bool) []Shadow {
 	if t.empty() {
 		return nil
@@ -70,32 +72,34 @@ type span struct {
 	precise bool     // the pattern matches every path of the span
 }
 
-// spanOf returns the span of a path's regular expression. It is precise for literal text with a well-known
-// tail: /a$ is Exact, /a(/|$) a Prefix and /a.* a TextPrefix. Of /a/[0-9]+, only the beginning /a/ is known.
+// spanOf returns the span of a path's regular expression. e has a Shape if it is literal text with a
+// well-known tail, and the span is then precise.
 func spanOf(e *regex.Expr) span {
 	shape, ok := e.Shape()
-	if !ok || !regex.IsPlainPath(shape.Prefix) {
+	if !ok || !regex.IsPlainPath(shape.Prefix) { // /a/[0-9]+: only the beginning /a/ is known
 		folded := e.FoldedPrefix()
 		text, _, _ := strings.Cut(folded, "%") // an escape has several spellings
 		return span{text: cmp.Or(text, "/"), kind: TextPrefix, fold: folded != e.Prefix(), precise: e.MatchesAll()}
 	}
-	s := span{text: shape.Prefix, kind: TextPrefix, fold: shape.Fold, precise: true}
+	s := span{text: shape.Prefix, kind: TextPrefix, fold: shape.Fold, precise: true} // /a or /a.*
 	switch {
-	case shape.Tail == regex.NoTail && shape.End:
+	case shape.Tail == regex.NoTail && shape.End: // /a$
 		s.kind = Exact
 	case shape.Tail == regex.BoundaryTail, shape.Tail == regex.SegmentTail, shape.Tail == regex.SubpathTail && shape.End:
-		s.kind = Prefix
+		s.kind = Prefix // /a(/|$), /a(/|$).* or /a(/.*)?$
 	}
 	return s
 }
 
+// span returns the span of any record. A template is stored as its outline, which has a mark in place of each
+// parameter, and restMark for "whatever follows".
 func (x *index) span(r *record) span {
 	switch {
 	case r.pathType().isRegex():
 		return x.exprs[r.path].span
 	case r.pathType() == Template:
 		outline := x.pathOf(r)
-		if text := literalStart(outline); text != outline {
+		if text := literalStart(outline); text != outline { // /a/{x}, or /a/{x...}, which is precise
 			return span{text: text, kind: TextPrefix, precise: outline[len(text):] == restMark}
 		}
 		return span{text: outline, kind: Exact, precise: true}
@@ -134,10 +138,10 @@ func (x *index) covers(outer, inner *record) bool {
 	if inner.pathType().isRegex() && inner.path == outer.path { // one expression, with two types or priorities
 		return true
 	}
-	// outer is an expression. Run it on the text that begins all paths of inner, up to the first escape, which
-	// has several spellings. If inner ignores case, there is no such text. Otherwise a match is a proof if
-	//  - the text is inner's only path: /[a-z]+$ covers the Exact /abc, or
-	//  - outer is open-ended, so that it matches whatever follows too: /[a-z]+ covers the Prefix /abc.
+	// outer is an expression, so run it on the literal beginning of inner. A match is a proof in two cases:
+	//  - That text is inner's only path: /[a-z]+$ covers the Exact /abc.
+	//  - outer is open-ended, so it matches whatever follows too: /[a-z]+ covers the Prefix /abc.
+	// One spelling proves nothing about others, so the text ends before an escape, and inner must not ignore case.
 	text, _, hasEscapes := strings.Cut(b.text, "%")
 	if isOnePath := b.kind == Exact && !hasEscapes; b.fold || !isOnePath && !x.exprs[outer.path].openEnded {
 		return false
@@ -146,10 +150,9 @@ func (x *index) covers(outer, inner *record) bool {
 	return ok
 }
 
-// templateCovers reports whether a template provably matches every path that inner matches. The outline of a
-// template has marks in place of its parameters, and restMark for "whatever follows" (see template.go). It is
-// tested against the shortest path of inner. If inner is a template too, its marks stay in that path,
-// where only a parameter of the outline can match them.
+// templateCovers reports whether the template with the given outline provably matches every path of inner.
+// It tests the shortest of those paths. If inner is a template too, its marks stay in that path, where only a
+// parameter can match them. So /a/{x} covers /a/{y}.png, but not the reverse.
 func (x *index) templateCovers(outline string, inner *record) bool {
 	s := x.span(inner)
 	shortest, open := s.text, s.kind != Exact
@@ -182,8 +185,8 @@ func isSubset[E any](list, sorted []E, compare func(a, b E) int) bool {
 }
 
 // A shadowSearch avoids comparing all pairs of a host's records. It gives each record a text, and compares
-// a record only with those whose text is a prefix of its own. When the records are visited in the sorted
-// order of their texts, those are on a stack: at /a/b it holds / and /a, and /b then pops all but /.
+// a record only with those whose text is a prefix of its own. It visits the texts in sorted order, and keeps
+// those prefixes on a stack. For /, /a, /a/b and /b, the stack holds / and /a at /a/b, and only / at /b.
 type shadowSearch struct {
 	x             *index
 	sorted, stack []keyedRecord
@@ -249,6 +252,7 @@ func (s *shadowSearch) findContinued(at uint32) {
 // checkRecord finds the shadowed routes of one record.
 func (s *shadowSearch) checkRecord(h int32, at uint32) {
 	x, r := s.x, &s.x.records[at]
+	// Collect the earlier records that cover r, by either proof.
 	covering := s.continued[at]
 	for _, outer := range s.stack {
 		if outer.record < at && x.covers(&x.records[outer.record], r) {
@@ -257,12 +261,13 @@ func (s *shadowSearch) checkRecord(h int32, at uint32) {
 	}
 	slices.Sort(covering)
 	covering = slices.Compact(covering)
-	before := make([]member, 0, maxCovers) // routes that are tried first and match the same paths
+	before := make([]member, 0, maxCovers) // their routes, which are tried before those of r
 	for _, outer := range covering {
 		routes := x.routesOf(&x.records[outer])
 		last := len(routes) - 1 // a route without conditions would be the last, so that is always included
 		before = append(append(before, routes[:min(last, maxCovers)]...), routes[last])
 	}
+	// A route is shadowed if its conditions imply those of a route before it, which may be in r too.
 	for i, m := range x.routesOf(r) {
 		when := &x.when[m.when]
 		if by := slices.IndexFunc(before, func(b member) bool { return when.implies(&x.when[b.when]) }); by >= 0 {

@@ -2,18 +2,18 @@ package route
 
 // Matching mixed segments, which have both text and parameters, such as report-{x}.json.
 //
-// The tree of templates (template_tree.go) matches a path up to the segment's first parameter. The rest of
-// the segment, with {} for each parameter, is called its form: {}.json. To avoid trying every form that
-// branches off at one place, a suffix tree sorts them by their last text, which follows the last parameter.
-// It reads the request's segment backwards. For {}.json, {}.geojson and {}.xml it is:
+// The tree of templates (template_tree.go) matches a path up to the segment's first parameter: report-. The
+// rest of the segment, with {} for each parameter, is its form: {}.json. Many forms may start at one place. To
+// avoid trying each, addMixedSegments builds a suffix tree of their last texts, which follow their last
+// parameters. searchSuffixTree walks that tree while it reads the request's segment backwards. Each node skips
+// size bytes from the end, and the byte before those chooses a child. For {}.json, {}.geojson and {}.xml:
 //
 //	size 0 ─┬─ l ─ size 4, {}.xml
 //	        └─ n ─ size 4 ─┬─ . ─ size 5, {}.json
 //	                       └─ o ─ size 8, {}.geojson
 //
-// A node skips size bytes from the end, and the byte before those chooses its child. So the tree reads only
-// the n and the dot of a.json. It never compares the skipped bytes, so every form that a search finds must
-// still be matched in full.
+// For a.json the search reads the n, goes on to the dot, and arrives at {}.json. It has not compared the bytes
+// in between, so every form that it finds must still be matched in full.
 
 import (
 	"slices"
@@ -26,7 +26,7 @@ import (
 type suffixNode struct {
 	size               uint32 // the length of the suffix that the last texts at and below this node share
 	firstForm, endForm uint32 // the range in index.forms of the forms whose last text is just that suffix
-	children           fork   // by the byte before the suffix
+	children           fork   // maps the byte before the suffix to a suffixNode
 }
 
 // A form is a mixed segment from its first parameter on.
@@ -41,19 +41,20 @@ type reversedForm struct {
 	backwards string
 }
 
-// addMixedSegments builds the suffix tree for the templates in records, and returns its root. A template is
-// stored as its outline, which has a mark for each parameter; mixedMark is the {} of a form. The outlines of
-// records agree in the first depth bytes, after which each has a form.
+// addMixedSegments builds a suffix tree, and returns its root. records are the numbers of templates that
+// agree in their first depth bytes, after which each has a form. The bytes are those of the template's
+// outline, in which marks replace the parameters: /report-{}.json. That {} is mixedMark.
 func (x *index) addMixedSegments(records []uint32, depth int) uint32 {
 	formOf := func(at uint32) string {
 		rest := x.pathOf(&x.records[at])[depth:]
 		return rest[:indexOrLen(rest, '/')]
 	}
-	// The records of one form need not be neighbors: {}a-b sorts between {}a and {}a/b.
+	// Group the templates by form. They need a new sort, because {}a-b comes between {}a and {}a/b.
 	slices.SortStableFunc(records, func(a, b uint32) int { return strings.Compare(formOf(a), formOf(b)) })
 	var sorted []reversedForm
 	for same := range runs(records, func(a, b uint32) bool { return formOf(a) == formOf(b) }) {
 		text := formOf(same[0])
+		// addTree builds the tree for what follows the segment in these templates.
 		f := form{text: x.records[same[0]].path + uint32(depth), size: uint32(len(text)), next: x.addTree(same, depth+len(text))}
 		backwards := []byte(pathtemplate.LastText(text))
 		slices.Reverse(backwards)
@@ -74,6 +75,7 @@ func (x *index) addSuffixTree(sorted []reversedForm, size int) uint32 {
 		size++
 	}
 	e := suffixNode{size: uint32(size), firstForm: uint32(len(x.forms))}
+	// Forms whose last text ends here stay in this node. The others go to a child, by their next byte.
 	for ; len(sorted) > 0 && len(sorted[0].backwards) == size; sorted = sorted[1:] {
 		x.forms = append(x.forms, sorted[0].form)
 	}
@@ -87,8 +89,8 @@ func (x *index) addSuffixTree(sorted []reversedForm, size int) uint32 {
 	return uint32(len(x.suffixNodes) - 1)
 }
 
-// searchSuffixTree continues the search s behind every form, at or below the node id, that matches
-// s.padded[pos:end]. s.padded holds the request's path, and that range is what remains of its segment.
+// searchSuffixTree matches s.padded[pos:end], the rest of the request's segment, against the forms at and
+// below the node id. For each form that matches, the search s goes on with the next segment of the path.
 func (x *index) searchSuffixTree(s *treeSearch, id uint32, pos, end int) {
 	for id != 0 {
 		e := &x.suffixNodes[id]
@@ -98,7 +100,7 @@ func (x *index) searchSuffixTree(s *treeSearch, id uint32, pos, end int) {
 		}
 		for _, f := range x.forms[e.firstForm:e.endForm] {
 			form, matches := x.text[f.text:f.text+f.size], false
-			if f.size == e.size+uint32(len(mixedMark)) { // the form has one parameter, which allows a faster test
+			if f.size == e.size+uint32(len(mixedMark)) { // {} and the last text, as in {}.json, allow a faster test
 				matches = pathtemplate.ValueLen(form[len(mixedMark):], s.padded[pos:end]) > 0
 			} else {
 				matches = pathtemplate.Split(form, s.padded[pos:end], nil)
@@ -111,9 +113,9 @@ func (x *index) searchSuffixTree(s *treeSearch, id uint32, pos, end int) {
 	}
 }
 
-// A crowd is a set of mixed segments that neither tree can tell apart, because they differ only in the text
-// between their parameters, as {a}-{b}.zip and {a}_{b}.zip do. A lookup tries them one by one, so the
-// size of a crowd is limited.
+// A crowd is a set of forms at one place that the suffix tree cannot tell apart, because they differ only
+// between their parameters, as {}-{}.zip and {}_{}.zip do. A lookup tries them one by one, so their number
+// is limited. The struct is the key under which a builder lists those forms.
 type crowd struct {
 	host        uint32
 	first, last string // the outline up to the segment's first mark, and the text after its last

@@ -1,15 +1,13 @@
 package routehttp
 
-// Finding the route for a request as a ServeMux does, which can take several lookups.
+// Finding the route for a request as a ServeMux does. The entry point is resolve.
 //
-// An endpoint is the value of one route. It is open if it also matches longer paths, and it is a directory
-// if its shortest path ends in a slash, as /admin/ does. The depth of a path is its number of slashes. A
-// request for /admin must be redirected to /admin/, which may have a login, and not be served by a route
-// for /. With those two routes and the RegexFirst /[a-z]+/$, it takes three lookups:
+// One lookup in the table is not always enough. With routes for / and /admin/, a request for /admin matches
+// the first. But it must be redirected to /admin/, which may have a login, so the path is also looked up with
+// a slash added.
 //
-//  1. /admin finds the route for /. That is open, and a directory has the depth of /admin/, so go on.
-//  2. /admin/ finds the expression. An expression causes no redirect, but may hide a directory.
-//  3. /admin/ among the directories alone finds /admin/, so the request is redirected.
+// An endpoint is the value of one route. It is open if it also matches longer paths, as / does. It is a
+// directory if its shortest path ends in a slash, as /admin/ does. A depth is a number of slashes.
 
 import (
 	"strings"
@@ -47,12 +45,14 @@ func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 	if err != nil || m.endpoint != nil && !m.endpoint.isOpen || strings.HasSuffix(u.Path, "/") {
 		return m, err // only a miss or an open route can give way to a directory, and only if a slash is missing
 	}
+	// Try the path with a slash, unless no directory is that deep.
 	depth := strings.Count(u.Path, "/") + 1
 	if !s.directoryDepths[depth] {
 		return m, nil
 	}
 	withSlash, err := s.find(s.lookUp, u, u.Path+"/", r)
-	// Look behind an expression for a directory, unless that expression has matched without the slash too.
+	// An expression such as the RegexFirst /[a-z]+/$ causes no redirect, but may hide the directory /admin/.
+	// So ask the directories alone, unless the same expression has matched without the slash too.
 	if e := withSlash.endpoint; e != nil && e != m.endpoint && isExpression(e.pattern.Type) {
 		withSlash, err = s.find(s.lookUpDirectory, u, withSlash.path, r)
 	}
@@ -65,7 +65,7 @@ func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 		m.otherMethods |= token.AnyMethod
 	}
 	isDirectory := withSlash.endpoint != nil && withSlash.endpoint.isDirectory && withSlash.endpoint.depth == depth
-	// A path that has a route of its own, as /admin has in the Prefix /admin, is not redirected.
+	// Redirect only to a directory, and not if the path has a route of its own, as /admin has in the Prefix /admin.
 	if !isDirectory || m.endpoint != nil && m.endpoint.isOwnRoute(u.Path) {
 		return m, nil
 	}
@@ -73,7 +73,8 @@ func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 }
 
 // find returns the best route for u with the given path. A path with escaped punctuation, such as /%40me,
-// is also looked up decoded, as /@me, and the route of higher precedence wins.
+// is also looked up decoded, as /@me, and the route of higher precedence wins. The routes with such
+// punctuation are in s.spellings, grouped by the segments that must stay escaped for them (kept).
 func (s *routeSet) find(lookUp inroute.Finder[*endpoint], u *rewrite.URL, path string, r route.Request) (match, error) {
 	e, otherMethods, err := lookUp(u.Scheme, u.Host, path, u.RawQuery, r)
 	best := match{endpoint: e, path: path, otherMethods: otherMethods}
