@@ -1,9 +1,8 @@
 package rewrite
 
-// Compiling lists: long runs of Last rules, in which the first rule that matches ends the hook.
-//
-// Trying thousands of rules in turn would be slow. So each prefix, template or expression becomes an entry
-// that is filed under a key, which is the text that a path must equal (exact) or begin with (below):
+// Indexing lists. A list is a long run of Last rules, in which the first rule that matches ends the hook.
+// Trying thousands of rules in turn would be slow, so findLists builds an index for each list. Every prefix,
+// template or expression becomes an entry, filed under a key that a path must equal (exact) or begin with (below):
 //
 //	/old.html           whole.exact["/old.html"]                    certain
 //	the prefix /docs    whole.exact["/docs"], whole.below["/docs/"] certain
@@ -11,10 +10,11 @@ package rewrite
 //	/{lang}/faq         afterFirst.exact["/faq"]                    certain
 //	^/p/(\d+)$          filtered, which has no keys (list_filter.go)
 //
-// The entries with one key form a bucket (list_index.go). A certain entry matches every URL that finds its
-// key, whereas an uncertain entry still has to be compared with the URL. A path can find several buckets,
-// so the search (list_exec.go) takes the match of the lowest rank, which is the position in the list.
-// The result must always be the same as if the rules had been tried in order.
+// A certain entry matches every URL that finds its key. An uncertain entry still has to be compared with the
+// URL. The entries with one key form a bucket, and a large bucket gets a second index of its own (newSieve).
+//
+// A path can find several buckets. The search (list_exec.go) then takes the match that comes first in the
+// list, because the result must be the same as if the rules had been tried in order.
 
 import (
 	"cmp"
@@ -39,9 +39,11 @@ const (
 var errListsTooLong = fmt.Errorf("the lists of Last rules at this hook have more than %d prefixes, templates and expressions, or %d bytes: "+
 	"divide them among routes", maxListed, maxListText)
 
-// A ruleList is the index of one list. A step is a validated rule of the hook. It has either prefixes
-// (step.match) or a pattern (step.sub), which is a path template (sub.from) or an expression. An expression
-// has an engine, unless it matches only a few fixed paths, as ^/(a|b)$ does.
+// A ruleList is the index of one list. A step is a validated rule of the hook, and has one of these:
+//
+//   - prefixes, in step.match;
+//   - a path template, in step.sub.from, whose parts are literal texts (Group 0) and numbered parameters;
+//   - an expression, in step.sub.regex. It has an engine, unless it matches only fixed paths, as ^/(a|b)$ does.
 type ruleList struct {
 	start, end        int  // its first step, and the one after the list
 	size              int  // the number of entries
@@ -58,10 +60,9 @@ type ruleList struct {
 	filtered []filteredEntry  // expressions, and prefixes that ignore case, by rank
 	filter   *automata.Filter // yields indexes in filtered; nil if that is empty
 
-	// On a short path, running two expressions is faster than ruling them out. list_filter.go sets the
-	// path lengths from which that is no longer done.
-	thoroughFrom int // the filter rules out all that it can
-	fullPassFrom int // the filter runs even if its quick look at the path has left only two candidates
+	// On a short path, running two expressions is faster than ruling them out; see setFreeLengths.
+	thoroughFrom int // from this path length on, the filter rules out all that it can
+	fullPassFrom int // from this length on, it runs even if a quick look has left only two candidates
 }
 
 // A templateCount says with how many uncertain templates one request may be compared. Compile limits that.
@@ -92,8 +93,8 @@ func (s *step) canBeListed() bool {
 	return s.last && (s.sub != nil || s.op.has(walked) && s.match != nil)
 }
 
-// isListedByExactText is like canBeListed, but false for the steps that need the filter. Compile falls
-// back on this choice, and then on the next, if the lists of a hook would exceed a limit.
+// isListedByExactText is like canBeListed, but false for the steps that need the filter. If the lists of a
+// hook would exceed a limit, Compile tries again with this narrower choice, and then with the next.
 func (s *step) isListedByExactText() bool { return s.canBeListed() && !s.needsFilter() }
 
 // isListedPrefixOrTemplate also leaves out the expressions for a few fixed paths.
@@ -101,8 +102,8 @@ func (s *step) isListedPrefixOrTemplate() bool {
 	return s.isListedByExactText() && (s.sub == nil || s.sub.from != nil)
 }
 
-// findLists returns the lists of a hook by their first step, and sets step.listed for their steps.
-// offender is the step at which the lists exceed a limit.
+// findLists indexes each run of listable steps that is long enough, and sets step.listed for its steps.
+// It returns the lists by their first step, or else the step at which they exceed a limit, as offender.
 func findLists(steps []step, listable func(*step) bool) (lists map[int]*ruleList, offender *step, err error) {
 	listed, text := 0, 0
 	for start, end := 0, 0; start < len(steps) && len(lists) < maxLists; start = max(end, start+1) {
@@ -210,14 +211,14 @@ func newRuleList(steps []step, start, end int) *ruleList {
 	return l
 }
 
-// newSieve returns the sieve for the uncertain entries of a bucket. A sieve hashes templates by their
-// needs, which are the values that parts of the URL must have, such as the "/edit" of /u/{id}/edit.
+// newSieve indexes the uncertain entries of a bucket, such as /u/{id}/edit and /u/{id}/posts under "/u/". A
+// sieve is a set of hash tables. It files each template by its needs, which are the values that fields of the
+// URL must have. The first template needs "/edit" to follow two segments, so /u/7/posts is not compared with it.
 func newSieve(entries []listEntry, steps []step) *sieve.Sieve {
-	// Templates that need the same parts form a group, and a request is looked up once in each group. More
-	// needs tell more templates apart, but can also make more groups. So several choices of needs are tried,
-	// until one leaves few comparisons. A choice says whether to use literal segments (path), the text in
-	// segments such as img-{n}.png (mixed), and the labels of hosts.
-	type choice struct{ path, mixed, labels bool }
+	// Templates that need the same fields form a group, and a request is looked up once in each group. More
+	// needs tell more templates apart, but can also make more groups. So try several choices of needs, until
+	// one leaves few comparisons.
+	type choice struct{ path, mixed, labels bool } // whether to use needs, mixedNeeds and labelNeeds below
 	choices := []choice{{path: true, labels: true}, {labels: true}, {path: true}, {}}
 	if slices.ContainsFunc(entries, func(e listEntry) bool { return steps[e.step].sub.from.isMixed() }) {
 		choices = append(choices, choice{true, true, true}, choice{false, true, true}, choice{true, true, false}, choice{mixed: true})
@@ -298,9 +299,9 @@ func (u *urlPattern) hasConditions() bool {
 	return u != nil && (u.host != nil || u.pairs != nil && u.pairs[0].required || u.choosesHost())
 }
 
-// needs returns the literal segments that follow the parameters of p: "/a/b" and "/edit" for
-// /u/{id}/a/b/{x}/edit. A literal that ends the template is compared with all the rest of the path, however
-// many segments it has, so that templates of different depths share a group of the sieve.
+// needs returns the literal segments that follow the parameters of p. Field.Skip counts the segments before
+// a need, and Field.Count its own. /u/{id}/a/b/{x}/edit needs "/a/b" (Skip 2, Count 2) and "/edit" (Skip 5).
+// A final literal has Count 0, for all the rest of the path, so that templates of different depths share a group.
 func (p *pathPattern) needs() (needs []sieve.Need) {
 	slashes, parts := 0, p.bySegment()
 	for i, part := range parts {
@@ -330,7 +331,7 @@ func (p *pathPattern) mixedNeeds() (needs []sieve.Need) {
 		}
 	}
 	for i, part := range parts {
-		if part.Group > 0 {
+		if part.Group > 0 { // a parameter, whose Text is the rest of its segment: {n}.png
 			add(sieve.Ending, pathtemplate.LastText(part.Text))
 			continue
 		}
@@ -358,8 +359,8 @@ func (u *urlPattern) needs() (needs []sieve.Need) {
 	return needs
 }
 
-// labelNeeds returns the literal labels of a source host that has parameters. Those at its end are
-// one need, so that domains of different depths share a group of the sieve. u may be nil.
+// labelNeeds returns the literal labels of a host with parameters: "api" and "a.example" for api.{t}.a.example.
+// As in a path, the final literal has Count 0, for all the rest. u may be nil.
 func (u *urlPattern) labelNeeds() (needs []sieve.Need) {
 	if u == nil || len(u.host) < 2 {
 		return nil
@@ -381,13 +382,13 @@ func (u *urlPattern) labelNeeds() (needs []sieve.Need) {
 	return needs
 }
 
-// list emits the one instruction for the list that begins at p, and returns its index. The fuser (fuse.go)
-// compiles the steps of a hook. It knows the path at p as p.form: a constant text, followed by a part of the
-// request's path. What it compiles next depends on the outcome of the search:
+// list emits the one instruction that searches l, and returns its index. The fuser (fuse.go) turns steps into
+// instructions. A position such as p names the next step, and has in form what is known about the path there.
+// The instruction goes on at one position for each outcome of the search:
 //
-//	onMiss                   the steps after the list, for the same path
-//	onMatch, onIrreversible  the end of the hook, for the new path that a pattern has built
-//	onListedPrefix           the end of the hook, for a path whose prefix has been replaced
+//	onMiss                   the steps after the list, with the same path
+//	onMatch, onIrreversible  the end of the hook, with the new ("rebased") path that a pattern has built
+//	onListedPrefix           the end of the hook, with a path whose prefix has been replaced
 func (f *fuser) list(l *ruleList, p position) int32 {
 	in := inst{op: codeList, text: p.form.text, rest: p.form.rest, list: l}
 	in.pattern = patternOperands{trail: f.trail(p), stages: f.stagesBefore(p.step)}
@@ -395,11 +396,12 @@ func (f *fuser) list(l *ruleList, p position) int32 {
 	pc := f.branch(in, p.step, [numOutcomes]position{
 		onMiss: missed, onListedPrefix: missed, onMatch: byTemplate, onIrreversible: f.matched(p, p.form.rebased(false)),
 	})
-	// Above, onListedPrefix has only a placeholder. Which prefix matches is not known until run time, so
-	// all prefixes share one final instruction, which checks the whole path.
+	// Above, onListedPrefix has only a placeholder, so emit its real target. Which prefix matches is not known
+	// until run time. All prefixes therefore share one final instruction, which scans the whole new path for
+	// dot-segments (exec_check.go).
 	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source}
 	end.skipStages, end.spelled = byTemplate.skipStages, p.spelled
-	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 {
+	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 { // within the limits
 		list := &f.hook.code[pc]
 		list.next[onListedPrefix] = at
 		list.endedBy = [numOutcomes]lastRule{onMiss: list.endedBy[onMiss]} // on a match, the search names the rule

@@ -1,11 +1,13 @@
 package rewrite
 
-// Finding and running the first rule that matches in a list of Last rules.
+// Finding and running the first rule that matches in a list of Last rules. listSearch.find does the search.
 //
-// list_compile.go has filed the entries (prefixes, templates and expressions) in buckets, by the literal
-// text that a path must have. A search looks up the path, and keeps the matching entry of the lowest rank,
-// which is the position in the list. A bucket's certain entry matches without a further test, whereas its
-// uncertain templates have to be compared. Then the expressions of a lower rank are tried (list_filter.go).
+// list_compile.go has filed the entries (prefixes, templates and expressions) in buckets. A bucket's key is a
+// text that the path must equal or begin with. The path /docs/a finds the key "/docs/". The prefix /docs in that
+// bucket is certain, so it matches without a further test. /docs/{id}/edit is uncertain, and has to be compared.
+// Of all matches, the lowest rank wins, which is the position in the list. list_filter.go tries expressions.
+//
+// Where it can, Compile also stores the new path of a certain entry in its bucket, so that the rule need not run.
 
 import (
 	"strings"
@@ -42,9 +44,9 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 	}
 	switch {
 	case e.outcome == onListedPrefix:
-		// The prefix is the first n bytes of the path. m.put becomes the new constant: the replacement, and
-		// what the prefix leaves of in.text. Replacing /v1 with /v2 in the constant "/v1/x" gives "/v2/x".
-		// If the prefix is longer than the constant, m.off skips the excess.
+		// Replace the first n bytes of the path, which can lie in both pieces. m.put becomes the new constant,
+		// and m.off skips the bytes that lie in the rest. Replacing /v1 with /v2 in the constant "/v1/x" gives
+		// "/v2/x". In the constant "/v" and the rest "1/x", it gives "/v2" and skips one byte.
 		n := q.end
 		m.put = m.s.concat(e.slash.join(q.text, pathForm{text: q.url.path[n:]}), in.text[min(n, len(in.text)):])
 		m.off += max(n-len(in.text), 0)
@@ -105,7 +107,8 @@ func (q *listSearch) find() {
 	if l.filter == nil || l.filtered[0].rank > q.best.rank {
 		return
 	}
-	a, b, areKnown := l.filter.Quick(path) // at most two candidates, in no order; -1 stands for none
+	// A quick look often leaves at most two expressions (-1 is none). On a short path, just run those.
+	a, b, areKnown := l.filter.Quick(path)
 	if !areKnown || max(a, b) >= 0 && len(path) >= l.fullPassFrom {
 		q.tryCandidates()
 	} else if max(a, b) >= 0 {
@@ -173,10 +176,11 @@ func (q *listSearch) try(b *bucket, start, end int) {
 			improves(i)
 		}
 	}
+	// Now the certain entry, if no match so far comes before it.
 	e, ok := b.certain, b.certain.rank < q.best.rank
 	end -= int(e.addedSlash) // the key /docs/ stands for the prefix /docs
-	// For a respelled path, end is an offset in q.canonical but not in url.path, so even the certain entry
-	// is compared with the URL.
+	// In a respelled path such as /d%6fcs/a, the offsets of the key are wrong for url.path. Only then is
+	// the certain entry compared with the URL, to find the right ones.
 	switch {
 	case !ok || !q.respelled: // nothing to compare
 	case e.outcome == onListedPrefix: // this fails only if an expression has left a broken escape in the path

@@ -1,12 +1,13 @@
 package rewrite
 
 // The entries of a list (list_compile.go) that no hash table can hold: regular expressions, and prefixes
-// that ignore case. A filter reads the path once and yields candidates, which are the entries that may
-// match. The candidates then run in the order of their rank, until one matches.
+// that ignore case. A filter reads the path once and yields candidates, which are the entries that may match.
+// tryCandidates runs them in the order of their rank, or position in the list, until one matches.
 //
-// Each request has a budget for expressions, and a candidate normally pays from it (automata.Pay). But on a
-// short path, running two candidates is faster than having the filter check them thoroughly. The request
-// should not pay for that choice, so such unchecked candidates run for free (automata.Free).
+// Two limits bound the work. One expression may cost up to RegexpLimits.Budget, and all expressions of a
+// request pay from a common budget (automata.Pay). But on a short path, the filter may leave two candidates
+// unchecked, because running them is faster than ruling them out. The request should not pay for that choice,
+// so unchecked candidates run for free (automata.Free).
 
 import (
 	"math"
@@ -57,12 +58,13 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex
 	return nil, nil
 }
 
-// setFreeLengths sets the path lengths below which candidates run for free, so that free work is bounded.
+// setFreeLengths decides which paths are short enough for free runs. The worst case of a run grows with the
+// path. share is the length at which one run in each list of the hook adds up to the limit of one expression.
+// A list can make two free runs, in either of two ways:
 //
-// The worst case of an expression grows with the length of the path. If each list of the hook ran one
-// expression on a path of share bytes, they would together cost at most RegexpLimits.Budget. Each list may
-// run two for free, which makes half that limit below thoroughFrom. The two that Filter.Quick leaves may
-// cost more, up to twice the limit, in proportion to maxRegexps, which sets the budget of the whole request.
+//   - Below thoroughFrom, a pass of the filter may leave them unchecked. All lists then cost half that limit.
+//   - Below fullPassFrom, they may come from Filter.Quick, a glance at the path that saves the pass. All lists
+//     then cost twice that limit, or less if maxRegexps gives the request a smaller budget than the default.
 func (l *ruleList) setFreeLengths(share, maxRegexps int) {
 	l.thoroughFrom = share / 4
 	l.fullPassFrom = max(l.thoroughFrom, share/defaultMaxRegexps*min(maxRegexps, defaultMaxRegexps))
@@ -100,11 +102,12 @@ func (q *listSearch) tryFiltered(i int, v automata.Verdict) {
 	if c.engine.IsLarge() { // it can exceed its limit even on a path below the free lengths
 		v = automata.Pay
 	}
+	// Search for the expression. If it matches, its shortcut may write the new path later. That needs a short
+	// path without escapes such as %61, which expressions have to see decoded.
 	q.sub = c.shortcut.sub
 	escapeAt := strings.IndexByte(path, '%')
-	// A shortcut needs a short path without escapes such as %61, which expressions have to see decoded.
 	fitsShortcut := len(path) <= c.shortcut.maxPath && (escapeAt < 0 || escape.IsNormal(path[escapeAt:]))
-	if fitsShortcut && !c.shortcut.all && v == automata.Free { // one free search needs no accounting
+	if fitsShortcut && !c.shortcut.all && v == automata.Free { // just one match is wanted, and nobody pays
 		q.match = c.engine.AppendStringMatches(q.s.offsets, path, 1)
 		q.s.keepOffsets(q.match)
 	} else {

@@ -1,13 +1,12 @@
 package rewrite
 
 // The fast paths for a hook that begins with a list of Last rules (list_compile.go), or has only prefix
-// actions before that list. Three common outcomes need no machine, which is the general interpreter:
+// actions before that list. Normally the machine, a general interpreter, runs the rules and then makes a final
+// check of the new path for dot-segments and the like. applyList does without both in three common cases:
 //
 //   - Nothing matches, and the hook has no other rules.
-//   - A prechecked entry matches. Its new path is a constant that Compile has found safe.
+//   - A prechecked entry matches, as in /old to /new. Its new path is a constant that Compile has found safe.
 //   - An expression matches, and its shortcut (exec_shortcut.go) can write the new path.
-//
-// In all other cases the machine takes over the finished search.
 
 import (
 	"strings"
@@ -19,15 +18,16 @@ import (
 // applyList is Apply for such a hook, and a path that begins with a slash. s may be nil only if the hook
 // has no template or expression, and then writeListed is never reached.
 func (hook *hookProgram) applyList(u *URL, s *Scratch) (Result, error) {
+	// Run any prefix actions, after which in is the list's instruction. They replace the first off bytes of the
+	// path with in.text: TrimPathPrefix("/v1") leaves off = 3 and no text for /v1/old.
 	in, off, path := hook.start, 0, u.Path
-	if in.op != codeList || in.text != "" { // run the prefix actions before the list
+	if in.op != codeList || in.text != "" {
 		in, off = in.walk(hook.code, path, 0)
-		path = in.path(path[off:], s) // they have replaced the first off bytes with in.text
+		path = in.path(path[off:], s)
 	}
-	// If those actions have put text before the path, they may have formed a dot-segment, which only the
-	// machine's final check would find.
-	mayWrite := in.text == ""
-	mayMatch := true // false once a lookup has shown that the search would find nothing
+	mayWrite := in.text == "" // added text may have formed a dot-segment, which only the final check would find
+	mayMatch := true          // false once a lookup has shown that the search would find nothing
+	// In a list of exact paths, one lookup usually decides.
 	if in.list.hasOnlyExactPaths && mayWrite {
 		b, found := in.list.whole.exact[path] // the zero bucket of a miss is not prechecked
 		if b.certain.isPrechecked && len(b.text) <= hook.maxLength {
@@ -35,6 +35,7 @@ func (hook *hookProgram) applyList(u *URL, s *Scratch) (Result, error) {
 		}
 		mayMatch = found || strings.IndexByte(path, '%') >= 0 // /%6fld still matches the key /old
 	}
+	// Otherwise search the list. Unless a fast case applies, the machine takes over the finished search.
 	var q listSearch // a composite literal would be built in a temporary and copied
 	q.list, q.hook, q.s, q.budget, q.best.rank = in.list, hook, s, hook.budget, sieve.None
 	q.url.host, q.url.path, q.url.query.text, q.url.query.noPairs = u.Host, path, u.RawQuery, u.RawQuery == ""
