@@ -1,13 +1,14 @@
 package rewrite
 
-// Shortcuts, the fast path for regular expressions and path templates.
+// Shortcuts, the fast path for regular expressions and path templates. Compile calls findShortcut, and each
+// request then calls shortcut.apply.
 //
 // On a short path, the general interpreter (the machine) and its final check of the new path would take
 // longer than the match. A shortcut is the rule's replacement, compiled to a list of copies. For
 // RewritePath(`^/api/(.*)\.json$`, "/v2/$1"), it writes "/v2/" and then copies path[match[2]:match[3]].
 //
 // A shortcut never refuses or repairs a URL. Where that might be needed, it declines: it leaves the URL
-// unchanged and starts the machine. The rule above declines /api/...json, whose capture is "..".
+// unchanged and starts the machine. The rule above declines /api/...json, which would become "/v2/..".
 
 import (
 	"bytes"
@@ -20,31 +21,26 @@ import (
 
 // A shortcut rewrites a request by one pattern, sub, in one pass. That is a path template (sub.from) or an
 // expression (sub.regex). A RewriteURL can also match the host (sub.url), and copy its labels into the path.
-//
-// A shortcut usually need not scan the new path for dot-segments, or for segments such as "..;" that some
-// servers read so. A new one can arise in only three ways:
-//
-//   - A capture begins or ends with a dot. expand checks that while it copies. A label has no dots.
-//   - The template's literal text has a dot-segment. That sets scanForDots. A whole "..;" there is allowed.
-//   - A part of the path is copied twice. That sets scanForDots too.
 type shortcut struct {
-	sub         *substitution
-	all         bool       // sub replaces each match, as ReplacePathRegex does, and not the whole path
-	lead        int        // how many bytes of head.literal come from later AddPathPrefix rules
-	via         *trail     // tells the Result how to map a response back
-	pass        *queryPass // the query actions, or nil
-	head        pathCopy   // has only the literal text before the first copy
-	literalLen  int        // the most bytes written for one match, apart from those copied from the path
-	maxCopies   int        // how many times a byte of the path can be copied
-	scanForDots bool       // literal text or a repeated capture could form a dot-segment
-	maxPath     int        // a longer path is declined, since it might exceed maxOutput or the budget
-	maxQuery    int        // a longer new query is declined
-	maxOutput   int        // the most bytes to reserve for a new path
-	maxSearches int        // 1, or if all is set, one more than the matches that may be replaced
-	offsets     int        // the number of offsets in one match: two for the whole, and two for each capture
+	sub  *substitution
+	all  bool       // sub replaces each match, as ReplacePathRegex does, and not the whole path
+	lead int        // the length of a prefix that later AddPathPrefix rules add; head.literal begins with it
+	via  *trail     // tells the Result how to map a response back
+	pass *queryPass // the query actions, or nil
 
-	// If other rules run after a miss, onMiss is their first instruction, and next is
-	// its shortcut if it has one.
+	// What to write for a match. The comments end with the values for the rule above.
+	head        pathCopy // the text before the first copy, and the link to that copy: "/v2/"
+	literalLen  int      // the most bytes written, apart from those copied from the path: 4
+	maxCopies   int      // how many times a byte of the path can be copied: 1
+	scanForDots bool     // literal text or a repeated capture could form a dot-segment; see expand: false
+
+	maxPath     int // a longer path is declined, since it might exceed maxOutput or the budget for expressions
+	maxQuery    int // a longer new query is declined
+	maxOutput   int // the most bytes to reserve for a new path
+	maxSearches int // 1, or if all is set, one more than the matches that may be replaced
+	offsets     int // the number of offsets in one match: two for the whole, and two for each capture
+
+	// After a miss, onMiss is the next instruction if there is one, and next is its shortcut if it has one.
 	onMiss *inst
 	next   *shortcut
 
@@ -73,8 +69,8 @@ const maxShortcutChain = 64
 // maxShortcutLabel is the longest label that a shortcut copies. A valid host has no longer one.
 const maxShortcutLabel = 63
 
-// findShortcut returns the first shortcut of a compiled hook, or nil if it has none. It also returns
-// the constant scheme and host that this shortcut sets when it has handled a request.
+// findShortcut returns the first shortcut of a compiled hook, or nil. Either one shortcut does all that the
+// hook does, and then also sets the returned scheme and host, or a chain of shortcuts runs its first rules.
 func findShortcut(hook *hookProgram) (*shortcut, authority) {
 	if c, to := wholeHookShortcut(hook); c != nil {
 		return c, to
@@ -103,9 +99,8 @@ func shortcutChain(hook *hookProgram, in *inst, most int) *shortcut {
 	return c
 }
 
-// wholeHookShortcut returns the shortcut for a hook that has one pattern, and
-// otherwise only query actions and a constant scheme and host, which it returns too.
-// It returns nil for any other hook.
+// wholeHookShortcut returns the shortcut for a hook with one pattern, whose other steps only edit the query or
+// set a constant scheme and host. It returns those constants too. For any other hook it returns nil.
 func wholeHookShortcut(hook *hookProgram) (*shortcut, authority) {
 	var to authority
 	var pass *queryPass
@@ -148,7 +143,7 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 		maxCopies: 1, maxPath: maxLength, maxQuery: maxLength, maxSearches: 1,
 		endedOnMatch: in.endedBy[onMatch], endedOnMiss: in.endedBy[onMiss],
 	}
-	switch {
+	switch { // count the offsets of a match, for each kind of pattern
 	case sub.url != nil && !sub.onlyReadsHost():
 		return nil
 	case sub.url != nil:
@@ -158,14 +153,15 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	case sub.regex.literals != nil: // an expression for a few fixed paths
 		c.offsets = 2 + len(sub.regex.literals[0].Captures)
 	default:
-		// A shortcut does not count its work. On a path shorter than CoveredBytes it need not, because the
-		// expression's budget covers even the worst case of a search.
+		// Matching an expression has a budget, but a shortcut does not count its work. So it takes only
+		// paths shorter than CoveredBytes, on which even the worst case of a search fits the budget.
 		c.offsets, c.maxPath = sub.regex.Offsets(), sub.regex.CoveredBytes-1
 	}
+	// Turn the replacement into the list of copies.
 	last := &c.head
 	c.addLiteral(last, in.pattern.lead)
 	if c.all {
-		last = last.then(1, 0) // the text before the match; see expand
+		last = last.then(1, 0) // a pseudo-capture for the text before the match; see expand
 	}
 	used := make([]bool, c.offsets/2)
 	for _, part := range sub.template.path {
@@ -183,9 +179,10 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 			last.ofHost, c.literalLen = true, c.literalLen+maxShortcutLabel
 		}
 	}
+	// Work back from the longest output to the longest path that is sure to fit.
 	c.maxOutput = min(maxLength, maxShortcutOutput)
 	c.maxPath = min(c.maxPath, (c.maxOutput-c.literalLen)/c.maxCopies)
-	if c.all && c.maxPath > 0 { // allow as many matches as the budget covers on the longest path
+	if c.all && c.maxPath > 0 { // each match takes a search, so allow as many as fit the budget on the longest path
 		c.maxSearches += min(sub.regex.CoveredBytes/(c.maxPath+1), maxShortcutMatches)
 	}
 	return c
@@ -214,6 +211,7 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsNormal(path[i:]) { // %61 would need decoding
 		return hook.applyMachine(u, s, in, 0, nil)
 	}
+	// Match, and then build the new path and query. u stays as it is until nothing can decline any more.
 	matches := s.offsets
 	switch {
 	case c.sub.from != nil:
@@ -258,11 +256,11 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 	return r, nil
 }
 
-// expand returns the rewritten path and query, or an empty path to decline. It only reads u.
+// expand returns the rewritten path and query, or an empty path to decline. It overwrites matches, but not u.
 //
-// It modifies matches: the end offset of each match is replaced by that of the previous match, or by
-// 0 for the first. Offsets 1 and 0 of a match then delimit the unmatched text before it, which can
-// be copied like a capture. For "-" in /a-b-c, [2 3 4 5] becomes [2 0 4 3], which delimits "/a" and "b".
+// It must not write a new dot-segment, or a segment such as "..;" that some servers read so. A capture could
+// form one with a dot at its edge, which is checked while copying. A host's label has no dots. That leaves the
+// rule's own text and repeated captures, which set scanForDots. A whole "..;" in that text is allowed.
 func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPath, newQuery string) {
 	// First work out size. It must bound all that is appended to buf, because commit relies on buf staying
 	// in the reserved bytes.
@@ -284,7 +282,9 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 		}
 		size += added + len(query)
 	}
-	// Write the path. end is where the previous match has ended.
+	// Write the path. To copy the unmatched text before a match like a capture, the loop overwrites the end of
+	// each match with the end of the previous one. For "-" in /a-b-c, matches goes from [2 3 4 5] to [2 0 4 3].
+	// Read from offset 1 to offset 0, the two matches then delimit "/a" and "b".
 	buf, end := append(s.reserve(size), c.head.literal...), 0
 	for at := 0; at < len(matches); at += c.offsets {
 		matches[at+1], end = end, matches[at+1]

@@ -1,12 +1,14 @@
 package rewrite
 
-// Compiling and matching the path templates of RewritePathTemplate(from, to).
+// The path templates of RewritePathTemplate(from, to), such as /u/{id}/edit to /edit/{id}. prepareTemplates
+// compiles the two, and appendMatch compares a path with from, which is called the source.
 //
-// The source template, from, becomes a list of parts in which literals and parameters alternate, so that
-// parameter n is parts[2*n-1]. A segment is mixed if it has both parameters and text, as img-{n}.png does.
+// The source becomes a list of parts in which literals and parameters alternate. A part's Group is 0 for a
+// literal, and otherwise the number of the parameter. So parameter n is parts[2*n-1].
 //
-// Package pathtemplate matches a mixed segment in one go, given its form. The form is the segment from its
-// first parameter on, such as {n}.png, and is kept in the Text of that parameter. /a/{name}.{type}/b is:
+// A segment is mixed if it has both parameters and text, as img-{n}.png does. Package pathtemplate matches it in
+// one go, given its form: the segment from its first parameter on. That parameter keeps the form in its Text.
+// So /a/{name}.{type}/b has these parts:
 //
 //	{Text: "/a/"}, {Group: 1, Text: "{name}.{type}"}, {Text: "."}, {Group: 2}, {Text: "/b"}
 
@@ -49,14 +51,14 @@ func (p *preparer) prepareTemplates(s *step) {
 	}
 }
 
-// setTemplates makes s replace the paths that match from with t, as a prefix action if one is equivalent.
-// u has the host and query of a RewriteURL, or is nil. A response can be mapped back only if the new URL
-// keeps each parameter of the path, except the one with the number optional (0 for none).
+// setTemplates makes s replace the paths that match from with t. If a prefix action does the same, as for
+// /p/{rest...} to /q/{rest}, s becomes that action. u has the host and query of a RewriteURL, or is nil.
+// optional is the number of a parameter that t may drop without making the rule irreversible, or 0.
 func (s *step) setTemplates(from *pathPattern, t template, u *urlPattern, optional int) {
 	if u != nil || !reduceTemplatesToPrefix(s, from, t) {
 		s.sub = &substitution{from: from, back: from, template: t, url: u}
 		s.sub.template.ofURL = s.action.op == OpRewriteURL
-		s.sub.to = s.sub.reversePattern(optional) // a response's path that matches to is mapped to back
+		s.sub.to = s.sub.reversePattern(optional) // for responses, whose paths are rewritten from sub.to to sub.back
 	}
 }
 
@@ -169,13 +171,13 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 			match = append(match, start, at)
 			continue
 		}
+		// A mixed segment yields all its values at once, as {name}.{type} does two. Grow has made room for them.
 		values := parametersIn(part.Text)
-		// A mixed segment yields all its values at once. Grow has made room for them.
 		match = match[:len(match)+2*values]
 		if !splitAt(part.Text, path[:at], start, match[len(match)-2*values:]) {
 			return dst
 		}
-		i, at = i+2*(values-1), match[len(match)-1] // skip the further parameters and their literals
+		i, at = i+2*(values-1), match[len(match)-1] // skip the parts "." and {type}, and go on after the last value
 	}
 	if at < len(path) {
 		return dst
@@ -222,7 +224,7 @@ func (p *pathPattern) bySegment() templateParts {
 			part.Text = part.Text[len(included):]
 		} else {
 			included = pathtemplate.LastText(part.Text)
-			i += 2 * max(parametersIn(part.Text)-1, 0)
+			i += 2 * max(parametersIn(part.Text)-1, 0) // skip the segment's further parts, as appendMatch does
 		}
 		if part != (templatePart{}) {
 			parts = append(parts, part)
