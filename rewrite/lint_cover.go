@@ -1,16 +1,19 @@
 package rewrite
 
-// Deciding whether an earlier prefix, template or expression covers a later one, which means that it
-// matches every URL that the later one matches. If in doubt, the answer is no, so that Lint stays silent.
+// pathTest.covers decides whether an earlier prefix, template or expression matches every URL that a later one
+// matches. Lint then reports the later rule as hidden. If in doubt, the answer is no, so that Lint stays silent.
 //
-// The later one is represented by a few sample URLs, and the earlier one is run on them by the
-// code that matches requests. The samples are chosen so that a prefix or template that matches
-// all of them matches every URL that they stand for. With X for anyText, /api/{id} has the sample /api/X,
-// which the prefix /api matches. That prefix has the samples /api/, /api/X, /api//X and /api, of which the
-// template matches only one. So the prefix covers the template, but not the other way round.
+// The later one is represented by a few sample URLs (of type draft), and the earlier one is run on them. Where any
+// text may stand, a sample has anyText, a byte that no literal equals. Only a parameter or the open end of a prefix
+// can match that byte, and those match any other text there too. With X for anyText:
 //
-// Samples prove less about an expression, which may match X and yet miss other text. So it is judged by its
-// openings, which are literal texts such as /a/ and /b/ for ^/(a|b)/\d+. Each match begins with one of them.
+//	the template /api/{id}  has the sample /api/X
+//	the prefix /api         has the samples /api/, /api/X, /api//X and /api
+//
+// The prefix matches the template's sample, so it covers the template. The reverse fails on three samples.
+//
+// An expression, however, may match X and yet miss other text. So it is judged by its openings: the literal
+// texts with which its matches begin, such as /a/ and /b/ for ^/(a|b)/\d+.
 
 import (
 	"slices"
@@ -41,7 +44,6 @@ func (s *step) pathTests(position int) (tests []pathTest) {
 	return tests
 }
 
-// text returns t as the rule has it.
 func (t pathTest) text() string { return t.step.action.args[t.arg] }
 
 // isGeneralRegex reports whether t is an expression that Compile has not reduced to a prefix or to a few
@@ -103,12 +105,13 @@ func budgetOfLint(steps []step) *automata.Budget {
 // covers reports whether t matches every URL that later matches. samples are those of later.
 // It reports false for an expression if b cannot pay for the comparison.
 func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bool {
-	// Samples can mislead where anyText cannot be used. If later ignores case, they have only the lower and
-	// the upper case. If a parameter of its path chooses the new host, as in /{t} to {t}.example/, they have
-	// only the values "a" and "b". ^/(a|b)$ matches both of those samples, and yet does not cover /{t}.
+	// In two cases, samples have ordinary text in place of anyText, which t may match by chance:
+	//   - A parameter that goes into the new host, as in /{x} to {x}.example/, has to be a valid label. Its
+	//     samples are /a and /b. ^/(a|b)$ matches both, and yet does not cover /{x}.
+	//   - If later ignores case, its samples have only the lower and the upper case, and no mixture.
 	laterChoosesHost := later.url() != nil && later.url().choosesHost() && later.step.sub.from.groups > 0
 	if sub := t.step.sub; sub == nil || sub.regex == nil {
-		// t is a prefix or template. Only a segment that mixes text and parameters can match by chance.
+		// t is a prefix or template. It can match by chance only in a segment with text and parameters: {y}-{z}.
 		samplesMayMislead := sub != nil && sub.from.isMixed() && (laterChoosesHost || sub.splitsHostLabel())
 		return !samplesMayMislead && t.matchesAll(samples)
 	}
@@ -117,7 +120,7 @@ func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bo
 	if !t.isGeneralRegex() { // it matches only a few fixed paths
 		return !samplesMayMislead && t.matchesAll(samples)
 	}
-	if later.isGeneralRegex() && (later.text() == t.text() || t.isContinuedBy(later, b)) {
+	if later.isGeneralRegex() && (later.text() == t.text() || t.isContinuedBy(later, b)) { // the texts prove it
 		return true
 	}
 	// Each sample has to begin with an opening of t. If the samples may mislead, they all need the same
@@ -133,7 +136,7 @@ func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bo
 		if opening == nil || samplesMayMislead && opening != first {
 			return false
 		}
-		// t matches all paths with this opening, or else the sample has to stand for one path that t matches.
+		// ^/a/ matches every path with its opening. ^/a/\d+ does not, so it covers only a fixed path, such as /a/1.
 		if !opening.AlwaysMatches && (laterChoosesHost || !t.matchesFixedPath(d, later.ignoresCase(), b)) {
 			return false
 		}
@@ -178,8 +181,7 @@ func (t pathTest) matches(d draft, b *automata.Budget) bool {
 	return ok
 }
 
-// anyText stands for arbitrary text in the path of a sample. It equals no literal, because
-// arguments cannot contain control bytes.
+// anyText stands for any text in the path of a sample. No literal equals it, as none can have control bytes.
 const anyText = "\x00"
 
 // everyURL has the samples of all URLs.
@@ -204,7 +206,7 @@ func (t pathTest) samples() []draft {
 		}
 		return samples
 	case s.sub != nil && s.sub.url != nil:
-		// A RewriteURL. The earlier test could have one of these words as a literal label or value, but not both.
+		// A RewriteURL. Its host and query cannot hold anyText, so use two words: no literal equals both.
 		return append(s.sub.samples("a"), s.sub.samples("b")...)
 	case s.sub != nil:
 		return s.sub.samples("a")
@@ -295,7 +297,6 @@ func (u *urlPattern) sampleHost(word string) string {
 	return host.String()
 }
 
-// sampleQuery returns the query of a sample.
 func (u *urlPattern) sampleQuery(word string) string {
 	var pairs []string
 	for _, pair := range u.pairs {

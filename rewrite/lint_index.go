@@ -1,17 +1,18 @@
 package rewrite
 
-// The index with which Lint finds an earlier rule that hides a later one. It keeps Lint's time linear in the
-// number of rules.
+// The index with which Lint finds an earlier rule that hides a later one, without comparing all pairs of rules.
 //
-// A test is one prefix, template or expression. The index is a tree whose branches are the parts of the
-// tests: first the path, then the labels of the host, and then the literal pairs of the query, sorted.
-// The template {t}.example/a/{id}?p=1 is filed at the end of these branches:
+// A test is one prefix, template or expression. Lint goes through the steps in order. It calls covering to look
+// for an earlier test that matches all that the current one does, add to file the test, and forget if the step
+// changes the URL. The index only collects candidates, and pathTest.covers (lint_cover.go) judges them.
+//
+// Prefixes and templates are filed in a tree: first by path, then by the labels of the host, and then by the
+// sorted literal pairs of the query. {t}.example/a/{id}?p=1 is at the end of these branches:
 //
 //	caseSensitive -> "/a/" -> anySegment -> endOfPath -> "*." -> "example." -> "p=1" endOfText
 //
-// The tree has no pointers. A node is the hash of all bytes on the way to it, and a map says which exist.
-// A search follows the branches that agree with one sample URL of the later test. It only collects
-// candidates, and pathTest.covers (lint_cover.go) decides whether one matches all that the later test does.
+// A search takes one sample URL that the later test matches, and follows all branches that agree with it.
+// Most expressions do not fit into the tree. They are found by their text, by their stem, or by a filter.
 
 import (
 	"cmp"
@@ -31,8 +32,8 @@ import (
 type failedTests struct {
 	regexps         map[int]pathTest        // by the position of the step in its hook
 	stems           map[node]pathTest       // by the hash of the stem; see addStem
-	filter          func() *automata.Filter // see filterOf
-	nodes           map[node][]pathTest     // nil for a node that only leads on; literal text of a path adds no key
+	filter          func() *automata.Filter // yields the expressions that may match a path
+	nodes           map[node][]pathTest     // the tree: the tests filed at each node, or nil if it only leads on
 	hasCaseFolded   bool                    // a test is filed under caseFolded
 	hasMixedSegment bool                    // a test is filed under mixedSegment
 
@@ -58,8 +59,8 @@ func filterOf(steps []step, cache *regex.Cache) *automata.Filter {
 	return b.Filter()
 }
 
-// A node is the hash of the branches that lead to it. What a search finds is verified, so a
-// collision costs only time.
+// A node is the hash of all bytes on the way to it, so the tree needs no pointers. A collision costs only time,
+// as candidates are verified. Inside the literal text of a path, nodes are only computed and not stored.
 type node uint64
 
 // The roots of the tree.
@@ -162,7 +163,7 @@ func (f *failedTests) growTemplate(p *pathPattern) node {
 			return f.grow(n, anyRest)
 		case part.Text == "":
 			n = f.grow(n, anySegment)
-		default:
+		default: // a segment such as {name}.png
 			backwards := []byte(pathtemplate.LastText(part.Text))
 			slices.Reverse(backwards)
 			n = f.grow(f.grow(n, mixedSegment), string(backwards)+endOfText)
@@ -172,7 +173,7 @@ func (f *failedTests) growTemplate(p *pathPattern) node {
 	return f.grow(n, endOfPath)
 }
 
-// addPrefix adds t, whose text leads to n.
+// addPrefix adds the prefix t, whose text leads to n. By segment, /a is filed for /a/ with any rest, and for /a.
 func (f *failedTests) addPrefix(n node, t pathTest) {
 	if !t.step.bySegment() {
 		f.addAt(f.grow(n, anyRest), t)

@@ -1,7 +1,8 @@
 package rewrite
 
-// Lint for the expressions of package redirect, which arrive as inspect.Pattern. Each becomes the step of a
-// RewritePath rule, so that the checks of this package apply to it.
+// Lint for the expressions of package redirect. lintPatterns gets them as a list of patterns: the Path of each
+// rule, followed by the entries of its Unless, which are expressions for paths that the rule exempts. Each
+// pattern is dressed up as the step of a RewritePath rule, so that the checks of this package apply to it.
 //
 // Redirects also have hosts and other conditions, so not every earlier rule can hide a later one. Rules with
 // the same conditions form a chain, and each pattern lists the chains that all its requests pass first:
@@ -11,8 +12,6 @@ package rewrite
 //	a.example  ^/blog/      2      1
 //	a.example  ^/docs/v1    2      2, 1          hidden by ^/docs/
 //	b.example  ^/blog/2020  3      1             not hidden, since ^/blog/ is in chain 2
-//
-// A pattern that exempts is an entry of a rule's Unless. It always follows the Path of that rule.
 
 import (
 	"cmp"
@@ -42,10 +41,9 @@ type sharedPattern struct {
 	found     RuleErrors // what linter.checkRegex has found for the first of those patterns
 }
 
-// lintPatterns returns the findings for all patterns. It first builds the chains. It then asks of each pattern
-// whether it has a mistake of its own, whether an earlier one hides it, and, for an Unless, whether it
-// exempts everything.
+// lintPatterns returns the findings for all patterns.
 func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
+	// Make a step of each pattern, and sort the steps into their chains.
 	shared := map[*regex.Expr]*sharedPattern{}
 	steps, chains := make([]step, len(patterns)), map[int]*patternChain{}
 	for i, pattern := range patterns {
@@ -53,7 +51,7 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 			shared[pattern.Expr] = newSharedPattern(pattern)
 		}
 		steps[i] = shared[pattern.Expr].step(pattern)
-		if pattern.Chain == 0 {
+		if pattern.Chain == 0 { // it can hide nothing
 			continue
 		}
 		c := chains[pattern.Chain]
@@ -66,9 +64,10 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 	}
 	var found RuleErrors
 	budget := budgetOfLint(steps)
-	var own pathTest // the Path of the current rule, which is set before its Unless are reached
+	var own pathTest // the Path of the current rule
 	var ownSamples func() []draft
 	for i, pattern := range patterns {
+		// Look for mistakes in the pattern itself, and for an earlier pattern that hides it.
 		l := linter{parsed: pattern.Expr}
 		s := &steps[i]
 		l.checkPattern(s, pattern, shared[pattern.Expr])
@@ -86,6 +85,7 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 		}
 		found = append(found, l.found...)
 
+		// Remember a Path, and ask of each Unless after it whether it exempts all of that Path.
 		if !pattern.Exempts {
 			own = pathTest{step: s}
 			ownSamples = sync.OnceValue(own.samples)
@@ -144,20 +144,20 @@ func (p *sharedPattern) checkRegex(l *linter, s *step) {
 	}
 }
 
-// checkPattern looks for mistakes within one pattern and its template, regardless of the other rules.
-// For an Unless, two checks need other remedies. Most checks are skipped once one has a finding.
+// checkPattern looks for mistakes within one pattern and its template, regardless of the other rules. It first
+// chooses the advice that suits a Path or an Unless, and then runs the checks until one has a finding.
 func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPattern) {
 	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, l.expression(s), pattern.Names) }
-	checkRegex, forQuery := shared.checkRegex, `end the Path with $ in place of the "?", and write what follows that in Query, `+regex.ForParameter
+	checkRegex, queryAdvice := shared.checkRegex, `end the Path with $ in place of the "?", and write what follows that in Query, `+regex.ForParameter
 	if pattern.Exempts {
 		checkRegex = shared.checkException
-		forQuery = "answer these requests with an earlier rule that has their Path, ending in $, and their Query, " + regex.ForParameter +
+		queryAdvice = "answer these requests with an earlier rule that has their Path, ending in $, and their Query, " + regex.ForParameter +
 			"; a rule without To exempts them from all later rules"
 	}
 	if !l.expression(s).Anchored() {
-		forQuery += "; also begin the Path with ^, because it matches anywhere in the path"
+		queryAdvice += "; also begin the Path with ^, because it matches anywhere in the path"
 	}
-	checkQuestionMark := func(l *linter, s *step) { l.checkQuestionMark(s, forQuery) }
+	checkQuestionMark := func(l *linter, s *step) { l.checkQuestionMark(s, queryAdvice) }
 	l.checkWildcard(s)
 	l.checkUntilFinding(s, (*linter).checkSpaces, checkQuestionMark, checkRegex, (*linter).checkColon,
 		checkCaptures, (*linter).checkNumberedColon, (*linter).checkBraces)

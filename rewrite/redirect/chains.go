@@ -1,14 +1,15 @@
 package redirect
 
-// Working out for Lint which rules can hide later ones. Package rewrite then compares their Paths.
+// Working out for Lint which earlier rules can hide a rule, if their Path matches all that its Path does.
+// Package rewrite compares the Paths. This file deals with everything else: add puts the rules that are alike
+// apart from their Paths into a numbered chain, and triedBefore lists the chains that can hide a rule.
 //
-// An earlier rule hides a later one only if it takes every request of the later rule for which its own
-// Path matches. It must be for the same or wider hosts, and have the same conditions on the query and
-// headers, or none. Its target must also accept the host, for a rule declines a host that its To cannot use:
+// Such a chain is for the same or wider hosts, and has the same conditions on the query and headers, or none.
+// There is one more catch. A rule declines a host that its To cannot use, and later rules then get that host:
 //
 //	Host {x}.old.example  Path ^/   To https://${x}.new.example/  declines a_b.old.example
 //	Host {x}.old.example  Path ^/a  To /x                         not hidden, since it gets that host
-//	Host www.old.example  Path ^/a  To /x                         hidden by the first rule
+//	Host www.old.example  Path ^/a  To /x                         hidden, since it never gets such a host
 
 import (
 	"fmt"
@@ -57,15 +58,15 @@ func (numbers chainNumbers) triedBefore(r *rule, conditions string, hosts *hostI
 		for declines := range (invalidLabels | ipAddresses) + 1 { // each of the four sets
 			for _, text := range slices.Compact([]string{"", conditions}) {
 				number := numbers[chain{g, declines, text}]
-				if number > 0 && declines&^excluded == 0 { // the chain declines no host that r could get
+				if number > 0 && declines&^excluded == 0 { // whatever the chain declines, r would not take either
 					found = append(found, number)
 				}
 			}
 		}
 	}
-	// Look up the Host of r as if it were a request's. Its key has anyLabel for each parameter, which only
-	// another parameter matches. An open Host, which ends in {name...}, is covered only by another open Host
-	// or by a rule without a Host.
+	// Visit the groups for the same or wider hosts, by looking up r's key, such as *.old.example, as if it
+	// were a request's host. The "*" (anyLabel) matches only another parameter. An open Host, which ends in
+	// {name...}, is covered only by another open Host or by a rule without a Host.
 	if r.host.isOpen() {
 		hosts.visitOpen(r.Scheme, r.host.key, visit)
 		visitForScheme(hosts.anyHost, r.Scheme, visit)
@@ -86,10 +87,10 @@ func (t *target) declines() (kinds hostKinds) {
 	return kinds
 }
 
-// excludedHosts returns the kinds of host to which r never applies, because of its Host or its target. The
-// Host www.old.example excludes both kinds, whereas {x}.old.example matches a_b.old.example.
+// excludedHosts returns the kinds of host to which r never applies, because of its Host or its target. In the
+// example, all three rules exclude ipAddresses. The first and the third also exclude invalidLabels.
 func (r *rule) excludedHosts() hostKinds {
-	kinds := invalidLabels | r.target.declines() // the loop below may take invalidLabels back
+	kinds := invalidLabels | r.target.declines() // invalidLabels is a guess, which the loop below checks
 	// A Host with only digits and parameters can match an IPv4 address, and one in brackets is IPv6.
 	isName := strings.Trim(r.host.key, "0123456789."+anyLabel) != "" && r.host.key[0] != '['
 	if isName {
@@ -100,7 +101,8 @@ func (r *rule) excludedHosts() hostKinds {
 		labels = labels[:len(labels)-1]
 	}
 	for position, label := range labels {
-		// A parameter can match an invalid label, unless the target of r copies that label and so declines it.
+		// The "*" of a parameter is no valid label, and lets a_b in, as in the second rule. But the first rule
+		// declines a_b, because its target copies that label. A target calls the label firstLabel + position.
 		goesIntoTarget := r.target != nil && slices.Contains(r.target.host, placeholder.Part{Group: firstLabel + position})
 		if !goesIntoTarget && !escape.IsLabel(label) {
 			kinds &^= invalidLabels

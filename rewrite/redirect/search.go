@@ -1,14 +1,13 @@
 package redirect
 
-// Finding the first rule that applies to a request.
+// Finding the first rule that applies to a request, without trying every rule. The search begins at findFrom.
 //
-// The rules with the same scheme and host form a group (hosts.go). A request for a.example searches each
-// group that fits it, such as those for a.example, for {x}.example and for any host. In each, a filter yields
-// the rules whose Path may match, in order, with a verdict that says whether the request's budget pays for
-// running it. The earliest rule so far is search.best, and a later group tries only the rules before it.
+// The rules with the same scheme and host form a group (hosts.go). A request for a.example searches each group
+// that fits it: those for a.example, for {x}.example and for any host. In each, a filter yields the rules whose
+// Path may match, in order. The earliest rule so far is search.best, and a later group tries only those before it.
 //
-// Rules that differ in their Query but have the same group and Path may form a family (query.go). The group
-// has only the first of them, and a second filter chooses among them by the query.
+// A request has a budget for running expressions. If the budget cannot pay for a rule, that rule is undecided.
+// It still becomes search.best, with an error, because no later rule may answer in its place.
 
 import (
 	"slices"
@@ -84,7 +83,6 @@ func (s *search) release() {
 	}
 }
 
-// answer returns the answer of s.best.
 func (s *search) answer() (Answer, error) {
 	if s.best == len(s.list.rules) || s.err != nil {
 		return noAnswer, s.err
@@ -105,11 +103,10 @@ func (s *search) answer() (Answer, error) {
 
 // findFrom sets s.best to the earliest rule that applies, from first on.
 //
-// A costly expression in one group must not use up the budget if an earlier rule of the next group applies
-// anyway. So there are up to two rounds. The first speculates: where the budget might not suffice for an
-// expression, it does not run it, and leaves its rule undecided, with an error. If that rule is still s.best
-// after all groups, the second round starts there and runs the costly expressions too. It would not help
-// against errPassedOver.
+// A costly rule 9 in one group must not use up the budget if rule 2 of the next group applies anyway. So there
+// are up to two rounds. The first speculates: it leaves a rule undecided if the budget might not suffice for it.
+// If that rule is still s.best after all groups, the second round starts there and runs the costly expressions
+// too. A second round would not help against errPassedOver.
 func (s *search) findFrom(first int) {
 	s.budget.BeginSpeculation()
 	s.tryFrom(first)
@@ -125,8 +122,9 @@ func (s *search) tryFrom(first int) {
 	s.list.hosts.visit(s.request.Scheme, s.name, s.tryGroup)
 }
 
-// tryGroup lets the rules of g that come before s.best take its place. The callback returns true to
-// end the search of g.
+// tryGroup lets the rules of g that come before s.best take its place. The callback returns true to end the
+// search of g. Rules with the same Path and different Query may form a family (query.go). g has only the
+// first of them, which stands for all.
 func (s *search) tryGroup(g *group) {
 	before := len(g.rules) // how many of the group's rules to try
 	if s.best < g.rules[before-1] {
@@ -147,7 +145,7 @@ func (s *search) tryGroup(g *group) {
 }
 
 // tryRule tries a rule for the request's scheme and host. If the rule applies or cannot be decided, it
-// becomes s.best. v says whether the budget pays for matching its Path.
+// becomes s.best. v is the filter's verdict on whether matching its Path is free or paid from the budget.
 func (s *search) tryRule(index int, v automata.Verdict) (isBest bool) {
 	if index < s.first {
 		return false
@@ -189,7 +187,6 @@ func (s *search) meetsOtherConditions(index int) (bool, error) {
 	return s.meetsHeaders(index)
 }
 
-// passOver counts a rule whose Path has matched in vain.
 func (s *search) passOver() error {
 	s.passedOver++
 	if s.passedOver > s.list.maxPassedOver {
