@@ -1,14 +1,16 @@
 package rewriteyaml
 
-// Checking a tree of package yaml against the type that it will be decoded into, as step 3 in unmarshal.go.
+// Finding what package yaml would lose when it decodes a tree of nodes into a Go type, such as the null item of
+// "hosts: [a, ~]" for a []string. The entry point is checker.value, which walks the tree and the type together.
+// Only if it finds nothing does Unmarshal go on to the "final decoding", into the real value.
 //
-// The checker walks the tree and the type together. A type is "ours" if this module declares it, and otherwise
-// "the caller's". The final decoding is step 4. A type may read itself with one of four kinds of method:
+// A type is "ours" if this module declares it, and otherwise "the caller's". A type may also read itself:
 //
-//	UnmarshalYAML(*yaml.Node)           only repeated keys are checked     mapping.go
-//	UnmarshalYAML(func(any) error)      gets a trial on a zero value       method.go
-//	UnmarshalYAML for another library   is "foreign", and must only check  foreign.go
-//	UnmarshalText                       reads a scalar                     scalar.go
+//	its method                         what the checker does
+//	UnmarshalYAML(*yaml.Node)          looks only for repeated keys (untyped, in mapping.go)
+//	UnmarshalYAML(func(any) error)     runs a "trial": calls it on a zero value to see what it decodes (method.go)
+//	UnmarshalYAML for another library  calls it "foreign", and tests that skipping it changes nothing (foreign.go)
+//	UnmarshalText                      lets it read a scalar (scalar.go)
 
 import (
 	"encoding"
@@ -32,10 +34,9 @@ type checker struct {
 	faults  []fault
 	layouts map[reflect.Type]*layout         // caches layoutOf
 	foreign map[reflect.Type][]foreignMethod // caches foreignMethods
-	calls   []call                           // values that only the final decoding reads, to locate its error
+	calls   []call                           // values to decode again if the final decoding fails, to find the line
 
-	// These flags decide whether the final decoding uses Decoder.KnownFields, which refuses unknown keys.
-	// It does if the first flag is set, or if the second is set without the third.
+	// From these flags, Unmarshal decides whether the final decoding refuses unknown keys (Decoder.KnownFields).
 	needsKnownFields bool // a method has decoded nothing in its trial, or has recovered from an unknown key
 	hasFailedTrial   bool // a method has failed in its trial, and may decode more with the caller's defaults
 	hasSharedKeys    bool // two readers share a mapping, such as a struct and the method of its inline struct
@@ -52,7 +53,7 @@ type place struct {
 	isOurs   bool   // the value is within a field of one of our structs
 	inMethod bool   // an UnmarshalYAML reads the value, so its keys keep their letter case
 	mayBeCut bool   // a comma may have cut the value short, as in {methods: POST, PUT}
-	form     *form  // the other ways to write the value's field (forms.go); may be nil
+	form     *form  // other ways to write the field, such as "GET, HEAD" for a list (forms.go); may be nil
 
 	foreignDepth int // how many of the values around this one have a foreign method
 }
@@ -91,7 +92,7 @@ var (
 func has(t, method reflect.Type) bool { return reflect.PointerTo(t).Implements(method) }
 
 // value checks a node for a value of type t. It accepts null, which the surrounding list or mapping judges.
-// Where no type describes the value, untyped looks for repeated keys, and compares them as the given type.
+// Where t says nothing about the content, c.untyped looks for repeated keys, comparing them as the given type.
 func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if t == nodeType { // a yaml.Node receives the node as it is written, even an alias
 		c.untyped(written, stringType)
@@ -101,21 +102,22 @@ func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node
 	switch {
 	case isNull(n):
 		return n
-	case has(t, nodeMethodType):
+	case has(t, nodeMethodType): // the method gets the node, and may do anything with it
 		c.untyped(n, stringType)
 		c.calls = append(c.calls, call{n, t})
 		return n
-	case t.Kind() == reflect.Interface && t.NumMethod() == 0:
+	case t.Kind() == reflect.Interface && t.NumMethod() == 0: // an any
 		n = c.untyped(n, t)
 		c.calls = append(c.calls, call{n, t})
 		return n
-	case !c.checkTag(n): // the fault has been reported
+	case !c.checkTag(n): // a tag such as !beta, which checkTag has reported
 		return n
 	case has(t, funcMethodType):
 		return c.method(n, t, at)
 	}
+	// Package yaml calls no UnmarshalYAML for the remaining types.
 	readsText := n.Kind == yaml.ScalarNode && has(t, textMethodType)
-	if isNodeType(t) && !readsText {
+	if isNodeType(t) && !readsText { // a *yaml.Node, or the Node of another library
 		c.checkUnusedNode(n, t, at)
 		return n
 	}
@@ -131,7 +133,7 @@ func (c *checker) plainValue(n *yaml.Node, t reflect.Type, at place) *yaml.Node 
 	switch kind := t.Kind(); {
 	case kind == reflect.Interface:
 		c.failf(n, "%s has the type %v, which no file can describe: set it in the program instead", at.subject(), t)
-	case n.ShortTag() == "!!str" && at.takesOtherForms():
+	case n.ShortTag() == "!!str" && at.takesOtherForms(): // such as "90" for a weight
 		return c.ourText(n, t, at)
 	case n.Kind == yaml.ScalarNode:
 		c.scalar(n, t, at)

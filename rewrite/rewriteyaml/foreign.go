@@ -3,13 +3,14 @@ package rewriteyaml
 // Checking a type with a foreign method: an UnmarshalYAML for another library, such as gopkg.in/yaml.v3.
 //
 // Package yaml skips such a method. That is harmless if the method only checks its value, but not if it also
-// sets a default, say. So the checker calls the method on a zero value and a copy of the node, and refuses the
-// file unless the method succeeds and gives the same value as package yaml does without it. The other library
+// sets a default, say. So foreignValue, the entry point, calls the method on a zero value. It refuses the file
+// unless the method succeeds and gives the same value as package yaml does without it. The other library
 // must not decode the real value instead, because it would drop keys such as allowedHosts in silence.
 //
-// Two versions of a node occur here. For struct{ MaxConns int }, the written node may be {maxConns: 5}. The
-// checked node is then {maxconns: 5}, because the checker renames keys to the spelling that package yaml expects.
-// A method may know either spelling and skip the other, so it may have to be called with both.
+// The examples use a struct{ MaxConns int } whose method refuses numbers outside 1 to 100. Its node has two versions:
+//
+//	written  {maxConns: 5}  as in the file
+//	checked  {maxconns: 5}  with the keys renamed to the spelling that package yaml expects
 
 import (
 	"cmp"
@@ -49,10 +50,10 @@ func (c *checker) foreignMethods(t reflect.Type) []foreignMethod {
 // foreignValue checks a node as if t had no methods, and then requires each foreign method to agree with that.
 func (c *checker) foreignValue(written *yaml.Node, t reflect.Type, methods []foreignMethod, at place) *yaml.Node {
 	at.foreignDepth++
-	start := len(c.faults) // c.faults[start:] will be the faults of this value
-	n := c.plainValue(written, t, at)
+	start := len(c.faults)            // c.faults[start:] will be the mistakes found in this value
+	n := c.plainValue(written, t, at) // the checked node
 	for _, m := range methods {
-		if !m.takesNode() {
+		if !m.takesNode() { // such as UnmarshalYAML([]byte), which cannot be tested
 			c.faults = c.faults[:start] // the faults assume the fields of t, which the method may not use
 			c.needsForeignMethod(n, m.of, at)
 			break
@@ -101,41 +102,42 @@ func (m foreignMethod) takesNode() bool {
 // agrees reports whether m gives the value that package yaml makes of the checked node. If not, err is the reason
 // for which m refuses the value, or nil if m accepts the value but changes it.
 //
-// It calls m with the checked keys, and then with the written ones, since it is not known which spelling m reads.
-// The call with the wrong spelling skips the key, and can fail merely because the field stays zero. That error
-// would mislead, so most of the code picks the call that has read the key. In the examples, m allows 1 to 100.
+// m may know the key as maxconns or as maxConns, so it may have to be called with both nodes. The call with the
+// other spelling skips the key, and can fail on the 0 that is left. That error would mislead, so the other is preferred.
 func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err error) {
 	want := m.decodeWithoutMethod(checked)
 	isWanted := func(value any) bool { return value != nil && reflect.DeepEqual(value, want) }
+	// The first call settles the usual case, in which m knows maxconns and accepts the 5.
 	checkedResult, checkedErr := m.callOnZeroValue(checked)
 	if checkedErr == nil && isWanted(checkedResult) {
 		return true, nil
 	}
 	withoutRenamedKeys := m.decodeWithoutMethod(written) // the value if maxConns is skipped, so MaxConns is zero
-	// For {maxConns: 0}, skipping the key changes nothing, so the error is real. A second call could only hide it.
+	// If the file itself says {maxConns: 0}, the error is real. A second call might skip the key, and accept it.
 	if checkedErr != nil && isWanted(withoutRenamedKeys) {
 		return false, checkedErr
 	}
+	// The second call, whose error is err, settles the case in which m knows maxConns and accepts the 5.
 	writtenResult, err := m.callOnZeroValue(written)
 	if err == nil && isWanted(writtenResult) {
 		return true, nil
 	}
-	// Neither call agrees. If one has succeeded and has read every key, m accepts the value but changes it, say
-	// by adding a default. An error of the other call then comes from a skipped key.
+	// Neither call agrees, so what remains is to pick the reason. If one call has read every key and succeeded,
+	// m accepts the value but changes it, say by adding a default. The other call's error does not count.
 	oneAcceptsAll := checkedErr == nil && m.hasStoredAll(checkedResult, checked, checked) || err == nil && m.hasStoredAll(writtenResult, written, checked)
 	if oneAcceptsAll {
 		return false, nil
 	}
-	// For {maxConns: 500}, the call that has read the key refuses 500, and the other call refuses 0. The first
-	// call has read it if it has stored 500, or if the second error is the one that m also gives for a 0.
+	// Otherwise m refuses the value. For {maxConns: 500}, one call complains of the 500 and the other of a 0.
+	// The first call has seen the 500 if it has stored it, or if the second error is m's complaint about a 0.
 	if err != nil && (isWanted(checkedResult) || m.failsWith(err, withoutRenamedKeys, checked)) {
 		return false, checkedErr
 	}
 	return false, cmp.Or(err, checkedErr)
 }
 
-// hasStoredAll reports whether m has read every key when it made value from the node n. That is so if decoding
-// the checked node over a copy of value changes nothing.
+// hasStoredAll reports whether m has read every key when it made value from the node n. It decodes the checked
+// node over a copy of value. If m has skipped maxConns, that turns a 0 into 5, and otherwise it changes nothing.
 func (m foreignMethod) hasStoredAll(value any, n, checked *yaml.Node) bool {
 	completed, _ := m.callOnZeroValue(n) // calling m again is the way to copy value
 	err := decode(checked, completed)

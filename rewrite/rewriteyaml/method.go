@@ -2,15 +2,16 @@ package rewriteyaml
 
 // Checking a value whose type has the method UnmarshalYAML(func(any) error).
 //
-// Only the method knows into which types it decodes its node. So the checker runs a trial: it calls the method
-// on a zero value, with a function that checks the node against each target before decoding it. One call of
-// that function is an attempt. Take a method that tries struct{ Folder string } and then struct{ URL string }:
+// To check a node, the checker needs a Go type, but only the method knows into which types it decodes. So
+// checker.method, the entry point, runs a "trial": it calls the method on a zero value, and passes its own function,
+// trial.attempt. That checks the node against each target, and fails on an unknown key as a strict Decoder does.
+// Take a method that tries struct{ Folder string } and then struct{ URL string }:
 //
 //	{url: a}  attempt 1 fails on the unknown key, and attempt 2 succeeds, so nothing is reported
 //	{ulr: a}  both attempts fail, and so does the method, so the unknown key is reported
 //
-// The faults of a failed attempt are thus held back until the method returns. The result of a trial is thrown
-// away. The final decoding calls the method again, on the real value, which has the caller's defaults.
+// The faults (mistakes in the file) of a failed attempt are thus held back until the method returns. The trial's
+// value is thrown away. The "final decoding" later calls the method on the real value, with the caller's defaults.
 
 import (
 	"errors"
@@ -28,11 +29,12 @@ type trial struct {
 	node *yaml.Node // the value, as rewritten by the checks of the successful attempts
 	at   place
 
-	attempts     int       // how many have checked the node
-	failures     []failure // since the last success
-	usesYAMLRead bool      // the method has called yamlread.Read, as the methods of this module do
+	attempts int       // how many have checked the node
+	failures []failure // since the last success
 
-	lacksEncoderKey bool // the node is not what yaml.Marshal writes; see yamlread.Outline.EncoderKey
+	// These two concern only "our" methods, those of this module, which all begin by calling yamlread.Read.
+	usesYAMLRead    bool // that call has happened
+	lacksEncoderKey bool // the node lacks a key that yaml.Marshal always writes, and so counts as written by hand
 }
 
 // A failure is an attempt that has returned an error, with the faults that explain it.
@@ -46,7 +48,7 @@ func (f failure) hasUnknownKey() bool { return slices.ContainsFunc(f.faults, isU
 // method checks n by a trial of the UnmarshalYAML of t.
 func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	start := len(c.faults)
-	cleaned := c.untyped(n, stringType)
+	cleaned := c.untyped(n, stringType) // reports repeated keys
 	if len(c.faults) > start {
 		n = cleaned // without the repeated keys, which package yaml would report again
 	}
@@ -60,12 +62,12 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	switch cause := tr.causeOf(err); {
 	case err == nil:
 		tr.forgetFailures()
-	case len(cause) > 0:
+	case len(cause) > 0: // as for {ulr: a}
 		c.faults = append(c.faults, cause...)
 	case isOurs(t), isOurError: // this module's methods need no defaults, so the error is final
 		c.faults = append(c.faults[:start], fault{line: n.Line, column: n.Column, err: err})
 	default: // the error may be due to the zero value, so the final decoding decides
-		c.calls = append(c.calls, call{tr.node, t})
+		c.calls = append(c.calls, call{tr.node, t}) // to find the line if that fails too
 		c.hasFailedTrial = true
 	}
 	return tr.node
@@ -88,23 +90,24 @@ func (tr *trial) causeOf(err error) []fault {
 
 // attempt is the function that the method gets in place of that of package yaml.
 func (tr *trial) attempt(target any) error {
-	// After an error, a method of this module may try its plain struct, whose keys are those of yaml.Marshal. In a
-	// node written by hand, that would accept a misspelling such as sendprefix for send_prefix, so it has to fail.
+	// One of our methods may fall back on the keys that yaml.Marshal writes, such as sendprefix. In a node written
+	// by hand, that key is a misspelling of send_prefix, so the fallback has to fail.
 	if target == nil || tr.lacksEncoderKey && isOurStruct(reflect.TypeOf(target)) {
 		return errors.ErrUnsupported
 	}
+	// Check the node, and hold back the faults that this finds.
 	c, start := tr.c, len(tr.c.faults)
 	checked := tr.check(target)
 	tr.attempts++
 	found := c.takeFaults(start)
-	// This module's methods find unknown keys themselves, so such keys do not fail an attempt after yamlread.Read.
-	// If the target is not one of our structs, the caller's method has called ours, and now reads its own keys from
-	// the same mapping. The keys that are unknown to that target then belong to our method.
+	// Our methods find unknown keys themselves, so those do not fail the attempt. A target that is not our struct
+	// is taken for a sign that the caller's method has called ours, and now reads its own keys from the same mapping.
 	if tr.usesYAMLRead {
 		sharesKeys := !isOurStruct(reflect.TypeOf(target)) && slices.ContainsFunc(found, isUnknownKey)
 		c.hasSharedKeys = c.hasSharedKeys || sharesKeys
 		found = slices.DeleteFunc(found, isUnknownKey)
 	}
+	// Fill the target, since the method may look at it. Only a successful attempt reports its faults at once.
 	err := decode(checked, target)
 	if err == nil && slices.ContainsFunc(found, isUnknownKey) {
 		err = asTypeError(found) // decode ignores unknown keys

@@ -1,12 +1,13 @@
 package rewriteyaml
 
 // Checking a value that one of this module's UnmarshalYAML methods reads. These methods refuse unknown keys and
-// wrong types themselves. But they never see a tag or a null key, and cannot tell a blank value from the word
-// null, so the checker looks for those. A method describes its keys in a yamlread.Outline, in one of three ways:
+// wrong types themselves. But they never see a tag or a null key, and cannot tell a blank "host:" from "host: null".
+// So outlinedValue, the entry point, looks for those mistakes, and for repeated keys. It learns which keys the
+// method reads from the method's yamlread.Outline, in which at most one of these fields is set:
 //
 //	Fields  the exact keys, as for a rewrite.Rule; the checker renames a written Hook to hook
-//	Form    a struct whose fields the method finds in any letter case, as for a redirect.Rule
-//	Only    the few keys that the method reads among many that it ignores, as for a visibility.Config
+//	Form    a struct whose fields are the keys, in any letter case; further down, the type of the field at hand
+//	Only    the few keys that the method reads among many that it ignores, each with the outline of its value
 
 import (
 	"reflect"
@@ -42,18 +43,18 @@ func (c *checker) outlinedValue(written *yaml.Node, outline *yamlread.Outline, a
 	return withContent(n, items)
 }
 
+// outlinedMapping returns a copy of n in which the keys are spelled as in outline.Fields.
 func (c *checker) outlinedMapping(n *yaml.Node, outline *yamlread.Outline, at place) *yaml.Node {
 	keyForMethod := func(key string) string {
 		i := slices.IndexFunc(outline.Fields, func(name string) bool { return strings.EqualFold(name, key) })
-		if i < 0 || at.inMethod {
+		if i < 0 || at.inMethod { // below another UnmarshalYAML, keys keep their letter case
 			return key
 		}
 		return outline.Fields[i]
 	}
 	// Two keys for which identify returns the same are reported as repeated.
 	identify := func(key *yaml.Node) any {
-		// In {status: 301, Status: 302}, the method would take both keys for one field, and lose the first value.
-		// The form of a nested value may be a map, whose keys are distinct in different letter cases.
+		// With a Form, {status: 301, Status: 302} sets one field twice. In a Go map, the two keys would be distinct.
 		if outline.Form != nil && outline.Form.Kind() != reflect.Map {
 			return strings.ToLower(key.Value)
 		}
@@ -68,16 +69,17 @@ func (c *checker) outlinedMapping(n *yaml.Node, outline *yamlread.Outline, at pl
 
 // outlinedMember checks a key and its value in a mapping with the given outline, and returns the value.
 func (c *checker) outlinedMember(m member, outline *yamlread.Outline, at place) *yaml.Node {
-	inner, isRead := outline.Only[m.name()]
+	inner, isRead := outline.Only[m.name()] // inner is nil for Fields and Form
 	if outline.Only != nil && !isRead {
 		return c.untyped(m.value, stringType) // the method ignores the value, so only repeated keys matter
 	}
-	if !c.checkKey(m, stringType, at) {
+	if !c.checkKey(m, stringType, at) { // such as a null key
 		return m.value
 	}
 	if inner == nil || !inner.MayBeBlank {
 		c.checkBlank(m)
 	}
+	// Descend into the value. With a Form, its outline comes from the type of the key's field.
 	at.key, at.part = m.name(), ""
 	if outline.Form == nil {
 		return c.outlinedValue(m.value, inner, at)

@@ -7,14 +7,6 @@
 // The core packages of this module do not import this one, so they do not link yaml.
 package rewriteyaml
 
-// Unmarshal works in four steps:
-//
-//  1. It parses the file into a tree of yaml.Nodes, and picks the one document that has content.
-//  2. It bounds how much the aliases repeat (aliases.go).
-//  3. It checks the tree against the target's type, and makes a copy in which the keys are spelled as package
-//     yaml expects, such as allowedhosts for allowedHosts (check.go). Any mistake ends the work here.
-//  4. It lets package yaml decode that copy into the target, which no earlier step has touched.
-
 import (
 	"fmt"
 	"io"
@@ -37,6 +29,8 @@ import (
 // The result differs only where yaml.v3 would lose a key. A mapping's own key overrides a merged one, even in
 // another letter case. And a key that names a field of this module's structs, whatever its letter case, goes to
 // that field and not to an inline map.
+//
+// The two sections on methods matter only if v contains a type from outside this module that has an UnmarshalYAML.
 //
 // # Other forms
 //
@@ -102,11 +96,11 @@ import (
 //   - The method is not called for a value that the type's UnmarshalText reads.
 //   - A struct that embeds such a type inherits the method, which does not read the struct's other fields, so give
 //     the embedded field a name.
-//   - The method first gets the keys of untagged fields in lower case, and as they are written only if the first
-//     call does not give the same value. So if it knows a key as maxConns, give the field that name in a tag, or
-//     its check of the field can go unnoticed.
-//   - If both calls fail, the first error is reported if that call has read every value, and otherwise the second.
-//     To find that out, Unmarshal may encode the value, and call the method a third time.
+//   - For an untagged field MaxConns, the method gets the file's key maxConns as maxconns. Only if that call fails
+//     or gives another value may it be called with the key as written. So if the method knows the key as maxConns,
+//     give the field that name in a tag, or its check of the field can go unnoticed.
+//   - If both calls fail, the first call's error is reported if that call has read every value, and otherwise the
+//     second's. To find that out, Unmarshal may encode the value, and call the method a third time.
 //
 // If such a method does more than validate, change its import. If the type is not yours, wrap it in a struct whose
 // own method passes the result of yaml.Marshal(node) to the other library, with a pointer to the wrapped field. That
@@ -125,6 +119,8 @@ import (
 //   - The method fails half-way, say because the plugin is not listed, and the file also has a mapping that two
 //     readers share. A struct shares its mapping with an inline struct that has UnmarshalYAML(*yaml.Node). So does
 //     a method that first calls the UnmarshalYAML of a visibility.Config, and then reads keys of its own.
+//   - The method fails half-way, and the file also has an ingress.Entry in the form that yaml.Marshal writes, such
+//     as {pattern: {path: /a}} instead of {path: /a}.
 //
 // # Limits
 //
@@ -138,6 +134,8 @@ func Unmarshal(data []byte, v any) error {
 	if target.Kind() != reflect.Pointer || target.IsNil() {
 		return fmt.Errorf("rewriteyaml: cannot decode into %T: pass a pointer that is not nil, such as &config", v)
 	}
+	// Step 1: parse the file into trees of yaml.Nodes, and pick the one document that has content. The checker
+	// collects the mistakes of steps 1 to 3, which it calls faults.
 	file, syntax := document.ParseTrees(data)
 	c := newChecker(file)
 	if syntax != nil {
@@ -147,16 +145,20 @@ func Unmarshal(data []byte, v any) error {
 	if index < 0 && syntax == nil {
 		return errEmpty
 	}
+	// Step 2: bound how much the aliases repeat (aliases.go).
 	if index < 0 || !c.checkAliases(file.Documents[index]) {
 		return c.err()
 	}
+	// Step 3: check the tree against the target's type (check.go). The result is a copy in which the keys are
+	// spelled as package yaml expects, such as allowedhosts for allowedHosts.
 	checked := *file.Documents[index]
 	checked.Content = []*yaml.Node{c.value(checked.Content[0], target.Type().Elem(), place{})}
 	if len(c.faults) > 0 {
 		return c.err()
 	}
-	// A method that has failed on a zero value may decode more now, which the checker has not seen. KnownFields
-	// refuses unknown keys there. But if two readers share a mapping, it would make each refuse the other's keys.
+	// Step 4: let package yaml decode that copy into v, which is untouched so far. locate adds a line to an error.
+	// An UnmarshalYAML that has failed in its trial on a zero value may decode more now, which step 3 has not seen.
+	// KnownFields refuses unknown keys there, but would make two readers of one mapping refuse each other's keys.
 	gainsFromKnownFields := c.hasFailedTrial && !c.hasSharedKeys
 	if c.needsKnownFields || gainsFromKnownFields {
 		return c.locate(decodeKnownFields(file.Text, index, &substitution{checked.Content[0], v}))
