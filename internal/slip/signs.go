@@ -1,16 +1,14 @@
 package slip
 
-// This file has the signs that literal text was meant as a pattern. Real addresses contain every
-// kind of punctuation, so a sign is a whole idiom: /c++, /a[1] and /wiki/Special:Export have none.
+// Finding signs that literal text was meant as a pattern, such as the star of /assets/*. Real addresses contain
+// every kind of punctuation, so a sign is a whole idiom: /c++, /a[1] and /wiki/Special:Export have none.
 //
-// Four functions look for a parameter in the syntax of other routers, such as /:post. A false finding can make a
-// program refuse a sound rule or route, so the first three are cautious. Only the last function may guess.
+// There is one entry point for each kind of text: InPath, InTemplate, InName, IsPatternValue and ParameterInRegex.
+// A false finding can make a program refuse a sound rule or route, so they are cautious. For example, a doubtful
+// segment such as /:post* counts as a parameter only with a "usual" name such as id or path (see usualName).
+// Only LikelyParameter may guess.
 //
-//	function           searches                   finds    but not
-//	routerParameter    paths and templates        /:post   /:path*
-//	repeatedParameter  templates                  /:path*  /:post*, since post is not in usualName
-//	ParameterInRegex   expressions                /:post   /:post* and /:post$
-//	LikelyParameter    expressions of redirects   /:post*  /:post
+// Each mayHave function is only a shortcut, which spares most texts the regular expressions.
 
 import (
 	"regexp"
@@ -29,7 +27,7 @@ const (
 	FinalWildcard                 // /assets/*
 	Parameter                     // /users/:id and /users/*/files
 	Placeholder                   // /users/{id}
-	Beside                        // /files/{path}*, with another router's syntax beside a parameter
+	Beside                        // /files/{path}*, where the star beside the parameter is another router's syntax
 )
 
 // InPath returns the sign that a literal path has, and its offset.
@@ -52,7 +50,7 @@ func InPath(path string) (sign Sign, offset int) {
 	return 0, -1
 }
 
-// expression returns the offset of the sign Expression, or -1.
+// expression returns the offset of an idiom of regular expressions, or of the star in /*.png, or -1.
 func expression(path string) int {
 	if i := regexIdiom(path); i >= 0 {
 		return i
@@ -75,8 +73,8 @@ func placeholder(path string) int {
 	return -1
 }
 
-// InTemplate returns the sign that a path template has, and its offset. The sign is any but Placeholder.
-// It also searches inside braces, so /{id:[0-9]+} has the sign Expression.
+// InTemplate returns the sign that a path template has, and its offset. Since /users/{id} is a sound template,
+// the sign is never Placeholder. It also searches inside braces, so /{id:[0-9]+} has the sign Expression.
 func InTemplate(template string) (sign Sign, offset int) {
 	if !mayHaveSign(template) {
 		return 0, -1
@@ -196,8 +194,8 @@ func ParameterInRegex(expr string) int {
 }
 
 // LikelyParameter returns the offset of a segment such as :post* or :lang?, whose name need not be a usual one,
-// or -1. It can be wrong, so it is only for lists of redirects, where a finding disables no route and fails no
-// command.
+// or -1. It is for what ParameterInRegex leaves out, and does not find a plain :post. It can be wrong, so it is
+// only for lists of redirects, where a finding disables no route and fails no command.
 func LikelyParameter(expr string) int {
 	if !strings.Contains(expr, "/:") {
 		return -1
@@ -294,17 +292,18 @@ func mayHaveSign(text string) bool {
 	return false
 }
 
+// preamble matches what people write in front of a path by mistake.
 var preamble = lazily(strings.Join([]string{
-	`^[\s\x{A0}!~=*]`, // a space, a negation, a modifier of nginx or a wildcard
-	`^[^/]*\s\^?/`,    // a method
-	`^\^?(?:(?:[\w-]+\\?\.)+[A-Za-z]+|[\w.-]+:\d+|localhost|https?\??:)/`, // a host or a scheme
+	`^[\s\x{A0}!~=*]`, // a space, or the first character of !/admin, ~ /admin (nginx) or */admin
+	`^[^/]*\s\^?/`,    // GET /admin
+	`^\^?(?:(?:[\w-]+\\?\.)+[A-Za-z]+|[\w.-]+:\d+|localhost|https?\??:)/`, // shop.example/admin and https://
 }, "|"))
 
 // HasPreamble reports whether text, which lacks its first slash, begins with something that is no part of
 // a path, as "GET /admin" does. A slash in front would make it valid, but it would match nothing.
 func HasPreamble(text string) bool {
 	first, _, _ := strings.Cut(text, "/")
-	isRelative := IsScript(first) && !strings.ContainsAny(first, " !~=*")
+	isRelative := IsScript(first) && !strings.ContainsAny(first, " !~=*") // index.php/a only looks like a host
 	return preamble().MatchString(text) && !isRelative
 }
 
