@@ -1,18 +1,14 @@
 package rewritehttp
 
-// How the transport of NewProxy reads and closes the body of a request.
+// Keeping a request's body usable for a retry, without leaving it open for too long. The entry point is wrapBody.
 //
-// A transport closes the body even after a failed dial. But the caller may then give the request to another
-// backend, so the client's body, pr.In.Body, has to stay open until it is "claimed" by this backend. A read claims
-// it, and in HTTP/2 a response does too. The transport may also be reading a substitute, which is a body that the
-// caller has put in pr.Out, or the wrapper that httputil puts there in Go 1.26. The transport's Close does this:
+// A transport closes the body even after a failed dial, but the caller may then give the request to another
+// backend. So the wrappers here keep the client's body, pr.In.Body, open until this backend has "claimed" it.
+// The first read claims the body, and in HTTP/2 a response does too.
 //
-//	client  the transport reads  the client's body is closed             the substitute is closed
-//	HTTP/1  the client's body    if it is claimed, unless it has Seek    -
-//	HTTP/1  a substitute         only if the substitute closes it        at once
-//	HTTP/2  either               now if it is claimed, or on the claim   when the request has ended
-//
-// In Go 1.27, httputil has no wrapper, and closes the client's body itself when ServeHTTP returns.
+// The transport may be reading a "substitute" instead of the client's body. That is a body that the caller has put
+// in pr.Out, or the wrapper that httputil puts there in Go 1.26. (In Go 1.27, httputil has no wrapper, and closes
+// the client's body itself when ServeHTTP returns.)
 
 import (
 	"context"
@@ -24,7 +20,7 @@ import (
 	"sync/atomic"
 )
 
-// wrapBody gives pr.Out the body that suits the client's protocol.
+// wrapBody wraps pr.Out.Body as the client's protocol requires. In HTTP/1, a substitute with Seek needs no wrapper.
 func wrapBody(pr *httputil.ProxyRequest) {
 	body := pr.Out.Body
 	if body == nil || body == http.NoBody {
@@ -52,9 +48,9 @@ type seekingNopCloser struct{ io.ReadSeeker }
 
 func (seekingNopCloser) Close() error { return nil }
 
-// An http2Body lets the transport close the client's body even through the wrapper of Go 1.26, which ignores Close
-// because closing blocks in HTTP/1. The transport waits for its pending read, and if the client is silent, only
-// closing ends that read. Without this type, a gRPC stream would hang whenever the backend ends first.
+// An http2Body keeps a gRPC stream from hanging when the backend ends first. The transport then waits for its
+// pending read, and if the client is silent, only closing the client's body ends that read. The wrapper of Go 1.26
+// ignores Close, because closing blocks in HTTP/1. So this type bypasses any substitute, and closes clientBody itself.
 type http2Body struct {
 	body         io.ReadCloser // what the transport reads
 	isClientBody bool          // body is clientBody itself
@@ -78,6 +74,8 @@ func (b *http2Body) Read(p []byte) (int, error) {
 	return b.body.Read(p)
 }
 
+// Close closes the client's body if it is claimed, and otherwise leaves that to claim. A substitute is closed
+// only when the request has ended.
 func (b *http2Body) Close() error {
 	wasClosed := b.isClosed.Swap(true)
 	if !wasClosed && !b.isClientBody {
@@ -100,9 +98,9 @@ func claimBody(r *http.Request) {
 	}
 }
 
-// An http1Body remembers that it has been read to its end. The transport reads once more after the last byte, and
-// the proxy's http.Server closes the body when the response begins. A read after that close fails, which would make
-// the transport cut off the response. So that failure becomes io.EOF. See https://go.dev/issue/40747.
+// An http1Body keeps the transport from cutting off a response. The transport reads once more after the last byte
+// of the request's body. If the response has begun by then, the proxy's http.Server has closed that body, and the
+// read fails. This type turns that failure into io.EOF. See https://go.dev/issue/40747.
 type http1Body struct {
 	body         io.ReadCloser
 	isClientBody bool
@@ -127,6 +125,8 @@ func (b *http1Body) Read(p []byte) (int, error) {
 	return n, err
 }
 
+// Close leaves the client's body open unless it is claimed. A substitute is closed at once, and decides
+// itself whether to close the client's body.
 func (b *http1Body) Close() error {
 	if b.isClientBody && !b.isClaimed.Load() {
 		return nil

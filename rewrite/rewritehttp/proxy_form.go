@@ -1,15 +1,17 @@
 package rewritehttp
 
-// How NewProxy keeps a backend from getting query pairs that a check of the request's Form has not seen.
+// Keeping a client from smuggling a query pair past a middleware's check.
 //
-// A check, such as a middleware that refuses FormValue("admin"), sees only the pairs that package url can parse.
-// It misses ?x=1;admin=1, in which a backend may find the pair admin=1. The proxy normally sends the query byte
-// for byte, but has two defenses if the form has been parsed. Where formMayLackPairs holds, it drops the pairs
-// that do not parse. Where dropping would not be enough, checkParsedForm refuses the request.
+// Say that a middleware refuses requests with FormValue("admin"). It misses ?x=1;admin=1, because package url
+// skips a pair with a semicolon, but a backend may find admin=1 there. NewProxy normally sends the query byte for
+// byte. Once a handler has parsed the form, it has two defenses, which are the entry points of this file:
 //
-// Rules may have changed the query on its way here, so earlier queries are examined too. A handler that copies
-// the request to rewrite it leaves an httpcopy.Record. That has the URL before this rewrite and those around it
-// (Client), and the URL afterwards (NewPath and Query). A rewrite in place leaves no Record.
+//   - If formMayLackPairs holds, the proxy drops the pairs that do not parse.
+//   - If dropping would not be enough, checkParsedForm refuses the request.
+//
+// Rules may have changed the query since the check, so earlier queries count too. Each handler that rewrites a copy
+// of the request leaves an httpcopy.Record, in which Client is the URL before the first such rewrite, and NewPath
+// and Query are the result of this one. A rewrite in place leaves no Record.
 
 import (
 	"fmt"
@@ -39,8 +41,8 @@ func formMayLackPairs(r *http.Request) bool {
 	// A middleware may have replaced that query, say from a header, so look at what the first rewrite got.
 	first := httpcopy.RecordOf(r).First()
 	if first == nil {
-		// No Record tells the earlier query, so drop pairs as httputil does. The exception is a query that a rule has
-		// rewritten in place, which shows because that sets Form to nil, but leaves PostForm.
+		// The earlier query is unknown, so drop pairs as httputil does, unless a rule has rewritten the query in
+		// place. Such a rule sets Form to nil, but leaves PostForm.
 		ruleHasDiscardedForm := r.Form == nil && r.PostForm != nil
 		return !ruleHasDiscardedForm
 	}
@@ -78,19 +80,21 @@ func hasTooManyPairs(r *http.Request, queries ...string) bool {
 	return err != nil
 }
 
-// mayUseUnparsedPair reports whether a template may have taken its value from a pair that does not parse.
-// RewriteURL removes the pair and escapes the value, so ?id=7; can become /users/7%3B, and no pair is left to drop.
-// The function guesses from two signs: such a pair has vanished, and the result has an escaped ";" or "%". It
-// misses a template that keeps the pair, and mistakes actions such as LowerPath and SetPath for templates.
+// mayUseUnparsedPair reports whether a rule's template may have taken its value from a pair that does not parse.
+// For example, RewriteURL can turn ?id=7; into /users/7%3B. The check has not seen that id, and no pair is left to
+// drop. The answer is a guess: it misses a template that keeps the pair, and mistakes actions such as LowerPath
+// and SetPath for templates.
 func mayUseUnparsedPair(rec *httpcopy.Record) bool {
 	_, _, isWithoutTemplate := rec.Result.Splice() // holds if at most a prefix of the path has changed
 	if isWithoutTemplate {
 		return false
 	}
+	// First sign: the result has an escaped ";" or "%", the characters that keep a pair from parsing.
 	result := strings.ToUpper(rec.NewPath + rec.Query())
 	if !strings.Contains(result, "%3B") && !strings.Contains(result, "%25") {
 		return false
 	}
+	// Second sign: a pair that does not parse has vanished from the query.
 	isKept := map[string]bool{}
 	for pair := range strings.SplitSeq(rec.Query(), "&") {
 		isKept[pair] = true
