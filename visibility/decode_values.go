@@ -1,15 +1,19 @@
 package visibility
 
-// This file finds the mesh configuration among the values of a Helm chart. It can be in four places:
+// Reading a Config from the values of a Helm chart. The entry point is decoder.values. Istio's mesh configuration
+// can be in four places there:
 //
 //	meshConfig: {...}             read by Istio's own chart
 //	pilot: {meshConfig: {...}}    merged over the line above
-//	istiod:                       all that Istio's chart gets if an umbrella chart includes it
+//	istiod:                       all that Istio's chart gets if an umbrella chart includes it as a subchart
 //	  meshConfig: {...}
 //	  pilot: {meshConfig: {...}}  merged over the line above
 //
-// A mesh can have a defaultServiceExportTo without any serviceEntryVisibility, and then has a nil Config. So
-// the methods that read a mesh return the Config, and leave that list in d.exportTo as a second result.
+// Two settings of a meshConfig (fieldMesh) matter, and either may be absent. So d.mesh, which reads one meshConfig,
+// has two results, as do the methods here. They return serviceEntryVisibility (fieldVisibility) as a Config or nil,
+// and leave defaultServiceExportTo (fieldExportTo) in d.exportTo.
+//
+// A member is one key of a JSON object with its value. A path, such as "istiod.pilot", only serves error messages.
 
 import (
 	"reflect"
@@ -25,8 +29,8 @@ const (
 	fieldPilot = "pilot"
 )
 
-// isValues reports whether an object with these fields has a meshConfig, or a setting of
-// one, where Istio's chart or an umbrella chart has its values.
+// isValues reports whether a document with these top-level members is the values of a chart. That is so if it
+// has a meshConfig, or if hasMesh holds for its istiod or pilot.
 func isValues(top []member) bool {
 	return hasField(top, fieldMesh) || slices.ContainsFunc(top, func(m member) bool { return isIstiodOrPilot(m) && hasMesh(m.Value, 1) })
 }
@@ -58,7 +62,7 @@ func (d *decoder) values(top []member) *Config {
 		d.exportTo = exportToAtTop
 		return atTop
 	case atTop == nil && exportToAtTop == nil: // only istiod has settings
-	case !reflect.DeepEqual(atTop, inIstiod) || !reflect.DeepEqual(exportToAtTop, d.exportTo):
+	case !reflect.DeepEqual(atTop, inIstiod) || !reflect.DeepEqual(exportToAtTop, d.exportTo): // both, and they differ
 		d.errs.addf(joinPath(fieldIstiod, fieldMesh), "an umbrella chart reads these settings, but Istio's own chart reads the different ones outside %s: remove those that your chart ignores", fieldIstiod)
 	}
 	return inIstiod
@@ -93,7 +97,7 @@ func (d *decoder) mergeMeshOver(base *Config, path string, fields []member) *Con
 	c := d.mesh(path, fields)
 	if !hasField(fields, fieldVisibility) {
 		c = base
-	} else if c != nil && base != nil {
+	} else if c != nil && base != nil { // both have a serviceEntryVisibility, so base fills in what c leaves out
 		overriding := d.nestedMembers(path, fields, fieldVisibility)
 		if !hasField(overriding, "defaultVisibility") {
 			c.DefaultVisibility = base.DefaultVisibility
@@ -146,8 +150,7 @@ func (d *decoder) rejectHelmValues(spec []member) {
 	d.rejectSettings(joinPath(pilot, fieldMesh), d.nestedMembers(pilot, d.nestedMembers(path, values, fieldPilot), fieldMesh), remedy)
 }
 
-// rejectSettings records an error for each visibility setting of a mesh configuration that
-// is not read.
+// rejectSettings records an error for each of the two settings in a meshConfig that is in the wrong place.
 func (d *decoder) rejectSettings(path string, mesh []member, remedy string) {
 	d.checkMisspelled(path, mesh, meshNames)
 	for _, m := range mesh {

@@ -1,12 +1,17 @@
 package visibility
 
-// This file compares the lookups of two indexes. Arrays of two hold the old state and then the new one.
+// Finding the names that resolve differently in two indexes, and for which clients. A client is the namespace from
+// which a lookup is made. The entry point is Diff. Arrays of two hold the old state and then the new one.
 //
-// A client is the namespace from which a lookup is made. Trying every client for every name would be too slow.
-// But an index has a view (slot.go) for each host or prefix: at most one canonical entry, which every client can
-// see, and overrides for the clients that get something else. So Diff looks up each name once for defaultClient,
-// and once for each of the few special clients whose result may differ. The exact view is that of the name
-// itself, and the wider views are those of the wildcards or prefixes that contain the name.
+// Trying every client for every name would be too slow. But an index has a "view" of each name (slot.go): at most
+// one "canonical" entry, which every client can see, and "overrides" for single clients. So Diff looks up a name
+// once for all ordinary clients (defaultClient), and once for each of the few others (specialClients).
+//
+// Say that namespace a makes its public entry for api.example.com private. The old view has that entry as its
+// canonical one, and the new view has only an override for a. Two lookups show that all clients but a lose the host.
+//
+// That view is the name's "exact" view. A lookup may also use "wider" views, such as that of *.example.com, or that
+// of 10.0.0.0/8 for 10.1.0.0/16.
 
 import (
 	"cmp"
@@ -78,8 +83,8 @@ func Diff(before, after *Index) []Change {
 	return list
 }
 
-// diffHost returns the changes for one host key: those of LookupHost, and then
-// those of LookupDNS that differ from them.
+// diffHost returns the changes for one host: those of LookupHost, and then those of LookupDNS that differ from
+// them. The key is the host as an index stores it, such as ".example.com" for *.example.com.
 func diffHost(key string, indexes [2]*Index) []Change {
 	name := hostOf(key)
 	host := comparison{[2]probe{hostProbe(indexes[0], key, false), hostProbe(indexes[1], key, false)}, nil}
@@ -101,8 +106,7 @@ func diffHost(key string, indexes [2]*Index) []Change {
 	return list
 }
 
-// diffAddress returns the changes for one prefix. changedOwnersOf holds the
-// result of changedOwners for every prefix.
+// diffAddress returns the changes for one prefix. changedOwnersOf holds changedOwners of every prefix.
 func diffAddress(p netip.Prefix, indexes [2]*Index, changedOwnersOf map[netip.Prefix][]string) []Change {
 	c := comparison{[2]probe{addressProbe(indexes[0], p), addressProbe(indexes[1], p)}, nil}
 	name := p.String()
@@ -121,8 +125,7 @@ func diffAddress(p netip.Prefix, indexes [2]*Index, changedOwnersOf map[netip.Pr
 	return groupChanges(name, c.specialClients(), c.changed)
 }
 
-// changedOwners returns the namespaces that have their own entry for p in
-// exactly one of the indexes.
+// changedOwners returns the namespaces that gain or lose an entry of their own for p.
 func changedOwners(p netip.Prefix, indexes [2]*Index) []string {
 	var own [2]map[string]bool
 	for i, x := range indexes {
@@ -184,8 +187,7 @@ func addressProbe(x *Index, prefix netip.Prefix) probe {
 	return p
 }
 
-// resolve returns the entry that a client gets, and whether it comes from the
-// exact view rather than a wider one.
+// resolve returns the entry that a client gets, and whether it comes from the exact view rather than a wider one.
 func (p *probe) resolve(client string) (ref Ref, exact bool) {
 	r := p.find(client)
 	if r == nil {
@@ -198,8 +200,7 @@ func (p *probe) resolve(client string) (ref Ref, exact bool) {
 	return r.Ref, exact
 }
 
-// hasCanonical reports whether the exact view has an entry that every client
-// can see.
+// hasCanonical reports whether the exact view has an entry that every client can see.
 func (p *probe) hasCanonical() bool { return p.exact != nil && p.exact.canonical != nil }
 
 // An outcome is the entry that a client gets from each index.
@@ -213,8 +214,7 @@ type comparison struct {
 	changedWiderOwners map[string]bool
 }
 
-// resolve returns a client's outcome, and whether either side is an exact
-// match.
+// resolve returns a client's outcome, and whether at least one of its two entries comes from an exact view.
 func (c *comparison) resolve(client string) (o outcome, exact bool) {
 	before, exactBefore := c.probes[0].resolve(client)
 	after, exactAfter := c.probes[1].resolve(client)
@@ -229,8 +229,7 @@ func (c *comparison) changed(client string) (o outcome, exact bool) {
 	return o, exact && o.before != o.after
 }
 
-// sameViews reports whether c and other consult the same views, and so have the
-// same outcomes.
+// sameViews reports whether c and other consult the same views, and so have the same outcomes.
 func (c *comparison) sameViews(other *comparison) bool {
 	for i := range c.probes {
 		if c.probes[i].exact != other.probes[i].exact || !slices.Equal(c.probes[i].wider, other.probes[i].wider) {
@@ -246,15 +245,7 @@ const defaultClient = "*"
 
 // specialClients returns the clients whose outcome may differ from that of defaultClient. A client with an
 // override in an exact view always counts. One with an override in a wider view counts only if it will appear in
-// the result, as a change or as an exception, which keeps the cost of Diff linear:
-//
-//	row  exact views with a canonical entry   clients that are added from the wider views
-//	1    neither                              none, since their changes are listed under the wider name
-//	2    one, for a host or single address    those in the index that lacks the canonical entry
-//	3    one, for a prefix                    those in both indexes
-//	4    both, for a host or single address   none, since the exact view always wins
-//	5    both, for a prefix, the same entry   only changedWiderOwners
-//	6    both, for a prefix, another entry    those in both indexes, since a client's own wider prefix wins
+// the result, as a change or as an exception, which keeps the cost of Diff linear.
 func (c *comparison) specialClients() map[string]bool {
 	set := make(map[string]bool)
 	add := func(v *view) {
@@ -268,28 +259,33 @@ func (c *comparison) specialClients() map[string]bool {
 		}
 	}
 	if !c.probes[0].hasCanonical() && !c.probes[1].hasCanonical() {
-		return set // row 1
+		return set // the other clients use wider views both times, so their changes are listed under a wider name
 	}
 	o, _ := c.resolve(defaultClient)
-	// Rows 2, 3 and 6. changedWiderOwners is not nil exactly if the name is a prefix.
+	// In two cases, defaultClient sees a change that a client with an override in a wider view may not share:
+	//   - Only one index has a canonical entry. In the example, a client that has its own *.example.com falls back
+	//     on that entry, while the others lose the host.
+	//   - The name is a prefix (changedWiderOwners is not nil) whose entry changes. A client's own wider prefix
+	//     beats both the old entry and the new one.
 	if c.probes[0].hasCanonical() != c.probes[1].hasCanonical() || c.changedWiderOwners != nil && o.before != o.after {
 		for _, p := range c.probes {
 			if p.hasCanonical() && c.changedWiderOwners == nil {
-				continue // row 2: in this index, the exact view wins for every client
+				continue // for a host or single address, this index never gets as far as the wider views
 			}
 			for _, v := range p.wider {
 				add(v)
 			}
 		}
 	} else {
-		maps.Copy(set, c.changedWiderOwners) // rows 4 and 5
+		// Both indexes have a canonical entry. For a host or single address, no wider view matters then. For a
+		// prefix, the entry is the same, so only a client that gains or loses its own wider prefix sees a change.
+		maps.Copy(set, c.changedWiderOwners)
 	}
 	return set
 }
 
-// groupChanges returns one Change for each distinct outcome that changed
-// reports. Namespaces that are not in clients share the outcome of
-// defaultClient.
+// groupChanges returns one Change for each distinct outcome that changed reports. The Change of defaultClient comes
+// first, and lists in Except the clients that do not share it. Each other Change lists its clients in Only.
 func groupChanges(name string, clients map[string]bool, changed func(client string) (outcome, bool)) []Change {
 	defaultOutcome, defaultChanged := changed(defaultClient)
 	var except []string
