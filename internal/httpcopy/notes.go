@@ -1,11 +1,13 @@
 package httpcopy
 
-// What an inner handler tells the outer ones about the response.
+// Notes, with which nested handlers avoid undoing the same rewrite twice in a response.
 //
-// Several places can map one response back to the client's URLs: a proxy, then the ResponseWriters around it.
-// Each reads the notes in the Record (see record.go) of its own request, so as not to undo a rewrite twice. A
-// proxy inside Mount("/en") that has turned the Location /login into /en/login leaves a note about /en/login in
-// the mount's Record, and the mount then adds no second /en. rewritehttp/nested.go has the whole protocol.
+// A proxy inside Mount("/en") turns the backend's Location /login into /en/login. The mount's ResponseWriter
+// sees that header next, and must not add a second /en. So the proxy calls AddNote on the mount's Record (its
+// state for this request; see record.go), and the mount finds that note with IndexNotes.
+//
+// A "place" is anything that maps the response: first a proxy, then the ResponseWriters ("writers") around it.
+// Each reads only the Record of its own request. rewritehttp/nested.go decides which Records get which notes.
 
 import "strings"
 
@@ -31,11 +33,11 @@ const (
 	// HostFilled is left in all Records by a place that has given the client's host to a URL such as
 	// https:///x. The reader keeps that host, and maps the path.
 	HostFilled
-	// DomainLeft accompanies Done in the Records outside a mount, if a place inside has exempted only a
-	// cookie's Path. In "id=1; Path=/; Domain=internal", the reader keeps the Path but maps the Domain.
+	// DomainLeft limits a Done on a cookie to its Path: in "id=1; Path=/; Domain=internal", the reader still maps
+	// the Domain. A place inside a mount that has exempted only the Path leaves it in the Records outside.
 	DomainLeft
-	// DomainDone cancels DomainLeft in the Record of a mount. It is left by a writer inside that mount which
-	// has since mapped or exempted the Domain.
+	// DomainDone cancels DomainLeft. A writer that has obeyed DomainLeft, and has mapped or exempted the Domain,
+	// leaves it for the mount around it, which would otherwise map the Domain again.
 	DomainDone
 )
 

@@ -25,8 +25,8 @@ type Change struct {
 // A Record is the context of a copy that remembers its rewrite. Allocating is most of what a
 // middleware costs, so it holds the request itself.
 type Record struct {
-	copyContext
-	request http.Request
+	copyContext              // has the parent Context, and url, the URL of the copy
+	request     http.Request // the copy
 
 	// The caller may set these before it makes the copy.
 	Router  rewrite.Router   // if it is nil, it becomes that of the outer Record
@@ -48,8 +48,8 @@ type Record struct {
 	Result  rewrite.Result
 }
 
-// Copy implements rewritehttp.WithInverse in the memory of rec, which becomes the context of the
-// copy. oldPath is the escaped path of r if the caller has it and c.After is clean, and otherwise empty.
+// Copy returns a copy of r that has the URL c.After, and rec as its context. It implements rewritehttp.WithInverse.
+// oldPath only saves work, and may be empty. Otherwise it is the escaped path of r, and c.After must be clean.
 func (rec *Record) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
 	rec.Context, rec.url, rec.FollowsForm = r.Context(), *r.URL, HasParsedForm(r)
 	rec.Client, rec.NewPath, rec.Result = c.Before, c.After.Path, c.Result
@@ -75,13 +75,13 @@ func (rec *Record) CopyForward(r *http.Request, c *Change) *http.Request {
 
 // inherit makes rec, which has only its own rewrite, include those of outer.
 //
-// A splice is a Result that replaces a prefix, and records only byte counts. If something else has changed the
-// path since outer, as a proxy does by adding the base path /v2, those counts do not add up with the outer
-// ones, so the new splice is dropped. An Inverse still finds the inserted prefix by comparing the paths: if
-// the outer rules have left /cart, and /x/v2/cart is sent, then /x/v2 was inserted.
+// Usually the two Results are joined. The exception is a new Result that only replaces a prefix (a splice), when
+// something else has changed the path since outer. A splice holds only byte counts, which would then not add up,
+// so it is dropped. Suppose that the outer rules leave /cart, a proxy makes /v2/cart, and the new rule adds /x.
+// An Inverse still finds the inserted /x/v2, by comparing /cart with the path that was sent.
 func (rec *Record) inherit(outer *Record) {
 	_, _, isSplice := rec.Result.Splice()
-	if !isSplice || rec.Client.Path == EscapedPath(&outer.url, "") {
+	if !isSplice || rec.Client.Path == EscapedPath(&outer.url, "") { // rec.Client is still this rewrite's input
 		rec.Result = outer.Result.Then(rec.Result)
 	} else {
 		rec.Result = outer.Result

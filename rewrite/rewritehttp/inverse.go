@@ -1,6 +1,6 @@
 package rewritehttp
 
-// Finding the inverse of the rewrites that a request went through.
+// Making the rewrite.Inverse that maps a request's response back. The entry point is the function Inverse.
 //
 // rewrite.NewInverse needs the URL on the client's side and on the upstream's. The first is in the Record that
 // the rewrites have left in the request's context. What is known of the second depends on who asks:
@@ -101,9 +101,10 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	if r.URL.Host != "" && r.URL.Host != httpcopy.Host(r) {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
-	// A handler may put the client's scheme and host into its URL to build links. That does not make it a proxy.
+	// r is a proxy's outgoing request if its URL names an upstream, or if NewProxy has made it (ProxiedOf). But a
+	// handler may also put the client's scheme and host into the URL that it was given, just to build links.
 	namesOwnHost := rec.OwnsURL(r) && strings.EqualFold(r.URL.Host, rec.Client.Host)
-	if namesUpstream(r) && !namesOwnHost || httpcopy.ProxiedOf(r) != nil { // the last is a request of NewProxy
+	if namesUpstream(r) && !namesOwnHost || httpcopy.ProxiedOf(r) != nil {
 		return inverseOfProxy(rec, r, aliases).WithRouter(rec.Router)
 	}
 	return inverseOfHandler(rec, r, aliases).WithRouter(rec.Router)
@@ -112,7 +113,7 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 // inverseOfProxy returns the inverse for a request that is sent to the upstream which its URL names.
 func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
 	upstream := currentURL(r)
-	if rec.IsOfMount() {
+	if rec.IsOfMount() { // the latest rewrite is a mount's, and no Middleware has followed
 		upstream.Path = withoutEdits(upstream.Path, rec.Mount())
 	}
 	x := exchangeOf(rec, r, upstream.Path)
@@ -129,30 +130,31 @@ func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rew
 	return inrewrite.WithExchange(rewrite.NewInverse(urlBeforeBalancer(rec), upstream, rec.Result, aliases...), x)
 }
 
-// inverseOfHandler returns the inverse for the request of a handler in this process. If that handler is
-// a proxy, only what SetUpstream has recorded is known of its upstream.
+// inverseOfHandler returns the inverse for the request of a handler in this process. That handler is the
+// upstream, so the two sides are normally rec.Client, /shop/cart, and the URL of r, /cart. Four independent cases
+// correct them. In the last two, the handler is itself a proxy, of which only SetUpstream has left a trace.
 func inverseOfHandler(rec *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
 	client, upstream := rec.Client, currentURL(r)
-	// A handler may change the path that it was given, as gin does to redirect /cart to /cart/. That path
-	// would not fit the recorded rewrite, so the recorded path is used instead.
+	// 1. The handler has edited its path, as gin does to redirect /cart to /cart/. That would not fit the recorded
+	// rewrite, so the recorded path is used. Directly behind a mount it always is, as in inverseOfMount.
 	isEdited := rec.OwnsURL(r) && !namesUpstream(r) && !strings.HasSuffix(upstream.Path, rec.NewPath)
 	if isEdited || rec.IsOfMount() {
 		upstream.Path = rec.NewPath
 	}
-	// Behind a balancer that ends TLS, the default port is 443, so //shop.example:443/login names this host.
+	// 2. A balancer has ended TLS. The default port is then 443, so //shop.example:443/login names this host.
 	if upstream.Scheme == "" && r.TLS == nil && httpcopy.TrustsHTTPS(rec) {
 		upstream.Scheme, client.Host = "https", strings.TrimSuffix(client.Host, ":443")
 	}
 	x := exchangeOf(rec, r, upstream.Path)
 	x.InProcess = true
-	// The handler is a proxy to an https backend, whose https URLs have to get the client's scheme. An empty
-	// upstream.Scheme stands for any scheme, and replaces an "http" that the request line may have supplied.
+	// 3. The backend uses https, and its https URLs have to get the client's scheme. An empty upstream.Scheme
+	// stands for any scheme, and replaces an "http" that the request line may have supplied.
 	if rec.HasSecureBackend() {
 		x.SecureBackend, upstream.Scheme = true, ""
 	}
-	// In a mount, SetUpstream has recorded the backend's address, so http://web:9001/login can be mapped here.
-	// That is better than leaving it to the mount, which does not know the prefix of a Middleware inside it.
-	// Only the mount knows a base path, however, so the URLs of a target that has one are left to the mount.
+	// 4. A mount knows the backend's address, so http://web:9001/login can be mapped here. That beats leaving it
+	// to the mount, which does not know the prefix of a Middleware inside it. But if the target has a base path,
+	// only the mount can remove that, so the URL is left to the mount.
 	if to := rec.Mount().Upstream(); to != nil && !to.HasBase() {
 		aliases, x.UpstreamPort = append(slices.Clip(aliases), to.Address), unusualPort(to.Address)
 		upstream.Scheme = to.Scheme

@@ -1,20 +1,20 @@
 package rewritehttp
 
-// Undoing each rewrite only once where several places map one response.
+// Undoing each rewrite only once, although nested handlers all map the same response back.
 //
-// A place is a proxy's ModifyResponse or a ResponseWriter, such as that of a mount (a Handler or Mount). Each
-// rewrite leaves a Record in the request's context. A place undoes the rewrites of its request's Record and of
-// the outer (earlier) ones, back to the innermost mount. It cannot ask whether a writer around it will map the
-// response too, because a middleware's writer may hide that one. So each place classifies a value by the notes
-// in its own Record, converts what is left to map, and leaves notes in the Records that later places read.
+// Take Mount("/shop", Mount("/en", proxy)), where the backend redirects to /login. The Location passes three
+// places that can map it, and each of them calls mapper.mapValue:
 //
-// Take Mount("/shop", Mount("/en", proxy)), where the backend redirects to /login:
+//	the proxy's ModifyResponse   makes /en/login, and leaves a note for the next place that this value is done
+//	the ResponseWriter of /en    finds the note, and keeps /en/login
+//	the ResponseWriter of /shop  has no note, and makes /shop/en/login
 //
-//	ModifyResponse   finds no note, makes /en/login, and notes that value as done in the Record of /en
-//	writer of /en    finds the note, and keeps /en/login
-//	writer of /shop  finds no note in its own Record, and makes /shop/en/login
+// A place cannot ask whether a writer around it will map the response too, because a middleware's writer may
+// hide that writer. So it must leave a note for every later place that would undo the same rewrite again.
 //
-// A change has to keep this: no later place undoes a rewrite again. tellUndone names an exception.
+// Notes are kept in Records. Each rewrite adds a Record to the request's context; the earlier ones are "outer".
+// A place reads the notes in its request's latest Record. It undoes the rewrites from there outwards, and stops
+// after that of the nearest mount (a Handler or Mount). Above, the first two places share the Record of /en.
 
 import (
 	"bytes"
@@ -36,17 +36,17 @@ const (
 	inMount                  // the writer of a Handler
 )
 
-// A mapper applies an Inverse to the header of one response, at one place. The kinds of notes are described
-// in internal/httpcopy/notes.go.
+// A mapper applies an Inverse to the header of one response, at one place. Its methods get one value and its
+// header h. h.mapWith(inverse, value) maps that value, and h.kind says whether it is a URL or a cookie.
 type mapper struct {
 	inverse        rewrite.Inverse
 	place          place
 	record         *httpcopy.Record   // from which the Inverse was made, or nil
 	mount          *httpcopy.Mount    // the innermost mount around this place, or nil
-	notes          httpcopy.NoteIndex // of the Record
-	public         httpcopy.Kinds     // the kinds of values in which Public says that the paths are the client's
+	notes          httpcopy.NoteIndex // those in record; httpcopy.NoteKind describes the kinds
+	public         httpcopy.Kinds     // where the handler writes the client's full paths; see Public
 	rewritesCancel bool               // the rules have changed the path, and then changed it back
-	restoredPrefix string             // the removed prefix, if the upstream's base path has put it back
+	restoredPrefix string             // "/en" if the rules remove /en and the target is http://web/en
 
 	filledHost string // the host given to a URL that had none; see empty_host.go
 }
@@ -87,10 +87,10 @@ type class uint8
 
 const (
 	unmapped   class = iota // all is left: the value is as the upstream or the handler wrote it
-	done                    // a place further inside has mapped it
+	done                    // a place further inside has mapped it, like /en/login at the writer of /en
 	pathDone                // it is a cookie of which only the Domain is left
 	verbatim                // its URL or Path is exempt from mapping; see isVerbatim
-	publicPath              // it has the client's path (see Public), so only scheme, host or Domain are left
+	publicPath              // the handler itself wrote /shop/en/login, so only scheme, host or Domain are left
 )
 
 // classify is the first step of mapValue. noted has the kinds of the notes on the value.
@@ -117,8 +117,9 @@ func (m *mapper) isVerbatim(h mappedHeader, value string) bool {
 	return inrewrite.Omits(m.inverse, h.kind) || value == m.mount.Referer && liesBelow(value, prefixOf(m.record))
 }
 
-// convert is the second step, which maps a value. Whatever the class, it applies explicit mappings and rejects
-// control bytes. Inverse.Without(h.kind) keeps a URL or a cookie's Path, but still maps a cookie's Domain.
+// convert is the second step, which maps what the class has left. Even a value that is done goes through an
+// Inverse, which applies the user's explicit rewrite.Mappings and rejects control bytes. Without(h.kind) makes
+// the Inverse keep a URL or a cookie's Path otherwise, but still map a cookie's Domain.
 func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
 	switch {
 	case c == unmapped:
@@ -133,9 +134,9 @@ func (m *mapper) convert(h mappedHeader, c class, value string) (to string) {
 	return to
 }
 
-// undo maps all of a value. If a proxy's target is http://web/v2, the mount around it expects URLs below the
-// base path /v2. No URL of a client leads to the upstream's /login, so the mount takes that value for one from
-// a handler in this process, such as the proxy's ErrorHandler, and tries it again as if there were no upstream.
+// undo maps all of a value. A mount may need two tries. If the proxy's target is http://web/v2, the Inverse of
+// the mount of /en maps only URLs below that base path, /v2. But a /login without a note may come from this
+// process, as from the proxy's ErrorHandler. So the second try ignores the upstream, and gives /en/login.
 func (m *mapper) undo(h mappedHeader, value string) string {
 	to, changed := h.mapWith(m.inverse, value)
 	if changed || m.place != inMount || !m.isOutsideBase(value) {
@@ -150,7 +151,7 @@ func (m *mapper) undo(h mappedHeader, value string) string {
 }
 
 // isOutsideBase reports whether a value that the mount has left unchanged lies outside the upstream's base
-// path. If that base path is the removed prefix, /shop, then /shop/login is unchanged although it lies inside.
+// path. With the target http://web/en, the value /en/login is unchanged although it lies inside.
 func (m *mapper) isOutsideBase(value string) bool {
 	to := m.mount.Upstream()
 	needsNoChange := m.restoredPrefix != "" && containsInAnySpelling(value, m.restoredPrefix)
@@ -164,10 +165,9 @@ func containsInAnySpelling(value, path string) bool {
 	return strings.Contains(value, path) || bytes.Contains(canonical(value), canonical(path))
 }
 
-// tellOuter is the third step. It leaves notes about to, which is what convert has made of value. Each case
-// writes to the Records of the later places that would otherwise repeat the work. Usually those end at the
-// innermost mount, because the mounts around it still have to add their prefixes. Only a verbatim value and a
-// public path must get no prefix at all, so their notes go to all Records.
+// tellOuter is the third step. It leaves notes about the mapped value, to, which the later places will see.
+// Most notes go no further than the nearest mount, /en, because /shop still has to add its prefix. Only a
+// verbatim value and a public path must get no prefix at all, so their notes go to all Records.
 func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 	switch {
 	case m.record == nil, c == done: // there is no Record to write to, or nothing new to say
@@ -181,14 +181,13 @@ func (m *mapper) tellOuter(h mappedHeader, c class, value, to string) {
 	case c == publicPath:
 		m.tellPublic(h, value, to)
 	case m.place == inMount: // c is unmapped from here on; a mount is the last to read its Record
-	case m.mount != nil && m.mount.IsLatestRewrite(m.record):
-		// This place has undone the mount's rewrite, so the mount must not. The exception is a value that has
-		// stayed unchanged because a Forward rule such as SetPath cannot be undone. The mount ignores Forward
-		// rules, so it can still add its prefix to that value.
+	case m.mount != nil && m.mount.IsLatestRewrite(m.record): // the proxy of the example
+		// This place has put /en back, so the mount must not. But the proxy cannot map a path if one of its own
+		// Forward rules, such as SetPath, cannot be undone. Then the value gets no note, and the mount adds /en.
 		if to != value || inrewrite.KnowsPathRewrite(m.inverse) {
 			m.tellDone(&m.mount.Record, h, to)
 		}
-	default:
+	default: // there is no mount, or a Middleware has rewritten the request inside it
 		m.tellUndone(h, value, to)
 	}
 }
@@ -220,23 +219,25 @@ func (m *mapper) tellPublic(h mappedHeader, value, to string) {
 	}
 }
 
-// tellUndone marks a value as done in the outer Records, where the latest rewrite is not a mount's but, for
-// example, a Middleware's. The note is about the value as it would be without explicit mappings. If such a
-// mapping has given another result, that result has no note, and so still gets the outer prefixes.
+// tellUndone marks a value as done in the outer Records, whose rewrites this place has undone along with its
+// own. With a Middleware that removes /shop and then one that removes /en, a place behind both makes
+// /shop/en/login. The note keeps a writer between the two from adding /shop again.
 func (m *mapper) tellUndone(h mappedHeader, value, to string) {
 	outer := m.record.Outer()
-	// Only a proxy writes to its own Record here. A writer is assumed to be the last place that reads its Record,
-	// so two writers with the same Record both add the prefix.
+	// Only a proxy leaves a note in its own Record. A writer is assumed to be the last place that reads its Record.
+	// That is a known limit: two writers with the same Record both add the prefix.
 	if outer == nil && m.place != inProxy {
 		return
 	}
+	// The note is about the value as it would be without explicit Mappings. If one of them has given another
+	// result, that result has no note, and so still gets the outer prefixes.
 	undone := to
 	if inrewrite.HasMappings(m.inverse) {
 		undone, _ = h.mapWith(m.inverse.With(nil), value)
 	}
-	// A changed URL or Path shows that the rewrites were undone; a changed Domain does not. An unchanged
-	// /shop/login needs a note too if the rules have removed /shop and a base path or a later rule has put
-	// it back, because a place that knows only of the removal would make /shop/shop/login.
+	// A changed URL or Path shows that the rewrites were undone; a changed Domain does not. An unchanged value
+	// needs a note too if a removed prefix was put back, by the target (restoredPrefix) or by a later rule
+	// (rewritesCancel). A place that knows only of the removal would turn /shop/login into /shop/shop/login.
 	before := httpcopy.URLOf(h.name, value)
 	isUndone := httpcopy.URLOf(h.name, undone) != before || liesBelow(before, m.restoredPrefix)
 	if isUndone && m.place == inProxy { // a writer around the proxy may use the same Record
