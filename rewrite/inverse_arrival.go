@@ -7,8 +7,9 @@ package rewrite
 // Location /manual/old is mapped to /docs/old, which would lead to /archive. No rule changes /manual/old
 // itself, so the client is better served with the path that the upstream wrote.
 //
-// So the rules are tried on both URLs. The goal is the path and query that the upstream wrote, and a URL
-// arrives if the rules turn it into the goal. The mapped URL is given up only if the unmapped one arrives.
+// prefersUnmapped decides that, by trying the rules on both URLs. The goal is what the upstream wrote,
+// /manual/old. A URL "arrives" if the rules turn it into the goal. The mapped URL is given up only if it does
+// not arrive and the unmapped one does.
 
 import (
 	"cmp"
@@ -56,6 +57,7 @@ func (p *Program) mayMisleadLocations() bool {
 				continue
 			}
 			pathRules++
+			// Is it a TrimPathPrefix or ReplacePathPrefix with one prefix, which neither needs nor adds a slash?
 			replacesOnePrefix := s.bySegment() && len(s.match) == 1 && s.slash == mergeSlash && !strings.HasSuffix(s.with(), "/")
 			if pathRules > 1 || !replacesOnePrefix && s.op != OpAddPathPrefix {
 				return true
@@ -79,15 +81,15 @@ func (v *Inverse) prefersUnmapped(written reference, mapped *urlPieces) bool {
 	defer trialScratches.Put(s)
 	defer s.Reuse()
 
-	// The client would ask for viaMapped after the mapped URL. goal serves twice: it is what the upstream
-	// should get, and also what the client would ask for if the URL stayed unmapped.
+	// Make the two requests that the client could send: viaMapped is /docs/old, and goal is /manual/old. So goal is
+	// both the unmapped request and what the upstream should get.
 	goal, goalIsClean := v.requestAfter(written.path, written.tail, s)
 	viaMapped, mappedIsClean := v.requestAfter(s.concat(mapped[piecePrefix], mapped[pieceRest]), mapped[pieceTail], s)
 	if !goalIsClean || !mappedIsClean || doubleSlash(goal.Path) { // rules reduce "//" to one slash on purpose
 		return false
 	}
-	// Run the program on this request again. If that does not give the path that the upstream got, a base path
-	// or a second Program is involved, and this program alone cannot predict where a URL leads.
+	// Can v.program alone predict where a URL leads? Only if it turns this request, /docs/a, into the path that the
+	// upstream got. Otherwise a proxy's base path or a second Program is involved.
 	sent, ok := v.program.applyAll(URL{Scheme: v.client.scheme, Host: v.client.host, Path: v.path, RawQuery: v.query}, s)
 	rulesAreKnown := ok && sent.Path == v.sentPath
 	goal.Host = sent.Host
@@ -96,10 +98,11 @@ func (v *Inverse) prefersUnmapped(written reference, mapped *urlPieces) bool {
 		u, ok := v.program.applyAll(u, s)
 		return ok && arrives(u, goal)
 	}
-	if rulesAreKnown && arrivesByRules(viaMapped) {
+	if rulesAreKnown && arrivesByRules(viaMapped) { // the usual case: the mapped URL works
 		return false
 	}
-	// Ask the gateway about both URLs, or else the rules about the unmapped one. A Router has the last word.
+	// The mapped URL fails, or the program cannot tell. In the gateway, the Site can judge both URLs. Elsewhere,
+	// only the program can say that the unmapped URL arrives. In both cases, the user's Router may object.
 	scheme := mapped[pieceScheme]
 	if v.follower.Site != nil {
 		ok = !v.arrivesBySite(viaMapped, goal, scheme) && v.arrivesBySite(goal, goal, scheme)

@@ -1,6 +1,7 @@
 package rewrite
 
-// Mapping back Set-Cookie.
+// Mapping the Path and Domain of a Set-Cookie header back, so that the client sends the cookie to the URLs that
+// it sees. If the rules replace /shop with /v2, the upstream's Path=/v2/cart becomes Path=/shop/cart.
 
 import (
 	"cmp"
@@ -136,7 +137,8 @@ func cookieAttributes(value string) (path, domain extent) {
 
 func isBlank(c byte) bool { return c == ' ' || c == '\t' }
 
-// cookiePath maps a cookie's Path and reports whether it changed.
+// cookiePath maps a cookie's Path and reports whether it changed. The user's explicit mappings come first. Then
+// it undoes the templates if any have matched, or else replaces the upstream's prefix with the client's.
 func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 	if path == "" || path[0] != '/' {
 		return to, false
@@ -204,26 +206,29 @@ func (v *templateInverse) forCookies(mayPass bool) templateInverse {
 		c := &changes[i]
 		c.passesOthers = c.passesOthers && mayPass
 		if strings.HasSuffix(c.removed, "/") {
-			c.removed, c.before, c.after = strings.TrimRight(c.removed, "/"), "", ""
+			c.removed, c.before, c.after = strings.TrimRight(c.removed, "/"), "", "" // before has the slashes too
 		}
 	}
 	return changes
 }
 
-// mapScope maps a cookie's Path. /docs/en also covers the paths below it, but only /docs/en/ may fit a
-// template. So such a Path is tried with a final slash too, which is removed from the result again.
+// mapScope maps a cookie's Path, and decides whether the result ends in a slash. It should not if that can be
+// avoided, because a cookie for /shop/ is not sent to /shop. With the rules above:
+//
+//	/docs/en/   /shop/en/docs/   the upstream has written the slash, so it stays
+//	/docs/en    /shop/en/docs    fits the template only as /docs/en/; the added slash is removed again
+//	/           /shop            is mapped to /shop/, and loses the slash
 func (v *templateInverse) mapScope(path string) (string, bool) {
 	mapped, ok := v.mapPath(path)
 	if path != "/" && strings.HasSuffix(path, "/") { // the upstream wants the slash
 		return mapped, ok
 	}
-	// Try again if the Path did not fit, or to learn where a final slash of mapped comes from. "/" has its slash.
+	// withSlash is the result for the Path with a final slash. It matters if the Path did not fit, or mapped has one.
 	withSlash, fitsWithSlash := mapped, ok
 	if path != "/" && (!ok || strings.HasSuffix(mapped, "/")) {
 		withSlash, fitsWithSlash = v.mapPath(path + "/")
 	}
-	// The slash does not fit or changes the result, so mapped is right as it is. It may end in a slash that
-	// the rule demands, as /a/{id}/{$} does.
+	// After a rule from /a/{id}/{$} to /b/{id}, the Path /b/7 gives /a/7/. The rule demands that slash, so it stays.
 	if ok && (!fitsWithSlash || withSlash != mapped) {
 		return mapped, true
 	}

@@ -1,17 +1,17 @@
 package rewrite
 
-// Finding the values with which a template expands to a given path.
+// Reading the values of parameters out of a path that a template has written. The entry point is solve.
 //
-// A rule has two templates: the source, which it matches, and the target, which it writes. Mapping a path back
-// means matching it against the target. That is harder, because there a parameter can repeat or touch another,
-// and the remainder (the one parameter that can contain slashes, p.rest) need not come last.
+// A rule has two templates: the source, which it matches, and the target, which it writes. To map a response
+// back, its path is matched against the target. For /{rest}/v{id}.json and /a/b/v8.json, rest is a/b and id is 8.
 //
-// The path is read from left to right without backtracking, because the remainder's slashes can be counted
-// first. Take /{rest}/v{id}.json and the path /a/b/v8.json. The path has three slashes and the literals have
-// two, so rest has one. It ends at the first "/v" after that slash, and is a/b. Then id is 8.
+// The matcher for requests, appendMatch, cannot do that. In a target, a parameter can repeat or touch another,
+// and the remainder (the one parameter that can contain slashes, p.rest) need not come last. solve still reads
+// from left to right without backtracking, because it can count the remainder's slashes first. Above, the path
+// has three slashes and the literals have two, so rest has one. It ends at the first "/v" after that slash.
 //
-// A match holds offsets as in package regexp: parameter n is path[match[2*n]:match[2*n+1]]. A part of a
-// template is the parameter with the number Group, or a literal if Group is 0.
+// A template is a list of parts. A part is the parameter with the number Group, or a literal if Group is 0.
+// A match holds offsets as in package regexp: parameter n is path[match[2*n]:match[2*n+1]].
 
 import (
 	"slices"
@@ -31,8 +31,8 @@ const (
 // splittings are in the order in which they are tried.
 var splittings = [...]splitting{leastFirst, mostFirst}
 
-// solve returns a match whose parameters make p expand to path, or nil. Unlike appendMatch, it is also
-// for a target, whose parameters can repeat or touch. It never backtracks.
+// solve returns a match whose parameters make p expand to path, or nil. p is usually a target. It can also be
+// a source, for a caller who maps in the other direction or asks whether the rule would match a path.
 func (p *pathPattern) solve(path string, by splitting) []int {
 	if p.isMixed() { // p is a source with a segment such as {name}.{type}, so match it as for a request
 		match := p.appendMatch(nil, path)
@@ -45,7 +45,7 @@ func (p *pathPattern) solve(path string, by splitting) []int {
 	if match != nil || !p.beginsWithRest() {
 		return match
 	}
-	// An empty remainder leaves two slashes at the beginning, which Apply reduces to one.
+	// With an empty rest, the example gives //v8.json, which Apply reduces to /v8.json. Try that reading.
 	match = p.unknownMatch()
 	match[2*p.rest], match[2*p.rest+1] = 0, 0
 	return p.solveFrom(2, path, match, by) // skip the first slash and the remainder
@@ -66,7 +66,7 @@ func (p *pathPattern) solveFrom(first int, path string, match []int, by splittin
 	for i := first; i < len(p.parts); i++ {
 		part := p.parts[i]
 		isUnknown := part.Group > 0 && part.Group != int(p.rest) && match[2*part.Group] < 0
-		if isUnknown && by == mostFirst { // this solves the whole segment, so that the parameter is known below
+		if isUnknown && by == mostFirst { // solve the whole segment now; the next if then only checks the value
 			fits := p.splitSegment(i, path, at, match)
 			if !fits {
 				return nil
@@ -93,8 +93,8 @@ func (p *pathPattern) solveFrom(first int, path string, match []int, by splittin
 	return match
 }
 
-// splitSegment gives the unknown parameters from parts[i] to the end of its segment the values that a
-// source would find at path[start]. It reports false if that would not match.
+// splitSegment does the splitting mostFirst for the segment that continues at parts[i] and path[start]. It borrows
+// splitAt, which divides the segments of requests, and fills in the unknown parameters. It reports whether they fit.
 func (p *pathPattern) splitSegment(i int, path string, start int, match []int) bool {
 	var form strings.Builder // the rest of the segment without names, such as {}.{}
 	var groups []int
@@ -120,15 +120,15 @@ func (p *pathPattern) splitSegment(i int, path string, start int, match []int) b
 	return fits
 }
 
-// parameterEnd returns the first offset at which the parameter parts[i] can end
-// if it starts at path[start], or -1.
+// parameterEnd returns the first offset at which the parameter parts[i], begun at path[start], can end, or -1.
 func (p *pathPattern) parameterEnd(i int, path string, start int) int {
 	end, isRest := start, p.parts[i].Group == int(p.rest)
-	if isRest {
+	if isRest { // skip the slashes that it must contain: the "a/" of a/b
 		for range p.slashesInRest(path) {
 			end = min(segmentEnd(path, end)+1, len(path))
 		}
 	}
+	// Move on within this segment until the literal that follows the parameter fits: "/v" for rest, ".json" for id.
 	literal, after := "", p.parts[i+1:]
 	if len(after) > 0 && after[0].Group == 0 {
 		literal, after = after[0].Text, after[1:]
@@ -148,8 +148,7 @@ func (p *pathPattern) parameterEnd(i int, path string, start int) int {
 	}
 }
 
-// slashesInRest returns how many slashes the parameter p.rest must contain for p
-// to expand to path.
+// slashesInRest returns how many slashes the parameter p.rest must contain for p to expand to path.
 func (p *pathPattern) slashesInRest(path string) int {
 	slashes, uses := strings.Count(path, "/"), 0
 	for _, part := range p.parts {

@@ -1,16 +1,18 @@
 package rewrite
 
-// Mapping back paths that went through path templates.
+// Mapping a response's path back after rules with path templates.
 //
-// Apply does not record what each template did, since few responses need that. For each hook in which a template
-// matched, its Result (see result.go) has only a leg: the position of the first such template, and its entry,
-// the byte counts of the prefix replaced before it. retrace replays the legs on the client's URL and lists the
-// changes, and mapTarget undoes them from last to first. For the request /shop/items/7 and a redirect to item 8:
+// There are two steps. retrace lists the changes that the rules made to the request's path, and mapTarget undoes
+// them from last to first. Take the request /shop/items/7, and a response that redirects to item 8:
 //
 //	change                        makes of the request   undoing it gives
 //	remove /shop                  /items/7               3. /shop/items/8
 //	/items/{id} to /p/{id}.html   /p/7.html              2. /items/8
 //	add /v2                       /v2/p/7.html           1. /p/8.html, from the Location /v2/p/8.html
+//
+// Apply does not keep that list, since few responses need it, so retrace runs the rules again. The Result only
+// says where to start. For each hook (a phase of the rules) in which a template matched, it has a "leg", which
+// points to the first such template. The leg's "entry" counts the bytes cut and put in before it: here 5 and 0.
 //
 // A replay can go wrong, because other programs may have changed the URL too. So no path is mapped unless the
 // replay ends in the path that the upstream got. LowerPath is replayed, but is neither listed nor undone.
@@ -23,10 +25,12 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// reversePattern makes sub.to, the pattern that matches the paths which the rule writes. It returns nil if the
-// rule drops a parameter, as /{a}/{b} to /{a} does, because the value could not be recovered. Two kinds may be
-// dropped: a parameter of the host, because a response is mapped only to the client's host, and the parameter
-// with the number optional (0 for none), which can be left empty.
+// reversePattern prepares a rule, sub, for being undone; it runs at compile time. The rule matches sub.from,
+// /items/{id}, and writes sub.template, /p/{id}.html. The result, kept as sub.to, matches what the rule writes.
+//
+// It returns nil if the rule drops a parameter, as /{a}/{b} to /{a} does, because the value would be lost. Two
+// kinds may be dropped: a parameter of the host, because a response is mapped only to the client's host, and
+// the parameter with the number optional (0 for none), which can be left empty.
 func (sub *substitution) reversePattern(optional int) *pathPattern {
 	t := &sub.template
 	p := &pathPattern{parts: t.path, groups: sub.from.groups, rest: sub.from.rest}
@@ -34,7 +38,7 @@ func (sub *substitution) reversePattern(optional int) *pathPattern {
 	if u := sub.url; u != nil {
 		p.groups, keeping = u.groups, slices.Concat(u.host, u.toHost, t.path, t.query)
 	}
-	kept := make([]bool, p.groups+1)
+	kept := make([]bool, p.groups+1) // parameters, or groups, are numbered from 1; a literal has Group 0
 	kept[optional] = true
 	for _, part := range keeping {
 		kept[part.Group] = true
@@ -52,8 +56,7 @@ func (sub *substitution) reversePattern(optional int) *pathPattern {
 	return p
 }
 
-// A templateInverse is the list of changes that turned the client's path into
-// the upstream's.
+// A templateInverse is the list of changes that turned the client's path into the upstream's.
 type templateInverse []pathChange
 
 // A pathChange is one of three things: a RewriteURL, a pair of path templates, or a replaced prefix.
@@ -79,7 +82,7 @@ func retrace(client URL, upstreamPath string, r Result) *templateInverse {
 			return nil
 		}
 	}
-	if !t.spliceTo(upstreamPath, int(r.splice.cut)) {
+	if !t.spliceTo(upstreamPath, int(r.splice.cut)) { // the prefix after the last template: add /v2
 		return nil
 	}
 	return &t.changes
@@ -124,11 +127,11 @@ func (t *tracer) dropExtraSlashes(cut int) int {
 // replayLeg runs a hook from the instruction of leg to its end, and records the changes up to the last
 // template that matches. It reports false if the first template does not match, or a change cannot be undone.
 //
-// It steps a machine, as Apply does. The path at an instruction is a constant prefix, in.text, followed by
-// m.base[m.off:]. So prefix rules only move m.off, and all that they have done is recorded as one change when
-// the next template matches. That match sets m.rebased, and makes the template's output the new m.base.
+// It uses a machine, the interpreter of compiled rules. A machine holds the path in two pieces: the inserted
+// prefix, in.text, and then m.base[m.off:]. Removing /shop only adds 5 to m.off. A template that matches makes
+// its output, /p/7.html, the new m.base, and sets m.rebased. So m.rebased means "a template has just matched".
 func (t *tracer) replayLeg(leg trailLeg) bool {
-	// Rebuild the path that the first template found.
+	// Rebuild the path that the first template found, /items/7, and start the machine there.
 	first := &leg.hook.code[leg.pc]
 	cut := int(leg.entry.cut)
 	if cut < 0 || cut > len(t.path) {
@@ -142,10 +145,11 @@ func (t *tracer) replayLeg(leg trailLeg) bool {
 	m.base, m.off = inserted+t.path[cut:], 0
 
 	for in := first; in.op != codeEnd; {
+		// Note the URL that this instruction finds, and run it.
 		if in != first { // before the first instruction, the Result has supplied cut
 			cut = m.off
 		}
-		var before draft // the host, path and query that this instruction finds, if it can build a new path
+		var before draft // a host, path and query; set only for the instructions that can build a new path
 		m.rebased = false
 		if in.op == codeSubstitute || in.op == codeList || in.op == codeLowerPath {
 			m.runStages(in.pattern.stages) // the query actions that precede it
@@ -171,7 +175,7 @@ func (t *tracer) replayLeg(leg trailLeg) bool {
 		case sub.url != nil: // a RewriteURL with a host or query
 			change := &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}
 			t.changes = append(t.changes, pathChange{url: change, passesOthers: true})
-		default: // two templates for paths; sub.back is the one that the rule matches
+		default: // two templates for paths: sub.back is /items/{id}, and sub.to is /p/{id}.html
 			isRewriteURL := sub.template.ofURL
 			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base, passesOthers: isRewriteURL})
 		}
@@ -183,8 +187,8 @@ func (t *tracer) replayLeg(leg trailLeg) bool {
 	return true
 }
 
-// substitutionOf returns the pattern and template of an instruction, or nil. A list of Last rules is a single
-// instruction, so step says which of its rules is meant.
+// substitutionOf returns the template rule that an instruction runs, or nil. One instruction can run a whole
+// list of rules, of which the first to match wins. For such a list, step says which rule is meant.
 func (hook *hookProgram) substitutionOf(in *inst, step int32) *substitution {
 	if in.list != nil {
 		return hook.steps[step].sub
@@ -231,22 +235,25 @@ func (t *tracer) beforeHook(hook *hookProgram) (u URL, insertsPrefix bool) {
 	return u, insertsPrefix
 }
 
-// insertedBefore returns the prefix that earlier hooks had put in front of rest when the hook of leg started,
-// such as the /en of AddPathPrefix("/en") in BeforeLocation. A Result records only a length: the first template
-// found leg.entry.put inserted bytes, which are first.text, from its own hook, and then the n bytes sought here.
-// It reports false if their text cannot be reconstructed.
+// insertedBefore returns the prefix that earlier hooks had put in front of rest, the remainder of the client's
+// path. A Result records only a length, so it reports false if the text cannot be found. Suppose that an earlier
+// hook adds /en, and the hook of leg adds /v1 before its template. The template then finds /v1/en/items/7:
+//
+//	/v1/en   all that was inserted, of which only the length is known: leg.entry.put
+//	/v1      first.text, which the instruction knows
+//	/en      the other n bytes, which are the result
 func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 	first := &leg.hook.code[leg.pc]
 	n := int(leg.entry.put) - len(first.text)
 	if n <= 0 {
 		return "", n == 0
 	}
-	u, insertsPrefix := t.beforeHook(leg.hook) // if this program has inserted them, running it again shows them
+	u, insertsPrefix := t.beforeHook(leg.hook) // if this program has inserted /en, running it again shows that
 	if text, ok := strings.CutSuffix(u.Path, rest); ok && len(text) >= n && insertsPrefix {
 		return text[len(text)-n:], true
 	}
-	// Another program has inserted them. The template has matched them, so they are known if they lie within
-	// the literal with which it begins.
+	// Another program has inserted /en. The template has matched that text, so it can be read off a template
+	// that begins with a long enough literal, as /v1/en/items/{id} does.
 	if sub := leg.hook.substitutionOf(first, leg.entry.step); sub != nil && int(leg.entry.put) <= len(sub.back.parts[0].Text) {
 		return sub.back.parts[0].Text[len(first.text):leg.entry.put], true
 	}
@@ -332,10 +339,11 @@ func (c *pathChange) undo(path string) string {
 	return prefix + rest
 }
 
-// undoTemplate finds the values with which c.to gives path, and puts them into c.from. If parameters share a
-// segment, it tries both ways to split that segment. It returns "" if there is no such path.
+// undoTemplate turns /p/8.html into /items/8: it finds the values with which c.to gives path, and puts them
+// into c.from. It returns "" if that fails. Parameters that share a segment, as in {name}.{type}, can divide it
+// in two ways, called splittings (see inverse_solve.go), and each is tried.
 func (c *pathChange) undoTemplate(path string) string {
-	fitsTarget := false // path fits c.to in the usual splitting, so the rule may have written it
+	fitsTarget := false // path fits c.to in the first splitting, so the rule may have written it
 	for _, by := range splittings {
 		match := c.to.solve(path, by)
 		if match == nil {
@@ -380,8 +388,7 @@ func (p *pathPattern) fill(value func(group int) string) string {
 	return path
 }
 
-// hasPlainSegments reports whether a client would leave the segments of path as
-// they are. It would resolve dot-segments, and might split at a backslash.
+// hasPlainSegments reports whether path has no dot-segment and no backslash, either of which a client may resolve.
 func hasPlainSegments(path string) bool {
 	one, two := escape.CountDots(path)
 	return one+two == 0 && !strings.Contains(path, `\`)

@@ -1,11 +1,16 @@
 package rewrite
 
-// Mapping one URL from the upstream's side of the proxy to the client's.
+// Mapping one URL from the upstream's side of the proxy to the client's. The entry point is mapURL.
 //
-// If https://shop.example/shop/cart was sent on as http://web/v2/cart, the Location http://web/v2/login gets
-// the client's scheme, host and prefix, and becomes https://shop.example/shop/login. A URL with a foreign host,
-// or with a path outside /v2, stays as it is. That is the derived inverse; the user's explicit mappings are
-// tried first. v.exchange has what package rewritehttp knows about the request, and is zero for other callers.
+// If https://shop.example/shop/cart was sent on as http://web/v2/cart, an Inverse v holds these two endpoints:
+//
+//	             scheme   host           prefix
+//	v.client     https    shop.example   /shop
+//	v.upstream   http     web            /v2
+//
+// The Location http://web/v2/login gets the client's three values, and becomes https://shop.example/shop/login.
+// A URL with a foreign host, or with a path outside /v2, stays as it is. That is called the derived inverse, and
+// v.derived says that it is known. The user's explicit mappings, v.mappings, are tried first.
 
 import (
 	"cmp"
@@ -15,8 +20,7 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// A reference is a URL reference with an authority or an absolute path, split
-// as RFC 3986 does.
+// A reference is a URL reference with an authority or an absolute path, split as RFC 3986 does.
 type reference struct {
 	scheme    string // http or https in any letter case, or empty
 	absolute  bool   // it has an authority
@@ -57,15 +61,15 @@ func splitReference(value string) (ref reference, ok bool) {
 // isHTTP reports whether s is http or https, in any letter case.
 func isHTTP(s string) bool { return equalLower(s, "http") || equalLower(s, "https") }
 
-// mapIfDifferent is like mapURL, but also reports false if the result equals
-// value.
+// mapIfDifferent is like mapURL, but also reports false if the result equals value.
 func (v *Inverse) mapIfDifferent(value string) (to urlPieces, ok bool) {
 	to, ok = v.mapURL(value)
 	return to, ok && !to.equal(value)
 }
 
-// mapURL returns the client's form of a URL. It reports false if neither an
-// explicit mapping nor the derived inverse applies.
+// mapURL returns the client's form of a URL. It reports false if neither an explicit mapping nor the derived
+// inverse applies. To avoid an allocation, the result is in pieces: scheme, slashes, host, prefix, rest and
+// tail. For the example, they are "https", "://", "shop.example", "/shop", "/login" and an empty query.
 func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 	if v.mappings != nil {
 		if to, ok = v.mappings.mapURL(value); ok {
@@ -94,14 +98,14 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		}
 	}
 
-	// Map the path, and after templates also the query.
+	// Map the path. If a rule with templates has matched, v.templates replaces the prefixes, and maps the query too.
 	if v.templates != nil {
 		tail, _, _ := strings.Cut(ref.tail, "#") // so ref.tail[len(tail):] is the fragment
 		query, mapped := strings.TrimPrefix(tail, "?"), ""
 		if to[pieceRest], mapped, ok = v.templates.mapTarget(ref.path, query); !ok {
 			return to, false
 		}
-		if mapped != query { // the slice of "?" is empty if the new query is
+		if mapped != query { // write "?" only before a query that is not empty
 			to[pieceTail] = "?"[:min(len(mapped), 1)] + mapped + ref.tail[len(tail):]
 		}
 	} else if v.client.prefix != "" || v.upstream.prefix != "" {
@@ -169,17 +173,18 @@ func looksLikeHost(a, b string) bool {
 func (v *Inverse) mapScheme(ref reference) (scheme string, ok bool) {
 	client := &v.client
 	hasUpstreamScheme := v.upstream.scheme == "" || equalFoldASCII(ref.scheme, v.upstream.scheme)
-	// A handler in this process has no connection of its own, so it writes the scheme that the client is to use.
+	// Package rewritehttp says in v.exchange whether the upstream is a handler in this process. Such a handler
+	// writes the scheme that the client is to use, unless it is a proxy to an https backend.
 	writesClientsScheme := v.exchange.InProcess && !v.exchange.SecureBackend
 	keepsHTTPS := writesClientsScheme && equalLower(ref.scheme, "https") && !equalLower(client.scheme, "https")
 	switch {
 	case ref.scheme == "" || client.scheme == "":
 		return ref.scheme, true
-	case keepsHTTPS: // behind a balancer that ends TLS, the client's own port is the one for https
+	case keepsHTTPS: // the last row; a port such as :8443 serves https if both the client and ref name it
 		_, port := hostname.Split(client.host)
 		_, wanted := hostname.Split(ref.authority)
 		return ref.scheme, hasUpstreamScheme || client.usesDefaultPort() || port == cmp.Or(wanted, "443")
-	case hasUpstreamScheme:
+	case hasUpstreamScheme: // the first two rows
 		return client.scheme, isHTTP(client.scheme)
 	}
 	return ref.scheme, client.usesDefaultPort() || equalFoldASCII(ref.scheme, client.scheme)
@@ -231,7 +236,8 @@ func (v *Inverse) pointsTo(ref reference, host string) bool {
 		return false
 	}
 	askedName, askedPort := hostname.Split(v.client.host)
-	// Equal names suffice, because behind a balancer that ends TLS, the :80 has been cut from v.client.host.
+	// Did the port come from the client? Behind a balancer that ends TLS, a :80 has been cut from v.client.host
+	// and cannot be compared, so the client's name counts as evidence too.
 	isFromClient := port == askedPort || sameName(name, askedName)
 	return isFromClient && v.client.usesDefaultPort() && sameAuthority(ref.authority, scheme, name, upstreamScheme)
 }

@@ -1,18 +1,14 @@
 package rewrite
 
-// Mapping back a path and query that went through RewriteURL.
+// Mapping a response's URL back after RewriteURL, which can move values between the host, path and query.
 //
 // The rule matches one template, its source, and writes another, its target. Take RewriteURL("/posts/{id}",
-// "/index.php?p={id}") and the Location /index.php?p=8&a=1. Undoing the rule takes three steps:
+// "/index.php?p={id}"), a request for /posts/7, and the Location /index.php?p=8&a=1. urlChange.undo takes
+// three steps:
 //
 //  1. solve finds the values with which the target gives that URL. Here id is 8.
-//  2. source puts them into the source, and keeps the pairs that neither template names: /posts/8?a=1.
-//  3. redo runs the rule on the result, which counts only if the rule matches and gives the upstream's host.
-//
-// Parameters that share a segment, as in {name}.{type}, can be split in two ways, so each is tried in turn.
-//
-// A draft is a host, path and query between two rules. The own values are those that the parameters had
-// in this request. A URL passes if the rule would not match it, and so leaves it to the other rules.
+//  2. source puts them into the source, and keeps the query pairs that neither template names: /posts/8?a=1.
+//  3. redo checks that result by running the rule on it. The rule must match, and give the upstream's host.
 
 import (
 	"slices"
@@ -23,14 +19,16 @@ import (
 
 // A urlChange is what RewriteURL did to one request.
 type urlChange struct {
+	// The rule. sub.from is the path of its source, and sub.url has the source's query and both hosts.
+	// sub.template is the target, and sub.to is the target's path as a pattern that can be matched.
 	sub           *substitution
 	hook          *hookProgram
-	before, after draft
-	isReversed    bool // undo applies the rule instead, to map a Destination header towards the upstream
+	before, after draft // the host, path and query around the rule: /posts/7 and /index.php?p=7
+	isReversed    bool  // undo applies the rule instead, to map a Destination header towards the upstream
 }
 
-// undo returns a path and query that c turns into those given, for the same hosts as in this
-// request. The path is "" if there are none. With passesOthers, a URL that fits neither template is kept.
+// undo returns a path and query that c turns into those given, for the same hosts as in this request. The
+// path is "" if there are none. With passesOthers, a URL that fits neither template, such as /about, is kept.
 func (c *urlChange) undo(path, rawQuery string, passesOthers bool) (string, string) {
 	d := draft{c.before.host, path, newQueryState(rawQuery)}
 	if c.isReversed {
@@ -40,7 +38,8 @@ func (c *urlChange) undo(path, rawQuery string, passesOthers bool) (string, stri
 		result, _ := c.redo(d)
 		return result.path, result.query.text
 	}
-	fitsTarget := false // the URL fits the target in the usual splitting, so the rule may have written it
+	// Parameters that share a segment, as in {name}.{type}, can split it in two ways. Try both.
+	fitsTarget := false // the URL fits the target in the first splitting, so the rule may have written it
 	for _, by := range splittings {
 		values, ok := c.solve(path, rawQuery, by)
 		if !ok {
@@ -49,8 +48,8 @@ func (c *urlChange) undo(path, rawQuery string, passesOthers bool) (string, stri
 		fitsTarget = fitsTarget || by == leastFirst
 		source := d
 		source.path, source.query = c.source(values, d.query)
-		// The values may not fit the source because a query has lost the escapes that decided how the path was
-		// split. If they are this request's own values, the right path is known all the same.
+		// A rare case: the source /{x}%2C{y} reads /a%2Cb,c as "a" and "b,c". A query escapes that comma too, so
+		// the values no longer fit the source. If they are this request's values, its path is the answer.
 		if source.path == "" && c.areOwn(values) {
 			source.path = c.before.path
 		}
@@ -75,8 +74,9 @@ func (c *urlChange) redo(d draft) (draft, bool) {
 	return d, true
 }
 
-// pass returns the path and query of d if the rule would leave them alone, so that the other changes of the
-// request are still undone. Nothing passes a rule that sets the host, since only its matches reach that upstream.
+// pass handles a URL that the rule cannot have written, such as /about. It returns the path and query of d if
+// the rule would leave them alone, so that the request's other changes are still undone. Otherwise the path is
+// "". Nothing passes a rule that sets the host (toHost), since only its matches reach that upstream.
 func (c *urlChange) pass(d draft, mayPass bool) (path, rawQuery string) {
 	if !mayPass || c.sub.url.toHost != nil || c.matches(&d) {
 		return "", ""
@@ -84,22 +84,22 @@ func (c *urlChange) pass(d draft, mayPass bool) (path, rawQuery string) {
 	return d.path, d.query.text
 }
 
-// bindings are the values of parameters by number, spelled as in a path.
+// bindings are the values of parameters, spelled as in a path. The key is the parameter's number, or "group".
 type bindings map[int]string
 
-// bind matches text, which is a path or a query value as from says, against p, and adds the parameters to
-// values. It reports false if there is no match, or if a parameter has a different value already. Parameters
-// of a host ignore case.
+// bind matches text against p, as "8" against {id}, and adds the parameters to values. from says whether text
+// is a path or a query value. It reports false if there is no match, or if a parameter has another value already.
 func (c *urlChange) bind(values bindings, p *pathPattern, text string, from component, by splitting) bool {
 	match := p.solve(text, by)
 	for _, part := range p.parts {
-		if match == nil || part.Group == 0 {
+		if match == nil || part.Group == 0 { // Group 0 is a literal
 			continue
 		}
 		found := part.Value(text, match)
 		if from == inQuery && part.Group == int(p.rest) { // the slashes of {rest...} are escaped in a query
 			found = strings.ReplaceAll(found, "%2F", "/")
 		}
+		// A parameter that occurs again must have the same value, apart from escapes and the case of a host.
 		known, ok := values[part.Group]
 		if !ok {
 			values[part.Group] = found
@@ -110,8 +110,7 @@ func (c *urlChange) bind(values bindings, p *pathPattern, text string, from comp
 	return match != nil
 }
 
-// asQuery returns the one spelling of a piece of a path in which all but unreserved bytes
-// are escaped.
+// asQuery escapes all but the unreserved bytes of a piece of a path, so that equal values are spelled alike.
 func asQuery(text string) string { return string(value{text, inPath}.appendTo(nil, inQuery)) }
 
 func (c *urlChange) inHost(group int) bool {
@@ -121,9 +120,9 @@ func (c *urlChange) inHost(group int) bool {
 // solve returns the values with which the target has the given path and the pairs of rawQuery.
 func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) {
 	sub, values := c.sub, bindings{}
-	ownMatch := sub.appendURLMatch(sub.from.appendMatch(nil, c.before.path), &c.before)
-	// Parameters of a host keep their own values. So do those of the path if it is the very path that the
-	// upstream got, which might otherwise be split differently.
+	ownMatch := sub.appendURLMatch(sub.from.appendMatch(nil, c.before.path), &c.before) // this request's: id is 7
+	// First the host and path. Parameters of a host keep this request's values. So do those of the path if it is
+	// the very path that the upstream got, which might otherwise be split differently.
 	ownPath := path == c.after.path
 	for group := 1; group <= int(sub.url.groups); group++ {
 		if c.inHost(group) || ownPath && sub.template.path.has(group) {
@@ -134,8 +133,8 @@ func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) 
 		return nil, false
 	}
 
-	// Find each pair of the target, such as p={id}, in rawQuery, and match the value there against {id}. A target
-	// such as ?tag={a}&tag={b} repeats a name, so each search continues behind the last pair of its name.
+	// Then the query. For the target's pair p={id}, find p=8 in rawQuery, and match 8 against {id}. A target such
+	// as ?tag={a}&tag={b} repeats a name, so each search continues behind the last pair of its name.
 	readUpTo := map[string]int{}
 	pairs := sub.template.query.splitPairs()
 	for n, pair := range pairs {
@@ -143,7 +142,7 @@ func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) 
 		unread := rawQuery[readUpTo[name]:]
 		start, end, found := query.Locate(unread, name)
 		readUpTo[name] += end
-		for i, part := range pair.value { // spell the literals as the value is spelled below
+		for i, part := range pair.value { // escape the target's literals and, below, the value in the same way
 			pair.value[i].Text = escapeQuery(query.Decode(part.Text))
 		}
 		if !found && slices.ContainsFunc(pairs[:n], pair.equals) { // a backend may drop a repeated pair
@@ -173,7 +172,7 @@ func (c *urlChange) areOwn(values bindings) bool {
 func (c *urlChange) source(values bindings, q queryState) (path string, _ queryState) {
 	var pairs []string
 	for _, pair := range c.sub.url.pairs {
-		if pair.required { // the source has it, with either a constant value or a parameter
+		if pair.required { // the source has this pair; either its constant or its parameter is empty below
 			pairs = append(pairs, escapeQuery(pair.name)+"="+escapeQuery(pair.value)+asQuery(values[int(pair.group)]))
 		}
 	}

@@ -1,14 +1,17 @@
 package rewrite
 
-// Result: what Apply did to a URL.
+// Result: what Apply did to a URL, kept so that an Inverse can map the URLs in the response back.
 //
-// An Inverse has to know how the path was rewritten, but Apply must not allocate to record that. A replaced
-// prefix needs only two byte counts, called a splice. For path templates, a Result points to the first one that
-// matched, from which the Inverse runs the rules again (see inverse_template.go). For the request /shop/items/7:
+// Apply must not allocate, so a Result cannot list the changes to the path. It has two cheaper means:
+//   - A replaced prefix is stored as two byte counts, called a splice.
+//   - For path templates, it points to the first one that matched. The Inverse runs the rules again from there
+//     (see inverse_template.go). What it points to is called a trail.
+//
+// For the request /shop/items/7:
 //
 //	rule                                                path afterwards   field of the Result
 //	TrimPathPrefix("/shop")                             /items/7          entry: cut 5, put 0
-//	RewritePathTemplate("/items/{id}", "/p/{id}.html")  /p/7.html         via: points to this rule
+//	RewritePathTemplate("/items/{id}", "/p/{id}.html")  /p/7.html         via: the trail to this rule
 //	AddPathPrefix("/v2")                                /v2/p/7.html      splice: cut 0, put 3
 
 import (
@@ -57,10 +60,10 @@ type Result struct {
 	splice splice     // the prefix replacement after the last template, or the only change
 }
 
-// An entryPoint says how a path reached the first template of a trailLeg.
+// An entryPoint is the prefix replacement that comes before a template, like the removal of /shop.
 type entryPoint struct {
 	splice
-	step int32 // the template's index in the hook's steps; needed where one instruction runs a list of rules
+	step int32 // which rule the template is, for when several rules were compiled into one instruction
 }
 
 // A splice replaces the first cut bytes of a path with put other bytes. Its
@@ -74,15 +77,15 @@ func (s splice) then(next splice) splice {
 	return splice{s.cut + next.cut - overlap, s.put + next.put - overlap}
 }
 
-// A trail tells an Inverse which rules to run again. Result.via is one of these:
-//   - nil, or a trail without legs: at most a prefix was replaced. Such a trail only supplies the program.
-//   - a trail with legs: templates matched.
-//   - irreversible: the change is not recorded, as after SetPath.
+// A trail tells an Inverse which rules to run again. One Apply runs one hook, or phase, of a Program, and
+// gives at most one leg of a trail. Result.Then joins the legs of several hooks. Result.via is one of these:
+//   - a trail with legs, if templates matched.
+//   - nil, or Program.spliced, a trail that only names the program, if at most a prefix was replaced.
+//   - irreversible, if the change is not recorded, as after SetPath.
 //
-// Compile makes the trails in advance, so that Apply need not allocate: one for each template that can be the
-// first to match in its hook, and at most one without legs, Program.spliced. Only Result.Then joins legs.
+// So that Apply need not allocate, Compile makes a trail for each template that can be the first to match.
 type trail struct {
-	program *Program   // that changed the path, or one of several; an Inverse tries mapped Locations on it
+	program *Program   // that changed the path, or one of several; for the check in inverse_arrival.go
 	legs    []trailLeg // one for each hook in which a template matched, in order
 }
 
@@ -100,8 +103,8 @@ type trailLeg struct {
 // irreversible is the trail of a path that cannot be mapped back.
 var irreversible = new(trail)
 
-// result returns the Result of a run that ended by replacing cut bytes with put others, in the request's path
-// or in the output of the last template, as source says. m is needed only if source is fromTemplate.
+// result makes the Result at the end of Apply. source says what, apart from prefix rules, has produced the path,
+// and cut and put are the final splice. m, the interpreter that ran the rules, is read only after a template.
 func (p *Program) result(changed Changes, source pathSource, m *machine, cut, put int) Result {
 	r := Result{changed: changed, splice: splice{int32(cut), int32(put)}}
 	switch {
@@ -109,7 +112,7 @@ func (p *Program) result(changed Changes, source pathSource, m *machine, cut, pu
 		return Result{changed: changed, via: irreversible}
 	case source == fromTemplate:
 		r.via, r.entry = m.trail, m.entry
-	case cut|put != 0:
+	case cut|put != 0: // only a prefix was replaced
 		r.via = p.spliced
 	}
 	return r
@@ -140,7 +143,7 @@ func (r Result) Splice() (cut, put int, ok bool) {
 // is so after a path template, after LowerPath, and after an expression such as ^/api/(.+).
 func (r Result) Then(next Result) Result {
 	r.changed |= next.changed
-	// between joins the prefix replacement that ends r and the one before the first template of next.
+	// If r ends by removing /shop, and next removes /en before its first template, between cuts /shop/en.
 	switch between := (entryPoint{r.splice.then(next.entry.splice), next.entry.step}); {
 	case r.via == irreversible || next.via == irreversible:
 		return Result{changed: r.changed, via: irreversible}
