@@ -1,17 +1,18 @@
 package unread
 
-// This file decides which objects "count": those that have to be the same as a whole in two configurations,
-// because they may affect a request in a way that comparing the routes does not show.
+// This file decides which objects "count": a change anywhere in such an object prevents a proof that two
+// configurations are equal, because it may affect requests without changing a route. newCensus does the work,
+// and leaves the answer in census.counted. In doubt an object has to count: one too many only prevents a proof,
+// but one too few makes a proof false.
 //
-// The search starts from roots, and follows every word in them that may be the name of another object. The
-// roots are the objects that install a controller, those that matter by themselves, such as an object of an
-// unknown kind, and those that the routes of an unrendered Helm chart may need. For example, the Deployment of
-// ingress-nginx counts, and so does a Secret that it mounts. The Deployment of a backend does not count.
-// In doubt an object has to count: one too many only prevents a proof, but one too few makes a proof false.
+// For example, the Deployment of ingress-nginx counts, since it is part of an "installation" of a controller.
+// It is a root of a search, which follows every word that may be the name of another object. So a Secret that it
+// mounts counts too. The Deployment of a backend is no root, and does not count.
 //
-// A "passive" object, such as a Secret, a Service or a Middleware, has an effect only if something names it.
-// A "foreign" object is of an unknown kind. An "exempt" object is of a kind that the user has called harmless.
-// isRead holds for the kinds that the loader understands, such as Ingress.
+// The kind of an object makes it:
+//   - "read" if the loader understands it, such as an Ingress, and "foreign" if the kind is unknown;
+//   - "passive" if it has an effect only when something names it, such as a Secret, a Service or a Middleware;
+//   - "harmless" if it is known to change no request, and "exempt" if only the user says so.
 
 import (
 	"bytes"
@@ -49,31 +50,32 @@ type census struct {
 	documents    map[*manifests.Object]*survey.Document[manifests.Object]
 	destinations map[string]bool    // the namespaces that kustomizations give to objects
 	dirs         map[string]bool    // the directories that have or include objects
-	imposed      map[string]imposed // the namespaces, prefixes and suffixes that each directory gets
+	imposed      map[string]imposed // by directory, the namespaces and name affixes that its objects may get
 	looseFiles   map[string]bool    // the paths of the files without objects
 	valuesFiles  fileNames          // the files of values that Helm releases name, but looseFiles lacks
 	holders      holders            // the objects that hold the values of Helm releases
 	needs        needs              // what the routes in those values may refer to
 
 	selected         map[selection]bool         // the labels for which a selector may ask
-	hosts            func() map[string]bool     // see hostsOfRoutes
+	hosts            func() map[string]bool     // the hosts of the URLs in routes, which may name Services
 	hasUnseenRoutes  bool                       // a kustomization adds a chart or outside resources, which may name anything
-	selectsOtherPods func() bool                // see findOtherPods
-	routeWords       func() map[string]referent // see wordsOfRoutes
-	routeData        func() map[cause.Ref]bool  // see dataOfRoutes
+	selectsOtherPods func() bool                // a backend's Service selects pods that are not in the files
+	routeWords       func() map[string]referent // the words in routes, each with what it may name
+	routeData        func() map[cause.Ref]bool  // the ConfigMaps and Secrets that routes depend on
 
 	patchesDestinations bool // a patch may make any Helm release deploy to any namespace
 }
 
-// newCensus first gathers the facts, and then runs the two searches, which fill in counted, targets, words,
-// patched, namers and selected. The order matters: findNeeds uses the namespaces from indexDocuments, and
-// countOthers has to know the whole installation, because no part of that can be exempt.
+// newCensus gathers the facts, and then runs two searches: from the installations, and from all other roots.
+// The order matters: findNeeds uses the namespaces from indexDocuments, and countOthers has to know the whole
+// installation, because no part of that can be exempt.
 func newCensus(config *engine.Config, harmless Harmless) *census {
 	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), words: make(map[string]bool)}
 	c.namers = make(map[ingress.ObjectRef]*object)
 	c.hosts, c.hasUnseenRoutes = sync.OnceValue(c.hostsOfRoutes), takesFromElsewhere(config.Set)
 	c.selectsOtherPods, c.routeData = sync.OnceValue(c.findOtherPods), sync.OnceValue(c.dataOfRoutes)
 	c.routeWords, c.list = sync.OnceValue(c.wordsOfRoutes), slices.Clone(c.all)
+	// List all objects that may get into a cluster, also those that the loader has left out.
 	for _, unused := range survey.Of(config.Set).Unused {
 		o := &object{Object: unused(), unused: true}
 		c.classify(o)
@@ -128,9 +130,9 @@ func (c *census) markServed() {
 func (c *census) countInstallation() {
 	var roots []*object
 	for _, o := range c.list {
-		// A Middleware or class that a route names is left to the comparison of routes, which is more precise.
-		isOfRoutes := o.isPassive() && !slices.Contains([]string{"ConfigMap", "Secret", "Service"}, o.Ref.Kind)
-		if o.ofInstallation && (!isOfRoutes || !c.isNamedByRoute(o)) {
+		// Leave out a Middleware or class that a route names, because the comparison of routes is more precise.
+		isLikeMiddleware := o.isPassive() && !slices.Contains([]string{"ConfigMap", "Secret", "Service"}, o.Ref.Kind)
+		if o.ofInstallation && (!isLikeMiddleware || !c.isNamedByRoute(o)) {
 			roots = append(roots, o)
 		}
 	}
@@ -149,7 +151,7 @@ var supportKinds = strings.Fields("ServiceAccount Role ClusterRole PersistentVol
 func (c *census) countOthers() {
 	var roots []*object
 	nameable := c.byName((*object).isPassive)
-	// A kustomization may list resources that were not read, or have the field helmCharts.
+	// Some routes are not in the files if a kustomization lists resources that were not read, or has helmCharts.
 	lacksRoutes := survey.Of(c.config.Set).LacksResources || hasDeparture(c.config.Set, "helmcharts")
 	for _, o := range c.list {
 		if c.writesSecretOfGuard(o) { // such as a SealedSecret with the passwords of a login
@@ -162,10 +164,10 @@ func (c *census) countOthers() {
 			if lacksRoutes || c.neederOf(o) != "" {
 				put(&c.counted, o.identity())
 			}
-		case c.neederOf(o) != "": // the values of a chart may name o
+		case c.neederOf(o) != "": // a route that an unrendered Helm chart makes may name o
 			roots = append(roots, o)
 		case c.isExempt(o):
-		case o.isAttached: // a policy is compared with the routes of its target, but what it names has to count
+		case o.isAttached: // a policy is compared with the routes of its target, but what it names counts
 			roots = append(roots, c.namedIn(o, c.textsOf(o), nameable)...)
 		case c.mattersByItself(o):
 			roots = append(roots, o)
@@ -176,8 +178,8 @@ func (c *census) countOthers() {
 	c.count(roots, nameable)
 }
 
-// count runs a search from the given roots. It follows the policies and endpoints that are attached to an
-// object, and the names in its text that are in nameable. It returns all objects that it has reached.
+// count runs one search, with objects as its roots and then as its queue, and returns all that it has reached.
+// nameable has the objects that a word can lead to, by namespace and name.
 func (c *census) count(objects []*object, nameable map[[2]string][]*object) []*object {
 	seen, isRoot := make(map[*object]bool), make(map[*object]bool)
 	for _, o := range objects {
@@ -196,6 +198,8 @@ func (c *census) count(objects []*object, nameable map[[2]string][]*object) []*o
 			continue
 		}
 		put(&c.counted, o.identity())
+		// Note the labels and routes that o may select or patch. Then queue the objects that o names, and the
+		// policies and endpoints that are attached to o.
 		texts := c.textsOf(o)
 		c.addSelectors(o, texts)
 		c.addPatches(texts)

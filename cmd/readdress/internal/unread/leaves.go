@@ -1,7 +1,8 @@
 package unread
 
-// This file takes an object apart into leaves, its single values, so that two versions can be compared value
-// by value. Harmless values and defaults are dropped. A leaf has three forms of its path, here for a Service:
+// This file takes an object apart into "leaves", its single values, so that two versions can be compared value
+// by value. The entry point is Index.leavesOf. It drops defaults and harmless values, which change no request,
+// and most "exact" values, whose whole effect the compiled routes show. A leaf has three forms of its path:
 //
 //	path       spec.ports[1].targetPort       for messages
 //	unindexed  spec.ports.targetPort          for the tables of fields.go
@@ -38,8 +39,7 @@ type leaf struct {
 	names     []*object // the objects to which the value may refer
 }
 
-// leavesOf returns the leaves of o that are not harmless, without those of other rules than the
-// given one, unless that is empty.
+// leavesOf returns the leaves of o. If a rule such as "spec.rules[2]" is given, it leaves out the other rules.
 func (x *Index) leavesOf(o *object, rule string) []leaf {
 	byRule := x.leavesByRule(o)
 	if rule != "" {
@@ -66,10 +66,11 @@ type splitter struct {
 	*object
 }
 
-// split adds the annotations and labels, and then the other fields. For some kinds it first edits the decoded
-// tree, so that equivalent spellings give equal leaves. A leaf without a value records only that a fact holds.
+// split fills in s.leaves. Some leaves have no value: such a leaf records only that a fact holds.
 func (s *splitter) split() {
 	s.leaves = make(map[string][]leaf)
+	// First the annotations, each with the objects that it may name, and the labels of proxies. addClass handles
+	// the class annotation of an Ingress.
 	for _, key := range slices.Sorted(maps.Keys(s.Annotations)) {
 		if value := s.Annotations[key]; !s.isHarmless(s.object, key) && (key != classAnnotation || s.Ref.Kind != "Ingress") {
 			names := append(s.mentioned(s.Ref.Namespace, value, ""), s.servicesIn(s.Ref.Namespace, value)...)
@@ -81,6 +82,7 @@ func (s *splitter) split() {
 			s.keep(leaf{path: "label " + key, key: "label " + key, value: s.Labels[key]})
 		}
 	}
+	// Then the special cases, which also edit the decoded tree so that equivalent spellings give equal leaves.
 	root, _ := treeOf(s.JSON).(map[string]any)
 	spec, _ := root["spec"].(map[string]any)
 	switch s.Ref.Kind {
@@ -93,7 +95,7 @@ func (s *splitter) split() {
 	case "Secret":
 		prepareSecret(root)
 	}
-	if s.configures != "" { // a flag of the controller names its ConfigMap, so a renaming matters
+	if s.configures != "" { // it is the ConfigMap of a controller, whose flag names it, so a renaming matters
 		s.keep(leaf{path: "metadata.name", key: "name"})
 	}
 	// If a controller is installed several times, Helm's labels decide which ConfigMap belongs to which class.
@@ -106,7 +108,7 @@ func (s *splitter) split() {
 	if s.Ref.Group == "traefik.containo.us" { // only Traefik 2 reads this API group
 		s.keep(leaf{path: "apiVersion", key: "group"})
 	}
-	s.value(leaf{}, root)
+	s.value(leaf{}, root) // last, all ordinary fields
 }
 
 // normal drops the white space around each line, and empty lines.
@@ -118,9 +120,9 @@ func normal(text string) string {
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
 }
 
-// keep files a leaf under its item of spec.rules, or under "" if it is in none. It keeps an exact leaf only if
-// the leaf names other objects, gives the order of filters, or is in a Middleware or TraefikService, of which
-// the routes may show only a part.
+// keep files a leaf under its item of spec.rules, or under "" if it is in none. It drops an exact leaf, unless
+// the leaf names other objects, gives the order of filters, or is in a Middleware or TraefikService
+// (reportedAtRoutes), of which the routes may show only a part.
 func (s *splitter) keep(l leaf) {
 	if l.exact && len(l.names) == 0 && !s.reportedAtRoutes() && l.unindexed != filterType {
 		return
@@ -236,12 +238,12 @@ func (s *splitter) value(at leaf, v any) {
 		}
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			next := at.member(name)
-			if name == "name" {
+			if name == "name" { // as in {kind: Middleware, name: login}, where the neighbors say what is named
 				next.names = s.referred(s.object, at.unindexed, v)
 			}
 			s.value(next, v[name])
 		}
-	default:
+	default: // a string, number or boolean
 		at.value = fmt.Sprint(v)
 		if usual, ok := usualValues[s.Ref.Kind+" "+at.unindexed]; ok && usual == at.value {
 			return

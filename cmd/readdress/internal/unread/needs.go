@@ -1,15 +1,12 @@
 package unread
 
-// This file finds the objects that the routes of an unrendered Helm chart may need. A release, such as a
-// HelmRelease of Flux, has only the chart's values. So each word in the values about routes or guards (access
-// restrictions) is taken for the name of an object, and a change to an object of that name prevents a proof.
+// A repository often has only the values of a Helm chart, in a "release" such as a HelmRelease of Flux, and not
+// the Ingress that the chart makes of them. This file guesses which objects such an unseen route may need, so
+// that a change to one of them prevents a proof. findNeeds collects the guesses, and neederOf looks one up.
 //
-// For example, a release that deploys to the namespace shop has ingress.tls[0].secretName: cert. Then a Secret
-// cert in shop may be needed, and one in blog is not. Either namespace can be unknown, so there are two more keys:
-//
-//	the release deploys to  its words are recorded under  and are found for an object in
-//	shop                    shop and somewhere            shop, or an unknown namespace
-//	an unknown namespace    anywhere and somewhere        any namespace, known or not
+// The guess is generous: each word in the values about routes or guards (access restrictions) is taken for the
+// name of an object. For example, the release web deploys to the namespace shop, and has the value
+// ingress.tls[0].secretName: cert. Then web is the "needer" of a Secret cert in shop, but not of one in blog.
 
 import (
 	"cmp"
@@ -22,20 +19,22 @@ import (
 	"github.com/readdress/readdress/internal/ingress/mention"
 )
 
-// needs maps each thing that may be needed to its "needer": the object or file that has the values.
+// needs maps each thing that may be needed to its needer, which is the object or file that has the values.
 type needs struct {
 	names map[neededName]string
 	// grantees are the namespaces that may get routes, and so may need a ReferenceGrant.
 	grantees map[string]string
 }
 
-// A neededName is a word that may name an object in a namespace, [anywhere] or [somewhere].
+// A neededName is a word that may name an object in a namespace. Two special namespaces stand for unknown ones:
+//   - [anywhere] is recorded if the namespace of the release is unknown. Every lookup tries it too.
+//   - [somewhere] is looked up if the namespace of the object is unknown. It repeats the words of all others.
 type neededName struct {
 	namespace, word string
 	isData          bool // the entry is for Secrets and ConfigMaps, which fewer fields can name
 }
 
-// somewhere is the key for looking up an object of unknown namespace. It repeats the entries of all namespaces.
+// somewhere is the namespace under which an object of unknown namespace is looked up.
 const somewhere = "?"
 
 // whyNeeded is the advice for a change to what the values in an object or a file may need.
@@ -44,31 +43,34 @@ func whyNeeded(by string) string {
 	return fmt.Sprintf(format, by)
 }
 
-// findNeeds looks at all holders of values: the possible releases, and the ConfigMaps, Secrets, patches and
-// files from which they take values.
+// findNeeds collects the needs of all "holders" of values. These are the releases, and the ConfigMaps, Secrets,
+// patches and files from which releases take values.
 func (c *census) findNeeds() needs {
 	n := needs{names: make(map[neededName]string), grantees: make(map[string]string)}
 	c.findHolders()
-	c.findNeedsOfFragments(n)
+	c.findNeedsOfFragments(n)                   // the holders that are no objects: patches and files
 	for _, o := range slices.Backward(c.list) { // backward, so that the first needer overwrites the later ones
 		if h := c.holderOf(o); h != nil {
 			c.addNeeds(n, o.source().String(), c.textsOf(o), h, c.homesOf(o)...)
 		}
-		if o.is("HTTPRoute") {
+		if o.is("HTTPRoute") { // a kustomization may move it to a namespace in which it needs a grant
 			c.addNeedsOfMovedRoute(n, o)
 		}
 	}
 	return n
 }
 
-// addNeeds records what the values in texts may need: a ReferenceGrant, the default IngressClass, and objects
-// by name. by is their needer, and own has its namespaces. h says to which namespaces the release deploys.
-func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...string) {
+// addNeeds records the needs of one holder. In the example, by names the release web, texts has its values, each
+// with a path and a text, and h.destinations has shop. ownNamespaces says where the holder itself is.
+func (c *census) addNeeds(n needs, by string, texts []value, h *holder, ownNamespaces ...string) {
+	// Pick the values about routes and guards.
 	routes, guards := valuesOfRoutes(texts), c.guardsAmong(texts)
 	if h.feedsRoute { // a release puts all of these values below a key such as ingress
 		routes = texts
 	}
 	routes = append(routes, generatedFor(routes, texts)...)
+
+	// A route may need a ReferenceGrant for its namespace and, if it names no class, the default IngressClass.
 	embedsRoute := slices.ContainsFunc(guards, func(v value) bool { return strings.Contains(v.text, "HTTPRoute") })
 	if mayMakeRoutes(routes) || embedsRoute {
 		for _, namespace := range h.destinations {
@@ -79,9 +81,9 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...s
 		n.names[defaultClass] = by
 	}
 
+	// Each word may name an object in the namespaces of the release, or in a namespace that another word names.
 	names := namesIn(slices.Concat(routes, guards))
-	// A word that is the name of a namespace may say where the other names are to be found.
-	namespaces := slices.Concat(h.destinations, own)
+	namespaces := slices.Concat(h.destinations, ownNamespaces)
 	for _, name := range names {
 		if c.namespaces[name.word] || c.destinations[name.word] {
 			namespaces = append(namespaces, name.word)
@@ -89,7 +91,7 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...s
 	}
 	namespaces = append(fewNamespaces(namespaces), somewhere)
 	for _, name := range names {
-		if name.namespace != "" {
+		if name.namespace != "" { // a Traefik ID, which needs no namespace from the release
 			n.names[name] = by
 			continue
 		}
@@ -99,11 +101,11 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, own ...s
 	}
 }
 
-// guardsAmong returns the values about guards. One value may be the text of a whole values.yaml. If a guard's
-// annotation is in that text, it is split into its own values, or every word of the file would become a name.
-// A text that is no YAML stays whole. mentionsReserved finds what no user may call harmless, such as a guard.
+// guardsAmong returns the values about guards, such as an annotation that asks for a login. mentionsReserved
+// recognizes a guard in a text.
 func (c *census) guardsAmong(texts []value) (guards []value) {
 	var values []value
+	// One value may be the text of a whole values.yaml. Split it, or one guard in it would make all its words names.
 	for _, v := range texts {
 		holdsGuards := keyInText.MatchString(v.text) && mentionsReserved(v.text) && !mentionsReserved(v.path)
 		refersToItself := strings.Contains(v.text, ".Values.") // a template may copy any value into the annotation
@@ -125,9 +127,9 @@ func (c *census) guardsAmong(texts []value) (guards []value) {
 // guardWord matches the values from which a chart may make the guard that its annotations name.
 var guardWord = regexp.MustCompile(`(?i)middleware|basic.?auth|htpasswd`)
 
-// generatedFor returns the values with which Argo CD's ApplicationSet may fill in placeholders in its routes.
-// The path of a value decides what it may name, so all get the path of one placeholder, and if possible
-// of one that may also name a Secret or a ConfigMap.
+// generatedFor is for an ApplicationSet of Argo CD, whose route may say secretName: "{{cert}}". It returns the
+// values below spec.generators, since any of them may fill the placeholder. The path of a value decides what it
+// may name, so all get the path of one placeholder, if possible of one that may name a Secret or a ConfigMap.
 func generatedFor(routes, values []value) (generated []value) {
 	path := ""
 	for _, v := range routes {
@@ -156,6 +158,7 @@ var (
 )
 
 // namesIn returns the possible names in some values. Only those from a Traefik ID have their namespace set.
+// The example yields cert both with isData and, for all other kinds, without it.
 func namesIn(values []value) (names []neededName) {
 	for _, v := range values {
 		if labelField.MatchString(v.path) {
@@ -196,9 +199,9 @@ func mayNameData(path string) bool {
 // maxTraefikID is the length of the longest namespace and name, with a hyphen between them.
 const maxTraefikID = 63 + 1 + 253
 
-// namesOfTraefikID returns the entries for a reference such as shop-auth@kubernetescrd, whose ID shop-auth
-// joins a namespace and a name. The entry shop-auth@ is for a Middleware whose namespace is known, so that
-// neederOf can compute its ID. The entries shop-auth and auth are the names that any other Middleware may have.
+// namesOfTraefikID returns the entries for a reference such as shop-auth@kubernetescrd, whose ID shop-auth joins
+// the namespace and the name of a Middleware. If the namespace of a Middleware is known, neederOf computes its
+// ID and finds the entry shop-auth@. Otherwise it goes by the name, and finds the entry auth or shop-auth.
 func namesOfTraefikID(id string) []neededName {
 	if len(id) > maxTraefikID {
 		return nil
@@ -219,9 +222,10 @@ func (c *census) neederOf(o *object) string {
 		return c.needs.names[defaultClass]
 	case !o.isPassive() && !c.isExemptOfProxy(o): // routes do not refer to this kind by name
 		return ""
-	case c.imposedOn(o).allowsAnyName(): // o may get too many prefixes and suffixes to try, so any route may need it
+	case c.imposedOn(o).allowsAnyName(): // kustomizations may rename o in too many ways to try them all
 		return c.needs.grantees[somewhere]
 	}
+	// Try each name and namespace that o may have once it is rendered, and the Traefik ID that the two make.
 	needer := ""
 	for _, name := range c.namesOf(o) {
 		for _, namespace := range c.namespacesOf(o) {

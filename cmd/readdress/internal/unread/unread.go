@@ -1,13 +1,12 @@
-// Package unread lists the input whose effect the routes of a configuration do not show
-// exactly. Two configurations with equal routes are equal only if that input is equal too.
+// Package unread finds the input that a comparison of two configurations by their routes would overlook.
 //
-// A field is "exact" if the compiled routes show its whole effect, and "harmless" if it changes no request.
-// Every other field is unread, so a field or a kind of object that nobody has thought of prevents a proof.
-// An [Index] lists the unread fields on which routes depend, and [Others] compares the remaining objects.
+// For example, the Ingress web has the annotation example.com/tier: gold. No compiled route shows it, but some
+// controller may act on it. So it is "unread", and two configurations are proved equal only if both have it.
+// Every field is unread unless it is known to be "exact" (the routes show its whole effect) or "harmless" (it
+// changes no request). Thus a field or a kind of object that nobody has thought of prevents a proof.
 //
-// For example, routes do not show the annotation example.com/tier: gold on an Ingress. It becomes a [Field]
-// with the key "Ingress example.com/tier" and the value "gold". The key leaves out the name of the Ingress,
-// so a renamed Ingress still matches. [Missing] finds the Fields that only one configuration has.
+// Make an [Index] of each configuration with [New]. [Index.Route] and [Index.Shared] list the unread fields on
+// which routes depend, and [Missing] compares two such lists. [Others] compares the remaining objects.
 package unread
 
 import (
@@ -36,7 +35,8 @@ type Field struct {
 	// WhyRenamed is like Why for the name of a port, listener or rule. It applies if only such names change.
 	WhyRenamed string
 
-	// key identifies the field in another configuration. It names the object only if routes do.
+	// In the example, key is "Ingress example.com/tier" and value is "gold". The key leaves out the name web, so
+	// that a renamed Ingress still matches.
 	key, value string
 	// ofGuard is set if the field may restrict access or make a route, so that [Harmless] cannot exempt it.
 	ofGuard bool
@@ -68,7 +68,7 @@ func Missing(a, b []Field) []Field {
 type Index struct {
 	config   *engine.Config
 	harmless Harmless
-	guards   map[ingress.Source]bool // the objects that are not read, but may keep clients out or route them
+	guards   map[ingress.Source]bool // the objects that the loader skips, although they may restrict or route requests
 	all      []*object               // also those that differ from an entry of objects only in their API group
 	objects  map[ingress.Source]*object
 	named    map[string][]*object // by each spelling of a reference, such as "shop/login" or "class nginx"
@@ -78,8 +78,8 @@ type Index struct {
 	routes      map[routeKey]*Route     // the cache of Index.Route
 	classless   map[ingress.Source]bool // the Ingresses that name no class
 	sections    map[section]bool        // the listeners, rules and ports to which a sectionName may refer
-	hasReleases bool                    // a controller has several ConfigMaps
-	limited     map[string]string       // for each limit on requests or connections, a digest of its paths
+	hasReleases bool                    // a controller has several ConfigMaps, as if it were installed twice
+	limited     map[string]string       // for each rate or connection limit, a digest of the paths that share it
 }
 
 // New returns the Index of c.
@@ -91,6 +91,7 @@ func New(c *engine.Config, harmless Harmless) *Index {
 		named:    make(map[string][]*object),
 		attached: make(map[ingress.Source][]*object),
 	}
+	// Gather what x.add and later steps need to know about single objects.
 	for _, p := range c.Set.Problems {
 		if p.Code == manifests.CodeGuard || p.Code == manifests.CodeKind && p.Severity != ingress.Note {
 			put(&x.guards, p.Source.Object())
@@ -101,7 +102,7 @@ func New(c *engine.Config, harmless Harmless) *Index {
 			put(&x.classless, in.Source())
 		}
 	}
-	configures := make(map[ingress.Source]string)
+	configures := make(map[ingress.Source]string) // by ConfigMap, the dialect (kind of controller) that it configures
 	for dialect, m := range c.ConfigMaps() {
 		configures[sourceOf("ConfigMap", m.Namespace, m.Name)] = dialect
 	}
@@ -109,6 +110,7 @@ func New(c *engine.Config, harmless Harmless) *Index {
 	for _, source := range c.FurtherConfigMaps() {
 		further[source], x.hasReleases = true, true
 	}
+	// Index the objects, and then what depends on several of them.
 	for _, o := range c.Set.Objects() {
 		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
 		next := &object{Object: o}
@@ -145,10 +147,12 @@ type routeKey struct {
 	limited bool   // the route has a limit on requests or connections that other paths may share
 }
 
-// Route returns the unread input of one route. Routes of an object with the same input get the same pointer.
+// Route returns the unread input of the route s. Routes of an object with the same input get the same pointer.
 func (x *Index) Route(s *engine.Site) *Route {
 	source, limits := s.Entry.Source, x.sharedLimits(s)
 	key := routeKey{x.objects[source.Object()], "", limits != nil}
+	// A route depends only on its own item of spec.rules, and on the fields outside that list. An HTTPProxy has no
+	// such list. The rules that add no field of their own all share the result for noRule.
 	if key.object != nil && source.Rule >= 0 && source.Kind != "HTTPProxy" {
 		key.rule = ruleList + strconv.Itoa(source.Rule) + "]"
 		if x.leavesByRule(key.object)[key.rule] == nil {
@@ -162,9 +166,8 @@ func (x *Index) Route(s *engine.Site) *Route {
 	return x.routes[key]
 }
 
-// Shared returns the unread input that several routes can depend on: Services, Secrets, Gateways,
-// classes, and the settings of controllers. That includes the Ingresses and HTTPProxies which
-// have none of the given routes, because they can add a canary or set something for a host.
+// Shared returns the unread input that several routes can depend on: Services, Secrets, Gateways, classes, and
+// the settings of controllers. These fields come in one list, so each key begins with what identifies its object.
 func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 	// First collect the objects that the routes name, and the ports that they use of each backend.
 	served, shared := make(map[ingress.Source]bool), slices.Clone(x.global)
@@ -186,7 +189,8 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 			}
 		}
 	}
-	// Then add the Ingresses and HTTPProxies that have none of the routes.
+	// Then add the Ingresses and HTTPProxies that have none of the routes. They may still add a canary, or set
+	// something for a host. An Ingress has no dialect if no known controller reads it.
 	for _, o := range x.config.Set.Objects() {
 		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
 		if !served[source] && (x.config.DialectOf(source) != "" || o.Ref.Kind == "HTTPProxy") {
@@ -199,7 +203,8 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 	for _, o := range shared {
 		delete(ports, o)
 	}
-	// Last, visit each shared object once. The list grows by the objects that those name in turn.
+	// Last, visit each shared object once. The list grows by the objects that those name in turn. x.winners adds
+	// the annotations on which two Ingresses disagree, so that their age decides.
 	seen := make(map[*object]bool)
 	shared, fields = append(shared, backends...), append(fields, x.winners()...)
 	for i := 0; i < len(shared); i++ {
@@ -253,7 +258,7 @@ func (x *Index) walk(o *object, rule string) *walker {
 		return w
 	}
 	w.visit(o, rule, false)
-	for _, at := range x.config.Addresses(o.source()) {
+	for _, at := range x.config.Addresses(o.source()) { // such as "class nginx" or "Gateway infra/edge"
 		w.shared = append(w.shared, x.named[at]...)
 	}
 	return w
@@ -264,28 +269,28 @@ const (
 	noRule   = ruleList + "]" // selects only the fields outside spec.rules
 )
 
-// visit adds the unread fields of o and of the objects that o names, leaving out other rules than the given
-// one. With whole set, it adds the exact fields too. That is needed for a Middleware or TraefikService that
-// an unread field names, because the routes may then show only a part of that object.
-func (w *walker) visit(o *object, rule string, whole bool) {
+// visit adds the unread fields of o and of the objects that o names. It skips other rules than the given one.
+// With withExact set, it adds the exact fields too. That is needed for a Middleware or TraefikService (see
+// reportedAtRoutes) that an unread field names, because the routes may then show only a part of that object.
+func (w *walker) visit(o *object, rule string, withExact bool) {
 	// An object of a kind that [Harmless] exempts gets here if, say, it is a Knative Service with the name of a
 	// backend. If its API group is that of a proxy, it is visited anyway, because it may restrict access.
 	if w.seen[o] || w.isExempt(o) && !matches(proxyGroups, o.Ref.Group) {
 		return
 	}
 	w.seen[o] = true
-	for _, l := range w.leavesOf(o, rule) {
-		if l.port != 0 && w.ports != nil && !slices.Contains(w.ports, l.port) {
+	for _, l := range w.leavesOf(o, rule) { // a leaf is one annotation, or one field that has no parts
+		if l.port != 0 && w.ports != nil && !slices.Contains(w.ports, l.port) { // it describes a port that no route uses
 			continue
 		}
-		if !l.exact || whole {
+		if !l.exact || withExact {
 			f := Field{Of: o.source(), Name: l.path, WhyRenamed: l.why, key: o.Ref.Kind + " " + l.key, value: l.value, exact: l.exact}
 			f.Exemption = w.exemptionOf(o, l.path)
 			w.fields = append(w.fields, f)
 		}
 		w.addStep(o, &l)
 		for _, named := range l.names {
-			w.follow(named, whole || !l.exact && named.reportedAtRoutes())
+			w.follow(named, withExact || !l.exact && named.reportedAtRoutes())
 		}
 	}
 	for _, other := range w.attached[o.source()] {
@@ -293,19 +298,19 @@ func (w *walker) visit(o *object, rule string, whole bool) {
 	}
 }
 
-func (w *walker) follow(o *object, whole bool) {
+func (w *walker) follow(o *object, withExact bool) {
 	if o.Ref.Kind == "Secret" || o.Ref.Kind == "Service" || o.Ref.Kind == "GatewayClass" {
 		w.shared = append(w.shared, o)
 	} else {
-		w.visit(o, "", whole)
+		w.visit(o, "", withExact)
 	}
 }
 
 // An object is one of the manifests, with what is known about it.
 type object struct {
 	*manifests.Object
-	// inexact has the annotations and the paths of fields that a problem shows to be read only in
-	// part, and idle has the annotations that a problem shows to have no effect.
+	// The loader's problems may show that an annotation or field is read only in part (inexact), or that an
+	// annotation has no effect (idle).
 	inexact, idle  map[string]bool
 	configures     string            // the dialect whose ConfigMap it is, or ""
 	further        bool              // it is a second or later ConfigMap of a controller, so all of its keys are unread
