@@ -1,11 +1,12 @@
 package convert
 
-// This file compares a source with HTTPRoutes that were converted earlier, and perhaps edited since.
+// A user has converted Ingresses (the "source") to HTTPRoutes, and has perhaps edited those since. This file
+// checks that the HTTPRoutes still do what the source does. The entry point is Against.
 //
-// If the source has several ingress classes, a conversion gives each its own Gateway, because one class is often
-// private: with the classes internal and public, -gateway edge makes edge-internal and edge-public. The class is
-// read back from that name, and each class is compared on its own, as one "part". An edit can also do harm
-// without changing a route. The checks here report that as a "gap": a doubt that prevents a proof of equality.
+// For example, the source has the ingress classes internal and public, and -gateway edge has made the Gateways
+// edge-internal and edge-public. Each class is compared with its own Gateway, as one "part", so that a private
+// route that moves to the public Gateway is noticed. An edit can also do harm without changing a route. The
+// checks here report that as a "gap": a doubt that prevents a proof of equality.
 
 import (
 	"cmp"
@@ -30,7 +31,8 @@ func Against(source, edited *engine.Config, read *engine.Options, target Target,
 	if mergeClasses {
 		classes = nil
 	}
-	// If the map is nil, the classes are merged into one part. Its class is "", so it gets every Gateway below.
+	// Divide the source into parts. That needs the name of a Gateway, but any will do, since nothing is written.
+	// Without a map there is only one part. Its class is "", which is also what a nil map gives for every Gateway.
 	classOfGateway := classOfEach(edited, classes)
 	opts := Options{Target: target, Verify: true, Gateway: Ref{Name: "any"}, MergeClasses: classOfGateway == nil}
 	for _, g := range edited.Objects.Gateways {
@@ -54,10 +56,9 @@ func Against(source, edited *engine.Config, read *engine.Options, target Target,
 	for _, d := range r.Findings {
 		addGap("%v needs a person: %s: %s", d.At, d.Code, d.Message())
 	}
-	// With several classes, there is a gap in two cases:
-	//   - A class has no Gateway of its own (the map is nil), so the classes were merged.
-	//   - Some routes belong to no class ("" is among the map's values), and no part compares them. Such a part
-	//     has the class "" and comes last. It exists only if the source has HTTPRoutes or HTTPProxies too.
+	// With several classes, every route has to be compared within its class. That fails if the classes were merged
+	// (the map is nil). It also fails if a route has no class ("" is in the map) and no part has the class "".
+	// Only the last part can have that class: it is for the HTTPRoutes and HTTPProxies that the source already had.
 	if len(classes) > 1 && (classOfGateway == nil || r.parts[len(r.parts)-1].class != "" && slices.Contains(slices.Collect(maps.Values(classOfGateway)), "")) {
 		addGap("the source has several classes, and the routes are not on one Gateway NAME-CLASS for each: check who can reach them, and then add -merge-classes")
 	}
@@ -67,7 +68,8 @@ func Against(source, edited *engine.Config, read *engine.Options, target Target,
 	return r, parts, nil
 }
 
-// against sets c.diff for the HTTPRoutes of edited, and adds the findings about the source.
+// against prepares one part: it sets c.diff to a comparison of the source (A) with the HTTPRoutes of edited (B),
+// and adds the findings about the source.
 func (c *conversion) against(edited *engine.Config) (err error) {
 	c.edited = edited.Set
 	if c.source, err = c.reference(); err != nil {
@@ -78,22 +80,22 @@ func (c *conversion) against(edited *engine.Config) (err error) {
 		*o = *edited.Objects
 		o.Ingresses, o.HTTPProxies = nil, nil // the old objects may stay in the files during a migration
 	}
-	// usual ranks routes by host first, as the Gateway API does. own is the same, unless the target proxy puts
-	// the rules of all hosts in one order.
-	own, usual, err := served(edited.Set, read, c.opts.implementation())
+	// Load the HTTPRoutes as the target proxy serves them, and as the Gateway API says to. The two differ only for a
+	// proxy that puts the rules of all hosts in one order, where the standard ranks them by host first.
+	byTarget, byStandard, err := served(edited.Set, read, c.opts.implementation())
 	if err != nil {
 		return err
 	}
-	c.output, c.diff = new(output), c.newDiff(c.source, own)
+	c.output, c.diff = new(output), c.newDiff(c.source, byTarget)
 	c.checkTwins()
 	c.checkGateways()
-	c.checkListeners(usual)
+	c.checkListeners(byStandard)
 	c.checkBackends()
 	return c.addFindings()
 }
 
-// classOfEach maps each Gateway that has HTTPRoutes in c to the class in its name, or to "" if there is none.
-// It returns nil unless there are several classes and each has a Gateway.
+// classOfEach maps each Gateway that has HTTPRoutes in c to the class in its name, as edge-public to public, or
+// to "" if there is none. It returns nil unless there are several classes and each has a Gateway.
 func classOfEach(c *engine.Config, classes map[string]ingress.Source) map[string]string {
 	classOfGateway, used := make(map[string]string), make(map[string]bool)
 	for _, r := range c.Objects.HTTPRoutes {

@@ -22,8 +22,8 @@ type Conversion struct {
 	Lost []unread.Field
 }
 
-// excuse removes the excused fields from lost, which only A has, and from gained, which only B has.
-// shared is set if the fields come from [unread.Index.Shared], and not from one pair of routes.
+// excuse removes the excused fields from lost, which only A has, and from gained, which only B has. A field that
+// is kept prevents a proof. shared is set if the fields come from [unread.Index.Shared], and not from one route.
 //
 //	field of                                  only in A   only in B
 //	a shared Service or Secret of both sides  kept        kept, unless c.Writes
@@ -34,11 +34,11 @@ func (c *Conversion) excuse(a, b *unread.Index, lost, gained []unread.Field, sha
 	isSharedByBoth := func(f unread.Field) bool { return shared && a.Has(f.Of) && b.Has(f.Of) }
 	isServiceOrSecret := func(f unread.Field) bool { return f.Of.Kind == "Service" || f.Of.Kind == "Secret" }
 	lost = slices.DeleteFunc(lost, func(f unread.Field) bool {
-		// Record the lost fields of routes, and of the ConfigMaps and Ingresses that B does not have.
+		// Although excused, the lost fields of routes, and of ConfigMaps and Ingresses that B lacks, go to c.Lost.
 		if !isSharedByBoth(f) && (!shared || f.Of.Kind == "ConfigMap" || f.Of.Kind == "Ingress") {
 			c.Lost = append(c.Lost, f)
 		}
-		return !isSharedByBoth(f) || !isServiceOrSecret(f)
+		return !isSharedByBoth(f) || !isServiceOrSecret(f) // keep only the first row of the table
 	})
 	return lost, slices.DeleteFunc(gained, func(f unread.Field) bool {
 		isGateway := f.Of.Kind == "Gateway" || f.Of.Kind == "GatewayClass"

@@ -1,11 +1,12 @@
 package diff
 
-// This file compares two configurations, A and B. Package analysis first tries to prove that they treat all
-// requests alike. What it cannot decide becomes a Gap, in which generated requests look for a difference.
-// A "site" is one route of a configuration.
+// This file finds out whether two configurations, A and B, treat all requests alike. The entry point is Diff.Run.
+// Package analysis first tries to prove it. What it cannot decide becomes a Gap, in which generated requests
+// look for a difference. A configuration is a set of manifests, or else a file of rewrite rules (Rules != nil).
+// A "site" is one of its routes.
 //
-// Run compares only the routes. The comparisons of listeners, unread fields and other objects come after it and
-// may add gaps, so Proved is final only then. CompareInput needs the pairs of sites that Run has reached.
+// Run compares only the routes. Listeners, unread fields and other objects are compared after it and may add
+// gaps, so Proved is final only then. CompareInput needs the pairs of sites that Run has reached.
 
 import (
 	"cmp"
@@ -34,27 +35,26 @@ type Sample struct {
 	Progress func(done, total int) // may be nil
 }
 
-// Run compares A and B for all requests. Unless s asks for a number of requests, it generates
-// them only for the routes that the proof leaves open. Rule files always get them, because the
-// proof does not tell which of their rules a request can match.
+// Run compares A and B for all requests. Unless s asks for a number of requests, it generates them only for the
+// gaps. Rule files always get them, because the proof does not tell which of their rules a request can match.
 func (d *Diff) Run(s Sample) error {
 	earlierGaps := len(d.Gaps) // the gaps from before the proof get no requests, which could not settle them
 	report := d.prove(s.Port)
-	// Requests are generated from a and b, which may be cut down, but always run against d.A and d.B.
-	// The analysis also gives example requests. By default they only mark the sites that they reach.
-	a, b, runExample, n := d.A, d.B, d.reach, s.N
+	// Choose what to sample. fromA and fromB are cut down to it, but requests always run against d.A and d.B.
+	// The analysis gives example requests too. d.Compare counts them in the totals, and d.reach does not.
+	fromA, fromB, runExample, n := d.A, d.B, d.reach, s.N
 	switch {
-	case isLongList(a) || isLongList(b): // a rule file with too many rules to sample them all
+	case isLongList(fromA) || isLongList(fromB): // a rule file with too many rules to sample them all
 		rules := maxSampledRules
 		if s.N == 0 && report.Verdict != analysis.Undecided {
 			rules, n = rulesBesideVerdict, requestsBesideVerdict
 		}
-		a, b = excerpt(a, b, rules), excerpt(b, a, rules)
-	case s.N == 0 && a.Rules == nil && b.Rules == nil: // no rule file: sample only the gaps, and count the examples
-		a, b, runExample = undecided(a, d.Gaps[earlierGaps:]), undecided(b, d.Gaps[earlierGaps:]), d.Compare
+		fromA, fromB = excerpt(fromA, fromB, rules), excerpt(fromB, fromA, rules)
+	case s.N == 0 && fromA.Rules == nil && fromB.Rules == nil: // manifests: sample only the gaps
+		fromA, fromB, runExample = undecided(fromA, d.Gaps[earlierGaps:]), undecided(fromB, d.Gaps[earlierGaps:]), d.Compare
 	}
-	if a == d.A || len(a.Sites)+len(b.Sites) > 0 { // unless cutting down has left nothing to sample
-		if err := d.sample(NewGenerator(a, b, s.Seed), n, s); err != nil {
+	if fromA == d.A || len(fromA.Sites)+len(fromB.Sites) > 0 { // sample unless cutting down has left nothing
+		if err := d.sample(NewGenerator(fromA, fromB, s.Seed), n, s); err != nil {
 			return err
 		}
 	}
@@ -66,15 +66,15 @@ func (d *Diff) Run(s Sample) error {
 			return err
 		}
 	}
-	// Replay each difference that the analysis has found. If its request shows none, and no conversion excuses
-	// the two routes, it remains a gap. Compare records the request, unless another has differed in the same way.
+	// Last, confirm each difference that the analysis has found, by running its request.
 	for _, found := range report.Found {
 		r := engine.RequestOf(found.Request)
 		result, err := d.run(&r)
+		// If the request shows no difference (What is empty), a doubt remains, unless a conversion excuses it.
 		if err == nil && result.What == "" && (d.Converted == nil || !d.Converted.Excuses(result.A, result.B)) {
 			d.Gaps = append(d.Gaps, Gap{Reason: "the two may differ for " + r.String()})
 		}
-		if err == nil && d.byWay[result.Way] == nil {
+		if err == nil && d.byWay[result.Way] == nil { // record it, unless another request has differed in the same way
 			err = d.Compare(&r)
 		}
 		if err != nil {
