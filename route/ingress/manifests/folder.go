@@ -1,10 +1,12 @@
 package manifests
 
-// This file reads a directory, in one of two modes. Without Set.Survey, every file is to be a final manifest,
-// and a file that cannot be read is an error. With Survey, the directory is a source repository, which also
-// has Helm charts, kustomizations and patches. Nothing is rendered. Each such source becomes a "gap": a problem
-// that says how to render it (see survey.go). A "sketch" is what a text search finds in a document that is
-// not read, and it "matters" if the document may route requests or guard (restrict) them.
+// This file reads a directory of manifests into a Set. The entry point is folder.readAll.
+//
+// Without Set.Survey, every file has to be a final manifest. With Survey, the directory is a source repository,
+// which also has Helm charts and kustomizations. Nothing is rendered. Instead each such source becomes a "gap":
+// a problem that says how to render it. For example, web/templates/ingress.yaml is skipped, and its gap says to
+// run helm template web. The gap is a warning and not a mere note, because a text search of the skipped file,
+// its "sketch", shows that it "matters": it may route requests or guard (restrict) them.
 
 import (
 	"errors"
@@ -40,12 +42,14 @@ type folder struct {
 func (f *folder) readAll(root string) error {
 	s := f.set
 	files, errs := listFiles(f.fsys, root, f.show(root))
+	// First find the charts and kustomizations, since they say which files are no manifests.
 	var kustomizations []*kustomization
 	if s.Survey {
 		kustomizations = f.findSources(files)
 	} else {
 		errs = append(errs, f.unappliedGuards(files)...)
 	}
+	// Then read each file that is neither a mere patch nor a template of a chart.
 	var readErrs []error // returned unless Survey is set and some input is found; errs is always returned
 	var nothingFound error = &Error{Position{File: f.show(root)}, "there is no file that ends in .yaml, .yml or .json"}
 	foundInput, firstProblem := false, len(s.Problems)
@@ -53,10 +57,10 @@ func (f *folder) readAll(root string) error {
 		if f.patches[file] && f.resources[file] == nil || f.addToChart(file) {
 			continue
 		}
-		before, objects := len(s.Problems), len(s.objects)
+		firstOfFile, objects := len(s.Problems), len(s.objects)
 		err := f.read(file)
-		f.addUnlisted(file, s.objects[objects:])
-		f.addLooseFile(file)
+		f.addUnlisted(file, s.objects[objects:]) // for diff: the objects that their kustomization does not list
+		f.addLooseFile(file)                     // for diff: a file without objects may hold the values of a chart
 		if other, ok := errors.AsType[*notManifestError](err); ok {
 			nothingFound = other.err
 			if !other.empty {
@@ -68,10 +72,11 @@ func (f *folder) readAll(root string) error {
 		} else {
 			foundInput = true
 			if s.Survey {
-				f.review(file, s.Problems[before:])
+				f.review(file, s.Problems[firstOfFile:])
 			}
 		}
 	}
+	// Last, report the sources that were not rendered, and record for diff what the kustomizations do.
 	for _, g := range f.gaps { // a chart or kustomization is reported only if something in it was skipped
 		if g.sketches != nil {
 			s.addGap(g)
@@ -177,9 +182,9 @@ var templateAction = regexp.MustCompile(`(?m)(?:^|[:-] )[ \t]*\{[{%]`)
 // variableInFlow matches a variable without quotes in a list or an object on one line.
 var variableInFlow = regexp.MustCompile(`[:-] +[\[{][^"'\n]*\$\{\w`)
 
-// skip handles a file that cannot be read. With Survey it adds a gap, and reports whether the file is a
-// template or has variables, and may yield routes once rendered. For any other file that may matter,
-// salvageSketches closes the paths that the file seems to guard.
+// skip handles a file that cannot be read, and with Survey adds a gap for it. It reports whether the file is a
+// template or has variables, and may yield routes once rendered. Any other file may have been meant to guard
+// some paths, so salvageSketches makes those paths answer with an error instead of leaving them open.
 func (f *folder) skip(file string, err error) (isSource bool) {
 	text, searched := readText(f.fsys, file)
 	list, name := sketchAll(text), f.show(file)
@@ -210,10 +215,10 @@ func (f *folder) skip(file string, err error) (isSource bool) {
 	return g.Severity == ingress.Warning
 }
 
-// review finishes a file that was read with Survey. If no object in it matters, the problems of documents
-// that are no Kubernetes objects become notes. Then it relates each object to its kustomizations.
+// review finishes a file that was read with Survey, and that has caused the given problems.
 func (f *folder) review(file string, problems []Problem) {
 	objects := f.set.byFile[f.show(file)]
+	// A repository has other YAML too. If nothing in the file matters, the problems of such documents become notes.
 	if !slices.ContainsFunc(objects, (*surveyed).matters) {
 		isData := !slices.ContainsFunc(objects, func(o *surveyed) bool { return !o.isData() })
 		for i := range problems {
@@ -222,6 +227,8 @@ func (f *folder) review(file string, problems []Problem) {
 			}
 		}
 	}
+	// Relate the objects to k, the kustomization that lists the file. k.patcher and k.mover are k itself or a
+	// kustomization that includes k: the one that patches routes, and the one that sets names or a namespace.
 	k := f.resources[file]
 	dirs := dirsOf(file, k)
 	for _, o := range objects {
@@ -235,7 +242,7 @@ func (f *folder) review(file string, problems []Problem) {
 		to = nil
 	}
 	for _, o := range objects {
-		// Set.Attribute needs to know which kustomizations list, patch or move (rename or relocate) the object.
+		// Record what may still change o, so that Set.Attribute can blame a problem of o on that.
 		o.listedBy = k
 		if p := k.patcher; p != nil && (p.targets[""] || p.targets[o.Ref.Name]) {
 			o.patchedBy = &p.gap

@@ -1,8 +1,8 @@
 package manifests
 
-// This file reads what the fields of a kustomization do to routes. Nothing is applied. Instead each part, such
-// as one patch, is recorded by methods that decide what a user is told, and what readdress diff has to find
-// equal in two versions before it proves that they behave alike:
+// This file reads a kustomization.yaml, to learn what it would do to routes. Nothing is applied. The entry point
+// is folder.addKustomization, which hands each field to readField. That sorts each part of a field, such as one
+// patch, by what the user is told of it, and by whether readdress diff has to find it equal in two versions:
 //
 //	method             for a part that            the user gets      diff compares it
 //	addPatch           may change routes          a warning          never: it asks for rendered input
@@ -12,7 +12,6 @@ package manifests
 //
 // The field vars is an exception: it goes to addPatch, but gets only a note, and diff does not compare it.
 // addPatchText also keeps the text of a patch, in which diff looks for the values of Helm charts.
-// An "overlay" is a kustomization that lists another, its "base", among its resources.
 
 import (
 	"cmp"
@@ -31,7 +30,8 @@ import (
 // kustomizationNames are the names of the file that kustomize looks for in a directory.
 var kustomizationNames = []string{"kustomization.yaml", "kustomization.yml", "Kustomization"}
 
-// A kustomization is what matters here of a kustomization.yaml.
+// A kustomization is what matters here of a kustomization.yaml. An "overlay" is a kustomization that lists
+// another, its "base", among its resources.
 type kustomization struct {
 	gap        // the problem that says how to render it
 	dir        string
@@ -102,7 +102,8 @@ func wordAt(lines []string, at document.Position) string {
 	return leadingWord.FindStringSubmatch(lines[at.Line-1][at.Column-1:])[1]
 }
 
-// readField records what one field of k does. Like kustomize, it ignores the case of names.
+// readField records what one field of k does. at has the field's name and position. Like kustomize, it ignores
+// the case of names.
 func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	switch strings.ToLower(at.field) {
 	case "apiversion", "kind", "metadata", "buildmetadata", "sortoptions", "validators": // these change no route
@@ -151,11 +152,11 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	case "patches", "patchesstrategicmerge", "patchesjson6902":
 		for item := range value.Items() {
 			selector, text := field(item, "target"), f.patchText(k, cmp.Or(field(item, "patch"), field(item, "path"), item))
-			k.readPatch(selector, text) // calls addPatch for what may change routes
-			edits := editsOfPatch(text, selector)
+			k.readPatch(selector, text)           // calls addPatch for what may change routes
+			edits := editsOfPatch(text, selector) // one for each field that the patch sets
 			k.addPatchText(text, edits)
-			k.addPortPatch(selector, text, edits)
-			if slices.ContainsFunc(edits, edit.changesService) {
+			k.addPortPatch(selector, text, edits)                // it may add a port that a route seems to miss
+			if slices.ContainsFunc(edits, edit.changesService) { // it may change where a route leads
 				k.addUnknown(at, item)
 			} else {
 				k.addTargeted(at, item, targetsOf(edits)...)

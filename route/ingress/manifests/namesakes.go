@@ -1,10 +1,10 @@
 package manifests
 
-// This file finds the problems that arise because objects of different kustomizations have one name
-// until they are rendered. The Set uses the first of such namesakes, even for the routes of the other.
+// Two kustomizations may each have an object of the same kind and name until they are rendered. A Set keeps only
+// the first of such "namesakes" in use, which causes false problems. Set.clashBehind recognizes those.
 //
 // For example, prod/ and staging/ each have a kustomization and a Service web, with port 80 in prod and 8080
-// in staging. The Set uses the Service of prod, so an Ingress of staging seems to name a missing port 8080.
+// in staging. The Service of prod is in use, so an Ingress of staging seems to name a missing port 8080.
 // But that Ingress "means" the Service of its own kustomization, which has the port. So the problem is a
 // "clash", and the user gets the kustomization's gap in its place: the problem that says how to render it.
 // If the Service of staging lacks the port too, the problem is real and has to stay.
@@ -82,8 +82,8 @@ func (s *Set) used(source ingress.Source) *surveyed {
 	return s.objectAt(o.Position())
 }
 
-// meantBy returns the object that a route means by the name of inUse, which is the object that the Set uses.
-// The result is inUse itself or a namesake, or nil if it is not known.
+// meantBy returns the object that a route means by the name of inUse: inUse itself, a namesake, or nil if that is
+// not known. For the Ingress of staging and the Service of prod, it returns the Service of staging.
 func (s *Set) meantBy(route, inUse *surveyed) *surveyed {
 	for _, key := range route.placesFor(inUse.Ref) {
 		if meant := s.placed[key]; meant != nil {
@@ -118,6 +118,7 @@ func (s *Set) clashBehind(at *surveyed, p Problem) *gap {
 	if backend, ok := errors.AsType[*cause.Backend](p.Err); ok && backend.Lacking != nil {
 		return s.clashBehindPort(route, backend.Lacking)
 	}
+	// Any other problem may be due to a clash of one of the objects that it involves.
 	involved := []*surveyed{at}
 	for _, source := range p.Related {
 		involved = append(involved, s.used(source))
@@ -126,8 +127,8 @@ func (s *Set) clashBehind(at *surveyed, p Problem) *gap {
 		if inUse == nil {
 			continue
 		}
-		// inUse may be another route, which seems to share a Service or to compete on a Gateway with this one.
-		// If the two end up in different namespaces, each has its own Service or Gateway there.
+		// inUse may be a second route, which seems to share a Service with this one, or to get in its way on a
+		// Gateway (Rivalry). If the two end up in different namespaces, each has its own Service or Gateway there.
 		meetsOnlyByName := errors.Is(p.Err, cause.ErrSameService) || traits.Has(p.Code, traits.Rivalry) && s.haveOwnGateways(route, inUse)
 		if meetsOnlyByName && movedApart(route, inUse) {
 			return route.movedBy
@@ -191,7 +192,7 @@ func (s *Set) clashBehindPort(route *surveyed, port *cause.Port) *gap {
 	switch meant := s.meantBy(route, inUse); {
 	case meant == nil && slices.Contains(inUse.listedBy.withOverlays(), route.listedBy):
 		// The route's kustomization includes the Service in use through a base, so the port is really missing.
-	case meant == nil && movedApart(route, inUse):
+	case meant == nil && movedApart(route, inUse): // the Service in use goes to another namespace than the route
 		return route.movedBy
 	case meant == nil && s.unusedPorts[*port] != nil: // the route may mean a namesake that has the port
 		return clashBetween(inUse, s.unusedPorts[*port])

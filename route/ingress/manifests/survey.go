@@ -1,10 +1,12 @@
 package manifests
 
-// This file records what a Set lacks because sources were not rendered, and which problems follow from that.
+// With Set.Survey, a Set reads a source repository without rendering it, so some of its problems are not real.
+// This file tells those from real mistakes. For example, an Ingress with host: ${DOMAIN} has an invalid host only
+// until Flux fills in the placeholder.
 //
-// Each unrendered source is a "gap", with a problem that says how to render it. For example, an Ingress with
-// host: ${DOMAIN} has an invalid host only until Flux fills in the placeholder. So Set.Attribute replaces the
-// problem about the host with the problem of the gap. A mistake that rendering cannot mend should stay.
+// While the files are read, Set.examine records each unrendered source as a "gap": a problem that says how to
+// render it, here with flux envsubst. Later Set.Attribute replaces the problem about the host with that gap.
+// A mistake that rendering cannot mend has to stay.
 
 import (
 	"bytes"
@@ -32,7 +34,7 @@ type surveyState struct {
 
 	byFile         map[string][]*surveyed   // including rejected objects, in order
 	gaps           map[Position]*gap        // the gaps that are in Set.Problems
-	names          map[[2]string]*gap       // by the kind and name of an object; see addName
+	names          map[[2]string]*gap       // by kind and name, the objects that exist in some namespace; see addName
 	placed         map[placed]*surveyed     // the first object of each kustomization and namespace
 	unusedPorts    map[cause.Port]*surveyed // for each port, a duplicate Service that has it
 	installsCharts bool                     // the cluster gets objects that are in no file
@@ -70,9 +72,9 @@ func (s *Set) addGap(g *gap) {
 	}
 }
 
-// addName records that an object exists in some namespace, for gapHiding. g is the gap that hides or moves it,
-// or nil if it is read as it is. A gap replaces nil, but not an earlier gap. An empty name stands for an object
-// whose name is not known. Ingresses are left out, because nothing refers to one by name.
+// addName records that an object exists in some namespace, so that gapHiding can explain why a reference misses
+// it. g is the gap that hides or moves the object, or nil if it is read as it is. The first gap for a name stays.
+// The name is "" if it is not known. Ingresses are left out, because nothing refers to one by name.
 func (s *surveyState) addName(kind, name string, g *gap) {
 	for _, name := range controllers.Spellings(kind, name) {
 		if key := [2]string{kind, name}; s.names[key] == nil && kind != "Ingress" {
@@ -98,8 +100,8 @@ type surveyed struct {
 	listedBy           *kustomization
 	movedBy, patchedBy *gap         // of the kustomizations that may change its name or namespace, or patch it
 	unused             any          // the decoded Service or Gateway, if it is a duplicate
-	variables          *gap         // for the first placeholder in the file, up to the end of this object
-	lines              map[int]bool // the lines on which this object has placeholders
+	placeholderGap     *gap         // made for the file's first placeholder, if that is in or before this object
+	placeholderLines   map[int]bool // only those of this object
 }
 
 // matters reports whether o may be, or be a stray part of, an object that is read.
@@ -126,23 +128,25 @@ func (s *Set) examine(object *Object) bool {
 		s.addGap(g)
 		return false
 	}
+	// A file gets only one gap for all its placeholders, so o takes over that of the object before it.
 	earlier := s.byFile[o.start.File]
 	if len(earlier) > 0 {
-		o.variables = earlier[len(earlier)-1].variables
+		o.placeholderGap = earlier[len(earlier)-1].placeholderGap
 	}
 	put(&s.byFile, o.start.File, append(earlier, o))
 	s.installsCharts = s.installsCharts || slices.Contains(chartKinds, o.Ref.Kind)
+	// Look for placeholders only in what routes depend on: known kinds, and of ConfigMaps those of controllers.
 	if !isKnown(o.Ref) || o.Ref.Kind == "ConfigMap" && o.configures(nil) == "" {
 		return true
 	}
-	if o.err != nil && o.file.IsTemplate(document.Position(o.err.Position)) {
+	if o.err != nil && o.file.IsTemplate(document.Position(o.err.Position)) { // a template action has made o invalid
 		s.addPlaceholder(o, o.err.Position, "{{")
 	}
 	if o.mayHavePlaceholders() {
 		s.findPlaceholders(o, "", root)
 	}
-	if o.lines != nil {
-		s.addName(o.Ref.Kind, o.Ref.Name, o.variables)
+	if o.placeholderLines != nil {
+		s.addName(o.Ref.Kind, o.Ref.Name, o.placeholderGap)
 	}
 	s.addName(o.Ref.Kind, o.Ref.Name, nil) // no effect if the name has a gap already
 	return true
@@ -166,10 +170,10 @@ func (s *Set) findPlaceholders(o *surveyed, key string, n *document.Node) {
 	}
 	for _, m := range placeholder.FindAllStringSubmatchIndex(n.Text(), -1) {
 		text, name := n.Text()[m[0]:m[1]], n.Text()[max(m[2], 0):max(m[3], 0)]
-		// name is empty for a Helm action, so that always counts. m[5] > m[4] means that the second group has
-		// text, as in ${name:=default}. $${name} is escaped.
-		isFlux := name == strings.ToUpper(name) || m[5] > m[4] || slices.Contains(nameFields, key) || strings.HasSuffix(key, "-range")
-		if isFlux && !strings.HasPrefix(text, "$$") {
+		// Each of these counts: a Helm action (name is empty), ${DOMAIN}, ${domain:=default} (the second group,
+		// m[4]:m[5], has text), and any variable in a field for names or address ranges. $${DOMAIN} is escaped.
+		counts := name == strings.ToUpper(name) || m[5] > m[4] || slices.Contains(nameFields, key) || strings.HasSuffix(key, "-range")
+		if counts && !strings.HasPrefix(text, "$$") {
 			s.addPlaceholder(o, Position(o.file.PositionIn(n, m[0])), text)
 		}
 	}
@@ -182,19 +186,19 @@ func (s *Set) findPlaceholders(o *surveyed, key string, n *document.Node) {
 }
 
 func (s *Set) addPlaceholder(o *surveyed, at Position, text string) {
-	put(&o.lines, at.Line, true)
-	if o.variables != nil {
+	put(&o.placeholderLines, at.Line, true)
+	if o.placeholderGap != nil {
 		return
 	}
-	o.variables = newGap(at, "the file is a Helm template, so its values are not final: check the output of helm template")
-	o.variables.inValues = true
+	o.placeholderGap = newGap(at, "the file is a Helm template, so its values are not final: check the output of helm template")
+	o.placeholderGap.inValues = true
 	if text[0] == '$' {
-		o.variables.Detail = fmt.Sprintf("variables such as %.80s are not substituted: set them, and check the output of flux envsubst", text)
+		o.placeholderGap.Detail = fmt.Sprintf("variables such as %.80s are not substituted: set them, and check the output of flux envsubst", text)
 		if at.File != "-" {
-			o.variables.Detail += " < " + shellWord(at.File)
+			o.placeholderGap.Detail += " < " + shellWord(at.File)
 		}
 	}
-	s.addGap(o.variables)
+	s.addGap(o.placeholderGap)
 }
 
 // objectAt returns the object around a position, or nil.
@@ -233,10 +237,10 @@ func (s *Set) Attribute(p Problem) Problem {
 func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
 	refusal, _ := errors.AsType[*gateway.ParentError](p.Err)
 	switch {
-	case o.lines[p.Position.Line] && isAboutValue(p),
-		o.lines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || quotesPlaceholder(p)),
-		p.Code == ingress.CodeUnmatched && o.lines[o.Locate("spec.ingressClassName").Line]:
-		return o.variables // a placeholder is in the faulty value, has made o unusable, or is its class
+	case o.placeholderLines[p.Position.Line] && isAboutValue(p), // the faulty value has a placeholder, as in the example
+		o.placeholderLines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || quotesPlaceholder(p)), // a placeholder has spoiled o or a reference
+		p.Code == ingress.CodeUnmatched && o.placeholderLines[o.Locate("spec.ingressClassName").Line]:         // the class has a placeholder
+		return o.placeholderGap
 	case p.Code == CodeDuplicate: // two kustomizations may each have an object of this name
 		return clashBetween(s.objectAt(s.byRef[identity(o.Ref)].Position()), o)
 	case p.Code == gateway.CodeGrant, p.Code == contour.CodeOrphan: // grants and includes depend on final namespaces
@@ -245,8 +249,8 @@ func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
 		return o.patchedBy
 	case refusal != nil && refusal.Accepted.Reason == "NoMatchingListenerHostname":
 		// The hostname of the route, or else that of the Gateway's listener, may be a placeholder.
-		if o.lines != nil {
-			return o.variables
+		if o.placeholderLines != nil {
+			return o.placeholderGap
 		}
 		if g := s.gapHiding("Gateway", p.Related[0].Name, nil); g != nil && g.inValues {
 			return g
@@ -278,17 +282,16 @@ func isAboutStandIn(p Problem) bool {
 	return traits.Has(p.Code, traits.Overlaid) || p.Code == ingress.CodeBadEntry && p.Origin.Key == "host" || errors.Is(p.Err, cause.ErrHost)
 }
 
-// gapHiding returns the gap that may explain why a reference finds no object, or nil. If the name exists in
-// some namespace, that is movedBy, the gap that moves the referring object, or else the object's own gap.
-// Otherwise it is the gap of an unread object of unknown name. For a Service, Attribute handles that case.
+// gapHiding returns the gap that may explain why a reference to kind and name finds no object, or nil. movedBy
+// is the gap of the kustomization that moves the referring object, or nil.
 func (s *surveyState) gapHiding(kind, name string, movedBy *gap) *gap {
 	for candidate := range controllers.NamesOfMissing(kind, name) {
-		if g, exists := s.names[[2]string{kind, candidate}]; exists {
+		if g, exists := s.names[[2]string{kind, candidate}]; exists { // it exists, perhaps in another namespace or in an unread file
 			return cmp.Or(movedBy, g)
 		}
 	}
-	if kind == "Service" {
+	if kind == "Service" { // Attribute handles a Service of unknown name
 		return nil
 	}
-	return s.names[[2]string{kind}]
+	return s.names[[2]string{kind}] // an unread object of this kind whose name is not known
 }

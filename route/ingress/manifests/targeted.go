@@ -74,16 +74,16 @@ func (k *kustomization) addReplicas(at place, replica *document.Node) {
 	}
 }
 
-// targetsOf returns the targets of some edits, each of which sets one field. The edited object is a target
-// unless it only gets a label. A Namespace is a target even then, because Gateways select by its labels.
-// The key of a label or an annotation is a target too, if the object may be of a kind that this package
-// reads, other than a ConfigMap.
+// targetsOf returns the targets of the edits of a patch. An edit sets one field in the objects of e.target.
 func targetsOf(edits []edit) (targets []target) {
 	for _, e := range edits {
+		// The object is a target, unless it only gets a label. But Gateways select a Namespace by its labels.
 		if e.kind == "Namespace" || !e.isBelow("metadata", "labels") {
 			targets = append(targets, e.target)
 		}
-		switch key := e.step(2); { // as in metadata, labels, KEY
+		// The key of a label or an annotation is a target too, if the object may be of a kind that this package
+		// reads, other than a ConfigMap.
+		switch key := e.step(2); { // the path is metadata, labels, KEY
 		case key == "", e.kind == "ConfigMap", e.kind != "" && !isKnown(ingress.ObjectRef{Kind: e.kind}):
 		case e.isBelow("metadata", "labels"):
 			targets = append(targets, target{cause.Label, key})
@@ -94,8 +94,8 @@ func targetsOf(edits []edit) (targets []target) {
 	return slices.Compact(targets)
 }
 
-// allTargetsOf returns the targets of t. If t generates an object, the names that prefixes, suffixes and
-// patches give to that object are targets too. Other objects have such names in their own survey.Document.
+// allTargetsOf returns the targets of t. If t generates a ConfigMap or Secret, the names that prefixes, suffixes
+// and patches give to it are targets too. An object in a file needs no such help: diff knows its new names.
 func (k *kustomization) allTargetsOf(t targetedField) []target {
 	targets := slices.Clone(t.targets)
 	if t.generates != "" {
@@ -107,7 +107,7 @@ func (k *kustomization) allTargetsOf(t targetedField) []target {
 	return targets
 }
 
-// addTargeted hands t to diff, as one survey.Departure for each target.
+// addTargeted hands t to diff, as one record for each target. It runs once all files have been read.
 func (s *Set) addTargeted(k *kustomization, t targetedField, digest string) {
 	at := k.Position
 	if t.node != nil {
