@@ -1,15 +1,14 @@
 package controller
 
-// The certificates of Ingresses and HTTPProxies.
+// This file decides which TLS certificate each host of an Ingress or HTTPProxy gets, and reports the hosts that
+// get a wrong one or none. Each item of spec.tls "offers" a Secret for some hosts, and the first offer for a host
+// wins. The host "" has the default. So the order in which buildIngresses takes these steps matters:
 //
-// In an sni.Store the first certificate for a host wins, and the host "" has the default. So the order in
-// which buildIngresses takes these steps decides what is served:
-//
-//  1. loadCertificates parses the Secrets into b.bySecret. It adds them to b.certificates or, with -host-owners,
+//  1. loadCertificates parses the Secrets, and adds the offers to b.certificates. With -host-owners it adds them
 //     to b.byNamespace, so that only the namespace that owns a host can give it a certificate.
-//  2. The routes are compiled, which calls hasCertificate. That yields the hosts of ingress-nginx's Ingresses
-//     (b.hosts), those of them with spec.tls (secured), and the namespace that owns each host (b.owner).
-//  3. chooseCertificates adds ingress-nginx's choice for each secured host to b.certificates.
+//  2. The routes are compiled, which calls hasCertificate. That tells who owns each host (b.owner), which hosts
+//     ingress-nginx's Ingresses have (b.hosts), and which of those have spec.tls (secured).
+//  3. chooseCertificates gives each secured host the certificate that ingress-nginx would choose.
 //  4. The check functions report problems. Only then is the self-signed default of -drop-in added, so that
 //     they can tell a host without a certificate from one with a wrong certificate.
 //  5. noteExpiries records the certificate that each host ends up with.
@@ -35,9 +34,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/sni"
 )
 
-// loadCertificates loads all certificates. Each host gets that of the oldest Ingress that lists it, or else
-// that of the oldest HTTPProxy. The Secrets of ignored Ingresses are loaded but given to no host. With -drop-in,
-// the same goes for ingress-nginx's Ingresses, whose hosts are left to chooseCertificates.
+// loadCertificates gives each host the certificate of the oldest Ingress that lists it, or else of the oldest
+// HTTPProxy. It skips the offers of ignored Ingresses. With -drop-in, which imitates ingress-nginx, it also skips
+// those of the class nginx, and leaves their hosts to chooseCertificates.
 func (c *controller) loadCertificates(b *ingressBuild, objects *dialects.Objects) {
 	offers, skipped := objects.Certificates(), make(map[ingress.Source]bool)
 	for _, in := range objects.Ingresses {
@@ -50,12 +49,13 @@ func (c *controller) loadCertificates(b *ingressBuild, objects *dialects.Objects
 		needed = append(needed, b.get(key{secrets, offer.Of.Namespace, offer.Secret}))
 	}
 	c.store.contents.prefetch(needed)
+	// Even a skipped offer is loaded, which reports its errors and puts its certificate in b.bySecret.
 	for _, offer := range offers {
 		if certificate := c.loadCertificate(b, keyOf(offer.Of), offer.Secret); !skipped[offer.Of] {
 			b.addCertificate(offer.Of.Namespace, certificate, offer.Hosts...)
 		}
 	}
-	b.certificates.Add("", c.loadCertificate(b, parseKey(secrets, c.Namespace, c.DefaultCertificate), c.DefaultCertificate))
+	b.certificates.Add("", c.loadCertificate(b, parseKey(secrets, c.Namespace, c.DefaultCertificate), c.DefaultCertificate)) // the default
 }
 
 // chooseCertificates applies ingress-nginx's rule to the hosts that have no certificate yet: the first Secret

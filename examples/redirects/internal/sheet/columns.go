@@ -1,6 +1,6 @@
 package sheet
 
-// This file decides which columns have the old address, the new address and the status.
+// This file decides which columns have the old address, the new address and the status. See sheet.columns.
 //
 // Sheets come from people and from other tools, so the header may be missing or unclear. A name either "means"
 // one address, as "Old URL" does, or only "suggests" it, as "URL" does (see header.go). Browsers remember a
@@ -61,7 +61,7 @@ func (s sheet) columns() (c columns, err error) {
 	if c.status == none {
 		c.status = s.guessStatus(isRecognised)
 	}
-	if c.from == none {
+	if c.from == none { // only one column has valid addresses
 		c.from = s.faultyAddresses(c)
 	} else if c.to == none {
 		c.to = s.faultyAddresses(c)
@@ -71,18 +71,12 @@ func (s sheet) columns() (c columns, err error) {
 }
 
 // addressColumns returns the columns of the old and the new address, and whether the header names one.
-// One name alone cannot put the old address in the later column: in "Short link,Original URL", the name that
-// sounds old is where the link leads. If the names suggest that reversed order, the last switch decides:
-//
-//	header                      column of the old address
-//	New URL,URL                 2, because both names say so
-//	Destination URL,Short link  2 if column 2 has only paths and column 1 only full URLs, and otherwise 1
-//	Target URL,Redirect         1, because the names conflict: both point to the new address
 func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	from, fromErr := s.named(oldAddress, IsAddress)
 	to, toErr := s.named(newAddress, IsAddress)
 	err = cmp.Or(fromErr, toErr)
 	withAddresses := s.addressesBeside()
+	// Take the columns whose names mean an address. If only one does, choose the other by its cells and name.
 	switch {
 	case err != nil && len(withAddresses) > 2: // two names mean the same, and the order cannot decide either
 		return none, none, true, err
@@ -99,15 +93,17 @@ func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	case to == none:
 		to = s.likeliest(newAddress, s.addressesBeside(from))
 	}
+	// One name alone cannot put the old address second: in "Short link,Original URL", the name that sounds old is
+	// where the link leads. So that order needs both names, or else the evidence of the cells.
 	oldComesSecond := from > to && slices.Contains(withAddresses, from) && slices.Contains(withAddresses, to)
 	fromName, toName := s.header.cell(from), s.header.cell(to)
 	namesAgree := pointsTo(fromName, oldAddress) && pointsTo(toName, newAddress)
 	switch {
-	case !oldComesSecond || namesAgree:
-	case !namesConflict(fromName, toName) && s.leadsFromPathsToURLs(from, to):
+	case !oldComesSecond || namesAgree: // as in "New URL,URL", where each name means or suggests its address
+	case !namesConflict(fromName, toName) && s.leadsFromPathsToURLs(from, to): // as "Destination URL,Short link" may
 		log.Printf("warning: line %d: the header is unclear, so the old address is taken from %s, "+
 			"because it has paths and %s has full URLs: write from and to", s.header.line, s.describe(from), s.describe(to))
-	default:
+	default: // as in "Target URL,Redirect", where both names point to the new address
 		s.logOrder("is not followed, because only one of its names puts the new address first")
 		from, to = to, from
 	}
@@ -190,7 +186,7 @@ func (s sheet) count(test func(cell string) bool) map[int]int {
 
 // inOrder chooses the columns without the header: the first with an address, and the next that is no status.
 func (s sheet) inOrder() (from, to int) {
-	i := slices.IndexFunc(s.list, row.isComplete)
+	i := slices.IndexFunc(s.list, row.isComplete) // the first row with two addresses, or with an address and a status
 	if i < 0 {
 		return 0, 1
 	}
@@ -201,7 +197,7 @@ func (s sheet) inOrder() (from, to int) {
 	if lacksOne && mayBeAddress(first.cell(from-1)) {
 		return from - 1, from
 	}
-	if s.count(isStatus)[from+1] > s.count(IsAddress)[from+1] {
+	if s.count(isStatus)[from+1] > s.count(IsAddress)[from+1] { // as in "/old,301,/new"
 		return from, from + 2
 	}
 	return from, from + 1
@@ -232,13 +228,13 @@ func (s sheet) likeliest(m meaning, candidates []int) int {
 }
 
 // isInDoubt reports whether, by the header, the address m (old or new) may be in one of the further columns
-// instead of the chosen column.
+// instead of the chosen column. The cases ask in turn which name points to m.
 func (s sheet) isInDoubt(column int, m meaning, further []int) bool {
 	name := s.header.cell(column)
 	return slices.ContainsFunc(further, func(other int) bool {
 		rival := s.header.cell(other)
 		switch m {
-		case suggestedBy(rival): // "Source" beside "URL" may be the page with the link
+		case suggestedBy(rival): // a rival "URL" beside a chosen "Source", which may be the page with the link
 			return true
 		case meaningOf(name): // the chosen column is clearly named
 			return false

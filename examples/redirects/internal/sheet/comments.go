@@ -1,15 +1,15 @@
 package sheet
 
-// This file tells comments from rows that merely begin with "#", as a ticket's number or the #N/A of
-// a spreadsheet does. Only the columns can decide that, but comments must not influence the choice
-// of the columns. So setCommentsAside first removes the likely comments, and settleComments decides
-// on every line with isComment once the columns are known:
+// This file tells comments from rows that merely begin with "#". The line "#12,/old,/new" is a redirect under the
+// header "id,from,to", but a comment under "from,to". So the columns decide, yet comments must not influence the
+// choice of the columns. Hence there are two passes. setCommentsAside first removes the likely comments. Once the
+// columns are known, settleComments decides on every line anew:
 //
-//	line            isLikelyComment  isCommentedOut  under from,to  under id,from,to
-//	# a remark      yes              yes             comment        comment
-//	#/old,/new      yes              yes             comment        comment
-//	#N/A,/old,/new  yes              no              comment        redirect
-//	#12,/old,/new   no               no              comment        redirect
+//	line            likely comment  under "from,to"  under "id,from,to"
+//	# a remark      yes             comment          comment
+//	#/old,/new      yes             comment          comment
+//	#N/A,/old,/new  yes             comment          redirect
+//	#12,/old,/new   no              comment          redirect
 
 import (
 	"cmp"
@@ -27,7 +27,7 @@ func (r row) startsWithHash() bool { return strings.HasPrefix(r.cell(0), "#") }
 func (r row) isLikelyComment() bool {
 	first := r.cell(0)
 	isNumbering := first == "#" && r.count(isFilled) > 2
-	isLabel := r.isComplete() && !strings.Contains(first, "/")
+	isLabel := r.isComplete() && !strings.Contains(first, "/") // complete: two addresses, or one and a status
 	return r.startsWithHash() && !isNumbering && !isLabel
 }
 
@@ -36,8 +36,7 @@ func (r row) hasAddressAfterHash() bool {
 	return slices.ContainsFunc(strings.Fields(strings.TrimLeft(r.cell(0), "#")), IsAddress)
 }
 
-// isCommentedOut reports whether r is a comment whatever the columns are: it is a likely comment, and a
-// space or an address directly follows its "#".
+// isCommentedOut reports whether r is a comment whatever the columns are, as "# a remark" and "#/old,/new" are.
 func (r row) isCommentedOut() bool {
 	text := strings.TrimLeft(r.cell(0), "#")
 	hasSpace := strings.IndexFunc(text, unicode.IsSpace) == 0
@@ -47,17 +46,16 @@ func (r row) isCommentedOut() bool {
 // mayBeRedirect reports whether a likely comment may be a label and a redirect, as "#N/A,/old,/new" may.
 func (r row) mayBeRedirect() bool {
 	addresses := r.count(IsAddress)
-	hasRedirect := addresses >= 2 || addresses == 1 && r.count(isGone) > 0
+	hasRedirect := addresses >= 2 || addresses == 1 && r.count(isGone) > 0 // a 410 (Gone) needs no new address
 	return hasRedirect && !r.isCommentedOut() && !r.hasAddressAfterHash()
 }
 
-// setCommentsAside moves the likely comments from f.rows to f.comments, with two exceptions. A line such as
-// "# from,to" stays if there is no other header. A possible redirect stays to help in choosing the columns,
-// unless other rows begin with an address, which shows that the first column is not for labels.
+// setCommentsAside moves the likely comments from f.rows to f.comments.
 func (f *file) setCommentsAside() {
 	all := f.rows
 	nonComments := slices.DeleteFunc(slices.Clone(all), row.isLikelyComment)
 	beginsWithAddresses := slices.ContainsFunc(nonComments, func(r row) bool { return IsAddress(r.cell(0)) })
+	// The header stays. It may be a line such as "# from,to", but only if there is no other.
 	headerLine := 0
 	if i := namedHeader(nonComments); i >= 0 {
 		headerLine = nonComments[i].line
@@ -66,6 +64,7 @@ func (f *file) setCommentsAside() {
 	}
 	f.rows = nil
 	for _, r := range all {
+		// A possible redirect stays too, unless other rows show that the first column has addresses and not labels.
 		mayShowColumns := !beginsWithAddresses && r.line > headerLine && r.mayBeRedirect()
 		if r.isLikelyComment() && r.line != headerLine && !mayShowColumns {
 			f.comments = append(f.comments, r)
@@ -105,7 +104,7 @@ func (c columns) isComment(r row) bool {
 		return r.cells == nil // a comment that was no valid CSV has been kept without its cells
 	case r.isCommentedOut():
 		return true
-	case c.to == 0 && isRemoved: // a 410 needs no new address, so that first cell may be #N/A
+	case c.to == 0 && isRemoved: // as in "#N/A,/old,410" under "to,from,status": a 410 needs no new address
 		return r.hasAddressAfterHash()
 	case c.isRead(0): // no address or status begins with "#"
 		return true
