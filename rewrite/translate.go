@@ -1,7 +1,7 @@
 package rewrite
 
-// This file translates a compiled program into inspect.Steps, from which package analysis proves that two
-// programs rewrite alike. Each action on the path becomes regular expressions with templates:
+// This file translates the steps (validated rules) of a hook into inspect.Steps, from which package analysis
+// proves that two programs rewrite alike. Each action on the path becomes regular expressions with templates:
 //
 //	ReplacePathPrefix("/api", "/v2")            ^/api(/.*)?$   /v2$1   outlines /api and /api/*
 //	RewritePathTemplate("/u/{id}", "/v/{id}")   ^/u/([^/]+)$   /v/$1   outline /u/{x}
@@ -29,6 +29,7 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
+// translate is the entry point. It returns the steps of h in their order.
 func (h *hookProgram) translate() (steps []inspect.Step) {
 	steps = slices.Grow(steps, len(h.steps))
 	stages := h.query
@@ -44,6 +45,8 @@ func (h *hookProgram) translate() (steps []inspect.Step) {
 	return steps
 }
 
+// translate translates a step that changes more than the query. s.match has the prefixes that s looks for,
+// s.args the text that it writes, and s.sub its expression or path template, if any. s.fold ignores case.
 func (s *step) translate(h *hookProgram) inspect.Step {
 	out := inspect.Step{Last: s.last, Dots: s.dotEffect(), WritesDots: s.maySpell()}
 	// replace adds a substitution whose result is the text with, followed by group 1 of expr.
@@ -151,7 +154,7 @@ func (parts templateParts) translateHost() (labels []inspect.Part, port string) 
 func (s *step) prefixOutlines(prefix string) []string {
 	switch {
 	case s.slash == needsSlash:
-		return []string{prefix + "/" + inspect.AnyRest}
+		return []string{prefix + "/" + inspect.AnyRest} // ^/a/(.*)$ matches only below /a/
 	case s.bySegment():
 		return []string{prefix, prefix + "/" + inspect.AnyRest}
 	}
@@ -222,15 +225,15 @@ func (s *step) translatePrefix(prefix string) (expr, with string) {
 		expr = "(?i)" + expr
 	}
 	switch {
-	case s.slash == needsSlash:
+	case s.slash == needsSlash: // from ^/a/(.*)$ to /$1
 		return expr + "(/.*)", with
 	case s.slash == putSlash: // from ^/a(.*)$ to /$1, which writes its slash even before another
 		return expr + "(.*)", "/"
-	case s.bySegment() && strings.HasSuffix(with, "/"):
+	case s.bySegment() && strings.HasSuffix(with, "/"): // from ^/a(/|$)(.*) to /b/$2
 		return expr + "(?:/|$)(.*)", with
-	case s.bySegment():
+	case s.bySegment(): // ReplacePathPrefix("/a", "/b")
 		return expr + "(/.*)?$", with
-	case strings.HasSuffix(with, "/"):
+	case strings.HasSuffix(with, "/"): // ReplacePathText("/a", "/b/")
 		return expr + "/?(.*)", with
 	}
 	return expr + "(.*)", with
@@ -315,10 +318,10 @@ func (s *step) dotEffect() inspect.DotEffect {
 	isTextPrefix := s.op == OpTrimPathText || s.op == OpReplacePathText
 	switch {
 	case isTextPrefix && s.restMayCompleteDots(), s.sub != nil && !s.sub.copiesWholeSegments():
-		return inspect.AddsDots
+		return inspect.AddsDots // as TrimPathText("/api")
 	case isTextPrefix, s.op == OpSetPath, s.op == OpStripPathSegments, s.op == OpHostFromPathPrefix, s.sub != nil:
-		return inspect.MovesDots
-	case s.maySpell(), s.bySegment() && strings.Contains(strings.Join(s.match, ""), ";"): // as TrimPathPrefix("/..;")
+		return inspect.MovesDots // they can remove a segment
+	case s.maySpell(), s.bySegment() && strings.Contains(strings.Join(s.match, ""), ";"): // it writes or trims one, as TrimPathPrefix("/..;")
 		return inspect.MovesDots
 	case s.bySegment(), s.op == OpAddPathPrefix, s.op == OpLowerPath, s.touches()&PathChanged == 0:
 		return inspect.KeepsDots

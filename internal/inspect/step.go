@@ -16,18 +16,18 @@ package inspect
 
 // A Step is a rule in a form that is the same for all ways of writing it.
 type Step struct {
-	Op   uint8    // the rewrite.Op of an action that the other fields cannot describe, or 0
-	Args []string // the arguments of Op, followed by the allow list if a request can choose the host
+	// Op and Args describe an action that the other fields cannot: SetPort("80") is OpSetPort with "80".
+	Op   uint8    // a rewrite.Op, or 0
+	Args []string // followed by the allowed hosts, if a request can choose the host
 	Last bool     // if the step matches, the rest of its hook (the rules that run together) is skipped
 
 	Paths      []Substitution // the first that matches is applied
 	URL        URLTemplates   // what RewriteURL adds to its only Substitution
-	Dots       DotEffect
-	WritesDots bool // the rule's own text has a segment such as "..;", which Apply then allows
-	Reverse    Reverse
-	// Lenient concerns a URL in a response that does not fit the step's target. If it is set, mapping back
-	// skips this step and still undoes the others. RewriteURL sets it, and RewritePathTemplate does not.
-	Lenient bool
+	Dots       DotEffect      // what it can do to segments such as "..;"
+	WritesDots bool           // the rule's own text has such a segment, which Program.Apply then allows
+	Reverse    Reverse        // how a URL in a response is mapped back to the client's form
+	// If such a URL does not fit the rule's target, a Lenient step is skipped and the others are still undone.
+	Lenient bool // set for RewriteURL, but not for RewritePathTemplate
 
 	// If the step matches, Pass is applied to the query, and then Prepend is put before the query.
 	Pass    QueryPass
@@ -45,14 +45,14 @@ type Substitution struct {
 	Template []Part
 	All      bool
 	// Outlines together stand for at least the paths that Expr matches. Their escapes are in normal form.
-	// Only a path template such as /u/{id} has the mark AnySegment, once for each segment with parameters. If
-	// an outline has n such marks, groups 1 to n of Expr thus capture no slash.
+	// The path template /u/{id} has the outline "/u/" + AnySegment. Only templates have that mark, and if an
+	// outline has it n times, groups 1 to n of Expr capture no slash.
 	Outlines []string
 	// Caseless has outlines in lower case, which stand for their paths in any letter case. It may be nil. For
 	// (?i)^/Old/\d+ it has "/old/" + AnyRest, while Outlines can only say AnyRest.
 	Caseless []string
-	// OnlyTestsSlashes promises that, apart from the text of its outlines, Expr only tells slashes from other
-	// bytes. It is set for the template /u/{id}, but not for the expression ^/u/(\d+)$.
+	// OnlyTestsSlashes promises that, beyond the text of its outlines, Expr treats all bytes but "/" alike, so
+	// it can be run on a path with unknown parts. It is set for /u/{id}, but not for the expression ^/u/(\d+)$.
 	OnlyTestsSlashes bool
 }
 
@@ -84,7 +84,8 @@ type Pair struct {
 	Group       int    // the group that captures the value, or 0 if it must equal Value
 }
 
-// A QueryPass changes the pairs of a query by their decoded names. The zero value changes nothing.
+// A QueryPass changes the pairs of a query by their decoded names. The zero value changes nothing. One that
+// keeps only q has DropsOthers, and a Fate for q that neither drops nor renames it.
 type QueryPass struct {
 	Fates       []Fate   // the exceptions to Prefixes and DropsOthers, sorted by name
 	Prefixes    []string // a name without a Fate is dropped if it begins with one of these

@@ -14,45 +14,43 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// This file runs rules on whole sets of URLs, so that two configurations can be proved to rewrite alike.
+// This file runs rewrite rules on whole sets of URLs, so that rewrites.go can prove that two configurations
+// rewrite alike. It starts at runner.run, and follows what rewrite.Program.Apply does to a single URL.
 //
-// A chain has the rules that a request runs through, as a list of inspect.Steps for each hook. A runner
-// starts with one branch for all URLs in question, and each step that matches only some of them splits the
-// branch. TrimPathPrefix("/a") leaves a branch in which /a/b has become /b, and one for the paths outside /a,
-// which are unchanged. Paths are held as regular.Machines: automata that accept a set of the client's paths
-// and write a new path for each. rewrites.go compares the branches of two chains.
+// A step is one rule, a hook is the steps of one call of Apply, and a chain is the hooks that a request passes.
+// A run begins with one branch for all URLs, and a step that matches only some of them splits the branch.
+// TrimPathPrefix("/a") leaves a branch in which /a/b has become /b, and one for the paths outside /a. Paths are
+// held as Machines: automata that accept a set of the client's paths and write a new path for each.
 //
-// While the budget lasts, every URL in question must end up in a branch. A step that cannot be followed
-// exactly therefore never drops its URLs or guesses their result, but ends the branch with runner.stop.
+// While the budget of work lasts, every URL must end up in a branch. A step that cannot be followed exactly
+// therefore never drops its URLs or guesses their result, but ends the branch with runner.stop.
 
 // A branch is a set of URLs that the same steps match, together with what those steps have made of them.
 type branch struct {
-	// path has Machines that accept the client's paths of this branch and write the new path.
-	// Usually there is one. A template that reorders captures, such as /$2/$1, needs several,
-	// whose outputs are the consecutive pieces of the new path.
+	// path accepts the client's paths of this branch and writes the new path. It is one Machine, unless a
+	// template such as /$2/$1 reorders captures. Then each Machine writes one piece of the new path.
 	path  []regular.Machine
 	facts facts // what the tests of rules have established about the client's host and query
 	endpoint
 	name  hostName
 	query queryState
 
-	// Normally path writes just what the next rule would see, and this group of fields is zero. That ends for
-	// good once the path has several pieces, an escape that is not in normal form, or a placeholder for a
-	// query value or a host label. Few expressions can run on such a path (see canRun), so the branch gets an
-	// outline, a simple pattern such as /posts/{x} that shows which expressions cannot match.
-	outline           string
-	withValues        bool // the path has placeholders
-	mixedCase         bool // the path may have upper-case letters that the Machines cannot find
-	lowered           bool // LowerPath has run despite mixedCase, which path does not reflect
-	pastHookEnd       bool // a hook has ended since outline was set
-	blocksExpressions bool // no expression can run on the path; set whenever lowered or pastHookEnd is
+	// These fields are zero while path writes just what the next rule would see. That ends for good once the
+	// path has several pieces, an escape such as %61 that Apply would normalize, or a placeholder (a stand-in
+	// for a query value or a host label). Few expressions can run on such a path; see substitutions.go.
+	outline           string // a simple pattern for the paths, such as /posts/{x}; it rules out most matches
+	withValues        bool   // the path has placeholders
+	mixedCase         bool   // the path may have upper-case letters that the Machines cannot find
+	lowered           bool   // LowerPath has run despite mixedCase, which path does not reflect
+	pastHookEnd       bool   // a hook has ended since outline was set
+	blocksExpressions bool   // no expression can run on the path; set whenever lowered or pastHookEnd is
 
-	// doubled is set if the end of the hook keeps leading slashes and does not reduce them to one. That is so
-	// if the path began with "//" at the start of the hook, or if the hook leaves the path alone.
+	// doubled is set if the end of the hook leaves leading slashes alone. Apply reduces them to one only if the
+	// hook has made them: not if the path began with "//" already, or if no step of the hook reads the path.
 	doubled bool
 
-	// Program.Apply counts the segments such as "..;", and refuses a path that gains one during a hook. These
-	// fields let refusals.go decide whether two branches refuse the same paths.
+	// Apply refuses a path that gains a segment such as "..;" during a hook. These fields are records for
+	// refusals.go, which explains them, and have no influence on the run.
 	dots       inspect.DotEffect // the greatest effect of the steps that have matched
 	writesDots bool              // one of those steps has such a segment in its own text
 	between    []regular.Machine // paths between hooks, whose count a later step may have changed
@@ -66,7 +64,7 @@ type branch struct {
 	stoppedAt   string            // describes the steps that could not be followed, or is empty; see runner.stop
 	pathUnknown bool              // the steps in stoppedAt may change the path
 
-	// Two branches with equal URLs can still differ in how they map the paths in responses back.
+	// Paths in responses are mapped back to the client's form. Branches with equal URLs can differ in that.
 	reverse    inspect.Reverse // the greatest of the steps that have matched
 	applied    []string        // describes each step that has changed the path
 	lenient    string          // has "true" or "false" for the Step.Lenient of each applied substitution
@@ -96,13 +94,15 @@ type runner struct {
 	branches []branch
 }
 
+// run returns the branches into which c splits start.
 func (r *runner) run(c chain, start branch) []branch {
 	r.branches = nil
 	r.beginHook(start, c)
 	return r.branches
 }
 
-// narrow limits b to the requests whose rewritten path is in the set d. It reports whether there are any.
+// narrow limits b to the requests whose rewritten path matches the expression d.with and not d.without. It
+// reports whether there are any.
 func (r *runner) narrow(b branch, d domain) (branch, bool) {
 	b.path = []regular.Machine{b.path[0].Then(r.texts(d), &r.budget)}
 	return b, len(b.path[0]) > 0
@@ -115,7 +115,7 @@ func (r *runner) stop(b branch, steps []inspect.Step, later chain) {
 	ahead := append(chain{steps}, later...)
 	b.stoppedAt, b.pathUnknown = fmt.Sprint(b.doubled, b.pastHookEnd, ahead), ahead.has(readsPath)
 	mayUseTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate || hasOp(s, opList, opReplaced) }
-	if b.reverse != inspect.Irreversible && ahead.has(mayUseTemplate) {
+	if b.reverse != inspect.Irreversible && ahead.has(mayUseTemplate) { // a step ahead may be mapped back by its template
 		b.reverse = inspect.ByTemplate
 	}
 	r.branches = append(r.branches, b)
@@ -148,11 +148,11 @@ var (
 	dropSlashes = inspect.Substitution{Expr: "^/*(.*)", Template: supplySlash.Template}
 )
 
-// endHook does what Program.Apply does after the last rule of a hook, and goes on to the next hook.
+// endHook does what Apply does after the last step of a hook, and goes on to the next hook.
 //
-// TrimPathPrefix("/a") makes /x of both /a/x and /a//x, because the end of the hook drops a slash. Yet
-// responses are mapped back differently, since the dropped slash is put back with the prefix. If a template
-// in a later hook could hide that difference, the paths that lose slashes get a branch of their own.
+// TrimPathPrefix("/a") makes /x of both /a/x and /a//x, because the end of the hook drops a slash. But the
+// two are mapped back differently: a response gets the prefix /a in one case and /a/ in the other. A template
+// in a later hook could hide that difference, so then the paths that lose slashes get a branch of their own.
 func (r *runner) endHook(b branch, later chain) {
 	usesTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate }
 	if !b.mayLoseSlashes() || !later.has(usesTemplate) {
@@ -176,10 +176,7 @@ func (b *branch) innerSlashDrops() []int {
 	return b.slashDrops[:n]
 }
 
-// finishHook ends the hook for one of the branches that endHook has made.
-//
-// Apply refuses a path with a new "." or ".." segment. Two chains that make the same path refuse alike, so
-// such paths need a branch of their own only if a later hook could change them again.
+// finishHook reduces the leading slashes of b, records the end of the hook, and begins the next hook.
 func (r *runner) finishHook(b branch, later chain) {
 	b.query.endHook(len(later) == 0)
 	if b.mayLoseSlashes() {
@@ -187,6 +184,8 @@ func (r *runner) finishHook(b branch, later chain) {
 	}
 	b.pastHookEnd, b.blocksExpressions = b.outline != "", b.outline != ""
 	b.recordEndOfHook()
+	// Apply refuses a path with a new "." or ".." segment. A later hook could remove that segment and so hide
+	// the refusal. In that case the branch of such paths stops here.
 	ok := true
 	if !b.pastHookEnd && later.has(readsPath) {
 		if refused, some := r.narrow(b, domain{with: dotSegment}); some {
@@ -223,7 +222,7 @@ func (r *runner) step(b branch, steps []inspect.Step, later chain) {
 		return
 	}
 	switch s, at := &steps[0], (position{steps, later}); {
-	case s.Paths != nil && !b.canRun(s):
+	case s.Paths != nil && !b.canRun(s): // a step on the path, which the Machine of b cannot follow
 		r.skipSubstitutions(b, at)
 	case s.Paths != nil:
 		r.trySubstitutions(b, at)
@@ -234,7 +233,7 @@ func (r *runner) step(b branch, steps []inspect.Step, later chain) {
 	case hasOp(s, rewrite.OpDefaultQuery):
 		r.addDefault(b, at)
 	case hasOp(s, opReplaced) && b.applied != nil && b.applied[len(b.applied)-1] != loweredPath:
-		r.step(b, steps[1:], later) // this marker (see chain.go) stops all but the results of substitutions
+		r.step(b, steps[1:], later) // this marker (see chain.go) lets b pass if a substitution changed its path last
 	case s.Op == 0: // a step with neither Paths nor Op changes only the query
 		r.passOverQuery(b, at)
 	case hasOp(s, rewrite.OpSetScheme, rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort):
@@ -277,7 +276,7 @@ func (r *runner) replaceHostSuffix(b branch, at position) {
 	for _, label := range slices.Backward(splitLabels(at.steps[0].Args[0])) {
 		labels = append(labels, inspect.Part{Text: label})
 	}
-	s := r.newSorting(b)
+	s := r.newSorting(b) // splits b into the URLs that pass a test (s.passed) and the others (s.failed)
 	s.requireLabels(labels)
 	for _, m := range s.passed {
 		if m.unsure { // the test could not be decided for these URLs
@@ -355,12 +354,11 @@ type effects struct {
 	lowered                             bool
 }
 
-// describe returns the effects of b on the requests of which the known facts hold. It also returns
-// the captures of the path that b has put into the host or the query, which the caller has to
-// compare as Machines.
+// describe returns the effects of b on the requests of which the known facts hold. Captures of the path that b
+// has put into the host or the query are not text, so it returns them as Machines for the caller to compare.
 func (r *runner) describe(b *branch, known facts) (e effects, captures []regular.Machine) {
 	e = effects{b.endpoint, b.name.tail, b.query.describe(known, b.stoppedAt == ""), b.chosenHosts, b.stoppedAt, b.lowered}
-	if b.name.cut != wholeName && !known.isAbsent(field{label: b.name.cut}) {
+	if b.name.cut != wholeName && !known.isAbsent(field{label: b.name.cut}) { // labels of the client's host remain
 		e.name = openMark + "from label " + strconv.Itoa(b.name.cut) + closeMark + e.name
 	}
 	if len(b.path) > 1 { // the slashes at its beginning have not been dropped

@@ -9,23 +9,22 @@ import (
 	"github.com/readdress/readdress/internal/inspect"
 )
 
-// This file compares two chains of rules, the two sides, that have long lists of Last rules (rules whose
-// match ends the hook). Running such a list step by step is too slow, and one automaton for all of it would
-// have a state for each of its bytes. So the proof is divided into many small questions.
+// This file proves that two chains of rules, the two sides, rewrite alike although they have long lists of Last
+// rules (whose match ends the hook, the rules that run together). It starts at compareWithLists. Running a list
+// step by step is too slow, so the proof is divided into small questions, each about a few rules.
 //
-// First, both sides must have made the same of every URL when it reaches a list, and must do the same with it
-// if no rule of the list matches. A list then gives the same result wherever both sides choose the same rule.
-// They can choose differently only for the URLs of a rule that one side lacks, or that has changed places
-// with a rule that can match the same URL, a rival. Each such rule is compared together with just its rivals,
-// on just the URLs that it matches.
+// Suppose that one side adds a rule for /a/b to a long list that has a rule for /a. First, both sides must
+// reach the list with the same URL, and must do the same if no rule of it matches. After that, they can differ
+// only where they choose different rules: on the URLs of a rule that one side lacks, or that has changed places
+// with a rival (a rule that can match the same URL). So the rule for /a/b is compared together with just its
+// rival for /a, on just the URLs that it matches.
 //
 // A question that fails returns a doubt, which has the reason and example URLs. The zero doubt is a proof.
 
 const (
 	// minLongList is how many consecutive Last rules make a long list.
 	minLongList = 12
-	// maxStepByStep is the most steps that a chain may have to be compared as a whole, after the
-	// small questions have failed to prove it.
+	// maxStepByStep is the most steps that a chain may have to be compared whole if the small questions fail.
 	maxStepByStep = 300
 )
 
@@ -88,7 +87,7 @@ func (p *prover) compareHooks(q question) doubt {
 	}
 	q.partial = q.partial || len(later[0])+len(later[1]) > 0 // more hooks run than are compared here
 	c.prover, c.question = p, q
-	c.compare(align(steps[0], steps[1]))
+	c.compare(align(steps[0], steps[1])) // the hook with the list, after the earlier ones
 
 	// The later hooks are compared for all URLs, since the list may have made any of them.
 	q = q.with(later[0], later[1])
@@ -103,8 +102,7 @@ func (p *prover) compareHooks(q question) doubt {
 	return c.doubt
 }
 
-// versions holds corresponding steps of the two sides, such as the old and the new version of a
-// list.
+// versions holds corresponding steps of the two sides, such as the old and the new version of a list.
 type versions [2][]inspect.Step
 
 // A section is the steps of both sides that correspond to each other.
@@ -187,7 +185,7 @@ func (c *listComparison) compare(sections []section) {
 			between[len(lists)] = joined(between[len(lists)], s.steps)
 		}
 	}
-	upToList := func(i int) versions {
+	upToList := func(i int) versions { // between[i], and the marker for list i if there is one
 		if i == len(lists) {
 			return between[i]
 		}
@@ -200,17 +198,16 @@ func (c *listComparison) compare(sections []section) {
 			d = c.followIntoList(d, joined(before, between[i]), lists[i], upToList(i+1))
 		}
 		c.doubt.add(d)
-		if i > 0 {
+		if i > 0 { // the rules of list i-1, which stands between before and between[i]
 			c.compareList(before, lists[i-1], upToList(i))
 		}
 		before = joined(before, between[i])
 	}
 }
 
-// followIntoList makes a second attempt at a proof, after the steps before a list have left the doubt d. This
-// time it includes the rules of the list that can match the paths which those steps make. That proves, for
-// example, that removing Last from a rule changes nothing if no later rule matches its result. before and
-// after are as in compareList.
+// followIntoList tries again after the sides seemed to reach a list with different URLs (the doubt d). Suppose
+// that one side drops Last from a rule before the list. The result of that rule now enters the list, which is
+// harmless if no rule there matches it. So the question is repeated with the rules that may match such results.
 func (c *listComparison) followIntoList(d doubt, before, list, after versions) doubt {
 	var reachable versions
 	isComplete := true
@@ -232,9 +229,11 @@ func (c *listComparison) followIntoList(d doubt, before, list, after versions) d
 				rules = append(rules, &listRule{step: s, footprint: f, places: [2]int{i, i}})
 			}
 		}
+		// mostGeneral keeps at most maxRivals of the rules.
 		reachable[side], isComplete = stepsOf(mostGeneral(rules), side), isComplete && len(rules) <= maxRivals
 	}
-	// opReplaced lets only the URLs that a substitution has made go on into the rules, and stops the others.
+	// The marker opReplaced lets only the URLs that a substitution has made go on, and stops the others.
+	// A proof counts only if no rule that may match them was left out.
 	retry := c.ask(joined(before, onBothSides(inspect.Step{Op: opReplaced}), reachable, after))
 	if retry.reason == "" && isComplete {
 		return retry
@@ -264,7 +263,7 @@ func (c *listComparison) compareList(before, list, after versions) {
 		}
 		if d.reason != "" && d.reason != tooComplex { // another rule may take the URLs that are in doubt
 			c.budget.Spend(len(rules))
-			retry := among(r.neighbors(rules))
+			retry := among(r.neighbors(rules)) // its rivals and other rules that overlap it
 			if retry.reason != tooComplex {
 				d = retry
 			}

@@ -15,29 +15,29 @@ import (
 // another from ^/u/(.*) to /v$1. In one hook, they turn /@..;x into /v..;x. In two hooks, the request is
 // refused, because the first hook ends with /u/..;x.
 //
-// Equal paths have equal counts, so it is mostly enough to compare the paths between the hooks too. Where
-// those differ, refusals_counts.go compares the counts themselves.
+// Equal paths have equal counts, so refusedAlike compares the paths between the hooks too: /u/..;x on one
+// side, and none on the other. Where those differ, refusals_counts.go compares the counts themselves.
+//
+// A path between hooks matters only if a later step may change the count, since the final paths are compared
+// anyway. So /u/..;x waits in branch.pending, and moves to branch.between when the second rule matches.
 
-// recordEndOfHook notes which steps the hook has applied, and the path at its end. That path may have to be
-// compared later, so it becomes b.pending. There is no need if no step so far can have changed the count, or
-// if a path is pending already, since no step can have changed the count after that one.
+// recordEndOfHook notes how many steps have been applied, and the path at the end of the hook. That path
+// becomes pending, unless its count must equal that of the client's path or of the path that is pending already.
 func (b *branch) recordEndOfHook() {
 	if len(b.applied) > 0 && !slices.Contains(b.hookEnds, len(b.applied)) {
 		b.hookEnds = append(slices.Clip(b.hookEnds), len(b.applied))
 	}
-	if b.dots > inspect.KeepsDots && b.pending == nil {
+	if b.dots > inspect.KeepsDots && b.pending == nil { // some step so far may have changed the count
 		b.pending = b.path
 	}
-	var exact regular.Machine
+	var exact regular.Machine // stays nil if no Machine writes the real path
 	if b.outline == "" {
 		exact = b.path[0]
 	}
 	b.afterHooks = append(slices.Clip(b.afterHooks), exact)
 }
 
-// beforeCountChange is called before a step that may change the count. Without such a step, the pending path
-// would have the count of the final path, which is compared anyway. Now it joins b.between, the paths
-// that refusedAlike compares.
+// beforeCountChange is called before a step that may change the count, and moves the pending path to b.between.
 func (b *branch) beforeCountChange() { b.between, b.pending = slices.Concat(b.between, b.pending), nil }
 
 // refusedAlike reports whether x and y certainly refuse the same paths. The caller has found that they make
@@ -51,7 +51,7 @@ func (r *runner) refusedAlike(x, y *branch) bool {
 		return slices.Equal(x.applied, y.applied) && slices.Equal(x.hookEnds, y.hookEnds)
 	}
 	return slices.EqualFunc(x.between, y.between, func(m, n regular.Machine) bool {
-		_, differences, _ := regular.Compare(m, n, &r.budget)
+		_, differences, _ := regular.Compare(m, n, &r.budget) // inputs for which the outputs may differ
 		return differences == nil
 	})
 }
@@ -63,7 +63,7 @@ func (r *runner) pathsWithParameterDots(x, y *branch) (paths []string) {
 	for _, both := range [][2]*branch{{x, y}, {y, x}} {
 		for _, m := range slices.Concat(both[0].between, both[0].path) {
 			creating := withoutAny.Then(m, &r.budget).Then(withSome, &r.budget)
-			if path, _, ok := regular.Compare(creating, both[1].path[0], &r.budget); ok {
+			if path, _, ok := regular.Compare(creating, both[1].path[0], &r.budget); ok { // a path that both accept
 				paths = append(paths, path)
 			}
 		}

@@ -13,14 +13,13 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// This file follows the steps that replace the path, for a branch: a set of URLs whose new path is written by
-// an automaton, a Machine (see branches.go). Normally a step's expression is just composed with that Machine.
+// This file follows a substitution, a step that replaces the path by an expression and a template. It works on
+// a branch: a set of URLs whose new path an automaton writes, a Machine (see branches.go). Normally
+// trySubstitutions just composes the substitution with that Machine.
 //
 // That fails once the Machine no longer writes the real path. After RewriteURL("/post?p={id}", "/posts/{id}")
-// it writes "/posts/" and a placeholder for the value of p. The branch then gets an outline, which is a
-// simple pattern for its paths: /posts/{x}, where {x} is any one segment. A following
-// TrimPathPrefix("/posts") can still run, because the value makes no difference to it. TrimPathPrefix("/b")
-// cannot match the outline. TrimPathPrefix("/posts/7") depends on the value, so the branch stops there.
+// it writes "/posts/" and a placeholder for the value of p. The branch then gets an outline, a simple pattern
+// for its paths: /posts/{x}, where {x} is any one segment. canRun uses the outline to judge the next step.
 
 // trySubstitutions divides b by which substitution of a step is the first to match.
 func (r *runner) trySubstitutions(b branch, at position) {
@@ -43,15 +42,17 @@ func (r *runner) trySubstitutions(b branch, at position) {
 }
 
 // canRun reports whether the expressions of s give the same result on the Machine of b as on the real paths.
-// They always do while b has no outline. Otherwise s must not copy captures into the query, and no expression
-// may depend on what a placeholder stands for. Apart from slashes, an expression may then test only for
-// literal text that is decided already: for /posts/{x}, /posts is certain and /b is impossible.
+// With an outline, that holds only if no expression depends on what a placeholder stands for. For /posts/{x}:
+//
+//	TrimPathPrefix("/posts")     runs: its text lies within the fixed beginning /posts/
+//	TrimPathPrefix("/b")         runs: it cannot match the outline
+//	TrimPathPrefix("/posts/7")   does not run: it depends on the value
 func (b *branch) canRun(s *inspect.Step) bool {
 	if b.outline == "" {
 		return true
 	}
 	if b.blocksExpressions || slices.ContainsFunc(s.Prepend, func(p inspect.Part) bool { return p.Group > 0 }) {
-		return false
+		return false // the path allows no expression, or s copies a capture into the query
 	}
 	fixedBeginning := b.outline[:strings.IndexAny(b.outline+inspect.AnyRest, inspect.AnySegment+inspect.AnyRest)]
 	return !slices.ContainsFunc(s.Paths, func(sub inspect.Substitution) bool {
@@ -62,9 +63,8 @@ func (b *branch) canRun(s *inspect.Step) bool {
 	})
 }
 
-// skipSubstitutions handles a step that cannot be run on b; see canRun. The URLs that the step
-// cannot match, to judge by b's outline, host and query, go on to the next step. The branch stops
-// for the others.
+// skipSubstitutions handles a step that cannot be run on b. The URLs that the step cannot match, to judge by
+// b's outline, host and query, go on to the next step. The branch stops for the others.
 func (r *runner) skipSubstitutions(b branch, at position) {
 	s := &at.steps[0]
 	if !slices.ContainsFunc(outlinesOf(s), func(outline string) bool { return outlinesOverlap(outline, b.outline) }) {
@@ -115,7 +115,7 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 	if m.unsure || s.Prepend != nil && mayMatchAgain(sub) { // each match adds to the query
 		return b, false
 	}
-	b, x := m.branch, expansion{runner: r, candidateMatch: m, expr: sub.Expr}
+	b, x := m.branch, expansion{runner: r, candidateMatch: m, expr: sub.Expr} // x fills in the templates
 	if s.URL.ToHost != nil {
 		x.setHost(&b, &s.URL)
 	}
@@ -123,6 +123,7 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 	if s.Prepend != nil {
 		b.query.prepend(strings.Join(x.texts(s.Prepend, intoQuery), ""))
 	}
+	// Record the step, for comparing how responses are mapped back and which paths are refused.
 	b.reverse, b.applied = max(b.reverse, s.Reverse), append(slices.Clip(b.applied), describeApplied(s, sub))
 	b.lenient += fmt.Sprint(s.Lenient)
 	b.dots, b.writesDots = max(b.dots, s.Dots), b.writesDots || s.WritesDots
@@ -130,6 +131,7 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 		b.beforeCountChange()
 	}
 
+	// Rewrite the path, with placeholders for what was captured from the host or the query.
 	filled := sub
 	filled.Template = x.pathTemplate(sub.Template)
 	b.path = r.substitute(b.path[0], filled)
@@ -159,8 +161,7 @@ func (r *runner) isFromQuery(part inspect.Part) bool {
 	return isValue && !v.isLabel()
 }
 
-// describeApplied describes a substitution for branch.applied. Two substitutions with the same
-// description map responses back in the same way.
+// describeApplied describes a substitution. Two with the same description map responses back in the same way.
 func describeApplied(s *inspect.Step, sub inspect.Substitution) string {
 	u := &s.URL
 	if u.Host == nil && u.ToHost == nil && s.Pass.Fates == nil { // only the path is mapped back
@@ -214,8 +215,8 @@ func (x *expansion) pathTemplate(template []inspect.Part) []inspect.Part {
 	return filled
 }
 
-// setHost gives b the host that u builds. For each capture of the path in that host, it also records paths
-// whose capture is a label from the allow list, as examples that the rule does not refuse.
+// setHost gives b the host that u builds. If the host has a capture of the path, b.allowed gets paths whose
+// capture is on the allow list. They make good examples of a difference, since the rule does not refuse them.
 func (x *expansion) setHost(b *branch, u *inspect.URLTemplates) {
 	b.name, b.port = hostName{wholeName, strings.Join(x.texts(u.ToHost, intoHost), ".")}, u.ToPort
 	if slices.ContainsFunc(u.ToHost, func(p inspect.Part) bool { return p.Group > 0 }) {
