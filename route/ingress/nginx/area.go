@@ -45,18 +45,18 @@ func literalArea(kind route.PathType, text string, fold bool) area {
 	return area{kind, text, fold, expr}
 }
 
-// searchArea returns the paths in which e matches anywhere. For ^/api(/|$), that is the Prefix /api.
+// searchArea returns the paths in which e matches anywhere, as nginx's ~ tests them.
 func searchArea(e *regex.Expr, fold bool) area {
 	a := area{kind: route.Regex, text: "/", fold: fold, expr: e.String()}
 	anchored := strings.HasPrefix(a.expr, "^") && e.Anchored() && !regex.HasAlternatives(a.expr)
 	switch s, shaped := e.Shape(); {
 	case e.MatchesAll():
 		return everywhere
-	case !anchored:
+	case !anchored: // \.php$ may match after any text
 		a.expr = ".*?" + regex.Enclose(a.expr)
-	case shaped && isPrefixShape(&s) && (s.Tail != regex.SubpathTail || s.End):
+	case shaped && isPrefixShape(&s) && (s.Tail != regex.SubpathTail || s.End): // ^/api(/|$) is the Prefix /api
 		return literalArea(pathType(&s), s.Prefix, fold)
-	case regex.IsPlainPath(e.Prefix()):
+	case regex.IsPlainPath(e.Prefix()): // ^/api/v\d+ stays an expression, with the text /api/v
 		a.text = e.Prefix()
 	}
 	if fold && a.text != "/" && a.expr[1] == '/' { // ^/api becomes /(?i)api, which still begins with a slash
@@ -64,7 +64,7 @@ func searchArea(e *regex.Expr, fold bool) area {
 	} else if fold {
 		a.expr = "(?i)" + a.expr
 	}
-	a.expr = regex.FromPrefixMatch(a.expr)
+	a.expr = regex.FromPrefixMatch(a.expr) // the form in which a route takes it
 	return a
 }
 
@@ -123,9 +123,9 @@ func (a area) and(b area, wide bool) (both area, ok bool) {
 	return both, true
 }
 
-// andByText is the general case of area.and. It feeds the text of a to b's expression, which leaves the
-// rests: expressions for what b still requires after that text. The result is the text followed by any of the
-// rests. There are none if b matches no path that continues the text, and an empty one if it matches all.
+// andByText is the general case of area.and. It asks what b's expression still requires after the text of a.
+// For the Prefix /api and ^/[a-z]+/v\d, that is v\d after /api/. These remainders are the rests. There are none
+// if b matches no path that continues the text, and an empty one if it matches all.
 func (a area) andByText(b area, wide bool) (area, bool) {
 	fold := a.fold && (wide || b.fold)
 	slash, flags := "", ""
@@ -135,7 +135,7 @@ func (a area) andByText(b area, wide bool) (area, bool) {
 	if fold {
 		flags = "(?i)"
 	}
-	rests, ok := snippet.Remainders(b.expr, a.text+slash, fold)
+	rests, ok := snippet.Remainders(b.expr, a.text+slash, fold) // ok is false if b is too complex
 	matchesText, matchesAllBelow := lazyMatch(flags+regex.Anchor(b.expr))(a.text), slices.Contains(rests, "")
 	switch {
 	case a.kind == route.Exact && !matchesText, ok && rests == nil && !matchesText: // Prefix /api and ^/[0-9]: no path
@@ -184,8 +184,9 @@ func normalize(path string) string {
 	return string(escape.AppendNormal(nil, string(escape.AppendPath(nil, path)), true))
 }
 
-// isPrefixShape reports whether a route can match an expression of shape s as plain text. A shape is a
-// literal Prefix and a Tail, such as /a and (/|$)(.*). End is set if the expression ends with $.
+// isPrefixShape reports whether a route can match an expression of shape s as plain text. A shape is a literal
+// Prefix, a Tail, and perhaps a final $ (End). AnyTail is (.*), BoundaryTail is (/|$), SegmentTail is
+// (/|$)(.*), and SubpathTail is (/.*)?.
 func isPrefixShape(s *regex.Shape) bool {
 	twoSlashes := strings.HasSuffix(s.Prefix, "/") && s.Tail != regex.NoTail && s.Tail != regex.AnyTail
 	return !s.Fold && regex.IsPlainPath(s.Prefix) && !twoSlashes && (s.Tail != regex.BoundaryTail || !s.End)
@@ -201,8 +202,7 @@ func pathType(s *regex.Shape) route.PathType {
 	return route.TextPrefix
 }
 
-// lazyMatch returns a function that matches expr. Most are never called, so it
-// compiles expr on first use.
+// lazyMatch returns a function that matches expr. Most are never called, so it compiles expr on first use.
 func lazyMatch(expr string) func(string) bool {
 	compile := sync.OnceValues(func() (*regexp.Regexp, error) { return regexp.Compile(expr) })
 	return func(path string) bool {

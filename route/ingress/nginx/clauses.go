@@ -1,12 +1,12 @@
 package nginx
 
-// This file decides which clauses of snippets apply to a location, which is a path of an Ingress or a
-// location block. A snippet is nginx configuration in an annotation. A clause is one thing that it does to
-// some requests, such as if ($uri ~ "\.php$") { return 403; }, and an area is a set of paths.
+// This file attaches the clauses of snippets to a location: a path of an Ingress (repeatClauses) or a location
+// block (appendBlocks). A snippet is nginx configuration in an annotation. A clause is one thing that it does to
+// some requests, such as if ($uri ~ "\.php$") { return 403; }. l.o is a location's Ingress, and l.s its host.
 //
-// Each clause becomes a route of its own, ahead of its location, for the paths that both have in common. A
-// clause either answers its requests (l.answers), or rewrites and forwards them (l.variants). A refusal must
-// never be lost: where it cannot be expressed, more requests are closed, which means that they get 500.
+// Each clause becomes a route of its own, ahead of its location, for the area (set of paths) that both share.
+// It either answers its requests (l.answers), or rewrites and forwards them (l.variants). A refusal must never
+// be lost: where it cannot be expressed, more requests are closed, which means that they get 500.
 
 import (
 	"cmp"
@@ -35,7 +35,7 @@ func (l *location) area() area {
 }
 
 // narrow returns the paths of l that are in all areas. If a route cannot express that, it returns more of l's
-// paths and false. wide is passed on to area.and.
+// paths and false. wide asks for too many paths, not too few, where only one side ignores letter case.
 func (l *location) narrow(wide bool, areas ...area) (paths area, exact bool) {
 	paths, exact = l.area(), true
 	for _, a := range areas {
@@ -49,8 +49,8 @@ func (l *location) narrow(wide bool, areas ...area) (paths area, exact bool) {
 	return paths, exact || paths == area{}
 }
 
-// repeatClauses adds clauses to l, or closes l if they exceed the route budget. It checks the
-// budget first, because combining their paths with that of l is most of the work.
+// repeatClauses adds clauses to l, or closes l if they exceed the budget, a limit on the number of routes. It
+// checks the budget first, because combining their paths with that of l is most of the work.
 func (l *location) repeatClauses(clauses []clause) {
 	if len(clauses) > 0 && !l.budget().Prepare("clauses", len(clauses)) {
 		l.budget().Refuse(&l.Report)
@@ -76,14 +76,14 @@ func (l *location) addClauses(clauses []clause) {
 			l.answers = append(l.answers, branch{c, c.areas[0]})
 			continue
 		}
-		if !exact {
+		if !exact { // paths has too many, so close them all instead of applying the clause
 			report := l.For(l.Source)
 			report.Fail(class.Guard, CodeSnippet, c.at, "this directive's expression cannot be combined with that of %.64s: make one of the two a plain prefix", l.text)
 			c = clause{at: c.at, condition: c.condition, closed: true}
 		}
 		c.testsClientPath = false // from here on, the clause is bound to the paths of l
 		switch {
-		case paths == area{}:
+		case paths == area{}: // the clause concerns no path of l
 		case c.forwards():
 			l.variants = append(l.variants, branch{c, paths})
 		default:
@@ -93,13 +93,12 @@ func (l *location) addClauses(clauses []clause) {
 	}
 }
 
-// appendBlocks adds a location for each location block of the server-snippet of the Ingress o. The clauses
-// outside those blocks may apply to the whole host (s.hoists). They then get a block of their own, with
-// serverModifier, ahead of the others. first is o's first path on the host.
+// appendBlocks adds a location for each location block in the server-snippet of the Ingress o, such as
+// location /admin { return 403; }. s is the host, and first is o's first path on it.
 //
-// In Compat mode, as in the controller, only the oldest server-snippet of a host applies. If a younger
-// Ingress has location /admin { return 403; }, its snippet is ignored. So that /admin does not become public,
-// what an ignored snippet would keep from the Service is closed; see [closeClauses].
+// In Compat mode (o.hostWideSnippet), as in the controller, only the oldest server-snippet of a host applies,
+// which is s.snippet. Ignoring a younger one must not make /admin public, so what an ignored snippet would keep
+// from the Service is closed; see [closeClauses].
 func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
 	own := o.serverSnippet
 	blocks := own.blocks
@@ -109,6 +108,7 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 	if ignored {
 		answers = closeClauses(own.clauses)
 	}
+	// Clauses outside the blocks may apply to the whole host (s.hoists). They then form a first block.
 	if len(answers) > 0 && s.hoists(o) {
 		blocks = append([]*block{{area: everywhere, modifier: serverModifier, clauses: answers}}, blocks...)
 	}

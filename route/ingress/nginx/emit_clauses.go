@@ -1,9 +1,9 @@
 package nginx
 
-// This file writes the clauses of snippets as entries. A clause is one thing that a snippet does to some
-// requests, such as a return inside an if, and a branch is a clause with the paths of one location to which
-// it applies. The entries get priorities above their location's, so that they are tried in nginx's order:
-// first the answers, then the variants (which rewrite and forward), and last the location itself.
+// This file writes the clauses of nginx snippets as entries (routes). A clause is one thing that a snippet does
+// to some requests, such as a return inside an if. A branch is a clause with the paths to which it applies in
+// one location l, a path of the Ingress l.o on the host l.s. Priorities keep nginx's order: first come the
+// branches that answer (writeAnswers), then those that rewrite and forward (writeVariants), and last l itself.
 
 import (
 	"cmp"
@@ -23,7 +23,7 @@ func (l *location) route(b branch, above int) (_ route.Pattern, part string) {
 		p.Priority = l.s.top
 	}
 	if l.Source.Path < 0 && (p.Type == route.Regex || b.paths == everywhere) {
-		// l is a default backend, and ingress.DefaultsLast would take the plain form for l's own entry.
+		// l is a default backend. ingress.DefaultsLast would take a pattern such as "/" for l's own entry.
 		p.Path, p.Type = b.paths.expr+".*", route.RegexFirst
 	}
 	return p, strings.TrimPrefix(b.at.Key, prefix) + "@" + strconv.Itoa(b.at.Offset) + "." + strconv.Itoa(above)
@@ -33,7 +33,7 @@ func (l *location) writeAnswers() {
 	for i, b := range l.answers {
 		pattern, part := l.route(b, l.headroom()-i)
 		l.emit(l.answer(b.clause, pattern), l.part, part)
-		l.restrict(len(l.Out.Entries)-1, b.host)
+		l.restrict(len(l.Out.Entries)-1, b.host) // if the clause tests the host, the entry exists only under the names that pass
 	}
 }
 
@@ -54,15 +54,16 @@ func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 		report.Finish(&e) // like Respond for a refusal, it adds that backend
 	case c.response != nil:
 		e.Respond(c.response.Status, c.response.Text)
-	case c.screens() && pattern.Path != "/": // a redirect that may test a credential is a guard too
+	case c.screens() && pattern.Path != "/": // a redirect that tests a header or the query, perhaps for a login
 		c.response = &ingress.Response{Status: 403} // makes c.refuses() true below
 		e.Respond(403, "")                          // the redirect comes first; this protects other spellings of the path
 	}
+	// Choose the Services that the entry protects. A refusal for only some hosts or one scheme protects none.
 	dependsOnHostOrScheme := c.host != nil || c.when.Scheme != ""
 	protectsService := c.refuses() && !l.fallback && !dependsOnHostOrScheme
 	switch {
 	case !c.closed && !protectsService:
-		e.Closed, e.Backends = "", nil // it protects no path of a Service under other hosts
+		e.Closed, e.Backends = "", nil // it protects nothing
 	case l.block != nil && l.s.services != nil: // a block of a server-snippet guards all Services of the host
 		e.Backends = l.s.services
 	default:
@@ -109,7 +110,8 @@ func (l *location) writeVariants(e ingress.Entry) {
 			variant.When.Methods = e.When.Methods
 		}
 		if b.screens() && pattern.Path != "/" {
-			// The rewrite may test a credential and lead to a login page, which other spellings must not avoid.
+			// The rewrite tests a header or the query, and may lead to a login page. A policy that does nothing
+			// marks the path as guarded, so that other spellings of it cannot avoid the test.
 			guard := &policy.Opaque{Name: strings.TrimPrefix(b.at.Key, prefix), Value: "conditional rewrite"}
 			variant.Policies = append(slices.Clip(e.Policies), policy.Policy{Spec: guard, Handled: true})
 		}

@@ -2,13 +2,13 @@ package nginx
 
 // This file decides in which order the locations (the paths and location blocks) of a host are tried.
 //
-// They are sorted by compare and overtakeCatchAll, and prioritize turns that order into the priorities of
-// routes, of which the highest is tried first. Without priorities, a routing table would try all prefixes
-// before any expression. In sorted order, a host may get:
+// They are sorted by compare and overtakeCatchAll. A routing table would still try all prefixes before any
+// expression, so prioritize turns the order into priorities, of which the highest is tried first:
 //
 //	/api/v1/users 0    /api/v\d+ -1    /docs 0    /api -2    / -3
 //
-// /docs keeps 0 because it overlaps no expression. For hosts with snippet clauses, see assignRanges.
+// /docs keeps 0 because it overlaps no expression. Last, keepReachable drops redirects that the order hides.
+// l.literal is the text with which all paths of a location begin, l.o is its Ingress, and l.s its host.
 
 import (
 	"cmp"
@@ -54,9 +54,9 @@ func (l *location) tieRank() int {
 }
 
 // overtakeCatchAll rescues the locations that are sorted after a catch-all, an expression that matches every
-// path. They would get no request, so they and the catch-all are put in the controller's order. /api/?(.*)
-// thus overtakes /?(.*), although compare counts it as /api. Nothing moves if one of them differs from the
-// catch-all in its guards (access controls), since requests could then avoid a guard.
+// path. compare counts /api/?(.*) as /api, and so puts it after /?(.*), where it would get no request. Such
+// locations and the catch-all are sorted again by their full text, as in the controller. Nothing moves if one
+// differs from the catch-all in its guards (access controls), since requests could then avoid a guard.
 func overtakeCatchAll(sorted []*location) {
 	first := slices.IndexFunc(sorted, (*location).isCatchAll)
 	if first < 0 || slices.ContainsFunc(sorted, (*location).isRoutedBySnippet) {
@@ -87,8 +87,8 @@ func (l *location) isRoutedBySnippet() bool {
 	return l.block != nil || l.headroom() > 0 || server != nil && len(server.rules)+len(server.redirects) > 0
 }
 
-// meetsForeignExpression reports whether another controller may have an expression under a name of l.
-// A catch-all that is passed gets a lower priority, and would lose its requests to that expression.
+// meetsForeignExpression reports whether another controller may have an expression on l's host or an alias.
+// A catch-all that is overtaken gets a lower priority, and would lose its requests to that expression.
 func (l *location) meetsForeignExpression() bool {
 	isShared := func(host string) bool { return iningress.HasForeignExpression(l.o.cluster, host) }
 	return isShared(l.s.name) || slices.ContainsFunc(l.s.aliases(l.o), isShared)
@@ -110,9 +110,10 @@ func assignRanges(sorted []*location) {
 }
 
 // prioritize makes a table try the locations in their sorted order. Those that may overlap an expression get
-// falling priorities. The others keep 0, like the paths that other controllers have on the host.
+// falling priorities. The others keep 0, like the paths that other controllers have on the host. The
+// regexRedirects of a location, as from "rewrite ^/a/(.*) /b/$1 permanent", are expressions just ahead of it.
 func prioritize(sorted []*location) {
-	if slices.ContainsFunc(sorted, func(l *location) bool { return l.headroom() > 0 }) {
+	if slices.ContainsFunc(sorted, func(l *location) bool { return l.headroom() > 0 }) { // some location has clauses
 		assignRanges(sorted)
 		return
 	}
@@ -128,13 +129,13 @@ func prioritize(sorted []*location) {
 		}
 	}
 	slices.Sort(contested)
-	next := 0
+	next := 0 // the priority for the next location that needs one
 	for i, l := range sorted {
 		if l.overtookCatchAll {
 			next = min(next, -1) // with 0, it would take requests from the guarded paths of other controllers
 		}
-		// Equal paths may share a priority, and the table then prefers the oldest. That would undo the order
-		// that overtakeCatchAll has given them.
+		// Equal paths share a priority, and the table then prefers the oldest. They must not share after
+		// overtakeCatchAll has ordered them.
 		mayShare := i > 0 && !l.o.dropsDuplicates && !l.overtookCatchAll
 		if len(l.regexRedirects) > 0 {
 			next-- // leave the priority above that of l to its regexRedirects
@@ -142,6 +143,7 @@ func prioritize(sorted []*location) {
 			l.pattern.Priority = sorted[i-1].pattern.Priority // the table chooses among duplicates
 			continue
 		}
+		// "/" stays behind all that have a negative priority, and other paths need one if they may overlap.
 		if l.pattern.Type != route.Exact && (next < 0 && l.isRoot() || anyNested(contested, l.literal)) {
 			l.pattern.Priority = next
 			next--

@@ -1,11 +1,11 @@
 package nginx
 
-// This file decides what rewrite-target and its companions do to a location, which is a path of an Ingress.
-// The target replaces the whole path of a request, and $1 to $9 in it are the captures of the location's
-// expression: the path /a(/|$)(.*) with the target /b/$2 turns /a/x into /b/x.
+// This file turns the annotation rewrite-target into rules for a location, which is a path of an Ingress. It
+// starts at targetRules. The target replaces the whole path of a request, and $1 to $9 in it are the captures
+// of the location's expression: the path /a(/|$)(.*) with the target /b/$2 turns /a/x into /b/x.
 //
-// l.p is the path of a location, and l.o its Ingress. Compat mode copies the controller's quirks, which
-// Strict mode does not. The default location (l.fallback) takes the requests that no path of a host matches.
+// l.text is the path as nginx gets it, l.p the path in the Ingress, and l.o the Ingress with its annotations.
+// Compat mode copies the quirks of ingress-nginx (the controller), and Strict mode does not.
 
 import (
 	"cmp"
@@ -31,8 +31,9 @@ func (l *location) targetRules() []rewrite.Rule {
 	case t == nil:
 		return nil
 	case l.fallback && t.absolute, l.p.Default && !l.fallback && l.o.oldestDefaultBackend && t.Text != "/":
-		// The default location applies a target only if it redirects, and a default backend (l.p.Default)
-		// only in Compat mode. Neither has an expression, so upTo(0) removes all captures.
+		// Neither of these has an expression, so upTo(0) removes all captures. The location for unmatched
+		// requests (l.fallback) applies only a target that is a whole URL, and so redirects. A default backend
+		// (l.p.Default) applies a target only in Compat mode, which sets oldestDefaultBackend.
 		l.setForwardedPrefix()
 		return rules(t.Origin(), t.upTo(0).actions("")...)
 	case l.p.Default:
@@ -79,14 +80,14 @@ func (l *location) matchesOnePath() bool {
 	return ok && pathType(&shape) == route.Exact
 }
 
-// lintEqualTarget reports a target that equals the path of l. It can still rewrite what is below
-// a prefix and the other paths of the Ingress, or make expressions of the paths of the host.
+// lintEqualTarget reports a target that equals the path of l, and so does not rewrite that path. Such a target
+// can still affect longer paths and the Ingress's other paths, or turn all paths of the host into expressions.
 func (l *location) lintEqualTarget(t *setting) {
 	isOther := func(p ingress.PathRule) bool { return p.Path != t.Text }
 	switch impliesRegex := !l.o.useRegex && t.Text != "/"; {
 	case !impliesRegex && !slices.ContainsFunc(l.o.paths, isOther):
 		l.Note(CodeNoEffect, t.Origin(), "the target equals the path %.64s, so nothing is rewritten: remove it, or use a path with captures", l.text)
-	case impliesRegex && l.p.Type != "Exact" && !strings.HasSuffix(l.text, "/") && !l.allRegex(): // with allRegex, the twin location for path+"/" reports it
+	case impliesRegex && l.p.Type != "Exact" && !strings.HasSuffix(l.text, "/") && !l.allRegex(): // with allRegex, path+"/" has its own location, which reports it
 		l.Warn(CodeNoCapture, t.Origin(), "the controller and Compat mode rewrite every path below %.64s to the target, but Strict mode does not: use a path such as /app(/|$)(.*) and $2", l.text)
 	}
 }
@@ -103,9 +104,8 @@ func (l *location) resolve(s *setting) target {
 	return s.upTo(l.groups)
 }
 
-// inline replaces the captures of template that are constant by their text, until
-// the result exceeds maxText. It also returns the offset of the first capture
-// that depends on the request, or -1.
+// inline replaces each capture of template that is constant by its text, as $1 by v1 for the path /(v1)/(.*). It
+// stops beyond maxText bytes. variable is the offset of the first capture that depends on the request, or -1.
 func (l *location) inline(template string) (text string, variable int) {
 	var b strings.Builder
 	variable = -1
@@ -128,9 +128,9 @@ func (l *location) inline(template string) (text string, variable int) {
 // prefixActions returns actions that do the rewrite without running a regular expression, if the path is a
 // prefix and the target is text followed by the capture of the rest. If ok is false, ignore the actions.
 //
-// l.shape splits the path into a literal Prefix and a Tail, such as /a and (/|$)(.*). The comment on each
-// case is a path and a target that the case handles. A case that does not return only removes the old prefix,
-// and the new prefix is added at the end.
+// l.shape splits the path /a(/|$)(.*) into the literal Prefix /a and a Tail, with the groups Slash (1) and
+// Rest (2). The target /b/$2 gives TrimPathPrefix("/a") and AddPathPrefix("/b/"). The comment on each case is a
+// path and a target that it handles. A case that does not return leaves AddPathPrefix to the end.
 func (l *location) prefixActions(to target) (actions []rewrite.Action, ok bool) {
 	s, fold := l.shape, l.o.foldsCase
 	if s == nil || to.query != "" || to.dropArgs {
@@ -139,15 +139,15 @@ func (l *location) prefixActions(to target) (actions []rewrite.Action, ok bool) 
 	if !fold && !strings.Contains(s.Prefix, "$") {
 		to.path, _ = l.inline(to.path)
 	}
-	text, ok := strings.CutSuffix(to.path, capture(s.Rest))
-	subpath := s.Tail == regex.SubpathTail // the captures include the slash after the prefix
+	text, ok := strings.CutSuffix(to.path, capture(s.Rest)) // text is the target without the captures of the Tail: /b/
+	subpath := s.Tail == regex.SubpathTail                  // those captures include the slash after the prefix
 	if s.Tail == regex.SegmentTail {
 		text, subpath = strings.CutSuffix(text, capture(s.Slash))
 	}
 	if !ok || strings.Contains(text, "$") || len(to.path) > maxText {
 		return nil, false
 	}
-	base, fromDir := strings.CutSuffix(s.Prefix, "/")
+	base, fromDir := strings.CutSuffix(s.Prefix, "/") // "dir" means that a text ends with a slash
 	toPrefix := withSlash(text)
 	// No prefix action ignores letter case. So if fold is set, choose returns the same rewrite as an
 	// expression, of a form that package rewrite runs as a prefix.
