@@ -1,7 +1,11 @@
 package traefik
 
-// This file has what only Compat mode does, apart from the order of paths. That mode copies Traefik's quirks:
-// entry points that limit a router to one scheme, redirects of other ports, and empty paths.
+// This file has three of Traefik's quirks, which Compat mode copies and Strict mode does not. A router (what
+// Traefik makes of an Ingress) becomes entries (routes), which are guarded if they have access control.
+//
+//   - Entry points, Traefik's listeners, limit a router to one scheme: see restrict and redirectGuarded.
+//   - A redirectScheme with a port also redirects requests for other ports: see otherPort and unmaskGuards.
+//   - Stripping a prefix can leave an empty path: see emptying.
 
 import (
 	"regexp"
@@ -15,8 +19,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
-// entryPoints has the schemes of the usual entry points. They are defined in Traefik's
-// static configuration, which no manifest shows.
+// entryPoints has the usual schemes. The real ones are in Traefik's static configuration, not in a manifest.
 var entryPoints = map[string]string{"web": "http", "http": "http", "websecure": "https", "https": "https"}
 
 func (r *router) readEntryPoints(v dialect.Value) {
@@ -36,15 +39,15 @@ func (r *router) readEntryPoints(v dialect.Value) {
 	r.noHTTP, r.noHTTPS = https && !http, http && !https
 }
 
-// restrict limits the entries of one path to the schemes that the router serves.
+// restrict limits the entries of an unguarded path to the schemes that the router serves.
 func (r *router) restrict(entries []ingress.Entry) []ingress.Entry {
-	scheme := "https"
+	scheme := "https" // becomes the one scheme that is served
 	switch {
 	case r.noHTTP && r.noHTTPS:
 		return nil
 	case r.noHTTPS:
 		scheme = "http"
-	case !r.noHTTP:
+	case !r.noHTTP: // both are served
 		return entries
 	}
 	redirectsAll := entries[0].When.Scheme == scheme // a redirectScheme, which comes first, takes that scheme
@@ -57,9 +60,9 @@ func (r *router) restrict(entries []ingress.Entry) []ingress.Entry {
 	return entries
 }
 
-// redirectGuarded adds a redirect from http to https for each entry in t.secure, which has the guarded paths
-// of routers that serve only https. It skips an entry if an earlier one with the same pattern already
-// redirects http. A redirect of a later Ingress does not count, because the Dispatcher would drop it.
+// redirectGuarded serves the guarded paths of routers that have only https, which t.secure lists. Over http,
+// a broader route would get their requests, so each gets a redirect to https. An earlier entry with the same
+// pattern may redirect http already. A later one does not count, because it would be dropped as a duplicate.
 func (t *translation) redirectGuarded() {
 	redirected, next := make(map[route.Pattern]bool), 0
 	for _, i := range t.secure {
@@ -74,10 +77,9 @@ func (t *translation) redirectGuarded() {
 	}
 }
 
-// unmaskGuards handles a host and path for which one router is guarded or closed, and another is open and has
-// a redirectScheme with a port. It removes the open router's redirect of requests for other ports, which is
-// known by its test of the Host header. That entry would hide the protected one from package site, which then
-// would not refuse other spellings of the path, such as //admin for /admin.
+// unmaskGuards handles a path, say /admin, that two routers have on one host. One is guarded or closed. The
+// other is open, and has an entry that redirects other ports, known by its test of the Host header. That entry
+// is removed. It would hide the guard from package site, which then would not refuse spellings such as //admin.
 func (t *translation) unmaskGuards() {
 	key := func(e *ingress.Entry) [2]string { return [2]string{dialect.HostKey(e.Pattern.Host), e.Pattern.Path} }
 	protected := make(map[[2]string]bool)
@@ -105,9 +107,9 @@ func otherPort(port string) route.Condition {
 	return route.Condition{Name: "Host", Test: route.Matches, Value: "^.*" + rest + "$"}
 }
 
-// An emptying describes a middleware that can strip a whole path. Traefik then has an empty path where
-// package rewrite has "/", which shows if addPrefix follows: after stripPrefix /api and addPrefix /v1,
-// Traefik sends /api to /v1 and not to /v1/.
+// An emptying describes a middleware that can strip a whole path. Traefik then has an empty path where package
+// rewrite has "/". After stripPrefix /api and addPrefix /v1, Traefik therefore sends /api to /v1, not to /v1/.
+// mayEmpty records the stripping, addPrefix completes the record, and withEmptyPath corrects the rules.
 type emptying struct {
 	paths       string // an expression for the paths that are stripped to nothing
 	prefix      string // of the addPrefix middleware; empty until one has followed

@@ -1,13 +1,15 @@
 package traefik
 
-// This file gives entries the priorities that make a table try them in Traefik's order. Traefik tries the
-// router with the highest priority first, which by default is the length of its rule. Without priorities, a
-// table tries exact paths, then this dialect's expressions in their order, and then prefixes by length. Where
-// the two orders differ, a prefix or an expression gets its length, less one, as its priority:
+// This file makes a routing table try the entries (routes) of a host in Traefik's order. It starts at order.
+//
+// Traefik tries the longest rule first, unless a router has a priority. A table tries the highest Priority
+// first, and among equals it tries exact paths, then expressions as they are listed, then prefixes by length.
+// Where the two orders differ, an entry gets its rank as Priority, which is normally its length less one:
 //
 //	prefix /api/v1/users 12    expression ^/api/v. 7    prefix /api 0    prefix /docs/guide/intro 0
 //
-// Of these prefixes, only /api/v1/users has to overtake the expression, so the others keep 0.
+// Only /api/v1/users has to overtake the expression. The other prefixes keep 0, so that they still compete by
+// length with the paths that other controllers have on the host.
 
 import (
 	"math"
@@ -20,14 +22,14 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// A rank is the place of a path in Traefik's order, highest first. It is the router's priority or else the
-// length of its rule, in both cases less the length of the rule for "/" on the same host.
+// A rank is the place of a path in Traefik's order, highest first. It is shifted so that the prefix "/" has 0.
 type rank struct {
 	n        int  // becomes the Priority of the entry
-	explicit bool // it comes from router.priority
+	explicit bool // it comes from the annotation router.priority, and not from a length
 }
 
-// rank returns the rank of an expression, or of any path of a router with a priority.
+// rank returns the rank of a fixed entry, which is an expression or any path of a router with a priority.
+// The other entries are plain: exact paths and prefixes, whose ranks depend on the fixed entries around them.
 func (r *router) rank(p *ingress.PathRule) rank {
 	if r.priority.Int == 0 {
 		return rank{n: len(strconv.Quote(p.Path)) - len(`"/"`)}
@@ -43,18 +45,18 @@ func (r *router) rank(p *ingress.PathRule) rank {
 // maxBeginning bounds the work of finding the paths that an expression overlaps.
 const maxBeginning = 64
 
-// A hostOrder summarizes the ranked entries of one host: the expressions, and the paths of routers
-// with a priority.
+// A hostOrder summarizes the fixed entries of one host, so that the plain ones can be placed among them.
 type hostOrder struct {
 	// lowest has the lowest rank that is not negative, by the literal text with which an expression
-	// begins. Entries with a priority are listed under "".
+	// begins: "/api/v" has 7 in the example. Explicit ranks are under "", which every path begins with.
 	lowest          map[string]int
 	longest         int  // the highest rank of an expression without a priority
 	last            int  // the rank of the entry that was added last
 	needsPriorities bool // Traefik's order is not the one that a table has without priorities
 }
 
-// add records a ranked entry. Entries are added in the order in which a table tries expressions.
+// add records a fixed entry. Entries are added in the order in which a table tries expressions, so a rank
+// above the previous one shows that the table's order is wrong.
 func (h *hostOrder) add(p route.Pattern, r rank) {
 	h.needsPriorities, h.last = h.needsPriorities || r.explicit || r.n > h.last, r.n
 	text := ""
@@ -68,9 +70,8 @@ func (h *hostOrder) add(p route.Pattern, r rank) {
 	}
 }
 
-// priority returns the priority of an exact path or prefix without a rank of its own. A prefix keeps zero, so
-// that it still competes by length with other controllers' paths on the host. Only a prefix that must
-// overtake a ranked entry gets its length. That also sets h.needsPriorities.
+// priority returns the Priority of a plain entry. A prefix gets 0, unless it has to overtake a fixed entry
+// that may match its paths. /api/v1/users begins with "/api/v" and 12 exceeds 7, so it gets 12.
 func (h *hostOrder) priority(p route.Pattern) int {
 	if p.Type == route.Exact { // it precedes every prefix and expression without a priority
 		return max(h.longest, len(p.Path))
@@ -85,11 +86,11 @@ func (h *hostOrder) priority(p route.Pattern) int {
 	return 0
 }
 
-// exactHandicap is how much shorter the rule Path("/a") is than PathPrefix("/a"). Traefik tries longer
-// rules first, so an exact path can lose to a shorter prefix.
+// exactHandicap is how much shorter Traefik's rule Path("/a") is than PathPrefix("/a"). Because of it, the
+// exact path /login loses, or yields, to the prefix "/". Only Compat mode copies that quirk.
 const exactHandicap = len(matchPrefix) - len(matchPath)
 
-// lengthRank returns the rank of an exact path or a prefix without a priority.
+// lengthRank returns the rank that Traefik gives a plain entry.
 func lengthRank(p route.Pattern) int {
 	if p.Type == route.Exact {
 		return len(p.Path) - len("/") - exactHandicap
@@ -97,8 +98,8 @@ func lengthRank(p route.Pattern) int {
 	return len(p.Path) - len("/")
 }
 
-// exactYields reports whether Traefik may try another route before an exact path that is in mayYield, as it
-// tries the prefix / before the exact path /login. indexes are the entries of one host.
+// exactYields reports whether one of the exact paths in mayYield may lose to another entry of its host.
+// indexes are the entries of that host, and ranks has the fixed ones.
 func exactYields(entries []ingress.Entry, indexes []int, ranks map[int]rank, mayYield map[int]bool) bool {
 	prefixes, highest := make(map[string]bool), math.MinInt
 	for _, i := range indexes {
@@ -110,17 +111,17 @@ func exactYields(entries []ingress.Entry, indexes []int, ranks map[int]rank, may
 	}
 	return slices.ContainsFunc(indexes, func(i int) bool {
 		p := entries[i].Pattern
-		yields := highest > lengthRank(p)
-		for cut := range min(exactHandicap, len(p.Path)) {
+		yields := highest > lengthRank(p)                  // to a fixed entry
+		for cut := range min(exactHandicap, len(p.Path)) { // or to a prefix of the path that is nearly as long
 			yields = yields || prefixes[p.Path[:len(p.Path)-cut]]
 		}
 		return mayYield[i] && yields
 	})
 }
 
-// order sets the priorities of the hosts on which Traefik's order is not the table's. Both maps are keyed by
-// the index of the entry. ranks has the expressions and the paths of routers with a priority, and order adds
-// the rest. mayYield has the exact paths that may lose to another route: unprotected ones in Compat mode.
+// order sets the priorities on each host on which Traefik's order is not the table's. Both maps are keyed by
+// the index of the entry. ranks arrives with the fixed entries, and order adds the plain ones. mayYield has
+// the exact paths that are allowed to yield: in Compat mode, those without access control.
 func order(entries []ingress.Entry, ranks map[int]rank, mayYield map[int]bool) {
 	if len(ranks)+len(mayYield) == 0 {
 		return
@@ -139,10 +140,11 @@ func order(entries []ingress.Entry, ranks map[int]rank, mayYield map[int]bool) {
 				h.add(entries[i].Pattern, r)
 			}
 		}
+		// Rank the plain entries. If an exact path may yield, it and all prefixes need Traefik's own ranks.
 		byLength := len(mayYield) > 0 && exactYields(entries, indexes, ranks, mayYield)
 		for _, i := range indexes {
 			switch _, ok := ranks[i]; {
-			case ok:
+			case ok: // a fixed entry
 			case byLength && (mayYield[i] || entries[i].Pattern.Type != route.Exact):
 				ranks[i] = rank{n: lengthRank(entries[i].Pattern)}
 			default:
