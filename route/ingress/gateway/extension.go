@@ -1,10 +1,10 @@
 package gateway
 
-// ExtensionRef filters. The only kind that is translated is a Middleware of Traefik. Package traefik can
-// already do that for an Ingress, so it is given a made-up Ingress with one path and that Middleware, and the
-// entries that come back are merged into the rule.
+// This file translates the ExtensionRef filters of an HTTPRoute's rule into entries (routes). The only kind that
+// is supported is a Middleware of Traefik. Package traefik can already read one for an Ingress, so
+// filters.middleware gives it a made-up Ingress with one path and that Middleware, and merges the result.
 //
-// The last of those entries is the path's own, with the Middleware's rewrites, headers and policies. A
+// The last entry of the result is the path's own, with the Middleware's rewrites, headers and policies. A
 // redirectScheme puts another before it, the "upgrade": an entry for the same path that applies to one
 // scheme, usually http, and redirects to the other.
 
@@ -78,7 +78,8 @@ func (t *translator) mayBeTraefiks(r *HTTPRoute) bool {
 	})
 }
 
-// middleware adds the effect of a Middleware to that of the filters before it.
+// middleware adds a Middleware to f, which has the effect of the rule's earlier filters. Problems are reported
+// to at, the filter's place in the HTTPRoute. badFilter closes the rule, which then answers with an error.
 func (f *filters) middleware(at field, name string) {
 	withinBudget := f.t.reading.Add(at.Source.Namespace, 0) // translateMiddleware counts the bytes
 	if !withinBudget {
@@ -101,6 +102,7 @@ func (f *filters) middleware(at field, name string) {
 		return
 	}
 	e, upgrades := &entries[len(entries)-1], len(entries) > 1 // the path's own entry, and whether an upgrade precedes it
+	// Take over the policies, such as authentication.
 	for _, p := range e.Policies {
 		p.Origin = at.key
 		at.Policies = append(slices.Clip(at.Policies), p)
@@ -110,6 +112,7 @@ func (f *filters) middleware(at field, name string) {
 			at.badFilter("the authentication service would not see what earlier filters change in the request: list this one before them")
 		}
 	}
+	// Take over the redirects, if an entry can keep their order among the earlier filters.
 	redirects := f.redirect != nil || f.byURL != nil // byURL redirects only the URLs that match an expression
 	addsRedirect := upgrades || e.Redirect != nil
 	followsURLChange := f.rules != nil || redirects
@@ -126,7 +129,7 @@ func (f *filters) middleware(at field, name string) {
 			CORS:            f.corsFor(entries[0].Redirect),
 		}
 	}
-	for _, rule := range e.Rules {
+	for _, rule := range e.Rules { // the rest simply accumulates
 		f.rule(at, rule.Action)
 	}
 	f.request = append(f.request, e.RequestHeaders...)
@@ -193,7 +196,7 @@ func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.En
 	upgrade.Pattern, upgrade.When = e.Pattern, e.When
 	upgrade.When.Scheme = scheme
 	if len(r.BackendRefs) == 0 && t.object.servesOnly(scheme) {
-		if t.object.HasTwin(e.Source.Rule) { // it leaves no request to a broader rule
+		if t.object.HasTwin(e.Source.Rule) { // with the twin, no request goes on to a broader rule, so take them all
 			upgrade.When.Scheme = ""
 		}
 		return []ingress.Entry{upgrade}
@@ -201,10 +204,9 @@ func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.En
 	return []ingress.Entry{upgrade, e}
 }
 
-// keepPrecedence restores the API's order on a path where a Middleware redirects one scheme. That
-// redirect has a condition on the scheme, so a table would try it before the other rules for the
-// path, which the API does not. The rules that can get requests with that scheme therefore get a copy
-// with the same condition.
+// keepPrecedence restores the API's order among the rules for a path that has an upgrade. Say that one rule for
+// /a tests a header, and another redirects http. The API prefers the first, but a routing table prefers the
+// condition on the scheme. So each rule that can get http requests gets a copy with that condition too.
 func keepPrecedence(entries []ingress.Entry, routes []*HTTPRoute) (out []ingress.Entry) {
 	redirected, upgradeSources := make(map[route.Pattern]string), make(map[ingress.Source]bool)
 	for i := range entries {

@@ -1,12 +1,12 @@
 package gateway
 
-// This file reduces path rewrites to the two that the Gateway API has: replacing the matched prefix, and
-// replacing the whole path. The API's prefixes match whole segments.
+// This file helps to export an entry (a route with rewrite rules) as an HTTPRoute. The Gateway API can only
+// replace the matched prefix, which consists of whole segments, or the whole path. So the entry's actions have
+// to be reduced to one of those: apply takes each action, then finish and modifier give the result.
 //
-// A match is one path (Exact) or a prefix, and is held as the Text of an export.Path. Each action is applied
-// to that text in turn. For the prefix /a, TrimPathPrefix("/a") leaves "" and AddPathPrefix("/b") makes "/b",
-// which is written as ReplacePrefixMatch /b. A small difference from the original gets a note, here that /a
-// itself becomes /b and not /b/. Any other difference must make apply report false.
+// The matched prefix, or the one path if Exact is set, is held as Text, and each action is applied to it. For
+// the prefix /a, TrimPathPrefix("/a") leaves "" and AddPathPrefix("/b") makes "/b": ReplacePrefixMatch /b.
+// A small difference gets a note, here that /a becomes /b and not /b/. Any other must make apply report false.
 
 import (
 	"cmp"
@@ -34,8 +34,9 @@ type prefixForm struct {
 	note       string // how its tail differs from a prefix, or empty
 }
 
+// parsePrefixForm reports whether expression is a prefixForm. Each case shows the expressions that it is for.
 func parsePrefixForm(expression string) (f prefixForm, ok bool) {
-	// An empty group lets "/" share the target /$2 with other paths.
+	// Charts write /()(.*), so that "/" can share the target /$2 with other paths. Read it as (/)(.*).
 	if head, found := strings.CutSuffix(strings.Replace(expression, "(?i)", "", 1), "/()(.*)"); found && (head == "" || head == "^") {
 		expression = head + "(/)(.*)"
 	}
@@ -67,7 +68,7 @@ func parsePrefixForm(expression string) (f prefixForm, ok bool) {
 type path struct {
 	export.Path
 	root    bool           // the match is the prefix "/", so a slash always follows Text
-	opaque  bool           // Text does not describe the paths well enough for any action but SetPath
+	opaque  bool           // after ^/a(/.*)?$ to /$1, Text misses a doubled slash, so only SetPath can follow
 	notes   []string       // how the HTTPRoute differs from the entry
 	pending []rewrite.Rule // still to be applied to an Exact path
 }
@@ -79,8 +80,7 @@ func (p *path) differs(cond bool, note string) {
 	}
 }
 
-// losesSlash notes, if cond holds, that the entry rewrites the prefix itself to a
-// path with a final slash, which ReplacePrefixMatch cannot do.
+// losesSlash notes, if cond holds, that the entry gives the prefix itself a final slash, which the API cannot.
 func (p *path) losesSlash(cond bool) {
 	p.differs(cond && !p.root && p.Text != "", "a request for the prefix itself becomes "+p.Text+" instead of "+p.Text+"/")
 }
@@ -111,8 +111,7 @@ func (p *path) apply(a rewrite.Action) bool {
 	return precise
 }
 
-// finish runs the pending actions. They run as one program, because only the end
-// of a hook repairs slashes.
+// finish runs the pending actions. They run as one program, because slashes are repaired only at its end.
 func (p *path) finish() bool {
 	if len(p.pending) == 0 {
 		return true
@@ -160,10 +159,10 @@ func (p *path) rewrite(expression, template string) bool {
 	}
 	// afterPrefix is empty unless the expression's prefix is shorter than p.Text.
 	afterPrefix := p.Text[len(export.Prefix(f.Prefix).Text):]
-	with, group, captures := strings.Cut(template, "$")
-	number := strconv.Itoa(f.Rest)
+	with, group, captures := strings.Cut(template, "$") // /b/$2 gives /b/ and 2
+	number := strconv.Itoa(f.Rest)                      // of the group that captures the rest of the path
 	switch endsInSlash := strings.HasSuffix(with, "/"); {
-	case !captures:
+	case !captures: // a constant replaces the whole path
 		p.Path = export.Path{Text: export.Canonical(template), Exact: true}
 	case f.Rest == 0 || group != number && group != "{"+number+"}" || endsInSlash == f.keepsSlash && with != "/":
 		return false // the template does not end with the rest of the path, or the slash is missing or doubled
@@ -172,7 +171,7 @@ func (p *path) rewrite(expression, template string) bool {
 		p.Text, p.opaque = export.Prefix(with).Text+afterPrefix, endsInSlash && f.keepsSlash
 		p.losesSlash(!f.keepsSlash && afterPrefix == "" && f.note != noteNeedsSlash)
 	}
-	p.differs(f.Tail != regex.NoTail && afterPrefix == "", f.note)
+	p.differs(f.Tail != regex.NoTail && afterPrefix == "", f.note) // how the expression differs from a prefix
 	p.differs(f.Fold, noteFold)
 	return true
 }

@@ -1,11 +1,12 @@
 package dialect
 
-// This file reads a controller's ConfigMap. A key there is described by a Row (see row.go), often as the
-// default of an annotation. Or it is a "global": a setting of the whole controller, whose class says what
-// ignoring it would do. A key is "handled" if the caller enforces it itself.
+// This file reads a controller's ConfigMap, such as ssl-redirect: "false" for ingress-nginx. Most keys are the
+// default of an annotation, and share its Row in the controller's Table (see row.go). Others are "globals",
+// settings of the whole controller. A key's class says what ignoring it would do.
 //
-// Guards (settings that keep clients out) are collected first and applied to each Ingress later, because its
-// annotations may override them or switch them off.
+// Guards are keys that keep clients out, such as whitelist-source-range. ReadConfig only collects them, since an
+// annotation may override them. Inherit then applies them to each Ingress: the proxy enforces a guard as a
+// policy, or else the paths are closed (answer 500). A key is "handled" if the caller enforces it itself.
 
 import (
 	"cmp"
@@ -61,8 +62,7 @@ func CloneConfig(m *ingress.ConfigMap) *ingress.ConfigMap {
 	return &ingress.ConfigMap{Namespace: m.Namespace, Name: m.Name, Data: maps.Clone(m.Data)}
 }
 
-// ReadConfig reads m, which may be nil. It reports the problems that do not
-// depend on an Ingress.
+// ReadConfig reads m, which may be nil. It reports the problems that do not depend on an Ingress.
 func (t *Table[S]) ReadConfig(m *ingress.ConfigMap, handled []string, out *ingress.Translation) *Config {
 	if m == nil {
 		return nil
@@ -96,7 +96,7 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 	global := t.globals[v.Name] // the class of a global, which takes precedence over a row; else ""
 	v.Class = cmp.Or(global, row.Class)
 	switch {
-	case r.isHandled(key, name), r.Handles(v.Key):
+	case r.isHandled(key, name), r.Handles(v.Key): // the caller enforces it; c.handled gets it only if it is a guard or a limit
 		delete(c.data, key)
 		c.handled = append(c.handled, t.restrictions(&ingress.ConfigMap{Data: map[string]string{key: text}}, nil)...)
 	case global == "" && row.On&ConfigMap == 0: // unknown, or only an annotation
@@ -106,7 +106,7 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 	case snippetClasses[global] != nil: // raw configuration, whose directives decide its class
 		v.Class = snippetClasses[global](text)
 		r.unsupportedKey(c, v)
-	case global == "" && t.Main(row).Read != nil: // supported
+	case global == "" && t.Main(row).Read != nil: // supported, as ssl-redirect is
 		v = r.convert(&found{Value: v, spelling: s})
 		if v.Set {
 			c.values[s.row] = v
@@ -120,7 +120,7 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 			c.switches[t.Prefixes[len(t.Prefixes)-1]+name] = v.Text
 		}
 	case row.isOff(v.Text): // it asks for nothing
-	case row.Policy != nil: // Inherit makes a policy of it for each Ingress
+	case row.Policy != nil: // a guard such as whitelist-source-range, which is left to Inherit
 		c.guards = append(c.guards, v)
 	default:
 		r.unsupportedKey(c, v)
@@ -179,7 +179,7 @@ func (c *Config) get(key string) Value {
 	return valueOf(ConfigPrefix+key, key, c.data[key])
 }
 
-// restrictions returns the keys of m that keep clients out or limit them.
+// restrictions returns the keys of m that keep clients out or limit them. It reads m without reporting problems.
 func (t *Table[S]) restrictions(m *ingress.ConfigMap, handled []string) []Value {
 	c := t.ReadConfig(m, handled, new(ingress.Translation))
 	return append(slices.DeleteFunc(c.guards, func(v Value) bool { return t.switchedOff(v.Name, c.switches) }), c.snippets...)
@@ -212,7 +212,7 @@ func (r *Reader[S]) Inherit() {
 	if c == nil || len(c.guards)+len(c.handled)+len(c.snippets) == 0 {
 		return
 	}
-	merged := maps.Clone(c.switches)
+	merged := maps.Clone(c.switches) // the options that can switch a guard off; annotations win
 	maps.Copy(merged, r.ofIngress)
 	for i, v := range slices.Concat(c.guards, c.handled) {
 		if r.overrides(v.Name) || t.switchedOff(v.Name, merged) {
@@ -226,7 +226,8 @@ func (r *Reader[S]) Inherit() {
 		if j, ok := t.byName[strings.TrimPrefix(v.Name, globalPrefix)]; ok {
 			row = &t.Rows[j]
 		}
-		// offer asks the proxy to enforce the key as a policy. The keys after c.guards are the handled ones.
+		// offer asks the proxy to enforce the key, and adds the policy to r.Policies. If that does not settle the
+		// key, the Ingress fails. The keys from index len(c.guards) on are the handled ones.
 		if _, settled := r.offer(row, v, i >= len(c.guards), r.ofIngress); !settled {
 			r.Fail(v.Class, t.codeOf(v.Class), v.Origin(), unsupportedSetting, v.Class.Effect(), r.EnforceOrHandle(v.Class, v.Origin(), ""))
 		} else if row.On == ConfigMap && row.Class == class.Guard && len(r.Policies) > n && r.Policies[n].Enforcer != nil {
@@ -248,8 +249,7 @@ func (t *Table[S]) codeOf(c class.Class) ingress.Code {
 	return t.Codes.Closed
 }
 
-// overrides reports whether an annotation of the Ingress replaces a key of the
-// ConfigMap.
+// overrides reports whether a valid annotation of the Ingress replaces a key of the ConfigMap.
 func (r *Reader[S]) overrides(name string) bool {
 	t := r.Table
 	if t.Exempt != nil && t.Exempt(name, r.ofIngress) {
@@ -282,9 +282,9 @@ func (r *Reader[S]) fallback(i int) Value {
 	return r.Table.absent(i)
 }
 
-// Claim makes the ConfigMap the source of the problems with its keys, which every Ingress has reported again.
-// One of each remains, and an error lists those Ingresses as Related. Claim looks at the problems from index
-// first on. Successive calls must not overlap.
+// Claim merges the problems with the ConfigMap's keys. If ten Ingresses have reported one bad key, one problem
+// remains. Its source is the ConfigMap, and if it is an error, it lists the ten as Related. Claim looks at the
+// problems from index first on. Successive calls must not overlap.
 func (c *Config) Claim(first int) {
 	if c == nil {
 		return

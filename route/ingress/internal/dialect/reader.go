@@ -1,11 +1,11 @@
 package dialect
 
-// This file reads the annotations of an Ingress or a Service against a controller's Table, which has a Row
-// for each annotation. A supported annotation goes to the function of its row. For any other, the row's class
-// says what ignoring it would do. Above all, a guard (an annotation that keeps clients out) that cannot be
-// applied closes the path, which then answers with an error, normally 500.
+// This file reads the annotations of an Ingress or a Service against a controller's Table, which has a Row for
+// each annotation. Find keeps the supported ones, and Apply passes each to the Read function of its row. For any
+// other, the row's class says what ignoring it would do. Above all, a guard (an annotation that keeps clients
+// out, such as auth-url) that cannot be enforced closes the path, which then normally answers 500.
 //
-// The "shared prefix" is ingress.kubernetes.io/, which several controllers read.
+// Keys begin with one of the controller's prefixes. Several controllers also read sharedPrefix.
 
 import (
 	"cmp"
@@ -26,8 +26,7 @@ import (
 type Reader[S any] struct {
 	Report
 	Table *Table[S]
-	// Handled are the names or keys of the annotations that the caller enforces
-	// itself. They are neither read nor reported.
+	// Handled are the names or keys of the annotations that the caller enforces. They are not read or reported.
 	Handled []string
 	// Verbatim makes white space around a boolean or a number an error.
 	Verbatim bool
@@ -57,8 +56,8 @@ type found struct {
 	converted bool
 }
 
-// Open finds the annotations of an Ingress and returns its paths. It also warns
-// about other controllers' guards on the Services of those paths.
+// Open calls Find for an Ingress, and returns its paths. It also warns about other controllers' guards on the
+// Services of those paths.
 func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.PathRule {
 	r.Source, r.ofIngress, r.cluster = in.Source(), in.Annotations, c
 	r.Budget = budgetOf(in, r.Report, c, r.Table.Name)
@@ -74,7 +73,9 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 			}
 		}
 	}
-	cloud := cloudClassOf(in, c) // a cloud's load balancer may have guards, which close the paths here
+	// A cloud's load balancer may have guards, which close the paths here. closeForCloud returns the annotations
+	// that are left, and WithoutOpenPlugins drops a reference to APISIX plugins that keep nobody out.
+	cloud := cloudClassOf(in, c)
 	r.closeForClass(cloud)
 	r.Find(Ingress, r.closeForCloud(cloud, Ingress, WithoutOpenPlugins(in, c)))
 	for i, p := range annotated {
@@ -85,14 +86,13 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 			return ok && r.Table.Rows[s.row].On&Service != 0 && r.Table.Rows[s.row].Class.Outcome() == class.Closed
 		})
 		report := r.For(p.Source)
-		report.Leftovers(r.Table.Controller, Service, others, r.Handled)
+		report.Leftovers(r.Table.Controller, Service, others, r.Handled) // warns about other controllers' guards
 		r.Where = ""
 	}
 	return paths
 }
 
-// OpenService turns a copy of an Ingress's reader into the reader of the Service
-// of one of its paths.
+// OpenService turns a copy of an Ingress's reader into the reader of the Service of one of its paths.
 func (r *Reader[S]) OpenService(p *ingress.PathRule, annotations map[string]string) {
 	r.Source, r.Where, r.readsService = p.Source, "on Service "+p.Backend.Service.Name+": ", true
 	r.Find(Service, annotations)
@@ -112,8 +112,7 @@ func (r *Reader[S]) reenablesGuard(row *Row[S]) bool {
 	return r.Table.switchedOff(row.With, r.ofIngress) && slices.ContainsFunc(r.Table.keys(row.With, nil), setOnIngress)
 }
 
-// Find keeps the supported annotations of an object for Get and Apply, and
-// reports all others.
+// Find keeps the supported annotations of an object for Get and Apply, and reports all others.
 func (r *Reader[S]) Find(on Scope, annotations map[string]string) {
 	t := r.Table
 	keys := make([]string, 0, 16)
@@ -121,21 +120,21 @@ func (r *Reader[S]) Find(on Scope, annotations map[string]string) {
 		keys = append(keys, key)
 	}
 	slices.Sort(keys)
-	settled := r.offerAll(on, keys, annotations)
+	settled := r.offerAll(on, keys, annotations) // asks the proxy to enforce the guards and limits
 	r.found = make([]found, 0, len(keys))
 	for _, key := range keys {
 		s, name, ok := t.lookup(key)
 		v := Value{Key: key, Name: name, Set: true, Raw: annotations[key], Text: strings.TrimSpace(annotations[key])}
 		switch {
 		case r.isHandled(key, name), slices.Contains(settled, key): // the caller enforces it, or offerAll has dealt with it
-		case !ok:
+		case !ok: // no row
 			r.reportKeyWithoutRow(on, key, annotations)
 		case v.Text == "" && !t.KeepBlank:
 		case t.Rows[s.row].On == ConfigMap:
 			r.warnUnknown(on, v.Origin(), fmt.Sprintf(onlyInConfigMap, t.Name))
-		case t.Rows[s.row].On&on == 0:
+		case t.Rows[s.row].On&on == 0: // on an Ingress instead of a Service, or the reverse
 			r.Warn(t.Codes.Misplaced, v.Origin(), "%s does not read this annotation here: move it to the %v", t.Name, t.Rows[s.row].On&^ConfigMap)
-		case t.Main(&t.Rows[s.row]).Read == nil:
+		case t.Main(&t.Rows[s.row]).Read == nil: // neither it nor the annotation whose option it is has a function
 			r.reportUnsupported(on, &t.Rows[s.row], v, annotations)
 		default:
 			v.Class = t.Rows[s.row].Class
@@ -230,8 +229,7 @@ func (r *Reader[S]) warnUnknown(on Scope, at rewrite.Origin, detail string) *ing
 		"provide its IngressClass, or %[3]v (its dialect is %[1]s); otherwise, %[2]s", r.Namesake().Name, detail, ingress.Suggest(ingress.OptionClasses))
 }
 
-// isCoveredGuard reports whether key is a guard and nothing else, so that there
-// is no more to say about it than warnForeignGuard says.
+// isCoveredGuard reports whether key is only a guard, so that warnForeignGuard says all there is to say.
 func isCoveredGuard(on Scope, key string) bool {
 	return slices.ContainsFunc(guards[key], func(g guard) bool { return g.row.Class != class.Snippet && cmp.Or(g.row.On, Ingress)&on != 0 })
 }
@@ -303,7 +301,7 @@ func (r *Reader[S]) Apply(s S) {
 		if first < next || row.Read == nil || row.Default == "" && r.config == nil {
 			continue // the row was set, has no function, or has nothing to fall back on
 		}
-		// A Service has the ConfigMap's values already, through its Ingress.
+		// Fall back on the ConfigMap (v.Set) or the row's default. A Service has the former through its Ingress.
 		if v := r.fallback(i); v.Set && !r.readsService || !v.Set && row.Default != "" {
 			row.Read(s, v)
 		}
@@ -323,8 +321,7 @@ func (r *Reader[S]) Get(name string) Value {
 	return r.fallback(row)
 }
 
-// All returns the supported annotations that the object has, without converting
-// them.
+// All returns the supported annotations that the object has, without converting them.
 func (r *Reader[S]) All() iter.Seq[Value] {
 	return func(yield func(Value) bool) {
 		for _, f := range r.found {
@@ -335,6 +332,7 @@ func (r *Reader[S]) All() iter.Seq[Value] {
 	}
 }
 
+// convert parses f by its row's type, once. An invalid value is reported, and replaced by the fallback.
 func (r *Reader[S]) convert(f *found) Value {
 	row := &r.Table.Rows[f.row]
 	if f.converted || row.Type == nil {
