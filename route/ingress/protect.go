@@ -28,7 +28,8 @@ import (
 
 // Protect changes t, whose entries are valid and make up one table, so that no
 // request for a guarded or closed path reaches its Service through a broader route.
-// A more specific route stays open.
+// A more specific route stays open only if it is tried first. Protect does not move it
+// ahead of a protected entry of t that precedes it, as one with a higher priority does.
 //
 // A protected entry gets a higher priority than the routes that would take its
 // requests. It is also repeated as a closed entry, with a warning, under each host
