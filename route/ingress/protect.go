@@ -21,10 +21,10 @@ import (
 //
 // A more specific route that is tried first, such as an open /admin/logo, is an exception and stays open.
 //
-// protect_refused.go first adds what both steps need to know about refused hosts, which are not served for
-// lack of budget. protect_unserved.go finally closes the paths of rejected objects that would fall to a wider
-// host. In all these files, g is a protected route (a guard, for short), and r is a route that may take the
-// requests of g. A target is the Service or address that a route leads to.
+// Two kinds of guarded path are in no routing table, and so are listed in Translation.Outside. A host is
+// refused if the route budget does not cover it (protect_refused.go). A path is unserved if, for example, its
+// object was rejected (protect_unserved.go). In all these files, g is a protected route (a guard, for short),
+// and r is a route that may take the requests of g. A target is the Service or address that a route leads to.
 
 // Protect changes t, whose entries are valid and make up one table, so that no
 // request for a guarded or closed path reaches its Service through a broader route.
@@ -58,8 +58,8 @@ func (t *Translation) Protect(others []Entry, c *Cluster) {
 	t.protectTable(others, c, nil)
 }
 
-// protectTable is Protect. If t will be joined with other tables, addToLast takes the stand-ins that belong
-// in the last of them (protect_unserved.go). Otherwise it is nil.
+// protectTable is Protect for a table that may be joined with others. A stand-in for an unserved path can then
+// go into an extra table, which is tried last. addToLast puts it there, and is nil if t is served alone.
 func (t *Translation) protectTable(others []Entry, c *Cluster, addToLast lastTable) {
 	// The table's own paths are protected first. Suppose that it has to close /admin/logo, and that
 	// another table guards /admin but leaves /admin/logo open. In a single pass, that exception
@@ -77,9 +77,9 @@ func (t *Translation) protectTable(others []Entry, c *Cluster, addToLast lastTab
 	}
 }
 
-// If a guarded path is malformed, as /users/{id is, the caller closes all that begins with /users instead. An
-// open /users/{name} is then a rival of that closed entry: it looks like an exception, but may take the very
-// requests that were to be guarded. rivalsByIndex maps the index of each such entry to a test for its rivals.
+// If a guarded path is malformed, as /users/{id is, package site closes all that begins with /users instead.
+// An open /users/{name} looks like an exception to that closed entry, but may take the very requests that were
+// to be guarded. It is called a rival. rivalsByIndex maps the index of each such entry to a test for its rivals.
 type rivalsByIndex = map[int]func(*Entry) bool
 
 // protect is one pass of Protect. It protects the paths of t and of others from the routes of t. It changes
@@ -95,14 +95,16 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 		options: options, guards: make(map[guardKey][]*candidate), guarded: make(map[string][]Target),
 		additions: make(map[[2]string]int),
 	}
-	// The budget is converted from bytes to routes, and from routes to comparisons.
+	// Work is counted in comparisons of routes. The budget is in bytes, so convert it by way of routes.
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
+	// Index the routes by host, and the guards by host and target.
 	ownHosts, byName := groupByHost(t.Entries, rivals, options)
 	otherHosts, _ := groupByHost(others, nil, options)
 	p.hosts = byName
 	p.withoutRoot = sync.OnceValue(func() map[string][]*hostRoutes { return hostsWithoutRoot(otherHosts) })
 	p.inherited = findAliases(t.Entries, byName)
 	p.indexGuards(slices.Concat(ownHosts, otherHosts))
+	// The requests for a refused host fall to other hosts. Have step 1 check those, or close the refused host.
 	refused := findRefusedHosts(others)
 	p.adoptRefused(refused, ownHosts, byName)
 	newEntries := p.occupyRefused(refused, byName)
@@ -112,7 +114,7 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 		if h.work > maxWork || h.unchecked != nil {
 			p.closeHost(h)
 		}
-		// Step 1 has attached further new routes to the route r that they precede.
+		// Collect the new entries. Step 1 has returned some, and left the others in an insertedBefore.
 		for _, r := range slices.Concat(h.list, additions) {
 			if !r.IsClosed() { // if closeHost has closed r, the copies of r must not forward either
 				additions = append(additions, r.insertedBefore...)
@@ -306,8 +308,8 @@ type protector struct {
 	options   *route.Options
 	guards    map[guardKey][]*candidate // the protected entries, by host and target
 	guarded   map[string][]Target       // the targets of the protected entries, by host
-	inherited map[*Entry]string         // for each copy that a dialect has made from a wider host, that host
-	spent     map[string]int64          // the comparisons charged to each namespace, less its credit
+	inherited map[*Entry]string         // for each route that was copied from a wider host, that host
+	spent     map[string]int64          // the comparisons charged to each namespace; see workPerEntry
 	limit     int64                     // the most that a namespace may have spent
 	additions map[[2]string]int         // the number of stand-ins, by host and by the namespace of the guard
 	problems  []Problem
@@ -323,13 +325,12 @@ type guardKey struct {
 
 const everyHost = "*"
 
-// indexGuards records the protected entries of the hosts, and credits each entry to its namespace. It leaves
-// out stand-ins (closed with CodeBypass) and inherited entries, which are only copies of a protected entry,
-// and default backends, which have no path.
+// indexGuards records the protected entries of the hosts. It leaves out stand-ins (closed with CodeBypass) and
+// inherited entries, which are only copies of a protected entry, and default backends, which have no path.
 func (p *protector) indexGuards(hosts []*hostRoutes) {
 	for _, h := range hosts {
 		for _, g := range h.list {
-			p.spent[g.Source.Namespace] -= workPerEntry
+			p.spent[g.Source.Namespace] -= workPerEntry // each entry, even an open one, allows more work
 			if g.isProtected() && g.Closed != CodeBypass && !g.isDefaultBackend() && !p.isInherited(g) {
 				p.addGuard(g)
 			}

@@ -8,21 +8,22 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file closes the other alternatives of a guarded or closed expression g. Paths are compared by sample
-// requests, which for an expression come from its first alternative. So the open /admin of a host counts as
-// its own route for all of /(admin|metrics), and the requests for /metrics would reach a broader route:
+// This file closes the other alternatives of a guarded or closed expression g. Here a.example means to open
+// /admin, but its / would also take /metrics to the guarded Service:
 //
 //	*.example           /(admin|metrics) (guarded)
 //	a.example, before   /admin, /
 //	a.example, after    /admin, /(admin|metrics) (closed), /
 //
-// Each alternative is therefore checked by itself. Its Expr is the expression reduced to that alternative, and
-// its Sample a literal path that it matches. The requests that reach a broader route are a gap, and the closed
-// copy before that route is a stand-in; protect_gaps.go finds and adds those. A stand-in must not take
-// requests that the broader route does not match.
+// The usual comparison of paths misses that, because it judges an expression by its first alternative. So
+// closeAlternatives checks each one. The requests that reach a broader route are a gap, and the closed copy
+// before that route is a stand-in; protect_gaps.go finds and adds those. A stand-in must not take requests that
+// the broader route does not match.
+//
+// The Expr of an alternative is the expression reduced to it, and its Sample is a literal path that it matches.
 
-// closeAlternatives closes the alternatives of own.g that h leaves to a route in own.broader. own.samePath are
-// the routes of h that were found to have the path of own.g.
+// closeAlternatives closes the alternatives of own.g that h leaves to a broader route. In the example,
+// own.samePath holds the /admin of h, and own.broader its /.
 func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 	g := own.g
 	isWrittenAlike := func(e *candidate) bool { return e.Pattern.Path == g.Pattern.Path && !overlap.IsLiteral(&e.Pattern) }
@@ -47,7 +48,7 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 			return
 		}
 		if allOf(own.samePath, func(e *candidate) bool { return e.Covers(a.Sample) }) {
-			continue // the host has routes for it just as for the first alternative, which has been checked
+			continue // a is like /admin: the own routes match it, and have been checked for gaps
 		}
 		for _, gap := range p.findGaps(h, h.ownPathOf(a, own), a.Sample) {
 			// A stand-in for all of g, which an earlier step may have put there, closes this alternative too.
@@ -63,12 +64,14 @@ func (p *protector) closeAlternatives(h *hostRoutes, own ownPath) {
 	}
 }
 
-// ownPathOf sorts the routes of h anew for the alternative a. A broader route moves to samePath if its author
-// meant to open a, as the open /(metrics|health) shows for /metrics.
+// ownPathOf divides the open routes of h that match the alternative a, such as /metrics, into the two lists of
+// an ownPath. A route of own.broader, such as /, stays there. But it moves to samePath if its author meant to
+// open a, as with /(metrics|health).
 func (h *hostRoutes) ownPathOf(a overlap.Alternative, own ownPath) ownPath {
 	result := ownPath{g: own.g, scheme: own.scheme}
 	isWrittenForIt := func(other overlap.Alternative) bool {
-		// Matching a is not enough, since /.* does that too. other has to begin like a, or lie within g.
+		// other is an alternative of a route of h. That it matches a shows no intent, since /.* does that too.
+		// It also has to begin with the same text as a, or lie within g.
 		isSameText := path.Clean(other.Sample.Beginning()) == path.Clean(a.Sample.Beginning())
 		return other.Sample.Covers(a.Sample) && (isSameText || own.g.Covers(other.Sample))
 	}

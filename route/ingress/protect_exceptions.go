@@ -1,14 +1,17 @@
 package ingress
 
-// This file decides which exceptions to a guard hold under other hosts. An exception is a route that is more
-// specific than a guarded or closed route g, as /admin/logo is beside /admin. Under another host, a broader
-// route (the detour) may lead to the Service of g. Protect then adds a closed copy of g there (the stand-in),
-// and must keep open no more than is open under the host of g, which is g.home:
+// This file decides whether an open /admin/logo beside a guarded /admin stays open under other hosts. The guard
+// is g, and its host is g.home. Where a broader route of another host (the detour) leads to the Service of g,
+// Protect adds a closed copy of g (the stand-in). No more may stay open there than under g.home, so the order
+// under g.home decides:
 //
-//   - An open exception really gets its requests under g.home. The other host gets a copy of the detour for it.
-//   - A losing route is tried after g, as /admin/logo is after a guarded / with a higher priority. It gets no copy.
-//   - A false exception is a copy of a losing route that the other host has already, for example as an alias.
-//     It looks like an exception there, but the stand-in has to come before it.
+//	g.home                  the other host, which had only /
+//	/admin/logo, /admin     /admin/logo (a copy of /), /admin (the stand-in), /
+//	/admin, /admin/logo     /admin (the stand-in), /
+//
+// In the first row, /admin/logo is an open exception (isOpenExceptionTo), and copyException makes the copy. In
+// the second it loses to g (losesTo), for example by its priority. If the other host is an alias, it may have a
+// copy of that losing route already. That is a false exception (isFalseException), which the stand-in must precede.
 //
 // A route exposes g if it forwards to the Service of g without all of its guards.
 
@@ -26,7 +29,7 @@ func (c *candidate) isOpenExceptionTo(g, detour *candidate) bool {
 	if !c.Exposes(g.Entry) || detour.WeakerThan(c.Entry) || !c.isExceptionTo(g) || c.losesTo(g) {
 		return false
 	}
-	// If the controller tries g first, the dialect may have added a closed entry beside c to say so.
+	// Nor is c open if its translator has put a closed entry beside it, because the real controller tries g first.
 	isClosedPart := func(s *candidate) bool {
 		return s.Closed == CodeBypass && s.Pattern.Path == c.Pattern.Path && s.Policies.Guarded() && s.Policies.Covers(g.Policies)
 	}
@@ -75,16 +78,15 @@ func (p *protector) copiesLosingRoute(r, g *candidate) bool {
 	if !p.mayComeFrom(r, g.home) {
 		return false
 	}
-	// The originals are the routes of the host of g that come from the same path of an object, and match as r
-	// does.
+	// Find the routes of g.home that r was copied from. All of them have to lose.
 	originals := slices.DeleteFunc(slices.Clone(g.home.routesOf(r.Source)), func(c *candidate) bool {
 		return !c.forwards() || g.home.matchOf(c) != g.home.matchOf(r)
 	})
 	return len(originals) > 0 && allOf(originals, func(c *candidate) bool { return c.losesTo(g) && !c.liesInExceptionTo(g) })
 }
 
-// liesInExceptionTo reports whether an open prefix of the same host keeps all requests of c from g. They are
-// then open there although c loses to g, so a copy of c opens nothing new.
+// liesInExceptionTo reports whether an open prefix of the same host keeps all requests of c from g, as
+// /admin/logo does for /admin/logo/big. Even if c loses to g, a copy of c then opens nothing new.
 func (c *candidate) liesInExceptionTo(g *candidate) bool {
 	for e := range c.home.index().Near(c.Beginning()) {
 		c.home.work++
@@ -124,16 +126,14 @@ func (c *candidate) isExceptionCopy() bool { return c.home == nil && c.forwards(
 
 // copyException returns a route for h that gives the requests of the exception inner to detour, or nil if
 // there are none or that would be unsafe. If scheme is set, the route is only for that scheme.
-//
-// The copy matches all of inner, even if detour does not. So it could open a further guard to which inner
-// loses, such as a guarded /pub/admin/keys within the exception /pub/admin. Here g is each such guard. If no
-// case of the switch fits, detour itself exposes g, and closeDetours deals with that.
 func (h *hostRoutes) copyException(inner, detour *candidate, scheme string) *candidate {
 	if scheme != "" && detour.When.Scheme == otherScheme[scheme] {
 		return nil
 	}
 	copied := h.countedCopyOf(inner, *detour.Entry)
 	copied.When.Scheme = cmp.Or(scheme, copied.When.Scheme)
+	// The copy matches all of /admin/logo, even if detour is only /.*\.php. So it could open a further guard g
+	// to which inner loses. If no case of the switch fits, detour itself exposes g, and closeDetours closes g.
 	for g := range inner.home.index().Near(inner.Beginning()) {
 		h.work++
 		if inner.isDuplicateOf(g) {
@@ -144,14 +144,14 @@ func (h *hostRoutes) copyException(inner, detour *candidate, scheme string) *can
 			continue
 		}
 		switch relation := g.Compare(&detour.Path); {
-		case g.Covers(&inner.Path) && !g.isConditional(): // g leaves no request to inner
+		case g.Covers(&inner.Path) && !g.isConditional(): // g, such as a guarded /, leaves nothing to inner
 			return nil
-		case detour.Covers(&inner.Path): // the copy forwards nothing that detour did not
-		case relation == overlap.Apart: // only the copy leads to g, so the copy needs a stand-in before it
+		case detour.Covers(&inner.Path): // detour is /, so the copy forwards nothing new
+		case relation == overlap.Apart: // g is the Exact /admin/logo/raw, which only the copy leads to
 			standIn := h.countedCopyOf(g, Entry{Closed: CodeBypass})
 			standIn.standIn(g, copied)
 			copied.putBefore(standIn, standIn.When)
-		case relation == overlap.Wider, relation == overlap.Same:
+		case relation == overlap.Wider, relation == overlap.Same: // g is /.*\.php too
 			return nil // a stand-in for g would take the detour's own requests
 		}
 	}

@@ -17,6 +17,7 @@ import (
 //
 // The remedy is a stand-in: a closed copy of g with the conditions of both g and r, which is tried directly
 // before r. An exception to g, which is a more specific open route such as /admin/logo, gets a copy of r.
+// findGaps finds the gaps of one path, and closeGap closes each.
 //
 // No route but r may lose requests to the stand-in, so r has to match the whole path. No pattern can express
 // the part of /admin that /.*\.php matches, so such a route is left for package analysis to report.
@@ -76,11 +77,13 @@ func (p *protector) findGaps(h *hostRoutes, own ownPath, path *overlap.Path) (ga
 	return gaps
 }
 
-// conditionsBefore returns the conditions of the routes that get the requests for a path before r can. A route
-// in samePath counts even if it is tried after r, provided that it is no better guarded than r: its requests
-// are meant to be open, whichever of the two serves them.
+// conditionsBefore returns the conditions under which a request for the path is no gap, because a route other
+// than r is responsible for it. In the example, that is "https only".
 func (p *protector) conditionsBefore(h *hostRoutes, r *candidate, path *overlap.Path, samePath []*candidate) (before []*route.Conditions) {
+	// isMovedAhead reports whether Protect will later put e before r.
 	isMovedAhead := func(e *candidate) bool { return e.isProtected() && e.outranks(r) && !p.staysBehind(e, r) }
+	// The host's own /admin counts even if it is tried after r, because its requests are meant to be open. But
+	// if it has a guard that r lacks, it has to come first.
 	for _, e := range samePath {
 		h.gapWork++
 		if r.WeakerThan(e.Entry) && !e.surelyPrecedes(r) && !isMovedAhead(e) {
@@ -91,7 +94,7 @@ func (p *protector) conditionsBefore(h *hostRoutes, r *candidate, path *overlap.
 		}
 		before = append(before, &e.When)
 	}
-	// The rank of a route is its place in the order in which a table tries the routes of h.
+	// Any other route counts if it matches the whole path and is tried before r, which means that its rank is lower.
 	if !h.isRanked {
 		p.rank(h.list, nil)
 		h.isRanked = true
@@ -112,8 +115,8 @@ type gapKey struct {
 }
 
 // closeGap puts a stand-in for g before the broader route r of a gap. Before the stand-in come copies of r for
-// the routes whose requests have to stay open. These are the exceptions to g under its own host, and the
-// shadowed routes of h: open routes within g, whose requests r has served so far because r is tried first.
+// the paths that have to stay open: the exceptions to g, and the shadowed routes of h. An open /admin/help of h
+// is shadowed if it is tried after r, so that r has served its requests so far.
 func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 	r := gap.broader
 	key := gapKey{h.matchOf(g), r}
@@ -156,7 +159,7 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 		// If h itself guards /admin/keys, an exception /admin/keys/public of another host gets no copy. In a
 		// later pass, Protect would mistake the copy for an exception to that guard of h.
 		isGuarded := slices.ContainsFunc(guardedBelow, func(below *candidate) bool { return below.Covers(&e.Path) })
-		isWithin := r.Covers(&e.Path) && (!gap.isOfAlternative || r.coversAlternatives(e))
+		isWithin := r.Covers(&e.Path) && (!gap.isOfAlternative || r.coversAlternatives(e)) // r matches all of e
 		if !isGuarded && overlap.CanMeet(&e.When, &gap.when) && isWithin {
 			r.putBefore(h.copyOf(e, *r.Entry), overlap.Both(&e.When, &gap.when))
 		}

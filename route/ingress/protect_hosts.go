@@ -14,19 +14,20 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-// This file closes detours. A detour is a route by which the requests for a protected (guarded or closed) path
-// would reach its Service without ever meeting the protected route, because that route belongs to another
-// host, scheme or table, or is not served at all. The remedy is a stand-in: a closed copy of the protected
-// path under the host of the detour. Here the open / of an alias is a detour:
+// This file keeps a path that is protected (guarded or closed) in one place from being open in another. Suppose
+// that www.shop.example is an alias, which serves the Service of shop.example under a second name:
 //
 //	shop.example               /admin/logo, /admin (guarded), /
 //	www.shop.example, before   /
-//	www.shop.example, after    /admin/logo (a copy of /), /admin (the stand-in), /
+//	www.shop.example, after    /admin/logo (a copy of /), /admin (closed), /
 //
-// The open /admin/logo is an exception to the guard, so its requests stay open under the alias too.
+// The / of the alias is a detour: it takes /admin to the Service without meeting the guard. The closed copy of
+// /admin is a stand-in. The open /admin/logo is an exception to the guard, and stays open under the alias too.
+// Detours also arise if the guard is for one scheme only, in another table, or unserved (in no table at all).
 //
+// The entry point is closeDetours. It gets the guards to check from guardsNear, and calls detour for each.
 // h is the host that is checked, g a protected route, g.home the host of g, and r a route of h. r exposes g if
-// it forwards to the Service of g without all of its guards. g is unserved if it is in no table.
+// it forwards to the Service of g without all of its guards. A dialect translates for one Ingress controller.
 
 // findAliases looks for Ingress paths that a dialect has repeated under further hosts. The first
 // host of a path is the one that it was written for.
@@ -129,7 +130,8 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 // requestsMeet reports whether the requests for h meet g itself, so that there is no detour around it.
 // A guard for one scheme does not count, because the requests with the other scheme pass it by.
 func (p *protector) requestsMeet(h *hostRoutes, g *candidate) bool {
-	// The table of Ingresses is asked first, unless a narrower host in it hides g (protect_hidden.go).
+	// The table of Ingresses is asked first. But it tries only one host, so an Ingress for a.example can hide
+	// a g of *.example (protect_hidden.go).
 	inEarlierTable := h.sharesWith(g) && g.Source.Kind == "Ingress" && !p.isHidden(h, g)
 	isTried := (g.home == h || inEarlierTable) && !g.isUnserved()
 	guardsOneScheme := g.When.Scheme != "" && g.Policies.Guarded()
@@ -175,9 +177,9 @@ func (h *hostRoutes) targets(yield func(Target, *candidate) bool) {
 	}
 }
 
-// closeDetours returns the entries to add to h: a stand-in for each protected path that has a detour there,
-// and before the stand-ins a copy of the detour for each exception to such a path. If h has a route of its own
-// for the path, only the requests that pass that route by are closed (protect_gaps.go).
+// closeDetours returns the entries to add to h: first the copies for exceptions (/admin/logo), and then the
+// stand-ins (/admin). If h has an open /admin of its own, that stays open. Only the requests that pass it by,
+// which are called gaps, are then closed (protect_gaps.go).
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	var forExceptions, newStandIns []*candidate
 	var ownPaths []ownPath
@@ -236,8 +238,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	return append(forExceptions, newStandIns...)
 }
 
-// standIn makes c stand in for g: it gives c the Services of g, as invalid backends, so that ordering puts c
-// before detour.
+// standIn makes c stand in for g. c gets the Services of g as invalid backends, so that it is put before detour.
 func (c *candidate) standIn(g, detour *candidate) {
 	c.standsFor = append(c.standsFor, g)
 	for _, b := range g.Backends {
@@ -289,8 +290,7 @@ func (r *candidate) describe() string {
 	return fmt.Sprintf("the route %.128q", r.Pattern)
 }
 
-// repeats reports whether e has a policy from each annotation or field that one of guards comes
-// from. The object of e then counts as another version of the object with the guards.
+// repeats reports whether e sets each annotation or field that one of guards comes from, with whatever value.
 func (e *Entry) repeats(guards policy.List) bool {
 	return !slices.ContainsFunc(guards, func(g policy.Policy) bool {
 		return !slices.ContainsFunc(e.Policies, func(p policy.Policy) bool { return strings.HasSuffix(p.Origin, g.Origin) })
@@ -334,16 +334,15 @@ func (h *hostRoutes) copyOf(c *candidate, e Entry) *candidate {
 
 var otherScheme = map[string]string{"http": "https", "https": "http"}
 
-// detour looks for a route of h that would take requests for the path of g to its Service. It passes over the
-// routes that standIn, which may be nil, already keeps from that path. There are three outcomes:
+// detour looks for a route of h that would take requests for the path of g, such as /admin, to its Service.
+// standIn is the stand-in that the path has already, or nil. There are three outcomes:
 //
-//   - A route is returned, and needs a stand-in. scheme is usually empty. But if h has inherited g from a
-//     wider host for https alone, only http needs the stand-in, and scheme is "http"; and vice versa.
-//   - An ownPath is returned. h has a broader route, but also one for the very path of g that its author
-//     meant to be open. That route is left alone, and the caller checks which requests get past it.
-//   - Both are nil, because h has no detour.
+//   - A route, such as /, which needs a stand-in before it. scheme is usually empty. But if h has inherited g
+//     from a wider host for https alone, only http needs the stand-in, and scheme is "http"; and vice versa.
+//   - An ownPath, if h has both / and an /admin that its author meant to be open.
+//   - Neither, if h has no detour.
 func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, _ *ownPath) {
-	// First find out whether h protects the path itself. The scheme "" stands for both.
+	// First find the schemes for which h needs no stand-in. The scheme "" stands for both.
 	protectedSchemes := make(map[string]bool)
 	var redirect *candidate // a route that redirects all requests for the path
 	for r := range h.index().Near(g.Beginning()) {
@@ -352,10 +351,10 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 			redirect = r
 		}
 		if r.isPlainTwinOf(g) {
-			protectedSchemes["http"] = true
+			protectedSchemes["http"] = true // it is open on purpose
 		}
 		if r.Pattern.Path == g.Pattern.Path && r.actsAsStandInFor(g) && h.matchOf(r) == h.matchOf(g) {
-			protectedSchemes[r.When.Scheme] = true
+			protectedSchemes[r.When.Scheme] = true // h has a protected /admin of its own
 			if protectedSchemes[""] || len(protectedSchemes) > 1 {
 				return nil, "", nil
 			}
@@ -367,9 +366,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	if standIn != nil && standIn.When.Scheme != "" {
 		standIn = nil // it covers only one scheme, and g may need the other
 	}
-	// Then sort the routes that expose g. Narrower means that g is more specific than r, and Crossing that
-	// neither is. A more specific r is left alone, unless one of the earlier cases takes it: for example,
-	// mayReplace and isRivalOf hold if g stands for guards whose paths are not known exactly.
+	// Then classify the routes that expose g.
 	var broader, samePath []*candidate
 	var accident *candidate // a route that is not broader than g, but opens its path although nobody meant that
 	for r := range h.index().Near(g.Beginning()) {
@@ -384,20 +381,22 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		switch relation := g.Compare(&r.Path); {
 		case r.hasOwnPartsLike(g): // the path of r has closed entries of its own for what g closes
 		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g), r.isRivalOf(g):
+			// r is / (g is Narrower) or /.*\.php (Crossing). The other two tests hold if g stands for guards
+			// whose paths are not known exactly. Then even a more specific r counts as broader.
 			broader = append(broader, r)
 		case p.isFalseException(r, g): // r is a copy of a route that loses to g under the host of g
 			accident = cmp.Or(accident, r)
-		case relation == overlap.Apart, relation == overlap.Wider, r.isExceptionTo(g): // r is unrelated to g, or more specific
+		case relation == overlap.Apart, relation == overlap.Wider, r.isExceptionTo(g): // r is /shop or /admin/logo
 		case p.isAccident(h, r, g):
 			accident = cmp.Or(accident, r)
-		default:
+		default: // r is an /admin that is meant to be open
 			samePath = append(samePath, r)
 		}
 	}
 	switch {
-	case accident != nil, broader == nil:
+	case accident != nil, broader == nil: // an accident is a detour; without one, this returns nil
 		return accident, scheme, nil
-	case samePath == nil:
+	case samePath == nil: // the usual detour
 		return broader[0], scheme, nil
 	}
 	return nil, "", &ownPath{g, scheme, samePath, broader}
@@ -418,20 +417,19 @@ func (e *Entry) redirectsAll() bool {
 
 // isAccident reports whether r, an open route of h with the same path as g, is there although nobody
 // meant to open that path. Somebody who writes an open /admin for internal.example beside a guarded
-// /admin for shop.example means it. These cases are accidents:
-//
-//   - The object of g was rejected, and r was written for the same host without repeating its guards.
-//   - r is on the host of g, in another table or for another scheme, and has only some of its guards.
-//   - r is the default backend for unknown hosts, or its host is an alias of the host of g.
+// /admin for shop.example means it, so that is no accident.
 func (p *protector) isAccident(h *hostRoutes, r, g *candidate) bool {
 	from, isInherited := p.inherited[r.Entry]
 	isForSameHost := g.home.name == h.name || isInherited && g.home.name == from
 	switch {
 	case g.Closed == CodeDropped && isForSameHost:
+		// The object of g was rejected. If r sets the same guards, it counts as another version of that object.
 		return !r.repeats(g.Policies)
 	case h.sharesWith(g), g.home == h:
+		// r is on the host of g, in another table or for another scheme. Does it have only some of the guards?
 		return g.Policies.Guarded() && g.Policies.Covers(r.Policies) && !g.isUnserved()
 	}
+	// Nobody has written the path for h if r is the default backend for unknown hosts, or h is an alias.
 	return r.isDefaultBackend() && h.name == "" || slices.Contains(h.aliasOf, g.home.name)
 }
 

@@ -10,23 +10,24 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// This file puts the protected (guarded or closed) routes of a host before the broader ones. A table does that
-// by itself only among literal paths without priorities. But dialects that share a host number their
-// priorities independently, and a table may try an expression before all prefixes. With one Service:
+// This file puts the protected (guarded or closed) routes of a host before the broader ones. A routing table
+// does not always do that: translators that share a host number their priorities independently, and an
+// expression may be tried before all prefixes. With one Service, /admin/x.php would get past this guard:
 //
 //	before  /.*\.php, /admin/logo, /admin (guarded)
 //	after   /admin/logo, /admin (guarded), /.*\.php
 //
-// reorder finds that /admin outranks /.*\.php but is tried later, and notes /admin in the yieldsTo of that
-// route. sorted then moves /admin ahead, and /admin/logo moves with it so as to keep its requests. Last,
-// setPriorities turns the new order into priorities. A change has to keep two rules: a protected route comes
-// before the routes that it outranks, and a route that moves along takes no requests from a stricter one.
+// The entry point is reorder, and it takes three steps:
 //
-// g is a protected route, and r a route that may take its requests. A stand-in is a closed copy of a protected
-// path. home == nil means that Protect has added a route, such as a stand-in.
+//  1. It finds each protected route g that has to be tried before a route r, but is not. g then "outranks" r,
+//     and r "yields to" g. Here /admin outranks /.*\.php. The first half of the file decides that.
+//  2. sorted moves g ahead. /admin/logo moves along, because it would otherwise lose its requests to /admin.
+//  3. setPriorities turns the new order into priorities.
+//
+// A route that moves along must never take requests from a stricter one.
 
-// Routes are compared in pairs, and a wildcard's guards are repeated for each host. These limits
-// for one host bound that work.
+// These limits bound the work for one host. A stand-in is a closed copy of a protected path, which Protect adds
+// where requests would miss the original. home == nil marks a route that Protect has added.
 const (
 	maxWork     = 1 << 20 // pairs of routes that are compared
 	maxStandIns = 256     // stand-ins for the protected routes of one namespace
@@ -44,14 +45,15 @@ func (e *Entry) isConditional() bool {
 	return overlap.Size(&e.When) > 0
 }
 
-// within reports whether c is more specific than outer.
+// within reports whether c is more specific than outer. In a.Compare(b), /admin is Narrower than /, Wider than
+// /admin/logo, the Same as /admin/, Crossing /.*\.php (neither is more specific), and Apart from /shop.
 func (c *candidate) within(outer *candidate) bool {
 	relation := c.Compare(&outer.Path)
 	return relation == overlap.Narrower || relation == overlap.Same && c.isConditional() && !outer.isConditional()
 }
 
-// hasSibling reports whether r is an additional route for a path of an Ingress, as a canary or an if
-// block adds them, and fits is true for any route of that path.
+// One path of an Ingress can become several routes, as with a canary or an if block. They are siblings.
+// hasSibling reports whether r is one of the additional routes, and fits is true for any route of its path.
 func (r *candidate) hasSibling(fits func(*candidate) bool) bool {
 	if r.home == nil || r.Source.Kind != "Ingress" || r.Source.Part == "" {
 		return false
@@ -68,12 +70,9 @@ func (c *candidate) isRejectedPart() bool {
 }
 
 // hasOwnPartsLike reports whether g is a rejected part of another path, and the path of r has rejected parts
-// too. For example, if a snippet rejects /admin for a Service, each path that leads to that Service gets its
-// own closed /admin. The part of r already closes what the snippet could reject among the requests of r. So g
-// need not move before r, where it would also take requests from routes to other Services.
-//
-// The parts of r itself may have to move. They are declared before r, but a table tries r earlier if another
-// route, such as its redirect to https, has the same expression.
+// too. Those already close what a snippet could reject among the requests of r. So g need not move before r,
+// where it would also take requests from routes to other Services. A part of r itself may have to move: a table
+// tries r before its parts if another route, such as its redirect to https, has the same expression.
 func (r *candidate) hasOwnPartsLike(g *candidate) bool {
 	if !g.isRejectedPart() || r.home == nil {
 		return false
@@ -104,10 +103,9 @@ func (g *candidate) cannotMatch(r *candidate) bool {
 // /users/{id, and r may take the requests that were to be guarded, as /users/{name} does.
 func (r *candidate) isRivalOf(g *candidate) bool { return g.isRival != nil && g.isRival(r.Entry) }
 
-// isExceptionTo reports whether r was written to be more specific than g, as an open /admin/logo is
-// beside a guarded /admin. A route that a canary or an if block has split off an open / is no exception,
-// however narrow it is. Such a route is recognized by its sibling s, the / itself, which is weaker than g and
-// overlaps g without being more specific (>= overlap.Same).
+// isExceptionTo reports whether r was written to be more specific than g, as /admin/logo is beside /admin.
+// A route that a canary or an if block has split off an open / is no exception, however narrow it is. Its
+// sibling s, the / itself, gives it away: s overlaps g without being more specific (>= overlap.Same).
 func (r *candidate) isExceptionTo(g *candidate) bool {
 	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.hasSibling(func(s *candidate) bool {
 		return s.WeakerThan(g.Entry) && g.Compare(&s.Path) >= overlap.Same && !s.within(g)
@@ -117,8 +115,6 @@ func (r *candidate) isExceptionTo(g *candidate) bool {
 // outranks reports whether g, which is protected, has to be tried before r. That can be so only if r is
 // weaker, which means that r forwards requests that g would refuse. r exposes g if it also leads to the
 // Service of g. As a rule, g outranks a route that exposes it, unless that route is more specific.
-//
-// The relation is Narrower if the path of g is more specific than that of r, and Apart if no request has both.
 func (g *candidate) outranks(r *candidate) bool {
 	// A route that Protect has added to keep an exception open protects nothing, and a default backend
 	// must stay behind all paths.
@@ -135,8 +131,8 @@ func (g *candidate) outranks(r *candidate) bool {
 	case g.isRejectedPart() && (!r.Exposes(g.Entry) || g.cannotMatch(r)): // the snippet rejects nothing of r
 		return false
 	case !r.Exposes(g.Entry):
-		// r leads to another Service, so g only gets back a path that lies within that of r. But a positive
-		// priority of r can be meant to divert a whole host, as for maintenance.
+		// r leads to another Service. /admin then outranks a plainly broader route such as /, unless that
+		// has a positive priority, which may be meant to divert the whole host, as for maintenance.
 		return relation == overlap.Narrower && g.home != nil && r.Pattern.Priority <= 0 && len(g.Beginning()) > len(r.Beginning())
 	case relation == overlap.Same:
 		// Of two routes with the same path, g wins if it is a stand-in, or has all guards of r and more.
@@ -165,9 +161,9 @@ func (g *candidate) needsNoReordering(r *candidate) bool {
 	return overlap.IsLiteral(a) && overlap.IsLiteral(b) && len(g.Beginning()) != len(r.Beginning())
 }
 
-// reorder gives new priorities to the routes of h and to the added ones, which are stand-ins and copies for
-// exceptions. It does so only if routes were added, or if a route would be tried before one that outranks it.
-// The routes that protect_gaps.go has added are not in added, but in the insertedBefore of another route.
+// reorder gives new priorities to the routes of h and to the added ones, if there are any added ones or the
+// order is wrong. Further added routes, which close gaps (protect_gaps.go), already have a fixed place in the
+// insertedBefore of another route.
 func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	all := append(slices.Clip(h.list), added...)
 	hasGaps := slices.ContainsFunc(h.list, func(r *candidate) bool { return r.insertedBefore != nil })
@@ -176,7 +172,7 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	}
 	index := sync.OnceValue(func() overlap.Index[*candidate] { return overlap.NewIndex(all) })
 	rank := sync.OnceFunc(func() { p.rank(h.list, added) })
-	misordered := false
+	misordered := false // step 1 sets this
 	for _, g := range all {
 		if !g.isProtected() || h.work > maxWork {
 			continue
@@ -198,7 +194,7 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 			}
 		}
 	}
-	if misordered || hasGaps || len(added) > 0 {
+	if misordered || hasGaps || len(added) > 0 { // steps 2 and 3
 		rank()
 		setPriorities(h.sorted(all, index()))
 	}
@@ -227,10 +223,10 @@ func (p *protector) rank(list, added []*candidate) {
 	}
 }
 
-// sorted returns all in their new order. It visits the routes by rank, and appends each after the routes in
-// its yieldsTo, depth first. A route that is reached through yieldsTo is moving ahead, so the routes that have
-// to move with it are first added to its own yieldsTo. A route that is visited but not yet appended is waiting
-// further up in the recursion. Skipping such a route ends any cycle.
+// sorted returns all in their new order. It goes through the old order (by rank), and before it appends a
+// route, it places the routes in its yieldsTo. So /.*\.php waits for /admin, which is thereby moved. A moved
+// route in turn yields to the routes that have to move along, so /admin waits for /admin/logo. A route that is
+// visited but not yet appended is waiting further up in the recursion. Skipping such a route ends any cycle.
 func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (order []*candidate) {
 	var place func(list []*candidate, moved bool)
 	place = func(list []*candidate, moved bool) {
@@ -256,32 +252,31 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 	return order
 }
 
-// movesWith reports whether r has to move along when c moves ahead, so that c does not take its requests:
-//
-//   - r has the object and the pattern of c, as its redirect to https has, and is earlier or for the other scheme.
-//   - r is earlier, and is more specific than c or is a rejected part of the path of c.
-//   - r is earlier and begins like c, and c has rivals (see isRivalOf). c is to overtake only those.
+// movesWith reports whether r has to move along when c moves ahead, so that c does not take its requests.
+// As a rule, r does if it is tried earlier and is more specific, as /admin/logo is for /admin.
 func (r *candidate) movesWith(c *candidate) bool {
 	if r.isDefaultBackend() && !c.isDefaultBackend() && c.IsClosed() {
 		return false // r would overtake the paths, or the default backend that is in use
 	}
 	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() && !r.mayReplace(c) {
+		// r is a variant of c, such as its redirect to https.
 		isOtherScheme := r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
 		return r.rank < c.rank || isOtherScheme
 	}
+	// A rejected part of c moves too. And if c has rivals (see isRivalOf), c is to overtake only those.
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
 	isSpared := c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
 	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart || isSpared)
 }
 
 // wouldOvertakeGuard reports whether r, by moving ahead with c, would take requests from a protected route.
-// That is either a route that outranks r and is waiting in sorted until c has been appended, or a route that
-// is tried before r so far and does not move along.
+// If a guarded /.*\.key of another Service stays where it is, /admin/logo must not move past it.
 func (h *hostRoutes) wouldOvertakeGuard(r, c *candidate, index overlap.Index[*candidate]) bool {
 	h.work += len(r.yieldsTo)
 	if slices.ContainsFunc(r.yieldsTo, func(g *candidate) bool { return g.isVisited && !g.isAppended }) {
-		return true
+		return true // a route that outranks r is waiting in sorted, and will come after c
 	}
+	// Look for a stricter route that is tried before r so far, and would be left behind.
 	for g := range index.Near(r.Beginning()) {
 		h.work++
 		if g.isAppended || g.rank >= r.rank || !g.isProtected() || !r.WeakerThan(g.Entry) {

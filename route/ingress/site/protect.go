@@ -15,16 +15,17 @@ import (
 
 // This file keeps requests for a protected (guarded or closed) path from reaching another route. A Site can
 // join several parts, each with a routing table, and the first table that has a route for a request wins.
-// ingress.Translation.Protect has put each table in order. Two cases are left to decide for each request:
+// Site.protect then checks that route for two dangers, which no order within one table can prevent:
 //
-//   - A protected route g in a later table matches too, and overrules the route r that was found. A guarded
-//     /admin of an HTTPRoute overrules the open / of an Ingress for the same Service.
-//   - The request is disguised: one of its readings, which are the ways in which a backend may understand it,
-//     is a protected path, as //admin may be /admin. It is refused. So is a hidden ".." (protect_dots.go).
+//   - An Ingress has an open /, and an HTTPRoute in a later table guards /admin for the same Service. The
+//     guarded route g then has to overrule the route r that was found (overrule).
+//   - The request is for //admin, which a backend may understand as /admin. That is one of its readings. Such
+//     a disguised request is refused (checkReadings), and so is a hidden ".." (protect_dots.go).
 //
-// Either route can be a stand-in, which is a closed copy of a protected path. Entry.Closed tells two kinds
-// apart. With CodeBypass, the original is a route of another host or table. With CodeDropped, the original is
-// unserved: it is in no table, for example because its object was rejected.
+// Either route can be a stand-in, which is a closed copy of a protected path. For example, Protect of package
+// ingress has put a closed /admin before that open /. Entry.Closed tells two kinds of stand-in apart. With
+// CodeBypass, the original is a route of another host or table. With CodeDropped, the original is unserved:
+// it is in no table, for example because its object was rejected.
 
 var errDisguised = fmt.Errorf("site: a backend may take this for another spelling of a guarded or closed path: %w", rewrite.ErrRefused)
 
@@ -69,8 +70,8 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 			if part == from || part.protected.tables == 0 {
 				return true
 			}
-			// findOverruler only asks, and lookup then puts the route of part into d. If the path is too long for
-			// an expression, a protected route might have matched. lookup then fails too, which refuses the request.
+			// If part has an overruling route, repeat the lookup there, which puts that route into d. routeErr
+			// means that a protected route might have matched. lookup then fails too, and the request is refused.
 			g, routeErr := part.findOverruler(d.Route, from, d.Client, r.Header)
 			if g != nil || routeErr != nil {
 				err = part.lookup(d, r, scratch)
@@ -88,8 +89,9 @@ func (s *Site) findOverruler(r *Route, from *Site, u rewrite.URL, header route.R
 	if err == nil && from.hasOriginalOf(g) {
 		return nil, nil
 	}
+	// Over http, a guarded HTTPProxy may have only a redirect. Its guard is on the route for https.
 	if err == nil && g.redirectsHTTP() && g.winsByHost(r) {
-		u.Scheme = "https" // the guard is on the route to which g redirects
+		u.Scheme = "https"
 		g, _, err = s.table.Route(&u, header, nil, nil)
 	}
 	switch {
@@ -109,14 +111,15 @@ func (s *Site) findOverruler(r *Route, from *Site, u rewrite.URL, header route.R
 
 // hasOriginalOf reports whether g, a route of a later table, only stands in for a guarded Ingress path that
 // the table of s has itself. That table has then decided which of its routes may get those requests, and g
-// must not overrule it. The original has to be under the same host, unless g is an expression without guards.
-// That is taken for the stand-in of a gap, which closes only the requests that other routes leave over.
+// must not overrule it.
 func (s *Site) hasOriginalOf(g *Route) bool {
 	e := g.Entry
 	if e.Closed != ingress.CodeBypass || e.Source.Kind != "Ingress" {
 		return false
 	}
 	hosts := s.protected.guarded[pathOf(e)]
+	// The original has to be under the host of g, unless g closes a gap: only those requests for the path that
+	// other routes leave over. Such a stand-in has no guards, and only an expression is taken for one.
 	closesGap := isExpression(e.Pattern) && !e.Policies.Guarded()
 	return hosts != nil && closesGap || slices.Contains(hosts, e.Pattern.Host)
 }
@@ -174,9 +177,9 @@ func (r *Route) hasWiderHostThan(g *Route) bool {
 }
 
 // guardsHostFrom reports whether g, a guarded route in the table of s, wins over r by its host, and r leads to
-// any Service that has a protected route in s. Testing only the Service of g would not do: if several guarded
-// routes of an HTTPProxy match a request, the table may (in Strict mode) choose g where Contour itself would
-// choose another, and the Service of that other route has to be protected as well.
+// any Service that has a protected route in s. Testing only the Service of g would not do. If several guarded
+// routes of an HTTPProxy match a request, Contour may choose another one than this table does in Strict mode,
+// and the Service of that other route has to be protected as well.
 func (s *Site) guardsHostFrom(g, r *Route) bool {
 	if !g.winsByHost(r) || !g.Entry.Policies.Guarded() || !r.Entry.WeakerThan(g.Entry) {
 		return false
@@ -196,8 +199,7 @@ func (s *Site) closesHostFrom(g, r *Route) bool {
 }
 
 // checkReadings looks up the route g of each reading of the request, such as /admin for //admin. It returns an
-// error if g is, or may stand in front of, a stricter route than the chosen one. The cases without a body
-// accept the reading. A counted reading has one character for each escape, for expressions such as .{1,4}.
+// error if the request may be meant for a stricter route than the chosen one. A case without code accepts.
 func (s *Site) checkReadings(d *Decision, r *Request) error {
 	chosen := d.Route
 	for _, read := range s.protected.readings(d, r) {
@@ -207,12 +209,16 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 			return err
 		case g == nil, g == chosen:
 		case read.rare && !g.Entry.Response.Refuses() && !s.protectsPath(chosen, read.url.Path):
-			// Few backends read it so. It matters only if g refuses, or a Service of chosen protects that path.
+			// Few backends read it so. That matters only if g refuses, or a Service of chosen protects the path.
 		case g.protected && chosen.Entry.WeakerThan(g.Entry):
 			return errDisguised
-		case g.protected, read.counted: // chosen is as strict as g, or the path is made up and g is open
+		case g.protected, read.counted:
+			// Either chosen is as strict as g, or g is open and the path is made up. A counted reading has a
+			// placeholder for each escape, and serves only to test expressions that count, such as .{1,4}.
 		case g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r) && !s.isHarmless(read, g, d):
-			return errDisguised // g, such as a redirect to https, may stand in front of a protected route
+			// g is open, but does not forward to the Service of chosen. If g is a redirect to https, for
+			// example, it may hide a protected route for that Service.
+			return errDisguised
 		}
 	}
 	return nil
@@ -224,7 +230,7 @@ func (g *Route) reaches(r *Route) bool {
 	return g.forwards && !slices.ContainsFunc(r.targets(), func(to ingress.Target) bool { return !slices.Contains(own, to) })
 }
 
-// targets returns those of all of the route's backends.
+// targets returns the Services and addresses that the route leads to.
 func (r *Route) targets() (all []ingress.Target) {
 	for i := range r.Entry.Backends {
 		all = append(all, r.Entry.Backends[i].Targets(r.Entry.Source)...)
