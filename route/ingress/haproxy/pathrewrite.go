@@ -9,9 +9,12 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// This file translates haproxytech's annotation path-rewrite. Each line of it has an expression and a target.
-// HAProxy searches for the expression anywhere in the path, and replaces the whole path by the target. Most
-// lines only strip or replace the prefix of their route, and become prefix actions, which need no expression.
+// This file translates haproxytech's annotation path-rewrite. Each line of it, such as `/a(.*) /b\1`, has an
+// expression and a target, and has been parsed into a replacement. HAProxy searches for the expression anywhere
+// in the path, and replaces the whole path by the target. On a route for the prefix /a, that line only replaces
+// the prefix, as most lines do. rewriteRules turns such lines into prefix actions, which need no expression.
+//
+// Compat mode imitates HAProxy. In two cases below, Strict mode departs from it, and a problem says so.
 
 // A span is the set of request paths that a pattern matches.
 type span struct {
@@ -49,8 +52,8 @@ func rewriteRules(r *dialect.Report, lines []*replacement, p route.Pattern, comp
 		}
 		shape, _ := l.expr.Shape()
 		text := l.expr.Prefix()
-		// If no path begins with the text of the expression, only a search in the middle can find it. But a
-		// line such as /a/(.*) was written for the Exact path /a too, and gets no warning there.
+		// On a route for /x, the line /a/(.*) can match only in the middle, as in /x/a/y. That gets a warning.
+		// The Exact path /a does not begin with /a/ either, but the line was clearly written for it.
 		isForThisPath := shape.Tail == regex.AnyTail && strings.HasPrefix(s.start, strings.TrimSuffix(text, "/"))
 		if !l.expr.Anchored() && strings.HasPrefix(text, "/") && !isForThisPath && s.excludes(text) {
 			r.Warn(CodeScope, l.origin, "this path does not begin with %.64q: HAProxy and Compat mode search for it in the middle, "+
@@ -66,9 +69,9 @@ func rewriteRules(r *dialect.Report, lines []*replacement, p route.Pattern, comp
 
 func (p *replacement) rule() rewrite.Rule { return rewrite.Rule{Action: p.action(), Origin: p.origin} }
 
-// simplest returns the simplest action that does to the paths of s what p does. shape describes the expression
-// as literal text (shape.Prefix) and a Tail, in which the group Rest captures the rest of the path. On a route
-// for the prefix /a, these expressions and targets become these actions:
+// simplest returns the simplest action that does to the paths of s what p does. shape divides an expression such
+// as /a(.*) into the literal Prefix /a and the Tail (.*), and Rest is the number of the group that captures the
+// rest of the path. On a route for the prefix /a, these expressions and targets become these actions:
 //
 //	(.*)          /b      SetPath("/b")
 //	(.*)          /b\1    AddPathPrefix("/b")
@@ -84,17 +87,17 @@ func (p *replacement) simplest(r *dialect.Report, shape regex.Shape, s span, com
 	prefix, slash := strings.CutSuffix(shape.Prefix, "/")
 	newPrefix, newSlash := strings.CutSuffix(newText, "/")
 	matchesAll := shape.Prefix == "" && tail == regex.AnyTail
-	// All paths of s begin with the text of the expression: as whole segments, or at least as text.
+	// Do all paths of s begin with /a? As a segment, /a matches /a/x but not /ax. As text, it matches both.
 	bySegment, byText := s.within(prefix), strings.HasPrefix(s.start, shape.Prefix)
-	// The target is some text and then the rest of the path, and nothing else.
+	// The target is some text and then the rest of the path, and nothing else, as /b\1 is.
 	keepsRest := len(p.target) == 2 && p.target[1].Text == "" && (matchesAll || p.target[0].Group == shape.Rest)
 	switch {
 	case newText != "" && !regex.IsPlainPath(newText): // the cases without a body keep the expression
-	case matchesAll && len(p.target) == 1 && newText != "":
+	case matchesAll && len(p.target) == 1 && newText != "": // (.*) to /b
 		return rewrite.SetPath(newText)
-	case matchesAll && keepsRest && newText != "" && !newSlash:
+	case matchesAll && keepsRest && newText != "" && !newSlash: // (.*) to /b\1
 		return rewrite.AddPathPrefix(newText)
-	case !keepsRest || prefix == "" || !regex.IsPlainPath(shape.Prefix):
+	case !keepsRest || prefix == "" || !regex.IsPlainPath(shape.Prefix): // not one plain prefix for another
 	case slash && newSlash && s.start == prefix && s.kind != route.Exact:
 		// /a/(.*) to /b/\1 on the prefix /a misses /a itself. Strict mode departs from HAProxy, and rewrites it.
 		r.Note(CodeSlash, p.origin, "HAProxy and Compat mode forward %s itself unchanged, and Strict mode rewrites it: write %[1]s(/.*)? to rewrite it in both modes", prefix)
@@ -107,7 +110,7 @@ func (p *replacement) simplest(r *dialect.Report, shape regex.Shape, s span, com
 		tail == regex.SubpathTail && bySegment && !newSlash:         // /a(/.*)? to /b\1
 		return replacePrefix(prefix, newPrefix, bySegment)
 	}
-	// An anchor saves the search where a match is at the start or nowhere.
+	// The expression stays. If its match is at the start or nowhere, a ^ saves the search.
 	acceptsAnyRest := tail == regex.AnyTail || tail == regex.OptionalSlashTail
 	matchesAtStart := bySegment || byText && acceptsAnyRest
 	if !shape.Anchored && !matchesAll && matchesAtStart {

@@ -1,13 +1,13 @@
 package haproxy
 
-// A snippet is HAProxy configuration in an annotation. It belongs to a backend, so its rules see the requests
-// of every path that leads there. The rules that reject requests are not translated, so this file closes the
-// requests that they could match, which then get 500. A scope is such a set of requests, by host, method and
-// path.
+// This file closes the requests that a snippet could reject, so that they get 500. A snippet is HAProxy
+// configuration in an annotation, and its rules that reject requests are not translated. It belongs to a
+// backend, so it sees the requests of every Ingress path that leads there.
 //
-// For "http-request deny if { path_beg /admin }" and the path "/", this file adds a closed entry for /admin.
-// Such an entry is called a part of the path. If the condition does not narrow the requests down, the whole
-// path is closed. findRejection records the scopes of each path, and closeRejected adds the parts at the end.
+// Take "http-request deny if { path_beg /admin }" and the Ingress path "/". The requests that the rule could
+// match, by host, method and path, are a scope: here all that begin with /admin. This file adds a closed entry
+// for /admin, which is called a part of "/". If a condition gives no scope, the whole Ingress path is closed.
+// findRejection records the scopes of each Ingress path, and closeRejected adds the parts at the end.
 
 import (
 	"cmp"
@@ -43,7 +43,7 @@ type rejection struct {
 
 // findRejection looks for snippets of the backend of p that reject requests. If their conditions narrow the
 // requests down to scopes (bounded), it records the scopes for closeRejected. Otherwise it closes all of p.
-// r is the reader of p's Service.
+// r reads the annotations of p's Service, and b has the snippets of all Ingresses that share the backend.
 func (r *reader) findRejection(report *dialect.Report, p *ingress.PathRule) {
 	rejections, by := r.rejections, (*reader)(nil)
 	if b := r.backendOf(p); b != nil {
@@ -67,7 +67,7 @@ func (r *reader) findRejection(report *dialect.Report, p *ingress.PathRule) {
 	}
 }
 
-// pathOf returns the same for all entries that are made of one path.
+// pathOf identifies the Ingress path that an entry was made of.
 func pathOf(s ingress.Source) ingress.Source {
 	s.Part = ""
 	return s
@@ -90,6 +90,7 @@ func (all *shared) closeRejected() {
 		return
 	}
 	entries := all.out.Entries
+	// Index the routes, for goesElsewhere.
 	c := closer{cluster: all.cluster, routes: make(map[match]*ingress.Entry), seen: make(map[match]bool)}
 	for i := range entries {
 		if e := &entries[i]; len(e.Backends) > 0 && e.Source.Path >= 0 {
@@ -98,6 +99,7 @@ func (all *shared) closeRejected() {
 			c.routes[m] = cmp.Or(c.routes[m], e)
 		}
 	}
+	// Copy the entries to out, each with its parts, and note the parts that are expressions.
 	out, pathOfPart := make([]ingress.Entry, 0, len(entries)), make(map[int]route.Pattern)
 	for i := range entries {
 		e := &entries[i]
@@ -157,7 +159,7 @@ func (c closer) close(e *ingress.Entry, j *rejection) []ingress.Entry {
 		j.budget.Refuse(&path)
 		whole = true
 	}
-	path.Close(CodeSnippet)
+	path.Close(CodeSnippet) // path is a copy of the report, and Finish now closes each entry that it is given
 	if whole {
 		path.Finish(e)
 		return nil
@@ -278,9 +280,9 @@ func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 	return false
 }
 
-// mayOvertake reports whether own may end up before other after all. ingress.Translation.Protect can later
-// move a guarded path ahead, and only the routes that it finds more specific move along. It takes /a and /a/
-// for the same path, so a guarded /a can overtake /a/, and then needs its parts below /a/.
+// mayOvertake reports whether own may end up before other after all, as a guarded /a may before /a/.
+// ingress.Translation.Protect can later move /a ahead, and takes only the more specific routes along. It counts
+// /a/ as the same path, and so leaves it behind. /a then gets the requests below /a/, and needs its parts there.
 func mayOvertake(own, other *ingress.Entry) bool {
 	path := &overlap.Path{Of: &own.Pattern}
 	return own.Policies.Guarded() && path.Compare(&overlap.Path{Of: &other.Pattern}) == overlap.Same
