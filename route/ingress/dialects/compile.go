@@ -99,28 +99,29 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 			l.addProtected(g.Listeners[i].Entries)
 		}
 	}
-
 	l.guards, l.standIns = l.guardsByTarget(), l.newStandIns()
 
-	// Steps 3 and 4: protect and compile each table, and join the tables.
+	// Step 3: protect and compile each table.
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes, owners: l.owners}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
-	// The default server answers for unknown hosts. If other tables follow, it moves to a table behind them.
+	// The default server of ingress-nginx answers for unknown hosts. If other tables follow, it would take
+	// their requests, so it is cut out here and gets a table behind them.
 	entries, defaultServer := l.cutDefaultServer(ingresses.Entries)
 	config.Ingresses, ingressProblems = l.compile(entries, nil, l.ingressCluster(ingresses))
 	config.Gateways, routeProblems = l.compileGateways(attached.Gateways)
 	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, proxies.Outside, &l.cluster)
-	// The Ingresses are asked first. The two wrappers keep their rules without a host from taking the hosts
-	// of another namespace's HTTPProxies, and names such as a.b.example below Contour's *.example.
+
+	// Step 4: join the tables. The Ingresses come first, and their rules without a host match any host. The two
+	// wrappers make them pass over the hosts of another namespace's HTTPProxies, and over names such as
+	// a.b.example below Contour's *.example.
 	parts := []*site.Site{l.sparingDeeperNames(l.sparingProxies(config.Ingresses)), l.joinGateways(config.Gateways)}
 	if l.merged {
-		proxyProblems = nil // the table of Ingresses has these entries, and has reported them
+		proxyProblems = nil // the HTTPProxies are in the table of Ingresses, which has reported their problems
 	} else {
 		parts, ingressProblems = append(parts, config.HTTPProxies), withoutRepeated(ingressProblems, proxyProblems)
 	}
 	if defaultServer != nil {
-		// The default server belongs to the same controller as the Ingresses, so their entries are
-		// passed as its Outside, which is protected before the paths of other tables.
+		// The Ingresses belong to the same controller, so their paths are protected first (see finish).
 		s, problems := l.compile(defaultServer, entries, &l.cluster)
 		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)
 	}
@@ -194,6 +195,7 @@ func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
 	l.opts.ConfigMaps, l.cluster.Classes = merged(o.configMaps, l.opts.ConfigMaps), merged(l.cluster.Classes, nil)
 	l.Ingresses = dialect.ShareGroupGuards(o.Ingresses) // a copy, which the loader may change
 	l.cluster.DeferProtection = true                    // see finish
+	// Work out from the manifests which controller, and which installation of it, reads each Ingress.
 	l.inferNginxClass()
 	l.assignReleases()
 	l.assumed = l.assumeClass(c)
@@ -236,6 +238,7 @@ func (l *loader) translateIngresses() {
 	}
 }
 
+// dispatch has each Ingress translated by the dialect of its controller, and sets l.ingresses.
 func (l *loader) dispatch() {
 	var result *ingress.Result
 	if l.opts.HostOwners {
@@ -248,7 +251,7 @@ func (l *loader) dispatch() {
 	l.checkConfigMaps(result)
 	for i := range result.Decisions {
 		if d := &result.Decisions[i]; l.assumed[d.Ingress] {
-			d.Class, d.Known = "", false
+			d.Class, d.Known = "", false // the class was only the loader's guess
 		}
 	}
 	l.addUnclaimed(result.Decisions)
@@ -256,10 +259,9 @@ func (l *loader) dispatch() {
 	l.ingresses = result
 }
 
-// finish keeps the entries of one table from bypassing guarded paths. The dialects leave this step to the
-// loader, because none of them sees the paths of the other tables. outside becomes Translation.Outside:
-// further paths of the same controller, which are protected before those of the other tables. finish also
-// applies the options Edit, AppProtocol and CheckBackend.
+// finish keeps the entries of one table from bypassing guarded paths, and applies the options Edit, AppProtocol
+// and CheckBackend. The dialects leave the protection to the loader, because none of them sees the other tables.
+// outside are further paths of the same controller, which are protected before those of the other tables.
 func (l *loader) finish(entries, outside []ingress.Entry, c *ingress.Cluster) ingress.Translation {
 	t := ingress.Translation{Entries: entries, Outside: outside}
 	switch {

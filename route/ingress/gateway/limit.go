@@ -1,20 +1,18 @@
 package gateway
 
-// The API limits the length of each list, but a route makes an entry for every combination of a hostname, a
-// match and a listener. This file charges those entries to the budget of the route's namespace, and keeps the
-// guarded paths of rejected routes protected.
-//
-// Charges go through a budget.Allowance, whose Pay(cost, credit) reports whether the cost beyond the credit
-// fits the budget. Each match brings enough credit for a few entries, so ordinary routes draw nothing. An
-// HTTPRoute is charged at up to three points:
+// This file keeps an HTTPRoute from expanding without bound. The API limits the length of each list, but a route
+// makes an entry for every combination of a hostname, a match and a listener. Those entries are charged to the
+// budget of the route's namespace, at up to three points:
 //
 //  1. expansion.allows charges the copies of each match for the hostnames, before they are made.
-//  2. attacher.fits charges the copies for the listeners. If 1 or 2 fails, the route is not served.
-//  3. attacher.protectRejected charges the closed copies of its guarded paths, for each Gateway that rejects
-//     it. After a failure of 2, that is each Gateway that the route names.
+//  2. attacher.fits charges the copies for the listeners. If 1 or 2 fails, all its Gateways reject the route.
+//  3. Where a Gateway rejects a route, for whatever reason, no other route may serve its guarded /admin.
+//     attacher.protectRejected charges the closed copies of such paths. If that fails too, the namespace's
+//     routes to the Service of /admin are closed on that Gateway: the Service is withheld.
 //
-// Only 2 counts entries that are served. 1 and 3 use Scratch allowances, which have accounts of their own with
-// the same limit, so that no entry counts twice against one account.
+// Allowance.Pay(cost, credit) reports whether the cost beyond the credit fits the budget. Each match brings
+// credit for a few entries, so ordinary routes draw nothing. Only 2 counts entries that are served. 1 and 3 use
+// Scratch allowances, which have separate accounts with the same limit, so that no entry counts twice in one.
 
 import (
 	"maps"
@@ -121,9 +119,7 @@ type withheld struct {
 }
 
 // protectRejected keeps other routes from serving the guarded paths of r on the Gateways that reject r, which
-// are given by index. dropped are closed copies of those paths, and are added to a.unserved for each Gateway.
-// If the budget does not cover a copy for each listener, or did not cover the hostnames of r, their whole
-// Services are withheld instead.
+// are given by index. dropped are closed copies of those paths, and each listener will need its own.
 func (a *attacher) protectRejected(r *HTTPRoute, gateways map[int]bool, dropped []ingress.Entry) {
 	allowance := r.payer(a.expansion.ledger).Scratch("refused routes")
 	allowance.Pay(0, r.credit()) // deposits the credit once for all Gateways
@@ -135,10 +131,11 @@ func (a *attacher) protectRejected(r *HTTPRoute, gateways map[int]bool, dropped 
 		if !a.expansion.unserved[r] {
 			withinBudget := allowance.Pay(budget.Routes(len(dropped)*len(listeners)), 0)
 			if withinBudget {
-				a.unserved[g] = append(a.unserved[g], dropped...)
+				a.unserved[g] = append(a.unserved[g], dropped...) // protected later, with the listeners
 				continue
 			}
 		}
+		// The budget does not cover the copies, or did not cover the hostnames of r. Withhold whole Services.
 		for i := range dropped {
 			e := &dropped[i] // a closed copy has one backend, with the first Service of the original
 			a.withheld[withheld{g, e.Source.Namespace, e.Backends[0].Target(e.Source)}] = e.Source.Object()
