@@ -18,7 +18,7 @@ package route
 
 import "slices"
 
-// A family joins the records that have conditions and share a host and a path.
+// A family joins the records that share a host and a path, and in which at least one route has conditions.
 type family struct {
 	members []member // the routes with their conditions, in order of precedence
 	records []uint32 // for each member, the index of its record
@@ -67,7 +67,7 @@ func (x *index) addFamily(records []uint32) {
 		}
 	}
 	if i := slices.IndexFunc(f.members, func(m member) bool { return m.when == 0 }); i >= 0 {
-		f.members = f.members[:i+1] // this member has no conditions, so no later one is ever chosen
+		f.members = f.members[:i+1] // this member has no conditions, so no later one is chosen, or read from f.records
 	}
 	f.index = x.newMemberIndex(f.members)
 	if f.index == nil {

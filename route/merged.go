@@ -15,6 +15,7 @@ package route
 // before that and does not match. Record 1 fails on its method, so the cursor advances to 2, which wins.
 //
 // The functions return a route or -1. An error refuses the request, and always comes with the route at fault.
+// A first reading can skip families and held routes, which only speed up many priorities on one path (family.go).
 
 import (
 	"cmp"
@@ -25,21 +26,23 @@ import (
 // noRecord is greater than the number of every record.
 const noRecord = math.MaxUint32
 
-// A mergedHost holds the indexes of a merged host's templates and regular expressions. The host's literal
-// paths are in a hash table, the pathTable. Each path has one entry there, called a cell, and the cell's
-// target is the list of the records with that path, one for each priority.
+// A mergedHost holds the indexes of a host's templates and regular expressions. Its literal paths are in a hash
+// table, the pathTable, whose entries are called cells. A path has one cell, but a record for each priority:
+//
+//	cell of /users  ->  list of records {2}  ->  record 2  ->  its route
+//
+// The first and the last arrow are both fields named target, of the cell and of the record.
 type mergedHost struct {
 	expressions   expressionIndex
 	templates     uint32 // the root of their tree, or 0
 	firstTemplate uint32 // the best of their records, or noRecord
 	hasLiterals   bool
 	onePriority   bool // all literal paths have the same priority, so the longest match is best
-	onlyTemplates bool // all records are templates, and none is in a family (see family.go)
+	onlyTemplates bool // all records are templates, and none is in a family
 }
 
 // isMerged reports whether host h needs a mergedHost. The cheaper ways are to scan a small host in order, and
-// to take the longest match from the pathTable of a large one. Neither handles templates, many expressions,
-// or a family: records with one path and different priorities that are searched as one (family.go).
+// to look up the longest match in a large one. Neither handles families, templates or many expressions.
 func (x *index) isMerged(h int32) bool {
 	var count [len(pathTypeNames)]int
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
@@ -51,8 +54,8 @@ func (x *index) isMerged(h int32) bool {
 	if count[Template] > 0 || count[Regex]+count[RegexFirst] > fewExpressions {
 		return true
 	}
-	// A large host is also merged if a RegexFirst or a higher priority can beat the longest match. The records
-	// from regexTail on do not count, because they are all of type Regex and are tried last in any case.
+	// What remains is a large host on which the longest match can lose, to a RegexFirst or to a higher priority.
+	// Only the records before regexTail count. The rest are of type Regex, and are tried last in any case.
 	host := &x.hosts[h]
 	return host.regexTail-host.first > fewRecords && (count[RegexFirst] > 0 || x.priority(host.first) != x.priority(host.regexTail-1))
 }
@@ -83,7 +86,7 @@ func (x *index) indexMerged(pt *pathTable, h int32, filters filterCache) {
 		firstTemplate: firstTemplate,
 		hasLiterals:   len(literals) > 0,
 		onePriority:   len(literals) > 0 && x.priority(literals[0]) == x.priority(literals[len(literals)-1]),
-		onlyTemplates: len(templates) == len(x.recordsOf(h)), // templates lacks the later records of a family
+		onlyTemplates: len(templates) == len(x.recordsOf(h)), // false with a family, since the loop skipped records
 	})
 	pt.merged = uint32(len(x.merged)) // the index plus 1, because 0 means not merged
 
@@ -92,7 +95,7 @@ func (x *index) indexMerged(pt *pathTable, h int32, filters filterCache) {
 		r := &x.records[at]
 		return pathKey(r.path, r.pathType(), int(r.sizeAndType>>typeBits))
 	}
-	slices.SortFunc(literals, func(a, b uint32) int { // shorter paths first, as addCell requires
+	slices.SortFunc(literals, func(a, b uint32) int { // descending keys put / before /users, as addCell requires
 		return cmp.Or(cmp.Compare(key(b), key(a)), cmp.Compare(a, b))
 	})
 	for samePath := range runs(literals, func(a, b uint32) bool { return key(a) == key(b) }) {
@@ -107,7 +110,7 @@ func (x *index) addList(records []uint32) uint32 {
 	return uint32(len(x.lists) - len(records))
 }
 
-// nextInList returns the first record of a list that is at least from, or noRecord.
+// nextInList returns the first record of a list that is at least from, or noRecord. list comes from addList.
 func (x *index) nextInList(list, from uint32) uint32 {
 	if x.lists[list] >= from {
 		return x.lists[list]
@@ -132,8 +135,8 @@ func (x *index) findMerged(pt *pathTable, longest uint32, path string, req *requ
 	}
 	x.advance(&m, 0)
 	first := m.host.expressions.first // the record of the first expression, or noRecord
-	// The common case: the first match precedes all expressions and has no conditions. Such a record lacks
-	// the flag hasMembers, and its target is the route itself.
+	// The common case: the first match precedes all expressions and has no conditions, such as a method. Such a
+	// record lacks the flag hasMembers, and its target is the route itself.
 	if m.record < first && x.records[m.record].target&hasMembers == 0 {
 		return int32(x.records[m.record].target), nil
 	}
@@ -159,8 +162,7 @@ func (x *index) findTemplate(root uint32, path string, req *request) (int32, err
 	}
 }
 
-// A matchCursor visits the records that match a path, other than regular
-// expressions, in order of precedence.
+// A matchCursor visits the literals and templates that match a path, in order: 1 and then 2 for /users/bob.
 type matchCursor struct {
 	host        *mergedHost
 	path        string

@@ -18,8 +18,7 @@ import (
 	"github.com/readdress/readdress/internal/automata"
 )
 
-// fewExpressions is the number of expressions up to which running each is about
-// as fast as filtering them first.
+// fewExpressions is the number of expressions up to which running each is about as fast as filtering them first.
 const fewExpressions = 8
 
 // An expressionIndex holds the regular expressions of one host.
@@ -67,7 +66,7 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 	return ei
 }
 
-// newPass returns the settings for a pass over all expressions, which is what Before says. On a short path,
+// newPass returns the settings for a pass over all expressions; Before is the end of their range. On a short path,
 // the filter may stop early and yield a doubtful candidate, because running it is as fast as reading on. On a
 // long path, that run could exceed its budget and refuse the request, so a Thorough pass rules out all it can.
 func (ei *expressionIndex) newPass(path string, steps int) automata.Pass {
@@ -97,7 +96,7 @@ func (x *index) mergeExpressions(m *matchCursor, req *request) (route int32, err
 	pass := ei.newPass(m.path, given)
 	isUndecided := true
 	ei.filter.Candidates(m.path, &pass, func(i int) bool {
-		route, err = x.chooseUpTo(m, ei.records[i], req, !pass.GaveUp)
+		route, err = x.chooseUpTo(m, ei.records[i], req, !pass.GaveUp) // GaveUp is set before the first call
 		isUndecided = route < 0
 		return isUndecided // true asks for the next candidate
 	})

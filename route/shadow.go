@@ -22,8 +22,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A Shadow is a route that is never chosen, because a route that is tried before
-// it matches all of its requests.
+// A Shadow is a route that is never chosen, because a route that is tried before it matches all of its requests.
 type Shadow struct {
 	Route, By int         // indexes in the slice given to NewTable
 	Equal     bool        // the two are also a Conflict

@@ -136,9 +136,8 @@ func apportion(weights []int64, total int64, lags []int64, picks uint64) (counts
 	return counts
 }
 
-// lowestLevel returns the lowest level to which the given number of picks can reduce every
-// element of owed that is above it, if each pick subtracts 1 from one element. spare is the
-// number of picks that are left over.
+// lowestLevel returns the lowest level to which the given number of picks can reduce every element of owed that
+// is above it, if each pick subtracts 1 from one element. spare is the number of picks that are left over.
 func lowestLevel(owed []int64, picks int64) (level, spare int64) {
 	level, spare = slices.Max(owed), picks
 	// A binary search: lower the level by each power of two for which the picks still suffice.

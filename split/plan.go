@@ -40,9 +40,8 @@ func (k kind) String() string {
 	return [...]string{"none", "one", "equal", "table", "tree"}[k]
 }
 
-// A plan maps a pick number, counted from 0, to the index of a backend. The
-// catch-up picks come first, then the stages, and then the cycle repeats forever.
-// A plan is immutable.
+// A plan maps a pick number, counted from 0, to the index of a backend. The catch-up picks come first, then the
+// stages, and then the cycle repeats forever. A plan is immutable.
 type plan struct {
 	kind        kind
 	table       []uint16 // one cycle, for kindTable and for a kindEqual within maxTable
@@ -154,10 +153,9 @@ type divisor struct {
 	shift    uint8
 }
 
-// newDivisor returns the divisor for n ≥ 2. magic is 2^(64+shift)/n, rounded
-// up. For t < 2^63, the integer part of t·magic/2^(64+shift) is the exact
-// quotient, because rounding adds less than t/2^(64+shift) ≤ 1/2^(shift+1) <
-// 1/n.
+// newDivisor returns the divisor for n ≥ 2. magic is 2^(64+shift)/n, rounded up. For t < 2^63, the integer part
+// of t·magic/2^(64+shift) is the exact quotient, because rounding adds less than t/2^(64+shift) ≤ 1/2^(shift+1)
+// < 1/n.
 func newDivisor(n uint64) divisor {
 	shift := bits.Len64(n-1) - 1
 	magic, rest := bits.Div64(1<<shift, 0, n)
@@ -184,8 +182,7 @@ func activeIndexes(members []member) []int32 {
 	return active
 }
 
-// sortedByLag returns a copy of active in order of decreasing lag. lags is
-// indexed like active.
+// sortedByLag returns a copy of active in order of decreasing lag. lags is indexed like active.
 func sortedByLag(active []int32, lags []int64) []int32 {
 	turns := make([]int, len(active))
 	for j := range turns {
@@ -199,8 +196,8 @@ func sortedByLag(active []int32, lags []int64) []int32 {
 	return order
 }
 
-// reducedWeights returns the weights of the active members divided by their greatest
-// common divisor, and their sum.
+// reducedWeights returns the weights of the active members divided by their greatest common divisor, and their
+// sum.
 func reducedWeights(members []member, active []int32) (weights []int64, total int64) {
 	var gcd int64
 	for _, i := range active {
@@ -245,7 +242,7 @@ func (p *plan) lagsAfter(members []member, t uint64) []int64 {
 		return lags
 	}
 	start := p.cycleStart()
-	// Skip whole cycles, which change no lag. A tree is an exception: its first cycles may differ from the rest.
+	// Skip whole cycles, which change no lag. A tree is an exception: its nodes may clamp the first picks.
 	if t > start && p.kind != kindTree {
 		t = start + (t-start)%p.cycle
 	}
@@ -288,8 +285,7 @@ func share(picks, weight, total uint64) (whole uint64, fraction int64) {
 	return whole, mulDiv(lagUnit, int64(rest), total)
 }
 
-// mulDiv returns a·b/c, rounded down, using a 128-bit product. The result must
-// fit in an int64.
+// mulDiv returns a·b/c, rounded down, using a 128-bit product. The result must fit in an int64.
 func mulDiv(a uint64, b int64, c uint64) int64 {
 	if b < 0 {
 		hi, lo := bits.Mul64(a, uint64(-b))

@@ -135,8 +135,7 @@ func pushTurn(turns []turn, ready []int32, i int32) []int32 {
 	return ready
 }
 
-// popTurn removes the backend that is due first, and returns it with the
-// remaining heap.
+// popTurn removes the backend that is due first, and returns it with the remaining heap.
 func popTurn(turns []turn, ready []int32) (int32, []int32) {
 	top := ready[0]
 	last := ready[len(ready)-1]

@@ -163,8 +163,7 @@ func raiseLags(nodes []node, lags []int64, raised []bool) bool {
 	return changed
 }
 
-// applyLags shifts the offsets of the nodes so that each leaf starts with its
-// lag. The lags must sum to about 0.
+// applyLags shifts the offsets of the nodes so that each leaf starts with its lag. The lags must sum to about 0.
 func applyLags(nodes []node, lags []int64) {
 	subtreeLag := make([]int64, len(nodes))
 	for at := range nodes {

@@ -6,14 +6,13 @@ package split
 // have equal weights and a has had the only pick, their lags are -1/2 and +1/2: b is behind. After a change
 // to the weights 2 and 1, b should therefore be picked first, although a new picker would begin with a.
 //
-// A Picker embeds a plan (plan.go), which maps the number of a pick to a backend. With computes the lags
-// that the old plan has left, and hands them to a new plan, whose first picks each go to the largest lag.
-// A backend is active if its weight is positive, and Picker.targets lists the active ones.
+// A Picker embeds a plan (plan.go), which maps the number of a pick to a backend: after some picks that reduce
+// the lags, it repeats a cycle. The methods and fields about lags are the plan's. With computes the lags that
+// the old plan has left, and hands them to a new plan. A backend is "active" if its weight is positive.
 
 import "slices"
 
-// A member is a backend's weight and the identity by which it is recognized
-// across updates.
+// A member is a backend's weight and the identity by which it is recognized across updates.
 type member struct {
 	name   string
 	nth    int // position among backends of the same name, or the index if unnamed
@@ -52,7 +51,7 @@ func (m member) hash() uint64 { return mix(Hash(m.name) + uint64(m.nth)*goldenRa
 // with weight 0 keeps its lag too. The package documentation gives the resulting bounds.
 //
 // Removed names are forgotten and new ones start at zero. When the set of names
-// changes, lags are clamped to one request to avoid bursts.
+// changes, lags may be clamped to one request to avoid bursts.
 //
 // With returns the same errors as New. For n backends it takes time in the order
 // of n log n, plus that of building the table. If the names, their order and the
@@ -65,8 +64,8 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 	if err := next.setBackends(backends); err != nil {
 		return nil, err
 	}
-	// Carry the counters over. t is the number of p's next pick; the other two serve other ways of picking.
-	t := p.picks.Load()
+	// Carry the counters over. draws and earlierPicks seed retries and PickLeast, and do not affect the plan.
+	t := p.picks.Load() // the number of p's next pick, 1 in the example
 	next.setDraws(p.draws)
 	next.earlierPicks = p.earlierPicks + t
 	if slices.Equal(next.members, p.members) { // the usual case at a reload or a health check
@@ -94,31 +93,29 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 		from[i], lags[i] = j, oldLags[j]
 	}
 
-	// Choose the plan. The cases of the switch are:
-	//
-	//  1. The same backends are active, in the same proportions. The old plan goes on from the same pick.
-	//  2. No active backend has a lag, so a plain cycle is fair. It normally begins with its first pick.
-	//     But if all active backends are new, or no earlier picker had two active ones (hadChoice), it begins
-	//     at the old position or at Options.Phase, so that replicas of a proxy do not pick in step.
-	//  3. Otherwise the new plan first reduces the lags.
-	sameActive, anyKnown, anyLag := len(next.targets) == len(p.targets), false, false
+	// Choose the plan. Only the active backends, which targets lists, decide between the three cases.
+	sameActiveSet, anyActiveIsOld, anyActiveLags := len(next.targets) == len(p.targets), false, false
 	for _, c := range next.targets {
 		j := from[c.index]
-		sameActive = sameActive && j >= 0 && p.members[j].weight > 0
-		anyKnown = anyKnown || j >= 0
-		anyLag = anyLag || lags[c.index] != 0
+		sameActiveSet = sameActiveSet && j >= 0 && p.members[j].weight > 0
+		anyActiveIsOld = anyActiveIsOld || j >= 0
+		anyActiveLags = anyActiveLags || lags[c.index] != 0
 	}
 	switch {
-	case sameActive && next.canReusePlan(p, from):
+	case sameActiveSet && next.canReusePlan(p, from):
+		// The proportions are the same, as if a and b both got the weight 2. The old plan simply goes on.
 		next.plan = p.reindexedPlan(from, lags, next.members)
 		next.picks.Store(t)
-	case !anyLag:
+	case !anyActiveLags:
+		// Nobody is behind, as if a and b had had one pick each. A plain cycle is fair, from its first pick.
 		next.plan = newPlan(next.opts.Schedule, next.members, nil)
 		next.initialLags = lags // inactive backends may still have lags
-		if !anyKnown || !p.hadChoice {
+		// Without a history, begin at the old position or Options.Phase, so that replicas of a proxy do not pick in
+		// step. There is none if all active backends are new, or no earlier picker had two active ones (hadChoice).
+		if !anyActiveIsOld || !p.hadChoice {
 			next.picks.Store(p.scaledPhase(t, next.cycle))
 		}
-	default:
+	default: // the example: the new plan first lets b catch up
 		// While the names stay the same, lags must be carried over unchanged. Clamping them would let the error
 		// grow without bound for four or more backends. Sharing out the lag of an inactive backend would starve
 		// light backends when a heavy one keeps dropping to 0 and returning. The end of this file proves a bound.
@@ -189,7 +186,6 @@ func (p *Picker) reindexedPlan(from []int, lags []int64, members []member) plan 
 	return q
 }
 
-// reindex returns a copy of indexes with each i replaced by to[i].
 func reindex(indexes, to []int32) []int32 {
 	indexes = slices.Clone(indexes)
 	for t, i := range indexes {
@@ -206,9 +202,8 @@ func (p *plan) initialLag(i int) int64 {
 	return p.initialLags[i]
 }
 
-// scaledPhase converts the position of pick t in p's cycle to the same fraction
-// of a cycle of another length. If p has fewer than two active backends it has
-// no position, and Options.Phase applies.
+// scaledPhase converts the position of pick t in p's cycle to the same fraction of a cycle of another length.
+// If p has fewer than two active backends it has no position, and Options.Phase applies.
 func (p *Picker) scaledPhase(t, cycle uint64) uint64 {
 	switch {
 	case cycle == 0:
@@ -220,7 +215,7 @@ func (p *Picker) scaledPhase(t, cycle uint64) uint64 {
 	return uint64(mulDiv(cycle, int64(t%p.cycle), p.cycle))
 }
 
-// Why no lag of n backends exceeds (n-1)/2, if each pick goes to the largest lag of an active backend.
+// Appendix: why no lag of n backends exceeds (n-1)/2, if each pick goes to the largest lag of an active backend.
 //
 // Let F(k) = k(n-k)/2, so that F(1) is the bound. By induction over the picks, any k lags sum to at most
 // F(k). At a pick, the active backends first gain their shares, which sum to 1. Then backend i, which has

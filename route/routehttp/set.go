@@ -4,10 +4,15 @@ package routehttp
 //
 // One lookup in the table is not always enough. With routes for / and /admin/, a request for /admin matches
 // the first. But it must be redirected to /admin/, which may have a login, so the path is also looked up with
-// a slash added.
+// a slash added:
 //
-// An endpoint is the value of one route. It is open if it also matches longer paths, as / does. It is a
-// directory if its shortest path ends in a slash, as /admin/ does. A depth is a number of slashes.
+//	request   lookup   with a slash  outcome
+//	/admin/x  /admin/  not needed    served by /admin/
+//	/admin    /        /admin/       redirected to /admin/
+//	/about    /        /             served by /
+//
+// An endpoint is the value of one route. It is open if it also matches longer paths, as both of these do. It is
+// a directory if its shortest path ends in a slash. A depth is a number of slashes: 2 for /admin/.
 
 import (
 	"strings"
@@ -23,19 +28,17 @@ type routeSet struct {
 	table           *route.Table[*endpoint]
 	lookUp          inroute.Finder[*endpoint] // looks a request up in table
 	lookUpDirectory inroute.Finder[*endpoint] // the same among directories alone; nil if there is no expression
-	spellings       []spellingGroup           // for paths that have %40 where a route has @; see spelling.go
+	spellings       []spellingGroup           // the routes that have punctuation, such as /@me; see find
 	directoryDepths map[int]bool              // the depths at which there is a directory
 	methods         []string                  // all that have a route, sorted
 }
 
-// A match is the result of a search.
 type match struct {
-	endpoint   *endpoint // nil if there is none
+	endpoint   *endpoint // nil if no route has matched
 	path       string    // in the spelling that has matched
 	needsSlash bool      // the request has to be redirected to reach the endpoint
 
-	// Without an endpoint, otherMethods has the methods with which the request would have a route. If
-	// it includes token.AnyMethod, the set is not known, and each method has to be looked up.
+	// Without an endpoint, the methods with which the request would have a route, or token.AnyMethod if unknown.
 	otherMethods token.Methods
 }
 
@@ -51,8 +54,8 @@ func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 		return m, nil
 	}
 	withSlash, err := s.find(s.lookUp, u, u.Path+"/", r)
-	// An expression such as the RegexFirst /[a-z]+/$ causes no redirect, but may hide the directory /admin/.
-	// So ask the directories alone, unless the same expression has matched without the slash too.
+	// Rare: the RegexFirst /[a-z]+/$ wins for /admin/. An expression causes no redirect, so look for a directory
+	// behind it. That is not needed if the same expression has won for /admin too, and so serves the request.
 	if e := withSlash.endpoint; e != nil && e != m.endpoint && isExpression(e.pattern.Type) {
 		withSlash, err = s.find(s.lookUpDirectory, u, withSlash.path, r)
 	}
@@ -60,21 +63,21 @@ func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 		return match{}, err
 	}
 	if withSlash.otherMethods != 0 {
-		// Other methods have routes for the path with a slash. Those count for this path only if they are
-		// directories, which the lookup does not tell.
+		// Say only POST has a route for /admin/. Then POST is allowed for /admin only if that route is a directory.
+		// The lookup does not tell, so mark the methods as unknown, and allowedMethods will try each of them.
 		m.otherMethods |= token.AnyMethod
 	}
 	isDirectory := withSlash.endpoint != nil && withSlash.endpoint.isDirectory && withSlash.endpoint.depth == depth
-	// Redirect only to a directory, and not if the path has a route of its own, as /admin has in the Prefix /admin.
+	// Redirect to /admin/, unless /admin has matched a route for that very path, such as the Prefix /admin.
 	if !isDirectory || m.endpoint != nil && m.endpoint.isOwnRoute(u.Path) {
 		return m, nil
 	}
 	return match{endpoint: withSlash.endpoint, needsSlash: true}, nil
 }
 
-// find returns the best route for u with the given path. A path with escaped punctuation, such as /%40me,
-// is also looked up decoded, as /@me, and the route of higher precedence wins. The routes with such
-// punctuation are in s.spellings, grouped by the segments that must stay escaped for them (kept).
+// find returns the best route for u with the given path. One lookup is usually enough. But /%40me also has to
+// match a route for /@me. So a path with escaped punctuation is looked up again, decoded, and the route of
+// higher precedence wins.
 func (s *routeSet) find(lookUp inroute.Finder[*endpoint], u *rewrite.URL, path string, r route.Request) (match, error) {
 	e, otherMethods, err := lookUp(u.Scheme, u.Host, path, u.RawQuery, r)
 	best := match{endpoint: e, path: path, otherMethods: otherMethods}
@@ -82,7 +85,7 @@ func (s *routeSet) find(lookUp inroute.Finder[*endpoint], u *rewrite.URL, path s
 		return best, err
 	}
 	for _, group := range s.spellings {
-		plain := plainSpelling(path, group.kept)
+		plain := plainSpelling(path, group.kept) // segments such as {user}@{host} must see the path undecoded
 		e, otherMethods, err := group.lookUp(u.Scheme, u.Host, plain, u.RawQuery, r)
 		if err != nil {
 			return match{}, err
@@ -115,7 +118,6 @@ func (s *routeSet) allowedMethods(u *rewrite.URL, r route.Request, otherMethods 
 	return strings.Join(allowed, ", "), nil
 }
 
-// A requestWithMethod is a request with its method replaced.
 type requestWithMethod struct {
 	route.Request
 	method string
