@@ -31,8 +31,9 @@ func Against(source, edited *engine.Config, read *engine.Options, target Target,
 	if mergeClasses {
 		classes = nil
 	}
-	// Divide the source into parts. That needs the name of a Gateway, but any will do, since nothing is written.
-	// Without a map there is only one part. Its class is "", which is also what a nil map gives for every Gateway.
+	// Divide the source into parts, which needs a Gateway's name. Any will do, since nothing is written.
+	// In the example, the map gives public for edge-public. If the classes cannot be told apart, the map is nil and
+	// there is one part, of the class "". That part gets all Gateways, because a nil map gives "" for each.
 	classOfGateway := classOfEach(edited, classes)
 	opts := Options{Target: target, Verify: true, Gateway: Ref{Name: "any"}, MergeClasses: classOfGateway == nil}
 	for _, g := range edited.Objects.Gateways {
@@ -49,16 +50,17 @@ func Against(source, edited *engine.Config, read *engine.Options, target Target,
 	addGap := func(format string, args ...any) {
 		parts[0].Gaps = append(parts[0].Gaps, diff.Gap{Reason: fmt.Sprintf(format, args...)})
 	}
-	// A finding about the source that a person has to decide becomes a gap, since comparing routes cannot
-	// settle it. The findings about classes are dropped, because the classes are checked below.
+	// A finding of lint that needs a person's decision becomes a gap, since comparing routes cannot settle it.
+	// The findings about classes are dropped, because the classes are checked below.
 	makesNoGap := func(d lint.Diagnostic) bool { return !needsPerson(&d) || d.Code == string(CodeClass) }
 	r.Findings = lint.Sorted(slices.DeleteFunc(r.Findings, makesNoGap))
 	for _, d := range r.Findings {
 		addGap("%v needs a person: %s: %s", d.At, d.Code, d.Message())
 	}
-	// With several classes, every route has to be compared within its class. That fails if the classes were merged
-	// (the map is nil). It also fails if a route has no class ("" is in the map) and no part has the class "".
-	// Only the last part can have that class: it is for the HTTPRoutes and HTTPProxies that the source already had.
+	// With several classes, add a gap if some route was not compared within its class. That happens in two ways:
+	//   - The map is nil, as when public has no Gateway of its own.
+	//   - A route is on a Gateway of no class, such as edge, and no part has the class "". If there is such a part,
+	//     it is the last one, made for the HTTPRoutes and HTTPProxies that the source already had.
 	if len(classes) > 1 && (classOfGateway == nil || r.parts[len(r.parts)-1].class != "" && slices.Contains(slices.Collect(maps.Values(classOfGateway)), "")) {
 		addGap("the source has several classes, and the routes are not on one Gateway NAME-CLASS for each: check who can reach them, and then add -merge-classes")
 	}
@@ -156,8 +158,8 @@ func (c *conversion) checkTwins() {
 	}
 }
 
-// checkGateways adds a gap unless the routes have one Gateway, or one series of them with each host
-// on one, as a conversion writes them. The comparison takes all Gateways for a single address.
+// checkGateways adds a gap unless the routes have one Gateway, because the comparison takes all for one address.
+// A series such as edge and edge-2 passes for one, unless a host is on both. One name in series means no gap.
 func (c *conversion) checkGateways() {
 	output := c.diff.B
 	if len(output.Objects.Gateways) == 0 {

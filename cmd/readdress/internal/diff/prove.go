@@ -1,9 +1,15 @@
 package diff
 
 // This file finds out whether two configurations, A and B, treat all requests alike. The entry point is Diff.Run.
-// Package analysis first tries to prove it. What it cannot decide becomes a Gap, in which generated requests
-// look for a difference. A configuration is a set of manifests, or else a file of rewrite rules (Rules != nil).
-// A "site" is one of its routes.
+// A configuration is a set of manifests, or else a file of rewrite rules (Rules != nil). A "site" is a route of it.
+//
+// Package analysis first tries a proof. If A sends /api to the Service v1 and B sends it to v2, the analysis finds
+// a request that shows this. What it cannot decide becomes a Gap, which is "sampled": generated requests look for
+// a difference there. Three methods send a request to both sides, and each does more than the one before:
+//
+//	d.run      returns how the answers differ
+//	d.reach    notes which sites the request has reached
+//	d.Compare  also counts the request, and records a difference
 //
 // Run compares only the routes. Listeners, unread fields and other objects are compared after it and may add
 // gaps, so Proved is final only then. CompareInput needs the pairs of sites that Run has reached.
@@ -40,21 +46,21 @@ type Sample struct {
 func (d *Diff) Run(s Sample) error {
 	earlierGaps := len(d.Gaps) // the gaps from before the proof get no requests, which could not settle them
 	report := d.prove(s.Port)
-	// Choose what to sample. fromA and fromB are cut down to it, but requests always run against d.A and d.B.
-	// The analysis gives example requests too. d.Compare counts them in the totals, and d.reach does not.
-	fromA, fromB, runExample, n := d.A, d.B, d.reach, s.N
+	// Choose the routes from which to generate requests: all, unless a case below takes a smaller copy of each side.
+	// The requests still run against the whole of d.A and d.B. runExample is for the analysis's own example requests.
+	toSampleA, toSampleB, runExample, n := d.A, d.B, d.reach, s.N
 	switch {
-	case isLongList(fromA) || isLongList(fromB): // a rule file with too many rules to sample them all
+	case isLongList(toSampleA) || isLongList(toSampleB): // rare: too many rules to sample them all
 		rules := maxSampledRules
 		if s.N == 0 && report.Verdict != analysis.Undecided {
 			rules, n = rulesBesideVerdict, requestsBesideVerdict
 		}
-		fromA, fromB = excerpt(fromA, fromB, rules), excerpt(fromB, fromA, rules)
-	case s.N == 0 && fromA.Rules == nil && fromB.Rules == nil: // manifests: sample only the gaps
-		fromA, fromB, runExample = undecided(fromA, d.Gaps[earlierGaps:]), undecided(fromB, d.Gaps[earlierGaps:]), d.Compare
+		toSampleA, toSampleB = excerpt(toSampleA, toSampleB, rules), excerpt(toSampleB, toSampleA, rules)
+	case s.N == 0 && toSampleA.Rules == nil && toSampleB.Rules == nil: // the usual case: manifests, so only the gaps
+		toSampleA, toSampleB, runExample = undecided(toSampleA, d.Gaps[earlierGaps:]), undecided(toSampleB, d.Gaps[earlierGaps:]), d.Compare
 	}
-	if fromA == d.A || len(fromA.Sites)+len(fromB.Sites) > 0 { // sample unless cutting down has left nothing
-		if err := d.sample(NewGenerator(fromA, fromB, s.Seed), n, s); err != nil {
+	if toSampleA == d.A || len(toSampleA.Sites)+len(toSampleB.Sites) > 0 { // skip only if the copies are empty
+		if err := d.sample(NewGenerator(toSampleA, toSampleB, s.Seed), n, s); err != nil {
 			return err
 		}
 	}
@@ -66,7 +72,7 @@ func (d *Diff) Run(s Sample) error {
 			return err
 		}
 	}
-	// Last, confirm each difference that the analysis has found, by running its request.
+	// Last, confirm each difference that the analysis has found, such as that for /api, by running its request.
 	for _, found := range report.Found {
 		r := engine.RequestOf(found.Request)
 		result, err := d.run(&r)
@@ -161,7 +167,6 @@ func undecided(c *engine.Config, gaps []Gap) *engine.Config {
 	return &part
 }
 
-// reach marks the sites of a request as reached, without counting it.
 func (d *Diff) reach(r *engine.Request) error {
 	result, err := d.run(r)
 	d.mark(result)
@@ -178,7 +183,7 @@ func (d *Diff) addUncompared(port int) {
 			d.doubt(Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: reason})
 		}
 	}
-	unexplored := make(map[*engine.Site]bool)
+	unexplored := make(map[*engine.Site]bool) // the sites for which a gap already says that they may be unreached
 	for _, g := range d.Gaps {
 		for _, s := range g.Sites {
 			unexplored[s] = unexplored[s] || g.Unexplored
@@ -189,17 +194,17 @@ func (d *Diff) addUncompared(port int) {
 		if c.Rules != nil || !slices.ContainsFunc(c.Sites, func(s *engine.Site) bool { return !d.reached[s] && !unexplored[s] }) {
 			continue
 		}
-		needsGap := make(map[*engine.Site]bool)
+		mayNeedGap := make(map[*engine.Site]bool)
 		for _, s := range c.Sites {
-			needsGap[s] = !d.reached[s]
+			mayNeedGap[s] = !d.reached[s]
 		}
 		for _, hidden := range analysis.Unreachable(c.Served(), d.options(port)).Found {
 			s := c.SiteOf(hidden.Route)
 			i := slices.IndexFunc(hidden.By, func(by *site.Route) bool {
 				return !slices.Equal(c.Addresses(s.Entry.Source.Object()), c.Addresses(by.Entry.Source.Object()))
 			})
-			if i >= 0 && needsGap[s] {
-				needsGap[s] = false
+			if i >= 0 && mayNeedGap[s] {
+				mayNeedGap[s] = false // one gap for each site is enough
 				reason := "the route is hidden by " + hidden.By[i].Entry.Source.Object().String() + ", so it is not compared: leave that out to compare it"
 				d.doubt(Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: reason})
 			}
@@ -207,9 +212,8 @@ func (d *Diff) addUncompared(port int) {
 	}
 }
 
-// ignore reports whether the analysis should overlook the setting s, in which the routes of and other differ.
-// It overlooks the defaults of different controllers, the layout of snippets, and a default of ingress-nginx
-// that one side writes out.
+// ignore reports whether the analysis should overlook the setting s, in which two routes differ. It overlooks the
+// defaults of different controllers, the layout of snippets, and a default of ingress-nginx that is written out.
 func (d *Diff) ignore(s ingress.Setting, of, other *site.Route) bool {
 	ours, theirs := d.dialectOf(of), d.dialectOf(other)
 	switch {

@@ -1,18 +1,17 @@
 package unread
 
-// This file decides which objects "count": a change anywhere in such an object prevents a proof that two
-// configurations are equal, because it may affect requests without changing a route. newCensus does the work,
-// and leaves the answer in census.counted. In doubt an object has to count: one too many only prevents a proof,
-// but one too few makes a proof false.
+// Comparing routes misses a change to the Deployment of ingress-nginx, although that may affect every request.
+// This file finds such objects, which are said to "count": any change to one prevents a proof that two
+// configurations are equal. In doubt an object has to count, because one too few makes a proof false.
 //
-// For example, the Deployment of ingress-nginx counts, since it is part of an "installation" of a controller.
-// It is a root of a search, which follows every word that may be the name of another object. So a Secret that it
-// mounts counts too. The Deployment of a backend is no root, and does not count.
+// newCensus searches like a garbage collector. Some objects are roots, and each word in an object that counts is
+// taken for the name of another. The Deployment is a root, since it belongs to the "installation" of a controller.
+// If it mounts the Secret tls, then tls counts too. Outside an installation, the kind of an object mostly decides:
 //
-// The kind of an object makes it:
-//   - "read" if the loader understands it, such as an Ingress, and "foreign" if the kind is unknown;
-//   - "passive" if it has an effect only when something names it, such as a Secret, a Service or a Middleware;
-//   - "harmless" if it is known to change no request, and "exempt" if only the user says so.
+//	passive   Secret, Service, Middleware  counts if an object that counts names it
+//	read      Ingress, HTTPRoute           is a root if the loader has compiled no route from it
+//	harmless  the Deployment of a backend  does not count
+//	foreign   any unknown kind             is a root, unless the user has declared it "exempt"
 
 import (
 	"bytes"
@@ -28,7 +27,8 @@ import (
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// A census has all objects of one configuration, including those that the loader does not use.
+// A census has all objects of one configuration, including those that the loader does not use. To follow the
+// search, list and counted are enough. The other fields hold facts for special cases, mostly in other files.
 type census struct {
 	*Index
 	list   []*object
@@ -67,7 +67,7 @@ type census struct {
 }
 
 // newCensus gathers the facts, and then runs two searches: from the installations, and from all other roots.
-// The order matters: findNeeds uses the namespaces from indexDocuments, and countOthers has to know the whole
+// The order matters: findNeeds uses the namespaces from indexDocuments, and countOtherRoots has to know the whole
 // installation, because no part of that can be exempt.
 func newCensus(config *engine.Config, harmless Harmless) *census {
 	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), words: make(map[string]bool)}
@@ -92,7 +92,7 @@ func newCensus(config *engine.Config, harmless Harmless) *census {
 	c.markRejected()
 	markInstallation(c.list)
 	c.countInstallation()
-	c.countOthers()
+	c.countOtherRoots()
 	return c
 }
 
@@ -126,7 +126,7 @@ func (c *census) markServed() {
 	}
 }
 
-// countInstallation counts the objects that install a controller, and all that they name.
+// countInstallation counts the objects that install a controller, and all that they name, such as tls.
 func (c *census) countInstallation() {
 	var roots []*object
 	for _, o := range c.list {
@@ -139,7 +139,7 @@ func (c *census) countInstallation() {
 	nameable := c.byName(func(o *object) bool {
 		return o.isPassive() || slices.Contains(supportKinds, o.Ref.Kind) || o.isForeign()
 	})
-	for _, o := range c.count(roots, nameable) {
+	for _, o := range c.countFrom(roots, nameable) {
 		o.ofInstallation = true
 	}
 }
@@ -147,8 +147,9 @@ func (c *census) countInstallation() {
 // supportKinds are the harmless kinds that the objects of an installation refer to by name.
 var supportKinds = strings.Fields("ServiceAccount Role ClusterRole PersistentVolumeClaim PersistentVolume")
 
-// countOthers counts the objects that may affect a request by themselves, and all that they name.
-func (c *census) countOthers() {
+// countOtherRoots picks the roots outside the installations, and counts all that they name. The first case that
+// fits an object decides. The main one is hasEffectBeyondRoutes, and the cases before it are its exceptions.
+func (c *census) countOtherRoots() {
 	var roots []*object
 	nameable := c.byName((*object).isPassive)
 	// Some routes are not in the files if a kustomization lists resources that were not read, or has helmCharts.
@@ -159,28 +160,28 @@ func (c *census) countOthers() {
 		}
 		switch {
 		case o.is("Endpoints"), o.is("EndpointSlice") && o.isAttached: // compared with their Service, if at all
-		case o.is("ReferenceGrant") && !c.mattersByItself(o):
+		case o.is("ReferenceGrant") && !c.hasEffectBeyondRoutes(o):
 			// Routes that are not in the files may need the grant. It is no root, so what it names need not count.
 			if lacksRoutes || c.neederOf(o) != "" {
 				put(&c.counted, o.identity())
 			}
-		case c.neederOf(o) != "": // a route that an unrendered Helm chart makes may name o
+		case c.neederOf(o) != "": // a route of an unrendered Helm chart may name o, so o counts even if it is exempt
 			roots = append(roots, o)
-		case c.isExempt(o):
+		case c.isExempt(o): // the user vouches for its kind
 		case o.isAttached: // a policy is compared with the routes of its target, but what it names counts
 			roots = append(roots, c.namedIn(o, c.textsOf(o), nameable)...)
-		case c.mattersByItself(o):
+		case c.hasEffectBeyondRoutes(o):
 			roots = append(roots, o)
 		case o.is("Gateway"): // it is compared with its routes, but the labels by which it admits them matter
 			c.addSelectors(o, o.values())
 		}
 	}
-	c.count(roots, nameable)
+	c.countFrom(roots, nameable)
 }
 
-// count runs one search, with objects as its roots and then as its queue, and returns all that it has reached.
+// countFrom is the search. objects has the roots, and then serves as the queue. It returns all that it has reached.
 // nameable has the objects that a word can lead to, by namespace and name.
-func (c *census) count(objects []*object, nameable map[[2]string][]*object) []*object {
+func (c *census) countFrom(objects []*object, nameable map[[2]string][]*object) []*object {
 	seen, isRoot := make(map[*object]bool), make(map[*object]bool)
 	for _, o := range objects {
 		isRoot[o] = true
@@ -214,8 +215,8 @@ func (c *census) count(objects []*object, nameable map[[2]string][]*object) []*o
 	return objects
 }
 
-// dataOfRoutes returns the ConfigMaps of controllers, and the ConfigMaps and Secrets that these or the
-// routes name. Each is there by its kind and name, and by its kind alone, as a patch may select it.
+// dataOfRoutes is no part of the search. It tells which patches of a kustomization matter: those for the ConfigMaps
+// of controllers, and for the ConfigMaps and Secrets that these or routes name. A patch may give a kind alone.
 func (c *census) dataOfRoutes() (targets map[cause.Ref]bool) {
 	var needed []*object
 	for _, o := range c.all {
@@ -253,16 +254,17 @@ func (c *census) addPatches(texts []value) {
 	}
 }
 
-// mattersByItself reports whether o may affect a request in a way that the comparison of routes does not show.
-func (c *census) mattersByItself(o *object) bool {
+// hasEffectBeyondRoutes reports whether o may affect a request in a way that the comparison of routes does not
+// show. It follows the table at the top. In doubt, a new case has to return true.
+func (c *census) hasEffectBeyondRoutes(o *object) bool {
 	switch {
 	case o.isOfHarmlessKind():
 		return false
-	case o.is("Namespace"), !o.isRead() && !o.isPassive():
+	case o.is("Namespace"), !o.isRead() && !o.isPassive(): // the latter is a foreign kind, or a proxy's policy
 		return true
-	case o.is("Service") && !c.served[o.source()] && isExposed(o):
+	case o.is("Service") && !c.served[o.source()] && isExposed(o): // clients reach it without a route
 		return true
-	case o.isPassive(): // the comparison of routes sees it only if it is loaded, and named in the usual way
+	case o.isPassive(): // no root, unless the loader has left it out or it is found in an unusual way
 		return o.unused && c.isNamedByRoute(o) || actsWithoutBeingNamed(o) || c.isReachedIndirectly(o)
 	case o.unused: // the loader has left it out, so no route shows it
 		return true
@@ -273,7 +275,7 @@ func (c *census) mattersByItself(o *object) bool {
 	case o.is("Gateway"):
 		return !c.addresses[o.source().String()]
 	case o.is("ReferenceGrant"):
-		return grantsMore(o)
+		return grantsBeyondBackends(o)
 	}
 	return !o.is("HTTPProxy") // Index.Shared covers an HTTPProxy even if it has no route
 }
@@ -305,8 +307,8 @@ func actsWithoutBeingNamed(o *object) bool {
 	return false
 }
 
-// grantsMore reports whether a ReferenceGrant is for more than the Services of HTTPRoutes, which routes show.
-func grantsMore(grant *object) bool {
+// grantsBeyondBackends reports whether a grant is for more than the Services of HTTPRoutes, which routes show.
+func grantsBeyondBackends(grant *object) bool {
 	return slices.ContainsFunc(grant.values(), func(v value) bool {
 		return strings.HasSuffix(v.path, ".kind") && v.text != "HTTPRoute" && v.text != "Service"
 	})

@@ -153,8 +153,7 @@ func (s *splitter) addClass(spec map[string]any) {
 // with an error, so that no broader rule gets the requests.
 const Twin = "the twin of a rule"
 
-// addRoute records the twins of an HTTPRoute, and the listeners that it names if their Gateway
-// is not known.
+// addRoute records the twins of an HTTPRoute, and the listeners that it names if their Gateway is not known.
 func (s *splitter) addRoute() {
 	var r gateway.HTTPRoute
 	_ = s.Decode(&r) // the Set has decoded it before

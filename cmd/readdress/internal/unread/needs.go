@@ -19,23 +19,24 @@ import (
 	"github.com/readdress/readdress/internal/ingress/mention"
 )
 
-// needs maps each thing that may be needed to its needer, which is the object or file that has the values.
+// needs maps each thing that may be needed to its needer, as a text for messages.
 type needs struct {
-	names map[neededName]string
-	// grantees are the namespaces that may get routes, and so may need a ReferenceGrant.
-	grantees map[string]string
+	names    map[neededName]string
+	grantees map[string]string // by the namespaces that may get routes, and so may need a ReferenceGrant
 }
 
-// A neededName is a word that may name an object in a namespace. Two special namespaces stand for unknown ones:
-//   - [anywhere] is recorded if the namespace of the release is unknown. Every lookup tries it too.
-//   - [somewhere] is looked up if the namespace of the object is unknown. It repeats the words of all others.
+// A neededName is a word that may name an object in a namespace. The namespace of the release or of the object
+// may be unknown. Two made-up namespaces make sure that an unknown one matches every other:
+//
+//	namespace  a release records its words under  an object is looked up under
+//	shop       shop and somewhere                 shop and anywhere
+//	unknown    anywhere and somewhere             somewhere and anywhere
 type neededName struct {
 	namespace, word string
 	isData          bool // the entry is for Secrets and ConfigMaps, which fewer fields can name
 }
 
-// somewhere is the namespace under which an object of unknown namespace is looked up.
-const somewhere = "?"
+const somewhere = "?" // see neededName
 
 // whyNeeded is the advice for a change to what the values in an object or a file may need.
 func whyNeeded(by string) string {
@@ -68,7 +69,7 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, ownNames
 	if h.feedsRoute { // a release puts all of these values below a key such as ingress
 		routes = texts
 	}
-	routes = append(routes, generatedFor(routes, texts)...)
+	routes = append(routes, generatorValues(routes, texts)...)
 
 	// A route may need a ReferenceGrant for its namespace and, if it names no class, the default IngressClass.
 	embedsRoute := slices.ContainsFunc(guards, func(v value) bool { return strings.Contains(v.text, "HTTPRoute") })
@@ -101,15 +102,16 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, ownNames
 	}
 }
 
-// guardsAmong returns the values about guards, such as an annotation that asks for a login. mentionsReserved
-// recognizes a guard in a text.
+// guardsAmong returns the values about guards, such as nginx.ingress.kubernetes.io/auth-secret: users.
+// valuesOfGuards picks them, and mentionsReserved tells whether a text has such an annotation or another guard.
 func (c *census) guardsAmong(texts []value) (guards []value) {
 	var values []value
-	// One value may be the text of a whole values.yaml. Split it, or one guard in it would make all its words names.
+	// The loop only prepares a special case: one value that holds a whole values.yaml with a guard in it. That text
+	// is split into its values, or all its words would become names. Of those, guardWord picks some more guards.
 	for _, v := range texts {
-		holdsGuards := keyInText.MatchString(v.text) && mentionsReserved(v.text) && !mentionsReserved(v.path)
-		refersToItself := strings.Contains(v.text, ".Values.") // a template may copy any value into the annotation
-		if !holdsGuards || refersToItself {
+		isYAMLWithGuard := keyInText.MatchString(v.text) && mentionsReserved(v.text) && !mentionsReserved(v.path)
+		isTemplate := strings.Contains(v.text, ".Values.") // a template may copy any value into the annotation
+		if !isYAMLWithGuard || isTemplate {
 			values = append(values, v)
 			continue
 		}
@@ -124,13 +126,13 @@ func (c *census) guardsAmong(texts []value) (guards []value) {
 	return append(guards, slices.DeleteFunc(values, func(v value) bool { return !ofGuards[v.key] })...)
 }
 
-// guardWord matches the values from which a chart may make the guard that its annotations name.
+// guardWord matches the values from which a chart may make a guard, such as basicAuth.secret.
 var guardWord = regexp.MustCompile(`(?i)middleware|basic.?auth|htpasswd`)
 
-// generatedFor is for an ApplicationSet of Argo CD, whose route may say secretName: "{{cert}}". It returns the
-// values below spec.generators, since any of them may fill the placeholder. The path of a value decides what it
+// generatorValues is only for an ApplicationSet of Argo CD, whose route may say secretName: "{{cert}}". It returns
+// the values below spec.generators, since any may fill the placeholder. The path of a value decides what it
 // may name, so all get the path of one placeholder, if possible of one that may name a Secret or a ConfigMap.
-func generatedFor(routes, values []value) (generated []value) {
+func generatorValues(routes, values []value) (generated []value) {
 	path := ""
 	for _, v := range routes {
 		if mention.HasPlaceholder(v.text) && !labelField.MatchString(v.path) && (path == "" || mayNameData(v.path)) {
@@ -213,7 +215,7 @@ func namesOfTraefikID(id string) []neededName {
 	return names
 }
 
-// neederOf returns the object or file whose values may need o, or "".
+// neederOf returns the object or file whose values may need o, or "". For the Secret cert in shop, that is web.
 func (c *census) neederOf(o *object) string {
 	switch {
 	case o.is("ReferenceGrant"):
@@ -223,14 +225,14 @@ func (c *census) neederOf(o *object) string {
 	case !o.isPassive() && !c.isExemptOfProxy(o): // routes do not refer to this kind by name
 		return ""
 	case c.imposedOn(o).allowsAnyName(): // kustomizations may rename o in too many ways to try them all
-		return c.needs.grantees[somewhere]
+		return c.needs.grantees[somewhere] // so take any needer that makes routes; each is recorded under this key
 	}
 	// Try each name and namespace that o may have once it is rendered, and the Traefik ID that the two make.
 	needer := ""
 	for _, name := range c.namesOf(o) {
 		for _, namespace := range c.namespacesOf(o) {
 			if namespace == anywhere {
-				namespace = somewhere
+				namespace = somewhere // namespacesOf says anywhere for unknown; see the table at neededName
 			}
 			id := controllers.TraefikID(namespace, name) + "@"
 			needer = cmp.Or(needer, c.needs.namerOf(o.Ref.Kind, namespace, name), c.needs.namerOf(o.Ref.Kind, anywhere, id))
@@ -239,7 +241,7 @@ func (c *census) neederOf(o *object) string {
 	return needer
 }
 
-// namerOf returns the needer whose values have this name for this namespace, or "".
+// namerOf looks up one name in one namespace, and returns its needer or "".
 func (n needs) namerOf(kind, namespace, name string) string {
 	isData := kind == "Secret" || kind == "ConfigMap"
 	return cmp.Or(n.names[neededName{namespace, name, isData}], n.names[neededName{anywhere, name, isData}])

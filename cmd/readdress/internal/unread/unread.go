@@ -91,7 +91,7 @@ func New(c *engine.Config, harmless Harmless) *Index {
 		named:    make(map[string][]*object),
 		attached: make(map[ingress.Source][]*object),
 	}
-	// Gather what x.add and later steps need to know about single objects.
+	// Gather facts about single objects. First the guards: objects that may restrict access, but were not loaded.
 	for _, p := range c.Set.Problems {
 		if p.Code == manifests.CodeGuard || p.Code == manifests.CodeKind && p.Severity != ingress.Note {
 			put(&x.guards, p.Source.Object())
@@ -134,8 +134,8 @@ func (x *Index) HasSame(other *Index, object ingress.Source) bool {
 	return x.Has(object) && other.Has(object) && isSame(x.objects[object], other.objects[object])
 }
 
-// A Route is the unread input of the routes that come from one rule or object, and of the objects named there,
-// such as Middlewares. Services, Secrets, classes and Gateways are only noted, for [Index.Shared] to compare.
+// A Route is the unread input of the routes that come from one rule or object, such as web's annotation. It
+// includes the Middlewares named there. What many routes share, such as a Service, is left to [Index.Shared].
 type Route struct {
 	Fields []Field
 	shared []*object
@@ -143,7 +143,7 @@ type Route struct {
 
 type routeKey struct {
 	*object
-	rule    string // such as "spec.rules[2]"; noRule, or "" for all rules
+	rule    string // which items of spec.rules count: one, as "spec.rules[2]"; none, as noRule; or all, as ""
 	limited bool   // the route has a limit on requests or connections that other paths may share
 }
 
@@ -167,17 +167,18 @@ func (x *Index) Route(s *engine.Site) *Route {
 }
 
 // Shared returns the unread input that several routes can depend on: Services, Secrets, Gateways, classes, and
-// the settings of controllers. These fields come in one list, so each key begins with what identifies its object.
+// the settings of controllers. If web routes to port 80 of the Service api, that has the unread fields of api,
+// except those of its other ports. All come in one list, so each key begins with what identifies its object.
 func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
-	// First collect the objects that the routes name, and the ports that they use of each backend.
-	served, shared := make(map[ingress.Source]bool), slices.Clone(x.global)
-	counted := make(map[*Route]bool)
+	// 1. Collect in shared the objects that the routes name, and in backends and ports the Services that they reach.
+	hasRoutes, shared := make(map[ingress.Source]bool), slices.Clone(x.global)
+	seenRoutes := make(map[*Route]bool)
 	ports, backends := make(map[*object][]int), []*object(nil)
 	for _, s := range routes {
 		source := s.Entry.Source
-		if r := x.Route(s); !counted[r] {
-			served[source.Object()] = true
-			counted[r] = true
+		if r := x.Route(s); !seenRoutes[r] {
+			hasRoutes[source.Object()] = true
+			seenRoutes[r] = true
 			shared = append(shared, r.shared...)
 		}
 		for _, service := range servicesOf(s.Entry) {
@@ -189,22 +190,21 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 			}
 		}
 	}
-	// Then add the Ingresses and HTTPProxies that have none of the routes. They may still add a canary, or set
-	// something for a host. An Ingress has no dialect if no known controller reads it.
+	// 2. Add the Ingresses and HTTPProxies that have none of the routes. They may still add a canary, or set
+	// something for a host. An Ingress without a dialect is skipped, because no known controller reads it.
 	for _, o := range x.config.Set.Objects() {
 		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
-		if !served[source] && (x.config.DialectOf(source) != "" || o.Ref.Kind == "HTTPProxy") {
+		if !hasRoutes[source] && (x.config.DialectOf(source) != "" || o.Ref.Kind == "HTTPProxy") {
 			w := x.walk(x.objects[source], "")
 			fields, shared = append(fields, prefixed(x.objects[source].locations(), w.fields)...), append(shared, w.shared...)
 		}
 	}
-	// Of a backend, only the ports that routes use are compared. If a Service is also named in another way,
-	// as for authentication, the port is not known, so all of its ports are compared.
+	// 3. If api is also named in another way, as for authentication, the port is unknown, so all ports count.
 	for _, o := range shared {
 		delete(ports, o)
 	}
-	// Last, visit each shared object once. The list grows by the objects that those name in turn. x.winners adds
-	// the annotations on which two Ingresses disagree, so that their age decides.
+	// 4. Visit each object once, with shared as a queue that grows by the objects that they name in turn.
+	// x.winners is a rare addition: if two Ingresses for a host disagree on an annotation, it matters which is older.
 	seen := make(map[*object]bool)
 	shared, fields = append(shared, backends...), append(fields, x.winners()...)
 	for i := 0; i < len(shared); i++ {
@@ -269,12 +269,12 @@ const (
 	noRule   = ruleList + "]" // selects only the fields outside spec.rules
 )
 
-// visit adds the unread fields of o and of the objects that o names. It skips other rules than the given one.
-// With withExact set, it adds the exact fields too. That is needed for a Middleware or TraefikService (see
-// reportedAtRoutes) that an unread field names, because the routes may then show only a part of that object.
+// visit adds the unread fields of o and of the objects that o names. rule is as in routeKey.
+// withExact is rare, and adds the exact fields too. It is set for a Middleware or TraefikService (reportedAtRoutes)
+// that an unread field names, because the routes may then show only a part of that object.
 func (w *walker) visit(o *object, rule string, withExact bool) {
-	// An object of a kind that [Harmless] exempts gets here if, say, it is a Knative Service with the name of a
-	// backend. If its API group is that of a proxy, it is visited anyway, because it may restrict access.
+	// Skip an object whose kind the user has declared harmless, unless it belongs to a proxy and so may restrict
+	// access. This is rare: it may get here because its name is also that of a backend.
 	if w.seen[o] || w.isExempt(o) && !matches(proxyGroups, o.Ref.Group) {
 		return
 	}
@@ -319,7 +319,7 @@ type object struct {
 	isAttached     bool              // it is a policy or endpoints, and is compared together with its targets
 	exemptible     bool              // [Harmless] can exempt its kind
 	overBudget     bool              // it makes more routes than the loader allows, so all of its spec is unread
-	leaves         map[string][]leaf // by rule, and under "" all others; nil until they are needed
+	leaves         map[string][]leaf // by item of spec.rules, with the key "" for what is in none; made on demand
 }
 
 func sourceOf(kind, namespace, name string) ingress.Source {
