@@ -37,21 +37,21 @@ type folder struct {
 	gaps           []*gap                    // of the charts and kustomizations, in order
 }
 
-// readAll reads the files under root. It fails if it finds neither a manifest nor an unrendered source of
-// routes. Otherwise a file that cannot be read is an error without Survey, and only a problem with Survey.
+// readAll reads the files under root. It fails if it finds no "input": neither a manifest nor an unrendered source
+// of routes. Without Survey it also fails for a file that cannot be read, which with Survey is only a problem.
 func (f *folder) readAll(root string) error {
 	s := f.set
-	files, errs := listFiles(f.fsys, root, f.show(root))
+	files, fatalErrs := listFiles(f.fsys, root, f.show(root))
 	// First find the charts and kustomizations, since they say which files are no manifests.
 	var kustomizations []*kustomization
 	if s.Survey {
 		kustomizations = f.findSources(files)
 	} else {
-		errs = append(errs, f.unappliedGuards(files)...)
+		fatalErrs = append(fatalErrs, f.unappliedGuards(files)...)
 	}
 	// Then read each file that is neither a mere patch nor a template of a chart.
-	var readErrs []error // returned unless Survey is set and some input is found; errs is always returned
-	var nothingFound error = &Error{Position{File: f.show(root)}, "there is no file that ends in .yaml, .yml or .json"}
+	var fileErrs []error // of the files that cannot be read; the end decides whether they are fatal
+	var errNoInput error = &Error{Position{File: f.show(root)}, "there is no file that ends in .yaml, .yml or .json"}
 	foundInput, firstProblem := false, len(s.Problems)
 	for _, file := range files {
 		if f.patches[file] && f.resources[file] == nil || f.addToChart(file) {
@@ -59,20 +59,20 @@ func (f *folder) readAll(root string) error {
 		}
 		firstOfFile, objects := len(s.Problems), len(s.objects)
 		err := f.read(file)
-		f.addUnlisted(file, s.objects[objects:]) // for diff: the objects that their kustomization does not list
-		f.addLooseFile(file)                     // for diff: a file without objects may hold the values of a chart
-		if other, ok := errors.AsType[*notManifestError](err); ok {
-			nothingFound = other.err
+		f.addUnlisted(file, s.objects[objects:])                    // for diff: the objects that their kustomization does not list
+		f.addLooseFile(file)                                        // for diff: a file without objects may hold the values of a chart
+		if other, ok := errors.AsType[*notManifestError](err); ok { // such as package.json
+			errNoInput = other.err
 			if !other.empty {
 				s.reportError(ingress.Note, CodeKind, ingress.Source{}, &Error{other.err.Position, "the file is skipped: it is not a Kubernetes manifest"})
 			}
-		} else if err != nil {
+		} else if err != nil { // a broken file, or a template outside a chart
 			foundInput = f.skip(file, err) || foundInput
-			readErrs = append(readErrs, err)
-		} else {
+			fileErrs = append(fileErrs, err)
+		} else { // a manifest
 			foundInput = true
 			if s.Survey {
-				f.review(file, s.Problems[firstOfFile:])
+				f.relateObjects(file, s.Problems[firstOfFile:])
 			}
 		}
 	}
@@ -85,26 +85,25 @@ func (f *folder) readAll(root string) error {
 	}
 	f.reportUnknown(kustomizations)
 	f.recordDepartures(kustomizations, files)
-	// Filter only the problems of this directory, which begin at firstProblem.
-	s.Problems = s.Problems[:firstProblem+len(f.withoutSourceNotes(s.Problems[firstProblem:]))]
-	if !foundInput && readErrs == nil {
-		errs = append(errs, nothingFound)
+	s.Problems = s.Problems[:firstProblem+len(f.withoutSourceNotes(s.Problems[firstProblem:]))] // filters in place
+	if !foundInput && fileErrs == nil {
+		fatalErrs = append(fatalErrs, errNoInput)
 	} else if !foundInput || !s.Survey {
-		errs = append(errs, readErrs...)
+		fatalErrs = append(fatalErrs, fileErrs...)
 	}
-	return errors.Join(errs...)
+	return errors.Join(fatalErrs...)
 }
 
 // unappliedGuards returns an error for each kustomization that may add a guard. Kustomizations are not
 // applied, so its resources would be served without that guard.
-func (f *folder) unappliedGuards(files []string) (errs []error) {
+func (f *folder) unappliedGuards(files []string) (fatalErrs []error) {
 	sources := folder{set: new(Set), fsys: f.fsys, around: f.around, show: f.show}
 	for _, k := range sources.findSources(files) {
 		if k.guards {
-			errs = append(errs, &Error{k.Position, "the kustomization restricts access but is not applied: use the output of kubectl kustomize " + shellWord(path.Dir(k.Position.File))})
+			fatalErrs = append(fatalErrs, &Error{k.Position, "the kustomization restricts access but is not applied: use the output of kubectl kustomize " + shellWord(path.Dir(k.Position.File))})
 		}
 	}
-	return errs
+	return fatalErrs
 }
 
 // withoutSourceNotes removes, in place, the notes that a kustomization or a file beside Chart.yaml is no
@@ -196,7 +195,7 @@ func (f *folder) skip(file string, err error) (isSource bool) {
 	if cause, ok := errors.AsType[*Error](err); ok {
 		g.Position, g.Detail = cause.Position, cause.Detail
 	}
-	g.skip(list)
+	g.skip(list) // makes the gap a warning if a sketch matters, and otherwise leaves it a note
 	switch {
 	case !f.set.Survey:
 		f.set.salvageSketches(name, list)
@@ -212,13 +211,14 @@ func (f *folder) skip(file string, err error) (isSource bool) {
 		f.set.salvageSketches(name, list)
 	}
 	f.set.addGap(g)
-	return g.Severity == ingress.Warning
+	return g.Severity == ingress.Warning // only a template or a file with variables can still be a warning
 }
 
-// review finishes a file that was read with Survey, and that has caused the given problems.
-func (f *folder) review(file string, problems []Problem) {
+// relateObjects records what kustomizations may still do to the objects of a file that was read with Survey. If
+// prod/kustomization.yaml lists the file and sets namespace: prod, its objects are "moved" by that kustomization.
+func (f *folder) relateObjects(file string, problems []Problem) {
 	objects := f.set.byFile[f.show(file)]
-	// A repository has other YAML too. If nothing in the file matters, the problems of such documents become notes.
+	// First, a side job. The file may be unrelated YAML, so if nothing in it matters, such problems become notes.
 	if !slices.ContainsFunc(objects, (*surveyed).matters) {
 		isData := !slices.ContainsFunc(objects, func(o *surveyed) bool { return !o.isData() })
 		for i := range problems {
@@ -227,8 +227,8 @@ func (f *folder) review(file string, problems []Problem) {
 			}
 		}
 	}
-	// Relate the objects to k, the kustomization that lists the file. k.patcher and k.mover are k itself or a
-	// kustomization that includes k: the one that patches routes, and the one that sets names or a namespace.
+	// k is the kustomization that lists the file. k.patcher and k.mover are k itself or a kustomization that
+	// includes k: the one that patches routes, and the one that sets names or a namespace.
 	k := f.resources[file]
 	dirs := dirsOf(file, k)
 	for _, o := range objects {
@@ -255,7 +255,7 @@ func (f *folder) review(file string, problems []Problem) {
 		} else if !o.hasNamespace { // Flux and Argo CD can set a namespace from outside
 			o.movedBy = &k.gap
 		}
-		// To follow references, record the namespaces and names that the object may have once rendered.
+		// The readdress tool follows references, so tell it the namespaces and names that o may have once rendered.
 		o.document.Listed, o.document.Destination, o.document.Namespaces = true, to.only(), to.namespacesOf(o)
 		o.document.Moved = o.movedBy != nil || !slices.Equal(o.document.Namespaces, []string{o.Ref.Namespace})
 		f.set.place(o)

@@ -73,8 +73,11 @@ func (s *Set) addGap(g *gap) {
 }
 
 // addName records that an object exists in some namespace, so that gapHiding can explain why a reference misses
-// it. g is the gap that hides or moves the object, or nil if it is read as it is. The first gap for a name stays.
-// The name is "" if it is not known. Ingresses are left out, because nothing refers to one by name.
+// it. Ingresses are left out, because nothing refers to one by name. The first gap for a key of s.names stays:
+//
+//	{"Service", "api"}: nil  api is read as it is
+//	{"Service", "api"}: g    api is in the unrendered source g, or g moves it
+//	{"Service", ""}: g       g has a Service whose name is not known
 func (s *surveyState) addName(kind, name string, g *gap) {
 	for _, name := range controllers.Spellings(kind, name) {
 		if key := [2]string{kind, name}; s.names[key] == nil && kind != "Ingress" {
@@ -83,7 +86,6 @@ func (s *surveyState) addName(kind, name string, g *gap) {
 	}
 }
 
-// put sets an element of a map that may be nil.
 func put[K comparable, V any](m *map[K]V, key K, value V) {
 	if *m == nil {
 		*m = make(map[K]V)
@@ -156,7 +158,8 @@ func (o *Object) mayHavePlaceholders() bool {
 	return bytes.Contains(o.JSON, []byte("${")) || bytes.Contains(o.JSON, []byte("{{"))
 }
 
-// placeholder matches an action of a Helm template, or a variable that is not escaped.
+// placeholder matches an action of a Helm template, or a variable, even an escaped one such as $${DOMAIN}.
+// In ${domain:=default}, the first group is the name domain, and the second is the rest, :=default.
 var placeholder = regexp.MustCompile(`\{\{-?\s*(?:[.$]|include|tpl|template)|\$+\{([A-Za-z_]\w*)([^{}]{0,64})\}`)
 
 // nameFields are the fields in which even a lower-case ${name} is taken for a variable of Flux. Elsewhere it
@@ -170,8 +173,8 @@ func (s *Set) findPlaceholders(o *surveyed, key string, n *document.Node) {
 	}
 	for _, m := range placeholder.FindAllStringSubmatchIndex(n.Text(), -1) {
 		text, name := n.Text()[m[0]:m[1]], n.Text()[max(m[2], 0):max(m[3], 0)]
-		// Each of these counts: a Helm action (name is empty), ${DOMAIN}, ${domain:=default} (the second group,
-		// m[4]:m[5], has text), and any variable in a field for names or address ranges. $${DOMAIN} is escaped.
+		// m[2]:m[3] is the first group and m[4]:m[5] the second. These count, unless they are escaped: a Helm action
+		// (name is empty), ${DOMAIN}, ${domain:=default}, and any variable in a field for names or address ranges.
 		counts := name == strings.ToUpper(name) || m[5] > m[4] || slices.Contains(nameFields, key) || strings.HasSuffix(key, "-range")
 		if counts && !strings.HasPrefix(text, "$$") {
 			s.addPlaceholder(o, Position(o.file.PositionIn(n, m[0])), text)
@@ -210,10 +213,10 @@ func (s *surveyState) objectAt(at Position) *surveyed {
 	return nil
 }
 
-// Attribute returns what to tell a person in place of p, which is a problem of the Set
-// or of its translation. If p may be gone once the sources are rendered, that is the
-// problem that says how to render them, as a warning at least. A Service that a chart
-// may provide is only worth a note. Otherwise, and always without Survey, it returns p.
+// Attribute returns what to tell a person in place of p, which is a problem of the Set or of its translation. If
+// p may be gone once the sources are rendered, that is the problem that says how to render them, as a warning at
+// least. A Service that a chart may provide is only worth a note, as is a Namespace whose name may not be final.
+// Otherwise, and always without Survey, it returns p.
 func (s *Set) Attribute(p Problem) Problem {
 	o := s.objectAt(p.Position)
 	if o == nil || p.Severity == ingress.Note || p.Code == CodeUnrendered {
@@ -225,19 +228,19 @@ func (s *Set) Attribute(p Problem) Problem {
 	case g != nil:
 		p = g.Problem
 		p.Severity = min(p.Severity, ingress.Warning) // a lower value is more severe
-	case p.Code == ingress.CodeUnknownService && (s.installsCharts || s.names[[2]string{"Service"}] != nil):
-		// A chart is installed, or an unread document is a Service of unknown name.
+	case p.Code == ingress.CodeUnknownService && (s.installsCharts || s.names[[2]string{"Service"}] != nil): // of unknown name
 		p.Severity, p.Status = ingress.Note, 0
 		p.Detail = fmt.Sprintf("there is no Service %s in namespace %s among these files, but one of their charts may provide it", p.Missing.Name, p.Missing.Namespace)
 	}
 	return p
 }
 
-// gapBehind returns the gap from which a problem of o may follow, or nil.
+// gapBehind returns the gap from which a problem of o may follow, or nil. The first line of the first case is the
+// usual one. Each of the others is a separate way in which rendering can mend a problem.
 func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
 	refusal, _ := errors.AsType[*gateway.ParentError](p.Err)
 	switch {
-	case o.placeholderLines[p.Position.Line] && isAboutValue(p), // the faulty value has a placeholder, as in the example
+	case o.placeholderLines[p.Position.Line] && isAboutValue(p), // the faulty value has a placeholder, as host: ${DOMAIN}
 		o.placeholderLines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || quotesPlaceholder(p)), // a placeholder has spoiled o or a reference
 		p.Code == ingress.CodeUnmatched && o.placeholderLines[o.Locate("spec.ingressClassName").Line]:         // the class has a placeholder
 		return o.placeholderGap

@@ -112,8 +112,8 @@ func (b *ingressBuild) certificateFor(name string) *tls.Certificate {
 	return cmp.Or(b.byNamespace[b.owner(name)].Lookup(name), b.certificates.Lookup(name))
 }
 
-// loadCertificate returns the certificate in a Secret, or nil. Errors are reported for from, the object that
-// names the Secret. A Secret that has been damaged keeps its last good certificate until it is deleted.
+// loadCertificate returns the certificate in a Secret, or nil. Errors are reported for from, which names the Secret.
+// A damaged Secret keeps its last good certificate until it is deleted or the controller restarts.
 func (c *controller) loadCertificate(b *ingressBuild, from key, secretName string) *tls.Certificate {
 	if secretName == "" {
 		return nil
@@ -132,8 +132,8 @@ func (c *controller) loadCertificate(b *ingressBuild, from key, secretName strin
 	return certificate
 }
 
-// addCertificate offers a certificate, which may be nil, for some hosts. If no hosts are given, it offers
-// the certificate for its own DNS names.
+// addCertificate offers a certificate for some hosts, or else for its own DNS names. Add ignores a nil certificate,
+// and an offer for a host that has a certificate already.
 func (b *ingressBuild) addCertificate(namespace string, certificate *tls.Certificate, hosts ...string) {
 	store := &b.certificates
 	if b.byNamespace != nil {
@@ -151,8 +151,7 @@ func (b *ingressBuild) addCertificate(namespace string, certificate *tls.Certifi
 	}
 }
 
-// checkCertificates reports the TLS hosts whose handshakes will fail although no
-// Secret is missing or invalid.
+// checkCertificates reports the TLS hosts whose handshakes will fail although no Secret is missing or invalid.
 func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 	for _, item := range in.TLS {
 		own := b.bySecret[parseKey(secrets, in.Namespace, item.Secret)]

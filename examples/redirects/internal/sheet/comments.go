@@ -1,15 +1,15 @@
 package sheet
 
-// This file tells comments from rows that merely begin with "#". The line "#12,/old,/new" is a redirect under the
-// header "id,from,to", but a comment under "from,to". So the columns decide, yet comments must not influence the
-// choice of the columns. Hence there are two passes. setCommentsAside first removes the likely comments. Once the
-// columns are known, settleComments decides on every line anew:
+// This file tells comments from rows that merely begin with "#". The line "#12,/old,/new" is a comment under the
+// header "from,to". Under "id,from,to" it is a redirect, and #12 is its "label". So the columns decide, yet comments
+// must not influence the choice of the columns. Hence there are two passes. setCommentsAside guesses, and hides most
+// likely comments from that choice. Once the columns are known, settleComments asks isComment about every line:
 //
-//	line            likely comment  under "from,to"  under "id,from,to"
-//	# a remark      yes             comment          comment
-//	#/old,/new      yes             comment          comment
-//	#N/A,/old,/new  yes             comment          redirect
-//	#12,/old,/new   no              comment          redirect
+//	line            isLikelyComment  isAlwaysComment  mayHaveLabel  isComment under "id,from,to"
+//	# a remark      yes              yes              no            yes
+//	#/old,/new      yes              yes              no            yes
+//	#N/A,/old,/new  yes              no               yes           no
+//	#12,/old,/new   no               no               yes           no
 
 import (
 	"cmp"
@@ -21,9 +21,8 @@ import (
 
 func (r row) startsWithHash() bool { return strings.HasPrefix(r.cell(0), "#") }
 
-// isLikelyComment reports whether r begins with "#", other than in a column of its own that numbers
-// or labels the rows, as in "#,from,to" and "#12,/old,/new". A first cell with a slash is not taken for a
-// label, because it may be an address.
+// isLikelyComment is the guess: r begins with "#", and that is not plainly a label, as in "#12,/old,/new", or
+// the title of the labels, as in "#,from,to". A first cell with a slash, such as #N/A, may be an address instead.
 func (r row) isLikelyComment() bool {
 	first := r.cell(0)
 	isNumbering := first == "#" && r.count(isFilled) > 2
@@ -36,21 +35,21 @@ func (r row) hasAddressAfterHash() bool {
 	return slices.ContainsFunc(strings.Fields(strings.TrimLeft(r.cell(0), "#")), IsAddress)
 }
 
-// isCommentedOut reports whether r is a comment whatever the columns are, as "# a remark" and "#/old,/new" are.
-func (r row) isCommentedOut() bool {
+// isAlwaysComment reports whether r is a comment whatever the columns are: a space or an address follows the "#".
+func (r row) isAlwaysComment() bool {
 	text := strings.TrimLeft(r.cell(0), "#")
 	hasSpace := strings.IndexFunc(text, unicode.IsSpace) == 0
 	return r.isLikelyComment() && (hasSpace || IsAddress(text))
 }
 
-// mayBeRedirect reports whether a likely comment may be a label and a redirect, as "#N/A,/old,/new" may.
-func (r row) mayBeRedirect() bool {
+// mayHaveLabel reports whether r, which begins with "#", may be a label followed by a redirect.
+func (r row) mayHaveLabel() bool {
 	addresses := r.count(IsAddress)
 	hasRedirect := addresses >= 2 || addresses == 1 && r.count(isGone) > 0 // a 410 (Gone) needs no new address
-	return hasRedirect && !r.isCommentedOut() && !r.hasAddressAfterHash()
+	return hasRedirect && !r.isAlwaysComment() && !r.hasAddressAfterHash()
 }
 
-// setCommentsAside moves the likely comments from f.rows to f.comments.
+// setCommentsAside moves the likely comments from f.rows to f.comments, with two exceptions.
 func (f *file) setCommentsAside() {
 	all := f.rows
 	nonComments := slices.DeleteFunc(slices.Clone(all), row.isLikelyComment)
@@ -64,9 +63,9 @@ func (f *file) setCommentsAside() {
 	}
 	f.rows = nil
 	for _, r := range all {
-		// A possible redirect stays too, unless other rows show that the first column has addresses and not labels.
-		mayShowColumns := !beginsWithAddresses && r.line > headerLine && r.mayBeRedirect()
-		if r.isLikelyComment() && r.line != headerLine && !mayShowColumns {
+		// A row such as "#N/A,/old,/new" stays too. But if other rows begin with addresses, there are no labels.
+		helpsToFindColumns := !beginsWithAddresses && r.line > headerLine && r.mayHaveLabel()
+		if r.isLikelyComment() && r.line != headerLine && !helpsToFindColumns {
 			f.comments = append(f.comments, r)
 		} else {
 			f.rows = append(f.rows, r)
@@ -102,13 +101,13 @@ func (c columns) isComment(r row) bool {
 	switch {
 	case !r.startsWithHash():
 		return r.cells == nil // a comment that was no valid CSV has been kept without its cells
-	case r.isCommentedOut():
+	case r.isAlwaysComment():
 		return true
-	case c.to == 0 && isRemoved: // as in "#N/A,/old,410" under "to,from,status": a 410 needs no new address
+	case c.to == 0 && isRemoved: // rare: "#N/A,/old,410" under "to,from,status": a 410 needs no new address
 		return r.hasAddressAfterHash()
-	case c.isRead(0): // no address or status begins with "#"
+	case c.isRead(0): // as under "from,to": no address or status begins with "#"
 		return true
 	}
-	// The first column is not read, so a row that has a whole redirect in the other columns is in force.
+	// As under "id,from,to", the first column is not read. So a whole redirect in the other columns is in force.
 	return r.isLikelyComment() && !isMoved && !isRemoved
 }
