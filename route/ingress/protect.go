@@ -48,6 +48,10 @@ import (
 // of its entries. If any of these limits leaves a guard unchecked, all routes of the host that lead
 // to its Service answer 500.
 //
+// If a host has an open route of its own for a path that is protected elsewhere, some requests may miss that
+// route. They stay open if the broader route matches only a part of the path, as /.*\.php does, or if the
+// search for them exceeds a further limit.
+//
 // others are the entries of other tables, such as HTTPRoutes beside Ingresses. Their paths are
 // protected after those of t and of t.Outside. If site.Join combines the tables, a request goes to
 // the original entry in the other table rather than to its closed copy in t.
@@ -114,7 +118,7 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 		if h.work > maxWork || h.unchecked != nil {
 			p.closeHost(h)
 		}
-		// Collect the new entries. Step 1 has returned some, and left the others in an insertedBefore.
+		// Collect the new entries: those that closeDetours has returned, and those it has put before a route.
 		for _, r := range slices.Concat(h.list, additions) {
 			if !r.IsClosed() { // if closeHost has closed r, the copies of r must not forward either
 				additions = append(additions, r.insertedBefore...)
@@ -351,7 +355,6 @@ func (g *candidate) withDecoded() []*candidate {
 	return list
 }
 
-// addGuard records g under each of its targets, both for its own host and for everyHost.
 func (p *protector) addGuard(g *candidate) {
 	list := g.withDecoded()
 	for to := range g.targets {

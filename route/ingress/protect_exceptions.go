@@ -1,19 +1,19 @@
 package ingress
 
 // This file decides whether an open /admin/logo beside a guarded /admin stays open under other hosts. The guard
-// is g, and its host is g.home. Where a broader route of another host (the detour) leads to the Service of g,
-// Protect adds a closed copy of g (the stand-in). No more may stay open there than under g.home, so the order
-// under g.home decides:
+// is g, and its host is g.home. A route "exposes" g if it forwards to the Service of g without all of its guards.
+// Where the / of another host does so (a "detour"), Protect adds a closed copy of g (a "stand-in"). No more may
+// stay open there than under g.home, so the order under g.home decides:
 //
 //	g.home                  the other host, which had only /
 //	/admin/logo, /admin     /admin/logo (a copy of /), /admin (the stand-in), /
 //	/admin, /admin/logo     /admin (the stand-in), /
 //
-// In the first row, /admin/logo is an open exception (isOpenExceptionTo), and copyException makes the copy. In
-// the second it loses to g (losesTo), for example by its priority. If the other host is an alias, it may have a
-// copy of that losing route already. That is a false exception (isFalseException), which the stand-in must precede.
+// In the first row, /admin/logo is an open exception: isOpenExceptionTo finds it, and copyException copies it.
+// In the second it loses to g (losesTo), for example by its priority.
 //
-// A route exposes g if it forwards to the Service of g without all of its guards.
+// The functions from isFalseException to mayComeFrom are for a rare case. In the second row, the other host may
+// have a copy of /admin/logo already, as an alias does. The stand-in must precede that "false exception".
 
 import (
 	"cmp"
@@ -29,7 +29,7 @@ func (c *candidate) isOpenExceptionTo(g, detour *candidate) bool {
 	if !c.Exposes(g.Entry) || detour.WeakerThan(c.Entry) || !c.isExceptionTo(g) || c.losesTo(g) {
 		return false
 	}
-	// Nor is c open if its translator has put a closed entry beside it, because the real controller tries g first.
+	// Rare: c is not open if its translator has closed the same path, because the real controller tries g first.
 	isClosedPart := func(s *candidate) bool {
 		return s.Closed == CodeBypass && s.Pattern.Path == c.Pattern.Path && s.Policies.Guarded() && s.Policies.Covers(g.Policies)
 	}
@@ -39,9 +39,9 @@ func (c *candidate) isOpenExceptionTo(g, detour *candidate) bool {
 // losesTo reports whether g is tried before c, a route of the same host, once Protect has ordered that host.
 func (c *candidate) losesTo(g *candidate) bool {
 	if g.isRival != nil {
-		return false // g only approximates a malformed guarded path, so isRivalOf decides instead
+		return false // rare: the path of g is malformed and only approximated, so isRivalOf decides
 	}
-	// Only routes in the same table have an order. Each kind of object has a table, and an unserved g has none.
+	// Only routes in one table have an order. Each kind of object has a table; a rejected (unserved) g is in none.
 	inOneTable := c.Source.Kind == g.Source.Kind && !g.isUnserved()
 	if !inOneTable || !overlap.CanMeet(&c.When, &g.When) {
 		return false
@@ -68,9 +68,10 @@ func (p *protector) isFalseException(r *candidate, guards ...*candidate) bool {
 
 // copiesLosingRoute reports whether r is a copy of a route that would lose to g under the host of g.
 func (p *protector) copiesLosingRoute(r, g *candidate) bool {
-	if g.isUnserved() { // g is in no table, but would come before the routes inherited from a wider host
+	// An unserved /admin of a.example is in no table, but would come before any route copied from *.example.
+	if g.isUnserved() {
 		from, isCopy := p.inherited[r.Entry], p.isInherited(r)
-		if r.original != nil {
+		if r.original != nil { // Protect has made the copy, and not a translator
 			from, isCopy = r.original.home.name, true
 		}
 		return isCopy && hostname.IsWider(from, g.home.name)
@@ -124,16 +125,17 @@ func (c *candidate) schemeBeside(g *candidate) string {
 // forward. Such a copy has the guards of its detour only to serve requests as before, and protects nothing.
 func (c *candidate) isExceptionCopy() bool { return c.home == nil && c.forwards() }
 
-// copyException returns a route for h that gives the requests of the exception inner to detour, or nil if
-// there are none or that would be unsafe. If scheme is set, the route is only for that scheme.
+// copyException returns a route for h that has the path of the exception inner (/admin/logo) and forwards as
+// detour does. It returns nil if the copy would get no requests or be unsafe. A scheme limits the copy to it.
 func (h *hostRoutes) copyException(inner, detour *candidate, scheme string) *candidate {
 	if scheme != "" && detour.When.Scheme == otherScheme[scheme] {
 		return nil
 	}
 	copied := h.countedCopyOf(inner, *detour.Entry)
 	copied.When.Scheme = cmp.Or(scheme, copied.When.Scheme)
-	// The copy matches all of /admin/logo, even if detour is only /.*\.php. So it could open a further guard g
-	// to which inner loses. If no case of the switch fits, detour itself exposes g, and closeDetours closes g.
+	// Usually the copy is now finished. The loop is for a rare case: inner wins over /admin, but loses to a second
+	// guard, which is g from here on. The copy matches all of /admin/logo even if detour is only /.*\.php, so it
+	// could open g. If detour is broader than g or crosses it, no case fits, and g gets its own stand-in anyway.
 	for g := range inner.home.index().Near(inner.Beginning()) {
 		h.work++
 		if inner.isDuplicateOf(g) {
@@ -144,10 +146,10 @@ func (h *hostRoutes) copyException(inner, detour *candidate, scheme string) *can
 			continue
 		}
 		switch relation := g.Compare(&detour.Path); {
-		case g.Covers(&inner.Path) && !g.isConditional(): // g, such as a guarded /, leaves nothing to inner
+		case g.Covers(&inner.Path) && !g.isConditional(): // g is a guarded /, which leaves nothing to inner
 			return nil
-		case detour.Covers(&inner.Path): // detour is /, so the copy forwards nothing new
-		case relation == overlap.Apart: // g is the Exact /admin/logo/raw, which only the copy leads to
+		case detour.Covers(&inner.Path): // detour is /, so the copy forwards nothing new and is safe
+		case relation == overlap.Apart: // g is the Exact /admin/logo/raw, which only the copy reaches: close it
 			standIn := h.countedCopyOf(g, Entry{Closed: CodeBypass})
 			standIn.standIn(g, copied)
 			copied.putBefore(standIn, standIn.When)

@@ -29,7 +29,6 @@ const (
 	gapWorkPerWork = 8 // by how much each of the other comparisons for the host raises the budget
 )
 
-// payForGaps charges work to that budget, and reports whether it has sufficed.
 func (h *hostRoutes) payForGaps(work int) bool {
 	h.gapWork += work
 	return h.gapWork <= freeGapWork+gapWorkPerWork*h.work
@@ -139,7 +138,7 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 	}
 	for e := range h.index().Near(g.Beginning()) {
 		h.gapWork++
-		isShadowed := e.rank > r.rank && e.Exposes(g.Entry) && !r.WeakerThan(e.Entry)
+		isShadowed := e.rank > r.rank && e.Exposes(g.Entry) && !r.WeakerThan(e.Entry) // findGaps has had h ranked
 		if isShadowed && (e.isExceptionTo(g) || g.Compare(&e.Path) == overlap.Same) {
 			stayOpen = append(stayOpen, e)
 		}
@@ -170,7 +169,6 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 	p.report(h, g, r)
 }
 
-// putBefore gives c, which is a new route, its conditions and its place directly before r.
 func (r *candidate) putBefore(c *candidate, when route.Conditions) {
 	c.When = when
 	r.insertedBefore = append(r.insertedBefore, c)

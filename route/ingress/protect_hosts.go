@@ -14,20 +14,21 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-// This file keeps a path that is protected (guarded or closed) in one place from being open in another. Suppose
-// that www.shop.example is an alias, which serves the Service of shop.example under a second name:
+// This file keeps a path that is protected (guarded or closed) under one host from being open under another.
+// Here www.shop.example is an alias, which serves the Service of shop.example under a second name:
 //
 //	shop.example               /admin/logo, /admin (guarded), /
 //	www.shop.example, before   /
 //	www.shop.example, after    /admin/logo (a copy of /), /admin (closed), /
 //
-// The / of the alias is a detour: it takes /admin to the Service without meeting the guard. The closed copy of
-// /admin is a stand-in. The open /admin/logo is an exception to the guard, and stays open under the alias too.
-// Detours also arise if the guard is for one scheme only, in another table, or unserved (in no table at all).
+// The / of the alias "exposes" /admin: it forwards to the same Service without the guard. It is a "detour",
+// because it also gets the requests for /admin. The closed copy of /admin is a "stand-in". The open /admin/logo
+// is an "exception" to the guard, and stays open. Start at closeDetours, where h is the host that is checked
+// (the alias), g a protected route (/admin), g.home the host of g, and r a route of h.
 //
-// The entry point is closeDetours. It gets the guards to check from guardsNear, and calls detour for each.
-// h is the host that is checked, g a protected route, g.home the host of g, and r a route of h. r exposes g if
-// it forwards to the Service of g without all of its guards. A dialect translates for one Ingress controller.
+// The rest is for rarer detours, which can wait for a second reading: around a guard that is for one scheme
+// only, that is in another routing table (each kind of object has its own), or that is "unserved" (in no
+// table, as when its object was rejected). A dialect is the translator for one Ingress controller.
 
 // findAliases looks for Ingress paths that a dialect has repeated under further hosts. The first
 // host of a path is the one that it was written for.
@@ -83,12 +84,12 @@ func wildcardsOf(host string) iter.Seq[string] {
 	}
 }
 
-// guardsNear iterates over the protected entries for which h may have a detour. They lead to a
-// Service that a route of h leads to as well, and their host is related to h: it is h itself, a host
-// of which h is an alias, a wildcard over either, or no host. If h has the rules without a host, any
-// host is related.
+// guardsNear iterates over the protected routes for which h may have a detour. They share a Service with h, and
+// their host is h itself, a host of which h is an alias, a wildcard over either, or no host. If h has the rules
+// without a host, the routes of every host count.
 //
-// The work that the loop's body does is charged to the namespace of each entry.
+// It also enforces the limits on work. What the caller does with g is charged to the namespace of g. Once that
+// is past a limit, its guards under other hosts are skipped, and h later closes all routes to their Service.
 func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 	hosts := []string{everyHost}
 	if h.name != "" {
@@ -130,8 +131,8 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 // requestsMeet reports whether the requests for h meet g itself, so that there is no detour around it.
 // A guard for one scheme does not count, because the requests with the other scheme pass it by.
 func (p *protector) requestsMeet(h *hostRoutes, g *candidate) bool {
-	// The table of Ingresses is asked first. But it tries only one host, so an Ingress for a.example can hide
-	// a g of *.example (protect_hidden.go).
+	// Rare: the table of Ingresses is asked before that of h, so requests meet g there. But it tries only one
+	// host, so an Ingress for a.example can hide a g of *.example (protect_hidden.go).
 	inEarlierTable := h.sharesWith(g) && g.Source.Kind == "Ingress" && !p.isHidden(h, g)
 	isTried := (g.home == h || inEarlierTable) && !g.isUnserved()
 	guardsOneScheme := g.When.Scheme != "" && g.Policies.Guarded()
@@ -145,8 +146,7 @@ func (p *protector) isPastLimit(h *hostRoutes, namespace string) bool {
 
 func (h *hostRoutes) cost() int { return h.work + workPerCopy*h.copies }
 
-// skip records that the guards of a target have not been checked against h. closeHost then closes
-// the routes of h that lead to it.
+// skip records that the guards of a target (a Service or an address) have not been checked against h.
 func (h *hostRoutes) skip(to Target) {
 	if h.unchecked == nil {
 		h.unchecked = make(map[Target]bool)
@@ -154,8 +154,7 @@ func (h *hostRoutes) skip(to Target) {
 	h.unchecked[to] = true
 }
 
-// sharesWith reports whether g has the same host as h but is in another table, as an HTTPRoute is
-// beside an Ingress.
+// sharesWith reports whether g has the host of h but is in another table, as an HTTPRoute beside an Ingress.
 func (h *hostRoutes) sharesWith(g *candidate) bool {
 	return g.home.name == h.name && g.Source.Kind != h.list[0].Source.Kind
 }
@@ -178,8 +177,7 @@ func (h *hostRoutes) targets(yield func(Target, *candidate) bool) {
 }
 
 // closeDetours returns the entries to add to h: first the copies for exceptions (/admin/logo), and then the
-// stand-ins (/admin). If h has an open /admin of its own, that stays open. Only the requests that pass it by,
-// which are called gaps, are then closed (protect_gaps.go).
+// stand-ins (/admin). For each guard it finds a detour, closes the path, and reopens the exceptions.
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	var forExceptions, newStandIns []*candidate
 	var ownPaths []ownPath
@@ -191,7 +189,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 		}
 		key := h.matchOf(g)
 		detour, scheme, own := p.detour(h, g, standIns[key])
-		if own != nil { // h has a route of its own for the path, and detour is nil
+		if own != nil { // rare: h has an open /admin too, so close only the requests that miss it (protect_gaps.go)
 			ownPaths = append(ownPaths, *own)
 			for _, gap := range p.findGaps(h, *own, &g.Path) {
 				p.closeGap(h, g, gap)
@@ -230,7 +228,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			}
 		}
 	}
-	// An own /admin settles only one alternative of a guarded /(admin|metrics), so check the others too.
+	// Rare: an open /admin of h settles only one alternative of a guarded /(admin|metrics). Check the others.
 	h.gapWork = 0 // this search gets a fresh budget
 	for _, own := range ownPaths {
 		p.closeAlternatives(h, own)
@@ -238,7 +236,8 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	return append(forExceptions, newStandIns...)
 }
 
-// standIn makes c stand in for g. c gets the Services of g as invalid backends, so that it is put before detour.
+// standIn records that c stands in for g. The Services of g become its invalid backends, so that ordering
+// sees that detour exposes c, and puts c first.
 func (c *candidate) standIn(g, detour *candidate) {
 	c.standsFor = append(c.standsFor, g)
 	for _, b := range g.Backends {
@@ -310,7 +309,6 @@ func (h *hostRoutes) matchOf(c *candidate) match {
 	return match{route.Pattern{Host: h.name, Path: c.Pattern.Path, Type: c.Pattern.Type}, when.Key()}
 }
 
-// countedCopyOf is copyOf for a route that counts against the limit on work.
 func (h *hostRoutes) countedCopyOf(c *candidate, e Entry) *candidate {
 	h.copies++
 	return h.copyOf(c, e)
@@ -334,15 +332,17 @@ func (h *hostRoutes) copyOf(c *candidate, e Entry) *candidate {
 
 var otherScheme = map[string]string{"http": "https", "https": "http"}
 
-// detour looks for a route of h that would take requests for the path of g, such as /admin, to its Service.
-// standIn is the stand-in that the path has already, or nil. There are three outcomes:
+// detour looks for a route of h that would take the requests for g, the guarded /admin, to its Service:
 //
-//   - A route, such as /, which needs a stand-in before it. scheme is usually empty. But if h has inherited g
-//     from a wider host for https alone, only http needs the stand-in, and scheme is "http"; and vice versa.
-//   - An ownPath, if h has both / and an /admin that its author meant to be open.
-//   - Neither, if h has no detour.
+//	h has                       results
+//	/                           /, scheme, nil
+//	/ and an open /admin        nil, "", an ownPath that lists both
+//	/shop, or a guarded /admin  no route and no ownPath
+//
+// scheme is usually empty. It is "http" if h has inherited g for https alone, so that only http needs a stand-in,
+// and vice versa. standIn is the stand-in that an earlier guard of the same path has got, or nil.
 func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, _ *ownPath) {
-	// First find the schemes for which h needs no stand-in. The scheme "" stands for both.
+	// The first loop looks for routes that protect /admin under h already. The scheme "" stands for both.
 	protectedSchemes := make(map[string]bool)
 	var redirect *candidate // a route that redirects all requests for the path
 	for r := range h.index().Near(g.Beginning()) {
@@ -351,7 +351,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 			redirect = r
 		}
 		if r.isPlainTwinOf(g) {
-			protectedSchemes["http"] = true // it is open on purpose
+			protectedSchemes["http"] = true // rare: http is open on purpose, and so needs no stand-in either
 		}
 		if r.Pattern.Path == g.Pattern.Path && r.actsAsStandInFor(g) && h.matchOf(r) == h.matchOf(g) {
 			protectedSchemes[r.When.Scheme] = true // h has a protected /admin of its own
@@ -366,9 +366,9 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	if standIn != nil && standIn.When.Scheme != "" {
 		standIn = nil // it covers only one scheme, and g may need the other
 	}
-	// Then classify the routes that expose g.
+	// The second loop classifies the routes that expose g. Those in an empty case are harmless.
 	var broader, samePath []*candidate
-	var accident *candidate // a route that is not broader than g, but opens its path although nobody meant that
+	var accident *candidate // a route that is not broader than g, but opens /admin although nobody meant that
 	for r := range h.index().Near(g.Beginning()) {
 		if protectedSchemes[r.When.Scheme] || !r.Exposes(g.Entry) {
 			continue
@@ -379,22 +379,22 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 			continue
 		}
 		switch relation := g.Compare(&r.Path); {
-		case r.hasOwnPartsLike(g): // the path of r has closed entries of its own for what g closes
+		case r.hasOwnPartsLike(g): // rare: the path of r has closed entries of its own for what g closes
 		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g), r.isRivalOf(g):
-			// r is / (g is Narrower) or /.*\.php (Crossing). The other two tests hold if g stands for guards
-			// whose paths are not known exactly. Then even a more specific r counts as broader.
+			// The usual case: r is / (g is Narrower) or /.*\.php (Crossing). The other two tests are rare. They
+			// hold if the paths that g should protect are not known exactly, so that no r is an exception.
 			broader = append(broader, r)
-		case p.isFalseException(r, g): // r is a copy of a route that loses to g under the host of g
+		case p.isFalseException(r, g): // rare: r is a copy of a route that loses to g under g.home
 			accident = cmp.Or(accident, r)
 		case relation == overlap.Apart, relation == overlap.Wider, r.isExceptionTo(g): // r is /shop or /admin/logo
-		case p.isAccident(h, r, g):
+		case p.isAccident(h, r, g): // as an open /admin that an alias has copied
 			accident = cmp.Or(accident, r)
 		default: // r is an /admin that is meant to be open
 			samePath = append(samePath, r)
 		}
 	}
 	switch {
-	case accident != nil, broader == nil: // an accident is a detour; without one, this returns nil
+	case accident != nil, broader == nil: // an accident is a detour; with neither kind, accident is nil
 		return accident, scheme, nil
 	case samePath == nil: // the usual detour
 		return broader[0], scheme, nil
@@ -415,9 +415,8 @@ func (e *Entry) redirectsAll() bool {
 	return len(e.Backends) == 0 && e.Redirect != nil && e.When.Scheme == ""
 }
 
-// isAccident reports whether r, an open route of h with the same path as g, is there although nobody
-// meant to open that path. Somebody who writes an open /admin for internal.example beside a guarded
-// /admin for shop.example means it, so that is no accident.
+// isAccident reports whether r, an open route of h with the same path as g, is there although nobody meant to
+// open that path. An open /admin that was written for internal.example is meant, and so is no accident.
 func (p *protector) isAccident(h *hostRoutes, r, g *candidate) bool {
 	from, isInherited := p.inherited[r.Entry]
 	isForSameHost := g.home.name == h.name || isInherited && g.home.name == from

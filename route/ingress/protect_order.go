@@ -17,17 +17,17 @@ import (
 //	before  /.*\.php, /admin/logo, /admin (guarded)
 //	after   /admin/logo, /admin (guarded), /.*\.php
 //
-// The entry point is reorder, and it takes three steps:
+// Start at reorder, and skip whatever is marked as rare. g is always a protected route, and r any other.
 //
-//  1. It finds each protected route g that has to be tried before a route r, but is not. g then "outranks" r,
-//     and r "yields to" g. Here /admin outranks /.*\.php. The first half of the file decides that.
-//  2. sorted moves g ahead. /admin/logo moves along, because it would otherwise lose its requests to /admin.
+//  1. outranks finds that /admin has to be tried before /.*\.php, which therefore "yields to" /admin.
+//  2. sorted moves /admin ahead. /admin/logo moves along, or it would lose its requests to /admin.
 //  3. setPriorities turns the new order into priorities.
 //
-// A route that moves along must never take requests from a stricter one.
+// r is "weaker" than g if it forwards requests that g would refuse, and "exposes" g if it forwards them to the
+// Service of g. A route that moves along must never take requests from a route that it is weaker than.
 
 // These limits bound the work for one host. A stand-in is a closed copy of a protected path, which Protect adds
-// where requests would miss the original. home == nil marks a route that Protect has added.
+// where requests would miss the original. The home of a route is its host, and is nil for any added route.
 const (
 	maxWork     = 1 << 20 // pairs of routes that are compared
 	maxStandIns = 256     // stand-ins for the protected routes of one namespace
@@ -52,8 +52,8 @@ func (c *candidate) within(outer *candidate) bool {
 	return relation == overlap.Narrower || relation == overlap.Same && c.isConditional() && !outer.isConditional()
 }
 
-// One path of an Ingress can become several routes, as with a canary or an if block. They are siblings.
-// hasSibling reports whether r is one of the additional routes, and fits is true for any route of its path.
+// hasSibling is for a rare case: a canary or an if block has split r off a path of an Ingress. It reports
+// whether that is so, and fits is true for any route made of that path (a sibling).
 func (r *candidate) hasSibling(fits func(*candidate) bool) bool {
 	if r.home == nil || r.Source.Kind != "Ingress" || r.Source.Part == "" {
 		return false
@@ -63,8 +63,8 @@ func (r *candidate) hasSibling(fits func(*candidate) bool) bool {
 	return slices.ContainsFunc(siblings, fits)
 }
 
-// isRejectedPart reports whether c closes those requests of an open path that an HAProxy snippet
-// could reject, such as /admin within the path /. See [RoleRejected].
+// isRejectedPart is for a rare case. If an HAProxy snippet could reject /admin within the open path /, that
+// "part" of the path gets a closed route. It reports whether c is such a route. See [RoleRejected].
 func (c *candidate) isRejectedPart() bool {
 	return c.Closed != "" && c.Role == RoleRejected
 }
@@ -104,38 +104,36 @@ func (g *candidate) cannotMatch(r *candidate) bool {
 func (r *candidate) isRivalOf(g *candidate) bool { return g.isRival != nil && g.isRival(r.Entry) }
 
 // isExceptionTo reports whether r was written to be more specific than g, as /admin/logo is beside /admin.
-// A route that a canary or an if block has split off an open / is no exception, however narrow it is. Its
-// sibling s, the / itself, gives it away: s overlaps g without being more specific (>= overlap.Same).
+// Rare: a route that was split off an open / is no exception, however narrow it is. Its sibling s, the / itself,
+// gives it away, because g is Same, Crossing or Narrower (>= overlap.Same) when compared with s.
 func (r *candidate) isExceptionTo(g *candidate) bool {
 	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.hasSibling(func(s *candidate) bool {
 		return s.WeakerThan(g.Entry) && g.Compare(&s.Path) >= overlap.Same && !s.within(g)
 	})
 }
 
-// outranks reports whether g, which is protected, has to be tried before r. That can be so only if r is
-// weaker, which means that r forwards requests that g would refuse. r exposes g if it also leads to the
-// Service of g. As a rule, g outranks a route that exposes it, unless that route is more specific.
+// outranks reports whether g has to be tried before r. As a rule, g outranks a route that exposes it, unless
+// that route is more specific. For /admin, the second case decides /admin/logo, and the last line /.*\.php.
 func (g *candidate) outranks(r *candidate) bool {
-	// A route that Protect has added to keep an exception open protects nothing, and a default backend
-	// must stay behind all paths.
+	// An added route that forwards protects nothing, and a default backend must stay behind all paths.
 	if g.isExceptionCopy() || !r.WeakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
 	case r.mayReplace(g), r.isRivalOf(g):
-		// g stands for guards whose paths are not known exactly, because their host has exceeded the budget
-		// or their path is malformed. So even a more specific r loses, and this case has to come first.
+		// Rare: the paths that g should protect are not known exactly, because its host has exceeded the budget
+		// or its path is malformed. Even a more specific r then loses, so this case has to come first.
 		return true
-	case relation == overlap.Apart, r.isExceptionTo(g), r.hasOwnPartsLike(g): // r takes nothing that g has to keep
+	case relation == overlap.Apart, r.isExceptionTo(g), r.hasOwnPartsLike(g): // as /shop or /admin/logo
 		return false
-	case g.isRejectedPart() && (!r.Exposes(g.Entry) || g.cannotMatch(r)): // the snippet rejects nothing of r
+	case g.isRejectedPart() && (!r.Exposes(g.Entry) || g.cannotMatch(r)): // rare: the snippet rejects nothing of r
 		return false
 	case !r.Exposes(g.Entry):
 		// r leads to another Service. /admin then outranks a plainly broader route such as /, unless that
 		// has a positive priority, which may be meant to divert the whole host, as for maintenance.
 		return relation == overlap.Narrower && g.home != nil && r.Pattern.Priority <= 0 && len(g.Beginning()) > len(r.Beginning())
 	case relation == overlap.Same:
-		// Of two routes with the same path, g wins if it is a stand-in, or has all guards of r and more.
+		// r is a second /admin. g wins if it is a stand-in (no home), or has all guards of r and more.
 		addsTo := func(s *candidate) bool { return s.WeakerThan(g.Entry) && g.Policies.Covers(s.Policies) }
 		return g.home == nil || g.Policies.Guarded() && (addsTo(r) || r.hasSibling(addsTo))
 	}
@@ -161,9 +159,9 @@ func (g *candidate) needsNoReordering(r *candidate) bool {
 	return overlap.IsLiteral(a) && overlap.IsLiteral(b) && len(g.Beginning()) != len(r.Beginning())
 }
 
-// reorder gives new priorities to the routes of h and to the added ones, if there are any added ones or the
-// order is wrong. Further added routes, which close gaps (protect_gaps.go), already have a fixed place in the
-// insertedBefore of another route.
+// reorder gives new priorities to the routes of h and to the added ones, unless the order is right and nothing
+// was added. Rare: the routes that close gaps (protect_gaps.go) are not in added. They have a fixed place in
+// the insertedBefore of another route.
 func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	all := append(slices.Clip(h.list), added...)
 	hasGaps := slices.ContainsFunc(h.list, func(r *candidate) bool { return r.insertedBefore != nil })
@@ -172,8 +170,8 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	}
 	index := sync.OnceValue(func() overlap.Index[*candidate] { return overlap.NewIndex(all) })
 	rank := sync.OnceFunc(func() { p.rank(h.list, added) })
-	misordered := false // step 1 sets this
-	for _, g := range all {
+	misordered := false
+	for _, g := range all { // step 1
 		if !g.isProtected() || h.work > maxWork {
 			continue
 		}
@@ -183,7 +181,7 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 			if r == g || g.needsNoReordering(r) || p.staysBehind(g, r) {
 				continue
 			}
-			// A false exception looks more specific, but copies a route that loses to the guard on its own host.
+			// Rare: a false exception looks more specific, but copies a route that loses to the original of g.
 			if !g.outranks(r) && !p.isFalseException(r, g.standsFor...) {
 				continue
 			}
@@ -200,9 +198,9 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 	}
 }
 
-// staysBehind reports whether a dialect has copied g from a wider host, and g may stay behind r. The
-// controller tries the host's own routes first, and that opens nothing if r leads to another Service, or if r
-// was written for this host with the very path of g.
+// staysBehind reports whether g was inherited, as from *.example by a.example, and may stay behind r. The
+// Ingress controller tries the host's own routes first. That opens nothing if r leads to another Service, or if
+// r was written for this host with the very path of g.
 func (p *protector) staysBehind(g, r *candidate) bool {
 	if !p.isInherited(g) {
 		return false
@@ -223,10 +221,14 @@ func (p *protector) rank(list, added []*candidate) {
 	}
 }
 
-// sorted returns all in their new order. It goes through the old order (by rank), and before it appends a
-// route, it places the routes in its yieldsTo. So /.*\.php waits for /admin, which is thereby moved. A moved
-// route in turn yields to the routes that have to move along, so /admin waits for /admin/logo. A route that is
-// visited but not yet appended is waiting further up in the recursion. Skipping such a route ends any cycle.
+// sorted returns all in their new order. It places the routes in their old order (by rank). To place a route
+// is to place those in its yieldsTo, which are thereby moved, and then to append it. In the example:
+//
+//	place /.*\.php          step 1 has put /admin into its yieldsTo
+//	  place /admin          it is moved, so the inner loop puts /admin/logo into its yieldsTo
+//	    place /admin/logo   it yields to nothing, and is the first to be appended
+//
+// A route that is visited but not yet appended is waiting further up. Skipping such a route ends any cycle.
 func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (order []*candidate) {
 	var place func(list []*candidate, moved bool)
 	place = func(list []*candidate, moved bool) {
@@ -263,14 +265,16 @@ func (r *candidate) movesWith(c *candidate) bool {
 		isOtherScheme := r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
 		return r.rank < c.rank || isOtherScheme
 	}
-	// A rejected part of c moves too. And if c has rivals (see isRivalOf), c is to overtake only those.
+	// The usual test is r.within(c). Rare: a rejected part of c moves too, and a malformed c (see isRivalOf)
+	// overtakes only the routes that outranks has chosen.
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
 	isSpared := c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
 	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart || isSpared)
 }
 
-// wouldOvertakeGuard reports whether r, by moving ahead with c, would take requests from a protected route.
-// If a guarded /.*\.key of another Service stays where it is, /admin/logo must not move past it.
+// wouldOvertakeGuard reports whether r, by moving along with c, would take requests from a protected route.
+// Suppose that the example has a guarded /.*\.key of another Service after /.*\.php. Then /admin moves alone,
+// because /admin/logo would take /admin/logo/x.key away from that guard.
 func (h *hostRoutes) wouldOvertakeGuard(r, c *candidate, index overlap.Index[*candidate]) bool {
 	h.work += len(r.yieldsTo)
 	if slices.ContainsFunc(r.yieldsTo, func(g *candidate) bool { return g.isVisited && !g.isAppended }) {

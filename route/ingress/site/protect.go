@@ -14,18 +14,19 @@ import (
 )
 
 // This file keeps requests for a protected (guarded or closed) path from reaching another route. A Site can
-// join several parts, each with a routing table, and the first table that has a route for a request wins.
-// Site.protect then checks that route for two dangers, which no order within one table can prevent:
+// join several parts, each with a routing table, and the first table that has a route for a request wins. Say
+// that the first has an open /, and the second guards /admin for the same Service. No order within one table
+// can protect /admin then, so Site.protect checks the route that was found:
 //
-//   - An Ingress has an open /, and an HTTPRoute in a later table guards /admin for the same Service. The
-//     guarded route g then has to overrule the route r that was found (overrule).
-//   - The request is for //admin, which a backend may understand as /admin. That is one of its readings. Such
-//     a disguised request is refused (checkReadings), and so is a hidden ".." (protect_dots.go).
+//	/admin    the guarded route has to take the request from / (overrule)
+//	//admin   a backend may read this as /admin, so it is refused as disguised (checkReadings)
 //
-// Either route can be a stand-in, which is a closed copy of a protected path. For example, Protect of package
-// ingress has put a closed /admin before that open /. Entry.Closed tells two kinds of stand-in apart. With
-// CodeBypass, the original is a route of another host or table. With CodeDropped, the original is unserved:
-// it is in no table, for example because its object was rejected.
+// A hidden ".." is refused too (protect_dots.go). Where a function has two routes, r is the one that was found,
+// and g the one that may be protected. Elsewhere r can be the request.
+//
+// The rarer cases concern HTTPProxies and stand-ins. A stand-in is a closed copy of a protected path, such as
+// the /admin that package ingress puts before that /. Its Entry.Closed is CodeBypass if the original is a route
+// of another host or table, and CodeDropped if the original is "unserved", as when its object was rejected.
 
 var errDisguised = fmt.Errorf("site: a backend may take this for another spelling of a guarded or closed path: %w", rewrite.ErrRefused)
 
@@ -89,7 +90,7 @@ func (s *Site) findOverruler(r *Route, from *Site, u rewrite.URL, header route.R
 	if err == nil && from.hasOriginalOf(g) {
 		return nil, nil
 	}
-	// Over http, a guarded HTTPProxy may have only a redirect. Its guard is on the route for https.
+	// Rare: over http, a guarded HTTPProxy may have only a redirect. Its guard is on the route for https.
 	if err == nil && g.redirectsHTTP() && g.winsByHost(r) {
 		u.Scheme = "https"
 		g, _, err = s.table.Route(&u, header, nil, nil)
@@ -99,7 +100,7 @@ func (s *Site) findOverruler(r *Route, from *Site, u rewrite.URL, header route.R
 		return nil, nil
 	case err != nil:
 		return nil, err
-	case g.overrules(r) || s.guardsHostFrom(g, r) || s.closesHostFrom(g, r):
+	case g.overrules(r) || s.guardsHostFrom(g, r) || s.closesHostFrom(g, r): // the first test is the usual one
 		return g, nil
 	case g.Entry.Closed == ingress.CodeDropped && g.Entry.Pattern.Host != "" && s.tryNextHost:
 		// The stand-in must not hide the guard of a wider host, so ask again with the next wider one.
@@ -118,13 +119,13 @@ func (s *Site) hasOriginalOf(g *Route) bool {
 		return false
 	}
 	hosts := s.protected.guarded[pathOf(e)]
-	// The original has to be under the host of g, unless g closes a gap: only those requests for the path that
-	// other routes leave over. Such a stand-in has no guards, and only an expression is taken for one.
+	// Normally the original has to be under the host of g. But suppose that *.example guards /(admin|metrics),
+	// and a.example has an open /admin. The stand-in under a.example then closes only the "gap", /metrics, and
+	// carries no guards. For such an expression, an original under any host counts.
 	closesGap := isExpression(e.Pattern) && !e.Policies.Guarded()
 	return hosts != nil && closesGap || slices.Contains(hosts, e.Pattern.Host)
 }
 
-// pathOf returns the path of an object that e comes from.
 func pathOf(e *ingress.Entry) ingress.Source {
 	path := e.Source
 	path.Part = ""
@@ -198,8 +199,9 @@ func (s *Site) closesHostFrom(g, r *Route) bool {
 	return slices.ContainsFunc(r.exposedTargets(), isGuarded)
 }
 
-// checkReadings looks up the route g of each reading of the request, such as /admin for //admin. It returns an
-// error if the request may be meant for a stricter route than the chosen one. A case without code accepts.
+// checkReadings refuses a request that may be meant for a stricter route than the chosen one. A reading is a
+// path that a backend may take the request for, and g is the route of that reading. For //admin, chosen is /,
+// a reading is /admin, and g is the guarded route. An empty case accepts the reading.
 func (s *Site) checkReadings(d *Decision, r *Request) error {
 	chosen := d.Route
 	for _, read := range s.protected.readings(d, r) {
@@ -209,15 +211,15 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 			return err
 		case g == nil, g == chosen:
 		case read.rare && !g.Entry.Response.Refuses() && !s.protectsPath(chosen, read.url.Path):
-			// Few backends read it so. That matters only if g refuses, or a Service of chosen protects the path.
-		case g.protected && chosen.Entry.WeakerThan(g.Entry):
+			// Only a few backends read the path so. Accept, unless g refuses or a Service of chosen protects it.
+		case g.protected && chosen.Entry.WeakerThan(g.Entry): // as for //admin
 			return errDisguised
 		case g.protected, read.counted:
-			// Either chosen is as strict as g, or g is open and the path is made up. A counted reading has a
-			// placeholder for each escape, and serves only to test expressions that count, such as .{1,4}.
+			// Either chosen is as strict as g, or g is open and the reading is one that no backend sees. A counted
+			// reading has ~ for each escape, and serves only to test expressions that count, such as .{1,4}.
 		case g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r) && !s.isHarmless(read, g, d):
-			// g is open, but does not forward to the Service of chosen. If g is a redirect to https, for
-			// example, it may hide a protected route for that Service.
+			// g is open but leads elsewhere, as a redirect to https does. It may then hide a protected route of the
+			// Service of chosen. isHarmless excuses a reading that merely falls back on a broader open route.
 			return errDisguised
 		}
 	}
@@ -247,7 +249,6 @@ func (r *Route) exposedTargets() []ingress.Target {
 	return all
 }
 
-// addProtected records a protected route of the table of s.
 func (s *Site) addProtected(r *Route) {
 	if s.protected.tables == 0 {
 		s.protected.tables, s.protected.services = 1, make(map[ingress.Target]*protectedPaths)
@@ -275,7 +276,6 @@ func (s *Site) addProtected(r *Route) {
 	}
 }
 
-// protectsServiceOf reports whether a Service of chosen has a protected route.
 func (s *Site) protectsServiceOf(chosen *Route, r *Request) bool {
 	targets := chosen.exposedTargets()
 	return !s.eachTable(r, func(part *Site) bool {
