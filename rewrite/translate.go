@@ -29,7 +29,7 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// translate is the entry point. It returns the steps of h in their order.
+// translate is the entry point. It returns the steps of h, the rules that one call of Apply runs.
 func (h *hookProgram) translate() (steps []inspect.Step) {
 	steps = slices.Grow(steps, len(h.steps))
 	stages := h.query
@@ -45,10 +45,10 @@ func (h *hookProgram) translate() (steps []inspect.Step) {
 	return steps
 }
 
-// translate translates a step that changes more than the query. s.match has the prefixes that s looks for,
-// s.args the text that it writes, and s.sub its expression or path template, if any. s.fold ignores case.
+// translate translates a step that changes more than the query. In the first example, s.match is {"/api"} and
+// s.args is {"/v2"}. In the second, s.sub has the two templates. s.fold is set if s ignores letter case.
 func (s *step) translate(h *hookProgram) inspect.Step {
-	out := inspect.Step{Last: s.last, Dots: s.dotEffect(), WritesDots: s.maySpell()}
+	out := inspect.Step{Last: s.last, Dots: s.dotEffect(), WritesDots: s.maySpell()} // both: see the end of the file
 	// replace adds a substitution whose result is the text with, followed by group 1 of expr.
 	replace := func(expr, with string, outlines ...string) {
 		template := []inspect.Part{{Text: with}, {Group: 1}}
@@ -58,7 +58,7 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 			out.Reverse = inspect.Irreversible
 		}
 	}
-	// If {a} of the segment {a}-{b} goes into the host, the rule splits the segment once and misses unless
+	// Rare: if {a} of the segment {a}-{b} goes into the host, the rule splits the segment once and misses unless
 	// {a} is a label. An expression would go on to try other splits.
 	if s.sub != nil && s.sub.splitsHostLabel() {
 		out.Op, out.Args = inspect.OpUnknown, append([]string{s.action.String()}, h.allowedHosts.Entries()...)
@@ -95,7 +95,7 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 }
 
 // translateSubstitution fills in out for a rule whose pattern is a regular expression (sub.regex) or a path
-// template (sub.from). A template is "mixed" if a parameter shares its segment, as in /v{n}.
+// template (sub.from, as /u/{id}). A template is "mixed" if a parameter shares its segment, as in /v{n}.
 func (s *step) translateSubstitution(out *inspect.Step, h *hookProgram) {
 	sub, t := s.sub, &s.sub.template
 	out.Paths = []inspect.Substitution{{
@@ -129,7 +129,6 @@ func (s *step) translateSubstitution(out *inspect.Step, h *hookProgram) {
 
 func byName(a, b inspect.Fate) int { return strings.Compare(a.Name, b.Name) }
 
-// translateHost returns the labels and the port of a host template.
 func (parts templateParts) translateHost() (labels []inspect.Part, port string) {
 	for i, part := range parts {
 		text := part.Text
@@ -155,7 +154,7 @@ func (s *step) prefixOutlines(prefix string) []string {
 	switch {
 	case s.slash == needsSlash:
 		return []string{prefix + "/" + inspect.AnyRest} // ^/a/(.*)$ matches only below /a/
-	case s.bySegment():
+	case s.bySegment(): // /api matches whole segments, and so not /apix
 		return []string{prefix, prefix + "/" + inspect.AnyRest}
 	}
 	return []string{prefix + inspect.AnyRest}
@@ -167,7 +166,7 @@ func (s *step) outlines() (outlines []string) {
 	sub := s.sub
 	if sub.from != nil {
 		var outline []byte
-		for _, part := range sub.from.bySegment() {
+		for _, part := range sub.from.bySegment() { // it has at most one parameter in each segment
 			switch part.Group {
 			case 0:
 				outline = append(outline, part.Text...)
@@ -217,8 +216,8 @@ func validBeginning(text string) string {
 }
 
 // translatePrefix returns an expression that captures what follows prefix, and the text that the action puts
-// before the capture. If that text ends with a slash, the expression leaves a slash after the prefix out of
-// the capture, because the action merges the two.
+// before the capture: ^/api(/.*)?$ and /v2. Simple regular expressions are compiled to prefix actions too, and
+// s.slash records how they treat the slash after the prefix. Each case names a rule that it is for.
 func (s *step) translatePrefix(prefix string) (expr, with string) {
 	expr, with = "^"+regex.QuotePath(prefix), strings.Join(s.args, "")
 	if s.fold {
@@ -233,7 +232,7 @@ func (s *step) translatePrefix(prefix string) (expr, with string) {
 		return expr + "(?:/|$)(.*)", with
 	case s.bySegment(): // ReplacePathPrefix("/a", "/b")
 		return expr + "(/.*)?$", with
-	case strings.HasSuffix(with, "/"): // ReplacePathText("/a", "/b/")
+	case strings.HasSuffix(with, "/"): // ReplacePathText("/a", "/b/"), which merges the two slashes
 		return expr + "/?(.*)", with
 	}
 	return expr + "(.*)", with
@@ -305,8 +304,10 @@ func (p *queryPass) translate() inspect.QueryPass {
 	return out
 }
 
-// The rest of this file is about segments such as "..;", which some servers read as "..". Apply refuses a
-// path that gains one during a hook, so package analysis has to know which steps can form one.
+// The rest of this file is a separate subject: segments such as "..;", which some servers read as "..". Apply
+// refuses a path that gains one during a hook, so package analysis has to know which steps can form one. A rule
+// may write one in its own text (maySpell). Or it forms one from the request: ^/@(.+) to /u/$1 turns /@..;x
+// into /u/..;x. The capture then "completes" the dots.
 
 // dotBytes are the bytes of ".", "%2e" and "%2E". They count singly, since a capture can end within %2e.
 const dotBytes = ".%2eE"
@@ -329,8 +330,8 @@ func (s *step) dotEffect() inspect.DotEffect {
 	return inspect.AddsDots
 }
 
-// anyCapture describes a capture that can begin with a dot (Dot), or with any other byte but a slash (Other).
-// afterSlash says that it begins a segment of the request.
+// anyCapture describes a capture that can begin with a dot (Dot), and with any byte but a slash (Other, which
+// includes dots). afterSlash says that it begins a segment of the request.
 func anyCapture(afterSlash bool) regex.Group {
 	return regex.Group{First: regex.First{Dot: true, Other: true}, AfterSlash: afterSlash}
 }
@@ -346,9 +347,8 @@ func (s *step) restMayCompleteDots() bool {
 	return false
 }
 
-// copiesWholeSegments reports whether a pattern cannot form a new segment such as "..;". It walks through the
-// template, and looks for three ways to form one: literal text that completes a capture, a capture that is
-// copied twice, and text of the request that completes what stands before it.
+// copiesWholeSegments reports whether sub cannot form a new segment such as "..;". It walks through the parts
+// of the target, /u/ and $1, and gives up at the first part that may form one.
 func (sub *substitution) copiesWholeSegments() bool {
 	// Most rules of a long list have no capture, and parsing takes long.
 	var expr *regex.Expr
@@ -375,7 +375,7 @@ func (sub *substitution) copiesWholeSegments() bool {
 		}
 		// A capture that is used twice, as in /$1/$1, or lies within another can duplicate a segment.
 		mayOverlap := used[part.Group] || len(used) > 0 && expr != nil && sub.regex.nested
-		if mayOverlap || mayCompleteDots(before, group) {
+		if mayOverlap || mayCompleteDots(before, group) { // the second test catches /u/$1
 			return false
 		}
 		used[part.Group], before = true, ""
@@ -385,14 +385,14 @@ func (sub *substitution) copiesWholeSegments() bool {
 }
 
 // mayCompleteDots reports whether the capture g, written after the literal text before, can help to form a
-// segment such as "..;" that the request did not have. With ^/@(.+) and /u/$1, /@..;x becomes /u/..;x.
+// segment such as "..;" that the request did not have.
 func mayCompleteDots(before string, g regex.Group) bool {
 	segment := before[strings.LastIndexByte(before, '/')+1:]
 	switch {
 	case !g.Other: // the capture is empty, or begins with a slash
 		return false
-	case strings.HasSuffix(before, "/"): // the capture begins a segment here, but perhaps not in the request
+	case strings.HasSuffix(before, "/"): // as in /u/$1: the capture begins a segment, but in /@..;x it did not
 		return g.Dot && (!g.AfterSlash || g.Repeated)
 	}
-	return strings.Trim(segment, dotBytes) == "" // the capture continues a segment that may have only dots so far
+	return strings.Trim(segment, dotBytes) == "" // as in /.$1: the segment may have only dots so far
 }

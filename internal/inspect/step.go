@@ -18,7 +18,7 @@ package inspect
 type Step struct {
 	// Op and Args describe an action that the other fields cannot: SetPort("80") is OpSetPort with "80".
 	Op   uint8    // a rewrite.Op, or 0
-	Args []string // followed by the allowed hosts, if a request can choose the host
+	Args []string // the allowed hosts are appended, if a request can choose the host
 	Last bool     // if the step matches, the rest of its hook (the rules that run together) is skipped
 
 	Paths      []Substitution // the first that matches is applied

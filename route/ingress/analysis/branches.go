@@ -15,17 +15,19 @@ import (
 )
 
 // This file runs rewrite rules on whole sets of URLs, so that rewrites.go can prove that two configurations
-// rewrite alike. It starts at runner.run, and follows what rewrite.Program.Apply does to a single URL.
+// rewrite alike. It follows what rewrite.Program.Apply does to a single URL. A step is one rule, a hook is the
+// steps of one call of Apply, and a chain is the hooks that a request passes.
 //
-// A step is one rule, a hook is the steps of one call of Apply, and a chain is the hooks that a request passes.
 // A run begins with one branch for all URLs, and a step that matches only some of them splits the branch.
 // TrimPathPrefix("/a") leaves a branch in which /a/b has become /b, and one for the paths outside /a. Paths are
-// held as Machines: automata that accept a set of the client's paths and write a new path for each.
+// held as Machines: automata that accept a set of the client's paths and write a new path for each. m.Then(n)
+// feeds the output of m to n. The main line is run, beginHook, step (once for each step) and finishHook.
 //
 // While the budget of work lasts, every URL must end up in a branch. A step that cannot be followed exactly
 // therefore never drops its URLs or guesses their result, but ends the branch with runner.stop.
 
-// A branch is a set of URLs that the same steps match, together with what those steps have made of them.
+// A branch is a set of URLs that the same steps match, together with what those steps have made of them. The
+// first group of fields is that result. The others are for special cases, and can be skipped at first.
 type branch struct {
 	// path accepts the client's paths of this branch and writes the new path. It is one Machine, unless a
 	// template such as /$2/$1 reorders captures. Then each Machine writes one piece of the new path.
@@ -35,9 +37,9 @@ type branch struct {
 	name  hostName
 	query queryState
 
-	// These fields are zero while path writes just what the next rule would see. That ends for good once the
-	// path has several pieces, an escape such as %61 that Apply would normalize, or a placeholder (a stand-in
-	// for a query value or a host label). Few expressions can run on such a path; see substitutions.go.
+	// These fields are zero as long as path writes just what the next rule would see. That ends for good once the
+	// path has several pieces, an escape such as %61 that Apply would normalize, or a placeholder for a query
+	// value or a host label. outline is then set, and substitutions.go lets only a few expressions run.
 	outline           string // a simple pattern for the paths, such as /posts/{x}; it rules out most matches
 	withValues        bool   // the path has placeholders
 	mixedCase         bool   // the path may have upper-case letters that the Machines cannot find
@@ -45,12 +47,12 @@ type branch struct {
 	pastHookEnd       bool   // a hook has ended since outline was set
 	blocksExpressions bool   // no expression can run on the path; set whenever lowered or pastHookEnd is
 
-	// doubled is set if the end of the hook leaves leading slashes alone. Apply reduces them to one only if the
-	// hook has made them: not if the path began with "//" already, or if no step of the hook reads the path.
+	// doubled tells the end of the hook to leave leading slashes alone, since Apply reduces only those that the
+	// hook has made. It is set if the path began the hook with "//", and also if no step of the hook reads it.
 	doubled bool
 
-	// Apply refuses a path that gains a segment such as "..;" during a hook. These fields are records for
-	// refusals.go, which explains them, and have no influence on the run.
+	// Apply counts segments such as "..;", and refuses a path that has gained one during a hook. These fields
+	// only record what refusals.go needs in order to compare that, and have no influence on the run.
 	dots       inspect.DotEffect // the greatest effect of the steps that have matched
 	writesDots bool              // one of those steps has such a segment in its own text
 	between    []regular.Machine // paths between hooks, whose count a later step may have changed
@@ -67,7 +69,7 @@ type branch struct {
 	// Paths in responses are mapped back to the client's form. Branches with equal URLs can differ in that.
 	reverse    inspect.Reverse // the greatest of the steps that have matched
 	applied    []string        // describes each step that has changed the path
-	lenient    string          // has "true" or "false" for the Step.Lenient of each applied substitution
+	lenient    string          // the Step.Lenient of each applied substitution, as text: "truefalse"
 	slashDrops []int           // the length of applied wherever the end of a hook has dropped slashes
 }
 
@@ -94,7 +96,6 @@ type runner struct {
 	branches []branch
 }
 
-// run returns the branches into which c splits start.
 func (r *runner) run(c chain, start branch) []branch {
 	r.branches = nil
 	r.beginHook(start, c)
@@ -148,11 +149,10 @@ var (
 	dropSlashes = inspect.Substitution{Expr: "^/*(.*)", Template: supplySlash.Template}
 )
 
-// endHook does what Apply does after the last step of a hook, and goes on to the next hook.
-//
-// TrimPathPrefix("/a") makes /x of both /a/x and /a//x, because the end of the hook drops a slash. But the
-// two are mapped back differently: a response gets the prefix /a in one case and /a/ in the other. A template
-// in a later hook could hide that difference, so then the paths that lose slashes get a branch of their own.
+// endHook usually just calls finishHook. The rest is for a rare case. TrimPathPrefix("/a") makes /x of both
+// /a/x and /a//x, because the end of the hook drops a slash. But a response is mapped back with the prefix /a in
+// one case and /a/ in the other. A template in a later hook could hide that difference, so then the paths that
+// lose slashes get a branch of their own.
 func (r *runner) endHook(b branch, later chain) {
 	usesTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate }
 	if !b.mayLoseSlashes() || !later.has(usesTemplate) {
@@ -204,7 +204,6 @@ type position struct {
 	later chain          // the hooks after that
 }
 
-// afterMatch returns the steps of the hook that run if the first has matched.
 func (at position) afterMatch() []inspect.Step {
 	if at.steps[0].Last {
 		return nil
@@ -222,9 +221,9 @@ func (r *runner) step(b branch, steps []inspect.Step, later chain) {
 		return
 	}
 	switch s, at := &steps[0], (position{steps, later}); {
-	case s.Paths != nil && !b.canRun(s): // a step on the path, which the Machine of b cannot follow
+	case s.Paths != nil && !b.canRun(s): // b has an outline, and s cannot run on it
 		r.skipSubstitutions(b, at)
-	case s.Paths != nil:
+	case s.Paths != nil: // the usual step, such as TrimPathPrefix("/a")
 		r.trySubstitutions(b, at)
 	case hasOp(s, rewrite.OpLowerPath):
 		r.lowerPath(b, at)
@@ -233,7 +232,7 @@ func (r *runner) step(b branch, steps []inspect.Step, later chain) {
 	case hasOp(s, rewrite.OpDefaultQuery):
 		r.addDefault(b, at)
 	case hasOp(s, opReplaced) && b.applied != nil && b.applied[len(b.applied)-1] != loweredPath:
-		r.step(b, steps[1:], later) // this marker (see chain.go) lets b pass if a substitution changed its path last
+		r.step(b, steps[1:], later) // rare: this marker lets b pass if a substitution made its path, else b stops below
 	case s.Op == 0: // a step with neither Paths nor Op changes only the query
 		r.passOverQuery(b, at)
 	case hasOp(s, rewrite.OpSetScheme, rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort):
@@ -270,7 +269,6 @@ func (b *branch) setAuthority(s *inspect.Step) {
 	}
 }
 
-// replaceHostSuffix splits b by whether its host has the suffix, and replaces it where it does.
 func (r *runner) replaceHostSuffix(b branch, at position) {
 	var labels []inspect.Part
 	for _, label := range slices.Backward(splitLabels(at.steps[0].Args[0])) {
@@ -298,8 +296,7 @@ func (r *runner) passOverQuery(b branch, at position) {
 	}
 }
 
-// addDefault follows DefaultQuery: it splits b by whether the query has the parameter, and adds the
-// default where it does not.
+// addDefault follows DefaultQuery: the URLs whose query lacks the parameter get the default.
 func (r *runner) addDefault(b branch, at position) {
 	name, pair := at.steps[0].Args[0], at.steps[0].Args[1]
 	s := r.newSorting(b)
@@ -346,8 +343,7 @@ func (r *runner) lowerPath(b branch, at position) {
 	}
 }
 
-// effects describe what a branch does, apart from its path and the text of its captures. They can
-// be compared with ==.
+// effects describe what a branch does, apart from its path and captures. They can be compared with ==.
 type effects struct {
 	endpoint
 	name, query, chosenHosts, stoppedAt string
@@ -361,7 +357,7 @@ func (r *runner) describe(b *branch, known facts) (e effects, captures []regular
 	if b.name.cut != wholeName && !known.isAbsent(field{label: b.name.cut}) { // labels of the client's host remain
 		e.name = openMark + "from label " + strconv.Itoa(b.name.cut) + closeMark + e.name
 	}
-	if len(b.path) > 1 { // the slashes at its beginning have not been dropped
+	if len(b.path) > 1 { // finishHook could not drop slashes, so both sides must agree on whether it would
 		e.stoppedAt = cmp.Or(e.stoppedAt, strconv.FormatBool(b.doubled))
 	}
 	for _, text := range []*string{&e.name, &e.query, &e.chosenHosts} {

@@ -290,7 +290,7 @@ func (c *listComparison) ask(steps versions) (d doubt) {
 	spent := c.opts.MaxSteps
 	answered := c.onOwnBudget(c.opts.MaxSteps, func() {
 		d = c.compareStepByStep(q)
-		spent -= max(int(c.budget), 0)
+		spent -= max(int(c.budget), 0) // in here, c.budget is what is left of the separate budget
 	})
 	withinBudget := c.budget.Spend(spent + len(steps[0]) + len(steps[1]))
 	if !answered || !withinBudget {

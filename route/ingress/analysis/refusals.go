@@ -21,8 +21,8 @@ import (
 // A path between hooks matters only if a later step may change the count, since the final paths are compared
 // anyway. So /u/..;x waits in branch.pending, and moves to branch.between when the second rule matches.
 
-// recordEndOfHook notes how many steps have been applied, and the path at the end of the hook. That path
-// becomes pending, unless its count must equal that of the client's path or of the path that is pending already.
+// recordEndOfHook notes how many steps have been applied, and adds the path to b.afterHooks, for counting. The
+// path also becomes pending if a step may have changed its count, and no path with that count is pending yet.
 func (b *branch) recordEndOfHook() {
 	if len(b.applied) > 0 && !slices.Contains(b.hookEnds, len(b.applied)) {
 		b.hookEnds = append(slices.Clip(b.hookEnds), len(b.applied))

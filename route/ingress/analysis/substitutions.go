@@ -13,13 +13,15 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// This file follows a substitution, a step that replaces the path by an expression and a template. It works on
-// a branch: a set of URLs whose new path an automaton writes, a Machine (see branches.go). Normally
-// trySubstitutions just composes the substitution with that Machine.
+// This file follows a substitution, a step that replaces the path by an expression and a template, on a whole
+// set of URLs at once. Such a set is a branch (branches.go). Its path is a Machine, an automaton that reads the
+// client's path and writes the rewritten one. Start at trySubstitutions: it narrows the branch to the paths that
+// match, and replace composes their Machine with the substitution. The matching URLs go on through runner.step,
+// the others through runner.miss, and runner.stop gives up on URLs that cannot be followed.
 //
-// That fails once the Machine no longer writes the real path. After RewriteURL("/post?p={id}", "/posts/{id}")
-// it writes "/posts/" and a placeholder for the value of p. The branch then gets an outline, a simple pattern
-// for its paths: /posts/{x}, where {x} is any one segment. canRun uses the outline to judge the next step.
+// The rest is for a Machine that no longer writes the real path. After RewriteURL("/post?p={id}", "/posts/{id}")
+// it writes "/posts/" and a placeholder for the unknown value of p. The branch then gets an outline, a simple
+// pattern for its paths: /posts/{x}. The mark {x} (AnySegment) is one segment, and AnyRest is any ending.
 
 // trySubstitutions divides b by which substitution of a step is the first to match.
 func (r *runner) trySubstitutions(b branch, at position) {
@@ -55,6 +57,7 @@ func (b *branch) canRun(s *inspect.Step) bool {
 		return false // the path allows no expression, or s copies a capture into the query
 	}
 	fixedBeginning := b.outline[:strings.IndexAny(b.outline+inspect.AnyRest, inspect.AnySegment+inspect.AnyRest)]
+	// Look for an expression that tests more than slashes, or whose text may reach into a placeholder.
 	return !slices.ContainsFunc(s.Paths, func(sub inspect.Substitution) bool {
 		return !sub.OnlyTestsSlashes || slices.ContainsFunc(sub.Outlines, func(outline string) bool {
 			text := strings.TrimRight(outline, "/"+inspect.AnySegment+inspect.AnyRest)
@@ -109,8 +112,8 @@ func (r *runner) proceed(b branch, sub inspect.Substitution, steps []inspect.Ste
 	}
 }
 
-// replace returns the branch of m after a substitution that matches all its paths. m has passed the step's
-// tests of the host and the query, and has their captures. ok is false if the result cannot be worked out.
+// replace returns the branch of m after a substitution that matches all its paths. m is a branch with what the
+// step has captured from the host and the query, such as p. ok is false if the result cannot be worked out.
 func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitution) (b branch, ok bool) {
 	if m.unsure || s.Prepend != nil && mayMatchAgain(sub) { // each match adds to the query
 		return b, false
@@ -139,7 +142,9 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 		b.path = r.substitute(b.path[0], supplySlash)
 	}
 	b.withValues = b.withValues || slices.ContainsFunc(filled.Template, func(p inspect.Part) bool { return hasPlaceholder(p.Text) })
-	if len(b.path) > 1 || b.withValues { // the Machines no longer write the real path in one piece
+	// With placeholders, or with several pieces as for /$2/$1, no Machine writes the real path. Pieces or an
+	// escape such as %61 rule out all expressions. They may also hide capitals, and so may the value of p.
+	if len(b.path) > 1 || b.withValues {
 		b.outline = outlineOfResult(filled)
 		b.blocksExpressions = len(b.path) > 1 || slices.ContainsFunc(filled.Template, func(p inspect.Part) bool { return normal(p.Text) != p.Text })
 		b.mixedCase = b.mixedCase || b.blocksExpressions || slices.ContainsFunc(filled.Template, r.isFromQuery)
@@ -147,7 +152,6 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 	return b, followed && !x.failed && b.path != nil
 }
 
-// mayMatchAgain reports whether sub can replace more than one match in a path.
 func mayMatchAgain(sub inspect.Substitution) bool {
 	if !sub.All {
 		return false
@@ -225,7 +229,7 @@ func (x *expansion) setHost(b *branch, u *inspect.URLTemplates) {
 	hints := allowedLabels(u)
 	for _, part := range u.ToHost {
 		if _, isParam := x.params[part.Group]; !isParam && hints[part.Group] != "" {
-			hinted := x.runner.texts(domain{with: "^" + regexp.QuoteMeta(hints[part.Group]) + "$"})
+			hinted := x.runner.texts(domain{with: "^" + regexp.QuoteMeta(hints[part.Group]) + "$"}) // accepts only that label
 			b.allowed = append(slices.Clip(b.allowed), x.capture(part.Group).Then(hinted, &x.budget))
 		}
 	}
