@@ -131,8 +131,8 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	return config
 }
 
-// Dispatch is the first step of [Objects.Compile], for callers that want the entries of
-// the Ingresses without a Site.
+// Dispatch translates and protects only the Ingresses, for callers that want their entries
+// without the Site that [Objects.Compile] makes.
 //
 // Two controllers use the class nginx. If c does not say which, and only one has a
 // ConfigMap, that one gets the class. The problems include the guards in ConfigMaps that
@@ -340,7 +340,6 @@ func (l *loader) newSite(entries []ingress.Entry, c *ingress.Cluster) (*site.Sit
 	return s, problems
 }
 
-// merged returns a new map with the elements of both, where those of b win.
 func merged[V any](a, b map[string]V) map[string]V {
 	m := maps.Collect(maps.All(a))
 	maps.Copy(m, b)

@@ -48,12 +48,10 @@ func (r *HTTPRoute) HasTwin(rule int) bool {
 // handles reports whether the caller implements f.
 func (t *translator) handles(f *Filter) bool { return f.mayGuard() && f.isAmong(t.Handled) }
 
-// isAmong reports whether a list has the type or the kind of f.
 func (f *Filter) isAmong(list []string) bool {
 	return slices.Contains(list, f.Type) || slices.Contains(list, f.kind())
 }
 
-// kind returns the kind of an extension, and the type of any other filter.
 func (f *Filter) kind() string {
 	if f.Type == filterExtension && f.ExtensionRef != nil {
 		return cmp.Or(f.ExtensionRef.Kind, f.Type)

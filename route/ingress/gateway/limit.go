@@ -12,7 +12,7 @@ package gateway
 //
 // Allowance.Pay(cost, credit) reports whether the cost beyond the credit fits the budget. Each match brings
 // credit for a few entries, so ordinary routes draw nothing. Only 2 counts entries that are served. 1 and 3 use
-// Scratch allowances, which have separate accounts with the same limit, so that no entry counts twice in one.
+// Scratch allowances, which have separate accounts with the same limit, so no entry is charged to one twice.
 
 import (
 	"maps"
@@ -39,7 +39,7 @@ func (r *HTTPRoute) credit() budget.Cost {
 }
 
 // An expansion limits how many entries are made by repeating matches for hostnames, which happens
-// before the listeners are known. A nil *expansion sets no limit.
+// before the listeners are known. For begin and allows, nil sets no limit. An attacher always has one.
 type expansion struct {
 	ledger   *budget.Ledger
 	attaches func(*HTTPRoute) bool
@@ -49,7 +49,6 @@ type expansion struct {
 	unserved map[*HTTPRoute]bool
 }
 
-// begin makes r the current route.
 func (x *expansion) begin(r *HTTPRoute) {
 	switch {
 	case x == nil:
@@ -88,8 +87,7 @@ func (a *attacher) attaches(r *HTTPRoute) bool {
 	})
 }
 
-// fits charges the budget for a copy of the entries of r on each of its listeners, and reports
-// whether the budget covers them.
+// fits reports whether the budget covers a copy of the entries of r on each listener, and charges it.
 func (a *attacher) fits(r *HTTPRoute, entries []ingress.Entry, listeners map[*AttachedListener]bool) bool {
 	if a.expansion.unserved[r] {
 		return len(listeners) == 0 // without listeners it makes no copies, and needs no error about the budget
@@ -143,7 +141,6 @@ func (a *attacher) protectRejected(r *HTTPRoute, gateways map[int]bool, dropped 
 	}
 }
 
-// closeWithheld closes the entries of Gateway g that lead to a withheld Service.
 func (a *attacher) closeWithheld(g int, listeners []AttachedListener) {
 	reported := make(map[ingress.Source]bool)
 	for i := 0; i < len(listeners) && len(a.withheld) > 0; i++ {

@@ -73,7 +73,6 @@ type path struct {
 	pending []rewrite.Rule // still to be applied to an Exact path
 }
 
-// differs adds a note if cond holds.
 func (p *path) differs(cond bool, note string) {
 	if cond && note != "" && !slices.Contains(p.notes, note) {
 		p.notes = append(slices.Clip(p.notes), note)

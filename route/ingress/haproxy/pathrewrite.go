@@ -119,7 +119,6 @@ func (p *replacement) simplest(r *dialect.Report, shape regex.Shape, s span, com
 	return p.action()
 }
 
-// replacePrefix returns the action that replaces whole segments, or else text.
 func replacePrefix(prefix, newText string, bySegment bool) rewrite.Action {
 	switch strip := newText == "" || newText == "/"; {
 	case bySegment && strip:

@@ -73,7 +73,6 @@ func pathOf(s ingress.Source) ingress.Source {
 	return s
 }
 
-// closeWhole closes a whole path, and says why.
 func (j *rejection) closeWhole(path *dialect.Report, service string) {
 	path.Decline(class.Guard, CodeSnippet, pathField, "a snippet can reject requests, and the controller applies it to "+
 		"all paths of Service %s: use another Service, or %v", service, dialect.Handle(""))

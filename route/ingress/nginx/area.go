@@ -68,7 +68,6 @@ func searchArea(e *regex.Expr, fold bool) area {
 	return a
 }
 
-// pattern returns the pattern of a route for the paths of a.
 func (a area) pattern(host string, priority int) route.Pattern {
 	switch p := (route.Pattern{Host: host, Path: a.text, Priority: priority}); {
 	case a == everywhere:
@@ -211,5 +210,4 @@ func lazyMatch(expr string) func(string) bool {
 	}
 }
 
-// nested reports whether one of two texts begins with the other.
 func nested(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) }

@@ -19,7 +19,6 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
-// area returns the paths that l matches.
 func (l *location) area() area {
 	switch {
 	case l.block != nil:

@@ -1,8 +1,9 @@
 package nginx
 
-// This file turns the annotation rewrite-target into rules for a location, which is a path of an Ingress. It
-// starts at targetRules. The target replaces the whole path of a request, and $1 to $9 in it are the captures
-// of the location's expression: the path /a(/|$)(.*) with the target /b/$2 turns /a/x into /b/x.
+// This file turns the annotation rewrite-target into rules for a location, which is a path of an Ingress. The
+// target replaces the whole path of a request, and $1 to $9 in it are the captures of the location's expression:
+// the path /a(/|$)(.*) with the target /b/$2 turns /a/x into /b/x. Start at targetRules. The lint functions
+// only warn, and prefixActions is only an optimization.
 //
 // l.text is the path as nginx gets it, l.p the path in the Ingress, and l.o the Ingress with its annotations.
 // Compat mode copies the quirks of ingress-nginx (the controller), and Strict mode does not.
@@ -31,9 +32,9 @@ func (l *location) targetRules() []rewrite.Rule {
 	case t == nil:
 		return nil
 	case l.fallback && t.absolute, l.p.Default && !l.fallback && l.o.oldestDefaultBackend && t.Text != "/":
-		// Neither of these has an expression, so upTo(0) removes all captures. The location for unmatched
-		// requests (l.fallback) applies only a target that is a whole URL, and so redirects. A default backend
-		// (l.p.Default) applies a target only in Compat mode, which sets oldestDefaultBackend.
+		// Two rare cases without an expression, for which upTo(0) removes all captures:
+		//   - The location for unmatched requests (l.fallback) redirects if the target is a whole URL.
+		//   - A default backend (l.p.Default) applies a target only in Compat mode (oldestDefaultBackend).
 		l.setForwardedPrefix()
 		return rules(t.Origin(), t.upTo(0).actions("")...)
 	case l.p.Default:
@@ -42,7 +43,7 @@ func (l *location) targetRules() []rewrite.Rule {
 		l.lintEqualTarget(t)
 		return nil
 	}
-	to := l.resolve(t)
+	to := l.resolve(t) // t is the target as written, and to is the one that is applied
 	l.setForwardedPrefix()
 	if to.captures() {
 		l.lintCaptures(to)
@@ -125,58 +126,57 @@ func (l *location) inline(template string) (text string, variable int) {
 	return b.String(), variable
 }
 
-// prefixActions returns actions that do the rewrite without running a regular expression, if the path is a
-// prefix and the target is text followed by the capture of the rest. If ok is false, ignore the actions.
-//
-// l.shape splits the path /a(/|$)(.*) into the literal Prefix /a and a Tail, with the groups Slash (1) and
-// Rest (2). The target /b/$2 gives TrimPathPrefix("/a") and AddPathPrefix("/b/"). The comment on each case is a
-// path and a target that it handles. A case that does not return leaves AddPathPrefix to the end.
+// prefixActions tries to do the rewrite without a regular expression. For the path /a(/|$)(.*) and the target
+// /b/$2, it returns TrimPathPrefix("/a") and AddPathPrefix("/b/"). The path must be a literal Prefix (/a) and a
+// well-known Tail, whose groups are Slash (1) and Rest (2). The target must be text (/b/) and then the captures
+// of that Tail. If ok is false, the caller ignores the actions and uses the expression.
 func (l *location) prefixActions(to target) (actions []rewrite.Action, ok bool) {
-	s, fold := l.shape, l.o.foldsCase
+	s, ignoresCase := l.shape, l.o.foldsCase
 	if s == nil || to.query != "" || to.dropArgs {
 		return nil, false
 	}
-	if !fold && !strings.Contains(s.Prefix, "$") {
+	if !ignoresCase && !strings.Contains(s.Prefix, "$") {
 		to.path, _ = l.inline(to.path)
 	}
-	text, ok := strings.CutSuffix(to.path, capture(s.Rest)) // text is the target without the captures of the Tail: /b/
-	subpath := s.Tail == regex.SubpathTail                  // those captures include the slash after the prefix
+	text, ok := strings.CutSuffix(to.path, capture(s.Rest))
+	capturesSlash := s.Tail == regex.SubpathTail // the captures after text include the slash after /a
 	if s.Tail == regex.SegmentTail {
-		text, subpath = strings.CutSuffix(text, capture(s.Slash))
+		text, capturesSlash = strings.CutSuffix(text, capture(s.Slash))
 	}
 	if !ok || strings.Contains(text, "$") || len(to.path) > maxText {
 		return nil, false
 	}
-	base, fromDir := strings.CutSuffix(s.Prefix, "/") // "dir" means that a text ends with a slash
+	base, prefixHasSlash := strings.CutSuffix(s.Prefix, "/")
 	toPrefix := withSlash(text)
-	// No prefix action ignores letter case. So if fold is set, choose returns the same rewrite as an
-	// expression, of a form that package rewrite runs as a prefix.
-	choose := func(plain rewrite.Action, tail, template string) []rewrite.Action {
-		if fold {
+	// No prefix action ignores letter case. For an action that only trims, orCaseless can substitute an expression
+	// that package rewrite runs as a prefix. The cases that return an action directly give up if ignoresCase is set.
+	orCaseless := func(plain rewrite.Action, tail, template string) []rewrite.Action {
+		if ignoresCase {
 			plain = rewrite.RewritePath("(?i)^"+regexp.QuoteMeta(base)+tail, template)
 		}
 		return []rewrite.Action{plain}
 	}
-	switch toDir := strings.HasSuffix(text, "/"); {
-	case s.Tail == regex.SegmentTail && (subpath && text == "" || !subpath && toDir): // /a(/|$)(.*) to /b/$2
-		actions = choose(rewrite.TrimPathPrefix(base), "(/|$)(.*)", "/$2")
+	// Each case names a path and a target. Unless it returns, it trims /a, and the end of the function adds /b/.
+	switch textHasSlash := strings.HasSuffix(text, "/"); {
+	case s.Tail == regex.SegmentTail && (capturesSlash && text == "" || !capturesSlash && textHasSlash): // /a(/|$)(.*) to /b/$2
+		actions = orCaseless(rewrite.TrimPathPrefix(base), "(/|$)(.*)", "/$2")
 	case s.Tail == regex.SubpathTail && toPrefix == "/": // /a(/.*)?$ to $1
-		actions = choose(rewrite.TrimPathPrefix(base), "(/.*)?$", "$1")
-	case s.Tail == regex.OptionalSlashTail && toDir: // /a/?(.*) to /b/$1
-		actions = choose(rewrite.TrimPathText(base), "/?(.*)", "/$1")
-	case subpath: // /a(/.*)?$ to /b$1
-		return []rewrite.Action{rewrite.ReplacePathPrefix(base, toPrefix)}, !fold && !toDir
+		actions = orCaseless(rewrite.TrimPathPrefix(base), "(/.*)?$", "$1")
+	case s.Tail == regex.OptionalSlashTail && textHasSlash: // /a/?(.*) to /b/$1
+		actions = orCaseless(rewrite.TrimPathText(base), "/?(.*)", "/$1")
+	case capturesSlash: // /a(/.*)?$ to /b$1
+		return []rewrite.Action{rewrite.ReplacePathPrefix(base, toPrefix)}, !ignoresCase && !textHasSlash
 	case s.Tail != regex.AnyTail: // /a(/|$)(.*) to /b$2, which drops a slash
 		return nil, false
-	case base == "" && (toDir || text == ""): // /(.*) to /b/$1, with nothing to remove
-	case fromDir && (toDir || text == "" && !fold): // /a/(.*) to /b/$1
-		actions = choose(rewrite.TrimPathPrefix(base), "/(.*)$", "/$1")
+	case base == "" && (textHasSlash || text == ""): // /(.*) to /b/$1, with nothing to remove
+	case prefixHasSlash && (textHasSlash || text == "" && !ignoresCase): // /a/(.*) to /b/$1
+		actions = orCaseless(rewrite.TrimPathPrefix(base), "/(.*)$", "/$1")
 	case text == "/": // /a(.*) to /$1, which puts a slash even before another
-		actions = choose(rewrite.RewritePath("^"+regexp.QuoteMeta(base)+"(.*)$", "/$1"), "(.*)$", "/$1")
+		actions = orCaseless(rewrite.RewritePath("^"+regexp.QuoteMeta(base)+"(.*)$", "/$1"), "(.*)$", "/$1")
 	case text == "": // /a(.*) to $1
-		return []rewrite.Action{rewrite.TrimPathText(base)}, !fold
+		return []rewrite.Action{rewrite.TrimPathText(base)}, !ignoresCase
 	default: // /a(.*) to /b$1
-		return []rewrite.Action{rewrite.ReplacePathText(s.Prefix, toPrefix)}, !fold && base != ""
+		return []rewrite.Action{rewrite.ReplacePathText(s.Prefix, toPrefix)}, !ignoresCase && base != ""
 	}
 	if toPrefix != "/" {
 		actions = append(actions, rewrite.AddPathPrefix(toPrefix))
@@ -246,7 +246,6 @@ func (l *location) setForwardedPrefix() {
 	}
 }
 
-// setHost adds the rule that sets the upstream's Host. h may be nil.
 func (l *location) setHost(h *hostSetting) {
 	if h == nil || l.fallback {
 		return

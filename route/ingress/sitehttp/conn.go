@@ -114,8 +114,7 @@ func (c *conn) encrypt(buf *[]byte) ([]byte, error) {
 	return c.unsent[len(request):], err
 }
 
-// begin prepares for a request whose timeouts the caller enforces by canceling ctx. Like send, it can return
-// errStale.
+// begin prepares for a request whose timeouts the caller enforces by canceling ctx. It can return errStale.
 func (c *conn) begin(ctx context.Context) error {
 	c.ctx, c.timeouts, c.budget = ctx, &noTimeouts, maxResponseHeader
 	c.watch()

@@ -78,7 +78,7 @@ func (t *translation) redirectGuarded() {
 }
 
 // unmaskGuards handles a path, say /admin, that two routers have on one host. One is guarded or closed. The
-// other is open, and has an entry that redirects other ports, known by its test of the Host header. That entry
+// other is open, and has an entry that redirects other ports, the only kind that tests a header. That entry
 // is removed. It would hide the guard from package site, which then would not refuse spellings such as //admin.
 func (t *translation) unmaskGuards() {
 	key := func(e *ingress.Entry) [2]string { return [2]string{dialect.HostKey(e.Pattern.Host), e.Pattern.Path} }

@@ -1,12 +1,16 @@
 package dialect
 
-// This file reads a controller's ConfigMap, such as ssl-redirect: "false" for ingress-nginx. Most keys are the
-// default of an annotation, and share its Row in the controller's Table (see row.go). Others are "globals",
-// settings of the whole controller. A key's class says what ignoring it would do.
+// This file reads an Ingress controller's ConfigMap. There are three kinds of key, here for ingress-nginx:
 //
-// Guards are keys that keep clients out, such as whitelist-source-range. ReadConfig only collects them, since an
-// annotation may override them. Inherit then applies them to each Ingress: the proxy enforces a guard as a
-// policy, or else the paths are closed (answer 500). A key is "handled" if the caller enforces it itself.
+//	ssl-redirect             supported: the default for the annotation of that name
+//	whitelist-source-range   a guard, which is a key that keeps clients out
+//	http-snippet             a global: a setting of the whole controller
+//
+// The first two share the Row of their annotation in the controller's Table. A global has only a class, which
+// says what ignoring it would do. A key is "handled" if the caller enforces it itself.
+//
+// ReadConfig only collects the guards, since an annotation may override them. Inherit then applies them to each
+// Ingress: the proxy enforces a guard as a policy, or else the paths are closed (answer 500).
 
 import (
 	"cmp"
@@ -85,7 +89,8 @@ func (t *Table[S]) ReadConfig(m *ingress.ConfigMap, handled []string, out *ingre
 
 var snippetClasses = map[class.Class]func(string) class.Class{"nginx": snippet.NginxGlobalClass, "haproxy": snippet.HAProxyGlobalClass}
 
-// readKey files one key of the ConfigMap in c, or reports it. The first case that fits decides.
+// readKey files one key in c, or reports it. The first case that fits decides. row.On is the set of objects on
+// which the controller reads the key, and an "option" is a row that only configures another (row.With).
 func (r *Reader[S]) readKey(c *Config, key, text string) {
 	t, row := r.Table, &Row[S]{Type: Bool} // a key without a row is off if it is false
 	s, name, hasRow := t.lookup(t.Prefixes[0] + key)
@@ -96,14 +101,15 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 	global := t.globals[v.Name] // the class of a global, which takes precedence over a row; else ""
 	v.Class = cmp.Or(global, row.Class)
 	switch {
-	case r.isHandled(key, name), r.Handles(v.Key): // the caller enforces it; c.handled gets it only if it is a guard or a limit
+	case r.isHandled(key, name), r.Handles(v.Key): // keep a handled key only if it is a guard or a limit
 		delete(c.data, key)
+		// To find out, read the key alone. Nothing is handled in that call, so it does not come here again.
 		c.handled = append(c.handled, t.restrictions(&ingress.ConfigMap{Data: map[string]string{key: text}}, nil)...)
 	case global == "" && row.On&ConfigMap == 0: // unknown, or only an annotation
 		advice, nature := r.adviseKey(key, hasRow && !row.Borrowed)
 		r.Warn(t.Codes.Unknown, v.Origin(), "%s does not read this key from its ConfigMap: %s", t.Name, advice).Nature = nature
 	case v.Text == "" && row.On != ConfigMap: // a blank value counts as absent, unless the row is only for the ConfigMap
-	case snippetClasses[global] != nil: // raw configuration, whose directives decide its class
+	case snippetClasses[global] != nil: // as http-snippet, whose directives decide its class
 		v.Class = snippetClasses[global](text)
 		r.unsupportedKey(c, v)
 	case global == "" && t.Main(row).Read != nil: // supported, as ssl-redirect is
@@ -114,12 +120,12 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 		if v.Class == class.Snippet && t.restricts(row, v.Text) {
 			c.snippets = append(c.snippets, v)
 		}
-	case global == "" && row.With != "": // an option of the guard or unsupported key that With names
+	case global == "" && row.With != "": // an option of a guard or of an unsupported key
 		if row.Off != nil { // some of its values switch that key off
 			// The last prefix has the lowest precedence, so an annotation of the Ingress wins over this.
 			c.switches[t.Prefixes[len(t.Prefixes)-1]+name] = v.Text
 		}
-	case row.isOff(v.Text): // it asks for nothing
+	case row.isOff(v.Text): // it asks for nothing, as "false" does
 	case row.Policy != nil: // a guard such as whitelist-source-range, which is left to Inherit
 		c.guards = append(c.guards, v)
 	default:
@@ -147,7 +153,6 @@ func (r *Reader[S]) adviseKey(key string, isAnnotation bool) (string, ingress.Na
 	return advice, nature
 }
 
-// configKeys returns the keys that the controller reads from its ConfigMap, each once.
 func (t *Table[S]) configKeys() []string {
 	keys := slices.Sorted(maps.Keys(t.globals))
 	for _, row := range t.Rows {
@@ -226,8 +231,8 @@ func (r *Reader[S]) Inherit() {
 		if j, ok := t.byName[strings.TrimPrefix(v.Name, globalPrefix)]; ok {
 			row = &t.Rows[j]
 		}
-		// offer asks the proxy to enforce the key, and adds the policy to r.Policies. If that does not settle the
-		// key, the Ingress fails. The keys from index len(c.guards) on are the handled ones.
+		// offer asks the proxy to enforce the key; its third argument says that v is from c.handled. If the key is
+		// not settled, the Ingress fails. If offer has added a policy, that is r.Policies[n].
 		if _, settled := r.offer(row, v, i >= len(c.guards), r.ofIngress); !settled {
 			r.Fail(v.Class, t.codeOf(v.Class), v.Origin(), unsupportedSetting, v.Class.Effect(), r.EnforceOrHandle(v.Class, v.Origin(), ""))
 		} else if row.On == ConfigMap && row.Class == class.Guard && len(r.Policies) > n && r.Policies[n].Enforcer != nil {
@@ -241,7 +246,6 @@ func (r *Reader[S]) Inherit() {
 	}
 }
 
-// codeOf returns the code for a guard or a limit that cannot be applied.
 func (t *Table[S]) codeOf(c class.Class) ingress.Code {
 	if c == class.Limit {
 		return t.Codes.Unsupported

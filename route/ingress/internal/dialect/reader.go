@@ -1,11 +1,14 @@
 package dialect
 
 // This file reads the annotations of an Ingress or a Service against a controller's Table, which has a Row for
-// each annotation. Find keeps the supported ones, and Apply passes each to the Read function of its row. For any
-// other, the row's class says what ignoring it would do. Above all, a guard (an annotation that keeps clients
-// out, such as auth-url) that cannot be enforced closes the path, which then normally answers 500.
+// each annotation. Keys begin with one of the controller's prefixes, or with a sharedPrefix that several read.
+// Find classifies the keys, as these of ingress-nginx, and Apply then acts on the supported ones:
 //
-// Keys begin with one of the controller's prefixes. Several controllers also read sharedPrefix.
+//	ssl-redirect   supported: Apply passes the value to the Read function of its row
+//	auth-url       a guard, which keeps clients out: unless the proxy enforces it, the path is closed (500)
+//	ssl-redirct    no row: it gets a warning
+//
+// That is the main line. Most other functions only choose the message for a key that is not applied.
 
 import (
 	"cmp"
@@ -56,8 +59,8 @@ type found struct {
 	converted bool
 }
 
-// Open calls Find for an Ingress, and returns its paths. It also warns about other controllers' guards on the
-// Services of those paths.
+// Open calls Find for an Ingress, and returns its paths. Its two loops serve a side task: the first collects
+// the annotations of the paths' Services, and the second warns about other controllers' guards among them.
 func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.PathRule {
 	r.Source, r.ofIngress, r.cluster = in.Source(), in.Annotations, c
 	r.Budget = budgetOf(in, r.Report, c, r.Table.Name)
@@ -73,8 +76,8 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 			}
 		}
 	}
-	// A cloud's load balancer may have guards, which close the paths here. closeForCloud returns the annotations
-	// that are left, and WithoutOpenPlugins drops a reference to APISIX plugins that keep nobody out.
+	// Rare: guards meant for a cloud's load balancer close the paths, and closeForCloud returns the other
+	// annotations. WithoutOpenPlugins drops a reference to plugins of the APISIX controller that keep nobody out.
 	cloud := cloudClassOf(in, c)
 	r.closeForClass(cloud)
 	r.Find(Ingress, r.closeForCloud(cloud, Ingress, WithoutOpenPlugins(in, c)))
@@ -101,8 +104,7 @@ func (r *Reader[S]) OpenService(p *ingress.PathRule, annotations map[string]stri
 // Handles reports whether the caller enforces the named annotation.
 func (r *Reader[S]) Handles(name string) bool { return r.isHandled(name, name) }
 
-// reenablesGuard reports whether row is a Service's option that switches on a guard which the Ingress has
-// switched off.
+// reenablesGuard reports whether row, on a Service, switches on a guard that the Ingress has switched off.
 func (r *Reader[S]) reenablesGuard(row *Row[S]) bool {
 	isSwitchOfService := r.readsService && row.Off != nil
 	if !isSwitchOfService || r.Handles(row.With) {
@@ -153,8 +155,9 @@ func (r *Reader[S]) isHandled(key, rowName string) bool {
 	})
 }
 
-// reportKeyWithoutRow reports a key that the controller does not know, if it looks as if it was meant to have
-// an effect. The first case that fits decides, and an empty case means that nothing more is to be said.
+// reportKeyWithoutRow reports a key that the controller does not know, if it seems meant to have an effect. The
+// usual case is the third, a typo such as ssl-redirct. The others are for the keys of other controllers, such as
+// APISIX or that of Google's GKE (gce). The first case that fits decides, and an empty case adds no report.
 func (r *Reader[S]) reportKeyWithoutRow(on Scope, key string, annotations map[string]string) {
 	t, at := r.Table, rewrite.Origin{Key: key}
 	prefix, name := cutPrefix(strings.ToLower(key), t.Prefixes)
@@ -165,7 +168,7 @@ func (r *Reader[S]) reportKeyWithoutRow(on Scope, key string, annotations map[st
 		r.Note(codeForeign, at, "%s does not run the plugins of APISIX, so the path is open: "+
 			"if one of them keeps clients out, use this controller's own access control", t.Name)
 	case on == Ingress && r.warnForeignGuard(t.Controller, on, key, annotations), isShared && slices.Contains(gceStatus, short):
-		// Another controller's guard has just been reported, and GKE's records of its status need no report.
+		// warnForeignGuard returns true if it has warned. The keys in gceStatus only record a status.
 	case prefix != "" || hasPrefix(key, t.Labels): // under one of the controller's own prefixes
 		r.unknownName(on, at, name)
 	case r.readsService || isCoveredGuard(on, key): // Open reports the foreign guards of Services
@@ -199,7 +202,6 @@ func (t *Table[S]) intendedKey(key string) string {
 	return ""
 }
 
-// unknownName reports a name without a row under one of the controller's prefixes.
 func (r *Reader[S]) unknownName(on Scope, at rewrite.Origin, name string) {
 	t, advice, nature := r.Table, replaceUnknown, r.Table.Codes.Unknown.Nature()
 	if why := t.whyUnread(name); why != "" {
@@ -234,9 +236,9 @@ func isCoveredGuard(on Scope, key string) bool {
 	return slices.ContainsFunc(guards[key], func(g guard) bool { return g.row.Class != class.Snippet && cmp.Or(g.row.On, Ingress)&on != 0 })
 }
 
-// reportUnsupported handles an annotation that has a row, but no function that reads it. The row's class
-// decides whether the path is served, left out or closed. row.With names the annotation that an option is
-// for.
+// reportUnsupported handles an annotation that has a row, but no function that reads it. In the default case,
+// the row's class decides whether the path is served, left out or closed. The cases before it are exceptions.
+// An "option", such as auth-signin, only configures the main annotation that row.With names, auth-url.
 func (r *Reader[S]) reportUnsupported(on Scope, row *Row[S], v Value, annotations map[string]string) {
 	t := r.Table
 	switch outcome := row.Class.Outcome(); {
@@ -248,7 +250,7 @@ func (r *Reader[S]) reportUnsupported(on Scope, row *Row[S], v Value, annotation
 		r.Fail(row.Class, t.Codes.Closed, v.Origin(), "%s has no such annotation, so there it keeps nobody out (%s)",
 			t.Name, r.adviseName(on, name)).Nature = ingress.Mistake
 	case row.With != "" && !r.readsService && !t.has(row.With, annotations) && r.warnForeignGuard(t.Controller, row.On, v.Key, annotations):
-		// Without its main annotation, an option can be another controller's guard, as just reported.
+		// Without its main annotation, an option can be another controller's guard. The condition has warned.
 	case row.With != "" && !r.reenablesGuard(row): // the main annotation decides the outcome
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it only configures %s", row.With)
 	default:
@@ -301,7 +303,8 @@ func (r *Reader[S]) Apply(s S) {
 		if first < next || row.Read == nil || row.Default == "" && r.config == nil {
 			continue // the row was set, has no function, or has nothing to fall back on
 		}
-		// Fall back on the ConfigMap (v.Set) or the row's default. A Service has the former through its Ingress.
+		// v is from the ConfigMap if v.Set, and else the row's default, if any. The reader of a Service skips the
+		// ConfigMap's value, which was applied to its Ingress already.
 		if v := r.fallback(i); v.Set && !r.readsService || !v.Set && row.Default != "" {
 			row.Read(s, v)
 		}
