@@ -1,20 +1,19 @@
 package automata
 
-// A client can make a regular expression slow by sending a long path. Each request therefore has a Budget, and
-// runs its expressions with Budget.AppendMatches, which fails if the request cannot pay.
+// A client can make a regular expression slow by sending a long path. So each request has a Budget, and runs its
+// expressions with Budget.AppendMatches, which fails if the request cannot pay. Begin reading there.
 //
-// It pays in "units", about one for each instruction that runs. At worst, every instruction runs at every byte.
-// A search is "covered" if that worst case fits both what the request has left and the "allowance" of one
-// expression, regex.Limits.Budget. With the default allowance, ^/a/([^/]+)$ pays
+// A Budget holds "units", each about the time of one instruction. In its "worst case", a search runs every
+// instruction at every byte. The search is "covered" if that worst case fits both what the request has left and
+// the "allowance" of one expression, regex.Limits.Budget. With the default allowance, ^/a/([^/]+)$ pays
 //
-//	for /a/b             covered      its worst case as a "flat rate", because counting would slow it down
-//	for a path of 20 KB  covered      the work that it counts, but at most its worst case
-//	for a path of 60 KB  not covered  the work that it counts, and it would be stopped at a limit
+//	for /a/b             covered      its worst case in advance, as a "flat rate", and nothing is counted
+//	for a path of 20 KB  covered      the same, but flat rates soon run out, and then it pays what it has used
+//	for a path of 60 KB  not covered  what it has used, and it is stopped if that passes a limit
+//
+// A search counts what it uses in "work", a fraction of a unit. workOf turns units into work, and costOf back.
 //
 // Two things must stay true: a covered search is never stopped, and a stopped search never counts as a miss.
-//
-// The second half of the file, from Verdict on, saves searches: Admit and Select rule expressions out without
-// running them. That is paid from a separate account, in "filter steps"; see filter.go.
 
 import (
 	"math"
@@ -29,21 +28,20 @@ type Priced struct {
 	regex.Price                 // Budget is the allowance, and a text shorter than CoveredBytes fits it
 }
 
-// WorstCase returns the units that one search in a text of that length is assumed to need at worst. A
-// covered search is never charged more. Any other search pays for its work, which can exceed this estimate.
+// WorstCase returns the units that one search in a text of that length is assumed to need at most. It is an
+// estimate, so a search that is not covered can be charged more.
 func (e *Priced) WorstCase(length int) int64 { return int64(e.PerByte) * int64(length+1) }
 
 // allowancesPerText is how many times its allowance an expression may spend on a text, if not covered.
 const allowancesPerText = 8
 
-// workLimit returns the work at which a search for e is stopped, however much the request has left.
-// Searches count "work", a finer measure than units. workOf converts units to work, and costOf converts back.
+// workLimit returns the work at which a search that is not covered is stopped, however much the request has left.
 func (e *Priced) workLimit() int64 {
 	return workOf(min(int64(e.Budget), math.MaxInt64/allowancesPerText) * allowancesPerText)
 }
 
-// Match reports whether text contains a match of e, which must be anchored, and about how many units that
-// has cost. It is for callers that keep their own account. ok is false if the search exceeds the limit of e.
+// Match is for callers that have no Budget and keep their own account. It reports whether text contains a match
+// of e, which must be anchored, and about how many units that has cost. ok is false if it passes e.workLimit.
 func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 	s := search[T]{text: text}
 	if len(text) >= e.CoveredBytes { // not covered
@@ -55,25 +53,25 @@ func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 	if result != gaveUp {
 		return result == matched, min(costOf(s.work), e.WorstCase(len(text))), true
 	}
-	// Too large for a Regexp. Package regexp takes over, and counts no work, so the worst case is due.
+	// Rarely, a search is too large for this package. Package regexp counts no work, so the worst case is due.
 	if b, ok := any(text).([]byte); ok {
 		return e.fallback().Match(b), e.WorstCase(len(text)), true
 	}
 	return e.fallback().MatchString(string(text)), e.WorstCase(len(text)), true
 }
 
-// A Budget is what a request has left. The nil Budget keeps no account, and applies only the limit of each
-// expression.
+// A Budget is what a request has left. AppendMatches, Covers and Payer also work on the nil Budget, which keeps
+// no account, and applies only the limit of each expression.
 type Budget struct {
 	units         int64 // for running expressions; negative once b is overdrawn
-	steps         int   // filter steps, for ruling expressions out; see Pass.Steps
-	flatRateUnits int64 // how many more of the units payFlatRate may take; a small part of them
+	steps         int   // a separate account for ruling expressions out; see the second half of the file
+	flatRateUnits int64 // how many of the units may still be spent on flat rates
 
 	isSpeculating bool  // see BeginSpeculation
 	refund        int64 // the units that EndSpeculation gives back
 }
 
-// unitsPerStep is the price of a filter step, which can take longer than a unit of the slowest expression.
+// unitsPerStep is the price of a "filter step", which can take longer than a unit of the slowest expression.
 const unitsPerStep = 8
 
 // NewBudget returns a Budget whose units are the allowances of the given number of expressions. It also gets
@@ -90,13 +88,12 @@ func (b *Budget) SpentSince(earlier Budget) int64 {
 	return earlier.units - (b.units + b.refund) + unitsPerStep*int64(earlier.steps-b.steps)
 }
 
-// BeginSpeculation is for a caller that tries a rule which an earlier rule may still beat. Such an attempt may
-// be in vain, and must not use up b. So until EndSpeculation, a search that is not covered is refused at no
-// cost. A covered search pays its worst case as a deposit.
+// BeginSpeculation is for the special case of a caller that tries rule 9 before it knows whether rule 2 applies.
+// The search for rule 9 may be in vain, and must not use up b. So until EndSpeculation, a search that is not
+// covered is refused at no cost, and a covered search pays its worst case as a deposit.
 func (b *Budget) BeginSpeculation() { b.isSpeculating = true }
 
-// EndSpeculation ends BeginSpeculation. Searches that have counted their work get back the rest of their
-// deposit. Flat rates are not refunded.
+// EndSpeculation gives back what the searches have not used of their deposits. Flat rates are not refunded.
 func (b *Budget) EndSpeculation() {
 	b.units += b.refund
 	b.isSpeculating, b.refund = false, 0
@@ -107,9 +104,9 @@ func (b *Budget) Covers(e *Priced, path string) bool {
 	return len(path) < e.CoveredBytes && (b == nil || e.WorstCase(len(path)) <= b.units)
 }
 
-// payFlatRate takes the worst case of one search from b in advance, and reports whether it did. An ordinary
-// request runs few expressions on a short path, and counting their work would add a tenth to its time. As
-// the worst case can be far above the work, only a small part of a Budget may be spent in this way.
+// payFlatRate takes the worst case of one search from b in advance, and reports whether it did. Counting the work
+// for paths such as /a/b would add a tenth to the time of a request. But the worst case can be far above the real
+// cost, so only a small part of a Budget may be spent in this way.
 func (b *Budget) payFlatRate(e *Priced, path string) bool {
 	if !b.Covers(e, path) {
 		return false
@@ -159,13 +156,13 @@ func (b *Budget) AppendMatches(dst []int, e *Priced, q *Query) (_ []int, ok bool
 
 // appendCounting is AppendMatches without the flat rate: it counts the work, and pays afterwards.
 func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok bool) {
-	// Set up a meter, which counts the work. It stops at the limit of e, or earlier if b is used up.
+	// The meter m adds up the work, and stops the search at the limit of e, or earlier if b is used up.
 	var m meter
 	m.limit, m.perMatch = e.workLimit(), workOfMatch+int64(e.Offsets())*workOfOffset+int64(q.Pieces)*workOfPiece
 	if b != nil {
 		m.limit = min(m.limit, workOf(b.units))
 	}
-	// Tell it how many searches are covered, and so must not be stopped. Each match takes a search of its own.
+	// m must not stop a covered search. With q.All, each match takes a search, so tell m how many are covered.
 	if b.Covers(e, q.Path) {
 		m.covered = 1
 		if q.All {
@@ -191,19 +188,25 @@ func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok boo
 	return dst, ok
 }
 
-// pay takes from b the cost of the work that m has counted. Covered searches pay at most worstCase each.
+// pay takes from b the cost of the work that m has counted. If all matches were covered, the cost is capped at
+// worstCase for each of them, or at one worstCase if there was no match.
 func (b *Budget) pay(m *meter, worstCase int64) {
 	cost, searches := costOf(m.spent), max(m.matches, 1)
 	if searches <= m.covered {
 		most := int64(searches) * worstCase
 		cost = min(cost, most)
-		if b.isSpeculating {
+		if b.isSpeculating { // take the whole cap as the deposit
 			b.refund += most - cost
 			cost = most
 		}
 	}
 	b.units -= cost
 }
+
+// The second half of the file saves searches, by ruling out an expression such as ^/a/([^/]+)$ for the path /b
+// without running it. There are two ways. Comparing the path with e.Openings, here /a/, costs nothing. A Filter
+// (filter.go) looks further into the path, for many expressions at once, and is paid in filter steps, about
+// one for each state that it visits. The expressions that it cannot rule out are its "candidates".
 
 // A Verdict says whether an expression has to run on a path, and who pays. Unless it is Skip, the caller goes
 // on with b.Payer(verdict).AppendMatches.
@@ -215,7 +218,7 @@ const (
 	Skip                // it certainly does not match
 )
 
-// Admit returns the Verdict on an expression that is not part of a Filter. It may spend filter steps.
+// Admit returns the Verdict on a single expression, for which it tries both ways.
 func (b *Budget) Admit(e *Priced, path string) Verdict {
 	verdict := e.byOpenings(path)
 	if verdict == Pay && e.RulesOut(path, &b.steps) {
@@ -228,20 +231,19 @@ func (b *Budget) Admit(e *Priced, path string) Verdict {
 func (e *Priced) byOpenings(path string) Verdict {
 	opening := e.Openings.Find(path)
 	switch {
-	case opening == nil: // ^/old$ on the path /new
+	case opening == nil: // the path begins with none of them, as /b does
 		return Skip
-	case opening.EndsPath && opening.AlwaysMatches && len(path) < e.CoveredBytes: // ^/old$ on the path /old
+	case opening.EndsPath && opening.AlwaysMatches && len(path) < e.CoveredBytes: // a mere literal, as ^/a$ for /a
 		return Free
 	}
 	return Pay
 }
 
-// Select is Admit for all the expressions of f at once. It calls try for each "candidate", which is an
-// expression that f cannot rule out, until try returns true. b pays the filter steps.
+// Select is Admit for all the expressions of f at once. It calls try for each candidate, until try returns true.
 //
-// Unless pass.Thorough is set, f saves time by leaving a few candidates "unchecked". Those are Free, since a
-// request should not pay for what f could have ruled out. On a long path that could be much unpaid work, so the
-// caller must set Thorough unless the path is short.
+// To save time, f may yield a few candidates "unchecked", before it has done all it can to rule them out. Those are
+// Free, since a request should not pay for that shortcut. On a long path they could be much unpaid work, so the
+// caller must forbid the shortcut with pass.Thorough unless the path is short.
 func (b *Budget) Select(f *Filter, path string, pass *Pass, try func(index int, v Verdict) (isDone bool)) {
 	given := b.steps
 	pass.Steps = given
@@ -258,8 +260,8 @@ func (b *Budget) Select(f *Filter, path string, pass *Pass, try func(index int, 
 	b.steps = max(b.steps-(given-pass.Steps), 0) // subtract, as try may have spent steps of b too
 }
 
-// Few returns the first n candidates of f with an index below before, or none if b is used up. Its time does
-// not grow with f. Unlike Select, it can therefore miss an expression that matches.
+// Few is for a caller that can do with a sample: unlike Select, it can miss an expression that matches. It returns
+// the first n candidates of f with an index below before, or none if b is used up. Its time does not grow with f.
 func (b *Budget) Few(f *Filter, path string, before, n int) (indexes []int) {
 	const stepsForEach = 32
 	if b.units <= 0 {

@@ -165,7 +165,7 @@ func (t *translator) inst(pc uint32) *inst {
 		next = t.run(in, pc, source.Arg)
 	case source.Op == syntax.InstAlt: // as in ab|cd, x? or (?:ab)*
 		in.op, in.choice, in.alt = opSplit, t.choice(pc), t.inst(source.Arg)
-	case t.isCharLoop(source.Out, pc): // x+ or x+?
+	case t.isCharLoop(source.Out, pc): // x+ or x+?, where pc is the x and not the InstAlt
 		in.nonEmpty, next = true, t.run(in, source.Out, pc)
 	case t.isLiteral(pc):
 		next = t.literal(in, pc)
@@ -247,7 +247,7 @@ func (t *translator) literal(in *inst, pc uint32) uint32 {
 		text = append(text, c)
 	}
 	in.op, in.literal, in.first = opLiteral, string(text), first.alphabet()
-	if len(text) <= 8 && !in.fold { // it fits a uint64, and mask selects the bytes that are in use
+	if len(text) <= 8 && !in.fold { // it fits a uint64; text[:8] takes in spare zeros, which mask leaves out
 		in.op, in.word, in.mask = opWord, load64(text[:8], 0), allBits>>(64-8*len(text))
 	}
 	return pc

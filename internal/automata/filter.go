@@ -144,9 +144,8 @@ func (f *Filter) Quick(path string) (ahead, side int, ok bool) {
 // a character outside ASCII may be another case of it.
 func standsForItself(c byte) bool { return c != '%' && c < utf8.RuneSelf }
 
-// Candidates calls yield with the index of each expression that may match path, in ascending
-// order, until it returns false. It allocates only pooled memory, which an ordinary path does not
-// need.
+// Candidates calls yield with the index of each expression that may match path, in ascending order, until it
+// returns false. It allocates only pooled memory, which an ordinary path does not need.
 func (f *Filter) Candidates(path string, p *Pass, yield func(index int) bool) {
 	var w walk[string] // a composite literal would be copied
 	w.filter, w.before, w.thorough = f, int32(min(p.Before, len(f.nextTwin))), p.Thorough

@@ -1,19 +1,20 @@
 package automata
 
 // Building a Filter, a graph of states that finds the expressions which may match a path; see filter.go.
-// addTree adds one expression, by following its syntax tree from left to right.
+// addTree adds one expression, and follow turns its syntax tree into states, from left to right.
 //
 // The graph may accept more texts than its expressions do, but never fewer. It ignores the case of literals
 // and all assertions except ^ and $, and it treats a repeated group as a repeated class: (ab)* becomes [ab]*.
 //
-// A pass over a path finds the right literal successor of a state with one look-up, but has to try every other
-// successor, such as a class. So small classes and alternatives are "spelled out" as literals. ^/[ab]/x\d+ has
-// the two "spellings" /a/x and /b/x, which meet again in a "join" so that they can share the rest:
+// The rest is only for speed. A pass over a path finds the right literal successor of a state with one look-up, but
+// has to try every other successor. So a small class or a choice may be "spelled out" as literals. ^/[ab]/x\d+[cd]
+// has the two "spellings" /a/x and /b/x, which meet again in a "join" so that they can share the rest:
 //
-//	start ── "/" ─┬─ "a" ── "/x" ─┬─ join ── \d+
+//	start ── "/" ─┬─ "a" ── "/x" ─┬─ join ── \d+ ── [cd]
 //	              └─ "b" ── "/x" ─┘
 //
-// Spellings cost states, so they are made only where they help most; see prefersLiterals.
+// Spellings cost states, so they are made in only two places. One is where only literals come before, as for [ab].
+// The other is behind a "crowded" state: [cd] would be spelled out if other expressions had put two classes there.
 
 import (
 	"math"
@@ -31,20 +32,22 @@ const (
 	maxSpelledStates  = 2 * maxSpellings // an expression that has added so many states is no longer spelled out
 )
 
-// Repeats saves memory when many Filters, such as one for each host, have the same expression with a large
-// repeat, such as \w{1000}. The limits on loading count that expression only once, so only the first Filter
-// gets states for all repetitions. Later Filters "shorten" the repeat to its first repetitions and \w*.
+// Repeats is for a rare case, and can be skipped at a first reading. Many Filters, such as one for each host, may
+// have the same expression with a large repeat, such as \w{1000}. The limits on loading count it only once, so only
+// the first Filter gets states for all repetitions. Later ones "shorten" it to its first repetitions and \w*.
 //
-// The keys are the expressions to shorten. A shortened one is a candidate for more paths, on which a Budget
-// would have to pay for running it. So the value is an "exact" Filter of that expression alone, unshortened,
-// with which the Budget can check again. The value is nil until it is needed.
+// A shortened expression is a candidate for more paths, on which a request's Budget would pay for running it. So
+// the Budget can check again with an "exact" Filter of that expression alone, unshortened. An expression is
+//
+//	absent              until a Filter finds it large
+//	mapped to nil       from then on, so that later Filters shorten it
+//	mapped to a Filter  once one of those has needed the exact Filter, which they then share
 type Repeats map[string]*Filter
 
 // modestStates returns how many states expr may add without counting as large. Only counted repeats need more.
 func modestStates(expr string) int { return max(256, 2*len(expr)) }
 
-// A FilterBuilder collects the expressions of a Filter, which numbers them from 0. The zero value is
-// empty.
+// A FilterBuilder collects the expressions of a Filter, which numbers them from 0. The zero value is empty.
 //
 // A state gets all its predecessors when it is created. It therefore stands for a fixed set of
 // texts, and any expression can share it.
@@ -57,7 +60,7 @@ type FilterBuilder struct {
 	items []item
 
 	statesBefore int // how many states there were when the current expression began
-	mostStates   int // once the current expression has added so many, its counted repeats are shortened
+	shortenAfter int // how many states it may add before its repeats are shortened; see Repeats
 }
 
 // NewFilter returns a Filter for expressions in the syntax of package regexp. An invalid one is a
@@ -105,13 +108,13 @@ func (b *FilterBuilder) AddPrefix(text string, bySegment bool) {
 	b.ends, b.items = append(b.ends, end), append(b.items, item{prefix: text, bySegment: bySegment})
 }
 
-// addTree adds a parsed expression. e is nil unless a Budget has to pay for it.
+// addTree adds a parsed expression. e is nil unless a Budget has to pay for it. The three ifs are for Repeats.
 func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 	b.begin()
-	b.statesBefore, b.mostStates = len(b.leading), math.MaxInt
+	b.statesBefore, b.shortenAfter = len(b.byLiterals), math.MaxInt
 	exact, isKnownLarge := b.Repeats[expr]
 	if isKnownLarge { // an earlier Filter has all the repetitions
-		b.mostStates = modestStates(expr)
+		b.shortenAfter = modestStates(expr)
 	}
 	if isKnownLarge && exact == nil && e != nil { // only a Budget uses the exact Filter
 		exact = NewFilter([]string{expr})
@@ -125,8 +128,8 @@ func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 	}
 }
 
-// newStates returns how many states the current expression has added. b.leading has an entry for each state.
-func (b *FilterBuilder) newStates() int { return len(b.leading) - b.statesBefore }
+// newStates returns how many states the current expression has added. byLiterals has an entry for each state.
+func (b *FilterBuilder) newStates() int { return len(b.byLiterals) - b.statesBefore }
 
 // follow adds the states for re behind each of the states at, and returns the states in which re ends. at has
 // one state for each spelling so far: in the example, \d+ is followed at both "/x". follow may modify at.
@@ -157,18 +160,19 @@ func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 	case syntax.OpRepeat:
 		at = b.followRepeat(at, re)
 	}
-	return b.joinUnless(at, b.prefersLiterals)
+	return b.joinOrKeepApart(at, b.prefersLiterals)
 }
 
-// joinUnless joins the spellings that end in the states at, unless staysApart is true for one of those states.
-// Even then it joins them if they are too many, or if their join exists already and so adds no successor.
-func (b *FilterBuilder) joinUnless(at []*state, staysApart func(*state) bool) []*state {
+// joinOrKeepApart takes the states in which the spellings end, and returns either their join or those states.
+// The spellings stay apart if one of the states needs that, they are few enough, and their join does not exist yet.
+// (A join that another expression has made is as good, because sharing it adds no successor.)
+func (b *FilterBuilder) joinOrKeepApart(at []*state, needsSpellings func(*state) bool) []*state {
 	if len(at) == 1 {
 		return at
 	}
 	slices.SortFunc(at, func(p, q *state) int { return int(p.id - q.id) })
 	at = slices.Compact(at)
-	if b.maySpell(len(at)) && slices.ContainsFunc(at, staysApart) && !b.hasJoin(at) {
+	if b.maySpell(len(at)) && slices.ContainsFunc(at, needsSpellings) && !b.hasJoin(at) {
 		return at
 	}
 	return append(at[:0], b.join(at))
@@ -181,14 +185,14 @@ func (b *FilterBuilder) maySpell(width int) bool {
 
 func (s *state) isCrowded() bool { return len(s.next)-int(s.literals) >= crowdedSuccessors }
 
-// prefersLiterals reports whether what follows s should be spelled out. That is so if only literals lead to s,
-// as to the "/" of the example, or if s is crowded, so that a pass has enough successors to try there already.
-func (b *FilterBuilder) prefersLiterals(s *state) bool { return b.leading[s.id] || s.isCrowded() }
+// prefersLiterals reports whether s is one of the two places behind which spellings are made and kept apart. In the
+// example, it keeps "a" and "b" apart, so that each gets its own "/x".
+func (b *FilterBuilder) prefersLiterals(s *state) bool { return b.byLiterals[s.id] || s.isCrowded() }
 
 // followEach is follow for a class, a repeated class or $: each spelling goes on to a state of that kind.
 func (b *FilterBuilder) followEach(at []*state, kind stateKind, class asciiSet) []*state {
-	if kind != endState { // one join and one new state serve all spellings, unless a state is crowded
-		at = b.joinUnless(at, (*state).isCrowded)
+	if kind != endState { // the join of the example, so that one \d+ serves both; a crowded state prevents it
+		at = b.joinOrKeepApart(at, (*state).isCrowded)
 	}
 	// An unanchored expression may begin with something that rules out next to nothing, such as [^/]+. A pass
 	// would have to try that at every position, so it is left out.
@@ -229,8 +233,8 @@ func (b *FilterBuilder) followClass(at []*state, class asciiSet) (reached []*sta
 	return reached
 }
 
-// followAny is follow for a choice. Each alternative continues each spelling, so if that would make too many,
-// the spellings so far are joined first.
+// followAny is follow for a choice such as ab|cd. Each alternative continues each spelling, so if that would make
+// too many, the spellings so far are joined first.
 func (b *FilterBuilder) followAny(at []*state, alternatives []*syntax.Regexp) (reached []*state) {
 	if !b.maySpell(len(at) * len(alternatives)) {
 		at = []*state{b.join(at)}
@@ -254,7 +258,7 @@ func (b *FilterBuilder) followPlus(at []*state, body *syntax.Regexp) []*state {
 // followRepeat is follow for x{n,m}. It adds the required copies of x, and one repeated class for the others.
 func (b *FilterBuilder) followRepeat(at []*state, re *syntax.Regexp) []*state {
 	n := 0
-	for ; n < re.Min && b.newStates() < b.mostStates; n++ {
+	for ; n < re.Min && b.newStates() < b.shortenAfter; n++ {
 		at = b.follow(at, re.Sub[0])
 	}
 	if n == re.Max {
@@ -266,7 +270,7 @@ func (b *FilterBuilder) followRepeat(at []*state, re *syntax.Regexp) []*state {
 // Filter returns the Filter. b must not be used afterwards.
 func (b *FilterBuilder) Filter() *Filter {
 	b.begin()
-	f := &Filter{start: b.start, states: len(b.leading), hasEscapes: b.hasEscapes}
+	f := &Filter{start: b.start, states: len(b.byLiterals), hasEscapes: b.hasEscapes}
 	f.nextTwin, f.items = make([]int32, len(b.ends)), slices.Clone(b.items)
 	// Chain the expressions that end in the same state. Going backwards leaves the lowest index in front.
 	for i, end := range slices.Backward(b.ends) {

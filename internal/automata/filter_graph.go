@@ -19,7 +19,7 @@ import (
 type graph struct {
 	start      *state
 	anywhere   *state // the run of any bytes with which an unanchored expression begins
-	leading    []bool // for every state, by id: whether the way from start to it has only literals
+	byLiterals []bool // for every state, by id: whether the way from start to it has only literals
 	hasEscapes bool   // for Filter.hasEscapes
 
 	edges   map[edge]*state
@@ -43,9 +43,9 @@ func (g *graph) begin() {
 	g.anywhere = g.after(g.start, starState, allASCII)
 }
 
-func (g *graph) newState(kind stateKind, leading bool) *state {
-	g.leading = append(g.leading, leading)
-	return &state{kind: kind, id: int32(len(g.leading) - 1), accepts: none}
+func (g *graph) newState(kind stateKind, byLiterals bool) *state {
+	g.byLiterals = append(g.byLiterals, byLiterals)
+	return &state{kind: kind, id: int32(len(g.byLiterals) - 1), accepts: none}
 }
 
 // afterLiteral returns the state to which a text in lower case leads from s, and adds the missing states.
@@ -54,7 +54,7 @@ func (g *graph) afterLiteral(s *state, text string) *state {
 	for text != "" {
 		i, found := s.findLiteral(text[0])
 		if !found {
-			leaf := g.newState(literalState, g.leading[s.id])
+			leaf := g.newState(literalState, g.byLiterals[s.id])
 			leaf.literal = text
 			s.addLiteral(leaf)
 			return leaf
@@ -74,7 +74,7 @@ func (g *graph) afterLiteral(s *state, text string) *state {
 
 // split moves the first n bytes of the literal of s into a new state before s, and returns the new state.
 func (g *graph) split(s *state, n int) *state {
-	head := g.newState(literalState, g.leading[s.id])
+	head := g.newState(literalState, g.byLiterals[s.id])
 	head.literal, s.literal = s.literal[:n], s.literal[n:]
 	head.addLiteral(s)
 	return head
@@ -150,7 +150,7 @@ func (g *graph) join(states []*state) *state {
 // finish tells each state what lies behind it, and removes those that lead to no expression.
 func (g *graph) finish() {
 	f := finisher{
-		first:    make([]asciiSet, len(g.leading)),
+		first:    make([]asciiSet, len(g.byLiterals)),
 		stops:    map[asciiSet]*stopSet{},
 		branches: map[asciiSet]*branchTable{},
 	}

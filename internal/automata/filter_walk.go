@@ -164,7 +164,7 @@ func (w *walk[T]) run(s *state, pos int) {
 	// Only one expression lies ahead. Running it is as fast as walking on, so it becomes a candidate unchecked.
 	// The pass notes which candidates those are, because a Budget does not charge for them.
 	if !s.isShared && !w.thorough && w.count < maxUnchecked {
-		w.unchecked[w.count] = s.earliest + 1
+		w.unchecked[w.count] = s.earliest + 1 // at the place that a new candidate gets in w.found
 		w.accept(s.earliest)
 		return
 	}

@@ -10,7 +10,7 @@
 //   - [Match] only reports whether there is a match, and returns the cost for the caller to charge.
 //   - [Regexp.AppendStringMatches] has no limit, and is for a search that is known to be cheap or is paid for.
 //
-// If a search without a limit or its expression is too large, package regexp takes over, and may allocate.
+// Package regexp takes over, and may allocate, if a search has no limit and its text or expression is too large.
 // With the default regex.Limits, that never happens to a search whose worst case fits regex.Limits.Budget.
 package automata
 
@@ -35,8 +35,7 @@ const (
 	maxInstructions = 1 << 15 // the largest Regexp.size
 )
 
-// A Regexp is a compiled regular expression. It is immutable and safe for
-// concurrent use.
+// A Regexp is a compiled regular expression. It is immutable and safe for concurrent use.
 type Regexp struct {
 	start        *inst  // the first instruction; nil if the expression is too large
 	anchored     bool   // every match begins at the beginning of the text
@@ -65,8 +64,7 @@ func (l *lazy[T]) get(build func(expr string) T, expr string) T {
 	return l.value
 }
 
-// Compile compiles an expression. It accepts what regexp.Compile accepts, and
-// returns the same errors.
+// Compile compiles an expression. It accepts what regexp.Compile accepts, and returns the same errors.
 func Compile(expr string) (*Regexp, error) { return CompileCached(expr, nil) }
 
 // CompileCached is like Compile, but takes the parsed expression from cache, which may be nil.
@@ -122,11 +120,9 @@ func hasAnchor(re *syntax.Regexp) bool {
 // the whole match and for each group.
 func (re *Regexp) Offsets() int { return 2 * (re.groups + 1) }
 
-// AppendStringMatches appends the offsets of the first n matches in text to dst,
-// or of all matches if n is negative. They are those that regexp's
-// FindAllStringSubmatchIndex returns, one match after the other. It does not
-// allocate if dst has room for [Regexp.Offsets] elements for each search,
-// including one that fails.
+// AppendStringMatches appends the offsets of the first n matches in text to dst, or of all matches if n is
+// negative. They are those that regexp's FindAllStringSubmatchIndex returns, one match after the other. It does
+// not allocate if dst has room for [Regexp.Offsets] elements for each search, including one that fails.
 func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
 	// The first shortcut is for an expression such as ^/a/([^/]+)$, as most are. It can match only at position 0,
 	// and the calls that lead from appendMatches to search.match would take a good part of its time.
@@ -201,7 +197,6 @@ func appendMatches[T input](re *Regexp, dst []int, text T, n int, m *meter) ([]i
 		if result != matched {
 			return dst, result == failed && !s.isOver()
 		}
-		// Keep the match, and move behind it.
 		end := s.offsets[1]
 		if end != lastEnd { // an empty match directly after another does not count
 			dst = longer

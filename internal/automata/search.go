@@ -1,20 +1,20 @@
 package automata
 
-// Running a Regexp; the entry point is search.find. An instruction (see compile.go) consumes a whole literal, or
-// a whole "run" of a class such as [^/]+. The matcher looks one byte ahead, so most searches never backtrack.
+// Running a Regexp by backtracking; the entry point is search.find. An instruction (see compile.go) consumes a
+// whole literal, or a whole "run" of a class such as [^/]+. So ^/(.*)/x is a slash, a run and the literal /x.
 //
-// A search that does have several ways to go on takes a "choice" for each that it tries. For ^/(.*)/x and
-// the text /a/x/b, the run first consumes a/x/b. It then gives bytes back until a slash follows. The first
-// choice finds /b there and fails, and the second finds /x and matches.
+// In the text /a/x/b, that run first consumes a/x/b. It then gives bytes back until a slash follows. Each way to
+// go on that is tried is a "choice". The first choice finds /b and fails, and the second finds /x and matches.
+// The matcher looks one byte ahead, so most searches take few choices or none.
 //
-// A search makes up to two attempts. They share the functions of this file, and both must try the choices in
-// the order in which package regexp does.
+// A search makes up to two attempts, and both must try the choices in the order in which package regexp does.
 //
-//   - The first (s.record is nil) tries each choice by recursion. That is fast, but could take exponential
-//     time, so it gives up after a few choices.
-//   - The second starts afresh, and takes linear time. It notes each place with visit, and fails where it has
-//     been before. Instead of recursing, it puts choices on a stack with postpone, and backtrack takes them
-//     off again. Those functions are in record.go.
+//   - The first attempt tries each choice by recursion, and is all that an ordinary path needs. It is fast, but
+//     could take exponential time, so it gives up after a few choices.
+//   - The second attempt then starts afresh. It records where it has been, which keeps its time linear.
+//
+// The second attempt is in record.go, but borrows the functions of this file. Each "s.record != nil" here is for
+// that attempt alone, so skip those branches at a first reading.
 
 import (
 	"regexp/syntax"
@@ -33,13 +33,16 @@ const (
 // A search looks for one match in a text.
 type search[T input] struct {
 	text        T
-	offsets     []int   // of the match and its groups; nil if they are not wanted
-	choicesLeft int     // how many more choices the first attempt may take; the second has no such limit
-	captures    int     // the number of calls of capture on the stack
-	record      *record // nil in the first attempt
+	offsets     []int // of the match and its groups; nil if they are not wanted
+	choicesLeft int   // the attempt gives up if they run out; the second attempt begins with math.MaxInt
+	captures    int   // the number of calls of capture on the stack
+	// record is nil in the first attempt. The second notes each place in it with visit, which is false for a place
+	// seen before. Instead of recursing, it puts choices on a stack with postpone, and backtrack tries them.
+	record *record
 
-	// The cost of both attempts is work plus surcharge, in weights that follow the time of each operation; see
-	// work.go. They are kept apart because the function Match charges only work if the text is short.
+	// The cost so far is work plus surcharge, in weights that follow the time of each operation; see work.go.
+	// work is for instructions and for the bytes that runs consume. surcharge is for the extras, such as giving
+	// bytes back or decoding a character, which the function Match does not charge for a short text.
 	work, surcharge int64
 	limit           int64 // the search gives up when their sum exceeds it; 0 means no limit
 }
@@ -49,12 +52,12 @@ const firstAttemptDivisor = 4
 
 // find looks for the leftmost match that begins at or after from.
 func (s *search[T]) find(re *Regexp, from int) result {
-	if re.start == nil {
+	if re.start == nil { // the expression is too large for this package
 		return gaveUp
 	}
 	s.choicesLeft = firstAttemptChoices
 	if s.limit > 0 {
-		// The first attempt does not watch the limit, and each choice can go through all the text.
+		// The first attempt hardly ever looks at the limit, and each choice can go through all the text.
 		// It therefore gets only as many choices as its part of the limit can pay for at worst.
 		perChoice := int64(len(s.text)-from)*workOfScanning + int64(re.size)*workOfInstruction
 		s.choicesLeft = int(min(firstAttemptChoices, s.limit/firstAttemptDivisor/perChoice))
@@ -62,7 +65,7 @@ func (s *search[T]) find(re *Regexp, from int) result {
 	if r := s.attempt(re, from); r != gaveUp {
 		return r
 	}
-	return s.findRecording(re, from)
+	return s.findRecording(re, from) // the second attempt
 }
 
 // attempt makes the first attempt or, if s.record is set, the second.
@@ -73,7 +76,7 @@ func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 			offsets[i] = -1
 		}
 	}
-	if !re.anchored {
+	if !re.anchored { // without ^, the match can begin anywhere
 		first := from
 		from, r = s.scan(re.start, from)
 		s.surcharge += int64(from-first)*workOfScanning + int64(len(offsets))
@@ -93,7 +96,7 @@ func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 // the length of what is sought, even if that is found at once.
 const maxSought = 16
 
-// scan tries each position from pos on, and returns the first that does not fail.
+// scan tries each position from pos on as the beginning of a match, and returns the first that does not fail.
 func (s *search[T]) scan(start *inst, pos int) (int, result) {
 	for text := s.text; pos <= len(text); pos++ {
 		if start.literal != "" && !start.fold {
@@ -134,13 +137,13 @@ func (s *search[T]) try(in *inst, pos int) result {
 	return s.match(in, pos)
 }
 
-// match runs an instruction at pos, and those after it. In the second attempt, failed only means that this way
-// has ended, and the caller must call backtrack to try the postponed ones.
+// match runs the instruction in at pos, and those after it. A case that does not return goes on with in.next. In
+// the second attempt, failed only means that this way has ended, and the caller must call backtrack for the others.
 func (s *search[T]) match(in *inst, pos int) result {
 	text := s.text
 	for {
 		s.work += workOfInstruction
-		if uint(in.save) < uint(len(s.offsets)) { // false for -1, and if no offsets are wanted
+		if uint(in.save) < uint(len(s.offsets)) { // a group begins or ends here; false for -1 and for no offsets
 			s.offsets[in.save] = pos
 		}
 		switch in.op {
@@ -156,12 +159,12 @@ func (s *search[T]) match(in *inst, pos int) result {
 				s.offsets[1] = pos
 			}
 			return matched
-		case opByte:
+		case opByte: // one ASCII character, such as the first slash of the example
 			if uint(pos) >= uint(len(text)) || !in.first.has(text[pos]) {
 				return failed
 			}
 			pos++
-		case opWord:
+		case opWord: // a literal that fits a uint64, such as /x
 			if pos+8 <= len(text) { // nearer to the end no word can be loaded, so compare as for opLiteral
 				if load64(text, pos)&in.mask != in.word {
 					return failed
@@ -170,9 +173,9 @@ func (s *search[T]) match(in *inst, pos int) result {
 				break
 			}
 			fallthrough
-		case opLiteral:
+		case opLiteral: // a longer literal, or one that ignores case (in.fold)
 			end := pos + len(in.literal)
-			s.surcharge += int64(len(in.literal) / bytesPerWork * 2)
+			s.surcharge += int64(len(in.literal) / bytesPerWork * 2) // the comparison takes longer for a long literal
 			if end <= len(text) && text[pos] == in.literal[0] && string(text[pos:end]) == in.literal {
 				pos = end
 			} else if !in.fold {
@@ -183,18 +186,18 @@ func (s *search[T]) match(in *inst, pos int) result {
 					return failed
 				}
 			}
-		case opChar:
+		case opChar: // one character that may have several bytes, such as [^/]
 			width := s.memberWidth(in, pos)
 			if width == 0 {
 				return failed
 			}
 			pos += width
-		case opRun:
-			shortest := pos
+		case opRun: // such as .*
+			shortest := pos // the earliest position at which the run may end
 			if in.nonEmpty {
 				shortest++
 			}
-			if s.record != nil { // the run also ends before a position that it has visited
+			if s.record != nil { // as below, but it also stops before a position that it has visited
 				pos = s.skipUnvisited(in, pos)
 			} else if members := in.members; members == nil { // .* or .+
 				pos += lineLen(text[pos:])
@@ -210,13 +213,13 @@ func (s *search[T]) match(in *inst, pos int) result {
 				return failed
 			}
 			s.work += int64(pos - shortest)
-			if in.givesBack { // what follows could also begin inside the run
+			if in.givesBack { // what follows could also begin inside the run, as /x can inside .*
 				s.surcharge += int64(pos - shortest)
 				return s.longestFirst(in, shortest, pos)
 			}
-		case opLazyRun:
+		case opLazyRun: // such as .*?
 			return s.shortestFirst(in, pos)
-		case opSplit:
+		case opSplit: // such as ab|cd, where in.next is ab and in.alt is cd
 			// Every split takes a choice, so that a loop that consumes nothing cannot run forever.
 			s.choicesLeft--
 			if s.choicesLeft < 0 {
@@ -255,11 +258,11 @@ func (s *search[T]) match(in *inst, pos int) result {
 				return s.capture(in, pos)
 			}
 			s.offsets[in.slot] = pos
-		case opEnd:
+		case opEnd: // $
 			if pos != len(text) {
 				return failed
 			}
-		case opAssert:
+		case opAssert: // such as \b
 			if in.assertion&^s.context(pos) != 0 {
 				return failed
 			}
@@ -273,13 +276,13 @@ func (s *search[T]) match(in *inst, pos int) result {
 	}
 }
 
-// mayMatch reports false if the byte at pos rules out a match from in.
+// mayMatch is the look-ahead. It reports false if the byte at pos is not in in.first, the bytes that can come next.
 func (s *search[T]) mayMatch(in *inst, pos int) bool {
 	return uint(pos) >= uint(len(s.text)) || in.first.has(s.text[pos])
 }
 
-// longestFirst tries what follows an opRun at each position from pos back to shortest. The second attempt
-// only postpones those choices, and returns failed so that backtrack takes them.
+// longestFirst gives back the bytes of an opRun: it tries what follows at each position from pos back to shortest.
+// The second attempt only postpones those choices, and returns failed so that backtrack takes them.
 func (s *search[T]) longestFirst(in *inst, shortest, pos int) result {
 	if s.record != nil {
 		s.record.postpone(in, pos, shortest)
@@ -300,7 +303,7 @@ func (s *search[T]) longestFirst(in *inst, shortest, pos int) result {
 func (s *search[T]) shortestFirst(in *inst, pos int) result {
 	if s.record != nil {
 		if in.nonEmpty {
-			s.extendLater(in, pos) // as below, but after one character
+			s.extendLater(in, pos) // postpones as below, but after one character
 		} else {
 			s.record.postpone(in, pos, 0) // backtrack will end the run at pos, and then later
 		}
@@ -308,13 +311,13 @@ func (s *search[T]) shortestFirst(in *inst, pos int) result {
 	}
 	for mayEnd := !in.nonEmpty; ; mayEnd = true {
 		s.work++
-		s.surcharge += 2
+		s.surcharge += 2 // a byte takes longer here than in an opRun
 		if mayEnd && s.mayMatch(in.next, pos) {
 			if r := s.try(in.next, pos); r != failed {
 				return r
 			}
 		}
-		if pos < len(s.text) && in.class.bytes.has(s.text[pos]) {
+		if pos < len(s.text) && in.class.bytes.has(s.text[pos]) { // the usual case, which needs no decoding
 			pos++
 			continue
 		}
