@@ -92,7 +92,7 @@ var (
 func has(t, method reflect.Type) bool { return reflect.PointerTo(t).Implements(method) }
 
 // value checks a node for a value of type t. It accepts null, which the surrounding list or mapping judges.
-// Where t says nothing about the content, c.untyped looks for repeated keys, comparing them as the given type.
+// Where t says nothing about the content, c.untyped only looks for repeated keys, which it reads as the given type.
 func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if t == nodeType { // a yaml.Node receives the node as it is written, even an alias
 		c.untyped(written, stringType)
@@ -205,7 +205,7 @@ var knownTags = map[yaml.Kind][]string{
 	yaml.MappingNode:  {"!!map"},
 }
 
-// checkTag reports whether n has no tag that would be dropped.
+// checkTag adds a fault and returns false if n has a tag that package yaml would drop.
 func (c *checker) checkTag(n *yaml.Node) bool {
 	tag := n.ShortTag()
 	switch {

@@ -1,6 +1,6 @@
 package rewriteyaml
 
-// Checking a type with a foreign method: an UnmarshalYAML for another library, such as gopkg.in/yaml.v3.
+// Checking a type with a "foreign" method: an UnmarshalYAML for another library, such as gopkg.in/yaml.v3.
 //
 // Package yaml skips such a method. That is harmless if the method only checks its value, but not if it also
 // sets a default, say. So foreignValue, the entry point, calls the method on a zero value. It refuses the file
@@ -11,6 +11,8 @@ package rewriteyaml
 //
 //	written  {maxConns: 5}  as in the file
 //	checked  {maxconns: 5}  with the keys renamed to the spelling that package yaml expects
+//
+// The method knows one of the two spellings, and we cannot see which. Given the other, it skips the key and sees 0.
 
 import (
 	"cmp"
@@ -66,14 +68,14 @@ func (c *checker) foreignValue(written *yaml.Node, t reflect.Type, methods []for
 		if !isSame && n.Kind == yaml.ScalarNode {
 			c.faults = c.faults[:start]
 		}
-		// The method's error is left out if a fault of the value explains it already. An unknown key does not
-		// count, because that fault is dropped later if a visibility.Config reads the same mapping.
-		hasCause := slices.ContainsFunc(c.faults[start:], func(f fault) bool { return !f.isUnknownKey })
+		// The method's error is left out if a fault of the value explains it already, as for {maxConns: many}. An
+		// unknown key explains nothing: that fault is dropped later if a visibility.Config reads the same mapping.
+		isExplained := slices.ContainsFunc(c.faults[start:], func(f fault) bool { return !f.isUnknownKey })
 		switch {
 		case isSame:
 		case err == nil: // the method gives another value, so skipping it would change the result
 			c.needsForeignMethod(n, m.of, at)
-		case !hasCause:
+		case !isExplained:
 			c.failf(n, "%s is refused by the method UnmarshalYAML of %v, which sees no defaults: %w", at.subject(), m.of, err)
 		}
 	}
@@ -100,54 +102,57 @@ func (m foreignMethod) takesNode() bool {
 }
 
 // agrees reports whether m gives the value that package yaml makes of the checked node. If not, err is the reason
-// for which m refuses the value, or nil if m accepts the value but changes it.
+// for which m refuses the value, or nil if m accepts the value but changes it. Each row is one return, in order:
 //
-// m may know the key as maxconns or as maxConns, so it may have to be called with both nodes. The call with the
-// other spelling skips the key, and can fail on the 0 that is left. That error would mislead, so the other is preferred.
+//	   m knows   file has  call with checked  call with written  result
+//	1  maxconns  5         gives 5            not made           agrees
+//	2  either    0         refuses 0          not made           refuses 0
+//	3  maxConns  5         refuses 0          gives 5            agrees
+//	4  maxconns  5         gives 5, and more  refuses 0          changes the value, say by adding a default
+//	5  maxconns  500       refuses 500        refuses 0          refuses 500
+//	6  maxConns  500       refuses 0          refuses 500        refuses 500
+//
+// Only rows 1 and 3 accept the file. Rows 4 to 6 merely pick the message, which must not blame a 0 that nobody wrote.
 func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err error) {
 	want := m.decodeWithoutMethod(checked)
 	isWanted := func(value any) bool { return value != nil && reflect.DeepEqual(value, want) }
-	// The first call settles the usual case, in which m knows maxconns and accepts the 5.
 	checkedResult, checkedErr := m.callOnZeroValue(checked)
-	if checkedErr == nil && isWanted(checkedResult) {
+	if checkedErr == nil && isWanted(checkedResult) { // row 1, the usual case
 		return true, nil
 	}
-	withoutRenamedKeys := m.decodeWithoutMethod(written) // the value if maxConns is skipped, so MaxConns is zero
-	// If the file itself says {maxConns: 0}, the error is real. A second call might skip the key, and accept it.
-	if checkedErr != nil && isWanted(withoutRenamedKeys) {
+	withKeySkipped := m.decodeWithoutMethod(written) // package yaml skips maxConns, so this has MaxConns 0
+	// Row 2: the spelling makes no difference, so the error is real. A second call might skip the key and miss it.
+	if checkedErr != nil && isWanted(withKeySkipped) {
 		return false, checkedErr
 	}
-	// The second call, whose error is err, settles the case in which m knows maxConns and accepts the 5.
-	writtenResult, err := m.callOnZeroValue(written)
-	if err == nil && isWanted(writtenResult) {
+	writtenResult, err := m.callOnZeroValue(written) // from here on, err is that of the second call
+	if err == nil && isWanted(writtenResult) {       // row 3
 		return true, nil
 	}
-	// Neither call agrees, so what remains is to pick the reason. If one call has read every key and succeeded,
-	// m accepts the value but changes it, say by adding a default. The other call's error does not count.
-	oneAcceptsAll := checkedErr == nil && m.hasStoredAll(checkedResult, checked, checked) || err == nil && m.hasStoredAll(writtenResult, written, checked)
-	if oneAcceptsAll {
+	// Row 4: one of the calls has read every key and succeeded, so an error of the other call does not count.
+	acceptsButChanges := checkedErr == nil && m.hasReadEveryKey(checkedResult, checked, checked) || err == nil && m.hasReadEveryKey(writtenResult, written, checked)
+	if acceptsButChanges {
 		return false, nil
 	}
-	// Otherwise m refuses the value. For {maxConns: 500}, one call complains of the 500 and the other of a 0.
-	// The first call has seen the 500 if it has stored it, or if the second error is m's complaint about a 0.
-	if err != nil && (isWanted(checkedResult) || m.failsWith(err, withoutRenamedKeys, checked)) {
+	// Row 5 has two signs: the first call has stored the 500, or err is what m says about a 0.
+	if err != nil && (isWanted(checkedResult) || m.repeatsError(err, withKeySkipped, checked)) {
 		return false, checkedErr
 	}
-	return false, cmp.Or(err, checkedErr)
+	return false, cmp.Or(err, checkedErr) // row 6, and whatever fits no other row
 }
 
-// hasStoredAll reports whether m has read every key when it made value from the node n. It decodes the checked
+// hasReadEveryKey reports whether m has read every key when it made value from the node n. It decodes the checked
 // node over a copy of value. If m has skipped maxConns, that turns a 0 into 5, and otherwise it changes nothing.
-func (m foreignMethod) hasStoredAll(value any, n, checked *yaml.Node) bool {
+func (m foreignMethod) hasReadEveryKey(value any, n, checked *yaml.Node) bool {
 	completed, _ := m.callOnZeroValue(n) // calling m again is the way to copy value
 	err := decode(checked, completed)
 	return err == nil && reflect.DeepEqual(value, completed)
 }
 
-// failsWith reports whether m returns the same error as err when it is given the YAML encoding of value. The
-// encoding gets the position of n, because the error may name a line. Comparing errors, and not results, works
-// even for a method that stores nothing until it has checked everything.
-func (m foreignMethod) failsWith(err error, value any, n *yaml.Node) bool {
+// repeatsError reports whether m fails with err again when it is given value as YAML, such as {maxconns: 0}. That
+// node gets the position of n, because the error may name a line. Comparing errors, and not results, works even for
+// a method that stores nothing until it has checked everything.
+func (m foreignMethod) repeatsError(err error, value any, n *yaml.Node) bool {
 	var encoded yaml.Node
 	encodingErr := withoutPanic(func() error { return encoded.Encode(value) })
 	if value == nil || encodingErr != nil {

@@ -32,9 +32,9 @@ type trial struct {
 	attempts int       // how many have checked the node
 	failures []failure // since the last success
 
-	// These two concern only "our" methods, those of this module, which all begin by calling yamlread.Read.
-	usesYAMLRead    bool // that call has happened
-	lacksEncoderKey bool // the node lacks a key that yaml.Marshal always writes, and so counts as written by hand
+	// These two serve only the special cases in attempt. "Our" methods and types are those of this module.
+	hasRunOurMethod bool // the method is ours, or has called one of ours
+	isHandWritten   bool // our method can tell that the node is not the output of yaml.Marshal
 }
 
 // A failure is an attempt that has returned an error, with the faults that explain it.
@@ -58,13 +58,13 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if tr.attempts == 0 { // nothing was checked, as when the method's target comes from the caller's defaults
 		c.needsKnownFields = true
 	}
-	_, isOurError := errors.AsType[*yamlread.Error](err) // as in a struct that embeds one of our types
-	switch cause := tr.causeOf(err); {
-	case err == nil:
+	_, isOurError := errors.AsType[*yamlread.Error](err) // t may have our method by embedding one of our types
+	switch cause := tr.faultsBehind(err); {
+	case err == nil: // as for {url: a}
 		tr.forgetFailures()
 	case len(cause) > 0: // as for {ulr: a}
 		c.faults = append(c.faults, cause...)
-	case isOurs(t), isOurError: // this module's methods need no defaults, so the error is final
+	case isOurs(t), isOurError: // our methods need no defaults, so the error is final
 		c.faults = append(c.faults[:start], fault{line: n.Line, column: n.Column, err: err})
 	default: // the error may be due to the zero value, so the final decoding decides
 		c.calls = append(c.calls, call{tr.node, t}) // to find the line if that fails too
@@ -73,9 +73,9 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	return tr.node
 }
 
-// causeOf returns the faults that explain the method's error err, or nil. It prefers an attempt that has met
+// faultsBehind returns the faults that explain the method's error err, or nil. It prefers an attempt that has met
 // an unknown key, which the final decoding may not notice. Otherwise it takes the attempt whose error err wraps.
-func (tr *trial) causeOf(err error) []fault {
+func (tr *trial) faultsBehind(err error) []fault {
 	var passedOn []fault
 	for _, f := range slices.Backward(tr.failures) {
 		if f.hasUnknownKey() {
@@ -88,21 +88,23 @@ func (tr *trial) causeOf(err error) []fault {
 	return passedOn
 }
 
-// attempt is the function that the method gets in place of that of package yaml.
+// attempt is the function that the method gets in place of that of package yaml. It checks the node against the
+// type of target, decodes it, and fails on an unknown key. The example needs neither of the two special cases.
 func (tr *trial) attempt(target any) error {
-	// One of our methods may fall back on the keys that yaml.Marshal writes, such as sendprefix. In a node written
-	// by hand, that key is a misspelling of send_prefix, so the fallback has to fail.
-	if target == nil || tr.lacksEncoderKey && isOurStruct(reflect.TypeOf(target)) {
+	// A nil target has no type to check. Special case 1: for a key that it does not know, such as sendprefix, our
+	// method tries again with a plain struct, as yaml.Marshal writes it. In a node written by hand, that key is a
+	// misspelling of send_prefix, so this attempt has to fail.
+	if target == nil || tr.isHandWritten && isOurStruct(reflect.TypeOf(target)) {
 		return errors.ErrUnsupported
 	}
-	// Check the node, and hold back the faults that this finds.
 	c, start := tr.c, len(tr.c.faults)
 	checked := tr.check(target)
 	tr.attempts++
-	found := c.takeFaults(start)
-	// Our methods find unknown keys themselves, so those do not fail the attempt. A target that is not our struct
-	// is taken for a sign that the caller's method has called ours, and now reads its own keys from the same mapping.
-	if tr.usesYAMLRead {
+	found := c.takeFaults(start) // held back for now
+	// Special case 2: our methods find unknown keys themselves, so those do not fail the attempt. The same goes for
+	// a method that calls m.config.UnmarshalYAML(unmarshal), which is ours, and then unmarshal(&m.own). Each of the
+	// two readers meets the other's keys, so hasSharedKeys notes that they share the mapping.
+	if tr.hasRunOurMethod {
 		sharesKeys := !isOurStruct(reflect.TypeOf(target)) && slices.ContainsFunc(found, isUnknownKey)
 		c.hasSharedKeys = c.hasSharedKeys || sharesKeys
 		found = slices.DeleteFunc(found, isUnknownKey)
@@ -131,14 +133,14 @@ func (tr *trial) forgetFailures() {
 	tr.failures = nil
 }
 
-// check checks the node for one target. This module's methods decode into a yamlread.Node, whose type fits any
-// value. So the node is checked against the method's outline instead, which lists the keys (outline.go).
+// check checks the node for one target. Our methods begin by decoding into a yamlread.Node, whose type fits any
+// value. So the node is checked against the method's "outline" instead, which lists its keys (outline.go).
 func (tr *trial) check(target any) *yaml.Node {
 	at := tr.at
 	if ours, ok := target.(*yamlread.Node); ok {
-		tr.usesYAMLRead = true
+		tr.hasRunOurMethod = true
 		checked := tr.c.outlinedValue(tr.node, ours.Outline(), at)
-		tr.lacksEncoderKey = lacksEncoderKey(checked, ours.Outline())
+		tr.isHandWritten = isHandWritten(checked, ours.Outline())
 		return checked
 	}
 	at.inMethod = true

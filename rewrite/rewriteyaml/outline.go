@@ -94,7 +94,6 @@ func (c *checker) outlinedMember(m member, outline *yamlread.Outline, at place) 
 	return c.outlinedValue(m.value, &yamlread.Outline{Form: elementOf(t)}, at)
 }
 
-// elementOf returns the type of the items of t, or t itself if it is no list.
 func elementOf(t reflect.Type) reflect.Type {
 	if t.Kind() == reflect.Slice {
 		t = t.Elem()
@@ -102,9 +101,9 @@ func elementOf(t reflect.Type) reflect.Type {
 	return withoutPointers(t)
 }
 
-// lacksEncoderKey reports whether the mapping n lacks the key by which the method's outline recognizes the output
+// isHandWritten reports whether the mapping n lacks the key by which the method's outline recognizes the output
 // of yaml.Marshal. For an ingress.Entry that key is "pattern", so {sendprefix: true} counts as written by hand.
-func lacksEncoderKey(n *yaml.Node, outline *yamlread.Outline) bool {
+func isHandWritten(n *yaml.Node, outline *yamlread.Outline) bool {
 	if outline == nil || outline.EncoderKey == "" || n.Kind != yaml.MappingNode {
 		return false
 	}

@@ -23,14 +23,14 @@ import (
 //
 // A sound file gives the result of yaml.v3, including your struct's tags, anchors, merge keys, and the defaults
 // that v already has. In addition, the key of a field may have any letter case, as in allowedHosts or exportTo.
-// The kinds of an entry's policies and the keys of a visibility.Config keep their exact case. Reading a Config
-// usually discards the defaults that v has for it, so write its defaultVisibility in the file.
+// The kinds of an entry's policies and the keys of a visibility.Config keep their exact case. Write a Config's
+// defaultVisibility in the file, because its defaults in v survive only with the keys that yaml.Marshal writes.
 //
 // The result differs only where yaml.v3 would lose a key. A mapping's own key overrides a merged one, even in
 // another letter case. And a key that names a field of this module's structs, whatever its letter case, goes to
 // that field and not to an inline map.
 //
-// The two sections on methods matter only if v contains a type from outside this module that has an UnmarshalYAML.
+// Most programs can stop reading after "Your own types". The last two sections are for rare kinds of UnmarshalYAML.
 //
 // # Other forms
 //
@@ -73,6 +73,14 @@ import (
 //
 // After an error, v is unchanged, unless the error comes from a method of one of your types or from inside an any.
 //
+// # Limits
+//
+// Aliases may repeat 16 MiB plus eight times what the file spells out. A mapping counts for 256 bytes there, and
+// any other value for 48 besides its text. That admits 300 services that share a list of 500 hosts.
+//
+// It does not make YAML safe for hostile input. Decoding takes quadratic time in the keys of one mapping, and in
+// the depth to which types with UnmarshalYAML are nested. Accept only JSON from tenants.
+//
 // # Your own types
 //
 // Inside an any, a yaml.Node or a type with the method UnmarshalYAML(*yaml.Node), only aliases and repeated
@@ -86,21 +94,19 @@ import (
 //
 // # Methods for another library
 //
-// An UnmarshalYAML for another library than go.yaml.in/yaml/v3, such as gopkg.in/yaml.v3, does not decode your
-// value. It may therefore only validate the value, as the method of an enum does. Unmarshal tests that by calling
-// the method on a zero value and a copy of the node. The file is refused if the method fails, takes no Node, or
-// gives another value than decoding without it.
+// yaml.v3 skips an UnmarshalYAML that is written for another library, such as gopkg.in/yaml.v3. That is harmless
+// if the method only validates, say that a field MaxConns is at most 100. So Unmarshal tests the method on a zero
+// value and a copy of the node. The file is refused if the method fails, takes no Node, or gives another value than
+// decoding without it.
 //
-//   - The method, and those of the type's fields, must have no other effects.
+//   - The test may call the method several times and encode its result, so the method, and those of the type's
+//     fields, must have no other effects.
 //   - The method never sees your defaults, so one that would reset or reject them goes unnoticed.
 //   - The method is not called for a value that the type's UnmarshalText reads.
 //   - A struct that embeds such a type inherits the method, which does not read the struct's other fields, so give
 //     the embedded field a name.
-//   - For an untagged field MaxConns, the method gets the file's key maxConns as maxconns. Only if that call fails
-//     or gives another value may it be called with the key as written. So if the method knows the key as maxConns,
-//     give the field that name in a tag, or its check of the field can go unnoticed.
-//   - If both calls fail, the first call's error is reported if that call has read every value, and otherwise the
-//     second's. To find that out, Unmarshal may encode the value, and call the method a third time.
+//   - If the method looks for the key maxConns, give the field that name in a tag. Otherwise the method is first
+//     given the key as maxconns, and its check of the field can go unnoticed.
 //
 // If such a method does more than validate, change its import. If the type is not yours, wrap it in a struct whose
 // own method passes the result of yaml.Marshal(node) to the other library, with a pointer to the wrapped field. That
@@ -110,25 +116,16 @@ import (
 // # Methods that take a function
 //
 // A type with the method UnmarshalYAML(func(any) error) gets all checks, but its keys keep their exact case. To
-// learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects. If it
-// fails there, only unknown and repeated keys are refused in what it has not decoded yet. Unknown keys can still be
-// lost in these cases:
+// learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects.
 //
-//   - The method succeeds on the zero value, but decodes less than with your defaults. For example, it decodes
-//     the settings of a plugin only if your defaults list that plugin, and otherwise skips them.
-//   - The method fails half-way, say because the plugin is not listed, and the file also has a mapping that two
-//     readers share. A struct shares its mapping with an inline struct that has UnmarshalYAML(*yaml.Node). So does
-//     a method that first calls the UnmarshalYAML of a visibility.Config, and then reads keys of its own.
-//   - The method fails half-way, and the file also has an ingress.Entry in the form that yaml.Marshal writes, such
-//     as {pattern: {path: /a}} instead of {path: /a}.
+// That call misses whatever the method decodes only with your defaults. Take a method that decodes the settings of
+// a plugin only if your defaults list the plugin. If it otherwise skips them, an unknown key in them can be lost. If
+// it otherwise fails, only unknown and repeated keys are refused in them, and unknown keys can still be lost if the
+// file also has one of these:
 //
-// # Limits
-//
-// Aliases may repeat 16 MiB plus eight times what the file spells out. A mapping counts for 256 bytes there, and
-// any other value for 48 besides its text. That admits 300 services that share a list of 500 hosts.
-//
-// It does not make YAML safe for hostile input. Decoding takes quadratic time in the keys of one mapping, and in
-// the depth to which types with UnmarshalYAML are nested. Accept only JSON from tenants.
+//   - A mapping from which two readers take their keys. Those can be a struct and its inline struct that has
+//     UnmarshalYAML(*yaml.Node), or the UnmarshalYAML of a visibility.Config and a method that calls it first.
+//   - An ingress.Entry as yaml.Marshal writes it, such as {pattern: {path: /a}} instead of {path: /a}.
 func Unmarshal(data []byte, v any) error {
 	target := reflect.ValueOf(v)
 	if target.Kind() != reflect.Pointer || target.IsNil() {
@@ -157,8 +154,9 @@ func Unmarshal(data []byte, v any) error {
 		return c.err()
 	}
 	// Step 4: let package yaml decode that copy into v, which is untouched so far. locate adds a line to an error.
-	// An UnmarshalYAML that has failed in its trial on a zero value may decode more now, which step 3 has not seen.
-	// KnownFields refuses unknown keys there, but would make two readers of one mapping refuse each other's keys.
+	// Most files take the last line. The rest is for an UnmarshalYAML that takes a function, and may now decode more
+	// than step 3 has seen, as the plugin's settings above. KnownFields refuses unknown keys there, but would also
+	// make two readers of one mapping (hasSharedKeys) refuse each other's keys.
 	gainsFromKnownFields := c.hasFailedTrial && !c.hasSharedKeys
 	if c.needsKnownFields || gainsFromKnownFields {
 		return c.locate(decodeKnownFields(file.Text, index, &substitution{checked.Content[0], v}))
