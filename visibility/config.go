@@ -43,8 +43,7 @@ type MatchRule struct {
 	NamespaceSelector *LabelSelector
 }
 
-// NamespaceOnly returns a Config that makes every entry visible only in its own
-// namespace.
+// NamespaceOnly returns a Config that makes every entry visible only in its own namespace.
 func NamespaceOnly() *Config {
 	return &Config{DefaultVisibility: Namespace}
 }
@@ -207,8 +206,8 @@ func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	return err
 }
 
-// decodeGoNames reads what a YAML library writes for a Config. If every key in n is the name of a Go field in
-// lower case, it lets the library decode n over c, and returns the result. Otherwise ok is false.
+// decodeGoNames reads what a YAML library writes for a Config: it lets the library decode n over c. ok is false if
+// that fails, if n has no keys, or if a key is not the name of a Go field in lower case.
 func decodeGoNames(c Config, n *yamlread.Node, unmarshal func(any) error) (_ Config, ok bool) {
 	type fields Config // without the method UnmarshalYAML
 	if len(n.Members) == 0 || !n.Fits(reflect.TypeFor[fields](), yamlread.GoNames) {

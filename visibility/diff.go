@@ -3,15 +3,16 @@ package visibility
 // Finding the names that resolve differently in two indexes, and for which clients. A client is the namespace from
 // which a lookup is made. The entry point is Diff. Arrays of two hold the old state and then the new one.
 //
-// Trying every client for every name would be too slow. But an index has a "view" of each name (slot.go): at most
-// one "canonical" entry, which every client can see, and "overrides" for single clients. So Diff looks up a name
-// once for all ordinary clients (defaultClient), and once for each of the few others (specialClients).
+// An index has a "view" of each name: at most one "canonical" entry, which every client can see, and "overrides" for
+// single clients. A lookup tries the name's "exact" view, and then the "wider" views of wildcards or prefixes.
+// Say that namespace a makes its public api.example.com private, and that b has a private *.example.com:
 //
-// Say that namespace a makes its public entry for api.example.com private. The old view has that entry as its
-// canonical one, and the new view has only an override for a. Two lookups show that all clients but a lose the host.
+//	        exact view (api.example.com)  wider view (*.example.com)
+//	before  canonical entry of a          override for b
+//	after   only an override for a        override for b
 //
-// That view is the name's "exact" view. A lookup may also use "wider" views, such as that of *.example.com, or that
-// of 10.0.0.0/8 for 10.1.0.0/16.
+// Then a keeps its entry, b falls back on its wildcard, and all other clients lose the host. Trying every client
+// is too slow, so Diff asks once for all the others (defaultClient), and once each for a and b (specialClients).
 
 import (
 	"cmp"
@@ -20,20 +21,17 @@ import (
 	"slices"
 )
 
-// A Change reports that a host or address resolves differently for some
-// clients.
+// A Change reports that a host or address resolves differently for some clients.
 type Change struct {
-	// Name is a host, a wildcard such as *.example.com, an address or a prefix. A
-	// wildcard or prefix covers only the names or addresses that have no more
-	// specific match before or after.
+	// Name is a host, a wildcard such as *.example.com, an address or a prefix. A wildcard or prefix covers
+	// only the names or addresses that have no more specific match before or after.
 	Name string
 	// DNS marks a change of [Index.LookupDNS], which is listed only where it
 	// differs from the change of [Index.LookupHost].
 	DNS bool
 	// Before and After are the old and new results. The zero Ref means not found.
 	Before, After Ref
-	// Only lists the affected client namespaces, sorted. If it is nil, all are
-	// affected but those in Except.
+	// Only lists the affected client namespaces, sorted. If it is nil, all are affected but those in Except.
 	Only, Except []string
 }
 
@@ -45,12 +43,10 @@ func (c *Change) Affects(client string) bool {
 	return !slices.Contains(c.Except, client)
 }
 
-// Diff reports how lookups change for clients in known namespaces when after
-// replaces before. Use it to preview a new configuration or a new set of
-// entries. Either index may be nil, and they may be for different data planes.
-// Changes are sorted by name, hosts first. The cost is linear in the result,
-// and in the hosts and addresses times the namespaces that own them or appear
-// in exportTo.
+// Diff reports how lookups change for clients in known namespaces when after replaces before. Use it to preview
+// a new configuration or a new set of entries. Either index may be nil, and they may be for different data
+// planes. Changes are sorted by name, hosts first. The cost is linear in the result, and in the hosts and
+// addresses times the namespaces that own them or appear in exportTo.
 func Diff(before, after *Index) []Change {
 	indexes := [2]*Index{before, after}
 	hosts := make(map[string]bool)
@@ -152,7 +148,7 @@ func changedOwners(p netip.Prefix, indexes [2]*Index) []string {
 // A probe looks up one host or prefix in one index, for any client.
 type probe struct {
 	index *Index
-	exact *view   // view of the host or prefix itself; nil if no entry has it
+	exact *view   // view of the host or prefix itself; nil if no entry has that name
 	wider []*view // views of the wildcards or prefixes that contain it
 	find  func(client string) *record
 }
@@ -209,8 +205,8 @@ type outcome struct{ before, after Ref }
 // A comparison probes the same host or prefix in both indexes.
 type comparison struct {
 	probes [2]probe
-	// changedWiderOwners holds the namespaces that gain or lose their own entry for a wider prefix. It is nil
-	// exactly for hosts and single addresses, where a visible exact match always wins.
+	// changedWiderOwners is nil for a host or a single address, where an entry of the exact view always wins. For
+	// a prefix it is not nil, and holds the namespaces that gain or lose their own entry for a wider prefix.
 	changedWiderOwners map[string]bool
 }
 
@@ -221,9 +217,8 @@ func (c *comparison) resolve(client string) (o outcome, exact bool) {
 	return outcome{before, after}, exactBefore || exactAfter
 }
 
-// changed returns a client's outcome, and whether Diff should list it as a change of this host or prefix. That
-// needs two different entries, of which at least one is from an exact view. If both come from a wider wildcard
-// or prefix, the change is listed under that wider name instead.
+// changed is like resolve, but its second result is true only if the two entries also differ. Diff then lists the
+// outcome under this name. If both entries come from wider views, it is listed under a wider name instead.
 func (c *comparison) changed(client string) (o outcome, exact bool) {
 	o, exact = c.resolve(client)
 	return o, exact && o.before != o.after
@@ -243,9 +238,9 @@ func (c *comparison) sameViews(other *comparison) bool {
 // namespace name, so it never has one itself.
 const defaultClient = "*"
 
-// specialClients returns the clients whose outcome may differ from that of defaultClient. A client with an
-// override in an exact view always counts. One with an override in a wider view counts only if it will appear in
-// the result, as a change or as an exception, which keeps the cost of Diff linear.
+// specialClients returns the clients whose outcome may differ from that of defaultClient: those with an override in
+// an exact view, such as a, and some with one in a wider view, such as b. Adding all of the latter for every name
+// would make Diff quadratic. It does no harm to add a client that shares the default outcome; groupChanges drops it.
 func (c *comparison) specialClients() map[string]bool {
 	set := make(map[string]bool)
 	add := func(v *view) {
@@ -262,15 +257,14 @@ func (c *comparison) specialClients() map[string]bool {
 		return set // the other clients use wider views both times, so their changes are listed under a wider name
 	}
 	o, _ := c.resolve(defaultClient)
-	// In two cases, defaultClient sees a change that a client with an override in a wider view may not share:
-	//   - Only one index has a canonical entry. In the example, a client that has its own *.example.com falls back
-	//     on that entry, while the others lose the host.
-	//   - The name is a prefix (changedWiderOwners is not nil) whose entry changes. A client's own wider prefix
-	//     beats both the old entry and the new one.
+	// The overrides of the wider views matter if defaultClient sees a change that they can alter:
+	//   - Left of the ||, only one index has a canonical entry. That is the example, in which b has a fallback.
+	//   - Right of it, the entry of a prefix such as 10.1.0.0/16 is replaced. A client that has its own 10.0.0.0/8
+	//     uses neither the old entry nor the new one.
 	if c.probes[0].hasCanonical() != c.probes[1].hasCanonical() || c.changedWiderOwners != nil && o.before != o.after {
 		for _, p := range c.probes {
 			if p.hasCanonical() && c.changedWiderOwners == nil {
-				continue // for a host or single address, this index never gets as far as the wider views
+				continue // as "before" in the example: a lookup ends at the canonical entry, and needs no wider view
 			}
 			for _, v := range p.wider {
 				add(v)
@@ -284,8 +278,8 @@ func (c *comparison) specialClients() map[string]bool {
 	return set
 }
 
-// groupChanges returns one Change for each distinct outcome that changed reports. The Change of defaultClient comes
-// first, and lists in Except the clients that do not share it. Each other Change lists its clients in Only.
+// groupChanges returns one Change for each distinct outcome that changed reports. In the example, the Change of
+// defaultClient comes first, with Except a and b. The second Change has Only b.
 func groupChanges(name string, clients map[string]bool, changed func(client string) (outcome, bool)) []Change {
 	defaultOutcome, defaultChanged := changed(defaultClient)
 	var except []string
