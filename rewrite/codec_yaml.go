@@ -33,8 +33,7 @@ var (
 	mappingOutline = &yamlread.Outline{Fields: []string{"kind", "from", "to"}}
 )
 
-// UnmarshalYAML reads the form of [Rule.UnmarshalJSON] with a library such as
-// go.yaml.in/yaml/v3:
+// UnmarshalYAML reads the form of [Rule.UnmarshalJSON] with a library such as go.yaml.in/yaml/v3:
 //
 //	hook: Forward
 //	action: {setQuery: [version, 1.10]}

@@ -8,8 +8,8 @@ package regex
 //	/a.*         /a
 //	/a|/b        /{0}(?:/a|/b)\z
 //
-// FromWholeMatch converts from left to right, and ToWholeMatch back. Both undo what the other has added where
-// they can, so that an expression does not grow on a round trip.
+// FromWholeMatch turns the first column into the second, and ToWholeMatch does the reverse. Both undo what the
+// other has added where they can, so that an expression does not grow on a round trip.
 
 import "strings"
 
@@ -87,8 +87,7 @@ func Fold(re string) string {
 	return re + "(?i)"
 }
 
-// Enclose returns re in a group that does not capture. It ends an open \Q, which
-// would quote the parenthesis.
+// Enclose returns re in a group that does not capture. It ends an open \Q, which would quote the parenthesis.
 func Enclose(re string) string {
 	for _, token := range tokens(re) {
 		if strings.HasPrefix(token, `\Q`) && !strings.HasSuffix(token, `\E`) {

@@ -157,7 +157,7 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	}
 	// The two precautions for a large expression: limit the total growth, and raise the price.
 	grown := p.grown + max(n-max(small.Instructions, 2*len(e.text)), 0)
-	most := min(freeGrowth+growthPerByte*min(p.bytes, maxGrowth), maxGrowth)
+	most := min(freeGrowth+growthPerByte*min(p.bytes, maxGrowth), maxGrowth) // the inner min prevents an overflow
 	if grown > most {
 		err := cause.Unsupportedf("%s has counted repeats, which with those before it add over %d instructions: write + in place of {1,n}",
 			quote(e.text), most)
@@ -178,7 +178,6 @@ const mostQuoted = 128
 
 func quote(s string) string { return quoted.Text(s, mostQuoted) }
 
-// shorten cuts the expression that fault repeats.
 func shorten(fault *syntax.Error) {
 	if len(fault.Expr) > mostQuoted {
 		fault.Expr = quoted.Beginning(fault.Expr, mostQuoted) + "..."

@@ -56,7 +56,7 @@ func (e *Expr) Anywhere() string {
 // does in the path /a. A pattern must then not consume that slash before re.
 func needsFirstSlash(re *syntax.Regexp) bool {
 	f := first(re)
-	return needsText(re) && (f.Slash || f.Empty)
+	return needsText(re) && (f.Slash || f.Empty) // both needsText and Empty hold for an assertion such as \b
 }
 
 // isAnchored is like Expr.Anchored, but also looks into alternatives, as in ^a|^b.

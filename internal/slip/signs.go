@@ -3,7 +3,7 @@ package slip
 // Finding signs that literal text was meant as a pattern, such as the star of /assets/*. Real addresses contain
 // every kind of punctuation, so a sign is a whole idiom: /c++, /a[1] and /wiki/Special:Export have none.
 //
-// There is one entry point for each kind of text: InPath, InTemplate, InName, IsPatternValue and ParameterInRegex.
+// The main entry points, by kind of text, are InPath, InTemplate, InName, IsPatternValue and ParameterInRegex.
 // A false finding can make a program refuse a sound rule or route, so they are cautious. For example, a doubtful
 // segment such as /:post* counts as a parameter only with a "usual" name such as id or path (see usualName).
 // Only LikelyParameter may guess.

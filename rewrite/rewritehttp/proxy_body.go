@@ -1,10 +1,10 @@
 package rewritehttp
 
-// Keeping a request's body usable for a retry, without leaving it open for too long. The entry point is wrapBody.
+// Keeping a request's body usable for a retry, without leaving it open for too long. wrapBody sets that up.
 //
 // A transport closes the body even after a failed dial, but the caller may then give the request to another
 // backend. So the wrappers here keep the client's body, pr.In.Body, open until this backend has "claimed" it.
-// The first read claims the body, and in HTTP/2 a response does too.
+// The first read claims the body, and in HTTP/2 a response does too, through claimBody.
 //
 // The transport may be reading a "substitute" instead of the client's body. That is a body that the caller has put
 // in pr.Out, or the wrapper that httputil puts there in Go 1.26. (In Go 1.27, httputil has no wrapper, and closes
