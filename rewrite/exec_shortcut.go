@@ -1,13 +1,16 @@
 package rewrite
 
-// Shortcuts, the fast path for regular expressions and path templates. Compile calls findShortcut, and each
-// request then calls shortcut.apply.
+// Shortcuts, the fast path for a rule with a pattern, which is a regular expression or a path template.
 //
-// On a short path, the general interpreter (the machine) and its final check of the new path would take
-// longer than the match. A shortcut is the rule's replacement, compiled to a list of copies. For
-// RewritePath(`^/api/(.*)\.json$`, "/v2/$1"), it writes "/v2/" and then copies path[match[2]:match[3]].
+// On a short path, the general interpreter (the machine) and its final check of the new path would take longer
+// than the match. So findShortcut compiles the rule's replacement to a list of copies. For each request,
+// shortcut.apply matches, and expand runs that list. Take RewritePath(`^/api/(.*)\.json$`, "/v2/$1"):
 //
-// A shortcut never refuses or repairs a URL. Where that might be needed, it declines: it leaves the URL
+//	path       /api/cart.json
+//	match      [0 14 5 9], the offsets of the whole match and of $1
+//	new path   "/v2/" + path[match[2]:match[3]], which is /v2/cart
+//
+// A shortcut never refuses or repairs a URL. Where that might be needed, it "declines": it leaves the URL
 // unchanged and starts the machine. The rule above declines /api/...json, which would become "/v2/..".
 
 import (
@@ -19,12 +22,12 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// A shortcut rewrites a request by one pattern, sub, in one pass. That is a path template (sub.from) or an
-// expression (sub.regex). A RewriteURL can also match the host (sub.url), and copy its labels into the path.
+// A shortcut rewrites a request by one pattern, sub: a path template (sub.from) or an expression (sub.regex).
+// The example needs none of the extras: all, lead, pass, and sub.url, with which a RewriteURL matches the host.
 type shortcut struct {
 	sub  *substitution
 	all  bool       // sub replaces each match, as ReplacePathRegex does, and not the whole path
-	lead int        // the length of a prefix that later AddPathPrefix rules add; head.literal begins with it
+	lead int        // 3 if a later AddPathPrefix adds /en, which head.literal then begins with
 	via  *trail     // tells the Result how to map a response back
 	pass *queryPass // the query actions, or nil
 
@@ -37,7 +40,7 @@ type shortcut struct {
 	maxPath     int // a longer path is declined, since it might exceed maxOutput or the budget for expressions
 	maxQuery    int // a longer new query is declined
 	maxOutput   int // the most bytes to reserve for a new path
-	maxSearches int // 1, or if all is set, one more than the matches that may be replaced
+	maxSearches int // 1, or if all is set, the matches that may be replaced plus a search that finds none
 	offsets     int // the number of offsets in one match: two for the whole, and two for each capture
 
 	// After a miss, onMiss is the next instruction if there is one, and next is its shortcut if it has one.
@@ -69,8 +72,8 @@ const maxShortcutChain = 64
 // maxShortcutLabel is the longest label that a shortcut copies. A valid host has no longer one.
 const maxShortcutLabel = 63
 
-// findShortcut returns the first shortcut of a compiled hook, or nil. Either one shortcut does all that the
-// hook does, and then also sets the returned scheme and host, or a chain of shortcuts runs its first rules.
+// findShortcut returns the first shortcut of a hook (the compiled rules of one phase), or nil. Either one shortcut
+// does all that the hook does, including the returned scheme and host, or a chain of them runs its first rules.
 func findShortcut(hook *hookProgram) (*shortcut, authority) {
 	if c, to := wholeHookShortcut(hook); c != nil {
 		return c, to
@@ -81,9 +84,8 @@ func findShortcut(hook *hookProgram) (*shortcut, authority) {
 	return shortcutChain(hook, hook.start, maxShortcutChain), authority{}
 }
 
-// shortcutChain returns a linked list of up to most shortcuts, for instruction in and those that run after
-// it fails to match, as consecutive Last rules do. The chain ends before the first instruction that
-// is not a pattern, does not see the request's path unchanged, or has its output changed later.
+// shortcutChain links up to most shortcuts: one for instruction in, and one for each that runs after a miss, as
+// with consecutive Last rules. The chain ends at a rule that does not map the request's path to the final one.
 func shortcutChain(hook *hookProgram, in *inst, most int) *shortcut {
 	end := &hook.code[in.next[onMatch]]
 	matchesRequest := in.op == codeSubstitute && in.text == "" // text is what other rules put before the path
@@ -153,15 +155,15 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	case sub.regex.literals != nil: // an expression for a few fixed paths
 		c.offsets = 2 + len(sub.regex.literals[0].Captures)
 	default:
-		// Matching an expression has a budget, but a shortcut does not count its work. So it takes only
-		// paths shorter than CoveredBytes, on which even the worst case of a search fits the budget.
+		// The work on an expression has a budget, but a shortcut does not count its work. So it takes only paths
+		// shorter than CoveredBytes, which is how many bytes can be searched within the budget even at worst.
 		c.offsets, c.maxPath = sub.regex.Offsets(), sub.regex.CoveredBytes-1
 	}
 	// Turn the replacement into the list of copies.
 	last := &c.head
 	c.addLiteral(last, in.pattern.lead)
 	if c.all {
-		last = last.then(1, 0) // a pseudo-capture for the text before the match; see expand
+		last = last.addCopy(1, 0) // copies the text before each match; expand puts its bounds at these offsets
 	}
 	used := make([]bool, c.offsets/2)
 	for _, part := range sub.template.path {
@@ -169,12 +171,12 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 			c.addLiteral(last, part.Text)
 			continue
 		}
-		// A group that is used twice, or groups that may contain each other, copy the same bytes again.
+		// The same bytes can be copied again in two cases: by $1$1, and by $1$2 if groups are nested, as in (a(b)).
 		if used[part.Group] || sub.regex != nil && sub.regex.nested && last != &c.head {
 			c.maxCopies, c.scanForDots = c.maxCopies+1, true
 		}
 		used[part.Group] = true
-		last = last.then(2*part.Group, 2*part.Group+1)
+		last = last.addCopy(2*part.Group, 2*part.Group+1)
 		if sub.url != nil && part.Group > int(sub.from.groups) { // a parameter of the host
 			last.ofHost, c.literalLen = true, c.literalLen+maxShortcutLabel
 		}
@@ -182,19 +184,17 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	// Work back from the longest output to the longest path that is sure to fit.
 	c.maxOutput = min(maxLength, maxShortcutOutput)
 	c.maxPath = min(c.maxPath, (c.maxOutput-c.literalLen)/c.maxCopies)
-	if c.all && c.maxPath > 0 { // each match takes a search, so allow as many as fit the budget on the longest path
+	if c.all && c.maxPath > 0 { // each search may read the whole path, so the searches share CoveredBytes
 		c.maxSearches += min(sub.regex.CoveredBytes/(c.maxPath+1), maxShortcutMatches)
 	}
 	return c
 }
 
-// then adds a copy after p and returns it.
-func (p *pathCopy) then(from, to int) *pathCopy {
+func (p *pathCopy) addCopy(from, to int) *pathCopy {
 	p.next = &pathCopy{from: from, to: to}
 	return p.next
 }
 
-// addLiteral appends text to what p writes after its copy.
 func (c *shortcut) addLiteral(p *pathCopy, text string) {
 	p.literal += text
 	one, two := escape.CountDots(text)
@@ -258,21 +258,20 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 
 // expand returns the rewritten path and query, or an empty path to decline. It overwrites matches, but not u.
 //
-// It must not write a new dot-segment, or a segment such as "..;" that some servers read so. A capture could
-// form one with a dot at its edge, which is checked while copying. A host's label has no dots. That leaves the
-// rule's own text and repeated captures, which set scanForDots. A whole "..;" in that text is allowed.
+// It must not write a new dot-segment, or a segment such as "..;" that some servers read so. The dots could come
+// from the edge of a capture, which step 2 checks, or from the rule's text or a repeated capture, which step 3
+// checks. A host's label has no dots. A whole "..;" in the rule's text is allowed.
 func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPath, newQuery string) {
-	// First work out size. It must bound all that is appended to buf, because commit relies on buf staying
-	// in the reserved bytes.
+	// 1. Work out size. It must bound all that is appended to buf, because commit relies on buf staying in place.
 	t, query, size := &c.sub.template, u.RawQuery, c.literalLen+c.maxCopies*len(path)
-	if len(matches) > c.offsets { // several matches
+	if len(matches) > c.offsets { // several matches, which needs c.all
 		n := len(matches) / c.offsets
 		size += (n - 1) * c.literalLen
 		// If every search has found a match, the path may have further ones.
 		if n >= c.maxSearches || size > c.maxOutput || t.hasQuery {
 			return "", ""
 		}
-	} else if t.hasQuery {
+	} else if t.hasQuery { // a replacement such as /v2?name=$1
 		if t.dropsQuery {
 			query = ""
 		}
@@ -282,9 +281,9 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 		}
 		size += added + len(query)
 	}
-	// Write the path. To copy the unmatched text before a match like a capture, the loop overwrites the end of
-	// each match with the end of the previous one. For "-" in /a-b-c, matches goes from [2 3 4 5] to [2 0 4 3].
-	// Read from offset 1 to offset 0, the two matches then delimit "/a" and "b".
+	// 2. Write the path. The example has one match and one copy. The swap in the outer loop matters only for c.all,
+	// which also copies the text before each match: offset 1 becomes the end of the previous match, where that text
+	// begins. For "-" in /a-b-c, the matches [2 3] and [4 5] become [2 0] and [4 3], which give "/a" and "b".
 	buf, end := append(s.reserve(size), c.head.literal...), 0
 	for at := 0; at < len(matches); at += c.offsets {
 		matches[at+1], end = end, matches[at+1]
@@ -310,9 +309,10 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 		}
 		buf = append(buf, path[end:]...)
 	}
+	// 3. Decline a path that the machine would have to check or repair, and then add the query.
 	pathEnd := len(buf) // the query follows in the same buffer
 	if pathEnd <= c.lead || buf[c.lead] != '/' {
-		return "", "" // the template's output needs a leading slash
+		return "", "" // the replacement does not begin with a slash
 	}
 	if pathEnd > 1 && (buf[1] == '/' || buf[1] == '\\') {
 		return "", "" // the leading slashes have to be reduced to one

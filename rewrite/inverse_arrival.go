@@ -193,7 +193,7 @@ func (a rawPair) equal(b rawPair) bool {
 	return compareNames(a, b) == 0 && query.Compare(a.value, b.value) == 0
 }
 
-// sortedPairs returns the pairs of a query by name, without repetitions. It uses the memory of buffer.
+// sortedPairs sorts the pairs of a query by name, and then drops each that equals the one before. It uses buffer.
 func sortedPairs(buffer []rawPair, rawQuery string) []rawPair {
 	for pair := range strings.SplitSeq(rawQuery, "&") {
 		if name, value, _ := strings.Cut(pair, "="); pair != "" {

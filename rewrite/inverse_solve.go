@@ -157,5 +157,5 @@ func (p *pathPattern) slashesInRest(path string) int {
 			uses++
 		}
 	}
-	return slashes / uses
+	return slashes / uses // a target such as /{rest}/x/{rest} has the value twice
 }

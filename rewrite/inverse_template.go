@@ -13,9 +13,7 @@ package rewrite
 // Apply does not keep that list, since few responses need it, so retrace runs the rules again. The Result only
 // says where to start. For each hook (a phase of the rules) in which a template matched, it has a "leg", which
 // points to the first such template. The leg's "entry" counts the bytes cut and put in before it: here 5 and 0.
-//
-// A replay can go wrong, because other programs may have changed the URL too. So no path is mapped unless the
-// replay ends in the path that the upstream got. LowerPath is replayed, but is neither listed nor undone.
+// Other programs may have changed the URL too, so nothing is mapped unless the replay ends in the upstream's path.
 
 import (
 	"cmp"
@@ -34,13 +32,13 @@ import (
 func (sub *substitution) reversePattern(optional int) *pathPattern {
 	t := &sub.template
 	p := &pathPattern{parts: t.path, groups: sub.from.groups, rest: sub.from.rest}
-	keeping := t.path // the parts in which a parameter counts as kept
+	written := t.path // the parts in which a parameter counts as kept
 	if u := sub.url; u != nil {
-		p.groups, keeping = u.groups, slices.Concat(u.host, u.toHost, t.path, t.query)
+		p.groups, written = u.groups, slices.Concat(u.host, u.toHost, t.path, t.query)
 	}
 	kept := make([]bool, p.groups+1) // parameters, or groups, are numbered from 1; a literal has Group 0
 	kept[optional] = true
-	for _, part := range keeping {
+	for _, part := range written {
 		kept[part.Group] = true
 	}
 	if slices.Contains(kept[1:], false) {
@@ -82,21 +80,22 @@ func retrace(client URL, upstreamPath string, r Result) *templateInverse {
 			return nil
 		}
 	}
-	if !t.spliceTo(upstreamPath, int(r.splice.cut)) { // the prefix after the last template: add /v2
+	if !t.recordPrefixChange(upstreamPath, int(r.splice.cut)) { // the prefix after the last template: add /v2
 		return nil
 	}
 	return &t.changes
 }
 
-// A tracer collects the changes that have led to path.
+// A tracer is the state of retrace. path starts as that of client, and changes has led from there to path.
 type tracer struct {
 	client  URL
 	path    string
 	changes templateInverse
 }
 
-// spliceTo records that replacing the first cut bytes of t.path gave path. It reports false if that is not so.
-func (t *tracer) spliceTo(path string, cut int) bool {
+// recordPrefixChange records that replacing the first cut bytes of t.path gave path, as cutting 5 from
+// /shop/items/7 gives /items/7. It reports false if that is not so.
+func (t *tracer) recordPrefixChange(path string, cut int) bool {
 	cut -= t.dropExtraSlashes(cut)
 	removed, inserted, ok := splicedPrefixes(t.path, path, cut)
 	if removed != "" || inserted != "" {
@@ -106,9 +105,9 @@ func (t *tracer) spliceTo(path string, cut int) bool {
 	return ok
 }
 
-// dropExtraSlashes handles a template such as /{rest}/index.html, which gives //index.html if rest is empty.
-// Apply then cuts one slash, which must not be recorded as a removed prefix, since other paths do not lose it.
-// If the next cut bytes include such slashes, it drops them from the template's output and returns their number.
+// dropExtraSlashes returns 0 except in a rare case: a template such as /{rest}/index.html, with an empty rest,
+// has given //index.html, and cut includes the slash that Apply then removes. Other paths do not lose that slash,
+// so it is no removed prefix. The function drops such slashes from the template's output, and counts them.
 func (t *tracer) dropExtraSlashes(cut int) int {
 	extra := len(t.path) - len(strings.TrimLeft(t.path, "/")) - 1
 	if extra <= 0 || extra > cut || len(t.changes) == 0 || doubleSlash(t.client.Path) {
@@ -124,12 +123,15 @@ func (t *tracer) dropExtraSlashes(cut int) int {
 	return extra
 }
 
-// replayLeg runs a hook from the instruction of leg to its end, and records the changes up to the last
-// template that matches. It reports false if the first template does not match, or a change cannot be undone.
+// replayLeg runs a hook from the instruction of leg to its end, and records the changes up to the last template
+// that matches. It reports false if the first template does not match, or a change cannot be undone.
 //
-// It uses a machine, the interpreter of compiled rules. A machine holds the path in two pieces: the inserted
-// prefix, in.text, and then m.base[m.off:]. Removing /shop only adds 5 to m.off. A template that matches makes
-// its output, /p/7.html, the new m.base, and sets m.rebased. So m.rebased means "a template has just matched".
+// It steps a machine, the interpreter of compiled rules, and watches three of its fields. A prefix rule that
+// removes bytes only advances m.off in m.base. A template that matches replaces m.base, and sets m.rebased:
+//
+//	                     m.base      m.off   m.rebased   recorded
+//	at the start         /items/7    0       false
+//	after the template   /p/7.html   0       true        the removal of /shop, and then the template
 func (t *tracer) replayLeg(leg trailLeg) bool {
 	// Rebuild the path that the first template found, /items/7, and start the machine there.
 	first := &leg.hook.code[leg.pc]
@@ -145,11 +147,11 @@ func (t *tracer) replayLeg(leg trailLeg) bool {
 	m.base, m.off = inserted+t.path[cut:], 0
 
 	for in := first; in.op != codeEnd; {
-		// Note the URL that this instruction finds, and run it.
-		if in != first { // before the first instruction, the Result has supplied cut
+		// cut is what prefix rules have removed since the last template. For first, the Result has supplied it.
+		if in != first {
 			cut = m.off
 		}
-		var before draft // a host, path and query; set only for the instructions that can build a new path
+		var before draft // the host, path and query that in finds, if in can build a new path
 		m.rebased = false
 		if in.op == codeSubstitute || in.op == codeList || in.op == codeLowerPath {
 			m.runStages(in.pattern.stages) // the query actions that precede it
@@ -161,21 +163,21 @@ func (t *tracer) replayLeg(leg trailLeg) bool {
 			return false
 		}
 
-		// After a match, record first what the prefix rules have done, and then the template itself.
+		// The rest records a match: first what the prefix rules have done before it, and then the template itself.
 		if m.rebased {
-			spliced := t.spliceTo(before.path, cut)
+			spliced := t.recordPrefixChange(before.path, cut)
 			if !spliced {
 				return false
 			}
 		}
 		switch sub := leg.hook.substitutionOf(in, m.listStep); {
-		case !m.rebased || sub == nil: // no match, or LowerPath, which is not undone
+		case !m.rebased || sub == nil: // no match, or LowerPath, which is replayed but not undone
 		case sub.to == nil: // the rule drops a part of the URL; see reversePattern
 			return false
 		case sub.url != nil: // a RewriteURL with a host or query
 			change := &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}
 			t.changes = append(t.changes, pathChange{url: change, passesOthers: true})
-		default: // two templates for paths: sub.back is /items/{id}, and sub.to is /p/{id}.html
+		default: // the usual case: sub.back is /items/{id}, and sub.to is /p/{id}.html
 			isRewriteURL := sub.template.ofURL
 			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base, passesOthers: isRewriteURL})
 		}
@@ -208,13 +210,13 @@ func (t *tracer) machineAt(leg trailLeg) *machine {
 		authority: authority{u.Scheme, u.Host},
 		query:     newQueryState(u.RawQuery),
 	}
-	// Stop at the instruction of leg. A run that ends or matches a template before it has gone another way.
+	// Normally the loop stops at the instruction of leg. But if another program changed the URL first, this run
+	// starts from a different URL than the real one. It may then end early, match another template, or lack a path.
 	for in := leg.hook.start; in != &leg.hook.code[leg.pc] && in.op != codeEnd && !m.rebased && strings.HasPrefix(u.Path, "/"); {
 		if in.op == codeRefuseHost { // it has no successor
 			break
 		}
-		// If another program has changed the client's URL first, a step can fail here that did not fail for the
-		// request. The error is ignored, since later steps may still set the host. replayLeg checks the outcome.
+		// For the same reason a step can fail. Later steps may still set the host, and replayLeg checks the outcome.
 		outcome, _ := m.step(in)
 		in = &leg.hook.code[in.next[outcome]]
 	}
@@ -236,8 +238,8 @@ func (t *tracer) beforeHook(hook *hookProgram) (u URL, insertsPrefix bool) {
 }
 
 // insertedBefore returns the prefix that earlier hooks had put in front of rest, the remainder of the client's
-// path. A Result records only a length, so it reports false if the text cannot be found. Suppose that an earlier
-// hook adds /en, and the hook of leg adds /v1 before its template. The template then finds /v1/en/items/7:
+// path. Usually there is none. A Result records only a length, so it reports false if the text cannot be found.
+// Suppose that an earlier hook adds /en, and the hook of leg adds /v1, so that the template finds /v1/en/items/7:
 //
 //	/v1/en   all that was inserted, of which only the length is known: leg.entry.put
 //	/v1      first.text, which the instruction knows
@@ -252,8 +254,8 @@ func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 	if text, ok := strings.CutSuffix(u.Path, rest); ok && len(text) >= n && insertsPrefix {
 		return text[len(text)-n:], true
 	}
-	// Another program has inserted /en. The template has matched that text, so it can be read off a template
-	// that begins with a long enough literal, as /v1/en/items/{id} does.
+	// Otherwise another program has inserted /en, and cannot be run again. But the template has matched that text,
+	// so a template that begins with a long enough literal, as /v1/en/items/{id} does, spells it out.
 	if sub := leg.hook.substitutionOf(first, leg.entry.step); sub != nil && int(leg.entry.put) <= len(sub.back.parts[0].Text) {
 		return sub.back.parts[0].Text[len(first.text):leg.entry.put], true
 	}
@@ -274,7 +276,7 @@ func (v *templateInverse) reversed() *templateInverse {
 			c.url.isReversed = true
 		}
 		keepsPath := c.url != nil && slices.Equal(c.url.sub.from.parts, c.url.sub.template.path)
-		// Each pair of fields is exchanged: from and to, removed and inserted, before and after.
+		// The copy has from and to exchanged, and likewise removed and inserted, and before and after.
 		out = append(out, pathChange{c.url, c.to, c.from, c.inserted, c.removed, c.after, c.before, c.passesOthers && keepsPath})
 	}
 	return &out
@@ -340,8 +342,8 @@ func (c *pathChange) undo(path string) string {
 }
 
 // undoTemplate turns /p/8.html into /items/8: it finds the values with which c.to gives path, and puts them
-// into c.from. It returns "" if that fails. Parameters that share a segment, as in {name}.{type}, can divide it
-// in two ways, called splittings (see inverse_solve.go), and each is tried.
+// into c.from. It returns "" if that fails. The loop's second round is for parameters that share a segment:
+// {name}.{type} can split a.tar.gz at its first dot (leastFirst) or at its last.
 func (c *pathChange) undoTemplate(path string) string {
 	fitsTarget := false // path fits c.to in the first splitting, so the rule may have written it
 	for _, by := range splittings {

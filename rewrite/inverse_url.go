@@ -58,10 +58,8 @@ func splitReference(value string) (ref reference, ok bool) {
 	return ref, true
 }
 
-// isHTTP reports whether s is http or https, in any letter case.
 func isHTTP(s string) bool { return equalLower(s, "http") || equalLower(s, "https") }
 
-// mapIfDifferent is like mapURL, but also reports false if the result equals value.
 func (v *Inverse) mapIfDifferent(value string) (to urlPieces, ok bool) {
 	to, ok = v.mapURL(value)
 	return to, ok && !to.equal(value)

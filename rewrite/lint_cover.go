@@ -31,7 +31,6 @@ type pathTest struct {
 	arg      int // which of the step's prefixes
 }
 
-// pathTests returns the tests of s, which is at the given position in its hook.
 func (s *step) pathTests(position int) (tests []pathTest) {
 	if s.sub != nil {
 		return []pathTest{{s, position, 0}}
@@ -70,7 +69,6 @@ func (s *step) expression() *regex.Expr {
 	return expr
 }
 
-// alwaysMatches reports whether s matches every URL.
 func (s *step) alwaysMatches() bool {
 	switch {
 	case s.op.has(alwaysMatches):
@@ -165,7 +163,7 @@ func (t pathTest) matchesFixedPath(d draft, anyCase bool, b *automata.Budget) bo
 	return !hasSpellings || t.step.sub.regex.ignoresCase
 }
 
-// matchesAll reports whether t is a prefix or template that matches all samples.
+// matchesAll reports whether t matches all samples. It is always false for a general expression.
 func (t pathTest) matchesAll(samples []draft) bool {
 	return !t.isGeneralRegex() && !slices.ContainsFunc(samples, func(d draft) bool { return !t.matches(d, nil) })
 }
@@ -221,7 +219,7 @@ func (t pathTest) samples() []draft {
 func samplesOfOpenings(openings *regex.Openings) (samples []draft) {
 	for _, opening := range openings.List {
 		if !strings.HasPrefix(opening.Text, "/") {
-			continue // every path begins with a slash; an empty opening leads to everyURL below
+			continue // every path begins with a slash; if no opening is left, the result is everyURL
 		}
 		spellings := []string{opening.Text}
 		if openings.Fold {
@@ -241,7 +239,6 @@ func samplesOfOpenings(openings *regex.Openings) (samples []draft) {
 	return samples
 }
 
-// prefixSamples returns the samples for one prefix of s.
 func (s *step) prefixSamples(prefix string) []draft {
 	if !s.bySegment() {
 		return startingWith(draft{path: prefix})

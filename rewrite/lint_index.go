@@ -233,7 +233,7 @@ func (f *failedTests) forget(s *step, position int) {
 		if f.nameSetAt == nil {
 			f.nameSetAt = map[string]int{}
 		}
-		written := s.match[len(s.match)-1] // deleting a name lets no further template match
+		written := s.match[len(s.match)-1] // of a rename, the new name: losing the old one lets no template match
 		f.nameSetAt[written] = position
 	}
 }

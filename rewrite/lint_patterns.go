@@ -41,7 +41,6 @@ type sharedPattern struct {
 	found     RuleErrors // what linter.checkRegex has found for the first of those patterns
 }
 
-// lintPatterns returns the findings for all patterns.
 func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 	// Make a step of each pattern, and sort the steps into their chains.
 	shared := map[*regex.Expr]*sharedPattern{}

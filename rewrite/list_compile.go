@@ -10,11 +10,11 @@ package rewrite
 //	/{lang}/faq         afterFirst.exact["/faq"]                    certain
 //	^/p/(\d+)$          filtered, which has no keys (list_filter.go)
 //
-// A certain entry matches every URL that finds its key. An uncertain entry still has to be compared with the
-// URL. The entries with one key form a bucket, and a large bucket gets a second index of its own (newSieve).
+// A certain entry matches every URL that finds its key, whereas /u/7/posts finds "/u/" and yet does not match. The
+// entries with one key form a bucket. A path can find several buckets, and the search (list_exec.go) then takes
+// the match that comes first in the list, as if the rules had been tried in order.
 //
-// A path can find several buckets. The search (list_exec.go) then takes the match that comes first in the
-// list, because the result must be the same as if the rules had been tried in order.
+// The main path is findLists and newRuleList. Most of what follows them serves large buckets; see newSieve.
 
 import (
 	"cmp"
@@ -87,8 +87,8 @@ type uncertainEntry struct {
 	sub *substitution
 }
 
-// canBeListed reports whether s is a Last rule with a template, an expression or prefixes to look for.
-// The flag walked marks the prefix actions, as other actions keep query names in s.match.
+// canBeListed reports whether s is a Last rule with a template, an expression or prefixes to look for. s.match
+// holds prefixes only in a prefix action, which has the flag walked; other actions keep query names there.
 func (s *step) canBeListed() bool {
 	return s.last && (s.sub != nil || s.op.has(walked) && s.match != nil)
 }
@@ -137,7 +137,6 @@ func (hook *hookProgram) hasLeadingList() bool {
 	return i >= 0 && hook.steps[i].listed
 }
 
-// listedBytes returns what s counts towards maxListText.
 func (s *step) listedBytes() (n int) {
 	for _, arg := range s.action.args {
 		n += len(arg)
@@ -160,7 +159,8 @@ func (s *step) listedBytes() (n int) {
 	return n + partCost*(len(s.sub.template.path)+len(s.sub.template.query))
 }
 
-// newRuleList files the entries of steps[start:end].
+// newRuleList files the entries of steps[start:end] as in the table at the top. It collects them by key in two
+// filings, which are plain maps. newIndex (list_index.go) then makes the buckets, and decides what is certain.
 func newRuleList(steps []step, start, end int) *ruleList {
 	l := &ruleList{start: start, end: end, sieves: map[int32]*sieve.Sieve{}}
 	whole, afterFirst := filing{}, filing{}
@@ -211,16 +211,16 @@ func newRuleList(steps []step, start, end int) *ruleList {
 	return l
 }
 
-// newSieve indexes the uncertain entries of a bucket, such as /u/{id}/edit and /u/{id}/posts under "/u/". A
-// sieve is a set of hash tables. It files each template by its needs, which are the values that fields of the
-// URL must have. The first template needs "/edit" to follow two segments, so /u/7/posts is not compared with it.
+// newSieve gives a large bucket an index of its own, for many templates such as /u/{id}/edit and /u/{id}/posts
+// under "/u/". A sieve is a set of hash tables, which files each template by its "needs": the literal texts that
+// a URL must have in certain fields. The first template needs "/edit" after two segments, so /u/7/posts skips it.
 func newSieve(entries []listEntry, steps []step) *sieve.Sieve {
-	// Templates that need the same fields form a group, and a request is looked up once in each group. More
-	// needs tell more templates apart, but can also make more groups. So try several choices of needs, until
-	// one leaves few comparisons.
-	type choice struct{ path, mixed, labels bool } // whether to use needs, mixedNeeds and labelNeeds below
+	// A request is looked up once for each group of templates that need the same fields. More needs tell more
+	// templates apart, but can also make more groups. So try choices of needs until one leaves few comparisons.
+	type choice struct{ path, mixed, labels bool } // whether to use pathPattern.needs, mixedNeeds and labelNeeds
 	choices := []choice{{path: true, labels: true}, {labels: true}, {path: true}, {}}
 	if slices.ContainsFunc(entries, func(e listEntry) bool { return steps[e.step].sub.from.isMixed() }) {
+		// Some segment mixes text and parameters, as {n}.png does. Add the same four choices with mixed set.
 		choices = append(choices, choice{true, true, true}, choice{false, true, true}, choice{true, true, false}, choice{mixed: true})
 	}
 	var best *sieve.Sieve
@@ -299,9 +299,9 @@ func (u *urlPattern) hasConditions() bool {
 	return u != nil && (u.host != nil || u.pairs != nil && u.pairs[0].required || u.choosesHost())
 }
 
-// needs returns the literal segments that follow the parameters of p. Field.Skip counts the segments before
-// a need, and Field.Count its own. /u/{id}/a/b/{x}/edit needs "/a/b" (Skip 2, Count 2) and "/edit" (Skip 5).
-// A final literal has Count 0, for all the rest of the path, so that templates of different depths share a group.
+// needs returns the literal segments after the parameters of p. /u/{id}/a/b/{x}/edit needs "/a/b", whose Field
+// skips 2 segments and has Count 2, and "/edit", which skips 5. A final literal has Count 0, meaning all the rest
+// of the path, so that templates of different depths share a group.
 func (p *pathPattern) needs() (needs []sieve.Need) {
 	slashes, parts := 0, p.bySegment()
 	for i, part := range parts {
@@ -382,13 +382,14 @@ func (u *urlPattern) labelNeeds() (needs []sieve.Need) {
 	return needs
 }
 
-// list emits the one instruction that searches l, and returns its index. The fuser (fuse.go) turns steps into
-// instructions. A position such as p names the next step, and has in form what is known about the path there.
-// The instruction goes on at one position for each outcome of the search:
+// list emits the one instruction that searches l, and returns its index. It is a part of the compiler in fuse.go,
+// and plays no part in building the index. A position is a point in the rules: the next step, and in form what is
+// known of the path there. The instruction continues at one position for each outcome of the search:
 //
-//	onMiss                   the steps after the list, with the same path
-//	onMatch, onIrreversible  the end of the hook, with the new ("rebased") path that a pattern has built
-//	onListedPrefix           the end of the hook, with a path whose prefix has been replaced
+//	onMiss           /other         the steps after the list, with the same path
+//	onMatch          /u/7/edit      the end of the hook, with a newly built ("rebased") path
+//	onIrreversible   /p/7           the same, for a rule whose responses cannot be mapped back
+//	onListedPrefix   /docs/a        the end of the hook, with a replaced prefix
 func (f *fuser) list(l *ruleList, p position) int32 {
 	in := inst{op: codeList, text: p.form.text, rest: p.form.rest, list: l}
 	in.pattern = patternOperands{trail: f.trail(p), stages: f.stagesBefore(p.step)}
@@ -396,12 +397,13 @@ func (f *fuser) list(l *ruleList, p position) int32 {
 	pc := f.branch(in, p.step, [numOutcomes]position{
 		onMiss: missed, onListedPrefix: missed, onMatch: byTemplate, onIrreversible: f.matched(p, p.form.rebased(false)),
 	})
-	// Above, onListedPrefix has only a placeholder, so emit its real target. Which prefix matches is not known
-	// until run time. All prefixes therefore share one final instruction, which scans the whole new path for
-	// dot-segments (exec_check.go).
+	// No position can describe the path after onListedPrefix, since the prefix is not known until run time. So that
+	// outcome got a placeholder above, and now gets its own final instruction, which checks the whole new path for
+	// dot-segments. Like any Last rule, it skips the later query actions (skipStages), and it allows a "..;" that
+	// the earlier rules have written themselves (spelled). Their inserted text may hold dots too (dotInText).
 	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source}
 	end.skipStages, end.spelled = byTemplate.skipStages, p.spelled
-	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 { // within the limits
+	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 { // the hook has not become too large
 		list := &f.hook.code[pc]
 		list.next[onListedPrefix] = at
 		list.endedBy = [numOutcomes]lastRule{onMiss: list.endedBy[onMiss]} // on a match, the search names the rule

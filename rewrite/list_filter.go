@@ -20,7 +20,6 @@ import (
 	"github.com/readdress/readdress/internal/sieve"
 )
 
-// needsFilter reports whether s belongs in ruleList.filtered.
 func (s *step) needsFilter() bool { return s.fold || s.engine() != nil }
 
 // A filteredEntry is an expression, or a prefix that ignores case.

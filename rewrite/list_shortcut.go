@@ -16,7 +16,7 @@ import (
 )
 
 // applyList is Apply for such a hook, and a path that begins with a slash. s may be nil only if the hook
-// has no template or expression, and then writeListed is never reached.
+// has no template or expression. A prefix is never prechecked, so writeListed is then never reached.
 func (hook *hookProgram) applyList(u *URL, s *Scratch) (Result, error) {
 	// Run any prefix actions, after which in is the list's instruction. They replace the first off bytes of the
 	// path with in.text: TrimPathPrefix("/v1") leaves off = 3 and no text for /v1/old.

@@ -58,7 +58,7 @@ func (s *step) setTemplates(from *pathPattern, t template, u *urlPattern, option
 	if u != nil || !reduceTemplatesToPrefix(s, from, t) {
 		s.sub = &substitution{from: from, back: from, template: t, url: u}
 		s.sub.template.ofURL = s.action.op == OpRewriteURL
-		s.sub.to = s.sub.reversePattern(optional) // for responses, whose paths are rewritten from sub.to to sub.back
+		s.sub.to = s.sub.reversePattern(optional) // responses go from sub.to to sub.back; only an expression has back != from
 	}
 }
 
@@ -185,7 +185,6 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 	return match
 }
 
-// segmentEnd returns the offset of the first slash in path[at:], or len(path).
 func segmentEnd(path string, at int) int {
 	for at < len(path) && path[at] != '/' {
 		at++
@@ -198,7 +197,6 @@ func (p *pathPattern) isMixed() bool {
 	return slices.ContainsFunc(p.parts, func(part templatePart) bool { return part.Group > 0 && part.Text != "" })
 }
 
-// parametersIn returns the number of parameters in a form.
 func parametersIn(form string) int { return strings.Count(form, "{") }
 
 // splitAt is pathtemplate.Split for path[start:], with offsets in path.

@@ -139,8 +139,8 @@ func (r Result) Splice() (cut, put int, ok bool) {
 
 // Then combines r with the Result of a later Apply on the same URL. The changed
 // components are the union of both, even if the second undid the first. Then
-// allocates only if both have changed the path in a way that is undone like a template. That
-// is so after a path template, after LowerPath, and after an expression such as ^/api/(.+).
+// allocates only if both have changed the path with a path template, LowerPath, or an
+// expression such as ^/api/(.+).
 func (r Result) Then(next Result) Result {
 	r.changed |= next.changed
 	// If r ends by removing /shop, and next removes /en before its first template, between cuts /shop/en.

@@ -93,7 +93,6 @@ func (rec *Record) inherit(outer *Record) {
 	}
 }
 
-// previous returns the Record that the request went through before rec, or nil.
 func (rec *Record) previous() *Record { return recordIn(rec.Context) }
 
 // Outer returns the previous Record if rec includes its rewrite. It returns nil for the Record of a [Mount].

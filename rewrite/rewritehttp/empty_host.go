@@ -41,7 +41,7 @@ func (m *mapper) fillHost(h mappedHeader, value string, noted httpcopy.NoteKind)
 func (m mapper) mapFilled(h mappedHeader, c class, value, host string) string {
 	m.inverse, m.filledHost = inrewrite.WithFinalHost(m.inverse, host), host
 	to := m.convert(h, c, value)
-	m.tellOuter(h, c, value, to)
+	m.leaveNotes(h, c, value, to)
 	m.record.AddNoteToAll(httpcopy.Note{Kind: httpcopy.HostFilled, Header: h.name, Value: to})
 	return to
 }

@@ -2,16 +2,17 @@ package rewritehttp
 
 // Making the rewrite.Inverse that maps a request's response back. The entry point is the function Inverse.
 //
-// rewrite.NewInverse needs the URL on the client's side and on the upstream's. The first is in the Record that
-// the rewrites have left in the request's context. What is known of the second depends on who asks:
+// In all examples, the client asks shop.example for /shop/cart, and a rule removes /shop. An Inverse needs the URL
+// on both sides. The client's is in rec, the Record that the rewrites have left in the request's context, with the
+// path before them (rec.Client.Path) and after them (rec.NewPath, /cart). The upstream's depends on who asks:
 //
-//	inverseOfProxy    has an outgoing request, whose URL names the upstream
-//	inverseOfHandler  has the request of a handler in this process, which may have edited the URL
-//	inverseOfMount    has only what a mount (a Handler or Mount) and SetUpstream have recorded
+//	inverseOfProxy    reads it from an outgoing request: http://web:9001/v2/cart
+//	inverseOfHandler  reads it from the request of a handler in this process: /cart
+//	inverseOfMount    has no request, since a mount (a Handler or Mount) maps from outside; it uses recorded values
 //
-// Each adds an inspect.Exchange, which holds the facts that NewInverse has no parameter for. In the examples
-// below, the client asks shop.example for /shop/cart, and a rule removes /shop. A base path is the path of a
-// proxy's target, such as the /v2 of http://web/v2, which the proxy puts in front of the request's path.
+// The /v2 is a "base path", the path of the proxy's target. Each of the three ends in rewrite.NewInverse, and each
+// "if" before that serves one special set-up. aliases are further hosts that count as the upstream's, and x, an
+// inspect.Exchange, holds the facts that NewInverse has no parameter for.
 
 import (
 	"net/http"
@@ -101,10 +102,10 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	if r.URL.Host != "" && r.URL.Host != httpcopy.Host(r) {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
-	// r is a proxy's outgoing request if its URL names an upstream, or if NewProxy has made it (ProxiedOf). But a
-	// handler may also put the client's scheme and host into the URL that it was given, just to build links.
-	namesOwnHost := rec.OwnsURL(r) && strings.EqualFold(r.URL.Host, rec.Client.Host)
-	if namesUpstream(r) && !namesOwnHost || httpcopy.ProxiedOf(r) != nil {
+	// r is a proxy's outgoing request if its URL names an upstream, or if NewProxy has made it (ProxiedOf). The
+	// exception is a handler that has put http://shop.example into the URL that it was given, just to build links.
+	isOnlyForLinks := rec.OwnsURL(r) && strings.EqualFold(r.URL.Host, rec.Client.Host)
+	if namesUpstream(r) && !isOnlyForLinks || httpcopy.ProxiedOf(r) != nil {
 		return inverseOfProxy(rec, r, aliases).WithRouter(rec.Router)
 	}
 	return inverseOfHandler(rec, r, aliases).WithRouter(rec.Router)
@@ -113,7 +114,7 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 // inverseOfProxy returns the inverse for a request that is sent to the upstream which its URL names.
 func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
 	upstream := currentURL(r)
-	if rec.IsOfMount() { // the latest rewrite is a mount's, and no Middleware has followed
+	if rec.IsOfMount() { // no rule has run since the mount, but a handler may have edited the path
 		upstream.Path = withoutEdits(upstream.Path, rec.Mount())
 	}
 	x := exchangeOf(rec, r, upstream.Path)
@@ -131,14 +132,14 @@ func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rew
 }
 
 // inverseOfHandler returns the inverse for the request of a handler in this process. That handler is the
-// upstream, so the two sides are normally rec.Client, /shop/cart, and the URL of r, /cart. Four independent cases
-// correct them. In the last two, the handler is itself a proxy, of which only SetUpstream has left a trace.
+// upstream, so the two sides are normally rec.Client, /shop/cart, and the URL of r, /cart. Four special cases
+// correct them. Cases 2 to 4 each set upstream.Scheme, and the last one that applies wins.
 func inverseOfHandler(rec *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
 	client, upstream := rec.Client, currentURL(r)
-	// 1. The handler has edited its path, as gin does to redirect /cart to /cart/. That would not fit the recorded
-	// rewrite, so the recorded path is used. Directly behind a mount it always is, as in inverseOfMount.
-	isEdited := rec.OwnsURL(r) && !namesUpstream(r) && !strings.HasSuffix(upstream.Path, rec.NewPath)
-	if isEdited || rec.IsOfMount() {
+	// 1. The handler has edited its path, as gin does to redirect /cart to /cart/. Removing /shop does not give that
+	// path, so the recorded /cart is used. Directly behind a mount it always is, as in inverseOfMount.
+	handlerEditedPath := rec.OwnsURL(r) && !namesUpstream(r) && !strings.HasSuffix(upstream.Path, rec.NewPath)
+	if handlerEditedPath || rec.IsOfMount() {
 		upstream.Path = rec.NewPath
 	}
 	// 2. A balancer has ended TLS. The default port is then 443, so //shop.example:443/login names this host.
@@ -147,14 +148,14 @@ func inverseOfHandler(rec *httpcopy.Record, r *http.Request, aliases []string) r
 	}
 	x := exchangeOf(rec, r, upstream.Path)
 	x.InProcess = true
-	// 3. The backend uses https, and its https URLs have to get the client's scheme. An empty upstream.Scheme
-	// stands for any scheme, and replaces an "http" that the request line may have supplied.
+	// 3. The handler is itself a proxy, and SetUpstream has recorded an https backend, whose URLs have to get the
+	// client's scheme. An empty scheme stands for any, and replaces an "http" that the request line may have had.
 	if rec.HasSecureBackend() {
 		x.SecureBackend, upstream.Scheme = true, ""
 	}
-	// 4. A mount knows the backend's address, so http://web:9001/login can be mapped here. That beats leaving it
-	// to the mount, which does not know the prefix of a Middleware inside it. But if the target has a base path,
-	// only the mount can remove that, so the URL is left to the mount.
+	// 4. The handler is a proxy inside a mount, where SetUpstream has recorded its target. So http://web:9001/login
+	// can be mapped here, which beats leaving it to the mount: that does not know the prefix of a Middleware inside
+	// it. But only the mount can remove a base path, so a target that has one is left to the mount.
 	if to := rec.Mount().Upstream(); to != nil && !to.HasBase() {
 		aliases, x.UpstreamPort = append(slices.Clip(aliases), to.Address), unusualPort(to.Address)
 		upstream.Scheme = to.Scheme
@@ -178,13 +179,12 @@ func inverseOfMount(m *httpcopy.Mount, to *httpcopy.Upstream) rewrite.Inverse {
 	return inrewrite.WithExchange(rewrite.NewInverse(client, upstream, rec.Result, aliases...), x)
 }
 
-// currentURL returns the scheme, Host header and path that r has now.
 func currentURL(r *http.Request) rewrite.URL {
 	return rewrite.URL{Scheme: r.URL.Scheme, Host: httpcopy.Host(r), Path: httpcopy.EscapedPath(r.URL, "")}
 }
 
-// exchangeOf returns what is known about r for both a proxy and a handler. sent is the upstream's path. If
-// that is the client's path again, although the rules have made another, a base path has restored the prefix.
+// exchangeOf returns the facts that a proxy and a handler share. sent is the upstream's path. With the target
+// http://web/shop it is /shop/cart again, so the base path has restored the prefix that the rule removed.
 func exchangeOf(rec *httpcopy.Record, r *http.Request, sent string) inspect.Exchange {
 	x := inspect.Exchange{Record: rec, RestoresPrefix: sent == rec.Client.Path && sent != rec.NewPath}
 	if rec.Mount() != nil {

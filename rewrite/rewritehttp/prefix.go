@@ -32,7 +32,7 @@ func Prefix(r *http.Request) string { return prefixOf(httpcopy.RecordOf(r)) }
 func prefixOf(rec *httpcopy.Record) (prefix string) {
 	for ; rec != nil; rec = rec.Mount().Earlier() {
 		v := latestKnownInverse(rec)
-		root, isMapped := v.Location(prefix + "/")
+		root, isMapped := v.Location(prefix + "/") // if it is not mapped, root is that argument
 		if !isMapped && prefix == "" && rec.Mount() != nil {
 			// After a rule that replaces /app with /v2, no URL of a client leads to "/". The prefix is /app.
 			root = v.Prefix()
