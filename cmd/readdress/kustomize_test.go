@@ -43,6 +43,41 @@ func TestDiffComparesWhatKustomizationsSelect(t *testing.T) {
 	}
 }
 
+func TestDiffComparesTheVariablesOfAKustomization(t *testing.T) {
+	const objects = `kind: Ingress
+metadata: {name: web, annotations: {nginx.ingress.kubernetes.io/auth-realm: $(BASE)}}
+spec: {ingressClassName: nginx, rules: [http: {paths: [{path: /a, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}]}
+---
+kind: ConfigMap
+metadata: {name: paths}
+data: {base: %[1]s, other: %[2]s}
+---
+kind: Deployment
+metadata: {name: app}
+spec: {template: {spec: {containers: [{image: app, args: [%[1]s]}]}}}`
+	folder := func(variable, base, other string) string {
+		dir := t.TempDir()
+		writeLines(t, dir, "all.yaml", fmt.Sprintf(objects, base, other))
+		writeLines(t, dir, "kustomization.yaml", "resources: [all.yaml]", "vars: [{name: BASE, "+variable+"}]",
+			"configMapGenerator: [{name: made, literals: [base="+base+"]}]")
+		return dir
+	}
+	exitOfDiff := func(a, b string) int {
+		exit, _ := runInProcess("diff -require-proof " + a + " " + b)
+		return exit
+	}
+	for _, variable := range []string{
+		"objref: {kind: ConfigMap, name: paths}, fieldref: {fieldpath: data.base}",
+		"objref: {kind: ConfigMap, name: made}, fieldref: {fieldPath: data.base}",
+		"objref: {kind: Deployment, name: app}, fieldref: {fieldpath: 'spec.template.spec.containers[0].args[0]'}",
+	} {
+		before := folder(variable, "v1", "x")
+		assert.Equal(t, 0, exitOfDiff(before, folder(variable, "v1", "y")), variable)
+		assert.Equal(t, 1, exitOfDiff(before, folder(variable, "v2", "x")), variable)
+		assert.Equal(t, 1, exitOfDiff(before, folder("objref: {kind: Deployment, name: app}", "v1", "x")), variable)
+	}
+}
+
 func TestDiffComparesWhatKustomizationsDoToOtherObjects(t *testing.T) {
 	const all = "resources: [all.yaml, release.yaml]\n"
 	folder := func(kustomization, value string) string {

@@ -10,7 +10,6 @@ package manifests
 //	addAlwaysCompared  is too common for a note   nothing            always
 //	addTargeted        changes other objects      nothing            if those may affect a request
 //
-// The field vars is an exception: it goes to addPatch, but gets only a note, and diff does not compare it.
 // addPatchText also keeps the text of a patch, in which diff looks for the values of Helm charts.
 
 import (
@@ -169,8 +168,9 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 			f.readTransformers(k, place{at.field, item}, item.Text())
 		}
 	case "vars":
-		for range value.Items() {
+		for item := range value.Items() {
 			k.addPatch("", sketch{}) // a variable may be used in any object; the empty sketch makes it only a note
+			k.addUnknown(at, item)
 		}
 	case "configmapgenerator":
 		k.addGenerated(at.field, "ConfigMap", value)

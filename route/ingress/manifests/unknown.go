@@ -93,18 +93,32 @@ func (f *folder) reportUnknown(all []*kustomization) {
 // digest identifies u, and the values that it copies from one of the sources.
 func (u *unknownField) digest(d *digester, sources func() map[target][]*Object) string {
 	text := d.value(u.dir, u.value) + u.text
-	if source := field(u.value, "source"); source != nil {
-		text += copiedValues(d, source, sources())
+	if selector, fieldPath := u.source(); selector != nil {
+		text += copiedValues(d, sources()[targetOf(selector)], fieldPath)
 	}
 	return hashOf(text)
 }
 
-// copiedFrom returns the names of the objects from which replacements of unknown effect take their values.
+// source returns the selector of the object from which a replacement or a variable takes its value, or nil,
+// and the path of that value. A variable's path ends before a subscript, so all of spec.ports counts for
+// spec.ports[0].port.
+func (u *unknownField) source() (selector *document.Node, fieldPath string) {
+	if selector := field(u.value, "objref"); selector != nil {
+		fieldPath, _, _ := strings.Cut(field(field(u.value, "fieldref"), "fieldpath").Text(), "[")
+		return selector, strings.TrimSuffix(fieldPath, ".")
+	}
+	selector = field(u.value, "source")
+	return selector, field(selector, "fieldPath").Text()
+}
+
+// copiedFrom returns the names of the objects from which variables and replacements of unknown effect take
+// their values.
 func copiedFrom(all []*kustomization) map[string]bool {
 	names := make(map[string]bool)
 	for _, k := range all {
 		for _, u := range k.unknown {
-			names[targetOf(field(u.value, "source")).name] = true
+			selector, _ := u.source()
+			names[targetOf(selector).name] = true
 		}
 	}
 	return names
@@ -124,11 +138,10 @@ func (s *Set) byName() map[target][]*Object {
 // maxSources limits the objects that are searched for the source of a replacement. kustomize accepts only one.
 const maxSources = 16
 
-// copiedValues identifies what the source of a replacement holds. Where its path goes on
+// copiedValues identifies what the selected objects hold at a path. Where the path goes on
 // into a list, the whole list counts.
-func copiedValues(d *digester, source *document.Node, objects map[target][]*Object) (digest string) {
-	steps := splitPath(cmp.Or(field(source, "fieldPath").Text(), "metadata.name"), '.')
-	selected := objects[targetOf(source)]
+func copiedValues(d *digester, selected []*Object, fieldPath string) (digest string) {
+	steps := splitPath(cmp.Or(fieldPath, "metadata.name"), '.')
 	for _, o := range selected[:min(len(selected), maxSources)] {
 		value := o.root()
 		for i := 0; i < len(steps) && value.Kind() == document.Object; i++ {
