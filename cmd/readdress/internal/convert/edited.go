@@ -172,8 +172,8 @@ func (c *conversion) checkGateways() {
 			name := (&Ref{p.Namespace, p.Name}).String()
 			for _, host := range r.Hostnames {
 				gatewayOfHost[host] = cmp.Or(gatewayOfHost[host], name)
-				if gatewayOfHost[host] != name { // a host on two Gateways: add the name with its number too
-					series = append(series, name)
+				if gatewayOfHost[host] != name { // a host on two Gateways: add both names with their numbers too
+					series = append(series, gatewayOfHost[host], name)
 				}
 			}
 			if len(output.Objects.Gateways) > 1 {

@@ -123,6 +123,22 @@ func TestAgainstDoubtsListenersThatKeepRequestsAway(t *testing.T) {
 	}
 }
 
+func TestAgainstDoubtsAHostOnTwoGatewaysOfASeries(t *testing.T) {
+	const (
+		gateway = "---\n{kind: Gateway, metadata: {name: %s}, spec: {gatewayClassName: traefik, listeners: [{name: http, port: 80, protocol: HTTP}]}}\n"
+		route   = "---\n{kind: HTTPRoute, metadata: {name: %[1]s}, spec: {parentRefs: [name: %[2]s], hostnames: [a.example], " +
+			"rules: [{matches: [path: {value: /%[1]s}], backendRefs: [{name: web, port: 80}]}]}}\n"
+	)
+	text, read := nginxIngress("a", "/a", "")+nginxIngress("b", "/b", ""), engine.Options{}
+	for _, parents := range [][2]string{{"edge", "edge-2"}, {"edge-2", "edge"}, {"edge-2", "edge-2"}} {
+		edited := fmt.Sprintf(gateway, "edge") + fmt.Sprintf(gateway, "edge-2") + fmt.Sprintf(route, "a", parents[0]) + fmt.Sprintf(route, "b", parents[1])
+		_, parts, err := Against(mustLoad(t, text, &read), mustLoad(t, edited, &read), &read, "", false)
+		require.NoError(t, err)
+		hasGap := strings.Contains(fmt.Sprint(parts.Total().Gaps), "different parents")
+		assert.Equal(t, parents[0] != parents[1], hasGap, parents)
+	}
+}
+
 func TestRestrictedBalancersAreNamed(t *testing.T) {
 	const (
 		ranges   = "the source ranges of Service edge/ingress-nginx-controller"
