@@ -62,8 +62,9 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 		compiled, err := compiler.entry(e)
 		if err != nil {
 			report(i, badEntry(e, err))
-			e, compiled = new(*e), Compiled{Forward: []*rewrite.Program{nil}}
+			e = new(*e)
 			e.Close(CodeBadEntry)
+			compiled = Compiled{Forward: make([]*rewrite.Program, len(e.Backends))}
 		}
 		if len(e.ExtraDirectives) > 0 {
 			report(i, Problem{

@@ -19,14 +19,23 @@ func (e *Entry) IsClosed() bool {
 
 // Close makes e answer its requests with 500 for the given reason. It keeps what e
 // matches, its role, its policies and the name of its first Service, and drops the rest.
+// A guarded entry keeps the names of its other Services too, because no open route may
+// take its requests to any of them.
 func (e *Entry) Close(why Code) {
-	invalid := Backend{Weight: 1, Invalid: true}
+	invalid := []Backend{{Weight: 1, Invalid: true}}
 	if len(e.Backends) > 0 {
-		invalid.Service = e.Backends[0].Service
+		invalid[0].Service = e.Backends[0].Service
+	}
+	if e.Policies.Guarded() {
+		for _, b := range e.Backends {
+			if b.Service != invalid[0].Service {
+				invalid = append(invalid, Backend{Service: b.Service, Weight: 1, Invalid: true})
+			}
+		}
 	}
 	*e = Entry{
 		Source: e.Source, Role: e.Role, Pattern: e.Pattern, When: e.When,
-		Backends: []Backend{invalid}, Policies: e.Policies, Closed: why,
+		Backends: invalid, Policies: e.Policies, Closed: why,
 	}
 }
 

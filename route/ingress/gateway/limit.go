@@ -135,8 +135,10 @@ func (a *attacher) protectRejected(r *HTTPRoute, gateways map[int]bool, dropped 
 		}
 		// The budget does not cover the copies, or did not cover the hostnames of r. Withhold whole Services.
 		for i := range dropped {
-			e := &dropped[i] // a closed copy has one backend, with the first Service of the original
-			a.withheld[withheld{g, e.Source.Namespace, e.Backends[0].Target(e.Source)}] = e.Source.Object()
+			e := &dropped[i]
+			for j := range e.Backends {
+				a.withheld[withheld{g, e.Source.Namespace, e.Backends[j].Target(e.Source)}] = e.Source.Object()
+			}
 		}
 	}
 }

@@ -42,6 +42,7 @@ func (a *Aliases) Refuse(out *ingress.Translation, entries []ingress.Entry) {
 func Refused(e ingress.Entry, host string) ingress.Entry {
 	backends := e.Backends
 	e.Close(ingress.CodeDropped)
+	e.Backends = e.Backends[:1] // Close keeps the others only if e is guarded
 	for i := 1; i < len(backends); i++ {
 		e.Backends = append(e.Backends, ingress.Backend{Service: backends[i].Service, Weight: 1, Invalid: true})
 	}
