@@ -55,11 +55,11 @@ data: {base: %[1]s, other: %[2]s}
 kind: Deployment
 metadata: {name: app}
 spec: {template: {spec: {containers: [{image: app, args: [%[1]s]}]}}}`
-	folder := func(variable, base, other string) string {
+	folder := func(variable, base, other string, more ...string) string {
 		dir := t.TempDir()
 		writeLines(t, dir, "all.yaml", fmt.Sprintf(objects, base, other))
 		writeLines(t, dir, "kustomization.yaml", "resources: [all.yaml]", "vars: [{name: BASE, "+variable+"}]",
-			"configMapGenerator: [{name: made, literals: [base="+base+"]}]")
+			"configMapGenerator: [{name: made, literals: [base="+base+"]}]", strings.Join(more, "\n"))
 		return dir
 	}
 	exitOfDiff := func(a, b string) int {
@@ -75,6 +75,26 @@ spec: {template: {spec: {containers: [{image: app, args: [%[1]s]}]}}}`
 		assert.Equal(t, 0, exitOfDiff(before, folder(variable, "v1", "y")), variable)
 		assert.Equal(t, 1, exitOfDiff(before, folder(variable, "v2", "x")), variable)
 		assert.Equal(t, 1, exitOfDiff(before, folder("objref: {kind: Deployment, name: app}", "v1", "x")), variable)
+	}
+
+	const (
+		fromData  = "objref: {kind: ConfigMap, name: paths}, fieldref: {fieldpath: data.base}"
+		fromImage = "objref: {kind: Deployment, name: app}, fieldref: {fieldpath: 'spec.template.spec.containers[0].image'}"
+	)
+	for _, c := range []struct {
+		variable, change string
+		want             int
+	}{
+		{fromData, "patches: [patch: '{kind: ConfigMap, metadata: {name: paths}, data: {base: %s}}']", 1},
+		{fromData, "patches: [patch: '{kind: Deployment, metadata: {name: app}, spec: {serviceName: %s}}']", 0},
+		{fromData, "images: [{name: app, newTag: %s}]", 0},
+		{fromImage, "images: [{name: app, newTag: %s}]", 1},
+		{fromData + "}, {name: UNUSED_%s, " + fromData, "# %s", 0},
+	} {
+		with := func(value string) string {
+			return folder(strings.ReplaceAll(c.variable, "%s", value), "v1", "x", fmt.Sprintf(c.change, value))
+		}
+		assert.Equal(t, c.want, exitOfDiff(with("a"), with("b")), c)
 	}
 }
 

@@ -55,6 +55,7 @@ type kustomization struct {
 	file      *document.File
 	followed  map[string]bool   // the files and directories of its transformers and replacements
 	unknown   []unknownField    // from addUnknown
+	variables []unknownField    // the items of vars, which join unknown if a route uses them
 	targeted  []targetedField   // from addTargeted and addAlwaysCompared
 	fragments []survey.Fragment // from addPatchText
 }
@@ -170,7 +171,7 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	case "vars":
 		for item := range value.Items() {
 			k.addPatch("", sketch{}) // a variable may be used in any object; the empty sketch makes it only a note
-			k.addUnknown(at, item)
+			k.variables = append(k.variables, unknownField{place: place{at.field, item}, value: item, dir: k.dir})
 		}
 	case "configmapgenerator":
 		k.addGenerated(at.field, "ConfigMap", value)

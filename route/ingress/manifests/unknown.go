@@ -6,6 +6,7 @@ package manifests
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -69,6 +70,7 @@ func generatesGuard(generator *document.Node) bool {
 func (f *folder) reportUnknown(all []*kustomization) {
 	var used map[string]bool
 	sources := sync.OnceValue(f.set.byName)
+	f.addUsedVariables(all)
 	copied := copiedFrom(all)
 	for _, k := range all {
 		d := &digester{folder: f, root: k.dir, files: make(map[string]string)}
@@ -76,7 +78,7 @@ func (f *folder) reportUnknown(all []*kustomization) {
 			if u.generates != "" && used == nil {
 				used = f.set.usedNames()
 			}
-			if u.generates != "" && !used[u.generates] && !copied[u.generates] {
+			if u.generates != "" && !used[u.generates] && !copied[target{name: u.generates}] {
 				continue
 			}
 			detail := fmt.Sprintf("%.64q is not applied, and its effect on routes is not known: check the output of kubectl kustomize %s", u.field, shellWord(f.show(k.dir)))
@@ -84,6 +86,9 @@ func (f *folder) reportUnknown(all []*kustomization) {
 			note.Err = &cause.Unknown{Dir: k.dir, Field: u.field, Digest: u.digest(d, sources)}
 		}
 		for _, t := range k.targeted {
+			if slices.ContainsFunc(t.targets, copied.mayBeChangedBy) {
+				t.targets = append(slices.Clip(t.targets), target{}) // always compare it
+			}
 			f.set.addTargeted(k, t, t.digest(d, sources))
 		}
 		f.recordFragments(k)
@@ -97,31 +102,6 @@ func (u *unknownField) digest(d *digester, sources func() map[target][]*Object) 
 		text += copiedValues(d, sources()[targetOf(selector)], fieldPath)
 	}
 	return hashOf(text)
-}
-
-// source returns the selector of the object from which a replacement or a variable takes its value, or nil,
-// and the path of that value. A variable's path ends before a subscript, so all of spec.ports counts for
-// spec.ports[0].port.
-func (u *unknownField) source() (selector *document.Node, fieldPath string) {
-	if selector := field(u.value, "objref"); selector != nil {
-		fieldPath, _, _ := strings.Cut(field(field(u.value, "fieldref"), "fieldpath").Text(), "[")
-		return selector, strings.TrimSuffix(fieldPath, ".")
-	}
-	selector = field(u.value, "source")
-	return selector, field(selector, "fieldPath").Text()
-}
-
-// copiedFrom returns the names of the objects from which variables and replacements of unknown effect take
-// their values.
-func copiedFrom(all []*kustomization) map[string]bool {
-	names := make(map[string]bool)
-	for _, k := range all {
-		for _, u := range k.unknown {
-			selector, _ := u.source()
-			names[targetOf(selector).name] = true
-		}
-	}
-	return names
 }
 
 // byName returns the objects by their kind and name, and also by each of the two alone.
