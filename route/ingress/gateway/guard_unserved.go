@@ -25,16 +25,36 @@ func (t *translator) mayBeGuarded(r *Rule) bool {
 // isGuarded reports whether a rule has a guard. Unlike mayBeGuarded it reads the Middlewares, since
 // most guard nothing. It reports no problem.
 func (t *translator) isGuarded(at field, r Rule) bool {
-	for _, ref := range r.BackendRefs {
-		if slices.ContainsFunc(ref.Filters, func(f Filter) bool { return f.mayGuard() }) {
-			return true
-		}
+	if r.hasBackendGuard() {
+		return true
 	}
 	quiet := t.object.unreported()
 	quiet.Source = at.Source
 	f := filters{t: t, hook: rewrite.AfterLocation, matches: []Match{{}}}
 	f.read(quiet, r.Filters, t.c)
 	return quiet.Policies.Guarded() || t.ruleGuards(quiet, &r).Policies.Guarded()
+}
+
+// dropped returns closed copies of the guarded ones among the entries of r, for a Gateway that does not serve r.
+// A guard on a backendRef counts too, although a served rule closes only that backend's share for it.
+func (r *HTTPRoute) dropped(entries []ingress.Entry) (list []ingress.Entry) {
+	for _, e := range entries {
+		hasRule := 0 <= e.Source.Rule && e.Source.Rule < len(r.Rules)
+		if hasRule && !e.Policies.Guarded() && r.Rules[e.Source.Rule].hasBackendGuard() {
+			var guard dialect.Report
+			guard.Record(rewrite.Origin{}, "filter", "on a backendRef", false)
+			e.Policies = slices.Concat(e.Policies, guard.Policies)
+		}
+		list = append(list, dialect.Dropped(e)...)
+	}
+	return list
+}
+
+// hasBackendGuard reports whether a filter of one of the rule's backends may restrict access.
+func (r *Rule) hasBackendGuard() bool {
+	return slices.ContainsFunc(r.BackendRefs, func(ref BackendRef) bool {
+		return slices.ContainsFunc(ref.Filters, func(f Filter) bool { return f.mayGuard() })
+	})
 }
 
 // closeIfGuarded is for a rule beyond the API's limits. If it is guarded, it keeps its requests and
