@@ -31,7 +31,8 @@ func demonstrate(out io.Writer, c config, proxy http.Handler) error {
 		heading string
 		show    func() error
 	}{
-		{"Annotations are applied in their order", d.showOrder},
+		{"Requests are rewritten", d.showRewrite},
+		{"These annotations have done that, in their order", d.showOrder},
 		{"A redirect is mapped back", d.showRedirect},
 		{"Unsafe URLs are refused", d.showUnsafeURLs},
 		{"The backends share 100 requests by weight", d.showShares},
@@ -50,6 +51,10 @@ func demonstrate(out io.Writer, c config, proxy http.Handler) error {
 	return nil
 }
 
+func (d demo) showRewrite() error {
+	return d.showRequests(sampleTarget, "/old/cart")
+}
+
 func (d demo) showOrder() error {
 	for _, r := range d.config.Routes {
 		plan, err := annotation.Parse(r.Annotations, nil)
@@ -60,7 +65,7 @@ func (d demo) showOrder() error {
 			fmt.Fprintf(d.out, "  Route %s%s  %-14v  order %d  %v\n", r.Host, r.Path, rule.Hook, rule.Order, rule.Action)
 		}
 	}
-	return d.showRequests(sampleTarget, "/old/cart")
+	return nil
 }
 
 func (d demo) showRedirect() error {
