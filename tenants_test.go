@@ -1,11 +1,12 @@
-package manual_test
+package readdress_test
 
-// The check of a tenant's rules in docs/reliability.md, and what costly manifests take to load.
+// What the Example for tenants and docs/reliability.md say about checkTenant.
 
 import (
-	"encoding/json"
 	"fmt"
-	"regexp"
+	"maps"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -14,37 +15,10 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
+	"github.com/readdress/readdress/rewrite/redirect/redirecthttp"
 	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/route"
-	"github.com/readdress/readdress/route/ingress/dialects"
-	"github.com/readdress/readdress/route/ingress/manifests"
 )
-
-// encoding/json writes U+2028 and U+2029 as escapes.
-var beyondASCII = regexp.MustCompile(`\\([pP]|x\{|u202[89])|[^[:ascii:]]`)
-
-// {0} repeats nothing, and the expression of a route may have to begin with /{0}.
-var countedRepeat = regexp.MustCompile(`\{([1-9]|0[^}])`)
-
-var jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
-
-func checkTenant(rules any) error {
-	text, err := json.Marshal(rules)
-	switch {
-	case len(text) > 64<<10:
-		return fmt.Errorf("the rules take %d bytes as JSON: shorten them to 64 KiB", len(text))
-	case beyondASCII.Match(text):
-		return fmt.Errorf(`the rules contain %#q: write only ASCII, without \p, \P or \x{`, beyondASCII.Find(text))
-	case countedRepeat.Match(text):
-		return fmt.Errorf("the rules contain %#q: write + in place of a counted repeat, and $1 in place of ${1}", countedRepeat.Find(text))
-	}
-	for _, value := range jsonString.FindAll(text, -1) {
-		if len(value) > 1000 {
-			return fmt.Errorf("the rules contain %.40s...: shorten it to 1,000 bytes as JSON, or split its rule", value)
-		}
-	}
-	return err
-}
 
 func checkFile[T any](t *testing.T, text string) error {
 	var decoded []T
@@ -109,6 +83,18 @@ func TestTheCheckOfTenantsMissesFieldsThatAreNotEncoded(t *testing.T) {
 	}{costly, costly}))
 }
 
+// redirectAnswer returns the status and Location with which a file of redirects answers a request.
+func redirectAnswer(t *testing.T, file, target string, header http.Header) string {
+	var rules []redirect.Rule
+	require.NoError(t, rewriteyaml.Unmarshal([]byte(file), &rules))
+	list, err := redirect.Compile(rules, nil)
+	require.NoError(t, err)
+	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", target, nil)
+	maps.Copy(r.Header, header)
+	redirecthttp.Handler(list, nil, http.NotFoundHandler()).ServeHTTP(w, r)
+	return strings.TrimSpace(fmt.Sprint(w.Code, " ", w.Header().Get("Location")))
+}
+
 func TestUnicodeWrittenInASCII(t *testing.T) {
 	const (
 		inUnicode = "- {host: bücher.example, to: 'https://bücher.example/café'}"
@@ -117,12 +103,12 @@ func TestUnicodeWrittenInASCII(t *testing.T) {
 	assert.Error(t, checkFile[redirect.Rule](t, inUnicode))
 	assert.NoError(t, checkFile[redirect.Rule](t, inASCII))
 	for _, file := range []string{inUnicode, inASCII} {
-		assert.Equal(t, "301 https://xn--bcher-kva.example/caf%C3%A9", redirectAnswer(t, file, "https://xn--bcher-kva.example/", ""))
+		assert.Equal(t, "301 https://xn--bcher-kva.example/caf%C3%A9", redirectAnswer(t, file, "https://xn--bcher-kva.example/", nil))
 	}
 
 	const conditions = `- {query: ['q=caf%C3%A9'], headers: {Place: 'caf\xe9'}, status: 410}`
 	assert.NoError(t, checkFile[redirect.Rule](t, conditions))
-	assert.Equal(t, "410", redirectAnswer(t, conditions, "/?q=caf%C3%A9", "Place: café"))
+	assert.Equal(t, "410", redirectAnswer(t, conditions, "/?q=caf%C3%A9", http.Header{"Place": {"café"}}))
 
 	u := rewrite.URL{Path: "/", RawQuery: "p=1"}
 	program := rewrite.MustCompile([]rewrite.Rule{
@@ -153,31 +139,6 @@ func TestCountedRepeatsWrittenWithoutBraces(t *testing.T) {
 	assert.Error(t, checkFile[redirect.Rule](t, withBraces))
 	assert.NoError(t, checkFile[redirect.Rule](t, without))
 	for _, file := range []string{withBraces, without} {
-		assert.Equal(t, "301 /2024x/050/h", redirectAnswer(t, file, "/2024/05/abcdefgh", ""))
-	}
-}
-
-// BenchmarkCostlyManifests has the objects that docs/gateway/gateway.md warns of.
-func BenchmarkCostlyManifests(b *testing.B) {
-	const object = `{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, annotations: {%s}}, spec: {rules: [http: {paths: [
-		{path: '%s', pathType: ImplementationSpecific, backend: {service: {name: web, port: {number: 80}}}}]}]}}`
-	const middleware = `{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: cors},
-		spec: {headers: {accessControlAllowOriginListRegex: [%s]}}}`
-	var origins strings.Builder
-	for i := range 105 {
-		fmt.Fprintf(&origins, "'%s%d',", strings.Repeat("a{0,999}", 62), i)
-	}
-	for name, text := range map[string]string{
-		"path":    fmt.Sprintf(object, "nginx.ingress.kubernetes.io/rewrite-target: /", "/(?i)["+strings.Repeat(`B-\x{1e942}`, 1000)+"]"),
-		"origins": fmt.Sprintf(object+"\n---\n"+middleware, "traefik.ingress.kubernetes.io/router.middlewares: default-cors@kubernetescrd", "/", &origins),
-	} {
-		b.Run(name, func(b *testing.B) {
-			var set manifests.Set
-			require.NoError(b, set.Read(name, strings.NewReader(text)))
-			for b.Loop() {
-				dialects.Load(&set, nil, nil)
-			}
-			b.ReportMetric(float64(len(text)), "input-bytes")
-		})
+		assert.Equal(t, "301 /2024x/050/h", redirectAnswer(t, file, "/2024/05/abcdefgh", nil))
 	}
 }
