@@ -1,6 +1,13 @@
 // Package readdress is a library for authors of HTTP proxies, gateways and
-// ingress controllers. This package has no code of its own. The five core
-// packages are:
+// ingress controllers. Inside your own program, it rewrites URLs, matches routes and
+// splits traffic among backends, such as a stable one and a canary.
+//
+// The usual way to remove /api from a path turns %2F into a slash, forwards /../admin,
+// and leaves the backend's redirects without the prefix. Here, rules work on the escaped
+// path, /../admin is refused, and redirects and cookies get the prefix back. That has
+// [limits]: ..%2F is forwarded by default, and some rewrites cannot be undone in a response.
+//
+// This package has no code of its own. The five core packages are:
 //
 //   - [github.com/readdress/readdress/rewrite] rewrites URLs and maps
 //     Location and Set-Cookie back. [github.com/readdress/readdress/rewrite/redirect]
@@ -60,9 +67,10 @@
 // its rewritehttp.NewProxy takes the rest. If validation or a rewrite fails, the URL is
 // unchanged and the proxy responds with 400 Bad Request.
 //
-// This package's Example joins the five packages without net/http. [examples/compose] puts them
+// This package's first Example joins the five packages without net/http. [examples/compose] puts them
 // into a real proxy, and [examples/proxy] shows health checks and reloading.
 //
+// [limits]: https://github.com/readdress/readdress/blob/main/README.md#limits
 // [tutorial]: https://github.com/readdress/readdress/blob/main/docs/tutorial.md
 // [manual]: https://github.com/readdress/readdress/blob/main/docs/README.md
 // [examples/compose]: https://github.com/readdress/readdress/blob/main/examples/compose/proxy.go

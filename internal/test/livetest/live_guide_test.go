@@ -46,10 +46,7 @@ func startMain(t *testing.T, addr, dir string) *server {
 
 func TestLinkedProxyOfTheReadme(t *testing.T) {
 	optin.Linked.Require(t)
-	text, err := os.ReadFile("../../../README.md")
-	require.NoError(t, err)
-	opening, _, _ := strings.Cut(string(text), "\n## ")
-
+	opening := manualSection(t, "../README.md", "Getting started")
 	dir, addr := t.TempDir(), live.ReserveAddr(t)
 	addresses := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t))
 	source := addresses.Replace(firstBlock(t, opening, "go"))
@@ -67,6 +64,23 @@ func TestLinkedProxyOfTheReadme(t *testing.T) {
 	for _, path := range []string{"/..%2Fadmin", "/..;/admin"} { // the README names these under Limits
 		assert.Equal(t, "http://shop.example"+path, proxy.answer("shop.example", "/api"+path))
 	}
+}
+
+func TestLinkedProxyOfTheReadmeMapsARedirectBack(t *testing.T) {
+	optin.Linked.Require(t)
+	opening := manualSection(t, "../README.md", "Getting started")
+	dir, addr, backendAddr := t.TempDir(), live.ReserveAddr(t), live.ReserveAddr(t)
+	backend := filepath.Join(dir, "backend")
+	out, err := exec.Command("go", "build", "-o", backend, "../../../examples/proxy/backend").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	start(t, backendAddr, dir, "", backend, backendAddr)
+
+	source := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", backendAddr).Replace(firstBlock(t, opening, "go"))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o600))
+	row := regexp.MustCompile("`'localhost:8080(.+)'` .*`Location: (.+)`").FindStringSubmatch(opening)
+	require.NotNil(t, row)
+	res, _ := startMain(t, addr, dir).get("shop.example", row[1], nil)
+	assert.Equal(t, row[2], res.Header.Get("Location"))
 }
 
 func TestLinkedFirstProxyOfTheManual(t *testing.T) {

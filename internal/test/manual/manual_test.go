@@ -131,9 +131,7 @@ func TestReadmeHasItsCommandsOnTheFirstScreen(t *testing.T) {
 	for _, command := range []string{"go run ./examples/compose", "go test ./...", "go mod init example.com/proxy"} {
 		assert.Contains(t, firstScreen, "\n"+command+"\n")
 	}
-	for _, call := range []string{"go get " + repo.Module, "rewrite.MustCompile(", "rewritehttp.NewProxy(", "rewritehttp.Handler(", "http.ListenAndServe("} {
-		assert.Contains(t, firstScreen, call)
-	}
+	assert.Contains(t, firstScreen, "go get "+repo.Module)
 }
 
 func TestTheIndexLeadsToEveryPage(t *testing.T) {
