@@ -212,3 +212,12 @@ func TestLaterRulesSeeTheDoubleSlashOfAReplacement(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, "/x", u.Path)
 }
+
+func TestOnlyALeadingDoubleSlashIsRepaired(t *testing.T) {
+	for replacement, want := range map[string]string{"/$1": "/x", "/v2/$1": "/v2//x"} {
+		u := rewrite.URL{Path: "/api/x"}
+		_, err := programAt(rewrite.AfterLocation, rewrite.ReplacePathRegex("^/api(.*)", replacement)).Apply(rewrite.AfterLocation, &u, nil)
+		require.NoError(t, err)
+		assert.Equal(t, want, u.Path)
+	}
+}

@@ -3,13 +3,21 @@ package manual_test
 // What the manual says about the users of a canary.
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/routehttp"
 	"github.com/readdress/readdress/split"
 )
 
@@ -112,4 +120,62 @@ func TestTheWeightZeroMovesStickyUsersAtOnce(t *testing.T) {
 	before := assignments(pickerOf(t, map[string]uint32{"leaving": 1, "staying": 1}, nil))
 	after := assignments(pickerOf(t, map[string]uint32{"leaving": 0, "staying": 1}, nil))
 	assert.Equal(t, 1.0, staying(before, "leaving", after, "staying"))
+}
+
+func TestManualHasACanary(t *testing.T) {
+	named := func(name string) *url.URL {
+		return started(answering(t, func(r *http.Request) string { return name + " " + r.RequestURI }))
+	}
+	stable, canary := named("stable"), named("canary")
+	loggedIn, anonymous := http.NewServeMux(), http.NewServeMux()
+	addCanary(loggedIn, stable, canary, passingOn)
+	addCanary(anonymous, stable, canary, requireLogin)
+
+	answers := make(map[string]int)
+	for range 20 {
+		assert.Equal(t, "/login?next=/app/cart", follow(anonymous, "/app/cart"))
+		answers[get(anonymous, "/app/static/a.css").Body.String()]++
+	}
+	assert.Equal(t, map[string]int{"stable /static/a.css": 18, "canary /static/a.css": 2}, answers, "an empty ID is not sticky")
+
+	clear(answers)
+	for i := range 200 {
+		session := http.Header{"Cookie": {fmt.Sprint("sid=user-", i)}}
+		version := func(path string) string {
+			w, r := httptest.NewRecorder(), httptest.NewRequest("GET", path, nil)
+			r.Header = session
+			loggedIn.ServeHTTP(w, r)
+			return strings.Fields(w.Body.String())[0]
+		}
+		assert.Equal(t, version("/app/cart"), version("/app/static/a.css"))
+		answers[version("/app/cart")]++
+	}
+	assert.InDelta(t, 20, answers["canary"], 10)
+}
+
+func TestARouteForTestersGoesInsideTheMount(t *testing.T) {
+	named := func(name string) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, name) })
+	}
+	withTesters := func(pattern string, others, canary http.Handler) http.Handler {
+		testers := routehttp.On(pattern, canary)
+		testers.When.Headers = []route.Condition{{Name: "X-Canary", Value: "always"}}
+		router, err := routehttp.NewHandler(nil, routehttp.On(pattern, others), testers)
+		require.NoError(t, err)
+		return router
+	}
+	guarded := func(h http.Handler, check func(http.Handler) http.Handler) http.Handler {
+		return rewritehttp.GuardExcept(rewritehttp.Mount("/app", h), check, "/app/static/")
+	}
+	asTester := func(h http.Handler) string {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/app/admin", nil)
+		r.Header.Set("X-Canary", "always")
+		h.ServeHTTP(w, r)
+		return cmp.Or(w.Header().Get("Location"), w.Body.String())
+	}
+	pick, canary := named("pick"), named("canary")
+	inside := withTesters("/", pick, canary)
+	assert.Equal(t, "canary", asTester(guarded(inside, passingOn)))
+	assert.Equal(t, "/login?next=/app/admin", asTester(guarded(inside, requireLogin)))
+	assert.Equal(t, "canary", asTester(withTesters("/app/", guarded(pick, requireLogin), rewritehttp.Mount("/app", canary))))
 }

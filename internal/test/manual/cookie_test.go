@@ -226,11 +226,16 @@ func TestTheBackendsOwnPathIsMappedFirst(t *testing.T) {
 }
 
 func TestATemplateCanKeepACookieFromGettingThePrefix(t *testing.T) {
-	program := rewrite.MustCompile([]rewrite.Rule{
-		{Action: rewrite.TrimPathPrefix("/app")}, {Action: rewrite.RewritePathTemplate("/user/{page}", "/account/me/{page}")},
-	}, nil)
-	h := rewritehttp.Handler(program, nil, proxyToApp(sessions("sid", "/")))
-	assert.True(t, newBrowser(t).visit(h, "/app/user/login", "/app/logout", "/app/cart"))
+	isLoggedInAfterLogout := func(template rewrite.Action) bool {
+		program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/app")}, {Action: template}}, nil)
+		h := rewritehttp.Handler(program, nil, proxyToApp(sessions("sid", "/")))
+		b := newBrowser(t)
+		b.visit(h, "/app/user/login")
+		return b.visit(h, "/app/logout", "/app/user/cart")
+	}
+	assert.True(t, isLoggedInAfterLogout(rewrite.RewritePathTemplate("/user/{page}", "/account/me/{page}")))
+	assert.False(t, isLoggedInAfterLogout(rewrite.RewriteURL("/user/{page}", "/account/me/{page}")))
+	assert.True(t, isLoggedInAfterLogout(rewrite.RewriteURL("/user/{rest...}", "/account/{rest...}")), "this one only replaces a prefix")
 }
 
 func TestRemedyForAParentDomainOfTheBackend(t *testing.T) {
@@ -249,6 +254,9 @@ func TestRemedyForAParentDomainOfTheBackend(t *testing.T) {
 	assert.True(t, newBrowser(t).visit(h, "/app/login", "/app/cart"))
 	assert.Equal(t, "http://corp.example/about", follow(h, "/app/"))
 	assert.Contains(t, get(h, "http://other.example/app/").Header().Get("Set-Cookie"), "Domain=example.com", "so that host loses it")
+	subdomain, jar := &url.URL{Scheme: "http", Host: "eu.example.com", Path: "/app/"}, newBrowser(t).jar
+	jar.SetCookies(subdomain, get(h, subdomain.String()).Result().Cookies())
+	assert.Len(t, jar.Cookies(subdomain), 1)
 
 	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse { return rewritehttp.Inverse(res.Request, "corp.example") })
 	assert.Equal(t, "http://example.com/app/about", follow(h, "/app/"), "an alias captures the redirect")

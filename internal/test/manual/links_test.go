@@ -84,6 +84,7 @@ func TestReleasedLinks(t *testing.T) {
 		"docs/decisions.md#ingresses",
 		"docs/decisions.md#the-gateway-and-the-tool",
 		"docs/proxies.md#a-proxy-inside-gin",
+		"docs/proxy-settings.md#time-limits-and-certificates",
 		"docs/reliability.md#testing",
 	} {
 		fault := checkLink(os.DirFS("."), docs, "README.md", target)

@@ -6,12 +6,14 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/repo"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
@@ -80,4 +82,17 @@ func TestMiddlewareLeavesMappingBackToAProxy(t *testing.T) {
 	require.NoError(t, err)
 	proxy := rewritehttp.NewProxy(target)
 	assert.Equal(t, "/api/login", follow(rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy), "/api/cart"))
+}
+
+func TestWhatOneMountDoesToFourResponses(t *testing.T) {
+	opening, _, _ := strings.Cut(repo.Read(t, mappingPage), "\n## ")
+	rows := regexp.MustCompile("(?m)^\\| `(\\S+): (.+)` \\| `\\S+: (.+)` \\|$").FindAllStringSubmatch(opening, -1)
+	require.Len(t, rows, 4)
+	const ofHost = "__Host-id=7; Path=/; Secure"
+	for _, row := range append(rows, []string{1: "Set-Cookie", ofHost, ofHost}) {
+		header, sent, want := row[1], row[2], row[3]
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:9001"})
+		proxy.Transport = inProcess(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set(header, sent) })
+		assert.Equal(t, want, get(rewritehttp.Mount("/shop", proxy), "http://shop.example/shop/cart").Header().Get(header))
+	}
 }

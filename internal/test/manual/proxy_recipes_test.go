@@ -45,9 +45,9 @@ func TestTrafficThroughTheStackedRecipes(t *testing.T) {
 			proxy.Transport = mounttest.WebDAV(proxy.Transport)
 
 			mux := http.NewServeMux()
-			proxies := addCanary(mux, target, target)
+			proxies := addCanary(mux, target, target, passingOn)
 			proxies[0], proxies[1] = proxy, proxy
-			handler := withHostOf(target, rewritehttp.Mount("/app", mux))
+			handler := withHostOf(target, mux)
 			return behindBalancer(rewritehttp.Handler(nil, &rewrite.Input{Strict: p.Strict}, handler), proxy)
 		}
 		t.Run(name, func(t *testing.T) { traffictest.Run(t, p) })
@@ -115,8 +115,8 @@ func proxyTo(text string) (*httputil.ReverseProxy, error) {
 func adjustTransport(proxy *httputil.ReverseProxy, roots *x509.CertPool) {
 	transport := rewritehttp.NewProxyTransport()
 	transport.ResponseHeaderTimeout = 30 * time.Second
-	transport.TLSClientConfig = &tls.Config{RootCAs: roots}
 	proxy.Transport = transport
+	transport.TLSClientConfig = &tls.Config{RootCAs: roots}
 }
 
 func speakH2C(proxy *httputil.ReverseProxy, server *http.Server) {
@@ -137,19 +137,30 @@ func addAlias(proxy *httputil.ReverseProxy) {
 }
 
 // addCanary returns the list of its proxies, in which the caller can replace them.
-func addCanary(mux *http.ServeMux, stable, canary *url.URL) []http.Handler {
+func addCanary(mux *http.ServeMux, stable, canary *url.URL, requireLogin func(http.Handler) http.Handler) []http.Handler {
 	proxies := []http.Handler{rewritehttp.NewProxy(stable), rewritehttp.NewProxy(canary)}
-	picker, err := split.New([]split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}, nil)
+	backends := []split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}
+	picker, err := split.New(backends, &split.Options{Salt: split.Hash("checkout")})
 	if err != nil {
 		log.Fatal(err)
 	}
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		i, err := picker.Pick()
+	pick := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		i, err := picker.PickHash(split.Hash(userOf(r)))
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
 		proxies[i].ServeHTTP(w, r)
 	})
+	mux.Handle("/app/", rewritehttp.GuardExcept(rewritehttp.Mount("/app", pick), requireLogin, "/app/static/"))
 	return proxies
+}
+
+// userOf takes the value of the session's cookie for the user's ID.
+func userOf(r *http.Request) string {
+	cookie, err := r.Cookie("sid")
+	if err != nil {
+		return ""
+	}
+	return cookie.Value
 }

@@ -51,18 +51,6 @@ func TestManualKeepsClientsBelowThePrefix(t *testing.T) {
 	}
 }
 
-func TestManualHasACanary(t *testing.T) {
-	named := func(name string) *url.URL { return started(answering(t, func(*http.Request) string { return name })) }
-	mux, stable, canary := http.NewServeMux(), named("stable"), named("canary")
-	addCanary(mux, stable, canary)
-
-	answers := make(map[string]int)
-	for range 20 {
-		answers[get(mux, "/").Body.String()]++
-	}
-	assert.Equal(t, map[string]int{"stable": 18, "canary": 2}, answers)
-}
-
 func TestManualGivesABackendAnAlias(t *testing.T) {
 	backend := httptest.NewServer(application())
 	defer backend.Close()

@@ -3,6 +3,8 @@ package manual_test
 // What the page on routes says about the route that wins.
 
 import (
+	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"testing"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/routehttp"
 )
 
 func TestWhichRouteWins(t *testing.T) {
@@ -45,4 +48,13 @@ func TestWhichRouteWins(t *testing.T) {
 		got, _ := table.Match(&u, rewritehttp.Of(httptest.NewRequest("GET", u.String(), nil)))
 		assert.Equal(t, c.want, got, name)
 	}
+}
+
+func TestTheMoreSpecificPatternWinsBeforeConditionsCount(t *testing.T) {
+	pattern := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Pattern) })
+	h, err := routehttp.NewHandler(nil, routehttp.On("DELETE /users/", pattern), routehttp.On("/users/{id}", pattern))
+	require.NoError(t, err)
+	w := httptest.NewRecorder()
+	h.ServeHTTP(w, httptest.NewRequest("DELETE", "/users/7", nil))
+	assert.Equal(t, "/users/{id}", w.Body.String())
 }

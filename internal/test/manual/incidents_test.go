@@ -1,0 +1,237 @@
+package manual_test
+
+// The answers 400, 502 and 504 in Troubleshooting. Each test shows the symptom, and then its remedy.
+
+import (
+	"bufio"
+	"context"
+	"crypto/x509"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/split"
+)
+
+const troubleshootingPage = "docs/troubleshooting.md"
+
+// firstCells returns the code spans in the first column of a section's table.
+func firstCells(t *testing.T, heading string) (spans []string) {
+	for _, row := range manualRows(t, troubleshootingPage, heading) {
+		spans = append(spans, row[0]...)
+	}
+	return spans
+}
+
+// rawAnswer sends a request target that no client of net/http would, and returns the body of the answer.
+func rawAnswer(t *testing.T, server *url.URL, target string) string {
+	conn, err := net.Dial("tcp", server.Host)
+	require.NoError(t, err)
+	defer conn.Close()
+	fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: shop.example\r\n\r\n", target)
+	res, err := http.ReadResponse(bufio.NewReader(conn), nil)
+	require.NoError(t, err)
+	body, err := io.ReadAll(res.Body)
+	require.NoError(t, err)
+	assert.Equal(t, http.StatusBadRequest, res.StatusCode, target)
+	return strings.TrimRight(string(body), ".\n")
+}
+
+func quietTLSServer(t *testing.T) *httptest.Server {
+	server := answering(t, requestURI)
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.StartTLS()
+	return server
+}
+
+func TestTheBodiesOfA400(t *testing.T) {
+	var logged strings.Builder
+	proxyTo := func(target *url.URL) http.Handler {
+		proxy := rewritehttp.NewProxy(target)
+		proxy.ErrorLog = log.New(&logged, "", 0)
+		return proxy
+	}
+	proxy := proxyTo(echoingTarget(t))
+	plain := serving(t, proxy.ServeHTTP)
+	strict := serving(t, rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy).ServeHTTP)
+	toTLS := serving(t, proxyTo(&url.URL{Scheme: "http", Host: quietTLSServer(t).Listener.Addr().String()}).ServeHTTP)
+
+	assert.Equal(t, firstCells(t, "The proxy answers 400"), []string{
+		rawAnswer(t, strict, "/a/../b"),
+		rawAnswer(t, strict, "/a%2Fb"),
+		rawAnswer(t, plain, "/a/../b"),
+		rawAnswer(t, plain, "/a b"),
+		rawAnswer(t, toTLS, "/"),
+	})
+	assert.Equal(t, rawAnswer(t, strict, "/a/../b"), rawAnswer(t, strict, "/a/..;/b"))
+	assert.Equal(t, rawAnswer(t, plain, "/a b"), rawAnswer(t, plain, "/100%"))
+	assert.Empty(t, logged.String())
+}
+
+func TestAnErrorHandlerGetsTheReasonForA400(t *testing.T) {
+	var reason error
+	proxy := rewritehttp.NewProxy(echoingTarget(t))
+	proxy.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, err error) { reason = err }
+	get(proxy, "/a/../b")
+	assert.ErrorIs(t, reason, rewrite.ErrDotSegment)
+}
+
+func TestDotsAreResolvedAroundTheWholeRouter(t *testing.T) {
+	resolving := &rewrite.Input{DotSegments: rewrite.ResolveDotSegments}
+	proxy := rewritehttp.NewProxy(echoingTarget(t))
+	router := func(open http.Handler) http.Handler {
+		mux := http.NewServeMux()
+		mux.Handle("/app/", open)
+		mux.Handle("/", requireLogin(proxy))
+		return mux
+	}
+	inside := router(rewritehttp.Handler(nil, resolving, proxy))
+	assert.Equal(t, "/admin", get(inside, "/app/%2e%2e/admin").Body.String())
+
+	around := rewritehttp.Handler(nil, resolving, router(proxy))
+	assert.Equal(t, http.StatusSeeOther, get(around, "/app/%2e%2e/admin").Code)
+	assert.Equal(t, "/app/b", get(around, "/app/a/../b").Body.String())
+}
+
+// silentTarget returns an https address that accepts connections, and never answers.
+func silentTarget(t *testing.T) *url.URL {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	t.Cleanup(func() { listener.Close() })
+	return &url.URL{Scheme: "https", Host: listener.Addr().String()}
+}
+
+func TestTheLogOfA502Or504(t *testing.T) {
+	crashing := serving(t, func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
+	resetting := serving(t, func(w http.ResponseWriter, _ *http.Request) {
+		conn, _, _ := http.NewResponseController(w).Hijack()
+		conn.(*net.TCPConn).SetLinger(0)
+		conn.Close()
+	})
+	frozen := serving(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+	secure := quietTLSServer(t)
+	untrusted := &url.URL{Scheme: "https", Host: secure.Listener.Addr().String()}
+	asItIs := func(*http.Transport) {}
+	incidents := []struct {
+		target *url.URL
+		adjust func(*http.Transport)
+		status int
+	}{
+		{&url.URL{Scheme: "http", Host: live.ReserveAddr(t)}, asItIs, 502},
+		{crashing, asItIs, 502},
+		{resetting, asItIs, 502},
+		{&url.URL{Scheme: "https", Host: frozen.Host}, asItIs, 502},
+		{untrusted, asItIs, 502},
+		{frozen, func(tr *http.Transport) { tr.DialContext = (&net.Dialer{Timeout: time.Nanosecond}).DialContext }, 504},
+		{silentTarget(t), func(tr *http.Transport) { tr.TLSHandshakeTimeout = time.Millisecond }, 504},
+		{frozen, func(tr *http.Transport) { tr.ResponseHeaderTimeout = time.Millisecond }, 504},
+	}
+	texts := firstCells(t, "The proxy answers 502 or 504")
+	require.Len(t, texts, len(incidents))
+	for i, incident := range incidents {
+		var logged strings.Builder
+		proxy, transport := rewritehttp.NewProxy(incident.target), rewritehttp.NewProxyTransport()
+		incident.adjust(transport)
+		proxy.Transport, proxy.ErrorLog = transport, log.New(&logged, "", 0)
+		assert.Equal(t, incident.status, get(proxy, "/").Code, texts[i])
+		assert.Contains(t, logged.String(), texts[i])
+	}
+
+	roots := x509.NewCertPool()
+	roots.AddCert(secure.Certificate())
+	proxy := rewritehttp.NewProxy(untrusted)
+	adjustTransport(proxy, roots)
+	assert.Equal(t, http.StatusOK, get(proxy, "/").Code)
+}
+
+func TestTheDefaultTimeLimits(t *testing.T) {
+	transport := rewritehttp.NewProxyTransport()
+	assert.Equal(t, 10*time.Second, transport.TLSHandshakeTimeout)
+	assert.Equal(t, time.Minute, transport.IdleConnTimeout)
+	assert.Zero(t, transport.ResponseHeaderTimeout)
+}
+
+func statusOf(h http.Handler, method string) int {
+	w := httptest.NewRecorder()
+	h.ServeHTTP(w, httptest.NewRequest(method, "/", nil))
+	return w.Code
+}
+
+// closingIdleConnections returns a backend that has always just closed an idle connection when the next
+// request arrives on it. closed gets a value when a connection has ended.
+func closingIdleConnections(t *testing.T) (target *url.URL, closed <-chan struct{}) {
+	type usedKey struct{}
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		wasUsed := r.Context().Value(usedKey{}).(*atomic.Bool).Swap(true)
+		if wasUsed {
+			panic(http.ErrAbortHandler)
+		}
+	}))
+	t.Cleanup(server.Close)
+	server.Config.ConnContext = func(ctx context.Context, _ net.Conn) context.Context {
+		return context.WithValue(ctx, usedKey{}, new(atomic.Bool))
+	}
+	ends := make(chan struct{}, 10)
+	server.Config.ConnState = func(_ net.Conn, state http.ConnState) {
+		if state == http.StateClosed {
+			ends <- struct{}{}
+		}
+	}
+	return started(server), ends
+}
+
+func TestOnlyAPOSTFailsOnAConnectionThatTheBackendCloses(t *testing.T) {
+	target, _ := closingIdleConnections(t)
+	proxy := rewritehttp.NewProxy(target)
+	proxy.ErrorLog = log.New(io.Discard, "", 0)
+	assert.Equal(t, []int{200, 200, 502}, []int{statusOf(proxy, "GET"), statusOf(proxy, "GET"), statusOf(proxy, "POST")})
+
+	target, closed := closingIdleConnections(t)
+	proxy, transport := rewritehttp.NewProxy(target), rewritehttp.NewProxyTransport()
+	transport.IdleConnTimeout = time.Millisecond
+	proxy.Transport = transport
+	assert.Equal(t, http.StatusOK, statusOf(proxy, "GET"))
+	<-closed
+	assert.Equal(t, http.StatusOK, statusOf(proxy, "POST"))
+}
+
+func TestABackendLeavesThePickerBeforeItStops(t *testing.T) {
+	old := answering(t, requestURI)
+	stopped := rewritehttp.NewProxy(started(old))
+	stopped.ErrorLog = log.New(io.Discard, "", 0)
+	proxies := []http.Handler{stopped, rewritehttp.NewProxy(echoingTarget(t))}
+	failures := func(picker *split.Picker) (n int) {
+		for range 10 {
+			i, err := picker.Pick()
+			require.NoError(t, err)
+			if statusOf(proxies[i], "POST") != http.StatusOK {
+				n++
+			}
+		}
+		return n
+	}
+	backends := []split.Backend{{Name: "old", Weight: 1}, {Name: "new", Weight: 1}}
+	picker, err := split.New(backends, nil)
+	require.NoError(t, err)
+	require.Zero(t, failures(picker))
+	withoutOld, err := picker.With(split.Renormalize(backends, func(i int) bool { return i != 0 }))
+	require.NoError(t, err)
+
+	require.NoError(t, old.Config.Shutdown(t.Context()))
+	assert.Equal(t, 5, failures(picker))
+	assert.Zero(t, failures(withoutOld))
+}

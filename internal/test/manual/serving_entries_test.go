@@ -1,0 +1,104 @@
+package manual_test
+
+// What the page on rewriters says about serving entries, and about registering a rewriter of one's own.
+
+import (
+	"log"
+	"net/http"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+func serveEntries(result *ingress.Result) *http.Server {
+	s, problems := site.New(result.Entries, nil)
+	for _, problem := range problems {
+		log.Print(problem.Error())
+	}
+	server := sitehttp.NewServer(sitehttp.New(s, nil))
+	return server
+}
+
+var (
+	loginOfNginx   = map[string]string{"nginx.ingress.kubernetes.io/auth-url": "http://login.example/check"}
+	loginOfHAProxy = map[string]string{"haproxy.org/auth-type": "basic-auth", "haproxy.org/auth-secret": "users"}
+)
+
+// ingressFor returns an Ingress that sends one path of example.com to the Service web.
+func ingressFor(name, class, path string, annotations map[string]string) *ingress.Ingress {
+	paths := []ingress.Path{{Path: path, Type: "Prefix", Backend: &ingress.BackendRef{Service: "web", Port: 80}}}
+	return &ingress.Ingress{Name: name, ClassName: class, Annotations: annotations, Rules: []ingress.Rule{{Host: "example.com", Paths: paths}}}
+}
+
+func dispatch(t *testing.T, registrations []ingress.Registration, in ...*ingress.Ingress) *ingress.Result {
+	dispatcher, err := ingress.NewDispatcher(registrations...)
+	require.NoError(t, err)
+	return dispatcher.Dispatch(in, nil)
+}
+
+// statusAt returns the status of a path, if every backend answers 200.
+func statusAt(result *ingress.Result, path string) int {
+	s, _ := site.New(result.Entries, nil)
+	backend := inProcess(func(http.ResponseWriter, *http.Request) {})
+	return get(sitehttp.New(s, &sitehttp.Options{Transport: backend}), path).Code
+}
+
+func TestServingTheEntriesOfARewriter(t *testing.T) {
+	besideRoot := func(in *ingress.Ingress) *ingress.Result {
+		return dispatch(t, []ingress.Registration{{Rewriter: nginx.New(nil)}}, ingressFor("root", "nginx", "/", nil), in)
+	}
+	closed := besideRoot(ingressFor("admin", "nginx", "/admin", loginOfNginx))
+	assert.Equal(t, http.StatusInternalServerError, get(serveEntries(closed).Handler, "/admin").Code)
+	assert.Equal(t, http.StatusOK, statusAt(closed, "/cart"))
+	assert.Equal(t, http.StatusOK, statusAt(closed, "/Admin"), "another spelling")
+
+	foreign := besideRoot(ingressFor("admin", "nginx", "/admin", loginOfHAProxy))
+	assert.Equal(t, http.StatusOK, statusAt(foreign, "/admin"))
+	require.NotEmpty(t, foreign.Problems)
+	assert.Equal(t, ingress.Warning, foreign.Problems[0].Severity)
+
+	assert.Equal(t, http.StatusOK, statusAt(besideRoot(ingressFor("bad", "nginx", "admin[", nil)), "/cart"))
+	assert.Equal(t, http.StatusInternalServerError, statusAt(besideRoot(ingressFor("bad", "nginx", "admin[", loginOfNginx)), "/cart"))
+
+	secure := ingressFor("secure", "nginx", "/pay", nil)
+	secure.TLS = []ingress.TLS{{Hosts: []string{"example.com"}}}
+	assert.Equal(t, "https://example.com/pay", follow(serveEntries(besideRoot(secure)).Handler, "/pay"))
+}
+
+func TestAnExternalRewriterReplacesABuiltInOneAndItsLogins(t *testing.T) {
+	matchNginx := func(in *ingress.Ingress, c *ingress.Cluster) bool { return c.Claims(in, []string{"nginx"}, nil) }
+	own := ingress.Registration{Rewriter: ingress.Each("nginx", matchNginx, translatePlain), External: true}
+	result := dispatch(t, append(dialects.All(nil), own), ingressFor("admin", "nginx", "/admin", loginOfNginx))
+	assert.Equal(t, http.StatusOK, statusAt(result, "/admin"))
+}
+
+func TestARewriterOfIngressesWithoutAClassIsAskedLate(t *testing.T) {
+	hasNoClass := func(in *ingress.Ingress, c *ingress.Cluster) bool {
+		class, _ := c.Class(in)
+		return class == ""
+	}
+	own := ingress.Each("plain", hasNoClass, translatePlain)
+	early := append([]ingress.Registration{{Rewriter: own}}, dialects.All(nil)...)
+	late := append([]ingress.Registration{{Rewriter: own, Priority: ingress.FallbackPriority}}, dialects.All(nil)...)
+	status := func(registrations []ingress.Registration, login map[string]string) int {
+		return statusAt(dispatch(t, registrations, ingressFor("admin", "", "/admin", login)), "/admin")
+	}
+	assert.Equal(t, http.StatusOK, status(early, loginOfNginx))
+	assert.Equal(t, http.StatusOK, status(late[:1], loginOfNginx), "without the other rewriters")
+	assert.Equal(t, http.StatusOK, status(late, loginOfHAProxy))
+	for _, login := range []map[string]string{
+		loginOfNginx,
+		{"nginx.org/basic-auth-secret": "users"},
+		{"konghq.com/plugins": "login"},
+		{"traefik.ingress.kubernetes.io/router.middlewares": "default-login@kubernetescrd"},
+	} {
+		assert.Equal(t, http.StatusInternalServerError, status(late, login), login)
+	}
+}
