@@ -105,6 +105,12 @@ func TestDotsAreResolvedAroundTheWholeRouter(t *testing.T) {
 	around := rewritehttp.Handler(nil, resolving, router(proxy))
 	assert.Equal(t, http.StatusSeeOther, get(around, "/app/%2e%2e/admin").Code)
 	assert.Equal(t, "/app/b", get(around, "/app/a/../b").Body.String())
+
+	aroundStrict := rewritehttp.Handler(nil, resolving, rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, router(proxy)))
+	assert.Equal(t, "/app/b", get(aroundStrict, "/app/a/../b").Body.String())
+	for _, path := range []string{"/app/..;/admin", "/app/..%2Fadmin"} {
+		assert.Equal(t, http.StatusBadRequest, get(aroundStrict, path).Code, path)
+	}
 }
 
 // silentTarget returns an https address that accepts connections, and never answers.

@@ -23,6 +23,13 @@ func TestAGuardThatMovesAroundItsMountNeedsThePrefix(t *testing.T) {
 	mount := rewritehttp.Mount("/app", app)
 	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(mount, requireLogin, "/admin"), "/app/admin").Code)
 	assert.Equal(t, "/login?next=/app/admin", follow(rewritehttp.Guard(mount, requireLogin, "/app/admin"), "/app/admin"))
+
+	nested := rewritehttp.Mount("/v1", mount)
+	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(nested, requireLogin, "/v1/admin"), "/v1/app/admin").Code)
+	assert.Equal(t, http.StatusSeeOther, get(rewritehttp.Guard(nested, requireLogin, "/v1/app/admin"), "/v1/app/admin").Code)
+
+	withRule := rewritehttp.Handler(programAt(rewrite.AfterLocation, rewrite.TrimPathPrefix("/app")), nil, app)
+	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(withRule, requireLogin, "/app/admin"), "/admin").Code, "a Handler passes other paths on")
 }
 
 func TestTrustHTTPSEndsALoopOnlyIfTheBackendBelievesIt(t *testing.T) {
@@ -71,12 +78,17 @@ func TestRemedyForABackendsRedirectToASibling(t *testing.T) {
 	assert.Equal(t, "/app/auth", mappedLocation(h, "/app/cart", "/auth"))
 	assert.Equal(t, "/home", mappedLocation(rewritehttp.Mount("/app", rewritehttp.Public(proxy)), "/app/cart", "/home"))
 
-	mappings := mappingsOf(t, rewrite.Mapping{Kind: rewrite.MapLocation, From: "/auth", To: "/auth"})
+	const absolute = "http://example.com/auth"
+	mappings := mappingsOf(t,
+		rewrite.Mapping{Kind: rewrite.MapLocation, From: "/auth", To: "/auth"},
+		rewrite.Mapping{Kind: rewrite.MapLocation, From: absolute, To: absolute})
 	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
 		return rewritehttp.Inverse(res.Request).With(mappings)
 	})
 	assert.Equal(t, "/auth/login", mappedLocation(h, "/app/cart", "/auth/login"))
+	assert.Equal(t, absolute, mappedLocation(h, "/app/cart", absolute))
 	assert.Equal(t, "/app/home", mappedLocation(h, "/app/cart", "/home"))
+	assert.Equal(t, "/auth", mappedLocation(rewritehttp.Mount("/app", rewritehttp.Public(proxy, rewrite.MapCookiePath)), "/app/cart", "/auth"))
 }
 
 func TestRemedyForAnotherPortOfThePublicHost(t *testing.T) {

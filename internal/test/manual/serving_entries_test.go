@@ -5,6 +5,7 @@ package manual_test
 import (
 	"log"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -64,6 +65,11 @@ func TestServingTheEntriesOfARewriter(t *testing.T) {
 	require.NotEmpty(t, foreign.Problems)
 	assert.Equal(t, ingress.Warning, foreign.Problems[0].Severity)
 
+	ofKong := ingressFor("admin", "kong", "/admin", map[string]string{"konghq.com/plugins": "login"})
+	assert.Equal(t, http.StatusOK, statusAt(besideRoot(ofKong), "/admin"), "its rewriter is missing")
+	withAll := dispatch(t, dialects.All(nil), ingressFor("root", "nginx", "/", nil), ofKong)
+	assert.Equal(t, http.StatusInternalServerError, statusAt(withAll, "/admin"))
+
 	assert.Equal(t, http.StatusOK, statusAt(besideRoot(ingressFor("bad", "nginx", "admin[", nil)), "/cart"))
 	assert.Equal(t, http.StatusInternalServerError, statusAt(besideRoot(ingressFor("bad", "nginx", "admin[", loginOfNginx)), "/cart"))
 
@@ -84,21 +90,36 @@ func TestARewriterOfIngressesWithoutAClassIsAskedLate(t *testing.T) {
 		class, _ := c.Class(in)
 		return class == ""
 	}
-	own := ingress.Each("plain", hasNoClass, translatePlain)
-	early := append([]ingress.Registration{{Rewriter: own}}, dialects.All(nil)...)
-	late := append([]ingress.Registration{{Rewriter: own, Priority: ingress.FallbackPriority}}, dialects.All(nil)...)
+	leavesHAProxy := func(in *ingress.Ingress, c *ingress.Cluster) bool {
+		for key := range in.Annotations {
+			if strings.HasPrefix(key, "haproxy") || strings.HasPrefix(key, "ingress.kubernetes.io/") {
+				return false
+			}
+		}
+		return hasNoClass(in, c)
+	}
+	register := func(match func(*ingress.Ingress, *ingress.Cluster) bool, priority int) []ingress.Registration {
+		own := ingress.Registration{Rewriter: ingress.Each("plain", match, translatePlain), Priority: priority}
+		return append([]ingress.Registration{own}, dialects.All(nil)...)
+	}
 	status := func(registrations []ingress.Registration, login map[string]string) int {
 		return statusAt(dispatch(t, registrations, ingressFor("admin", "", "/admin", login)), "/admin")
 	}
-	assert.Equal(t, http.StatusOK, status(early, loginOfNginx))
-	assert.Equal(t, http.StatusOK, status(late[:1], loginOfNginx), "without the other rewriters")
-	assert.Equal(t, http.StatusOK, status(late, loginOfHAProxy))
+	advised := register(leavesHAProxy, ingress.FallbackPriority)
+	assert.Equal(t, http.StatusOK, status(register(leavesHAProxy, 0), loginOfNginx), "without the priority")
+	assert.Equal(t, http.StatusOK, status(advised[:1], loginOfNginx), "without the other rewriters")
+	assert.Equal(t, http.StatusOK, status(register(hasNoClass, ingress.FallbackPriority), loginOfHAProxy))
+	assert.Equal(t, http.StatusOK, status(advised, nil))
 	for _, login := range []map[string]string{
 		loginOfNginx,
+		loginOfHAProxy,
+		{"haproxy.com/allow-list": "192.0.2.0/24"},
+		{"haproxy-ingress.github.io/auth-secret": "users"},
+		{"ingress.kubernetes.io/auth-url": "http://login.example/check"},
 		{"nginx.org/basic-auth-secret": "users"},
 		{"konghq.com/plugins": "login"},
 		{"traefik.ingress.kubernetes.io/router.middlewares": "default-login@kubernetescrd"},
 	} {
-		assert.Equal(t, http.StatusInternalServerError, status(late, login), login)
+		assert.Equal(t, http.StatusInternalServerError, status(advised, login), login)
 	}
 }
