@@ -170,8 +170,9 @@
 //
 // A kustomization counts if the sides differ in a field whose effect is unknown, in namespace,
 // namePrefix, nameSuffix, generatorOptions or a generator's options, or in what resources leaves out
-// or takes from elsewhere. An item of vars counts, with the value that it copies, if an object that is
-// read uses it. The labels and annotations that a kustomization adds count as they do on an object.
+// or takes from elsewhere. An item of vars counts if an object that is read or that counts uses it, and
+// also beside helmCharts or a resource that is not in the folder. What a variable or a replacement copies
+// counts with it. The labels and annotations that a kustomization adds count as they do on an object.
 // Labels that it adds to the selector of a Service count if that Service's pods are not in the files.
 // A patch with a target counts for all objects of the target's kind and name, whichever name it has itself.
 //

@@ -98,6 +98,75 @@ spec: {template: {spec: {containers: [{image: app, args: [%[1]s]}]}}}`
 	}
 }
 
+// No route uses the variable or gets the replacement here, so the other users decide whether the value counts.
+func TestDiffComparesACopiedValueIfItsUserCounts(t *testing.T) {
+	const (
+		source = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: paths, labels: {tier: x}}\ndata: {base: %s}"
+		route  = "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: web}\nspec: {ingressClassName: nginx, " +
+			"rules: [http: {paths: [{path: /a, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}]}"
+		workload = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: %s}\n" +
+			"spec: {template: {spec: {containers: [{name: main, image: app, args: [%s]}]}}}"
+
+		controller  = "ingress-nginx-controller"
+		resources   = "resources: [all.yaml]\n"
+		variable    = "vars: [{name: BASE, objref: {apiVersion: v1, kind: ConfigMap, name: paths}, fieldref: {fieldpath: data.base}}]\n"
+		replacement = "replacements: [{source: {kind: ConfigMap, name: paths, fieldPath: data.base}, " +
+			"targets: [{select: {kind: Deployment, name: USER}, fieldPaths: [spec.template.spec.containers.0.args.0]}]}]\n"
+		patchOfData  = "patches: [patch: '{apiVersion: v1, kind: ConfigMap, metadata: {name: paths}, data: {base: VALUE}}']\n"
+		patchOfLabel = "patches: [patch: '{apiVersion: v1, kind: ConfigMap, metadata: {name: paths, labels: {tier: VALUE}}}']\n"
+		patchOfUser  = "patches: [path: user.yaml]\n"
+	)
+	variableOfLabel := strings.ReplaceAll(variable, "data.base", "metadata.labels.tier")
+	for name, c := range map[string]struct {
+		kustomization, base, argument string
+		always                        bool // the value counts even if the only user in the folder is a backend
+	}{
+		"the source changes":         {resources + variable, "VALUE", "$(BASE)", false},
+		"a patch changes the source": {resources + variable + patchOfData, "x", "$(BASE)", false},
+		"a patch changes its label":  {resources + variableOfLabel + patchOfLabel, "x", "$(BASE)", false},
+		"all objects get that label": {resources + variableOfLabel + "labels: [pairs: {tier: VALUE}]", "x", "$(BASE)", false},
+		"a patch adds the use":       {resources + variable + patchOfUser, "VALUE", "x", false},
+		"a replacement copies":       {resources + replacement + patchOfData, "x", "x", false},
+		"a base is elsewhere":        {"resources: [all.yaml, ../base]\n" + variable, "VALUE", "x", true},
+		"a chart adds objects":       {resources + variable + "helmCharts: [name: app]", "VALUE", "x", true},
+	} {
+		for _, user := range []string{"app", controller} {
+			folder := func(value string) string {
+				dir, fill := t.TempDir(), strings.NewReplacer("VALUE", value, "USER", user).Replace
+				writeLines(t, dir, "all.yaml", route, "---", fill(fmt.Sprintf(source, c.base)), "---", fmt.Sprintf(workload, user, c.argument))
+				writeLines(t, dir, "kustomization.yaml", fill(c.kustomization))
+				if strings.Contains(c.kustomization, patchOfUser) {
+					writeLines(t, dir, "user.yaml", fmt.Sprintf(workload, user, "$(BASE)"))
+				}
+				return dir
+			}
+			exit, output := runInProcess("diff -require-proof " + folder("a") + " " + folder("a"))
+			assert.Equal(t, 0, exit, "%s, %s\n%s", name, user, output)
+			exit, output = runInProcess("diff -require-proof " + folder("a") + " " + folder("b"))
+			assert.Equal(t, c.always || user == controller, exit == 1, "%s, %s\n%s", name, user, output)
+		}
+	}
+}
+
+func TestDiffAlwaysComparesAVariableWithManyUsers(t *testing.T) {
+	for users, want := range map[int]int{32: 0, 33: 1} {
+		folder := func(value string) string {
+			objects := []string{"{kind: Ingress, metadata: {name: web}, spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}}",
+				"{kind: ConfigMap, metadata: {name: paths}, data: {base: " + value + "}}"}
+			for i := range users {
+				objects = append(objects, fmt.Sprintf("{kind: Job, metadata: {name: job%d}, spec: {args: [$(BASE), $(BASE)]}}", i))
+			}
+			dir := t.TempDir()
+			writeLines(t, dir, "all.yaml", strings.Join(objects, "\n---\n"))
+			writeLines(t, dir, "kustomization.yaml", "resources: [all.yaml]",
+				"vars: [{name: BASE, objref: {kind: ConfigMap, name: paths}, fieldref: {fieldpath: data.base}}]")
+			return dir
+		}
+		exit, output := runInProcess("diff -require-proof " + folder("a") + " " + folder("b"))
+		assert.Equal(t, want, exit, "%d\n%s", users, output)
+	}
+}
+
 func TestDiffComparesWhatKustomizationsDoToOtherObjects(t *testing.T) {
 	const all = "resources: [all.yaml, release.yaml]\n"
 	folder := func(kustomization, value string) string {

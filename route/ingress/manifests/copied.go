@@ -1,54 +1,17 @@
 package manifests
 
 // Replacements and variables copy a value from one object, their source, into others. If the value may land in
-// a route, diff has to compare the source too, and each part of a kustomization that changes the source.
+// an object that affects requests, diff has to notice when the value changes. So the digest of a part that copies
+// includes what the source holds in its file, and each part of a kustomization that may change the source.
 
 import (
-	"regexp"
+	"cmp"
+	"fmt"
 	"strings"
-	"sync"
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
 )
-
-// variableUse matches $(NAME), which kustomize replaces with the value of an item of vars.
-var variableUse = regexp.MustCompile(`\$\(([^()]+)\)`)
-
-// addUsedVariables makes an unknown field of each variable that is used by an object which this package reads.
-// Most variables are only for workloads.
-func (f *folder) addUsedVariables(all []*kustomization) {
-	used := sync.OnceValue(f.set.usedVariables)
-	for _, k := range all {
-		for _, v := range k.variables {
-			if used()[field(v.value, "name").Text()] {
-				k.unknown = append(k.unknown, v)
-			}
-		}
-	}
-}
-
-func (s *Set) usedVariables() map[string]bool {
-	used := make(map[string]bool)
-	var visit func(n *document.Node)
-	visit = func(n *document.Node) {
-		for _, use := range variableUse.FindAllStringSubmatch(n.Text(), -1) {
-			used[use[1]] = true
-		}
-		for item := range n.Items() {
-			visit(item)
-		}
-		for _, value := range n.Members() {
-			visit(value)
-		}
-	}
-	for _, o := range s.objects {
-		if isKnown(o.Ref) {
-			visit(o.root())
-		}
-	}
-	return used
-}
 
 // source returns the selector of the source of a replacement or a variable, or nil, and the path of the copied
 // value. A variable's path ends before a subscript, so all of spec.ports counts for spec.ports[0].port.
@@ -61,32 +24,106 @@ func (u *unknownField) source() (selector *document.Node, fieldPath string) {
 	return selector, field(selector, "fieldPath").Text()
 }
 
-// A sourceSet has each source by its kind alone and by its name alone. It has the kind cause.Image if a value
-// is copied from a container, because the field images can then change that value.
-type sourceSet map[target]bool
-
-// copiedFrom returns the sources of the unknown fields.
-func copiedFrom(all []*kustomization) sourceSet {
-	sources := make(sourceSet)
+// copiedFrom returns the names of the sources of the unknown fields.
+func copiedFrom(all []*kustomization) map[string]bool {
+	names := make(map[string]bool)
 	for _, k := range all {
 		for _, u := range k.unknown {
-			selector, fieldPath := u.source()
-			if selector == nil {
-				continue
-			}
-			from := targetOf(selector)
-			sources[target{kind: from.kind}], sources[target{name: from.name}] = true, true
-			if strings.Contains(strings.ToLower(fieldPath), "containers") {
-				sources[target{kind: cause.Image}] = true
+			selector, _ := u.source()
+			names[targetOf(selector).name] = true
+		}
+	}
+	return names
+}
+
+// A sourceIndex finds what decides the value that is copied from a source.
+type sourceIndex struct {
+	objects map[target][]*Object // by kind and name, and also by each of the two alone
+	// changes has one digest for all the parts with the same target. A part also counts
+	// under the keys that have anyWord in place of its target's kind, name or both.
+	changes map[target]string
+	patches string // the digest of all patches, because one that only sets a label may have no target
+}
+
+const anyWord = "*"
+
+func (f *folder) indexSources(all []*kustomization) *sourceIndex {
+	x := &sourceIndex{objects: make(map[target][]*Object), changes: make(map[target]string)}
+	for _, o := range f.set.objects {
+		for _, key := range []target{{o.Ref.Kind, o.Ref.Name}, {kind: o.Ref.Kind}, {name: o.Ref.Name}} {
+			x.objects[key] = append(x.objects[key], o)
+		}
+	}
+	for _, k := range all {
+		for _, patch := range k.fragments {
+			x.patches = hashOf(x.patches + fmt.Sprint(patch.Targets) + patch.Text())
+		}
+	}
+	// The parts that copy come last, as in kustomize, because they may pass on what a patch has changed.
+	for _, copies := range []bool{false, true} {
+		for _, k := range all {
+			d := f.newDigester(k)
+			for _, t := range k.targeted {
+				if selector, _ := t.source(); copies == (selector != nil) {
+					x.addChange(t.digest(d, func() *sourceIndex { return x }), t.targets)
+				}
 			}
 		}
 	}
-	return sources
+	return x
 }
 
-// mayBeChangedBy reports whether a part of a kustomization that has the target t may change a source.
-func (s sourceSet) mayBeChangedBy(t target) bool {
-	hasKind := t.kind == "" || s[target{kind: t.kind}]
-	hasName := t.name == "" || t.kind == cause.Image || s[target{name: t.name}]
-	return len(s) > 0 && hasKind && hasName
+func (x *sourceIndex) addChange(digest string, targets []target) {
+	for _, t := range targets {
+		for _, key := range []target{t, {t.kind, anyWord}, {anyWord, t.name}, {anyWord, anyWord}} {
+			x.changes[key] = hashOf(x.changes[key] + digest)
+		}
+	}
+}
+
+// digest identifies the value at a path of a source.
+func (x *sourceIndex) digest(d *digester, source target, fieldPath string) string {
+	digest := copiedValues(d, x.objects[source], fieldPath)
+	for _, kind := range keysFor(source.kind) {
+		for _, name := range keysFor(source.name) {
+			digest += x.changes[target{kind, name}]
+		}
+	}
+	// Images, labels and annotations are also changed by parts that have no object as their target.
+	fieldPath = strings.ToLower(fieldPath)
+	if strings.Contains(fieldPath, "containers") {
+		digest += x.changes[target{cause.Image, anyWord}]
+	}
+	if strings.Contains(fieldPath, "labels") {
+		digest += x.changes[target{cause.Label, anyWord}] + x.patches
+	}
+	if strings.Contains(fieldPath, "annotations") {
+		digest += x.changes[target{cause.Annotation, anyWord}]
+	}
+	return digest
+}
+
+// keysFor returns the kinds or names in sourceIndex.changes that may select a source with the given one.
+func keysFor(word string) []string {
+	if word == "" {
+		return []string{anyWord}
+	}
+	return []string{word, ""}
+}
+
+// maxSources limits the objects that are searched for the source of a replacement. kustomize accepts only one.
+const maxSources = 16
+
+// copiedValues identifies what the selected objects hold at a path. Where the path goes on
+// into a list, the whole list counts.
+func copiedValues(d *digester, selected []*Object, fieldPath string) (digest string) {
+	steps := splitPath(cmp.Or(fieldPath, "metadata.name"), '.')
+	for _, o := range selected[:min(len(selected), maxSources)] {
+		value := o.root()
+		for i := 0; i < len(steps) && value.Kind() == document.Object; i++ {
+			value = value.Get(steps[i])
+		}
+		digest += d.value(d.root, value)
+	}
+	return digest
 }

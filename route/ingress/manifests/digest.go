@@ -22,6 +22,10 @@ type digester struct {
 	parsed int               // the number of files whose own references were followed
 }
 
+func (f *folder) newDigester(k *kustomization) *digester {
+	return &digester{folder: f, root: k.dir, files: make(map[string]string)}
+}
+
 // maxParsed limits the files whose references a digester follows.
 const maxParsed = 64
 

@@ -83,8 +83,12 @@ func (f *folder) readAll(root string) error {
 			foundInput = foundInput || anyMatters(g.sketches)
 		}
 	}
-	f.reportUnknown(kustomizations)
+	for _, k := range kustomizations {
+		f.recordFragments(k)
+	}
 	f.recordDepartures(kustomizations, files)
+	f.addVariables(kustomizations)
+	f.reportUnknown(kustomizations)
 	s.Problems = s.Problems[:firstProblem+len(f.withoutSourceNotes(s.Problems[firstProblem:]))] // filters in place
 	if !foundInput && fileErrs == nil {
 		fatalErrs = append(fatalErrs, errNoInput)

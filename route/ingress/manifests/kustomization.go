@@ -39,6 +39,7 @@ type kustomization struct {
 	unlisted   []string         // the objects and kustomizations below dir that it does not list
 	components []*document.Node // the items of its field components
 	namespace  string
+	hasCharts  bool            // it gets further resources from helmCharts
 	guards     bool            // it may add or change an access restriction
 	mover      *kustomization  // itself or an overlay, whichever sets names or a namespace; or nil
 	patcher    *kustomization  // itself or an overlay, whichever has patches for routes; or nil
@@ -55,7 +56,7 @@ type kustomization struct {
 	file      *document.File
 	followed  map[string]bool   // the files and directories of its transformers and replacements
 	unknown   []unknownField    // from addUnknown
-	variables []unknownField    // the items of vars, which join unknown if a route uses them
+	variables []unknownField    // the items of vars, which join unknown or targeted if they are used
 	targeted  []targetedField   // from addTargeted and addAlwaysCompared
 	fragments []survey.Fragment // from addPatchText
 }
@@ -178,7 +179,8 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	case "secretgenerator":
 		k.addGenerated(at.field, "Secret", value)
 	case "helmcharts":
-		f.set.installsCharts = f.set.installsCharts || value.Item(0) != nil
+		k.hasCharts = value.Item(0) != nil
+		f.set.installsCharts = f.set.installsCharts || k.hasCharts
 		fallthrough
 	default:
 		if !isEmpty(value) {

@@ -4,9 +4,7 @@ package manifests
 // that can be compared.
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 
@@ -65,20 +63,19 @@ func generatesGuard(generator *document.Node) bool {
 	return false
 }
 
-// reportUnknown adds a note for each unknown field, and records the targeted ones and the fragments.
+// reportUnknown adds a note for each unknown field, and records the targeted ones.
 // It needs the objects to have been read.
 func (f *folder) reportUnknown(all []*kustomization) {
 	var used map[string]bool
-	sources := sync.OnceValue(f.set.byName)
-	f.addUsedVariables(all)
+	sources := sync.OnceValue(func() *sourceIndex { return f.indexSources(all) })
 	copied := copiedFrom(all)
 	for _, k := range all {
-		d := &digester{folder: f, root: k.dir, files: make(map[string]string)}
+		d := f.newDigester(k)
 		for _, u := range k.unknown {
 			if u.generates != "" && used == nil {
 				used = f.set.usedNames()
 			}
-			if u.generates != "" && !used[u.generates] && !copied[target{name: u.generates}] {
+			if u.generates != "" && !used[u.generates] && !copied[u.generates] {
 				continue
 			}
 			detail := fmt.Sprintf("%.64q is not applied, and its effect on routes is not known: check the output of kubectl kustomize %s", u.field, shellWord(f.show(k.dir)))
@@ -86,50 +83,18 @@ func (f *folder) reportUnknown(all []*kustomization) {
 			note.Err = &cause.Unknown{Dir: k.dir, Field: u.field, Digest: u.digest(d, sources)}
 		}
 		for _, t := range k.targeted {
-			if slices.ContainsFunc(t.targets, copied.mayBeChangedBy) {
-				t.targets = append(slices.Clip(t.targets), target{}) // always compare it
-			}
 			f.set.addTargeted(k, t, t.digest(d, sources))
 		}
-		f.recordFragments(k)
 	}
 }
 
 // digest identifies u, and the values that it copies from one of the sources.
-func (u *unknownField) digest(d *digester, sources func() map[target][]*Object) string {
+func (u *unknownField) digest(d *digester, sources func() *sourceIndex) string {
 	text := d.value(u.dir, u.value) + u.text
 	if selector, fieldPath := u.source(); selector != nil {
-		text += copiedValues(d, sources()[targetOf(selector)], fieldPath)
+		text += sources().digest(d, targetOf(selector), fieldPath)
 	}
 	return hashOf(text)
-}
-
-// byName returns the objects by their kind and name, and also by each of the two alone.
-func (s *Set) byName() map[target][]*Object {
-	index := make(map[target][]*Object)
-	for _, o := range s.objects {
-		for _, key := range []target{{o.Ref.Kind, o.Ref.Name}, {kind: o.Ref.Kind}, {name: o.Ref.Name}} {
-			index[key] = append(index[key], o)
-		}
-	}
-	return index
-}
-
-// maxSources limits the objects that are searched for the source of a replacement. kustomize accepts only one.
-const maxSources = 16
-
-// copiedValues identifies what the selected objects hold at a path. Where the path goes on
-// into a list, the whole list counts.
-func copiedValues(d *digester, selected []*Object, fieldPath string) (digest string) {
-	steps := splitPath(cmp.Or(fieldPath, "metadata.name"), '.')
-	for _, o := range selected[:min(len(selected), maxSources)] {
-		value := o.root()
-		for i := 0; i < len(steps) && value.Kind() == document.Object; i++ {
-			value = value.Get(steps[i])
-		}
-		digest += d.value(d.root, value)
-	}
-	return digest
 }
 
 // usedNames returns the words that may name a Secret or a ConfigMap in the objects that are read.
