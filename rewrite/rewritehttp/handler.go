@@ -42,6 +42,7 @@ import (
 // that function.
 //
 // A backend that adds the prefix itself, as after [SetForwarded], would get it twice. See [Public].
+// If next mirrors requests through a proxy, heed the warning on that at [Mount].
 //
 // [httputil.ReverseProxy]: https://pkg.go.dev/net/http/httputil#ReverseProxy
 func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...string) http.Handler {

@@ -44,8 +44,16 @@ func operate(h http.Header, ops []ingress.HeaderOp) {
 	}
 }
 
+// input refuses or mends the spellings by which a client could reach a closed path through an open route.
+// It does not know them all, as /admin;x shows. Package site checks more.
+var input = rewrite.Input{Strict: true, MergeSlashes: true}
+
 // decide says what becomes of a request, in the order of an entry's parts.
 func decide(table *route.Table[*site], client rewrite.URL, r *http.Request) (string, error) {
+	err := input.Clean(&client, nil)
+	if err != nil {
+		return "", err
+	}
 	u := client
 	s, toRoute, err := table.Route(&u, rewritehttp.Of(r), (*site).program, nil)
 	if err != nil {
@@ -90,7 +98,9 @@ func ExampleCompiled() {
 	table, problems := ingress.Build([]ingress.Entry{web, plain}, nil, newSite)
 	fmt.Println(len(problems), "problems")
 
-	for _, text := range []string{"https://shop.example/web/a%2Fb", "http://shop.example/web/a%2Fb", "https://shop.example/"} {
+	for _, text := range []string{
+		"https://shop.example/web/a%20b", "http://shop.example/web/a%20b", "https://shop.example/web/..%2Fadmin", "https://shop.example/",
+	} {
 		client, _ := rewrite.Parse(text)
 		answer, err := decide(table, client, &http.Request{Method: "GET", Header: http.Header{}})
 		switch {
@@ -105,7 +115,8 @@ func ExampleCompiled() {
 	}
 	// Output:
 	// 0 problems
-	// web:80 https://web.internal/a%2Fb host|path map[X-Site:[web]]
-	// 308 https://shop.example/web/a%2Fb
+	// web:80 https://web.internal/a%20b host|path map[X-Site:[web]]
+	// 308 https://shop.example/web/a%20b
+	// 400
 	// 404
 }

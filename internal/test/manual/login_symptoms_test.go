@@ -81,12 +81,12 @@ func TestRemedyForABackendsRedirectToASibling(t *testing.T) {
 	const absolute = "http://example.com/auth"
 	mappings := mappingsOf(t,
 		rewrite.Mapping{Kind: rewrite.MapLocation, From: "/auth", To: "/auth"},
-		rewrite.Mapping{Kind: rewrite.MapLocation, From: absolute, To: absolute})
+		rewrite.Mapping{Kind: rewrite.MapLocation, From: absolute, To: "/auth"})
 	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
 		return rewritehttp.Inverse(res.Request).With(mappings)
 	})
 	assert.Equal(t, "/auth/login", mappedLocation(h, "/app/cart", "/auth/login"))
-	assert.Equal(t, absolute, mappedLocation(h, "/app/cart", absolute))
+	assert.Equal(t, "/auth", mappedLocation(h, "/app/cart", absolute))
 	assert.Equal(t, "/app/home", mappedLocation(h, "/app/cart", "/home"))
 	assert.Equal(t, "/auth", mappedLocation(rewritehttp.Mount("/app", rewritehttp.Public(proxy, rewrite.MapCookiePath)), "/app/cart", "/auth"))
 }

@@ -24,6 +24,7 @@ func serveEntries(result *ingress.Result) *http.Server {
 		log.Print(problem.Error())
 	}
 	server := sitehttp.NewServer(sitehttp.New(s, nil))
+	server.Addr = "localhost:8080"
 	return server
 }
 
@@ -83,6 +84,36 @@ func TestAnExternalRewriterReplacesABuiltInOneAndItsLogins(t *testing.T) {
 	own := ingress.Registration{Rewriter: ingress.Each("nginx", matchNginx, translatePlain), External: true}
 	result := dispatch(t, append(dialects.All(nil), own), ingressFor("admin", "nginx", "/admin", loginOfNginx))
 	assert.Equal(t, http.StatusOK, statusAt(result, "/admin"))
+
+	closeAll := func(in *ingress.Ingress, c *ingress.Cluster) ingress.Translation {
+		translation := translatePlain(in, c)
+		translation.Entries[0].Close(ingress.CodeUnenforced)
+		return translation
+	}
+	statusWithoutClass := func(prefixes ...string) int {
+		match := func(in *ingress.Ingress, c *ingress.Cluster) bool { return c.Claims(in, []string{"nginx"}, prefixes) }
+		own := ingress.Registration{Rewriter: ingress.Each("nginx", match, closeAll), External: true}
+		return statusAt(dispatch(t, append(dialects.All(nil), own), ingressFor("admin", "", "/admin", loginOfNginx)), "/admin")
+	}
+	assert.Equal(t, http.StatusOK, statusWithoutClass())
+	assert.Equal(t, http.StatusInternalServerError, statusWithoutClass("nginx.ingress.kubernetes.io/"))
+}
+
+func TestTheLoginOfAServiceNeedsACluster(t *testing.T) {
+	cluster := &ingress.Cluster{Service: func(_, _ string) (ingress.ServiceInfo, bool) {
+		return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 80}}, Annotations: loginOfHAProxy}, true
+	}}
+	status := func(c *ingress.Cluster, own ...ingress.Registration) int {
+		dispatcher, err := ingress.NewDispatcher(append(own, dialects.All(nil)...)...)
+		require.NoError(t, err)
+		return statusAt(dispatcher.Dispatch([]*ingress.Ingress{ingressFor("admin", "", "/admin", nil)}, c), "/admin")
+	}
+	assert.Equal(t, http.StatusOK, status(nil))
+	assert.Equal(t, http.StatusInternalServerError, status(cluster))
+
+	matchAll := func(*ingress.Ingress, *ingress.Cluster) bool { return true }
+	own := ingress.Registration{Rewriter: ingress.Each("plain", matchAll, translatePlain), Priority: ingress.FallbackPriority}
+	assert.Equal(t, http.StatusOK, status(cluster, own), "a rewriter that claims the Ingress opens that login")
 }
 
 func TestARewriterOfIngressesWithoutAClassIsAskedLate(t *testing.T) {
