@@ -78,8 +78,9 @@ spec: {template: {spec: {containers: [{image: app, args: [%[1]s]}]}}}`
 	}
 
 	const (
-		fromData  = "objref: {kind: ConfigMap, name: paths}, fieldref: {fieldpath: data.base}"
-		fromImage = "objref: {kind: Deployment, name: app}, fieldref: {fieldpath: 'spec.template.spec.containers[0].image'}"
+		fromData   = "objref: {kind: ConfigMap, name: paths}, fieldref: {fieldpath: data.base}"
+		fromSecret = "objref: {kind: Secret, name: s}, fieldref: {fieldpath: "
+		fromImage  = "objref: {kind: Deployment, name: app}, fieldref: {fieldpath: 'spec.template.spec.containers[0].image'}"
 	)
 	for _, c := range []struct {
 		variable, change string
@@ -88,6 +89,14 @@ spec: {template: {spec: {containers: [{image: app, args: [%[1]s]}]}}}`
 		{fromData, "patches: [patch: '{kind: ConfigMap, metadata: {name: paths}, data: {base: %s}}']", 1},
 		{fromData, "patches: [patch: '{kind: Deployment, metadata: {name: app}, spec: {serviceName: %s}}']", 0},
 		{fromData, "images: [{name: app, newTag: %s}]", 0},
+		{fromData, "patches: [patch: '{kind: ConfigMap, metadata: {name: paths}, data: {other: %s}}']", 0},
+		{fromData, "patches: [patch: '{kind: ConfigMap, metadata: {name: paths}, data: {$patch: %s}}']", 1},
+		{fromData, `patches: [{target: {kind: ConfigMap}, patch: '[{op: add, path: /data, value: {base: %s}}]'}]`, 1},
+		{strings.Replace(fromData, "kind: ConfigMap, ", "", 1), "patches: [patch: '{kind: ConfigMap, metadata: {name: paths}, data: {base: %s}}']", 1},
+		{fromSecret + "data.base}", "secretGenerator: [{name: s, literals: [base=%s, other=x]}]", 1},
+		{fromSecret + "data.base}", "secretGenerator: [{name: s, literals: [base=x, other=%s]}]", 0},
+		{fromSecret + "metadata.name}", "secretGenerator: [{name: s, literals: [base=x, other=%s]}]", 1},
+		{strings.Replace(fromImage, ".image", ".args[0]", 1), "images: [{name: app, newTag: %s}]", 0},
 		{fromImage, "images: [{name: app, newTag: %s}]", 1},
 		{fromData + "}, {name: UNUSED_%s, " + fromData, "# %s", 0},
 	} {

@@ -91,10 +91,21 @@ func (f *folder) reportUnknown(all []*kustomization) {
 // digest identifies u, and the values that it copies from one of the sources.
 func (u *unknownField) digest(d *digester, sources func() *sourceIndex) string {
 	text := d.value(u.dir, u.value) + u.text
-	if selector, fieldPath := u.source(); selector != nil {
-		text += sources().digest(d, targetOf(selector), fieldPath)
+	if selector, steps := u.source(); selector != nil {
+		text += sources().digest(d, targetOf(selector), steps)
 	}
 	return hashOf(text)
+}
+
+// copiedFrom returns the names of the objects from which replacements of unknown effect take their values.
+func copiedFrom(all []*kustomization) map[string]bool {
+	names := make(map[string]bool)
+	for _, k := range all {
+		for _, u := range k.unknown {
+			names[targetOf(field(u.value, "source")).name] = true
+		}
+	}
+	return names
 }
 
 // usedNames returns the words that may name a Secret or a ConfigMap in the objects that are read.
