@@ -4,8 +4,9 @@ package automata
 // expressions with Budget.AppendMatches, which fails if the request cannot pay. Begin reading there.
 //
 // A Budget holds "units", each about the time of one instruction. In its "worst case", a search runs every
-// instruction at every byte. The search is "covered" if that worst case fits both what the request has left and
-// the "allowance" of one expression, regex.Limits.Budget. With the default allowance, ^/a/([^/]+)$ pays
+// instruction at every byte. A search for one match is "covered" if that worst case fits both what the request has
+// left and the "allowance" of one expression, regex.Limits.Budget. For all matches, see appendCounting.
+// With the default allowance, ^/a/([^/]+)$ pays
 //
 //	for /a/b             covered      its worst case in advance, as a "flat rate", and nothing is counted
 //	for a path of 20 KB  covered      the same, but flat rates soon run out, and then it pays what it has used
@@ -41,7 +42,8 @@ func (e *Priced) workLimit() int64 {
 }
 
 // Match is for callers that have no Budget and keep their own account. It reports whether text contains a match
-// of e, which must be anchored, and about how many units that has cost. ok is false if it passes e.workLimit.
+// of e, which must be anchored, and about how many units that has cost. ok is always true for a covered search.
+// For any other, ok is false if the search would pass e.workLimit, or is too large for a Regexp.
 func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 	s := search[T]{text: text}
 	if len(text) >= e.CoveredBytes { // not covered
@@ -51,7 +53,7 @@ func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 	}
 	result := s.find(e.Regexp, 0)
 	if result != gaveUp {
-		return result == matched, min(costOf(s.work), e.WorstCase(len(text))), true
+		return result == matched, min(costOf(s.work), e.WorstCase(len(text))), true // no surcharge; see work.go
 	}
 	// Rarely, a search is too large for this package. Package regexp counts no work, so the worst case is due.
 	if b, ok := any(text).([]byte); ok {
@@ -65,7 +67,7 @@ func Match[T input](e *Priced, text T) (found bool, cost int64, ok bool) {
 type Budget struct {
 	units         int64 // for running expressions; negative once b is overdrawn
 	steps         int   // a separate account for ruling expressions out; see the second half of the file
-	flatRateUnits int64 // how many of the units may still be spent on flat rates
+	flatRateUnits int64 // how many of the units may still be spent on flat rates; see payFlatRate
 
 	isSpeculating bool  // see BeginSpeculation
 	refund        int64 // the units that EndSpeculation gives back
@@ -88,9 +90,10 @@ func (b *Budget) SpentSince(earlier Budget) int64 {
 	return earlier.units - (b.units + b.refund) + unitsPerStep*int64(earlier.steps-b.steps)
 }
 
-// BeginSpeculation is for the special case of a caller that tries rule 9 before it knows whether rule 2 applies.
-// The search for rule 9 may be in vain, and must not use up b. So until EndSpeculation, a search that is not
-// covered is refused at no cost, and a covered search pays its worst case as a deposit.
+// BeginSpeculation is for a caller that wants the first of its expressions that matches, but tries them out of
+// order. A search for a late one may be in vain, and must not use up b. So until EndSpeculation, a search that is
+// not covered is refused at no cost, and a covered search pays its worst case as a deposit. Deposits empty b sooner
+// than the real work would, which ends the guessing while there is still a refund for the searches that are needed.
 func (b *Budget) BeginSpeculation() { b.isSpeculating = true }
 
 // EndSpeculation gives back what the searches have not used of their deposits. Flat rates are not refunded.
@@ -162,11 +165,12 @@ func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok boo
 	if b != nil {
 		m.limit = min(m.limit, workOf(b.units))
 	}
-	// m must not stop a covered search. With q.All, each match takes a search, so tell m how many are covered.
+	// m must not stop a covered search. With q.All, each match takes a search. Only the first search is checked
+	// against b. The later ones are covered by the allowance alone, so they can overdraw b.
 	if b.Covers(e, q.Path) {
-		m.covered = 1
+		m.coveredMatches = 1
 		if q.All {
-			m.covered = e.CoveredBytes / (len(q.Path) + 1) // as many worst cases as the allowance holds
+			m.coveredMatches = e.CoveredBytes / (len(q.Path) + 1) // as many worst cases as the allowance holds
 		}
 	} else if b != nil && b.isSpeculating {
 		return dst, false
@@ -192,7 +196,7 @@ func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok boo
 // worstCase for each of them, or at one worstCase if there was no match.
 func (b *Budget) pay(m *meter, worstCase int64) {
 	cost, searches := costOf(m.spent), max(m.matches, 1)
-	if searches <= m.covered {
+	if searches <= m.coveredMatches {
 		most := int64(searches) * worstCase
 		cost = min(cost, most)
 		if b.isSpeculating { // take the whole cap as the deposit
