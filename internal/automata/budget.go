@@ -285,11 +285,11 @@ func (b *Budget) Few(f *Filter, path string, before, n int) (indexes []int) {
 // recheck makes a further effort to rule out a candidate of Select, before b has to pay for running it.
 func (b *Budget) recheck(it *item, path string, pass *Pass) Verdict {
 	verdict := it.priced.byOpenings(path)
-	// If the Filter has checked only a part of a large repeat such as \w{1000}, it.exact can check all of it.
-	if verdict != Pay || it.exact == nil || b.steps == 0 {
+	// If the Filter has checked only a part of a large repeat such as \w{1000}, it.unshortened can check all of it.
+	if verdict != Pay || it.unshortened == nil || b.steps == 0 {
 		return verdict
 	}
-	isRuledOut := it.exact.rulesOut(path, pass.Verbatim, &b.steps)
+	isRuledOut := it.unshortened.rulesOut(path, pass.Verbatim, &b.steps)
 	if isRuledOut {
 		return Skip
 	}

@@ -40,10 +40,10 @@ type Filter struct {
 
 // An item is what a Filter keeps about one expression besides its states.
 type item struct {
-	priced    *Priced // nil if no Budget has to pay for running it
-	exact     *Filter // a Filter of this expression alone, if its repeats are shortened here; see Repeats
-	prefix    string  // the text of FilterBuilder.AddPrefix, in lower case
-	bySegment bool    // a slash or the end of the path has to follow prefix
+	priced      *Priced // nil if no Budget has to pay for running it
+	unshortened *Filter // a Filter of this expression alone, if its repeats are shortened here; see Repeats
+	prefix      string  // the text of FilterBuilder.AddPrefix, in lower case
+	bySegment   bool    // a slash or the end of the path has to follow prefix
 }
 
 // These stand in place of the index of an expression.
@@ -95,7 +95,8 @@ type Pass struct {
 	// the reading of a few bytes.
 	Steps int
 	// GaveUp is set before the first candidate is yielded. It says that the pass has run out of steps
-	// or met a byte outside ASCII, so that every expression is a candidate, except prefixes that do not fit.
+	// or met a byte outside ASCII. Every expression is then a candidate, except one from FilterBuilder.AddPrefix
+	// whose text the path does not begin with.
 	GaveUp bool
 
 	unchecked [maxUnchecked]int32 // the index plus 1 of each unchecked candidate; 0 in unused places
@@ -118,17 +119,17 @@ func (f *Filter) Quick(path string) (ahead, side int, ok bool) {
 			}
 			sideCandidate = int(s.sideCandidate)
 		}
-		if uint(pos) >= uint(len(path)) {
+		if uint(pos) >= uint(len(path)) { // an endState behind s may accept, which sideCandidate leaves out
 			return -1, -1, false
 		}
 		branch := s.branches[path[pos]]
-		if branch == noBranch {
+		if branch == noBranch { // no literal fits, so only the side candidate remains
 			return -1, sideCandidate, standsForItself(path[pos])
 		}
 		s = s.next[branch]
 		pos++
 		for i, literal := 1, s.literal; i < len(literal); i++ {
-			if uint(pos) >= uint(len(path)) {
+			if uint(pos) >= uint(len(path)) { // the path ends inside the literal, so nothing behind it can match
 				return -1, sideCandidate, true
 			}
 			if c := path[pos]; c != literal[i] && escape.LowerCase[c] != literal[i] {

@@ -13,8 +13,8 @@ package automata
 //	start ── "/" ─┬─ "a" ── "/x" ─┬─ join ── \d+ ── [cd]
 //	              └─ "b" ── "/x" ─┘
 //
-// Spellings cost states, so they are made in only two places. One is where only literals come before, as for [ab].
-// The other is behind a "crowded" state: [cd] would be spelled out if other expressions had put two classes there.
+// Spellings cost states, so prefersLiterals allows them in only two places. One is where only literals come before,
+// as for [ab]. The other is a "crowded" state: [cd] would be spelled out if two classes followed \d+ already.
 
 import (
 	"math"
@@ -37,11 +37,11 @@ const (
 // the first Filter gets states for all repetitions. Later ones "shorten" it to its first repetitions and \w*.
 //
 // A shortened expression is a candidate for more paths, on which a request's Budget would pay for running it. So
-// the Budget can check again with an "exact" Filter of that expression alone, unshortened. An expression is
+// the Budget can check again with an "unshortened" Filter of that expression alone. An expression is
 //
 //	absent              until a Filter finds it large
 //	mapped to nil       from then on, so that later Filters shorten it
-//	mapped to a Filter  once one of those has needed the exact Filter, which they then share
+//	mapped to a Filter  once one of those has needed the unshortened Filter, which they then share
 type Repeats map[string]*Filter
 
 // modestStates returns how many states expr may add without counting as large. Only counted repeats need more.
@@ -111,24 +111,24 @@ func (b *FilterBuilder) AddPrefix(text string, bySegment bool) {
 // addTree adds a parsed expression. e is nil unless a Budget has to pay for it. The three ifs are for Repeats.
 func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 	b.begin()
-	b.statesBefore, b.shortenAfter = len(b.byLiterals), math.MaxInt
-	exact, isKnownLarge := b.Repeats[expr]
+	b.statesBefore, b.shortenAfter = len(b.byLiterals), math.MaxInt // byLiterals has an entry for each state
+	unshortened, isKnownLarge := b.Repeats[expr]
 	if isKnownLarge { // an earlier Filter has all the repetitions
 		b.shortenAfter = modestStates(expr)
 	}
-	if isKnownLarge && exact == nil && e != nil { // only a Budget uses the exact Filter
-		exact = NewFilter([]string{expr})
+	if isKnownLarge && unshortened == nil && e != nil { // only a Budget uses the unshortened Filter
+		unshortened = NewFilter([]string{expr})
 	}
 	// Add the states. They begin at b.anywhere, the .* that is implied before an expression without ^.
 	end := b.join(b.follow([]*state{b.anywhere}, tree))
-	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e, exact: exact})
-	// Tell later Filters that expr is large. If this Filter is the first to find that out, exact is still nil.
+	b.ends, b.items = append(b.ends, end), append(b.items, item{priced: e, unshortened: unshortened})
+	// Tell later Filters that expr is large. If this Filter is the first to find that out, unshortened is still nil.
 	if isKnownLarge || b.Repeats != nil && b.newStates() > modestStates(expr) {
-		b.Repeats[expr] = exact
+		b.Repeats[expr] = unshortened
 	}
 }
 
-// newStates returns how many states the current expression has added. byLiterals has an entry for each state.
+// newStates returns how many states the current expression has added.
 func (b *FilterBuilder) newStates() int { return len(b.byLiterals) - b.statesBefore }
 
 // follow adds the states for re behind each of the states at, and returns the states in which re ends. at has
@@ -164,8 +164,8 @@ func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 }
 
 // joinOrKeepApart takes the states in which the spellings end, and returns either their join or those states.
-// The spellings stay apart if one of the states needs that, they are few enough, and their join does not exist yet.
-// (A join that another expression has made is as good, because sharing it adds no successor.)
+// The spellings stay apart if needsSpellings holds for one of the states, and they are few enough. But if another
+// expression has made their join already, that join is used, because a pass has to try it anyway.
 func (b *FilterBuilder) joinOrKeepApart(at []*state, needsSpellings func(*state) bool) []*state {
 	if len(at) == 1 {
 		return at
@@ -191,7 +191,9 @@ func (b *FilterBuilder) prefersLiterals(s *state) bool { return b.byLiterals[s.i
 
 // followEach is follow for a class, a repeated class or $: each spelling goes on to a state of that kind.
 func (b *FilterBuilder) followEach(at []*state, kind stateKind, class asciiSet) []*state {
-	if kind != endState { // the join of the example, so that one \d+ serves both; a crowded state prevents it
+	// Join the spellings first, so that one \d+ serves both in the example. They stay apart if one of them ends in a
+	// crowded state. They also stay apart before $, where a join would give Filter.Quick a needless side candidate.
+	if kind != endState {
 		at = b.joinOrKeepApart(at, (*state).isCrowded)
 	}
 	// An unanchored expression may begin with something that rules out next to nothing, such as [^/]+. A pass
@@ -209,6 +211,7 @@ func (b *FilterBuilder) followEach(at []*state, kind stateKind, class asciiSet) 
 func (b *FilterBuilder) followLiteral(at []*state, literal []rune) []*state {
 	// In a case-insensitive literal, the parser stores the ASCII form of a letter if it has
 	// one, so a rune outside ASCII never matches an ASCII byte. It therefore becomes an empty class.
+	// No pass gets beyond that class, so the rest of the literal is dropped. A pass that meets the rune gives up.
 	if end := slices.IndexFunc(literal, func(r rune) bool { return r >= utf8.RuneSelf }); end >= 0 {
 		return b.followEach(b.followLiteral(at, literal[:end]), classState, asciiSet{})
 	}

@@ -168,16 +168,16 @@ type finisher struct {
 
 // finish fills in the fields of s, after those of all the states behind it.
 func (f *finisher) finish(s *state) {
-	if s.branches != nil {
-		return // a join that was reached before
+	if s.branches != nil { // only finish sets it, so s is a join that was reached before
+		return
 	}
 	// Sum up the expressions that end in or behind s. For "/api/" in the example, the earliest is 0, isShared
 	// says that there are several, and the side candidate is 1, which comparing literals cannot rule out.
 	s.branches, s.earliest, s.sideCandidate = f.branchTable(s.labels()), s.accepts, none
 	if s.accepts != none {
-		s.addSideCandidate(s)
+		s.addSideCandidate(s) // so far, isShared and earliest describe only the expressions that end in s
 	}
-	var others asciiSet // the first bytes of the successors other than literals
+	var nonLiteralFirst asciiSet // the first bytes of the successors other than literals
 	for _, next := range s.next {
 		f.finish(next)
 		if next.earliest == none { // it leads to no expression
@@ -190,12 +190,12 @@ func (f *finisher) finish(s *state) {
 			s.addSideCandidate(next)
 		}
 		s.earliest = min(s.earliest, next.earliest)
-		others = others.union(f.first[next.id])
+		nonLiteralFirst = nonLiteralFirst.union(f.first[next.id])
 	}
 	s.next = slices.DeleteFunc(s.next, func(next *state) bool { return next.kind != literalState && next.earliest == none })
 
 	// Find the bytes with which any successor can begin: v, V and the digits for "/api/". Then those for s itself.
-	following := others.union(s.labels().withUpperCase())
+	following := nonLiteralFirst.union(s.labels().withUpperCase())
 	switch s.kind {
 	case classState, plusState:
 		f.first[s.id] = *s.class
@@ -210,7 +210,7 @@ func (f *finisher) finish(s *state) {
 	switch {
 	case s.kind != starState && s.kind != plusState: // only a run has stops
 	case *s.class == allASCII && s.isShared && s.literals > 0 && stopsOften:
-		s.stops = &stopSet{bytes: following, pairs: newPairSet(s, others)}
+		s.stops = &stopSet{bytes: following, pairs: newPairSet(s, nonLiteralFirst)}
 	default:
 		s.stops = f.stopSet(following.union(s.class.complement()))
 	}

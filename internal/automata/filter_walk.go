@@ -8,7 +8,8 @@ package automata
 // therefore begins to record where it has been, which keeps it linear in the path.
 //
 // A pass gives up if it runs out of steps, or if it needs to read a byte outside ASCII, about which the states
-// know nothing. So that no match is missed, Filter.yieldAll then rules out nothing but plain prefixes.
+// know nothing. With Pass.Verbatim, such a byte anywhere in the text is enough. So that no match is missed,
+// Filter.yieldAll then rules out nothing but plain prefixes.
 
 import (
 	"slices"
