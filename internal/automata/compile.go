@@ -52,12 +52,12 @@ type inst struct {
 	// offsets need not be restored on backtracking, because a successful match overwrites them.
 	save   int32
 	slot   int32 // for opCapture, which serves all other groups: the index in search.offsets
-	choice int32 // the number of a choice point or a join, from 1, under which a search records its visits
+	choice int32 // identifies a choice point or a join in the record of visits; they are numbered from 1
 
 	next, alt  *inst
 	literal    string
 	word, mask uint64     // for opWord: the literal is at pos if load64(text, pos)&mask == word
-	members    *[256]bool // class.bytes of a run in a faster form; nil for .* and .+
+	members    *[256]bool // class.bytes of an opRun in a faster form; nil for .* and .+, and for an opLazyRun
 	class      class
 	first      byteSet // the bytes that can come next when a search arrives here; it may have too many
 }
@@ -87,8 +87,8 @@ type translator struct {
 	prog         *syntax.Prog
 	mandatory    []bool  // by group: every match passes it exactly once
 	insts        []*inst // by index in prog
-	choicePoints []int32 // inst.choice, by index in prog, because several insts can share one choice point
-	count        int32   // of choice points
+	choicePoints []int32 // by index in prog: inst.choice, which several insts can share; 0 if there is none
+	count        int32   // how many choice points there are so far
 }
 
 // translate gives re the instructions for prog, which was compiled from tree.
@@ -173,7 +173,7 @@ func (t *translator) inst(pc uint32) *inst {
 		in.op, in.class = opChar, classOf(source)
 		in.first = in.class.alphabet()
 	}
-	// A single character that can only be ASCII needs no decoding.
+	// A single character that can only be ASCII needs no decoding. in.literal stays set, since a search skips to it.
 	if (in.op == opChar || len(in.literal) == 1) && !in.first.overlaps(highBytes) {
 		in.op = opByte
 	}
@@ -278,6 +278,7 @@ func (t *translator) lookAhead() {
 			case opNop, opCapture, opAssert:
 				in.first = in.next.first
 			case opRun, opLazyRun:
+				// opMatch has every byte in its set first, but it never fails, so nothing is given back to it.
 				in.givesBack = in.next.op != opMatch && in.class.alphabet().overlaps(in.next.first)
 				if !in.nonEmpty {
 					in.first = in.first.union(in.next.first)

@@ -38,6 +38,7 @@ type search[T input] struct {
 	captures    int   // the number of calls of capture on the stack
 	// record is nil in the first attempt. The second notes each place in it with visit, which is false for a place
 	// seen before. Instead of recursing, it puts choices on a stack with postpone, and backtrack tries them.
+	// The last argument of postpone is the old offset for an opCapture, the shortest end for an opRun, and else 0.
 	record *record
 
 	// The cost so far is work plus surcharge, in weights that follow the time of each operation; see work.go.
@@ -80,7 +81,7 @@ func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 		first := from
 		from, r = s.scan(re.start, from)
 		s.surcharge += int64(from-first)*workOfScanning + int64(len(offsets))
-	} else if from == 0 {
+	} else if from == 0 { // with ^, no match begins later, so for any other from r stays failed
 		r = s.match(re.start, 0)
 		if r == failed && s.record != nil {
 			r = s.backtrack()
@@ -289,7 +290,7 @@ func (s *search[T]) longestFirst(in *inst, shortest, pos int) result {
 		return failed
 	}
 	text, next := s.text, in.next
-	for pos = min(pos, len(text)-len(next.literal)); pos >= shortest; pos-- {
+	for pos = min(pos, len(text)-len(next.literal)); pos >= shortest; pos-- { // a literal that follows has to fit
 		if uint(pos) >= uint(len(text)) || next.first.has(text[pos]) {
 			if r := s.try(next, pos); r != failed {
 				return r
