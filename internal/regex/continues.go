@@ -45,5 +45,5 @@ func isSequenceAt(text string, offset int) bool {
 		}
 	}
 	_, isComplete := outline(text[:offset])
-	return isComplete && !HasAlternatives(text) && !mayRepeat(text[offset:])
+	return isComplete && !HasAlternatives(text) && !mayBeginWithQuantifier(text[offset:])
 }

@@ -35,7 +35,7 @@ func first(re *syntax.Regexp) First {
 		if re.Op == syntax.OpAlternate {
 			all.Empty = all.Empty || f.Empty
 		} else if !f.Empty {
-			all.Empty = !needsText(re)
+			all.Empty = !mayFailOnEmpty(re)
 			break
 		}
 	}
@@ -105,7 +105,7 @@ func endsWithSlash(afterSlash bool, sequence ...*syntax.Regexp) bool {
 		case syntax.OpAlternate:
 			afterSlash = !slices.ContainsFunc(re.Sub, func(sub *syntax.Regexp) bool { return !endsWithSlash(afterSlash, sub) })
 		case syntax.OpQuest, syntax.OpStar, syntax.OpPlus, syntax.OpRepeat:
-			afterSlash = (afterSlash || needsText(re)) && endsWithSlash(afterSlash, re.Sub...)
+			afterSlash = (afterSlash || mayFailOnEmpty(re)) && endsWithSlash(afterSlash, re.Sub...)
 		default:
 			afterSlash = isEnd(re)
 		}

@@ -190,7 +190,7 @@ func (e *Expr) respell(r rune, spelling string) string {
 	case len(afterEach) == 0, e.listsInClass(r): // it can also come from a class such as \s
 		return fmt.Sprintf("match %s with the group %s, which cannot stand inside a class: "+
 			"replace a class with alternatives, so that [äö] becomes (?:%%C3%%A4|%%C3%%B6)", name, group)
-	case slices.ContainsFunc(afterEach, mayRepeat):
+	case slices.ContainsFunc(afterEach, mayBeginWithQuantifier):
 		spelling = group
 	}
 	return fmt.Sprintf("write %s for %s", spelling, name)
@@ -226,7 +226,7 @@ func requiredEscape(re *syntax.Regexp) (r rune, found bool) {
 			r = ' ' // what people mean by \s
 		}
 		return r, isEscaped(r)
-	case needsText(re):
+	case mayFailOnEmpty(re):
 		// One child decides a concatenation if it needs one, and an alternation if
 		// it does not.
 		for _, sub := range re.Sub {

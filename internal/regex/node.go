@@ -106,21 +106,21 @@ func inClass(class []rune, r rune) bool {
 	return found || i%2 == 1
 }
 
-// needsText reports whether re may fail to match the empty text, wherever that
-// stands.
-func needsText(re *syntax.Regexp) bool {
+// mayFailOnEmpty reports whether re may fail to match the empty text. That holds for a+, which needs a
+// character, but also for an assertion such as \b, which matches the empty text only in some places.
+func mayFailOnEmpty(re *syntax.Regexp) bool {
 	switch re.Op {
 	case syntax.OpEmptyMatch, syntax.OpStar, syntax.OpQuest:
 		return false
 	case syntax.OpRepeat:
-		return re.Min > 0 && needsText(re.Sub[0])
+		return re.Min > 0 && mayFailOnEmpty(re.Sub[0])
 	case syntax.OpCapture, syntax.OpPlus:
-		return needsText(re.Sub[0])
+		return mayFailOnEmpty(re.Sub[0])
 	case syntax.OpConcat:
-		return slices.ContainsFunc(re.Sub, needsText)
+		return slices.ContainsFunc(re.Sub, mayFailOnEmpty)
 	case syntax.OpAlternate:
 		for _, sub := range re.Sub {
-			if !needsText(sub) {
+			if !mayFailOnEmpty(sub) {
 				return false
 			}
 		}

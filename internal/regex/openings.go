@@ -111,7 +111,7 @@ type trail struct {
 	Opening
 	anchored    bool // it has passed ^
 	isTextFinal bool // it has passed something other than a literal, so Text cannot grow
-	reachesEnd  bool // it has passed $ or .*, so a later $ holds for every path
+	reachesEnd  bool // it has passed $ or .*, so a later $ does not clear AlwaysMatches
 
 	hasFolded, hasExact bool // whether Text has a letter under (?i), and whether it has one without
 }
@@ -135,7 +135,7 @@ func followTrails(re *syntax.Regexp, trails []trail) []trail {
 }
 
 // branchTrails is followTrails for a choice such as a|b, a? or [ab]. It returns nil if re is no choice, if no
-// text can grow, or if there would be too many trails.
+// text can grow, or if there would be too many trails. It leaves trails unchanged, so the caller can advance them.
 func branchTrails(re *syntax.Regexp, trails []trail) (branched []trail) {
 	if !slices.ContainsFunc(trails, func(t trail) bool { return !t.isTextFinal }) {
 		return nil
@@ -223,7 +223,7 @@ func (t *trail) advance(re *syntax.Regexp) {
 	default:
 		// Anything else ends the text: a repeat, a choice that was not split, or a literal without ^ before it.
 		// The rest of a path is unknown, so only a part that can match the empty text is sure to match.
-		t.isTextFinal, t.AlwaysMatches = true, t.AlwaysMatches && !needsText(re)
+		t.isTextFinal, t.AlwaysMatches = true, t.AlwaysMatches && !mayFailOnEmpty(re)
 		t.reachesEnd = t.reachesEnd || matchesAnyText(re)
 	}
 }

@@ -142,22 +142,22 @@ func writeLiteralPrefix(b *strings.Builder, parts []*syntax.Regexp, fold bool) (
 // MatchesAll reports whether e plainly matches at the beginning of every path,
 // as "", "^/" and "(.*)$" do.
 func (e *Expr) MatchesAll() bool {
-	parts := e.openParts()
+	parts := e.partsWithoutNeedlessEnd()
 	if len(parts) > 0 && isSlash(parts[0]) {
 		parts = parts[1:]
 	}
-	return !slices.ContainsFunc(parts, needsText)
+	return !slices.ContainsFunc(parts, mayFailOnEmpty)
 }
 
 // OpenEnded reports whether e, if it matches a path, also matches all paths that
 // begin with that one.
 func (e *Expr) OpenEnded() bool {
-	return !slices.ContainsFunc(e.openParts(), func(re *syntax.Regexp) bool { return find(re, isAssertion) != nil })
+	return !slices.ContainsFunc(e.partsWithoutNeedlessEnd(), func(re *syntax.Regexp) bool { return find(re, isAssertion) != nil })
 }
 
-// openParts returns the parts without a final $ after .*, which always holds
-// because paths have no newlines.
-func (e *Expr) openParts() []*syntax.Regexp {
+// partsWithoutNeedlessEnd returns the parts without a final $ after .*, which always
+// holds because paths have no newlines.
+func (e *Expr) partsWithoutNeedlessEnd() []*syntax.Regexp {
 	if n := len(e.parts); n > 1 && isEnd(e.parts[n-1]) && isAny(e.parts[n-2]) {
 		return e.parts[:n-1]
 	}

@@ -23,12 +23,13 @@ func (e *Expr) AtBeginning() string {
 	after, hasSlash := strings.CutPrefix(strings.TrimPrefix(rest, `\`), "/") // the slash may be written \/
 	beginsWithStar := strings.HasPrefix(strings.TrimPrefix(rest, "("), ".*") && e.beginsWithAnyText()
 	switch {
-	case mayRepeat(rest): // rest begins with a quantifier, so the ^ has to stay: ^?/a becomes /{0}^?/a
+	case mayBeginWithQuantifier(rest): // the quantifier belongs to the ^, which has to stay: ^?/a becomes /{0}^?/a
 		return noSlash + e.text
-	case hasSlash && (flags == "" || !mayRepeat(after)):
-		// (?i)^/api becomes /(?i)api. (?i)^/?a is left to the last line, as the flags would split its /?.
+	case hasSlash && (flags == "" || !mayBeginWithQuantifier(after)):
+		// (?i)^/api becomes /(?i)api. In the same way (?i)^/?a would become /(?i)?a, with the flags between the
+		// slash and its quantifier, so it is left to the last line.
 		return "/" + flags + after
-	case beginsWithStar && !needsFirstSlash(&syntax.Regexp{Op: syntax.OpConcat, Sub: e.openParts()[1:]}):
+	case beginsWithStar && !needsFirstSlash(&syntax.Regexp{Op: syntax.OpConcat, Sub: e.partsWithoutNeedlessEnd()[1:]}):
 		// .*\.png becomes /.*\.png. The Concat is what follows the .*, here \.png. If that needs the first
 		// slash, as in .*/a, the pattern would miss the path /a.
 		return "/" + flags + rest
@@ -56,7 +57,7 @@ func (e *Expr) Anywhere() string {
 // does in the path /a. A pattern must then not consume that slash before re.
 func needsFirstSlash(re *syntax.Regexp) bool {
 	f := first(re)
-	return needsText(re) && (f.Slash || f.Empty) // both needsText and Empty hold for an assertion such as \b
+	return mayFailOnEmpty(re) && (f.Slash || f.Empty) // Empty is for \b, which consumes nothing but looks at the slash
 }
 
 // isAnchored is like Expr.Anchored, but also looks into alternatives, as in ^a|^b.
@@ -100,10 +101,11 @@ func withoutAnchors(text string) string {
 		switch isAnchor := token == "^" || token == `\A`; {
 		case !isAnchor || !atBeginning:
 			b.WriteString(token)
-		case mayRepeat(text[at+len(token):]): // as in ^?a, whose ? must not apply to what precedes the ^
+		case mayBeginWithQuantifier(text[at+len(token):]): // as in ^?a, whose ? must not apply to what precedes the ^
 			b.WriteString("(?:)")
 		}
-		// A ^ may come after | or ( or another ^, or after the last character of (?: or (?P<name> or (?i).
+		// Test whether token is one of the characters after which a ^ may come. They are | and ( and another ^,
+		// and the last characters of (?: and (?P<name> and (?i).
 		atBeginning = strings.Contains("|(:>)^", token)
 	}
 	return b.String()

@@ -153,16 +153,16 @@ func Beginning(re string) string {
 	n := strings.IndexAny(re, operators)
 	if n < 0 {
 		n = len(re)
-	} else if mayRepeat(re[n:]) {
+	} else if mayBeginWithQuantifier(re[n:]) {
 		_, size := utf8.DecodeLastRuneInString(re[:n])
 		n -= size // what is repeated may not be there
 	}
 	return re[:max(1, n)]
 }
 
-// mayRepeat reports whether rest may begin with a quantifier. Flags, comments and
-// empty quotations can stand between one and what it repeats.
-func mayRepeat(rest string) bool {
+// mayBeginWithQuantifier reports whether rest may begin with a quantifier. Flags, comments
+// and empty quotations can stand between one and what it repeats.
+func mayBeginWithQuantifier(rest string) bool {
 	for {
 		rest = strings.TrimPrefix(rest, `\E`)
 		flags, isGroup := strings.CutPrefix(rest, "(?")
