@@ -6,7 +6,7 @@ package slip
 // The main entry points, by kind of text, are InPath, InTemplate, InName, IsPatternValue and ParameterInRegex.
 // A false finding can make a program refuse a sound rule or route, so they are cautious. For example, a doubtful
 // segment such as /:post* counts as a parameter only with a "usual" name such as id or path (see usualName).
-// Only LikelyParameter may guess.
+// Only LikelyParameter may guess. HasPreamble and IsScript are for another slip: text before a path's first slash.
 //
 // Each mayHave function is only a shortcut, which spares most texts the regular expressions.
 
@@ -35,24 +35,24 @@ func InPath(path string) (sign Sign, offset int) {
 	if !mayHaveSign(path) {
 		return 0, -1
 	}
-	if i := expression(path); i >= 0 {
+	if i := expressionOffset(path); i >= 0 {
 		return Expression, i
 	}
 	if strings.HasSuffix(path, "*") {
 		return FinalWildcard, len(path) - 1
 	}
-	if i := routerParameter(path); i >= 0 {
+	if i := routerParameterOffset(path); i >= 0 {
 		return Parameter, i
 	}
-	if i := placeholder(path); i >= 0 {
+	if i := placeholderOffset(path); i >= 0 {
 		return Placeholder, i
 	}
 	return 0, -1
 }
 
-// expression returns the offset of an idiom of regular expressions, or of the star in /*.png, or -1.
-func expression(path string) int {
-	if i := regexIdiom(path); i >= 0 {
+// expressionOffset returns the offset of an idiom of regular expressions, or of the star in /*.png, or -1.
+func expressionOffset(path string) int {
+	if i := regexIdiomOffset(path); i >= 0 {
 		return i
 	}
 	if i := strings.Index(path, "/*."); i >= 0 {
@@ -63,10 +63,10 @@ func expression(path string) int {
 
 // MayBeLiteral reports whether a path has no other signs than colons and stars, as the real
 // addresses /CSS/:hover and /JavaScript/function* do.
-func MayBeLiteral(path string) bool { return regexIdiom(path) < 0 && placeholder(path) < 0 }
+func MayBeLiteral(path string) bool { return regexIdiomOffset(path) < 0 && placeholderOffset(path) < 0 }
 
-// placeholder returns the offset of a "{" that a "}" follows, or -1.
-func placeholder(path string) int {
+// placeholderOffset returns the offset of a "{" that a "}" follows, or -1.
+func placeholderOffset(path string) int {
 	if i := strings.IndexByte(path, '{'); i >= 0 && strings.Contains(path[i:], "}") {
 		return i
 	}
@@ -79,16 +79,16 @@ func InTemplate(template string) (sign Sign, offset int) {
 	if !mayHaveSign(template) {
 		return 0, -1
 	}
-	if i := expression(template); i >= 0 {
+	if i := expressionOffset(template); i >= 0 {
 		return Expression, i
 	}
-	if i := routerParameter(template); i >= 0 {
+	if i := routerParameterOffset(template); i >= 0 {
 		return Parameter, i
 	}
-	if i := repeatedParameter(template); i >= 0 {
+	if i := repeatedParameterOffset(template); i >= 0 {
 		return Parameter, i
 	}
-	if i := besideParameter(template); i >= 0 {
+	if i := besideParameterOffset(template); i >= 0 {
 		return Beside, i
 	}
 	if strings.HasSuffix(template, "*") {
@@ -97,18 +97,19 @@ func InTemplate(template string) (sign Sign, offset int) {
 	return 0, -1
 }
 
-// repeatedParameter returns the offset of a segment such as :path*, or -1. Only the usual names count, since
-// :google+ may be real. InPath does not use it, because a program that mounts the prefix /:path+ would then fail.
-func repeatedParameter(template string) int {
+// repeatedParameterOffset returns the offset of a segment such as :path*, or -1. Only the usual names count, since
+// :google+ may be real. InPath does not use it, because rewritehttp.Mount panics for a prefix with a sign, and the
+// prefix /:path+ may be meant literally.
+func repeatedParameterOffset(template string) int {
 	if !strings.Contains(template, ":") || !strings.ContainsAny(template, "*+") {
 		return -1
 	}
 	return segmentOffset(usualRepeat(), template)
 }
 
-// besideParameter returns the offset of text that shares a segment with a parameter, and that other
+// besideParameterOffset returns the offset of text that shares a segment with a parameter, and that other
 // routers read as a part of the parameter, as with the star of /{path}*. It returns -1 if there is none.
-func besideParameter(template string) int {
+func besideParameterOffset(template string) int {
 	if !mayHaveBesideIdiom(template) {
 		return -1
 	}
@@ -151,7 +152,7 @@ const ForBeside = "remove the text beside the parameter, and write {name...} for
 // InName returns the sign that the name of a query parameter has, and its offset. The sign is
 // Expression or FinalWildcard.
 func InName(name string) (sign Sign, offset int) {
-	if i := regexIdiom(name); i >= 0 {
+	if i := regexIdiomOffset(name); i >= 0 {
 		return Expression, i
 	}
 	if strings.HasSuffix(name, "*") {
@@ -194,8 +195,9 @@ func ParameterInRegex(expr string) int {
 }
 
 // LikelyParameter returns the offset of a segment such as :post* or :lang?, whose name need not be a usual one,
-// or -1. It is for what ParameterInRegex leaves out, and does not find a plain :post. It can be wrong, so it is
-// only for lists of redirects, where a finding disables no route and fails no command.
+// or -1. It is for what ParameterInRegex leaves out. It finds neither a plain :post nor a name of fewer than three
+// characters. It can be wrong, so it is only for lists of redirects, where a finding disables no route and fails
+// no command.
 func LikelyParameter(expr string) int {
 	if !strings.Contains(expr, "/:") {
 		return -1
@@ -250,8 +252,8 @@ var regexIdioms = lazily(strings.Join([]string{
 	`\[(?:[_.~%-]*(?:[01]-9|a-[fz]|A-[FZ]|\\[dw]))+[_.~%-]*\]`, // /users/[0-9]+
 }, "|"))
 
-// regexIdiom returns the offset of the first of regexIdioms in text, or -1.
-func regexIdiom(text string) int {
+// regexIdiomOffset returns the offset of the first of regexIdioms in text, or -1.
+func regexIdiomOffset(text string) int {
 	mayHaveIdiom := strings.ContainsAny(text, `^|[\*+`) || strings.HasSuffix(text, "$")
 	if !mayHaveIdiom {
 		return -1
@@ -262,9 +264,9 @@ func regexIdiom(text string) int {
 	return -1
 }
 
-// routerParameter returns the offset of a segment such as :id, * or *rest, which many routers read
+// routerParameterOffset returns the offset of a segment such as :id, * or *rest, which many routers read
 // as a parameter, or -1.
-func routerParameter(path string) int {
+func routerParameterOffset(path string) int {
 	if !containsOneOf(path, ":", "*") {
 		return -1
 	}

@@ -52,7 +52,7 @@ func TestQuickTests(t *testing.T) {
 		for range 1 + random.IntN(6) {
 			text += pieces[random.IntN(len(pieces))]
 		}
-		if regexIdioms().MatchString(text) != (regexIdiom(text) >= 0) || besideIdioms().MatchString(text) != (besideParameter(text) >= 0) {
+		if regexIdioms().MatchString(text) != (regexIdiomOffset(text) >= 0) || besideIdioms().MatchString(text) != (besideParameterOffset(text) >= 0) {
 			t.Fatalf("a quick test hides the sign of %q", text)
 		}
 	}

@@ -120,7 +120,7 @@ func (f *Finding) Error() string { return f.Problem + ": " + f.Remedy }
 // what else has to change then, such as ", and write [^/]+ in place of :id". It is "" if there is nothing to add.
 func AsRegex(path string) string {
 	switch found, _ := (Colon | Braces).Find(path); {
-	case regexIdiom(path) >= 0:
+	case regexIdiomOffset(path) >= 0:
 		return ""
 	case found != "":
 		return fmt.Sprintf(", and write [^/]+ in place of %.64s", found)
