@@ -43,6 +43,7 @@ func (e *Error) Error() string {
 func (e *Error) Unwrap() error { return e.Err }
 
 // UnknownKey returns the key if err, from [Node.Decode], is about an unknown key at the top level of the node.
+// It reports false for a key that memberStep quotes, such as a.b.
 func UnknownKey(err error) (key string, ok bool) {
 	e, ok := errors.AsType[*Error](err)
 	if !ok || !errors.Is(err, jsonread.ErrUnknownField) || strings.ContainsAny(e.Path, ".[") {

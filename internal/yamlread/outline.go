@@ -5,7 +5,7 @@ package yamlread
 // The checker of that package looks for mistakes that a YAML library hides from the method, such as a blank
 // "host:", and so has to know which keys the method reads. The method passes an Outline to [Read], and the checker
 // gets it from [Node.Outline]. For example, with Outline{Fields: []string{"kind", "from", "to"}}, the checker
-// renames the key From to from, and finds a repeated key in {from: /a, From: /b, to: /c}.
+// takes the key From for from. So it reports a repeated key in {from: /a, From: /b, to: /c}.
 
 import (
 	"maps"
@@ -20,13 +20,14 @@ type Outline struct {
 	// Form is a struct with the fields of the method's JSON, whose keys the method reads in any letter case.
 	Form reflect.Type
 	// EncoderKey is for a method that reads two sets of keys: those of its JSON, such as send_prefix, and those
-	// that yaml.Marshal writes, such as sendprefix (plain.go). It names a key that is only in the second set. In
-	// a value without that key, the checker allows only the first set, so sendprefix is reported as misspelled.
+	// that yaml.Marshal writes, such as sendprefix (plain.go). It is set in addition to Form, and names a key
+	// that only yaml.Marshal writes. A value without that key counts as written by hand, and the checker reports
+	// sendprefix in it as misspelled.
 	EncoderKey string
 	// Only, unless it is nil, lists the keys that the method reads, each with the outline of its value.
 	// The method ignores all other keys, so the checker tolerates a blank value there.
 	Only map[string]*Outline
-	// MayBeBlank is for an outline inside Only. It allows the key to have no value, as in "pilot:".
+	// MayBeBlank is for an outline inside Only. It allows the key to stand without a value, as in "name:".
 	MayBeBlank bool
 }
 
