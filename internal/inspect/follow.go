@@ -21,8 +21,8 @@ type Follower[URL any] struct {
 	Port    int // of the listener, or 0 if it is unknown
 }
 
-// An UnknownHeader is a route.Request, which gives the route lookup its method and headers. It stands for a
-// request that has not been made yet. The headers of the current request cannot serve, because a proxy may
+// An UnknownHeader implements route.Request, which gives the route lookup its method and headers. It stands for
+// a request that has not been made yet. The headers of the current request cannot serve, because a proxy may
 // have reused their memory.
 type UnknownHeader struct {
 	Asked bool // a route has looked at the method or a header, so the real request may take another route

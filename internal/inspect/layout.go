@@ -1,7 +1,7 @@
 package inspect
 
-// A Layout is what a site.Site's choice of a route depends on. Package site fills it in, and package analysis
-// reads it to check every table and listener. A Site is a tree of parts: some have a routing table, and others
+// A Layout lists the routing tables and the listeners of a site.Site. Package site fills it in, and package
+// analysis reads it to check each of them. A Site is a tree of parts: some have a routing table, and others
 // join further Sites or choose among them with a function.
 //
 // Package site imports this one, so its types cannot be named here. The type parameters stand for the types of
@@ -9,9 +9,9 @@ package inspect
 type Layout[Site, Route, Request, Listener, Input any] struct {
 	Tables    []Table[Site, Input]
 	Listeners []Listener // the schemes, hosts and ports that Site.Declare has named
-	Opaque    bool       // a function chooses among parts, and Site.Declare has not said by what
-	Protected bool       // the Site refuses other spellings of guarded paths, such as //admin
-	Limited   bool       // the Site counts other spellings of some paths against their limits
+	Opaque    bool       // a function chooses among parts, and Site.Declare has not said what it looks at
+	Protected bool       // a path such as /admin is guarded, as by a password, so //admin may be refused
+	Limited   bool       // a path such as /login has a rate or connection limit, against which //login counts
 	// Locate returns the route for a request, or nil, even if the Site would refuse its spelling.
 	Locate func(Request) *Route
 }
@@ -20,5 +20,5 @@ type Layout[Site, Route, Request, Listener, Input any] struct {
 type Table[Site, Input any] struct {
 	Site        *Site
 	Input       Input // how the table cleans a URL before it looks for a route
-	TryNextHost bool  // as in route.Options
+	TryNextHost bool  // less specific hosts are tried if no route of the best host matches
 }

@@ -1,7 +1,8 @@
 package inspect
 
 // Package redirect borrows the limits and the linter of package rewrite. These are the types that the two
-// exchange.
+// exchange. Path, Unless and To are fields of redirect.Rule: the expression for the paths that a rule takes, the
+// expressions for those that it exempts, and the template of the new URL.
 
 import (
 	"github.com/readdress/readdress/internal/automata"
@@ -12,8 +13,8 @@ import (
 // Limits are rewrite.Options in the form that a request is checked against.
 type Limits struct {
 	Regexp       regex.Limits
-	Budget       automata.Budget // what each request may spend on expressions
-	MaxLength    int
+	Budget       automata.Budget     // what each request may spend on expressions
+	MaxLength    int                 // of a Location, in bytes
 	AllowedHosts *hostname.AllowList // nil if the option is not set
 }
 
@@ -33,9 +34,10 @@ type Pattern struct {
 	Names                []string         // the names that Template can insert besides the groups of Expr
 	Exempts              bool             // it is an Unless, so a match keeps the rule from applying
 
-	// A rule can hide a later one only if it gets all of that rule's requests first. So the rules with the same
-	// conditions apart from Path form a chain, and the chains are numbered from 1. A rule for a.example is
-	// behind the chains for a.example and for any host, but not behind that for b.example.
-	Chain        int   // the number of its own chain, or 0 if it can hide nothing, as with an Unless
+	// A rule "hides" a later one if it takes all of that rule's requests, so that the later one never applies.
+	// The rules with the same conditions apart from Path form a chain, and the chains are numbered from 1. A rule
+	// is "behind" each chain that all its requests have to pass. So a rule for a.example is behind the chains for
+	// a.example and for any host, but not behind that for b.example.
+	Chain        int   // its own chain, or 0 if it can hide nothing, like all patterns of a rule with an Unless
 	BehindChains []int // the numbers of the chains whose earlier patterns can hide this one
 }

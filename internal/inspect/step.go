@@ -18,7 +18,7 @@ package inspect
 type Step struct {
 	// Op and Args describe an action that the other fields cannot: SetPort("80") is OpSetPort with "80".
 	Op   uint8    // a rewrite.Op, or 0
-	Args []string // the allowed hosts are appended, if a request can choose the host
+	Args []string // they end with Options.AllowedHosts for a rule such as HostFromPathPrefix
 	Last bool     // if the step matches, the rest of its hook (the rules that run together) is skipped
 
 	Paths      []Substitution // the first that matches is applied
@@ -26,12 +26,13 @@ type Step struct {
 	Dots       DotEffect      // what it can do to segments such as "..;"
 	WritesDots bool           // the rule's own text has such a segment, which Program.Apply then allows
 	Reverse    Reverse        // how a URL in a response is mapped back to the client's form
-	// If such a URL does not fit the rule's target, a Lenient step is skipped and the others are still undone.
+	// A rule with templates rewrites its "source" to its "target". If a URL in a response does not fit the target,
+	// a Lenient step is skipped, and the other steps are still undone.
 	Lenient bool // set for RewriteURL, but not for RewritePathTemplate
 
 	// If the step matches, Pass is applied to the query, and then Prepend is put before the query.
 	Pass    QueryPass
-	Prepend []Part // a template for pairs, which is expanded once for each match that is replaced
+	Prepend []Part // id=$1 for the replacement /item?id=$1; it is expanded once for each match that is replaced
 }
 
 // OpUnknown is the Op of an action that has no translation. Such an action may read and change all of the
@@ -51,8 +52,9 @@ type Substitution struct {
 	// Caseless has outlines in lower case, which stand for their paths in any letter case. It may be nil. For
 	// (?i)^/Old/\d+ it has "/old/" + AnyRest, while Outlines can only say AnyRest.
 	Caseless []string
-	// OnlyTestsSlashes promises that, beyond the text of its outlines, Expr treats all bytes but "/" alike, so
-	// it can be run on a path with unknown parts. It is set for /u/{id}, but not for the expression ^/u/(\d+)$.
+	// OnlyTestsSlashes promises that Expr looks only at the literal text of its outlines, and at where the slashes
+	// are. Expr can then be run on a path in which some segments are unknown. The field is set for the template
+	// /u/{id}, but not for the expression ^/u/(\d+)$.
 	OnlyTestsSlashes bool
 }
 
@@ -84,8 +86,8 @@ type Pair struct {
 	Group       int    // the group that captures the value, or 0 if it must equal Value
 }
 
-// A QueryPass changes the pairs of a query by their decoded names. The zero value changes nothing. One that
-// keeps only q has DropsOthers, and a Fate for q that neither drops nor renames it.
+// A QueryPass changes the pairs (name=value) of a query by their decoded names. The zero value changes nothing.
+// One that keeps only q has DropsOthers, and a Fate for q that neither drops nor renames it.
 type QueryPass struct {
 	Fates       []Fate   // the exceptions to Prefixes and DropsOthers, sorted by name
 	Prefixes    []string // a name without a Fate is dropped if it begins with one of these
@@ -132,5 +134,5 @@ type Scope struct {
 // A HostScope is a host with parameters in the source of a rule, such as {tenant}.example.com.
 type HostScope struct {
 	Labels []string // with "*" for a parameter
-	Skips  error    // to report if a route also matches names with more labels, which the rule skips
+	Skips  error    // to report if a route also matches a name such as a.b.example.com, which the rule skips
 }

@@ -33,8 +33,9 @@ var inspector = inspect.Find[interface {
 // be nil. A second reading of the source rules could differ from what the program really runs.
 func Steps(p *rewrite.Program, h rewrite.Hook) []inspect.Step { return inspector.Steps(p, h) }
 
-// Matched returns the steps of Explain without the rules that do not match or are not reached.
-// Unlike Explain it uses the index of a list, so tracing a request for each rule takes linear time.
+// Matched traces one request as Program.Explain does, but leaves out the rules that do not match or are not
+// reached. (Its rewrite.Step is unrelated to inspect.Step.) Explain tries every rule, whereas Matched uses the index
+// that a Program builds over a list of rules. So tracing one request for each rule takes linear time.
 func Matched(p *rewrite.Program, h rewrite.Hook, u rewrite.URL) []rewrite.Step {
 	return inspector.Matched(p, h, u)
 }
@@ -46,12 +47,13 @@ func LeavesPath(a rewrite.Action) bool {
 	return touches != 0 && touches&rewrite.PathChanged == 0
 }
 
-// Scope returns the rules that may match more or less than was meant. p may be nil. They are only
-// worth a note, whereas callers treat the findings of Lint as warnings.
+// Scope returns the rules that may match more or less than was meant. p may be nil. They are kept apart
+// from the findings of Program.Lint, because callers show those as warnings, and these only as notes.
 func Scope(p *rewrite.Program) inspect.Scope { return inspector.Scope(p) }
 
-// WithFollower returns v with a Follower, which tells v where a mapped Location would lead the client. A
-// rewrite.Router cannot say what the backend would be sent, and would cost an allocation for each response.
+// WithFollower returns v with a Follower, which tells v where a mapped Location would lead the client. The public
+// way to ask, Inverse.WithRouter, will not do for the gateway: a Router cannot say what the backend would be sent,
+// and would cost an allocation for each response.
 func WithFollower(v rewrite.Inverse, f inspect.Follower[rewrite.URL]) rewrite.Inverse {
 	return inspector.WithFollower(v, f)
 }
@@ -86,7 +88,7 @@ func WithFinalHost(v rewrite.Inverse, host string) rewrite.Inverse {
 // SetPath. If it can, a URL that it leaves alone needs no mapping.
 func KnowsPathRewrite(v rewrite.Inverse) bool { return inspector.KnowsPathRewrite(v) }
 
-// HasMappings reports whether v has explicit mappings.
+// HasMappings reports whether Inverse.With has given v any Mappings.
 func HasMappings(v rewrite.Inverse) bool { return inspector.HasMappings(v) }
 
 // Omits reports whether Inverse.Without was called for a kind.
