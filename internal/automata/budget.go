@@ -93,7 +93,7 @@ func (b *Budget) SpentSince(earlier Budget) int64 {
 // BeginSpeculation is for a caller that wants the first of its expressions that matches, but tries them out of
 // order. A search for a late one may be in vain, and must not use up b. So until EndSpeculation, a search that is
 // not covered is refused at no cost, and a covered search pays its worst case as a deposit. Deposits empty b sooner
-// than the real work would, which ends the guessing while there is still a refund for the searches that are needed.
+// than the real work would, so speculation stops while the refund can still pay for the searches that are needed.
 func (b *Budget) BeginSpeculation() { b.isSpeculating = true }
 
 // EndSpeculation gives back what the searches have not used of their deposits. Flat rates are not refunded.
@@ -168,9 +168,9 @@ func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok boo
 	// m must not stop a covered search. With q.All, each match takes a search. Only the first search is checked
 	// against b. The later ones are covered by the allowance alone, so they can overdraw b.
 	if b.Covers(e, q.Path) {
-		m.coveredMatches = 1
+		m.coveredUpTo = 1
 		if q.All {
-			m.coveredMatches = e.CoveredBytes / (len(q.Path) + 1) // as many worst cases as the allowance holds
+			m.coveredUpTo = e.CoveredBytes / (len(q.Path) + 1) // as many worst cases as the allowance holds
 		}
 	} else if b != nil && b.isSpeculating {
 		return dst, false
@@ -196,7 +196,7 @@ func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok boo
 // worstCase for each of them, or at one worstCase if there was no match.
 func (b *Budget) pay(m *meter, worstCase int64) {
 	cost, searches := costOf(m.spent), max(m.matches, 1)
-	if searches <= m.coveredMatches {
+	if searches <= m.coveredUpTo {
 		most := int64(searches) * worstCase
 		cost = min(cost, most)
 		if b.isSpeculating { // take the whole cap as the deposit

@@ -7,7 +7,7 @@ import "github.com/readdress/readdress/internal/escape"
 // appendDecoded is appendMetered for a path that is not in normal form.
 func (re *Regexp) appendDecoded(dst []int, q *Query, n int, m *meter) ([]int, bool) {
 	m.spent += int64(len(q.Path)) * (workOfDecoding + int64(re.Offsets())*workOfRestoring)
-	if m.coveredMatches == 0 && m.spent >= m.limit {
+	if m.coveredUpTo == 0 && m.spent >= m.limit {
 		return dst, false
 	}
 	all, ok := appendMetered(re, dst, escape.AppendNormal(q.Room[:0], q.Path, false), n, m)

@@ -1,9 +1,9 @@
 package automata
 
 // Finding all matches of an expression in a path takes one search for each. A meter adds up their work (see
-// work.go), and stops them at a limit. The first searches may be "covered", which means that their worst case
-// fits the allowance of the expression. Those are counted but never stopped. The meter measures the cover in
-// matches and not in searches. Budget.appendCounting sets up a meter, and Budget.pay pays for it.
+// work.go), and stops them at a limit. The searches up to a certain number of matches may be "covered": they are
+// counted but never stopped. Budget.appendCounting chooses that number from the allowance of the expression, and
+// checks only the first search against what the request has left. Budget.pay pays for the meter afterwards.
 
 import (
 	"math"
@@ -12,17 +12,15 @@ import (
 
 // A meter counts the work for one expression in one path. The nil meter counts nothing and sets no limit.
 type meter struct {
-	spent, limit   int64 // amounts of work
-	perMatch       int64 // the work of storing and using one match
-	matches        int   // how many have been found
-	coveredMatches int   // how many may be found regardless of limit; 0 if not even one search is covered
+	spent, limit int64 // amounts of work
+	perMatch     int64 // the work of storing and using one match
+	matches      int   // how many have been found
+	coveredUpTo  int   // how many matches may be found regardless of limit; 0 if not even one search is covered
 }
 
-// isCovered reports whether the next search needs no limit. If coveredMatches is 2, that holds for three
+// isCovered reports whether the next search needs no limit. If coveredUpTo is 2, that holds for three
 // searches: two that find the matches, and one that has to show that there is no third.
-func (m *meter) isCovered() bool {
-	return m == nil || m.coveredMatches > 0 && m.matches <= m.coveredMatches
-}
+func (m *meter) isCovered() bool { return m == nil || m.coveredUpTo > 0 && m.matches <= m.coveredUpTo }
 
 // limitOfSearch returns the work that the next search may do, or 0 for any amount, and whether it may begin.
 func (m *meter) limitOfSearch() (limit int64, ok bool) {
@@ -58,8 +56,8 @@ func appendMetered[T input](re *Regexp, dst []int, text T, n int, m *meter) ([]i
 	// m does not stop a covered search, so this one has failed because it is too large for a Regexp. That happens
 	// only if a user has raised regex.Limits. Package regexp starts again, but cannot be stopped. So it is asked for
 	// at most one match more than is covered, which shows whether there are too many. As a uint, a negative n is huge.
-	all := re.fallback().FindAllStringSubmatchIndex(string(text), int(min(uint(n), uint(m.coveredMatches+1))))
+	all := re.fallback().FindAllStringSubmatchIndex(string(text), int(min(uint(n), uint(m.coveredUpTo+1))))
 	// Its work is unknown, so claim the most. Budget.pay caps that at the worst case of each covered match.
-	m.spent, m.matches = math.MaxInt64, min(len(all), m.coveredMatches)
-	return append(dst[:start], slices.Concat(all...)...), len(all) <= m.coveredMatches
+	m.spent, m.matches = math.MaxInt64, min(len(all), m.coveredUpTo)
+	return append(dst[:start], slices.Concat(all...)...), len(all) <= m.coveredUpTo
 }

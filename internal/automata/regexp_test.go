@@ -69,7 +69,7 @@ func compare(t *testing.T, expr string, texts ...string) {
 		for _, n := range []int{-1, 0, 1, 2} {
 			want := append([]int{7}, slices.Concat(reference.FindAllStringSubmatchIndex(text, n)...)...)
 			got := re.AppendStringMatches(slices.Repeat([]int{7}, 16)[:1], text, n)
-			fromBytes, _ := appendMetered(re, []int{7}, []byte(text), n, &meter{coveredMatches: math.MaxInt32})
+			fromBytes, _ := appendMetered(re, []int{7}, []byte(text), n, &meter{coveredUpTo: math.MaxInt32})
 			if !slices.Equal(got, want) || !slices.Equal(fromBytes, want) {
 				t.Fatalf("%q on %q, %d matches: %v and %v, want %v", expr, text, n, got, fromBytes, want)
 			}
