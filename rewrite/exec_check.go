@@ -15,8 +15,8 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// doubleSlash reports whether its argument, a whole path, starts with "//" or "/\". A browser would read
-// what follows as a host.
+// doubleSlash reports whether a path starts with "//" or "/\". A browser would read what follows as a host.
+// It is for a path in one piece, so rest is all of it. For two pieces, see joinedDoubleSlash.
 func doubleSlash(rest string) bool {
 	return len(rest) > 1 && rest[0] == '/' && (rest[1] == '/' || rest[1] == '\\')
 }
@@ -74,14 +74,15 @@ func (in *inst) verify(text, rest, original string, m *machine) (string, string,
 	if !in.end.dotInText && scanPath(rest) == 0 { // neither piece has a dot-segment, and rest has no escape
 		return text, rest, nil
 	}
-	// If a pattern has built rest, a capture may have ended inside an escape, as that of ^/(.{2}) does in /%20.
+	// If rest is no longer the end of the request's path (fromRequest), a pattern may have built it. A capture
+	// may then have ended inside an escape, as that of ^/(.{2}) does in /%20.
 	if in.end.source != fromRequest && !escape.HasValidEscapes(rest) {
 		return "", "", ErrPath
 	}
 	if text == "" && !mayHaveDots(rest) { // no segment begins with what may be a dot
 		return text, rest, nil
 	}
-	spelled := in.end.spelled // the segments such as "..;" in the text of the rules that have matched
+	spelled := in.end.spelled // counts the segments such as "..;" that rules wrote on purpose, which are allowed
 	if m != nil {
 		spelled = spelled.Plus(m.spelled)
 	}

@@ -24,18 +24,21 @@ import (
 
 // A shortcut rewrites a request by one pattern, sub: a path template (sub.from) or an expression (sub.regex).
 // The example needs none of the extras: all, lead, pass, and sub.url, with which a RewriteURL matches the host.
+//
+// If AddPathPrefix("/en") follows the example, the compiler folds it into the pattern's instruction. The shortcut
+// then writes "/en/v2/" in place of "/v2/", and /en is called its lead. Only shortcutChain makes such a shortcut.
 type shortcut struct {
 	sub  *substitution
 	all  bool       // sub replaces each match, as ReplacePathRegex does, and not the whole path
-	lead int        // 3 if a later AddPathPrefix adds /en, which head.literal then begins with
+	lead int        // the length of the lead, or 0
 	via  *trail     // tells the Result how to map a response back
 	pass *queryPass // the query actions, or nil
 
-	// What to write for a match. The comments end with the values for the rule above.
-	head        pathCopy // the text before the first copy, and the link to that copy: "/v2/"
-	literalLen  int      // the most bytes written, apart from those copied from the path: 4
-	maxCopies   int      // how many times a byte of the path can be copied: 1
-	scanForDots bool     // literal text or a repeated capture could form a dot-segment; see expand: false
+	// What to write for a match. The values in parentheses are those of the example.
+	head        pathCopy // the text before the first copy, and the link to that copy ("/v2/")
+	literalLen  int      // the most bytes written, apart from those copied from the path (4)
+	maxCopies   int      // how many times a byte of the path can be copied (1)
+	scanForDots bool     // literal text or a repeated capture could form a dot-segment (false)
 
 	maxPath     int // a longer path is declined, since it might exceed maxOutput or the budget for expressions
 	maxQuery    int // a longer new query is declined
@@ -163,7 +166,7 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	last := &c.head
 	c.addLiteral(last, in.pattern.lead)
 	if c.all {
-		last = last.addCopy(1, 0) // copies the text before each match; expand puts its bounds at these offsets
+		last = last.addCopy(1, 0) // the text before each match; 1 comes before 0 because of the swap in expand
 	}
 	used := make([]bool, c.offsets/2)
 	for _, part := range sub.template.path {
