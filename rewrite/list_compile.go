@@ -60,9 +60,9 @@ type ruleList struct {
 	filtered []filteredEntry  // expressions, and prefixes that ignore case, by rank
 	filter   *automata.Filter // yields indexes in filtered; nil if that is empty
 
-	// On a short path, running two expressions is faster than ruling them out; see setFreeLengths.
-	thoroughFrom int // from this path length on, the filter rules out all that it can
-	fullPassFrom int // from this length on, it runs even if a quick look has left only two candidates
+	// On a short path, running two expressions is faster than ruling them out. These path lengths end that saving.
+	thoroughFrom int // from here on, the filter rules out all that it can, and does not stop at two candidates
+	fullPassFrom int // from here on, the filter reads the path even if Filter.Quick has left only two
 }
 
 // A templateCount says with how many uncertain templates one request may be compared. Compile limits that.
@@ -94,7 +94,7 @@ func (s *step) canBeListed() bool {
 }
 
 // isListedByExactText is like canBeListed, but false for the steps that need the filter. If the lists of a
-// hook would exceed a limit, Compile tries again with this narrower choice, and then with the next.
+// hook would exceed a limit, Compile tries again with this narrower choice, and then with isListedPrefixOrTemplate.
 func (s *step) isListedByExactText() bool { return s.canBeListed() && !s.needsFilter() }
 
 // isListedPrefixOrTemplate also leaves out the expressions for a few fixed paths.
@@ -383,8 +383,8 @@ func (u *urlPattern) labelNeeds() (needs []sieve.Need) {
 }
 
 // list emits the one instruction that searches l, and returns its index. It is a part of the compiler in fuse.go,
-// and plays no part in building the index. A position is a point in the rules: the next step, and in form what is
-// known of the path there. The instruction continues at one position for each outcome of the search:
+// and plays no part in building the index. A position is a point in the rules, and position.form is what is known
+// of the path there. The instruction continues at one position for each outcome of the search:
 //
 //	onMiss           /other         the steps after the list, with the same path
 //	onMatch          /u/7/edit      the end of the hook, with a newly built ("rebased") path
@@ -393,6 +393,7 @@ func (u *urlPattern) labelNeeds() (needs []sieve.Need) {
 func (f *fuser) list(l *ruleList, p position) int32 {
 	in := inst{op: codeList, text: p.form.text, rest: p.form.rest, list: l}
 	in.pattern = patternOperands{trail: f.trail(p), stages: f.stagesBefore(p.step)}
+	// f.matched gives the position after a match, and the argument of rebased says whether it can be mapped back.
 	missed, byTemplate := position{step: l.end, form: p.form, spelled: p.spelled}, f.matched(p, p.form.rebased(true))
 	pc := f.branch(in, p.step, [numOutcomes]position{
 		onMiss: missed, onListedPrefix: missed, onMatch: byTemplate, onIrreversible: f.matched(p, p.form.rebased(false)),
@@ -403,7 +404,8 @@ func (f *fuser) list(l *ruleList, p position) int32 {
 	// the earlier rules have written themselves (spelled). Their inserted text may hold dots too (dotInText).
 	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source}
 	end.skipStages, end.spelled = byTemplate.skipStages, p.spelled
-	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 { // the hook has not become too large
+	// f.overflow is negative unless the hook has become too large, in which case pc and at are not valid.
+	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 {
 		list := &f.hook.code[pc]
 		list.next[onListedPrefix] = at
 		list.endedBy = [numOutcomes]lastRule{onMiss: list.endedBy[onMiss]} // on a match, the search names the rule

@@ -47,10 +47,11 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 		// Replace the first n bytes of the path, which can lie in both pieces. m.put becomes the new constant,
 		// and m.off skips the bytes that lie in the rest. Replacing /v1 with /v2 in the constant "/v1/x" gives
 		// "/v2/x". In the constant "/v" and the rest "1/x", it gives "/v2" and skips one byte.
+		// join returns the replacement, q.text, with a slash added or dropped to suit what follows it.
 		n := q.end
 		m.put = m.s.concat(e.slash.join(q.text, pathForm{text: q.url.path[n:]}), in.text[min(n, len(in.text)):])
 		m.off += max(n-len(in.text), 0)
-		if in.rest == noRest { // the constant is the whole path
+		if in.rest == noRest { // the constant is the whole path, as after SetPath, so all of m.base is skipped
 			m.off = len(m.base)
 		}
 		if m.hook.spellsDots { // the final check allows a "..;" that the rule itself has written
@@ -71,7 +72,7 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 //
 //	prefix                      text is its replacement, and end is where it ends in url.path
 //	other certain entry         text is its stored result or "", and its key is canonical[start:end]
-//	uncertain template          sub and match, but match is empty if another pattern was compared later
+//	uncertain template          sub and match, but match is empty if a later comparison has reused its memory
 //	expression from the filter  sub, match and shortcut, or err
 type listSearch struct {
 	list      *ruleList
@@ -176,13 +177,13 @@ func (q *listSearch) try(b *bucket, start, end int) {
 			improves(i)
 		}
 	}
-	// Now the certain entry, if no match so far comes before it.
+	// Now the certain entry. ok says that it wins, which it does if no match so far comes before it.
 	e, ok := b.certain, b.certain.rank < q.best.rank
 	end -= int(e.addedSlash) // the key /docs/ stands for the prefix /docs
 	// In a respelled path such as /d%6fcs/a, the offsets of the key are wrong for url.path. Only then is
 	// the certain entry compared with the URL, to find the right ones.
 	switch {
-	case !ok || !q.respelled: // nothing to compare
+	case !ok || !q.respelled: // the entry has lost already, or the offsets are right
 	case e.outcome == onListedPrefix: // this fails only if an expression has left a broken escape in the path
 		end, ok = escape.CutPrefix(q.url.path, q.hook.steps[e.step].match[e.arg], false)
 	default:

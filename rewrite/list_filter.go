@@ -7,7 +7,7 @@ package rewrite
 // Two limits bound the work. One expression may cost up to RegexpLimits.Budget, and all expressions of a
 // request pay from a common budget (automata.Pay). But on a short path, the filter may leave two candidates
 // unchecked, because running them is faster than ruling them out. The request should not pay for that choice,
-// so unchecked candidates run for free (automata.Free).
+// so unchecked candidates run for free (automata.Free). Only a large expression always pays; see tryFiltered.
 
 import (
 	"math"
@@ -35,7 +35,7 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex
 		return nil, nil
 	}
 	b := automata.FilterBuilder{Cache: cache}
-	longPathBytes := math.MaxInt // the shortest path on which an expression may use up its own limit
+	longPathBytes := math.MaxInt // the least length at which a path counts as long for some expression
 	for i := range l.filtered {
 		c := &l.filtered[i]
 		switch s := &hook.steps[c.step]; {
@@ -58,15 +58,15 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex
 }
 
 // setFreeLengths decides which paths are short enough for free runs. The worst case of a run grows with the
-// path. share is the length at which one run in each list of the hook adds up to the limit of one expression.
-// A list can make two free runs, in either of two ways:
+// path. Suppose that a run on 4096 bytes can reach the limit of one expression, and that the hook has two lists.
+// Then bytesPerList is 2048. Each list can make two free runs, so a request gets four, in either of two ways:
 //
-//   - Below thoroughFrom, a pass of the filter may leave them unchecked. All lists then cost half that limit.
-//   - Below fullPassFrom, they may come from Filter.Quick, a glance at the path that saves the pass. All lists
-//     then cost twice that limit, or less if maxRegexps gives the request a smaller budget than the default.
-func (l *ruleList) setFreeLengths(share, maxRegexps int) {
-	l.thoroughFrom = share / 4
-	l.fullPassFrom = max(l.thoroughFrom, share/defaultMaxRegexps*min(maxRegexps, defaultMaxRegexps))
+//   - Below thoroughFrom, a pass of the filter may leave them unchecked. Four runs on 512 bytes cost half the limit.
+//   - Below fullPassFrom, they may come from Filter.Quick, a glance at the path that saves the pass. Four runs on
+//     2048 bytes cost twice the limit. The length is lower if maxRegexps gives the request a smaller budget.
+func (l *ruleList) setFreeLengths(bytesPerList, maxRegexps int) {
+	l.thoroughFrom = bytesPerList / 4
+	l.fullPassFrom = max(l.thoroughFrom, bytesPerList/defaultMaxRegexps*min(maxRegexps, defaultMaxRegexps))
 }
 
 // tryCandidates updates q.best with the first entry of ruleList.filtered that matches, or that the
@@ -78,6 +78,7 @@ func (q *listSearch) tryCandidates() {
 	if q.best.rank != sieve.None { // only entries before the best match so far can win
 		pass.Before = sort.Search(len(entries), func(i int) bool { return entries[i].rank > q.best.rank })
 	}
+	// Select runs the filter, and says for each candidate whether the budget has to pay for it.
 	q.budget.Select(q.list.filter, path, &pass, func(i int, v automata.Verdict) bool {
 		q.tryFiltered(i, v)
 		return q.best.rank == entries[i].rank // stop at the first that has won

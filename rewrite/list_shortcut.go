@@ -16,41 +16,41 @@ import (
 )
 
 // applyList is Apply for such a hook, and a path that begins with a slash. s may be nil only if the hook
-// has no template or expression. A prefix is never prechecked, so writeListed is then never reached.
+// has no template or expression. writeListed reads s, but such a hook never calls it: no prefix is prechecked.
 func (hook *hookProgram) applyList(u *URL, s *Scratch) (Result, error) {
 	// Run any prefix actions, after which in is the list's instruction. They replace the first off bytes of the
 	// path with in.text: TrimPathPrefix("/v1") leaves off = 3 and no text for /v1/old.
 	in, off, path := hook.start, 0, u.Path
 	if in.op != codeList || in.text != "" {
-		in, off = in.walk(hook.code, path, 0)
-		path = in.path(path[off:], s)
+		in, off = in.walk(hook.code, path, 0) // runs the prefix actions
+		path = in.path(path[off:], s)         // puts in.text in front
 	}
-	mayWrite := in.text == "" // added text may have formed a dot-segment, which only the final check would find
-	mayMatch := true          // false once a lookup has shown that the search would find nothing
+	maySkipCheck := in.text == "" // added text may have formed a dot-segment, which only the final check would find
+	needsSearch := true           // false once a lookup has shown that the search would find nothing
 	// In a list of exact paths, one lookup usually decides.
-	if in.list.hasOnlyExactPaths && mayWrite {
+	if in.list.hasOnlyExactPaths && maySkipCheck {
 		b, found := in.list.whole.exact[path] // the zero bucket of a miss is not prechecked
 		if b.certain.isPrechecked && len(b.text) <= hook.maxLength {
 			return hook.writeListed(u, s, b.text, &b.certain, in, off), nil
 		}
-		mayMatch = found || strings.IndexByte(path, '%') >= 0 // /%6fld still matches the key /old
+		needsSearch = found || strings.IndexByte(path, '%') >= 0 // /%6fld still matches the key /old
 	}
 	// Otherwise search the list. Unless a fast case applies, the machine takes over the finished search.
 	var q listSearch // a composite literal would be built in a temporary and copied
 	q.list, q.hook, q.s, q.budget, q.best.rank = in.list, hook, s, hook.budget, sieve.None
 	q.url.host, q.url.path, q.url.query.text, q.url.query.noPairs = u.Host, path, u.RawQuery, u.RawQuery == ""
-	if mayMatch {
+	if needsSearch {
 		q.find()
 	}
 	switch {
 	case q.leavesURL():
 		return Result{}, nil
-	case mayWrite && q.shortcut != nil:
+	case maySkipCheck && q.shortcut != nil:
 		result, isWritten := q.writeByShortcut(u, in, off)
 		if isWritten {
 			return result, nil
 		}
-	case mayWrite && q.best.isPrechecked && q.canUseStoredResult() && len(q.text) <= hook.maxLength:
+	case maySkipCheck && q.best.isPrechecked && q.canUseStoredResult() && len(q.text) <= hook.maxLength:
 		return hook.writeListed(u, s, q.text, &q.best, in, off), nil
 	}
 	return hook.applyMachine(u, s, in, off, &q)
