@@ -35,7 +35,7 @@ func (s *step) pathTests(position int) (tests []pathTest) {
 	if s.sub != nil {
 		return []pathTest{{s, position, 0}}
 	}
-	if s.op.has(walked) {
+	if s.op.has(walked) { // a prefix action
 		for i := range s.match {
 			tests = append(tests, pathTest{s, position, i})
 		}
@@ -103,10 +103,11 @@ func budgetOfLint(steps []step) *automata.Budget {
 // covers reports whether t matches every URL that later matches. samples are those of later.
 // It reports false for an expression if b cannot pay for the comparison.
 func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bool {
-	// In two cases, samples have ordinary text in place of anyText, which t may match by chance:
+	// In three cases the samples may mislead, because t can match them all by chance:
 	//   - A parameter that goes into the new host, as in /{x} to {x}.example/, has to be a valid label. Its
 	//     samples are /a and /b. ^/(a|b)$ matches both, and yet does not cover /{x}.
 	//   - If later ignores case, its samples have only the lower and the upper case, and no mixture.
+	//   - If t puts {a} of the segment {a}-{b} into the new host, other text may split so that {a} is no label.
 	laterChoosesHost := later.url() != nil && later.url().choosesHost() && later.step.sub.from.groups > 0
 	if sub := t.step.sub; sub == nil || sub.regex == nil {
 		// t is a prefix or template. It can match by chance only in a segment with text and parameters: {y}-{z}.
@@ -121,8 +122,8 @@ func (t pathTest) covers(later pathTest, samples []draft, b *automata.Budget) bo
 	if later.isGeneralRegex() && (later.text() == t.text() || t.isContinuedBy(later, b)) { // the texts prove it
 		return true
 	}
-	// Each sample has to begin with an opening of t. If the samples may mislead, they all need the same
-	// opening, which then cannot depend on the text in which they differ.
+	// Each sample has to begin with an opening of t. If the samples may mislead, they all need the same one.
+	// ^/(a|b) has one opening for the sample /a and another for /b, which proves nothing about /c.
 	openings := t.step.engine().Openings
 	first := openings.Find(samples[0].path)
 	for _, d := range samples {
@@ -315,8 +316,8 @@ func (u *urlPattern) sampleQuery(word string) string {
 	return strings.Join(pairs, "&")
 }
 
-// withStrayPercents escapes every byte of a value but "%". A client may spell it so, and such a
-// value cannot go into a path.
+// withStrayPercents escapes every byte of a value but "%", so that 5% becomes %35%. A client may send that
+// spelling, which is the most awkward one, because its broken escape cannot go into a path.
 func withStrayPercents(value string) string {
 	var spelled []byte
 	for _, c := range []byte(value) {

@@ -2,9 +2,10 @@ package rewrite
 
 // The index with which Lint finds an earlier rule that hides a later one, without comparing all pairs of rules.
 //
-// A test is one prefix, template or expression. Lint goes through the steps in order. It calls covering to look
-// for an earlier test that matches all that the current one does, add to file the test, and forget if the step
-// changes the URL. The index only collects candidates, and pathTest.covers (lint_cover.go) judges them.
+// A test is one prefix, template or expression, and it "fails" for a URL that it does not match. Lint goes through
+// the steps in order. For each test, failedTests.covering looks for an earlier one that matches all that it does,
+// and failedTests.add files it. If a step changes the URL, failedTests.forget voids the tests that could now match.
+// The index only collects candidates, and pathTest.covers (lint_cover.go) judges them.
 //
 // Prefixes and templates are filed in a tree: first by path, then by the labels of the host, and then by the
 // sorted literal pairs of the query. {t}.example/a/{id}?p=1 is at the end of these branches:
@@ -12,7 +13,7 @@ package rewrite
 //	caseSensitive -> "/a/" -> anySegment -> endOfPath -> "*." -> "example." -> "p=1" endOfText
 //
 // A search takes one sample URL that the later test matches, and follows all branches that agree with it.
-// Most expressions do not fit into the tree. They are found by their text, by their stem, or by a filter.
+// Most expressions do not fit into the tree. A filter finds them, or a lookup by their text does; see addStem.
 
 import (
 	"cmp"
@@ -233,7 +234,7 @@ func (f *failedTests) forget(s *step, position int) {
 		if f.nameSetAt == nil {
 			f.nameSetAt = map[string]int{}
 		}
-		written := s.match[len(s.match)-1] // of a rename, the new name: losing the old one lets no template match
+		written := s.match[len(s.match)-1] // a rename's new name; removing the old one cannot make a test match
 		f.nameSetAt[written] = position
 	}
 }
@@ -260,7 +261,7 @@ func (f *failedTests) covering(t pathTest, samplesOf func() []draft, b *automata
 	path := canonical(samples[0].path) // a test that covers t matches every sample, so one will do
 	search := testSearch{failed: f, budget: b, labels: t.url().hostBranches(), literalPairs: t.url().pairBranches()}
 	search.followPath(caseSensitive, path)
-	if len(f.regexps) > 0 { // add the first few expressions before t that the filter cannot rule out
+	if len(f.regexps) > 0 { // b.Few runs the filter, and yields the first few expressions before t that may match
 		for _, position := range b.Few(f.filter(), path, t.position, maxComparedRegexps) {
 			if earlier, hasFailed := f.regexps[position]; hasFailed {
 				search.found = append(search.found, earlier)

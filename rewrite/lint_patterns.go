@@ -5,7 +5,8 @@ package rewrite
 // pattern is dressed up as the step of a RewritePath rule, so that the checks of this package apply to it.
 //
 // Redirects also have hosts and other conditions, so not every earlier rule can hide a later one. Rules with
-// the same conditions form a chain, and each pattern lists the chains that all its requests pass first:
+// the same conditions form a chain. BehindChains lists the chains whose earlier rules see every request that
+// the pattern sees. The first rule of a chain does not list that chain, which is still empty:
 //
 //	Host       Path         Chain  BehindChains
 //	(any)      ^/docs/      1
@@ -136,7 +137,7 @@ func (p *sharedPattern) checkRegex(l *linter, s *step) {
 		first.checkRegex(s)
 		p.isChecked, p.found = true, first.found
 	}
-	for _, e := range p.found {
+	for _, e := range p.found { // copy each finding, and give the copy the index of this rule
 		own := *e
 		own.Index = s.rule
 		l.found = append(l.found, &own)
@@ -144,7 +145,8 @@ func (p *sharedPattern) checkRegex(l *linter, s *step) {
 }
 
 // checkPattern looks for mistakes within one pattern and its template, regardless of the other rules. It first
-// chooses the advice that suits a Path or an Unless, and then runs the checks until one has a finding.
+// chooses the advice that suits a Path or an Unless. checkWildcard always runs, and whatever it finds, the
+// other checks then run until one of them has a finding.
 func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPattern) {
 	checkCaptures := func(l *linter, s *step) { l.checkCaptures(s, l.expression(s), pattern.Names) }
 	checkRegex, queryAdvice := shared.checkRegex, `end the Path with $ in place of the "?", and write what follows that in Query, `+regex.ForParameter
@@ -162,8 +164,8 @@ func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPa
 		checkCaptures, (*linter).checkNumberedColon, (*linter).checkBraces)
 }
 
-// checkException is checkRegex for an entry of Unless. The usual remedy for a leading "!" would there have
-// the opposite effect, so it has its own.
+// checkException is checkRegex for an entry of Unless. For a leading "!", checkRegex advises exempting the
+// paths that follow it. In an Unless that is the opposite of what the author meant, so the advice differs.
 func (p *sharedPattern) checkException(l *linter, s *step) {
 	if e := l.expression(s); e.LooksNegated() {
 		reason, offset := e.NeverMatches()

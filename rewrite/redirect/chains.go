@@ -1,6 +1,6 @@
 package redirect
 
-// Working out for Lint which earlier rules can hide a rule, if their Path matches all that its Path does.
+// Working out for Lint which rules can hide which. Rule A hides a later rule B if A takes every request of B.
 // Package rewrite compares the Paths. This file deals with everything else: add puts the rules that are alike
 // apart from their Paths into a numbered chain, and triedBefore lists the chains that can hide a rule.
 //
@@ -81,7 +81,7 @@ func (t *target) declines() (kinds hostKinds) {
 	if t != nil && slices.ContainsFunc(t.host, isLabel) { // it copies a label of the request's host
 		kinds |= invalidLabels
 	}
-	if t != nil && t.relabels { // it changes the labels before a {name...}, as www.${host} does
+	if t != nil && t.relabels { // it adds or changes labels in front of the request's domain, as www.${host} does
 		kinds |= ipAddresses
 	}
 	return kinds
@@ -90,14 +90,14 @@ func (t *target) declines() (kinds hostKinds) {
 // excludedHosts returns the kinds of host to which r never applies, because of its Host or its target. In the
 // example, all three rules exclude ipAddresses. The first and the third also exclude invalidLabels.
 func (r *rule) excludedHosts() hostKinds {
-	kinds := invalidLabels | r.target.declines() // invalidLabels is a guess, which the loop below checks
+	kinds := invalidLabels | r.target.declines() // the loop removes invalidLabels if a label of the Host lets a_b in
 	// A Host with only digits and parameters can match an IPv4 address, and one in brackets is IPv6.
 	isName := strings.Trim(r.host.key, "0123456789."+anyLabel) != "" && r.host.key[0] != '['
 	if isName {
 		kinds |= ipAddresses
 	}
 	labels := strings.Split(r.host.key, ".")
-	if r.host.isOpen() { // no rule that can hide r declines a host for the labels in this {name...}
+	if r.host.isOpen() { // skip the final {name...}, since a target copies it without checking its labels
 		labels = labels[:len(labels)-1]
 	}
 	for position, label := range labels {
