@@ -1,11 +1,12 @@
 package rewrite
 
 // This file translates the steps (validated rules) of a hook into inspect.Steps, from which package analysis
-// proves that two programs rewrite alike. Each action on the path becomes regular expressions with templates:
+// proves that two programs rewrite alike. Most actions on the path become regular expressions with templates:
 //
 //	ReplacePathPrefix("/api", "/v2")            ^/api(/.*)?$   /v2$1   outlines /api and /api/*
 //	RewritePathTemplate("/u/{id}", "/v/{id}")   ^/u/([^/]+)$   /v/$1   outline /u/{x}
 //
+// LowerPath and HostFromPathPrefix become no expression. They keep their Op, as the actions on the host do.
 // An outline is a simple pattern that shows cheaply which paths a rule cannot match. Above, * stands for the
 // mark inspect.AnyRest and {x} for inspect.AnySegment. internal/inspect/step.go defines all fields.
 //
@@ -52,7 +53,8 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 	// replace adds a substitution whose result is the text with, followed by group 1 of expr.
 	replace := func(expr, with string, outlines ...string) {
 		template := []inspect.Part{{Text: with}, {Group: 1}}
-		onlyTestsSlashes := s.op.has(walked) && !s.fold || s.op == OpSetPath // walked marks the prefix actions
+		// Beyond its outlines, the expression of a prefix action (walked) or of SetPath looks only for slashes.
+		onlyTestsSlashes := s.op.has(walked) && !s.fold || s.op == OpSetPath
 		out.Paths = append(out.Paths, inspect.Substitution{Expr: expr, Template: template, Outlines: outlines, OnlyTestsSlashes: onlyTestsSlashes})
 		if !s.op.has(walked) { // SetPath loses the old path
 			out.Reverse = inspect.Irreversible
@@ -75,7 +77,7 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		for _, prefix := range s.match {
 			expr, with := s.translatePrefix(prefix)
-			if s.fold { // Outlines are case-sensitive, so only Caseless can have the prefix
+			if s.fold { // Outlines are case-sensitive, so the prefix goes into Caseless, the outlines for any case
 				replace(expr, with, inspect.AnyRest)
 				out.Paths[len(out.Paths)-1].Caseless = s.prefixOutlines(strings.ToLower(prefix))
 			} else {
@@ -107,7 +109,7 @@ func (s *step) translateSubstitution(out *inspect.Step, h *hookProgram) {
 	}
 	out.Pass.DropsOthers, out.Prepend, out.Reverse = t.dropsQuery, t.query.translate(), inspect.Irreversible
 	if sub.to != nil { // the target can be matched, so responses can be mapped back
-		out.Reverse, out.Lenient = inspect.ByTemplate, t.ofURL
+		out.Reverse, out.Lenient = inspect.ByTemplate, t.ofURL // RewriteURL lets other paths pass unchanged
 	}
 	u := sub.url
 	if u == nil { // the rest is for a RewriteURL that concerns the host or the query
@@ -282,7 +284,8 @@ func (q *queryStage) appendTranslated(steps []inspect.Step) []inspect.Step {
 	return steps
 }
 
-// translate lists a name in Fates only if it is renamed, or is an exception to what p does by default.
+// translate translates p, which gives each of its names a fate: keep, drop or a rename. The result lists a name
+// only if it is renamed, or is an exception to what p does by default.
 func (p *queryPass) translate() inspect.QueryPass {
 	out := inspect.QueryPass{DropsOthers: p.others == drop}
 	for i, name := range p.names {
@@ -318,7 +321,7 @@ const dotBytes = ".%2eE"
 func (s *step) dotEffect() inspect.DotEffect {
 	isTextPrefix := s.op == OpTrimPathText || s.op == OpReplacePathText
 	switch {
-	case isTextPrefix && s.restMayCompleteDots(), s.sub != nil && !s.sub.copiesWholeSegments():
+	case isTextPrefix && s.restMayCompleteDots(), s.sub != nil && !s.sub.formsNoNewDots():
 		return inspect.AddsDots // as TrimPathText("/api")
 	case isTextPrefix, s.op == OpSetPath, s.op == OpStripPathSegments, s.op == OpHostFromPathPrefix, s.sub != nil:
 		return inspect.MovesDots // they can remove a segment
@@ -330,8 +333,8 @@ func (s *step) dotEffect() inspect.DotEffect {
 	return inspect.AddsDots
 }
 
-// anyCapture describes a capture that can begin with a dot (Dot), and with any byte but a slash (Other, which
-// includes dots). afterSlash says that it begins a segment of the request.
+// anyCapture describes a capture whose first byte may be anything but a slash (Other), and may even be a dot (Dot).
+// afterSlash says that the capture begins a segment of the request.
 func anyCapture(afterSlash bool) regex.Group {
 	return regex.Group{First: regex.First{Dot: true, Other: true}, AfterSlash: afterSlash}
 }
@@ -347,9 +350,9 @@ func (s *step) restMayCompleteDots() bool {
 	return false
 }
 
-// copiesWholeSegments reports whether sub cannot form a new segment such as "..;". It walks through the parts
+// formsNoNewDots reports whether sub cannot form a new segment such as "..;". It walks through the parts
 // of the target, /u/ and $1, and gives up at the first part that may form one.
-func (sub *substitution) copiesWholeSegments() bool {
+func (sub *substitution) formsNoNewDots() bool {
 	// Most rules of a long list have no capture, and parsing takes long.
 	var expr *regex.Expr
 	hasCapture := slices.ContainsFunc(sub.template.path, func(p templatePart) bool { return p.Group > 0 })
@@ -392,6 +395,7 @@ func mayCompleteDots(before string, g regex.Group) bool {
 	case !g.Other: // the capture is empty, or begins with a slash
 		return false
 	case strings.HasSuffix(before, "/"): // as in /u/$1: the capture begins a segment, but in /@..;x it did not
+		// A Repeated group, as in ^/(@|[^@]+)+, captures its last repetition, which need not follow the slash.
 		return g.Dot && (!g.AfterSlash || g.Repeated)
 	}
 	return strings.Trim(segment, dotBytes) == "" // as in /.$1: the segment may have only dots so far
