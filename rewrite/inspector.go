@@ -48,8 +48,9 @@ func (inspector) WithExchange(v Inverse, x inspect.Exchange) Inverse {
 
 func (inspector) Exchange(v Inverse) inspect.Exchange { return v.exchange }
 
-// KeepingPaths makes v map only schemes and hosts, by claiming that the path rewrite is known and has changed
-// nothing. asked is the client's URL, with which v avoids turning a redirect to https into a loop.
+// KeepingPaths is for a handler that writes the client's full paths itself (rewritehttp.Public). It makes v map
+// only schemes and hosts, by claiming that the path rewrite is known (v.derived) and has changed nothing.
+// asked is the client's URL, with which v avoids turning a redirect to https into a loop.
 func (inspector) KeepingPaths(v Inverse, asked URL) Inverse {
 	v.client.prefix, v.upstream.prefix, v.templates, v.derived = "", "", nil, true
 	v.path, v.query = asked.Path, asked.RawQuery
@@ -61,7 +62,7 @@ func (inspector) FillingHost(host string) Inverse {
 	return Inverse{client: endpoint{host: host}, fillsHost: true}
 }
 
-// WithFinalHost makes v map the paths of URLs that have the client's host already, and keep that host. For
+// WithFinalHost makes v map the paths of URLs to which FillingHost has given host, and keep that host. For
 // that, host becomes both an alias of the upstream and the client's host. The schemes are set so that a URL
 // becomes https for an https client, and otherwise keeps its own; see mapScheme.
 func (inspector) WithFinalHost(v Inverse, host string) Inverse {

@@ -57,7 +57,8 @@ func (p *Program) mayMisleadLocations() bool {
 				continue
 			}
 			pathRules++
-			// Is it a TrimPathPrefix or ReplacePathPrefix with one prefix, which neither needs nor adds a slash?
+			// Is it a TrimPathPrefix or ReplacePathPrefix with one prefix? One that was compiled from an expression
+			// may need or add a slash. It does neither if it has mergeSlash, and its replacement ends in no slash.
 			replacesOnePrefix := s.bySegment() && len(s.match) == 1 && s.slash == mergeSlash && !strings.HasSuffix(s.with(), "/")
 			if pathRules > 1 || !replacesOnePrefix && s.op != OpAddPathPrefix {
 				return true
@@ -138,7 +139,7 @@ func (v *Inverse) asRequest(u URL, scheme string) URL {
 }
 
 // arrivesBySite reports whether the request's route takes the path and query of u and turns them into
-// those of goal. scheme is as for asRequest.
+// those of goal. So if u is goal, it asks whether the route leaves them alone. scheme is as for asRequest.
 func (v *Inverse) arrivesBySite(u, goal URL, scheme string) bool {
 	f, request := v.follower, v.asRequest(u, scheme)
 	if request.Scheme != v.client.scheme {
@@ -169,8 +170,8 @@ func samePath(a, b string) bool {
 }
 
 // keepsPairs reports whether each name of the query goal has the same values in got, in the same
-// order. A pair that repeats the one before does not count, since rules add theirs again to a URL
-// that the upstream has made from the one that it got.
+// order. A pair that repeats the one before does not count. If a rule adds v=1, and the upstream copies
+// that pair into a Location, the rule gives the next request a second v=1.
 func keepsPairs(got, goal string) bool {
 	if got == goal || goal == "" {
 		return true

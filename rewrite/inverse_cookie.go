@@ -181,8 +181,8 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 // mapCookiePath maps a cookie's Path after templates. Clients keep one cookie for each Path, so the
 // prefixes have to come back exactly as they do for a request that no template has matched.
 //
-// RewriteURL lets a path that fits neither of its templates pass unchanged. The first try forbids that, or a
-// Path that fits only with a final slash would pass instead of being mapped. The second try allows it. After
+// It tries twice, because RewriteURL lets a path that fits neither of its templates pass unchanged. The first try
+// forbids passing, so that a Path that fits only with a final slash is mapped. The second try allows it. After
 // TrimPathPrefix("/shop") and RewriteURL("/{lang}/docs/{rest...}", "/docs/{lang}/{rest}"):
 //
 //	/docs/en/a   /shop/en/docs/a   first try
@@ -190,10 +190,10 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 //	/            /shop             second try
 func (v *templateInverse) mapCookiePath(path string) (string, bool) {
 	strict := v.forCookies(false)
-	mapped, ok := strict.mapScope(path)
+	mapped, ok := strict.mapChoosingSlash(path)
 	if !ok && slices.ContainsFunc(*v, func(c pathChange) bool { return c.passesOthers }) {
 		passing := v.forCookies(true)
-		mapped, ok = passing.mapScope(path)
+		mapped, ok = passing.mapChoosingSlash(path)
 	}
 	return mapped, ok && !strings.ContainsAny(mapped, ";,")
 }
@@ -206,19 +206,20 @@ func (v *templateInverse) forCookies(mayPass bool) templateInverse {
 		c := &changes[i]
 		c.passesOthers = c.passesOthers && mayPass
 		if strings.HasSuffix(c.removed, "/") {
-			c.removed, c.before, c.after = strings.TrimRight(c.removed, "/"), "", "" // before has the slashes too
+			// Clear before and after, or undo would map after to before, which still has the extra slashes.
+			c.removed, c.before, c.after = strings.TrimRight(c.removed, "/"), "", ""
 		}
 	}
 	return changes
 }
 
-// mapScope maps a cookie's Path, and decides whether the result ends in a slash. It should not if that can be
-// avoided, because a cookie for /shop/ is not sent to /shop. With the rules above:
+// mapChoosingSlash maps a cookie's Path, and decides whether the result ends in a slash. It should not if that
+// can be avoided, because a cookie for /shop/ is not sent to /shop. With the rules above:
 //
 //	/docs/en/   /shop/en/docs/   the upstream has written the slash, so it stays
 //	/docs/en    /shop/en/docs    fits the template only as /docs/en/; the added slash is removed again
 //	/           /shop            is mapped to /shop/, and loses the slash
-func (v *templateInverse) mapScope(path string) (string, bool) {
+func (v *templateInverse) mapChoosingSlash(path string) (string, bool) {
 	mapped, ok := v.mapPath(path)
 	if path != "/" && strings.HasSuffix(path, "/") { // the upstream wants the slash
 		return mapped, ok
@@ -228,7 +229,8 @@ func (v *templateInverse) mapScope(path string) (string, bool) {
 	if path != "/" && (!ok || strings.HasSuffix(mapped, "/")) {
 		withSlash, fitsWithSlash = v.mapPath(path + "/")
 	}
-	// After a rule from /a/{id}/{$} to /b/{id}, the Path /b/7 gives /a/7/. The rule demands that slash, so it stays.
+	// mapped loses its final slash only if the Path gives the same result with a slash as without one. After a
+	// rule from /a/{id}/{$} to /b/{id}, /b/7 gives /a/7/ and /b/7/ does not fit, so the slash stays.
 	if ok && (!fitsWithSlash || withSlash != mapped) {
 		return mapped, true
 	}

@@ -11,9 +11,9 @@ package rewrite
 //	add /v2                       /v2/p/7.html           1. /p/8.html, from the Location /v2/p/8.html
 //
 // Apply does not keep that list, since few responses need it, so retrace runs the rules again. The Result only
-// says where to start. For each hook (a phase of the rules) in which a template matched, it has a "leg", which
-// points to the first such template. The leg's "entry" counts the bytes cut and put in before it: here 5 and 0.
-// Other programs may have changed the URL too, so nothing is mapped unless the replay ends in the upstream's path.
+// says where to start: its "leg" points to the first template that matched. The leg's "entry" is the prefix change
+// before that template, which here cuts 5 bytes (/shop) and puts in none. Rules run in phases, called hooks, and
+// each hook in which a template matched has a leg. Nothing is mapped unless the replay ends in the upstream's path.
 
 import (
 	"cmp"
@@ -70,6 +70,9 @@ type pathChange struct {
 }
 
 // retrace recovers the changes behind a Result with legs. It returns nil if they do not lead to upstreamPath.
+//
+// A request may have passed several Programs, whose Results were joined by Result.Then. A leg can run only its
+// own Program again. Below, "another program" is one that ran before it.
 func retrace(client URL, upstreamPath string, r Result) *templateInverse {
 	t := &tracer{client: client, path: client.Path}
 	for i, leg := range r.via.legs {
@@ -178,6 +181,7 @@ func (t *tracer) replayLeg(leg trailLeg) bool {
 			change := &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}
 			t.changes = append(t.changes, pathChange{url: change, passesOthers: true})
 		default: // the usual case: sub.back is /items/{id}, and sub.to is /p/{id}.html
+			// sub.back is the same as sub.from, except for an expression such as ^/api/(.+), which has no sub.from.
 			isRewriteURL := sub.template.ofURL
 			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base, passesOthers: isRewriteURL})
 		}
@@ -211,7 +215,8 @@ func (t *tracer) machineAt(leg trailLeg) *machine {
 		query:     newQueryState(u.RawQuery),
 	}
 	// Normally the loop stops at the instruction of leg. But if another program changed the URL first, this run
-	// starts from a different URL than the real one. It may then end early, match another template, or lack a path.
+	// starts from a different URL than the real one. The other three conditions are for that case: the run may reach
+	// the hook's end, an earlier template may match (m.rebased), or the client's URL may have no path to run on.
 	for in := leg.hook.start; in != &leg.hook.code[leg.pc] && in.op != codeEnd && !m.rebased && strings.HasPrefix(u.Path, "/"); {
 		if in.op == codeRefuseHost { // it has no successor
 			break
@@ -282,7 +287,8 @@ func (v *templateInverse) reversed() *templateInverse {
 	return &out
 }
 
-// asSplice returns the changes as one prefix replacement, if none has a template. That is so after LowerPath.
+// asSplice returns the changes as one prefix replacement, if none has a template. That is so after LowerPath,
+// which gives the Result a leg, although replayLeg records no change for it.
 func (v *templateInverse) asSplice() (all splice, ok bool) {
 	for _, c := range *v {
 		if c.url != nil || c.from != nil {

@@ -9,8 +9,10 @@ package rewrite
 //	v.upstream   http     web            /v2
 //
 // The Location http://web/v2/login gets the client's three values, and becomes https://shop.example/shop/login.
-// A URL with a foreign host, or with a path outside /v2, stays as it is. That is called the derived inverse, and
-// v.derived says that it is known. The user's explicit mappings, v.mappings, are tried first.
+// A URL with a foreign host, or with a path outside /v2, stays as it is.
+//
+// This mapping is worked out from the request, and so is called the derived inverse. v.derived says that it is
+// known. The user's explicit mappings, v.mappings, are tried first.
 
 import (
 	"cmp"
@@ -96,7 +98,7 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		}
 	}
 
-	// Map the path. If a rule with templates has matched, v.templates replaces the prefixes, and maps the query too.
+	// Map the path. After a rule with templates, v.templates is used instead of the prefixes, and maps the query too.
 	if v.templates != nil {
 		tail, _, _ := strings.Cut(ref.tail, "#") // so ref.tail[len(tail):] is the fragment
 		query, mapped := strings.TrimPrefix(tail, "?"), ""
@@ -178,14 +180,16 @@ func (v *Inverse) mapScheme(ref reference) (scheme string, ok bool) {
 	switch {
 	case ref.scheme == "" || client.scheme == "":
 		return ref.scheme, true
-	case keepsHTTPS: // the last row; a port such as :8443 serves https if both the client and ref name it
+	case keepsHTTPS: // the last row
+		// If the handler's own scheme is https or empty, any port will do. Otherwise the client's port has to be
+		// the default, or one such as :8443 that ref names too.
 		_, port := hostname.Split(client.host)
 		_, wanted := hostname.Split(ref.authority)
 		return ref.scheme, hasUpstreamScheme || client.usesDefaultPort() || port == cmp.Or(wanted, "443")
 	case hasUpstreamScheme: // the first two rows
 		return client.scheme, isHTTP(client.scheme)
 	}
-	return ref.scheme, client.usesDefaultPort() || equalFoldASCII(ref.scheme, client.scheme)
+	return ref.scheme, client.usesDefaultPort() || equalFoldASCII(ref.scheme, client.scheme) // the third and fourth rows
 }
 
 // usesDefaultPort reports whether the host of e has no port, or that of its scheme.
@@ -234,8 +238,8 @@ func (v *Inverse) pointsTo(ref reference, host string) bool {
 		return false
 	}
 	askedName, askedPort := hostname.Split(v.client.host)
-	// Did the port come from the client? Behind a balancer that ends TLS, a :80 has been cut from v.client.host
-	// and cannot be compared, so the client's name counts as evidence too.
+	// Did the port come from the client? Behind a balancer that ends TLS, package rewritehttp cuts a :80 from the
+	// client's host, because that port does not serve https. So an equal name counts as evidence too.
 	isFromClient := port == askedPort || sameName(name, askedName)
 	return isFromClient && v.client.usesDefaultPort() && sameAuthority(ref.authority, scheme, name, upstreamScheme)
 }

@@ -48,9 +48,10 @@ func (c *urlChange) undo(path, rawQuery string, passesOthers bool) (string, stri
 		fitsTarget = fitsTarget || by == leastFirst
 		source := d
 		source.path, source.query = c.source(values, d.query)
-		// A rare case: the source /{x}%2C{y} reads /a%2Cb,c as "a" and "b,c". A query escapes that comma too, so
-		// the values no longer fit the source. If they are this request's values, its path is the answer.
-		if source.path == "" && c.areOwn(values) {
+		// A rare case: the source /{x}%2C{y} reads /a%2Cb,c as "a" and "b,c". From the target /q?x={x}&y={y},
+		// y comes back as b%2Cc, and the source would split /a%2Cb%2Cc differently. If the values are those of
+		// this request, its path is the answer.
+		if source.path == "" && c.hasRequestValues(values) {
 			source.path = c.before.path
 		}
 		if _, keepsUpstream := c.redo(source); keepsUpstream {
@@ -62,7 +63,7 @@ func (c *urlChange) undo(path, rawQuery string, passesOthers bool) (string, stri
 
 // redo applies the rule to d. It returns the zero draft and false unless that leads to the host of this request.
 func (c *urlChange) redo(d draft) (draft, bool) {
-	scratch := &Scratch{lent: true}
+	scratch := &Scratch{lent: true} // lent makes it put each string on the heap
 	match, err := c.sub.find(&d, scratch)
 	if err != nil || len(match) == 0 {
 		return draft{}, false
@@ -120,16 +121,16 @@ func (c *urlChange) inHost(group int) bool {
 // solve returns the values with which the target has the given path and the pairs of rawQuery.
 func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) {
 	sub, values := c.sub, bindings{}
-	ownMatch := sub.appendURLMatch(sub.from.appendMatch(nil, c.before.path), &c.before) // this request's: id is 7
+	requestMatch := sub.appendURLMatch(sub.from.appendMatch(nil, c.before.path), &c.before) // id is 7
 	// First the host and path. Parameters of a host keep this request's values. So do those of the path if it is
 	// the very path that the upstream got, which might otherwise be split differently.
-	ownPath := path == c.after.path
+	isSentPath := path == c.after.path
 	for group := 1; group <= int(sub.url.groups); group++ {
-		if c.inHost(group) || ownPath && sub.template.path.has(group) {
-			values[group] = string(sub.valueOf(group, &c.before, ownMatch).appendTo(nil, inPath))
+		if c.inHost(group) || isSentPath && sub.template.path.has(group) {
+			values[group] = string(sub.valueOf(group, &c.before, requestMatch).appendTo(nil, inPath))
 		}
 	}
-	if !ownPath && !c.bind(values, sub.to, path, inPath, by) {
+	if !isSentPath && !c.bind(values, sub.to, path, inPath, by) {
 		return nil, false
 	}
 
@@ -156,11 +157,11 @@ func (c *urlChange) solve(path, rawQuery string, by splitting) (bindings, bool) 
 	return values, true
 }
 
-// areOwn reports whether the parameters of the path have the values that they had in this request.
-func (c *urlChange) areOwn(values bindings) bool {
-	ownMatch := c.sub.from.appendMatch(nil, c.before.path)
+// hasRequestValues reports whether the parameters of the path have the values that they had in this request.
+func (c *urlChange) hasRequestValues(values bindings) bool {
+	requestMatch := c.sub.from.appendMatch(nil, c.before.path)
 	for group := 1; group <= int(c.sub.from.groups); group++ {
-		if asQuery(values[group]) != asQuery(c.before.path[ownMatch[2*group]:ownMatch[2*group+1]]) {
+		if asQuery(values[group]) != asQuery(c.before.path[requestMatch[2*group]:requestMatch[2*group+1]]) {
 			return false
 		}
 	}
