@@ -7,8 +7,8 @@
 //   - recordKey finds the latest [Record], which leads to the earlier ones and to their Mounts.
 //   - proxiedKey finds the [Proxied] of a request that rewritehttp.NewProxy has prepared.
 //   - trustKey is there if rewritehttp.TrustHTTPS has believed the request.
-//   - publicKey has the [Kinds] of rewritehttp.Public. They are meant for the mounts around that
-//     handler, so a Mount inside it hides them.
+//   - publicKindsKey has the [Kinds] of rewritehttp.Public. They are meant for the mounts around
+//     that handler, so a Mount inside it hides them.
 package httpcopy
 
 import (

@@ -58,8 +58,9 @@ func (m *Mount) Upstream() *Upstream {
 // Copy is [Record.Copy] for the Record of m.
 func (m *Mount) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
 	m.NewHost, m.Original, m.Record.mount = c.After.Host, r, m
-	// A middleware can signal https with this scheme and the request's own host in r.URL (see scheme.go). If
-	// an earlier rule has changed the Host since, only the earlier Record still knows of the signal.
+	// A middleware can signal https with this scheme and the request's own host in r.URL (see scheme.go).
+	// hasHTTPSInURL misses that signal once a rule has changed r.Host. The earlier Record has saved it, but
+	// a mount inherits nothing from that Record, so the signal is taken over here.
 	if r.URL.Scheme == "https" {
 		earlier := RecordOf(r)
 		m.Record.hadHTTPSInURL = earlier != nil && earlier.hadHTTPSInURL
@@ -104,9 +105,10 @@ func SentURL(r *http.Request) rewrite.URL {
 }
 
 // URLForRedirect is like SentURL, but its query is the client's even under CGI, FastCGI and Lambda, which
-// leave RequestURI empty. An outer rule may have added a secret, which a Location must not show.
+// leave RequestURI empty. There SentURL can return a rewritten query, with a secret that a rule has added and
+// that a Location must not show. So this function takes the query from the first Record.
 //
-// An access check must not use that query. It comes from the context, which r may have from another request.
+// An access check must not use the result. If r reuses the context of another request, the Record is that request's.
 func URLForRedirect(r *http.Request) rewrite.URL {
 	u, first := SentURL(r), RecordOf(r).First()
 	if first != nil && first.request.RequestURI == "" && beforeMounts(r).RequestURI == "" {

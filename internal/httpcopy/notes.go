@@ -22,7 +22,7 @@ type Note struct {
 type NoteKind uint8
 
 const (
-	// Done is left by a place that has mapped or exempted the value. The reader keeps its URL or Path.
+	// Done says that a place has mapped or exempted the value. The reader does not map the URL, or a cookie's Path.
 	Done NoteKind = 1 << iota
 	// DoneByOwnProxy is the Done that a proxy leaves in the Record of its own request. Writers obey it, but
 	// a proxy ignores it, because after a retry the backend's new response may have the same value.
@@ -33,11 +33,11 @@ const (
 	// HostFilled is left in all Records by a place that has given the client's host to a URL such as
 	// https:///x. The reader keeps that host, and maps the path.
 	HostFilled
-	// DomainLeft limits a Done on a cookie to its Path: in "id=1; Path=/; Domain=internal", the reader still maps
-	// the Domain. A place inside a mount that has exempted only the Path leaves it in the Records outside.
+	// DomainLeft says that a cookie's Domain is still to be mapped, in spite of a Done. A place that has exempted
+	// only the Path of "id=1; Path=/; Domain=internal" adds this note to the Records outside its mount.
 	DomainLeft
 	// DomainDone cancels DomainLeft. A writer that has obeyed DomainLeft, and has mapped or exempted the Domain,
-	// leaves it for the mount around it, which would otherwise map the Domain again.
+	// adds this note for the mount around that writer, which would otherwise map the Domain again.
 	DomainDone
 )
 

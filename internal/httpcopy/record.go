@@ -33,7 +33,7 @@ type Record struct {
 	Program *rewrite.Program // whose rules have run, or nil
 	Hook    rewrite.Hook     // the last one of Program that has run
 
-	FollowsForm   bool // the form of the request had been parsed when it was copied
+	FormWasParsed bool // before this rewrite, so a handler may have checked the form of the old query
 	isForward     bool // the request was on its way to an upstream when it was copied
 	hadHTTPSInURL bool // a middleware has signalled https in the URL, here or earlier; see scheme.go
 
@@ -48,10 +48,11 @@ type Record struct {
 	Result  rewrite.Result
 }
 
-// Copy returns a copy of r that has the URL c.After, and rec as its context. It implements rewritehttp.WithInverse.
-// oldPath only saves work, and may be empty. Otherwise it is the escaped path of r, and c.After must be clean.
+// Copy returns a copy of r that has the URL c.After, and rec as its context. rewritehttp.WithInverse calls it.
+// oldPath only saves work, and may be empty. Otherwise it is the escaped path of r, and c.After must be clean,
+// as a URL is after rewrite.Input.Clean.
 func (rec *Record) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
-	rec.Context, rec.url, rec.FollowsForm = r.Context(), *r.URL, HasParsedForm(r)
+	rec.Context, rec.url, rec.FormWasParsed = r.Context(), *r.URL, HasParsedForm(r)
 	rec.Client, rec.NewPath, rec.Result = c.Before, c.After.Path, c.Result
 	if outer := rec.Outer(); outer != nil {
 		rec.inherit(outer)
@@ -75,10 +76,10 @@ func (rec *Record) CopyForward(r *http.Request, c *Change) *http.Request {
 
 // inherit makes rec, which has only its own rewrite, include those of outer.
 //
-// Usually the two Results are joined. The exception is a new Result that only replaces a prefix (a splice), when
-// something else has changed the path since outer. A splice holds only byte counts, which would then not add up,
-// so it is dropped. Suppose that the outer rules leave /cart, a proxy makes /v2/cart, and the new rule adds /x.
-// An Inverse still finds the inserted /x/v2, by comparing /cart with the path that was sent.
+// Usually the two Results are joined. But a Result that only replaces a prefix (a splice) just counts the bytes
+// that it removed from its input and those that it inserted. It can be joined only if that input is outer's output.
+// Suppose that the outer rules leave /cart, a proxy makes /v2/cart, and the new rule adds /x. The new Result is
+// then dropped. An Inverse still finds the inserted /x/v2, by comparing /cart with the path that was sent.
 func (rec *Record) inherit(outer *Record) {
 	_, _, isSplice := rec.Result.Splice()
 	if !isSplice || rec.Client.Path == EscapedPath(&outer.url, "") { // rec.Client is still this rewrite's input
@@ -134,7 +135,7 @@ func (rec *Record) Value(key any) any {
 	switch {
 	case key == recordKey{}:
 		return rec
-	case key == publicKey{} && rec.IsOfMount(): // a rewritehttp.Public outside a mount does not apply inside it
+	case key == publicKindsKey{} && rec.IsOfMount(): // a rewritehttp.Public outside a mount does not apply inside it
 		return nil
 	}
 	return rec.copyContext.Value(key)

@@ -19,7 +19,7 @@ import (
 )
 
 // hasHTTPSInURL reports whether a middleware has set r.URL.Scheme to https on a plain connection, as some
-// libraries and released programs do in place of TrustHTTPS. A URL with another host names an upstream instead.
+// middlewares do in place of calling TrustHTTPS. A URL with another host names an upstream instead.
 func hasHTTPSInURL(r *http.Request) bool {
 	if r.URL.Scheme != "https" || r.TLS != nil || ClaimsHTTPS(r) {
 		return false

@@ -11,8 +11,8 @@ import (
 )
 
 type (
-	trustKey  struct{}
-	publicKey struct{}
+	trustKey       struct{}
+	publicKindsKey struct{}
 )
 
 // WithTrustedHTTPS returns a copy of r for which [TrustsHTTPS] is true.
@@ -37,12 +37,12 @@ func (set Kinds) Has(kind rewrite.MappingKind) bool { return set&(1<<kind) != 0 
 
 // WithPublic returns a copy of r whose [PublicKinds] include kinds.
 func WithPublic(r *http.Request, kinds Kinds) *http.Request {
-	return withValue(r, publicKey{}, kinds|PublicKinds(r))
+	return withValue(r, publicKindsKey{}, kinds|PublicKinds(r))
 }
 
 // PublicKinds returns the parts of the response in which the handler of r writes the client's own paths.
 func PublicKinds(r *http.Request) Kinds {
-	kinds, _ := r.Context().Value(publicKey{}).(Kinds)
+	kinds, _ := r.Context().Value(publicKindsKey{}).(Kinds)
 	return kinds
 }
 

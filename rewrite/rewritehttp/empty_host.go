@@ -20,14 +20,14 @@ import (
 )
 
 // fillHost gives the client's host to the URLs in a value that have none, if this place is inside a mount.
-// noted has the kinds of the notes on the value. host is "" unless the value has been filled, here or at an
-// earlier place. Filling such a value again does not change it, but this place needs the host too.
+// noted says which notes earlier places have left on the value. host is "" unless the value has been filled, here
+// or earlier. It is returned in the second case too, because mapFilled has to accept that host as the upstream's.
 func (m *mapper) fillHost(h mappedHeader, value string, noted httpcopy.NoteKind) (filled, host string) {
 	wasFilled := noted.Has(httpcopy.HostFilled)
 	if !wasFilled && (m.mount == nil || !mayLackHost(h, value)) {
 		return value, ""
 	}
-	host = withoutDefaultPort(m.record.BeforeBalancer(m.record.First().Client))
+	host = withoutDefaultPort(m.record.BeforeBalancer(m.record.First().Client)) // the client's, before all rewrites
 	filled, changed := h.mapWith(inrewrite.FillingHost(host), value)
 	if filled == "" || !changed && !wasFilled { // "" means a control byte, for which the value is removed later
 		return value, ""

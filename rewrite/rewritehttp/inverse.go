@@ -42,9 +42,9 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 
 // Inverse returns the inverse of all rewrites applied to r, which is the request of a handler
 // behind [Middleware], ProxyRequest.Out after [SetUpstream], or Response.Request. The
-// backend's names are r.Host, r.URL.Host and the host[:port] aliases. If r did
-// not pass through Middleware or [WithInverse], the result is the zero Inverse. A request that
-// [NewProxy] has sent always has one.
+// backend's names are r.Host, r.URL.Host and the host[:port] aliases. If nothing
+// has recorded a rewrite of r, as Middleware, [Handler], [Mount] and [WithInverse] do, the result is
+// the zero Inverse. A request that [NewProxy] has sent always has a recorded rewrite.
 //
 // For NewProxy, it also recognizes a host name of the request with the target's scheme and port, as nginx
 // writes it, unless the port is 80 or 443. Inside a mount, it recognizes the client's host as well.
@@ -72,9 +72,9 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 //
 // With a base path, it also does not map them if a Forward rule has matched a path template, or has
 // removed a part of the client's own path. Suppose that the client asks for /users/7, and the base path
-// is /base. A Forward rule that trims /base is undone, but one that trims /base/users is not. If a Location
-// that is left alone for this reason lies below the base path, a Handler or Mount around the proxy
-// still maps it, as if the Forward rules had not run.
+// is /base. A Forward rule that trims /base is undone, but one that trims /base/users is not. Even then,
+// a Handler or Mount around the proxy maps a Location below the base path, as if the Forward rules had
+// not run: inside Mount("/shop"), /base/login becomes /shop/login.
 //
 // # WebDAV
 //
@@ -103,7 +103,8 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
 	// r is a proxy's outgoing request if its URL names an upstream, or if NewProxy has made it (ProxiedOf). The
-	// exception is a handler that has put http://shop.example into the URL that it was given, just to build links.
+	// exception is a handler that has set http://shop.example just to build links. It edits the very url.URL that
+	// the rewrite gave it (OwnsURL), whereas a proxy edits a copy.
 	isOnlyForLinks := rec.OwnsURL(r) && strings.EqualFold(r.URL.Host, rec.Client.Host)
 	if namesUpstream(r) && !isOnlyForLinks || httpcopy.ProxiedOf(r) != nil {
 		return inverseOfProxy(rec, r, aliases).WithRouter(rec.Router)
@@ -114,7 +115,7 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 // inverseOfProxy returns the inverse for a request that is sent to the upstream which its URL names.
 func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
 	upstream := currentURL(r)
-	if rec.IsOfMount() { // no rule has run since the mount, but a handler may have edited the path
+	if rec.IsOfMount() { // the latest rewrite is a mount's, but a handler may have edited the path since
 		upstream.Path = withoutEdits(upstream.Path, rec.Mount())
 	}
 	x := exchangeOf(rec, r, upstream.Path)
@@ -122,8 +123,8 @@ func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rew
 	if isMounted || isOfNewProxy { // for the target http://web:9001, nginx writes http://shop.example:9001/login
 		x.UpstreamPort = unusualPort(r.URL.Host)
 	}
-	// Inside a mount, NewProxy sends the client's host in X-Forwarded-Host. The backend may then write
-	// http://shop.example/login even if a rule has set another Host.
+	// Inside a mount, however far out it is, NewProxy sends the client's host in X-Forwarded-Host. The backend may
+	// then write http://shop.example/login even if a rule has set another Host.
 	if isMounted && isOfNewProxy {
 		asked := rec.First().Client
 		aliases = append(slices.Clip(aliases), asked.Host, withoutDefaultPort(rec.BeforeBalancer(asked)))
@@ -137,7 +138,7 @@ func inverseOfProxy(rec *httpcopy.Record, r *http.Request, aliases []string) rew
 func inverseOfHandler(rec *httpcopy.Record, r *http.Request, aliases []string) rewrite.Inverse {
 	client, upstream := rec.Client, currentURL(r)
 	// 1. The handler has edited its path, as gin does to redirect /cart to /cart/. Removing /shop does not give that
-	// path, so the recorded /cart is used. Directly behind a mount it always is, as in inverseOfMount.
+	// path, so the recorded /cart is used. Directly behind a mount, the recorded path is always used.
 	handlerEditedPath := rec.OwnsURL(r) && !namesUpstream(r) && !strings.HasSuffix(upstream.Path, rec.NewPath)
 	if handlerEditedPath || rec.IsOfMount() {
 		upstream.Path = rec.NewPath
@@ -154,8 +155,8 @@ func inverseOfHandler(rec *httpcopy.Record, r *http.Request, aliases []string) r
 		x.SecureBackend, upstream.Scheme = true, ""
 	}
 	// 4. The handler is a proxy inside a mount, where SetUpstream has recorded its target. So http://web:9001/login
-	// can be mapped here, which beats leaving it to the mount: that does not know the prefix of a Middleware inside
-	// it. But only the mount can remove a base path, so a target that has one is left to the mount.
+	// can be mapped here. The mount could map it too, but would miss the prefix that a Middleware between the two
+	// has removed. Only the mount can remove a base path, however, so a target that has one is left to the mount.
 	if to := rec.Mount().Upstream(); to != nil && !to.HasBase() {
 		aliases, x.UpstreamPort = append(slices.Clip(aliases), to.Address), unusualPort(to.Address)
 		upstream.Scheme = to.Scheme

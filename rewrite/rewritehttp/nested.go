@@ -25,12 +25,13 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A place is where a response is mapped. Of those with one Record, a proxy comes first and a mount last.
+// A place is where a response is mapped. The order of the constants means nothing. If several places share
+// a Record, the response passes the proxy first and the mount last.
 type place uint8
 
 const (
-	inMapHeader place = iota // MapHeader
-	inProxy                  // ModifyResponse
+	inMapHeader place = iota // a handler's call of MapHeader
+	inProxy                  // ModifyResponse, or a proxy's call of MapHeader
 	inWriter                 // a ResponseWriter that the user has made
 	inMount                  // the ResponseWriter of a mount
 )
@@ -94,7 +95,9 @@ const (
 	publicPath              // the handler itself wrote /shop/en/login, so only scheme, host or Domain are left
 )
 
-// classify returns the class of a value. noted has the kinds of the notes on that value in m.record.
+// classify returns the class of a value. noted has the kinds of the notes that earlier places have left on that
+// value in m.record. The notes Done, DomainLeft and PublicPath each give the class of the same name. DomainDone
+// cancels DomainLeft. DoneByOwnProxy is the Done that a proxy leaves in its own Record.
 func (m *mapper) classify(h mappedHeader, value string, noted httpcopy.NoteKind) class {
 	if m.place == inProxy { // a proxy is the first place, so such notes are from an attempt before a retry
 		noted &^= httpcopy.DoneByOwnProxy | httpcopy.PublicPath
@@ -198,8 +201,9 @@ func (m *mapper) leaveNotes(h mappedHeader, c class, value, to string) {
 	}
 }
 
-// noteExempt keeps all later places from mapping a value. For the cookie "id=1; Path=/; Domain=web", of which only
-// the Path is exempt, it adds DomainLeft outside /en: the rules of /shop may have set the host web.
+// noteExempt keeps all later places from mapping a value. But if only the Path of "id=1; Path=/; Domain=web" is
+// exempt, the Domain still has to be mapped. If a rule of the outer mount, /shop, has set the host web, only that
+// mount can do so. The Records outside the nearest mount therefore get DomainLeft too.
 func (m *mapper) noteExempt(h mappedHeader, to string) {
 	mapsDomain := h.kind == rewrite.MapCookiePath && !inrewrite.Omits(m.inverse, rewrite.MapCookieDomain)
 	for record := range m.record.All {
@@ -245,11 +249,11 @@ func (m *mapper) noteForMiddlewares(h mappedHeader, value, to string) {
 	// if /shop was removed from the request and then put back, by the target (restoredPrefix) or by a later rule
 	// (rewritesCancel). A place that knows only of the removal would make /shop/shop/login.
 	before := httpcopy.URLOf(h.name, value)
-	hasPrefixBack := httpcopy.URLOf(h.name, withoutMappings) != before || liesBelow(before, m.restoredPrefix)
-	if hasPrefixBack && m.place == inProxy { // a writer around the proxy may use the same Record
+	isChangedOrRestored := httpcopy.URLOf(h.name, withoutMappings) != before || liesBelow(before, m.restoredPrefix)
+	if isChangedOrRestored && m.place == inProxy { // a writer around the proxy may use the same Record
 		m.noteDone(m.record, h, withoutMappings)
 	}
-	for record := outer; record != nil && (hasPrefixBack || m.rewritesCancel); record = record.Outer() {
+	for record := outer; record != nil && (isChangedOrRestored || m.rewritesCancel); record = record.Outer() {
 		m.noteDone(record, h, withoutMappings)
 	}
 }

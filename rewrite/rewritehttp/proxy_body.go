@@ -50,7 +50,7 @@ func (seekingNopCloser) Close() error { return nil }
 
 // An http2Body keeps a gRPC stream from hanging when the backend ends first. The transport then waits for its
 // pending read, and if the client is silent, only closing the client's body ends that read. The wrapper of Go 1.26
-// ignores Close, because closing blocks in HTTP/1. So this type bypasses any substitute, and closes clientBody itself.
+// ignores Close, because closing blocks in HTTP/1. So this type reads any substitute, but closes clientBody itself.
 type http2Body struct {
 	body         io.ReadCloser // what the transport reads
 	isClientBody bool          // body is clientBody itself

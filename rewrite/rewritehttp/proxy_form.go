@@ -4,7 +4,7 @@ package rewritehttp
 //
 // Say that a middleware refuses requests with FormValue("admin"). It misses ?x=1;admin=1, because package url
 // skips a pair with a semicolon, but a backend may find admin=1 there. NewProxy normally sends the query byte for
-// byte. Once a handler has parsed the form, it has two defenses, which are the entry points of this file:
+// byte. Once a handler has parsed the form, the proxy has two defenses, which are the entry points of this file:
 //
 //   - If formMayLackPairs holds, the proxy drops the pairs that do not parse.
 //   - If dropping would not be enough, checkParsedForm refuses the request.
@@ -61,7 +61,7 @@ func checkParsedForm(pr *httputil.ProxyRequest) error {
 		if hasTooManyPairs(pr.In, rec.Client.RawQuery, rec.Query()) {
 			return errTooManyPairs
 		}
-		if rec.FollowsForm && mayUseUnparsedPair(rec) { // FollowsForm: the form was parsed before this rewrite
+		if rec.FormWasParsed && mayUseUnparsedPair(rec) {
 			return errUnseenValue
 		}
 	}
