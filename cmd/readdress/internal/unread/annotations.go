@@ -9,9 +9,9 @@ import (
 	"github.com/readdress/readdress/internal/inspect/indialects"
 )
 
-// readsAnnotation reports whether routes show the whole effect of an annotation of o. That takes
+// isExactAnnotation reports whether routes show the whole effect of an annotation of o. That takes
 // a row that says so, or a problem that shows it to have no effect.
-func (x *Index) readsAnnotation(o *object, key string) bool {
+func (x *Index) isExactAnnotation(o *object, key string) bool {
 	rewriter := x.config.DialectOf(o.source())
 	skipped := func(key string) bool { return o.inexact[key] || x.isHandled(key, path.Base(key)) }
 	if rewriter == "" || o.overBudget || o.inexact[key] {

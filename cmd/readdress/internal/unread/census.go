@@ -9,9 +9,9 @@ package unread
 // If it mounts the Secret tls, then tls counts too. Outside an installation, the kind of an object mostly decides:
 //
 //	passive   Secret, Service, Middleware  counts if an object that counts names it
-//	read      Ingress, HTTPRoute           is a root if the loader has compiled no route from it
-//	harmless  the Deployment of a backend  does not count
-//	foreign   any unknown kind             is a root, unless the user has declared it "exempt"
+//	read      Ingress, HTTPRoute           is a root if no dialect has read the Ingress, or the HTTPRoute has no route
+//	harmless  the Deployment of a backend  does not count; these kinds are built in
+//	foreign   any unknown kind             is a root, unless it is "exempt": in the user's list of the type Harmless
 
 import (
 	"bytes"
@@ -50,17 +50,17 @@ type census struct {
 	documents    map[*manifests.Object]*survey.Document[manifests.Object]
 	destinations map[string]bool    // the namespaces that kustomizations give to objects
 	dirs         map[string]bool    // the directories that have or include objects
-	imposed      map[string]imposed // by directory, the namespaces and name affixes that its objects may get
+	imposed      map[string]imposed // by directory, the namespaces and name affixes that kustomize may give its objects
 	looseFiles   map[string]bool    // the paths of the files without objects
 	valuesFiles  fileNames          // the files of values that Helm releases name, but looseFiles lacks
-	holders      holders            // the objects that hold the values of Helm releases
-	needs        needs              // what the routes in those values may refer to
+	holders      holders            // the objects that hold the values of Helm releases (releases.go)
+	needs        needs              // what the routes in those values may refer to (needs.go)
 
-	selected         map[selection]bool         // the labels for which a selector may ask
+	selected         map[selection]bool         // the labels for which a selector may ask (selectors.go)
 	hosts            func() map[string]bool     // the hosts of the URLs in routes, which may name Services
 	hasUnseenRoutes  bool                       // a kustomization adds a chart or outside resources, which may name anything
 	selectsOtherPods func() bool                // a backend's Service selects pods that are not in the files
-	routeWords       func() map[string]referent // the words in routes, each with what it may name
+	routeWords       func() map[string]referent // the words in routes, each with the sort of object that it may name
 	routeData        func() map[cause.Ref]bool  // the ConfigMaps and Secrets that routes depend on
 
 	patchesDestinations bool // a patch may make any Helm release deploy to any namespace
@@ -220,7 +220,7 @@ func (c *census) countFrom(objects []*object, nameable map[[2]string][]*object) 
 func (c *census) dataOfRoutes() (targets map[cause.Ref]bool) {
 	var needed []*object
 	for _, o := range c.all {
-		isSettings := o.configures != "" || o.further
+		isSettings := o.configures != "" || o.isFurtherConfigMap
 		if isSettings {
 			needed = append(needed, o)
 		}
@@ -260,7 +260,7 @@ func (c *census) hasEffectBeyondRoutes(o *object) bool {
 	switch {
 	case o.isOfHarmlessKind():
 		return false
-	case o.is("Namespace"), !o.isRead() && !o.isPassive(): // the latter is a foreign kind, or a proxy's policy
+	case o.is("Namespace"), !o.isRead() && !o.isPassive(): // a foreign kind, or a guard such as a SecurityPolicy
 		return true
 	case o.is("Service") && !c.served[o.source()] && isExposed(o): // clients reach it without a route
 		return true
@@ -268,7 +268,7 @@ func (c *census) hasEffectBeyondRoutes(o *object) bool {
 		return o.unused && c.isNamedByRoute(o) || actsWithoutBeingNamed(o) || c.isReachedIndirectly(o)
 	case o.unused: // the loader has left it out, so no route shows it
 		return true
-	case o.is("Ingress"): // this case and the next two find an object from which no route was compiled
+	case o.is("Ingress"): // one that a dialect has read is compared even if it has no route, by Index.Shared
 		return c.config.DialectOf(o.source()) == ""
 	case o.is("HTTPRoute"):
 		return !c.served[o.source()]

@@ -85,9 +85,9 @@ func (x *Index) isHandled(names ...string) bool {
 	return slices.ContainsFunc(x.config.Handled(), func(handled string) bool { return slices.Contains(names, handled) })
 }
 
-// readsField reports whether routes show the whole effect of a field of o. Its path is given
+// isExactField reports whether routes show the whole effect of a field of o. Its path is given
 // with and without indexes.
-func (x *Index) readsField(o *object, field, plain string) bool {
+func (x *Index) isExactField(o *object, field, plain string) bool {
 	for i := range len(field) + 1 {
 		if (i == len(field) || field[i] == '.' || field[i] == '[') && o.inexact[field[:i]] {
 			return false

@@ -35,7 +35,7 @@ func (c *census) findNeedsOfFragments(n needs) {
 func (all holders) ofTargets(targets []cause.Ref) *holder {
 	var merged holder
 	for _, target := range targets {
-		if h := all[sourceOf(target.Kind, somewhere, target.Name)]; h != nil {
+		if h := all[sourceOf(target.Kind, pooled, target.Name)]; h != nil {
 			merged.add(h.destinations, h.feedsRoute)
 		} else if mayDeploy(target) { // it is selected by a label or an expression, or is not in the files
 			merged.add([]string{anywhere}, false)

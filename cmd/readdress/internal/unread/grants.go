@@ -51,7 +51,7 @@ func (c *census) addNeedsOfMovedRoute(n needs, route *object) {
 }
 
 func (n needs) addGrantee(namespace, by string) {
-	n.grantees[namespace], n.grantees[somewhere] = by, by
+	n.grantees[namespace], n.grantees[pooled] = by, by
 }
 
 // grantFrom matches the fields in which a ReferenceGrant names the namespaces of routes.
@@ -65,7 +65,7 @@ func (n needs) granteeOf(grant *object) string {
 		}
 		namespace := v.text
 		if mention.HasPlaceholder(namespace) {
-			namespace = somewhere
+			namespace = pooled
 		}
 		if by := n.grantees[namespace]; by != "" {
 			return by

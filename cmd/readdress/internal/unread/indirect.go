@@ -66,7 +66,7 @@ func (c *census) hostsOfRoutes() map[string]bool {
 		}
 	}
 	for _, o := range c.all {
-		isOtherConfigMap := o.is("ConfigMap") && o.configures == "" && !o.further
+		isOtherConfigMap := o.is("ConfigMap") && o.configures == "" && !o.isFurtherConfigMap
 		if !o.isRead() || isOtherConfigMap {
 			continue
 		}

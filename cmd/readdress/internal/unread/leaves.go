@@ -6,7 +6,7 @@ package unread
 //
 //	path       spec.ports[1].targetPort       for messages
 //	unindexed  spec.ports.targetPort          for the tables of fields.go
-//	key        spec.ports 80 true.targetPort  to find the same leaf in the other version (port 80, TCP)
+//	key        spec.ports 80 true.targetPort  to find the same leaf in the other version; true stands for TCP
 //
 // A key should survive a harmless edit, such as reordering the ports, but two leaves that mean different
 // things and are compared in one list must never share a key.
@@ -60,7 +60,7 @@ func (x *Index) leavesByRule(o *object) map[string][]leaf {
 	return o.leaves
 }
 
-// A splitter fills in the leaves of an object.
+// A splitter fills in the leaves of an object. s.leaves and s.configures are the object's, s.classless is the Index's.
 type splitter struct {
 	*Index
 	*object
@@ -73,8 +73,8 @@ func (s *splitter) split() {
 	// the class annotation of an Ingress.
 	for _, key := range slices.Sorted(maps.Keys(s.Annotations)) {
 		if value := s.Annotations[key]; !s.isHarmless(s.object, key) && (key != classAnnotation || s.Ref.Kind != "Ingress") {
-			names := append(s.mentioned(s.Ref.Namespace, value, ""), s.servicesIn(s.Ref.Namespace, value)...)
-			s.keep(leaf{path: key, key: key, value: normal(value), exact: s.readsAnnotation(s.object, key), names: names})
+			names := append(s.objectsInText(s.Ref.Namespace, value, ""), s.servicesIn(s.Ref.Namespace, value)...)
+			s.keep(leaf{path: key, key: key, value: normal(value), exact: s.isExactAnnotation(s.object, key), names: names})
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(s.Labels)) {
@@ -99,7 +99,7 @@ func (s *splitter) split() {
 		s.keep(leaf{path: "metadata.name", key: "name"})
 	}
 	// If a controller is installed several times, Helm's labels decide which ConfigMap belongs to which class.
-	if s.hasReleases && (s.Ref.Kind == "IngressClass" || s.configures != "" || s.further) {
+	if s.isInstalledTwice && (s.Ref.Kind == "IngressClass" || s.configures != "" || s.isFurtherConfigMap) {
 		release := []string{
 			s.Labels[controllers.NameLabel], s.Labels[controllers.InstanceLabel], s.Annotations[controllers.ReleaseNamespaceAnnotation],
 		}
@@ -120,7 +120,7 @@ func normal(text string) string {
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
 }
 
-// keep files a leaf under its item of spec.rules, or under "" if it is in none. It drops an exact leaf, unless
+// keep stores a leaf under its item of spec.rules, or under "" if it is in none. It drops an exact leaf, unless
 // the leaf names other objects, gives the order of filters, or is in a Middleware or TraefikService
 // (reportedAtRoutes), of which the routes may show only a part.
 func (s *splitter) keep(l leaf) {
@@ -238,7 +238,7 @@ func (s *splitter) value(at leaf, v any) {
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			next := at.member(name)
 			if name == "name" { // as in {kind: Middleware, name: login}, where the neighbors say what is named
-				next.names = s.referred(s.object, at.unindexed, v)
+				next.names = s.objectsOfReference(s.object, at.unindexed, v)
 			}
 			s.value(next, v[name])
 		}
@@ -250,7 +250,7 @@ func (s *splitter) value(at leaf, v any) {
 		if s.Ref.Kind == "Service" && at.unindexed == "spec.ports.name" {
 			at.why = whyPort
 		}
-		at.exact, at.names = s.readsField(s.object, at.path, at.unindexed), append(at.names, s.namedBy(s.object, at.unindexed, at.value)...)
+		at.exact, at.names = s.isExactField(s.object, at.path, at.unindexed), append(at.names, s.objectsOfField(s.object, at.unindexed, at.value)...)
 		s.keep(at)
 	}
 }
@@ -275,7 +275,7 @@ func (l leaf) item(i int, v any, earlier map[string]int) leaf {
 		l.key += fmt.Sprint(" ", l.port, " ", cmp.Or(fields["protocol"], any("TCP")) == "TCP")
 	case l.unindexed == "spec.listeners":
 		l.key += fmt.Sprint(" ", fields["port"], " ", fields["hostname"])
-	case l.unindexed == "spec.rules": // keep files each rule on its own, so the key needs nothing to tell them apart
+	case l.unindexed == "spec.rules": // splitter.keep stores each rule separately, so the key need not tell them apart
 	case unordered.MatchString(l.unindexed):
 		subject := subjectOf(fields)
 		l.key += subject + "#" + strconv.Itoa(earlier[subject])

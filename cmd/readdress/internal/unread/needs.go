@@ -26,17 +26,19 @@ type needs struct {
 }
 
 // A neededName is a word that may name an object in a namespace. The namespace of the release or of the object
-// may be unknown. Two made-up namespaces make sure that an unknown one matches every other:
+// may be unknown, and then has to match every other. So there are two made-up namespaces. pooled has the words of
+// all releases once more. anywhere has the words of the releases whose namespace is unknown.
 //
 //	namespace  a release records its words under  an object is looked up under
-//	shop       shop and somewhere                 shop and anywhere
-//	unknown    anywhere and somewhere             somewhere and anywhere
+//	shop       shop and pooled                    shop and anywhere
+//	unknown    anywhere and pooled                pooled and anywhere
 type neededName struct {
 	namespace, word string
-	isData          bool // the entry is for Secrets and ConfigMaps, which fewer fields can name
+	isData          bool // the entry is for "data", which means Secrets and ConfigMaps; fewer fields can name those
 }
 
-const somewhere = "?" // see neededName
+// pooled is the key under which a map has the entries of all namespaces together. See neededName.
+const pooled = "?"
 
 // whyNeeded is the advice for a change to what the values in an object or a file may need.
 func whyNeeded(by string) string {
@@ -90,7 +92,7 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, ownNames
 			namespaces = append(namespaces, name.word)
 		}
 	}
-	namespaces = append(fewNamespaces(namespaces), somewhere)
+	namespaces = append(fewNamespaces(namespaces), pooled)
 	for _, name := range names {
 		if name.namespace != "" { // a Traefik ID, which needs no namespace from the release
 			n.names[name] = by
@@ -103,11 +105,11 @@ func (c *census) addNeeds(n needs, by string, texts []value, h *holder, ownNames
 }
 
 // guardsAmong returns the values about guards, such as nginx.ingress.kubernetes.io/auth-secret: users.
-// valuesOfGuards picks them, and mentionsReserved tells whether a text has such an annotation or another guard.
+// The call of valuesOfGuards at the end does the main work.
 func (c *census) guardsAmong(texts []value) (guards []value) {
 	var values []value
-	// The loop only prepares a special case: one value that holds a whole values.yaml with a guard in it. That text
-	// is split into its values, or all its words would become names. Of those, guardWord picks some more guards.
+	// The loop only prepares a special case: one value that holds a whole values.yaml with a guard in it, which
+	// mentionsReserved detects. That text is split into its values, or all its words would become names.
 	for _, v := range texts {
 		isYAMLWithGuard := keyInText.MatchString(v.text) && mentionsReserved(v.text) && !mentionsReserved(v.path)
 		isTemplate := strings.Contains(v.text, ".Values.") // a template may copy any value into the annotation
@@ -126,7 +128,8 @@ func (c *census) guardsAmong(texts []value) (guards []value) {
 	return append(guards, slices.DeleteFunc(values, func(v value) bool { return !ofGuards[v.key] })...)
 }
 
-// guardWord matches the values from which a chart may make a guard, such as basicAuth.secret.
+// guardWord matches the values from which a chart may make a guard, such as basicAuth.secret. In a values.yaml that
+// has been split, these count as guards too.
 var guardWord = regexp.MustCompile(`(?i)middleware|basic.?auth|htpasswd`)
 
 // generatorValues is only for an ApplicationSet of Argo CD, whose route may say secretName: "{{cert}}". It returns
@@ -210,7 +213,7 @@ func namesOfTraefikID(id string) []neededName {
 	}
 	names := []neededName{{namespace: anywhere, word: id + "@"}}
 	for name := range controllers.NamesOfMissing("Middleware", id) {
-		names = append(names, neededName{namespace: somewhere, word: name})
+		names = append(names, neededName{namespace: pooled, word: name})
 	}
 	return names
 }
@@ -222,17 +225,17 @@ func (c *census) neederOf(o *object) string {
 		return c.needs.granteeOf(o)
 	case c.isNeededAsDefault(o):
 		return c.needs.names[defaultClass]
-	case !o.isPassive() && !c.isExemptOfProxy(o): // routes do not refer to this kind by name
+	case !o.isPassive() && !c.isExemptOfProxy(o): // a route may name a passive kind, or an exempt kind of a proxy
 		return ""
 	case c.imposedOn(o).allowsAnyName(): // kustomizations may rename o in too many ways to try them all
-		return c.needs.grantees[somewhere] // so take any needer that makes routes; each is recorded under this key
+		return c.needs.grantees[pooled] // so take any needer that makes routes; each is recorded under this key
 	}
 	// Try each name and namespace that o may have once it is rendered, and the Traefik ID that the two make.
 	needer := ""
 	for _, name := range c.namesOf(o) {
 		for _, namespace := range c.namespacesOf(o) {
 			if namespace == anywhere {
-				namespace = somewhere // namespacesOf says anywhere for unknown; see the table at neededName
+				namespace = pooled // the namespace of o is unknown, so the words of all releases may name o
 			}
 			id := controllers.TraefikID(namespace, name) + "@"
 			needer = cmp.Or(needer, c.needs.namerOf(o.Ref.Kind, namespace, name), c.needs.namerOf(o.Ref.Kind, anywhere, id))

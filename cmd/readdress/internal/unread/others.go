@@ -170,7 +170,7 @@ func (c *census) counts(target cause.Ref) bool {
 	case c.hasUnseenRoutes && target.Name == "" && slices.Contains(workloadKinds, target.Kind): // a controller may come with them
 		return true
 	case isPassiveKind("", target.Kind): // the kustomization may generate it
-		isNamed := c.words[target.Name] || c.needs.namerOf(target.Kind, somewhere, target.Name) != ""
+		isNamed := c.words[target.Name] || c.needs.namerOf(target.Kind, pooled, target.Name) != ""
 		return isNamed && target.Name != "" || c.routeData()[target]
 	}
 	isKnown := target.Kind == "" || isHarmlessKind("", target.Kind) || survey.IsRead("", target.Kind)

@@ -52,7 +52,7 @@ func (x *Index) add(o *object) {
 		for _, target := range targets {
 			x.attached[target] = append(x.attached[target], o)
 		}
-	case o.configures != "", o.further, isControllers(o), ofProxy && (ref.Name == "default" || !slices.Contains(namedKinds, ref.Kind)):
+	case o.configures != "", o.isFurtherConfigMap, isControllers(o), ofProxy && (ref.Name == "default" || !slices.Contains(namedKinds, ref.Kind)):
 		x.global = append(x.global, o)
 		fallthrough
 	case ofProxy, ref.Kind == "Secret", ref.Kind == "ConfigMap":
@@ -112,9 +112,9 @@ func (x *Index) servicesIn(namespace, text string) (list []*object) {
 	return list
 }
 
-// mentioned returns the objects whose names are among the words of a text, in their order. Unless
+// objectsInText returns the objects whose names are among the words of a text, in their order. Unless
 // kind is empty, it returns only those of that kind.
-func (x *Index) mentioned(namespace, text, kind string) (list []*object) {
+func (x *Index) objectsInText(namespace, text, kind string) (list []*object) {
 	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`,;:="'`, r) }) {
 		spellings := []string{namespace + "/" + word, word}
 		if id, _, ok := strings.Cut(word, "@"); ok {
@@ -127,25 +127,25 @@ func (x *Index) mentioned(namespace, text, kind string) (list []*object) {
 	return slices.DeleteFunc(list, func(o *object) bool { return kind != "" && o.Ref.Kind != kind })
 }
 
-// namedBy returns the objects that the text of a field of o names.
-func (x *Index) namedBy(o *object, field, text string) []*object {
+// objectsOfField returns the objects that the text of a field of o names.
+func (x *Index) objectsOfField(o *object, field, text string) []*object {
 	switch lower := strings.ToLower(field); {
 	case o.configures != "":
-		return append(x.mentioned(o.Ref.Namespace, text, ""), x.servicesIn(o.Ref.Namespace, text)...)
+		return append(x.objectsInText(o.Ref.Namespace, text, ""), x.servicesIn(o.Ref.Namespace, text)...)
 	case strings.Contains(lower, "secret") && o.Ref.Kind != "Secret":
-		return x.mentioned(o.Ref.Namespace, text, "Secret")
+		return x.objectsInText(o.Ref.Namespace, text, "Secret")
 	case strings.HasSuffix(lower, "serverstransport"):
-		return x.mentioned(o.Ref.Namespace, text, "ServersTransport")
+		return x.objectsInText(o.Ref.Namespace, text, "ServersTransport")
 	case field == "spec.gatewayClassName":
-		return x.mentioned("", text, "GatewayClass")
+		return x.objectsInText("", text, "GatewayClass")
 	case !slices.Contains(ownKinds, o.Ref.Kind) && o.Ref.Kind != "Secret":
 		return x.servicesIn(o.Ref.Namespace, text)
 	}
 	return nil
 }
 
-// referred returns the objects that a reference with a name and perhaps a kind points to.
-func (x *Index) referred(o *object, field string, ref map[string]any) []*object {
+// objectsOfReference returns the objects that a reference with a name and perhaps a kind points to.
+func (x *Index) objectsOfReference(o *object, field string, ref map[string]any) []*object {
 	text := func(key string) string {
 		s, _ := ref[key].(string)
 		return s
@@ -162,5 +162,5 @@ func (x *Index) referred(o *object, field string, ref map[string]any) []*object 
 	default:
 		return x.servicesIn(namespace, "//"+text("name"))
 	}
-	return x.mentioned(namespace, text("name"), kind)
+	return x.objectsInText(namespace, text("name"), kind)
 }

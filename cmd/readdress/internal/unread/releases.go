@@ -24,7 +24,7 @@ func (h *holder) add(destinations []string, feedsRoute bool) {
 	h.feedsRoute = h.feedsRoute || feedsRoute
 }
 
-// holders has each of them under its namespace, and also under [somewhere].
+// holders has each of them under its namespace, and also under [pooled].
 type holders map[ingress.Source]*holder
 
 // at returns the holder of a key, which it adds if there is none.
@@ -63,7 +63,7 @@ func (c *census) findHolders() {
 		for _, source := range sourcesOfValues(o, values) {
 			feedsRoute := isAboutRoutes(source.targetPath)
 			c.holders.at(source.Source).add(namespaces, feedsRoute)
-			c.holders.at(sourceOf(source.Kind, somewhere, source.Name)).add(namespaces, feedsRoute)
+			c.holders.at(sourceOf(source.Kind, pooled, source.Name)).add(namespaces, feedsRoute)
 		}
 	}
 }
@@ -104,7 +104,7 @@ func (c *census) notePatch(text string) {
 	for _, word := range wordsIn(text) {
 		c.valuesFiles.add(word)
 		for _, kind := range []string{"ConfigMap", "Secret"} {
-			c.holders.at(sourceOf(kind, somewhere, word)).add([]string{anywhere}, false)
+			c.holders.at(sourceOf(kind, pooled, word)).add([]string{anywhere}, false)
 		}
 	}
 }

@@ -24,7 +24,8 @@ import (
 type Field struct {
 	Of   ingress.Source
 	Name string // the path in the object, an annotation, or a description
-	// Derived is set if the field repeats another one, to record an effect that involves several objects.
+	// Derived is set if the field repeats another one, to record an effect that involves several objects. For
+	// example, two Ingresses for one host disagree on an annotation, and the field has the value of the older one.
 	Derived bool
 	// Steps is set if the field records an order: Steps[0] of a Middleware or filter comes before Steps[1].
 	Steps [2]string
@@ -73,13 +74,13 @@ type Index struct {
 	objects  map[ingress.Source]*object
 	named    map[string][]*object // by each spelling of a reference, such as "shop/login" or "class nginx"
 	// attached are the policies that name an object, and the endpoints of a Service.
-	attached    map[ingress.Source][]*object
-	global      []*object               // the objects that concern every route, such as a controller's ConfigMap
-	routes      map[routeKey]*Route     // the cache of Index.Route
-	classless   map[ingress.Source]bool // the Ingresses that name no class
-	sections    map[section]bool        // the listeners, rules and ports to which a sectionName may refer
-	hasReleases bool                    // a controller has several ConfigMaps, as if it were installed twice
-	limited     map[string]string       // for each rate or connection limit, a digest of the paths that share it
+	attached         map[ingress.Source][]*object
+	global           []*object               // the objects that concern every route, such as a controller's ConfigMap
+	routes           map[routeKey]*Route     // the cache of Index.Route
+	classless        map[ingress.Source]bool // the Ingresses that name no class
+	sections         map[section]bool        // the listeners, rules and ports to which a sectionName may refer
+	isInstalledTwice bool                    // a controller has several ConfigMaps, as if it were installed twice
+	limited          map[string]string       // for each rate or connection limit, a digest of the paths that share it
 }
 
 // New returns the Index of c.
@@ -106,16 +107,16 @@ func New(c *engine.Config, harmless Harmless) *Index {
 	for dialect, m := range c.ConfigMaps() {
 		configures[sourceOf("ConfigMap", m.Namespace, m.Name)] = dialect
 	}
-	further := make(map[ingress.Source]bool)
+	isFurtherConfigMap := make(map[ingress.Source]bool)
 	for _, source := range c.FurtherConfigMaps() {
-		further[source], x.hasReleases = true, true
+		isFurtherConfigMap[source], x.isInstalledTwice = true, true
 	}
 	// Index the objects, and then what depends on several of them.
 	for _, o := range c.Set.Objects() {
 		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
 		next := &object{Object: o}
 		if next.isRead() {
-			next.configures, next.further = configures[source], further[source]
+			next.configures, next.isFurtherConfigMap = configures[source], isFurtherConfigMap[source]
 		}
 		x.add(next)
 	}
@@ -203,7 +204,7 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 	for _, o := range shared {
 		delete(ports, o)
 	}
-	// 4. Visit each object once, with shared as a queue that grows by the objects that they name in turn.
+	// 4. Visit each object once. From here on shared is a queue, which grows by the objects that each one names.
 	// x.winners is a rare addition: if two Ingresses for a host disagree on an annotation, it matters which is older.
 	seen := make(map[*object]bool)
 	shared, fields = append(shared, backends...), append(fields, x.winners()...)
@@ -270,11 +271,11 @@ const (
 )
 
 // visit adds the unread fields of o and of the objects that o names. rule is as in routeKey.
-// withExact is rare, and adds the exact fields too. It is set for a Middleware or TraefikService (reportedAtRoutes)
-// that an unread field names, because the routes may then show only a part of that object.
+// withExact is rare, and adds the exact fields too. If an unread field names a Middleware or TraefikService
+// (reportedAtRoutes), the routes may show only a part of that object, so all of its fields are listed.
 func (w *walker) visit(o *object, rule string, withExact bool) {
 	// Skip an object whose kind the user has declared harmless, unless it belongs to a proxy and so may restrict
-	// access. This is rare: it may get here because its name is also that of a backend.
+	// access. An exempt object is rarely visited. One way is that it happens to have the name of a backend.
 	if w.seen[o] || w.isExempt(o) && !matches(proxyGroups, o.Ref.Group) {
 		return
 	}
@@ -311,15 +312,15 @@ type object struct {
 	*manifests.Object
 	// The loader's problems may show that an annotation or field is read only in part (inexact), or that an
 	// annotation has no effect (idle).
-	inexact, idle  map[string]bool
-	configures     string            // the dialect whose ConfigMap it is, or ""
-	further        bool              // it is a second or later ConfigMap of a controller, so all of its keys are unread
-	unused         bool              // the loader has left it out, because it is rejected, repeated or encrypted
-	ofInstallation bool              // it belongs to the installation of a controller
-	isAttached     bool              // it is a policy or endpoints, and is compared together with its targets
-	exemptible     bool              // [Harmless] can exempt its kind
-	overBudget     bool              // it makes more routes than the loader allows, so all of its spec is unread
-	leaves         map[string][]leaf // by item of spec.rules, with the key "" for what is in none; made on demand
+	inexact, idle      map[string]bool
+	configures         string            // the dialect whose ConfigMap it is, or ""
+	isFurtherConfigMap bool              // it is a second or later ConfigMap of a controller, so all of its keys are unread
+	unused             bool              // the loader has left it out, because it is rejected, repeated or encrypted
+	ofInstallation     bool              // it belongs to the installation of a controller
+	isAttached         bool              // it is a policy or endpoints, and is compared together with its targets
+	exemptible         bool              // [Harmless] can exempt its kind
+	overBudget         bool              // it makes more routes than the loader allows, so all of its spec is unread
+	leaves             map[string][]leaf // by item of spec.rules, with the key "" for what is in none; made on demand
 }
 
 func sourceOf(kind, namespace, name string) ingress.Source {
