@@ -24,17 +24,17 @@ import (
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
-// Against returns the comparisons of source, which was loaded with read, and the HTTPRoutes of
-// edited. They excuse the same differences as [Options.Verify]. Run them, and then call [Result.Remark].
+// Against returns the comparisons of source and the HTTPRoutes of edited. They excuse the same differences as
+// [Options.Verify]. Run them, and then call [Result.Remark]. read has the options with which source was loaded.
 func Against(source, edited *engine.Config, read *engine.Options, target Target, mergeClasses bool) (*Result, diff.Parts, error) {
 	_, classes := classesOf(source)
 	if mergeClasses {
 		classes = nil
 	}
-	// Divide the source into parts, which needs a Gateway's name. Any will do, since nothing is written.
-	// In the example, the map gives public for edge-public. If the classes cannot be told apart, the map is nil and
-	// there is one part, of the class "". That part gets all Gateways, because a nil map gives "" for each.
+	// classOfGateway maps edge-public to public. If the classes cannot be told apart, the map is nil and there is
+	// one part, of the class "". That part gets all Gateways, because a nil map gives "" for each.
 	classOfGateway := classOfEach(edited, classes)
+	// newResult divides the source into the parts. It needs the name of a Gateway, which is never written.
 	opts := Options{Target: target, Verify: true, Gateway: Ref{Name: "any"}, MergeClasses: classOfGateway == nil}
 	for _, g := range edited.Objects.Gateways {
 		opts.Class = cmp.Or(opts.Class, Name(g.ClassName))
@@ -159,13 +159,13 @@ func (c *conversion) checkTwins() {
 }
 
 // checkGateways adds a gap unless the routes have one Gateway, because the comparison takes all for one address.
-// A series such as edge and edge-2 passes for one, unless a host is on both. One name in series means no gap.
+// A series such as edge and edge-2 passes for one if the files have several Gateways, and no host is on both.
 func (c *conversion) checkGateways() {
 	output := c.diff.B
 	if len(output.Objects.Gateways) == 0 {
 		c.result.remark("the Gateway is not among the files, so its listeners and certificates are not compared")
 	}
-	var series []string // the name of each parent without its number, so that edge and edge-2 count as one
+	var parentNames []string // there is a gap if this ends up with more than one distinct name
 	gatewayOfHost := make(map[string]string)
 	for _, r := range output.Objects.HTTPRoutes {
 		for _, p := range r.Parents {
@@ -173,21 +173,21 @@ func (c *conversion) checkGateways() {
 			for _, host := range r.Hostnames {
 				gatewayOfHost[host] = cmp.Or(gatewayOfHost[host], name)
 				if gatewayOfHost[host] != name { // a host on two Gateways: add both names with their numbers too
-					series = append(series, gatewayOfHost[host], name)
+					parentNames = append(parentNames, gatewayOfHost[host], name)
 				}
 			}
-			if len(output.Objects.Gateways) > 1 {
+			if len(output.Objects.Gateways) > 1 { // with fewer, the files cannot have a series, so the number stays
 				name = serial.ReplaceAllString(name, "")
 			}
-			series = append(series, name)
+			parentNames = append(parentNames, name)
 		}
 		if len(r.Parents) == 0 {
-			series = append(series, "none")
+			parentNames = append(parentNames, "none")
 		}
 	}
-	series = distinct(series)
-	if len(series) > 1 {
-		reason := fmt.Sprintf("the routes have different parents, such as %.128s and %.128s: attach them to one Gateway, or check who can reach each", series[0], series[1])
+	parentNames = distinct(parentNames)
+	if len(parentNames) > 1 {
+		reason := fmt.Sprintf("the routes have different parents, such as %.128s and %.128s: attach them to one Gateway, or check who can reach each", parentNames[0], parentNames[1])
 		c.diff.Gaps = append(c.diff.Gaps, diff.Gap{Reason: reason})
 	}
 }
