@@ -25,16 +25,16 @@ type Conversion struct {
 // excuse removes the excused fields from lost, which only A has, and from gained, which only B has. A field that
 // is kept prevents a proof. shared is set if the fields come from [unread.Index.Shared], and not from one route.
 //
-//	field of                                  only in A   only in B
-//	a shared Service or Secret of both sides  kept        kept, unless c.Writes
-//	any other Service or Secret               excused     excused
-//	a Gateway or GatewayClass                 excused     excused
-//	any other object                          excused     kept, unless c.Writes
+//	field of                                              only in A  only in B
+//	a Service or Secret that both have, if shared is set  kept       kept, unless c.Writes
+//	any other Service or Secret                           excused    excused
+//	a Gateway or GatewayClass                             excused    excused
+//	any other object                                      excused    kept, unless c.Writes
 func (c *Conversion) excuse(a, b *unread.Index, lost, gained []unread.Field, shared bool) (_, _ []unread.Field) {
 	isSharedByBoth := func(f unread.Field) bool { return shared && a.Has(f.Of) && b.Has(f.Of) }
 	isServiceOrSecret := func(f unread.Field) bool { return f.Of.Kind == "Service" || f.Of.Kind == "Secret" }
 	lost = slices.DeleteFunc(lost, func(f unread.Field) bool {
-		// Although excused, the lost fields of routes, and of ConfigMaps and Ingresses that B lacks, go to c.Lost.
+		// c.Lost gets every lost field of one route (!shared), and those of a ConfigMap or Ingress that B lacks.
 		if !isSharedByBoth(f) && (!shared || f.Of.Kind == "ConfigMap" || f.Of.Kind == "Ingress") {
 			c.Lost = append(c.Lost, f)
 		}

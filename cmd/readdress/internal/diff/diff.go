@@ -91,7 +91,7 @@ func New(a, b *engine.Config) *Diff {
 
 // Compare compares the answers to one request. It fails if the URL does not parse.
 func (d *Diff) Compare(r *engine.Request) error {
-	result, err := d.run(r)
+	result, err := d.askBoth(r)
 	if err != nil {
 		return err
 	}
@@ -148,7 +148,7 @@ func (d *Diff) mark(r result) {
 	}
 }
 
-func (d *Diff) run(r *engine.Request) (result, error) {
+func (d *Diff) askBoth(r *engine.Request) (result, error) {
 	u, err := r.Parse()
 	if err != nil {
 		return result{}, err
@@ -208,6 +208,6 @@ func (d *Diff) Reached(s *engine.Site) bool { return d.reached[s] }
 
 // Values returns what differs for a request of a group, on each side.
 func (d *Diff) Values(r *engine.Request) [2]string {
-	result, _ := d.run(r) // it was compared, so it parses
+	result, _ := d.askBoth(r) // it was compared, so it parses
 	return result.values
 }

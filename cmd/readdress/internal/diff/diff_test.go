@@ -113,7 +113,7 @@ func TestDifferences(t *testing.T) {
 				t.Errorf("difference %q for %d of %d requests, want %q", got, d.Different, d.Requests, c.want)
 			}
 			for _, g := range groups {
-				if way, err := d.run(new(d.Shorten(g))); err != nil || way.What != g.What {
+				if way, err := d.askBoth(new(d.Shorten(g))); err != nil || way.What != g.What {
 					t.Errorf("%s differs in %q, %v; the shortened request is of %q", g.Request.URL, way.What, err, g.What)
 				}
 			}

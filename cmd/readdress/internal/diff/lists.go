@@ -15,8 +15,8 @@ const (
 	maxSampledRules = 250 // of a file, that get requests at their edges
 
 	// The sample is smaller still if the analysis has a verdict.
-	rulesBesideVerdict    = 16
-	requestsBesideVerdict = 1000
+	rulesIfDecided    = 16
+	requestsIfDecided = 1000
 )
 
 func isLongList(c *engine.Config) bool {

@@ -63,7 +63,7 @@ func (d *Diff) hasCounterpart(other analysis.Difference) bool {
 func (p Parts) For(r *engine.Request) *Diff {
 	best := p[0]
 	for i := 0; i < len(p) && len(p) > 1; i++ {
-		switch result, _ := p[i].run(r); { // Compare reports the error
+		switch result, _ := p[i].askBoth(r); { // Compare reports the error
 		case result.What != "":
 			return p[i]
 		case result.A != nil && result.A.Entry.Source.Kind != ingress.KindController:

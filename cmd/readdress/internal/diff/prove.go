@@ -7,9 +7,9 @@ package diff
 // a request that shows this. What it cannot decide becomes a Gap, which is "sampled": generated requests look for
 // a difference there. Three methods send a request to both sides, and each does more than the one before:
 //
-//	d.run      returns how the answers differ
-//	d.reach    notes which sites the request has reached
-//	d.Compare  also counts the request, and records a difference
+//	d.askBoth      returns how the answers differ
+//	d.markReached  notes which sites the request has reached
+//	d.Compare      also counts the request, and records a difference
 //
 // Run compares only the routes. Listeners, unread fields and other objects are compared after it and may add
 // gaps, so Proved is final only then. CompareInput needs the pairs of sites that Run has reached.
@@ -47,13 +47,15 @@ func (d *Diff) Run(s Sample) error {
 	earlierGaps := len(d.Gaps) // the gaps from before the proof get no requests, which could not settle them
 	report := d.prove(s.Port)
 	// Choose the routes from which to generate requests: all, unless a case below takes a smaller copy of each side.
-	// The requests still run against the whole of d.A and d.B. runExample is for the analysis's own example requests.
-	toSampleA, toSampleB, runExample, n := d.A, d.B, d.reach, s.N
+	// The requests still run against the whole of d.A and d.B. n is their number, or 0 for enough.
+	// runExample sends the example requests that the analysis returns. They are counted only in the usual case,
+	// in which they may be the only requests.
+	toSampleA, toSampleB, runExample, n := d.A, d.B, d.markReached, s.N
 	switch {
 	case isLongList(toSampleA) || isLongList(toSampleB): // rare: too many rules to sample them all
 		rules := maxSampledRules
 		if s.N == 0 && report.Verdict != analysis.Undecided {
-			rules, n = rulesBesideVerdict, requestsBesideVerdict
+			rules, n = rulesIfDecided, requestsIfDecided
 		}
 		toSampleA, toSampleB = excerpt(toSampleA, toSampleB, rules), excerpt(toSampleB, toSampleA, rules)
 	case s.N == 0 && toSampleA.Rules == nil && toSampleB.Rules == nil: // the usual case: manifests, so only the gaps
@@ -64,7 +66,7 @@ func (d *Diff) Run(s Sample) error {
 			return err
 		}
 	}
-	if err := d.tryEachRule(s); err != nil {
+	if err := d.tryEachRule(s); err != nil { // only for a long list, whose sample has left rules out
 		return err
 	}
 	for _, example := range report.Examples {
@@ -75,12 +77,12 @@ func (d *Diff) Run(s Sample) error {
 	// Last, confirm each difference that the analysis has found, such as that for /api, by running its request.
 	for _, found := range report.Found {
 		r := engine.RequestOf(found.Request)
-		result, err := d.run(&r)
+		result, err := d.askBoth(&r)
 		// If the request shows no difference (What is empty), a doubt remains, unless a conversion excuses it.
 		if err == nil && result.What == "" && (d.Converted == nil || !d.Converted.Excuses(result.A, result.B)) {
 			d.Gaps = append(d.Gaps, Gap{Reason: "the two may differ for " + r.String()})
 		}
-		if err == nil && d.byWay[result.Way] == nil { // record it, unless another request has differed in the same way
+		if err == nil && d.byWay[result.Way] == nil { // record it, unless these sites have differed in this respect before
 			err = d.Compare(&r)
 		}
 		if err != nil {
@@ -167,8 +169,8 @@ func undecided(c *engine.Config, gaps []Gap) *engine.Config {
 	return &part
 }
 
-func (d *Diff) reach(r *engine.Request) error {
-	result, err := d.run(r)
+func (d *Diff) markReached(r *engine.Request) error {
+	result, err := d.askBoth(r)
 	d.mark(result)
 	return err
 }
@@ -217,7 +219,7 @@ func (d *Diff) addUncompared(port int) {
 func (d *Diff) ignore(s ingress.Setting, of, other *site.Route) bool {
 	ours, theirs := d.dialectOf(of), d.dialectOf(other)
 	switch {
-	case s.Default && (ours != theirs || s.Name == ingress.SettingVerbatim): // the default of Verbatim depends on -mode
+	case s.Default && (ours != theirs || s.Name == ingress.SettingVerbatim): // -mode varies Verbatim within a dialect
 		d.defaults[s.Name+" of "+ours] = true
 		return true
 	case s.Name == ingress.SettingPolicy && d.Converted == nil:

@@ -18,7 +18,7 @@ func (d *Diff) Shorten(g *Group) engine.Request {
 	r, tries := g.Request, 0
 	keeps := func(candidate engine.Request) bool {
 		tries++
-		got, err := d.run(&candidate)
+		got, err := d.askBoth(&candidate)
 		return err == nil && got.Way == g.Way
 	}
 	for again := true; again; {
