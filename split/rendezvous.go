@@ -14,7 +14,8 @@ import (
 
 // A target is a backend of positive weight, prepared for hashing. Its random number is
 // u = endMix(key ^ halfMixedID), where key stands for the hash. beginMix and endMix are the two halves of a
-// bit scrambler (hash.go). The first half is applied to each operand beforehand, to save work per backend.
+// bit scrambler (hash.go). Since beginMix(a^b) is beginMix(a)^beginMix(b), both operands have had their first
+// half already, which saves work per backend.
 // The shortcuts use endMixHigh, a cheaper endMix that gets only the top 31 bits of u right.
 type target struct {
 	halfMixedID uint64 // beginMix of member.hash
@@ -34,7 +35,9 @@ func newTargets(members []member) []target {
 
 // PickHash returns the backend for a hash, usually the [Hash] of a user or
 // session ID. The result depends only on the backends' names, their weights and
-// the salt, not on their order. A hash of 0 falls back to [Picker.Pick].
+// the salt. Their order matters only where names do not tell them apart: a backend
+// without a name is known by its index, and backends of one name by their order
+// among themselves. A hash of 0 falls back to [Picker.Pick].
 //
 // It uses weighted rendezvous hashing. When the weights change, a hash moves only to a backend
 // whose weight has grown relative to that of its old one. So changing one weight moves hashes
@@ -89,9 +92,9 @@ func clearWinner(targets []target, key uint64) int {
 // above the error. TestAClearLeadHasTheLowerScore checks that; run it if you change this, logBits or logIndex.
 const clearLead = 1 << 42
 
-// rendezvous returns the backend for hash h, or -1 if all are skipped. Scores are exponentially
-// distributed, so a backend has the lowest score/weight with a probability proportional to its weight.
-// The quotients are compared by cross-multiplying.
+// rendezvous returns the backend for hash h. skip, if it is not nil, excludes backends, as a retry does. The result
+// is -1 if it excludes all. Scores are exponentially distributed, so a backend has the lowest score/weight with a
+// probability proportional to its weight. The quotients are compared by cross-multiplying.
 //
 // After each backend, skipLosers drops those that cannot beat the best so far. So only about ln n of n
 // backends need the logarithm, and a call of skip.
