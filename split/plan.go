@@ -154,8 +154,8 @@ type divisor struct {
 }
 
 // newDivisor returns the divisor for n ≥ 2. magic is 2^(64+shift)/n, rounded up. For t < 2^63, the integer part
-// of t·magic/2^(64+shift) is the exact quotient, because rounding adds less than t/2^(64+shift) ≤ 1/2^(shift+1)
-// < 1/n.
+// of t·magic/2^(64+shift) is the exact quotient, because rounding adds at most
+// t/2^(64+shift) < 1/2^(shift+1) ≤ 1/n.
 func newDivisor(n uint64) divisor {
 	shift := bits.Len64(n-1) - 1
 	magic, rest := bits.Div64(1<<shift, 0, n)
