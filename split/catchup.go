@@ -65,7 +65,8 @@ func planCatchUp(weights []int64, total int64, lag []int64, picks int) []int32 {
 //
 // Each stage is only as long as all picks before it, because the weights may change again in its middle. A
 // backend that is 10 picks ahead is left out until a stage by whose end it has earned about 10 picks. That
-// stage begins half way there, when 5 of the lead are gone. So leads cannot add up over many changes.
+// stage begins half way there. So about half of a lead, or more, is worked off before the backend is picked
+// again, wherever the next change interrupts the plan. That keeps leads from adding up over many changes.
 func planStages(active []int32, weights []int64, total int64, lags []int64, picks uint64) []tree {
 	var stages []tree
 	for ; !closeTogether(lags) && len(stages) < maxStages; picks *= 2 {

@@ -66,14 +66,14 @@ func tijdeman(weights []int64, total int64, initialLags []int64) []int32 {
 	// enqueue computes the window of backend i's next turn. The backend joins ready if the turn is released
 	// by slot t, and otherwise waits for its release.
 	enqueue := func(i int32, t int64) {
-		// The deadline. key/weight is (deadline/total + maxUrgentLag)·d·lagUnit, which sorts as the deadlines
-		// do. Adding maxUrgentLag keeps an overdue key positive, and the factor d·lagUnit clears the fractions.
+		// The deadline: key = (received + 1 - 1/d - initial lag + weight·maxUrgentLag)·d·lagUnit, so key/weight sorts
+		// as the deadlines do. The last term keeps an overdue key positive, and d·lagUnit clears the fractions.
 		x := &turns[i]
 		w := uint64(weights[i])
 		x.key = (uint64(x.received+1)*d-1)*lagUnit + w*d*maxUrgentLag*lagUnit - uint64(min(initialLags[i], maxUrgentLag*lagUnit)*int64(d))
 		x.weight = w
-		// The release, which is 0 for a turn that is released from the start. idealPicks is the bracket in the
-		// formula for the release, also times d·lagUnit.
+		// The release, which is 0 for a turn that is released from the start.
+		// idealPicks is (received + 1/d - initial lag)·d·lagUnit.
 		slot := int64(0)
 		if idealPicks := int64((1+uint64(x.received)*d)*lagUnit) - initialLags[i]*int64(d); idealPicks > 0 {
 			hi, lo := bits.Mul64(uint64(total), uint64(idealPicks))
@@ -82,7 +82,7 @@ func tijdeman(weights []int64, total int64, initialLags []int64) []int32 {
 			if r != 0 {
 				slot++
 			}
-			slot = min(slot, total)
+			slot = min(slot, total) // even a backend that is far ahead must get its slots within this cycle
 		}
 		if slot <= t {
 			ready = pushTurn(turns, ready, i)

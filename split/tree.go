@@ -34,9 +34,9 @@ type node struct {
 // newTree returns the nodes of a Huffman tree over positive weights: it joins the two lightest subtrees until
 // one is left. So children precede their parents, and heavy leaves are near the root, where picks are fast.
 //
-// That shape also keeps a backend close to its share. Each node above it rounds by at most 1/2 pick, and a
-// leaf with a third of the weight on its side bears a third of that error. Towards the root, weights grow at
-// least as fast as the Fibonacci numbers, so the errors add up to less than
+// That shape also keeps a backend close to its share. Each node above it rounds by at most 1/2 pick. The leaves
+// of a child share that error by weight, so a leaf with a third of the child's weight bears a third of it.
+// Towards the root, weights grow at least as fast as the Fibonacci numbers, so the errors add up to less than
 // 1/2·(1/1 + 1/1 + 1/2 + 1/3 + 1/5 + …) = 1.68 picks, for any number of leaves.
 func newTree(weights []int64) []node {
 	n := len(weights)
@@ -76,12 +76,13 @@ func newTree(weights []int64) []node {
 }
 
 // balanceLags adjusts lags so that a cycle can start from them. Afterwards they sum to nearly 0, and no leaf
-// or subtree is more than 1/2 pick ahead. A subtree that is far ahead gets no picks for a while, and that
-// would starve a heavy backend in it whose light neighbors have the lead. TestBalanceLags checks both rules.
+// or subtree is more than 1/2 pick ahead. TestBalanceLags checks both rules. The second rule prevents starvation.
+// With the weights 1, 1, 2 and 4, the first three backends share a subtree. If the two lightest were far ahead, the
+// whole subtree would get no picks for a while, although the third backend is not ahead.
 //
-// Each round first shifts the lags by one amount so that they sum to 0, and then raises those that are too
-// far ahead. A lag that has been raised is not shifted again. With the weights 1, 1 and 8, the light
-// backends share a subtree:
+// Each round first shifts the lags by one amount so that they sum to 0. Then it raises the negative lags that are
+// too far ahead, which shortens their lead. A lag that has been raised is not shifted again. With the weights
+// 1, 1 and 8, the light backends share a subtree:
 //
 //	before   -0.5   -0.5   1    the subtree is 1 ahead
 //	raised   -0.25  -0.25  1    the subtree is 1/2 ahead, but the sum is 1/2
@@ -100,9 +101,9 @@ func balanceLags(nodes []node, lags []int64) {
 			}
 		}
 		if unraised == 0 || round == rounds {
-			// No further shift will bring the sum to 0. A cycle has no extra picks for a positive sum, and would
-			// take it from the backends by weight, so mostly from the heaviest. If the sum is large, it is better
-			// to start the cycle without lags.
+			// No further shift will bring the sum to 0. A positive sum means that more picks are owed than a cycle
+			// has. The backends would bear the shortfall by weight, so the heaviest would bear the most. If the sum
+			// is large, it is better to start the cycle without lags.
 			if sum > lagUnit/2 {
 				clear(lags)
 			}

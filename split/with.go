@@ -110,8 +110,8 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 		// Nobody is behind, as if a and b had had one pick each. A plain cycle is fair, from its first pick.
 		next.plan = newPlan(next.opts.Schedule, next.members, nil)
 		next.initialLags = lags // inactive backends may still have lags
-		// Without a history, begin at the old position or Options.Phase, so that replicas of a proxy do not pick in
-		// step. There is none if all active backends are new, or no earlier picker had two active ones (hadChoice).
+		// But the lags are also 0 if all active backends are new, or no earlier picker had two active ones (hadChoice).
+		// Then start as far into the cycle as p was, or at Options.Phase, so that replicas do not pick in step.
 		if !anyActiveIsOld || !p.hadChoice {
 			next.picks.Store(p.scaledPhase(t, next.cycle))
 		}
