@@ -152,8 +152,9 @@ type configForm struct {
 	Istiod, Pilot          *configForm
 }
 
-// configOutline tells package rewriteyaml which keys a Config is read from, so that it checks only those.
-// With(inner, keys...) adds keys whose values have the outline inner. A nil inner checks the whole value.
+// configOutline lists the keys that a Config is read from. If package rewriteyaml decodes the file, it gets the
+// outline through yamlread.Read, and checks only those keys. With(inner, keys...) returns a copy with further keys,
+// whose values have the outline inner. A nil inner checks the whole value.
 // Apart from the settings themselves, the top level has these ways to a meshConfig:
 //
 //	meshConfig, pilot.meshConfig                 the values of Istio's Helm chart

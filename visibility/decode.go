@@ -184,7 +184,7 @@ func (d *decoder) document(data []byte) *Config {
 	}
 	if c == nil && d.exportTo == nil {
 		d.rejectConfigMaps(top)
-		d.rejectOtherSections("", top, maxSections)
+		d.rejectOtherSections("", top, maxSectionDepth)
 	}
 	return c
 }

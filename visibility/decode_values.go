@@ -9,9 +9,9 @@ package visibility
 //	  meshConfig: {...}
 //	  pilot: {meshConfig: {...}}  merged over the line above
 //
-// Two settings of a meshConfig (fieldMesh) matter, and either may be absent. So d.mesh, which reads one meshConfig,
-// has two results, as do the methods here. They return serviceEntryVisibility (fieldVisibility) as a Config or nil,
-// and leave defaultServiceExportTo (fieldExportTo) in d.exportTo.
+// Two settings of a meshConfig (fieldMesh) matter, and either may be absent. d.mesh, which reads one meshConfig,
+// returns serviceEntryVisibility (fieldVisibility) as a Config or nil. As a side effect, it stores
+// defaultServiceExportTo (fieldExportTo) in d.exportTo. The methods here that return a Config do the same.
 //
 // A member is one key of a JSON object with its value. A path, such as "istiod.pilot", only serves error messages.
 
@@ -54,7 +54,7 @@ func hasMesh(section jsonread.Value, depth int) bool {
 // so settings both at the top and inside istiod have to be equal.
 func (d *decoder) values(top []member) *Config {
 	atTop := d.chart("", top)
-	exportToAtTop := d.exportTo // the second result, which the next call of chart would overwrite
+	exportToAtTop := d.exportTo // the next call of chart would overwrite it
 	d.exportTo = nil
 	inIstiod := d.chart(fieldIstiod, d.nestedMembers("", top, fieldIstiod))
 	switch {
@@ -119,8 +119,8 @@ func hasField(fields []member, name string) bool {
 	return slices.ContainsFunc(fields, func(m member) bool { return m.hasName(name) })
 }
 
-// maxSections is how deep a meshConfig is looked for. Each level reads its text again.
-const maxSections = 4
+// maxSectionDepth is how deep a meshConfig is looked for. Each level reads its text again.
+const maxSectionDepth = 4
 
 // rejectOtherSections records an error for the visibility settings of each meshConfig below fields that is in
 // none of the four places, such as that of a subchart with an alias. It is called only if the document has no

@@ -121,7 +121,7 @@ func diffAddress(p netip.Prefix, indexes [2]*Index, changedOwnersOf map[netip.Pr
 	return groupChanges(name, c.specialClients(), c.changed)
 }
 
-// changedOwners returns the namespaces that gain or lose an entry of their own for p.
+// changedOwners returns the namespaces that gain or lose their own entry for p: one that is in that very namespace.
 func changedOwners(p netip.Prefix, indexes [2]*Index) []string {
 	var own [2]map[string]bool
 	for i, x := range indexes {
@@ -217,8 +217,8 @@ func (c *comparison) resolve(client string) (o outcome, exact bool) {
 	return outcome{before, after}, exactBefore || exactAfter
 }
 
-// changed is like resolve, but its second result is true only if the two entries also differ. Diff then lists the
-// outcome under this name. If both entries come from wider views, it is listed under a wider name instead.
+// changed is like resolve, but here the result exact means two things: an entry comes from an exact view, and the two
+// entries differ. Diff then lists the outcome under this name. If both come from wider views, a wider name lists it.
 func (c *comparison) changed(client string) (o outcome, exact bool) {
 	o, exact = c.resolve(client)
 	return o, exact && o.before != o.after
@@ -257,10 +257,10 @@ func (c *comparison) specialClients() map[string]bool {
 		return set // the other clients use wider views both times, so their changes are listed under a wider name
 	}
 	o, _ := c.resolve(defaultClient)
-	// The overrides of the wider views matter if defaultClient sees a change that they can alter:
-	//   - Left of the ||, only one index has a canonical entry. That is the example, in which b has a fallback.
-	//   - Right of it, the entry of a prefix such as 10.1.0.0/16 is replaced. A client that has its own 10.0.0.0/8
-	//     uses neither the old entry nor the new one.
+	// The overrides of the wider views matter if defaultClient sees a change that they can alter. There are two cases:
+	//   - Only one index has a canonical entry. That is the example, in which b has a fallback.
+	//   - The name is a prefix such as 10.1.0.0/16 (changedWiderOwners is not nil), and its canonical entry is
+	//     replaced. A client that has its own 10.0.0.0/8 uses neither the old entry nor the new one.
 	if c.probes[0].hasCanonical() != c.probes[1].hasCanonical() || c.changedWiderOwners != nil && o.before != o.after {
 		for _, p := range c.probes {
 			if p.hasCanonical() && c.changedWiderOwners == nil {
