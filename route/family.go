@@ -18,7 +18,7 @@ package route
 
 import "slices"
 
-// A family joins the records that share a host and a path, and in which at least one route has conditions.
+// A family joins records that share a host and a path. Each of them has at least one route with conditions.
 type family struct {
 	members []member // the routes with their conditions, in order of precedence
 	records []uint32 // for each member, the index of its record
@@ -45,7 +45,7 @@ func (x *index) findFamilies() {
 		}
 		byPath := map[record][]uint32{}
 		for at := first; at < end; at++ {
-			if r := x.records[at]; r.target&hasMembers != 0 { // the record has conditions
+			if r := x.records[at]; r.target&hasMembers != 0 { // at least one route of the record has conditions
 				r.target = 0 // what is left of this copy identifies the path and its type
 				byPath[r] = append(byPath[r], at)
 			}
@@ -98,7 +98,7 @@ func (x *index) chooseAt(m *matchCursor, at uint32, req *request) (int32, error)
 		return x.chooseRoute(x.records[at].target, req)
 	}
 	i, err := x.chooseMember(f.members, f.index, req)
-	if i >= 0 && f.records[i] <= m.held.record { // another family may hold an earlier route already
+	if i >= 0 && f.records[i] <= m.held.record { // if another family's route is held, the earlier record wins
 		m.held = heldRoute{f.records[i], int32(f.members[i].route), err}
 	}
 	return -1, nil

@@ -27,11 +27,9 @@ import (
 const noRecord = math.MaxUint32
 
 // A mergedHost holds the indexes of a host's templates and regular expressions. Its literal paths are in a hash
-// table, the pathTable, whose entries are called cells. A path has one cell, but a record for each priority:
-//
-//	cell of /users  ->  list of records {2}  ->  record 2  ->  its route
-//
-// The first and the last arrow are both fields named target, of the cell and of the record.
+// table, the pathTable, whose entries are called cells. A path has one cell, but a record for each priority.
+// So the target of a cell is the position in x.lists of a list of records, such as {2} for /users. The target of a
+// record is its route or, with the flag hasMembers, a list of its routes and their conditions.
 type mergedHost struct {
 	expressions   expressionIndex
 	templates     uint32 // the root of their tree, or 0
@@ -55,7 +53,7 @@ func (x *index) isMerged(h int32) bool {
 		return true
 	}
 	// What remains is a large host on which the longest match can lose, to a RegexFirst or to a higher priority.
-	// Only the records before regexTail count. The rest are of type Regex, and are tried last in any case.
+	// regexTail is the first of the host's trailing Regex records. They do not count, since they are tried last anyway.
 	host := &x.hosts[h]
 	return host.regexTail-host.first > fewRecords && (count[RegexFirst] > 0 || x.priority(host.first) != x.priority(host.regexTail-1))
 }
@@ -93,7 +91,7 @@ func (x *index) indexMerged(pt *pathTable, h int32, filters filterCache) {
 	// Give each literal path a cell in pt, with the list of its records.
 	key := func(at uint32) uint64 {
 		r := &x.records[at]
-		return pathKey(r.path, r.pathType(), int(r.sizeAndType>>typeBits))
+		return pathKey(r.path, r.pathType(), int(r.sizeAndType>>typeBits)) // the last is the length of the path
 	}
 	slices.SortFunc(literals, func(a, b uint32) int { // descending keys put / before /users, as addCell requires
 		return cmp.Or(cmp.Compare(key(b), key(a)), cmp.Compare(a, b))

@@ -113,10 +113,10 @@ func (b *builder) numberTemplates() (hasTies bool) {
 		}
 	}
 	slices.SortFunc(templates, func(p, q template) int { return bytes.Compare(p.precedence, q.precedence) })
-	rank := uint64(0)
+	rank := uint64(0) // the place of the current template
 	for i, t := range templates {
 		switch {
-		case i == 0 || t.path == templates[i-1].path: // the same template, apart from names
+		case i == 0 || t.path == templates[i-1].path: // the same template: it is stored once, without its names
 		case bytes.Equal(t.precedence, templates[i-1].precedence):
 			hasTies = true
 		default:
@@ -164,8 +164,8 @@ func (c *conditions) compare(d *conditions) int {
 	return slices.Compare(b[:], a[:])
 }
 
-// rank returns the numbers that decide between conditions, the most important first. Higher ones win, so a
-// route that asks for a method beats one that only tests headers.
+// rank returns the numbers that decide between conditions, the most important first. Unlike in the rank of a
+// path, higher numbers win. So a route that asks for a method beats one that only tests headers.
 func (c *conditions) rank() [5]int {
 	return [5]int{min(len(c.scheme), 1), min(len(c.methods), 1), len(c.headers), len(c.cookies), len(c.query)}
 }

@@ -66,8 +66,8 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 	return ei
 }
 
-// newPass returns the settings for a pass over all expressions; Before is the end of their range. On a short path,
-// the filter may stop early and yield a doubtful candidate, because running it is as fast as reading on. On a
+// newPass returns the settings for a pass. Pass.Before limits it to the first so many expressions, here all. On a short
+// path, the filter may stop early and yield a doubtful candidate, because running it is as fast as reading on. On a
 // long path, that run could exceed its budget and refuse the request, so a Thorough pass rules out all it can.
 func (ei *expressionIndex) newPass(path string, steps int) automata.Pass {
 	return automata.Pass{Before: len(ei.records), Thorough: len(path) >= ei.longPathBytes, Steps: steps}
@@ -108,7 +108,8 @@ func (x *index) mergeExpressions(m *matchCursor, req *request) (route int32, err
 }
 
 // chooseUpTo tries the records of m that precede the record at, and then the expression of that record.
-// useFilter lets the expression try a filter of its own, which is futile if that of the host has given up.
+// Besides the host's filter, there is one for each expression alone (budget.rulesOut). useFilter allows that
+// second filter, which is futile if the host's has given up.
 func (x *index) chooseUpTo(m *matchCursor, at uint32, req *request, useFilter bool) (int32, error) {
 	route, err := x.chooseBefore(m, at, req)
 	if route >= 0 {

@@ -71,8 +71,8 @@ type span struct {
 	precise bool     // the pattern matches every path of the span
 }
 
-// spanOf returns the span of a path's regular expression. e has a Shape if it is literal text with a
-// well-known tail, and the span is then precise.
+// spanOf returns the span of a path's regular expression. e has a Shape if it is literal text, followed by nothing
+// or by a well-known tail such as .* or (/|$). The span is then precise, unless the text is no plain path.
 func spanOf(e *regex.Expr) span {
 	shape, ok := e.Shape()
 	if !ok || !regex.IsPlainPath(shape.Prefix) { // /a/[0-9]+: only the beginning /a/ is known
@@ -85,7 +85,7 @@ func spanOf(e *regex.Expr) span {
 	case shape.Tail == regex.NoTail && shape.End: // /a$
 		s.kind = Exact
 	case shape.Tail == regex.BoundaryTail, shape.Tail == regex.SegmentTail, shape.Tail == regex.SubpathTail && shape.End:
-		s.kind = Prefix // /a(/|$), /a(/|$).* or /a(/.*)?$
+		s.kind = Prefix // in the order of the three tails: /a(/|$), /a(/|$).* and /a(/.*)?$
 	}
 	return s
 }
@@ -150,8 +150,8 @@ func (x *index) covers(outer, inner *record) bool {
 }
 
 // templateCovers reports whether the template with the given outline provably matches every path of inner.
-// It tests the shortest of those paths. If inner is a template too, its marks stay in that path, where only a
-// parameter can match them. So /a/{x} covers /a/{y}.png, but not the reverse.
+// It tests the shortest of those paths. If inner is a template too, the marks of its parameters count as bytes of
+// that path. Only a parameter of the outline can match them. So /a/{x} covers /a/{y}.png, but not the reverse.
 func (x *index) templateCovers(outline string, inner *record) bool {
 	s := x.span(inner)
 	shortest, open := s.text, s.kind != Exact

@@ -3,9 +3,9 @@ package route
 // Matching mixed segments, which have both text and parameters, such as report-{x}.json.
 //
 // The tree of templates (template_tree.go) matches a path up to the segment's first parameter: report-. The
-// rest of the segment, with {} for each parameter, is its form: {}.json. Many forms may start at one place. To
-// avoid trying each, addMixedSegments builds a suffix tree of their last texts, which follow their last
-// parameters. searchSuffixTree walks that tree while it reads the request's segment backwards. Each node skips
+// rest of the segment, with {} for each parameter, is its form: {}.json. What follows the last parameter is its
+// last text: .json. Many forms may start at one place. To avoid trying each, addMixedSegments builds a suffix tree of
+// their last texts. searchSuffixTree walks that tree while it reads the request's segment backwards. Each node skips
 // size bytes from the end, and the byte before those chooses a child. For {}.json, {}.geojson and {}.xml:
 //
 //	size 0 ─┬─ l ─ size 4, {}.xml
@@ -49,7 +49,8 @@ func (x *index) addMixedSegments(records []uint32, depth int) uint32 {
 		rest := x.pathOf(&x.records[at])[depth:]
 		return rest[:indexOrLen(rest, '/')]
 	}
-	// Group the templates by form. They need a new sort, because {}a-b comes between {}a and {}a/b.
+	// Group the templates by form. They need a new sort, because in the order of whole outlines, {}a-b
+	// separates {}a from {}a/b, although those two have the same form.
 	slices.SortStableFunc(records, func(a, b uint32) int { return strings.Compare(formOf(a), formOf(b)) })
 	var sorted []reversedForm
 	for same := range runs(records, func(a, b uint32) bool { return formOf(a) == formOf(b) }) {
@@ -91,6 +92,7 @@ func (x *index) addSuffixTree(sorted []reversedForm, size int) uint32 {
 
 // searchSuffixTree matches s.padded[pos:end], the rest of the request's segment, against the forms at and
 // below the node id. For each form that matches, the search s goes on with the next segment of the path.
+// s.padded is the request's path, with spare bytes at its end.
 func (x *index) searchSuffixTree(s *treeSearch, id uint32, pos, end int) {
 	for id != 0 {
 		e := &x.suffixNodes[id]

@@ -54,8 +54,9 @@ func (s *routeSet) resolve(u *rewrite.URL, r route.Request) (match, error) {
 		return m, nil
 	}
 	withSlash, err := s.find(s.lookUp, u, u.Path+"/", r)
-	// Rare: the RegexFirst /[a-z]+/$ wins for /admin/. An expression causes no redirect, so look for a directory
-	// behind it. That is not needed if the same expression has won for /admin too, and so serves the request.
+	// Rare: the RegexFirst /[a-z]+/$ wins for /admin/. An expression causes no redirect, but it may have outranked
+	// a directory, so look again among the directories alone. That is not needed if the same expression has won for
+	// /admin too, and so serves the request.
 	if e := withSlash.endpoint; e != nil && e != m.endpoint && isExpression(e.pattern.Type) {
 		withSlash, err = s.find(s.lookUpDirectory, u, withSlash.path, r)
 	}
@@ -85,7 +86,8 @@ func (s *routeSet) find(lookUp inroute.Finder[*endpoint], u *rewrite.URL, path s
 		return best, err
 	}
 	for _, group := range s.spellings {
-		plain := plainSpelling(path, group.kept) // segments such as {user}@{host} must see the path undecoded
+		// Decode all segments but those at the positions in kept, where the routes have one such as {user}@{host}.
+		plain := plainSpelling(path, group.kept)
 		e, otherMethods, err := group.lookUp(u.Scheme, u.Host, plain, u.RawQuery, r)
 		if err != nil {
 			return match{}, err
