@@ -69,7 +69,7 @@ func (c *checker) foreignValue(written *yaml.Node, t reflect.Type, methods []for
 			c.faults = c.faults[:start]
 		}
 		// The method's error is left out if a fault of the value explains it already, as for {maxConns: many}. An
-		// unknown key explains nothing: that fault is dropped later if a visibility.Config reads the same mapping.
+		// unknown key does not count, because trial.attempt may yet drop that fault, and then nothing would be reported.
 		isExplained := slices.ContainsFunc(c.faults[start:], func(f fault) bool { return !f.isUnknownKey })
 		switch {
 		case isSame:
@@ -104,13 +104,13 @@ func (m foreignMethod) takesNode() bool {
 // agrees reports whether m gives the value that package yaml makes of the checked node. If not, err is the reason
 // for which m refuses the value, or nil if m accepts the value but changes it. Each row is one return, in order:
 //
-//	   m knows   file has  call with checked  call with written  result
-//	1  maxconns  5         gives 5            not made           agrees
-//	2  either    0         refuses 0          not made           refuses 0
-//	3  maxConns  5         refuses 0          gives 5            agrees
-//	4  maxconns  5         gives 5, and more  refuses 0          changes the value, say by adding a default
-//	5  maxconns  500       refuses 500        refuses 0          refuses 500
-//	6  maxConns  500       refuses 0          refuses 500        refuses 500
+//	   m knows   file has  call with checked           call with written  result
+//	1  maxconns  5         gives 5                     not made           agrees
+//	2  either    0         refuses 0                   not made           refuses 0
+//	3  maxConns  5         refuses 0                   gives 5            agrees
+//	4  maxconns  5         gives 5 and sets a default  refuses 0          changes the value
+//	5  maxconns  500       refuses 500                 refuses 0          refuses 500
+//	6  maxConns  500       refuses 0                   refuses 500        refuses 500
 //
 // Only rows 1 and 3 accept the file. Rows 4 to 6 merely pick the message, which must not blame a 0 that nobody wrote.
 func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err error) {
@@ -121,7 +121,8 @@ func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err err
 		return true, nil
 	}
 	withKeySkipped := m.decodeWithoutMethod(written) // package yaml skips maxConns, so this has MaxConns 0
-	// Row 2: the spelling makes no difference, so the error is real. A second call might skip the key and miss it.
+	// Row 2: both nodes give the same value, so the refused 0 is really in the file. A second call could hide the
+	// error: a method that checks maxconns only if that key is present would skip maxConns, and succeed.
 	if checkedErr != nil && isWanted(withKeySkipped) {
 		return false, checkedErr
 	}
@@ -134,7 +135,7 @@ func (m foreignMethod) agrees(written, checked *yaml.Node) (isSame bool, err err
 	if acceptsButChanges {
 		return false, nil
 	}
-	// Row 5 has two signs: the first call has stored the 500, or err is what m says about a 0.
+	// Row 5 has two signs: the first call stored the 500 before it failed, or err is what m says about a 0.
 	if err != nil && (isWanted(checkedResult) || m.repeatsError(err, withKeySkipped, checked)) {
 		return false, checkedErr
 	}

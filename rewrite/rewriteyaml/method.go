@@ -34,7 +34,7 @@ type trial struct {
 
 	// These two serve only the special cases in attempt. "Our" methods and types are those of this module.
 	hasRunOurMethod bool // the method is ours, or has called one of ours
-	isHandWritten   bool // our method can tell that the node is not the output of yaml.Marshal
+	isHandWritten   bool // by the outline of our method, the node cannot be the output of yaml.Marshal
 }
 
 // A failure is an attempt that has returned an error, with the faults that explain it.
@@ -91,9 +91,9 @@ func (tr *trial) faultsBehind(err error) []fault {
 // attempt is the function that the method gets in place of that of package yaml. It checks the node against the
 // type of target, decodes it, and fails on an unknown key. The example needs neither of the two special cases.
 func (tr *trial) attempt(target any) error {
-	// A nil target has no type to check. Special case 1: for a key that it does not know, such as sendprefix, our
-	// method tries again with a plain struct, as yaml.Marshal writes it. In a node written by hand, that key is a
-	// misspelling of send_prefix, so this attempt has to fail.
+	// Special case 1: an ingress.Entry has two spellings: send_prefix by hand, and sendprefix as yaml.Marshal writes
+	// it. For the second, our method tries again with a plain struct. In a node written by hand, sendprefix is a
+	// mistake, so that attempt has to fail. A nil target fails too, because it has no type to check.
 	if target == nil || tr.isHandWritten && isOurStruct(reflect.TypeOf(target)) {
 		return errors.ErrUnsupported
 	}
@@ -102,7 +102,7 @@ func (tr *trial) attempt(target any) error {
 	tr.attempts++
 	found := c.takeFaults(start) // held back for now
 	// Special case 2: our methods find unknown keys themselves, so those do not fail the attempt. The same goes for
-	// a method that calls m.config.UnmarshalYAML(unmarshal), which is ours, and then unmarshal(&m.own). Each of the
+	// a caller's method that passes its function to one of ours, and then decodes fields of its own. Each of the
 	// two readers meets the other's keys, so hasSharedKeys notes that they share the mapping.
 	if tr.hasRunOurMethod {
 		sharesKeys := !isOurStruct(reflect.TypeOf(target)) && slices.ContainsFunc(found, isUnknownKey)

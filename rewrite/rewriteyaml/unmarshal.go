@@ -23,12 +23,14 @@ import (
 //
 // A sound file gives the result of yaml.v3, including your struct's tags, anchors, merge keys, and the defaults
 // that v already has. In addition, the key of a field may have any letter case, as in allowedHosts or exportTo.
-// The kinds of an entry's policies and the keys of a visibility.Config keep their exact case. Write a Config's
-// defaultVisibility in the file, because its defaults in v survive only with the keys that yaml.Marshal writes.
 //
 // The result differs only where yaml.v3 would lose a key. A mapping's own key overrides a merged one, even in
 // another letter case. And a key that names a field of this module's structs, whatever its letter case, goes to
 // that field and not to an inline map.
+//
+// The keys of a visibility.Config keep their exact case, as do the kinds of the policies of an ingress.Entry. The
+// defaults that v has for a Config survive only in a file with the lower-case keys that yaml.Marshal writes, so
+// write its defaultVisibility in the file.
 //
 // Most programs can stop reading after "Your own types". The last two sections are for rare kinds of UnmarshalYAML.
 //
@@ -119,9 +121,9 @@ import (
 // learn what the method decodes, Unmarshal first calls it on a zero value, so it must have no other effects.
 //
 // That call misses whatever the method decodes only with your defaults. Take a method that decodes the settings of
-// a plugin only if your defaults list the plugin. If it otherwise skips them, an unknown key in them can be lost. If
-// it otherwise fails, only unknown and repeated keys are refused in them, and unknown keys can still be lost if the
-// file also has one of these:
+// a plugin only if your defaults list the plugin. Without those defaults, the method either skips the settings or
+// fails. If it skips them, an unknown key in them can be lost. If it fails, only unknown and repeated keys are refused
+// in them, and unknown keys can still be lost if the file also has one of these:
 //
 //   - A mapping from which two readers take their keys. Those can be a struct and its inline struct that has
 //     UnmarshalYAML(*yaml.Node), or the UnmarshalYAML of a visibility.Config and a method that calls it first.
@@ -154,9 +156,9 @@ func Unmarshal(data []byte, v any) error {
 		return c.err()
 	}
 	// Step 4: let package yaml decode that copy into v, which is untouched so far. locate adds a line to an error.
-	// Most files take the last line. The rest is for an UnmarshalYAML that takes a function, and may now decode more
-	// than step 3 has seen, as the plugin's settings above. KnownFields refuses unknown keys there, but would also
-	// make two readers of one mapping (hasSharedKeys) refuse each other's keys.
+	// Most files need only the plain decode at the end. The rest is for an UnmarshalYAML that takes a function, and may
+	// now decode more than step 3 has seen, as the plugin's settings above. KnownFields refuses unknown keys there, but
+	// would also make two readers of one mapping (hasSharedKeys) refuse each other's keys.
 	gainsFromKnownFields := c.hasFailedTrial && !c.hasSharedKeys
 	if c.needsKnownFields || gainsFromKnownFields {
 		return c.locate(decodeKnownFields(file.Text, index, &substitution{checked.Content[0], v}))
