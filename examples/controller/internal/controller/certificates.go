@@ -6,8 +6,8 @@ package controller
 //
 //  1. loadCertificates parses the Secrets, and adds the offers to b.certificates. With -host-owners it adds them
 //     to b.byNamespace, so that only the namespace that owns a host can give it a certificate.
-//  2. The routes are compiled, which calls hasCertificate. That tells who owns each host (b.owner), which hosts
-//     ingress-nginx's Ingresses have (b.hosts), and which of those have spec.tls (secured).
+//  2. The routes are compiled, which calls hasCertificate. Compiling finds out who owns each host (b.owner), which
+//     hosts ingress-nginx's Ingresses have (b.hosts), and which of those have spec.tls (secured).
 //  3. chooseCertificates gives each secured host the certificate that ingress-nginx would choose.
 //  4. The check functions report problems. Only then is the self-signed default of -drop-in added, so that
 //     they can tell a host without a certificate from one with a wrong certificate.
@@ -55,7 +55,8 @@ func (c *controller) loadCertificates(b *ingressBuild, objects *dialects.Objects
 			b.addCertificate(offer.Of.Namespace, certificate, offer.Hosts...)
 		}
 	}
-	b.certificates.Add("", c.loadCertificate(b, parseKey(secrets, c.Namespace, c.DefaultCertificate), c.DefaultCertificate)) // the default
+	// A flag names the default, and not an object, so its errors are reported on the Secret itself.
+	b.certificates.Add("", c.loadCertificate(b, parseKey(secrets, c.Namespace, c.DefaultCertificate), c.DefaultCertificate))
 }
 
 // chooseCertificates applies ingress-nginx's rule to the hosts that have no certificate yet: the first Secret
@@ -159,7 +160,8 @@ func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 			switch served := b.certificateFor(host); {
 			case sni.Covers(served, host), item.Secret != "" && own == nil: // all is well, or the Secret has its own error
 			case b.hosts[host] == nil && served == b.certificates.Lookup("") && sni.Covers(own, host):
-				// The Secret is right, but no rule has the host, and ingress-nginx chooses certificates only for rules.
+				// The Secret is right, but the host gets the default, which Lookup("") returns. That is because no rule
+				// has the host, and ingress-nginx chooses certificates only for rules.
 			case served == nil && own == nil:
 				b.errorf(in.Source(), codeCertificate, "there is no certificate for %s: write secretName, or start the controller with -default-certificate", host)
 			default:

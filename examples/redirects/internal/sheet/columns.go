@@ -100,7 +100,7 @@ func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	namesAgree := pointsTo(fromName, oldAddress) && pointsTo(toName, newAddress)
 	switch {
 	case !oldComesSecond || namesAgree: // as in "New URL,URL", where each name means or suggests its address
-	case !namesConflict(fromName, toName) && s.leadsFromPathsToURLs(from, to): // as "Destination URL,Short link" may
+	case !namesConflict(fromName, toName) && s.leadsFromPathsToURLs(from, to): // as in "Destination URL,Short link"
 		log.Printf("warning: line %d: the header is unclear, so the old address is taken from %s, "+
 			"because it has paths and %s has full URLs: write from and to", s.header.line, s.describe(from), s.describe(to))
 	default: // as in "Target URL,Redirect", where both names point to the new address
@@ -228,17 +228,17 @@ func (s sheet) likeliest(m meaning, candidates []int) int {
 }
 
 // isInDoubt reports whether, by the header, the address m (old or new) may be in one of the further columns
-// instead of the chosen column. The cases ask in turn which name points to m.
+// instead of the chosen column. The first case whose function returns m decides.
 func (s sheet) isInDoubt(column int, m meaning, further []int) bool {
 	name := s.header.cell(column)
 	return slices.ContainsFunc(further, func(other int) bool {
 		rival := s.header.cell(other)
 		switch m {
-		case suggestedBy(rival): // a rival "URL" beside a chosen "Source", which may be the page with the link
+		case suggestedBy(rival): // the chosen "Source" may be the page with the link, and the rival "URL" the old address
 			return true
 		case meaningOf(name): // the chosen column is clearly named
 			return false
-		case suggestedBy(name): // "Page" is no clearer than a rival such as "Current URL"
+		case suggestedBy(name): // "Page" is no clearer than a rival with a noun, as "Current URL", except "Linked from"
 			return nouns.MatchString(strings.ToLower(rival)) && !referrer.MatchString(rival)
 		}
 		return true

@@ -3,7 +3,7 @@ package sheet
 // This file tells comments from rows that merely begin with "#". The line "#12,/old,/new" is a comment under the
 // header "from,to". Under "id,from,to" it is a redirect, and #12 is its "label". So the columns decide, yet comments
 // must not influence the choice of the columns. Hence there are two passes. setCommentsAside guesses, and hides most
-// likely comments from that choice. Once the columns are known, settleComments asks isComment about every line:
+// of the likely comments from that choice. Once the columns are known, settleComments asks isComment about each line:
 //
 //	line            isLikelyComment  isAlwaysComment  mayHaveLabel  isComment under "id,from,to"
 //	# a remark      yes              yes              no            yes
@@ -22,7 +22,8 @@ import (
 func (r row) startsWithHash() bool { return strings.HasPrefix(r.cell(0), "#") }
 
 // isLikelyComment is the guess: r begins with "#", and that is not plainly a label, as in "#12,/old,/new", or
-// the title of the labels, as in "#,from,to". A first cell with a slash, such as #N/A, may be an address instead.
+// the title of the labels, as in "#,from,to". A first cell with a slash may be an address that is commented out,
+// so even #N/A is a likely comment.
 func (r row) isLikelyComment() bool {
 	first := r.cell(0)
 	isNumbering := first == "#" && r.count(isFilled) > 2
