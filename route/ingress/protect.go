@@ -23,8 +23,9 @@ import (
 //
 // Two kinds of guarded path are in no routing table, and so are listed in Translation.Outside. A host is
 // refused if the route budget does not cover it (protect_refused.go). A path is unserved if, for example, its
-// object was rejected (protect_unserved.go). In all these files, g is a protected route (a guard, for short),
-// and r is a route that may take the requests of g. A target is the Service or address that a route leads to.
+// object was rejected (protect_unserved.go). In these files, g is usually a protected route, and r a route that
+// may take its requests. A "guard" is short for a protected route, even if that is closed and not guarded.
+// A target is the Service or address that a route leads to.
 
 // Protect changes t, whose entries are valid and make up one table, so that no
 // request for a guarded or closed path reaches its Service through a broader route.
@@ -36,11 +37,11 @@ import (
 // where a broader route leads to its Service: an alias of its host, a host that its
 // wildcard covers, and the unknown hosts of a default backend.
 //
-// A guarded path that is not served is closed under its own host, if a wider host would take its
-// requests to its Service. In a table without the option TryNextHost, the closed entry would keep
-// the host's other paths from the wider host too. So there a host is closed only if all of it is
-// guarded. Otherwise the path stays open, and gets a warning with [CodeDropped] and without a
-// Status. Objects.Compile of package dialects closes such paths too.
+// Suppose that a guarded a.example/admin is not served, and that an open *.example/ would take its
+// requests to its Service. The path is then closed under a.example, if the table has the option
+// TryNextHost. Without that option, the closed entry would also keep a.example/shop from *.example.
+// So the path stays open, unless all of a.example is guarded, and gets a warning with [CodeDropped]
+// and without a Status. Objects.Compile of package dialects closes such paths too.
 //
 // The work is limited. For one host, up to a million pairs of routes are compared. Under one named
 // host, a namespace's guards are checked until more than 256 of its paths are closed. Under all hosts
@@ -48,9 +49,9 @@ import (
 // of its entries. If any of these limits leaves a guard unchecked, all routes of the host that lead
 // to its Service answer 500.
 //
-// If a host has an open route of its own for a path that is protected elsewhere, some requests may miss that
-// route. They stay open if the broader route matches only a part of the path, as /.*\.php does, or if the
-// search for them exceeds a further limit.
+// A host may have an open route of its own for a path that is protected elsewhere, such as /admin for https
+// only. The requests that miss this route and would fall to / are closed. They stay open if the broader route
+// matches only a part of the path, as /.*\.php does, or if the search for them exceeds a further limit.
 //
 // others are the entries of other tables, such as HTTPRoutes beside Ingresses. Their paths are
 // protected after those of t and of t.Outside. If site.Join combines the tables, a request goes to
@@ -99,9 +100,8 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 		options: options, guards: make(map[guardKey][]*candidate), guarded: make(map[string][]Target),
 		additions: make(map[[2]string]int),
 	}
-	// Work is counted in comparisons of routes. The budget is in bytes, so convert it by way of routes.
+	// The budget is in bytes, and work is in comparisons. Convert the bytes to routes, and those to comparisons.
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
-	// Index the routes by host, and the guards by host and target.
 	ownHosts, byName := groupByHost(t.Entries, rivals, options)
 	otherHosts, _ := groupByHost(others, nil, options)
 	p.hosts = byName
@@ -110,8 +110,8 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 	p.indexGuards(slices.Concat(ownHosts, otherHosts))
 	// The requests for a refused host fall to other hosts. Have step 1 check those, or close the refused host.
 	refused := findRefusedHosts(others)
-	p.adoptRefused(refused, ownHosts, byName)
-	newEntries := p.occupyRefused(refused, byName)
+	p.aliasRefusedHosts(refused, ownHosts, byName)
+	newEntries := p.closeRefusedHosts(refused, byName)
 	for _, h := range ownHosts {
 		additions := p.closeDetours(h) // step 1: a detour is a route that leads around a guard
 		p.reorder(h, additions)        // step 2
@@ -235,7 +235,7 @@ type hostRoutes struct {
 	// namespace. If a limit leaves a guard unchecked, closeHost closes the routes to its Service.
 	work       int             // pairs of routes compared, limited by maxWork
 	gapWork    int             // pairs compared in the search for gaps, which just ends at its limit
-	copies     int             // routes added; with work, they are charged to protector.spent
+	copies     int             // routes added, except by closeGap; like work, charged to protector.spent
 	unchecked  map[Target]bool // targets whose guards were skipped, because their namespace is past a limit
 	overBudget bool            // that limit was protector.limit, and not maxStandIns
 }
@@ -315,7 +315,7 @@ type protector struct {
 	inherited map[*Entry]string         // for each route that was copied from a wider host, that host
 	spent     map[string]int64          // the comparisons charged to each namespace; see workPerEntry
 	limit     int64                     // the most that a namespace may have spent
-	additions map[[2]string]int         // the number of stand-ins, by host and by the namespace of the guard
+	additions map[[2]string]int         // the stand-ins that closeDetours returns, by host and guard's namespace
 	problems  []Problem
 
 	hosts       map[string]*hostRoutes          // of the table, by name

@@ -29,7 +29,8 @@ func (c *candidate) isOpenExceptionTo(g, detour *candidate) bool {
 	if !c.Exposes(g.Entry) || detour.WeakerThan(c.Entry) || !c.isExceptionTo(g) || c.losesTo(g) {
 		return false
 	}
-	// Rare: c is not open if its translator has closed the same path, because the real controller tries g first.
+	// Rare: Contour and Kong may try a guarded /.* before an open /api. Their translators then add a closed copy
+	// of /api that has the guards of /.* (dialect.CloseOvertaken). If c has such a copy, c is not open.
 	isClosedPart := func(s *candidate) bool {
 		return s.Closed == CodeBypass && s.Pattern.Path == c.Pattern.Path && s.Policies.Guarded() && s.Policies.Covers(g.Policies)
 	}
@@ -113,7 +114,8 @@ type exception struct {
 }
 
 // schemeBeside returns the scheme to which a copy of the exception c has to be limited, or "". An exception
-// for https alone is limited to https, unless g is only for https too.
+// for https alone gets a copy for https alone. But if g is only for https too, g.home does not guard the path
+// over http either. The stand-in closes both schemes, so the copy then has to reopen both.
 func (c *candidate) schemeBeside(g *candidate) string {
 	if c.When.Scheme == g.When.Scheme {
 		return ""
@@ -134,8 +136,9 @@ func (h *hostRoutes) copyException(inner, detour *candidate, scheme string) *can
 	copied := h.countedCopyOf(inner, *detour.Entry)
 	copied.When.Scheme = cmp.Or(scheme, copied.When.Scheme)
 	// Usually the copy is now finished. The loop is for a rare case: inner wins over /admin, but loses to a second
-	// guard, which is g from here on. The copy matches all of /admin/logo even if detour is only /.*\.php, so it
-	// could open g. If detour is broader than g or crosses it, no case fits, and g gets its own stand-in anyway.
+	// guard. The loop tries each nearby route g as that guard. The copy matches all of /admin/logo even if detour
+	// is only /.*\.php, so it could open g. If no case of the switch fits, detour is broader than g or crosses it,
+	// and g gets a stand-in of its own anyway.
 	for g := range inner.home.index().Near(inner.Beginning()) {
 		h.work++
 		if inner.isDuplicateOf(g) {

@@ -22,8 +22,9 @@ import (
 // No route but r may lose requests to the stand-in, so r has to match the whole path. No pattern can express
 // the part of /admin that /.*\.php matches, so such a route is left for package analysis to report.
 
-// The search for gaps has a budget of its own, counted in comparisons of routes, so that it never makes a host
-// exceed the other limits. When the budget is used up, the remaining gaps stay open.
+// The search for gaps has a budget of its own, counted in comparisons of routes. When that is used up, the
+// remaining gaps stay open, and the host is not closed. But hasSibling and hasOwnPartsLike, which the search can reach,
+// add to hostRoutes.work as they do elsewhere.
 const (
 	freeGapWork    = 64 * workPerCopy
 	gapWorkPerWork = 8 // by how much each of the other comparisons for the host raises the budget
@@ -42,30 +43,30 @@ type gap struct {
 	isOfAlternative bool // the gap is in one alternative of an expression; see protect_alternatives.go
 }
 
-// An ownPath is a protected path for which a host has both routes of its own and broader ones.
-type ownPath struct {
+// competingRoutes are the routes of a host that has both its own routes for the path of g and broader ones.
+type competingRoutes struct {
 	g                 *candidate
 	scheme            string       // empty, or the only one for which g needs a stand-in
 	samePath, broader []*candidate // the routes of the host that lead to the Service of g without its guards
 }
 
-// findGaps returns the gaps that the routes in own.samePath leave to those in own.broader. path is the path of
-// own.g, or one of its alternatives.
-func (p *protector) findGaps(h *hostRoutes, own ownPath, path *overlap.Path) (gaps []gap) {
-	guardWhen := own.g.When
-	guardWhen.Scheme = own.scheme
-	for _, r := range own.broader {
+// findGaps returns the gaps that the routes in competing.samePath leave to those in competing.broader. path is
+// the path of competing.g, or one of its alternatives.
+func (p *protector) findGaps(h *hostRoutes, competing competingRoutes, path *overlap.Path) (gaps []gap) {
+	guardWhen := competing.g.When
+	guardWhen.Scheme = competing.scheme
+	for _, r := range competing.broader {
 		if !h.payForGaps(1) {
 			break
 		}
-		// An open Prefix /admin is broader than a guarded Exact /admin, but its author meant to open that path.
-		hasSameText := r.Pattern.Path == own.g.Pattern.Path
+		// Skip an open Prefix /admin. It is broader than a guarded Exact /admin, but is meant to open that path.
+		hasSameText := r.Pattern.Path == competing.g.Pattern.Path
 		if hasSameText || !overlap.CanMeet(&guardWhen, &r.When) || !r.Covers(path) {
 			continue
 		}
 		when := overlap.Both(&guardWhen, &r.When)
 		// There is a gap if some request meets the conditions of g and r, but those of no earlier route.
-		before, size := p.conditionsBefore(h, r, path, own.samePath), overlap.Size(&when)
+		before, size := p.conditionsBefore(h, r, path, competing.samePath), overlap.Size(&when)
 		for _, c := range before {
 			size += overlap.Size(c)
 		}
@@ -82,7 +83,7 @@ func (p *protector) conditionsBefore(h *hostRoutes, r *candidate, path *overlap.
 	// isMovedAhead reports whether Protect will later put e before r.
 	isMovedAhead := func(e *candidate) bool { return e.isProtected() && e.outranks(r) && !p.staysBehind(e, r) }
 	// The host's own /admin counts even if it is tried after r, because its requests are meant to be open. But
-	// if it has a guard that r lacks, it has to come first.
+	// if it has a guard that r lacks, it counts only if it comes first.
 	for _, e := range samePath {
 		h.gapWork++
 		if r.WeakerThan(e.Entry) && !e.surelyPrecedes(r) && !isMovedAhead(e) {
@@ -126,7 +127,7 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 		h.closedGaps = make(map[gapKey]bool)
 	}
 	h.closedGaps[key] = true
-	// First collect the routes that stay open, and the protected routes of h with longer paths than g.
+	// Collect the routes that stay open, and the protected routes of h with longer paths than g.
 	var stayOpen, guardedBelow []*candidate
 	if g.home != h {
 		for e := range g.home.index().Near(g.Beginning()) {
@@ -153,10 +154,9 @@ func (p *protector) closeGap(h *hostRoutes, g *candidate, gap gap) {
 	if !h.payForGaps((workPerCopy + len(guardedBelow)) * (len(stayOpen) + 1)) {
 		return
 	}
-	// Then insert the copies of r, and last the stand-in.
 	for _, e := range stayOpen {
-		// If h itself guards /admin/keys, an exception /admin/keys/public of another host gets no copy. In a
-		// later pass, Protect would mistake the copy for an exception to that guard of h.
+		// If h itself guards /admin/keys, an exception /admin/keys/public of another host gets no copy. When
+		// protectTable makes its second pass, it would mistake the copy for an exception to that guard of h.
 		isGuarded := slices.ContainsFunc(guardedBelow, func(below *candidate) bool { return below.Covers(&e.Path) })
 		isWithin := r.Covers(&e.Path) && (!gap.isOfAlternative || r.coversAlternatives(e)) // r matches all of e
 		if !isGuarded && overlap.CanMeet(&e.When, &gap.when) && isWithin {

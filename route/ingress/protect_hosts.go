@@ -108,7 +108,7 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 		for to := range h.targets {
 			for _, host := range hosts {
 				for _, g := range p.guards[guardKey{host, to}] {
-					if p.requestsMeet(h, g) {
+					if p.requestsReachGuard(h, g) {
 						continue
 					}
 					if g.home != h && p.isPastLimit(h, g.Source.Namespace) {
@@ -128,12 +128,12 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 	}
 }
 
-// requestsMeet reports whether the requests for h meet g itself, so that there is no detour around it.
+// requestsReachGuard reports whether the requests for h reach g itself, so that there is no detour around it.
 // A guard for one scheme does not count, because the requests with the other scheme pass it by.
-func (p *protector) requestsMeet(h *hostRoutes, g *candidate) bool {
-	// Rare: the table of Ingresses is asked before that of h, so requests meet g there. But it tries only one
+func (p *protector) requestsReachGuard(h *hostRoutes, g *candidate) bool {
+	// Rare: the table of Ingresses is asked before that of h, so requests reach g there. But it tries only one
 	// host, so an Ingress for a.example can hide a g of *.example (protect_hidden.go).
-	inEarlierTable := h.sharesWith(g) && g.Source.Kind == "Ingress" && !p.isHidden(h, g)
+	inEarlierTable := h.sharesHostAcrossTables(g) && g.Source.Kind == "Ingress" && !p.isHidden(h, g)
 	isTried := (g.home == h || inEarlierTable) && !g.isUnserved()
 	guardsOneScheme := g.When.Scheme != "" && g.Policies.Guarded()
 	return isTried && !guardsOneScheme
@@ -154,8 +154,8 @@ func (h *hostRoutes) skip(to Target) {
 	h.unchecked[to] = true
 }
 
-// sharesWith reports whether g has the host of h but is in another table, as an HTTPRoute beside an Ingress.
-func (h *hostRoutes) sharesWith(g *candidate) bool {
+// sharesHostAcrossTables reports whether g has the host of h in another table, as an HTTPRoute beside an Ingress.
+func (h *hostRoutes) sharesHostAcrossTables(g *candidate) bool {
 	return g.home.name == h.name && g.Source.Kind != h.list[0].Source.Kind
 }
 
@@ -180,7 +180,7 @@ func (h *hostRoutes) targets(yield func(Target, *candidate) bool) {
 // stand-ins (/admin). For each guard it finds a detour, closes the path, and reopens the exceptions.
 func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	var forExceptions, newStandIns []*candidate
-	var ownPaths []ownPath
+	var allCompeting []competingRoutes
 	isCopied, standIns := make(map[exception]bool), make(map[match]*candidate)
 	for g := range p.guardsNear(h) {
 		h.work++
@@ -188,10 +188,10 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			return nil
 		}
 		key := h.matchOf(g)
-		detour, scheme, own := p.detour(h, g, standIns[key])
-		if own != nil { // rare: h has an open /admin too, so close only the requests that miss it (protect_gaps.go)
-			ownPaths = append(ownPaths, *own)
-			for _, gap := range p.findGaps(h, *own, &g.Path) {
+		detour, scheme, competing := p.detour(h, g, standIns[key])
+		if competing != nil { // rare: h has an open /admin too, so close only the requests that miss it (protect_gaps.go)
+			allCompeting = append(allCompeting, *competing)
+			for _, gap := range p.findGaps(h, *competing, &g.Path) {
 				p.closeGap(h, g, gap)
 			}
 		}
@@ -230,8 +230,8 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	}
 	// Rare: an open /admin of h settles only one alternative of a guarded /(admin|metrics). Check the others.
 	h.gapWork = 0 // this search gets a fresh budget
-	for _, own := range ownPaths {
-		p.closeAlternatives(h, own)
+	for _, competing := range allCompeting {
+		p.closeAlternatives(h, competing)
 	}
 	return append(forExceptions, newStandIns...)
 }
@@ -256,8 +256,8 @@ func (c *candidate) standIn(g, detour *candidate) {
 // report warns of a new stand-in for g under h. It is silent if the table of g serves the requests anyway, or
 // if the detour is inherited from a wider host, which gets the warning.
 func (p *protector) report(h *hostRoutes, g, detour *candidate) {
-	isHidden := h.sharesWith(g) && g.Source.Kind == "Ingress" && p.isHidden(h, g)
-	servedByOtherTable := h.sharesWith(g) && !g.isUnserved() && !isHidden
+	isHidden := h.sharesHostAcrossTables(g) && g.Source.Kind == "Ingress" && p.isHidden(h, g)
+	servedByOtherTable := h.sharesHostAcrossTables(g) && !g.isUnserved() && !isHidden
 	reportedForWiderHost := g.home.name != h.name && p.isInherited(detour)
 	if servedByOtherTable || reportedForWiderHost {
 		return
@@ -289,8 +289,9 @@ func (r *candidate) describe() string {
 	return fmt.Sprintf("the route %.128q", r.Pattern)
 }
 
-// repeats reports whether e sets each annotation or field that one of guards comes from, with whatever value.
-func (e *Entry) repeats(guards policy.List) bool {
+// setsSameGuards reports whether e sets each annotation or field that one of guards comes from, with whatever
+// value. Only the ends of the names are compared, so an Origin of e may have a prefix that the guard's lacks.
+func (e *Entry) setsSameGuards(guards policy.List) bool {
 	return !slices.ContainsFunc(guards, func(g policy.Policy) bool {
 		return !slices.ContainsFunc(e.Policies, func(p policy.Policy) bool { return strings.HasSuffix(p.Origin, g.Origin) })
 	})
@@ -336,14 +337,14 @@ var otherScheme = map[string]string{"http": "https", "https": "http"}
 //
 //	h has                       results
 //	/                           /, scheme, nil
-//	/ and an open /admin        nil, "", an ownPath that lists both
-//	/shop, or a guarded /admin  no route and no ownPath
+//	/ and an open /admin        nil, "", competingRoutes that list both
+//	/shop, or a guarded /admin  nil, scheme, nil
 //
 // scheme is usually empty. It is "http" if h has inherited g for https alone, so that only http needs a stand-in,
 // and vice versa. standIn is the stand-in that an earlier guard of the same path has got, or nil.
-func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, _ *ownPath) {
-	// The first loop looks for routes that protect /admin under h already. The scheme "" stands for both.
-	protectedSchemes := make(map[string]bool)
+func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string, _ *competingRoutes) {
+	// The first loop finds the schemes for which h protects /admin already. The scheme "" stands for both.
+	needsNoStandIn := make(map[string]bool)
 	var redirect *candidate // a route that redirects all requests for the path
 	for r := range h.index().Near(g.Beginning()) {
 		h.work++
@@ -351,11 +352,11 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 			redirect = r
 		}
 		if r.isPlainTwinOf(g) {
-			protectedSchemes["http"] = true // rare: http is open on purpose, and so needs no stand-in either
+			needsNoStandIn["http"] = true // rare: http is open on purpose
 		}
 		if r.Pattern.Path == g.Pattern.Path && r.actsAsStandInFor(g) && h.matchOf(r) == h.matchOf(g) {
-			protectedSchemes[r.When.Scheme] = true // h has a protected /admin of its own
-			if protectedSchemes[""] || len(protectedSchemes) > 1 {
+			needsNoStandIn[r.When.Scheme] = true // h has a protected /admin of its own
+			if needsNoStandIn[""] || len(needsNoStandIn) > 1 {
 				return nil, "", nil
 			}
 			if p.isInherited(r) {
@@ -370,7 +371,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	var broader, samePath []*candidate
 	var accident *candidate // a route that is not broader than g, but opens /admin although nobody meant that
 	for r := range h.index().Near(g.Beginning()) {
-		if protectedSchemes[r.When.Scheme] || !r.Exposes(g.Entry) {
+		if needsNoStandIn[r.When.Scheme] || !r.Exposes(g.Entry) {
 			continue
 		}
 		isClosedAlready := standIn != nil && r.Exposes(standIn.Entry)
@@ -380,7 +381,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		}
 		switch relation := g.Compare(&r.Path); {
 		case r.hasOwnPartsLike(g): // rare: the path of r has closed entries of its own for what g closes
-		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayReplace(g), r.isRivalOf(g):
+		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayTakeRefusedPath(g), r.isRivalOf(g):
 			// The usual case: r is / (g is Narrower) or /.*\.php (Crossing). The other two tests are rare. They
 			// hold if the paths that g should protect are not known exactly, so that no r is an exception.
 			broader = append(broader, r)
@@ -394,12 +395,12 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		}
 	}
 	switch {
-	case accident != nil, broader == nil: // an accident is a detour; with neither kind, accident is nil
+	case accident != nil, broader == nil: // an accident is the detour; without one or a broader route, this returns nil
 		return accident, scheme, nil
 	case samePath == nil: // the usual detour
 		return broader[0], scheme, nil
 	}
-	return nil, "", &ownPath{g, scheme, samePath, broader}
+	return nil, "", &competingRoutes{g, scheme, samePath, broader}
 }
 
 // isPlainTwinOf reports whether r and g come from the same path of an object, and r serves it over
@@ -423,8 +424,8 @@ func (p *protector) isAccident(h *hostRoutes, r, g *candidate) bool {
 	switch {
 	case g.Closed == CodeDropped && isForSameHost:
 		// The object of g was rejected. If r sets the same guards, it counts as another version of that object.
-		return !r.repeats(g.Policies)
-	case h.sharesWith(g), g.home == h:
+		return !r.setsSameGuards(g.Policies)
+	case h.sharesHostAcrossTables(g), g.home == h:
 		// r is on the host of g, in another table or for another scheme. Does it have only some of the guards?
 		return g.Policies.Guarded() && g.Policies.Covers(r.Policies) && !g.isUnserved()
 	}

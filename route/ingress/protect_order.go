@@ -17,7 +17,7 @@ import (
 //	before  /.*\.php, /admin/logo, /admin (guarded)
 //	after   /admin/logo, /admin (guarded), /.*\.php
 //
-// Start at reorder, and skip whatever is marked as rare. g is always a protected route, and r any other.
+// Start at reorder. The tests marked as rare play no part in this example. g is usually a protected route.
 //
 //  1. outranks finds that /admin has to be tried before /.*\.php, which therefore "yields to" /admin.
 //  2. sorted moves /admin ahead. /admin/logo moves along, or it would lose its requests to /admin.
@@ -25,9 +25,9 @@ import (
 //
 // r is "weaker" than g if it forwards requests that g would refuse, and "exposes" g if it forwards them to the
 // Service of g. A route that moves along must never take requests from a route that it is weaker than.
+// A stand-in is a closed copy of a protected path (protect.go). Like all added routes, it has a nil home.
 
-// These limits bound the work for one host. A stand-in is a closed copy of a protected path, which Protect adds
-// where requests would miss the original. The home of a route is its host, and is nil for any added route.
+// These limits bound the work for one host.
 const (
 	maxWork     = 1 << 20 // pairs of routes that are compared
 	maxStandIns = 256     // stand-ins for the protected routes of one namespace
@@ -71,8 +71,9 @@ func (c *candidate) isRejectedPart() bool {
 
 // hasOwnPartsLike reports whether g is a rejected part of another path, and the path of r has rejected parts
 // too. Those already close what a snippet could reject among the requests of r. So g need not move before r,
-// where it would also take requests from routes to other Services. A part of r itself may have to move: a table
-// tries r before its parts if another route, such as its redirect to https, has the same expression.
+// where it would also take requests from routes to other Services. The result is false for a part of r
+// itself, which may have to move: a table tries r before its parts if another route, such as the redirect of r
+// to https, has the same expression.
 func (r *candidate) hasOwnPartsLike(g *candidate) bool {
 	if !g.isRejectedPart() || r.home == nil {
 		return false
@@ -104,8 +105,9 @@ func (g *candidate) cannotMatch(r *candidate) bool {
 func (r *candidate) isRivalOf(g *candidate) bool { return g.isRival != nil && g.isRival(r.Entry) }
 
 // isExceptionTo reports whether r was written to be more specific than g, as /admin/logo is beside /admin.
-// Rare: a route that was split off an open / is no exception, however narrow it is. Its sibling s, the / itself,
-// gives it away, because g is Same, Crossing or Narrower (>= overlap.Same) when compared with s.
+// Rare: an if block in the snippet of an open / may split off a route r for /admin/x. Nobody wrote r to open
+// that path. So r is no exception if it has a weaker sibling s, here /, that overlaps g and is not more specific.
+// The relations >= overlap.Same are Same, Crossing and Narrower.
 func (r *candidate) isExceptionTo(g *candidate) bool {
 	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.hasSibling(func(s *candidate) bool {
 		return s.WeakerThan(g.Entry) && g.Compare(&s.Path) >= overlap.Same && !s.within(g)
@@ -120,7 +122,7 @@ func (g *candidate) outranks(r *candidate) bool {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
-	case r.mayReplace(g), r.isRivalOf(g):
+	case r.mayTakeRefusedPath(g), r.isRivalOf(g):
 		// Rare: the paths that g should protect are not known exactly, because its host has exceeded the budget
 		// or its path is malformed. Even a more specific r then loses, so this case has to come first.
 		return true
@@ -260,16 +262,16 @@ func (r *candidate) movesWith(c *candidate) bool {
 	if r.isDefaultBackend() && !c.isDefaultBackend() && c.IsClosed() {
 		return false // r would overtake the paths, or the default backend that is in use
 	}
-	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() && !r.mayReplace(c) {
+	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() && !r.mayTakeRefusedPath(c) {
 		// r is a variant of c, such as its redirect to https.
 		isOtherScheme := r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
 		return r.rank < c.rank || isOtherScheme
 	}
-	// The usual test is r.within(c). Rare: a rejected part of c moves too, and a malformed c (see isRivalOf)
-	// overtakes only the routes that outranks has chosen.
+	// The usual test is r.within(c). Rare: a rejected part of c moves too. And if c closes /users for a malformed
+	// path (see isRivalOf), the routes below /users keep their lead, unless step 1 has made them yield to c.
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
-	isSpared := c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
-	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart || isSpared)
+	keepsLead := c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
+	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart || keepsLead)
 }
 
 // wouldOvertakeGuard reports whether r, by moving along with c, would take requests from a protected route.

@@ -30,10 +30,10 @@ func (e *Entry) isRefused() bool {
 	return e.Role == RoleOverBudget
 }
 
-// mayReplace reports whether g is a path of a refused host, and r may now take its requests to the
+// mayTakeRefusedPath reports whether g is a path of a refused host, and r may now take its requests to the
 // same Service. Even a more specific r is then no exception to g, because the routes that were refused
 // may have had further guards below the path of g.
-func (r *candidate) mayReplace(g *candidate) bool {
+func (r *candidate) mayTakeRefusedPath(g *candidate) bool {
 	hasNamedHost := r.home != nil && r.home.name != ""
 	return g.isRefused() && hasNamedHost && r.Exposes(g.Entry) && g.Compare(&r.Path) != overlap.Apart
 }
@@ -57,10 +57,10 @@ func findRefusedHosts(others []Entry) (list []refusedHost) {
 	return list
 }
 
-// adoptRefused finds the hosts of the table that share requests with a refused host: the same name,
+// aliasRefusedHosts finds the hosts of the table that share requests with a refused host: the same name,
 // the names below it if it is a wildcard, and its wildcards if the table falls back on those. It
 // marks them as its aliases, so that closeDetours closes its protected paths there.
-func (p *protector) adoptRefused(refused []refusedHost, hosts []*hostRoutes, byName map[string]*hostRoutes) {
+func (p *protector) aliasRefusedHosts(refused []refusedHost, hosts []*hostRoutes, byName map[string]*hostRoutes) {
 	if len(refused) == 0 {
 		return
 	}
@@ -83,10 +83,10 @@ func (p *protector) adoptRefused(refused []refusedHost, hosts []*hostRoutes, byN
 	}
 }
 
-// occupyRefused is for the refused hosts that have no route at all in the table. If the wider host
+// closeRefusedHosts is for the refused hosts that have no route at all in the table. If the wider host
 // that would get their requests leads to one of their protected Services, it returns an entry that
 // closes the whole refused host. Past the limit on work, it has the wider host's routes closed instead.
-func (p *protector) occupyRefused(refused []refusedHost, byName map[string]*hostRoutes) (added []Entry) {
+func (p *protector) closeRefusedHosts(refused []refusedHost, byName map[string]*hostRoutes) (added []Entry) {
 	type pair struct {
 		wider *hostRoutes
 		like  string
