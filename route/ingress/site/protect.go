@@ -39,7 +39,9 @@ type protection struct {
 	unserved map[hostTarget]bool                // the hosts and Services of the stand-ins with CodeDropped
 	refusing []string                           // the hosts of its routes with a fixed response that refuses
 
-	neighbours *sync.Map // caches for each *Route whether its backends have a stricter route too
+	// neighbours caches for each *Route whether its backends have a stricter route too. It also serves as
+	// a flag: it is nil as long as the Site has nothing to protect.
+	neighbours *sync.Map
 }
 
 type hostTarget struct {
@@ -100,7 +102,7 @@ func (s *Site) findOverruler(r *Route, from *Site, u rewrite.URL, header route.R
 		return nil, nil
 	case err != nil:
 		return nil, err
-	case g.overrules(r) || s.guardsHostFrom(g, r) || s.closesHostFrom(g, r): // the first test is the usual one
+	case g.overrules(r) || s.winsByGuardedHost(g, r) || s.winsByUnservedHost(g, r): // the first test is the usual one
 		return g, nil
 	case g.Entry.Closed == ingress.CodeDropped && g.Entry.Pattern.Host != "" && s.tryNextHost:
 		// The stand-in must not hide the guard of a wider host, so ask again with the next wider one.
@@ -121,7 +123,7 @@ func (s *Site) hasOriginalOf(g *Route) bool {
 	hosts := s.protected.guarded[pathOf(e)]
 	// Normally the original has to be under the host of g. But suppose that *.example guards /(admin|metrics),
 	// and a.example has an open /admin. The stand-in under a.example then closes only the "gap", /metrics, and
-	// carries no guards. For such an expression, an original under any host counts.
+	// carries no guards. Its original is under *.example, so for such an expression any host counts.
 	closesGap := isExpression(e.Pattern) && !e.Policies.Guarded()
 	return hosts != nil && closesGap || slices.Contains(hosts, e.Pattern.Host)
 }
@@ -177,21 +179,21 @@ func (r *Route) hasWiderHostThan(g *Route) bool {
 	return (isWildcard || suffix == "") && len(suffix) < len(strings.TrimPrefix(g.Entry.Pattern.Host, "*"))
 }
 
-// guardsHostFrom reports whether g, a guarded route in the table of s, wins over r by its host, and r leads to
-// any Service that has a protected route in s. Testing only the Service of g would not do. If several guarded
+// winsByGuardedHost reports whether g, a guarded route in the table of s, wins over r by its host, and r leads
+// to any Service that has a protected route in s. Testing only the Service of g would not do. If several guarded
 // routes of an HTTPProxy match a request, Contour may choose another one than this table does in Strict mode,
 // and the Service of that other route has to be protected as well.
-func (s *Site) guardsHostFrom(g, r *Route) bool {
+func (s *Site) winsByGuardedHost(g, r *Route) bool {
 	if !g.winsByHost(r) || !g.Entry.Policies.Guarded() || !r.Entry.WeakerThan(g.Entry) {
 		return false
 	}
 	return slices.ContainsFunc(r.Entry.Backends, func(b ingress.Backend) bool { return s.protected.services[b.Target(r.Entry.Source)] != nil })
 }
 
-// closesHostFrom reports whether g stands in for an unserved path, such as /admin on a.example, and r belongs
-// to a wider host and leads to a Service that an unserved path of the host of g guards. Even a more specific
-// r, such as /admin/logo on *.example, gets the request only because the guarded route is missing.
-func (s *Site) closesHostFrom(g, r *Route) bool {
+// winsByUnservedHost reports whether g stands in for an unserved path, such as /admin on a.example, and r
+// belongs to a wider host and leads to a Service that an unserved path of the host of g guards. Even a more
+// specific r, such as /admin/logo on *.example, gets the request only because the guarded route is missing.
+func (s *Site) winsByUnservedHost(g, r *Route) bool {
 	if g.Entry.Closed != ingress.CodeDropped || !r.forwards || !r.hasWiderHostThan(g) {
 		return false
 	}
@@ -211,15 +213,16 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 			return err
 		case g == nil, g == chosen:
 		case read.rare && !g.Entry.Response.Refuses() && !s.protectsPath(chosen, read.url.Path):
-			// Only a few backends read the path so. Accept, unless g refuses or a Service of chosen protects it.
+			// Few backends read the path like this, so it counts only if g refuses or a Service of chosen protects it.
 		case g.protected && chosen.Entry.WeakerThan(g.Entry): // as for //admin
 			return errDisguised
 		case g.protected, read.counted:
-			// Either chosen is as strict as g, or g is open and the reading is one that no backend sees. A counted
-			// reading has ~ for each escape, and serves only to test expressions that count, such as .{1,4}.
+			// Either chosen is as strict as g, or g is open and the reading is a counted one, which no backend sees.
+			// To a backend, /%20%20 has two characters, so it is also tried as /~~ against expressions like /.{1,4}$.
 		case g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r) && !s.isHarmless(read, g, d):
-			// g is open but leads elsewhere, as a redirect to https does. It may then hide a protected route of the
-			// Service of chosen. isHarmless excuses a reading that merely falls back on a broader open route.
+			// g is open but leads elsewhere, and may hide a protected route. Over http, the reading /admin of //admin
+			// may find the redirect to https and not the guard behind it, while chosen forwards //admin unguarded.
+			// isHarmless excuses a reading that merely falls back on a broader open route.
 			return errDisguised
 		}
 	}
