@@ -23,8 +23,9 @@ import (
 // held as Machines: automata that accept a set of the client's paths and write a new path for each. m.Then(n)
 // feeds the output of m to n. The main line is run, beginHook, step (once for each step) and finishHook.
 //
-// While the budget of work lasts, every URL must end up in a branch. A step that cannot be followed exactly
-// therefore never drops its URLs or guesses their result, but ends the branch with runner.stop.
+// While the budget of work lasts, every URL must end up in a branch, unless the marker opFocus leaves it out of
+// the comparison. A step that cannot be followed exactly therefore never drops its URLs or guesses their result,
+// but ends the branch with runner.stop.
 
 // A branch is a set of URLs that the same steps match, together with what those steps have made of them. The
 // first group of fields is that result. The others are for special cases, and can be skipped at first.
@@ -47,8 +48,8 @@ type branch struct {
 	pastHookEnd       bool   // a hook has ended since outline was set
 	blocksExpressions bool   // no expression can run on the path; set whenever lowered or pastHookEnd is
 
-	// doubled tells the end of the hook to leave leading slashes alone, since Apply reduces only those that the
-	// hook has made. It is set if the path began the hook with "//", and also if no step of the hook reads it.
+	// doubled means that the end of the hook leaves leading slashes alone. Apply reduces only those that the hook
+	// has made, so this holds if the path began the hook with "//", or if no step of the hook reads the path.
 	doubled bool
 
 	// Apply counts segments such as "..;", and refuses a path that has gained one during a hook. These fields
@@ -232,7 +233,9 @@ func (r *runner) step(b branch, steps []inspect.Step, later chain) {
 	case hasOp(s, rewrite.OpDefaultQuery):
 		r.addDefault(b, at)
 	case hasOp(s, opReplaced) && b.applied != nil && b.applied[len(b.applied)-1] != loweredPath:
-		r.step(b, steps[1:], later) // rare: this marker lets b pass if a substitution made its path, else b stops below
+		// Rare: this marker (see followIntoList) passes only the URLs whose last change was a substitution.
+		// The others reach the default case.
+		r.step(b, steps[1:], later)
 	case s.Op == 0: // a step with neither Paths nor Op changes only the query
 		r.passOverQuery(b, at)
 	case hasOp(s, rewrite.OpSetScheme, rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort):
@@ -300,7 +303,7 @@ func (r *runner) passOverQuery(b branch, at position) {
 func (r *runner) addDefault(b branch, at position) {
 	name, pair := at.steps[0].Args[0], at.steps[0].Args[1]
 	s := r.newSorting(b)
-	s.requireParameter(name, 0, fact{grades: gradeAbsent}) // the URLs without the parameter pass
+	s.requireParameter(name, 0, fact{grades: gradeAbsent}) // the URLs without the parameter pass; group 0 captures nothing
 	for _, m := range s.passed {
 		if m.unsure {
 			r.stop(m.branch, at.steps, at.later)
@@ -357,7 +360,9 @@ func (r *runner) describe(b *branch, known facts) (e effects, captures []regular
 	if b.name.cut != wholeName && !known.isAbsent(field{label: b.name.cut}) { // labels of the client's host remain
 		e.name = openMark + "from label " + strconv.Itoa(b.name.cut) + closeMark + e.name
 	}
-	if len(b.path) > 1 { // finishHook could not drop slashes, so both sides must agree on whether it would
+	if len(b.path) > 1 {
+		// finishHook could not drop slashes, so both sides must agree on whether it would. The branch has
+		// not stopped for that: stoppedAt is borrowed only to make the effects unequal if they disagree.
 		e.stoppedAt = cmp.Or(e.stoppedAt, strconv.FormatBool(b.doubled))
 	}
 	for _, text := range []*string{&e.name, &e.query, &e.chosenHosts} {

@@ -16,8 +16,8 @@ import (
 // Suppose that one side adds a rule for /a/b to a long list that has a rule for /a. First, both sides must
 // reach the list with the same URL, and must do the same if no rule of it matches. After that, they can differ
 // only where they choose different rules: on the URLs of a rule that one side lacks, or that has changed places
-// with a rival (a rule that can match the same URL). So the rule for /a/b is compared together with just its
-// rival for /a, on just the URLs that it matches.
+// with another. Its rivals are the rules that may get those URLs on the other side. So the rule for /a/b is
+// compared together with just its rival for /a, on just the URLs that it matches.
 //
 // A question that fails returns a doubt, which has the reason and example URLs. The zero doubt is a proof.
 
@@ -85,7 +85,7 @@ func (p *prover) compareHooks(q question) doubt {
 			steps[side], later[side] = whole[hook], whole[hook+1:]
 		}
 	}
-	q.partial = q.partial || len(later[0])+len(later[1]) > 0 // more hooks run than are compared here
+	q.partial = q.partial || len(later[0])+len(later[1]) > 0 // later hooks run too; see reversedAlike
 	c.prover, c.question = p, q
 	c.compare(align(steps[0], steps[1])) // the hook with the list, after the earlier ones
 
@@ -226,7 +226,7 @@ func (c *listComparison) followIntoList(d doubt, before, list, after versions) d
 		for i := range list[side] {
 			s := &list[side][i]
 			if f := (footprint{outlines: caselessOutlinesOf(s)}); results.overlaps(&f) {
-				rules = append(rules, &listRule{step: s, footprint: f, places: [2]int{i, i}})
+				rules = append(rules, &listRule{step: s, footprint: f, places: [2]int{i, i}}) // i orders it for stepsOf
 			}
 		}
 		// mostGeneral keeps at most maxRivals of the rules.
@@ -261,9 +261,9 @@ func (c *listComparison) compareList(before, list, after versions) {
 		if !r.crowded && !c.exhausted { // crowded means that it has too many rivals
 			d = among(append([]*listRule{r}, r.rivals...))
 		}
-		if d.reason != "" && d.reason != tooComplex { // another rule may take the URLs that are in doubt
+		if d.reason != "" && d.reason != tooComplex { // a rule that is no rival may take the doubtful URLs on both sides
 			c.budget.Spend(len(rules))
-			retry := among(r.neighbors(rules)) // its rivals and other rules that overlap it
+			retry := among(r.neighbors(rules)) // so add the other rules that overlap r
 			if retry.reason != tooComplex {
 				d = retry
 			}

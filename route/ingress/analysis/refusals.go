@@ -16,13 +16,15 @@ import (
 // refused, because the first hook ends with /u/..;x.
 //
 // Equal paths have equal counts, so refusedAlike compares the paths between the hooks too: /u/..;x on one
-// side, and none on the other. Where those differ, refusals_counts.go compares the counts themselves.
+// side, and none on the other. If those differ, its caller compares the counts (refusals_counts.go).
 //
 // A path between hooks matters only if a later step may change the count, since the final paths are compared
 // anyway. So /u/..;x waits in branch.pending, and moves to branch.between when the second rule matches.
+// What a step can do to the count is, in rising order: KeepsDots, MovesDots (lower it), AddsDots (raise it).
 
 // recordEndOfHook notes how many steps have been applied, and adds the path to b.afterHooks, for counting. The
-// path also becomes pending if a step may have changed its count, and no path with that count is pending yet.
+// path also becomes pending if a step may have changed its count. A path that is pending already stays, because
+// it still has the current count: any step that may change the count clears b.pending.
 func (b *branch) recordEndOfHook() {
 	if len(b.applied) > 0 && !slices.Contains(b.hookEnds, len(b.applied)) {
 		b.hookEnds = append(slices.Clip(b.hookEnds), len(b.applied))

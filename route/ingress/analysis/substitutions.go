@@ -57,7 +57,8 @@ func (b *branch) canRun(s *inspect.Step) bool {
 		return false // the path allows no expression, or s copies a capture into the query
 	}
 	fixedBeginning := b.outline[:strings.IndexAny(b.outline+inspect.AnyRest, inspect.AnySegment+inspect.AnyRest)]
-	// Look for an expression that tests more than slashes, or whose text may reach into a placeholder.
+	// An expression is safe if, apart from its literal text, it tests only where the slashes are, as /u/{id} does
+	// and ^/u/(\d+)$ does not. Look for one that is not, or whose text may reach into a placeholder.
 	return !slices.ContainsFunc(s.Paths, func(sub inspect.Substitution) bool {
 		return !sub.OnlyTestsSlashes || slices.ContainsFunc(sub.Outlines, func(outline string) bool {
 			text := strings.TrimRight(outline, "/"+inspect.AnySegment+inspect.AnyRest)
@@ -142,8 +143,9 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 		b.path = r.substitute(b.path[0], supplySlash)
 	}
 	b.withValues = b.withValues || slices.ContainsFunc(filled.Template, func(p inspect.Part) bool { return hasPlaceholder(p.Text) })
-	// With placeholders, or with several pieces as for /$2/$1, no Machine writes the real path. Pieces or an
-	// escape such as %61 rule out all expressions. They may also hide capitals, and so may the value of p.
+	// With placeholders, or with several pieces as for /$2/$1, no Machine writes the real path, so b gets an outline.
+	// No expression can run on several pieces, or on a path with an escape such as %61, which Apply would normalize.
+	// Such a path may also have capitals that the Machines cannot find, and so may a value from the query.
 	if len(b.path) > 1 || b.withValues {
 		b.outline = outlineOfResult(filled)
 		b.blocksExpressions = len(b.path) > 1 || slices.ContainsFunc(filled.Template, func(p inspect.Part) bool { return normal(p.Text) != p.Text })
