@@ -114,7 +114,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	// Step 4: join the tables. The Ingresses come first, and their rules without a host match any host. The two
 	// wrappers make them pass over the hosts of another namespace's HTTPProxies, and over names such as
 	// a.b.example below Contour's *.example.
-	parts := []*site.Site{l.sparingDeeperNames(l.sparingProxies(config.Ingresses)), l.joinGateways(config.Gateways)}
+	parts := []*site.Site{l.skippingDeeperNames(l.skippingProxyHosts(config.Ingresses)), l.joinGateways(config.Gateways)}
 	if l.merged {
 		proxyProblems = nil // the HTTPProxies are in the table of Ingresses, which has reported their problems
 	} else {
@@ -155,7 +155,7 @@ type loader struct {
 	unserved         []ingress.Entry                     // guarded paths in no table; attached has those of HTTPRoutes
 	ofProtectedHosts map[tableKey][]*ingress.Entry       // the entries, open ones too, of hosts with a protected entry
 	guards           map[ingress.Target][]*ingress.Entry // the guarded entries, served or not, by Service
-	hiding           map[string][]*ingress.Entry         // by a host with a guarded Ingress, the entries of narrower hosts
+	hiding           map[string][]*ingress.Entry         // by a guarded host, the narrower hosts' entries, which hide its guard
 	assumed          map[ingress.Source]bool             // the Ingresses without a class that were given one
 	releaseOf        map[ingress.Source]*release         // the controller's installation, if the Ingress's class has one
 	owners           owners                              // empty without Options.HostOwners
@@ -246,7 +246,7 @@ func (l *loader) dispatch() {
 	} else {
 		result = l.newDispatcher().dispatch(l.Ingresses, &l.cluster)
 		l.addDefaultServer(result)
-		result.Problems = append(result.Problems, l.crossings(result.Decisions)...)
+		result.Problems = append(result.Problems, l.crossings(result.Decisions)...) // settings that affect other namespaces
 	}
 	l.checkConfigMaps(result)
 	for i := range result.Decisions {
@@ -301,8 +301,8 @@ func (l *loader) expectsH2C(s ingress.Service) bool {
 // it matches both.
 //
 // A table treats all its wildcards alike, so they match any depth only if all come from these two
-// controllers. In addition, either one of them must have a guarded or closed path, or the options
-// must ask for the controller's behaviour: Compat with RefuseLikeController or DropIn.
+// controllers. In addition, one of those wildcard hosts must have a guarded or closed path, or the
+// options must ask for the controller's behaviour: Compat with RefuseLikeController or DropIn.
 func (l *loader) ingressCluster(r *ingress.Result) *ingress.Cluster {
 	anyDepth := make(map[ingress.Source]bool)
 	for _, d := range r.Decisions {

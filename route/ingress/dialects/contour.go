@@ -91,10 +91,10 @@ func withoutRepeated(problems, ofProxies []ingress.Problem) []ingress.Problem {
 	return slices.DeleteFunc(problems, func(p ingress.Problem) bool { return known[finding{p.Source, p.Code, p.Detail}] })
 }
 
-// sparingDeeperNames returns a Site like ingresses that has no route for a name more than one label
+// skippingDeeperNames returns a Site like ingresses that has no route for a name more than one label
 // below a wildcard of Contour, such as a.b.example below *.example. Envoy gives such a request to
 // the wildcard, whose routes do not match it, so Contour's rules without a host never get it.
-func (l *loader) sparingDeeperNames(ingresses *site.Site) *site.Site {
+func (l *loader) skippingDeeperNames(ingresses *site.Site) *site.Site {
 	if !l.merged {
 		return ingresses
 	}

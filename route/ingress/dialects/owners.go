@@ -247,10 +247,10 @@ func (l *loader) translateProxies() ingress.Translation {
 	return Contour(&l.opts).TranslateWith(l.ingresses, served, &l.cluster)
 }
 
-// sparingProxies returns a Site like ingresses that has no route for the host of an HTTPProxy,
+// skippingProxyHosts returns a Site like ingresses that has no route for the host of an HTTPProxy,
 // if the Ingress rules without a host belong to another namespace. The Site of the Ingresses is
 // asked first and knows nothing of HTTPProxies, so these rules would take the host's requests.
-func (l *loader) sparingProxies(ingresses *site.Site) *site.Site {
+func (l *loader) skippingProxyHosts(ingresses *site.Site) *site.Site {
 	unknown, spared := l.owners.byHost[""].Namespace, make(map[string]bool)
 	for _, p := range l.HTTPProxies {
 		if unknown == "" || !isRoot(p) {

@@ -37,7 +37,7 @@ type Config struct {
 	source   ingress.Source
 	values   map[int]Value            // the supported keys, by row
 	guards   []Value                  // the keys that close paths, or are policies
-	handled  []Value                  // the keys that would be in guards if the caller did not handle them
+	handled  []Value                  // the keys that would be in guards or snippets if the caller did not handle them
 	snippets []Value                  // the supported keys that may keep clients out
 	data     map[string]string        // the ConfigMap's data, without the keys that the caller handles
 	switches map[string]string        // the options that can switch guards off, keyed like annotations
@@ -101,14 +101,16 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 	global := t.globals[v.Name] // the class of a global, which takes precedence over a row; else ""
 	v.Class = cmp.Or(global, row.Class)
 	switch {
-	case r.isHandled(key, name), r.Handles(v.Key): // keep a handled key only if it is a guard or a limit
+	case r.isHandled(key, name), r.Handles(v.Key): // keep a handled key only if it may keep clients out or limit them
 		delete(c.data, key)
 		// To find out, read the key alone. Nothing is handled in that call, so it does not come here again.
 		c.handled = append(c.handled, t.restrictions(&ingress.ConfigMap{Data: map[string]string{key: text}}, nil)...)
 	case global == "" && row.On&ConfigMap == 0: // unknown, or only an annotation
-		advice, nature := r.adviseKey(key, hasRow && !row.Borrowed)
+		advice, nature := r.adviseKey(key, hasRow && !row.Borrowed) // a Borrowed row is another controller's annotation
 		r.Warn(t.Codes.Unknown, v.Origin(), "%s does not read this key from its ConfigMap: %s", t.Name, advice).Nature = nature
-	case v.Text == "" && row.On != ConfigMap: // a blank value counts as absent, unless the row is only for the ConfigMap
+	case v.Text == "" && row.On != ConfigMap:
+		// A blank value counts as absent. But for a key that only the ConfigMap has, such as
+		// no-tls-redirect-locations, it replaces the default.
 	case snippetClasses[global] != nil: // as http-snippet, whose directives decide its class
 		v.Class = snippetClasses[global](text)
 		r.unsupportedKey(c, v)
@@ -228,11 +230,11 @@ func (r *Reader[S]) Inherit() {
 			continue
 		}
 		row, n := new(Row[S]), len(r.Policies)
-		if j, ok := t.byName[strings.TrimPrefix(v.Name, globalPrefix)]; ok {
+		if j, ok := t.byName[strings.TrimPrefix(v.Name, globalPrefix)]; ok { // global-auth-url has the row of auth-url
 			row = &t.Rows[j]
 		}
-		// offer asks the proxy to enforce the key; its third argument says that v is from c.handled. If the key is
-		// not settled, the Ingress fails. If offer has added a policy, that is r.Policies[n].
+		// offer asks the proxy to enforce the key; its third argument says that v is from c.handled. The key is
+		// settled if it is enforced, handled, or reported already. If offer has added a policy, that is r.Policies[n].
 		if _, settled := r.offer(row, v, i >= len(c.guards), r.ofIngress); !settled {
 			r.Fail(v.Class, t.codeOf(v.Class), v.Origin(), unsupportedSetting, v.Class.Effect(), r.EnforceOrHandle(v.Class, v.Origin(), ""))
 		} else if row.On == ConfigMap && row.Class == class.Guard && len(r.Policies) > n && r.Policies[n].Enforcer != nil {

@@ -76,15 +76,15 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 			}
 		}
 	}
-	// Rare: guards meant for a cloud's load balancer close the paths, and closeForCloud returns the other
-	// annotations. WithoutOpenPlugins drops a reference to plugins of the APISIX controller that keep nobody out.
+	// Find gets in.Annotations, less two rare kinds. closeForCloud takes out the guards for a cloud's load balancer,
+	// which close the paths. WithoutOpenPlugins takes out a reference to plugins of APISIX that keep nobody out.
 	cloud := cloudClassOf(in, c)
 	r.closeForClass(cloud)
 	r.Find(Ingress, r.closeForCloud(cloud, Ingress, WithoutOpenPlugins(in, c)))
 	for i, p := range annotated {
 		r.Where = "on Service " + p.Backend.Service.Name + ": "
 		others := maps.Clone(r.closeForCloud(cloud, Service, r.ofServices[i]))
-		maps.DeleteFunc(others, func(key, _ string) bool { // the reader of the Service closes the path for these
+		maps.DeleteFunc(others, func(key, _ string) bool { // skip this controller's own guards; see OpenService
 			s, ok := r.Table.byKey[key]
 			return ok && r.Table.Rows[s.row].On&Service != 0 && r.Table.Rows[s.row].Class.Outcome() == class.Closed
 		})
@@ -222,7 +222,8 @@ func (r *Reader[S]) unknownName(on Scope, at rewrite.Origin, name string) {
 	r.warnUnknown(on, at, t.Name+" has no such annotation: "+advice).Nature = nature
 }
 
-// warnUnknown puts the Namesake before the detail if that reads the annotation.
+// warnUnknown warns of an unknown annotation. If the Namesake controller reads the annotation, the warning first
+// suggests that the user meant that controller.
 func (r *Reader[S]) warnUnknown(on Scope, at rewrite.Origin, detail string) *ingress.Problem {
 	if r.Namesake == nil || !r.Namesake().reads(on, at.Key) {
 		return r.Warn(r.Table.Codes.Unknown, at, "%s", detail)
