@@ -59,7 +59,7 @@ func (f *folder) readAll(root string) error {
 		}
 		firstOfFile, objects := len(s.Problems), len(s.objects)
 		err := f.read(file)
-		f.addUnlisted(file, s.objects[objects:])                    // for diff: the objects that their kustomization does not list
+		f.addUnlisted(file, s.objects[objects:])                    // for readdress diff: the objects that are not listed
 		f.addLooseFile(file)                                        // for diff: a file without objects may hold the values of a chart
 		if other, ok := errors.AsType[*notManifestError](err); ok { // such as package.json
 			errNoInput = other.err
@@ -76,7 +76,7 @@ func (f *folder) readAll(root string) error {
 			}
 		}
 	}
-	// Last, report the sources that were not rendered, and record for diff what the kustomizations do.
+	// Last, report the sources that were not rendered, and record what the kustomizations do.
 	for _, g := range f.gaps { // a chart or kustomization is reported only if something in it was skipped
 		if g.sketches != nil {
 			s.addGap(g)
@@ -86,7 +86,7 @@ func (f *folder) readAll(root string) error {
 	for _, k := range kustomizations {
 		f.recordFragments(k)
 	}
-	f.recordDepartures(kustomizations, files)
+	f.recordDepartures(kustomizations, files) // what they leave out, take from elsewhere or rename
 	f.addVariables(kustomizations)
 	f.reportUnknown(kustomizations)
 	s.Problems = s.Problems[:firstProblem+len(f.withoutSourceNotes(s.Problems[firstProblem:]))] // filters in place
@@ -186,8 +186,9 @@ var templateAction = regexp.MustCompile(`(?m)(?:^|[:-] )[ \t]*\{[{%]`)
 var variableInFlow = regexp.MustCompile(`[:-] +[\[{][^"'\n]*\$\{\w`)
 
 // skip handles a file that cannot be read, and with Survey adds a gap for it. It reports whether the file is a
-// template or has variables, and may yield routes once rendered. Any other file may have been meant to guard
-// some paths, so salvageSketches makes those paths answer with an error instead of leaving them open.
+// template or has variables, and may yield routes once rendered. A file that is merely broken may have been meant
+// to guard some paths, so salvageSketches makes those paths answer with an error instead of leaving them open.
+// With Survey, that is done only if a sketch of the file matters. Without Survey, it is done for templates too.
 func (f *folder) skip(file string, err error) (isSource bool) {
 	text, searched := readText(f.fsys, file)
 	list, name := sketchAll(text), f.show(file)
@@ -222,7 +223,8 @@ func (f *folder) skip(file string, err error) (isSource bool) {
 // prod/kustomization.yaml lists the file and sets namespace: prod, its objects are "moved" by that kustomization.
 func (f *folder) relateObjects(file string, problems []Problem) {
 	objects := f.set.byFile[f.show(file)]
-	// First, a side job. The file may be unrelated YAML, so if nothing in it matters, such problems become notes.
+	// First, a side job. The file may be unrelated YAML, so if nothing in it matters, the problems that name
+	// no object become notes. If the file is mere data, so do the others, apart from gaps.
 	if !slices.ContainsFunc(objects, (*surveyed).matters) {
 		isData := !slices.ContainsFunc(objects, func(o *surveyed) bool { return !o.isData() })
 		for i := range problems {

@@ -4,12 +4,13 @@ package manifests
 // is folder.addKustomization, which hands each field to readField. That sorts each part of a field, such as one
 // patch, by what the user is told of it, and by whether readdress diff has to find it equal in two versions:
 //
-//	method             for a part that            the user gets      diff compares it
-//	addPatch           may change routes          a warning          never: it asks for rendered input
-//	addUnknown         has an unknown effect      a note             always
-//	addAlwaysCompared  is too common for a note   nothing            always
-//	addTargeted        changes other objects      nothing            if those may affect a request
+//	method             for a part that            the user gets        diff compares it
+//	addPatch           may change routes          a warning or a note  never: a warning asks for rendered input
+//	addUnknown         has an unknown effect      a note               always
+//	addAlwaysCompared  is too common for a note   nothing              always
+//	addTargeted        changes other objects      nothing              if those may affect a request
 //
+// addPatch gives a mere note for vars, since a variable may or may not be used in a route.
 // addPatchText also keeps the text of a patch, in which diff looks for the values of Helm charts.
 
 import (

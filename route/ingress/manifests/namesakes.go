@@ -94,7 +94,7 @@ func (s *Set) meantBy(route, inUse *surveyed) *surveyed {
 }
 
 // clashBetween returns the gap of a kustomization that lists one of two namesakes. It returns nil if the same
-// kustomization, or none, lists both, because they are real duplicates then.
+// kustomization lists both, or neither is listed, because they are real duplicates then.
 func clashBetween(first, duplicate *surveyed) *gap {
 	if first == nil || duplicate == nil || first.listedBy == duplicate.listedBy {
 		return nil

@@ -228,7 +228,8 @@ func (s *Set) Attribute(p Problem) Problem {
 	case g != nil:
 		p = g.Problem
 		p.Severity = min(p.Severity, ingress.Warning) // a lower value is more severe
-	case p.Code == ingress.CodeUnknownService && (s.installsCharts || s.names[[2]string{"Service"}] != nil): // of unknown name
+	case p.Code == ingress.CodeUnknownService && (s.installsCharts || s.names[[2]string{"Service"}] != nil):
+		// The missing Service may come from a chart, or be an unrendered one whose name is not known.
 		p.Severity, p.Status = ingress.Note, 0
 		p.Detail = fmt.Sprintf("there is no Service %s in namespace %s among these files, but one of their charts may provide it", p.Missing.Name, p.Missing.Namespace)
 	}
@@ -241,14 +242,14 @@ func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
 	refusal, _ := errors.AsType[*gateway.ParentError](p.Err)
 	switch {
 	case o.placeholderLines[p.Position.Line] && isAboutValue(p), // the faulty value has a placeholder, as host: ${DOMAIN}
-		o.placeholderLines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || quotesPlaceholder(p)), // a placeholder has spoiled o or a reference
+		o.placeholderLines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || quotesPlaceholder(p)), // a placeholder has made o or a reference unusable
 		p.Code == ingress.CodeUnmatched && o.placeholderLines[o.Locate("spec.ingressClassName").Line]:         // the class has a placeholder
 		return o.placeholderGap
 	case p.Code == CodeDuplicate: // two kustomizations may each have an object of this name
 		return clashBetween(s.objectAt(s.byRef[identity(o.Ref)].Position()), o)
 	case p.Code == gateway.CodeGrant, p.Code == contour.CodeOrphan: // grants and includes depend on final namespaces
 		return o.movedBy
-	case o.patchedBy != nil && isAboutStandIn(p): // a patch may fill in the value
+	case o.patchedBy != nil && isLeftForOverlay(p): // a patch may fill in the value
 		return o.patchedBy
 	case refusal != nil && refusal.Accepted.Reason == "NoMatchingListenerHostname":
 		// The hostname of the route, or else that of the Gateway's listener, may be a placeholder.
@@ -267,8 +268,8 @@ func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
 	return nil
 }
 
-// isAboutValue reports whether another value could mend p. A setting that needs an option of
-// the program needs it with any value.
+// isAboutValue reports whether another value could mend p. If p has a Remedy, the setting needs an option of
+// the program, and does so with any value, unless p is about a mistake or about one directive of a snippet.
 func isAboutValue(p Problem) bool {
 	return p.Remedy == nil || p.Nature == ingress.Mistake || traits.Has(p.Code, traits.Directive)
 }
@@ -279,9 +280,9 @@ func quotesPlaceholder(p Problem) bool {
 	return ok && placeholder.MatchString(backend.Quoted) || placeholder.MatchString(p.Missing.Namespace+" "+p.Missing.Name)
 }
 
-// isAboutStandIn reports whether p is about a host, a backend or a parent, which a base
+// isLeftForOverlay reports whether p is about a host, a backend or a parent, which a base
 // often leaves for its overlays to fill in.
-func isAboutStandIn(p Problem) bool {
+func isLeftForOverlay(p Problem) bool {
 	return traits.Has(p.Code, traits.Overlaid) || p.Code == ingress.CodeBadEntry && p.Origin.Key == "host" || errors.Is(p.Err, cause.ErrHost)
 }
 
