@@ -45,7 +45,7 @@ func literalArea(kind route.PathType, text string, fold bool) area {
 	return area{kind, text, fold, expr}
 }
 
-// searchArea returns the paths in which e matches anywhere, as nginx's ~ tests them.
+// searchArea returns the paths in which e matches anywhere, as nginx's ~ tests them. isPrefixShape explains shapes.
 func searchArea(e *regex.Expr, fold bool) area {
 	a := area{kind: route.Regex, text: "/", fold: fold, expr: e.String()}
 	anchored := strings.HasPrefix(a.expr, "^") && e.Anchored() && !regex.HasAlternatives(a.expr)
@@ -59,12 +59,12 @@ func searchArea(e *regex.Expr, fold bool) area {
 	case regex.IsPlainPath(e.Prefix()): // ^/api/v\d+ stays an expression, with the text /api/v
 		a.text = e.Prefix()
 	}
-	if fold && a.text != "/" && a.expr[1] == '/' { // ^/api becomes /(?i)api, which still begins with a slash
+	if fold && a.text != "/" && a.expr[1] == '/' { // ^/api/v\d+ becomes /(?i)api/v\d+, and keeps its first slash
 		a.expr = regex.Fold(a.expr[1:])
 	} else if fold {
 		a.expr = "(?i)" + a.expr
 	}
-	a.expr = regex.FromPrefixMatch(a.expr) // the form in which a route takes it
+	a.expr = regex.FromPrefixMatch(a.expr) // a route's expression has no ^, and begins with a slash
 	return a
 }
 
@@ -135,21 +135,22 @@ func (a area) andByText(b area, wide bool) (area, bool) {
 		flags = "(?i)"
 	}
 	rests, ok := snippet.Remainders(b.expr, a.text+slash, fold) // ok is false if b is too complex
-	matchesText, matchesAllBelow := lazyMatch(flags+regex.Anchor(b.expr))(a.text), slices.Contains(rests, "")
+	bMatchesText, bMatchesAllBelow := lazyMatch(flags+regex.Anchor(b.expr))(a.text), slices.Contains(rests, "")
 	switch {
-	case a.kind == route.Exact && !matchesText, ok && rests == nil && !matchesText: // Prefix /api and ^/[0-9]: no path
+	case a.kind == route.Exact && !bMatchesText, ok && rests == nil && !bMatchesText: // Prefix /api and ^/[0-9]: no path
 		return area{}, true
 	case a.kind == route.Regex: // two expressions can be joined only if b accepts all paths of a
-		return a, matchesAllBelow
+		return a, bMatchesAllBelow
 	case a.kind == route.Exact, ok && rests == nil: // Prefix /api and ^/[a-z]+$: only /api itself
 		return literalArea(route.Exact, a.text, fold), true
-	case matchesAllBelow && matchesText: // Prefix /api and ^/[a-z]: all of a
+	case bMatchesAllBelow && bMatchesText: // Prefix /api and ^/[a-z]: all of a
 		return literalArea(a.kind, a.text, fold), true
 	}
 	tail := slash + "(?:" + strings.Join(rests, "|") + ")" // Prefix /api and \.php$: a new expression
-	if matchesText {
+	if bMatchesText {
 		tail += "|$"
 	}
+	// Each rest has its own flags for letter case, so (?-i: keeps the (?i) of the text from applying to it.
 	return area{route.Regex, a.text, fold, literalArea(route.TextPrefix, a.text, fold).expr + "(?-i:" + tail + ")"}, ok
 }
 

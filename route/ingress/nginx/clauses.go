@@ -21,11 +21,11 @@ import (
 
 func (l *location) area() area {
 	switch {
-	case l.block != nil:
+	case l.block != nil: // a location block of a server-snippet
 		return l.block.area
-	case l.shape != nil:
+	case l.shape != nil: // an expression that is only a prefix, such as /a(/|$)(.*)
 		return literalArea(pathType(l.shape), l.shape.Prefix, l.o.foldsCase)
-	case l.expr == nil:
+	case l.expr == nil: // plain text
 		return literalArea(l.pattern.Type, l.literal, false)
 	case l.expr.MatchesAll():
 		return everywhere
@@ -107,14 +107,15 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 	if ignored {
 		answers = closeClauses(own.clauses)
 	}
-	// Clauses outside the blocks may apply to the whole host (s.hoists). They then form a first block.
-	if len(answers) > 0 && s.hoists(o) {
+	// Clauses outside the blocks may apply to the whole host. They then form a made-up first block, which
+	// serverModifier marks.
+	if len(answers) > 0 && s.appliesHostWide(o) {
 		blocks = append([]*block{{area: everywhere, modifier: serverModifier, clauses: answers}}, blocks...)
 	}
-	if own.closes && s.snippet == own || s.placedText == own.text {
+	if own.closes && s.snippet == own || s.addedSnippetText == own.text {
 		return list // the whole host is closed, or another Ingress has added the same snippet
 	}
-	s.placedText = cmp.Or(s.placedText, own.text)
+	s.addedSnippetText = cmp.Or(s.addedSnippetText, own.text)
 	overBudget := !s.payForBlocks(o, first, countClauses(blocks))
 	if overBudget {
 		// The blocks that exceed the budget might guard any path, so the whole host is closed.
@@ -152,9 +153,9 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 // for each alias. It reports whether those for the host fit. If any do not fit, it sets
 // s.aliasesRefused, because an alias must not serve paths without the blocks that guard them.
 func (s *server) payForBlocks(o *object, first *ingress.PathRule, routes int) bool {
-	// Either of two budgets will do. With only that of o's namespace, o could close the paths of
-	// another namespace on the host by using it up. With only the one that the two namespaces
-	// share, the other namespace could do the same to o.
+	// The budget of o's namespace may pay, or one that it shares with another namespace on the host. With only
+	// the first, o could close the paths of the other namespace by using its budget up. With only the shared
+	// one, the other namespace could do the same to o.
 	shared := o.Budget.With(s.namespaceBeside(o))
 	pay := func(stage string, routes int) bool {
 		return o.Budget.Pay(stage, routes) || shared != o.Budget && shared.Pay(stage, routes)

@@ -18,7 +18,7 @@ func (l *location) decide() {
 	rewrites := l.targetRules()
 	for _, s := range l.s.snippetsOf(l.o) {
 		l.rules = append(l.rules, s.rules...)
-		if s == own || !l.s.hoists(l.o) {
+		if s == own || !l.s.appliesHostWide(l.o) {
 			l.repeatClauses(s.clauses)
 		} else {
 			l.repeatClauses(slices.DeleteFunc(slices.Clone(s.clauses), func(c clause) bool { return !c.forwards() }))

@@ -23,7 +23,8 @@ func (l *location) route(b branch, above int) (_ route.Pattern, part string) {
 		p.Priority = l.s.top
 	}
 	if l.Source.Path < 0 && (p.Type == route.Regex || b.paths == everywhere) {
-		// l is a default backend. ingress.DefaultsLast would take a pattern such as "/" for l's own entry.
+		// l is a default backend. ingress.DefaultsLast would take a pattern such as "/" for l's own entry,
+		// and make it rank last too. So the pattern becomes an equivalent RegexFirst.
 		p.Path, p.Type = b.paths.expr+".*", route.RegexFirst
 	}
 	return p, strings.TrimPrefix(b.at.Key, prefix) + "@" + strconv.Itoa(b.at.Offset) + "." + strconv.Itoa(above)

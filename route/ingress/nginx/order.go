@@ -50,7 +50,7 @@ func (l *location) tieRank() int {
 	if l.block != nil && (l.block.modifier != "" || l.block.refuses()) {
 		return -1
 	}
-	return int(l.pattern.Type)
+	return int(l.pattern.Type) // Prefix, then TextPrefix, then Regex
 }
 
 // overtakeCatchAll rescues the locations that are sorted after a catch-all, an expression that matches every
@@ -102,8 +102,8 @@ func assignRanges(sorted []*location) {
 	next := 0
 	for _, l := range slices.Backward(sorted) {
 		l.pattern.Priority = next
-		next += l.headroom() + 2
-		if l.block == nil || l.block.modifier != serverModifier { // only a server-snippet's own clauses stay higher
+		next += l.headroom() + 2                                  // one for l, and one for its regexRedirects
+		if l.block == nil || l.block.modifier != serverModifier { // only a server-snippet's own clauses stay above s.top
 			l.s.top = next // the priority of the routes that precede all paths of the host
 		}
 	}
@@ -135,7 +135,8 @@ func prioritize(sorted []*location) {
 			next = min(next, -1) // with 0, it would take requests from the guarded paths of other controllers
 		}
 		// Equal paths share a priority, and the table then prefers the oldest. They must not share after
-		// overtakeCatchAll has ordered them.
+		// overtakeCatchAll has ordered them, or in Compat mode (dropsDuplicates), where a younger path's
+		// redirect to https must not take the oldest one's http requests.
 		mayShare := i > 0 && !l.o.dropsDuplicates && !l.overtookCatchAll
 		if len(l.regexRedirects) > 0 {
 			next-- // leave the priority above that of l to its regexRedirects
@@ -182,7 +183,7 @@ func (l *location) firstRedirect(path string) *redirectLine {
 	for _, s := range l.s.snippetsOf(l.o) {
 		addsSlash := l.o.addsSlash && !l.allRegex() && path+"/" == l.text && !l.s.hasLocation(path)
 		if s == l.o.locationSnippet && addsSlash {
-			break // nginx adds the slash before it enters the location
+			break // nginx redirects /a to /a/ before it enters the location
 		}
 		if line := s.redirectOf(path); line != nil {
 			return line

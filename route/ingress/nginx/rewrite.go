@@ -148,8 +148,9 @@ func (l *location) prefixActions(to target) (actions []rewrite.Action, ok bool) 
 	}
 	base, prefixHasSlash := strings.CutSuffix(s.Prefix, "/")
 	toPrefix := withSlash(text)
-	// No prefix action ignores letter case. For an action that only trims, orCaseless can substitute an expression
-	// that package rewrite runs as a prefix. The cases that return an action directly give up if ignoresCase is set.
+	// No prefix action ignores letter case. So in place of one that only trims, orCaseless returns an expression
+	// such as (?i)^/a(/|$)(.*), which package rewrite still runs as a prefix. The cases that return an action
+	// directly give up if ignoresCase is set.
 	orCaseless := func(plain rewrite.Action, tail, template string) []rewrite.Action {
 		if ignoresCase {
 			plain = rewrite.RewritePath("(?i)^"+regexp.QuoteMeta(base)+tail, template)

@@ -29,9 +29,9 @@ type server struct {
 	listed    bool                          // the spec.tls of an Ingress covers the host
 	certified bool                          // the proxy is known or assumed to have its certificate
 
-	placedText string          // the text of the first server-snippet whose blocks became locations
-	allAliases dialect.Aliases // the aliases that any of the Ingresses gives the host
-	top        int             // the priority of exact routes, such as app-root, that precede all paths
+	addedSnippetText string          // the text of the first server-snippet whose blocks became locations
+	allAliases       dialect.Aliases // the aliases that any of the Ingresses gives the host
+	top              int             // the priority of exact routes, such as app-root, that precede all paths
 
 	// services are the Services of all paths, as invalid backends. The entry for a refusal of a
 	// server-snippet lists them, so that no other route to these Services bypasses the refusal.
@@ -238,10 +238,10 @@ func (s *server) namespaceBeside(o *object) string {
 	return ""
 }
 
-// hoists reports whether the clauses of o's server-snippet that answer requests become routes of
-// the whole host, instead of being repeated for each path of o. In Strict they must not affect
-// other Ingresses, so there o has to be the only Ingress of the host.
-func (s *server) hoists(o *object) bool { return o.hostWideSnippet || len(s.objects) == 1 }
+// appliesHostWide reports whether the clauses of o's server-snippet that answer requests become
+// routes of the whole host, instead of being repeated for each path of o. In Strict they must not
+// affect other Ingresses, so there o has to be the only Ingress of the host.
+func (s *server) appliesHostWide(o *object) bool { return o.hostWideSnippet || len(s.objects) == 1 }
 
 // guards reports whether an unsupported guard covers o's paths: an authentication annotation of o
 // itself, or in Compat a guard of the whole host.
