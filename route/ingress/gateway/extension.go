@@ -79,7 +79,8 @@ func (t *translator) mayBeTraefiks(r *HTTPRoute) bool {
 // middleware adds a Middleware to f, which has the effect of the rule's earlier filters. Problems are reported
 // to at, the filter's place in the HTTPRoute. badFilter closes the rule, which then answers with an error.
 func (f *filters) middleware(at field, name string) {
-	withinBudget := f.t.reading.Add(at.Source.Namespace, 0) // translateMiddleware counts the bytes
+	// f.t.reading limits the bytes of Middlewares that a namespace may have read. translateMiddleware adds them.
+	withinBudget := f.t.reading.Add(at.Source.Namespace, 0)
 	if !withinBudget {
 		at.Record(at.origin(), "Middleware", name, false)
 		at.badFilter(dialect.TooMuchReading, name, dialect.RaiseBudget())
@@ -194,7 +195,7 @@ func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.En
 	upgrade.Pattern, upgrade.When = e.Pattern, e.When
 	upgrade.When.Scheme = scheme
 	if len(r.BackendRefs) == 0 && t.object.servesOnly(scheme) {
-		if t.object.HasTwin(e.Source.Rule) { // with the twin, no request goes on to a broader rule, so take them all
+		if t.object.HasTwin(e.Source.Rule) { // the twin gets no entry, so the upgrade takes the other scheme too
 			upgrade.When.Scheme = ""
 		}
 		return []ingress.Entry{upgrade}

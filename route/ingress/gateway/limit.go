@@ -11,8 +11,8 @@ package gateway
 //     routes to the Service of /admin are closed on that Gateway: the Service is withheld.
 //
 // Allowance.Pay(cost, credit) reports whether the cost beyond the credit fits the budget. Each match brings
-// credit for a few entries, so ordinary routes draw nothing. Only 2 counts entries that are served. 1 and 3 use
-// Scratch allowances, which have separate accounts with the same limit, so no entry is charged to one twice.
+// credit for a few entries, so ordinary routes draw nothing. Only 2 counts entries that are served. 1 and 3 each
+// charge a separate account with the same limit (Scratch), so an entry that 2 counts too is not paid for twice.
 
 import (
 	"maps"

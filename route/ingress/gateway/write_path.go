@@ -56,7 +56,7 @@ func parsePrefixForm(expression string) (f prefixForm, ok bool) {
 		ok, f.keepsSlash = f.End, true
 	case f.Tail == regex.NoTail && f.End: // /a$ is a single path
 		ok = false
-	case f.Tail != regex.BoundaryTail && f.Tail != regex.SegmentTail: // /a, /a(.*) and /a/?(.*), unlike /a(/|$)
+	case f.Tail != regex.BoundaryTail && f.Tail != regex.SegmentTail: // /a, /a(.*) and /a/?(.*), unlike /a(/|$) and /a(/|$)(.*)
 		f.keepsSlash, f.note = f.Tail == regex.AnyTail, noteOpenEnd
 	}
 	ok = ok && checkPath(f.Prefix) == nil
@@ -68,7 +68,7 @@ func parsePrefixForm(expression string) (f prefixForm, ok bool) {
 type path struct {
 	export.Path
 	root    bool           // the match is the prefix "/", so a slash always follows Text
-	opaque  bool           // after ^/a(/.*)?$ to /$1, Text misses a doubled slash, so only SetPath can follow
+	opaque  bool           // after ^/a(/.*)?$ to /$1, paths begin with a // that Text cannot show; only SetPath can follow
 	notes   []string       // how the HTTPRoute differs from the entry
 	pending []rewrite.Rule // still to be applied to an Exact path
 }
@@ -104,7 +104,7 @@ func (p *path) apply(a rewrite.Action) bool {
 	case op == rewrite.OpRewritePath:
 		return p.rewrite(args[0], args[1])
 	}
-	wasEmpty := p.Text == "" // the prefix itself is "/" by now, and a new prefix keeps that slash
+	wasEmpty := p.Text == "" // then a request for just the prefix has become "/", and a new prefix keeps that slash
 	p.Path = next
 	p.losesSlash(wasEmpty)
 	return precise
@@ -164,7 +164,8 @@ func (p *path) rewrite(expression, template string) bool {
 	case !captures: // a constant replaces the whole path
 		p.Path = export.Path{Text: export.Canonical(template), Exact: true}
 	case f.Rest == 0 || group != number && group != "{"+number+"}" || endsInSlash == f.keepsSlash && with != "/":
-		return false // the template does not end with the rest of the path, or the slash is missing or doubled
+		// No group has the rest of the path, the template does not end with it, or the slash is missing or doubled.
+		return false
 	default:
 		// "/$1" can double the leading slash, which later actions would see.
 		p.Text, p.opaque = export.Prefix(with).Text+afterPrefix, endsInSlash && f.keepsSlash

@@ -48,14 +48,14 @@ func (r *reader) findRejection(report *dialect.Report, p *ingress.PathRule) {
 	rejections, by := r.rejections, (*reader)(nil)
 	if b := r.backendOf(p); b != nil {
 		rejections = b.rejections.With(rejections)
-		if b.guard != nil && b.guard.in != r.in {
+		if b.guard != nil && b.guard.in != r.in { // b.guard reads the oldest Ingress whose snippet can reject requests
 			by = b.guard
 		}
 	}
 	if report.Closed() || !rejections.Some() {
 		return
 	}
-	if !r.community { // haproxytech's ConfigMap has a snippet for all backends, which can affect the conditions
+	if !r.community { // haproxytech, not haproxy-ingress: its ConfigMap has a snippet that can affect the conditions
 		rejections = rejections.With(r.shared.techEffects)
 	}
 	scopes, bounded := rejections.Scopes()

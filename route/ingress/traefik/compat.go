@@ -3,7 +3,7 @@ package traefik
 // This file has three of Traefik's quirks, which Compat mode copies and Strict mode does not. A router (what
 // Traefik makes of an Ingress) becomes entries (routes), which are guarded if they have access control.
 //
-//   - Entry points, Traefik's listeners, limit a router to one scheme: see restrict and redirectGuarded.
+//   - Entry points, Traefik's listeners, limit a router to one scheme: see limitToSchemes and redirectGuarded.
 //   - A redirectScheme with a port also redirects requests for other ports: see otherPort and unmaskGuards.
 //   - Stripping a prefix can leave an empty path: see emptying.
 
@@ -39,8 +39,8 @@ func (r *router) readEntryPoints(v dialect.Value) {
 	r.noHTTP, r.noHTTPS = https && !http, http && !https
 }
 
-// restrict limits the entries of an unguarded path to the schemes that the router serves.
-func (r *router) restrict(entries []ingress.Entry) []ingress.Entry {
+// limitToSchemes limits the entries of an unguarded path to the schemes that the router serves.
+func (r *router) limitToSchemes(entries []ingress.Entry) []ingress.Entry {
 	scheme := "https" // becomes the one scheme that is served
 	switch {
 	case r.noHTTP && r.noHTTPS:
@@ -79,7 +79,8 @@ func (t *translation) redirectGuarded() {
 
 // unmaskGuards handles a path, say /admin, that two routers have on one host. One is guarded or closed. The
 // other is open, and has an entry that redirects other ports, the only kind that tests a header. That entry
-// is removed. It would hide the guard from package site, which then would not refuse spellings such as //admin.
+// is removed. Package site would otherwise look up /admin for a request //admin, find that open entry in place
+// of the guard, and not refuse the request.
 func (t *translation) unmaskGuards() {
 	key := func(e *ingress.Entry) [2]string { return [2]string{dialect.HostKey(e.Pattern.Host), e.Pattern.Path} }
 	protected := make(map[[2]string]bool)
@@ -126,7 +127,7 @@ func (r *router) mayEmpty(expressions []string) {
 // maxWholePaths keeps wholePaths quick, and its result within the limits of an expression.
 const maxWholePaths = 32
 
-// wholePaths returns expressions for the prefixes that no earlier one hides.
+// wholePaths returns expressions for the prefixes that no earlier one hides, as /api hides /api/v1.
 func wholePaths(prefixes []string) (expressions []string) {
 	for i, p := range prefixes[:min(len(prefixes), maxWholePaths)] {
 		if !slices.ContainsFunc(prefixes[:i], func(earlier string) bool { return strings.HasPrefix(p, earlier) }) {

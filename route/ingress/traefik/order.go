@@ -30,6 +30,7 @@ type rank struct {
 
 // rank returns the rank of a fixed entry, which is an expression or any path of a router with a priority.
 // The other entries are plain: exact paths and prefixes, whose ranks depend on the fixed entries around them.
+// Traefik's default priority is the length of a rule's text, so both results subtract that of the rule for "/".
 func (r *router) rank(p *ingress.PathRule) rank {
 	if r.priority.Int == 0 {
 		return rank{n: len(strconv.Quote(p.Path)) - len(`"/"`)}
@@ -73,7 +74,7 @@ func (h *hostOrder) add(p route.Pattern, r rank) {
 // priority returns the Priority of a plain entry. A prefix gets 0, unless it has to overtake a fixed entry
 // that may match its paths. /api/v1/users begins with "/api/v" and 12 exceeds 7, so it gets 12.
 func (h *hostOrder) priority(p route.Pattern) int {
-	if p.Type == route.Exact { // it precedes every prefix and expression without a priority
+	if p.Type == route.Exact { // it precedes every prefix and expression without a priority; a tie is enough
 		return max(h.longest, len(p.Path))
 	}
 	n, path := len(p.Path)-len("/"), p.Canonical().Path+"/"

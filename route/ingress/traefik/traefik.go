@@ -141,7 +141,7 @@ func (t *translation) finish(r *backendReader, p *ingress.PathRule, first int) {
 	last := &t.Entries[len(t.Entries)-1]
 	open := isOpen(last)
 	if open {
-		t.Entries = append(t.Entries[:first], r.restrict(t.Entries[first:])...)
+		t.Entries = append(t.Entries[:first], r.limitToSchemes(t.Entries[first:])...)
 	} else if r.noHTTP && last.Closed == "" {
 		t.secure = append(t.secure, len(t.Entries)-1)
 	}
