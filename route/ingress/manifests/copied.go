@@ -7,6 +7,8 @@ package manifests
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
@@ -29,6 +31,9 @@ func (u *unknownField) source() (selector *document.Node, steps []string) {
 // A sourceIndex finds what decides the value that is copied from a source.
 type sourceIndex struct {
 	objects map[target][]*Object // by kind and name, and also by each of the two alone
+	// oldNames has the name in the files for each name that a prefix, a suffix or a patch gives to an object.
+	oldNames map[string]string
+	values   map[*document.Node]string // caches the digests of copied values
 	// changes has one digest for all changes to the same field. A change also
 	// counts under the keys that have anyWord in place of some of its words.
 	changes map[changedField]string
@@ -44,12 +49,13 @@ type changedField struct {
 const anyWord = "*"
 
 func (f *folder) indexSources(all []*kustomization) *sourceIndex {
-	x := &sourceIndex{make(map[target][]*Object), make(map[changedField]string)}
+	x := &sourceIndex{objects: make(map[target][]*Object), changes: make(map[changedField]string)}
 	for _, o := range f.set.objects {
 		for _, key := range []target{{o.Ref.Kind, o.Ref.Name}, {kind: o.Ref.Kind}, {name: o.Ref.Name}} {
 			x.objects[key] = append(x.objects[key], o)
 		}
 	}
+	x.addNewNames(f.set, all)
 	for _, k := range all {
 		for _, p := range k.patches {
 			x.addPatch(p)
@@ -67,6 +73,38 @@ func (f *folder) indexSources(all []*kustomization) *sourceIndex {
 		}
 	}
 	return x
+}
+
+func (x *sourceIndex) addNewNames(s *Set, all []*kustomization) {
+	add := func(name, old string) {
+		if x.objects[target{name: name}] == nil {
+			put(&x.oldNames, name, old)
+		}
+	}
+	for _, file := range slices.Sorted(maps.Keys(s.byFile)) {
+		for _, o := range s.byFile[file] {
+			for _, name := range o.document.NewNames {
+				add(name, o.Ref.Name)
+			}
+		}
+	}
+	for _, k := range all {
+		for _, t := range k.targeted {
+			if t.generates != "" {
+				for _, to := range k.allTargetsOf(t) {
+					add(to.name, t.generates)
+				}
+			}
+		}
+	}
+}
+
+// resolve returns t with the name that its object has in the files, or without a name if it is a regular expression.
+func (x *sourceIndex) resolve(t target) target {
+	if strings.ContainsAny(t.name, `*+?|[({\^$`) {
+		t.name = ""
+	}
+	return target{t.kind, cmp.Or(x.oldNames[t.name], t.name)}
 }
 
 // A patch is an item of patches, or of one of the two older fields for patches.
@@ -117,6 +155,7 @@ func (x *sourceIndex) addPart(d *digester, t targetedField) {
 }
 
 func (x *sourceIndex) add(at changedField, change string) {
+	at.target = x.resolve(at.target)
 	for _, to := range []target{at.target, {at.kind, anyWord}, {anyWord, at.name}, {anyWord, anyWord}} {
 		for _, key := range []changedField{{to, at.first, at.second}, {to, at.first, anyWord}} {
 			x.changes[key] = hashOf(x.changes[key] + change)
@@ -125,8 +164,9 @@ func (x *sourceIndex) add(at changedField, change string) {
 }
 
 // digest identifies the value at a path of a source.
-func (x *sourceIndex) digest(d *digester, source target, steps []string) string {
-	digest := copiedValues(d, x.objects[source], steps)
+func (x *sourceIndex) digest(source target, steps []string) string {
+	source = x.resolve(source)
+	digest := x.copiedValues(x.objects[source], steps)
 	copied := edit{path: steps}
 	for _, kind := range keysFor(source.kind) {
 		for _, name := range keysFor(source.name) {
@@ -171,13 +211,16 @@ const maxSources = 16
 
 // copiedValues identifies what the selected objects hold at a path. Where the path goes on
 // into a list, the whole list counts.
-func copiedValues(d *digester, selected []*Object, steps []string) (digest string) {
+func (x *sourceIndex) copiedValues(selected []*Object, steps []string) (digest string) {
 	for _, o := range selected[:min(len(selected), maxSources)] {
 		value := o.root()
 		for i := 0; i < len(steps) && value.Kind() == document.Object; i++ {
 			value = value.Get(steps[i])
 		}
-		digest += d.value(d.root, value)
+		if x.values[value] == "" {
+			put(&x.values, value, new(digester).value("", value))
+		}
+		digest += x.values[value]
 	}
 	return digest
 }

@@ -92,7 +92,7 @@ func (f *folder) reportUnknown(all []*kustomization) {
 func (u *unknownField) digest(d *digester, sources func() *sourceIndex) string {
 	text := d.value(u.dir, u.value) + u.text
 	if selector, steps := u.source(); selector != nil {
-		text += sources().digest(d, targetOf(selector), steps)
+		text += sources().digest(targetOf(selector), steps)
 	}
 	return hashOf(text)
 }
