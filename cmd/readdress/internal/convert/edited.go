@@ -159,23 +159,17 @@ func (c *conversion) checkTwins() {
 }
 
 // checkGateways adds a gap unless the routes have one Gateway, because the comparison takes all for one address.
-// A series such as edge and edge-2 passes for one if the files have several Gateways, and no host is on both.
+// A series such as edge and edge-2 passes for one if the files have several Gateways, and they share no host.
 func (c *conversion) checkGateways() {
 	output := c.diff.B
 	if len(output.Objects.Gateways) == 0 {
 		c.result.remark("the Gateway is not among the files, so its listeners and certificates are not compared")
 	}
-	var parentNames []string // there is a gap if this ends up with more than one distinct name
-	gatewayOfHost := make(map[string]string)
+	// There is a gap if parentNames ends up with more than one distinct name. These first ones keep their numbers.
+	parentNames := gatewaysThatShareAHost(output.Objects.HTTPRoutes)
 	for _, r := range output.Objects.HTTPRoutes {
 		for _, p := range r.Parents {
 			name := (&Ref{p.Namespace, p.Name}).String()
-			for _, host := range r.Hostnames {
-				gatewayOfHost[host] = cmp.Or(gatewayOfHost[host], name)
-				if gatewayOfHost[host] != name { // a host on two Gateways: add both names with their numbers too
-					parentNames = append(parentNames, gatewayOfHost[host], name)
-				}
-			}
 			if len(output.Objects.Gateways) > 1 { // with fewer, the files cannot have a series, so the number stays
 				name = serial.ReplaceAllString(name, "")
 			}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
 func TestAgainstNoticesEdits(t *testing.T) {
@@ -136,6 +137,31 @@ func TestAgainstDoubtsAHostOnTwoGatewaysOfASeries(t *testing.T) {
 		require.NoError(t, err)
 		hasGap := strings.Contains(fmt.Sprint(parts.Total().Gaps), "different parents")
 		assert.Equal(t, parents[0] != parents[1], hasGap, parents)
+	}
+}
+
+func TestAWiderHostnameHasToBeOnTheGatewaysOfTheHostsThatItServes(t *testing.T) {
+	route := func(host, path string, parents ...string) *gateway.HTTPRoute {
+		r := &gateway.HTTPRoute{Hostnames: strings.Fields(host), Rules: []gateway.Rule{{Matches: []gateway.Match{{Path: gateway.PathMatch{Value: path}}}}}}
+		for _, name := range parents {
+			r.Parents = append(r.Parents, gateway.ParentRef{Name: name})
+		}
+		return r
+	}
+	for name, c := range map[string]struct {
+		a, b   *gateway.HTTPRoute
+		shared bool
+	}{
+		"two hosts":                  {route("a.example", "/a", "edge"), route("b.example", "/b", "edge-2"), false},
+		"no hostnames":               {route("", "/a", "edge"), route("", "/b", "edge-2"), true},
+		"no hostnames, on both":      {route("", "/a", "edge", "edge-2"), route("", "/b", "edge-2", "edge"), false},
+		"a host and all others":      {route("", "/a", "edge"), route("b.example", "/b", "edge-2"), true},
+		"a host and its wildcard":    {route("*.example", "/a", "edge"), route("b.example", "/b", "edge-2"), true},
+		"another wildcard":           {route("*.test", "/a", "edge"), route("b.example", "/b", "edge-2"), false},
+		"all others are on both":     {route("", "/a", "edge", "edge-2"), route("b.example", "/b", "edge-2"), false},
+		"the host serves every path": {route("", "/a", "edge"), route("b.example", "/", "edge-2"), false},
+	} {
+		assert.Equal(t, c.shared, gatewaysThatShareAHost([]*gateway.HTTPRoute{c.a, c.b}) != nil, name)
 	}
 }
 
