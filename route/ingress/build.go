@@ -34,7 +34,7 @@ const MaxWeight = 1_000_000
 // nil; c may be.
 //
 // An entry that does not compile keeps its requests and answers them with 500: mk
-// gets a copy with its pattern, its conditions and one Invalid backend. One whose
+// gets a copy with its pattern, its conditions and only Invalid backends. One whose
 // pattern or conditions are invalid, or for which mk returns an error, is left
 // out. The problems list these, and the entries that can never get a request. They
 // name an entry that has no Source by its index and pattern. Unlike

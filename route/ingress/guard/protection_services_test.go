@@ -54,3 +54,31 @@ spec:
 	p := newProxy().apply(t, edgeGateway, officeMiddleware, guarded, fmt.Sprintf(openRouteTo, "canary"))
 	assert.Equal(t, []int{500, 200}, p.statuses("http://h/admin", "http://h/cart"))
 }
+
+func TestAGuardOnABackendClosesOnlyItsShareWhereTheRouteIsServed(t *testing.T) {
+	const guarded = `kind: HTTPRoute
+metadata: {name: admin}
+spec:
+  parentRefs: [{name: edge, sectionName: http}, {name: edge, sectionName: misspelled}]
+  hostnames: [h]
+  rules:
+  - backendRefs:
+    - {name: stable, port: 80}
+    - {name: canary, port: 80, filters: [{type: ExtensionRef, extensionRef: {group: traefik.io, kind: Middleware, name: m}}]}`
+	p := newProxy().apply(t, edgeGateway, officeMiddleware, guarded)
+	assert.ElementsMatch(t, []int{200, 500}, p.statuses("http://h/admin", "http://h/admin"))
+}
+
+func TestAnInvalidConditionOfKongClosesAPathWhoseGuardIsOnABackend(t *testing.T) {
+	const guarded = `kind: HTTPRoute
+metadata: {name: admin, annotations: {konghq.com/methods: 'b a d', konghq.com/headers.x: '~*('}}
+spec:
+  parentRefs: [name: edge]
+  hostnames: [h]
+  rules:
+  - matches: [path: {value: /admin}]
+    backendRefs: [{name: canary, port: 80, filters: [{type: ExtensionRef, extensionRef: {group: traefik.io, kind: Middleware, name: m}}]}]`
+	kong := strings.Replace(edgeGateway, "traefik", "kong", 1)
+	p := newProxy().apply(t, kong, officeMiddleware, guarded, fmt.Sprintf(openRouteTo, "canary"))
+	assert.Equal(t, []int{500, 200}, p.statuses("http://h/admin", "http://h/cart"))
+}
