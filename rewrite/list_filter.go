@@ -4,7 +4,7 @@ package rewrite
 // that ignore case. A filter reads the path once and yields candidates, which are the entries that may match.
 // tryCandidates runs them in the order of their rank, or position in the list, until one matches.
 //
-// Two limits bound the work. One expression may cost up to RegexpLimits.Budget, and all expressions of a
+// Two limits bound the work. Each expression has an allowance, RegexpLimits.Budget, and all expressions of a
 // request pay from a common budget (automata.Pay). But on a short path, the filter may leave two candidates
 // unchecked, because running them is faster than ruling them out. The request should not pay for that choice,
 // so unchecked candidates run for free (automata.Free). Only a large expression always pays; see tryFiltered.
@@ -58,12 +58,12 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex
 }
 
 // setFreeLengths decides which paths are short enough for free runs. The worst case of a run grows with the
-// path. Suppose that a run on 4096 bytes can reach the limit of one expression, and that the hook has two lists.
+// path. Suppose that a run on 4096 bytes can cost the allowance of one expression, and that the hook has two lists.
 // Then bytesPerList is 2048. Each list can make two free runs, so a request gets four, in either of two ways:
 //
-//   - Below thoroughFrom, a pass of the filter may leave them unchecked. Four runs on 512 bytes cost half the limit.
+//   - Below thoroughFrom, a pass of the filter may leave them unchecked. Four runs on 512 bytes cost half an allowance.
 //   - Below fullPassFrom, they may come from Filter.Quick, a glance at the path that saves the pass. Four runs on
-//     2048 bytes cost twice the limit. The length is lower if maxRegexps gives the request a smaller budget.
+//     2048 bytes cost two allowances. The length is lower if maxRegexps gives the request a smaller budget.
 func (l *ruleList) setFreeLengths(bytesPerList, maxRegexps int) {
 	l.thoroughFrom = bytesPerList / 4
 	l.fullPassFrom = max(l.thoroughFrom, bytesPerList/defaultMaxRegexps*min(maxRegexps, defaultMaxRegexps))

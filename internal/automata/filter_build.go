@@ -13,8 +13,8 @@ package automata
 //	start ── "/" ─┬─ "a" ── "/x" ─┬─ join ── \d+ ── [cd]
 //	              └─ "b" ── "/x" ─┘
 //
-// Spellings cost states, so prefersLiterals allows them in only two places. One is where only literals come before,
-// as for [ab]. The other is a "crowded" state: [cd] would be spelled out if two classes followed \d+ already.
+// Spellings cost states, so a class gets them in only two places (prefersLiterals). One is where only literals come
+// before, as for [ab]. The other is a "crowded" state: [cd] would be spelled out if two classes followed \d+ already.
 
 import (
 	"math"

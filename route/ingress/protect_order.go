@@ -150,6 +150,7 @@ func (g *candidate) surelyPrecedes(r *candidate) bool {
 
 // needsNoReordering is a quick test for the pairs that a table orders correctly by itself: g has the
 // higher priority, or both are literal paths of different lengths, of which the longer one should win.
+// This test and surelyPrecedes fail for a g without a home, which is a route that Protect has added.
 func (g *candidate) needsNoReordering(r *candidate) bool {
 	a, b := &g.Pattern, &r.Pattern
 	if g.home == nil {

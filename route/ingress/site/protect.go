@@ -25,8 +25,8 @@ import (
 // and g the one that may be protected. Elsewhere r can be the request.
 //
 // The rarer cases concern HTTPProxies and stand-ins. A stand-in is a closed copy of a protected path, such as
-// the /admin that package ingress puts before that /. Its Entry.Closed is CodeBypass if the original is a route
-// of another host or table, and CodeDropped if the original is "unserved", as when its object was rejected.
+// the /admin that package ingress puts before that /. Its Entry.Closed is usually CodeBypass. It is CodeDropped
+// if it keeps a wider host from an "unserved" path, such as one whose object was rejected.
 
 var errDisguised = fmt.Errorf("site: a backend may take this for another spelling of a guarded or closed path: %w", rewrite.ErrRefused)
 

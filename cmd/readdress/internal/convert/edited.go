@@ -120,7 +120,8 @@ func classOfEach(c *engine.Config, classes map[string]ingress.Source) map[string
 // serial matches the number in a series of Gateways such as edge and edge-2, made for too many listeners.
 var serial = regexp.MustCompile(`-\d+$`)
 
-// classIn returns the longest class that ends the name of a Gateway, or "". edge-public-2 has the class public.
+// classIn returns the longest class that follows a hyphen and ends the name of a Gateway, or "". A serial
+// number does not count, so edge-public-2 has the class public.
 func classIn(gateway string, classes map[string]ingress.Source) string {
 	for _, name := range []string{gateway, serial.ReplaceAllString(gateway, "")} {
 		for rest, more := name, true; more; {

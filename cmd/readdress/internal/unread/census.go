@@ -260,7 +260,7 @@ func (c *census) hasEffectBeyondRoutes(o *object) bool {
 	switch {
 	case o.isOfHarmlessKind():
 		return false
-	case o.is("Namespace"), !o.isRead() && !o.isPassive(): // a foreign kind, or a guard such as a SecurityPolicy
+	case o.is("Namespace"), !o.isRead() && !o.isPassive(): // also a foreign kind, or a guard such as a SecurityPolicy
 		return true
 	case o.is("Service") && !c.served[o.source()] && isExposed(o): // clients reach it without a route
 		return true
