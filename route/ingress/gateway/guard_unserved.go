@@ -25,51 +25,16 @@ func (t *translator) mayBeGuarded(r *Rule) bool {
 // isGuarded reports whether a rule has a guard. Unlike mayBeGuarded it reads the Middlewares, since
 // most guard nothing. It reports no problem.
 func (t *translator) isGuarded(at field, r Rule) bool {
-	if r.hasBackendGuard() {
-		return true
+	for _, ref := range r.BackendRefs {
+		if slices.ContainsFunc(ref.Filters, func(f Filter) bool { return f.mayGuard() }) {
+			return true
+		}
 	}
 	quiet := t.object.unreported()
 	quiet.Source = at.Source
 	f := filters{t: t, hook: rewrite.AfterLocation, matches: []Match{{}}}
 	f.read(quiet, r.Filters, t.c)
 	return quiet.Policies.Guarded() || t.ruleGuards(quiet, &r).Policies.Guarded()
-}
-
-// dropped returns closed copies of the guarded ones among the entries of r, for a Gateway that does not serve r.
-func (r *HTTPRoute) dropped(entries []ingress.Entry) (list []ingress.Entry) {
-	for _, e := range entries {
-		if 0 <= e.Source.Rule && e.Source.Rule < len(r.Rules) {
-			e = r.Rules[e.Source.Rule].withBackendGuards(e)
-		}
-		list = append(list, dialect.Dropped(e)...)
-	}
-	return list
-}
-
-// withBackendGuards is for an entry of r that cannot be served. A guard on a backendRef is no policy of a served
-// entry, since it closes only that backend's share. If r has no other guard, the result gets a policy for those,
-// and keeps only the guarded backends, so that the other Services stay open.
-func (r *Rule) withBackendGuards(e ingress.Entry) ingress.Entry {
-	if e.Policies.Guarded() || !r.hasBackendGuard() {
-		return e
-	}
-	var guard dialect.Report
-	guard.Record(rewrite.Origin{}, "filter", "on a backendRef", false)
-	e.Policies = slices.Concat(e.Policies, guard.Policies)
-	e.Backends = nil
-	for _, ref := range r.BackendRefs[:min(len(r.BackendRefs), maxItems)] {
-		if mayGuardBackend(ref) {
-			e.Backends = append(e.Backends, ingress.Backend{Service: ref.service(e.Source.Namespace)})
-		}
-	}
-	return e
-}
-
-// hasBackendGuard reports whether a filter of one of the rule's backends may restrict access.
-func (r *Rule) hasBackendGuard() bool { return slices.ContainsFunc(r.BackendRefs, mayGuardBackend) }
-
-func mayGuardBackend(ref BackendRef) bool {
-	return slices.ContainsFunc(ref.Filters, func(f Filter) bool { return f.mayGuard() })
 }
 
 // closeIfGuarded is for a rule beyond the API's limits. If it is guarded, it keeps its requests and

@@ -202,10 +202,8 @@ func (t *translator) rule(at field, r Rule) {
 		if upgrade != nil {
 			entries = t.withUpgrade(e, *upgrade, &r)
 		}
-		if t.isLeftOut(entries) {
-			if unserved := r.withBackendGuards(e); unserved.Policies.Guarded() {
-				entries = t.closeForKong(at, unserved, r.Matches[m.Value].Path)
-			}
+		if e.Policies.Guarded() && t.isLeftOut(entries) {
+			entries = t.closeForKong(at, e, r.Matches[m.Value].Path)
 		}
 		if !t.expansion.allows(t.object, t.copiesOf(entries)) {
 			e.Pattern.Host = ""
