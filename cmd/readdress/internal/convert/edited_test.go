@@ -143,8 +143,9 @@ func TestAgainstDoubtsAHostOnTwoGatewaysOfASeries(t *testing.T) {
 func TestAWiderHostnameHasToBeOnTheGatewaysOfTheHostsThatItServes(t *testing.T) {
 	route := func(host, path string, parents ...string) *gateway.HTTPRoute {
 		r := &gateway.HTTPRoute{Hostnames: strings.Fields(host), Rules: []gateway.Rule{{Matches: []gateway.Match{{Path: gateway.PathMatch{Value: path}}}}}}
-		for _, name := range parents {
-			r.Parents = append(r.Parents, gateway.ParentRef{Name: name})
+		for _, parent := range parents {
+			name, section, _ := strings.Cut(parent, "/")
+			r.Parents = append(r.Parents, gateway.ParentRef{Name: name, SectionName: section})
 		}
 		return r
 	}
@@ -159,6 +160,8 @@ func TestAWiderHostnameHasToBeOnTheGatewaysOfTheHostsThatItServes(t *testing.T) 
 		"a host and its wildcard":    {route("*.example", "/a", "edge"), route("b.example", "/b", "edge-2"), true},
 		"another wildcard":           {route("*.test", "/a", "edge"), route("b.example", "/b", "edge-2"), false},
 		"all others are on both":     {route("", "/a", "edge", "edge-2"), route("b.example", "/b", "edge-2"), false},
+		"every path, only for http":  {route("", "/a", "edge"), route("b.example", "/", "edge-2/http"), true},
+		"every path, for both":       {route("", "/a", "edge"), route("b.example", "/", "edge-2/http", "edge-2/https"), false},
 		"the host serves every path": {route("", "/a", "edge"), route("b.example", "/", "edge-2"), false},
 	} {
 		assert.Equal(t, c.shared, gatewaysThatShareAHost([]*gateway.HTTPRoute{c.a, c.b}) != nil, name)

@@ -17,8 +17,17 @@ type hostRoutes struct {
 	count    int
 	on       map[string]int // how many of them are attached to each Gateway
 	gateways []string       // the keys of on, in the order of the routes
-	takesAll bool           // one of them matches every request, and so leaves none to a wider hostname
+	// catchAlls has each listener on which one of them matches every request. The zero listenerRef stands for all.
+	catchAlls map[listenerRef]bool
 }
+
+type listenerRef struct {
+	sectionName string
+	port        int
+}
+
+// takesAll reports whether the routes leave no request to a wider hostname. Two listeners pass for http and https.
+func (h *hostRoutes) takesAll() bool { return h.catchAlls[listenerRef{}] || len(h.catchAlls) > 1 }
 
 // gatewaysThatShareAHost returns the names of Gateways among which the routes for some host are divided, or nil.
 func gatewaysThatShareAHost(routes []*gateway.HTTPRoute) []string {
@@ -30,7 +39,7 @@ func gatewaysThatShareAHost(routes []*gateway.HTTPRoute) []string {
 		}
 		for wider := range hostname.Wider(host) {
 			others := byHost[wider]
-			if others == nil || wider != host && own.takesAll {
+			if others == nil || wider != host && own.takesAll() {
 				continue
 			}
 			if slices.ContainsFunc(own.gateways, func(name string) bool { return others.on[name] < others.count }) {
@@ -46,29 +55,35 @@ func routesByHost(routes []*gateway.HTTPRoute) (hosts []string, byHost map[strin
 	byHost = make(map[string]*hostRoutes)
 	for _, r := range routes {
 		var parents []string
+		var catchAlls []listenerRef
+		isCatchAll := slices.ContainsFunc(r.Rules, matchesEveryRequest)
 		for _, p := range r.Parents {
 			parents = append(parents, (&Ref{p.Namespace, p.Name}).String())
+			if isCatchAll {
+				catchAlls = append(catchAlls, listenerRef{p.SectionName, int(p.Port)})
+			}
 		}
 		parents = distinct(parents)
-		takesAll := slices.ContainsFunc(r.Rules, matchesEveryRequest)
 		hostnames := r.Hostnames
 		if len(hostnames) == 0 {
 			hostnames = []string{""}
 		}
 		for _, host := range hostnames {
 			if byHost[host] == nil {
-				byHost[host] = &hostRoutes{on: make(map[string]int)}
+				byHost[host] = &hostRoutes{on: make(map[string]int), catchAlls: make(map[listenerRef]bool)}
 				hosts = append(hosts, host)
 			}
-			byHost[host].add(parents, takesAll)
+			byHost[host].add(parents, catchAlls)
 		}
 	}
 	return hosts, byHost
 }
 
-func (h *hostRoutes) add(parents []string, takesAll bool) {
+func (h *hostRoutes) add(parents []string, catchAlls []listenerRef) {
 	h.count++
-	h.takesAll = h.takesAll || takesAll
+	for _, l := range catchAlls {
+		h.catchAlls[l] = true
+	}
 	for _, name := range parents {
 		if h.on[name] == 0 {
 			h.gateways = append(h.gateways, name)
