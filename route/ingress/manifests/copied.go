@@ -3,10 +3,15 @@ package manifests
 // Replacements and variables copy a value from one object, their source, into others. If the value may land in
 // an object that affects requests, diff has to notice when the value changes. So the digest of a part that copies
 // includes what the source holds in its file, and each change that a kustomization may make to that field.
+//
+// A change concerns the field if one of the two paths begins with the other. All items of a list count as one:
+//
+//	copied field  containers.[name=web].ports.0.containerPort
+//	counts        containers.0.ports, and containers.1 as a whole
+//	does not      containers.0.image
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -34,16 +39,18 @@ type sourceIndex struct {
 	// oldNames has the name in the files for each name that a prefix, a suffix or a patch gives to an object.
 	oldNames map[string]string
 	values   map[*document.Node]string // caches the digests of copied values
-	// changes has one digest for all changes to the same field. A change also
-	// counts under the keys that have anyWord in place of some of its words.
-	changes map[changedField]string
+	changes  map[changedField]string   // one digest for all the changes to a field
+	// common has one digest for each image, label or annotation that is set without naming an object. The key
+	// with an empty name has all of its kind.
+	common map[target]string
 }
 
-// A changedField names objects, and the first two steps of a path in them, such as data and host.
-// An empty word means that the change may affect any kind, name or step.
+// A changedField names a field of some objects. Their kind or name is empty if the change does not say it, and
+// anyWord in the keys that serve a source which does not say it.
 type changedField struct {
 	target
-	first, second string
+	path  string // as made by pathsDownTo
+	below bool   // the change is not to the field itself, but to one inside it
 }
 
 const anyWord = "*"
@@ -56,23 +63,45 @@ func (f *folder) indexSources(all []*kustomization) *sourceIndex {
 		}
 	}
 	x.addNewNames(f.set, all)
-	for _, k := range all {
+	// A replacement passes on what has been changed before it, so keep to the order of kustomize.
+	for _, k := range f.basesFirst(all) {
+		d := f.newDigester(k)
+		x.add(k.replicas...)
 		for _, p := range k.patches {
-			x.addPatch(p)
+			x.add(p.changes()...)
 		}
-	}
-	// The parts that copy come last, as in kustomize, because they may pass on what another part has changed.
-	for _, copies := range []bool{false, true} {
-		for _, k := range all {
-			d := f.newDigester(k)
-			for _, t := range k.targeted {
-				if selector, _ := t.source(); copies == (selector != nil) && !t.isPatch() {
-					x.addPart(d, t)
-				}
+		for _, t := range k.targeted {
+			if selector, _ := t.source(); selector == nil && !t.isPatch() {
+				x.addPart(d, t)
+			}
+		}
+		for _, t := range k.targeted {
+			if selector, _ := t.source(); selector != nil {
+				x.addReplacement(d, t)
 			}
 		}
 	}
 	return x
+}
+
+// basesFirst returns the kustomizations in an order in which each follows those that it includes.
+func (f *folder) basesFirst(all []*kustomization) (ordered []*kustomization) {
+	seen := make(map[*kustomization]bool)
+	var visit func(k *kustomization)
+	visit = func(k *kustomization) {
+		if k == nil || seen[k] {
+			return
+		}
+		seen[k] = true
+		for _, dir := range k.resources {
+			visit(f.kustomizations[dir])
+		}
+		ordered = append(ordered, k)
+	}
+	for _, k := range all {
+		visit(k)
+	}
+	return ordered
 }
 
 func (x *sourceIndex) addNewNames(s *Set, all []*kustomization) {
@@ -107,83 +136,84 @@ func (x *sourceIndex) resolve(t target) target {
 	return target{t.kind, cmp.Or(x.oldNames[t.name], t.name)}
 }
 
-// A patch is an item of patches, or of one of the two older fields for patches.
-type patch struct {
-	text  string
-	edits []edit
-}
-
-func (p place) isPatch() bool { return strings.HasPrefix(strings.ToLower(p.field), "patches") }
-
-func (x *sourceIndex) addPatch(p patch) {
-	whole := hashOf(p.text)
-	for _, e := range p.edits {
-		at := changedField{e.target, e.step(0), e.step(1)}
-		if strings.HasPrefix(at.first, "$") { // a directive such as $patch: replace affects all fields beside it
-			at.first, at.second = "", ""
-		} else if strings.HasPrefix(at.second, "$") {
-			at.second = ""
-		}
-		if e.value == unknownValue {
-			x.add(at, whole)
-		} else {
-			x.add(at, fmt.Sprintf("%q %q", e.path, e.value))
-		}
-	}
-}
-
-// addPart adds a part that is no patch. It may change any field of its targets, unless it is a generator.
+// addPart adds a part that is neither a patch nor a replacement.
 func (x *sourceIndex) addPart(d *digester, t targetedField) {
-	whole := t.digest(d, func() *sourceIndex { return x })
-	if t.generates == "" {
-		for _, to := range t.targets {
-			x.add(changedField{target: to}, whole)
-		}
+	whole := t.digest(d, nil)
+	if t.generates != "" {
+		x.add(changesOfGenerator(d, t, whole)...)
 		return
 	}
-	generated := t.targets[0]
-	x.add(changedField{generated, "metadata", ""}, whole) // its name ends in a hash of all its data
-	for key, value := range t.value.Members() {
-		if !strings.EqualFold(key.Text(), "literals") {
-			x.add(changedField{target: generated}, key.Text()+d.value(t.dir, value))
+	for _, to := range t.targets {
+		if slices.Contains([]string{cause.Image, cause.Label, cause.Annotation, cause.Selector}, to.kind) {
+			put(&x.common, to, hashOf(x.common[to]+whole))
+			all := target{kind: to.kind}
+			put(&x.common, all, hashOf(x.common[all]+whole))
+		} else {
+			x.add(change{target: to, digest: whole})
 		}
-	}
-	for literal := range field(t.value, "literals").Items() {
-		key, _, _ := strings.Cut(literal.Text(), "=")
-		x.add(changedField{generated, "data", key}, literal.Text())
 	}
 }
 
-func (x *sourceIndex) add(at changedField, change string) {
-	at.target = x.resolve(at.target)
-	for _, to := range []target{at.target, {at.kind, anyWord}, {anyWord, at.name}, {anyWord, anyWord}} {
-		for _, key := range []changedField{{to, at.first, at.second}, {to, at.first, anyWord}} {
-			x.changes[key] = hashOf(x.changes[key] + change)
+// addReplacement adds the fields to which t copies. A variable has none.
+func (x *sourceIndex) addReplacement(d *digester, t targetedField) {
+	whole := t.digest(d, func() *sourceIndex { return x })
+	for _, e := range editsOfReplacement(t.value) {
+		x.add(change{e.target, e.path, whole})
+	}
+}
+
+func (x *sourceIndex) add(changes ...change) {
+	for _, c := range changes {
+		own, paths := x.resolve(c.target), pathsDownTo(c.path)
+		for _, to := range []target{own, {own.kind, anyWord}, {anyWord, own.name}, {anyWord, anyWord}} {
+			for i, path := range paths {
+				key := changedField{to, path, i < len(paths)-1}
+				x.changes[key] = hashOf(x.changes[key] + c.digest)
+			}
 		}
 	}
+}
+
+// maxSteps is the depth down to which fields are told apart.
+const maxSteps = 10
+
+// pathsDownTo returns the path of the whole object, and then a longer one for each step. Every step into a list
+// is written as a hyphen, so spec, ports and 0 give "", "/spec", "/spec/ports" and "/spec/ports/-".
+func pathsDownTo(steps []string) []string {
+	paths := []string{""}
+	for i, step := range steps[:min(len(steps), maxSteps)] {
+		if isListStep(step) {
+			step = "-"
+		}
+		paths = append(paths, paths[i]+"/"+strings.ToLower(step))
+	}
+	return paths
+}
+
+// isListStep reports whether a step selects items of a list, as 0, -, * and name=web do.
+func isListStep(step string) bool {
+	return strings.Trim(step, "-*0123456789") == "" || strings.Contains(step, "=")
 }
 
 // digest identifies the value at a path of a source.
 func (x *sourceIndex) digest(source target, steps []string) string {
 	source = x.resolve(source)
-	digest := x.copiedValues(x.objects[source], steps)
-	copied := edit{path: steps}
+	digest, paths := x.copiedValues(x.objects[source], steps), pathsDownTo(steps)
 	for _, kind := range keysFor(source.kind) {
 		for _, name := range keysFor(source.name) {
-			digest += x.changes[changedField{target: target{kind, name}}]
-			for _, second := range keysFor(copied.step(1)) {
-				digest += x.changes[changedField{target{kind, name}, copied.step(0), second}]
+			for _, path := range paths {
+				digest += x.changes[changedField{target{kind, name}, path, false}]
 			}
+			digest += x.changes[changedField{target{kind, name}, paths[len(paths)-1], true}]
 		}
 	}
-	// The fields images, labels and commonAnnotations change values without naming an object.
-	for _, kind := range sharedKindsAt(steps) {
-		digest += x.changes[changedField{target: target{kind, anyWord}}]
+	for _, key := range commonKeysAt(steps) {
+		digest += x.common[key]
 	}
 	return digest
 }
 
-// keysFor returns the words in the keys of sourceIndex.changes that may stand for one word of a source.
+// keysFor returns the kinds or names in the keys of sourceIndex.changes that may stand for that of a source.
 func keysFor(word string) []string {
 	if word == "" {
 		return []string{anyWord}
@@ -191,19 +221,20 @@ func keysFor(word string) []string {
 	return []string{word, ""}
 }
 
-// sharedKindsAt returns those of cause.Image, cause.Label and cause.Annotation that the value at a path may hold.
-func sharedKindsAt(steps []string) (kinds []string) {
+// commonKeysAt returns the keys of sourceIndex.common for what the value at a path may hold.
+func commonKeysAt(steps []string) (keys []target) {
+	copied := edit{path: steps}
 	for i, step := range steps {
 		switch step = strings.ToLower(step); {
 		case step == "image", strings.HasSuffix(step, "containers") && i+2 >= len(steps): // or whole containers
-			kinds = append(kinds, cause.Image)
-		case strings.HasSuffix(step, "labels"):
-			kinds = append(kinds, cause.Label)
+			keys = append(keys, target{kind: cause.Image})
+		case strings.HasSuffix(step, "labels"), step == "selector":
+			keys = append(keys, target{cause.Label, copied.step(i + 1)})
 		case step == "annotations":
-			kinds = append(kinds, cause.Annotation)
+			keys = append(keys, target{cause.Annotation, copied.step(i + 1)})
 		}
 	}
-	return kinds
+	return keys
 }
 
 // maxSources limits the objects that are searched for the source of a replacement. kustomize accepts only one.

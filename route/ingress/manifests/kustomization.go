@@ -60,6 +60,7 @@ type kustomization struct {
 	variables []unknownField    // the items of vars, which join unknown or targeted if they are used
 	targeted  []targetedField   // from addTargeted and addAlwaysCompared
 	patches   []patch           // which may change what a replacement or a variable copies
+	replicas  []change          // likewise
 	fragments []survey.Fragment // from addPatchText
 }
 
@@ -158,7 +159,7 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 			k.readPatch(selector, text)           // calls addPatch for what may change routes
 			edits := editsOfPatch(text, selector) // one for each field that the patch sets
 			k.addPatchText(text, edits)
-			k.patches = append(k.patches, patch{text, edits})
+			k.patches = append(k.patches, patch{text, selector})
 			k.addPortPatch(selector, text, edits)                // it may add a port that a route seems to miss
 			if slices.ContainsFunc(edits, edit.changesService) { // it may change where a route leads
 				k.addUnknown(at, item)

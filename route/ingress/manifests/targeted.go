@@ -67,10 +67,12 @@ func (k *kustomization) addImage(at place, image *document.Node) {
 	}
 }
 
-// addReplicas records an item of replicas only if it stops all pods: its count is 0 or missing.
+// addReplicas records an item of replicas. It has a target only if it stops all pods: its count is 0 or missing.
 func (k *kustomization) addReplicas(at place, replica *document.Node) {
-	if cmp.Or(field(replica, "count").Text(), "0") == "0" {
-		k.addTargeted(at, replica, target{name: field(replica, "name").Text()})
+	to, count := target{name: field(replica, "name").Text()}, cmp.Or(field(replica, "count").Text(), "0")
+	k.replicas = append(k.replicas, change{to, []string{"spec", "replicas"}, count})
+	if count == "0" {
+		k.addTargeted(at, replica, to)
 	}
 }
 

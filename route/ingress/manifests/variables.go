@@ -15,7 +15,7 @@ var variableUse = regexp.MustCompile(`\$\(([^()]+)\)`)
 
 // variableUsers describes the users of one variable.
 type variableUsers struct {
-	isRead  bool     // one of them is of a kind that this package reads
+	isRead  bool     // this package reads one of them, and it is no mere Secret or ConfigMap of a backend
 	targets []target // all of them, or only the empty target if they are more than maxUsers
 }
 
@@ -62,20 +62,26 @@ func (f *folder) addVariables(all []*kustomization) {
 // objects, and also what patches, generators and other parts of kustomizations put into them.
 func (f *folder) usersOfVariables(all []*kustomization) map[string]variableUsers {
 	byName := make(map[string]variableUsers)
-	search := func(text string, isRead bool, targets ...target) {
-		for _, use := range variableUse.FindAllStringSubmatch(text, -1) {
-			users := byName[use[1]]
-			users.isRead = users.isRead || isRead
-			users.add(targets)
-			byName[use[1]] = users
+	// search returns a function that adds the given users to each variable in a text.
+	search := func(isRead bool, targets ...target) func(text string) {
+		var few variableUsers // without repeats, and no more than maxUsers
+		few.add(targets)
+		return func(text string) {
+			for _, use := range variableUse.FindAllStringSubmatch(text, -1) {
+				users := byName[use[1]]
+				users.isRead = users.isRead || isRead
+				users.add(few.targets)
+				byName[use[1]] = users
+			}
 		}
 	}
 	for _, o := range f.set.objects {
-		eachText(o.root(), func(text string) { search(text, isKnown(o.Ref), target{o.Ref.Kind, o.Ref.Name}) })
+		isData := o.Ref.Kind == "Secret" || o.Ref.Kind == "ConfigMap" && dialectOfName(o.Ref.Name) == ""
+		eachText(o.root(), search(isKnown(o.Ref) && !isData, target{o.Ref.Kind, o.Ref.Name}))
 	}
 	for _, k := range all {
 		for _, t := range k.targeted {
-			eachText(t.value, func(text string) { search(text, false, t.targets...) })
+			eachText(t.value, search(false, t.targets...))
 		}
 	}
 	for _, fragment := range f.set.forTool().Fragments {
@@ -84,7 +90,7 @@ func (f *folder) usersOfVariables(all []*kustomization) map[string]variableUsers
 			targets = append(targets, target{ref.Kind, ref.Name})
 		}
 		if targets != nil { // otherwise the file merely lies in the folder
-			search(fragment.Text(), false, targets...)
+			search(false, targets...)(fragment.Text())
 		}
 	}
 	return byName
