@@ -61,9 +61,11 @@ func (f *Filter) kind() string {
 
 // readsMiddleware reports whether f, a filter of a rule, is left to Traefik's rewriter.
 func (t *translator) readsMiddleware(f *Filter) bool {
-	if !t.middlewares || t.handles(f) {
-		return false
-	}
+	return t.middlewares && !t.handles(f) && f.isMiddleware()
+}
+
+// isMiddleware reports whether f is a valid reference to a Middleware of Traefik.
+func (f *Filter) isMiddleware() bool {
 	isMiddleware := f.Type == filterExtension && f.kind() == "Middleware" && f.ExtensionRef.Group == traefikGroup
 	return isMiddleware && len(f.Unread) == 0 && isSectionName(f.ExtensionRef.Name)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // kongPlugins is a guard that Kong reads on HTTPRoutes and on their Services.
@@ -76,8 +77,22 @@ func (t *translator) recordBackendGuards(r *dialect.Report, at field, refs []Bac
 	// The order of policies counts in a comparison, whereas that of backends means nothing.
 	slices.SortStableFunc(guards, func(a, b guard) int { return cmp.Compare(a.backend, b.backend) })
 	for _, g := range guards {
-		r.Record(g.at.origin(), g.filter.Type, t.guardValue(at, g.filter)+" for backend "+g.backend, true)
+		// A filter that keeps no client out is recorded like a limit, which shows in a comparison but guards nothing.
+		written := policy.Opaque{Name: g.filter.Type, Value: t.guardValue(at, g.filter) + " for backend " + g.backend, Limit: t.admitsAll(at, g.filter)}
+		r.Offer(nil, "", dialect.Demand{Written: written, At: g.at.origin(), Handled: true})
 	}
+}
+
+// admitsAll reports whether f is a Middleware that can be read and keeps no client out. It reports no problem.
+func (t *translator) admitsAll(at field, f *Filter) bool {
+	if !t.middlewares || !f.isMiddleware() {
+		return false
+	}
+	quiet := t.object.unreported()
+	quiet.Source = at.Source
+	read := filters{t: t, hook: rewrite.AfterLocation, matches: []Match{{}}}
+	read.middleware(quiet, f.ExtensionRef.Name)
+	return !quiet.Policies.Guarded() && !quiet.Closed()
 }
 
 // guardValue returns the configuration of a filter, with a digest of the object that it names.
