@@ -77,8 +77,9 @@ func (t *translator) recordBackendGuards(r *dialect.Report, at field, refs []Bac
 	// The order of policies counts in a comparison, whereas that of backends means nothing.
 	slices.SortStableFunc(guards, func(a, b guard) int { return cmp.Compare(a.backend, b.backend) })
 	for _, g := range guards {
+		written := policy.Opaque{Name: g.filter.Type, Value: t.guardValue(at, g.filter) + " for backend " + g.backend}
 		// A filter that keeps no client out is recorded like a limit, which shows in a comparison but guards nothing.
-		written := policy.Opaque{Name: g.filter.Type, Value: t.guardValue(at, g.filter) + " for backend " + g.backend, Limit: t.admitsAll(at, g.filter)}
+		written.Limit = t.admitsAll(at, g.filter)
 		r.Offer(nil, "", dialect.Demand{Written: written, At: g.at.origin(), Handled: true})
 	}
 }
@@ -88,11 +89,16 @@ func (t *translator) admitsAll(at field, f *Filter) bool {
 	if !t.middlewares || !f.isMiddleware() {
 		return false
 	}
-	quiet := t.object.unreported()
-	quiet.Source = at.Source
-	read := filters{t: t, hook: rewrite.AfterLocation, matches: []Match{{}}}
-	read.middleware(quiet, f.ExtensionRef.Name)
+	quiet, reader := t.trial(at)
+	reader.middleware(quiet, f.ExtensionRef.Name)
 	return !quiet.Policies.Guarded() && !quiet.Closed()
+}
+
+// trial returns what it takes to read filters of the rule at a place without reporting their problems.
+func (t *translator) trial(at field) (quiet field, reader *filters) {
+	quiet = t.object.unreported()
+	quiet.Source = at.Source
+	return quiet, &filters{t: t, hook: rewrite.AfterLocation, matches: []Match{{}}}
 }
 
 // guardValue returns the configuration of a filter, with a digest of the object that it names.

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
@@ -30,10 +29,8 @@ func (t *translator) isGuarded(at field, r Rule) bool {
 			return true
 		}
 	}
-	quiet := t.object.unreported()
-	quiet.Source = at.Source
-	f := filters{t: t, hook: rewrite.AfterLocation, matches: []Match{{}}}
-	f.read(quiet, r.Filters, t.c)
+	quiet, reader := t.trial(at)
+	reader.read(quiet, r.Filters, t.c)
 	return quiet.Policies.Guarded() || t.ruleGuards(quiet, &r).Policies.Guarded()
 }
 

@@ -198,7 +198,8 @@ func isListStep(step string) bool {
 // digest identifies the value at a path of a source.
 func (x *sourceIndex) digest(source target, steps []string) string {
 	source = x.resolve(source)
-	digest, paths := x.copiedValues(x.objects[source], steps), pathsDownTo(steps)
+	paths := pathsDownTo(steps)
+	digest := x.copiedValues(x.objects[source], steps)
 	for _, kind := range keysFor(source.kind) {
 		for _, name := range keysFor(source.name) {
 			for _, path := range paths {

@@ -43,7 +43,8 @@ func (f *folder) addVariables(all []*kustomization) {
 		return
 	}
 	byName := f.usersOfVariables(all)
-	mayHaveUnseenUsers := f.set.forTool().LacksResources || slices.ContainsFunc(all, func(k *kustomization) bool { return k.hasCharts })
+	hasCharts := slices.ContainsFunc(all, func(k *kustomization) bool { return k.hasCharts })
+	mayHaveUnseenUsers := hasCharts || f.set.forTool().LacksResources
 	for _, k := range all {
 		for _, v := range k.variables {
 			switch users := byName[field(v.value, "name").Text()]; {

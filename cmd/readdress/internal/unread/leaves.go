@@ -250,7 +250,8 @@ func (s *splitter) value(at leaf, v any) {
 		if s.Ref.Kind == "Service" && at.unindexed == "spec.ports.name" {
 			at.why = whyPort
 		}
-		at.exact, at.names = s.isExactField(s.object, at.path, at.unindexed), append(at.names, s.objectsOfField(s.object, at.unindexed, at.value)...)
+		at.exact = s.isExactField(s.object, at.path, at.unindexed)
+		at.names = append(at.names, s.objectsOfField(s.object, at.unindexed, at.value)...)
 		s.keep(at)
 	}
 }
