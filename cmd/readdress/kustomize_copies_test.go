@@ -64,6 +64,7 @@ spec: {template: {spec: {containers: [{image: app, args: [%[1]s]}]}}}`
 		{fromData, `patches: [{target: {kind: ConfigMap}, patch: '[{op: add, path: /data, value: {base: %s}}]'}]`, 1},
 		{strings.Replace(fromData, "kind: ConfigMap, ", "", 1), "patches: [patch: '{kind: ConfigMap, metadata: {name: paths}, data: {base: %s}}']", 1},
 		{fromData, "patches: [{target: {kind: ConfigMap, name: 'pa.*'}, patch: '- {op: replace, path: /data/base, value: %s}'}]", 1},
+		{fromData, "patches: [{target: {kind: 'Secret|ConfigMap', name: paths}, patch: '- {op: replace, path: /data/base, value: %s}'}]", 1},
 		{fromData, "namePrefix: p-\npatches: [patch: '{kind: ConfigMap, metadata: {name: p-paths}, data: {base: %s}}']", 1},
 		{fromData, "namePrefix: p-\npatches: [patch: '{kind: ConfigMap, metadata: {name: p-made}, data: {base: %s}}']", 0},
 		{fromSecret + "data.base}", "secretGenerator: [{name: s, literals: [base=%s, other=x]}]", 1},

@@ -128,12 +128,17 @@ func (x *sourceIndex) addNewNames(s *Set, all []*kustomization) {
 	}
 }
 
-// resolve returns t with the name that its object has in the files, or without a name if it is a regular expression.
+// resolve returns t with the name that its object has in the files.
 func (x *sourceIndex) resolve(t target) target {
-	if strings.ContainsAny(t.name, `*+?|[({\^$`) {
-		t.name = ""
+	return target{unlessPattern(t.kind), cmp.Or(x.oldNames[t.name], unlessPattern(t.name))}
+}
+
+// unlessPattern returns a kind or a name, or "" if it is a regular expression, which may select any.
+func unlessPattern(word string) string {
+	if strings.ContainsAny(word, `*+?|[({\^$`) {
+		return ""
 	}
-	return target{t.kind, cmp.Or(x.oldNames[t.name], t.name)}
+	return word
 }
 
 // addPart adds a part that is neither a patch nor a replacement.
