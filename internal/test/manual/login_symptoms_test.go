@@ -28,6 +28,9 @@ func TestAGuardThatMovesAroundItsMountNeedsThePrefix(t *testing.T) {
 	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(nested, requireLogin, "/v1/admin"), "/v1/app/admin").Code)
 	assert.Equal(t, http.StatusSeeOther, get(rewritehttp.Guard(nested, requireLogin, "/v1/app/admin"), "/v1/app/admin").Code)
 
+	stripping := rewritehttp.Mount("/app", http.StripPrefix("/v1", app))
+	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(stripping, requireLogin, "/app/admin"), "/app/v1/admin").Code, "a StripPrefix inside")
+
 	withRule := rewritehttp.Handler(programAt(rewrite.AfterLocation, rewrite.TrimPathPrefix("/app")), nil, app)
 	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(withRule, requireLogin, "/app/admin"), "/admin").Code, "a Handler passes other paths on")
 }

@@ -35,3 +35,23 @@ spec:
 		assert.Equal(t, []int{500, 500}, p.statuses("http://h/admin", "http://h/cart"), service)
 	}
 }
+
+func TestAnUnhandledFilterOfABackendClosesNoOtherRoute(t *testing.T) {
+	const (
+		gateway  = "kind: Gateway\nmetadata: {name: edge}\nspec: {gatewayClassName: traefik, listeners: [{name: http, port: 80, protocol: HTTP}]}"
+		open     = "kind: HTTPRoute\nmetadata: {name: open}\nspec: {parentRefs: [name: edge], hostnames: [h], rules: [backendRefs: [{name: web, port: 80}]]}"
+		filtered = `kind: HTTPRoute
+metadata: {name: admin}
+spec:
+  parentRefs: [{name: edge, sectionName: %s}]
+  hostnames: [h]
+  rules:
+  - matches: [path: {value: /admin}]
+    backendRefs: [{name: web, port: 80, filters: [{type: ExtensionRef, extensionRef: {group: traefik.io, kind: Middleware, name: m}}]}]`
+	)
+	header := middleware("headers: {customRequestHeaders: {X-A: b}}")
+	for section, want := range map[string]int{"http": 500, "misspelled": 200} {
+		p := newProxy().apply(t, gateway, header, fmt.Sprintf(filtered, section), open)
+		assert.Equal(t, []int{want, 200}, p.statuses("http://h/admin", "http://h/cart"), section)
+	}
+}
