@@ -65,4 +65,8 @@ func TestAFileReplacesAPresetVisibilityConfig(t *testing.T) {
 		require.NoError(t, rewriteyaml.Unmarshal([]byte("mesh: {serviceEntryVisibility: {"+settings+"}}"), &config))
 		assert.Equal(t, want, config.Mesh.DefaultVisibility, settings)
 	}
+
+	config := struct{ Mesh *visibility.Config }{visibility.NamespaceOnly()}
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("mesh: {policies: [{visibility: PUBLIC}]}"), &config))
+	assert.Equal(t, visibility.Namespace, config.Mesh.DefaultVisibility, "with only Go's field names")
 }

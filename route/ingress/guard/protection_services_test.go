@@ -1,6 +1,6 @@
 package guard_test
 
-// A guarded route that has several Services, and cannot be served.
+// Which Services a route with a guard protects if it cannot be served.
 
 import (
 	"fmt"
