@@ -22,8 +22,6 @@ jobs:
       matrix:
         include:
           - name: test # without steps, .ci/run runs all that a change has to pass
-          - name: all-releases
-            steps: all-releases
           - name: newest-go
             steps: newest-go
           - name: bench
@@ -44,7 +42,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the released commits are compared with this one
+          fetch-depth: 0 # the newest release is compared with this one
           persist-credentials: false
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory '*'

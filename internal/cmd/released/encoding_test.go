@@ -19,17 +19,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-const (
-	changedEncodings = "testdata/changed-encodings.yaml"
-	module           = "github.com/readdress/readdress"
-)
-
 func TestEncodings(t *testing.T) {
-	if *releases == "" {
-		t.Skip("it needs the git history: run .ci/run released")
-	}
-	release := newestRelease()
-	compareWithNewest(t, release, encodingsOf(t, checkOut(t, release)), encodingsOf(t, "../../.."), changedEncodings)
+	encodingCheck.compare(t, encodingsOf(t, checkOut(t)), encodingsOf(t, top))
 }
 
 // encodingsOf describes the exported types of the library in a tree. A type has the names of its

@@ -1,12 +1,10 @@
 package main
 
 import (
-	"archive/zip"
-	"bytes"
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -20,103 +18,65 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var releases = flag.String("releases", "", "the commits whose Examples are run, separated by spaces, with the newest last")
+// noLongerCompiles is the result of an Example that uses a part of the API that has changed.
+const noLongerCompiles = "does not compile"
 
-// newestRelease returns the first seven digits of the last of those commits.
-func newestRelease() string {
-	commits := strings.Fields(*releases)
-	return fmt.Sprintf("%.7s", commits[len(commits)-1])
-}
-
-const changedExamples = "testdata/changed-examples.yaml"
-
-// TestExamples builds the Examples of each release with today's library. Each runs in a
+// TestExamples builds the Examples of the release with today's library. Each runs in a
 // process of its own, in its folder of the release.
 func TestExamples(t *testing.T) {
-	if *releases == "" {
-		t.Skip("it needs the git history: run .ci/run released")
+	tree := checkOut(t)
+	listed := exampleCheck.intended(t)
+	was, now := make(results), make(results)
+
+	// One Example that does not compile would keep all from running, so those that are listed are built alone.
+	for name, result := range listed {
+		if result != noLongerCompiles {
+			continue
+		}
+		_, err := build(t, findExamples(t, tree, func(other string) bool { return other == name }))
+		if err != nil {
+			was[name], now[name] = "it compiles", noLongerCompiles
+		}
 	}
-	listed := readDifferences(t, changedExamples)
-	for commit := range strings.FieldsSeq(*releases) {
-		release := fmt.Sprintf("%.7s", commit)
-		t.Run(release, func(t *testing.T) {
-			t.Parallel()
-			tree := checkOut(t, commit)
-			packages := findExamples(t, tree)
-			program := build(t, packages)
-			was, now := make(results), make(results)
-			for _, p := range packages {
-				for _, e := range p.examples {
-					name := path.Join(p.dir, "Example"+e.Name)
-					was[name] = normalize(e.Output, e.Unordered)
-					now[name] = normalize(run(t, program, filepath.Join(tree, workDir(p.dir)), name), e.Unordered)
-				}
+	packages := findExamples(t, tree, func(name string) bool { return now[name] != noLongerCompiles })
+	require.NotEmpty(t, packages)
+	program, err := build(t, packages)
+	require.NoError(t, err, "Restore the API, or add this line for each such Example to %s:\n%s FOLDER/ExampleNAME%s%s # reason",
+		changesFile, exampleCheck, arrow, noLongerCompiles)
+
+	for _, p := range packages {
+		for _, e := range p.examples {
+			name := exampleName(p.dir, e)
+			stated := normalize(e.Output, e.Unordered)
+			printed := normalize(run(t, program, filepath.Join(tree, workDir(p.dir)), name), e.Unordered)
+			was[name], now[name] = digest(stated), digest(printed)
+			if printed != stated {
+				t.Logf("%s printed in the release:\n%s\nIt now prints:\n%s", name, stated, printed)
 			}
-			require.NotEmpty(t, was)
-			t.Logf("%d Examples in %d packages", len(was), len(packages))
-			for _, fault := range compare(release, was, now, listed) {
-				t.Errorf("%s: %s", changedExamples, fault)
-			}
-		})
+		}
 	}
+	t.Logf("%d Examples in %d packages", len(was), len(packages))
+	exampleCheck.compare(t, was, now)
 }
 
-// isManual reports whether a folder of a release has the programs of the manual as Examples. Its tests
-// run at the top. Older releases have other names for it.
-func isManual(dir string) bool {
-	return slices.Contains([]string{"internal/test/manual", "internal/test/house", "internal/house"}, dir)
+// digest stands for the output of an Example, which would not fit a line of the list of changes.
+func digest(output string) string {
+	return fmt.Sprintf("output with the checksum %08x", crc32.ChecksumIEEE([]byte(output)))
 }
+
+// manualDir has the programs of the manual as Examples. Its tests run at the top of the repository.
+const manualDir = "internal/test/manual"
 
 func workDir(dir string) string {
-	if isManual(dir) {
+	if dir == manualDir {
 		return "."
 	}
 	return dir
 }
 
-// output runs a command at the top of the repository.
-func output(t *testing.T, name string, args ...string) []byte {
-	t.Helper()
-	var stderr bytes.Buffer
-	cmd := exec.CommandContext(t.Context(), name, args...)
-	cmd.Dir, cmd.Stderr = "../../..", &stderr
-	out, err := cmd.Output()
-	require.NoError(t, err, "%v\n%s", cmd, &stderr)
-	return out
-}
-
-// checkOut returns a folder with the files of a commit, under the module's present path.
-func checkOut(t *testing.T, commit string) (tree string) {
-	data := output(t, "git", "archive", "--format=zip", "-0", commit)
-	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
-	require.NoError(t, err)
-	tree = t.TempDir()
-	require.NoError(t, os.CopyFS(tree, archive))
-	renameModule(t, tree)
-	return tree
-}
-
-// renameModule replaces the path in the go.mod of a tree with today's, there and in all Go files.
-func renameModule(t *testing.T, tree string) {
-	old := bytes.TrimSpace(output(t, "go", "-C", tree, "list", "-m"))
-	if string(old) == module {
-		return
-	}
-	err := filepath.WalkDir(tree, func(name string, d fs.DirEntry, err error) error {
-		if err != nil || filepath.Ext(name) != ".go" && d.Name() != "go.mod" {
-			return err
-		}
-		text, err := os.ReadFile(name)
-		if err != nil {
-			return err
-		}
-		return os.WriteFile(name, bytes.ReplaceAll(text, old, []byte(module)), 0o600)
-	})
-	require.NoError(t, err)
-}
-
-// findExamples returns the Examples that a user of the root module could have copied.
-func findExamples(t *testing.T, tree string) (packages []*examplePackage) {
+// findExamples returns the Examples that a user of the root module could have copied, and
+// whose names are wanted.
+func findExamples(t *testing.T, tree string, isWanted func(name string) bool) (packages []*examplePackage) {
 	err := fs.WalkDir(os.DirFS(tree), ".", func(dir string, d fs.DirEntry, err error) error {
 		if err != nil || !d.IsDir() {
 			return err
@@ -124,10 +84,10 @@ func findExamples(t *testing.T, tree string) (packages []*examplePackage) {
 		if _, err := os.Stat(filepath.Join(tree, dir, "go.mod")); err == nil && dir != "." || d.Name() == "testdata" {
 			return fs.SkipDir
 		}
-		if slices.Contains(strings.Split(dir, "/"), "internal") && !isManual(dir) {
+		if slices.Contains(strings.Split(dir, "/"), "internal") && dir != manualDir {
 			return nil
 		}
-		p, err := extract(tree, dir)
+		p, err := extract(tree, dir, isWanted)
 		if err == nil && len(p.examples) > 0 {
 			packages = append(packages, p)
 		}
@@ -139,7 +99,7 @@ func findExamples(t *testing.T, tree string) (packages []*examplePackage) {
 
 // build links all packages into a program that runs the Example named by its argument.
 // An overlay puts them into the checkout without changing it.
-func build(t *testing.T, packages []*examplePackage) (program string) {
+func build(t *testing.T, packages []*examplePackage) (program string, err error) {
 	const folder = "releasedexamples"
 	tmp, overlay := t.TempDir(), make(map[string]string)
 	add := func(name string, text []byte) {
@@ -154,7 +114,7 @@ func build(t *testing.T, packages []*examplePackage) (program string) {
 		}
 		imports += fmt.Sprintf("import p%d \"%s/%s/p%[1]d\"\n", i, module, folder)
 		for _, e := range p.examples {
-			cases += fmt.Sprintf("%q: p%d.Example%s,\n", path.Join(p.dir, "Example"+e.Name), i, e.Name)
+			cases += fmt.Sprintf("%q: p%d.Example%s,\n", exampleName(p.dir, e), i, e.Name)
 		}
 	}
 	add("main.go", fmt.Appendf(nil, "package main\nimport \"os\"\n%sfunc main() { map[string]func(){\n%s}[os.Args[1]]() }\n", imports, cases))
@@ -163,8 +123,13 @@ func build(t *testing.T, packages []*examplePackage) (program string) {
 	require.NoError(t, err)
 	program = filepath.Join(tmp, "examples.exe")
 	require.NoError(t, os.WriteFile(program+".json", data, 0o600))
-	output(t, "go", "build", "-overlay", program+".json", "-o", program, "./"+folder)
-	return program
+	cmd := exec.CommandContext(t.Context(), "go", "build", "-overlay", program+".json", "-o", program, "./"+folder)
+	cmd.Dir = top
+	messages, err := cmd.CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("%w\n%s", err, messages)
+	}
+	return program, nil
 }
 
 // run returns what an Example prints, and the first line of its failure.

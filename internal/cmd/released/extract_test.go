@@ -1,6 +1,6 @@
 package main
 
-// This file cuts the Examples out of a package's tests. The other tests of a release
+// This file cuts the Examples out of a package's tests. The other tests of the release
 // use internal packages, and need not compile today.
 
 import (
@@ -31,7 +31,10 @@ type testFile struct {
 	text []byte
 }
 
-func extract(tree, dir string) (*examplePackage, error) {
+// exampleName returns a name such as rewrite/ExampleCompile.
+func exampleName(dir string, e *doc.Example) string { return path.Join(dir, "Example"+e.Name) }
+
+func extract(tree, dir string, isWanted func(name string) bool) (*examplePackage, error) {
 	files, err := parseTests(filepath.Join(tree, dir))
 	if err != nil {
 		return nil, err
@@ -46,7 +49,10 @@ func extract(tree, dir string) (*examplePackage, error) {
 			}
 		}
 	}
-	p.examples = slices.DeleteFunc(p.examples, func(e *doc.Example) bool { return e.Output == "" && !e.EmptyOutput })
+	p.examples = slices.DeleteFunc(p.examples, func(e *doc.Example) bool {
+		statesOutput := e.Output != "" || e.EmptyOutput
+		return !statesOutput || !isWanted(exampleName(dir, e))
+	})
 
 	needed := make(map[ast.Decl]bool)
 	var need func(name string)

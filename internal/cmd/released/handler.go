@@ -1,7 +1,7 @@
 package main
 
-// This file is a proxy as a user of 3831f50 wrote it, with the defaults of the loader and
-// the handler. It must not use anything newer.
+// This file is a proxy with the defaults of the loader and the handler. It is also built in the
+// newest release, so it must not use anything newer.
 
 import (
 	"bytes"

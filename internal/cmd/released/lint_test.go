@@ -13,20 +13,18 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-const changedLint = "testdata/changed-lint.yaml"
-
 func TestLint(t *testing.T) {
-	if *releases == "" {
+	if *release == "" {
 		t.Skip("it links the tool: run .ci/run released")
 	}
 	tool := filepath.Join(t.TempDir(), "readdress.exe")
-	output(t, "go", "build", "-o", tool, "./cmd/readdress")
-	release, was := recorded(t, "testdata/lint.txt")
+	outputIn(t, top, "go", "build", "-o", tool, "./cmd/readdress")
+	was := recorded(t, "testdata/lint.txt")
 	now := make(results)
 	for args, status := range was {
 		now[args] = max(status, lint(t, tool, args)) // both have one digit, and a status that falls breaks nobody
 	}
-	compareWithNewest(t, release, was, now, changedLint)
+	lintCheck.compare(t, was, now)
 }
 
 // lint returns the exit status of the tool.

@@ -1,6 +1,6 @@
 // Released answers stored requests with the loader and the handler of the commit that it
-// is built in. Its tests compare the checkout with the newest release: what it answered, how
-// its lint exited, and how its types were encoded. They also run the Examples of any release.
+// is built in. Its tests compare the checkout with the newest release: its API, what its Examples
+// print, what it answered, and how its lint exited. The file changes.txt lists what may differ.
 //
 //	released FOLDER < recording > recording
 //

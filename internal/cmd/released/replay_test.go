@@ -11,40 +11,38 @@ import (
 	"github.com/readdress/readdress/internal/test/tempdir"
 )
 
-const (
-	changedAnswers = "testdata/changed-answers.yaml"
-	manifestFolder = "testdata/manifests"
-)
+const manifestFolder = "testdata/manifests"
 
-// recorded returns the release that has made a recording, and its results.
-func recorded(t *testing.T, file string) (release string, was results) {
+// recorded returns the results of a recording.
+func recorded(t *testing.T, file string) results {
 	t.Helper()
 	data, err := os.ReadFile(file)
 	require.NoError(t, err)
-	_, err = fmt.Sscanf(string(data), "# Recorded at %7s.", &release)
+	var commit string
+	_, err = fmt.Sscanf(string(data), "# Recorded at %7s.", &commit)
 	require.NoError(t, err, "%s does not begin with its release: run .ci/record", file)
-	if *releases != "" {
-		require.Equal(t, newestRelease(), release, "%s is not from the newest release: see Releases in CONTRIBUTING.md", file)
+	if *release != "" {
+		require.Equal(t, fmt.Sprintf("%.7s", *release), commit, "%s is not from the newest release: see Releases in CONTRIBUTING.md", file)
 	}
-	was = make(results)
+	was := make(results)
 	for line := range strings.Lines(string(data)) {
 		if request, answer, ok := cutRequest(line); ok {
-			require.NotEmpty(t, answer, "%s has no answer: run .ci/record %s", request, release)
+			require.NotEmpty(t, answer, "%s has no answer: run .ci/record %s", request, commit)
 			was[request] = answer
 		}
 	}
 	require.NotEmpty(t, was)
-	return release, was
+	return was
 }
 
 func TestReplay(t *testing.T) {
 	tempdir.Set(t, noTempDir)
-	release, was := recorded(t, "testdata/answers.txt")
+	was := recorded(t, "testdata/answers.txt")
 	now := make(results)
 	for request := range was {
 		answer, err := replay(manifestFolder, request)
 		require.NoError(t, err, request)
 		now[request] = answer
 	}
-	compareWithNewest(t, release, was, now, changedAnswers)
+	answerCheck.compare(t, was, now)
 }

@@ -1,2 +1,0 @@
-# The requests that are answered otherwise than by the newest release.
-[]

@@ -1,2 +1,0 @@
-# The tags and the methods for encoding that differ from those of the newest release.
-[]
