@@ -242,7 +242,6 @@ func TestSlashesMayNotChangeTheRoute(t *testing.T) {
 	assert.Equal(t, "canary shop.example/fetch/http://a.example/ for 127.0.0.1", body)
 }
 
-// This is the remedy in docs/upgrading.md.
 func TestARouteWithTwoSlashesHasToMatchOneToo(t *testing.T) {
 	w := start(t)
 	backends := fmt.Sprintf("backends: [{name: %q, weight: 1}]", w.backend("fetch"))

@@ -1,7 +1,6 @@
 package manual_test
 
-// The manual warns of these surprises, because a repair would break set-ups that work. Each test shows the
-// surprise, and that the advice helps.
+// The manual warns of these surprises. Each test shows the surprise, and that the advice helps.
 
 import (
 	"context"

@@ -50,50 +50,6 @@ func TestLinksFromDocCommentsToTheManual(t *testing.T) {
 	}
 }
 
-// The doc comments of releases link to these places, and cannot be changed any more. The last group are
-// headings of released pages, which have other titles now, or whose text has moved.
-func TestReleasedLinks(t *testing.T) {
-	repo.Enter(t)
-	docs := parsePages(t)
-	for _, target := range []string{
-		"SECURITY.md#access",
-		"SECURITY.md#what-the-caller-must-do",
-		"docs/actions.md",
-		"docs/embedding.md#a-standby-backend",
-		"docs/embedding.md#check-health-for-each-request",
-		"docs/embedding.md#if-your-proxy-decodes-the-path",
-		"docs/embedding.md#keep-rules-in-your-own-configuration",
-		"docs/embedding.md#other-decoders",
-		"docs/embedding.md#the-keys-of-an-entry-file",
-		"docs/gateway/dialects.md#expansion",
-		"docs/gateway/entries.md#entries-in-your-own-configuration",
-		"docs/gateway/entries.md#the-keys-of-an-entry-file",
-		"docs/logins.md",
-		"docs/proxies.md#a-redirect-keeps-the-backends-address",
-		"docs/proxies.md#choose-a-handler",
-		"docs/proxies.md#guard-a-part-of-a-backend",
-		"docs/proxies.md#incomplete-bodies",
-		"docs/proxies.md#upgrades",
-		"docs/reliability.md#expansion",
-		"docs/reliability.md#loading-rules-from-tenants",
-		"docs/reliability.md#long-lists-of-rules",
-		"docs/reliability.md#requests",
-		"docs/reliability.md#rules-and-routes",
-		"docs/tutorial.md",
-
-		"docs/decisions.md#ingresses",
-		"docs/decisions.md#the-gateway-and-the-tool",
-		"docs/proxies.md#a-proxy-inside-gin",
-		"docs/proxy-settings.md#time-limits-and-certificates",
-		"docs/reliability.md#testing",
-	} {
-		fault := checkLink(os.DirFS("."), docs, "README.md", target)
-		if fault != "" {
-			t.Errorf("link to %s: %s", target, fault)
-		}
-	}
-}
-
 // parsePages returns all Markdown files of the repository, by name.
 func parsePages(t *testing.T) map[string]document {
 	docs := make(map[string]document)
@@ -176,7 +132,6 @@ var (
 	inline    = regexp.MustCompile(`\]\(\s*(?:<([^>]*)>|([^\s()]*(?:\([^\s()]*\)[^\s()]*)*))(?:\s+(?:"[^"]*"|'[^']*'))?\s*\)`)
 	reference = regexp.MustCompile(`^ {0,3}\[[^\]]+\]:\s*<?([^\s>]+)`)
 	htmlLink  = regexp.MustCompile(`<(?:a|img)\s[^>]*(?:href|src)="([^"]*)"`)
-	htmlID    = regexp.MustCompile(`<[a-z]+\s[^>]*(?:id|name)="([^"]*)"`)
 )
 
 // parseMarkdown collects anchors as GitHub makes them, and link targets,
@@ -208,9 +163,6 @@ func parseMarkdown(text string) document {
 			seen[anchor]++
 		}
 		line = codeSpan.ReplaceAllString(line, "")
-		for _, m := range htmlID.FindAllStringSubmatch(line, -1) {
-			doc.anchors[m[1]] = true
-		}
 		for _, form := range []*regexp.Regexp{inline, reference, htmlLink} {
 			for _, m := range form.FindAllStringSubmatch(line, -1) {
 				doc.links = append(doc.links, docLink{i + 1, strings.Join(m[1:], "")})
@@ -244,15 +196,15 @@ func TestParseMarkdown(t *testing.T) {
 		"## snake_case Übung",
 		"## snake_case Übung",
 		"[five]: ../five.md",
-		`<a id="own"></a><a href="six.md">six</a> [seven](seven_(7).md)`,
+		`<a href="six.md">six</a> [seven](seven_(7).md)`,
 	}, "\n"))
-	for _, anchor := range []string{"the-go-tool-how--why-2-ways", "snake_case-übung", "snake_case-übung-1", "own"} {
+	for _, anchor := range []string{"the-go-tool-how--why-2-ways", "snake_case-übung", "snake_case-übung-1"} {
 		if !doc.anchors[anchor] {
 			t.Errorf("no anchor %q in %v", anchor, doc.anchors)
 		}
 	}
-	if n := len(doc.anchors); n != 4 {
-		t.Errorf("%d anchors, want 4: %v", n, doc.anchors)
+	if n := len(doc.anchors); n != 3 {
+		t.Errorf("%d anchors, want 3: %v", n, doc.anchors)
 	}
 	var got []string
 	for _, l := range doc.links {

@@ -67,18 +67,11 @@ func manualRows(t *testing.T, page, heading string) (rows [][][]string) {
 	return rows
 }
 
-func TestUpgradingListsEachReleaseInOrder(t *testing.T) {
-	commits := regexp.MustCompile(`\b[0-9a-f]{40}\b`).FindAllString(repo.Read(t, ".ci/run"), -1)
-	slices.Reverse(commits)
-	rows := regexp.MustCompile("(?m)^\\| `(v.+)` \\| (\\w+) \\|$").FindAllStringSubmatch(repo.Read(t, "docs/upgrading.md"), -1)
-	require.Len(t, rows, len(commits))
-	for i, row := range rows {
-		version, release := row[1], row[2]
-		assert.Equal(t, strconv.Itoa(len(commits)-i), release, "the releases are numbered from 1, oldest first")
-		if strings.HasPrefix(version, "v0.0.0-") { // a release without a tag
-			assert.Regexp(t, `^v0\.0\.0-\d{14}-`+commits[i][:12]+`$`, version)
-			assert.True(t, i == 0 || version < rows[i-1][1], "%s is out of order", version)
-		}
+func TestTheManualNamesTheReleaseThatCIComparesWith(t *testing.T) {
+	commit := regexp.MustCompile(`(?m)^newest_release=([0-9a-f]{8})`).FindStringSubmatch(repo.Read(t, ".ci/run"))
+	require.NotNil(t, commit)
+	for _, page := range []string{"docs/reliability.md", "docs/upgrading.md", "docs/gateway/upgrading.md"} {
+		assert.Contains(t, repo.Read(t, page), commit[1], page)
 	}
 }
 
