@@ -40,10 +40,8 @@ type Entry struct {
 	MaxBodySize int64
 	// Back holds explicit reverse mappings for Location and Set-Cookie.
 	Back []rewrite.Mapping
-	// ExtraDirectives are passed on without being interpreted.
-	//
-	// Deprecated: they are specific to one proxy, and no dialect in this module
-	// produces them.
+	// ExtraDirectives are for a proxy of your own, and are passed on without being
+	// interpreted. No dialect in this module produces them.
 	ExtraDirectives []string
 
 	// Timeouts, Retry and Affinity apply to all Backends. Where they are zero, the

@@ -66,8 +66,8 @@ func TestEveryWayToLoadInfersTheClass(t *testing.T) {
 		"kind: Ingress\nmetadata: {name: web}\nspec: {ingressClassName: nginx, defaultBackend: {service: {name: web, port: {number: 80}}}}")
 	loaded, _ := dialects.Load(set, nil, nil)
 	found, _ := set.ConfigMaps(nil)
-	//lint:ignore SA1019 it is released, so it has to agree with the loader
-	dispatched, _ := site.New(guard.Dispatch(set.Ingresses(), nil, &guard.Options{Dialects: dialects.Options{ConfigMaps: found}}).Entries, nil)
+	objects := dialects.Objects{Ingresses: set.Ingresses()}
+	dispatched, _ := site.New(objects.Dispatch(nil, &dialects.Options{ConfigMaps: found}).Entries, nil)
 	assert.Equal(t, "500 nginxorg-unsupported", outcome(loaded))
 	assert.Equal(t, outcome(loaded), outcome(dispatched))
 }

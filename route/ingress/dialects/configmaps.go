@@ -151,16 +151,9 @@ type setting struct {
 	key    string
 }
 
-// UnappliedGuards warns about access restrictions in opts.ConfigMaps that neither
-// took effect nor closed a path, for example because the Ingresses have another
-// dialect. result is the outcome of dispatching ingresses with the same options.
-//
-// Deprecated: [Objects.Compile] and [Objects.Dispatch] report these problems themselves.
-func UnappliedGuards(ingresses []*ingress.Ingress, result *ingress.Result, opts *Options) []ingress.Problem {
-	return cmp.Or(opts, &Options{}).unappliedGuards(nil, ingresses, result)
-}
-
-// unappliedGuards checks the ConfigMaps in list and those in o.
+// unappliedGuards warns about access restrictions that neither took effect nor closed a path, for
+// example because the Ingresses have another dialect. It checks the ConfigMaps in list and those in o.
+// result is the outcome of dispatching ingresses with o.
 func (o *Options) unappliedGuards(
 	list []*ingress.ConfigMap, ingresses []*ingress.Ingress, result *ingress.Result,
 ) (problems []ingress.Problem) {
@@ -169,7 +162,7 @@ func (o *Options) unappliedGuards(
 			list = append(list, m)
 		}
 	}
-	if len(list) == 0 || result == nil || len(result.Decisions) == 0 {
+	if len(list) == 0 || len(result.Decisions) == 0 {
 		return nil
 	}
 	used, reported, unknown := make(map[string]bool), make(map[setting]bool), make(map[setting]bool)

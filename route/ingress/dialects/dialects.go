@@ -25,7 +25,7 @@ type Options struct {
 	// "nginxorg", "haproxy" and "haproxy-ingress", as manifests.Set.ConfigMaps
 	// returns them.
 	ConfigMaps map[string]*ingress.ConfigMap
-	// ConfigMapNames selects ConfigMaps in the Set given to [Load] or [Dispatch], as
+	// ConfigMapNames selects ConfigMaps in the Set given to [Load] or [ObjectsOf], as
 	// in manifests.Set.ConfigMaps. By default they are found by their usual names.
 	// Those in ConfigMaps take precedence.
 	ConfigMapNames map[string]string

@@ -97,7 +97,7 @@ func TestConfigMapGuard(t *testing.T) {
 	} {
 		set := read(t, anIngress(tt.class, ""), "{kind: ConfigMap, metadata: {name: "+tt.name+"}, data: {block-cidrs: 192.0.2.0/24}}")
 		cluster := set.Cluster()
-		result := dialects.Dispatch(set, cluster, tt.opts)
+		result := dialects.ObjectsOf(set, tt.opts).Dispatch(cluster, tt.opts)
 		assert.Equal(t, tt.closed, result.Entries[0].Backends[0].Invalid, "%+v", tt)
 		assert.Equal(t, tt.warned, strings.Contains(fmt.Sprint(result.Problems), "the paths are open"), "%+v", tt)
 		assert.Empty(t, cluster.Classes, "the caller's Cluster was modified")

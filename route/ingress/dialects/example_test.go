@@ -44,22 +44,6 @@ func ExampleAll() {
 	// Output: kong
 }
 
-// The ConfigMap of ingress-nginx does not protect an Ingress of Traefik.
-func ExampleUnappliedGuards() {
-	opts := &dialects.Options{ConfigMaps: map[string]*ingress.ConfigMap{
-		"nginx": {Namespace: "edge", Name: "settings", Data: map[string]string{"block-cidrs": "192.0.2.0/24"}},
-	}}
-	d, err := ingress.NewDispatcher(dialects.All(opts)...)
-	if err != nil {
-		log.Fatal(err)
-	}
-	ingresses := []*ingress.Ingress{{Name: "shop", ClassName: "traefik"}}
-	for _, p := range dialects.UnappliedGuards(ingresses, d.Dispatch(ingresses, nil), opts) {
-		fmt.Println(p.Severity, p.Source, p.Origin.Key)
-	}
-	// Output: warning ConfigMap edge/settings data.block-cidrs
-}
-
 func ExampleObjects_Compile() {
 	objects := dialects.Objects{
 		Gateways: []*gateway.Gateway{{Name: "edge", Listeners: []gateway.Listener{{Name: "http", Protocol: "HTTP", Port: 80}}}},

@@ -34,22 +34,11 @@ func ObjectsOf(set *manifests.Set, opts *Options) *Objects {
 // of set. If c is nil, it uses [ClusterOf]. Objects that could not be read at all are
 // listed in set.Problems, and not repeated here.
 func Load(set *manifests.Set, c *ingress.Cluster, opts *Options) (*site.Site, []ingress.Problem) {
-	config := ObjectsOf(set, opts).Compile(clusterOf(set, c, opts), opts)
-	return config.Site, config.Problems
-}
-
-// Dispatch is [Objects.Dispatch] for the objects of set. If c is nil, it uses [ClusterOf].
-//
-// Deprecated: use [Load], or [ObjectsOf] and [Objects.Dispatch].
-func Dispatch(set *manifests.Set, c *ingress.Cluster, opts *Options) *ingress.Result {
-	return ObjectsOf(set, opts).Dispatch(clusterOf(set, c, opts), opts)
-}
-
-func clusterOf(set *manifests.Set, c *ingress.Cluster, opts *Options) *ingress.Cluster {
 	if c == nil {
-		return ClusterOf(set, opts)
+		c = ClusterOf(set, opts)
 	}
-	return c
+	config := ObjectsOf(set, opts).Compile(c, opts)
+	return config.Site, config.Problems
 }
 
 // ClusterOf returns set.Cluster(), whose Services have the further ports that ingress-nginx

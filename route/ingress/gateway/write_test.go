@@ -221,9 +221,8 @@ func TestWriteWarnings(t *testing.T) {
 		code   ingress.Code
 		detail string
 	}{
-		"body": {func(e *ingress.Entry) { e.MaxBodySize = 1 }, gateway.CodeElsewhere, "body"},
-		"back": {func(e *ingress.Entry) { e.Back = make([]rewrite.Mapping, 1) }, gateway.CodeElsewhere, "Set-Cookie"},
-		//lint:ignore SA1019 what is not written has to be said
+		"body":       {func(e *ingress.Entry) { e.MaxBodySize = 1 }, gateway.CodeElsewhere, "body"},
+		"back":       {func(e *ingress.Entry) { e.Back = make([]rewrite.Mapping, 1) }, gateway.CodeElsewhere, "Set-Cookie"},
 		"directives": {func(e *ingress.Entry) { e.ExtraDirectives = []string{"x"} }, gateway.CodeElsewhere, "directives"},
 		"TLS":        {func(e *ingress.Entry) { e.Backends[0].Scheme = "https" }, gateway.CodeElsewhere, "BackendTLSPolicy"},
 		"namespace":  {func(e *ingress.Entry) { e.Backends[0].Service.Namespace = "other" }, gateway.CodeElsewhere, "ReferenceGrant"},

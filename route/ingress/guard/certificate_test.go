@@ -21,7 +21,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/guard"
 )
 
 // A holder is a client or an authority. Its chain is its own certificate, then those of its issuers.
@@ -68,7 +67,7 @@ func trusting(ca *holder, crl []byte, options values) *rig {
 		return map[string]map[string][]byte{"ca": {"ca.crt": ca.pem(), "ca.crl": crl}}[name]
 	}
 	neighbour := newIngress("api", "nginx", with(values{"auth-tls-secret": "shop/ca"}, options), "/api")
-	return r.use(guard.Dispatch([]*ingress.Ingress{web(nil, "/", acme), neighbour}, nil, opts))
+	return r.loadWith(opts, web(nil, "/", acme), neighbour)
 }
 
 func TestClientCertificatesAreCheckedAsTheAnnotationsAsk(t *testing.T) {
@@ -123,7 +122,7 @@ func TestACMEChallengeNeedsACertificateUnlessExemptFromTLSRedirects(t *testing.T
 	r := dropIn(values{"no-tls-redirect-locations": "/other"})
 	opts := r.options()
 	opts.Secret = func(_, _ string) map[string][]byte { return map[string][]byte{"ca.crt": issue(t, "ca", nil).pem()} }
-	r.use(guard.Dispatch([]*ingress.Ingress{web(values{"auth-tls-secret": "shop/ca"}, acme)}, nil, opts))
+	r.loadWith(opts, web(values{"auth-tls-secret": "shop/ca"}, acme))
 	assert.Equal(t, 400, r.get(insider, "https://h"+acme).Code)
 }
 
@@ -154,10 +153,10 @@ func TestErrorPageGetsNoForgedIdentity(t *testing.T) {
 	opts := r.options()
 	opts.Secret = func(_, _ string) map[string][]byte { return map[string][]byte{"ca.crt": ca.pem()} }
 	in := web(values{"auth-tls-secret": "shop/ca", "auth-url": "http://auth/", "auth-response-headers": "X-User", "custom-http-errors": "400", "default-backend": "pages"})
-	cluster := &ingress.Cluster{Service: func(_, _ string) (ingress.ServiceInfo, bool) {
+	r.cluster = &ingress.Cluster{Service: func(_, _ string) (ingress.ServiceInfo, bool) {
 		return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 80}}}, true
 	}}
-	r.use(guard.Dispatch([]*ingress.Ingress{in}, cluster, opts))
+	r.loadWith(opts, in)
 	r.get(insider, "https://h/", "Ssl-Client-Verify", "forged", "X-User", "forged", "X_user", "forged", "Accept", "text/html")
 	require.Equal(t, "pages", r.backend())
 	assert.NotContains(t, fmt.Sprint(r.forwarded.Header), "forged")

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
@@ -129,9 +130,12 @@ func TestClientCannotSendAnAuthResponseHeaderAsATrailer(t *testing.T) {
 
 func TestPassthroughIsUsedOnlyIfItSkipsNoGuard(t *testing.T) {
 	host := func(list ...*ingress.Ingress) (h nginx.Host) {
-		opts := dropIn(nil).options()
-		opts.Dialects.OnNginxHost = func(found nginx.Host) { h = found }
-		guard.Dispatch(list, nil, opts)
+		r := dropIn(nil)
+		opts := r.loaderOptions()
+		opts.Enforce = guard.New(r.options()).Enforce
+		opts.OnNginxHost = func(found nginx.Host) { h = found }
+		objects := dialects.Objects{Ingresses: list}
+		objects.Dispatch(nil, opts)
 		return h
 	}
 	on, ranges := values{"ssl-passthrough": "true"}, values{"allowlist-source-range": office}

@@ -45,7 +45,7 @@ func readEntries(t *testing.T, file string) (entries []ingress.Entry) {
 // serveEntries makes r serve entries with g, which may be nil.
 func (r *rig) serveEntries(entries []ingress.Entry, g site.Guard) *rig {
 	s, problems := site.New(entries, &site.Options{Guard: g})
-	r.Result = &guard.Result{Result: ingress.Result{Problems: problems}}
+	r.Result = &ingress.Result{Problems: problems}
 	r.handler = sitehttp.New(s, &sitehttp.Options{
 		Transport: transport(func(_ http.ResponseWriter, req *http.Request) { r.forwarded = req.Clone(req.Context()) }),
 	})

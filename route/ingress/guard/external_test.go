@@ -12,9 +12,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/guard"
 )
 
 func TestAuthServiceAndBackendGetNoForgedHeaders(t *testing.T) {
@@ -181,7 +178,7 @@ func TestSlowAuthServiceDoesNotHoldARequestForever(t *testing.T) {
 		r := new(rig)
 		opts := r.options()
 		opts.Transport = service
-		return r.use(guard.Dispatch([]*ingress.Ingress{newIngress("web", "nginx", byService)}, nil, opts))
+		return r.loadWith(opts, newIngress("web", "nginx", byService))
 	}
 	synctest.Test(t, func(t *testing.T) {
 		r, start := using(func(r *http.Request) (*http.Response, error) {

@@ -6,17 +6,13 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
-// Options configure [New] and [Dispatch]. A nil *Options is the same as the zero value.
+// Options configure [New]. A nil *Options is the same as the zero value.
 type Options struct {
-	// Dialects configure the translation of Dispatch. New ignores them.
-	Dialects dialects.Options
-
 	// Secret returns the data of a Secret, or nil if it does not exist. It is called
 	// only while routes are loaded, so load them again when such a Secret changes.
 	// If it is nil, a Guard gets Secrets from Cluster.Object, and so from the manifests.

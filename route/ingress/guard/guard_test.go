@@ -11,8 +11,6 @@ import (
 
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/guard"
-	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // These annotations of ingress-nginx ask for an allow list, basic and external authentication.
@@ -157,14 +155,12 @@ func TestGuardThatCannotBeEnforcedAnswers500WithOneError(t *testing.T) {
 	}
 }
 
-func TestDispatchWithoutOptionsEnforcesRangesButClosesLogins(t *testing.T) {
-	r := new(rig).use(guard.Dispatch([]*ingress.Ingress{
-		nil, newIngress("a", "nginx", byAddress, "/a"), newIngress("b", "nginx", byPassword, "/b"), newIngress("c", "nginx", byService, "/c"),
-	}, nil, nil))
+func TestAGuardWithoutOptionsEnforcesRangesButClosesLogins(t *testing.T) {
+	r := new(rig).loadWith(nil, nil, newIngress("a", "nginx", byAddress, "/a"), newIngress("b", "nginx", byPassword, "/b"), newIngress("c", "nginx", byService, "/c"))
 	for path, want := range map[string]int{"/a": 200, "/b": 500, "/c": 500} {
 		assert.Equal(t, want, r.get(insider, path).Code, path)
 	}
-	assert.Contains(t, r.errors(), "Options.ParseHash")
+	assert.Contains(t, r.errors(), "Secret")
 	assert.Contains(t, r.errors(), "Options.Transport")
 }
 
@@ -262,12 +258,11 @@ func TestOtherSpellingsOfGuardedPathsAreGuardedOrRefused(t *testing.T) {
 	}
 }
 
-func TestMiddlewareDoesNotWrapTheOpenRouteOfAnotherHost(t *testing.T) {
+func TestTheOpenRouteOfAnotherHostGetsNoPolicy(t *testing.T) {
 	open := newIngress("open", "nginx", nil)
 	open.Rules[0].Host = "other"
-	r, next := new(rig).load(open, newIngress("web", "nginx", byAddress)), http.NewServeMux()
-	for _, e := range r.Entries {
-		assert.Equal(t, e.Source.Name == "open", r.Middleware(&site.Route{Entry: &e}, next) == http.Handler(next), e.Source)
+	for _, e := range new(rig).load(open, newIngress("web", "nginx", byAddress)).Entries {
+		assert.Equal(t, e.Source.Name == "open", len(e.Policies) == 0 || e.Closed != "", e.Source)
 	}
 }
 

@@ -148,7 +148,7 @@ type countingGuard struct{ wrapped, seen []string }
 
 func (g *countingGuard) Enforce(spec policy.Spec, _ *ingress.Cluster) (any, error) {
 	burst := spec.(*policy.RateLimit).Burst
-	return &sitehttp.Enforcer{AfterMiddleware: burst == 3, Wrap: func(r *site.Route, next http.Handler) http.Handler {
+	return &sitehttp.Enforcer{Wrap: func(r *site.Route, next http.Handler) http.Handler {
 		name := fmt.Sprint(r.Entry.Pattern.Path, burst)
 		g.wrapped = append(g.wrapped, name)
 		return g.record(name, next)
@@ -173,7 +173,7 @@ func TestALimitIsWrappedOnceAndServesOtherRoutesToo(t *testing.T) {
 	})
 	assert.ElementsMatch(t, []string{"2", "/login1", "/login2", "/login3"}, g.wrapped)
 	for target, want := range map[string][]string{
-		"/login":  {"/login1", "/login2", "middleware/login", "/login3"},
+		"/login":  {"/login1", "/login2", "/login3", "middleware/login"},
 		"//login": {"2", "middleware", "/login1", "/login3"},
 	} {
 		g.seen = nil
@@ -212,19 +212,4 @@ func TestRemedyForAnEscapedSlashUnderAnotherHost(t *testing.T) {
 	targets := []string{"/pub/x", "/pub/x%2Fk", "/pub/team%2Fapp"}
 	assert.Equal(t, []int{200, 200, 200}, serveFile(t, `[`+entries+`]`).statuses(targets...))
 	assert.Equal(t, []int{200, 400, 400}, serveFile(t, `[`+entries+`, {host: h, path: /, response: {status: 404}}]`).statuses(targets...))
-}
-
-func TestARequestThatMiddlewareHandsToAnotherRoutePassesAllItsPolicies(t *testing.T) {
-	g, r := new(countingGuard), new(rig)
-	s, _ := site.New(readEntries(t, withLogin("", perHour(3)+","+perHour(3))), &site.Options{Guard: g})
-	var last http.Handler
-	r.handler = sitehttp.New(s, &sitehttp.Options{
-		Transport: transport(func(http.ResponseWriter, *http.Request) {}),
-		Middleware: func(_ *site.Route, next http.Handler) http.Handler {
-			last = next
-			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { last.ServeHTTP(w, r) })
-		},
-	})
-	assert.Equal(t, 200, r.get(outsider, "/").Code)
-	assert.Equal(t, []string{"/login3", "/login3"}, g.seen)
 }

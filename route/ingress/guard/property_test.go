@@ -14,7 +14,6 @@ import (
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
-	"github.com/readdress/readdress/route/ingress/guard"
 )
 
 // someGuards are annotations, without a prefix, that admit no outsider without credentials.
@@ -110,7 +109,7 @@ func TestHeavyEnforcingGuardsOpensNothingToOutsiders(t *testing.T) {
 		setup := describe()
 		unenforced := func(list []*ingress.Ingress) *rig {
 			objects := dialects.Objects{Ingresses: list}
-			return new(rig).use(&guard.Result{Result: *objects.Dispatch(r.cluster, &r.options().Dialects)})
+			return new(rig).use(objects.Dispatch(r.cluster, r.loaderOptions()))
 		}
 		reference := unenforced(list)
 		r.load(list...)

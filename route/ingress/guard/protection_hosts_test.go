@@ -16,7 +16,6 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
-	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -202,7 +201,7 @@ func TestDispatchClosesOnlyAWholeHostAndReportsAnyOtherPath(t *testing.T) {
 		"/admin": {[]int{200, 200, 200}, []int{0}},
 	} {
 		objects, cluster := readObjects(t, object{host: "*.h"}.String(), rejected("a.h", path))
-		r := new(rig).use(&guard.Result{Result: *objects.Dispatch(cluster, nil)})
+		r := new(rig).use(objects.Dispatch(cluster, nil))
 		assert.Equal(t, want.statuses, r.statuses("http://a.h/admin", "http://a.h/cart", "http://b.h/admin"), path)
 		assert.Equal(t, want.reported, droppedStatuses(r.Problems), path)
 	}

@@ -21,7 +21,6 @@ import (
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
-	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -336,8 +335,8 @@ func TestSwappingTheSiteReplacesItsGuards(t *testing.T) {
 	for _, c := range []struct {
 		annotations values
 		want        int
-	}{{byAddress, 403}, {byPassword, 401}, {values{"limit-rpm": "1"}, 200}} {
-		s, _ := site.New(guard.Dispatch([]*ingress.Ingress{newIngress("web", "nginx", c.annotations)}, nil, r.options()).Entries, nil)
+	}{{byAddress, 403}, {byPassword, 401}, {nil, 200}} {
+		s, _ := site.New(r.dispatch(r.options(), newIngress("web", "nginx", c.annotations)).Entries, nil)
 		r.handler.(*sitehttp.Handler).Swap(s)
 		for range 10 {
 			assert.Equal(t, c.want, r.get(outsider, "/").Code, c.annotations)
@@ -353,7 +352,7 @@ func TestGuardedEntryIsWrittenAsClosedAndWithoutPasswords(t *testing.T) {
 	assert.Contains(t, string(data), `"invalid":true`)
 	assert.False(t, entries[0].IsClosed(), "writing an entry does not change it")
 
-	var stored guard.Result
+	var stored ingress.Result
 	require.NoError(t, json.Unmarshal(data, &stored.Entries))
 	assert.Equal(t, entries[0].Policies[0].Spec, stored.Entries[0].Policies[0].Spec)
 	assert.Equal(t, 500, new(rig).use(&stored).get(insider, "/", "Authorization", ann).Code)

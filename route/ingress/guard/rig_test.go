@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -92,7 +93,7 @@ type rig struct {
 	cluster *ingress.Cluster
 	service http.HandlerFunc // the authentication service; nil admits the cookie session=ann
 
-	*guard.Result
+	*ingress.Result
 	handler   http.Handler
 	asked     *http.Request // what the authentication service got during the last request, or nil
 	forwarded *http.Request // what the backend got during the last request, or nil
@@ -100,16 +101,20 @@ type rig struct {
 }
 
 func (r *rig) options() *guard.Options {
-	opts := &guard.Options{
-		Secret:    func(namespace, name string) map[string][]byte { return secrets[namespace+"/"+name] },
-		ParseHash: parseHash,
-		Transport: transport(r.authenticate),
+	return &guard.Options{
+		Secret:             func(namespace, name string) map[string][]byte { return secrets[namespace+"/"+name] },
+		ParseHash:          parseHash,
+		Transport:          transport(r.authenticate),
+		ClientCertificates: r.dropIn,
 	}
-	opts.Dialects.Mode, opts.Dialects.ConfigMaps = r.mode, make(map[string]*ingress.ConfigMap)
+}
+
+// loaderOptions returns options with which nothing enforces the guards.
+func (r *rig) loaderOptions() *dialects.Options {
+	opts := &dialects.Options{Mode: r.mode, DropIn: r.dropIn, ConfigMaps: make(map[string]*ingress.ConfigMap)}
 	for name, data := range r.config {
-		opts.Dialects.ConfigMaps[name] = &ingress.ConfigMap{Name: name, Data: data}
+		opts.ConfigMaps[name] = &ingress.ConfigMap{Name: name, Data: data}
 	}
-	opts.Dialects.DropIn, opts.ClientCertificates = r.dropIn, r.dropIn
 	return opts
 }
 
@@ -130,14 +135,25 @@ func (r *rig) authenticate(w http.ResponseWriter, req *http.Request) {
 }
 
 func (r *rig) load(list ...*ingress.Ingress) *rig {
-	return r.use(guard.Dispatch(list, r.cluster, r.options()))
+	return r.loadWith(r.options(), list...)
 }
 
-func (r *rig) use(result *guard.Result) *rig {
+func (r *rig) loadWith(opts *guard.Options, list ...*ingress.Ingress) *rig {
+	return r.use(r.dispatch(opts, list...))
+}
+
+// dispatch translates the Ingresses, whose policies a Guard with these options enforces.
+func (r *rig) dispatch(opts *guard.Options, list ...*ingress.Ingress) *ingress.Result {
+	loading := r.loaderOptions()
+	loading.Enforce = guard.New(opts).Enforce
+	objects := dialects.Objects{Ingresses: list}
+	return objects.Dispatch(r.cluster, loading)
+}
+
+func (r *rig) use(result *ingress.Result) *rig {
 	s, _ := site.New(result.Entries, &site.Options{Cluster: r.cluster})
 	r.Result, r.handler = result, sitehttp.New(s, &sitehttp.Options{
-		Middleware: result.Middleware,
-		Done:       func(_ *http.Request, rec sitehttp.Record) { r.record = rec },
+		Done: func(_ *http.Request, rec sitehttp.Record) { r.record = rec },
 		Transport: transport(func(w http.ResponseWriter, req *http.Request) {
 			r.forwarded = req.Clone(req.Context())
 			w.Header().Set("Set-Cookie", "cart=1")

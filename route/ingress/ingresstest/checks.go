@@ -350,7 +350,6 @@ func (s *suite) isolation() {
 
 func (s *suite) directives() {
 	for _, e := range s.rewrite(s.sample()...).Entries {
-		//lint:ignore SA1019 what is deprecated is what is looked for
 		if d := e.ExtraDirectives; len(d) > 0 {
 			s.fail("%v has ExtraDirectives %q: no other proxy understands them", e.Source, d)
 		}

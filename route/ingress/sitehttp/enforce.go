@@ -23,8 +23,6 @@ type Enforcer struct {
 	// [site.Decision.OtherLimits], after the policies and the middleware of their own route.
 	// next takes each request on its own way.
 	Wrap func(route *site.Route, next http.Handler) http.Handler
-	// AfterMiddleware lets Options.Middleware see a request before the policy does.
-	AfterMiddleware bool
 }
 
 // A chain builds the handlers of one route's policies.
@@ -49,9 +47,8 @@ func (c *chain) wrap(p *policy.Policy, e *Enforcer, next http.Handler) http.Hand
 	return j.limit
 }
 
-// enforce puts those of a route's policies in front of next that run after the
-// caller's middleware, or those that run before it.
-func (c *chain) enforce(next http.Handler, afterMiddleware bool) http.Handler {
+// enforce puts a route's policies in front of next.
+func (c *chain) enforce(next http.Handler) http.Handler {
 	entry := c.route.Entry
 	if entry.Closed != "" {
 		return next
@@ -59,9 +56,7 @@ func (c *chain) enforce(next http.Handler, afterMiddleware bool) http.Handler {
 	for i, p := range slices.Backward(entry.Policies) {
 		switch e, _ := p.Enforcer.(*Enforcer); {
 		case e != nil && e.Wrap != nil:
-			if e.AfterMiddleware == afterMiddleware {
-				next = c.wrap(&entry.Policies[i], e, next)
-			}
+			next = c.wrap(&entry.Policies[i], e, next)
 		case p.Required() && !p.Handled:
 			next = failWith(fmt.Errorf("sitehttp: nothing enforces the policy %q: load the routes with package guard", p))
 		}

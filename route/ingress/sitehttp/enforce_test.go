@@ -51,9 +51,8 @@ func TestPolicies(t *testing.T) {
 	assert.Equal(t, 500, ask(ingress.Entry{Closed: ingress.CodeCaller}))
 
 	assert.Equal(t, forwarded, ask(ingress.Entry{Policies: policy.List{
-		{Spec: guard, Enforcer: &sitehttp.Enforcer{Wrap: step("late"), AfterMiddleware: true}},
 		{Spec: limit, Enforcer: &sitehttp.Enforcer{Wrap: step("first")}},
 		{Spec: guard, Enforcer: &sitehttp.Enforcer{Wrap: step("second")}},
 	}}))
-	assert.Equal(t, []string{"first", "second", "middleware", "late"}, order)
+	assert.Equal(t, []string{"first", "second", "middleware"}, order)
 }

@@ -92,12 +92,12 @@ func Error(w http.ResponseWriter, r *http.Request, status int, err error) {
 // middleware returns the handler with a route's policies and the caller's middleware,
 // or nil if they add nothing. It also returns the limits within that handler.
 func (h *Handler) middleware(r *site.Route) (http.Handler, map[*policy.Policy]*junction) {
-	policies := chain{h: h, route: r}
-	next := policies.enforce(forwarder{h}, true)
+	var next http.Handler = forwarder{h}
 	if h.opts.Middleware != nil {
 		next = orFail(h.opts.Middleware(r, next), "Options.Middleware")
 	}
-	next = policies.enforce(next, false)
+	policies := chain{h: h, route: r}
+	next = policies.enforce(next)
 	if next == (forwarder{h}) {
 		return nil, nil
 	}
