@@ -266,26 +266,30 @@ func TestGuestOnAHostDoesNotCostItsOwnerTheBlocks(t *testing.T) {
 	assert.True(t, blocks.isServed(s, "own"))
 }
 
-func TestOldestObjectMayExceedTheBudgetBesideNewerOnes(t *testing.T) {
+// Each kind of repetition takes less than half of the budget, and all together take more than the whole.
+func TestOldestObjectIsHeldToTheBudget(t *testing.T) {
 	var h history
 	h.add("shop", ingressNginx, func(c *cluster) {
 		c.ingress(times(20, "h#.big/ p web", ","), "server-snippet="+times(20, "location /b# { return 403; }", "\n"),
 			"configuration-snippet="+times(24, "rewrite ^/old#$ /new permanent;", "\n"), "server-alias="+aliases(10))
 	})
-	h.add("shop", ingressNginx, func(c *cluster) {
-		c.ingress("small/ p web", "server-snippet="+times(20, "location /b# { return 403; }", "\n"))
-	})
 	s, problems := h.load(t, 1000)
 	assert.Len(t, overBudget(problems), 1)
+	assert.NotEqual(t, "web", decide(s, "http://a9.example/"))
+
+	s, problems = h.load(t, 4000)
+	assert.Empty(t, overBudget(problems), "the upgrade step is a budget four times as large")
 	assert.Equal(t, "web", decide(s, "http://h19.big/"))
 	assert.Equal(t, "web", decide(s, "http://a9.example/"))
-	assert.Equal(t, "500", decide(s, "http://small/"))
 }
 
-func TestHostsOfTheOldestIngressFallBackOnItsOwnPaths(t *testing.T) {
+func TestAliasesEarnNoCreditForFallingBack(t *testing.T) {
 	c := community
 	c.ingress(times(100, "h#/p p web", ",")+","+times(50, "/w# p web", ","), "server-alias="+aliases(4))
-	s, problems := c.load(t, 300)
+	_, problems := c.load(t, 300)
+	assert.Len(t, overBudget(problems), 1)
+
+	s, problems := c.load(t, -1)
 	assert.Empty(t, overBudget(problems))
 	assert.Equal(t, "web", decide(s, "http://h99/w49"))
 }
@@ -363,7 +367,7 @@ func TestTenTimesTheObjectsTakeLittleMoreWork(t *testing.T) {
 }
 
 // These need the default budget, and nothing else of their namespace draws on it.
-func TestHeavyWhatReleasesServedStillFits(t *testing.T) {
+func TestHeavyLargeObjectsFitTheDefaultBudget(t *testing.T) {
 	optin.Heavy.Require(t)
 	testsize.SkipRace(t)
 	redirects := func(n int) string {
@@ -375,10 +379,6 @@ func TestHeavyWhatReleasesServedStillFits(t *testing.T) {
 		"http://h699.shop.example/": func(c *cluster) {
 			c.ingress(times(20, "*.shop.example/p# p web", ","), officeGuard)
 			c.ingress(hosts(700))
-		},
-		// It has nearly 10,000 routes of each of four kinds.
-		"http://a99.example/": func(c *cluster) {
-			c.ingress(hosts(110), redirects(90), "server-alias="+aliases(100), "server-snippet="+times(90, "location /b# { return 403; }", "\n"))
 		},
 	} {
 		c := ingressNginx

@@ -86,9 +86,6 @@
 //
 // With Options.DropIn, the paths of an Ingress that do not fit answer 503 instead of 500.
 //
-// The oldest object that is charged to a budget may exceed it, as long as each kind of repetition,
-// such as its aliases or its snippets, takes at most half of the budget.
-//
 // Objects of two namespaces can multiply each other, as when one has aliases or a server-snippet
 // for a host where the other has paths, or includes the other's HTTPProxy. Those routes are charged
 // to both namespaces, each of which has a second budget for this purpose. One pair of namespaces

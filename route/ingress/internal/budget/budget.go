@@ -102,7 +102,7 @@ type Allowance struct {
 func (a *Allowance) Pay(cost, credit Cost) bool {
 	spent := a.spent + cost - credit
 	if spent > a.drawn {
-		d := draft{object: a.payer.Object, stage: a.stage, amount: spent - a.drawn, ofKind: spent}
+		d := draft{object: a.payer.Object, stage: a.stage, amount: spent - a.drawn}
 		accounts := a.accounts()
 		for _, from := range accounts {
 			if !from.covers(d) {

@@ -77,9 +77,6 @@ type account struct {
 	byStage  map[string]Cost
 	byObject map[Object]Cost
 	granted  map[Object]Cost // what each object may draw in the second round of Run; nil if not overdrawn
-
-	oldest  Object // the oldest object that has drawn on the account
-	largest Cost   // the most that one Allowance of oldest has drawn
 }
 
 func newAccount(limit Cost, granted map[Object]Cost) *account {
@@ -91,52 +88,33 @@ type draft struct {
 	object Object
 	stage  string
 	amount Cost
-	ofKind Cost // the total that the requesting Allowance will have drawn, including amount
 }
 
 func (a *account) covers(d draft) bool {
 	own := a.byObject[d.object] + d.amount
-	switch {
-	case a.granted != nil && own > a.granted[d.object]:
+	if a.granted != nil && own > a.granted[d.object] {
 		return false
-	case own <= a.limit && a.byStage[d.stage]+d.amount <= a.limit:
-		return true
 	}
-	// The oldest object may exceed the limit, as long as none of its Allowances draws more than half
-	// of it. That keeps an object working which earlier releases served, with 10,000 routes for each
-	// kind of repetition. The test of total bounds the excess if a stage does not visit the objects
-	// by age, so that several of them count as the oldest in turn.
-	return d.object == a.oldest && max(a.largest, d.ofKind) <= a.limit/2 && a.total <= 4*a.limit
+	return own <= a.limit && a.byStage[d.stage]+d.amount <= a.limit
 }
 
 func (a *account) draw(d draft) {
-	if a.total == 0 || compare(d.object, a.oldest) < 0 && !sameSecond(d.object, a.oldest) {
-		a.oldest, a.largest = d.object, 0
-	}
-	if d.object == a.oldest {
-		a.largest = max(a.largest, d.ofKind)
-	}
 	a.total += d.amount
 	a.byStage[d.stage] += d.amount
 	a.byObject[d.object] += d.amount
 }
 
-// sameSecond reports whether two objects were created at the same time. Dialects break such a tie
-// in their own ways, so compare cannot tell which of the two is the older.
-func sameSecond(a, b Object) bool { return !a.Created.IsZero() && a.Created.Equal(b.Created) }
-
-func (a *account) isOverdrawn() bool { return a.total > a.limit && len(a.byObject) > 1 }
+func (a *account) isOverdrawn() bool { return a.total > a.limit }
 
 // grants divides an overdrawn account among its objects. From the oldest to the newest, each is
-// granted what it has drawn if that still fits the limit, and the oldest in any case. It returns nil
-// if the account is not overdrawn.
+// granted what it has drawn if that still fits the limit. It returns nil if the account is not overdrawn.
 func (a *account) grants() map[Object]Cost {
 	if !a.isOverdrawn() {
 		return nil
 	}
 	granted, total := make(map[Object]Cost), Cost(0)
 	for _, o := range slices.SortedFunc(maps.Keys(a.byObject), compare) {
-		if drawn := a.byObject[o]; total == 0 || total+drawn <= a.limit {
+		if drawn := a.byObject[o]; total+drawn <= a.limit {
 			granted[o] = drawn
 			total += drawn
 		}

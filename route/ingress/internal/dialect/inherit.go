@@ -20,7 +20,8 @@ import (
 )
 
 // creditPerEntry is how many routes the hosts of an Ingress may inherit for each of its entries,
-// without drawing on the budget. For the copies under its aliases, see [share.credit].
+// without drawing on the budget. The copies of its entries under aliases earn no credit, because each
+// copy that the budget allows would then allow many more routes.
 const creditPerEntry = 16 * budget.Route
 
 // Hosts are the hosts of a translation, by their HostKey.
@@ -35,8 +36,8 @@ type Hosts struct {
 	names   []string
 	indexes map[string][]int
 
-	budgets     map[ingress.Source]*Budget // by Ingress
-	shares      map[ingress.Source]*share  // likewise
+	budgets     map[ingress.Source]*Budget     // by Ingress
+	credits     map[ingress.Source]budget.Cost // likewise; see creditPerEntry
 	allowances  map[heir]*budget.Allowance
 	byNamespace map[string][][]int // caches the results of groupsOf, by host
 	reported    map[ingress.Source]bool
@@ -48,56 +49,24 @@ type heir struct {
 	namespace string
 }
 
-// A share counts the entries of one Ingress.
-type share struct {
-	own, copies int // the entries under its hosts, and their copies under its aliases
-	wide        int // the entries under a wildcard or without a host
-	hosts       map[string]bool
-	oldest      bool // it is the first Ingress of its namespace
-}
-
-// credit returns the cost of the routes that the hosts of the Ingress may inherit without drawing on
-// the budget. Copies under aliases normally earn no credit, because each copy that the budget allows
-// would then allow many more routes. Those of the oldest Ingress of a namespace do, up to what its
-// hosts need to inherit its own paths, because earlier releases served such an Ingress.
-func (s *share) credit() budget.Cost {
-	credit := budget.Cost(s.own) * creditPerEntry
-	if s.oldest {
-		inherited := 2 * budget.Cost(len(s.hosts)) * budget.Routes(s.wide) // directly, and through a wildcard
-		credit += min(budget.Cost(s.copies)*creditPerEntry, inherited)
-	}
-	return credit
-}
-
 // HostsOf groups the entries of t at the given indexes by host. budgets has the Budget of each
 // Ingress.
 func HostsOf(t *ingress.Translation, indexes iter.Seq[int], budgets map[ingress.Source]*Budget) *Hosts {
 	h := &Hosts{
-		out: t, indexes: make(map[string][]int), budgets: budgets, shares: make(map[ingress.Source]*share),
+		out: t, indexes: make(map[string][]int), budgets: budgets, credits: make(map[ingress.Source]budget.Cost),
 		allowances: make(map[heir]*budget.Allowance), byNamespace: make(map[string][][]int), reported: make(map[ingress.Source]bool),
 	}
-	mainHosts, namespaces := make(map[ingress.Source]string), make(map[string]bool)
+	mainHosts := make(map[ingress.Source]string) // the first host of each path, whose others are aliases
 	for i := range indexes {
 		host, path := HostKey(t.Entries[i].Pattern.Host), t.Entries[i].Source
 		h.indexes[host] = append(h.indexes[host], i)
 		if len(h.indexes[host]) == 1 && host != "" {
 			h.names = append(h.names, host)
 		}
-		s := h.shares[path.Object()]
-		if s == nil {
-			s = &share{oldest: !namespaces[path.Namespace], hosts: make(map[string]bool)}
-			h.shares[path.Object()], namespaces[path.Namespace] = s, true
-		}
-		s.hosts[host] = true
-		if host == "" || host[0] == '*' {
-			s.wide++
-		}
 		path.Part = ""
 		if main, known := mainHosts[path]; !known || main == host {
 			mainHosts[path] = host
-			s.own++
-		} else {
-			s.copies++
+			h.credits[path.Object()] += creditPerEntry
 		}
 	}
 	return h
@@ -157,7 +126,7 @@ func (h *Hosts) payFor(host, from string) (paid []int) {
 		payer, key := h.budgets[owner].payer.With(wider.Namespace), heir{owner, wider.Namespace}
 		if h.allowances[key] == nil {
 			h.allowances[key] = new(payer.Allowance(h.budgets[owner].stage + " fallback"))
-			h.allowances[key].Pay(0, h.shares[owner].credit())
+			h.allowances[key].Pay(0, h.credits[owner])
 		}
 		switch {
 		case h.allowances[key].Pay(budget.Routes(len(group)), 0):
