@@ -15,7 +15,8 @@
 // # Rights and Secrets
 //
 // Rights to CRDs are needed only if they are used. A replica stays unready, and logs why,
-// if it lacks those for Traefik's objects or for the Gateway API while it serves such a class.
+// if it lacks those for Traefik's objects or for the Gateway API while it serves such a class,
+// and it serves no route of that class. The Gateway API's rights include that to BackendTLSPolicies.
 // Without the right to HTTPProxies it does get ready, and serves none of them. An open watch
 // outlives its right, so a withdrawn one shows at the next read or write, or within ten minutes.
 //

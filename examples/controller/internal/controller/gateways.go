@@ -75,7 +75,8 @@ func decodeGateway(data []byte) (any, error) {
 // buildGateways attaches the HTTPRoutes to the Gateways and starts serving them.
 func (c *controller) buildGateways() {
 	b := &gatewayBuild{view: newView(c.store), parents: make(map[key][]gateway.ParentStatus), policies: make(map[key]gateway.PolicyStatus)}
-	denied, selected := c.denied(gatewayClasses, gateways, httpRoutes, referenceGrants, namespaces), c.selectNamespaces(b.view)
+	denied := c.denied(gatewayClasses, gateways, httpRoutes, tlsPolicies, referenceGrants, namespaces)
+	selected := c.selectNamespaces(b.view)
 	b.classes = b.list(gatewayClasses, func(o *object) bool { return o.class == c.ControllerName })
 	b.blind = denied != nil
 	if len(b.classes) > 0 {
@@ -84,15 +85,14 @@ func (c *controller) buildGateways() {
 	objects := b.list(gateways, func(o *object) bool {
 		return selected(o) && slices.ContainsFunc(b.classes, func(class *object) bool { return class.name == o.class })
 	})
-	if err := c.denied(tlsPolicies); err != nil && len(objects) > 0 {
-		c.Logger.Warn("BackendTLSPolicies do not apply", "error", err) // the ClusterRole of an earlier release lacks them
-	}
 	var specs []*gateway.Gateway
 	for _, o := range objects {
 		specs = append(specs, &valueOf[gatewaySpec](o).Gateway)
 	}
+	// No route is served while a right is missing, because an unseen policy may ask for TLS to its backend.
+	// Staying unready is not enough, since the class can be created after the replica has become ready.
 	var routes []*gateway.HTTPRoute
-	for _, o := range b.list(httpRoutes, func(o *object) bool { return selected(o) && b.hasParent(o) }) {
+	for _, o := range b.list(httpRoutes, func(o *object) bool { return !b.blind && selected(o) && b.hasParent(o) }) {
 		routes = append(routes, valueOf[gateway.HTTPRoute](o))
 	}
 	var policies []*gateway.BackendTLSPolicy

@@ -161,6 +161,26 @@ func TestBackendTLSPolicy(t *testing.T) {
 	assert.Equal(t, 502, status("Secret", "other.test"))
 }
 
+func TestNoRouteIsServedWithoutTheRightToBackendTLSPolicies(t *testing.T) {
+	r := newRig(t, Config{})
+	policies := newFeed(r.store, key{kind: tlsPolicies})
+	r.feeds = []*feed{policies}
+	status := func() int {
+		w := httptest.NewRecorder()
+		r.ports[portKey{edge, 443, 10000, false}].ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+		return w.Code
+	}
+	r.putGateway(plainListener)
+	assert.ErrorContains(t, r.gatewayBuild.Load().incomplete, "cannot watch backendtlspolicies")
+	assert.Equal(t, 404, status())
+
+	assert.NoError(t, policies.Replace(nil, ""))
+	r.gatewayBuild.Load().retry = time.Unix(1, 0) // the next attempt is due
+	r.rebuild()
+	assert.NoError(t, r.gatewayBuild.Load().incomplete)
+	assert.Equal(t, 200, status())
+}
+
 func TestChangedCAEndsConnections(t *testing.T) {
 	r := newRig(t, Config{})
 	certificate, secret := newCertificate(t, "a.example")

@@ -1,6 +1,6 @@
 package e2e
 
-// These tests replace only the binary in the deploy/ of 3831f50.
+// These tests run the controller with few arguments, and so without -drop-in.
 
 import (
 	"bytes"
@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// startReleased starts a replica with the arguments of that release and further ones. Like
-// its pods, it has no writable temporary folder.
-func startReleased(t *testing.T, args ...string) *replica {
+// startMinimal starts a replica with those arguments and further ones. Like a pod with a
+// read-only root and no volume, it has no writable temporary folder.
+func startMinimal(t *testing.T, args ...string) *replica {
 	t.Helper()
 	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
 	d := deployment(t)
@@ -28,7 +28,7 @@ func startReleased(t *testing.T, args ...string) *replica {
 	return r
 }
 
-func TestReleasedUpload(t *testing.T) {
+func TestMinimalUpload(t *testing.T) {
 	const size = 3 << 20
 	ns := newNamespace(t)
 	ns.service("web", newBackend(t, "web", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -37,7 +37,7 @@ func TestReleasedUpload(t *testing.T) {
 	})))
 	ns.ingress("plain", spec{})
 	ns.ingress("buffered", spec{annotations: values{"proxy-request-buffering": "on"}})
-	r := startReleased(t)
+	r := startMinimal(t)
 	for _, url := range []string{"http://plain.test/", "http://buffered.test/"} {
 		resp, err := (&http.Client{Transport: r.transport}).Post(url, "", bytes.NewReader(make([]byte, size)))
 		require.NoError(t, err)
@@ -49,10 +49,10 @@ func TestReleasedUpload(t *testing.T) {
 	assert.Regexp(t, "streamed instead of buffered.*/buffered.*no writable temporary directory", r.Log())
 }
 
-func TestReleasedSnippet(t *testing.T) {
+func TestMinimalSnippet(t *testing.T) {
 	ns := newNamespace(t, "web")
 	ns.ingress("shop", spec{annotations: values{"configuration-snippet": `more_set_headers "X-Frame-Options: DENY";`}})
-	r := startReleased(t)
+	r := startMinimal(t)
 	assert.Equal(t, "DENY", r.expect("200 web /", "http://shop.test/").Header.Get("X-Frame-Options"))
 
 	configure(t, values{"allow-snippet-annotations": "false"})
@@ -61,7 +61,7 @@ func TestReleasedSnippet(t *testing.T) {
 	r.await("200 web /", "http://shop.test/")
 }
 
-func TestReleasedHostOutsideTLS(t *testing.T) {
+func TestMinimalHostOutsideTLS(t *testing.T) {
 	ns := newNamespace(t, "web")
 	ns.certificate("shop", "shop", "shop.test")
 	ns.apply(`
@@ -77,7 +77,7 @@ spec:
   - host: other.test
     http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {name: http}}}}]}
 `)
-	r := startReleased(t)
+	r := startMinimal(t)
 	r.expect("308 https://shop.test/", "http://shop.test/")
 	r.awaitCertificate("none", "https://other.test/")
 	r.expect("200 web /", "http://other.test/")
@@ -89,7 +89,7 @@ spec:
 
 	ns.certificate("shop", "shop", "shop.test")
 	ns.certificate("default", "default")
-	r = startReleased(t, "-default-certificate", ns.name+"/default")
+	r = startMinimal(t, "-default-certificate", ns.name+"/default")
 	r.expect("308 https://other.test/", "http://other.test/")
 	r.awaitCertificate("default", "https://other.test/")
 }
