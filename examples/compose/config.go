@@ -5,12 +5,9 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
-
-	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
@@ -19,45 +16,10 @@ import (
 	"github.com/readdress/readdress/split"
 )
 
-// readConfig tries package yaml first, so that a file which has worked keeps its meaning. Any other file is
-// for rewriteyaml, which takes more forms, such as weight: "90".
 func readConfig(text string) (config, error) {
-	defaults := config{Namespace: "default"}
-	decoder := yaml.NewDecoder(strings.NewReader(text))
-	decoder.KnownFields(true)
-	c := defaults
-	err := decodeFirst(decoder, &c)
-	if err == nil && endsEmpty(decoder) {
-		return c, nil
-	}
-	c = defaults
-	err = rewriteyaml.Unmarshal([]byte(text), &c)
+	c := config{Namespace: "default"}
+	err := rewriteyaml.Unmarshal([]byte(text), &c)
 	return c, err
-}
-
-// decodeFirst decodes the first document that is not empty. It returns io.EOF only if there is no document at all.
-func decodeFirst[T any](decoder *yaml.Decoder, into *T) error {
-	for skipped := 0; ; skipped++ {
-		document := into // an empty document sets the pointer to nil
-		err := decoder.Decode(&document)
-		if err == io.EOF && skipped > 0 {
-			return nil
-		}
-		if err != nil || document != nil {
-			return err
-		}
-	}
-}
-
-// endsEmpty reports whether only empty documents are left.
-func endsEmpty(decoder *yaml.Decoder) bool {
-	for {
-		var rest yaml.Node
-		err := decoder.Decode(&rest)
-		if err != nil || rest.Content[0].Tag != "!!null" {
-			return err == io.EOF
-		}
-	}
 }
 
 func checkRoutes(routes []destination) error {

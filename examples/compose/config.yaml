@@ -5,7 +5,7 @@ namespace: shop # The proxy runs here, and sees the services that a client in th
 
 meshConfig: # It is read as in Istio's ambient mode, which ignores exportTo.
   serviceEntryVisibility:
-    defaultVisibility: NAMESPACE # With PUBLIC, or without this line, every namespace sees every service.
+    defaultVisibility: NAMESPACE # With PUBLIC, every namespace sees every service.
 
 # The program starts a backend for each service that has no url.
 # To use a server of your own, add one, as in "url: http://127.0.0.1:9001".

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -10,7 +11,7 @@ import (
 )
 
 func TestTheConfigurationIsReadToItsEnd(t *testing.T) {
-	for _, file := range yamlfiles.OfMapping("services: [host: a]", "routes: [{path: /, backends: [{name: a, weight: 1.5}]}]") {
+	for _, file := range yamlfiles.OfMapping("services: [host: a]", "routes: [{path: /, backends: [{name: a, weight: 1}]}]") {
 		c, err := readConfig(file.Text)
 		if file.Complaint != "" {
 			assert.ErrorContains(t, err, file.Complaint, file.Name)
@@ -19,18 +20,14 @@ func TestTheConfigurationIsReadToItsEnd(t *testing.T) {
 		require.NoError(t, err, file.Name)
 		assert.Len(t, c.Routes, 1, file.Name)
 		assert.Equal(t, "default", c.Namespace, file.Name)
-		assert.Len(t, warningsOf(file.Text, &c), 2, "the weight and the missing meshConfig in %s", file.Name)
 	}
 }
 
 func TestAConfigurationNeedsADocument(t *testing.T) {
-	for _, text := range yamlfiles.Empty() {
+	for _, text := range append(yamlfiles.Empty(), "---\n") {
 		_, err := readConfig(text)
 		assert.ErrorContains(t, err, "the file is empty")
 	}
-	c, err := readConfig("---\n")
-	assert.NoError(t, err)
-	assert.Equal(t, config{Namespace: "default"}, c)
 }
 
 func TestOtherFormsGiveTheUsualConfiguration(t *testing.T) {
@@ -39,7 +36,13 @@ func TestOtherFormsGiveTheUsualConfiguration(t *testing.T) {
 	got, err := readConfig(edited(t, "weight: 90", `Weight: "90"`))
 	require.NoError(t, err)
 	assert.Equal(t, want, got)
+}
 
-	_, err = readConfig(`routes: [{host: , path: /, backends: [{name: a, weight: "1"}]}]`)
-	assert.ErrorContains(t, err, `"host" has no value`, "a file that has never loaded gets every check")
+func TestASlipIsRefused(t *testing.T) {
+	for text, complaint := range map[string]string{
+		"routes: [{host: , path: /, backends: [{name: a, weight: 1}]}]": `line 1: "host" has no value`,
+		"routes: [{path: /, backends: [{name: a, weight: 0.5}]}]":       `line 1: "weight" is 0.5`,
+	} {
+		assert.ErrorContains(t, run(io.Discard, text, ""), complaint)
+	}
 }

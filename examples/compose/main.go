@@ -27,7 +27,7 @@ func main() {
 	address := flag.String("listen", "", "keep serving on this `address`, such as localhost:8080")
 	flag.Parse()
 	if flag.NArg() > 0 {
-		log.Printf("ignoring %q: edit examples/compose/config.yaml, or pass -listen ADDRESS", flag.Args())
+		log.Fatalf("unexpected arguments %q: edit examples/compose/config.yaml, or pass -listen ADDRESS", flag.Args())
 	}
 	err := run(os.Stdout, configText, *address)
 	if err != nil {
@@ -43,10 +43,11 @@ func run(out io.Writer, configText, address string) error {
 	}
 	err = checkRoutes(c.Routes)
 	if err != nil {
-		logWarnings(configText, nil) // a weight of 0.5 also explains an error
 		return fmt.Errorf("config.yaml: %w", err)
 	}
-	logWarnings(configText, &c)
+	for _, warning := range warningsOf(&c) {
+		log.Print("config.yaml: ", warning)
+	}
 	stop := startBackends(c.Services)
 	defer stop()
 	server, err := newServer(c)
@@ -57,12 +58,6 @@ func run(out io.Writer, configText, address string) error {
 		return demonstrate(out, c, server.Handler)
 	}
 	return listenAndServe(out, server, address)
-}
-
-func logWarnings(configText string, c *config) {
-	for _, warning := range warningsOf(configText, c) {
-		log.Print("config.yaml: ", warning)
-	}
 }
 
 func listenAndServe(out io.Writer, server *http.Server, address string) error {

@@ -39,7 +39,6 @@ func TestDemonstrationFollowsTheConfiguration(t *testing.T) {
 		{"weight: 90", "weight: 30", "25 times: 200 canary.internal"},
 		{`"/v2", "order": 2`, `"/v2", "order": 0`, "got /v2/api/cart?page=2"},
 		{"Visibility: NAMESPACE", "Visibility: PUBLIC", "namespace shop\n    200 ledger.internal"},
-		{"defaultVisibility: NAMESPACE", "", "namespace shop\n    200 ledger.internal"},
 		{"  serviceEntryVisibility:", "  defaultServiceExportTo: ['~']\n  serviceEntryVisibility:", "90 times: 200"},
 		{", weight: 10", "", "100 times: 200 stable.internal"},
 		{"name: canary.internal", "name: ledger.internal", "10 times: 500"},
@@ -63,7 +62,9 @@ func TestMistakesInTheConfiguration(t *testing.T) {
 		{"bfe.ingress.kubernetes.io/rewrite-url.query-delete", "query-delete", `route "/api": query-delete would be ignored`},
 		{`"/v2", "order": 2`, `"/v2", "order": 1`, `route "/api": annotation:`},
 		{"path: /ledger", "path: ledger", `route "ledger": `},
-		{"path: /ledger", "path:", "it has no path"},
+		{"path: /ledger", "path:", `"path" has no value`},
+		{"path: /ledger", `path: ""`, "it has no path"},
+		{"defaultVisibility: NAMESPACE", "", `"serviceEntryVisibility" has no value`},
 		{", weight: 1}", "}", `route "/ledger": give a backend a weight`},
 		{`"/api", "when": "BeforeLocation"`, `"/api"`, `route "/old": AddPathPrefix("/api") would have no effect`},
 		{configText, "", "the file is empty"},
@@ -98,11 +99,10 @@ func TestListeningPrintsACommandThatWorks(t *testing.T) {
 	assert.Equal(t, "localhost:8080", reachable(&net.TCPAddr{IP: net.IPv6unspecified, Port: 8080}))
 }
 
-// Earlier releases took no arguments, and succeeded with any.
-func TestLinkedAStrayArgumentIsOnlyAWarning(t *testing.T) {
+// Somebody who passes a file would otherwise take the demonstration for its result.
+func TestLinkedAStrayArgumentIsRefused(t *testing.T) {
 	optin.Linked.Require(t)
 	out, err := exec.Command("go", "run", ".", "other.yaml").CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	assert.Contains(t, string(out), `ignoring ["other.yaml"]`)
-	assert.Contains(t, string(out), demonstration(t, configText))
+	require.Error(t, err, "%s", out)
+	assert.Contains(t, string(out), `unexpected arguments ["other.yaml"]`)
 }

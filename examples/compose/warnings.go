@@ -4,26 +4,13 @@ package main
 
 import (
 	"fmt"
-	"strings"
 
-	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/visibility"
 )
 
-// warningsOf takes the text of a file, and what readConfig has made of it, or nil if checkRoutes has refused that.
-// This program only warns of what package yaml has changed in silence, so that a file which has worked keeps
-// working. In a new program, decode with rewriteyaml.Unmarshal alone.
-func warningsOf(configText string, c *config) (warnings []string) {
-	err := rewriteyaml.Unmarshal([]byte(configText), new(config))
-	if err != nil {
-		for line := range strings.SplitSeq(err.Error(), "\n") {
-			warnings = append(warnings, line+" (the file loads anyway, unless an error follows)")
-		}
-	}
-	if c == nil {
-		return warnings
-	}
+// warningsOf takes a configuration that checkRoutes has accepted.
+func warningsOf(c *config) (warnings []string) {
 	for _, d := range c.Routes {
 		warnings = append(warnings, warningsOfRoute(d)...)
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"io"
 	"log"
 	"strings"
 	"testing"
@@ -14,7 +13,7 @@ import (
 func TestTheSampleHasNoWarnings(t *testing.T) {
 	c, err := readConfig(configText)
 	assert.NoError(t, err)
-	assert.Empty(t, warningsOf(configText, &c))
+	assert.Empty(t, warningsOf(&c))
 }
 
 func TestWarningsAreLoggedOnceAndStopNothing(t *testing.T) {
@@ -24,7 +23,6 @@ func TestWarningsAreLoggedOnceAndStopNothing(t *testing.T) {
     - matchingRules: [namespaceSelector: {matchLabels: {team: core}}]`
 	defer log.SetOutput(log.Writer())
 	for _, c := range []struct{ from, to, warning, result string }{
-		{"weight: 10", "weight: 0.5", `"weight" is 0.5`, "100 times: 200 stable.internal"},
 		{`["token"]`, `["a, token"]`, `"a, token" is one name`, "token="},
 		{"path: /ledger", "path: /ledger, /books", `route "/ledger, /books": "/ledger, /books" is one path`, "200 stable.internal"},
 		{"path: /ledger", "path: /ledger/*", `route "/ledger/*": "/ledger/*" can never match`, "200 stable.internal"},
@@ -35,15 +33,6 @@ func TestWarningsAreLoggedOnceAndStopNothing(t *testing.T) {
 		assert.Contains(t, demonstration(t, edited(t, c.from, c.to)), c.result)
 		assert.Equal(t, 1, strings.Count(logged.String(), c.warning), logged.String())
 	}
-}
-
-func TestAWarningExplainsWhyAllWeightsAreZero(t *testing.T) {
-	var logged strings.Builder
-	defer log.SetOutput(log.Writer())
-	log.SetOutput(&logged)
-	err := run(io.Discard, "routes: [{path: /, backends: [{name: a, weight: 0.5}]}]", "")
-	assert.ErrorContains(t, err, "a weight of 1 or more")
-	assert.Contains(t, logged.String(), `line 1: "weight" is 0.5`)
 }
 
 func TestNoFindingOfLintRefusesARoute(t *testing.T) {

@@ -1,69 +1,70 @@
 package main
 
 import (
-	"io"
-	"log"
-	"maps"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/internal/test/yamlfiles"
+	"github.com/readdress/readdress/route"
 )
 
-// loadText loads a file with this text, and returns the warnings.
-func loadText(t *testing.T, text string) (string, error) {
+// loadText loads a file with this text, and returns the routes that are then served.
+func loadText(t *testing.T, text string) ([]route.Route[*service], error) {
 	name := filepath.Join(t.TempDir(), "routes.yaml")
 	require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
-	var logged strings.Builder
-	defer log.SetOutput(log.Writer())
-	log.SetOutput(&logged)
 	err := load(name, downBackends{})
-	return logged.String(), err
+	var routes []route.Route[*service]
+	for _, s := range table.Load().All() {
+		routes = append(routes, route.Route[*service]{Pattern: s.Pattern, When: s.When})
+	}
+	return routes, err
 }
 
-func TestTheFirstDocumentIsServedAndTheRestReported(t *testing.T) {
+func TestAFileIsServedWholeOrRefused(t *testing.T) {
 	for _, file := range yamlfiles.OfList("{path: /api}", "{path: /api/admin}") {
-		var first []any
-		require.NoError(t, yaml.Unmarshal([]byte(file.Text), &first), file.Name)
-		logged, err := loadText(t, file.Text)
+		routes, err := loadText(t, file.Text)
+		if file.Complaint != "" {
+			assert.ErrorContains(t, err, file.Complaint, file.Name)
+			continue
+		}
 		require.NoError(t, err, file.Name)
-		assert.Len(t, maps.Collect(table.Load().All()), len(first), file.Name)
-		assert.Equal(t, len(first) < 2, strings.Contains(logged, "the file loads anyway"), file.Name)
-		assert.Contains(t, logged, file.Complaint, file.Name)
+		assert.Len(t, routes, 2, file.Name)
 	}
 }
 
-func TestEachSlipIsReportedAndTheFileLoads(t *testing.T) {
-	logged, err := loadText(t, "- host:\n  when: {methods: [GET, ~]}\n")
+func TestAFileWithASlipLeavesTheRoutesAsTheyAre(t *testing.T) {
+	before, err := loadText(t, "- {host: shop.example, path: /admin}")
 	require.NoError(t, err)
-	assert.Regexp(t, `^.*routes.yaml: line 1: "host" has no value.* loads anyway.*\n.*routes.yaml: line 2: an item of "methods".* loads anyway.*\n$`, logged)
-	assert.Len(t, maps.Collect(table.Load().All()), 1)
-}
-
-func TestAnEmptyFileIsRefused(t *testing.T) {
+	slips := map[string]string{
+		"- path: /admin\n  host:\n":   `line 2: "host" has no value`,
+		"- when: {methods: [GET, ~]}": `line 1: an item of "methods"`,
+		"---\n":                       "the file is empty",
+	}
 	for _, text := range yamlfiles.Empty() {
-		_, err := loadText(t, text)
-		assert.ErrorIs(t, err, io.EOF)
+		slips[text] = "the file is empty"
+	}
+	for text, complaint := range slips {
+		after, err := loadText(t, text)
+		assert.ErrorContains(t, err, "routes.yaml: ", text)
+		assert.ErrorContains(t, err, complaint, text)
+		assert.Equal(t, before, after, text)
 	}
 }
 
-func TestOtherFormsLoadOnlyFromASoundFile(t *testing.T) {
-	want, err := decode([]byte("- {when: {scheme: https, methods: [GET]}, backends: [{name: 'a:80', weight: 1}]}"))
+func TestAnEmptyListRemovesAllRoutes(t *testing.T) {
+	routes, err := loadText(t, "[]")
 	require.NoError(t, err)
-	for _, fields := range []string{
-		"when: {scheme: HTTPS, methods: [GET]}, backends: [{name: 'a:80', weight: 1}]",
-		"when: {scheme: https, methods: GET}, backends: [{name: 'a:80', weight: '1'}]",
-	} {
-		got, err := decode([]byte("- {" + fields + "}"))
-		require.NoError(t, err, fields)
-		assert.Equal(t, want, got, fields)
-		_, err = decode([]byte("- {host: , " + fields + "}"))
-		assert.ErrorContains(t, err, `"host" has no value`, fields)
-	}
+	assert.Empty(t, routes)
+}
+
+func TestOtherFormsGiveTheUsualRoutes(t *testing.T) {
+	want, err := loadText(t, "- when: {scheme: https, methods: [GET]}")
+	require.NoError(t, err)
+	got, err := loadText(t, "- when: {scheme: HTTPS, methods: GET}")
+	require.NoError(t, err)
+	assert.Equal(t, want, got)
 }

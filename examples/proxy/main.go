@@ -4,13 +4,11 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"log"
 	"maps"
 	"net"
@@ -24,8 +22,6 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
-
-	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -101,12 +97,10 @@ func load(name string, down downBackends) error {
 	if err != nil {
 		return err
 	}
-	services, err := decode(text)
+	var services []service
+	err = rewriteyaml.Unmarshal(text, &services)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
-	}
-	for _, warning := range warningsOf(text, services == nil) {
-		log.Printf("%s: %s (the file loads anyway, unless an error follows)", name, warning)
 	}
 	var routes []route.Route[*service]
 	for i := range services {
@@ -131,38 +125,6 @@ func load(name string, down downBackends) error {
 	checkHealth(t, down)
 	table.Store(t)
 	return nil
-}
-
-// decode tries package yaml first, so that a file which has worked keeps its meaning. Any other file is
-// for rewriteyaml, which takes more forms, such as weight: "90" and scheme: HTTPS.
-func decode(text []byte) (services []service, err error) {
-	decoder := yaml.NewDecoder(bytes.NewReader(text))
-	decoder.KnownFields(true)
-	err = decoder.Decode(&services)
-	isUsable := err == nil
-	for i := range services {
-		scheme := services[i].When.Scheme
-		isUsable = isUsable && scheme == strings.ToLower(scheme)
-	}
-	if isUsable {
-		return services, nil
-	}
-	services = nil
-	err = rewriteyaml.Unmarshal(text, &services)
-	return services, err
-}
-
-// warningsOf returns what package yaml has ignored or changed in silence. This program only warns of that, so
-// that a file which has worked keeps working. In a new program, decode with rewriteyaml.Unmarshal alone.
-func warningsOf(text []byte, beginsEmpty bool) (warnings []string) {
-	err := rewriteyaml.Unmarshal(text, new([]service))
-	if err != nil {
-		warnings = strings.Split(err.Error(), "\n")
-	}
-	if beginsEmpty && !errors.Is(err, io.EOF) {
-		warnings = append(warnings, "the first document is empty, and all after it is ignored: to serve the routes there, delete the --- lines before them")
-	}
-	return warnings
 }
 
 // inheritPickers gives each route the picker of the old one with the same pattern and conditions. If every

@@ -205,7 +205,8 @@ func TestReload(t *testing.T) {
 	w := start(t)
 	for routes, want := range map[string]string{
 		"":                                 "the file is empty",
-		"- backends: [{weight: 0.8}]":      "a weight of 1 or more",
+		"- backends: [{weight: 0}]":        "a weight of 1 or more",
+		"- backends: [{weight: 0.8}]":      `"weight" is 0.8`,
 		"- pth: /api":                      `the key "pth" is unknown`,
 		"- path: api":                      "route 0: Pattern.Path",
 		"- rules: [action: {setPort: x}]":  "SetPort",
@@ -266,17 +267,11 @@ func TestStrictRefusesAnEscapedSlashAndDropsThePrefix(t *testing.T) {
 	assert.Empty(t, prefix)
 }
 
-func TestASecondDocumentIsReported(t *testing.T) {
-	w := start(t)
-	w.reload(w.routes + "---\n- path: /api/admin\n")
-	assert.Contains(t, w.logged("a second document begins"), "the file loads anyway")
-}
-
-func TestAWeightThatCountsOtherwiseIsReportedAndServed(t *testing.T) {
+func TestAReloadWithAWeightThatCountsOtherwiseIsRefused(t *testing.T) {
 	w := start(t)
 	w.reload(strings.Replace(w.routes, "weight: 90", "weight: 012", 1))
 	assert.Contains(t, w.logged(`line 9: "weight" is 012`), "octal number 10")
-	w.awaitShare(50)
+	w.awaitShare(10)
 }
 
 func TestDuplicatesAreReported(t *testing.T) {
