@@ -13,7 +13,6 @@ import (
 	"maps"
 	"net"
 	"net/http"
-	"net/http/httputil"
 	"net/url"
 	"os"
 	"os/signal"
@@ -165,7 +164,7 @@ func (s *service) compile(warn func(any)) error {
 	for i, b := range s.Backends {
 		var proxy http.Handler = http.HandlerFunc(badGateway)
 		if target := targetOf(b.Name); target != nil {
-			proxy = newProxy(target)
+			proxy = rewritehttp.NewProxy(target)
 		}
 		if !isAddress(b.Name) && !b.Invalid {
 			warn(fmt.Sprintf("backend %d counts as down, because its name is no address: write a host and a port, such as 127.0.0.1:9001", i))
@@ -173,23 +172,6 @@ func (s *service) compile(warn func(any)) error {
 		s.proxies = append(s.proxies, proxy)
 	}
 	return nil
-}
-
-// newProxy passes on the X-Forwarded-Prefix of a proxy in front of this one, which NewProxy would drop.
-// Any client can send that header too, so -strict leaves it out.
-func newProxy(target *url.URL) http.Handler {
-	proxy := rewritehttp.NewProxy(target)
-	prepare := proxy.Rewrite
-	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
-		prepare(pr)
-		if pr.Out.Context().Err() != nil { // the request has been refused, or the client has left
-			return
-		}
-		if prefix := pr.In.Header["X-Forwarded-Prefix"]; prefix != nil && !input.Strict {
-			pr.Out.Header["X-Forwarded-Prefix"] = prefix
-		}
-	}
-	return proxy
 }
 
 // targetOf returns the URL of a backend, or nil if its name is no address. NewProxy would panic on that.
@@ -307,7 +289,7 @@ func shutDown(server *http.Server, requests *sync.WaitGroup) {
 func main() {
 	name := flag.String("routes", "routes.yaml", "the `file` of routes")
 	address := flag.String("listen", "localhost:8080", "the `address` to listen on")
-	flag.BoolVar(&input.Strict, "strict", false, "refuse %2F, backslashes and ..; in paths, and drop X-Forwarded-Prefix")
+	flag.BoolVar(&input.Strict, "strict", false, "refuse %2F, backslashes and ..; in paths")
 	flag.Parse()
 	hangup, terminate := make(chan os.Signal, 1), make(chan os.Signal, 1)
 	signal.Notify(hangup, syscall.SIGHUP)

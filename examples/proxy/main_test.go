@@ -254,17 +254,15 @@ func TestARouteWithTwoSlashesHasToMatchOneToo(t *testing.T) {
 	assert.Equal(t, "fetch shop.example/fetch/https://a.example/ for 127.0.0.1", body)
 }
 
-func TestThePrefixOfAnOuterProxyIsPassedOn(t *testing.T) {
+func TestAClientsPrefixIsDropped(t *testing.T) {
 	_, prefix := start(t).get("/api/prefix")
-	assert.Equal(t, "/outer", prefix)
+	assert.Empty(t, prefix)
 }
 
-func TestStrictRefusesAnEscapedSlashAndDropsThePrefix(t *testing.T) {
+func TestStrictRefusesAnEscapedSlash(t *testing.T) {
 	w := start(t, "-strict")
 	res, _ := w.get("/api/admin%2F")
 	assert.Equal(t, http.StatusBadRequest, res.StatusCode)
-	_, prefix := w.get("/api/prefix")
-	assert.Empty(t, prefix)
 }
 
 func TestAReloadWithAWeightThatCountsOtherwiseIsRefused(t *testing.T) {

@@ -84,7 +84,10 @@ func run(listen, manifest string, upstreams map[string]string) error {
 		return fmt.Errorf("%s: none of its objects is a valid Ingress", file)
 	}
 	var set manifests.Set
-	_ = set.Read(file, bytes.NewReader(data)) // it refuses more files than Parse, such as an empty list
+	err = set.Read(file, bytes.NewReader(data))
+	if err != nil {
+		return err
+	}
 	routes, problems, err := load(ingresses, set.Dropped())
 	if err != nil {
 		return err

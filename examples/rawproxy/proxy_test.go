@@ -229,14 +229,14 @@ func TestManifestFaults(t *testing.T) {
 	}
 }
 
-func TestAnEmptyListIsAManifest(t *testing.T) {
+func TestAFileWithoutObjectsIsRefused(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "empty.json")
 	err := os.WriteFile(file, []byte("[]"), 0o666)
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = run("127.0.0.1:-1", file, nil) // that address ends it after loading
-	if _, isOfListening := errors.AsType[*net.OpError](err); !isOfListening {
+	err = run("127.0.0.1:-1", file, nil) // that address would end it after loading
+	if !strings.Contains(err.Error(), "there is no object in this file") {
 		t.Errorf("got %v", err)
 	}
 }
