@@ -1,7 +1,7 @@
 package visibility
 
-// This file finds the settings that stand where nothing reads them. ParseConfig has always accepted
-// such a document, so only ParseConfigLenient looks for them.
+// This file finds the settings that stand where nothing reads them. Only ParseConfigLenient
+// looks for them, because it can return warnings.
 
 import (
 	"fmt"

@@ -91,7 +91,7 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 		explainLeftOut(problems, built, c)
 	}
 	// An expression that continues another here may be served on another host or listener. Package
-	// analysis sees them all, and the tool's users know its finding by the code "unreachable".
+	// analysis sees them all, and reports it with the code "unreachable".
 	return table, append(problems, shadowed(inroute.LiteralShadows(table), built, indexes)...)
 }
 

@@ -89,7 +89,7 @@
 // # Plumbing
 //
 // The following names are exported so that the other packages of this module can share
-// them. They stay compatible like all others, but a program should rarely need them:
+// them. A program should rarely need them:
 //
 //   - For keeping requests from going around a guard: [Protection], [Entry.Protection],
 //     [Entry.WeakerThan], [Entry.Exposes], [Target], [Backend.Target], [Backend.Targets],

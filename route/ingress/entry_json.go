@@ -173,8 +173,8 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 		Compression:       e.Compression,
 		Defaults:          e.Defaults,
 	}
-	// Earlier versions refuse the key role, so it is written only where the Source does not tell the role.
-	if e.Role != e.storedRole() {
+	// NoRole is written only where a reader would otherwise take another role from the Source.
+	if e.Role != NoRole || e.storedRole() != NoRole {
 		out.Role = new(roleName(e.Role))
 	}
 	for _, p := range e.ErrorPages {

@@ -2,6 +2,7 @@ package dialects_test
 
 import (
 	"encoding/json"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -14,7 +15,7 @@ import (
 )
 
 // Each case gives the role of the entry with a Source.Part. The entries must keep their roles in
-// JSON without the key role, because that is how earlier versions write and read them.
+// JSON without the key role, because earlier versions have stored them that way.
 func TestRolesOfAddedEntries(t *testing.T) {
 	const middleware = `{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: https}, spec: {redirectScheme: {scheme: https}}}`
 	withTLS := func(object string) string {
@@ -73,7 +74,9 @@ func TestRolesOfAddedEntries(t *testing.T) {
 
 					text, err := json.Marshal(r.Entry)
 					require.NoError(t, err)
-					assert.NotContains(t, string(text), `"role"`)
+					roleKey := regexp.MustCompile(`"role":"\w+",`)
+					assert.Equal(t, r.Entry.Role != ingress.NoRole, roleKey.Match(text), "%s", text)
+					text = roleKey.ReplaceAll(text, nil)
 					var stored ingress.Entry
 					require.NoError(t, json.Unmarshal(text, &stored))
 					assert.Equal(t, r.Entry.Role, stored.Role, "after reading %s", text)

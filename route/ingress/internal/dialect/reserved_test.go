@@ -9,8 +9,8 @@ import (
 	"github.com/readdress/readdress/internal/ingress/controllers"
 )
 
-// Otherwise diff -harmless would accept a guard. Releases accept the prefixes of the gateways, so diff
-// asks about each of their annotations instead.
+// Otherwise diff -harmless would accept a guard. One annotation of a gateway such as Skipper can hold
+// a login or a harmless filter, so diff looks at its value instead of reserving its prefix.
 func TestEveryGuardIsReserved(t *testing.T) {
 	for key, list := range guards {
 		isOfGateway := slices.Contains(controllersOf(gateways), list[0].of)
