@@ -99,6 +99,11 @@ var importRules = []importRule{
 		fix:    "this test helper only lists actions: put the test into the package that it is about",
 	},
 	{
+		pkg:    "internal/test/stored",
+		module: []string{"rewrite"},
+		fix:    "this test helper only compares samples with their meanings: pass in the reader of the format",
+	},
+	{
 		pkg: "internal/quoted",
 		fix: "quoting uses the standard library only: pass in what it needs",
 	},
