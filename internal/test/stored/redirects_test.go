@@ -1,4 +1,4 @@
-package main
+package stored_test
 
 import (
 	"encoding/json"
@@ -10,10 +10,21 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/readdress/readdress/internal/test/stored"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
+
+func TestRedirectsInJSON(t *testing.T) { checkJSON[[]redirect.Rule](t, "redirects", nil) }
+
+// redirects.yaml has a blank path, which the library reads as no condition and rewriteyaml refuses as a slip.
+func TestRedirectsInYAML(t *testing.T) {
+	lists := stored.Open(t, "testdata/redirects/*.yaml", fromYAMLLibrary[[]redirect.Rule])
+	stored.AssertComplete(t, lists, nil)
+	stored.Open(t, "testdata/redirects/*.written*.yaml", fromYAML[[]redirect.Rule])
+	assertReopens(t, lists, yaml.Marshal, fromYAML[[]redirect.Rule])
+}
 
 // The files have every key of a redirect.Rule in 5415fd1, and the answers are those of that release.
 func TestStoredRedirects(t *testing.T) {
@@ -62,7 +73,7 @@ func TestStoredConditionsOfRedirects(t *testing.T) {
 func storedLists(t *testing.T, name string) map[string]*redirect.List {
 	lists := map[string]*redirect.List{}
 	for file, unmarshal := range map[string]func([]byte, any) error{name + ".json": json.Unmarshal, name + ".yaml": yaml.Unmarshal} {
-		data, err := os.ReadFile("testdata/" + file)
+		data, err := os.ReadFile("testdata/redirects/" + file)
 		require.NoError(t, err)
 		var rules []redirect.Rule
 		require.NoError(t, unmarshal(data, &rules), file)

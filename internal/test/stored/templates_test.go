@@ -1,4 +1,4 @@
-package main
+package stored_test
 
 import (
 	"encoding/json"

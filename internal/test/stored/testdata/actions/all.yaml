@@ -1,0 +1,28 @@
+- {setScheme: https}
+- {setHost: 'api.internal:8080'}
+- {setHostname: api.internal}
+- {setPort: 8080}
+- {replaceHostSuffix: [shop.example, shop.internal]}
+- {hostFromPathPrefix: true}
+- {setPath: /new}
+- {addPathPrefix: /v2}
+- {trimPathPrefix: /api}
+- {trimPathPrefix: [/other, /api/Items]}
+- {stripPathSegments: 2}
+- {replacePathPrefix: [/api, /v2]}
+- {trimPathText: /ap}
+- {replacePathText: [/ap, /w]}
+- {lowerPath: true}
+- {rewritePath: ['^/api/(?P<kind>\w+)/(\d+)$', '/$2/${kind}']}
+- {replacePathRegex: [/Items/, /things/]}
+- {rewritePathTemplate: ['/api/{kind}/{id}', '/{id}/{kind}']}
+- {rewriteURL: ['/api/{kind}/{id}?page={n}', '/{kind}/{n}?id={id}']}
+- {addQuery: [page, 1.10]}
+- {setQuery: [page, 'ü "x"']}
+- {defaultQuery: [lang, en]}
+- {renameQuery: [page, p]}
+- {deleteQuery: [page, token]}
+- {deleteQueryPrefix: utm_}
+- {keepQuery: page}
+- {dropQuery: true}
+- {last: {trimPathPrefix: /api}}

@@ -1,0 +1,4 @@
+- {name: stable, weight: 90}
+- {name: canary, weight: 10}
+- {name: gone, weight: 5, invalid: true}
+- {name: drained, weight: 0}

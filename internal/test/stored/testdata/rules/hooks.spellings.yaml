@@ -1,0 +1,4 @@
+- {Hook: beforelocation, Order: '-1', Action: {replace_path_prefix: [/v1, /api]}}
+- {hook: afterLocation, order: 2, action: {trim-path-prefix: [/api]}}
+- {HOOK: FORWARD, action: {SetHost: api.internal}}
+- {action: {Last: {dropQuery: 'true'}}}

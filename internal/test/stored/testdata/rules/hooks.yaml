@@ -1,0 +1,4 @@
+- {hook: BeforeLocation, order: -1, action: {replacePathPrefix: [/v1, /api]}}
+- {hook: AfterLocation, order: 2, action: {trimPathPrefix: /api}}
+- {hook: Forward, action: {setHost: api.internal}}
+- {action: {last: {dropQuery: true}}}

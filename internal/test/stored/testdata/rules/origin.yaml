@@ -1,0 +1,1 @@
+- {action: 'SetPath("/a")', origin: {key: rules.json, index: 1, offset: 42}}

@@ -1,0 +1,1 @@
+meshConfig: {serviceEntryVisibility: {defaultVisibility: NAMESPACE, applyToSidecars: true}}

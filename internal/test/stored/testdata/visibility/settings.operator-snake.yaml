@@ -1,0 +1,3 @@
+kind: IstioOperator
+spec:
+  mesh_config: {serviceEntryVisibility: {defaultVisibility: NAMESPACE, applyToSidecars: true}}

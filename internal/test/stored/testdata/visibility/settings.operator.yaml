@@ -1,0 +1,3 @@
+kind: IstioOperator
+spec:
+  meshConfig: {serviceEntryVisibility: {defaultVisibility: NAMESPACE, applyToSidecars: true}}

@@ -1,0 +1,2 @@
+pilot:
+  meshConfig: {serviceEntryVisibility: {defaultVisibility: NAMESPACE, applyToSidecars: true}}

@@ -1,0 +1,3 @@
+istiod:
+  pilot:
+    meshConfig: {serviceEntryVisibility: {defaultVisibility: NAMESPACE, applyToSidecars: true}}

@@ -1,0 +1,2 @@
+istiod:
+  meshConfig: {serviceEntryVisibility: {defaultVisibility: NAMESPACE, applyToSidecars: true}}

@@ -1,0 +1,2 @@
+defaultVisibility: NAMESPACE
+applyToSidecars: true
