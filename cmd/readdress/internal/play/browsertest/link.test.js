@@ -15,6 +15,13 @@ test('a link keeps any text', async () => {
   assert.deepEqual(await decode(fragment, [], LIMIT), state);
 });
 
+// Commit 3831f50 made this link. It stands for those that people have shared, so never change it.
+test('a stored link opens', async () => {
+  const fragment = '#v1.eJw9yj0KgCAYgOG7vLPY7lXEQcKo-FTwBwrxZm1drK1nfga9CIZ9eR8U2yGhYuwg-RgwlC6h6rPmhKKFq2Gwjqn-IXn1om8fhenmBzvwGuU';
+  const local = { name: 'local.yaml', text: 'a: b' };
+  assert.deepEqual(await decode(fragment, [local], LIMIT), { url: 'h/ü', files: [{ name: 'rules.json', text: '[]' }, local] });
+});
+
 test('bad links are refused', async () => {
   const shapes = ['null', '{}', '{"files": [null]}', '{"files": [{"name": 1}]}', '{"files": [], "url": {}}'];
   for (const fragment of ['#top', '#v1.', '#v1.%%', pack('{"files": []}').slice(0, -9), ...shapes.map(pack)]) {

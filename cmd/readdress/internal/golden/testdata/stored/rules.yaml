@@ -1,0 +1,5 @@
+rules: rules.json
+mode: strict
+enforce: yes
+cases:
+- {request: 'http://shop.example/api/a', url: 'http://shop.example/a'}
