@@ -96,8 +96,7 @@ func load(name string, down downBackends) error {
 	if err != nil {
 		return err
 	}
-	var services []service
-	err = rewriteyaml.Unmarshal(text, &services)
+	services, err := decode(text)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
@@ -124,6 +123,11 @@ func load(name string, down downBackends) error {
 	checkHealth(t, down)
 	table.Store(t)
 	return nil
+}
+
+func decode(text []byte) (services []service, err error) {
+	err = rewriteyaml.Unmarshal(text, &services)
+	return services, err
 }
 
 // inheritPickers gives each route the picker of the old one with the same pattern and conditions. If every

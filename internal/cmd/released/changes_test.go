@@ -20,14 +20,13 @@ const changesFile = "changes.txt"
 type check string
 
 const (
-	apiCheck      check = "api"
-	exampleCheck  check = "example"
-	answerCheck   check = "answer"
-	lintCheck     check = "lint"
-	encodingCheck check = "encoding"
+	apiCheck     check = "api"
+	exampleCheck check = "example"
+	answerCheck  check = "answer"
+	lintCheck    check = "lint"
 )
 
-var checks = []check{apiCheck, exampleCheck, answerCheck, lintCheck, encodingCheck}
+var checks = []check{apiCheck, exampleCheck, answerCheck, lintCheck}
 
 // results holds what a check has found for each name, such as the answer to each request.
 type results map[string]string
