@@ -1,7 +1,6 @@
 package rewrite_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"reflect"
@@ -9,7 +8,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/unicode"
 
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -103,8 +104,22 @@ func TestParseRulesByteOrderMark(t *testing.T) {
 	rules, err := rewrite.ParseRules([]byte("\uFEFF"+`[{"action": {"setPath": "\/a"}}]`+"\r\n"), "")
 	require.NoError(t, err)
 	require.Equal(t, []rewrite.Rule{{Action: rewrite.SetPath("/a"), Origin: rewrite.Origin{Offset: 4}}}, rules)
-	_, err = rewrite.ParseRules([]byte("\xFF\xFE[\x00]\x00"), "")
-	require.ErrorContains(t, err, "UTF-16: save it as UTF-8")
+}
+
+func TestParseRulesReadsUTF16(t *testing.T) {
+	const text = `[{"action": {"setPath": "/é"}}, {"action": {"setPath": "/😀"}}]`
+	want, err := rewrite.ParseRules([]byte(text), "")
+	require.NoError(t, err)
+	for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
+		data, err := unicode.UTF16(order, unicode.UseBOM).NewEncoder().Bytes([]byte(text))
+		require.NoError(t, err)
+		got, err := rewrite.ParseRules(data, "")
+		require.NoError(t, err)
+		require.Equal(t, want, got)
+
+		_, err = rewrite.ParseRules(data[:len(data)-1], "")
+		require.Error(t, err, "the file is cut off")
+	}
 }
 
 // FuzzParseRules checks that package json finds the same rules in a text, and that they can be written and read again.
@@ -118,7 +133,7 @@ func FuzzParseRules(f *testing.F) {
 	f.Add([]byte("\uFEFF" + `[{"hook": "Forward", "order": -1, "action": "Last(SetPath(\"/\u00e9\"))"}, {"action": {"dropQuery": 1}}]`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		got, err := rewrite.ParseRules(data, "k")
-		text := bytes.TrimPrefix(data, []byte("\uFEFF"))
+		text := []byte(jsonread.FileText(data))
 		var want []rewrite.Rule
 		wantErr := json.Unmarshal(text, &want)
 		if err != nil {
@@ -126,14 +141,14 @@ func FuzzParseRules(f *testing.F) {
 			require.True(t, wantErr != nil || want == nil, "package json accepts it, but: %v", err) // want is nil for null
 			faults, _ := errors.AsType[rewrite.RuleErrors](err)
 			for _, fault := range faults {
-				require.Less(t, fault.Origin.Offset, len(data))
+				require.Less(t, fault.Origin.Offset, len(text))
 			}
 			return
 		}
 		require.NoError(t, wantErr)
 		require.Len(t, got, len(want))
 		for i, rule := range got {
-			require.Equal(t, byte('{'), data[rule.Origin.Offset])
+			require.Equal(t, byte('{'), text[rule.Origin.Offset])
 			want[i].Origin = rewrite.Origin{Key: "k", Index: i, Offset: rule.Origin.Offset}
 			require.Equal(t, want[i], rule)
 		}

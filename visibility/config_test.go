@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/readdress/readdress/visibility"
 )
@@ -415,9 +417,17 @@ func FuzzParseConfig(f *testing.F) {
 }
 
 func TestParseConfigByteOrderMark(t *testing.T) {
-	c, err := visibility.ParseConfig([]byte("\uFEFF" + `{"applyToSidecars": true}`))
-	require.NoError(t, err)
-	require.True(t, c.ApplyToSidecars)
+	for _, saved := range []encoding.Encoding{
+		unicode.UTF8BOM, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
+	} {
+		data, err := saved.NewEncoder().Bytes([]byte(`{"applyToSidecars": true}`))
+		require.NoError(t, err)
+		c, err := visibility.ParseConfig(data)
+		require.NoError(t, err, saved)
+		require.True(t, c.ApplyToSidecars, saved)
+	}
+	_, err := visibility.ParseConfig([]byte("\uFEFF{x"))
+	require.ErrorContains(t, err, "byte 5:", "the mark of UTF-8 counts")
 }
 
 // The first number behind the levels is none.

@@ -4,7 +4,6 @@ package visibility
 // protobuf schema, "the message" is the serviceEntryVisibility object itself.
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -14,8 +13,8 @@ import (
 	"github.com/readdress/readdress/internal/jsonread"
 )
 
-// ParseConfig parses a Config from JSON; for YAML, see [Config.UnmarshalYAML]. The
-// top-level keys determine the format:
+// ParseConfig parses a Config from JSON; for YAML, see [Config.UnmarshalYAML]. The data is
+// UTF-8, or UTF-16 with a byte-order mark. The top-level keys determine the format:
 //
 //   - With spec, it is an IstioOperator, and spec.meshConfig is read.
 //   - With meshConfig or pilot.meshConfig and no kind, it is the values of
@@ -145,14 +144,14 @@ func withProtoNames(names ...string) []string {
 // document reads any of the formats that ParseConfig accepts. It returns nil if
 // visibility is not configured.
 func (d *decoder) document(data []byte) *Config {
-	text, encoding := jsonread.FileText(data)
+	text := jsonread.FileText(data)
 	v, err := jsonread.Parse(text)
-	if err = cmp.Or(encoding, err); err != nil {
+	if err != nil {
 		advice := ""
 		if looksLikeYAML(text) {
 			advice = ": if this is YAML, convert it to JSON first, or read it into a Config with rewriteyaml.Unmarshal"
 		}
-		d.errs.addf("", "invalid JSON: byte %d: %w%s", min(err.Offset+1, len(data)), err, advice)
+		d.errs.addf("", "invalid JSON: byte %d: %w%s", min(err.Offset+1, len(text)), err, advice)
 		return nil
 	}
 	if isNull(v) {

@@ -234,5 +234,6 @@
 //
 // Options such as headers, response, enforce, drop_in, route_budget, client and config_maps apply only to
 // manifests, and work like the flags of explain. Likely mistakes in rules are listed in
-// the answer's diagnostics. Invalid Unicode and duplicate or miscased keys are rejected.
+// the answer's diagnostics. The lines are UTF-8, or UTF-16 with a byte-order mark. Invalid
+// UTF-8, escapes of half a character, and duplicate or miscased keys are rejected.
 package main

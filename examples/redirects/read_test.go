@@ -368,7 +368,7 @@ func TestALongLoop(t *testing.T) {
 	assert.Less(t, strings.Count(err.Error(), "\n"), 10)
 }
 
-func TestUTF16NeedsItsMarkAndWholeCharacters(t *testing.T) {
+func TestUTF16NeedsItsMark(t *testing.T) {
 	encode := func(order binary.AppendByteOrder, text string) (data []byte) {
 		for _, unit := range utf16.Encode([]rune(text)) {
 			data = order.AppendUint16(data, unit)
@@ -384,37 +384,11 @@ func TestUTF16NeedsItsMarkAndWholeCharacters(t *testing.T) {
 		assert.Empty(t, faults, order)
 		assert.Equal(t, want, got, order)
 
-		for _, cut := range []int{1, 2, 3} {
-			_, faults = sheet.Read(data[:len(data)-cut])
-			assert.ErrorContains(t, errors.Join(faults...), "half of a character", order)
-		}
 		_, faults = sheet.Read(encode(order, "from,to\n/a,/b"))
 		assert.ErrorContains(t, errors.Join(faults...), "save it as CSV UTF-8", "%v without its mark", order)
 	}
 	_, faults = sheet.Read([]byte("\xFF\xFE\x00\x00/\x00\x00\x00"))
-	assert.ErrorContains(t, errors.Join(faults...), "neither UTF-8 nor UTF-16")
-}
-
-func TestRowsInSingleBytesBehindUTF16AreRefused(t *testing.T) {
-	var start []byte
-	for _, unit := range utf16.Encode([]rune("\uFEFFfrom,to\r\n/old,/new")) {
-		start = binary.LittleEndian.AppendUint16(start, unit)
-	}
-	for added, line := range map[string]string{
-		"\r\n/shop,/store":                   "line 2: ",
-		"\r\n":                               "line 2: ",
-		",\x00x\x00/c,/dd\r\n":               "line 2: ",
-		"\r\n/shop,/stores":                  "line 2: ",
-		"\r\x00\n\x00/shop,/store\r\n":       "line 3: ",
-		"\r\x00\n\x00/ab,/cd\r\n/ef,/gh\r\n": "line 3: ",
-	} {
-		_, faults := sheet.Read(slices.Concat(start, []byte(added)))
-		assert.ErrorContains(t, errors.Join(faults...), line+"the text is UTF-16, but changes to another encoding", "%q", added)
-	}
-
-	// In a big-endian file, the same two bytes are a letter of Malayalam.
-	_, faults := sheet.Read([]byte("\xFE\xFF\x00/\x00a\x00,\x00/\r\n"))
-	assert.Empty(t, faults)
+	assert.ErrorContains(t, errors.Join(faults...), "save it as CSV UTF-8", "UTF-32")
 }
 
 func TestALineEndInSingleBytesIsHarmlessOutsideAnAddress(t *testing.T) {

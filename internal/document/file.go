@@ -4,17 +4,17 @@
 package document
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/binary"
 	"fmt"
 	"slices"
 	"sort"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Limits of one file.
@@ -123,48 +123,16 @@ func (f *File) Lazy(n *Node) func() *Node {
 	return sync.OnceValue(func() *Node { return new(f.parseAt(offset)) })
 }
 
-// decodeText converts UTF-16 to UTF-8 and drops byte-order marks, which files
-// that were concatenated have at the start of any line.
+// decodeText converts UTF-16 with a byte-order mark to UTF-8. It also drops the marks that files
+// which were concatenated have at the start of a line.
 func decodeText(data []byte) string {
-	var text string
-	switch {
-	case bytes.HasPrefix(data, []byte{0xFF, 0xFE}):
-		text = decodeUTF16(data, binary.LittleEndian)
-	case bytes.HasPrefix(data, []byte{0xFE, 0xFF}):
-		text = decodeUTF16(data, binary.BigEndian)
-	default:
-		text = string(data)
-	}
-	return strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\n\uFEFF", "\n")
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), data) // it accepts any bytes
+	return strings.ReplaceAll(string(text), "\n\uFEFF", "\n")
 }
 
 // Lines returns the lines of a file as positions count them.
 func Lines(data []byte) []string {
 	return strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(decodeText(data)), "\n")
-}
-
-// decodeUTF16 ends the text with an invalid byte where data is malformed, for
-// checkUTF8 to report.
-func decodeUTF16(data []byte, order binary.ByteOrder) string {
-	var b strings.Builder
-	for ; len(data) >= 2; data = data[2:] {
-		r := rune(order.Uint16(data))
-		if utf16.IsSurrogate(r) {
-			if len(data) < 4 {
-				break
-			}
-			data = data[2:]
-			r = utf16.DecodeRune(r, rune(order.Uint16(data)))
-			if r == utf8.RuneError {
-				break
-			}
-		}
-		b.WriteRune(r)
-	}
-	if len(data) > 0 {
-		b.WriteByte(0xFF)
-	}
-	return b.String()
 }
 
 // countValues estimates the number of values, or of lines if that is greater,

@@ -3,11 +3,15 @@ package jsonread
 // The characters of strings and their offsets.
 
 import (
+	"bytes"
 	"errors"
 	"iter"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Invalid stands for a byte that is not UTF-8.
@@ -73,17 +77,14 @@ func (v Value) Locate(i int) int {
 	return v.Offsets()[i]
 }
 
-// FileText returns the contents of a file for Parse. It replaces a leading
-// byte-order mark with spaces, so that offsets stay those of data.
-func FileText(data []byte) (string, *Error) {
-	text := string(data)
-	if strings.HasPrefix(text, "\xFF\xFE") || strings.HasPrefix(text, "\xFE\xFF") {
-		return "", &Error{Err: errors.New("the text begins with the byte-order mark of UTF-16: save it as UTF-8")}
+// FileText returns the contents of a file for Parse, and converts UTF-16 with a byte-order mark to UTF-8.
+// The mark of UTF-8 becomes three spaces, so that the offsets in such a file stay those of data.
+func FileText(data []byte) string {
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), data) // it accepts any bytes
+	if bytes.HasPrefix(data, []byte("\uFEFF")) {
+		return "   " + string(text)
 	}
-	if rest, ok := strings.CutPrefix(text, "\uFEFF"); ok {
-		text = "   " + rest
-	}
-	return text, nil
+	return string(text)
 }
 
 // The causes of the errors of CheckText.

@@ -110,7 +110,7 @@ var importRules = []importRule{
 	{
 		pkg:      "internal/document",
 		module:   []string{"internal/..."},
-		external: []string{"go.yaml.in/yaml/v3"},
+		external: []string{"go.yaml.in/yaml/v3", "golang.org/x/text/..."},
 		deny:     effects,
 		fix:      "this package only parses bytes: open files and interpret objects in route/ingress/manifests",
 	},
@@ -135,7 +135,7 @@ var importRules = []importRule{
 	{
 		pkg:      "internal/...",
 		module:   []string{"internal/..."},
-		external: []string{"golang.org/x/net/idna"},
+		external: []string{"golang.org/x/net/idna", "golang.org/x/text/..."},
 		deny:     effects,
 		fix:      "an internal package is a leaf: pass in what it needs, or move the code to the one package that uses it",
 	},

@@ -11,6 +11,9 @@ import (
 	"io"
 	"strings"
 
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/rewrite"
@@ -77,18 +80,16 @@ const maxLine = 64 << 20
 // Run answers each line of r on w, in order. usable is false if a line was no
 // question; the error is one of reading or writing.
 func Run(r io.Reader, w io.Writer) (usable bool, err error) {
-	in, out := bufio.NewReaderSize(r, 64<<10), bufio.NewWriter(w)
+	inUTF8 := transform.NewReader(r, unicode.BOMOverride(transform.Nop))
+	in, out := bufio.NewReader(inUTF8), bufio.NewWriter(w)
 	enc := json.NewEncoder(out)
 	enc.SetEscapeHTML(false)
 	b := &batch{configs: make(map[string]*engine.Config), programs: make(map[string]program)}
 	usable = true
-	for first := true; ; first = false {
+	for {
 		line, tooLong, err := readLine(in)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return usable, err
-		}
-		if first {
-			line = bytes.TrimPrefix(line, []byte("\ufeff")) // a byte-order mark
 		}
 		if text := bytes.TrimSpace(line); len(text) > 0 || tooLong {
 			a := Answer{Error: &Error{Kind: "json", Message: fmt.Sprintf("a line is limited to %d MiB", maxLine>>20)}}

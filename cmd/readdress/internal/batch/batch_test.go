@@ -8,7 +8,12 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"testing/iotest"
+
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // TestAnswersAtOnce wants an answer before the next question, as a program that
@@ -188,6 +193,21 @@ func TestUnusable(t *testing.T) {
 		}
 		if usable || a.Error == nil || a.Error.Kind != kind || a.Error.Message == "" {
 			t.Errorf("%s: %s, want an error of kind %s", question, out.String(), kind)
+		}
+	}
+}
+
+func TestQuestionsInUTF16GetTheUsualAnswers(t *testing.T) {
+	const questions = `{"url":"h/é","rules":[]}` + "\r\n" + `{"url":"h/😀","rules":[]}` + "\r\n"
+	var want strings.Builder
+	if usable, err := Run(strings.NewReader(questions), &want); !usable || err != nil {
+		t.Fatal(want.String(), err)
+	}
+	for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
+		saved := transform.NewReader(strings.NewReader(questions), unicode.UTF16(order, unicode.UseBOM).NewEncoder())
+		var got strings.Builder
+		if _, err := Run(iotest.OneByteReader(saved), &got); err != nil || got.String() != want.String() {
+			t.Errorf("got %s, %v, want %s", got.String(), err, want.String())
 		}
 	}
 }

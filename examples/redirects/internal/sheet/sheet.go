@@ -40,10 +40,6 @@ func Read(data []byte) (list List, faults []error) {
 	list.From, list.To = s.describe(c.from), s.describe(c.to)
 	for _, r := range s.settleComments(f.comments, c) {
 		status := statusText.ReplaceAllString(r.cell(c.status), "$1")
-		if isUTF16(data) && strings.ContainsRune(r.cell(c.from)+r.cell(c.to), singleByteCRLF) { // in other cells it is harmless
-			f.faults = append(f.faults, errTwoEncodings(r.line))
-			continue
-		}
 		list.Rows = append(list.Rows, Row{r.line, r.cell(c.from), r.cell(c.to), status, isCut(r, c)})
 	}
 	return list, f.faults
