@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/runewidth"
 )
 
 // maxColumns is the width to which Caret shortens a line.
@@ -19,7 +21,7 @@ const maxColumns = 72
 //
 // Long lines are shortened to 72 columns. Tabs become spaces, a trailing
 // carriage return is dropped, and unprintable characters are escaped as in Go.
-// Common wide and zero-width characters are aligned correctly.
+// Wide and zero-width characters are aligned correctly.
 func (e *Error) Caret(value string) string {
 	if value == "" {
 		return ""
@@ -81,7 +83,7 @@ func fit(s string, limit int, keepStart bool) (part string, cells int) {
 		}
 		n := len(escapeRune(c, s[at:at+size]))
 		if n == 0 {
-			n = runeWidth(c)
+			n = runewidth.Of(c)
 		}
 		if cells+n > limit || i+size > 4*limit {
 			break
@@ -128,30 +130,4 @@ func escapeRune(c rune, s string) string {
 		return ""
 	}
 	return strings.Trim(strconv.QuoteRune(c), "'")
-}
-
-// runeWidth returns the display width of a printable character: 0 for combining
-// marks, 2 for wide East Asian characters and emoji, and otherwise 1.
-func runeWidth(c rune) int {
-	switch {
-	case unicode.In(c, unicode.Mn, unicode.Me):
-		return 0
-	case c < 0x1100:
-		return 1
-	case c <= 0x115F, // Hangul initial consonants
-		0x2E80 <= c && c <= 0x303E,   // CJK radicals and punctuation
-		0x3041 <= c && c <= 0xA4CF,   // kana, CJK ideographs, Yi
-		0xA960 <= c && c <= 0xA97C,   // more Hangul initial consonants
-		0xAC00 <= c && c <= 0xD7A3,   // Hangul syllables
-		0xF900 <= c && c <= 0xFAFF,   // CJK compatibility ideographs
-		0xFE30 <= c && c <= 0xFE6B,   // CJK compatibility forms
-		0xFF01 <= c && c <= 0xFF60,   // fullwidth forms
-		0xFFE0 <= c && c <= 0xFFE6,   // fullwidth signs
-		0x1F300 <= c && c <= 0x1F64F, // pictographs
-		0x1F680 <= c && c <= 0x1F6FF, // transport
-		0x1F900 <= c && c <= 0x1F9FF, // more pictographs
-		0x20000 <= c && c <= 0x3FFFD: // more ideographs
-		return 2
-	}
-	return 1
 }

@@ -60,10 +60,10 @@ type File struct {
 	// The text of each is its name.
 	StrayAliases []*Node
 
-	text      string                // in UTF-8, without byte-order marks
-	lines     []int                 // offsets of the lines that an editor shows
-	yamlLines []int                 // offsets of the lines that package yaml counts
-	parseAt   func(offset int) Node // parses an object again; nil if it may depend on anchors
+	text      string // in UTF-8, without byte-order marks
+	lines     []int  // offsets of the lines that an editor shows
+	yamlLines []int  // offsets of the lines that package yaml counts
+	isJSON    bool
 	overrides map[member]*Override
 	aligned   atomic.Pointer[alignment]
 }
@@ -84,15 +84,11 @@ func Parse(name string, data []byte) (*File, *Error) {
 		return nil, err
 	}
 	documents, stop := parseJSON(f.text)
-	ok := stop == len(f.text)
-	f.parseAt = f.jsonAt
-	if !ok {
-		documents, ok = parseSimple(f.text)
-		f.parseAt = f.simpleAt
-	}
-	if !ok {
-		f.parseAt = nil
-		if documents, err = f.parseYAML(); err != nil {
+	if stop == len(f.text) {
+		f.isJSON = true
+	} else {
+		documents, err = f.parseYAML()
+		if err != nil {
 			return nil, cmp.Or(f.jsonError(stop), err)
 		}
 	}
@@ -113,14 +109,15 @@ func newFile(name string, data []byte) (*File, *Error) {
 	return f, f.checkUTF8()
 }
 
-// Lazy returns a function that returns a node equal to n. Where it can, the
-// function does not keep n in memory, but parses it again on its first call.
+// Lazy returns a function that returns a node equal to n. For an object in JSON, the
+// function does not keep n in memory, but parses it again on its first call. A part of a
+// YAML file cannot be parsed alone, because it may depend on anchors and on its indentation.
 func (f *File) Lazy(n *Node) func() *Node {
-	if f.parseAt == nil || n.Kind() != Object {
+	if !f.isJSON || n.Kind() != Object {
 		return func() *Node { return n }
 	}
 	offset := int(n.offset)
-	return sync.OnceValue(func() *Node { return new(f.parseAt(offset)) })
+	return sync.OnceValue(func() *Node { return new(f.jsonAt(offset)) })
 }
 
 // decodeText converts UTF-16 with a byte-order mark to UTF-8. It also drops the marks that files

@@ -11,7 +11,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/term"
-	"golang.org/x/text/width"
+
+	"github.com/readdress/readdress/internal/runewidth"
 )
 
 // A Style is how a span looks on a terminal.
@@ -120,23 +121,9 @@ func styled(start, text, end string) string {
 func Width(s string) int {
 	n := 0
 	for _, r := range s {
-		n += runeWidth(r)
+		n += runewidth.Of(r)
 	}
 	return n
-}
-
-func runeWidth(r rune) int {
-	switch {
-	case r < 0x300:
-		return 1
-	case unicode.In(r, unicode.Mn, unicode.Me):
-		return 0
-	}
-	switch width.LookupRune(r).Kind() {
-	case width.EastAsianWide, width.EastAsianFullwidth:
-		return 2
-	}
-	return 1
 }
 
 // Cut returns as much of the beginning of s as fits into so many columns, and the
@@ -144,7 +131,7 @@ func runeWidth(r rune) int {
 func Cut(s string, columns int) (head, tail string) {
 	n := 0
 	for i, r := range s {
-		n += runeWidth(r)
+		n += runewidth.Of(r)
 		if n > columns && i > 0 {
 			return s[:i], s[i:]
 		}
