@@ -58,7 +58,7 @@ func (r Rule) MarshalJSON() ([]byte, error) {
 // The data is UTF-8, which may begin with a byte-order mark, or UTF-16 with such
 // a mark. For UTF-16, offsets count the bytes of the same text in UTF-8.
 func ParseRules(data []byte, key string) ([]Rule, error) {
-	items, err := readJSON(jsonread.FileText(data), func(jsonread.Value) string { return "" }, func(v jsonread.Value) ([]jsonread.Value, *jsonread.Error) {
+	items, err := readJSON(data, func(jsonread.Value) string { return "" }, func(v jsonread.Value) ([]jsonread.Value, *jsonread.Error) {
 		if v.Kind() != jsonread.List {
 			return nil, v.Errorf("write an array")
 		}
@@ -83,9 +83,10 @@ func ParseRules(data []byte, key string) ([]Rule, error) {
 	return rules, nil
 }
 
-// readJSON parses text and converts its value with read. The error names the offset, and ends with
+// readJSON parses data and converts its value with read. The error names the offset, and ends with
 // what describe says about the value.
-func readJSON[T any](text string, describe func(jsonread.Value) string, read func(jsonread.Value) (T, *jsonread.Error)) (out T, err error) {
+func readJSON[T any](data []byte, describe func(jsonread.Value) string, read func(jsonread.Value) (T, *jsonread.Error)) (out T, err error) {
+	text := jsonread.FileText(data)
 	v, fault := jsonread.Parse(text)
 	fault = cmp.Or(jsonread.CheckText(text), fault)
 	if fault == nil {
@@ -115,7 +116,7 @@ func errorAt(offset int, err error) *jsonread.Error {
 //
 // The keys and the hook may have any letter case, and the order may be a whole number in quotes, such as "10".
 func (r *Rule) UnmarshalJSON(data []byte) error {
-	rule, err := readJSON(string(data), describeRule, readRule)
+	rule, err := readJSON(data, describeRule, readRule)
 	if err == nil {
 		rule.Origin = r.Origin
 		*r = rule
@@ -264,7 +265,7 @@ func appendJSONString(b []byte, s string) []byte {
 // UnmarshalJSON reads the form of [Action.MarshalJSON]. The key may be any name that [NewAction] takes,
 // and a number or true may be in quotes.
 func (a *Action) UnmarshalJSON(data []byte) error {
-	action, err := readJSON(string(data), describeAction, readAction)
+	action, err := readJSON(data, describeAction, readAction)
 	if err == nil {
 		*a = action
 	}

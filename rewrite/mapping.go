@@ -116,7 +116,7 @@ func (m Mapping) MarshalJSON() ([]byte, error) {
 // UnmarshalJSON reads the form of [Mapping.MarshalJSON]. The kind defaults to Location, and
 // from and to are required. The keys and the kind may have any letter case.
 func (m *Mapping) UnmarshalJSON(data []byte) error {
-	out, err := readJSON(string(data), describeMapping, readMapping)
+	out, err := readJSON(data, describeMapping, readMapping)
 	if err == nil {
 		*m = out
 	}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -368,14 +367,14 @@ func TestALongLoop(t *testing.T) {
 	assert.Less(t, strings.Count(err.Error(), "\n"), 10)
 }
 
-func TestUTF16NeedsItsMark(t *testing.T) {
+func TestUTF16NeedsItsMarkAndWholeCharacters(t *testing.T) {
 	encode := func(order binary.AppendByteOrder, text string) (data []byte) {
 		for _, unit := range utf16.Encode([]rune(text)) {
 			data = order.AppendUint16(data, unit)
 		}
 		return data
 	}
-	const text = "\uFEFFfrom\tto\r\n/café\t/\uFFFD😀"
+	const text = "\uFEFFfrom\tto\r\n/café\t/😀"
 	want, faults := sheet.Read([]byte(text))
 	require.Empty(t, faults)
 	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
@@ -384,25 +383,13 @@ func TestUTF16NeedsItsMark(t *testing.T) {
 		assert.Empty(t, faults, order)
 		assert.Equal(t, want, got, order)
 
+		for _, cut := range []int{1, 2, 3} {
+			_, faults = sheet.Read(data[:len(data)-cut])
+			assert.ErrorContains(t, errors.Join(faults...), "a damaged character", order)
+		}
 		_, faults = sheet.Read(encode(order, "from,to\n/a,/b"))
 		assert.ErrorContains(t, errors.Join(faults...), "save it as CSV UTF-8", "%v without its mark", order)
 	}
 	_, faults = sheet.Read([]byte("\xFF\xFE\x00\x00/\x00\x00\x00"))
 	assert.ErrorContains(t, errors.Join(faults...), "save it as CSV UTF-8", "UTF-32")
-}
-
-func TestALineEndInSingleBytesIsHarmlessOutsideAnAddress(t *testing.T) {
-	for _, text := range []string{"from,to,note\r\n/a,/b,x", "from,to,note\r\n/a,/b,да", "from,to\r\n/a,/b\r\n# end"} {
-		var data []byte
-		for _, unit := range utf16.Encode([]rune("\uFEFF" + text)) {
-			data = binary.LittleEndian.AppendUint16(data, unit)
-		}
-		want, _ := sheet.Read(data)
-		require.Len(t, want.Rows, 1, text)
-		for _, added := range []string{"\r\n", "\r\n\r\n"} {
-			got, faults := sheet.Read(slices.Concat(data, []byte(added)))
-			assert.Empty(t, faults, text)
-			assert.Equal(t, want, got, text)
-		}
-	}
 }

@@ -13,8 +13,7 @@ import (
 	"sync/atomic"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"github.com/readdress/readdress/internal/textfile"
 )
 
 // Limits of one file.
@@ -120,11 +119,9 @@ func (f *File) Lazy(n *Node) func() *Node {
 	return sync.OnceValue(func() *Node { return new(f.jsonAt(offset)) })
 }
 
-// decodeText converts UTF-16 with a byte-order mark to UTF-8. It also drops the marks that files
-// which were concatenated have at the start of a line.
+// decodeText also drops the byte-order marks that concatenated files have at the start of a line.
 func decodeText(data []byte) string {
-	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), data) // it accepts any bytes
-	return strings.ReplaceAll(string(text), "\n\uFEFF", "\n")
+	return strings.ReplaceAll(textfile.Decode(data), "\n\uFEFF", "\n")
 }
 
 // Lines returns the lines of a file as positions count them.

@@ -10,8 +10,7 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"github.com/readdress/readdress/internal/textfile"
 )
 
 // Invalid stands for a byte that is not UTF-8.
@@ -80,11 +79,10 @@ func (v Value) Locate(i int) int {
 // FileText returns the contents of a file for Parse, and converts UTF-16 with a byte-order mark to UTF-8.
 // The mark of UTF-8 becomes three spaces, so that the offsets in such a file stay those of data.
 func FileText(data []byte) string {
-	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), data) // it accepts any bytes
 	if bytes.HasPrefix(data, []byte("\uFEFF")) {
-		return "   " + string(text)
+		return "   " + textfile.Decode(data)
 	}
-	return string(text)
+	return textfile.Decode(data)
 }
 
 // The causes of the errors of CheckText.

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// startMinimal starts a replica with those arguments and further ones. Like a pod with a
+// startMinimal starts a replica with few arguments, and then args. Like a pod with a
 // read-only root and no volume, it has no writable temporary folder.
 func startMinimal(t *testing.T, args ...string) *replica {
 	t.Helper()

@@ -110,7 +110,7 @@ var importRules = []importRule{
 	{
 		pkg:      "internal/document",
 		module:   []string{"internal/..."},
-		external: []string{"go.yaml.in/yaml/v3", "golang.org/x/text/..."},
+		external: []string{"go.yaml.in/yaml/v3"},
 		deny:     effects,
 		fix:      "this package only parses bytes: open files and interpret objects in route/ingress/manifests",
 	},

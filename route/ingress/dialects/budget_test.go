@@ -278,7 +278,7 @@ func TestOldestObjectIsHeldToTheBudget(t *testing.T) {
 	assert.NotEqual(t, "web", decide(s, "http://a9.example/"))
 
 	s, problems = h.load(t, 4000)
-	assert.Empty(t, overBudget(problems), "the upgrade step is a budget four times as large")
+	assert.Empty(t, overBudget(problems), "a larger budget helps")
 	assert.Equal(t, "web", decide(s, "http://h19.big/"))
 	assert.Equal(t, "web", decide(s, "http://a9.example/"))
 }

@@ -48,8 +48,8 @@ func (o *Object) root() *document.Node {
 	return o.node
 }
 
-// release frees the tree, which is most of an object's memory, until a position
-// in it is asked for.
+// release frees the tree of an object in JSON, which is most of its memory, until a position
+// in it is asked for. The tree of an object in YAML stays in memory.
 func (o *Object) release() {
 	if len(o.asStrings) == 0 { // those point into the tree
 		o.node, o.reparse = nil, o.file.Lazy(o.node)

@@ -46,7 +46,7 @@ func TestUnreadable(t *testing.T) {
 		"list":              {"- a\n", "f:1:3: this is not a Kubernetes object"},
 		"a tab":             {"kind: x\n\ta: b\n", "f:2:1: this is not YAML: there is a tab"},
 		"a control byte":    {"kind: x\na: é\x01\n", "f:2:6: there is a control character, U+0001"},
-		"truncated UTF-16":  {"\xff\xfea\x00:", "f:1:1: this is not a Kubernetes object"},
+		"truncated UTF-16":  {"\xff\xfea\x00:", "f:1:2: byte 0xff is not UTF-8"},
 		"after an object":   {"kind: Ingress\n---\na: [", "f:3:1: this is not YAML"},
 		"in a row of JSON":  {"{\"kind\": \"Ingress\"}\n{\"a\" 1}", "f:2:6: this is not JSON"},
 		"Latin-1":           {"kind: x\na: \xe9\n", "f:2:4: byte 0xe9 is not UTF-8"},

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
-
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"

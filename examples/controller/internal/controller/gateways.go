@@ -27,7 +27,7 @@ type gatewayBuild struct {
 	gateways []*servedGateway
 	parents  map[key][]gateway.ParentStatus // of each HTTPRoute
 	policies map[key]gateway.PolicyStatus
-	blind    bool // rights are missing, so the leader must not conclude that objects are gone
+	blind    bool // rights are missing, so no route is served, and the leader must not conclude that objects are gone
 }
 
 // A servedGateway is a Gateway of one of our classes.
@@ -164,8 +164,7 @@ func (b *gatewayBuild) addGateway(o *object, attached dialects.CompiledGateway) 
 	return g
 }
 
-// checkInfrastructure warns of the annotations that g asks for and that its Service does not get. They
-// are not applied, because that would change the load balancer of a working Gateway.
+// checkInfrastructure warns of the annotations that g asks for and that its Service does not get.
 func (b *gatewayBuild) checkInfrastructure(g *servedGateway) {
 	if g.service == nil {
 		return // there is a new build once it exists
