@@ -41,7 +41,7 @@ func TestExamples(t *testing.T) {
 	packages := findExamples(t, tree, func(name string) bool { return now[name] != noLongerCompiles })
 	require.NotEmpty(t, packages)
 	program, err := build(t, packages)
-	require.NoError(t, err, "Restore the API, or add this line for each such Example to %s:\n%s FOLDER/ExampleNAME%s%s # reason",
+	require.NoError(t, err, "Restore the API, or add this line to %s for each Example of the release at these places:\n%s FOLDER/ExampleNAME%s%s # reason",
 		changesFile, exampleCheck, arrow, noLongerCompiles)
 
 	for _, p := range packages {

@@ -4,6 +4,8 @@ package main
 // use internal packages, and need not compile today.
 
 import (
+	"bytes"
+	"fmt"
 	"go/ast"
 	"go/doc"
 	"go/parser"
@@ -70,7 +72,7 @@ func extract(tree, dir string, isWanted func(name string) bool) (*examplePackage
 		need("Example" + e.Name)
 	}
 	for _, f := range files {
-		if text := f.only(needed); text != nil {
+		if text := f.only(dir, needed); text != nil {
 			p.files[strings.TrimSuffix(f.name, "_test.go")+"_example.go"] = text
 		}
 	}
@@ -122,10 +124,11 @@ func namesOf(d ast.Decl) (names []string) {
 
 // freeNames returns the names in n that may be imports or declarations of the package.
 func freeNames(n ast.Node) (names []string) {
-	ast.Inspect(n, func(child ast.Node) bool {
+	var visit func(child ast.Node) bool
+	visit = func(child ast.Node) bool {
 		switch child := child.(type) {
 		case *ast.SelectorExpr:
-			names = append(names, freeNames(child.X)...)
+			ast.Inspect(child.X, visit)
 			return false
 		case *ast.Ident:
 			// The parser resolves the names that are local to n.
@@ -134,18 +137,21 @@ func freeNames(n ast.Node) (names []string) {
 			}
 		}
 		return true
-	})
+	}
+	ast.Inspect(n, visit)
 	return names
 }
 
-// only returns the source of the needed declarations of f with their imports, or nil.
-func (f testFile) only(needed map[ast.Decl]bool) []byte {
+// only returns the source of the needed declarations of f with their imports, or nil. The compiler's
+// errors in it name the release's file, which is in dir, and its line.
+func (f testFile) only(dir string, needed map[ast.Decl]bool) []byte {
 	var used []string
 	var body []byte
 	for _, d := range f.Decls {
 		if needed[d] {
 			used = append(used, freeNames(d)...)
-			body = append(append(body, f.source(d)...), '\n')
+			line := 1 + bytes.Count(f.text[:d.Pos()-f.FileStart], []byte("\n"))
+			body = fmt.Appendf(body, "//line %s:%d\n%s\n", path.Join(dir, f.name), line, f.source(d))
 		}
 	}
 	if body == nil {
