@@ -61,7 +61,7 @@ func ToWholeMatch(re string) string {
 // FromPrefixMatch returns the expression of a route.Pattern for the paths that begin with a match of re, which
 // must be valid. Only the spelling changes: ^/a becomes /a, and .*x becomes /{0}(?:.*x).
 func FromPrefixMatch(re string) string {
-	re = strings.TrimPrefix(re, "^")
+	re = TrimCaret(re)
 	if strings.HasPrefix(re, "/") {
 		return re
 	}
@@ -73,7 +73,21 @@ func Anchor(re string) string {
 	if HasAlternatives(re) {
 		return "^" + Enclose(re)
 	}
-	return "^" + strings.TrimPrefix(re, "^")
+	return "^" + TrimCaret(re)
+}
+
+// TrimCaret removes a ^ from the beginning of re. It keeps one that has a quantifier, as in ^?/a, because
+// the quantifier would be left with nothing to repeat.
+func TrimCaret(re string) string {
+	for at, token := range tokens(re) {
+		if at == len("^") && isQuantifier(token) {
+			return re
+		}
+		if at > 0 {
+			break
+		}
+	}
+	return strings.TrimPrefix(re, "^")
 }
 
 // Fold makes re, which begins with a slash, ignore case. The flag goes behind that slash and any quantifier

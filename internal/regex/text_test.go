@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/regex"
 )
@@ -131,6 +132,17 @@ func TestBeginning(t *testing.T) {
 func TestBegin(t *testing.T) {
 	for re, want := range map[string]string{`/a`: `/a`, `^/a`: `/a`, `/a|/b`: `/a|/b`, `(/a)`: `/{0}(?:(/a))`, `(?i)/a`: `/{0}(?:(?i)/a)`} {
 		assert.Equal(t, want, regex.FromPrefixMatch(re))
+	}
+}
+
+func TestACaretWithAQuantifierIsKept(t *testing.T) {
+	for _, re := range []string{`^?/a`, `^*/a`, `^{0,1}/a`, `^??/a`, `^?/a|/b`, `^/?/a`} {
+		for _, converted := range []string{regex.Anchor(re), regex.Anchor(regex.FromPrefixMatch(re))} {
+			compiled, err := regexp.Compile(converted)
+			require.NoError(t, err, re)
+			assert.True(t, compiled.MatchString("/a/x"), converted)
+			assert.False(t, compiled.MatchString("/x/a"), converted)
+		}
 	}
 }
 

@@ -169,7 +169,7 @@ func (m *match) joinPath(f field, k kind, value string) *fault {
 		m.path, f.at.Offset = before+regex.Beginning(value), err.Offset
 		return &fault{f.at, err}
 	case before != "":
-		value = regexp.QuoteMeta(before) + "(?:" + strings.TrimPrefix(value, "^") + ")"
+		value = regexp.QuoteMeta(before) + "(?:" + regex.TrimCaret(value) + ")"
 	case x.Prefix() != "" && x.Prefix()[0] != '/':
 		m.path += x.Prefix()
 		return f.fault(noSlash, value)

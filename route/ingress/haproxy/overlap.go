@@ -60,7 +60,7 @@ func textOf(paths snippet.Paths, n int) string {
 	text := regexp.QuoteMeta(paths.Text[n:])
 	switch paths.Match {
 	case snippet.Expression:
-		text = strings.TrimPrefix(paths.Text, "^")[n:]
+		text = regex.TrimCaret(paths.Text)[n:]
 	case snippet.Equals, snippet.EndsWith:
 		text += "$"
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -160,7 +161,7 @@ func (out *output) httproutes(
 func matchLineBreaks(r *gateway.HTTPRoute) {
 	for i := range r.Rules {
 		if p := &matchOf(&r.Rules[i]).Path; p.Type == "RegularExpression" && !strings.HasPrefix(p.Value, "^(?s)") {
-			p.Value = "^(?s)" + strings.TrimPrefix(p.Value, "^")
+			p.Value = "^(?s)" + regex.TrimCaret(p.Value)
 		}
 	}
 }
