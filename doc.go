@@ -5,7 +5,7 @@
 // The usual way to remove /api from a path turns %2F into a slash, forwards /../admin,
 // and leaves the backend's redirects without the prefix. Here, rules work on the escaped
 // path, /../admin is refused, and redirects and cookies get the prefix back. That has
-// [limits]: ..%2F is forwarded by default, and some rewrites cannot be undone in a response.
+// [limits]: some rewrites cannot be undone in a response.
 //
 // This package has no code of its own. The five core packages are:
 //

@@ -39,12 +39,13 @@ func referenceClean(in rewrite.Input, u rewrite.URL) (rewrite.URL, []error) {
 }
 
 var (
-	badInPath     = regexp.MustCompile(`^([^/]|$)|[?#\x00-\x1f\x7f]`)
-	badEscape     = regexp.MustCompile(`%(.?$|[^0-9A-Fa-f]|.[^0-9A-Fa-f])`)
-	dotSegment    = regexp.MustCompile(`(?i)/(\.|%2e){1,2}(/|$)`)
-	dotsWithParam = regexp.MustCompile(`(?i)/(\.|%2e){1,2};`)
-	anyEscape     = regexp.MustCompile(`%..`)
-	slashes       = regexp.MustCompile(`//+`)
+	badInPath    = regexp.MustCompile(`^([^/]|$)|[?#\x00-\x1f\x7f]`)
+	badEscape    = regexp.MustCompile(`%(.?$|[^0-9A-Fa-f]|.[^0-9A-Fa-f])`)
+	dotSegment   = regexp.MustCompile(`(?i)/(\.|%2e){1,2}(/|$)`)
+	hiddenDots   = regexp.MustCompile(`(?i)(/|%2f|%5c)(\.|%2e){1,2}(;|%3b|%2f|%5c)|(%2f|%5c)(\.|%2e){1,2}(/|$)`)
+	hiddenParent = regexp.MustCompile(strings.ReplaceAll(hiddenDots.String(), "{1,2}", "{2}"))
+	anyEscape    = regexp.MustCompile(`%..`)
+	slashes      = regexp.MustCompile(`//+`)
 )
 
 func referencePath(in rewrite.Input, path string) (string, []error) {
@@ -64,9 +65,12 @@ func referencePath(in rewrite.Input, path string) (string, []error) {
 		}) {
 			faults = append(faults, rewrite.ErrPath)
 		}
-		if dotsWithParam.MatchString(path) {
+		if hiddenDots.MatchString(path) {
 			faults = append(faults, rewrite.ErrDotSegment)
 		}
+	}
+	if in.DotSegments != rewrite.KeepDotSegments && hiddenParent.MatchString(path) {
+		faults = append(faults, rewrite.ErrDotSegment)
 	}
 	if in.Normalize {
 		path = anyEscape.ReplaceAllStringFunc(path, func(escape string) string {

@@ -21,8 +21,8 @@ var (
 	// ErrTarget: the request target is not in origin-form or absolute-form.
 	ErrTarget = refuse("request target is not a path or an absolute http URL")
 	// ErrDotSegment: the path has, or a rewrite would create, a segment "." or
-	// ".." in any spelling. For a rewrite, and with Input.Strict, that includes those
-	// with a path parameter, such as "..;".
+	// ".." in any spelling. That includes the hidden ones that [DotSegments]
+	// describes, such as "..;" and "..%2F".
 	ErrDotSegment = refuse("path has a dot-segment")
 	// ErrPath: the path is empty or relative, or contains an invalid byte or
 	// escape.

@@ -6,8 +6,8 @@ package rewrite
 // of the request's path or of a template's output. The segment in which the pieces meet is the joint.
 // TrimPathText("/a") turns /a../x into the text "/" and the rest "../x", whose joint is a new "..".
 //
-// The check refuses new dot-segments and truncated escapes, and repairs a new leading "//". The compiler
-// has noted in inst.end where a dot-segment can arise, so that most paths need no scan.
+// The check refuses new dot-segments, plain or hidden, and truncated escapes, and repairs a new leading "//".
+// The compiler has noted in inst.end where a dot-segment can arise, so that most paths need no scan.
 
 import (
 	"strings"
@@ -61,17 +61,21 @@ func (in *inst) verify(text, rest, original string, m *machine) (string, string,
 			check = checkAll // the text after a dropped backslash is now a segment of its own
 		}
 	}
-	// addsDots and addsParameterDots decide. Each early success before them only saves their scans.
+	// The count at the end decides. Each early success before it only saves that work.
 	switch check {
 	case noCheck: // the compiler has ruled out new dot-segments
 		return text, rest, nil
-	case checkJoint: // a prefix has ended inside a segment, and all other segments are harmless
-		jointStart := text[max(len(text)-int(in.end.jointLen), 0):] // the last segment of text
-		if jointDot(jointStart, rest) == escape.NoDot && !jointParameterDots(jointStart, rest).Any() {
+	case checkJoint: // rest now begins a segment, and all other segments are harmless
+		first, _ := escape.OctetAt(rest, 0)
+		if first != '.' {
 			return text, rest, nil
 		}
 	}
-	if !in.end.dotInText && scanPath(rest) == 0 { // neither piece has a dot-segment, and rest has no escape
+	bits := scanPath(rest)
+	if bits&pathPercent != 0 {
+		bits |= scanEscapes(rest)
+	}
+	if bits&pathBad == 0 && !in.end.dotInText && !mayHaveDots(rest, bits) {
 		return text, rest, nil
 	}
 	// If rest is no longer the end of the request's path (fromRequest), a pattern may have built it. A capture
@@ -79,64 +83,13 @@ func (in *inst) verify(text, rest, original string, m *machine) (string, string,
 	if in.end.source != fromRequest && !escape.HasValidEscapes(rest) {
 		return "", "", ErrPath
 	}
-	if text == "" && !mayHaveDots(rest) { // no segment begins with what may be a dot
-		return text, rest, nil
-	}
-	spelled := in.end.spelled // counts the segments such as "..;" that rules wrote on purpose, which are allowed
+	spelled := in.end.spelled // the hidden segments that rules wrote on purpose, which are allowed
 	if m != nil {
 		spelled = spelled.Plus(m.spelled)
 	}
-	if addsDots(text, rest, original) || addsParameterDots(text, rest, original, spelled) {
+	dots := escape.CountDots(text, rest)
+	if dots.Any() && dots.Exceeds(escape.CountDots(original), spelled) {
 		return "", "", ErrDotSegment
 	}
 	return text, rest, nil
-}
-
-// addsDots reports whether text + rest has more segments "." or more segments ".." than original. It
-// counts in three parts: before the joint, the joint itself, and after it.
-func addsDots(text, rest, original string) bool {
-	i := strings.LastIndexByte(text, '/')
-	one, two := escape.CountDots(text[:max(i, 0)])
-	switch jointDot(text[i+1:], rest) {
-	case escape.OneDot:
-		one++
-	case escape.TwoDot:
-		two++
-	}
-	if end := strings.IndexByte(rest, '/'); end >= 0 {
-		oneAfter, twoAfter := escape.CountDots(rest[end:])
-		one, two = one+oneAfter, two+twoAfter
-	}
-	if one+two == 0 {
-		return false
-	}
-	oneBefore, twoBefore := escape.CountDots(original)
-	return one > oneBefore || two > twoBefore
-}
-
-// addsParameterDots is like addsDots for segments such as "..;x", which some servers read as "..". A rule
-// may write such a segment on purpose, so those counted in spelled are allowed.
-func addsParameterDots(text, rest, original string, spelled escape.ParameterDots) bool {
-	joint := strings.LastIndexByte(text, '/') + 1
-	n := escape.CountParameterDots(text[:joint])
-	n = n.Plus(jointParameterDots(text[joint:], rest))
-	n = n.Plus(escape.CountParameterDots(rest[segmentEnd(rest, 0):]))
-	return n.Any() && n.Exceeds(spelled.Plus(escape.CountParameterDots(original)))
-}
-
-// jointDot reports which dot-segment, if any, is formed by jointStart and rest up to its first slash.
-func jointDot(jointStart, rest string) escape.Dot {
-	if end := strings.IndexByte(rest, '/'); end >= 0 {
-		rest = rest[:end]
-	}
-	if len(jointStart)+len(rest) > len("%2e%2e") { // the longest spelling of ".."
-		return escape.NoDot
-	}
-	return escape.DotSegment(jointStart + rest)
-}
-
-// jointParameterDots is like jointDot for a segment such as "..;x". Only its first bytes matter.
-func jointParameterDots(jointStart, rest string) escape.ParameterDots {
-	jointStart, rest = jointStart[:min(len(jointStart), escape.ParameterDotLen)], rest[:min(len(rest), escape.ParameterDotLen)]
-	return escape.CountParameterDots(jointStart + rest[:segmentEnd(rest, 0)])
 }

@@ -25,10 +25,10 @@ type machine struct {
 	authority authority
 	asterisk  bool // the path is "*"
 	query     queryState
-	stages    int                  // the number of query stages that have run
-	trail     *trail               // for Result.via
-	entry     entryPoint           // for Result.entry
-	spelled   escape.ParameterDots // by the patterns and lists that have matched
+	stages    int             // the number of query stages that have run
+	trail     *trail          // for Result.via
+	entry     entryPoint      // for Result.entry
+	spelled   escape.DotCount // by the patterns and lists that have matched
 
 	// For retrace: whether rebase was called, and its step.
 	rebased  bool

@@ -14,7 +14,6 @@ package rewrite
 // unchanged and starts the machine. The rule above declines /api/...json, which would become "/v2/..".
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 	"strings"
@@ -200,8 +199,8 @@ func (p *pathCopy) addCopy(from, to int) *pathCopy {
 
 func (c *shortcut) addLiteral(p *pathCopy, text string) {
 	p.literal += text
-	one, two := escape.CountDots(text)
-	c.literalLen, c.scanForDots = c.literalLen+len(text), c.scanForDots || one+two > 0
+	c.literalLen += len(text)
+	c.scanForDots = c.scanForDots || escape.CountDots(text).Any()
 }
 
 // apply is Apply from instruction in on, for a path that begins with a slash. To decline a request, it
@@ -261,9 +260,8 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 
 // expand returns the rewritten path and query, or an empty path to decline. It overwrites matches, but not u.
 //
-// It must not write a new dot-segment, or a segment such as "..;" that some servers read so. The dots could come
-// from the edge of a capture, which step 2 checks, or from the rule's text or a repeated capture, which step 3
-// checks. A host's label has no dots. A whole "..;" in the rule's text is allowed.
+// It must not write a new dot-segment, plain or hidden. The dots could come from the edge of a capture, which
+// step 2 checks, or from the rule's text or a repeated capture, which step 3 checks. A host's label has no dots.
 func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPath, newQuery string) {
 	// 1. Work out size. It must bound all that is appended to buf, because commit relies on buf staying in place.
 	t, query, size := &c.sub.template, u.RawQuery, c.literalLen+c.maxCopies*len(path)
@@ -320,8 +318,8 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 	if pathEnd > 1 && (buf[1] == '/' || buf[1] == '\\') {
 		return "", "" // the leading slashes have to be reduced to one
 	}
-	if c.scanForDots && (bytes.Contains(buf, []byte("/.")) || bytes.Contains(buf, []byte("/%2"))) {
-		return "", "" // a segment begins with what may be a dot
+	if c.scanForDots && escape.CountDots(buf).Any() {
+		return "", "" // the machine finds out whether the segment is new
 	}
 	if t.hasQuery {
 		buf = c.sub.appendExpansion(buf, t.query, inQuery, &draft{path: path}, matches, size)

@@ -80,7 +80,7 @@ type explainer struct {
 	budget     automata.Budget
 	overBudget *step // the rule at which the search of a list has been refused, or nil
 
-	spelled escape.ParameterDots // by the rules that have matched
+	spelled escape.DotCount // by the rules that have matched
 
 	expanded bool // a template has replaced the path
 	brief    bool // lists are searched by their index, and the trace ends with the hook
@@ -190,12 +190,7 @@ func (e *explainer) checkResult() error {
 	if e.expanded && !escape.HasValidEscapes(path) {
 		return ErrPath
 	}
-	one, two := escape.CountDots(path)
-	mayOne, mayTwo := escape.CountDots(e.input.Path)
-	if path != e.input.Path && (one > mayOne || two > mayTwo) {
-		return ErrDotSegment
-	}
-	if escape.CountParameterDots(path).Exceeds(e.spelled.Plus(escape.CountParameterDots(e.input.Path))) {
+	if escape.CountDots(path).Exceeds(escape.CountDots(e.input.Path), e.spelled) {
 		return ErrDotSegment
 	}
 	if path != e.input.Path && len(path) > e.limit || e.url.RawQuery != e.input.RawQuery && len(e.url.RawQuery) > e.limit {

@@ -79,9 +79,9 @@ type position struct {
 	step       int // the next step
 	arg        int // the next of its prefixes to try
 	form       pathForm
-	spelled    escape.ParameterDots // by the prefix actions that have matched so far
-	skipStages int32                // how many groups of query actions a Last rule has cut off
-	endedBy    lastRule             // the rule that has led to the end of the chain
+	spelled    escape.DotCount // by the prefix actions that have matched so far
+	skipStages int32           // how many groups of query actions a Last rule has cut off
+	endedBy    lastRule        // the rule that has led to the end of the chain
 }
 
 // An edge leads to an instruction. It, and not the final instruction, says which Last rule has matched
@@ -359,19 +359,13 @@ func (f *fuser) takeAddedPrefixes(p position) (prefix string, next position) {
 // cheapest check for new dot-segments that is sufficient.
 func (f *fuser) end(at pathForm) inst {
 	in := inst{op: codeEnd, text: at.text, rest: at.rest, end: endOperands{source: at.source}}
-	whole := at.text
-	if at.rest == midSegmentRest {
-		i := strings.LastIndexByte(at.text, '/')
-		whole = at.text[:max(i, 0)]
-		if part := at.text[i+1:]; part == "" || escape.DotSegment(part) != escape.NoDot {
-			in.end.jointLen = uint8(len(part))
-			in.end.check = checkJoint
-		}
-	}
-	if one, two := escape.CountDots(whole); one+two > 0 || escape.CountParameterDots(at.text).Any() {
+	switch {
+	case escape.CountDots(at.text).Any():
 		in.end.dotInText, in.end.check = true, checkAll
-	} else if at.source != fromRequest && at.rest != noRest {
+	case at.source != fromRequest && at.rest != noRest:
 		in.end.check = checkAll
+	case at.rest == midSegmentRest && escape.CountDots(at.text, ".").Any(): // the text ends with a separator, as in /a%2F
+		in.end.check = checkJoint
 	}
 	return in
 }

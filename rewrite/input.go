@@ -11,11 +11,16 @@ import (
 
 // DotSegments selects how Clean handles the segments "." and "..", including
 // escaped forms such as %2e.
+//
+// A segment is hidden if it appears only to a server that decodes the path once, reads a
+// backslash as a slash, or cuts a segment at ";", as in /..%2Fa, /..%5Ca and /..;/a. Servers
+// disagree on where a hidden ".." leads, so Clean cannot resolve it, and refuses it unless
+// dot-segments are kept. A hidden "." leads nowhere else, and passes.
 type DotSegments int8
 
 const (
 	RefuseDotSegments  DotSegments = iota // ErrDotSegment
-	KeepDotSegments                       // leave them for the backend to resolve
+	KeepDotSegments                       // leave them to the backend, where they can lead out of any prefix
 	ResolveDotSegments                    // as RFC 3986 section 5.2.4, on escaped bytes
 )
 
@@ -31,8 +36,8 @@ type Input struct {
 	// MergeSlashes collapses consecutive slashes in the path.
 	MergeSlashes bool
 	// Strict also rejects paths with an encoded slash, backslash, NUL or control
-	// byte or invalid UTF-8 (ErrPath), and dot-segments with a path parameter, such
-	// as "..;" (ErrDotSegment).
+	// byte or invalid UTF-8 (ErrPath), and every hidden dot-segment, such as ".;",
+	// whatever DotSegments says (ErrDotSegment).
 	Strict bool
 	// MaxLength limits the path and the query, each in bytes, before and after
 	// escaping. If it is not positive, the limit is 2 MiB.
@@ -118,11 +123,11 @@ func (in *Input) cleanPath(path string, bits uint8, limit int, s *Scratch) (stri
 		}
 	}
 	dots := false
-	if bits&pathDot != 0 && in.DotSegments != KeepDotSegments && mayHaveDots(path) {
-		one, two := escape.CountDots(path)
-		dots = one+two > 0
-		if dots && in.DotSegments != ResolveDotSegments {
-			return "", ErrDotSegment
+	if mayHaveDots(path, bits) {
+		var err error
+		dots, err = in.judgeDots(escape.CountDots(path))
+		if err != nil {
+			return "", err
 		}
 	}
 	normalizes := in.Normalize && bits&pathPercent != 0 && !escape.IsCanonical(path)
@@ -145,6 +150,19 @@ func (in *Input) cleanPath(path string, bits uint8, limit int, s *Scratch) (stri
 		}
 	}
 	return s.String(buf), nil
+}
+
+// judgeDots applies the policy to the dot-segments of a path, and reports whether they have to be resolved.
+func (in *Input) judgeDots(found escape.Dots) (resolves bool, err error) {
+	switch {
+	case in.Strict && found.Hidden.Any():
+		return false, ErrDotSegment
+	case in.DotSegments == KeepDotSegments:
+		return false, nil
+	case found.Hidden.Two > 0, found.Plain.Any() && in.DotSegments != ResolveDotSegments:
+		return false, ErrDotSegment
+	}
+	return found.Plain.Any(), nil
 }
 
 // normalize, mergeSlashes and resolveDots rewrite b in place: none of them

@@ -8,12 +8,13 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// The flags of scanPath.
+// The flags of scanPath and scanEscapes.
 const (
-	pathPercent uint8 = 1 << iota // an escape
-	pathDot                       // a dot where a dot-segment may begin
-	pathEscape                    // a byte to be escaped
-	pathBad                       // a byte that no path may have, or no leading slash
+	pathPercent    uint8 = 1 << iota // an escape
+	pathDot                          // a dot where a dot-segment may begin
+	pathEscapedDot                   // the escape of a dot
+	pathEscape                       // a byte to be escaped
+	pathBad                          // a byte that no path may have, or no leading slash
 )
 
 var pathBits = func() (t [256]uint8) {
@@ -61,7 +62,7 @@ func pathBits8(p string) uint8 {
 		pathBits[p[4]] | pathBits[p[5]] | pathBits[p[6]] | pathBits[p[7]]
 }
 
-// scanEscapes returns pathBad if an escape in path is malformed, or else pathDot if one stands for a dot.
+// scanEscapes returns pathBad if an escape in path is malformed, or else pathEscapedDot if one stands for a dot.
 func scanEscapes(path string) (bits uint8) {
 	for {
 		i := strings.IndexByte(path, '%')
@@ -73,7 +74,7 @@ func scanEscapes(path string) (bits uint8) {
 			if _, isDot := escape.Octet(path, i); !isDot {
 				return pathBad
 			}
-			bits, i = pathDot, i+3
+			bits, i = pathEscapedDot, i+3
 		}
 		path = path[i:]
 	}
@@ -99,9 +100,28 @@ func slashDots(first, second uint64) uint64 {
 	return (differences - ones) &^ differences & highs
 }
 
-// mayHaveDots reports whether a segment of path may be a dot-segment.
-func mayHaveDots(path string) bool {
-	return hasSlashDot(path) || strings.Contains(path, "/%2")
+// mayHaveDots reports whether path may have a dot-segment, plain or hidden. bits has its flags
+// from scanPath and scanEscapes.
+func mayHaveDots(path string, bits uint8) bool {
+	return bits&pathEscapedDot != 0 || bits&pathDot != 0 && hasDotAfterSeparator(path)
+}
+
+// hasDotAfterSeparator reports whether a dot follows a slash or a backslash, in any spelling of those.
+func hasDotAfterSeparator(path string) bool {
+	for {
+		i := strings.IndexByte(path, '.')
+		if i < 0 {
+			return false
+		}
+		before, isEscaped := escape.Octet(path, max(i-len("%2F"), 0))
+		if !isEscaped {
+			before = path[max(i-1, 0)]
+		}
+		if before == '/' || before == '\\' {
+			return true
+		}
+		path = path[i+1:]
+	}
 }
 
 // load64 reads eight bytes of s at i. The compiler makes it one load.

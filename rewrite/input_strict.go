@@ -9,7 +9,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// checkStrict applies Input.Strict to a path whose escapes are valid.
+// checkStrict applies Input.Strict to the characters of a path whose escapes are valid.
 func checkStrict(path string) error {
 	for i := 0; i < len(path); {
 		if escape.Class[path[i]]&escape.Path != 0 {
@@ -41,9 +41,6 @@ func checkStrict(path string) error {
 		if _, n := utf8.DecodeRune(octets[:]); n == 1 { // which is how it reports invalid UTF-8
 			return ErrPath
 		}
-	}
-	if escape.CountParameterDots(path).Any() {
-		return ErrDotSegment
 	}
 	return nil
 }

@@ -28,6 +28,11 @@ func (inspector) Matched(p *Program, h Hook, u URL) []Step {
 	return slices.DeleteFunc(steps, func(s Step) bool { return s.Code == StepNoMatch || s.Code == StepSkipped })
 }
 
+// SpellsDots reports whether any hook may write a hidden dot-segment from the text of a rule.
+func (inspector) SpellsDots(p *Program) bool {
+	return p != nil && slices.ContainsFunc(p.hooks[:], func(hook hookProgram) bool { return hook.spellsDots })
+}
+
 // Touches returns the components of a URL that an action can change.
 func (inspector) Touches(op Op) Changes { return opInfo[op].touches }
 

@@ -109,11 +109,10 @@ type prefixOperands struct {
 // the query is rewritten.
 type endOperands struct {
 	check      dotCheck
-	jointLen   uint8 // for checkJoint: the length of the last segment of text
-	dotInText  bool  // text contains a dot-segment, with or without a path parameter
+	dotInText  bool // text contains a dot-segment, plain or hidden
 	source     pathSource
-	skipStages int32                // how many query stages follow the rule that ended the hook
-	spelled    escape.ParameterDots // by the prefix actions on the way here
+	skipStages int32           // how many query stages follow the rule that ended the hook
+	spelled    escape.DotCount // by the prefix actions on the way here
 }
 
 // A dotCheck says where the new path could have a dot-segment that the request

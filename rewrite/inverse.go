@@ -170,8 +170,7 @@ func isCleanPrefix(s string) bool {
 			return false
 		}
 	}
-	one, two := escape.CountDots(s)
-	return s[0] == '/' && one+two == 0
+	return s[0] == '/' && !escape.CountDots(s).Plain.Any()
 }
 
 // With returns v with explicit mappings, which take precedence over the derived

@@ -185,5 +185,5 @@ func (v Inverse) Destination(value string) (string, bool) {
 // hasDisputedParent reports whether path has a ".." segment that a server may resolve differently
 // from escapesRoot, which counts segments as a browser does.
 func hasDisputedParent(path string) bool {
-	return escape.CountParents(path) > 0 && (strings.Contains(path, "//") || escape.HasDisputedSeparator(path))
+	return escape.CountDots(path).HasParent() && (strings.Contains(path, "//") || escape.HasDisputedSeparator(path))
 }

@@ -398,6 +398,5 @@ func (p *pathPattern) fill(value func(group int) string) string {
 
 // hasPlainSegments reports whether path has no dot-segment and no backslash, either of which a client may resolve.
 func hasPlainSegments(path string) bool {
-	one, two := escape.CountDots(path)
-	return one+two == 0 && !strings.Contains(path, `\`)
+	return !escape.CountDots(path).Plain.Any() && !strings.Contains(path, `\`)
 }

@@ -59,7 +59,7 @@ func (hook *hookProgram) applyList(u *URL, s *Scratch) (Result, error) {
 // isCleanResult reports whether the final check would neither refuse nor repair a constant path.
 func isCleanResult(path string) bool {
 	hasValidBytes := scanPath(path)&(pathBad|pathEscape) == 0 && escape.HasValidEscapes(path)
-	return hasValidBytes && !doubleSlash(path) && !mayHaveDots(path)
+	return hasValidBytes && !doubleSlash(path) && !escape.CountDots(path).Any()
 }
 
 // leavesURL reports whether the URL stays as it is: nothing has matched, and the list is the whole hook.

@@ -20,7 +20,7 @@ func finished(in, path string) (string, error) {
 		if countSegments(path, dots) > countSegments(in, dots) {
 			return in, rewrite.ErrDotSegment
 		}
-		if strings.Count(path, "/"+dots+";") > strings.Count(in, "/"+dots+";") {
+		if countHiddenSegments(path, dots) > countHiddenSegments(in, dots) {
 			return in, rewrite.ErrDotSegment
 		}
 	}
@@ -43,6 +43,19 @@ func hasBrokenEscape(path string) bool {
 		_, escapes, found = strings.Cut(escapes, "%")
 	}
 	return false
+}
+
+var (
+	revealSeparators = strings.NewReplacer("%2F", "/", "%2f", "/", "%5C", "/", "%5c", "/", "%3B", ";", "%3b", ";")
+	pathParameter    = regexp.MustCompile(`;[^/]*`)
+)
+
+// countHiddenSegments counts those that appear once a server has decoded the path and dropped its parameters.
+func countHiddenSegments(path, segment string) int {
+	if !strings.Contains(path, ".") || !strings.ContainsAny(path, "%;") {
+		return 0
+	}
+	return countSegments(pathParameter.ReplaceAllString(revealSeparators.Replace(path), ""), segment) - countSegments(path, segment)
 }
 
 func countSegments(path, segment string) (n int) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/templatetest"
 	"github.com/readdress/readdress/internal/test/testseed"
@@ -47,7 +48,11 @@ func listing(prefix string, ref *templatetest.Reference) string {
 
 // hasDotSegment reports whether the value of a whole segment or a remainder makes Apply refuse the result.
 func hasDotSegment(path string) bool {
-	return new(rewrite.Input).Clean(&rewrite.URL{Path: path}, nil) != nil
+	return escape.CountDots(path).Plain.Any()
+}
+
+func addsHiddenDots(before, after string) bool {
+	return escape.CountDots(after).Hidden.Exceeds(escape.CountDots(before).Hidden)
 }
 
 func TestListsOfMixedSegmentsAgainstReference(t *testing.T) {
@@ -69,6 +74,9 @@ func TestListsOfMixedSegmentsAgainstReference(t *testing.T) {
 				if values, ok := ref.Match(path); ok {
 					want, winner = templatetest.Fill(listing(fmt.Sprint("/", i), ref), values), i
 				}
+			}
+			if addsHiddenDots(path, want) {
+				want = "ErrDotSegment"
 			}
 			if got := outcome(t, p, path); got != want {
 				t.Fatalf("%s becomes %s, want %s, by %v", path, got, want, list)
@@ -92,7 +100,7 @@ func TestInverseOfMixedSegmentsAgainstReference(t *testing.T) {
 		from, to := ref.Template, listing("/r", ref)
 		a := actions(rewrite.RewritePathTemplate(from, to), rewrite.RewriteURL(from, to), rewrite.RewriteURL("shop.example"+from, to))[r.IntN(3)]
 		path := templatetest.Path(r, from)
-		if _, ok := ref.Match(path); !ok {
+		if matched, ok := ref.Match(path); !ok || addsHiddenDots(path, templatetest.Fill(to, matched)) {
 			continue
 		}
 		if err := program(a).Invertible(); err != nil {
@@ -107,6 +115,9 @@ func TestInverseOfMixedSegmentsAgainstReference(t *testing.T) {
 			location, want := templatetest.Fill(to, values), templatetest.Fill(from, values)
 			if location == upstream {
 				continue // the client's own path comes back as it was spelled
+			}
+			if escape.CountDots(want).Hidden != escape.CountDots(location).Hidden {
+				continue // Clean or the rule would refuse the request for want
 			}
 			got, _ := v.Location(location)
 			if again, ok := ref.Match(want); !ok || !slices.Equal(again, values) || hasDotSegment(location) {

@@ -162,7 +162,7 @@ func TestPathTemplatesAgainstServeMux(t *testing.T) {
 		}
 		path, query, matched := viaServeMux(a.Args()[0], a.Args()[1], in.Path)
 		got, _ := url.PathUnescape(out.Path)
-		makesDots := countSegments(path, ".") > 0 || escape.CountParameterDots(path).Exceeds(escape.CountParameterDots(in.Path))
+		makesDots := countSegments(path, ".") > 0 || escape.CountDots(path).Hidden.Exceeds(escape.CountDots(in.Path).Hidden)
 		switch {
 		case !matched && err == nil && out == in:
 		case matched && err == rewrite.ErrDotSegment && makesDots:

@@ -1,8 +1,8 @@
 package rewrite
 
-// Segments such as "..;" that the text of a rule spells out.
+// Hidden dot-segments, such as "..;" and "..%2F", that the text of a rule spells out.
 //
-// The final check refuses a path with more such segments than the request had. Unlike "..", they
+// The final check refuses a path with more such segments than the request had. Unlike plain ones, they
 // are legal in a rule, so each rule that matches may add those of its own text. The fuser counts
 // them for prefix actions, and the machine for patterns and lists.
 
@@ -14,23 +14,23 @@ import (
 )
 
 // spelled counts the segments in the fixed path or prefix that s writes.
-func (s *step) spelled() escape.ParameterDots {
+func (s *step) spelled() escape.DotCount {
 	if s.op.has(insertsText) {
-		return escape.CountParameterDots(s.args[0])
+		return escape.CountDots(s.args[0]).Hidden
 	}
-	return escape.ParameterDots{}
+	return escape.DotCount{}
 }
 
 // maySpell reports whether s can write such a segment from its own text.
 func (s *step) maySpell() bool { return s.spelled().Any() || s.sub != nil && s.sub.maySpell() }
 
 func (sub *substitution) maySpell() bool {
-	return slices.ContainsFunc(sub.template.path, func(p templatePart) bool { return escape.CountParameterDots(p.Text).Any() })
+	return slices.ContainsFunc(sub.template.path, func(p templatePart) bool { return escape.CountDots(p.Text).Hidden.Any() })
 }
 
 // spelled counts the segments that the literal text of the template writes for the matches in d.
 // Dots at the beginning of a literal count only where they also begin a segment of the result.
-func (sub *substitution) spelled(d *draft, matches []int) (n escape.ParameterDots) {
+func (sub *substitution) spelled(d *draft, matches []int) (n escape.DotCount) {
 	stride := len(matches)
 	if sub.replacesAll() {
 		stride = sub.regex.Offsets()
@@ -41,13 +41,15 @@ func (sub *substitution) spelled(d *draft, matches []int) (n escape.ParameterDot
 			beginsSegment = d.path[match[0]-1] == '/'
 		}
 		for _, part := range sub.template.path {
-			text, counted := part.Text, part.Text
-			if part.Group > 0 {
+			text := part.Text
+			switch {
+			case part.Group > 0:
 				text = sub.valueOf(part.Group, d, match).text
-			} else if !beginsSegment {
-				counted = text[segmentEnd(text, 0):]
+			case beginsSegment:
+				n = n.Plus(escape.CountDots(text).Hidden)
+			default:
+				n = n.Plus(escape.CountDots("x", text).Hidden) // the letter stands for the beginning of the segment
 			}
-			n = n.Plus(escape.CountParameterDots(counted))
 			if text != "" {
 				beginsSegment = strings.HasSuffix(text, "/")
 			}

@@ -1,4 +1,4 @@
-// Dot-segments with a path parameter, such as "..;", which Tomcat resolves like "..".
+// Hidden dot-segments, such as "..;" for Tomcat and "..%2F" for nginx, which those servers resolve like "..".
 
 package rewrite_test
 
@@ -65,7 +65,7 @@ func judgedPath(t *testing.T, p *rewrite.Program, path string, s *rewrite.Scratc
 	return out.Path
 }
 
-func TestDotSegmentsWithAParameter(t *testing.T) {
+func TestRulesCreateNoHiddenDotSegment(t *testing.T) {
 	user := rewrite.RewritePath(`^/@(.*)$`, "/users/$1")
 	for _, c := range []struct {
 		rules   []rewrite.Action
@@ -73,7 +73,7 @@ func TestDotSegmentsWithAParameter(t *testing.T) {
 	}{
 		{actions(user), map[string]string{
 			"/@..;/admin": "400", "/@.;/admin": "400", "/@%2e%2E;x/admin": "400", "/@.%2e;": "400", "/@..;/..;": "400",
-			"/@ann/..;/x": "/users/ann/..;/x", "/@...;": "/users/...;", "/@..%3B": "/users/..%3B", "/@;..": "/users/;..", "/..;": "/..;",
+			"/@ann/..;/x": "/users/ann/..;/x", "/@...;": "/users/...;", "/@..%3B": "400", "/@;..": "/users/;..", "/..;": "/..;",
 		}},
 		{actions(rewrite.TrimPathText("/a")), map[string]string{"/a..;/x": "400", "/a%2e%2e;long": "400", "/a/..;": "/..;", "/a..x;": "/..x;"}},
 		{actions(rewrite.ReplacePathText("/@", "/users/")), map[string]string{"/@..;/admin": "400", "/@a;v=1": "/users/a;v=1"}},
@@ -88,9 +88,23 @@ func TestDotSegmentsWithAParameter(t *testing.T) {
 		{actions(rewrite.StripPathSegments(1)), map[string]string{"/a/..;/x": "/..;/x"}},
 		{actions(rewrite.TrimPathText("/a"), rewrite.RewritePath(`^/(.+)\.html$`, "/b/$1")), map[string]string{"/a..;.html": "400"}},
 		{actions(user, rewrite.ReplacePathRegex(`\.+;`, "x")), map[string]string{"/@..;/admin": "/users/x/admin"}},
+		{actions(user), map[string]string{
+			"/@..%2Fadmin": "400", "/@%2e.%5cadmin": "400", "/@.%2Fa": "400", "/@a%2Fb": "/users/a%2Fb", "/@..%252F": "/users/..%252F",
+		}},
+		{actions(rewrite.TrimPathText("/img")), map[string]string{"/img..%2Fa": "400", "/img%2Fa": "/%2Fa", "/img.%2E%5C": "400"}},
+		{actions(rewrite.ReplacePathText("/a", "/b%2F")), map[string]string{"/a../x": "400", "/a..": "400", "/a..x": "/b%2F..x"}},
+		{actions(rewrite.ReplacePathText("/a", "/b%2F.")), map[string]string{"/a./x": "400", "/ax": "/b%2F.x"}},
+		{actions(rewrite.RewritePath(`^(.*)\.html$`, "$1")), map[string]string{"/a%2F...html": "400", "/a%2Fb.html": "/a%2Fb"}},
+		{actions(rewrite.RewritePath(`^/(.*)-(.*)$`, "/$1%2F$2")), map[string]string{"/..-a": "400", "/a-..": "400", "/a-b": "/a%2Fb"}},
+		{actions(rewrite.RewritePath(`^/(.*)x(.*)$`, "/$1.$2")), map[string]string{"/a%2F.x": "400", "/a%2Fx.b": "/a%2F..b"}},
+		{actions(rewrite.RewritePath(`^/(a%2F\.\.)x$`, "/$1")), map[string]string{"/a%2F..x": "400"}},
+		{actions(rewrite.RewritePath(`^/(.*)0(.*)$`, "/${1}F$2")), map[string]string{"/..%20a": "400"}},
+		{actions(rewrite.RewritePathTemplate("/{a}.txt", "/{a}")), map[string]string{"/a%2F...txt": "400"}},
 
 		// What a rule spells out passes, but excuses no further segment.
 		{actions(rewrite.SetPath("/a/..;/b")), map[string]string{"/x": "/a/..;/b"}},
+		{actions(rewrite.SetPath("/a/..%2Fb")), map[string]string{"/x": "/a/..%2Fb"}},
+		{actions(rewrite.RewritePath(`^/@(.*)$`, "/a%2F../$1")), map[string]string{"/@b": "/a%2F../b", "/@..%2F": "400"}},
 		{actions(rewrite.AddPathPrefix("/..;v=1")), map[string]string{"/x": "/..;v=1/x", "/.;": "/..;v=1/.;"}},
 		{actions(rewrite.ReplacePathPrefix("/a", "/%2e;")), map[string]string{"/a": "/%2e;", "/a/x%20y": "/%2e;/x%20y"}},
 		{actions(rewrite.ReplacePathText("/a", "/..;")), map[string]string{"/ax": "/..;x", "/a..;": "/..;..;"}},
@@ -140,6 +154,49 @@ func TestOnlySpelledDotSegmentsPass(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// Each way through Apply skips the final check in its own cases. The reference has no such shortcut.
+func TestNoWayThroughApplyCreatesAHiddenSegment(t *testing.T) {
+	paths := texts.UpTo("/", []string{"/", ".", "a", "%2F", "%3b"}, sized(4, 6))
+	var steps []pathStep
+	for _, template := range []string{"/$2", "/$1$2", "/$1%2F$2", "/$1.$2", "/$2/$2", "/b%5C$2", "/$1"} {
+		for _, expr := range []string{`^/(a)(.*)`, `^/(.*)a(.*)`, `^/(a%2F\.\.?)(a)$`, `(\.)(a)`} {
+			steps = append(steps, rewritePathStep(expr, template), replaceRegexStep(expr, template))
+		}
+	}
+	for _, with := range []string{"/", "/b/", "/b%2F", "/b%5c"} {
+		run := func(path string) string {
+			rest, found := strings.CutPrefix(path, "/a")
+			if !found {
+				return path
+			}
+			if strings.HasPrefix(rest, "/") {
+				return strings.TrimSuffix(with, "/") + rest
+			}
+			return with + rest
+		}
+		steps = append(steps, pathStep{action: rewrite.ReplacePathText("/a", with), run: run})
+	}
+	var s rewrite.Scratch
+	refused := 0
+	for _, step := range steps {
+		programs := everyWay(step.action)
+		for _, path := range paths {
+			want, err := finished(path, step.run(path))
+			if err != nil {
+				want, refused = "400", refused+1
+			}
+			for way, p := range programs {
+				if got := judgedPath(t, p, path, &s); got != want {
+					t.Fatalf("%v, %s: %s becomes %s, want %s", step.action, way, path, got, want)
+				}
+			}
+		}
+	}
+	if refused < 500 {
+		t.Errorf("only %d paths were refused", refused)
 	}
 }
 

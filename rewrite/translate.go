@@ -16,7 +16,6 @@ package rewrite
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -305,98 +304,4 @@ func (p *queryPass) translate() inspect.QueryPass {
 		out.Append = strings.Split(p.added[len("&"):], "&")
 	}
 	return out
-}
-
-// The rest of this file is a separate subject: segments such as "..;", which some servers read as "..". Apply
-// refuses a path that gains one during a hook, so package analysis has to know which steps can form one. A rule
-// may write one in its own text (maySpell). Or it forms one from the request: ^/@(.+) to /u/$1 turns /@..;x
-// into /u/..;x. The capture then "completes" the dots.
-
-// dotBytes are the bytes of ".", "%2e" and "%2E". They count singly, since a capture can end within %2e.
-const dotBytes = ".%2eE"
-
-// dotEffect says whether s keeps the number of segments such as "..;" (KeepsDots), may lower it or write some
-// from its own text (MovesDots), or may form new ones from the request (AddsDots). In doubt it returns the
-// greater effect, which can cost a proof but cannot make a false one.
-func (s *step) dotEffect() inspect.DotEffect {
-	isTextPrefix := s.op == OpTrimPathText || s.op == OpReplacePathText
-	switch {
-	case isTextPrefix && s.restMayCompleteDots(), s.sub != nil && !s.sub.formsNoNewDots():
-		return inspect.AddsDots // as TrimPathText("/api")
-	case isTextPrefix, s.op == OpSetPath, s.op == OpStripPathSegments, s.op == OpHostFromPathPrefix, s.sub != nil:
-		return inspect.MovesDots // they can remove a segment
-	case s.maySpell(), s.bySegment() && strings.Contains(strings.Join(s.match, ""), ";"): // it writes or trims one, as TrimPathPrefix("/..;")
-		return inspect.MovesDots
-	case s.bySegment(), s.op == OpAddPathPrefix, s.op == OpLowerPath, s.touches()&PathChanged == 0:
-		return inspect.KeepsDots
-	}
-	return inspect.AddsDots
-}
-
-// anyCapture describes a capture whose first byte may be anything but a slash (Other), and may even be a dot (Dot).
-// afterSlash says that the capture begins a segment of the request.
-func anyCapture(afterSlash bool) regex.Group {
-	return regex.Group{First: regex.First{Dot: true, Other: true}, AfterSlash: afterSlash}
-}
-
-// restMayCompleteDots reports whether what follows a text prefix can form a new segment such as "..;".
-// TrimPathText("/api") makes /..;x of /api..;x, but ReplacePathText("/api", "/v2") cannot make one.
-func (s *step) restMayCompleteDots() bool {
-	for _, prefix := range s.match {
-		if mayCompleteDots(cmp.Or(s.with(), "/"), anyCapture(strings.HasSuffix(prefix, "/"))) {
-			return true
-		}
-	}
-	return false
-}
-
-// formsNoNewDots reports whether sub cannot form a new segment such as "..;". It walks through the parts
-// of the target, /u/ and $1, and gives up at the first part that may form one.
-func (sub *substitution) formsNoNewDots() bool {
-	// Most rules of a long list have no capture, and parsing takes long.
-	var expr *regex.Expr
-	hasCapture := slices.ContainsFunc(sub.template.path, func(p templatePart) bool { return p.Group > 0 })
-	if sub.regex != nil && (hasCapture || sub.replacesAll()) {
-		expr, _ = regex.Parse(sub.regex.source) // unlike the rule's argument, it has a group for $0
-	}
-	before := "/" // the literal text before the current part, or "" after text of the request
-	if sub.replacesAll() {
-		before = ""
-	}
-	used := map[int]bool{}
-	for _, part := range sub.template.path {
-		if part.Group == 0 {
-			if strings.HasPrefix(strings.TrimLeft(part.Text, dotBytes), ";") { // as in /$1;v, where $1 may be ".."
-				return false
-			}
-			before = part.Text
-			continue
-		}
-		group := anyCapture(sub.from == nil || sub.from.beginsSegment(part.Group))
-		if expr != nil {
-			group = expr.Group(part.Group)
-		}
-		// A capture that is used twice, as in /$1/$1, or lies within another can duplicate a segment.
-		mayOverlap := used[part.Group] || len(used) > 0 && expr != nil && sub.regex.nested
-		if mayOverlap || mayCompleteDots(before, group) { // the second test catches /u/$1
-			return false
-		}
-		used[part.Group], before = true, ""
-	}
-	keepsTail := sub.replacesAll() && !expr.EndAnchored() // the path goes on after a replaced match
-	return !keepsTail || !mayCompleteDots(before, anyCapture(false))
-}
-
-// mayCompleteDots reports whether the capture g, written after the literal text before, can help to form a
-// segment such as "..;" that the request did not have.
-func mayCompleteDots(before string, g regex.Group) bool {
-	segment := before[strings.LastIndexByte(before, '/')+1:]
-	switch {
-	case !g.Other: // the capture is empty, or begins with a slash
-		return false
-	case strings.HasSuffix(before, "/"): // as in /u/$1: the capture begins a segment, but in /@..;x it did not
-		// A Repeated group, as in ^/(@|[^@]+)+, captures its last repetition, which need not follow the slash.
-		return g.Dot && (!g.AfterSlash || g.Repeated)
-	}
-	return strings.Trim(segment, dotBytes) == "" // as in /.$1: the segment may have only dots so far
 }

@@ -101,8 +101,9 @@ func TestDotEffectsAreUpperBounds(t *testing.T) {
 	list := slices.Clone(smallWorldActions)
 	list = append(list, rewrite.ReplacePathText("/a/", "/b/"), rewrite.ReplacePathText("/.", "/a"), rewrite.TrimPathText("/a/"))
 	list = append(list, rewrite.AddPathPrefix("/..;"), rewrite.ReplacePathText("/a", "/.;"), rewrite.ReplacePathText("/a", "/.;/"))
-	for _, to := range []string{"/$1/$2", "/$2/$1", "$1$2", "/a$1", "/.$2", "/$1;", "/$1.$2", "/$1/$1", "/$2/a/$1.a", "/$0", "/a/$2$0", "", "a", ".", ".a", "/", "a/", "/..;", "/..;/$2", "/.;$1/$2", "$1.;"} {
-		for _, expr := range []string{`^/(.)(.*)`, `^/([^/]*)/(.*)`, `^(/[^/]*)(/.*)?$`, `^/(a*)(.*)`, `^/(.*/(.*))`, `/(\.*)a*/?(.*)`, `(?:/(.))+(a)`, `(\.+);()`, `(a)(.*)$`} {
+	list = append(list, rewrite.ReplacePathText("/a", "/a%2F"), rewrite.TrimPathPrefix("/a%2F."), rewrite.RewritePathTemplate("/{x}a", "/{x}"))
+	for _, to := range []string{"/$1/$2", "/$2/$1", "$1$2", "/a$1", "/.$2", "/$1;", "/$1.$2", "/$1/$1", "/$2/a/$1.a", "/$0", "/a/$2$0", "", "a", ".", ".a", "/", "a/", "/..;", "/..;/$2", "/.;$1/$2", "$1.;", "/$1%2F", "/a%2F$2", "/$1", "/$1F"} {
+		for _, expr := range []string{`^/(.)(.*)`, `^/([^/]*)/(.*)`, `^(/[^/]*)(/.*)?$`, `^/(a*)(.*)`, `^/(.*/(.*))`, `/(\.*)a*/?(.*)`, `(?:/(.))+(a)`, `(\.+);()`, `(a)(.*)$`, `^/(.*)(a)`, `^/(.*)2(.*)`, `^/(.+?)(.*?)`} {
 			list = append(list, rewrite.ReplacePathRegex(expr, to))
 			if to != "." {
 				list = append(list, rewrite.RewritePath(expr, to))
@@ -116,7 +117,7 @@ func TestDotEffectsAreUpperBounds(t *testing.T) {
 	for _, expr := range []string{`^/a($|/)(.*)`, `^/a(/+|$)(.*)`, `^/(a/)?(.*)`, `^/(a)?(.*)`, `^(/)(..)+`, `^($|/)(..){2}`} {
 		list = append(list, rewrite.RewritePath(expr, "/$2"))
 	}
-	paths := texts.UpTo("/", []string{"/", ".", "a", ";"}, 5)
+	paths := texts.UpTo("/", []string{"/", ".", "a", ";", "%2F"}, 5)
 	seen := map[inspect.DotEffect]int{}
 	for _, action := range list {
 		p := rewrite.MustCompile(rulesOf(action), &rewrite.Options{AllowAnyHost: true})
@@ -128,9 +129,9 @@ func TestDotEffectsAreUpperBounds(t *testing.T) {
 		}
 		for _, path := range paths {
 			steps, _, err := p.Explain(rewrite.AfterLocation, rewrite.URL{Path: path})
-			before, after := escape.CountParameterDots(path), escape.CountParameterDots(steps[0].After.Path)
-			one, two := escape.CountDots(steps[0].After.Path)
-			hasAdded := after.Exceeds(before) && !translated.WritesDots || err == rewrite.ErrDotSegment && one+two == 0
+			before, result := escape.CountDots(path).Hidden, escape.CountDots(steps[0].After.Path)
+			after := result.Hidden
+			hasAdded := after.Exceeds(before) && !translated.WritesDots || err == rewrite.ErrDotSegment && !result.Plain.Any()
 			if hasAdded || effect == inspect.KeepsDots && after != before {
 				t.Fatalf("%v has the effect %d, but makes %s of %s", action, effect, steps[0].After.Path, path)
 			}

@@ -84,7 +84,7 @@ func TestRewriteURL(t *testing.T) {
 		{"/index.php?p={id}", "/posts/{id}"}: {
 			"/index.php?a&%70=42&&p=43&b=%zz": "/posts/42?a&&b=%zz",
 			"/index.php?p=a+b%2B%26=c;d?{":    "/posts/a%20b%2B%26=c%3Bd%3F%7B",
-			"/index.php?p=..;":                "/posts/..%3B",
+			"/index.php?p=..;":                "ErrDotSegment",
 			"/index.php?p=...":                "/posts/...",
 			"/index.php?p=&p=1":               "", "/index.php?p": "", "/index.php?P=1": "", "/index.php/?p=1": "",
 			"/index.php?p=..": "", "/index.php?p=%2e": "", "/index.php?p=a/b": "", "/index.php?p=a%2fb": "",

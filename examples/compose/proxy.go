@@ -44,10 +44,8 @@ type destination struct {
 
 func (d *destination) rules() *rewrite.Program { return d.program }
 
-// Backends such as nginx decode %2F and merge slashes. Without these options, /api/..%2Fsecret
-// would leave its prefix there, and /api//admin would get past a route for /api/admin.
-// Strict also refuses a harmless %2F, as in /api/a%2Fb.
-var input = rewrite.Input{Strict: true, MergeSlashes: true}
+// Backends such as nginx merge slashes, so without this option /api//admin would get past a route for /api/admin.
+var input = rewrite.Input{MergeSlashes: true}
 
 // With these headers, a client could make backends such as gunicorn serve another path.
 var pathHeaders = regexp.MustCompile(`(?i)^(script_name|x.script.name|x.original.url)$`)

@@ -44,7 +44,7 @@ func ask(server *http.Server, target string, headers ...string) *httptest.Respon
 }
 
 func TestTraffic(t *testing.T) {
-	traffictest.Run(t, traffictest.Proxy{Strict: true, New: func(t *testing.T, target *url.URL) http.Handler {
+	traffictest.Run(t, traffictest.Proxy{New: func(t *testing.T, target *url.URL) http.Handler {
 		return newTestServer(t, fmt.Sprintf(`
 services: [{host: web, namespace: default, url: %q}]
 routes:
@@ -93,23 +93,23 @@ func TestASecondRouteRunsOnlyItsLaterRules(t *testing.T) {
 func TestOtherSpellingsDoNotLeaveARoute(t *testing.T) {
 	server := newTestServer(t, edited(t, "path: /ledger", "path: /api/admin"))
 	for target, status := range map[string]int{
-		"/api/cart": 200, "/api/a%2Fb": 400, "/apix": 404, "/api/admin": 500, "/api//admin": 500, "/old//admin": 500,
+		"/api/cart": 200, "/api/a%2Fb": 200, "/apix": 404, "/api/admin": 500, "/api//admin": 500, "/old//admin": 500,
 		"/api/../secret": 400, "/api/..%2Fsecret": 400, "/api/..%5Csecret": 400, "/api/..;/secret": 400,
 	} {
 		assert.Equal(t, status, ask(server, target).Code, target)
 	}
 }
 
-func TestLiveStrictKeepsClientsBelowThePrefixOnNginx(t *testing.T) {
+func TestLiveClientsStayBelowThePrefixOnNginx(t *testing.T) {
 	nginx, addr := live.Find(t, "nginx", "nginx-light"), live.ReserveAddr(t)
 	live.StartNginx(t, addr, "server { listen "+addr+"; return 200 $uri; }\n", nginx)
 	server := newTestServer(t, withStableAt(t, "http://"+addr))
 	assert.Equal(t, "/v2/cart", ask(server, "/api/cart").Body.String())
 	assert.Equal(t, http.StatusBadRequest, ask(server, "/api/..%2Fsecret").Code)
 
-	strict := input
-	defer func() { input = strict }()
-	input = rewrite.Input{}
+	usual := input
+	defer func() { input = usual }()
+	input = rewrite.Input{DotSegments: rewrite.KeepDotSegments}
 	assert.Equal(t, "/secret", ask(server, "/api/..%2Fsecret").Body.String())
 }
 

@@ -293,7 +293,7 @@ func shutDown(server *http.Server, requests *sync.WaitGroup) {
 func main() {
 	name := flag.String("routes", "routes.yaml", "the `file` of routes")
 	address := flag.String("listen", "localhost:8080", "the `address` to listen on")
-	flag.BoolVar(&input.Strict, "strict", false, "refuse %2F, backslashes and ..; in paths")
+	flag.BoolVar(&input.Strict, "strict", false, "refuse %2F and backslashes in paths")
 	flag.Parse()
 	hangup, terminate := make(chan os.Signal, 1), make(chan os.Signal, 1)
 	signal.Notify(hangup, syscall.SIGHUP)

@@ -1,7 +1,5 @@
 package escape
 
-import "strings"
-
 // CutPrefix reports whether path begins with prefix, comparing octets: an
 // escaped unreserved octet equals its letter, and the case of hexadecimal
 // digits does not matter. n is the number of bytes of path that it took.
@@ -61,49 +59,4 @@ func lower(c byte) byte {
 func CutSegments(path, prefix string, fold bool) (n int, ok bool) {
 	n, ok = CutPrefix(path, prefix, fold)
 	return n, ok && (n == len(path) || path[n] == '/')
-}
-
-// A Dot is the kind of a dot-segment.
-type Dot uint8
-
-const (
-	NoDot  Dot = iota
-	OneDot     // "." or "%2e"
-	TwoDot     // ".." with each dot in either spelling
-)
-
-// DotSegment returns the kind of a whole segment.
-func DotSegment(seg string) Dot {
-	dots := Dot(0)
-	for i := 0; i < len(seg); dots++ {
-		switch {
-		case dots == TwoDot:
-			return NoDot
-		case seg[i] == '.':
-			i++
-		case seg[i] == '%' && i+2 < len(seg) && seg[i+1] == '2' && seg[i+2]|0x20 == 'e':
-			i += 3
-		default:
-			return NoDot
-		}
-	}
-	return dots
-}
-
-// CountDots returns how many segments of path are "." and "..".
-func CountDots(path string) (one, two int) {
-	for start := 0; start <= len(path); {
-		end := len(path)
-		if n := strings.IndexByte(path[start:], '/'); n >= 0 {
-			end = start + n
-		}
-		switch DotSegment(path[start:end]) {
-		case OneDot:
-			one++
-		case TwoDot:
-			two++
-		}
-		start = end + 1
-	}
-	return one, two
 }

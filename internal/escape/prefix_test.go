@@ -168,20 +168,3 @@ func TestDotSegment(t *testing.T) {
 		}
 	}
 }
-
-func TestCountDots(t *testing.T) {
-	for _, path := range texts.UpTo("", append([]string{"/"}, dotSymbols...), 5) {
-		wantOne, wantTwo := 0, 0
-		for seg := range strings.SplitSeq(dots.Replace(path), "/") {
-			switch seg {
-			case ".":
-				wantOne++
-			case "..":
-				wantTwo++
-			}
-		}
-		if one, two := CountDots(path); one != wantOne || two != wantTwo {
-			t.Errorf("%q: %d and %d, want %d and %d", path, one, two, wantOne, wantTwo)
-		}
-	}
-}

@@ -23,7 +23,7 @@ type Step struct {
 
 	Paths      []Substitution // the first that matches is applied
 	URL        URLTemplates   // what RewriteURL adds to its only Substitution
-	Dots       DotEffect      // what it can do to segments such as "..;"
+	Dots       DotEffect      // what it can do to hidden dot-segments
 	WritesDots bool           // the rule's own text has such a segment, which Program.Apply then allows
 	Reverse    Reverse        // how a URL in a response is mapped back to the client's form
 	// A rule with templates rewrites its "source" to its "target". If a URL in a response does not fit the target,
@@ -103,9 +103,9 @@ type Fate struct {
 	NewName string // empty unless they are renamed
 }
 
-// A DotEffect is the most that a step can do to the number of segments that begin with ".;" or "..;". Some
-// servers read those as "." and "..". A client may send them, but Program.Apply refuses a path that has more
-// of them at the end of a hook than at its beginning, unless a rule's own text has the new ones.
+// A DotEffect is the most that a step can do to the number of hidden dot-segments, such as "..;" and
+// ".%2F". A client may send some of them, but Program.Apply refuses a path that has more of them at the end
+// of a hook than at its beginning, unless a rule's own text has the new ones.
 type DotEffect int8
 
 const (

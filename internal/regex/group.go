@@ -51,6 +51,7 @@ type Group struct {
 	AfterSlash         bool   // it follows a slash or the end of the path, as after (/|$)
 	AfterOptionalSlash bool   // it follows /?
 	Repeated           bool   // it is inside *, + or {n}, where the last three hold only for the first repetition
+	EndsSegment        bool   // a slash or the end of the path follows it in every match
 }
 
 // DotSegment reports whether the capture can begin with a dot in the middle of a
@@ -67,7 +68,7 @@ func (e *Expr) Group(n int) Group {
 	if n < 1 || n > e.Groups() {
 		return Group{First: First{Empty: true}}
 	}
-	var before *syntax.Regexp
+	var before, after *syntax.Regexp
 	var optional, repeated, afterSlash bool
 	re := e.tree
 	for re.Op != syntax.OpCapture || re.Cap != n {
@@ -77,12 +78,16 @@ func (e *Expr) Group(n int) Group {
 			before = re.Sub[i-1]
 			afterSlash = endsWithSlash(afterSlash, re.Sub[:i]...)
 		}
+		if re.Op == syntax.OpConcat && i+1 < len(re.Sub) {
+			after = re.Sub[i+1]
+		}
 		optional = optional || re.Op != syntax.OpConcat && re.Op != syntax.OpCapture
 		repeated = repeated || re.Op == syntax.OpStar || re.Op == syntax.OpPlus || re.Op == syntax.OpRepeat
 		re = re.Sub[i]
 	}
 	g := Group{First: first(re), Any: isAny(re) && slices.Contains(e.parts, re), Repeated: repeated, Leading: before == nil && !optional}
 	g.Empty = g.Empty || optional
+	g.EndsSegment = !repeated && (after == nil && takesRest(re) || after != nil && beginsAtSlash(after))
 	if text, all := literalPrefix(re.Sub, false); all && !optional {
 		g.Literal = text
 	}
@@ -111,4 +116,19 @@ func endsWithSlash(afterSlash bool, sequence ...*syntax.Regexp) bool {
 		}
 	}
 	return afterSlash
+}
+
+// beginsAtSlash reports whether re plainly matches only at a slash or at the end of the path.
+func beginsAtSlash(re *syntax.Regexp) bool {
+	f := first(re)
+	return isEnd(re) || !f.Other && !f.Empty
+}
+
+// takesRest reports whether re ends with a greedy .* or .+, and so matches up to the end of the path.
+func takesRest(re *syntax.Regexp) bool {
+	for re.Op == syntax.OpCapture || re.Op == syntax.OpConcat {
+		re = re.Sub[len(re.Sub)-1]
+	}
+	isLoop := isGreedy(re, syntax.OpStar) || isGreedy(re, syntax.OpPlus)
+	return isLoop && (re.Sub[0].Op == syntax.OpAnyChar || re.Sub[0].Op == syntax.OpAnyCharNotNL)
 }

@@ -187,8 +187,7 @@ func IsPlainPath(p string) bool {
 			return false
 		}
 	}
-	one, two := escape.CountDots(p)
-	return one == 0 && two == 0
+	return !escape.CountDots(p).Plain.Any()
 }
 
 // Remainder takes apart an expression such as ^/a/(.+) or ^/(a/.*?)$, whose last group goes on

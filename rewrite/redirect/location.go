@@ -136,7 +136,7 @@ func (s *search) check(t *target, host, path string) error {
 	case len(t.path) == 1 && t.path[0].Group == 0, !hasDotOrEscape(path):
 	case !escape.HasValidEscapes(path):
 		return rewrite.ErrPath
-	case addsDots(path, s.request.Path, t.spelled):
+	case escape.CountDots(path).Exceeds(escape.CountDots(s.request.Path), t.spelled):
 		return rewrite.ErrDotSegment
 	}
 	return nil
@@ -158,14 +158,6 @@ func hasDotOrEscape(path string) bool {
 		}
 	}
 	return false
-}
-
-// addsDots reports whether path has more dot-segments than before, apart from those that its rule has spelled.
-func addsDots(path, before string, spelled escape.ParameterDots) bool {
-	one, two := escape.CountDots(path)
-	oneBefore, twoBefore := escape.CountDots(before)
-	allowed := spelled.Plus(escape.CountParameterDots(before))
-	return one > oneBefore || two > twoBefore || escape.CountParameterDots(path).Exceeds(allowed)
 }
 
 // appendFragment appends text with the bytes escaped that a fragment cannot have (RFC 3986, section

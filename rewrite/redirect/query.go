@@ -105,10 +105,10 @@ func (s *search) fitsPath(t *target) (bool, error) {
 	if slices.ContainsFunc(t.path, isUnfit) {
 		return false, nil
 	}
-	dots := escape.CountDecodedDots(s.text)
-	if dots == 0 {
+	dots := escape.CountDots(s.text)
+	if !dots.Any() {
 		return true, nil
 	}
 	s.text = s.appendParts(s.text[:0], t.path, &s.trial, &withoutQuery)
-	return escape.CountDecodedDots(s.text) == dots, nil
+	return escape.CountDots(s.text) == dots, nil
 }

@@ -22,10 +22,10 @@ type target struct {
 
 	dropsQuery  bool
 	hasFragment bool
-	keepsDomain bool                 // its host ends in a {name...}
-	relabels    bool                 // and is not simply that of the request
-	movesQuery  bool                 // a capture of the query goes into its path
-	spelled     escape.ParameterDots // the segments such as "..;" in its own text
+	keepsDomain bool            // its host ends in a {name...}
+	relabels    bool            // and is not simply that of the request
+	movesQuery  bool            // a capture of the query goes into its path
+	spelled     escape.DotCount // the hidden dot-segments, such as "..;", in its own text
 }
 
 // choosesHost reports whether a label of the request goes into the host of t, which may be nil.
@@ -194,6 +194,6 @@ func (p targetParser) parsePath(t *target, text string, base int) error {
 	if err != nil {
 		return err
 	}
-	t.path, t.spelled, t.movesQuery = parts, escape.CountParameterDots(masked), slices.ContainsFunc(parts, isOfQuery)
+	t.path, t.spelled, t.movesQuery = parts, escape.CountDots(masked).Hidden, slices.ContainsFunc(parts, isOfQuery)
 	return placeholder.CheckDotSegments(masked, base)
 }

@@ -49,25 +49,10 @@ import (
 //     Middleware or routehttp.Route, the outermost first. They see target's path and query, so a
 //     [rewrite.KeepQuery] deletes target's pairs too. Neither a Middleware for Forward nor a [Transport]
 //     runs the same program again.
-//  4. It refuses some requests with hidden dots or a parsed form, as described below.
+//  4. It refuses some requests with a parsed form, as described below.
 //  5. It replaces the forwarding headers.
 //  6. It withdraws an offer to upgrade to h2c, because the requests in that tunnel would pass no rule or
 //     guard. It passes on [other upgrades].
-//
-// # Hidden dots
-//
-// The default Input takes /..%2Fsecret, /..%5Csecret and /..;/secret for ordinary paths, but servers such as
-// nginx and Tomcat find a ".." segment in some of them. If target has a path other than "/", a request
-// with such a hidden segment, after the mounts and their rules, is refused in two cases:
-//
-//   - It has more ".." segments than plain segments at its start. A plain segment is neither empty nor a
-//     dot-segment, and has no ";", backslash or escaped slash in any spelling. So
-//     /guide/..%2Fimg%2Fa.png is served, as is /group%2Fproject, which has no dots.
-//   - A Forward rule changes its path. That includes a request in which this rule creates the segment.
-//
-// This keeps clients below target's path on a server that decodes a path once. It does not cover the
-// prefixes of routes and rules, the rules in a [Transport], or a plain ".." under [rewrite.KeepDotSegments].
-// If you rely on such a prefix, put a Handler with Input.Strict in front.
 //
 // # Behind a parsed form
 //

@@ -37,16 +37,10 @@ func prepareURL(pr *httputil.ProxyRequest, target *url.URL) error {
 	if keepsQuery {
 		restoreQuery(pr)
 	}
-	base, path := sendTo(pr, target)
-	rewritten, err := runForwardRules(pr.Out)
+	sendTo(pr, target)
+	err = runForwardRules(pr.Out)
 	if err != nil {
 		return err
-	}
-	if base != "/" {
-		err = checkHiddenDots(path, rewritten)
-		if err != nil {
-			return err
-		}
 	}
 	return checkParsedForm(pr)
 }
@@ -79,24 +73,18 @@ func cleanUnlessDone(pr *httputil.ProxyRequest, keepsQuery bool) error {
 	return nil
 }
 
-// runForwardRules runs those that are due, and marks out as a request of NewProxy. It returns the new
-// path, or "" if they have not changed it.
-func runForwardRules(out *http.Request) (newPath string, err error) {
+// runForwardRules runs those that are due, and marks out as a request of NewProxy.
+func runForwardRules(out *http.Request) error {
 	due, done := httpcopy.ForwardPrograms(out)
-	before := out.URL
 	for _, p := range due {
 		rewritten, err := withForwardRules(p, out)
 		if err != nil {
-			return "", err
+			return err
 		}
 		*out = *rewritten
 	}
-	rec := httpcopy.RecordOf(out)
-	*out = *out.WithContext(&httpcopy.Proxied{Context: out.Context(), Record: rec, Forwarded: append(due, done...)})
-	if out.URL.Path == before.Path && out.URL.RawPath == before.RawPath {
-		return "", nil
-	}
-	return rec.NewPath, nil
+	*out = *out.WithContext(&httpcopy.Proxied{Context: out.Context(), Record: httpcopy.RecordOf(out), Forwarded: append(due, done...)})
+	return nil
 }
 
 // withdrawH2C removes an offer to upgrade to HTTP/2. httputil has left at most one Upgrade header.

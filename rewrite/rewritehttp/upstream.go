@@ -56,8 +56,8 @@ func restoreQuery(pr *httputil.ProxyRequest) {
 	}
 }
 
-// sendTo is SetUpstream with the query that pr.Out has. It returns the escaped paths that it has joined.
-func sendTo(pr *httputil.ProxyRequest, target *url.URL) (base, path string) {
+// sendTo is SetUpstream with the query that pr.Out has.
+func sendTo(pr *httputil.ProxyRequest, target *url.URL) {
 	out := pr.Out.URL
 	if target.RawQuery != "" && out.RawQuery != "" {
 		out.RawQuery = target.RawQuery + "&" + out.RawQuery
@@ -65,11 +65,10 @@ func sendTo(pr *httputil.ProxyRequest, target *url.URL) (base, path string) {
 		out.RawQuery += target.RawQuery
 	}
 	httpcopy.RefreshQuery(pr.Out)
-	base, path = httpcopy.SentPath(target), httpcopy.EscapedPath(out, "")
+	base, path := httpcopy.SentPath(target), httpcopy.EscapedPath(out, "")
 	httpcopy.SetPath(out, joinPaths(base, path))
 	out.Scheme, out.Host = target.Scheme, target.Host
 	noteUpstream(pr, base)
-	return base, path
 }
 
 // noteUpstream tells the writers around a proxy where the request goes, since they never see pr.Out.

@@ -45,7 +45,7 @@ func TestProxyOnTheWire(t *testing.T) {
 		{"//other.example/x", "//other.example/x"},
 		{"/apix/y", "/apix/y"},
 		{"/api../admin", "/api../admin"},
-		{"/api%2f..%2fadmin", "/api%2f..%2fadmin"},
+		{"/api%2f.%2fadmin", "/api%2f.%2fadmin"},
 		{"/api/../admin", ""},
 		{"/api/%2E%2e/admin", ""},
 		{"/api/a#b", ""},

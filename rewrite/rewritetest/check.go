@@ -20,7 +20,7 @@ import (
 //   - G2: the path's bytes are legal in a request target.
 //   - G3: the path has no new leading "//" or "/\".
 //   - G4: the path has no more "." and no more ".." segments than before. The same
-//     holds for segments that begin with ".;" and "..;", apart from those in the text
+//     holds for hidden ones, such as "..;" and "..%2F", apart from those in the text
 //     of the rules that match.
 //   - G5: untouched parts and moved query parameters keep their bytes, and an
 //     unchanged component is the same string.
@@ -29,7 +29,7 @@ import (
 //     parameter.
 //   - G8: the host is valid.
 //   - G9: an error matches ErrRefused and leaves the URL unchanged.
-//   - G10: a clean URL stays clean.
+//   - G10: a clean URL stays clean, unless a rule has spelled out a hidden "..".
 //   - G11: changed components are within the length limit.
 //
 // It also checks Result.Changed and Result.Splice, and that the path "*" and
@@ -39,7 +39,7 @@ import (
 // in must be a plain copy, not a Clone, and its strings must not have been
 // invalidated by Scratch.Reuse. Check is safe for concurrent use. It makes a
 // few passes over the URLs and traces the rules that match if the query changed, or if
-// the path has gained a segment such as "..;".
+// the path has gained a hidden dot-segment.
 func Check(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL, result rewrite.Result, err error) error {
 	var f findings
 	if err != nil {
@@ -53,7 +53,7 @@ func Check(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL, result rewri
 			f.asterisk(in, out)
 		} else {
 			f.path(in.Path, out.Path)
-			f.parameterDots(p, h, in, out)
+			f.hiddenDots(p, h, in, out)
 		}
 		f.query(p, h, in, out)
 		f.host(in.Host, out.Host)
@@ -178,12 +178,15 @@ func (f *findings) path(in, out string) {
 	}
 }
 
-func (f *findings) parameterDots(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL) {
-	for _, start := range []string{".;", "..;"} {
-		before, after := segmentsBeginning(in.Path, start), segmentsBeginning(out.Path, start)
-		if after > before && after > before+spelledByActions(p, h, in, start) {
-			f.add("G4", "the path had %d segments that begin with %q, now %d", before, start, after)
-		}
+func (f *findings) hiddenDots(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL) {
+	dot, dotdot := hiddenSegments(in.Path)
+	newDot, newDotDot := hiddenSegments(out.Path)
+	if newDot <= dot && newDotDot <= dotdot {
+		return
+	}
+	ownDot, ownDotDot := spelledByActions(p, h, in)
+	if newDot > dot+ownDot || newDotDot > dotdot+ownDotDot {
+		f.add("G4", "the path had %d hidden segments \".\" and %d \"..\", now %d and %d", dot, dotdot, newDot, newDotDot)
 	}
 }
 
@@ -245,10 +248,11 @@ func (f *findings) untouched(touches rewrite.Changes, in, out rewrite.URL) {
 }
 
 func (f *findings) staysClean(in, out rewrite.URL) {
+	_, hiddenParents := hiddenSegments(out.Path) // G4 judges those
 	switch {
 	case !isClean(out, rewrite.KeepDotSegments):
 		f.add("G10", "the URL is no longer clean")
-	case isClean(in, rewrite.RefuseDotSegments) && !isClean(out, rewrite.RefuseDotSegments):
+	case hiddenParents == 0 && isClean(in, rewrite.RefuseDotSegments) && !isClean(out, rewrite.RefuseDotSegments):
 		f.add("G10", "the URL is no longer clean under the zero Input")
 	}
 }

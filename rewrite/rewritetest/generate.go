@@ -19,8 +19,8 @@ var (
 	hardSegments = []string{
 		"", "", // "//" inside the path or at its end
 		"a%2Fb", "a%2fb", "%2F", "%5c", "a%5Cb", // encoded slash and backslash are no slash
-		"..;", "..;x", ".;", "...", ".a", "..a", "api..", "api.", // nearly dot-segments
-		"%2e%2e%2f", "%252e", "%25", "%00", "%0d%0a", "%3F", "%23", // escapes to leave alone
+		"api..;", "api..%2Fa", ".;", "...", ".a", "..a", "api..", "api.", // nearly dot-segments
+		"%2e%2f", "%252e", "%25", "%00", "%0d%0a", "%3F", "%23", // escapes to leave alone
 		"%c0%ae", "%FF", // not UTF-8
 		"a;v=1", "a+b", "a=b&c", "!$'()*,", "@:", "[x]", "$1", "$%7B1%7D",
 		"apix", "API", "%61pi", "ap%69", "v%31", "%7E", "~", // other spellings
@@ -69,7 +69,7 @@ func CleanURL(r *rand.Rand) rewrite.URL {
 }
 
 // URL returns a random URL. Two in five are clean. The others have up to three
-// defects: dot-segments, an empty, relative or "//" path, bytes that Clean
+// defects: plain or hidden dot-segments, an empty, relative or "//" path, bytes that Clean
 // escapes or rejects, or an invalid host.
 func URL(r *rand.Rand) rewrite.URL {
 	u := CleanURL(r)
@@ -84,7 +84,7 @@ func damage(r *rand.Rand, u rewrite.URL) rewrite.URL {
 	for range 1 + r.IntN(3) {
 		switch r.IntN(5) {
 		case 0:
-			u.Path = insert(r, u.Path, "/"+pick(r, []string{".", "..", "%2e", "%2E.", ".%2e", "%2e%2E"})+"/")
+			u.Path = insert(r, u.Path, "/"+pick(r, []string{".", "..", "%2e", "%2E.", ".%2e", "%2e%2E", "..;x", "..%2Fa", "a%5C%2e."})+"/")
 		case 1:
 			u.Path = insert(r, u.Path, pick(r, []string{" ", `\`, "é", "\xff", "{", "|", `"`, "?", "#", "\x00", "\r\n", "\x7f", "%", "%z0", "%2", "//", "/\\"}))
 		case 2:

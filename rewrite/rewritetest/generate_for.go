@@ -300,7 +300,7 @@ func fillTemplate(r *rand.Rand, template string) string {
 		case strings.HasSuffix(param, "...}"):
 			return pick(r, []string{"", "a", "a/b/", "/a", "a%2Fb/c&d"})
 		}
-		return pick(r, []string{"a", "7", "%61pi", "a&b=c", "a+b", "a%2Fb", "%3F%23", "...", "a-b", "a.b-c", "..;"})
+		return pick(r, []string{"a", "7", "%61pi", "a&b=c", "a+b", "a%2Fb", "%3F%23", "...", "a-b", "a.b-c", ".;"})
 	})
 }
 

@@ -40,7 +40,7 @@ func TestCleanURLReachesHardCases(t *testing.T) {
 		"encoded slash":      func(u rewrite.URL) bool { return strings.Contains(u.Path, "%2F") },
 		"lower-case hex":     func(u rewrite.URL) bool { return strings.Contains(u.Path, "%2f") },
 		"escaped letter":     func(u rewrite.URL) bool { return strings.Contains(u.Path, "%61") },
-		"nearly dots":        func(u rewrite.URL) bool { return strings.Contains(u.Path, "/..;") },
+		"nearly dots":        func(u rewrite.URL) bool { return strings.Contains(u.Path, "api..;") },
 		"glued dots":         func(u rewrite.URL) bool { return strings.Contains(u.Path, "/api..") },
 		"host in path":       func(u rewrite.URL) bool { return strings.HasPrefix(u.Path, "/x.com/") },
 		"flag":               func(u rewrite.URL) bool { return strings.HasPrefix(u.RawQuery+"&", "a&") },

@@ -59,7 +59,7 @@ func (m *Mismatch) Error() string {
 // order. The Host header is compared only if a rule may change it. Where the
 // engine rejects a URL, the proxy must respond with 400. Use [ProxyOptions].Skip for
 // requests that it treats differently on purpose, as rewritehttp.NewProxy may those with
-// hidden dots or with a query that does not parse.
+// a query that does not parse.
 //
 // It sends only the [ProxyOptions].Hosts, so by default it passes a proxy that lacks a rule for any
 // host other than the proxy's own address.

@@ -79,17 +79,24 @@ func dotSegments(path string) (dot, dotdot int) {
 	return dot, dotdot
 }
 
-// segmentsBeginning counts the segments of a path that begin with start, in any spelling of its dots.
-func segmentsBeginning(path, start string) int {
-	if !strings.Contains(path, ";") {
-		return 0
+// revealSeparators reads a path as a server does that decodes it, and takes a backslash for a slash. It
+// matches from left to right, so it leaves an escape that was escaped again, such as %252F.
+var revealSeparators = strings.NewReplacer("%2F", "/", "%2f", "/", "%5C", "/", "%5c", "/", `\`, "/", "%3B", ";", "%3b", ";")
+
+var parameter = regexp.MustCompile(`;[^/]*`)
+
+// hiddenSegments counts the further segments "." and ".." that such a server finds, if it cuts each at ";".
+func hiddenSegments(path string) (dot, dotdot int) {
+	if !strings.ContainsAny(path, `%;\`) {
+		return 0, 0
 	}
-	return strings.Count(decodeDots.Replace(path), "/"+start)
+	plainDot, plainDotDot := dotSegments(path)
+	dot, dotdot = dotSegments(parameter.ReplaceAllString(revealSeparators.Replace(path), ""))
+	return dot - plainDot, dotdot - plainDotDot
 }
 
-// spelledByActions returns the most segments that begin with start which the rules that match can
-// write from their own text.
-func spelledByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL, start string) (n int) {
+// spelledByActions returns the most hidden segments that the rules that match can write from their own text.
+func spelledByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL) (dot, dotdot int) {
 	for _, step := range inrewrite.Matched(p, h, in) {
 		action, mostMatches := step.Action.Inner(), 1
 		switch action.Op() {
@@ -103,9 +110,10 @@ func spelledByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL, start 
 		args := action.Args()
 		path, _, _ := strings.Cut(args[len(args)-1], "?")
 		path = "/" + capture.ReplaceAllString(path, "/") // a slash may come before it, and may end each capture
-		n += mostMatches * segmentsBeginning(path, start)
+		one, two := hiddenSegments(path)
+		dot, dotdot = dot+mostMatches*one, dotdot+mostMatches*two
 	}
-	return n
+	return dot, dotdot
 }
 
 // pairs splits a query at "&". The empty query has no pairs.

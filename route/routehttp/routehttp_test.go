@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/rewrite"
@@ -123,7 +124,8 @@ func TestRouteAgreesWithMiddleware(t *testing.T) {
 		target := string(u.AppendTarget(nil))
 		parsed, parseErr := url.ParseRequestURI(target)
 		setsScheme := rules[0].Action.Inner().Op() == rewrite.OpSetScheme // which a request cannot carry to the next Middleware
-		if err != nil || parseErr != nil || setsScheme {
+		spellsDots := inrewrite.SpellsDots(program)                       // which the next Middleware would refuse as it cleans the URL again
+		if err != nil || parseErr != nil || setsScheme || spellsDots {
 			continue
 		}
 		r := &http.Request{Host: u.Host, URL: parsed, RequestURI: target}

@@ -14,6 +14,7 @@ import (
 var inspector = inspect.Find[interface {
 	Steps(*rewrite.Program, rewrite.Hook) []inspect.Step
 	Matched(*rewrite.Program, rewrite.Hook, rewrite.URL) []rewrite.Step
+	SpellsDots(*rewrite.Program) bool
 	Touches(rewrite.Op) rewrite.Changes
 	Scope(*rewrite.Program) inspect.Scope
 	WithFollower(rewrite.Inverse, inspect.Follower[rewrite.URL]) rewrite.Inverse
@@ -39,6 +40,10 @@ func Steps(p *rewrite.Program, h rewrite.Hook) []inspect.Step { return inspector
 func Matched(p *rewrite.Program, h rewrite.Hook, u rewrite.URL) []rewrite.Step {
 	return inspector.Matched(p, h, u)
 }
+
+// SpellsDots reports whether a rule of p has a hidden dot-segment, such as "..%2F", in the text that it writes.
+// p may be nil.
+func SpellsDots(p *rewrite.Program) bool { return inspector.SpellsDots(p) }
 
 // LeavesPath reports whether an action neither changes the path nor ends the hook. It asks package rewrite,
 // because a list of such actions elsewhere would go out of date.

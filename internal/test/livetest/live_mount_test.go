@@ -57,5 +57,5 @@ func TestLiveHiddenDotsStayBelowTheTargetOnNginx(t *testing.T) {
 		assert.Equal(t, "/secret", nginx.answer("shop.example", "/public"+target))
 		assert.Equal(t, "400", proxy.answer("shop.example", target))
 	}
-	assert.Equal(t, "/public/img/a.png", proxy.answer("shop.example", "/guide/..%2Fimg%2Fa.png"))
+	assert.Equal(t, "/public/img/a.png", proxy.answer("shop.example", "/img%2Fa.png"))
 }

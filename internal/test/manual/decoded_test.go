@@ -51,6 +51,8 @@ func TestTheRecipeForDecodedPaths(t *testing.T) {
 	}{
 		{addPrefix, "/..%2Fadmin", "", rewrite.ErrDotSegment},
 		{addPrefix, "/%2e%2e%2fadmin", "", rewrite.ErrDotSegment},
+		{addPrefix, "/..;/admin", "", rewrite.ErrDotSegment},
+		{addPrefix, "/..%5Cadmin", "", rewrite.ErrDotSegment},
 		{addPrefix, "/a%0Ab", "", rewrite.ErrPath},
 		{addPrefix, "/..%252Fadmin", "/public/..%2Fadmin", nil},
 		{addPrefix, "/a%2Fb%20c%3Fd%23e%25", "/public/a/b c?d#e%", nil},
@@ -59,21 +61,12 @@ func TestTheRecipeForDecodedPaths(t *testing.T) {
 		{rewrite.TrimPathPrefix("/a@b"), "/a%40b/x", "/x", nil},
 		{rewrite.TrimPathPrefix("/a%40b"), "/a%40b/x", "/a@b/x", nil},
 		{rewrite.TrimPathPrefix("/caf%C3%A9"), "/caf%c3%a9/menu", "/menu", nil},
-		{rewrite.RewritePath(`^/(.*)-(.*)$`, "/public/$1%2f$2"), "/..-admin", "", rewrite.ErrPath},
-		{rewrite.ReplacePathRegex("25", ""), "/..%252Fadmin", "", rewrite.ErrPath},
+		{rewrite.RewritePath(`^/(.*)-(.*)$`, "/public/$1%2f$2"), "/a-b", "", rewrite.ErrPath},
+		{rewrite.ReplacePathRegex("25", ""), "/a%252Fb", "", rewrite.ErrPath},
 	} {
 		u, err := rewriteDecoded(programAt(rewrite.AfterLocation, c.action), nil, decodedURL(t, c.target))
 		assert.ErrorIs(t, err, c.err, c.target)
 		assert.Equal(t, c.want, u.Path, c.target)
-	}
-}
-
-func TestTheRecipeForDecodedPathsCanBeStrict(t *testing.T) {
-	for target, want := range map[string]error{"/..;/admin": rewrite.ErrDotSegment, "/..%5Cadmin": rewrite.ErrPath, "/a%2Fb": nil} {
-		_, err := rewriteDecoded(nil, nil, decodedURL(t, target))
-		assert.NoError(t, err, target)
-		_, err = rewriteDecoded(nil, &rewrite.Input{Strict: true}, decodedURL(t, target))
-		assert.ErrorIs(t, err, want, target)
 	}
 }
 
@@ -114,11 +107,11 @@ func TestNeitherTheRawPathNorEscapedPathWillDo(t *testing.T) {
 		require.NoError(t, err)
 		return decodedURL(t, u.Path).Path
 	}
-	addPrefix := rewrite.AddPathPrefix("/public")
-	assert.Equal(t, "/public/../admin", forwarded(addPrefix, "/..%2Fadmin"))
+	hide := rewrite.ReplacePathPrefix("/admin", "/denied")
+	assert.Equal(t, "/admin/keys", forwarded(hide, "/admin%2Fkeys"))
 
-	ofRequest := url.URL{Path: "/../admin", RawPath: "/..%2Fadmin"}
-	assert.Equal(t, "/public/../admin", forwarded(addPrefix, ofRequest.EscapedPath()))
+	ofRequest := url.URL{Path: "/admin/keys", RawPath: "/admin%2Fkeys"}
+	assert.Equal(t, "/admin/keys", forwarded(hide, ofRequest.EscapedPath()))
 	ofDecodedPath := url.URL{Path: "/Products(1)/name"}
 	assert.Equal(t, "/Products(1)/name", forwarded(rewrite.TrimPathPrefix("/Products(1)"), ofDecodedPath.EscapedPath()))
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/annotation"
-	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/routehttp"
 	"github.com/readdress/readdress/split"
@@ -46,8 +45,7 @@ func newShop(backends []split.Backend, services *visibility.Index) (http.Handler
 		}
 		proxies[i].ServeHTTP(w, r)
 	})
-	options := &routehttp.Options{Input: &rewrite.Input{Strict: true}}
-	return routehttp.NewHandler(options, routehttp.On("shop.example/api/", rewritehttp.Handler(program, nil, forward)))
+	return routehttp.NewHandler(nil, routehttp.On("shop.example/api/", rewritehttp.Handler(program, nil, forward)))
 }
 
 func TestTheFivePackagesTogether(t *testing.T) {

@@ -160,7 +160,7 @@ func TestClientsStayBelowTheirTenant(t *testing.T) {
 	withRule := rewritehttp.Handler(programAt(rewrite.AfterLocation, rewrite.AddPathPrefix("/t/acme")), nil, rewritehttp.NewProxy(target))
 	for _, path := range []string{"/..%2Fother/cart", "/..;/other", "/a/..%2F%2e%2e%2fother"} {
 		assert.Equal(t, http.StatusBadRequest, get(handler, path).Code, path)
-		assert.Equal(t, "/t/acme"+path, get(withRule, path).Body.String())
+		assert.Equal(t, http.StatusBadRequest, get(withRule, path).Code, path)
 	}
 	for _, tenant := range []string{"", ".", "..", "a/b", "%2e%2e", "acme\n"} {
 		assert.Equal(t, http.StatusForbidden, get(byTenant(target, loggedInAs(tenant)), "/").Code, "%q", tenant)

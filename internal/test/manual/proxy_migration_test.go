@@ -77,11 +77,11 @@ func TestADirectorsPathBecomesAMount(t *testing.T) {
 	trimming := thenRewriting(rewritehttp.NewProxy(target), func(pr *httputil.ProxyRequest) {
 		pr.Out.URL.Path = pr.Out.URL.Path[len("/api"):]
 	})
-	assert.Equal(t, "/../secret", get(trimming, "/api/..%2Fsecret").Body.String())
+	assert.Equal(t, "/a/b", get(trimming, "/api/a%2Fb").Body.String())
 	assert.Panics(t, func() { get(trimming, "/api/../secret") })
 
 	mount := rewritehttp.Mount("/api", rewritehttp.NewProxy(target))
-	assert.Equal(t, "/..%2Fsecret", get(mount, "/api/..%2Fsecret").Body.String())
+	assert.Equal(t, "/a%2Fb", get(mount, "/api/a%2Fb").Body.String())
 	assert.Equal(t, http.StatusBadRequest, get(mount, "/api/../secret").Code)
 }
 

@@ -39,18 +39,6 @@ func TestManualProxiesInOneCall(t *testing.T) {
 	assert.Equal(t, http.StatusBadRequest, get(rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, mux), "/..%2Fsecret").Code)
 }
 
-func TestManualKeepsClientsBelowThePrefix(t *testing.T) {
-	proxy := rewritehttp.NewProxy(started(answering(t, func(r *http.Request) string { return r.RequestURI })))
-	for target, strictStatus := range map[string]int{
-		"/app/..;/": 400, "/app/..%2F": 400, "/app/@scope%2Fname": 400, "/app/cart?next=%2F": 200,
-	} {
-		var handler http.Handler = proxy
-		assert.Equal(t, target, get(handler, target).Body.String())
-		handler = rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy)
-		assert.Equal(t, strictStatus, get(handler, target).Code, target)
-	}
-}
-
 func TestManualGivesABackendAnAlias(t *testing.T) {
 	backend := httptest.NewServer(application())
 	defer backend.Close()

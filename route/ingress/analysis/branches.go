@@ -52,15 +52,13 @@ type branch struct {
 	// has made, so this holds if the path began the hook with "//", or if no step of the hook reads the path.
 	doubled bool
 
-	// Apply counts segments such as "..;", and refuses a path that has gained one during a hook. These fields
+	// Apply counts hidden dot-segments, and refuses a path that has gained one during a hook. These fields
 	// only record what refusals.go needs in order to compare that, and have no influence on the run.
 	dots       inspect.DotEffect // the greatest effect of the steps that have matched
 	writesDots bool              // one of those steps has such a segment in its own text
 	between    []regular.Machine // paths between hooks, whose count a later step may have changed
 	pending    []regular.Machine // such a path, while no step has followed that may change its count
 	hookEnds   []int             // the length of applied at the end of each hook that has added to it
-	// afterHooks write the path at the end of each hook. An element is nil if outline was set by then.
-	afterHooks []regular.Machine
 
 	chosenHosts string            // describes the hosts built from parts of the request, with their allow lists
 	allowed     []regular.Machine // accept client paths from which such a host is on its allow list

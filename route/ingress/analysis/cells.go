@@ -198,7 +198,7 @@ func (x *explorer) candidates(h host) []candidate {
 func (x *explorer) pathDomain() domain {
 	var changed []string
 	if x.input.DotSegments != rewrite.KeepDotSegments {
-		changed = append(changed, dotSegment)
+		changed = append(changed, dotSegment, hiddenParent)
 	}
 	if x.input.MergeSlashes {
 		changed = append(changed, "//")

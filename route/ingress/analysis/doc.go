@@ -33,9 +33,9 @@
 // be Undecided for a capture in a loop, for HostFromPathPrefix, for a host from a parameter that shares
 // its segment with another, and for a rule that may match text
 // which an earlier rule has reordered or has moved between the path, the host and the query,
-// unless both sides have the same rules from that one on. So can a rule that may make a segment such
-// as "..;" of the request's text, if one of the rules spells out such a segment, or if they are divided
-// differently among the hooks and the number of those segments may then differ between the hooks.
+// unless both sides have the same rules from that one on. So can a rule that may make a hidden
+// dot-segment, such as "..;", of the request's text, if one of the rules spells out such a segment, or if they
+// are divided differently among the hooks.
 //
 // The functions are deterministic, do no I/O, and take no turn of a traffic split, so they
 // can run while the Sites serve requests.

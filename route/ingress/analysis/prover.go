@@ -176,9 +176,14 @@ func (p *prover) allPaths(d domain) *pathSet {
 
 const (
 	// normalPath matches paths as expressions see them: no unreserved character is escaped.
-	normalPath    = `^/(?:[-\w.~!$&'()*+,;=:@/\[\]]|%(?i:[0189a-f][0-9a-f]|2[0-9a-cf]|3[a-f]|[46]0|5[b-e]|7[b-df]))*$`
-	dotSegment    = `/\.\.?(?:/|$)`
-	parameterDots = `/\.\.?;`
+	normalPath = `^/(?:[-\w.~!$&'()*+,;=:@/\[\]]|%(?i:[0189a-f][0-9a-f]|2[0-9a-cf]|3[a-f]|[46]0|5[b-e]|7[b-df]))*$`
+	dotSegment = `/\.\.?(?:/|$)`
+
+	// A hidden dot-segment ends with a disputed separator, or else begins with one. See rewrite.DotSegments.
+	escapedSlash = `%(?i:2f|5c)`
+	disputedEnd  = `(?:;|%(?i:2f|5c|3b))`
+	hiddenParent = `(?:/|` + escapedSlash + `)\.\.` + disputedEnd + `|` + escapedSlash + `\.\.(?:/|$)`
+	hiddenDots   = `(?:/|` + escapedSlash + `)\.\.?` + disputedEnd + `|` + escapedSlash + `\.\.?(?:/|$)`
 )
 
 var cleanPaths = domain{normalPath, dotSegment}

@@ -8,23 +8,23 @@ import (
 )
 
 // This file decides whether two branches (sets of URLs with what a chain of rules makes of them; see
-// branches.go) that make the same paths also refuse the same ones for a segment such as "..;".
+// branches.go) that make the same paths also refuse the same ones for a hidden dot-segment, such as "..;".
 //
-// A client may send such segments. Program.Apply counts them, and refuses a path that has more at the end of
+// Program.Apply counts such segments, and refuses a path that has more at the end of
 // a hook than at its beginning. So it matters where the hooks end. Take one rule from ^/@(.+) to /u/$1 and
 // another from ^/u/(.*) to /v$1. In one hook, they turn /@..;x into /v..;x. In two hooks, the request is
 // refused, because the first hook ends with /u/..;x.
 //
 // Equal paths have equal counts, so refusedAlike compares the paths between the hooks too: /u/..;x on one
-// side, and none on the other. If those differ, its caller compares the counts (refusals_counts.go).
+// side, and none on the other. If those differ, there is no proof.
 //
 // A path between hooks matters only if a later step may change the count, since the final paths are compared
 // anyway. So /u/..;x waits in branch.pending, and moves to branch.between when the second rule matches.
 // What a step can do to the count is, in rising order: KeepsDots, MovesDots (lower it), AddsDots (raise it).
 
-// recordEndOfHook notes how many steps have been applied, and adds the path to b.afterHooks, for counting. The
-// path also becomes pending if a step may have changed its count. A path that is pending already stays, because
-// it still has the current count: any step that may change the count clears b.pending.
+// recordEndOfHook notes how many steps have been applied. The path becomes pending if a step may have changed
+// its count. A path that is pending already stays, because it still has the current count: any step that may
+// change the count clears b.pending.
 func (b *branch) recordEndOfHook() {
 	if len(b.applied) > 0 && !slices.Contains(b.hookEnds, len(b.applied)) {
 		b.hookEnds = append(slices.Clip(b.hookEnds), len(b.applied))
@@ -32,11 +32,6 @@ func (b *branch) recordEndOfHook() {
 	if b.dots > inspect.KeepsDots && b.pending == nil { // some step so far may have changed the count
 		b.pending = b.path
 	}
-	var exact regular.Machine // stays nil if no Machine writes the real path
-	if b.outline == "" {
-		exact = b.path[0]
-	}
-	b.afterHooks = append(slices.Clip(b.afterHooks), exact)
 }
 
 // beforeCountChange is called before a step that may change the count, and moves the pending path to b.between.
@@ -58,10 +53,10 @@ func (r *runner) refusedAlike(x, y *branch) bool {
 	})
 }
 
-// pathsWithParameterDots returns example paths that may show a difference. Each is in both branches and has
+// pathsWithHiddenDots returns example paths that may show a difference. Each is in both branches and has
 // no such segment, but gains one in x or y, at the end or between two hooks.
-func (r *runner) pathsWithParameterDots(x, y *branch) (paths []string) {
-	withoutAny, withSome := r.texts(domain{without: parameterDots}), r.texts(domain{with: parameterDots})
+func (r *runner) pathsWithHiddenDots(x, y *branch) (paths []string) {
+	withoutAny, withSome := r.texts(domain{without: hiddenDots}), r.texts(domain{with: hiddenDots})
 	for _, both := range [][2]*branch{{x, y}, {y, x}} {
 		for _, m := range slices.Concat(both[0].between, both[0].path) {
 			creating := withoutAny.Then(m, &r.budget).Then(withSome, &r.budget)

@@ -23,10 +23,12 @@ func inHooks(first []rewrite.Action, second ...rewrite.Action) *rewrite.Program 
 }
 
 // In each pair, both programs make the same paths.
-func TestSegmentsWithAParameterAreRefusedAlike(t *testing.T) {
+func TestHiddenSegmentsAreRefusedAlike(t *testing.T) {
 	type list = []rewrite.Action
 	creates := rewrite.RewritePath(`^/@(\.\.;.*)`, "/u/$1")
 	hides := rewrite.RewritePath(`^/u/(.*)`, "/v$1")
+	scoped := rewrite.RewritePath(`^/@([^/;]+%2F[a-z]+)$`, "/u/$1")
+	cut, extend := rewrite.RewritePath(`^/(a%2F[^/]*)x$`, "/$1"), rewrite.RewritePath(`^/(.+)`, "/${1}y")
 	user := rewrite.RewritePath(`^/@(.+)`, "/u/$1")
 	strip, trim := rewrite.RewritePath(`^/[^/]+/([^/].*)`, "/$1"), rewrite.ReplacePathPrefix("/api", "/@api")
 	var old list
@@ -44,6 +46,8 @@ func TestSegmentsWithAParameterAreRefusedAlike(t *testing.T) {
 		"the same in a list":       {inHooks(append(old[:20:20], spelled)), inHooks(append(old[:20:20], copied)), analysis.Refuted},
 		"hidden in the same hook":  {inHooks(list{creates, hides}), inHooks(list{creates}, hides), analysis.Refuted},
 		"excused in another hook":  {inHooks(list{joins, respells}, end), inHooks(list{joins}, respells, end), analysis.Refuted},
+		"before an escaped slash":  {inHooks(list{scoped, hides}), inHooks(list{scoped}, hides), analysis.Refuted},
+		"after an escaped slash":   {inHooks(list{cut, extend}), inHooks(list{cut}, extend), analysis.Refuted},
 		"one removed and one made": {inHooks(list{strip, creates}), inHooks(list{strip}, creates), analysis.Undecided},
 
 		"another spelling of the expression": {inHooks(list{strip}, user), inHooks(list{strip}, rewrite.RewritePath(`^/[@](..*)$`, "/u/$1")), analysis.Proved},
@@ -56,11 +60,11 @@ func TestSegmentsWithAParameterAreRefusedAlike(t *testing.T) {
 			inHooks(list{rewrite.RewritePath(`^/a/(.+)`, "/b/$1/$1")}, rewrite.RewritePath(`^/c/(.+)`, "/d/$1")), analysis.Proved,
 		},
 		"moved away from a text prefix": {
-			inHooks(list{rewrite.ReplacePathText("/a", "/@a"), user}), inHooks(list{rewrite.ReplacePathText("/a", "/@a")}, user), analysis.Proved,
+			inHooks(list{rewrite.ReplacePathText("/a", "/@a"), user}), inHooks(list{rewrite.ReplacePathText("/a", "/@a")}, user), analysis.Undecided,
 		},
-		"made, and gone before the hook ends": {inHooks(list{spelled, end}), inHooks(list{copied, end}), analysis.Proved},
+		"made, and gone before the hook ends": {inHooks(list{spelled, end}), inHooks(list{copied, end}), analysis.Undecided},
 		"spelled out in two ways": {
-			inHooks(list{rewrite.ReplacePathRegex("^/a", "/..;")}), inHooks(list{rewrite.RewritePath("^/a(.*)", "/..;$1")}), analysis.Proved,
+			inHooks(list{rewrite.ReplacePathRegex("^/a", "/..;")}), inHooks(list{rewrite.RewritePath("^/a(.*)", "/..;$1")}), analysis.Undecided,
 		},
 		"whole segments in any hook": {
 			inHooks(list{strip, rewrite.RewritePath(`^/a/([^/]+)/b$`, "/c/$1")}),

@@ -133,9 +133,9 @@ func (r *runner) compareBranches(d *doubt, x, y *branch, q *question) {
 	switch {
 	case paths != nil, ours != theirs, len(x.path) != len(y.path), len(m) != len(n):
 		d.reason = "the rewrites are written too differently"
-	case !r.refusedAlike(x, y) && !r.countedAlike(x, y):
-		d.reason = `the rewrites are equal, but may differ in which paths with a segment such as "..;" they refuse`
-		paths = r.pathsWithParameterDots(x, y)
+	case !r.refusedAlike(x, y):
+		d.reason = `the rewrites are equal, but may differ in which paths with a hidden dot-segment such as "..;" they refuse`
+		paths = r.pathsWithHiddenDots(x, y)
 	case q.reverse && !reversedAlike(x, y, q):
 		d.reason = cmp.Or(d.reason, "the rewrites are equal, but are reversed in different ways")
 	default:

@@ -93,12 +93,12 @@ func preciseHostname(s string) (string, error) {
 
 // checkPath validates the value of an Exact or PathPrefix match.
 func checkPath(p string) error {
-	switch one, two := escape.CountDots(p); {
+	switch {
 	case !strings.HasPrefix(p, "/"):
 		return fmt.Errorf(`path %.64q does not begin with "/": add one`, p)
 	case strings.Contains(p, "//"):
 		return fmt.Errorf(`path %.64q contains "//": write "/"`, p)
-	case one+two > 0:
+	case escape.CountDots(p).Plain.Any():
 		return fmt.Errorf(`path %.64q has a segment "." or "..": remove it`, p)
 	}
 	for i := range len(p) {

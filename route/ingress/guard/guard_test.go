@@ -245,7 +245,7 @@ func TestOtherSpellingsOfGuardedPathsAreGuardedOrRefused(t *testing.T) {
 		)
 		for want, paths := range map[int][]string{
 			200: {"//shop", "/group%2Fproject", "/admin/assets//x", "//dir"},
-			401: {"/%61dmin", "/admin//x", "/admin/a%2Fb", "/admin/..%2Fa/b"},
+			401: {"/%61dmin", "/admin//x", "/admin/a%2Fb"},
 			400: {
 				"///admin", "/a//b", "/a%2fb", "/admin%2Fx", "/%2F%61dmin", "/x/%2e.%2Fadmin", "/admin%2F..%2Fx",
 				"/admin/assets/..%2Fusers", acme + "/..%2F..%2F..%2Fadmin", "//closed", "/dir//", "/dir/x%2F..",

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -32,12 +33,13 @@ func TestDotsDoNotLeaveTheOnlyPublicPath(t *testing.T) {
 		for _, dots := range []string{"..%2F", "%2e%2E%2f", "..%5C", "..;/", "..;v=1/", "..%3B/", "..;%2F", "a%2F..%2F..%2F", "a;%5C..%5C..%5C"} {
 			assert.Equal(t, 400, p.get(outsider, "/webhook/"+dots+"admin").Code, dots)
 			assert.Equal(t, 400, p.get(outsider, "/webhook/"+dots+"other").Code, dots)
-			assert.Equal(t, 200, p.get(outsider, "/blog/a/"+dots+"other").Code, dots)
+			assert.Equal(t, 400, p.get(outsider, "/blog/a/"+dots+"other").Code, dots)
 		}
+		assert.Equal(t, 200, p.get(outsider, "/webhook/a%2Fb;c").Code)
 	}
 }
 
-func TestHiddenDotsAreRefusedBesideAGuard(t *testing.T) {
+func TestHiddenDotsAreRefused(t *testing.T) {
 	const (
 		guarded  = `, policies: [` + onlyOffice + `]`
 		webhook  = `{host: h, path: /webhook, upstream: "x:1"`
@@ -45,40 +47,28 @@ func TestHiddenDotsAreRefusedBesideAGuard(t *testing.T) {
 		public   = `{host: h, upstream: "x:1", rules: [{action: {addPathPrefix: /public}}]}`
 		images   = `{host: h, path: /img, path_type: TextPrefix, `
 		cut      = `action: {replacePathText: [/img, /public/]}`
+		spell    = `action: {setPath: /public/..%2Fa}`
 	)
 	for _, c := range []struct {
 		name, routes, target string
 		want                 int
 	}{
-		{"a fixed response for the other paths", webhook + `}, {host: h, response: {status: 200}}`, "/webhook/..%2Fa", 400},
+		{"out of the public path", webhook + "}", "/webhook/..%2Fa", 400},
 		{"out of an added prefix", public, "/..%2Fa", 400},
-		{"within an added prefix", public, "/b/..%2Fa", 400},
-		{"to a route that would add a prefix", webhook + "}, " + public, "/webhook/..%2Fa", 400},
-		{"to another public path", webhook + `}, {host: h, path: /a, upstream: "x:1"}`, "/webhook/..%2Fa", 400},
-		{"behind only one of two guards", webhook + guarded + `}, {host: staff, path: /b, upstream: "x:1", policies: [` + loginOfStaff + `]}`, "/webhook/..%2Fa", 400},
+		{"behind the same guard", webhook + guarded + "}", "/webhook/..%2Fa", 400},
+		{"another backend", `{host: h, path: /webhook, upstream: "y:1"}`, "/webhook/..%2Fa", 400},
 
 		{"made a segment by the route", images + `upstream: "x:1", rules: [{` + cut + `}]}`, "/img..%2Fa", 400},
 		{"made a segment, without a reading", images + `upstream: "x:1", rules: [{` + cut + `}]}`, "/img..%3B/a", 400},
-		{"made a segment by one backend", images + `backends: [{upstream: "x:1"}, {upstream: "x:1", forward_rules: [{hook: Forward, ` + cut + `}]}]}`, "/img..%2Fa", 400},
+		{"made a segment by the backend", images + `upstream: "x:1", forward_rules: [{hook: Forward, ` + cut + `}]}`, "/img..%2Fa", 400},
 		{"made a segment before the lookup", images + `upstream: "x:1", rules: [{hook: BeforeLocation, ` + cut + `}]}, {host: h, upstream: "x:1"}`, "/img..%2Fa", 400},
-		{"removed before the lookup", webhook + `, rules: [{hook: BeforeLocation, action: {setPath: /webhook}}]}`, "/webhook/b/..%2Fa", 400},
-		{"past a rule that would rewrite the resolved path", webhook + `, rules: [{action: {replacePathPrefix: [/webhook/a, /b]}}]}`, "/webhook/b/..%2Fa", 400},
-		{"past such a rule before the lookup", webhook + `, rules: [{hook: BeforeLocation, action: {replacePathPrefix: [/webhook/a, /b]}}]}`, "/webhook/b/..%2Fa", 400},
 
-		{"within the public path", webhook + "}", "/webhook/b/..%2Fa", 200},
-		{"out of it and back", webhook + "}", "/webhook/%2e%2E%2fwebhook%2fa%20b", 200},
-		{"with a rule for the query", webhook + `, rules: [{action: {deleteQuery: [a]}}]}`, "/webhook/b/..%2Fa", 200},
-		{"with a path parameter", webhook + "}", "/webhook/b/..%2Fa;v=1", 400},
-		{"with an escaped semicolon", webhook + "}", "/webhook/b/..%2Fa%3bv", 400},
-		{"with a backslash", webhook + "}", "/webhook/b/..%2Fa%5cb", 400},
-		{"with an empty segment", webhook + "}", "/webhook/b/%2F..%2Fa", 400},
-		{"with an escaped percent sign", webhook + "}", "/webhook/b/..%2Fa%25", 400},
-		{"ending in the public path", webhook + "}", "/webhook/b%2F..", 200},
-		{"ending outside it without a slash", `{host: h, path: /webhook/, path_type: TextPrefix, upstream: "x:1"}`, "/webhook/b%2F..", 400},
+		{"spelled out by the route", webhook + `, rules: [{` + spell + `}]}`, "/webhook", 400},
+		{"spelled out by the backend", webhook + `, forward_rules: [{hook: Forward, ` + spell + `}]}`, "/webhook", 400},
+		{"spelled out before the lookup", webhook + `, rules: [{hook: BeforeLocation, ` + spell + `}]}, {host: h, upstream: "x:1"}`, "/webhook", 400},
+		{"spelled out behind the same guard", webhook + guarded + `, rules: [{` + spell + `}]}`, "/webhook", 200},
+		{"spelled out for another backend", `{host: h, path: /webhook, upstream: "y:1", rules: [{` + spell + `}]}`, "/webhook", 200},
 
-		{"behind the same guard", webhook + guarded + "}", "/webhook/..%2Fa", 200},
-		{"another backend", `{host: h, path: /webhook, upstream: "y:1"}`, "/webhook/..%2Fa", 200},
-		{"another backend with rules", images + `upstream: "y:1", rules: [{` + cut + `}]}`, "/img..%2Fa", 200},
 		{"an escaped slash", template, "/webhook/a%2Fb", 200},
 		{"other dots", template, "/webhook/.%2Fa..b%2F...%2Fc", 200},
 		{"other dots behind a rewrite", public, "/a..b/c../..d%2Fe", 200},
@@ -88,8 +78,8 @@ func TestHiddenDotsAreRefusedBesideAGuard(t *testing.T) {
 	}
 }
 
-func TestWhichRoutesMakeHiddenDotsARisk(t *testing.T) {
-	const public = `{host: h, path: /img, upstream: "x:1", rules: [{action: {replacePathPrefix: [/img, /public]}}]}`
+func TestWhichRoutesMakeSpelledDotsARisk(t *testing.T) {
+	const public = `{host: h, path: /img, upstream: "x:1", rules: [{action: {replacePathPrefix: [/img, /a/..%2Fpublic]}}]}`
 	for other, want := range map[string]int{
 		`{host: h, path: /admin, response: {status: 403}}`:                          400,
 		`{host: H., path: /admin, response: {status: 404}}`:                         400,
@@ -100,7 +90,7 @@ func TestWhichRoutesMakeHiddenDotsARisk(t *testing.T) {
 		`{host: h, path: /health, response: {status: 200}}`:                         200,
 		`{host: h, path: /admin, upstream: "y:1", policies: [` + onlyOffice + `]}`:  200,
 	} {
-		assert.Equal(t, []int{want}, serveFile(t, "["+public+", "+other+"]").statuses("/img/a/..%2Fb"), other)
+		assert.Equal(t, []int{want}, serveFile(t, "["+public+", "+other+"]").statuses("/img/b"), other)
 	}
 }
 
@@ -115,10 +105,10 @@ func TestDotsDoNotLeadToAGuardedPathThatIsNotServed(t *testing.T) {
 		"unclaimed": {class: "internal", annotations: []string{officeOnly}},
 	} {
 		staff.name, staff.host, staff.path = "staff", "staff", "/admin"
-		p := newProxy().apply(t, staff.String(), object{path: "/webhook"}.String())
-		for path, want := range map[string]int{"/webhook/..%2Fadmin": 400, "/webhook/a/..%2Fb": 200} {
-			assert.Equal(t, want, p.get(outsider, path).Code, "%s: %s", name, path)
-		}
+		p := newProxy()
+		p.opts.Input = &rewrite.Input{DotSegments: rewrite.KeepDotSegments}
+		assert.Equal(t, 200, p.apply(t, object{path: "/webhook"}.String()).get(outsider, "/webhook/..%2Fadmin").Code, name)
+		assert.Equal(t, 400, p.apply(t, staff.String(), object{path: "/webhook"}.String()).get(outsider, "/webhook/..%2Fadmin").Code, name)
 	}
 }
 
@@ -212,11 +202,11 @@ func TestHostWithoutARootPublishesNoGuardedPath(t *testing.T) {
 			for _, read := range servers(sent) {
 				require.False(t, strings.HasPrefix(read, "/a/"), "%s is sent as %s, and read as %s: %s", target, sent, read, file)
 			}
-			if strings.Contains(sent, "%2F..%2F") {
+			if strings.Contains(sent, "%2F") {
 				served++
 			}
 		}
 	}
 	assert.Greater(t, refused, 1000, "too few requests were refused for the test to mean much")
-	assert.Positive(t, served, "the exception was never tried")
+	assert.Positive(t, served, "no path with an escaped slash was served")
 }

@@ -32,8 +32,6 @@ func TestAnEscapedSlashCountsOnlyAgainstALimitThatItCouldAvoid(t *testing.T) {
 
 		{`path: /api, upstream: "own:1"`, projects, "/api/projects/team%2Fapp", true},
 		{`path: /api, addresses: ["api:1", "own:1"]`, projects, "/api/projects/team%2Fapp", true},
-		{`path: /api, upstream: "api:1"`, projects, "/api/projects/..%2Flogin", true},
-		{`path: /api, upstream: "api:1"`, projects, "/api/projects/..%2Fprojects2%2Fa", true},
 		{`path: /api/projects, upstream: "api:1"`, projects, "/api/projects/team%2Fapp", true},
 		{`upstream: "api:1"`, `path: "/{page}", path_type: Template`, "/account%2Flogin", true},
 	} {

@@ -120,10 +120,9 @@ func (d *Decision) Response() *ingress.Response {
 // would take them for it. So is /%40corp for /@corp, and the method "delete" if only DELETE is
 // guarded. Checking such a request allocates.
 //
-// A hidden "..", as in /img/..%2Fadmin, is refused before and after the rules if the backend has a
-// closed route, or a guard that the request's route lacks. Only a route without path rules serves
-// it, and only if the dots plainly stay within that route. Beside such a guard, Decide therefore
-// tries the path rules of each of the route's backends.
+// If the Site's Input keeps dot-segments, a path with "..", plain or hidden as in /img/..%2Fadmin, is
+// still refused if the backend has a closed route, or a guard that the request's route lacks. So is
+// every request for a route whose own rules spell out a hidden dot-segment.
 //
 // Decide does not apply the route's policies. A route with a guard is closed unless the
 // caller has given it an enforcer or handles it, and then the caller must apply it. The same
@@ -145,9 +144,6 @@ func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewri
 	err := s.locate(d, r, scratch)
 	if err == nil {
 		err = d.apply(r, scratch)
-		if err == nil && d.Status == 0 && s.protected.exists() {
-			err = s.checkRewrittenDots(d)
-		}
 		if d.Route.templates != nil {
 			d.expand(r, client)
 		}

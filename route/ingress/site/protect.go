@@ -59,7 +59,7 @@ func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scr
 	if err != nil || !d.Route.forwards {
 		return err
 	}
-	err = s.checkClientDots(d, r)
+	err = s.checkDots(d)
 	if err != nil || s.protected.tables == 0 {
 		return err
 	}

@@ -1,13 +1,13 @@
 package site
 
-// This file refuses a path with a hidden "..", such as /img/..%2Fadmin, if its backend has anything
-// to protect. Servers resolve such dots in too many ways to predict where they lead, and they may
-// lead to a path for which the request's host has no route at all.
+// This file refuses a path with a segment "..", such as /img/..%2Fadmin, if its backend has anything to
+// protect. Such a path gets this far only if the Site's Input keeps dot-segments, or if a rule spells it out.
+// Servers resolve those dots in too many ways to predict where they lead, and they may lead to a path for
+// which the request's host has no route at all.
 
 import (
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
@@ -16,62 +16,14 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/spelling"
 )
 
-var errHiddenDots = fmt.Errorf(`site: a hidden ".." may lead to a guarded or closed path of the backend: %w`, rewrite.ErrRefused)
+var errDots = fmt.Errorf(`site: a segment ".." may lead to a guarded or closed path of the backend: %w`, rewrite.ErrRefused)
 
-// checkClientDots refuses such dots in the path that the client has sent, or by which its route was found.
-func (s *Site) checkClientDots(d *Decision, r *Request) error {
+// checkDots refuses a request whose path has such dots, or may get them from the rules of its route.
+func (s *Site) checkDots(d *Decision) error {
 	isRewritten := d.located.Path != d.Client.Path
 	hasDots := spelling.HasParent(d.Client.Path) || isRewritten && spelling.HasParent(d.located.Path)
-	if !hasDots || !s.hasStricterNeighbour(d.Route) {
-		return nil
-	}
-	if isRewritten || !s.staysInRoute(d, r) {
-		return errHiddenDots
-	}
-	return nil
-}
-
-// staysInRoute is the one exception, for links such as /guide/..%2Fimg%2Fa.png. If all backends resolve
-// the dots alike, and the result gets the same route, the client could have asked for that path itself.
-func (s *Site) staysInRoute(d *Decision, r *Request) bool {
-	own := d.Route
-	if own.rewritesPath() || changesPath(own.program(), rewrite.BeforeLocation) {
-		return false
-	}
-	paths, isCertain := spelling.Resolved(d.located.Path)
-	getsAnotherRoute := func(path string) bool {
-		read := reading{url: d.located}
-		read.url.Path = path
-		g, err := s.match(read, r)
-		return err != nil || g != own
-	}
-	return isCertain && !slices.ContainsFunc(paths, getsAnotherRoute)
-}
-
-// scratches keep checkRewrittenDots from allocating for callers who have no Scratch.
-var scratches = sync.Pool{New: func() any { return new(rewrite.Scratch) }}
-
-// checkRewrittenDots refuses such dots in what the rules make of the path. They need not have been
-// a segment before: /img..%2Fadmin may become /public/..%2Fadmin. The rules of all backends are
-// tried, so that the answer does not depend on the pick.
-func (s *Site) checkRewrittenDots(d *Decision) error {
-	own := d.Route
-	isRewritten := d.Rewritten.Path != d.located.Path
-	if isRewritten && spelling.HasParent(d.Rewritten.Path) && s.hasStricterNeighbour(own) {
-		return errHiddenDots
-	}
-	if !own.backendRewrites || !s.hasStricterNeighbour(own) {
-		return nil
-	}
-	scratch := scratches.Get().(*rewrite.Scratch)
-	defer scratches.Put(scratch)
-	for _, program := range own.Compiled.Forward {
-		scratch.Reuse()
-		sent := d.Rewritten
-		_, err := program.Apply(rewrite.Forward, &sent, scratch)
-		if err == nil && spelling.HasParent(sent.Path) { // after an error, nothing is sent
-			return errHiddenDots
-		}
+	if (hasDots || d.Route.spellsDots) && s.hasStricterNeighbour(d.Route) {
+		return errDots
 	}
 	return nil
 }

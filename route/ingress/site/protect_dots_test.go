@@ -37,9 +37,12 @@ func statusOf(s *site.Site, path string) int {
 	return d.Status
 }
 
+// keep lets dot-segments reach the routes.
+var keep = site.Options{Input: &rewrite.Input{DotSegments: rewrite.KeepDotSegments}}
+
 func TestEachSiteJudgesHiddenDotsByItsOwnTables(t *testing.T) {
-	open := siteOf(t, site.Options{}, `{host: h, path: /hook, upstream: "x:1"}`, `{host: other, response: {status: 403}}`)
-	joined := site.Join(open, siteOf(t, site.Options{}, guardedElsewhere))
+	open := siteOf(t, keep, `{host: h, path: /hook, upstream: "x:1"}`, `{host: other, response: {status: 403}}`)
+	joined := site.Join(open, siteOf(t, keep, guardedElsewhere))
 	for range 2 {
 		assert.Equal(t, 0, statusOf(open, "/hook/..%2Fadmin"))
 		assert.Equal(t, 400, statusOf(joined, "/hook/..%2Fadmin"))
@@ -52,22 +55,20 @@ func TestRefusalOfAWiderHostCountsIfRequestsCanReachIt(t *testing.T) {
 		open    = `{host: h, path: /img, path_type: TextPrefix, upstream: "x:1", rules: [{action: {replacePathText: [/img, /public/]}}]}`
 		refusal = `{path: /admin, response: {status: 403}}`
 	)
-	nextHost := site.Options{Cluster: &ingress.Cluster{Table: &route.Options{TryNextHost: true}}}
-	assert.Equal(t, 0, statusOf(siteOf(t, site.Options{}, open, refusal), "/img..%2Fadmin"))
-	assert.Equal(t, 400, statusOf(siteOf(t, nextHost, open, refusal), "/img..%2Fadmin"))
-	assert.Equal(t, 400, statusOf(site.Join(siteOf(t, site.Options{}, open), siteOf(t, site.Options{}, refusal)), "/img..%2Fadmin"))
+	nextHost := site.Options{Input: keep.Input, Cluster: &ingress.Cluster{Table: &route.Options{TryNextHost: true}}}
+	assert.Equal(t, 0, statusOf(siteOf(t, keep, open, refusal), "/img/..%2Fadmin"))
+	assert.Equal(t, 400, statusOf(siteOf(t, nextHost, open, refusal), "/img/..%2Fadmin"))
+	assert.Equal(t, 400, statusOf(site.Join(siteOf(t, keep, open), siteOf(t, keep, refusal)), "/img/..%2Fadmin"))
 }
 
 func TestKeptDotSegmentsDoNotLeaveTheirRoute(t *testing.T) {
-	keep := site.Options{Input: &rewrite.Input{DotSegments: rewrite.KeepDotSegments}}
 	s := siteOf(t, keep, `{host: h, path: /hook, upstream: "x:1"}`, guardedElsewhere)
-	for path, want := range map[string]int{"/hook/a/../b": 0, "/hook/../admin": 400, "/hook/a%2Fb/../../admin": 400} {
+	for path, want := range map[string]int{"/hook/a/./b": 0, "/hook/a/../b": 400, "/hook/../admin": 400, "/hook/a%2Fb/../../admin": 400} {
 		assert.Equal(t, want, statusOf(s, path), path)
 	}
 }
 
 func TestKeptDotSegmentsHideNoGuard(t *testing.T) {
-	keep := site.Options{Input: &rewrite.Input{DotSegments: rewrite.KeepDotSegments}}
 	s := siteOf(t, keep, `{host: h, upstream: "x:1"}`, `{host: h, path: /shop, upstream: "y:1"}`, strings.Replace(guardedElsewhere, "staff", "h", 1))
 	for path, want := range map[string]int{"/./admin": 400, "/%2e/admin": 400, "/a/../admin": 400, "/./shop": 0, "/.well-known": 0} {
 		assert.Equal(t, want, statusOf(s, path), path)
@@ -111,7 +112,7 @@ func TestHiddenDotsWork(t *testing.T) {
 
 	// The sizes choose the segment, so this compares the padded path with and without dots.
 	c.Growth("a padded path", 0, 1, 1, func(n int) func() {
-		s := siteOf(t, site.Options{}, webhook, guardedElsewhere)
+		s := siteOf(t, keep, webhook, guardedElsewhere)
 		path := "/webhook/" + []string{"zz", ".."}[n] + "%2Fb%3B%5Cb;%5C%2F//c/" + strings.Repeat(";/", 2000)
 		return func() { statusOf(s, path) }
 	})
@@ -121,7 +122,7 @@ func TestHiddenDotsWork(t *testing.T) {
 		for i := range n {
 			list = append(list, strings.Replace(guardedElsewhere, "staff", fmt.Sprint("staff", i), 1))
 		}
-		s := siteOf(t, site.Options{}, list...)
+		s := siteOf(t, keep, list...)
 		return func() {
 			for range 1000 {
 				statusOf(s, "/admin/a/..%2Fb")

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -65,6 +66,7 @@ type Route struct {
 	bare      bool // it comes from OfProgram
 
 	backendRewrites bool                                // the rules of one of its backends may change the path
+	spellsDots      bool                                // a rule of the route or of a backend has a hidden dot-segment in its own text
 	allGuards       map[ingress.Target][]*ingress.Entry // see insite.AddGuards
 }
 
@@ -157,6 +159,7 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 	}
 	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.Protection() >= ingress.AllInvalid
 	r.backendRewrites = slices.ContainsFunc(compiled.Forward, func(p *rewrite.Program) bool { return changesPath(p, rewrite.Forward) })
+	r.spellsDots = inrewrite.SpellsDots(compiled.Program) || slices.ContainsFunc(compiled.Forward, inrewrite.SpellsDots)
 	r.limits = appliedLimits(r)
 	if r.protected || len(r.limits) > 0 {
 		r.counts = !overlap.IsLiteral(&e.Pattern) && spelling.Counts(e.Pattern.Path)

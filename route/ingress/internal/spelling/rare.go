@@ -29,6 +29,5 @@ func hasDotSegment(p string) bool {
 	if !strings.Contains(p, "./") && !strings.HasSuffix(p, ".") && !strings.Contains(p, "%2") {
 		return false
 	}
-	one, two := escape.CountDots(p)
-	return one+two > 0
+	return escape.CountDots(p).Plain.Any()
 }

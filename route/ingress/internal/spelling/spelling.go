@@ -71,7 +71,10 @@ func endsInParent(p string) bool {
 }
 
 // HasParent reports whether any backend may find a ".." segment in p.
-func HasParent(p string) bool { return escape.CountParents(p) > 0 }
+func HasParent(p string) bool {
+	mayHaveOne := strings.Contains(p, "..") || strings.Contains(p, "%2") // which is much quicker to tell
+	return mayHaveOne && escape.CountDots(p).HasParent()
+}
 
 // loosest returns p as it is read if one server decodes it, and the next drops its path parameters.
 func loosest(p string) string { return parameters.ReplaceAllString(backslashes.Replace(Decode(p)), "") }
@@ -160,21 +163,6 @@ func appendResolved(list []string, p string) []string {
 		return append(list, directory, clean)
 	}
 	return append(list, clean)
-}
-
-// Resolved returns the paths to which the dot-segments of p can lead. That is not certain if p has
-// anything else on which backends disagree: a path parameter, a backslash, an empty segment, or an
-// escape that is still one after decoding.
-func Resolved(p string) (list []string, isCertain bool) {
-	decoded := decode(p, "/.;")
-	for _, disputed := range []string{";", `\`, "%5C", "%5c", "//", "%25"} {
-		if strings.Contains(decoded, disputed) {
-			return nil, false
-		}
-	}
-	list = appendResolved(list, decoded)
-	// Plain dots, which rewrite.KeepDotSegments lets through, lead elsewhere if %2F is not decoded.
-	return appendResolved(list, decode(p, ".")), true
 }
 
 // Query returns query as nginx and some backends read the parameters with the given
