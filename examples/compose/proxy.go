@@ -6,11 +6,8 @@ package main
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
-	"net/http/httputil"
 	"net/url"
-	"regexp"
 	"time"
 
 	"github.com/readdress/readdress/annotation"
@@ -46,9 +43,6 @@ func (d *destination) rules() *rewrite.Program { return d.program }
 
 // Backends such as nginx merge slashes, so without this option /api//admin would get past a route for /api/admin.
 var input = rewrite.Input{MergeSlashes: true}
-
-// With these headers, a client could make backends such as gunicorn serve another path.
-var pathHeaders = regexp.MustCompile(`(?i)^(script_name|x.script.name|x.original.url)$`)
 
 func serve(table *route.Table[*destination], w http.ResponseWriter, r *http.Request) {
 	d, rewritten, err := routehttp.Route(table, (*destination).rules, &input, r) // runs BeforeLocation and AfterLocation
@@ -109,25 +103,13 @@ func indexServices(c config) (*visibility.Index, map[visibility.Ref]http.Handler
 			return nil, nil, fmt.Errorf("service %s: give it a url like http://127.0.0.1:9001", s.Host)
 		}
 		ref := visibility.Ref{Namespace: s.Namespace, Name: s.Host}
-		proxies[ref] = newProxy(target, transport)
+		proxy := rewritehttp.NewProxy(target)
+		proxy.Transport = transport
+		proxies[ref] = proxy
 		entries = append(entries, visibility.Entry{Ref: ref, Hosts: []string{s.Host}})
 	}
 	index, err := visibility.NewIndex(resolver, nil, entries, nil)
 	return index, proxies, err
-}
-
-func newProxy(target *url.URL, transport http.RoundTripper) http.Handler {
-	proxy := rewritehttp.NewProxy(target)
-	proxy.Transport = transport
-	prepare := proxy.Rewrite
-	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
-		prepare(pr)
-		if pr.Out.Context().Err() != nil { // the request has been refused, or the client has left
-			return
-		}
-		maps.DeleteFunc(pr.Out.Header, func(name string, _ []string) bool { return pathHeaders.MatchString(name) })
-	}
-	return proxy
 }
 
 func (d *destination) compileRules() error {

@@ -17,6 +17,7 @@ import (
 	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/internal/test/traffictest"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
 func newTestServer(t *testing.T, configText string) *http.Server {
@@ -144,7 +145,7 @@ func TestBothSidesHaveTimeouts(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, proxies, 1)
 	for _, proxy := range proxies {
-		assert.Positive(t, proxy.(*httputil.ReverseProxy).Transport.(*http.Transport).ResponseHeaderTimeout)
+		assert.Positive(t, proxy.(*httputil.ReverseProxy).Transport.(*rewritehttp.ProxyTransport).ResponseHeaderTimeout)
 	}
 }
 

@@ -4,6 +4,7 @@ package main
 
 import (
 	"iter"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -27,6 +28,15 @@ func (h *head) edit(ops iter.Seq[ingress.HeaderOp]) {
 		}
 	}
 	h.joinVary()
+}
+
+// claim matches the headers that only a proxy may send, because a backend takes the client's address, the
+// public URL or the page to serve from them. Backends read "_" and "." in a name as "-".
+var claim = regexp.MustCompile(`(?i)^(forwarded|x.forwarded..*|x.real.ip|(x.)?script.name|x.(original|rewrite).url)$`)
+
+// removeClaims removes those headers from a client's request.
+func (h *head) removeClaims() {
+	h.fields = slices.DeleteFunc(h.fields, func(f field) bool { return claim.MatchString(f.name) })
 }
 
 // joinVary puts all names of Vary into one line, because nginx 1.22 reads only the last.

@@ -76,6 +76,7 @@ func (p *proxy) connection(client net.Conn) {
 			client.Write(answer(502, &d, ""))
 			return
 		}
+		request.removeClaims()
 		request.edit(f.RequestHeaders())
 		out = appendRequest(out[:0], &request, &f.URL)
 		in.Discard(len(buf))

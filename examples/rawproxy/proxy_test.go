@@ -303,3 +303,16 @@ func TestParse(t *testing.T) {
 		}
 	}
 }
+
+func TestAClientsClaimsAreRemoved(t *testing.T) {
+	var h head
+	for _, name := range []string{
+		"Forwarded", "X-Forwarded-For", "x_forwarded_host", "X-Real-IP", "SCRIPT_NAME", "X.Script.Name", "X-Original-URL", "X-Rewrite-URL", "api_key",
+	} {
+		h.fields = append(h.fields, field{name, "forged"})
+	}
+	h.removeClaims()
+	if len(h.fields) != 1 || h.fields[0].name != "api_key" {
+		t.Errorf("the request still has %v", h.fields)
+	}
+}

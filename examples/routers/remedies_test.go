@@ -78,7 +78,7 @@ func TestRedirectsGoOutsideCompress(t *testing.T) {
 	assert.Equal(t, []string{"User-Agent, Accept-Encoding"}, linesOfVary(redirecthttp.Handler(list, nil, compress(page))))
 }
 
-func TestRemedyForAFailedUploadInsideEcho(t *testing.T) {
+func TestAFailedUploadKeepsItsStatusInsideEcho(t *testing.T) {
 	const failed = http.StatusInsufficientStorage
 	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/hints" {
@@ -104,13 +104,6 @@ func TestRemedyForAFailedUploadInsideEcho(t *testing.T) {
 	target := &url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}
 	proxy := rewritehttp.NewProxy(target)
 	assert.Equal(t, http.StatusOK, upload(httputil.NewSingleHostReverseProxy(target), "/file"))
-	assert.Equal(t, http.StatusOK, upload(proxy, "/file"))
-
-	prepare := proxy.Rewrite
-	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
-		prepare(pr)
-		pr.Out.Header.Del("Expect")
-	}
 	assert.Equal(t, failed, upload(proxy, "/file"))
-	assert.Equal(t, http.StatusOK, upload(proxy, "/hints"))
+	assert.Equal(t, failed, upload(proxy, "/hints"))
 }

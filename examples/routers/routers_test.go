@@ -107,11 +107,11 @@ func TestEchoPreIgnoresMiddleware(t *testing.T) {
 
 func TestFasthttpNormalizesPath(t *testing.T) {
 	var ctx fasthttp.RequestCtx
-	ctx.Request.SetRequestURI("http://shop.example/api/public/..%2Fadmin")
+	ctx.Request.SetRequestURI("http://shop.example/api/admin%2Fkeys")
 	_, err := rewriteRequest(rewrite.MustCompile(stripAPI, nil), &ctx, new(buffers))
 	require.NoError(t, err)
-	assert.Equal(t, "/admin", string(ctx.Path()))
-	assert.Equal(t, "/public/..%2Fadmin", string(ctx.URI().PathOriginal()))
+	assert.Equal(t, "/admin/keys", string(ctx.Path()))
+	assert.Equal(t, "/admin%2Fkeys", string(ctx.URI().PathOriginal()))
 }
 
 // Without a Host header, fasthttp reads //x/admin as the host x and the path /admin.

@@ -51,6 +51,10 @@ type Proxied struct {
 	context.Context
 	Record    *Record            // the latest Record of the prepared request
 	Forwarded []*rewrite.Program // the programs whose Forward rules have run
+
+	// Out points to the field of that name in the httputil.ProxyRequest. Once the caller's Rewrite has
+	// returned, that is the request as the caller has made it, without what httputil adds afterwards.
+	Out **http.Request
 }
 
 type proxiedKey struct{}

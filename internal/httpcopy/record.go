@@ -48,6 +48,12 @@ type Record struct {
 	Result  rewrite.Result
 }
 
+// A VaryingRouter is the Router of a Record whose route may have been chosen by the request's headers.
+type VaryingRouter interface {
+	// Vary returns the names of the headers on which the choice has depended.
+	Vary() []string
+}
+
 // Copy returns a copy of r that has the URL c.After, and rec as its context. rewritehttp.WithInverse calls it.
 // oldPath only saves work, and may be empty. Otherwise it is the escaped path of r, and c.After must be clean,
 // as a URL is after rewrite.Input.Clean.

@@ -44,7 +44,7 @@ var forwarded = []string{forwardedPrefix, forwardedHost, forwardedFor, forwarded
 // instead wrap the proxy in [Public].
 func SetForwarded(pr *httputil.ProxyRequest) {
 	out := pr.Out
-	removeClaims(out.Header)
+	removeForwarded(out.Header)
 	if httpcopy.TrustsHTTPS(out.Context()) {
 		out.Header.Set(forwardedProto, "https")
 	}
@@ -64,7 +64,7 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 // SetXForwarded, which takes three allocations, and would have to be corrected afterwards.
 func replaceForwarded(pr *httputil.ProxyRequest) {
 	in, header, rec := pr.In, pr.Out.Header, httpcopy.RecordOf(pr.Out)
-	removeClaims(header)
+	removeForwarded(header)
 	values := make([]string, 0, len(forwarded))
 	set := func(name, value string) {
 		if value != "" {
@@ -75,6 +75,7 @@ func replaceForwarded(pr *httputil.ProxyRequest) {
 
 	isTrusted := httpcopy.TrustsHTTPS(in.Context())
 	addresses := peerOf(in)
+	removeClientClaims(header, isTrusted, addresses)
 	if isTrusted {
 		addresses = joinLists(strings.Join(in.Header[forwardedFor], ", "), addresses)
 	}
@@ -117,12 +118,12 @@ func joinLists(a, b string) string {
 	return a + ", " + b
 }
 
-// removeClaims removes all spellings of the forwarded headers, except for the usual ones of
+// removeForwarded removes all spellings of the forwarded headers, except for the usual ones of
 // X-Forwarded-For and X-Forwarded-Proto, which httputil has removed and the caller may have set.
-func removeClaims(header http.Header) {
+func removeForwarded(header http.Header) {
 	for name := range header {
 		mayBeClaim := name != "" && name[0]|0x20 == 'x' && name != forwardedFor && name != forwardedProto
-		if mayBeClaim && slices.ContainsFunc(forwarded, func(own string) bool { return isAliasOf(name, own) }) {
+		if mayBeClaim && isAliasOfAny(name, forwarded) {
 			delete(header, name)
 		}
 	}
@@ -142,23 +143,4 @@ func unlessList(value string) string {
 		return ""
 	}
 	return value
-}
-
-// isAliasOf reports whether an upstream could confuse name with header. Servers
-// that turn headers into environment variables ignore case and treat other
-// punctuation like a hyphen.
-func isAliasOf(name, header string) bool {
-	if len(name) != len(header) {
-		return false
-	}
-	for i := range len(name) {
-		if n, h := name[i]|0x20, header[i]|0x20; n != h && !(header[i] == '-' && !isAlphanumeric(name[i])) {
-			return false
-		}
-	}
-	return true
-}
-
-func isAlphanumeric(c byte) bool {
-	return '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z'
 }

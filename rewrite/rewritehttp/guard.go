@@ -5,9 +5,11 @@ package rewritehttp
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"strings"
 
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/nilcheck"
 	"github.com/readdress/readdress/internal/placeholder"
 )
@@ -27,12 +29,14 @@ import (
 // Dots and "$" at the end of a prefix are ignored, unless its last segment has nothing else. So /admin.v1.
 // guards /admin.v1.Users/Delete, and /metrics$ is the same as /metrics.
 //
-// Some backends cut the value of a header from the path. So every request with SCRIPT_NAME is checked.
-// With X-Script-Name, a path is also checked if, once decoded, it contains a prefix's last segment or a "%".
+// If next is a [Mount], each prefix is also guarded below that of the mount, and of the mounts directly inside
+// it. So in the example, "/admin" would do as well.
+//
+// In WebDAV, a request for one path can reach others. So Guard checks every request with a Destination header,
+// and every request for a folder above a prefix unless its method is GET, HEAD, POST, PUT, PATCH or OPTIONS.
 //
 // Prefer [GuardExcept], because Guard cannot know a page's other names, such as /index.php/admin. For
 // that reason, guard a folder and not a file such as /admin/index.html, which is also served as /admin/.
-// A mounted backend that cuts its prefix again even serves /app/app/admin past a Guard for /app/admin.
 //
 // A guard goes on every route to its backend: around a [Mount], behind other rules, and before a pick among
 // backends. It lists the paths that arrive at it. Run those rules in a [Middleware], because a Mount or
@@ -45,8 +49,16 @@ import (
 // its first slash, as http.StripPrefix can leave it, is always checked. The check itself must exempt no path,
 // extension or method. The manual has [more advice], and a whole login.
 //
-// Guard calls check(next) once, and gives each request either to the result or to next. It changes and
-// refuses nothing, does not allocate, and takes time linear in the header, and in the path for each prefix.
+// A request that skips the check loses SCRIPT_NAME, X-Script-Name, X-Original-URL and X-Rewrite-URL in every
+// spelling, because some backends would serve another path for those. That happens in a copy of the request.
+//
+// A response of next behind the check is kept out of shared caches. It gets one line of Cache-Control, which begins
+// with "private" and has lost "public". X-Accel-Expires, Edge-Control and headers such as CDN-Cache-Control are
+// deleted, and a Surrogate-Control becomes "no-store" and keeps only its "content". For that, next gets a
+// ResponseWriter that supports what a [ResponseWriter] does. The check's own responses are not changed.
+//
+// Guard calls check once, and refuses nothing. It takes time linear in the header, and in the path for each
+// prefix. An ordinary request that skips the check costs no allocation.
 //
 // It panics if next, check or the result of check is nil, if there is no prefix, or if one is empty or
 // would make Mount panic, as /admin/* does. It also panics for a prefix that has ";", or that has or needs
@@ -58,7 +70,7 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 	if err != nil {
 		panic(fmt.Errorf("rewritehttp: Guard: %w", err))
 	}
-	return newGuard("Guard", next, check, guarded.exempts)
+	return newGuard("Guard", next, check, guardedPaths{guarded, mountsOf(next)}.exempts)
 }
 
 // GuardExcept puts check, a middleware such as a login, in front of all paths of next but the open ones:
@@ -73,10 +85,8 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 //	Checked  /admin  /about/  /About  /about;jsessionid=1  /static  /%73tatic/a  /static/..;/admin
 //	Passed   /  /?page=2  /about  /static/  /static/a%2Fb
 //
-// An open path is checked too if the request has the header SCRIPT_NAME, or an X-Script-Name that contains
-// the listed path's last segment, unless that is {$}. A backend can still cut /static from a listed
-// /static/admin/, so set or delete both headers in the proxy's Rewrite, and delete other spellings such as
-// X_Script_Name.
+// In WebDAV, a request for one path can reach others. So a request with a Destination header is checked unless the
+// same listed path opens that URL too. A path with {$} is open only for GET, HEAD, POST, PUT, PATCH and OPTIONS.
 //
 // Place it as described for [Guard], and never list the prefix of a [Mount] as open. Your own login pages get
 // routes beside the guard, for each host, and are not listed.
@@ -84,8 +94,8 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 // Requests for open paths skip the check, so set an identity header such as X-User in the proxy's Rewrite, as
 // in an Example of [NewProxy]. Remove the client's own there, together with spellings such as X_User.
 //
-// GuardExcept calls check(next) once, and gives each request either to the result or to next. It changes
-// and refuses nothing, does not allocate, and takes time linear in the path, the header and the list.
+// It changes the headers of requests and responses as Guard does. It calls check once, and refuses nothing. It takes
+// time linear in the path, the header and the list. An ordinary request that skips the check costs no allocation.
 //
 // It panics if next, check or the result of check is nil, or if a path is empty or would make [Mount] panic,
 // apart from a final /{$}. It also panics for "/", and for a list such as "/app/" and "/app/about", whose
@@ -98,25 +108,37 @@ func GuardExcept(next http.Handler, check func(http.Handler) http.Handler, open 
 	return newGuard("GuardExcept", next, check, paths.exempts)
 }
 
-// An exemption reports whether r may skip the check. An outer proxy often sets X-Script-Name on all
-// requests, so that header alone must not close the open pages.
-type exemption func(r *http.Request, hasXScriptName bool) bool
+// An exemption reports whether r may skip the check.
+type exemption func(r *http.Request) bool
 
-// newGuard returns a handler that checks all requests but those that are certainly exempt. Its panics
-// name the function that was called.
-func newGuard(function string, next http.Handler, check func(http.Handler) http.Handler, exempts exemption) http.Handler {
+// A guard checks all requests but those that are certainly exempt.
+type guard struct {
+	next, checked http.Handler
+	exempts       exemption
+}
+
+// newGuard returns a guard. Its panics name the function that was called.
+func newGuard(function string, next http.Handler, check func(http.Handler) http.Handler, exempts exemption) *guard {
 	checked, err := applyCheck(check, next)
 	if err != nil {
 		panic(fmt.Errorf("rewritehttp: %s: %w", function, err))
 	}
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		hasScriptName, hasXScriptName := findScriptNames(r.Header)
-		if hasScriptName || mayLeadAnywhere(r) || !exempts(r, hasXScriptName) {
-			checked.ServeHTTP(w, r)
-			return
-		}
-		next.ServeHTTP(w, r)
-	})
+	return &guard{next, checked, exempts}
+}
+
+func (g *guard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	switch {
+	case r.Method == http.MethodConnect || mayLeadAnywhere(r.URL) || !g.exempts(r):
+		g.checked.ServeHTTP(w, r)
+	case hasPathHeader(r.Header):
+		passed := *r
+		passed.Header = r.Header.Clone()
+		maps.DeleteFunc(passed.Header, func(name string, _ []string) bool { return isPathHeader(name) })
+		defer httpcopy.ReleaseUnchanged(&passed, r, r.MultipartForm)
+		g.next.ServeHTTP(w, &passed)
+	default:
+		g.next.ServeHTTP(w, r)
+	}
 }
 
 func applyCheck(check func(http.Handler) http.Handler, next http.Handler) (http.Handler, error) {
@@ -126,7 +148,7 @@ func applyCheck(check func(http.Handler) http.Handler, next http.Handler) (http.
 	if check == nil {
 		return nil, errors.New("check is nil: pass a middleware, such as one that requires a login")
 	}
-	checked := check(next)
+	checked := check(withPrivateResponses(next))
 	if nilcheck.IsNil(checked) {
 		return nil, errors.New("check has returned nil: return a handler that calls the given one for the requests that may pass")
 	}

@@ -4,29 +4,40 @@ package rewritehttp
 
 import (
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/httpcopy"
 )
 
-// mayLeadAnywhere reports whether the beginning of r.URL.Path says nothing about the page that r reaches.
-func mayLeadAnywhere(r *http.Request) bool {
-	return !asksForPath(r) || hasTwoPaths(r) || hasControlByte(r.URL.Path) || mayClimb(r.URL.Path)
+// mayLeadAnywhere reports whether the beginning of u.Path says nothing about the page that u reaches.
+func mayLeadAnywhere(u *url.URL) bool {
+	return !hasPath(u) || hasTwoPaths(u) || hasControlByte(u.Path) || mayClimb(u.Path)
 }
 
-// asksForPath is false for a tunnel, for a target such as x:admin or "*", and for what http.StripPrefix
-// leaves when it cuts a segment. A proxy sends something other than Path for those.
-func asksForPath(r *http.Request) bool {
-	return r.Method != http.MethodConnect && r.URL != nil && r.URL.Opaque == "" && strings.HasPrefix(r.URL.Path, "/")
-}
+// hasPath is false for a target such as x:admin or "*", and for what http.StripPrefix leaves when it cuts
+// a segment. A proxy sends something other than Path for those.
+func hasPath(u *url.URL) bool { return u != nil && u.Opaque == "" && strings.HasPrefix(u.Path, "/") }
 
 // hasTwoPaths reports whether a middleware has changed Path and forgotten RawPath, by which chi routes.
 // A RawPath that begins with %2F counts too, since a proxy puts another slash before it.
-func hasTwoPaths(r *http.Request) bool {
-	raw := r.URL.RawPath
-	return raw != "" && (raw[0] != '/' || !httpcopy.DecodesTo(raw, r.URL.Path))
+func hasTwoPaths(u *url.URL) bool {
+	return u.RawPath != "" && (u.RawPath[0] != '/' || !httpcopy.DecodesTo(u.RawPath, u.Path))
 }
+
+// mayReachBelow reports whether a request for a folder may act on all that is in it, as WebDAV's DELETE, COPY
+// and PROPFIND do. It lists the methods that do not, so that an unknown one is checked.
+func mayReachBelow(r *http.Request) bool {
+	switch r.Method {
+	case "", http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodOptions:
+		return false
+	}
+	return true
+}
+
+// destination is the header with the second URL of WebDAV's COPY and MOVE.
+const destination = "Destination"
 
 // hasControlByte is a reason to check because NUL can end a path, and parsers of URLs drop tabs and line breaks.
 func hasControlByte(path string) bool {

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"path"
-	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
@@ -23,9 +21,6 @@ type openPath struct {
 	// decoded is the URL.Path of a request in this spelling, if package url gives that no RawPath, and is
 	// otherwise empty. Comparing it saves the allocation of URL.EscapedPath.
 	decoded string
-
-	// lastSegment is escaped and decoded, since a backend may compare either. It is empty for {$}.
-	lastSegment []string
 }
 
 type openPaths []openPath
@@ -60,9 +55,6 @@ func parseOpenPath(text string) (openPath, error) {
 	if parsed.RawPath == "" {
 		p.decoded = parsed.Path
 	}
-	if literal == text {
-		p.lastSegment = slices.Compact([]string{path.Base(p.escaped), path.Base(parsed.Path)})
-	}
 	return p, nil
 }
 
@@ -89,17 +81,26 @@ func (paths openPaths) checkNesting() error {
 	return nil
 }
 
-func (paths openPaths) exempts(r *http.Request, hasXScriptName bool) bool {
+func (paths openPaths) exempts(r *http.Request) bool {
 	for _, p := range paths {
 		if p.opens(r.URL) {
-			return !hasXScriptName || !p.mayBeCutOff(r.Header)
+			isFolderAlone := !p.opensBelow && strings.HasSuffix(p.escaped, "/")
+			reachesGuarded := isFolderAlone && mayReachBelow(r)
+			return !reachesGuarded && p.opensAll(r.Header[destination])
 		}
 	}
 	return false
 }
 
-func (p openPath) mayBeCutOff(header http.Header) bool {
-	return slices.ContainsFunc(p.lastSegment, func(segment string) bool { return xScriptNameContains(header, segment) })
+// opensAll reports whether p opens each of the URLs, which are absolute or begin with a slash.
+func (p openPath) opensAll(urls []string) bool {
+	for _, text := range urls {
+		u, err := url.ParseRequestURI(text)
+		if err != nil || mayLeadAnywhere(u) || !p.opens(u) {
+			return false
+		}
+	}
+	return true
 }
 
 // opens does not call u.EscapedPath, which turns /static%2Fa| into /static/a%7C. A proxy keeps that %2F.

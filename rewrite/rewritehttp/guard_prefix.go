@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"path"
 	"strings"
 	"unicode"
@@ -59,13 +60,89 @@ func hasManySpellings(c rune) bool {
 	return c == ';' || c >= utf8.RuneSelf || escape.Class[c]&escape.Path == 0
 }
 
-func (prefixes guardedPrefixes) exempts(r *http.Request, hasXScriptName bool) bool {
+// guardedPaths are the prefixes of a Guard, which apply to the path as it arrives and as each mount passes it on.
+type guardedPaths struct {
+	prefixes guardedPrefixes
+	mounts   []string // their decoded prefixes without a final slash, the outermost first
+}
+
+// mountsOf returns the prefixes of h and the handlers directly inside it, as far as those are mounts or guards.
+func mountsOf(h http.Handler) []string {
+	switch h := h.(type) {
+	case *mount:
+		decoded, _ := url.PathUnescape(h.prefix) // Mount has checked it
+		return append([]string{decoded}, mountsOf(h.next)...)
+	case *guard:
+		return mountsOf(h.next)
+	}
+	return nil
+}
+
+func (g guardedPaths) exempts(r *http.Request) bool {
+	path, reachesBelow := r.URL.Path, mayReachBelow(r)
+	if len(r.Header[destination]) > 0 || g.prefixes.mayBeReached(path, reachesBelow) {
+		return false
+	}
+	for _, mount := range g.mounts {
+		rest, isMounted := cutMount(path, mount)
+		if !isMounted {
+			break // and the mount answers 404
+		}
+		if g.prefixes.mayBeReached(rest, reachesBelow) {
+			return false
+		}
+		path = rest
+	}
+	return true
+}
+
+// cutMount returns what a mount with the given prefix makes of a decoded path, which then begins with one slash.
+func cutMount(path, prefix string) (rest string, ok bool) {
+	rest, ok = strings.CutPrefix(path, prefix)
+	for strings.HasPrefix(rest, "//") {
+		rest = rest[1:]
+	}
+	rest = cmp.Or(rest, "/")
+	return rest, ok && rest[0] == '/'
+}
+
+// mayBeReached reports whether a request for a decoded path may reach a guarded one. reachesBelow says that it
+// also acts on all that is below its path.
+func (prefixes guardedPrefixes) mayBeReached(path string, reachesBelow bool) bool {
 	for _, p := range prefixes {
-		if p.mayCover(r.URL.Path) || hasXScriptName && p.mayEndIn(r.URL.Path) {
+		if p.mayCover(path) || reachesBelow && p.mayLieBelow(path) {
+			return true
+		}
+	}
+	return false
+}
+
+// mayLieBelow reports whether some server might read a decoded path as a folder above p, as it might /files,
+// /FILES/. and /files;x for /files/private.
+func (p guardedPrefix) mayLieBelow(path string) bool {
+	if strings.ContainsAny(path, `%\`) || strings.HasPrefix(path, "//") { // see mayBeDroppedOrDivided
+		return true
+	}
+	remaining := p.whole
+	for segment := range strings.SplitSeq(path, "/") {
+		name := plainName(segment)
+		if name == "" {
+			continue
+		}
+		var expected string
+		expected, remaining, _ = strings.Cut(strings.TrimPrefix(remaining, "/"), "/")
+		rest, isSame := cutFolded(name, plainName(expected))
+		if !isSame || rest != "" {
 			return false
 		}
 	}
 	return true
+}
+
+// plainName returns a segment without what some servers ignore: a parameter, outer spaces and final dots.
+func plainName(segment string) string {
+	name, _, _ := strings.Cut(segment, ";")
+	return strings.TrimLeft(strings.TrimRight(name, ". "), " ")
 }
 
 // mayCover reports whether some server might read a decoded path as p, or as below it. It predicts no server,

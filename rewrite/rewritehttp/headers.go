@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/vary"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -23,7 +24,10 @@ import (
 //	}
 //
 // more names further headers to map: Link, or any header whose value is a URL,
-// such as HX-Redirect. Early hints bypass ModifyResponse and are not mapped.
+// such as HX-Redirect. If your transport passes early hints on, they bypass
+// ModifyResponse and are not mapped.
+//
+// It names in Vary the headers that routehttp.Route has asked about to choose the request's route.
 //
 // If a response has X-Content-Type-Options: nosniff and no Content-Type, and net/http would guess one from
 // its body, it gets */*, which browsers read as no type. Otherwise a file that a user has uploaded could become
@@ -51,11 +55,25 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 	return func(res *http.Response) error {
 		claimBody(res.Request)
 		preventSniffing(res)
+		addVary(res)
 		headers.apply(res.Header, nil, inProxy, func() rewrite.Inverse { return inverse(res) })
 		if res.StatusCode == http.StatusSwitchingProtocols && res.Request != nil {
 			mapForOuterMounts(res)
 		}
 		return nil
+	}
+}
+
+// addVary names the headers by which the request's route was chosen.
+func addVary(res *http.Response) {
+	if res.Request == nil {
+		return
+	}
+	for rec := range httpcopy.RecordOf(res.Request).All {
+		router, ok := rec.Router.(httpcopy.VaryingRouter)
+		if ok && len(router.Vary()) > 0 {
+			res.Header["Vary"] = vary.Join(res.Header["Vary"], router.Vary()...)
+		}
 	}
 }
 

@@ -50,9 +50,13 @@ import (
 //     [rewrite.KeepQuery] deletes target's pairs too. Neither a Middleware for Forward nor a [Transport]
 //     runs the same program again.
 //  4. It refuses some requests with a parsed form, as described below.
-//  5. It replaces the forwarding headers.
+//  5. It replaces the forwarding headers, and removes those that only a proxy may send.
 //  6. It withdraws an offer to upgrade to h2c, because the requests in that tunnel would pass no rule or
 //     guard. It passes on [other upgrades].
+//
+// A request is refused if its Connection header names another of its headers that is not hop-by-hop, because
+// a middleware may have set that one. After a login by NTLM or Negotiate, the backend's connection is closed, so
+// that no other client gets it. Each request then has to log in again.
 //
 // # Behind a parsed form
 //
@@ -75,14 +79,20 @@ import (
 //   - X-Forwarded-Prefix is sent only inside a [Public] for Locations, where no mount adds the prefix again.
 //     No Mount or Handler may stand between the two.
 //
-// Others, such as X-Real-IP and X-Forwarded-Port, pass as the client has sent them.
+// X-Real-IP and X-Forwarded-Port, -Server, -Uri and -Method pass only from a balancer that TrustHTTPS believes.
+// Otherwise X-Real-IP, if the request has it, becomes the address in RemoteAddr, and the others are deleted.
+// Any other spelling of these is always deleted, as is any X-Forwarded header that is spelled with "_" or ".".
+//
+// SCRIPT_NAME, X-Script-Name, X-Original-URL and X-Rewrite-URL are deleted in all their spellings, because
+// some backends would serve another path for those. If the backend needs one, set it in Rewrite. Other
+// headers pass, including X-Forwarded-User and api_key.
 //
 // # The response
 //
-// It is mapped back by [ModifyResponse] with [Inverse]. If there is no response, the client gets the text
-// of one of these statuses:
+// It is mapped back by [ModifyResponse] with [Inverse]. Interim responses, such as 103 Early Hints, are withheld
+// by the [ProxyTransport]. If there is no response, the client gets the text of one of these statuses:
 //
-//   - 400 if the URL or a rewrite was refused. Such a request is never sent.
+//   - 400 if the request or a rewrite was refused. Such a request is never sent.
 //   - 413 for an [http.MaxBytesError].
 //   - 499 if the request's context was canceled, as it is when the client has left.
 //   - 504 for a timeout.

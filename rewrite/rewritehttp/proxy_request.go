@@ -3,10 +3,8 @@ package rewritehttp
 // What NewProxy makes of a request.
 
 import (
-	"net/http"
 	"net/http/httputil"
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
@@ -16,14 +14,16 @@ import (
 // prepare is the proxy's Rewrite function. It changes pr.Out in place, in case a caller's own function,
 // which wraps this one, holds that pointer.
 func prepare(pr *httputil.ProxyRequest, target *url.URL) {
-	err := prepareURL(pr, target)
+	err := checkConnection(pr.In.Header)
+	if err == nil {
+		err = prepareURL(pr, target)
+	}
 	if err != nil {
 		makeUnsendable(pr.Out, err)
 		return
 	}
 	replaceForwarded(pr)
-	withdrawH2C(pr.Out.Header)
-	closeAfterOffer(pr.Out)
+	secureConnection(pr.Out)
 	wrapBody(pr)
 }
 
@@ -38,7 +38,7 @@ func prepareURL(pr *httputil.ProxyRequest, target *url.URL) error {
 		restoreQuery(pr)
 	}
 	sendTo(pr, target)
-	err = runForwardRules(pr.Out)
+	err = runForwardRules(pr)
 	if err != nil {
 		return err
 	}
@@ -73,8 +73,9 @@ func cleanUnlessDone(pr *httputil.ProxyRequest, keepsQuery bool) error {
 	return nil
 }
 
-// runForwardRules runs those that are due, and marks out as a request of NewProxy.
-func runForwardRules(out *http.Request) error {
+// runForwardRules runs those that are due, and marks pr.Out as a request of NewProxy.
+func runForwardRules(pr *httputil.ProxyRequest) error {
+	out := pr.Out
 	due, done := httpcopy.ForwardPrograms(out)
 	for _, p := range due {
 		rewritten, err := withForwardRules(p, out)
@@ -83,27 +84,7 @@ func runForwardRules(out *http.Request) error {
 		}
 		*out = *rewritten
 	}
-	*out = *out.WithContext(&httpcopy.Proxied{Context: out.Context(), Record: httpcopy.RecordOf(out), Forwarded: append(due, done...)})
+	proxied := &httpcopy.Proxied{Context: out.Context(), Record: httpcopy.RecordOf(out), Forwarded: append(due, done...), Out: &pr.Out}
+	*out = *out.WithContext(proxied)
 	return nil
-}
-
-// withdrawH2C removes an offer to upgrade to HTTP/2. httputil has left at most one Upgrade header.
-func withdrawH2C(header http.Header) {
-	offers := header["Upgrade"]
-	if len(offers) == 0 {
-		return
-	}
-	isH2C := func(offer string) bool { return strings.EqualFold(strings.TrimSpace(offer), "h2c") }
-	if slices.ContainsFunc(strings.Split(offers[0], ","), isH2C) {
-		delete(header, "Upgrade")
-		delete(header, "Connection")
-	}
-}
-
-// closeAfterOffer keeps a backend from reading the body of a declined upgrade as another request.
-func closeAfterOffer(out *http.Request) {
-	header, closes := httpcopy.CloseAfterOffer(out.Header, out.ContentLength != 0)
-	if closes {
-		out.Header["Connection"], out.Close = header["Connection"], true
-	}
 }

@@ -5,8 +5,12 @@ package rewritehttp
 import (
 	"net"
 	"net/http"
+	"net/http/httptrace"
+	"net/textproto"
 	"sync"
 	"time"
+
+	"github.com/readdress/readdress/internal/httpcopy"
 )
 
 // NewProxyTransport returns a new transport with the settings that a reverse proxy needs:
@@ -20,6 +24,7 @@ import (
 //     two, and so dials for most requests under load.
 //   - It speaks HTTP/2 over TLS, even if you set TLSClientConfig. For a plain gRPC backend, set Protocols.
 //   - It gives a backend one second to refuse an upload with "Expect: 100-continue" before the body is sent.
+//   - It withholds interim responses, as [ProxyTransport] describes.
 //
 // The proxies of [NewProxy] share one already. Make your own to change a setting, and then use it for
 // all your proxies and across reloads, because each has its own idle connections. A ServerName in
@@ -36,8 +41,8 @@ import (
 //
 // If it is the client that stalls, that deadline is not enough. Also call SetReadDeadline of an
 // [http.ResponseController] on those routes.
-func NewProxyTransport() *http.Transport {
-	return &http.Transport{
+func NewProxyTransport() *ProxyTransport {
+	return &ProxyTransport{&http.Transport{
 		DialContext:           (&net.Dialer{Timeout: 10 * time.Second}).DialContext,
 		TLSHandshakeTimeout:   10 * time.Second,
 		DisableCompression:    true,
@@ -45,8 +50,54 @@ func NewProxyTransport() *http.Transport {
 		IdleConnTimeout:       time.Minute,
 		ForceAttemptHTTP2:     true,
 		ExpectContinueTimeout: time.Second,
+	}}
+}
+
+// A ProxyTransport is an [http.Transport] that keeps an [httputil.ReverseProxy] from passing on a backend's
+// interim responses, such as 100 Continue and 103 Early Hints. After each one, httputil would clear the headers
+// that a middleware has set, and [http.TimeoutHandler] would take its status for the final one. A client that
+// waits for 100 Continue still gets that, from the proxy's own server.
+//
+// With [NewProxy], the Got1xxResponse of your own [httptrace.ClientTrace] is still called, if the request has
+// that trace by the end of Rewrite. In any other case it cannot be told from that of httputil, and is dropped.
+// The requests of an [http.Client] are not affected.
+//
+// To pass interim responses on, give the proxy the field Transport instead. Your middleware then has to
+// set its headers when the final response is written.
+type ProxyTransport struct{ *http.Transport }
+
+// Clone returns a deep copy of t, which withholds interim responses too.
+func (t *ProxyTransport) Clone() *ProxyTransport { return &ProxyTransport{t.Transport.Clone()} }
+
+// RoundTrip implements [http.RoundTripper].
+func (t *ProxyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	withholdInterim(r)
+	return t.Transport.RoundTrip(r)
+}
+
+// withholdInterim takes httputil's hook out of the trace of r, if r is a proxy's request. httputil makes a trace for
+// each request, so that is changed in place, which saves three allocations.
+func withholdInterim(r *http.Request) {
+	trace, proxied := httptrace.ContextClientTrace(r.Context()), httpcopy.ProxiedOf(r)
+	isOfProxy := proxied != nil || r.RequestURI != "" // a Client refuses a request that has this field
+	if trace == nil || !isOfProxy {
+		return
+	}
+	var callersHook func(int, textproto.MIMEHeader) error
+	if proxied != nil {
+		if callers := httptrace.ContextClientTrace((*proxied.Out).Context()); callers != nil {
+			callersHook = callers.Got1xxResponse
+		}
+	}
+	traceEdits.Lock()
+	defer traceEdits.Unlock()
+	if trace.Got1xxResponse != nil {
+		trace.Got1xxResponse = callersHook
 	}
 }
+
+// traceEdits is for a caller's transport that makes several attempts at once, which share the trace.
+var traceEdits sync.Mutex
 
 // sharedTransport hides the transport of all proxies, so that nobody can change it for the others.
 type sharedTransport struct{}
@@ -54,7 +105,7 @@ type sharedTransport struct{}
 // shared has no initializer, which would link the transport into programs that have no proxy.
 var shared struct {
 	once      sync.Once
-	transport *http.Transport
+	transport *ProxyTransport
 }
 
 func (sharedTransport) RoundTrip(r *http.Request) (*http.Response, error) {

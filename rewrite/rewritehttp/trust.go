@@ -18,7 +18,8 @@ import (
 // So on a plain listener, such a request matches the routes with "scheme: http", and not those with https.
 //
 // [NewProxy] takes such a request for one from the balancer. It sends X-Forwarded-Proto: https, and appends
-// to X-Forwarded-For instead of replacing it. So a client that isHTTPS believes can also claim any address.
+// to X-Forwarded-For instead of replacing it. It also passes on X-Real-IP and some other headers of balancers.
+// So a client that isHTTPS believes can also claim any address.
 //
 // When next returns, the original request gets the Pattern that next has set, and the temporary files of
 // an upload are removed, as by [Middleware]. A request for which isHTTPS is true is copied, in one

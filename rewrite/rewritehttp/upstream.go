@@ -17,9 +17,8 @@ import (
 //
 // It is a part for a proxy that you build by hand; [NewProxy] is a whole one. Give yours a
 // [NewProxyTransport], because the default transport obeys HTTP_PROXY, and a forward proxy would
-// connect to the Host that the client has chosen. Also remove an "Upgrade: h2c" from pr.Out, or a backend
-// that accepts it gets further requests that no rule has seen. Some backends also read the body of a declined
-// upgrade as a request, so if an offer has one, set pr.Out.Close and "Connection: Upgrade, close".
+// connect to the Host that the client has chosen. As NewProxy does, SetUpstream withdraws an offer to
+// upgrade to h2c, and closes the backend's connection after an offer with a body or a login by NTLM or Negotiate.
 //
 // It also restores the query that [Middleware] or [With] produced, from which
 // httputil has dropped parameters it cannot parse, such as "a=1;b=2". Edit
@@ -47,6 +46,7 @@ import (
 func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	restoreQuery(pr)
 	sendTo(pr, target)
+	secureConnection(pr.Out)
 }
 
 // restoreQuery gives pr.Out the exact query of pr.In, under the conditions that SetUpstream names.
@@ -56,7 +56,7 @@ func restoreQuery(pr *httputil.ProxyRequest) {
 	}
 }
 
-// sendTo is SetUpstream with the query that pr.Out has.
+// sendTo gives pr.Out the scheme and address of target, and puts its path and query in front.
 func sendTo(pr *httputil.ProxyRequest, target *url.URL) {
 	out := pr.Out.URL
 	if target.RawQuery != "" && out.RawQuery != "" {

@@ -5,10 +5,10 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"runtime"
 	"slices"
 	"sync"
 
+	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -133,38 +133,7 @@ func (w *ResponseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 
 // CloseNotify is for frameworks such as gin, which take [http.CloseNotifier] for granted. If no
 // underlying writer has the method, the channel never receives. New code uses the request's context.
-func (w *ResponseWriter) CloseNotify() <-chan bool {
-	for next := w.w; ; {
-		closed, ok := tryCloseNotify(next)
-		if ok {
-			return closed
-		}
-		wrapper, ok := next.(interface{ Unwrap() http.ResponseWriter })
-		if !ok {
-			return nil
-		}
-		next = wrapper.Unwrap()
-	}
-}
-
-// tryCloseNotify reports false if w lacks the method, or only pretends to have it. The writer of gin
-// asserts that the one below it has it too, and only calling it shows whether that is so.
-func tryCloseNotify(w http.ResponseWriter) (closed <-chan bool, ok bool) {
-	notifier, ok := w.(interface{ CloseNotify() <-chan bool })
-	if !ok {
-		return nil, false
-	}
-	defer func() {
-		switch failure := recover().(type) {
-		case nil:
-		case *runtime.TypeAssertionError:
-			ok = false
-		default:
-			panic(failure)
-		}
-	}()
-	return notifier.CloseNotify(), true
-}
+func (w *ResponseWriter) CloseNotify() <-chan bool { return httpedit.CloseNotify(w.w) }
 
 // Unwrap returns the underlying writer, for [http.ResponseController].
 func (w *ResponseWriter) Unwrap() http.ResponseWriter { return w.w }

@@ -4,9 +4,11 @@ package routehttp
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/nilcheck"
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"
@@ -57,6 +59,10 @@ type Options struct {
 // Unlike a parameter, a [route.RegexFirst] is tried before all patterns of [On]. So /[a-z]+/[^/]+$ takes
 // /admin/users from a route for /admin/. Give the other routes that it overlaps a higher Priority.
 //
+// If a condition on a header or a cookie takes part in the choice, the response names that header in Vary, in
+// one line with the names that it already has. That also holds for the route that answers instead. For that,
+// the route's handler gets a ResponseWriter that supports what a [rewritehttp.ResponseWriter] does.
+//
 // A URL that Input refuses gets 400, as does a request that is too much work for a regular
 // expression. It reaches neither another route nor NotFound.
 //
@@ -95,7 +101,8 @@ type Options struct {
 // the caller's request then gets the Pattern of the copy, and the copy's uploaded files are removed.
 //
 // A request for a fixed path costs no allocation. Up to eight path values cost two for their map, and at
-// most one for each with an escape. Trying the path with a final slash or in another spelling costs one.
+// most one for each with an escape. Trying the path with a final slash or in another spelling costs one,
+// and a choice that has depended on headers costs a few more for Vary.
 func NewHandler(opts *Options, routes ...route.Route[http.Handler]) (http.Handler, error) {
 	if opts == nil {
 		opts = new(Options)
@@ -105,6 +112,7 @@ func NewHandler(opts *Options, routes ...route.Route[http.Handler]) (http.Handle
 		return statusHandler(http.StatusInternalServerError), err
 	}
 	h := &handler{routes: set, notFound: http.NotFoundHandler()}
+	h.readsHeaders = slices.ContainsFunc(routes, func(r route.Route[http.Handler]) bool { return len(r.When.Headers)+len(r.When.Cookies) > 0 })
 	if opts.Input != nil {
 		h.input = *opts.Input
 	}
@@ -115,9 +123,10 @@ func NewHandler(opts *Options, routes ...route.Route[http.Handler]) (http.Handle
 }
 
 type handler struct {
-	routes   *routeSet
-	input    rewrite.Input
-	notFound http.Handler
+	routes       *routeSet
+	input        rewrite.Input
+	notFound     http.Handler
+	readsHeaders bool // a route has a condition on a header or a cookie
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -133,7 +142,12 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(w, err)
 		return
 	}
-	next, err := h.choose(r, &u)
+	next, asked, err := h.chooseAndWatch(r, &u)
+	if len(asked) > 0 {
+		varying := httpedit.NewVaryWriter(w, asked)
+		defer varying.Edit()
+		w = varying
+	}
 	if err != nil {
 		refuse(w, err)
 		return
@@ -147,9 +161,20 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	next.ServeHTTP(w, cleaned)
 }
 
-// choose returns the handler for r, whose clean URL is u, and records the route in r. An error is a refusal.
-func (h *handler) choose(r *http.Request, u *rewrite.URL) (http.Handler, error) {
-	request := rewritehttp.Of(r)
+// chooseAndWatch is choose, and also returns the headers that the choice has depended on.
+func (h *handler) chooseAndWatch(r *http.Request, u *rewrite.URL) (next http.Handler, asked []string, err error) {
+	if !h.readsHeaders {
+		next, err = h.choose(r, rewritehttp.Of(r), u)
+		return next, nil, err
+	}
+	watched := watch(r)
+	next, err = h.choose(r, watched, u)
+	return next, watched.finish(), err
+}
+
+// choose returns the handler for r, whose clean URL is u, and records the route in r. The lookups read r
+// through request. An error is a refusal.
+func (h *handler) choose(r *http.Request, request route.Request, u *rewrite.URL) (http.Handler, error) {
 	m, err := h.routes.resolve(u, request)
 	needsMerging := (m.endpoint == nil || !m.endpoint.isWholeTemplate()) && strings.Contains(u.Path, "//")
 	if needsMerging {

@@ -34,6 +34,10 @@ import (
 // A Location keeps the backend's own path only if the same route of t takes that, and
 // no condition on a header or the method is involved; see [rewrite.NewInverse].
 //
+// If a condition on a header or a cookie takes part in the choice, ModifyResponse names that header in Vary, so
+// that a cache does not give one route's response to the clients of another. Route has no response to change,
+// so use [NewHandler] if such a route, or the one that answers instead, does not lead to a proxy.
+//
 // The error is [route.ErrNoRoute] or matches [rewrite.ErrRefused], and the request
 // is then nil. Respond with the error's [Status].
 //
@@ -47,8 +51,8 @@ import (
 //	}()
 //
 // Route is safe for concurrent use. It allocates once for the copy, once more to
-// decode a new path that has escapes, and otherwise only as the rules do without a
-// [rewrite.Scratch].
+// decode a new path that has escapes, for the names of the headers that it has asked about,
+// and otherwise only as the rules do without a [rewrite.Scratch].
 func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite.Input, r *http.Request) (T, *http.Request, error) {
 	return RouteWithPattern(t, rules, nil, in, r)
 }
@@ -91,7 +95,9 @@ func RouteWithPattern[T any](
 		return none, nil, err
 	}
 	u := client
-	value, result, err := t.Route(&u, rewritehttp.Of(r), rules, nil)
+	watched := watch(r)
+	value, result, err := t.Route(&u, watched, rules, nil)
+	asked := watched.finish()
 	if err != nil {
 		return none, nil, err
 	}
@@ -109,7 +115,7 @@ func RouteWithPattern[T any](
 		}
 		result = result.Then(after)
 	}
-	own := &router[T]{table: t, rules: rules, routed: client}
+	own := &router[T]{table: t, rules: rules, routed: client, asked: asked}
 	own.record.Router, own.record.Program, own.record.Hook = own, program, rewrite.AfterLocation
 	return value, own.record.Copy(r, &httpcopy.Change{Before: client, After: u, Result: result}, ""), nil
 }

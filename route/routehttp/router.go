@@ -16,7 +16,11 @@ type router[T any] struct {
 	table  *route.Table[T]
 	rules  func(T) *rewrite.Program
 	routed rewrite.URL
+	asked  []string
 }
+
+// Vary implements httpcopy.VaryingRouter.
+func (c *router[T]) Vary() []string { return c.asked }
 
 // SameRoute implements rewrite.Router.
 func (c *router[T]) SameRoute(u rewrite.URL) bool {

@@ -53,7 +53,7 @@ func TestOnlyAnonymousResponsesMayBeShared(t *testing.T) {
 		for _, override := range []string{"X-Accel-Expires", "Surrogate-Control", "CDN-Cache-Control", "cloudflare-cdn-cache-control"} {
 			header, _ := fetch(t, front.URL+c.target+"&"+override+"=60", c.cookie)
 			assert.Equal(t, []string{c.want}, header["Cache-Control"], c.target)
-			assert.Equal(t, c.cookie == "", header.Get(override) != "", "%s of %s", override, c.target)
+			assert.Equal(t, c.cookie == "", header.Get(override) == "60", "%s of %s", override, c.target)
 		}
 	}
 }
@@ -94,11 +94,8 @@ func TestTheLoginsOwnResponsesAreNotStored(t *testing.T) {
 	}
 }
 
-func TestHintsMayNotBeShared(t *testing.T) {
-	hints := ask(inFrontOf(t, cacheable), "GET /app/?Hints&Cache-Control=max-age=60&X-Accel-Expires=60", "").Result()
-	require.Equal(t, http.StatusEarlyHints, hints.StatusCode)
-	assert.Equal(t, "private, max-age=60", hints.Header.Get("Cache-Control"))
-	assert.NotContains(t, hints.Header, "X-Accel-Expires")
+func TestHintsAreNotPassedOn(t *testing.T) {
+	assert.Equal(t, http.StatusOK, ask(inFrontOf(t, cacheable), "GET /app/?Hints&Cache-Control=max-age=60", "").Code)
 }
 
 // behindNginx puts a cache with further directives in front of the login, and returns its address and a user's cookie.

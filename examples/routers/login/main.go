@@ -10,7 +10,6 @@
 package main
 
 import (
-	"context"
 	"crypto/rand"
 	"crypto/subtle"
 	"flag"
@@ -94,7 +93,8 @@ func (l *formLogin) require(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case l.user(r) != "":
-			next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), guardedKey{}, true)))
+			w.Header().Set("Cache-Control", "no-cache") // so that a browser asks again after a logout
+			next.ServeHTTP(w, r)
 		case r.Method == http.MethodGet || r.Method == http.MethodHead:
 			forbidStoring(w)
 			http.Redirect(w, r, "/login?next="+url.QueryEscape(r.RequestURI), http.StatusSeeOther)
@@ -107,9 +107,6 @@ func (l *formLogin) require(next http.Handler) http.Handler {
 // forbidStoring is for the login's own responses, which depend on the session. A cache would show one
 // user's name to others, or send those who have logged in back to the form.
 func forbidStoring(w http.ResponseWriter) { w.Header().Set("Cache-Control", "no-store") }
-
-// guardedKey marks the context of a request that has passed the check.
-type guardedKey struct{}
 
 // The form for logging in has no action, so it is sent to the page's own URL, which has the return address.
 var page = template.Must(template.New("").Parse(`<!doctype html><title>Login</title>
@@ -164,8 +161,7 @@ func (l *formLogin) logOut(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, "/login", http.StatusSeeOther)
 }
 
-// newProxy tells the backend the user in X-User. Headers are changed in Rewrite, since open requests skip
-// the check, and since a client could remove one that is set earlier by naming it in Connection.
+// newProxy tells the backend the user in X-User. Headers are changed in Rewrite, since open requests skip the check.
 func (l *formLogin) newProxy(target *url.URL) http.Handler {
 	proxy := rewritehttp.NewProxy(target)
 	prepare := proxy.Rewrite
@@ -181,22 +177,23 @@ func (l *formLogin) newProxy(target *url.URL) http.Handler {
 		}
 	}
 	mapBack := proxy.ModifyResponse
-	// The headers for caches are set here, because a 103 Early Hints would clear those that the check has set.
 	proxy.ModifyResponse = func(res *http.Response) error {
-		switch {
-		case res.Request.Context().Value(guardedKey{}) != nil:
-			restrictCaching(res.Header, "private, no-cache") // so that a browser asks again after a logout
-		case l.user(res.Request) != "":
-			restrictCaching(res.Header, "private") // the backend may have made an open page for this user too
-		}
 		varyByCookie(res.Header)
 		return mapBack(res)
 	}
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { proxy.ServeHTTP(privateHints{w}, r) })
+	// The backend may make an open page for the user too. A guard without open paths makes every response private.
+	private := rewritehttp.GuardExcept(proxy, func(next http.Handler) http.Handler { return next })
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if l.user(r) != "" {
+			private.ServeHTTP(w, r)
+			return
+		}
+		proxy.ServeHTTP(w, r)
+	})
 }
 
 // varyByCookie keeps a cache from giving a user the anonymous copy of an open page. The session manager's own
-// "Vary: Cookie" is not enough, because a 103 clears it, and nginx 1.22 reads only the last line of Vary.
+// "Vary: Cookie" is not enough, because nginx 1.22 reads only the last line of Vary.
 func varyByCookie(header http.Header) {
 	var names []string
 	for name := range strings.SplitSeq(strings.Join(header["Vary"], ","), ",") {
@@ -212,44 +209,10 @@ func varyByCookie(header http.Header) {
 	header.Set("Vary", strings.Join(append(names, "Cookie"), ", "))
 }
 
-// privateHints restricts the caching of a 103, which ModifyResponse never sees. nginx 1.22 takes it for the
-// final response, and would store the real one as its body.
-type privateHints struct{ http.ResponseWriter }
+// claims are the headers from which a backend may take the user. Add those that yours believes.
+var claims = []string{"X-User", "Remote-User", "X-Remote-User", "X-Forwarded-User"}
 
-func (w privateHints) WriteHeader(status int) {
-	if status < http.StatusOK {
-		restrictCaching(w.Header(), "private")
-	}
-	w.ResponseWriter.WriteHeader(status)
-}
-
-// Unwrap lets the proxy flush events and take over WebSockets.
-func (w privateHints) Unwrap() http.ResponseWriter { return w.ResponseWriter }
-
-// restrictCaching keeps a cache in front of this proxy from giving a user's page to others. The backend's
-// own directives, such as no-store, stay. Only public is dropped, because HAProxy lets it override private.
-func restrictCaching(header http.Header, directives string) {
-	kept := []string{directives}
-	for directive := range strings.SplitSeq(strings.Join(header["Cache-Control"], ","), ",") {
-		directive = strings.TrimSpace(directive)
-		if directive != "" && !strings.EqualFold(directive, "public") {
-			kept = append(kept, directive)
-		}
-	}
-	header.Set("Cache-Control", strings.Join(kept, ", "))
-	maps.DeleteFunc(header, overridesCacheControl)
-}
-
-// overridesCacheControl reports whether some caches obey this header instead, as with CDN-Cache-Control.
-func overridesCacheControl(name string, _ []string) bool {
-	name = strings.ToLower(name)
-	return name == "x-accel-expires" || name == "surrogate-control" || strings.HasSuffix(name, "-cache-control")
-}
-
-// claims are the headers from which a backend may take the user or the page. Add those that yours believes.
-var claims = []string{"X-User", "Remote-User", "X-Remote-User", "X-Forwarded-User", "X-Script-Name", "X-Original-URL"}
-
-// isClaim also covers SCRIPT_NAME, and spellings such as X_User, which PHP and WSGI read as X-User.
+// isClaim also covers spellings such as X_User, which PHP and WSGI read as X-User.
 func isClaim(name string, _ []string) bool {
 	return strings.ContainsAny(name, "_.") || slices.ContainsFunc(claims, func(claim string) bool { return strings.EqualFold(name, claim) })
 }

@@ -121,6 +121,12 @@ var importRules = []importRule{
 		fix:    "this package only copies requests: leave the rest to rewritehttp and routehttp",
 	},
 	{
+		pkg:    "internal/httpedit",
+		module: []string{"internal/vary"},
+		deny:   []string{"log/...", "os/..."},
+		fix:    "this package only calls an Editor in time: decide on the header in the package that serves it",
+	},
+	{
 		pkg:    "internal/inspect",
 		module: []string{"internal/automata", "internal/hostname", "internal/regex"},
 		deny:   effects,
@@ -153,14 +159,14 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "rewrite/redirect/redirecthttp",
-		module: []string{"internal/httpcopy", "internal/inspect/inredirect", "internal/vary", "rewrite", "rewrite/redirect", "rewrite/rewritehttp"},
+		module: []string{"internal/httpcopy", "internal/httpedit", "internal/inspect/inredirect", "rewrite", "rewrite/redirect", "rewrite/rewritehttp"},
 		fix:    "this adapter only writes the answer of a list: decide in rewrite/redirect",
 	},
 	{
 		pkg: "rewrite/rewritehttp",
 		module: []string{
-			"internal/escape", "internal/hostname", "internal/httpcopy", "internal/inspect", "internal/inspect/inrewrite",
-			"internal/nilcheck", "internal/placeholder", "internal/slip", "rewrite",
+			"internal/escape", "internal/hostname", "internal/httpcopy", "internal/httpedit", "internal/inspect", "internal/inspect/inrewrite",
+			"internal/nilcheck", "internal/placeholder", "internal/slip", "internal/vary", "rewrite",
 		},
 		fix: "the net/http adapter knows rewrite and the standard library only",
 	},
@@ -197,7 +203,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/routehttp",
-		module: []string{"internal/escape", "internal/httpcopy", "internal/inspect", "internal/inspect/inroute", "internal/nilcheck", "internal/token", "rewrite", "rewrite/rewritehttp", "route"},
+		module: []string{"internal/escape", "internal/httpcopy", "internal/httpedit", "internal/inspect", "internal/inspect/inroute", "internal/nilcheck", "internal/token", "rewrite", "rewrite/rewritehttp", "route"},
 		deny:   []string{"log/...", "os/..."},
 		fix:    "routehttp only routes and rewrites a request: leave picking, proxying and logging to the caller",
 	},

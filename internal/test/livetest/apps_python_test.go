@@ -79,7 +79,7 @@ func TestAppsNoScriptNameLeadsToGunicornsGuardedPage(t *testing.T) {
 	startPython(t, addr, gunicorn, "--bind", addr, "apps:wsgi")
 	plain := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})
 
-	// Both the guards and the gateway pass these spellings.
+	// The gateway passes these spellings.
 	assert.Equal(t, "/static/a", pageWithHeader(plain, "/static/a", http.Header{"Script-Name": {"/static"}, "Script.name": {"/static"}}))
 
 	for _, header := range []http.Header{{"Script_name": {"/static"}}, {"X-Script-Name": {"/static"}}} {

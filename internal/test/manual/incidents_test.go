@@ -151,7 +151,7 @@ func TestTheLogOfA502Or504(t *testing.T) {
 	for i, incident := range incidents {
 		var logged strings.Builder
 		proxy, transport := rewritehttp.NewProxy(incident.target), rewritehttp.NewProxyTransport()
-		incident.adjust(transport)
+		incident.adjust(transport.Transport)
 		proxy.Transport, proxy.ErrorLog = transport, log.New(&logged, "", 0)
 		assert.Equal(t, incident.status, get(proxy, "/").Code, texts[i])
 		assert.Contains(t, logged.String(), texts[i])

@@ -15,17 +15,17 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
-func TestAGuardThatMovesAroundItsMountNeedsThePrefix(t *testing.T) {
+func TestAGuardThatMovesAroundItsMountKeepsItsPaths(t *testing.T) {
 	app := proxyToApp(sessions("sid", "/"))
 	inside := rewritehttp.Mount("/app", rewritehttp.Guard(app, requireLogin, "/admin"))
 	assert.Contains(t, follow(inside, "/app/admin"), "/app/login?")
 
 	mount := rewritehttp.Mount("/app", app)
-	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(mount, requireLogin, "/admin"), "/app/admin").Code)
+	assert.Equal(t, http.StatusSeeOther, get(rewritehttp.Guard(mount, requireLogin, "/admin"), "/app/admin").Code)
 	assert.Equal(t, "/login?next=/app/admin", follow(rewritehttp.Guard(mount, requireLogin, "/app/admin"), "/app/admin"))
 
 	nested := rewritehttp.Mount("/v1", mount)
-	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(nested, requireLogin, "/v1/admin"), "/v1/app/admin").Code)
+	assert.Equal(t, http.StatusSeeOther, get(rewritehttp.Guard(nested, requireLogin, "/admin"), "/v1/app/admin").Code)
 	assert.Equal(t, http.StatusSeeOther, get(rewritehttp.Guard(nested, requireLogin, "/v1/app/admin"), "/v1/app/admin").Code)
 
 	stripping := rewritehttp.Mount("/app", http.StripPrefix("/v1", app))

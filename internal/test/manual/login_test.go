@@ -165,12 +165,7 @@ func TestWhatAGuardDoesNotSee(t *testing.T) {
 	proxy := rewritehttp.NewProxy(target)
 	app := rewritehttp.Mount("/app", proxy)
 
-	for _, otherName := range []string{"/index.php/admin", "/app/admin"} {
-		assert.Equal(t, otherName, get(rewritehttp.Guard(app, requireLogin, "/app/admin"), "/app"+otherName).Body.String())
-	}
-
-	withoutPrefix := rewritehttp.Guard(app, requireLogin, "/admin")
-	assert.Equal(t, "/admin/", get(withoutPrefix, "/app/admin/").Body.String())
+	assert.Equal(t, "/index.php/admin", get(rewritehttp.Guard(app, requireLogin, "/app/admin"), "/app/index.php/admin").Body.String())
 
 	withTargetsPath := rewritehttp.Guard(rewritehttp.NewProxy(target.JoinPath("api")), requireLogin, "/api/keys")
 	assert.Equal(t, "/api/keys", get(withTargetsPath, "/keys").Body.String())
@@ -178,11 +173,4 @@ func TestWhatAGuardDoesNotSee(t *testing.T) {
 	program := rewrite.MustCompile([]rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.ReplacePathPrefix("/staff", "/admin")}}, nil)
 	withForwardRule := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, rewritehttp.Guard(proxy, requireLogin, "/admin"))
 	assert.Equal(t, "/admin/", get(withForwardRule, "/staff/").Body.String())
-}
-
-func TestAGuardAroundAMountNeedsItsPrefix(t *testing.T) {
-	refuse := func(http.Handler) http.Handler { return http.NotFoundHandler() }
-	app := rewritehttp.Mount("/app", rewritehttp.NewProxy(echoingTarget(t)))
-	assert.Equal(t, "/admin", get(rewritehttp.Guard(app, refuse, "/admin"), "/app/admin").Body.String())
-	assert.Equal(t, http.StatusNotFound, get(rewritehttp.Guard(app, refuse, "/app/admin"), "/app/admin").Code)
 }

@@ -73,16 +73,19 @@ type receipt struct {
 }
 
 // proxyToEarlyAnswer has a backend that sends a 103 and begins its answer before it reads an upload.
+// The proxy passes the 103 on, which tells a test that the answer is on its way.
 func proxyToEarlyAnswer(t *testing.T) (*httputil.ReverseProxy, <-chan receipt) {
 	receipts := make(chan receipt, 1)
-	return rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, r *http.Request) {
+	proxy := rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, r *http.Request) {
 		http.NewResponseController(w).EnableFullDuplex()
 		w.WriteHeader(http.StatusEarlyHints)
 		w.Header().Set("Location", "http://shop.example:8080/file")
 		http.NewResponseController(w).Flush()
 		n, err := io.Copy(io.Discard, r.Body)
 		receipts <- receipt{n, err}
-	})), receipts
+	}))
+	proxy.Transport = rewritehttp.NewProxyTransport().Transport
+	return proxy, receipts
 }
 
 func TestAnEarlyAnswerCutsAChunkedUpload(t *testing.T) {

@@ -62,16 +62,6 @@ func bodyWithHeader(h http.Handler, header http.Header) string {
 	return w.Body.String()
 }
 
-func TestAClientCanRemoveOrDoubleAHeaderThatIsSetBeforeTheProxy(t *testing.T) {
-	proxy := rewritehttp.NewProxy(started(answering(t, scriptNames)))
-	setting := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r.Header.Set("X-Script-Name", "/app")
-		proxy.ServeHTTP(w, r)
-	})
-	assert.Equal(t, "/app", bodyWithHeader(setting, http.Header{}))
-	assert.Equal(t, "/x", bodyWithHeader(setting, http.Header{"Connection": {"X-Script-Name"}, "X_script_name": {"/x"}}))
-}
-
 func TestADirectorsPathBecomesAMount(t *testing.T) {
 	target := started(answering(t, func(r *http.Request) string { return r.RequestURI }))
 	trimming := thenRewriting(rewritehttp.NewProxy(target), func(pr *httputil.ProxyRequest) {
@@ -134,7 +124,7 @@ func TestAnAssignedHostBecomesARule(t *testing.T) {
 func TestServerNameAppliesToEveryBackendOfATransport(t *testing.T) {
 	roots, first := x509.NewCertPool(), new(httputil.ReverseProxy)
 	adjustTransport(first, roots)
-	first.Transport.(*http.Transport).TLSClientConfig.ServerName = "shop.example.com"
+	first.Transport.(*rewritehttp.ProxyTransport).TLSClientConfig.ServerName = "shop.example.com"
 	for range 2 {
 		backend := answering(t, func(r *http.Request) string { return r.TLS.ServerName })
 		backend.StartTLS()

@@ -30,7 +30,7 @@ import (
 // The recipe for a Unix socket is left out, because it needs another kind of backend. So is that for
 // early answers, which is only for some routes, and fails the row of the ignored upload.
 func TestTrafficThroughTheStackedRecipes(t *testing.T) {
-	for name, p := range map[string]traffictest.Proxy{"plain": {}, "strict": {Strict: true}, "h2c": {H2C: true}} {
+	for name, p := range map[string]traffictest.Proxy{"plain": {}, "h2c": {H2C: true}} {
 		p.New = func(t *testing.T, target *url.URL) http.Handler {
 			proxy, err := proxyTo(target.String())
 			require.NoError(t, err)
@@ -48,7 +48,7 @@ func TestTrafficThroughTheStackedRecipes(t *testing.T) {
 			proxies := addCanary(mux, target, target, passingOn)
 			proxies[0], proxies[1] = proxy, proxy
 			handler := withHostOf(target, mux)
-			return behindBalancer(rewritehttp.Handler(nil, &rewrite.Input{Strict: p.Strict}, handler), proxy)
+			return behindBalancer(rewritehttp.Handler(nil, nil, handler), proxy)
 		}
 		t.Run(name, func(t *testing.T) { traffictest.Run(t, p) })
 	}
@@ -98,6 +98,7 @@ func behindBalancer(mux http.Handler, proxy *httputil.ReverseProxy) http.Handler
 		if fromBalancer(pr.In) && !isHTTPS(pr.In) {
 			list := slices.Concat(pr.In.Header["X-Forwarded-For"], pr.Out.Header["X-Forwarded-For"])
 			pr.Out.Header.Set("X-Forwarded-For", strings.Join(list, ", "))
+			pr.Out.Header["X-Real-Ip"] = pr.In.Header["X-Real-Ip"]
 		}
 	})
 	return trusting

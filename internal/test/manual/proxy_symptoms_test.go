@@ -3,13 +3,9 @@ package manual_test
 // The symptoms of proxies in Troubleshooting. Each test shows the symptom, and then its remedy.
 
 import (
-	"go/build"
-	"io"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -17,54 +13,6 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
-
-// upload asks for a 100, as curl does with a large body. It needs a real server, since a recorder keeps the first status.
-func upload(t *testing.T, h http.Handler, path string) *http.Response {
-	r, err := http.NewRequest("PUT", serving(t, h.ServeHTTP).String()+path, strings.NewReader("a large file"))
-	require.NoError(t, err)
-	if path != "/hints" {
-		r.Header.Set("Expect", "100-continue")
-	}
-	res, err := http.DefaultClient.Do(r)
-	require.NoError(t, err)
-	res.Body.Close()
-	return res
-}
-
-func TestRemediesForAnInformationalResponse(t *testing.T) {
-	const policy, value = "Content-Security-Policy", "default-src 'self'"
-	target := serving(t, func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/hints" {
-			w.WriteHeader(http.StatusEarlyHints)
-		}
-		io.Copy(io.Discard, r.Body) // which sends the 100
-		w.WriteHeader(http.StatusInsufficientStorage)
-	})
-	plain := rewritehttp.NewProxy(target)
-	withMiddleware := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set(policy, value)
-		plain.ServeHTTP(w, r)
-	})
-
-	mended, transport := rewritehttp.NewProxy(target), rewritehttp.NewProxyTransport()
-	transport.ResponseHeaderTimeout = time.Minute
-	mended.Transport = transport
-	mapBack := mended.ModifyResponse
-	mended.ModifyResponse = func(res *http.Response) error {
-		res.Header.Set(policy, value)
-		return mapBack(res)
-	}
-
-	sinceGo128 := slices.Contains(build.Default.ReleaseTags, "go1.28")
-	for _, path := range []string{"/file", "/hints"} {
-		assert.Equal(t, sinceGo128, upload(t, withMiddleware, path).Header.Get(policy) == value, path)
-		assert.Equal(t, http.StatusOK, upload(t, http.TimeoutHandler(plain, time.Minute, ""), path).StatusCode, path)
-
-		res := upload(t, mended, path)
-		assert.Equal(t, value, res.Header.Get(policy), path)
-		assert.Equal(t, http.StatusInsufficientStorage, res.StatusCode, path)
-	}
-}
 
 func TestRemedyForAnApplicationThatRemovesItsFinalSlash(t *testing.T) {
 	handler := rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, r *http.Request) {

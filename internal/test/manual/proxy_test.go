@@ -69,7 +69,7 @@ func TestManualSpeaksH2C(t *testing.T) {
 	proxy, server := rewritehttp.NewProxy(started(backend)), front.Config
 	speakH2C(proxy, server)
 
-	h2c := proxy.Transport.(*http.Transport)
+	h2c := proxy.Transport.(*rewritehttp.ProxyTransport)
 	defer h2c.CloseIdleConnections()
 	server.Handler = proxy
 	res, err := (&http.Client{Transport: h2c}).Get(started(front).String())

@@ -56,13 +56,7 @@ func escapes(r *rig) {
 	const target = "/caf%c3%A9%20%3F%25?z=1;y=%zz&a=b+c&z"
 	r.serve(showTarget)
 	r.expect(r.get("/app"+target), http.StatusOK, target)
-
-	slash := r.get("/app/a%2Fb")
-	if r.proxy.Strict {
-		r.equal("the status for %2F", slash.StatusCode, http.StatusBadRequest)
-	} else {
-		r.expect(slash, http.StatusOK, "/a%2Fb")
-	}
+	r.expect(r.get("/app/a%2Fb"), http.StatusOK, "/a%2Fb")
 }
 
 func refusedURL(r *rig) {

@@ -19,9 +19,8 @@ import (
 // A Proxy is the code under test.
 type Proxy struct {
 	// New returns a handler that serves target below /app. Only the latest one is used.
-	New    func(t *testing.T, target *url.URL) http.Handler
-	Strict bool // it refuses %2F in a path
-	H2C    bool // it speaks HTTP/2 to its backend
+	New func(t *testing.T, target *url.URL) http.Handler
+	H2C bool // it speaks HTTP/2 to its backend
 }
 
 // Run tries each row of the table in a subtest, with a new proxy and a new backend.

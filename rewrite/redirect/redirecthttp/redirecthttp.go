@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/inspect/inredirect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
@@ -42,8 +43,8 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	u = httpcopy.RecordOf(r).BeforeBalancer(u)
 	answer, names, err := inredirect.FindVarying(h.list, u, rewritehttp.Of(r))
 	if len(names) > 0 {
-		varying := newVaryWriter(w, names)
-		defer varying.restore()
+		varying := httpedit.NewVaryWriter(w, names)
+		defer varying.Edit()
 		w = varying
 	}
 	switch {

@@ -1,0 +1,79 @@
+package rewritehttp
+
+// The headers by which a client could speak for the proxy.
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+)
+
+// pathHeaders make some backends serve another path than that of the request. gunicorn and pgAdmin cut
+// the value of the first two from the path, and IIS and Symfony route by the other two.
+var pathHeaders = []string{"Script-Name", "X-Script-Name", "X-Original-URL", "X-Rewrite-URL"}
+
+const realIP = "X-Real-IP"
+
+// balancerHeaders are those that NewProxy does not set itself, but that a load balancer in front of it may.
+var balancerHeaders = []string{realIP, "X-Forwarded-Port", "X-Forwarded-Server", "X-Forwarded-Uri", "X-Forwarded-Method"}
+
+// isPathHeader reports whether name is any spelling of one of the pathHeaders, such as SCRIPT_NAME.
+func isPathHeader(name string) bool { return isAliasOfAny(name, pathHeaders) }
+
+func hasPathHeader(header http.Header) bool {
+	for name := range header {
+		if isPathHeader(name) {
+			return true
+		}
+	}
+	return false
+}
+
+// removeClientClaims removes what only a proxy may say, apart from the headers that removeForwarded
+// removes. isTrusted says that the request comes from a load balancer, and peer is its address or "".
+func removeClientClaims(header http.Header, isTrusted bool, peer string) {
+	for name, values := range header {
+		isUsual := !strings.ContainsFunc(name, isUnusualInName)
+		isOfBalancer := isAliasOfAny(name, balancerHeaders)
+		switch {
+		case isPathHeader(name), !isUsual && (isOfBalancer || beginsLikeForwarded(name)):
+			delete(header, name)
+		case !isOfBalancer, isTrusted:
+		case strings.EqualFold(name, realIP) && peer != "": // a middleware may have set it, and the backend needs it then
+			header[name] = append(values[:0], peer)
+		default:
+			delete(header, name)
+		}
+	}
+}
+
+func isUnusualInName(c rune) bool { return c != '-' && !isAlphanumeric(byte(c)) }
+
+// beginsLikeForwarded reports whether name begins with X-Forwarded- in any spelling.
+func beginsLikeForwarded(name string) bool {
+	const prefix = "X-Forwarded-"
+	return isAliasOf(name[:min(len(name), len(prefix))], prefix)
+}
+
+func isAliasOfAny(name string, headers []string) bool {
+	return slices.ContainsFunc(headers, func(header string) bool { return isAliasOf(name, header) })
+}
+
+// isAliasOf reports whether an upstream could confuse name with header. Servers
+// that turn headers into environment variables ignore case and treat other
+// punctuation like a hyphen.
+func isAliasOf(name, header string) bool {
+	if len(name) != len(header) {
+		return false
+	}
+	for i := range len(name) {
+		if n, h := name[i]|0x20, header[i]|0x20; n != h && !(header[i] == '-' && !isAlphanumeric(name[i])) {
+			return false
+		}
+	}
+	return true
+}
+
+func isAlphanumeric(c byte) bool {
+	return '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z'
+}

@@ -1,0 +1,206 @@
+package rewritehttp_test
+
+// What a client cannot make NewProxy say or forget.
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httptrace"
+	"net/http/httputil"
+	"net/textproto"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+// sentBy returns the request that proxy sends if h, which leads to it, gets r. It is nil if none is sent.
+func sentBy(proxy *httputil.ReverseProxy, h http.Handler, r *http.Request) (sent *http.Request, status int) {
+	proxy.Transport = recordingTransport{&sent}
+	w := httptest.NewRecorder()
+	h.ServeHTTP(w, r)
+	return sent, w.Code
+}
+
+type recordingTransport struct{ sent **http.Request }
+
+func (t recordingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Context().Err() != nil {
+		return nil, context.Cause(r.Context())
+	}
+	*t.sent = r
+	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{}, Body: http.NoBody, Request: r}, nil
+}
+
+func requestWith(header http.Header, body string) *http.Request {
+	r := httptest.NewRequest("GET", "/", strings.NewReader(body))
+	r.Header = header
+	return r
+}
+
+var anyTarget = &url.URL{Scheme: "http", Host: "web"}
+
+func TestOnlyATrustedBalancerSpeaksForTheClient(t *testing.T) {
+	const gone, peer, kept = "", "192.0.2.1", "claimed"
+	for name, want := range map[string]struct{ ofClient, ofBalancer string }{
+		"SCRIPT_NAME": {gone, gone}, "X-Script-Name": {gone, gone}, "X_script.name": {gone, gone},
+		"X-Original-Url": {gone, gone}, "X_rewrite_url": {gone, gone},
+		"X-Forwarded-Port": {gone, kept}, "X-Forwarded-Server": {gone, kept}, "X-Forwarded-Uri": {gone, kept}, "X-Forwarded-Method": {gone, kept},
+		"X_forwarded_port": {gone, gone}, "X-Forwarded_user": {gone, gone}, "X.forwarded.ssl": {gone, gone}, "X-Forwarded-Client_cert": {gone, gone},
+		"X-Real-Ip": {peer, kept}, "X-Real-IP": {peer, kept}, "X_real_ip": {gone, gone},
+		"X-Forwarded-User": {kept, kept}, "Api_key": {kept, kept}, "X_request_id": {kept, kept}, "X-Forwarded": {kept, kept},
+	} {
+		proxy := rewritehttp.NewProxy(anyTarget)
+		sent, _ := sentBy(proxy, proxy, requestWith(http.Header{name: {kept}}, ""))
+		assert.Equal(t, want.ofClient, strings.Join(sent.Header[name], ""), name)
+
+		trusting := rewritehttp.TrustHTTPS(proxy, func(*http.Request) bool { return true })
+		sent, _ = sentBy(proxy, trusting, requestWith(http.Header{name: {kept}}, ""))
+		assert.Equal(t, want.ofBalancer, strings.Join(sent.Header[name], ""), "%s of a balancer", name)
+	}
+}
+
+func TestRealIPIsReplacedOnlyInTheRequestThatIsSent(t *testing.T) {
+	proxy := rewritehttp.NewProxy(anyTarget)
+	r := requestWith(http.Header{"X-Real-Ip": {"a", "b"}}, "")
+	sent, _ := sentBy(proxy, proxy, r)
+	assert.Equal(t, []string{"192.0.2.1"}, sent.Header["X-Real-Ip"])
+	assert.Equal(t, []string{"a", "b"}, r.Header["X-Real-Ip"])
+
+	r.RemoteAddr = "@" // a Unix socket
+	sent, _ = sentBy(proxy, proxy, r)
+	assert.NotContains(t, sent.Header, "X-Real-Ip")
+}
+
+func TestConnectionRemovesOnlyHopByHopHeaders(t *testing.T) {
+	for connection, want := range map[string]int{
+		"X-User": 400, "keep-alive, x-user": 400, "close\n,\tX-USER ": 400, "Cookie": 400,
+		"keep-alive": 200, "close, TE": 200, "Upgrade, HTTP2-Settings": 200, "X-Absent": 200, "": 200, "Proxy-Connection": 200,
+	} {
+		header := http.Header{"Connection": strings.Split(connection, "\n"), "Upgrade": {"h2c"}}
+		for _, name := range []string{"X-User", "Cookie", "Keep-Alive", "Te", "Http2-Settings", "Proxy-Connection"} {
+			header.Set(name, "1")
+		}
+		proxy := rewritehttp.NewProxy(anyTarget)
+		sent, status := sentBy(proxy, proxy, requestWith(header, ""))
+		assert.Equal(t, want, status, connection)
+		assert.Equal(t, want == 200, sent != nil, connection)
+	}
+}
+
+func TestAConnectionThatMayBeLoggedInOrConfusedIsClosed(t *testing.T) {
+	token := func(text string) string {
+		return base64.StdEncoding.EncodeToString([]byte(text + strings.Repeat("x", 200)))
+	}
+	first, third := token("NTLMSSP\x00\x01\x00\x00\x00"), token("NTLMSSP\x00\x03\x00\x00\x00")
+	wrappedFirst := token(strings.Repeat("\x30", 34) + "NTLMSSP\x00\x01\x00\x00\x00")
+	byHand := &httputil.ReverseProxy{Rewrite: func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, anyTarget) }}
+	for _, c := range []struct {
+		credentials, upgrade, body string
+		closes                     bool
+		connection                 string
+	}{
+		{credentials: "Basic YTpi"},
+		{credentials: "NTLM " + first},
+		{credentials: "Negotiate " + first},
+		{credentials: "Negotiate " + wrappedFirst},
+		{credentials: "NTLM " + third, closes: true},
+		{credentials: "negotiate  YIIB", closes: true},
+		{credentials: "Negotiate !", closes: true},
+		{credentials: "Negotiate YIIB", upgrade: "websocket", closes: true, connection: "Upgrade, close"},
+		{upgrade: "websocket", connection: "Upgrade"},
+		{upgrade: "websocket", body: "a", closes: true, connection: "Upgrade, close"},
+		{upgrade: "h2c", body: "a"},
+	} {
+		for _, proxy := range []*httputil.ReverseProxy{rewritehttp.NewProxy(anyTarget), byHand} {
+			header := http.Header{"Authorization": {c.credentials}}
+			if c.upgrade != "" {
+				header["Connection"], header["Upgrade"] = []string{"Upgrade"}, []string{c.upgrade}
+			}
+			sent, _ := sentBy(proxy, proxy, requestWith(header, c.body))
+			assert.Equal(t, c.closes, sent.Close, c)
+			assert.Equal(t, c.connection, strings.Join(sent.Header["Connection"], "\n"), c)
+			assert.Equal(t, c.connection != "", sent.Header.Get("Upgrade") != "", c)
+		}
+	}
+}
+
+// hintingBackend sends a 103, a 100 if it is asked for one, and then fails.
+func hintingBackend(t *testing.T) *url.URL {
+	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.WriteHeader(http.StatusEarlyHints)
+		io.Copy(io.Discard, r.Body)
+		w.WriteHeader(http.StatusInsufficientStorage)
+	}))
+	t.Cleanup(backend.Close)
+	return &url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}
+}
+
+// noting returns a context in which the statuses of interim responses are appended to statuses.
+func noting(ctx context.Context, statuses *[]int) context.Context {
+	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{Got1xxResponse: func(status int, _ textproto.MIMEHeader) error {
+		*statuses = append(*statuses, status)
+		return nil
+	}})
+}
+
+// uploadTo sends h an upload that waits for 100 Continue, behind a middleware that sets a header.
+func uploadTo(t *testing.T, h http.Handler) (outcome string) {
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Security-Policy", "kept")
+		h.ServeHTTP(w, r)
+	}))
+	defer front.Close()
+	var interim []int
+	r, err := http.NewRequestWithContext(noting(t.Context(), &interim), "PUT", front.URL, strings.NewReader("a file"))
+	require.NoError(t, err)
+	r.Header.Set("Expect", "100-continue")
+	res, err := (&http.Client{Transport: rewritehttp.NewProxyTransport()}).Do(r)
+	require.NoError(t, err)
+	res.Body.Close()
+	return fmt.Sprint(interim, " ", res.StatusCode, " ", res.Header.Get("Content-Security-Policy"))
+}
+
+func TestInterimResponsesOfTheBackendAreWithheld(t *testing.T) {
+	target := hintingBackend(t)
+	cloning := rewritehttp.NewProxy(target)
+	cloning.Transport = rewritehttp.NewProxyTransport().Clone()
+	for name, h := range map[string]http.Handler{
+		"the shared transport": rewritehttp.NewProxy(target),
+		"a time limit":         http.TimeoutHandler(rewritehttp.NewProxy(target), time.Minute, ""),
+		"a clone":              cloning,
+		"a proxy built by hand": &httputil.ReverseProxy{
+			Rewrite: func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, target) }, Transport: rewritehttp.NewProxyTransport(),
+		},
+	} {
+		assert.Equal(t, "[100] 507 kept", uploadTo(t, h), name)
+	}
+
+	passing := rewritehttp.NewProxy(target)
+	passing.Transport = rewritehttp.NewProxyTransport().Transport
+	assert.Contains(t, uploadTo(t, passing), "[103")
+}
+
+func TestTheCallersOwnHookGetsInterimResponses(t *testing.T) {
+	var before, after []int
+	proxy := rewritehttp.NewProxy(hintingBackend(t))
+	prepare := proxy.Rewrite
+	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
+		prepare(pr)
+		pr.Out = pr.Out.WithContext(noting(pr.Out.Context(), &after))
+	}
+	assert.Equal(t, "[100] 507 kept", uploadTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		proxy.ServeHTTP(w, r.WithContext(noting(r.Context(), &before)))
+	})))
+	assert.Equal(t, []int{103, 100}, before)
+	assert.Equal(t, before, after)
+}
