@@ -132,7 +132,7 @@ var apacheKinds = []kind{
 	{"escaped slash", func(_ *rule, target, theirs, _ string) bool {
 		return containsFold(pathOf(target), "%2f")
 	}},
-	dotSegment,
+	hiddenDots, dotSegment,
 	{"doubled slash", func(_ *rule, _, theirs, ours string) bool {
 		once := onceSlash.ReplaceAllString(theirs, "http://$1/")
 		return once != theirs && apacheSpelling(once) == apacheSpelling(ours)

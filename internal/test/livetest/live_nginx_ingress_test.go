@@ -63,6 +63,9 @@ var compatKinds = []compatKind{
 	{"above the root", func(_ *world, target, theirs, ours string) bool {
 		return aboveRoot.about(nil, target, theirs, ours)
 	}},
+	{"hidden dots", func(_ *world, target, theirs, ours string) bool {
+		return hiddenDots.about(nil, target, theirs, ours)
+	}},
 	{"dot-segment", func(_ *world, _, theirs, ours string) bool {
 		return ours == "400" && (strings.Contains(theirs, "/.") || strings.Contains(theirs, " ."))
 	}},

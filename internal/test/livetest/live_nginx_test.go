@@ -4,6 +4,7 @@ package livetest
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -70,6 +71,9 @@ var (
 	dotSegment = kind{"dot-segment", func(_ *rule, _, theirs, ours string) bool {
 		return ours == "400" && hasDotSegment(theirs)
 	}}
+	hiddenDots = kind{"hidden dots", func(_ *rule, target, _, ours string) bool {
+		return ours == "400" && hiddenParent.MatchString(unescapeDots(pathOf(target)))
+	}}
 	malformedEscape = kind{"malformed escape", func(_ *rule, target, _, ours string) bool {
 		return ours == "400" && malformed.MatchString(pathOf(target))
 	}}
@@ -84,7 +88,7 @@ var nginxKinds = []kind{
 	{"not rewritten", func(r *rule, target, theirs, ours string) bool {
 		return theirs == "http://"+r.name+target && (hasDotSegment(theirs) || strings.Contains(target, "//") || canonical(ours) == canonical(theirs))
 	}},
-	dotSegment,
+	hiddenDots, dotSegment,
 	{"line end", func(_ *rule, target, _, _ string) bool {
 		return containsFold(pathOf(target), "%0a")
 	}},
@@ -139,14 +143,14 @@ func pathOf(target string) string {
 
 func containsFold(s, lower string) bool { return strings.Contains(strings.ToLower(s), lower) }
 
-// hasDotSegment looks for a dot-segment in the path of a URL with a host. It may have a path parameter.
+// The patterns for a path whose dots are not escaped.
+var (
+	anyDotSegment = regexp.MustCompile(`(?i)(/|\\|%2f|%5c)\.\.?(/|\\|%2f|%5c|;|%3b|$)`)
+	hiddenParent  = regexp.MustCompile(`(?i)(\\|%2f|%5c)\.\.(/|$)|(/|\\|%2f|%5c)\.\.(\\|%2f|%5c|;|%3b)`)
+	unescapeDots  = strings.NewReplacer("%2e", ".", "%2E", ".").Replace
+)
+
+// hasDotSegment looks for a dot-segment, plain or hidden, in the path of a URL with a host.
 func hasDotSegment(u string) bool {
-	for segment := range strings.SplitSeq(pathOf(strings.TrimPrefix(u, "http://")), "/") {
-		segment, _, _ = strings.Cut(segment, ";")
-		switch strings.ReplaceAll(strings.ToLower(segment), "%2e", ".") {
-		case ".", "..":
-			return true
-		}
-	}
-	return false
+	return anyDotSegment.MatchString(unescapeDots(pathOf(strings.TrimPrefix(u, "http://"))))
 }

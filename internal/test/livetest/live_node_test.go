@@ -173,7 +173,8 @@ func TestLiveNodeDotSegments(t *testing.T) {
 		// What else browsers change is no dot-segment. Of a path with a segment
 		// such as ".a", node 20 finds none behind that.
 		u := rewrite.URL{Scheme: "http", Host: "h", Path: pathOf(target)}
-		if !dotted.MatchString(u.Path) && !strings.ContainsAny(target, "\\#\t\n\r") && (&rewrite.Input{DotSegments: rewrite.KeepDotSegments}).Clean(&u, nil) == nil {
+		isRefused := hiddenParent.MatchString(unescapeDots(u.Path)) // where node sees no dot-segment
+		if !isRefused && !dotted.MatchString(u.Path) && !strings.ContainsAny(target, "\\#\t\n\r") && (&rewrite.Input{DotSegments: rewrite.KeepDotSegments}).Clean(&u, nil) == nil {
 			paths = append(paths, u.Path)
 		}
 	}
