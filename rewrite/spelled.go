@@ -29,32 +29,58 @@ func (sub *substitution) maySpell() bool {
 }
 
 // spelled counts the segments that the literal text of the template writes for the matches in d.
-// Dots at the beginning of a literal count only where they also begin a segment of the result.
-func (sub *substitution) spelled(d *draft, matches []int) (n escape.DotCount) {
+func (sub *substitution) spelled(d *draft, matches []int) escape.DotCount {
 	stride := len(matches)
 	if sub.replacesAll() {
 		stride = sub.regex.Offsets()
 	}
-	beginsSegment, end := true, 0
+	var result spelling
+	end := 0
 	for match := matches; len(match) > 0; match = match[stride:] {
-		if sub.replacesAll() && match[0] > end {
-			beginsSegment = d.path[match[0]-1] == '/'
+		if sub.replacesAll() {
+			result.addText(d.path[end:match[0]])
 		}
 		for _, part := range sub.template.path {
-			text := part.Text
-			switch {
-			case part.Group > 0:
-				text = sub.valueOf(part.Group, d, match).text
-			case beginsSegment:
-				n = n.Plus(escape.CountDots(text).Hidden)
-			default:
-				n = n.Plus(escape.CountDots("x", text).Hidden) // the letter stands for the beginning of the segment
-			}
-			if text != "" {
-				beginsSegment = strings.HasSuffix(text, "/")
+			if part.Group > 0 {
+				result.addText(sub.valueOf(part.Group, d, match).text)
+			} else {
+				result.addLiteral(part.Text)
 			}
 		}
 		end = match[1]
 	}
-	return n
+	if sub.replacesAll() {
+		result.addText(d.path[end:])
+	}
+	return result.ifEnded
+}
+
+// A spelling counts the hidden segments of the literals in a path that is being put together. Dots at the edge of
+// a literal count only where the segment has its edge too: /a%2F..$1 spells one if $1 is "/b", but not if it is "b".
+type spelling struct {
+	ifEnded, ifContinued escape.DotCount // the count if the current segment ends here, and if it goes on
+	isInSegment          bool            // the path so far does not end with a slash
+}
+
+// addText adds text of the request, whose own segments do not count.
+func (s *spelling) addText(text string) {
+	if text == "" {
+		return
+	}
+	first, _ := escape.OctetAt(text, 0)
+	if first == '/' || first == '\\' || first == ';' {
+		s.ifContinued = s.ifEnded
+	}
+	s.ifEnded, s.isInSegment = s.ifContinued, !strings.HasSuffix(text, "/")
+}
+
+func (s *spelling) addLiteral(text string) {
+	const letter = "x" // stands for the rest of a segment
+	before := ""
+	if s.isInSegment {
+		before = letter
+	}
+	s.addText(text)
+	s.ifEnded = s.ifEnded.Plus(escape.CountDots(before, text).Hidden)
+	s.ifContinued = s.ifContinued.Plus(escape.CountDots(before, text, letter).Hidden)
 }

@@ -105,6 +105,9 @@ func TestRulesCreateNoHiddenDotSegment(t *testing.T) {
 		{actions(rewrite.SetPath("/a/..;/b")), map[string]string{"/x": "/a/..;/b"}},
 		{actions(rewrite.SetPath("/a/..%2Fb")), map[string]string{"/x": "/a/..%2Fb"}},
 		{actions(rewrite.RewritePath(`^/@(.*)$`, "/a%2F../$1")), map[string]string{"/@b": "/a%2F../b", "/@..%2F": "400"}},
+		{actions(rewrite.RewritePath(`^/([^-]*)-(.*)$`, "/a%2F..${1}/${2}")), map[string]string{
+			"/-b": "/a%2F../b", "/;v-b": "/a%2F..;v/b", "/x-b": "/a%2F..x/b", "/x-..%2Fb": "400",
+		}},
 		{actions(rewrite.AddPathPrefix("/..;v=1")), map[string]string{"/x": "/..;v=1/x", "/.;": "/..;v=1/.;"}},
 		{actions(rewrite.ReplacePathPrefix("/a", "/%2e;")), map[string]string{"/a": "/%2e;", "/a/x%20y": "/%2e;/x%20y"}},
 		{actions(rewrite.ReplacePathText("/a", "/..;")), map[string]string{"/ax": "/..;x", "/a..;": "/..;..;"}},
