@@ -13,8 +13,8 @@
 //
 // It is for reading, and not fit for production; for that, use rewritehttp.NewProxy or
 // package sitehttp. It omits TLS, protocol upgrades, upstream keep-alive, and timeouts for
-// upstreams and bodies, so a frozen upstream holds its connections. It passes on the
-// client's own X-Forwarded headers. A route with a setting that it cannot apply answers 501.
+// upstreams and bodies, so a frozen upstream holds its connections. It removes the
+// client's own X-Forwarded headers, and adds none. A route with a setting that it cannot apply answers 501.
 package main
 
 import (

@@ -30,8 +30,8 @@ var pool = sync.Pool{New: func() any { return new(buffers) }}
 // Afterwards, route on ctx.URI().PathOriginal(). ctx.Path() is decoded and then
 // normalized, so it turns /public/..%2Fadmin into /admin.
 //
-// Do not use it in a proxy that routes and forwards the decoded path, where /..%2Fadmin would leave a
-// prefix that the rules add. The manual has [a recipe for such a proxy].
+// Do not use it in a proxy that routes and forwards the decoded path, where /admin%2Fkeys would miss
+// a rule for /admin. The manual has [a recipe for such a proxy].
 //
 // It runs only the hook AfterLocation, so check the program with LintFor.
 //

@@ -51,18 +51,22 @@ type Proxied struct {
 	context.Context
 	Record    *Record            // the latest Record of the prepared request
 	Forwarded []*rewrite.Program // the programs whose Forward rules have run
-
-	// Out points to the field of that name in the httputil.ProxyRequest. Once the caller's Rewrite has
-	// returned, that is the request as the caller has made it, without what httputil adds afterwards.
-	Out **http.Request
+	Out       **http.Request     // the value for OutKey
 }
 
 type proxiedKey struct{}
 
+// OutKey is the key in a context for a pointer to the field Out of an httputil.ProxyRequest. Once the caller's
+// Rewrite has returned, that is the request as the caller has made it, without what httputil adds afterwards.
+type OutKey struct{}
+
 // Value implements context.Context.
 func (c *Proxied) Value(key any) any {
-	if key == (proxiedKey{}) {
+	switch key {
+	case proxiedKey{}:
 		return c
+	case OutKey{}:
+		return c.Out
 	}
 	return c.Context.Value(key)
 }

@@ -29,8 +29,9 @@ import (
 // Dots and "$" at the end of a prefix are ignored, unless its last segment has nothing else. So /admin.v1.
 // guards /admin.v1.Users/Delete, and /metrics$ is the same as /metrics.
 //
-// If next is a [Mount], each prefix is also guarded below that of the mount, and of the mounts directly inside
-// it. So in the example, "/admin" would do as well.
+// Write the prefixes as they arrive at the guard. In case you do not, each is also guarded below the prefix of a
+// [Mount] that is next, or that is directly inside that. But Guard cannot see a Mount behind rules or behind a
+// handler of another package, such as a router, and there "/admin" would guard nothing in the example.
 //
 // In WebDAV, a request for one path can reach others. So Guard checks every request with a Destination header,
 // and every request for a folder above a prefix unless its method is GET, HEAD, POST, PUT, PATCH or OPTIONS.
@@ -86,7 +87,9 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 //	Passed   /  /?page=2  /about  /static/  /static/a%2Fb
 //
 // In WebDAV, a request for one path can reach others. So a request with a Destination header is checked unless the
-// same listed path opens that URL too. A path with {$} is open only for GET, HEAD, POST, PUT, PATCH and OPTIONS.
+// same listed path opens that URL too. A folder that is open alone is so only for GET, HEAD, POST, PUT, PATCH and
+// OPTIONS. That means a path with {$}, and one such as /files if the list also has /files/{$} or a path below it.
+// Any other path is open for all methods, so do not list a folder of WebDAV only without its slash.
 //
 // Place it as described for [Guard], and never list the prefix of a [Mount] as open. Your own login pages get
 // routes beside the guard, for each host, and are not listed.

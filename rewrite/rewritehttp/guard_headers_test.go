@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -55,6 +56,13 @@ func TestGuardKnowsTheMountsInsideIt(t *testing.T) {
 	assertChecks(t, around(rewritehttp.Mount("/café;v=1", app)), "/admin", "/caf%C3%A9;v=1/admin /caf%c3%a9;v=1/admin", "/caf%C3%A9;v=1/menu")
 	assertChecks(t, around(rewritehttp.Mount("", mount)), "/admin", "/admin /app/admin", "/app/cart")
 	assertChecks(t, around(rewritehttp.Guard(mount, admitAll, "/other")), "/admin", "/app/admin", "/app/cart")
+	assertChecks(t, around(mount), "/admin", "/app/%2Fx/admin", "")
+
+	resolving := &rewrite.Input{MergeSlashes: true, DotSegments: rewrite.ResolveDotSegments}
+	nested := rewritehttp.Mount("/v1/x", rewritehttp.Public(mount))
+	for _, h := range []http.Handler{rewritehttp.Handler(nil, resolving, nested), rewritehttp.Middleware(nil, rewrite.AfterLocation, resolving, nested)} {
+		assertChecks(t, around(h), "/files/private", "/v1/x/app/files/private /./v1//x/./app/files/private", "/v1/x/app/files /v1 /v1/y/app/files/private")
+	}
 }
 
 // withMethod returns a guard whose requests have another method and the given values of Destination.
@@ -69,8 +77,8 @@ func withMethod(guard guardFunc, method string, destinations ...string) guardFun
 }
 
 func TestGuardChecksWhatActsOnAFolderAboveAPrefix(t *testing.T) {
-	const above = "/ /dav /dav/files /dav/files/ /DAV/Files// /dav;x/files;y /dav/files./. /dav/files%20 /dav%5Cfiles //x/dav /dav/%2566iles"
-	const beside = "/dav/files/pub /dav/files/my%20notes /dav/filesystem /dav/file /orders/7;v=1 /files"
+	const above = "/ /dav /dav/files /dav/files/ /DAV/Files// /dav;x/files;y /dav/files./. /dav/files%20 /dav%5Cfiles //x/dav /dav/%2566iles /dav;a%2Fb /;a%2Fb/dav/"
+	const beside = "/dav/files/pub /dav/files/my%20notes /dav/filesystem /dav/file /orders/7;v=1 /files /tags/100%25 /dav/files/pub/a%5Cb"
 	for _, method := range []string{"DELETE", "PROPFIND", "COPY", "LOCK", "get"} {
 		assertChecks(t, withMethod(rewritehttp.Guard, method), "/dav/files/private", above, beside)
 	}
@@ -87,8 +95,8 @@ func TestGuardChecksWhatActsOnAFolderAboveAPrefix(t *testing.T) {
 }
 
 func TestGuardExceptOpensAFolderAloneOnlyForMethodsThatStayThere(t *testing.T) {
-	const open = "/{$} /files/{$} /files/pub/ /session"
-	assertChecks(t, withMethod(rewritehttp.GuardExcept, "DELETE"), open, "/ /files/", "/files/pub/ /files/pub/a /session")
+	const open = "/{$} /files /files/{$} /files/pub/ /dav /dav/a /session"
+	assertChecks(t, withMethod(rewritehttp.GuardExcept, "DELETE"), open, "/ /files /files/ /dav", "/files/pub/ /files/pub/a /dav/a /session")
 	assertChecks(t, withMethod(rewritehttp.GuardExcept, "POST"), open, "", "/ /files/")
 }
 

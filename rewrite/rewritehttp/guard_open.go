@@ -17,6 +17,7 @@ type openPath struct {
 	text       string // as it was listed
 	escaped    string // without {$}
 	opensBelow bool
+	isFolder   bool // it ends with a slash, or the list has a path below it
 
 	// decoded is the URL.Path of a request in this spelling, if package url gives that no RawPath, and is
 	// otherwise empty. Comparing it saves the allocation of URL.EscapedPath.
@@ -34,6 +35,7 @@ func parseOpenPaths(texts []string) (openPaths, error) {
 		}
 		paths = append(paths, p)
 	}
+	paths.markFolders()
 	return paths, paths.checkNesting()
 }
 
@@ -56,6 +58,21 @@ func parseOpenPath(text string) (openPath, error) {
 		p.decoded = parsed.Path
 	}
 	return p, nil
+}
+
+// markFolders sets isFolder. A server of WebDAV deletes a folder whether or not its name has a final slash.
+func (paths openPaths) markFolders() {
+	folders := make(map[string]bool) // without a final slash
+	for _, p := range paths {
+		for i := range len(p.escaped) {
+			if p.escaped[i] == '/' {
+				folders[p.escaped[:i]] = true
+			}
+		}
+	}
+	for i, p := range paths {
+		paths[i].isFolder = folders[strings.TrimSuffix(p.escaped, "/")]
+	}
 }
 
 // checkNesting refuses a path that another one opens already. Their author has taken /app/ for one page.
@@ -84,8 +101,7 @@ func (paths openPaths) checkNesting() error {
 func (paths openPaths) exempts(r *http.Request) bool {
 	for _, p := range paths {
 		if p.opens(r.URL) {
-			isFolderAlone := !p.opensBelow && strings.HasSuffix(p.escaped, "/")
-			reachesGuarded := isFolderAlone && mayReachBelow(r)
+			reachesGuarded := p.isFolder && !p.opensBelow && mayReachBelow(r)
 			return !reachesGuarded && p.opensAll(r.Header[destination])
 		}
 	}

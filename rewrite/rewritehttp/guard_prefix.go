@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/rewrite"
 )
 
 // A guardedPrefix is ASCII in lower case.
@@ -66,7 +67,8 @@ type guardedPaths struct {
 	mounts   []string // their decoded prefixes without a final slash, the outermost first
 }
 
-// mountsOf returns the prefixes of h and the handlers directly inside it, as far as those are mounts or guards.
+// mountsOf returns the prefixes of the mounts in the chain of handlers that begins with h. That chain ends
+// at a handler that has rules, or that is not of this package.
 func mountsOf(h http.Handler) []string {
 	switch h := h.(type) {
 	case *mount:
@@ -74,8 +76,26 @@ func mountsOf(h http.Handler) []string {
 		return append([]string{decoded}, mountsOf(h.next)...)
 	case *guard:
 		return mountsOf(h.next)
+	case *public:
+		return mountsOf(h.next)
+	case *cleaner:
+		return mountsOf(h.next)
 	}
 	return nil
+}
+
+// A cleaner is a Handler or Middleware without rules, which therefore leads to no other page.
+type cleaner struct {
+	http.HandlerFunc
+	next http.Handler
+}
+
+// markIfCleaner returns serve, which runs p and then next, in a form that mountsOf recognizes if p is nil.
+func markIfCleaner(p *rewrite.Program, next http.Handler, serve http.HandlerFunc) http.Handler {
+	if p == nil {
+		return &cleaner{serve, next}
+	}
+	return serve
 }
 
 func (g guardedPaths) exempts(r *http.Request) bool {
@@ -96,14 +116,32 @@ func (g guardedPaths) exempts(r *http.Request) bool {
 	return true
 }
 
-// cutMount returns what a mount with the given prefix makes of a decoded path, which then begins with one slash.
+// cutMount returns what follows the prefix of a mount in a decoded path. It also finds /a/b in /a//b/c
+// and /./a/b/c, since a cleaner may stand before the mount.
 func cutMount(path, prefix string) (rest string, ok bool) {
-	rest, ok = strings.CutPrefix(path, prefix)
-	for strings.HasPrefix(rest, "//") {
-		rest = rest[1:]
+	for {
+		var wanted, found string
+		wanted, prefix = cutName(prefix)
+		if wanted == "" {
+			return cmp.Or(path, "/"), true
+		}
+		found, path = cutName(path)
+		if found != wanted {
+			return "", false
+		}
 	}
-	rest = cmp.Or(rest, "/")
-	return rest, ok && rest[0] == '/'
+}
+
+// cutName returns the first segment of path that is neither empty nor ".", if any, and what follows it.
+func cutName(path string) (name, rest string) {
+	for path != "" {
+		name, _, _ = strings.Cut(path[1:], "/")
+		path = path[1+len(name):]
+		if name != "" && name != "." {
+			return name, path
+		}
+	}
+	return "", ""
 }
 
 // mayBeReached reports whether a request for a decoded path may reach a guarded one. reachesBelow says that it
@@ -120,20 +158,25 @@ func (prefixes guardedPrefixes) mayBeReached(path string, reachesBelow bool) boo
 // mayLieBelow reports whether some server might read a decoded path as a folder above p, as it might /files,
 // /FILES/. and /files;x for /files/private.
 func (p guardedPrefix) mayLieBelow(path string) bool {
-	if strings.ContainsAny(path, `%\`) || strings.HasPrefix(path, "//") { // see mayBeDroppedOrDivided
+	if strings.HasPrefix(path, "//") { // which can be read as a host
 		return true
 	}
 	remaining := p.whole
 	for segment := range strings.SplitSeq(path, "/") {
 		name := plainName(segment)
-		if name == "" {
-			continue
+		if strings.ContainsAny(name, `%\`) { // see mayBeDroppedOrDivided
+			return true
 		}
-		var expected string
-		expected, remaining, _ = strings.Cut(strings.TrimPrefix(remaining, "/"), "/")
-		rest, isSame := cutFolded(name, plainName(expected))
-		if !isSame || rest != "" {
-			return false
+		if name != "" {
+			var expected string
+			expected, remaining, _ = strings.Cut(strings.TrimPrefix(remaining, "/"), "/")
+			rest, isSame := cutFolded(name, plainName(expected))
+			if !isSame || rest != "" {
+				return false
+			}
+		}
+		if strings.Contains(segment, ";") { // the further slashes may be escaped ones, within the parameter
+			return true
 		}
 	}
 	return true

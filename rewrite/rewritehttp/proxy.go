@@ -80,7 +80,7 @@ import (
 //     No Mount or Handler may stand between the two.
 //
 // X-Real-IP and X-Forwarded-Port, -Server, -Uri and -Method pass only from a balancer that TrustHTTPS believes.
-// Otherwise X-Real-IP, if the request has it, becomes the address in RemoteAddr, and the others are deleted.
+// Otherwise they are deleted, except that an X-Real-IP becomes the address in RemoteAddr, if there is one.
 // Any other spelling of these is always deleted, as is any X-Forwarded header that is spelled with "_" or ".".
 //
 // SCRIPT_NAME, X-Script-Name, X-Original-URL and X-Rewrite-URL are deleted in all their spellings, because

@@ -3,8 +3,6 @@ package rewritehttp
 // Keeping a client from changing, or from sharing, what belongs to a connection.
 
 import (
-	"bytes"
-	"encoding/base64"
 	"fmt"
 	"net/http"
 	"slices"
@@ -41,12 +39,13 @@ func checkConnection(header http.Header) error {
 // to the backend in a state that the next client must not find.
 func secureConnection(out *http.Request) {
 	withdrawH2C(out.Header)
-	logsIn := slices.ContainsFunc(out.Header["Authorization"], logsInConnection)
-	header, offerCloses := httpcopy.CloseAfterOffer(out.Header, out.ContentLength != 0 || logsIn)
-	if offerCloses {
-		out.Header["Connection"] = header["Connection"]
+	header, closes := httpcopy.CloseAfterOffer(out.Header, out.ContentLength != 0)
+	if !closes && httpcopy.LoginOf(header) == httpcopy.MayLogIn {
+		header, closes = httpcopy.WithClose(header), true
 	}
-	out.Close = out.Close || offerCloses || logsIn
+	if closes {
+		out.Header["Connection"], out.Close = header["Connection"], true
+	}
 }
 
 // withdrawH2C removes an offer to upgrade to HTTP/2. httputil has left at most one Upgrade header.
@@ -60,20 +59,4 @@ func withdrawH2C(header http.Header) {
 		delete(header, "Upgrade")
 		delete(header, "Connection")
 	}
-}
-
-// ntlmNegotiate begins NTLM's first message: the protocol's signature, and the type 1.
-const ntlmNegotiate = "NTLMSSP\x00\x01\x00\x00\x00"
-
-// logsInConnection reports whether a backend may serve all later requests on the connection as the user of
-// these credentials. NTLM's first message logs nobody in, and the second has to follow on the same connection.
-func logsInConnection(credentials string) bool {
-	scheme, token, _ := strings.Cut(credentials, " ")
-	if !strings.EqualFold(scheme, "NTLM") && !strings.EqualFold(scheme, "Negotiate") {
-		return false
-	}
-	// Negotiate can wrap the message in a few dozen bytes of its own. After an error, start has what precedes it.
-	token = strings.TrimSpace(token)
-	start, _ := base64.StdEncoding.DecodeString(token[:min(len(token), 128)])
-	return !bytes.Contains(start, []byte(ntlmNegotiate))
 }

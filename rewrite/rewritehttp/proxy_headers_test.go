@@ -3,10 +3,12 @@ package rewritehttp_test
 // What a client cannot make NewProxy say or forget.
 
 import (
+	"bufio"
 	"context"
 	"encoding/base64"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httptrace"
@@ -14,6 +16,8 @@ import (
 	"net/textproto"
 	"net/url"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -113,9 +117,10 @@ func TestAConnectionThatMayBeLoggedInOrConfusedIsClosed(t *testing.T) {
 		{credentials: "NTLM " + first},
 		{credentials: "Negotiate " + first},
 		{credentials: "Negotiate " + wrappedFirst},
-		{credentials: "NTLM " + third, closes: true},
-		{credentials: "negotiate  YIIB", closes: true},
-		{credentials: "Negotiate !", closes: true},
+		{credentials: "NTLM " + third, closes: true, connection: "close"},
+		{credentials: "NTLM\t" + third, closes: true, connection: "close"},
+		{credentials: "negotiate  YIIB", closes: true, connection: "close"},
+		{credentials: "Negotiate !", closes: true, connection: "close"},
 		{credentials: "Negotiate YIIB", upgrade: "websocket", closes: true, connection: "Upgrade, close"},
 		{upgrade: "websocket", connection: "Upgrade"},
 		{upgrade: "websocket", body: "a", closes: true, connection: "Upgrade, close"},
@@ -129,7 +134,7 @@ func TestAConnectionThatMayBeLoggedInOrConfusedIsClosed(t *testing.T) {
 			sent, _ := sentBy(proxy, proxy, requestWith(header, c.body))
 			assert.Equal(t, c.closes, sent.Close, c)
 			assert.Equal(t, c.connection, strings.Join(sent.Header["Connection"], "\n"), c)
-			assert.Equal(t, c.connection != "", sent.Header.Get("Upgrade") != "", c)
+			assert.Equal(t, strings.HasPrefix(c.connection, "Upgrade"), sent.Header.Get("Upgrade") != "", c)
 		}
 	}
 }
@@ -203,4 +208,74 @@ func TestTheCallersOwnHookGetsInterimResponses(t *testing.T) {
 	})))
 	assert.Equal(t, []int{103, 100}, before)
 	assert.Equal(t, before, after)
+}
+
+func TestTheHookOfAProxyBuiltByHandGetsInterimResponses(t *testing.T) {
+	var statuses []int
+	target := hintingBackend(t)
+	proxy := &httputil.ReverseProxy{Transport: rewritehttp.NewProxyTransport(), Rewrite: func(pr *httputil.ProxyRequest) {
+		pr.Out = pr.Out.WithContext(noting(pr.Out.Context(), &statuses))
+		rewritehttp.SetUpstream(pr, target)
+	}}
+	assert.Equal(t, "[100] 507 kept", uploadTo(t, proxy))
+	assert.Equal(t, []int{103, 100}, statuses)
+}
+
+// The race detector judges this test.
+func TestSeveralAttemptsAtOnceShareATrace(t *testing.T) {
+	const attempts = 8
+	var calls atomic.Int32
+	proxy := rewritehttp.NewProxy(hintingBackend(t))
+	transport := proxy.Transport
+	proxy.Transport = roundTripper(func(r *http.Request) (*http.Response, error) {
+		var all sync.WaitGroup
+		for range attempts {
+			all.Go(func() {
+				res, err := transport.RoundTrip(r)
+				if assert.NoError(t, err) {
+					res.Body.Close()
+				}
+			})
+		}
+		all.Wait()
+		return nil, context.Canceled
+	})
+	ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{Got1xxResponse: func(int, textproto.MIMEHeader) error {
+		calls.Add(1)
+		return nil
+	}})
+	proxy.ServeHTTP(httptest.NewRecorder(), read(t, "GET /").WithContext(ctx))
+	assert.EqualValues(t, attempts, calls.Load())
+}
+
+// Node.js answers like this backend, which sends 100 Continue and the head of its response at once.
+func TestAClientIsInvitedToUploadBeforeAnEarlyResponse(t *testing.T) {
+	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		conn, buffered, err := http.NewResponseController(w).Hijack()
+		if assert.NoError(t, err) {
+			defer conn.Close()
+			io.WriteString(conn, "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nConnection: close\r\n\r\n")
+			io.CopyN(conn, buffered, int64(len("file")))
+		}
+	}))
+	defer backend.Close()
+	front := httptest.NewServer(rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}))
+	defer front.Close()
+
+	for range 20 {
+		conn, err := net.Dial("tcp", front.Listener.Addr().String())
+		require.NoError(t, err)
+		defer conn.Close()
+		io.WriteString(conn, "PUT / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n")
+		answers := bufio.NewReader(conn)
+		res, err := http.ReadResponse(answers, nil)
+		require.NoError(t, err)
+		require.Equal(t, http.StatusContinue, res.StatusCode)
+
+		io.WriteString(conn, "file")
+		res, err = http.ReadResponse(answers, nil)
+		require.NoError(t, err)
+		body, _ := io.ReadAll(res.Body)
+		assert.Equal(t, "file", string(body))
+	}
 }

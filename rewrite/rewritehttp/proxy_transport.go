@@ -5,8 +5,6 @@ package rewritehttp
 import (
 	"net"
 	"net/http"
-	"net/http/httptrace"
-	"net/textproto"
 	"sync"
 	"time"
 
@@ -58,12 +56,12 @@ func NewProxyTransport() *ProxyTransport {
 // that a middleware has set, and [http.TimeoutHandler] would take its status for the final one. A client that
 // waits for 100 Continue still gets that, from the proxy's own server.
 //
-// With [NewProxy], the Got1xxResponse of your own [httptrace.ClientTrace] is still called, if the request has
-// that trace by the end of Rewrite. In any other case it cannot be told from that of httputil, and is dropped.
-// The requests of an [http.Client] are not affected.
+// The Got1xxResponse of your own [httptrace.ClientTrace] is still called if the request has that trace by the end
+// of the Rewrite of [NewProxy], or when you call [SetUpstream]. Any other hook in a request that a server has
+// received, or in the context of a proxy's request, cannot be told from that of httputil, and is dropped.
 //
-// To pass interim responses on, give the proxy the field Transport instead. Your middleware then has to
-// set its headers when the final response is written.
+// To pass interim responses on, give the proxy the field Transport instead. Then set the headers of your
+// middleware in ModifyResponse, and do not put the proxy inside a TimeoutHandler, which would turn an error into 200.
 type ProxyTransport struct{ *http.Transport }
 
 // Clone returns a deep copy of t, which withholds interim responses too.
@@ -71,33 +69,21 @@ func (t *ProxyTransport) Clone() *ProxyTransport { return &ProxyTransport{t.Tran
 
 // RoundTrip implements [http.RoundTripper].
 func (t *ProxyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	withholdInterim(r)
-	return t.Transport.RoundTrip(r)
+	isOfProxy := r.RequestURI != "" || httpcopy.ProxiedOf(r) != nil // a Client refuses a request that has RequestURI
+	if !isOfProxy {
+		return t.Transport.RoundTrip(r)
+	}
+	sent := withholdInterim(r)
+	send := t.Transport.RoundTrip
+	if len(r.Header["Expect"]) > 0 && r.Body != nil && r.Body != http.NoBody {
+		send = t.sendExpecting
+	}
+	res, err := send(sent)
+	if err == nil {
+		res.Request = r
+	}
+	return res, err
 }
-
-// withholdInterim takes httputil's hook out of the trace of r, if r is a proxy's request. httputil makes a trace for
-// each request, so that is changed in place, which saves three allocations.
-func withholdInterim(r *http.Request) {
-	trace, proxied := httptrace.ContextClientTrace(r.Context()), httpcopy.ProxiedOf(r)
-	isOfProxy := proxied != nil || r.RequestURI != "" // a Client refuses a request that has this field
-	if trace == nil || !isOfProxy {
-		return
-	}
-	var callersHook func(int, textproto.MIMEHeader) error
-	if proxied != nil {
-		if callers := httptrace.ContextClientTrace((*proxied.Out).Context()); callers != nil {
-			callersHook = callers.Got1xxResponse
-		}
-	}
-	traceEdits.Lock()
-	defer traceEdits.Unlock()
-	if trace.Got1xxResponse != nil {
-		trace.Got1xxResponse = callersHook
-	}
-}
-
-// traceEdits is for a caller's transport that makes several attempts at once, which share the trace.
-var traceEdits sync.Mutex
 
 // sharedTransport hides the transport of all proxies, so that nobody can change it for the others.
 type sharedTransport struct{}

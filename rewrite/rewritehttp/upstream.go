@@ -47,6 +47,7 @@ func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	restoreQuery(pr)
 	sendTo(pr, target)
 	secureConnection(pr.Out)
+	rememberTrace(pr)
 }
 
 // restoreQuery gives pr.Out the exact query of pr.In, under the conditions that SetUpstream names.

@@ -99,6 +99,7 @@ func behindBalancer(mux http.Handler, proxy *httputil.ReverseProxy) http.Handler
 			list := slices.Concat(pr.In.Header["X-Forwarded-For"], pr.Out.Header["X-Forwarded-For"])
 			pr.Out.Header.Set("X-Forwarded-For", strings.Join(list, ", "))
 			pr.Out.Header["X-Real-Ip"] = pr.In.Header["X-Real-Ip"]
+			pr.Out.Header["X-Forwarded-Port"] = pr.In.Header["X-Forwarded-Port"]
 		}
 	})
 	return trusting

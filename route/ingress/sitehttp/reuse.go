@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/readdress/readdress/internal/httpcopy"
 )
 
 const (
@@ -64,12 +66,7 @@ func (d destination) tlsConfig(protocols ...string) *tls.Config {
 
 // logsIn reports whether the request's credentials may authenticate the connection,
 // so that the backend would take later requests on it for the same user's.
-func (x *exchange) logsIn() bool {
-	return slices.ContainsFunc(x.header["Authorization"], func(credentials string) bool {
-		scheme, _, _ := strings.Cut(credentials, " ")
-		return strings.EqualFold(scheme, "NTLM") || strings.EqualFold(scheme, "Negotiate")
-	})
-}
+func (x *exchange) logsIn() bool { return httpcopy.LoginOf(x.header) != httpcopy.NoLogin }
 
 // idleTime returns how long a connection may wait for a request after a response. It
 // ends before the time that the backend announces, or the two could cross.

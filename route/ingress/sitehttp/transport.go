@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/readdress/readdress/internal/httpcopy"
 )
 
 var errHungUp = errors.New("sitehttp: the upstream closed the connection or stream without a response")
@@ -19,10 +21,7 @@ func (x *exchange) sendThroughTransport(ctx context.Context) (o outcome) {
 	t := x.newTrip(ctx)
 	tr := &tracer{trip: t, via: x.h.opts.Transport, uploads: x.upload != nil, mayRepeat: x.isSafe() && !x.repeated}
 	tr.written = make(chan error, 1)
-	// A Transport has no private connections. NTLM's opening message proves nothing
-	// yet, and needs its connection for the next one.
-	const ntlmOpening = " TlRMTVNTUAAB"
-	tr.closes = x.logsIn() && !strings.Contains(x.header.Get("Authorization"), ntlmOpening)
+	tr.closes = httpcopy.LoginOf(x.header) == httpcopy.MayLogIn // a Transport has no private connections
 	tr.addsBody = x.needsHTTP2(x.backend) && !x.isSafe()
 	o.res, o.err = t.result(x.roundTrip(t, tr, tr.hooks()))
 
