@@ -243,12 +243,14 @@ func (x *explorer) divideAtOnce(groups []pathGroup) []*regular.Cell {
 	for i := range groups {
 		exprs[i] = groups[i].expr
 	}
+	paths := x.pathDomain()
+	x.texts(paths) // it is cached for all hosts, and so does not count toward that tenth
 	var withheld regular.Budget
 	if x.reserve == 0 {
 		withheld = x.budget / 10 * 9
 	}
 	x.budget -= withheld
-	cells := x.divide(x.pathDomain(), exprs)
+	cells := x.divide(paths, exprs)
 	if !x.budget.Exhausted() {
 		x.budget += withheld
 	}
