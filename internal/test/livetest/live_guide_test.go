@@ -61,8 +61,8 @@ func TestLinkedProxyOfTheReadme(t *testing.T) {
 		assert.Equal(t, result, strings.TrimPrefix(proxy.answer("shop.example", target), "http://shop.example"), target)
 	}
 	assert.Equal(t, "http://shop.example/other", proxy.answer("shop.example", "/other"))
-	for _, path := range []string{"/..%2Fadmin", "/..;/admin"} { // the README names these under Limits
-		assert.Equal(t, "http://shop.example"+path, proxy.answer("shop.example", "/api"+path))
+	for _, path := range []string{"/../admin", "/..%2Fadmin", "/..;/admin"} { // the README names these at its top
+		assert.Equal(t, "400", proxy.answer("shop.example", "/api"+path), path)
 	}
 }
 
