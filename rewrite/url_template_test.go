@@ -294,10 +294,20 @@ func randomRewriteURL(r *rand.Rand) rewrite.Action {
 	}
 }
 
-// hasMoreParameterDots reports whether a has more segments that begin with "..;" than b.
-func hasMoreParameterDots(a, b meaning) bool {
-	count := func(m meaning) int { return strings.Count("/"+strings.Join(m.segments, "/"), "/..;") }
-	return count(a) > count(b)
+// hasMoreHiddenDots reports whether a has more hidden segments "." or more hidden segments ".." than b.
+func hasMoreHiddenDots(a, b meaning) bool {
+	count := func(m meaning, dots string) (n int) {
+		for _, segment := range m.segments {
+			for piece := range strings.FieldsFuncSeq(segment, func(c rune) bool { return c == '/' || c == '\\' }) {
+				name, _, _ := strings.Cut(piece, ";")
+				if name == dots && segment != dots {
+					n++
+				}
+			}
+		}
+		return n
+	}
+	return count(a, ".") > count(b, ".") || count(a, "..") > count(b, "..")
 }
 
 func TestRewriteURLAgainstReference(t *testing.T) {
@@ -312,7 +322,7 @@ func TestRewriteURLAgainstReference(t *testing.T) {
 				continue // Apply reduces new leading slashes
 			}
 			want, matched := referenceURL(a.Args()[0], a.Args()[1], in)
-			if err == rewrite.ErrDotSegment && matched && hasMoreParameterDots(want, meaningOf(in)) {
+			if err == rewrite.ErrDotSegment && matched && hasMoreHiddenDots(want, meaningOf(in)) {
 				continue // as /v{x} makes of /v..;
 			}
 			if matched {
