@@ -86,7 +86,7 @@ func (v *Inverse) prefersUnmapped(written reference, mapped *urlPieces) bool {
 	// both the unmapped request and what the upstream should get.
 	goal, goalIsClean := v.requestAfter(written.path, written.tail, s)
 	viaMapped, mappedIsClean := v.requestAfter(s.concat(mapped[piecePrefix], mapped[pieceRest]), mapped[pieceTail], s)
-	if !goalIsClean || !mappedIsClean || doubleSlash(goal.Path) { // rules reduce "//" to one slash on purpose
+	if !goalIsClean || doubleSlash(goal.Path) { // rules reduce "//" to one slash on purpose
 		return false
 	}
 	// Can v.program alone predict where a URL leads? Only if it turns this request, /docs/a, into the path that the
@@ -99,14 +99,15 @@ func (v *Inverse) prefersUnmapped(written reference, mapped *urlPieces) bool {
 		u, ok := v.program.applyAll(u, s)
 		return ok && arrives(u, goal)
 	}
-	if rulesAreKnown && arrivesByRules(viaMapped) { // the usual case: the mapped URL works
+	if mappedIsClean && rulesAreKnown && arrivesByRules(viaMapped) { // the usual case: the mapped URL works
 		return false
 	}
 	// The mapped URL fails, or the program cannot tell. In the gateway, the Site can judge both URLs. Elsewhere,
 	// only the program can say that the unmapped URL arrives. In both cases, the user's Router may object.
 	scheme := mapped[pieceScheme]
 	if v.follower.Site != nil {
-		ok = !v.arrivesBySite(viaMapped, goal, scheme) && v.arrivesBySite(goal, goal, scheme)
+		mappedArrives := mappedIsClean && v.arrivesBySite(viaMapped, goal, scheme)
+		ok = !mappedArrives && v.arrivesBySite(goal, goal, scheme)
 	} else {
 		ok = rulesAreKnown && arrivesByRules(goal)
 	}

@@ -115,6 +115,13 @@ func TestWhatIsNotCheckedForArrival(t *testing.T) {
 	}
 }
 
+func TestALocationIsNotMappedToHiddenDotsIfItsOwnPathArrives(t *testing.T) {
+	k := requestTo(t, program(rewrite.RewritePathTemplate("/.{x}/{y}", "/{y}/{x}")), "/.a/b")
+	if got, _ := k.inverse().Location("/b/.%2F"); got != "/b/.%2F" {
+		t.Errorf("the Location became %s", got)
+	}
+}
+
 func TestResultsOfOnePrefixRuleAreEqual(t *testing.T) {
 	first, second := requestTo(t, program(rewrite.TrimPathPrefix("/api")), "/api/a"), requestTo(t, program(rewrite.TrimPathPrefix("/api")), "/api/a")
 	if first.result != second.result {
@@ -153,6 +160,9 @@ func ExampleInverse_WithRouter() {
 func followsTo(p *rewrite.Program, k knownRewrite, location string, goal rewrite.URL) bool {
 	next, _ := rewrite.Parse(location)
 	next.Scheme = k.client.Scheme
+	if cleaned := next; new(rewrite.Input).Clean(&cleaned, nil) != nil {
+		return false
+	}
 	followed, err := applyHooks(p, next)
 	got, want := meaningOf(followed.upstream), meaningOf(goal)
 	byName := func(pairs []string) map[string][]string {
