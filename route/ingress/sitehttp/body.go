@@ -50,6 +50,9 @@ func (x *exchange) readBody() error {
 			return err
 		}
 	}
+	if len(x.header["Expect"]) > 0 {
+		u.progress = make(chan struct{}, 1)
+	}
 	// The error is ignored because HTTP/2 is always full duplex.
 	_ = http.NewResponseController(x.w).EnableFullDuplex()
 	u.trailers = slices.Collect(maps.Keys(x.r.Trailer))

@@ -103,11 +103,6 @@
 // slowly can be dropped too, as it can in nginx. The Request timeout includes the time spent waiting
 // for the client, and ends when a connection becomes a WebSocket.
 //
-// If a backend answers before it has read an upload, that answer can overtake the backend's
-// 100 Continue inside the Handler. A client that sent Expect: 100-continue may then never send its
-// body, so such a backend must not wait for the body after it has answered. The proxy of
-// rewritehttp.NewProxy is not affected.
-//
 // Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or they have none and
 // the request is gRPC. In that case a TLS backend that has no HTTP/2 is asked in HTTP/1.1. The
 // Handler holds all connections itself, so nothing is repeated without its knowledge. An HTTP/1.1

@@ -43,6 +43,7 @@ func (x *exchange) inform(status int, header http.Header) {
 	case status == http.StatusSwitchingProtocols: // HTTP/2 has none, and an HTTP/1 client would take it for final
 	case status == http.StatusContinue:
 		if x.upload != nil {
+			x.upload.invited.Store(true)
 			notify(x.upload.continued)
 		}
 	case !x.r.ProtoAtLeast(1, 1): // HTTP/1.0 has no such responses
@@ -92,6 +93,7 @@ func (x *exchange) relay(res *http.Response, received framing) error {
 	}
 	sent.announce(h)
 	if x.upload != nil {
+		x.upload.awaitFirstRead()
 		x.upload.commit()
 		x.client.allowPauses(x.route.timeouts.Read) // the client may now be waiting for the backend
 	}

@@ -98,6 +98,18 @@ func TestStreams(t *testing.T) {
 	})
 }
 
+func TestAnAnswerDoesNotOvertakeThe100Continue(t *testing.T) {
+	bothPaths(t, func(rig *testRig) {
+		_, client, upstream := rig.begin(post(length(3), "Expect: 100-continue"))
+		upstream.send(response(100) + response(200, length(3)))
+		rig.expect(client.readHead(), message{"status": "100"})
+		client.send("abc")
+		rig.arrives(upstream.in, "abc")
+		upstream.send("cba")
+		rig.expect(client.read(), message{"status": "200", "body": "cba"})
+	})
+}
+
 func TestHeavyEarlyResponses(t *testing.T) {
 	expecting := post(length(3), "Expect: 100-continue")
 	bothPaths(t, func(rig *testRig) {

@@ -21,9 +21,11 @@ type upload struct {
 	trailers  []string      // the announced names
 	reading   chan struct{} // a lock on src
 	continued chan struct{} // receives when the body may be requested from the client
+	progress  chan struct{} // receives when a pump has read from the client; nil unless that expects a 100
 
 	size     atomic.Int64 // the bytes read from src
 	complete atomic.Bool
+	invited  atomic.Bool // a backend has sent 100 Continue
 
 	mu      sync.Mutex
 	kept    spool // the last bytes read
@@ -86,6 +88,18 @@ func (u *upload) withdraw() bool {
 		u.current = nil
 	}
 	return whole
+}
+
+// awaitFirstRead holds back a response that has followed the backend's 100 Continue at once. The server sends the
+// client its 100 when the body is first read, but not once the response has begun, and then both sides would wait.
+func (u *upload) awaitFirstRead() {
+	if u.progress == nil || !u.invited.Load() || u.size.Load() > 0 {
+		return
+	}
+	select {
+	case <-u.progress:
+	case <-time.After(continueTimeout): // the client has its 100 by now, but may wait for the response
+	}
 }
 
 // commit frees what was kept only for another attempt, as the response may last long.
@@ -201,6 +215,7 @@ func (p *pump) read(buf []byte) (int, error) {
 		return n, err
 	}
 	n, err := u.src.Read(buf)
+	notify(u.progress)
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.record(buf[:n], err, u.current == p)
