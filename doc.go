@@ -68,7 +68,7 @@
 // unchanged and the proxy responds with 400 Bad Request.
 //
 // This package's first Example joins the five packages without net/http. [examples/compose] puts them
-// into a real proxy, and [examples/proxy] shows health checks and reloading.
+// into a real proxy, and [examples/proxy] shows failover, health checks and reloading.
 //
 // [limits]: https://github.com/readdress/readdress/blob/main/README.md#limits
 // [tutorial]: https://github.com/readdress/readdress/blob/main/docs/tutorial.md

@@ -31,7 +31,8 @@
 // moves a tenth of the keys. With more it moves up to twice the minimum.
 //
 // Give each route its own [Options].Salt, or the same users will be the first on every
-// canary. To retry a request on another backend, use [Picker.PickExcept].
+// canary. To retry a request on another backend, use [Picker.PickExcept], or let
+// package splithttp do that for net/http.
 //
 // # Changing weights
 //

@@ -16,7 +16,7 @@ import (
 func loadText(t *testing.T, text string) ([]route.Route[*service], error) {
 	name := filepath.Join(t.TempDir(), "routes.yaml")
 	require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
-	err := load(name, downBackends{})
+	err := load(name, downServers{})
 	var routes []route.Route[*service]
 	for _, s := range table.Load().All() {
 		routes = append(routes, route.Route[*service]{Pattern: s.Pattern, When: s.When})
@@ -40,9 +40,16 @@ func TestAFileWithASlipLeavesTheRoutesAsTheyAre(t *testing.T) {
 	before, err := loadText(t, "- {host: shop.example, path: /admin}")
 	require.NoError(t, err)
 	slips := map[string]string{
-		"- path: /admin\n  host:\n":   `line 2: "host" has no value`,
-		"- when: {methods: [GET, ~]}": `line 1: an item of "methods"`,
-		"---\n":                       "the file is empty",
+		"- path: /admin\n  host:\n":              `line 2: "host" has no value`,
+		"- when: {methods: [GET, ~]}":            `line 1: an item of "methods"`,
+		"---\n":                                  "the file is empty",
+		"- user: {}":                             "either a cookie or a header",
+		"- user: {cookie: a, header: b}":         "either a cookie or a header",
+		"- user: {header: 'X-User: ann'}":        "either a cookie or a header",
+		"- backends: [{weight: 1, servers: []}]": "backend 0: servers is empty",
+		"- backends: [{weight: 1, servers: ['web:1', 'web:1']}]":        "server 1 is listed twice",
+		"- backends: [{weight: 1, servers: ['web:1', 'http://web:2']}]": "server 1 is no address",
+		"- backends: [{weight: 1, servers: ['web:1 web:2']}]":           "server 0 is no address",
 	}
 	for _, text := range yamlfiles.Empty() {
 		slips[text] = "the file is empty"

@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// A world is the running proxy with routes.yaml, and its two backends.
+// A world is the running proxy with routes.yaml, and its three servers.
 type world struct {
 	*testing.T
 	url, file  string
@@ -50,7 +50,7 @@ func start(t *testing.T, flags ...string) *world {
 	w := &world{T: t, file: filepath.Join(t.TempDir(), "routes.yaml"), waiting: make(chan chan struct{})}
 	text, err := os.ReadFile("routes.yaml")
 	require.NoError(t, err)
-	w.routes = strings.NewReplacer("127.0.0.1:9001", w.backend("stable"), "127.0.0.1:9002", w.backend("canary")).Replace(string(text))
+	w.routes = strings.NewReplacer("127.0.0.1:9001", w.backend("stable"), "127.0.0.1:9003", w.backend("stable"), "127.0.0.1:9002", w.backend("canary")).Replace(string(text))
 	require.NoError(t, os.WriteFile(w.file, []byte(w.routes), 0o600))
 
 	cmd := command(t, w.file)
@@ -164,7 +164,7 @@ func TestAllThreeHooksRun(t *testing.T) {
 
 func TestAHeaderChoosesTheCanary(t *testing.T) {
 	_, body := start(t).get("/v1/cart", "always")
-	assert.Equal(t, "canary shop.example/cart for 127.0.0.1", body)
+	assert.Equal(t, "canary api.internal/cart for 127.0.0.1", body)
 }
 
 func TestLocationAndCookiesAreMappedBack(t *testing.T) {
@@ -240,7 +240,7 @@ func TestSlashesMayNotChangeTheRoute(t *testing.T) {
 		assert.Equal(t, want, res.StatusCode, target)
 	}
 	_, body := w.get("/api/fetch/http://a.example/", "always")
-	assert.Equal(t, "canary shop.example/fetch/http://a.example/ for 127.0.0.1", body)
+	assert.Equal(t, "canary api.internal/fetch/http://a.example/ for 127.0.0.1", body)
 }
 
 func TestARouteWithTwoSlashesHasToMatchOneToo(t *testing.T) {
@@ -268,7 +268,7 @@ func TestStrictRefusesAnEscapedSlash(t *testing.T) {
 func TestAReloadWithAWeightThatCountsOtherwiseIsRefused(t *testing.T) {
 	w := start(t)
 	w.reload(strings.Replace(w.routes, "weight: 90", "weight: 012", 1))
-	assert.Contains(t, w.logged(`line 9: "weight" is 012`), "octal number 10")
+	assert.Contains(t, w.logged(`line 10: "weight" is 012`), "octal number 10")
 	w.awaitShare(10)
 }
 
@@ -301,7 +301,7 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 	const count = 5
 	var asked atomic.Int32
 	everyoneAsked := make(chan struct{})
-	backends := []split.Backend{{Name: "", Weight: 1}} // it is down, so that the healthy ones are told apart
+	backends := []backend{{Backend: split.Backend{Weight: 1}}} // it is down, so that the healthy ones are told apart
 	for range count {
 		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			assert.True(t, r.Close, "a check must not occupy a connection")
@@ -314,7 +314,7 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 			}
 		}))
 		defer server.Close()
-		backends = append(backends, split.Backend{Name: server.Listener.Addr().String(), Weight: 1})
+		backends = append(backends, backend{Backend: split.Backend{Name: server.Listener.Addr().String(), Weight: 1}})
 	}
 	var routes []route.Route[*service]
 	for _, path := range []string{"/a", "/b"} {
@@ -326,11 +326,24 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 	require.NoError(t, err)
 	bePatient(t)
 
-	checkHealth(both, downBackends{})
+	checkHealth(both, downServers{})
 	assert.EqualValues(t, count, asked.Load())
 	for _, r := range routes {
-		assert.EqualValues(t, count, r.Value.picker.Load().Cycle())
+		assert.EqualValues(t, count, r.Value.picker.Cycle())
 	}
+}
+
+func TestTimeoutLimitsTheWaitForAResponse(t *testing.T) {
+	w := start(t, "-timeout", "100ms")
+	released := make(chan struct{})
+	go func() {
+		release := <-w.waiting
+		<-released
+		close(release)
+	}()
+	res, _ := w.get("/api/wait", "always")
+	close(released)
+	assert.Equal(t, http.StatusGatewayTimeout, res.StatusCode)
 }
 
 func TestSIGTERMLetsOpenRequestsFinish(t *testing.T) {

@@ -5,12 +5,14 @@
   rules:
   - action: {trimPathPrefix: /api}
   - {hook: Forward, action: {setHost: api.internal}}
+  user: {cookie: session}
   backends:
-  - {name: 127.0.0.1:9001, weight: 90}
-  - {name: 127.0.0.1:9002, weight: 10}
+  - {name: stable, weight: 90, servers: [127.0.0.1:9001, 127.0.0.1:9003]}
+  - {name: canary, weight: 10, servers: [127.0.0.1:9002]}
 - path: /api
   when: {headers: [{name: X-Canary, value: always}]}
   rules:
   - action: {trimPathPrefix: /api}
+  - {hook: Forward, action: {setHost: api.internal}}
   backends:
-  - {name: 127.0.0.1:9002, weight: 1}
+  - {name: canary, weight: 1, servers: [127.0.0.1:9002]}

@@ -25,7 +25,7 @@ import (
 func loadRoutes(t *testing.T, routes string) {
 	file := filepath.Join(t.TempDir(), "routes.yaml")
 	require.NoError(t, os.WriteFile(file, []byte(routes), 0o600))
-	require.NoError(t, load(file, downBackends{}))
+	require.NoError(t, load(file, downServers{}))
 	t.Cleanup(func() { table.Store(nil) })
 }
 
@@ -91,7 +91,7 @@ func TestEachChangeOfHealthIsLoggedOnce(t *testing.T) {
 	log.SetOutput(&logged)
 	t.Cleanup(func() { table.Store(nil) })
 
-	file, down := filepath.Join(t.TempDir(), "routes.yaml"), make(downBackends)
+	file, down := filepath.Join(t.TempDir(), "routes.yaml"), make(downServers)
 	for i, step := range []struct {
 		routes               string
 		status               int32
@@ -148,4 +148,55 @@ func TestAHealthCheckFollowsRedirectsOnlyWithinItsBackend(t *testing.T) {
 		assert.Equal(t, c.isHealthy, isHealthy(targetOf("localhost:"+targetOf(address).Port())), c)
 	}
 	assert.True(t, isSameOrigin(targetOf("web"), targetOf("web:80")))
+}
+
+// namedServers starts a server for each name, which answers with the name and keeps no connection.
+func namedServers(t *testing.T, names ...string) (servers []*httptest.Server, addresses []any) {
+	for _, name := range names {
+		server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, name) }))
+		server.Config.SetKeepAlivesEnabled(false)
+		server.Start()
+		t.Cleanup(server.Close)
+		servers, addresses = append(servers, server), append(addresses, server.Listener.Addr().String())
+	}
+	return servers, addresses
+}
+
+func TestLosingAServerMovesNoUser(t *testing.T) {
+	bePatient(t)
+	for user, prefix := range map[string]string{"{cookie: session}": "session=", "{header: cookie}": ""} {
+		servers, addresses := namedServers(t, "stable", "stable", "canary")
+		loadRoutes(t, fmt.Sprintf(`
+- user: `+user+`
+  backends:
+  - {name: stable, weight: 90, servers: [%s, %s]}
+  - {name: canary, weight: 10, servers: [%s]}`, addresses...))
+		versionsOfUsers := func() (versions []string) {
+			for i := range 100 {
+				w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/", strings.NewReader("order"))
+				r.Header.Set("Cookie", fmt.Sprint(prefix, i))
+				serve(w, r)
+				versions = append(versions, w.Body.String())
+			}
+			return versions
+		}
+		before := versionsOfUsers()
+		require.Subset(t, before, []string{"stable", "canary"})
+		servers[0].Close()
+		assert.Equal(t, before, versionsOfUsers(), "before the health check")
+		checkHealth(table.Load(), downServers{})
+		assert.Equal(t, before, versionsOfUsers(), "after it")
+	}
+}
+
+func TestAServerThatFailsItsCheckIsLeftOutOfItsBackend(t *testing.T) {
+	bePatient(t)
+	_, addresses := namedServers(t, "healthy")
+	sick := listen(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) })
+	loadRoutes(t, fmt.Sprintf("- backends: [{weight: 1, servers: [%s, %s]}]", sick, addresses[0]))
+	for range 4 {
+		w := httptest.NewRecorder()
+		serve(w, httptest.NewRequest("GET", "/", nil))
+		assert.Equal(t, "healthy", w.Body.String())
+	}
 }

@@ -66,9 +66,7 @@ func (w *Writer) FlushError() error {
 	return err
 }
 
-func (w *Writer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	return http.NewResponseController(w.w).Hijack()
-}
+func (w *Writer) Hijack() (net.Conn, *bufio.ReadWriter, error) { return Hijack(w.w) }
 
 func (w *Writer) CloseNotify() <-chan bool { return CloseNotify(w.w) }
 

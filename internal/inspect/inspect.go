@@ -4,7 +4,8 @@
 // The package that owns the state cannot import its callers, nor a package that names its types.
 // So it registers an inspector here, which is a value with methods and no fields. Callers use the
 // ordinary, typed functions of the package below this one that is named after the owner:
-// inrewrite, inredirect, inroute, iningress, insite or indialects. This package also has the data that they exchange.
+// inrewrite, inredirect, inroute, insplit, iningress, insite or indialects. This package also has the data that
+// they exchange.
 //
 // Before adding a function there, try to move the code into an internal package that both sides
 // import, as packages survey and httpcopy do.

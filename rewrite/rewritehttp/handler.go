@@ -37,9 +37,9 @@ import (
 // It may also be an [httputil.ReverseProxy] of your own. If that calls [SetUpstream], the backend's address and
 // base path are mapped back too. So is the client's host name with the backend's scheme and port, of
 // which nginx builds its redirects, unless that port is 80 or 443. Such a proxy needs [ModifyResponse] only
-// if it finds its backend in another way, runs Forward rules, adjusts the mapping, is chosen by a header in
-// routehttp.Route, or gets cookies with an upgrade, whose header it writes itself. The Handler then leaves the
-// backend's headers to that function.
+// if it takes uploads, finds its backend in another way, runs Forward rules, adjusts the mapping, is chosen by
+// a header in routehttp.Route, or gets cookies with an upgrade, whose header it writes itself. The Handler then
+// leaves the backend's headers to that function.
 //
 // A backend that adds the prefix itself, as after [SetForwarded], would get it twice. See [Public].
 // If next mirrors requests through a proxy, heed the warning on that at [Mount].

@@ -38,9 +38,15 @@ import (
 // middleware presets the type instead, the header has both values. nginx and Java can then take */*, and
 // browsers still run an upload whose preset type is text/html.
 //
-// [NewProxy] has this function already. A proxy that you build by hand needs it even inside a mount if
-// a backend sets a cookie as it upgrades a connection, since that header passes no writer. If such a proxy
-// calls ProxyRequest.SetURL, and its backend builds redirects from X-Forwarded-Host, as Flask does, give
+// Last, it keeps the server from discarding a part of an HTTP/1 upload whose backend answers early. If the status
+// is above 299, or the length is known and below 1 MB, it waits for up to 1 MB of the response. If that has ended,
+// it discards the rest of the upload for up to five seconds, and the backend gets an error if it reads on. Any other
+// response is streamed beside the upload, with "Connection: close". Set that header before the call to stream every one.
+//
+// [NewProxy] has this function already. A proxy that you build by hand needs it even inside a mount, for uploads
+// and for a cookie that a backend sets as it upgrades a connection, since that header passes no writer. It has to call
+// [SetUpstream], or its uploads are left to the server. If it calls
+// ProxyRequest.SetURL instead, and its backend builds redirects from X-Forwarded-Host, as Flask does, give
 // Inverse the public host as an alias, with the port that clients use.
 func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string) func(*http.Response) error {
 	if inverse == nil {
@@ -60,6 +66,7 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 		if res.StatusCode == http.StatusSwitchingProtocols && res.Request != nil {
 			mapForOuterMounts(res)
 		}
+		settleUpload(res)
 		return nil
 	}
 }

@@ -14,13 +14,11 @@ import (
 //	mux.Handle("/", rewritehttp.NewProxy(target))
 //
 // Below a prefix, some applications need a [Mount] around it, so first [choose a handler]. That page
-// also has recipes for canaries and retries, and for replacing [httputil.NewSingleHostReverseProxy].
+// also has a recipe for replacing [httputil.NewSingleHostReverseProxy].
 //
 // It copies target, and panics unless that is an http or https URL with a host and without user
-// information. It does not balance or check health, and has no retries beyond those of [http.Transport].
-//
-// A chunked upload can [lose bytes] if the backend answers before it has ended. With Go 1.26 there
-// may be no error, so build with Go 1.27, where the loss is never silent.
+// information. It has no retries beyond those of [http.Transport]. To share requests among several
+// servers, and to pass over those that are down, give their proxies to package splithttp.
 //
 // # Adjusting it
 //
@@ -57,6 +55,12 @@ import (
 // A request is refused if its Connection header names another of its headers that is not hop-by-hop, because
 // a middleware may have set that one. After a login by NTLM or Negotiate, the backend's connection is closed, so
 // that no other client gets it. Each request then has to log in again.
+//
+// # Uploads
+//
+// A backend may answer before it has read an upload, as [ModifyResponse] describes. If it reads nothing of an HTTP/1
+// client's upload for ten minutes, and sends nothing, the request ends with 504. The values of a request's trailers
+// are not forwarded, because one could bring back a header that a middleware has deleted.
 //
 // # Behind a parsed form
 //
@@ -101,7 +105,6 @@ import (
 // Only the last two are logged, to the proxy's ErrorLog and without the query.
 //
 // [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
-// [lose bytes]: https://github.com/readdress/readdress/blob/main/docs/uploads.md#incomplete-bodies
 // [other upgrades]: https://github.com/readdress/readdress/blob/main/docs/uploads.md#upgrades
 // [a check that reads the form]: https://github.com/readdress/readdress/blob/main/SECURITY.md#access
 func NewProxy(target *url.URL) *httputil.ReverseProxy {

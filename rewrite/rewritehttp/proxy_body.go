@@ -12,7 +12,6 @@ package rewritehttp
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"net/http/httputil"
@@ -20,33 +19,21 @@ import (
 	"sync/atomic"
 )
 
-// wrapBody wraps pr.Out.Body as the client's protocol requires. In HTTP/1, a substitute with Seek needs no wrapper.
+// wrapBody wraps pr.Out.Body as the client's protocol requires. The wrapper for HTTP/1 is in upload.go.
 func wrapBody(pr *httputil.ProxyRequest) {
-	body := pr.Out.Body
-	if body == nil || body == http.NoBody {
-		return
-	}
-	isClientBody := isSameBody(body, pr.In.Body)
-	buffered, isBuffered := body.(io.ReadSeeker) // the caller has buffered it, and its transport may need Seek
-	switch {
-	case pr.In.ProtoMajor >= 2:
-		pr.Out.Body = &http2Body{body: body, isClientBody: isClientBody, clientBody: pr.In.Body, requestCtx: pr.In.Context()}
-	case !isBuffered:
-		pr.Out.Body = &http1Body{body: body, isClientBody: isClientBody, length: pr.Out.ContentLength}
-	case isClientBody: // a buffered body can be rewound for another backend, so the transport never closes it
-		pr.Out.Body = seekingNopCloser{buffered}
+	if pr.In.ProtoMajor < 2 {
+		wrapUpload(pr)
+	} else if body := pr.Out.Body; hasBody(pr.Out) {
+		pr.Out.Body = &http2Body{body: body, isClientBody: isSameBody(body, pr.In.Body), clientBody: pr.In.Body, requestCtx: pr.In.Context()}
 	}
 }
+
+func hasBody(r *http.Request) bool { return r.Body != nil && r.Body != http.NoBody }
 
 // isSameBody reports whether a == b. For a type on which == would panic, it compares only the types.
 func isSameBody(a, b io.ReadCloser) bool {
 	return reflect.TypeOf(a) == reflect.TypeOf(b) && (!reflect.ValueOf(a).Comparable() || a == b)
 }
-
-// A seekingNopCloser is an io.NopCloser that keeps the method Seek.
-type seekingNopCloser struct{ io.ReadSeeker }
-
-func (seekingNopCloser) Close() error { return nil }
 
 // An http2Body keeps a gRPC stream from hanging when the backend ends first. The transport then waits for its
 // pending read, and if the client is silent, only closing the client's body ends that read. The wrapper of Go 1.26
@@ -96,40 +83,4 @@ func claimBody(r *http.Request) {
 	if body, ok := r.Body.(*http2Body); ok {
 		body.claim()
 	}
-}
-
-// An http1Body keeps the transport from cutting off a response. The transport reads once more after the last byte
-// of the request's body. If the response has begun by then, the proxy's http.Server has closed that body, and the
-// read fails. This type turns that failure into io.EOF. See https://go.dev/issue/40747.
-type http1Body struct {
-	body         io.ReadCloser
-	isClientBody bool
-	isClaimed    atomic.Bool // a read has begun, so no other backend can get all of it
-
-	length   int64 // as the request declares it, or -1
-	read     int64 // bytes so far
-	hasEnded bool  // the latest Read has returned io.EOF
-}
-
-// Read goes on reading after the end, because a caller may have buffered the body and rewound it.
-func (b *http1Body) Read(p []byte) (int, error) {
-	b.isClaimed.Store(true)
-	n, err := b.body.Read(p)
-	b.read += int64(n)
-	// The server returns EOF together with the last byte, but a middleware's reader may not pass that on.
-	isComplete := b.hasEnded || b.read == b.length
-	if isComplete && errors.Is(err, http.ErrBodyReadAfterClose) {
-		err = io.EOF
-	}
-	b.hasEnded = err == io.EOF
-	return n, err
-}
-
-// Close leaves the client's body open unless it is claimed. A substitute is closed at once, and decides
-// itself whether to close the client's body.
-func (b *http1Body) Close() error {
-	if b.isClientBody && !b.isClaimed.Load() {
-		return nil
-	}
-	return b.body.Close()
 }

@@ -1,15 +1,20 @@
 package rewritehttp_test
 
-// What the comment of NewProxyTransport says about uploads that are stuck, and about deadlines.
+// Uploads that are stuck, because of the backend or the client.
 
 import (
-	"bytes"
+	"bufio"
 	"context"
+	"fmt"
 	"io"
+	"log"
 	"net"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
 	"net/url"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -35,61 +40,6 @@ func frozenProxy(t *testing.T) http.Handler {
 	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: backend.Addr().String()})
 	proxy.Transport = transport
 	return proxy
-}
-
-// uploadAndLeave sends h an upload until it is stuck, and closes the connection. The channel is closed when h returns.
-func uploadAndLeave(t *testing.T, h http.Handler) <-chan struct{} {
-	done := make(chan struct{})
-	stopped, stop := context.WithCancel(context.Background())
-	address := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		defer close(done)
-		ctx, cancel := context.WithCancel(r.Context())
-		defer cancel()
-		context.AfterFunc(stopped, cancel)
-		h.ServeHTTP(w, r.WithContext(ctx))
-	}))
-	t.Cleanup(stop)
-
-	conn, err := net.Dial("tcp", address)
-	require.NoError(t, err)
-	defer conn.Close()
-	_, err = conn.Write([]byte("PUT / HTTP/1.1\r\nHost: shop.example\r\nContent-Length: 1000000000000\r\n\r\n"))
-	piece := bytes.Repeat([]byte("x"), 64<<10)
-	for err == nil {
-		conn.SetWriteDeadline(time.Now().Add(200 * time.Millisecond))
-		_, err = conn.Write(piece)
-	}
-	return done
-}
-
-func TestAnUploadToAFrozenBackendOutlivesItsClient(t *testing.T) {
-	select {
-	case <-uploadAndLeave(t, frozenProxy(t)):
-		t.Error("the request has ended, so the comment of NewProxyTransport is out of date")
-	case <-time.After(100 * time.Millisecond):
-	}
-}
-
-func TestADeadlineEndsAnUploadToAFrozenBackend(t *testing.T) {
-	proxy := frozenProxy(t)
-	var cause error
-	h, _ := withDeadline(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		proxy.ServeHTTP(w, r)
-		cause = r.Context().Err()
-	}))
-	<-uploadAndLeave(t, h)
-	assert.ErrorIs(t, cause, context.DeadlineExceeded)
-}
-
-// withDeadline gives each request of next a deadline, as the comment advises. The channel is closed when next returns.
-func withDeadline(next http.Handler) (http.Handler, <-chan struct{}) {
-	done := make(chan struct{})
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		defer close(done)
-		ctx, cancel := context.WithTimeout(r.Context(), 100*time.Millisecond)
-		defer cancel()
-		next.ServeHTTP(w, r.WithContext(ctx))
-	}), done
 }
 
 // sendAndStay sends h the beginning of a request, and keeps the connection open until the test ends.
@@ -149,26 +99,69 @@ func TestAReadDeadlineEndsTheUploadOfAStalledClient(t *testing.T) {
 	assert.NoError(t, <-done)
 }
 
-func TestADeadlineAlsoEndsStreamsAndWebSockets(t *testing.T) {
-	const upgrade = "Connection: Upgrade\r\nUpgrade: websocket\r\n"
-	for headers, response := range map[string]string{
-		"":      "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: 1\n\n",
-		upgrade: "HTTP/1.1 101 Switching Protocols\r\n" + upgrade + "\r\n",
+// The clock is simulated, and the backend takes each of five pieces after a pause.
+func TestAnUploadEndsIfItsBackendTakesNothingForTenMinutes(t *testing.T) {
+	const pieces, size = 5, 64 << 10
+	for name, c := range map[string]struct {
+		clientPause, backendPause time.Duration
+		answersAsItWaits          bool
+		want                      string
+	}{
+		"frozen backend":             {backendPause: time.Hour, want: "504 after 10m0s"},
+		"slow backend":               {backendPause: 9 * time.Minute, want: "200 after 45m0s"},
+		"slow client":                {clientPause: time.Hour, want: "200 after 5h0m0s"},
+		"backend that still answers": {backendPause: 20 * time.Minute, answersAsItWaits: true, want: "200 after 1h40m0s"},
 	} {
-		backend := backendOf(t, func(w http.ResponseWriter, _ *http.Request) {
-			conn, _, err := http.NewResponseController(w).Hijack()
-			if assert.NoError(t, err) {
-				defer conn.Close()
-				io.WriteString(conn, response)
-				io.Copy(io.Discard, conn) // so only the proxy can end it
-			}
+		synctest.Test(t, func(t *testing.T) {
+			proxy := proxyOverPipe(func(conn net.Conn, r *http.Request) {
+				const head = "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n"
+				if c.answersAsItWaits {
+					io.WriteString(conn, head)
+				}
+				for range pieces {
+					for range c.backendPause / time.Minute {
+						time.Sleep(time.Minute)
+						if c.answersAsItWaits {
+							io.WriteString(conn, ".")
+						}
+					}
+					io.CopyN(io.Discard, r.Body, size)
+				}
+				io.Copy(io.Discard, r.Body)
+				io.WriteString(conn, head)
+			})
+			body, client := io.Pipe()
+			go func() {
+				for range pieces {
+					time.Sleep(c.clientPause)
+					client.Write(make([]byte, size))
+				}
+				client.Close()
+			}()
+			w, start := httptest.NewRecorder(), time.Now()
+			proxy.ServeHTTP(w, httptest.NewRequest("PUT", "/", body))
+			assert.Equal(t, c.want, fmt.Sprint(w.Code, " after ", time.Since(start)), name)
+			time.Sleep(24 * time.Hour) // until the backend has ended
 		})
-		h, done := withDeadline(rewritehttp.NewProxy(backend))
-		sendAndStay(t, h, "GET / HTTP/1.1\r\nHost: shop.example\r\n"+headers+"\r\n")
-		select {
-		case <-done:
-		case <-time.After(time.Minute):
-			t.Fatalf("the request is still open after %q", response)
-		}
 	}
+}
+
+// proxyOverPipe returns a proxy whose connections have no buffers, and work with a simulated clock.
+func proxyOverPipe(backend func(net.Conn, *http.Request)) *httputil.ReverseProxy {
+	transport := rewritehttp.NewProxyTransport()
+	transport.DisableKeepAlives = true
+	transport.DialContext = func(context.Context, string, string) (net.Conn, error) {
+		near, far := net.Pipe()
+		go func() {
+			defer far.Close()
+			r, err := http.ReadRequest(bufio.NewReader(far))
+			if err == nil {
+				backend(far, r)
+			}
+		}()
+		return near, nil
+	}
+	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "web"})
+	proxy.Transport, proxy.ErrorLog = transport, log.New(io.Discard, "", 0)
+	return proxy
 }

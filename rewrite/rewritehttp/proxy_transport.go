@@ -3,7 +3,6 @@ package rewritehttp
 // The connections and buffers of NewProxy.
 
 import (
-	"net"
 	"net/http"
 	"sync"
 	"time"
@@ -23,25 +22,19 @@ import (
 //   - It speaks HTTP/2 over TLS, even if you set TLSClientConfig. For a plain gRPC backend, set Protocols.
 //   - It gives a backend one second to refuse an upload with "Expect: 100-continue" before the body is sent.
 //   - It withholds interim responses, as [ProxyTransport] describes.
+//   - It still reads the response of a backend that refuses an upload and closes its connection. A DialContext
+//     of your own has to call the old one to keep that.
 //
 // The proxies of [NewProxy] share one already. Make your own to change a setting, and then use it for
 // all your proxies and across reloads, because each has its own idle connections. A ServerName in
 // TLSClientConfig applies to every backend, though, so make one transport for each such name.
 //
-// ResponseHeaderTimeout begins only when the whole request has been sent. If a backend stops reading a large
-// upload, the proxy stops reading too, and may not notice that the client has left. To end such a request,
-// give its context a deadline before you call the proxy. Do that only on routes for uploads, because the
-// deadline also ends streams and WebSockets:
-//
-//	ctx, cancel := context.WithTimeout(r.Context(), 10*time.Minute)
-//	defer cancel()
-//	proxy.ServeHTTP(w, r.WithContext(ctx))
-//
-// If it is the client that stalls, that deadline is not enough. Also call SetReadDeadline of an
-// [http.ResponseController] on those routes.
+// ResponseHeaderTimeout begins only when the whole request has been sent. [NewProxy] has its own limit for a backend
+// that stops reading an upload. For a client that stops sending, set the ReadTimeout of your server, or call
+// SetReadDeadline of an [http.ResponseController]. A deadline of the request's context does not end that wait.
 func NewProxyTransport() *ProxyTransport {
 	return &ProxyTransport{&http.Transport{
-		DialContext:           (&net.Dialer{Timeout: 10 * time.Second}).DialContext,
+		DialContext:           dialBackend,
 		TLSHandshakeTimeout:   10 * time.Second,
 		DisableCompression:    true,
 		MaxIdleConnsPerHost:   1024,
@@ -75,14 +68,25 @@ func (t *ProxyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	sent := withholdInterim(r)
 	send := t.Transport.RoundTrip
-	if len(r.Header["Expect"]) > 0 && r.Body != nil && r.Body != http.NoBody {
+	if len(r.Header["Expect"]) > 0 && hasBody(r) {
 		send = t.sendExpecting
 	}
-	res, err := send(sent)
-	if err == nil {
-		res.Request = r
+	u, isUpload := r.Body.(*upload)
+	if isUpload { // a failed write closes the body, perhaps just before the response is returned
+		u.keepOpen(false)
 	}
-	return res, err
+	res, err := send(sent)
+	if err != nil {
+		if isUpload {
+			u.release()
+		}
+		return nil, err
+	}
+	if isUpload {
+		u.follow(res)
+	}
+	res.Request = r
+	return res, nil
 }
 
 // sharedTransport hides the transport of all proxies, so that nobody can change it for the others.

@@ -14,7 +14,7 @@ import (
 // forward returns the program for the request's backend and may be called
 // concurrently. If that is nil or has no Forward rules, the request is passed
 // on unchanged. A client's retry logic should wrap this RoundTripper and set URL.Host
-// for each attempt. For a proxy, copy the retrier in the Examples of NewProxy.
+// for each attempt. For a proxy, use package splithttp.
 //
 // [NewProxy] runs the Forward rules of a route by itself, and Transport then skips that program. Use
 // Transport for rules that belong to a backend, or in a proxy or client of your own. In a proxy, pass a

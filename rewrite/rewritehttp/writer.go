@@ -126,10 +126,9 @@ func (w *ResponseWriter) FlushError() error {
 	return http.NewResponseController(w.w).Flush()
 }
 
-// Hijack lets the caller take over the connection.
-func (w *ResponseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	return http.NewResponseController(w.w).Hijack()
-}
+// Hijack lets the caller take over the connection. What the client has sent already comes first from the
+// connection, and is not left in the buffer, which an httputil.ReverseProxy would ignore.
+func (w *ResponseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) { return httpedit.Hijack(w.w) }
 
 // CloseNotify is for frameworks such as gin, which take [http.CloseNotifier] for granted. If no
 // underlying writer has the method, the channel never receives. New code uses the request's context.

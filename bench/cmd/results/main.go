@@ -68,5 +68,6 @@ func run(ctx context.Context, out, from string, set settings) error {
 	}
 	var report bytes.Buffer
 	results.report(&report)
+	reportFailover(&report)
 	return os.WriteFile(filepath.Join(out, "RESULTS.md"), report.Bytes(), 0o644)
 }

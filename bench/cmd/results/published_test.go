@@ -24,6 +24,7 @@ func TestPublishedFigures(t *testing.T) {
 	}
 	var report bytes.Buffer
 	r.report(&report)
+	reportFailover(&report)
 	if report.String() != file("../../RESULTS.md") {
 		t.Error("RESULTS.md is out of date: go -C bench run ./cmd/results -from plots/raw.txt")
 	}

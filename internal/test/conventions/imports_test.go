@@ -301,6 +301,11 @@ var importRules = []importRule{
 		fix:    "dialects do no I/O and do not import each other: move shared code to route/ingress/internal",
 	},
 	{
+		pkg:    "split/splithttp",
+		module: []string{"internal/inspect/insplit", "split"},
+		fix:    "a pool serves any httputil.ReverseProxy: let the caller make the proxies",
+	},
+	{
 		pkg:    "split",
 		module: []string{"internal/..."},
 		deny:   effects,
@@ -351,7 +356,7 @@ func TestImportDirection(t *testing.T) {
 // The core packages are all that a user of the library has to read.
 func TestCoreImportsNothingOfIngressOrTests(t *testing.T) {
 	repo.Enter(t)
-	core := []string{"./rewrite/...", "./annotation", "./route", "./route/routehttp", "./split", "./visibility"}
+	core := []string{"./rewrite/...", "./annotation", "./route", "./route/routehttp", "./split/...", "./visibility"}
 	out, err := exec.Command("go", append([]string{"list", "-deps"}, core...)...).Output()
 	if err != nil {
 		t.Fatal(err)
@@ -366,7 +371,7 @@ func TestCoreImportsNothingOfIngressOrTests(t *testing.T) {
 func TestTheFivePackagesDoNotLinkYAML(t *testing.T) {
 	repo.Enter(t)
 	out, err := exec.Command("go", "list", "-deps", "./rewrite", "./rewrite/rewritehttp", "./rewrite/redirect/...",
-		"./annotation", "./route", "./route/routehttp", "./split", "./visibility").Output()
+		"./annotation", "./route", "./route/routehttp", "./split/...", "./visibility").Output()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -128,8 +128,8 @@ func TestManualHasACanary(t *testing.T) {
 	}
 	stable, canary := named("stable"), named("canary")
 	loggedIn, anonymous := http.NewServeMux(), http.NewServeMux()
-	addCanary(loggedIn, stable, canary, passingOn)
-	addCanary(anonymous, stable, canary, requireLogin)
+	addCanary(loggedIn, stable, stable, canary, passingOn)
+	addCanary(anonymous, stable, stable, canary, requireLogin)
 
 	answers := make(map[string]int)
 	for range 20 {

@@ -4,15 +4,22 @@ package manual_test
 
 import (
 	"fmt"
+	"log"
 	"maps"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/split"
+	"github.com/readdress/readdress/split/splithttp"
 )
 
 type pool struct {
@@ -185,5 +192,22 @@ func TestTheWeightZeroMakesNoStandby(t *testing.T) {
 		i, err := picker.Pick()
 		require.NoError(t, err)
 		assert.Equal(t, dead, i)
+	}
+}
+
+func addPool(mux *http.ServeMux, first, second *url.URL) {
+	picker, err := split.New([]split.Backend{{Name: "shop", Weight: 1}}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	servers := []*httputil.ReverseProxy{rewritehttp.NewProxy(first), rewritehttp.NewProxy(second)}
+	mux.Handle("/", splithttp.Handler(picker, nil, servers))
+}
+
+func TestManualPassesOverADeadServer(t *testing.T) {
+	mux := http.NewServeMux()
+	addPool(mux, &url.URL{Scheme: "http", Host: live.ReserveAddr(t)}, serving(t, http.NotFound))
+	for range 4 {
+		assert.Equal(t, http.StatusNotFound, get(mux, "/").Code)
 	}
 }

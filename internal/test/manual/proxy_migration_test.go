@@ -196,8 +196,9 @@ func TestUnixSocket(t *testing.T) {
 	defer backend.Close()
 
 	transport := rewritehttp.NewProxyTransport()
+	dial := transport.DialContext
 	transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", socket)
+		return dial(ctx, "unix", socket)
 	}
 	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "localhost"})
 	proxy.Transport = transport

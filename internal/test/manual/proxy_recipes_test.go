@@ -25,6 +25,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/split"
+	"github.com/readdress/readdress/split/splithttp"
 )
 
 // The recipe for a Unix socket is left out, because it needs another kind of backend. So is that for
@@ -45,10 +46,12 @@ func TestTrafficThroughTheStackedRecipes(t *testing.T) {
 			proxy.Transport = mounttest.WebDAV(proxy.Transport)
 
 			mux := http.NewServeMux()
-			proxies := addCanary(mux, target, target, passingOn)
-			proxies[0], proxies[1] = proxy, proxy
-			handler := withHostOf(target, mux)
-			return behindBalancer(rewritehttp.Handler(nil, nil, handler), proxy)
+			proxies := addCanary(mux, target, target, target, passingOn)
+			handler := behindBalancer(rewritehttp.Handler(nil, nil, withHostOf(target, mux)), proxy)
+			for _, p := range proxies {
+				*p = *proxy
+			}
+			return handler
 		}
 		t.Run(name, func(t *testing.T) { traffictest.Run(t, p) })
 	}
@@ -138,24 +141,18 @@ func addAlias(proxy *httputil.ReverseProxy) {
 	})
 }
 
-// addCanary returns the list of its proxies, in which the caller can replace them.
-func addCanary(mux *http.ServeMux, stable, canary *url.URL, requireLogin func(http.Handler) http.Handler) []http.Handler {
-	proxies := []http.Handler{rewritehttp.NewProxy(stable), rewritehttp.NewProxy(canary)}
+// addCanary returns its proxies, which the caller can overwrite.
+func addCanary(mux *http.ServeMux, first, second, third *url.URL, requireLogin func(http.Handler) http.Handler) []*httputil.ReverseProxy {
 	backends := []split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}
 	picker, err := split.New(backends, &split.Options{Salt: split.Hash("checkout")})
 	if err != nil {
 		log.Fatal(err)
 	}
-	pick := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		i, err := picker.PickHash(split.Hash(userOf(r)))
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusInternalServerError)
-			return
-		}
-		proxies[i].ServeHTTP(w, r)
-	})
-	mux.Handle("/app/", rewritehttp.GuardExcept(rewritehttp.Mount("/app", pick), requireLogin, "/app/static/"))
-	return proxies
+	stable := []*httputil.ReverseProxy{rewritehttp.NewProxy(first), rewritehttp.NewProxy(second)}
+	canary := []*httputil.ReverseProxy{rewritehttp.NewProxy(third)}
+	pool := splithttp.Handler(picker, userOf, stable, canary)
+	mux.Handle("/app/", rewritehttp.GuardExcept(rewritehttp.Mount("/app", pool), requireLogin, "/app/static/"))
+	return append(stable, canary...)
 }
 
 // userOf takes the value of the session's cookie for the user's ID.

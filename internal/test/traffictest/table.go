@@ -24,6 +24,7 @@ var table = []struct {
 	{"HEAD", head, nil},
 	{"large and chunked uploads", uploads, nil},
 	{"slow upload that is ignored", ignoredUpload, isHTTP1},
+	{"upload that is answered early", earlyAnswer, isHTTP1},
 	{"download that breaks off", brokenDownload, nil},
 	{"100-continue", expectContinue, nil},
 	{"X-Forwarded-For of a client", forwardedFor, nil},
@@ -114,6 +115,26 @@ func ignoredUpload(r *rig) {
 	res, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	r.must(err)
 	r.expect(res, http.StatusOK, "enough")
+}
+
+// The backend reports progress, so its answer begins while the client is still sending.
+func earlyAnswer(r *rig) {
+	const piece, pieces = 50_000, 12
+	r.serve(func(w http.ResponseWriter, req *http.Request) {
+		http.NewResponseController(w).EnableFullDuplex()
+		flush(w, "begun")
+		n, err := io.Copy(io.Discard, req.Body)
+		fmt.Fprint(w, n, err)
+	})
+	stream, client := io.Pipe()
+	defer client.Close()
+	res := r.send("POST", "/app/file", nil, io.MultiReader(bytes.NewReader(make([]byte, piece)), stream))
+	r.expectNext(res, "begun")
+	for range pieces - 1 {
+		client.Write(make([]byte, piece))
+	}
+	client.Close()
+	r.expect(res, http.StatusOK, fmt.Sprint(piece*pieces, nil))
 }
 
 // The response has no length, so the client relies on the proxy not to mark its end.

@@ -1,0 +1,30 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/readdress/readdress/internal/test/live"
+)
+
+func TestLiveOnlyRequestsInFlightFail(t *testing.T) {
+	t.Setenv("PATH", filepath.Dir(live.Find(t, "nginx", "nginx-light"))+":"+os.Getenv("PATH"))
+	var report strings.Builder
+	err := run(t.Context(), &report, "../../..", 1, 300*time.Millisecond)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Each client has one request in flight, and the proxy up to as many idle connections to the dead server.
+	var requests, failedGETs, failedPOSTs, movedUsers int
+	_, row, _ := strings.Cut(report.String(), "| examples/proxy |")
+	_, err = fmt.Sscanf(row, " %d | %d | %d | %d |", &requests, &failedGETs, &failedPOSTs, &movedUsers)
+	if err != nil || requests <= 2*clients || failedGETs > clients || failedPOSTs > 2*clients || movedUsers > 0 {
+		t.Errorf("too many requests have failed, or users have moved (%v):\n%s", err, &report)
+	}
+}

@@ -1,0 +1,223 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"log"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"strings"
+	"sync/atomic"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/split"
+)
+
+// Reading the file, and compiling its routes.
+
+// A service is one route of the file, and what is compiled from it.
+type service struct {
+	route.Pattern `yaml:",inline"`
+	When          route.Conditions
+	Rules         []rewrite.Rule
+	User          *user
+	Backends      []backend
+
+	program *rewrite.Program
+	picker  *split.Picker // the latest one; requests use that of the pool
+	pool    atomic.Pointer[pool]
+}
+
+func (s *service) rules() *rewrite.Program { return s.program }
+
+// A pool serves the requests of a route with the servers that were healthy when it was made.
+type pool struct{ http.Handler }
+
+// A backend is one version of a service. Without Servers, its Name is its only server.
+type backend struct {
+	split.Backend `yaml:",inline"`
+	Servers       []string // each is a host:port
+
+	proxies map[string]*httputil.ReverseProxy // for each server that is an address
+}
+
+func (b *backend) servers() []string {
+	if b.Servers == nil {
+		return []string{b.Name}
+	}
+	return b.Servers
+}
+
+// A user says where a request has the ID that keeps it on one backend.
+type user struct{ Cookie, Header string }
+
+// idOf returns "" if r has no ID, or if u is nil.
+func (u *user) idOf(r *http.Request) string {
+	if u == nil {
+		return ""
+	}
+	if u.Header != "" {
+		id, _ := rewritehttp.Of(r).Header(u.Header)
+		return id
+	}
+	cookie, err := r.Cookie(u.Cookie)
+	if err != nil {
+		return ""
+	}
+	return cookie.Value
+}
+
+func (u *user) check() error {
+	if u == nil {
+		return nil
+	}
+	isName := (&http.Cookie{Name: u.Cookie + u.Header}).Valid() == nil // headers allow the same characters
+	if !isName || u.Cookie != "" && u.Header != "" {
+		return errors.New("give user the name of either a cookie or a header, as in {cookie: session}")
+	}
+	return nil
+}
+
+// load replaces the table, unless the file has an error. Programs, tables and pickers are safe for
+// concurrent use, but cannot be changed, so it builds new ones and stores one pointer.
+func load(name string, down downServers) error {
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	services, err := decode(text)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	var routes []route.Route[*service]
+	for i := range services {
+		s := &services[i]
+		err := s.compile(func(warning any) { log.Printf("%s: %v: %v", name, s.Pattern, warning) })
+		if err != nil {
+			return fmt.Errorf("%s: %v: %w", name, s.Pattern, err)
+		}
+		routes = append(routes, route.Route[*service]{Pattern: s.Pattern, When: s.When, Value: s})
+	}
+	t, err := route.NewTable(routes, nil)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	for _, warning := range t.Lint() {
+		log.Printf("%s: %v", name, warning)
+	}
+	for _, duplicate := range t.Conflicts() {
+		log.Printf("%s: %v", name, duplicate)
+	}
+	inheritPickers(t, table.Load())
+	checkHealth(t, down)
+	table.Store(t)
+	return nil
+}
+
+func decode(text []byte) (services []service, err error) {
+	err = rewriteyaml.Unmarshal(text, &services)
+	return services, err
+}
+
+// inheritPickers gives each route the picker of the old one with the same pattern and conditions. If every
+// reload restarted its cycle, a small canary might never have its turn. The pickers still have the old
+// backends, so checkHealth has to continue them before the routes are used.
+func inheritPickers(routes, old *route.Table[*service]) {
+	type identity struct {
+		pattern route.Pattern
+		when    string
+	}
+	pickers := make(map[identity]*split.Picker)
+	for pattern, s := range old.All() {
+		pickers[identity{pattern, s.When.Key()}] = s.picker
+	}
+	for pattern, s := range routes.All() {
+		if picker, ok := pickers[identity{pattern, s.When.Key()}]; ok {
+			s.picker = picker
+		}
+	}
+}
+
+// compile fills in the program, the picker and the proxies of s.
+func (s *service) compile(warn func(any)) error {
+	program, ruleErr := rewrite.Compile(s.Rules, nil)
+	picker, weightErr := split.New(s.weights(), nil)
+	err := errors.Join(ruleErr, weightErr, s.User.check())
+	if err != nil {
+		return err
+	}
+	if len(s.Backends) > 0 && picker.Cycle() == 0 {
+		return errors.New("give a backend a weight of 1 or more")
+	}
+	for _, warning := range program.Lint() {
+		warn(warning)
+	}
+	s.program, s.picker = program, picker
+	for i := range s.Backends {
+		b := &s.Backends[i]
+		err := b.compile()
+		if err != nil {
+			return fmt.Errorf("backend %d: %w", i, err)
+		}
+		if len(b.proxies) == 0 && !b.Invalid {
+			warn(fmt.Sprintf("backend %d counts as down, because it has no servers and its name is no address: %s", i, writeAnAddress))
+		}
+	}
+	return nil
+}
+
+const writeAnAddress = "write a host and a port, such as 127.0.0.1:9001"
+
+func (s *service) weights() (weights []split.Backend) {
+	for _, b := range s.Backends {
+		weights = append(weights, b.Backend)
+	}
+	return weights
+}
+
+// compile makes the proxies of b. Its errors show no server, since one that is no address may hold a password.
+func (b *backend) compile() error {
+	if len(b.servers()) == 0 {
+		return errors.New("servers is empty: list a server, or give the backend the weight 0 and leave the key out")
+	}
+	b.proxies = make(map[string]*httputil.ReverseProxy)
+	for i, server := range b.servers() {
+		switch {
+		case b.proxies[server] != nil:
+			return fmt.Errorf("server %d is listed twice: delete it", i)
+		case isAddress(server):
+			b.proxies[server] = rewritehttp.NewProxy(targetOf(server))
+			b.proxies[server].Transport = transport
+		case b.Servers != nil:
+			return fmt.Errorf("server %d is no address: %s", i, writeAnAddress)
+		}
+	}
+	return nil
+}
+
+// targetOf returns the URL of a server, or nil if its name is no address. NewProxy would panic on that.
+func targetOf(name string) *url.URL {
+	if strings.HasPrefix(name, ":") {
+		name = "localhost" + name
+	}
+	target := &url.URL{Scheme: "http", Host: name}
+	if target.Hostname() == "" || strings.ContainsAny(name, "/@?# ") {
+		return nil
+	}
+	return target
+}
+
+// isAddress reports whether a name can get a health check, for which its port has to be a number.
+func isAddress(name string) bool {
+	target := targetOf(name)
+	if target == nil {
+		return false
+	}
+	_, err := url.Parse(target.String())
+	return err == nil
+}

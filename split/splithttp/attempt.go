@@ -1,0 +1,148 @@
+package splithttp
+
+// Sending a request to one server, and deciding after a failure whether it may go to another.
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptrace"
+	"net/http/httputil"
+	"net/url"
+	"sync/atomic"
+)
+
+const maxReceivers = 3
+
+// An attempt has all that one try needs, in one allocation.
+type attempt struct {
+	request
+	server *server
+	proxy  httputil.ReverseProxy // a copy of the server's, whose functions belong to this attempt
+	trace  httptrace.ClientTrace
+	in     http.Request // a copy of the original, with the trace
+
+	// If a server crashes on a reused connection, net/http may dial again, so both of these can hold.
+	wasConnected atomic.Bool
+	isDialing    atomic.Bool // the transport has asked for a connection, and has not got one
+
+	hasResponse bool
+}
+
+func (r request) send(w http.ResponseWriter, t turn) {
+	defer t.end()
+	a := &attempt{request: r, server: t.server, proxy: *t.server.proxy}
+	a.proxy.ModifyResponse, a.proxy.ErrorHandler = a.receive, a.fail
+	a.trace.GetConn, a.trace.GotConn = a.getConn, a.gotConn
+	a.in = *r.original.WithContext(httptrace.WithClientTrace(r.original.Context(), &a.trace))
+	if r.body != nil {
+		a.in.Body = r.body
+	}
+	a.proxy.ServeHTTP(w, &a.in)
+}
+
+func (a *attempt) getConn(string) { a.isDialing.Store(true) }
+
+func (a *attempt) gotConn(httptrace.GotConnInfo) {
+	a.isDialing.Store(false)
+	a.wasConnected.Store(true)
+	a.server.noteReachable()
+}
+
+// receive is the ModifyResponse of the attempt.
+func (a *attempt) receive(res *http.Response) error {
+	a.hasResponse = true
+	if a.body != nil {
+		a.body.isAnswered.Store(true)
+	}
+	if modify := a.server.proxy.ModifyResponse; modify != nil {
+		return modify(res)
+	}
+	return nil
+}
+
+// fail is the ErrorHandler of the attempt. The next one has to run inside it, because in Go 1.27 the proxy closes
+// the body when it returns. That attempt starts from the original request, since out is already rewritten.
+func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) {
+	// The context also ends if the client has left or the proxy has refused the request, which is not the server's fault.
+	if a.hasResponse || out.Context().Err() != nil {
+		a.answer(w, out, failure)
+		return
+	}
+	isUnreachable := a.isDialing.Load()
+	isNews := !isUnreachable || a.server.noteUnreachable()
+	wasReceived := !isUnreachable || a.wasConnected.Load()
+	if wasReceived {
+		a.receivers++
+	}
+	var next turn
+	if a.mayRepeat(out, wasReceived) {
+		if a.tried == nil {
+			a.tried = make(map[*server]bool)
+		}
+		a.tried[a.server] = true
+		next = a.nextTurn()
+	}
+	if next.server == nil {
+		a.answer(w, out, failure)
+		return
+	}
+	if isNews {
+		a.logf("splithttp: trying another server, because %s has failed: %v", out.URL.Host, withoutURL(failure))
+	}
+	a.send(w, next)
+}
+
+// mayRepeat reports whether the request cannot have been executed, or may be executed twice.
+func (a *attempt) mayRepeat(out *http.Request, wasReceived bool) bool {
+	if !wasReceived {
+		return a.body == nil || !a.body.isTouched.Load()
+	}
+	onlyReads := func(r *http.Request) bool { // the proxy may have changed the method, or added a body
+		return r.ContentLength == 0 && (r.Method == http.MethodGet || r.Method == http.MethodHead)
+	}
+	return onlyReads(a.original) && onlyReads(out) && a.receivers < maxReceivers
+}
+
+// answer leaves the failure to the server's proxy, or does what an httputil.ReverseProxy does by default.
+func (a *attempt) answer(w http.ResponseWriter, out *http.Request, failure error) {
+	if handle := a.server.proxy.ErrorHandler; handle != nil {
+		handle(w, out, failure)
+		return
+	}
+	a.logf("http: proxy error: %v", withoutURL(failure))
+	w.WriteHeader(http.StatusBadGateway)
+}
+
+func (a *attempt) logf(format string, args ...any) {
+	cmp.Or(a.proxy.ErrorLog, log.Default()).Printf(format, args...)
+}
+
+// withoutURL keeps the query out of the log, where a transport that uses an http.Client would put it.
+func withoutURL(failure error) error {
+	if withURL, ok := errors.AsType[*url.Error](failure); ok {
+		return withURL.Err
+	}
+	return failure
+}
+
+// A keptBody stays open as long as another server can get it, although a transport closes it after a failed dial.
+type keptBody struct {
+	body       io.ReadCloser
+	isTouched  atomic.Bool
+	isAnswered atomic.Bool
+}
+
+func (b *keptBody) Read(p []byte) (int, error) {
+	b.isTouched.Store(true)
+	return b.body.Read(p)
+}
+
+func (b *keptBody) Close() error {
+	if !b.isTouched.Load() && !b.isAnswered.Load() {
+		return nil
+	}
+	return b.body.Close()
+}

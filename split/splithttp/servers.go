@@ -1,0 +1,128 @@
+package splithttp
+
+// Taking turns among the servers of a version, and pausing those that cannot be reached.
+
+import (
+	"math/rand/v2"
+	"net/http/httputil"
+	"sync/atomic"
+	"time"
+)
+
+const pauseLength = time.Second
+
+// A version is the servers behind one backend of the picker.
+type version struct {
+	servers []server
+	turns   atomic.Uint64
+	// The turns of servers that are passed over have their own counter. Giving them to the next in line
+	// would double that one's load.
+	spareTurns atomic.Uint64
+}
+
+func (v *version) setServers(proxies []*httputil.ReverseProxy) {
+	v.servers = make([]server, len(proxies))
+	for i, proxy := range proxies {
+		v.servers[i].proxy = proxy
+	}
+	v.turns.Store(uint64(rand.Uint32())) // so that the first server is not favored if handlers are often replaced
+	v.spareTurns.Store(uint64(rand.Uint32()))
+}
+
+// candidates says which servers may be chosen.
+type candidates bool
+
+const (
+	ready         candidates = false // those that are not paused, or whose pause is over
+	readyOrPaused candidates = true
+)
+
+// A turn is a server's right to one attempt.
+type turn struct {
+	server *server
+	probe  *pause // if this is the one request that tries a server after its pause
+}
+
+// take returns the turn of a server that has not been tried, or the zero turn.
+func (v *version) take(c candidates, tried map[*server]bool) turn {
+	if len(v.servers) == 0 {
+		return turn{}
+	}
+	next := &v.servers[v.turns.Add(1)%uint64(len(v.servers))]
+	if next.isAmong(c, tried) {
+		if t := next.take(c); t.server != nil {
+			return t
+		}
+	}
+	var others []*server
+	for i := range v.servers {
+		if s := &v.servers[i]; s.isAmong(c, tried) {
+			others = append(others, s)
+		}
+	}
+	first := v.spareTurns.Add(1)
+	for i := range uint64(len(others)) {
+		if t := others[(first+i)%uint64(len(others))].take(c); t.server != nil {
+			return t
+		}
+	}
+	return turn{}
+}
+
+func (v *version) has(c candidates, tried map[*server]bool) bool {
+	for i := range v.servers {
+		if v.servers[i].isAmong(c, tried) {
+			return true
+		}
+	}
+	return false
+}
+
+type server struct {
+	proxy *httputil.ReverseProxy
+	pause atomic.Pointer[pause] // nil while it is reachable
+}
+
+// A pause lasts from a failed connection to the next attempt's result.
+type pause struct {
+	end      time.Time
+	isProbed atomic.Bool // a request is trying the server, which can take as long as a dial
+}
+
+func (s *server) isAmong(c candidates, tried map[*server]bool) bool {
+	if tried[s] {
+		return false
+	}
+	p := s.pause.Load()
+	return p == nil || c == readyOrPaused || !p.isProbed.Load() && !time.Now().Before(p.end)
+}
+
+// take returns the zero turn if, since isAmong, another request has paused s or has begun to probe it.
+func (s *server) take(c candidates) turn {
+	p := s.pause.Load()
+	switch {
+	case p == nil || c == readyOrPaused:
+		return turn{server: s}
+	case !time.Now().Before(p.end) && p.isProbed.CompareAndSwap(false, true):
+		return turn{s, p}
+	}
+	return turn{}
+}
+
+// end lets another request probe the server, in case this one has ended before it had a result.
+func (t turn) end() {
+	if t.probe != nil {
+		t.probe.isProbed.Store(false)
+	}
+}
+
+// noteUnreachable begins a new pause, and reports whether s was reachable until now.
+func (s *server) noteUnreachable() (isNews bool) {
+	return s.pause.Swap(&pause{end: time.Now().Add(pauseLength)}) == nil
+}
+
+func (s *server) noteReachable() {
+	if s.pause.Load() != nil { // writing each time would slow down all requests that share the server
+		s.pause.Store(nil)
+	}
+}

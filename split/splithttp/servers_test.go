@@ -1,0 +1,244 @@
+package splithttp_test
+
+// Turns and pauses, with servers in memory and a simulated clock.
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptrace"
+	"net/http/httputil"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/split"
+	"github.com/readdress/readdress/split/splithttp"
+)
+
+// A fakeServer is a transport that reports its connections as that of net/http does, and answers with its name.
+type fakeServer struct {
+	name            string
+	isDown, crashes bool
+	dialTime        time.Duration
+	dials, requests atomic.Int32
+}
+
+func (s *fakeServer) RoundTrip(r *http.Request) (*http.Response, error) {
+	if trace := httptrace.ContextClientTrace(r.Context()); trace.GetConn != nil {
+		trace.GetConn(s.name)
+		s.dials.Add(1)
+		time.Sleep(s.dialTime)
+		if s.isDown {
+			return nil, errors.New("connection refused")
+		}
+		trace.GotConn(httptrace.GotConnInfo{})
+	}
+	s.requests.Add(1)
+	if s.crashes {
+		return nil, io.ErrUnexpectedEOF
+	}
+	body := io.NopCloser(strings.NewReader(s.name))
+	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{}, Body: body, ContentLength: int64(len(s.name)), Request: r}, nil
+}
+
+func proxiesOf(fakes ...*fakeServer) (proxies servers) {
+	for _, s := range fakes {
+		proxy := proxyTo(s.name, "")
+		proxy.Transport = s
+		proxies = append(proxies, proxy)
+	}
+	return proxies
+}
+
+func oneVersion(t testing.TB, proxies servers) http.Handler {
+	return splithttp.Handler(pickerOf(t, split.Backend{Weight: 1}), nil, proxies)
+}
+
+func count(h http.Handler, requests int) map[string]int {
+	got := map[string]int{}
+	for range requests {
+		got[outcome(h, request("POST", "/", "order"))]++
+	}
+	return got
+}
+
+func TestTheOtherServersShareTheTurnsOfADeadOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b, c := &fakeServer{name: "a"}, &fakeServer{name: "b"}, &fakeServer{name: "c"}
+		h := oneVersion(t, proxiesOf(a, b, c))
+		assert.Equal(t, map[string]int{"a": 20, "b": 20, "c": 20}, count(h, 60))
+		b.isDown = true
+		count(h, 3)
+		assert.Equal(t, map[string]int{"a": 30, "c": 30}, count(h, 60))
+	})
+}
+
+func TestTheFirstServerIsRandom(t *testing.T) {
+	proxies, first := proxiesOf(&fakeServer{name: "a"}, &fakeServer{name: "b"}), map[string]bool{}
+	for range 64 {
+		first[outcome(oneVersion(t, proxies), request("GET", "/", ""))] = true
+	}
+	assert.Len(t, first, 2)
+}
+
+func TestOneRequestTriesAServerAfterItsPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var logged strings.Builder
+		dead := &fakeServer{name: "dead", isDown: true}
+		proxies := proxiesOf(dead, &fakeServer{name: "up"})
+		proxies[0].ErrorLog = log.New(&logged, "", 0)
+		h := oneVersion(t, proxies)
+		count(h, 10)
+		time.Sleep(time.Second - 1)
+		count(h, 10)
+		assert.EqualValues(t, 1, dead.dials.Load())
+
+		dead.dialTime = 10 * time.Second
+		var all sync.WaitGroup
+		for range 90 { // for nine seconds, during which one dial hangs
+			time.Sleep(100 * time.Millisecond)
+			all.Go(func() { assert.Equal(t, map[string]int{"up": 1}, count(h, 1)) })
+		}
+		all.Wait()
+		assert.EqualValues(t, 2, dead.dials.Load())
+		assert.Equal(t, "splithttp: trying another server, because dead has failed: connection refused\n", logged.String())
+
+		dead.isDown, dead.dialTime = false, 0
+		time.Sleep(time.Second)
+		assert.Equal(t, map[string]int{"dead": 5, "up": 5}, count(h, 10))
+	})
+}
+
+func TestARefusedRequestDoesNotUseUpTheTryAfterAPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		first := &fakeServer{name: "first", isDown: true}
+		proxies := proxiesOf(first, &fakeServer{name: "second"})
+		h := inOrder(t, proxies...)
+		count(h, 1)
+		first.isDown = false
+		time.Sleep(time.Second)
+		proxies[0].Transport = nil
+		assert.Equal(t, "400", outcome(h, request("GET", "/a/../b", "")))
+		proxies[0].Transport = first
+		assert.Equal(t, map[string]int{"first": 1}, count(h, 1))
+	})
+}
+
+func TestAPausedServerIsTheLastResort(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stable, canary := &fakeServer{name: "stable", isDown: true}, &fakeServer{name: "canary"}
+		h := inOrder(t, proxiesOf(stable, canary)...)
+		count(h, 1)
+		stable.isDown = false
+		assert.Equal(t, map[string]int{"canary": 3}, count(h, 3))
+		canary.isDown = true
+		assert.Equal(t, map[string]int{"stable": 3}, count(h, 3))
+	})
+}
+
+// Servers go down, crash and return at random. The reference is what a user could work out from their states.
+func TestPromisesHoldForAnyFailures(t *testing.T) {
+	random := testseed.Rand(t, 1, 2)
+	synctest.Test(t, func(t *testing.T) {
+		for range 200 {
+			var backends []split.Backend
+			var fakes [][]*fakeServer
+			var versions []servers
+			for v := range 1 + random.IntN(4) {
+				backends = append(backends, split.Backend{Name: fmt.Sprint(v), Weight: uint32(1 + random.IntN(9))})
+				fakes = append(fakes, nil)
+				for range random.IntN(4) {
+					fakes[v] = append(fakes[v], &fakeServer{name: fmt.Sprint(v)})
+				}
+				versions = append(versions, proxiesOf(fakes[v]...))
+			}
+			picker, all := pickerOf(t, backends...), slices.Concat(fakes...)
+			h := splithttp.Handler(picker, func(r *http.Request) string { return r.URL.RawQuery }, versions...)
+			for range 20 {
+				hasCrashes := random.IntN(3) == 0
+				for _, s := range all {
+					s.isDown, s.crashes = random.IntN(2) == 0, hasCrashes && random.IntN(2) == 0
+				}
+				arePausesOver := random.IntN(2) == 0
+				if arePausesOver {
+					time.Sleep(time.Second)
+				}
+				user, method := fmt.Sprint("user", random.IntN(50)), []string{"GET", "POST"}[random.IntN(2)]
+				got := outcome(h, request(method, "/?"+user, ""))
+
+				receivers := 0
+				for _, s := range all {
+					require.LessOrEqual(t, s.dials.Swap(0), int32(1), "a server is tried once")
+					receivers += int(s.requests.Swap(0))
+				}
+				require.LessOrEqual(t, receivers, map[string]int{"GET": 3, "POST": 1}[method])
+				if hasCrashes {
+					continue
+				}
+				isUp := func(s *fakeServer) bool { return !s.isDown }
+				require.Equal(t, slices.ContainsFunc(all, isUp), got != "502", "any server that is up answers")
+				want, err := picker.PickExcept(split.Hash(user), func(v int) bool { return !slices.ContainsFunc(fakes[v], isUp) })
+				if err == nil && arePausesOver {
+					require.Equal(t, backends[want].Name, got, "the version changes only if it has no server")
+				}
+			}
+		}
+	})
+}
+
+// A discardingWriter allocates nothing.
+type discardingWriter http.Header
+
+func (w discardingWriter) Header() http.Header       { return http.Header(w) }
+func (discardingWriter) Write(p []byte) (int, error) { return len(p), nil }
+func (discardingWriter) WriteHeader(int)             {}
+
+// bareAndPooled returns two functions that serve the same request, with a proxy alone and with a pool around it.
+func bareAndPooled(t testing.TB, proxy *httputil.ReverseProxy, method, body string) (bare, pooled func()) {
+	r, w, reader := request(method, "/cart", body), discardingWriter{}, strings.NewReader(body)
+	r.Body = io.NopCloser(reader)
+	serve := func(h http.Handler) func() {
+		return func() {
+			reader.Reset(body)
+			clear(w)
+			h.ServeHTTP(w, r)
+		}
+	}
+	picker := pickerOf(t, split.Backend{Name: "stable", Weight: 90}, split.Backend{Name: "canary", Weight: 10})
+	return serve(proxy), serve(splithttp.Handler(picker, func(*http.Request) string { return "ann" }, servers{proxy, proxy}, servers{proxy}))
+}
+
+func TestAllocationsBesideABareProxy(t *testing.T) {
+	for body, want := range map[string]float64{"": 6, "order": 7} {
+		bare, pooled := bareAndPooled(t, proxiesOf(&fakeServer{name: "web"})[0], "POST", body)
+		assert.Equal(t, want, testing.AllocsPerRun(200, pooled)-testing.AllocsPerRun(200, bare), body)
+	}
+}
+
+func BenchmarkHandler(b *testing.B) {
+	for path, proxy := range map[string]*httputil.ReverseProxy{
+		"memory":   proxiesOf(&fakeServer{name: "web"})[0],
+		"loopback": proxyTo(listen(b, func(http.ResponseWriter, *http.Request) {}), ""),
+	} {
+		bare, pooled := bareAndPooled(b, proxy, "GET", "")
+		for by, serve := range map[string]func(){"bare": bare, "pool": pooled} {
+			b.Run("path="+path+"/by="+by, func(b *testing.B) {
+				b.ReportAllocs()
+				for b.Loop() {
+					serve()
+				}
+			})
+		}
+	}
+}
