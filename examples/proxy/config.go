@@ -36,7 +36,11 @@ type service struct {
 func (s *service) rules() *rewrite.Program { return s.program }
 
 // A pool serves the requests of a route with the servers that were healthy when it was made.
-type pool struct{ http.Handler }
+type pool struct {
+	http.Handler
+	weights  []split.Backend
+	versions [][]*httputil.ReverseProxy
+}
 
 // A backend is one version of a service. Without Servers, its Name is its only server.
 type backend struct {

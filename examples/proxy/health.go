@@ -25,7 +25,7 @@ const (
 	healthRedirects = 10
 )
 
-// checkHealth gives each route a new pool. It asks each server once, and all of them at once, so that frozen
+// checkHealth gives a route a new pool if the health of its servers has changed. It asks each server once, and all of them at once, so that frozen
 // ones cost only one timeout.
 func checkHealth(routes *route.Table[*service], down downServers) {
 	var asking sync.WaitGroup
@@ -62,8 +62,12 @@ func (s *service) replacePool(down downServers) {
 		}
 	}
 	weights := split.Renormalize(s.weights(), func(i int) bool { return isUp[i] })
+	old := s.pool.Load()
+	if old != nil && slices.Equal(weights, old.weights) && slices.EqualFunc(versions, old.versions, slices.Equal) {
+		return // it remembers which servers it has paused
+	}
 	s.picker, _ = s.picker.With(weights) // compile has checked the weights
-	s.pool.Store(&pool{splithttp.Handler(s.picker, s.User.idOf, versions...)})
+	s.pool.Store(&pool{splithttp.Handler(s.picker, s.User.idOf, versions...), weights, versions})
 }
 
 // downServers says for the name of each server whether it has failed its last check.

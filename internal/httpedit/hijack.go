@@ -17,8 +17,8 @@ func Hijack(w http.ResponseWriter) (net.Conn, *bufio.ReadWriter, error) {
 	}
 	waiting, _ := buffered.Peek(buffered.Reader.Buffered()) // which cannot fail
 	conn = &replayingConn{conn, bytes.NewReader(bytes.Clone(waiting))}
-	buffered.Reader.Reset(conn)
-	return conn, buffered, nil
+	// The server's reader is left alone, because a goroutine may still be reading the request's body from it.
+	return conn, bufio.NewReadWriter(bufio.NewReader(conn), buffered.Writer), nil
 }
 
 // A replayingConn returns some bytes before those of its connection.

@@ -70,7 +70,7 @@
 // The strings of a rewritten request are on the heap, not in a Scratch, because net/http may read a request for
 // as long as its response is open (see [http.RoundTripper]).
 //
-// Only NewProxy and the transports open connections or log. Only they, SetUpstream and ModifyResponse start timers.
+// Only NewProxy and the transports open connections or log. Only they and a proxy's uploads start timers.
 //
 // All functions are safe for concurrent use on different requests. [URL],
 // [With] and [Of] are also safe on the same request.

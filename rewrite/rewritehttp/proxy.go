@@ -58,8 +58,8 @@ import (
 //
 // # Uploads
 //
-// A backend may answer before it has read an upload, as [ModifyResponse] describes. If it reads nothing of an HTTP/1
-// client's upload for ten minutes, and sends nothing, the request ends with 504. The values of a request's trailers
+// A backend may answer before it has read an upload, as [ModifyResponse] describes. If it stops reading, the
+// transport ends the request after ten minutes. The values of a request's trailers
 // are not forwarded, because one could bring back a header that a middleware has deleted.
 //
 // # Behind a parsed form

@@ -82,8 +82,6 @@ func statusOfError(r *http.Request, err error) int {
 		return http.StatusBadRequest
 	case isTooLarge:
 		return http.StatusRequestEntityTooLarge
-	case context.Cause(r.Context()) == errStalled:
-		return http.StatusGatewayTimeout
 	case ended == context.Canceled:
 		return statusClientLeft
 	case ended == context.DeadlineExceeded, isOfNetwork && failure.Timeout():

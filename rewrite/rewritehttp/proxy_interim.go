@@ -1,16 +1,13 @@
 package rewritehttp
 
-// Withholding a backend's interim responses, without losing a caller's hook or a client's upload.
+// Withholding a backend's interim responses, without losing a caller's hook.
 
 import (
 	"context"
-	"io"
 	"net/http"
 	"net/http/httptrace"
 	"net/http/httputil"
 	"sync"
-	"sync/atomic"
-	"time"
 
 	"github.com/readdress/readdress/internal/httpcopy"
 )
@@ -51,42 +48,4 @@ func rememberTrace(pr *httputil.ProxyRequest) {
 	if httptrace.ContextClientTrace(ctx) != nil {
 		*pr.Out = *pr.Out.WithContext(context.WithValue(ctx, httpcopy.OutKey{}, &pr.Out))
 	}
-}
-
-// sendExpecting sends a request whose client waits for 100 Continue. The proxy's server sends that when the body is
-// first read, unless the response has begun. A backend can send its 100 and the head of its response at once, so that
-// head is held back until the first read has ended. Otherwise the client and the backend would wait for each other.
-func (t *ProxyTransport) sendExpecting(r *http.Request) (*http.Response, error) {
-	var isInvited atomic.Bool
-	sent := r.WithContext(httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{Got100Continue: func() { isInvited.Store(true) }}))
-	touched := make(chan struct{})
-	sent.Body = &watchedBody{r.Body, sync.OnceFunc(func() { close(touched) })}
-	res, err := t.Transport.RoundTrip(sent)
-	if err == nil && isInvited.Load() {
-		select {
-		case <-touched:
-		case <-r.Context().Done():
-		case <-time.After(maxWaitForBody):
-		}
-	}
-	return res, err
-}
-
-// maxWaitForBody is for a client that has got its 100 Continue, but sends nothing until it sees the response.
-const maxWaitForBody = time.Second
-
-// A watchedBody calls touch after each Read, and when it is closed.
-type watchedBody struct {
-	body  io.ReadCloser
-	touch func()
-}
-
-func (b *watchedBody) Read(p []byte) (int, error) {
-	defer b.touch()
-	return b.body.Read(p)
-}
-
-func (b *watchedBody) Close() error {
-	b.touch()
-	return b.body.Close()
 }

@@ -22,6 +22,7 @@ import (
 //   - It speaks HTTP/2 over TLS, even if you set TLSClientConfig. For a plain gRPC backend, set Protocols.
 //   - It gives a backend one second to refuse an upload with "Expect: 100-continue" before the body is sent.
 //   - It withholds interim responses, as [ProxyTransport] describes.
+//   - It ends an HTTP/1 client's upload with a timeout if the backend neither reads nor sends anything for ten minutes.
 //   - It still reads the response of a backend that refuses an upload and closes its connection. A DialContext
 //     of your own has to call the old one to keep that.
 //
@@ -29,9 +30,9 @@ import (
 // all your proxies and across reloads, because each has its own idle connections. A ServerName in
 // TLSClientConfig applies to every backend, though, so make one transport for each such name.
 //
-// ResponseHeaderTimeout begins only when the whole request has been sent. [NewProxy] has its own limit for a backend
-// that stops reading an upload. For a client that stops sending, set the ReadTimeout of your server, or call
-// SetReadDeadline of an [http.ResponseController]. A deadline of the request's context does not end that wait.
+// ResponseHeaderTimeout begins only when the whole request has been sent. For a client that stops sending, set
+// the ReadTimeout of your server, or call SetReadDeadline of an [http.ResponseController]. A deadline of the
+// request's context does not end that wait.
 func NewProxyTransport() *ProxyTransport {
 	return &ProxyTransport{&http.Transport{
 		DialContext:           dialBackend,
@@ -66,27 +67,37 @@ func (t *ProxyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if !isOfProxy {
 		return t.Transport.RoundTrip(r)
 	}
-	sent := withholdInterim(r)
-	send := t.Transport.RoundTrip
-	if len(r.Header["Expect"]) > 0 && hasBody(r) {
-		send = t.sendExpecting
+	send := t.send
+	if mayStall(r) {
+		send = t.sendWatched
 	}
-	u, isUpload := r.Body.(*upload)
-	if isUpload { // a failed write closes the body, perhaps just before the response is returned
-		u.keepOpen(false)
+	u := uploadOf(r)
+	isUpload := u != nil && u.isSentBy(r)
+	if isUpload {
+		u.beginAttempt()
 	}
-	res, err := send(sent)
+	res, err := send(withholdInterim(r))
 	if err != nil {
 		if isUpload {
 			u.release()
 		}
 		return nil, err
 	}
+	if _, isDirect := r.Body.(*upload); isUpload && isDirect && len(r.Header["Expect"]) == 0 {
+		u.claim() // the response can overtake the first read
+	}
 	if isUpload {
 		u.follow(res)
 	}
 	res.Request = r
 	return res, nil
+}
+
+func (t *ProxyTransport) send(r *http.Request) (*http.Response, error) {
+	if len(r.Header["Expect"]) > 0 && hasBody(r) {
+		return t.sendExpecting(r)
+	}
+	return t.Transport.RoundTrip(r)
 }
 
 // sharedTransport hides the transport of all proxies, so that nobody can change it for the others.

@@ -4,7 +4,7 @@ package rewritehttp
 //
 // Three parties can read such a body: the transport, a second backend to which the caller falls back, and the
 // proxy's own server, which discards what is left when the response begins. If two of them each get a part of a
-// chunked body, the one that reads its end takes that part for the whole. An upload sees to it that only one can.
+// chunked body, the one that reads its end takes that part for the whole. An upload keeps them apart.
 
 import (
 	"context"
@@ -12,7 +12,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httputil"
-	"reflect"
 	"sync"
 	"time"
 )
@@ -23,44 +22,54 @@ var errUploadStopped = errors.New("rewritehttp: the backend has ended its respon
 type upload struct {
 	body       io.ReadCloser // clientBody, or a substitute; see proxy_body.go
 	clientBody io.ReadCloser
+	length     int64  // as the request declares it, or -1
+	address    string // of the backend
 	requestCtx context.Context
-	length     int64 // as the request declares it, or -1
-	stall      stallTimer
+	began      time.Time
+	isLast     bool // the client has asked to close its connection
 
-	mu         sync.Mutex
-	readEnded  sync.Cond // of mu
-	isReading  bool      // the transport is in a read, and a middleware's reader allows no second one beside it
-	received   int64     // the bytes that the transport has got
-	isClaimed  bool      // a read has begun, so no other backend can get all of it
-	isFinished bool      // the transport has got all of it
-	isAnswered bool      // its response has begun
-	isStopped  bool      // the transport gets no more
-	staysOpen  bool      // a response is awaited or is being passed on, and the rest may have to be discarded
-	isCloseDue bool      // the transport has called Close in that time
+	mu      sync.Mutex
+	changed sync.Cond // of mu; is signalled when a read has ended, and by Close
+	attempt
+	isClaimed bool // a read has begun, so no other backend can get all of it
+	isReading bool // the transport is in a read, and a middleware's reader allows no second one beside it
+}
+
+// An attempt is the state of an upload in one round trip. A caller's transport may make several.
+type attempt struct {
+	received   int64 // the bytes that the transport has got
+	isFinished bool  // it has got all of them
+	isStopped  bool  // it gets no more
+	isClosed   bool  // it has called Close
+
+	staysOpen bool         // a response is awaited or is being passed on, so Close is put off
+	answer    *earlyAnswer // the body of a response that has begun before the upload's end
 }
 
 type uploadKey struct{}
 
 // wrapUpload puts an upload into pr.Out. It goes into the context too, because the caller may wrap the body again.
 func wrapUpload(pr *httputil.ProxyRequest) {
-	body := pr.Out.Body
-	if !hasBody(pr.Out) {
+	out := pr.Out
+	if !hasBody(out) {
 		return
 	}
-	if buffered, isBuffered := body.(io.ReadSeeker); isBuffered { // by the caller, whose transport may need Seek
-		if isSameBody(body, pr.In.Body) { // it can be rewound for another backend, so the transport never closes it
-			pr.Out.Body = seekingNopCloser{buffered}
+	if buffered, isBuffered := out.Body.(io.ReadSeeker); isBuffered { // by the caller, whose transport may need Seek
+		if isSameBody(out.Body, pr.In.Body) { // it can be rewound for another backend, so the transport never closes it
+			out.Body = seekingNopCloser{buffered}
 		}
 		return
 	}
-	u := &upload{body: body, clientBody: pr.In.Body, requestCtx: pr.In.Context(), length: pr.Out.ContentLength}
-	u.readEnded.L = &u.mu
-	ctx := u.stall.attach(pr.Out.Context(), u.length)
-	*pr.Out = *pr.Out.WithContext(context.WithValue(ctx, uploadKey{}, u))
-	pr.Out.Body = u
+	u := &upload{
+		body: out.Body, clientBody: pr.In.Body, length: out.ContentLength,
+		address: out.URL.Host, requestCtx: pr.In.Context(), began: time.Now(), isLast: pr.In.Close,
+	}
+	u.changed.L = &u.mu
+	*out = *out.WithContext(context.WithValue(out.Context(), uploadKey{}, u))
+	out.Body = u
 }
 
-// uploadOf returns the upload of a request that has been sent, or nil. r may be nil.
+// uploadOf returns the upload of a request that is being sent, or nil. r may be nil.
 func uploadOf(r *http.Request) *upload {
 	if r == nil || r.Body == nil {
 		return nil
@@ -79,15 +88,14 @@ func (u *upload) Read(p []byte) (int, error) {
 	if !u.beginRead() {
 		return 0, errUploadStopped
 	}
-	u.stall.pause() // a slow client is not the backend's fault
 	n, err := u.body.Read(p)
-	err = u.endRead(n, err)
-	if err == nil {
-		u.stall.start()
+	if n == 0 && err == io.EOF && u.isUsedUp() {
+		err = errUsedUp
 	}
+	state, err := u.endRead(n, err)
 	// If the response begins before a client has been told to continue, the server of Go 1.27 closes the body.
 	// The transport ends its connection when it learns of that, so the response gets some time to arrive first.
-	if errors.Is(err, http.ErrBodyReadAfterClose) && u.isAnsweredBeforeFirstByte() {
+	if state.answer != nil && state.received == 0 && errors.Is(err, http.ErrBodyReadAfterClose) {
 		time.Sleep(time.Second)
 	}
 	return n, err
@@ -103,10 +111,10 @@ func (u *upload) beginRead() bool {
 	return !u.isStopped
 }
 
-// endRead notes the result of a read, and returns the error for the transport. That reads once more after the last
-// byte. If the response has begun by then, the server has closed the body, and the failure would cut the response
-// off. So it becomes io.EOF. See https://go.dev/issue/40747.
-func (u *upload) endRead(n int, err error) error {
+// endRead notes the result of a read, and returns the error for the transport. The transport reads once more after
+// the last byte. If the response has begun by then, the server has closed the body, and the failure would cut the
+// response off. So it becomes io.EOF. See https://go.dev/issue/40747.
+func (u *upload) endRead(n int, err error) (attempt, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.isFinished && errors.Is(err, http.ErrBodyReadAfterClose) {
@@ -116,75 +124,68 @@ func (u *upload) endRead(n int, err error) error {
 	// The server returns EOF together with the last byte, but a middleware's reader may not pass that on.
 	u.isFinished = err == io.EOF || u.received == u.length
 	u.isReading = false
-	u.readEnded.Broadcast()
-	return err
+	u.changed.Broadcast()
+	return u.attempt, err
 }
 
-func (u *upload) isAnsweredBeforeFirstByte() bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return u.isAnswered && u.received == 0
-}
-
-// Close leaves the client's body open for another backend unless it is claimed. A substitute is closed in any
-// case. Between keepOpen and release, an unfinished upload puts all that off.
+// Close leaves the client's body open for another backend unless it is claimed. While an unfinished upload stays
+// open, because its rest may have to be discarded, Close takes effect only at release.
 func (u *upload) Close() error {
-	u.stall.end()
 	u.mu.Lock()
-	u.isCloseDue = u.staysOpen && !u.isFinished
-	isPutOff, isFinished := u.isCloseDue, u.isFinished
-	isSpoiled := u.isClaimed && !u.isStopped // whoever has stopped the upload decides on its rest
+	u.isClosed = true
+	u.changed.Broadcast()
+	state, isClaimed := u.attempt, u.isClaimed
 	u.mu.Unlock()
-	if isPutOff {
+	if state.staysOpen && !state.isFinished {
 		return nil
 	}
-	var err error
-	if !isSameBody(u.body, u.clientBody) {
-		err = u.body.Close()
+	if isClaimed && !state.isStopped { // whoever has stopped the upload has decided on its rest
+		u.spoil(state.isFinished)
 	}
-	if isSpoiled {
-		u.closeClientBody(isFinished)
+	if u.hasCallersSubstitute() {
+		return u.body.Close()
 	}
-	return err
+	return nil
 }
 
-// keepOpen puts off Close, while a response is awaited or after it has begun. It reports whether the upload is unfinished.
-func (u *upload) keepOpen(isAnswered bool) bool {
+// beginAttempt keeps the upload open until release. A failed write closes the body, perhaps just before the
+// transport returns a response.
+func (u *upload) beginAttempt() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.staysOpen, u.isAnswered = true, isAnswered
-	return !u.isFinished
+	u.attempt = attempt{staysOpen: true, isStopped: u.isReading} // an earlier attempt may still take a piece
+}
+
+// claim is for a transport that has sent the header, and so is about to read.
+func (u *upload) claim() {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.isClaimed = true
 }
 
 // release carries out a Close that has been put off.
 func (u *upload) release() {
 	u.mu.Lock()
+	isCloseDue := u.staysOpen && u.isClosed && !u.isFinished
 	u.staysOpen = false
-	isCloseDue := u.isCloseDue
 	u.mu.Unlock()
 	if isCloseDue {
 		u.Close() // nobody waits for its error
 	}
 }
 
-// closeClientBody keeps another backend from getting the rest of a claimed body. A caller's substitute decides
-// on that itself, because it need not come from the client's body at all.
-func (u *upload) closeClientBody(isAtEnd bool) {
-	_, canRewind := u.clientBody.(io.Seeker)
-	switch {
-	case canRewind:
-	case isSameBody(u.body, u.clientBody):
-		u.clientBody.Close()
-	case typeName(u.body) == "*httputil.noopCloseReader" && (isAtEnd || u.serverNoticesClose()): // Go 1.26
-		u.clientBody.Close()
-	}
+// stop makes the further reads of an unfinished upload fail, so that the backend cannot take its part for the whole.
+// It reports whether this call has left a part of a claimed body over.
+func (u *upload) stop() bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	wasRunning := !u.isStopped && !u.isFinished
+	u.isStopped = u.isStopped || wasRunning
+	return wasRunning && u.isClaimed
 }
 
-// serverNoticesClose reports whether the server of Go 1.26 ends the connection if the client's body is closed before
-// its end. It does not if a middleware has replaced the body, and then reads the rest as the next request.
-func (u *upload) serverNoticesClose() bool {
-	name, hasServer := typeName(u.clientBody), u.requestCtx.Value(http.ServerContextKey) != nil
-	return name == "*http.body" || name == "*http.expectContinueReader" || !hasServer
+// isSentBy tells the request of u, whose body the caller may have wrapped again, from a mirror that shares its context.
+func (u *upload) isSentBy(r *http.Request) bool {
+	body, _ := r.Body.(*upload)
+	return body == u || r.URL.Host == u.address
 }
-
-func typeName(body io.Reader) string { return reflect.TypeOf(body).String() }

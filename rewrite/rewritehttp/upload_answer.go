@@ -19,34 +19,78 @@ import (
 )
 
 const (
-	maxHeldPage = 1 << 20
-	maxDiscard  = 5 * time.Second
+	maxHeldPage       = 1 << 20
+	maxWaitForUpgrade = 5 * time.Second
 )
 
 // settleUpload is the step of ModifyResponse that treats an early answer.
 func settleUpload(res *http.Response) {
 	u := uploadOf(res.Request)
-	isLeftToCaller := res.Header.Get("Connection") == "close"
-	if u == nil || isLeftToCaller || !u.follow(res) {
+	if u == nil {
+		return
+	}
+	if res.StatusCode == http.StatusSwitchingProtocols {
+		finishBeforeTunnel(u, res)
+		return
+	}
+	answer := u.follow(res)
+	if answer == nil {
+		return
+	}
+	if res.Header.Get("Connection") == "close" {
+		answer.atEnd = leaveRest
 		return
 	}
 	isShort := 0 <= res.ContentLength && res.ContentLength < maxHeldPage
-	if (res.StatusCode > 299 || isShort) && holdPage(res) && u.abandon() {
+	isHeld := (res.StatusCode > 299 || isShort) && holdPage(res)
+	// An unclaimed body is not discarded, because reading it would tell the client to continue, and because the
+	// caller can still give it to another backend.
+	if isHeld && (!u.stop() || u.discardRest(maxDiscard)) {
 		return
+	}
+	if !u.closesGently() {
+		answer.atEnd = discardRest
 	}
 	res.Header.Set("Connection", "close")
 	// Go 1.27 waits for the client before it sends what is left in its buffer. This makes httputil flush each write.
 	res.ContentLength = -1
 }
 
-// follow reports whether res is an early answer. If so, the upload stays open until the body of res is closed.
-func (u *upload) follow(res *http.Response) bool {
-	if res.StatusCode == http.StatusSwitchingProtocols || res.Body == nil || !u.keepOpen(true) {
-		u.release()
-		return false
+// finishBeforeTunnel waits for the end of the body, behind which the new protocol begins. Otherwise the transport
+// and the tunnel would both read from the client. If the body does not end, the proxy fails for lack of a protocol.
+func finishBeforeTunnel(u *upload, res *http.Response) {
+	defer time.AfterFunc(maxWaitForUpgrade, func() {
+		u.stop()
+		u.changed.Broadcast()
+	}).Stop()
+	u.mu.Lock()
+	for !u.isFinished && !u.isClosed && !u.isStopped {
+		u.changed.Wait()
 	}
-	res.Body = &earlyAnswer{res.Body, u}
-	return true
+	isCut := u.isClaimed && !u.isFinished
+	u.mu.Unlock()
+	if isCut {
+		res.Body.Close()
+		res.Header.Del("Upgrade")
+	}
+}
+
+// follow returns nil unless res is an early answer. The upload then stays open until the body of res is closed.
+// A ProxyTransport and ModifyResponse both call it, since a proxy may lack either, and the second finds it done.
+func (u *upload) follow(res *http.Response) *earlyAnswer {
+	u.mu.Lock()
+	isEarly := !u.isFinished && res.StatusCode != http.StatusSwitchingProtocols && res.Body != nil
+	if isEarly && u.answer == nil {
+		u.answer, u.staysOpen = &earlyAnswer{body: res.Body, upload: u}, true
+		res.Body = u.answer
+	}
+	answer := u.answer
+	u.mu.Unlock()
+	if !isEarly {
+		u.release()
+		return nil
+	}
+	return answer
 }
 
 // holdPage reads the body of res ahead, and reports whether it has ended within maxHeldPage.
@@ -76,21 +120,29 @@ func (r failedReader) Read([]byte) (int, error) { return 0, r.err }
 type earlyAnswer struct {
 	body   io.ReadCloser
 	upload *upload
+	atEnd  disposal
 }
 
-func (a *earlyAnswer) Read(p []byte) (int, error) {
-	defer a.upload.stall.extend()
-	return a.body.Read(p)
-}
+// A disposal says what becomes of the rest of an upload when its answer is closed.
+type disposal int8
 
-// Close ends the upload too. The server of Go 1.26 would reset a client that is still sending chunks, so those are
-// discarded first. With a declared length, it closes the connection gently.
+const (
+	spoilChunks disposal = iota // the caller may have rejected the answer; a declared length exposes a part by itself
+	discardRest                 // so that the client gets no reset
+	leaveRest                   // the caller has asked for streaming
+)
+
+func (a *earlyAnswer) Read(p []byte) (int, error) { return a.body.Read(p) }
+
+// Close ends the upload too.
 func (a *earlyAnswer) Close() error {
 	u := a.upload
-	if u.length < 0 {
-		u.abandon()
+	switch hasRest := u.stop(); {
+	case hasRest && a.atEnd == discardRest:
+		u.discardRest(maxSilence)
+	case hasRest && a.atEnd == spoilChunks && u.length < 0:
+		u.spoil(false)
 	}
-	u.stop()
 	u.release()
 	if u.awaitsClient() { // the transport for HTTP/2 would wait for that read too
 		go a.body.Close()
@@ -103,49 +155,4 @@ func (u *upload) awaitsClient() bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return u.isReading
-}
-
-// stop makes the further reads of an unfinished upload fail, so that the backend cannot take its part for the whole.
-// It reports whether this call has left a part of a claimed body over.
-func (u *upload) stop() bool {
-	u.stall.end()
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	wasRunning := !u.isStopped && !u.isFinished
-	u.isStopped = u.isStopped || wasRunning
-	return wasRunning && u.isClaimed
-}
-
-// abandon stops the upload, and discards its rest for up to maxDiscard. It reports false if that has not reached
-// the end. An unclaimed body is left alone, because reading it would tell the client to continue, and because
-// the caller can still give it to another backend.
-func (u *upload) abandon() bool {
-	if !u.stop() {
-		return true
-	}
-	hasEnded := make(chan bool, 1)
-	go func() { hasEnded <- u.discard() }() // nothing interrupts a read from a silent client
-	select {
-	case ok := <-hasEnded:
-		return ok
-	case <-time.After(maxDiscard + time.Second):
-		return false
-	}
-}
-
-func (u *upload) discard() (hasEnded bool) {
-	deadline := time.Now().Add(maxDiscard)
-	u.mu.Lock()
-	for u.isReading {
-		u.readEnded.Wait()
-	}
-	u.mu.Unlock()
-	buf := sharedBuffers{}.Get()
-	defer sharedBuffers{}.Put(buf)
-	var err error
-	for err == nil && time.Now().Before(deadline) {
-		_, err = u.body.Read(buf)
-	}
-	u.closeClientBody(err == io.EOF)
-	return err == io.EOF
 }

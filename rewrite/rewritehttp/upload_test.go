@@ -4,6 +4,7 @@ package rewritehttp_test
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"go/build"
@@ -233,19 +234,83 @@ func TestAHeldPageKeepsTheClientsConnection(t *testing.T) {
 }
 
 func TestARefusalDoesNotInviteAClientThatExpects100(t *testing.T) {
-	client := beginUpload(t, serve(t, quietProxy(rawBackend(t, func(conn net.Conn, _ *http.Request) {
-		io.WriteString(conn, "HTTP/1.1 413 No\r\nConnection: close\r\nContent-Length: 2\r\n\r\nno")
-	}))), 100, "Expect: 100-continue\r\n")
-	res, err := http.ReadResponse(client.answers, nil)
-	require.NoError(t, err)
-	assert.Equal(t, http.StatusRequestEntityTooLarge, res.StatusCode)
+	for _, connection := range []string{"close", "keep-alive"} {
+		client := beginUpload(t, serve(t, quietProxy(rawBackend(t, func(conn net.Conn, _ *http.Request) {
+			fmt.Fprintf(conn, "HTTP/1.1 413 No\r\nConnection: %s\r\nContent-Length: 2\r\n\r\nno", connection)
+			io.Copy(io.Discard, conn)
+		}))), 100, "Expect: 100-continue\r\n")
+		res, err := http.ReadResponse(client.answers, nil)
+		require.NoError(t, err)
+		assert.Equal(t, http.StatusRequestEntityTooLarge, res.StatusCode, connection)
+	}
+}
+
+// A retryingTransport sends a request to a second address after any failure or refusal.
+type retryingTransport struct {
+	next   http.RoundTripper
+	second string
+}
+
+func (t retryingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	res, err := t.next.RoundTrip(r)
+	if err == nil {
+		res.Body.Close()
+	}
+	r = r.Clone(r.Context())
+	r.URL.Host = t.second
+	return t.next.RoundTrip(r)
+}
+
+func TestATransportCanSendAnUnreadBodyElsewhere(t *testing.T) {
+	refusing := rawBackend(t, func(conn net.Conn, _ *http.Request) {
+		io.WriteString(conn, "HTTP/1.1 503 No\r\nConnection: close\r\nContent-Length: 2\r\n\r\nno")
+	})
+	second := backendOf(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, sizeOf(r.Body)) })
+	for _, first := range []*url.URL{refusing, {Scheme: "http", Host: live.ReserveAddr(t)}} {
+		proxy := quietProxy(first)
+		proxy.Transport = retryingTransport{proxy.Transport, second.Host}
+		client := beginUpload(t, serve(t, proxy), 100, "Expect: 100-continue\r\n")
+		_, err := client.answers.Peek(1)
+		require.NoError(t, err)
+		client.send(100)
+		page, _ := client.page()
+		assert.Equal(t, "200 100", page)
+	}
+}
+
+func sizeOf(body io.Reader) int64 {
+	n, _ := io.Copy(io.Discard, body)
+	return n
+}
+
+func TestATunnelBeginsBehindTheBodyOfItsRequest(t *testing.T) {
+	const size = 1 << 20
+	address := serve(t, rewritehttp.Mount("/", quietProxy(rawBackend(t, func(conn net.Conn, r *http.Request) {
+		io.WriteString(conn, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n")
+		fmt.Fprint(conn, sizeOf(r.Body))
+	}))))
+	for range 10 {
+		client := beginUpload(t, address, -1, "Connection: Upgrade\r\nUpgrade: echo\r\n")
+		for range size / 1024 {
+			client.send(1024)
+		}
+		client.send(0)
+		_, err := http.ReadResponse(client.answers, nil)
+		require.NoError(t, err)
+		got, _ := io.ReadAll(client.answers)
+		require.Equal(t, fmt.Sprint(size), string(got))
+	}
 }
 
 // The clock is simulated. The transport of Go takes 50 ms to give up its own write.
 func TestDiscardingAnUploadHasALimit(t *testing.T) {
 	for name, c := range map[string]struct {
-		pause, want time.Duration
-	}{"endless": {100 * time.Millisecond, 5 * time.Second}, "silent": {time.Hour, 6 * time.Second}} {
+		pause, deadline, want time.Duration
+	}{
+		"endless":         {100 * time.Millisecond, time.Hour, 5 * time.Second},
+		"silent":          {time.Hour, time.Hour, 5 * time.Second},
+		"with a deadline": {100 * time.Millisecond, 3 * time.Second, 1500 * time.Millisecond},
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			proxy := proxyOverPipe(func(conn net.Conn, r *http.Request) {
 				r.Body.Read(make([]byte, 1))
@@ -259,7 +324,9 @@ func TestDiscardingAnUploadHasALimit(t *testing.T) {
 				}
 			}()
 			w, start := httptest.NewRecorder(), time.Now()
-			proxy.ServeHTTP(w, httptest.NewRequest("PUT", "/", body))
+			ctx, cancel := context.WithTimeout(t.Context(), c.deadline)
+			defer cancel()
+			proxy.ServeHTTP(w, httptest.NewRequestWithContext(ctx, "PUT", "/", body))
 			assert.InDelta(t, c.want, time.Since(start), float64(200*time.Millisecond), name)
 			assert.Equal(t, http.Header{"Connection": {"close"}, "Content-Length": {"2"}}, w.Header(), name)
 			assert.True(t, w.Flushed, name)
@@ -293,10 +360,12 @@ func TestTheCallerCanStreamAnEarlyAnswerOfAnyStatus(t *testing.T) {
 
 func TestAFallbackNeverTakesTheRestOfAnUploadForAllOfIt(t *testing.T) {
 	for name, c := range map[string]struct {
-		answer      string
-		callsOurOwn bool
+		answer                         string
+		callsOurOwn, wrapsIn, wrapsOut bool
 	}{
 		"no answer":                      {},
+		"no answer, behind a middleware": {wrapsIn: true},
+		"a rejected page, wrapped again": {answer: "HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\nno", wrapsOut: true},
 		"a rejected page":                {answer: "HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\nno"},
 		"a page that has been held":      {answer: "HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\nno", callsOurOwn: true},
 		"a stream that would be flushed": {answer: "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", callsOurOwn: true},
@@ -312,7 +381,13 @@ func TestAFallbackNeverTakesTheRestOfAnUploadForAllOfIt(t *testing.T) {
 			io.WriteString(conn, c.answer)
 			close(failed)
 		}))
-		modify := first.ModifyResponse
+		prepare, modify := first.Rewrite, first.ModifyResponse
+		first.Rewrite = func(pr *httputil.ProxyRequest) {
+			prepare(pr)
+			if c.wrapsOut {
+				pr.Out.Body = http.MaxBytesReader(nil, pr.Out.Body, 1000)
+			}
+		}
 		first.ModifyResponse = func(res *http.Response) error {
 			if c.callsOurOwn {
 				modify(res)
@@ -320,6 +395,9 @@ func TestAFallbackNeverTakesTheRestOfAnUploadForAllOfIt(t *testing.T) {
 			return assert.AnError
 		}
 		client := beginUpload(t, serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if c.wrapsIn {
+				r.Body = http.MaxBytesReader(w, r.Body, 1000)
+			}
 			first.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { fallback.ServeHTTP(w, r) }
 			first.ServeHTTP(w, r)
 		})), -1, "")
@@ -343,21 +421,21 @@ func TestTheRestOfAFailedUploadIsNoRequest(t *testing.T) {
 	proxy := quietProxy(rawBackend(t, func(net.Conn, *http.Request) { close(failed) }))
 	proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
 	client := beginUpload(t, serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if requests.Add(1) == 1 {
-			r.Body = http.MaxBytesReader(w, r.Body, 1<<30)
-			proxy.ServeHTTP(w, r)
-		}
-	})), 1<<29, "")
+		requests.Add(1)
+		r.Body = http.MaxBytesReader(w, r.Body, 1<<30)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second) // which shortens the discarding
+		defer cancel()
+		proxy.ServeHTTP(w, r.WithContext(ctx))
+	})), 1<<30, "")
 	client.send(1)
 	<-failed
 	go func() {
 		for err := error(nil); err == nil; {
-			err = client.send(1 << 10)
+			_, err = io.WriteString(client, "GET / HTTP/1.1\r\nHost: shop.example\r\n\r\n")
 		}
 	}()
-	res, err := http.ReadResponse(client.answers, nil)
-	require.NoError(t, err)
-	assert.True(t, res.Close)
+	io.Copy(io.Discard, client)
+	assert.EqualValues(t, 1, requests.Load())
 }
 
 // Only the server of Go 1.27 closes such a body, but its error can be imitated.
@@ -377,7 +455,7 @@ func TestAClosedBodyDoesNotCutTheAnswerAtOnce(t *testing.T) {
 	})
 }
 
-// upload.go knows these types by their names.
+// upload_rest.go knows these types by their names.
 func TestTheNamesOfTheBodiesOfGo126(t *testing.T) {
 	if slices.Contains(build.Default.ReleaseTags, "go1.27") {
 		t.Skip("httputil passes the client's body on, so no name matters")

@@ -19,7 +19,7 @@ import (
 // [NewProxyTransport], because the default transport obeys HTTP_PROXY, and a forward proxy would
 // connect to the Host that the client has chosen. As NewProxy does, SetUpstream withdraws an offer to
 // upgrade to h2c, and closes the backend's connection after an offer with a body or a login by NTLM or Negotiate.
-// It wraps the body of an HTTP/1 request, so that a stalled upload ends and [ModifyResponse] can treat an early answer.
+// It wraps the body of an HTTP/1 request, so that [ModifyResponse] can treat an early answer.
 //
 // It also restores the query that [Middleware] or [With] produced, from which
 // httputil has dropped parameters it cannot parse, such as "a=1;b=2". Edit

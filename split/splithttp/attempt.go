@@ -12,9 +12,14 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"sync/atomic"
+	"time"
 )
 
 const maxReceivers = 3
+
+// slowDial is how long a client has to wait for a connection before its leaving counts against the server. A host
+// that is switched off refuses nothing, and most clients give up before the dial does.
+const slowDial = time.Second
 
 // An attempt has all that one try needs, in one allocation.
 type attempt struct {
@@ -28,12 +33,13 @@ type attempt struct {
 	wasConnected atomic.Bool
 	isDialing    atomic.Bool // the transport has asked for a connection, and has not got one
 
+	began       time.Time
 	hasResponse bool
 }
 
 func (r request) send(w http.ResponseWriter, t turn) {
 	defer t.end()
-	a := &attempt{request: r, server: t.server, proxy: *t.server.proxy}
+	a := &attempt{request: r, server: t.server, proxy: *t.server.proxy, began: time.Now()}
 	a.proxy.ModifyResponse, a.proxy.ErrorHandler = a.receive, a.fail
 	a.trace.GetConn, a.trace.GotConn = a.getConn, a.gotConn
 	a.in = *r.original.WithContext(httptrace.WithClientTrace(r.original.Context(), &a.trace))
@@ -66,13 +72,14 @@ func (a *attempt) receive(res *http.Response) error {
 // fail is the ErrorHandler of the attempt. The next one has to run inside it, because in Go 1.27 the proxy closes
 // the body when it returns. That attempt starts from the original request, since out is already rewritten.
 func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) {
-	// The context also ends if the client has left or the proxy has refused the request, which is not the server's fault.
-	if a.hasResponse || out.Context().Err() != nil {
+	// The context ends if the client has left or the proxy has refused the request, which is not the server's fault.
+	isOver := a.hasResponse || out.Context().Err() != nil
+	isUnreachable := a.isDialing.Load() && (!isOver || time.Since(a.began) >= slowDial)
+	isNews := !isUnreachable || a.server.noteUnreachable()
+	if isOver {
 		a.answer(w, out, failure)
 		return
 	}
-	isUnreachable := a.isDialing.Load()
-	isNews := !isUnreachable || a.server.noteUnreachable()
 	wasReceived := !isUnreachable || a.wasConnected.Load()
 	if wasReceived {
 		a.receivers++

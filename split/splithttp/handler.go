@@ -5,7 +5,6 @@
 package splithttp
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httputil"
@@ -29,17 +28,20 @@ import (
 // A request goes to another server in two cases:
 //
 //   - No connection was made, and nothing has read its body.
-//   - It is a GET or HEAD without a body, and has got no response, not even a 500. At most three servers
+//   - It is a GET or HEAD without a body, and has got no readable response, not even a 500. At most three servers
 //     receive it, so that a request which crashes its server cannot reach all of them.
 //
 // The handler sends nothing else twice. An [http.Transport], however, repeats an idempotent request to the same
 // server if a connection fails that it has used before. A request changes its version only if that has no server
 // left, and never to one that is Invalid or has the weight 0.
 //
-// A server that could not be reached is paused for a second, after which one request tries it. Paused servers
-// get other requests only if nothing else is left. The handler learns of connections through package httptrace,
-// so a transport of your own has to pass the request's context on to an http.Transport. A server that accepts
-// connections but never answers is not paused, and fails only by the transport's ResponseHeaderTimeout.
+// A server that could not be reached is paused for a second, after which one request tries it. So is one whose client
+// has left after waiting a second for a connection. Paused servers get other requests only if nothing else is left.
+//
+// The handler learns of connections through package httptrace. A transport of your own has to pass the request's
+// context on to an http.Transport, and needs another context for a request of its own. A server that accepts
+// connections but never answers is not paused, and fails only by the transport's ResponseHeaderTimeout. A GET
+// can wait that long three times.
 //
 // # Errors
 //
@@ -130,7 +132,7 @@ func (r *request) turnAmong(c candidates) turn {
 		}
 		isSpent[spent] = true
 		i, err := r.pool.picker.PickExcept(r.user, func(i int) bool { return isSpent[i] || !versions[i].has(c, r.tried) })
-		if errors.Is(err, split.ErrExhausted) {
+		if err != nil {
 			break
 		}
 		t, spent = versions[i].take(c, r.tried), i // it can fail, since another request may have paused the server

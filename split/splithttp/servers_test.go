@@ -3,6 +3,7 @@ package splithttp_test
 // Turns and pauses, with servers in memory and a simulated clock.
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -133,6 +134,21 @@ func TestARefusedRequestDoesNotUseUpTheTryAfterAPause(t *testing.T) {
 		proxies[0].Transport = first
 		assert.Equal(t, map[string]int{"first": 1}, count(h, 1))
 	})
+}
+
+func TestAClientThatLeavesDuringASlowDialPausesTheServer(t *testing.T) {
+	for patience, want := range map[time.Duration]string{time.Second / 2: "504", 2 * time.Second: "up"} {
+		synctest.Test(t, func(t *testing.T) {
+			h := inOrder(t, proxiesOf(&fakeServer{name: "off", isDown: true, dialTime: patience}, &fakeServer{name: "up"})...)
+			ask := func() string {
+				ctx, cancel := context.WithTimeout(t.Context(), patience-1)
+				defer cancel()
+				return outcome(h, request("GET", "/", "").WithContext(ctx))
+			}
+			assert.Equal(t, "504", ask())
+			assert.Equal(t, want, ask())
+		})
+	}
 }
 
 func TestAPausedServerIsTheLastResort(t *testing.T) {

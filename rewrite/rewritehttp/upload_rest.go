@@ -1,0 +1,147 @@
+package rewritehttp
+
+// Getting rid of the rest of an upload that its backend no longer reads.
+//
+// Go 1.26 differs from 1.27 in ways that only the names of some private types show. Its httputil wraps the client's
+// body, and ignores Close. Its server notices that a body was closed early only if no middleware has replaced it.
+// Otherwise it keeps the connection, and reads the rest of the body as the next request.
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"reflect"
+	"sync"
+	"time"
+)
+
+const (
+	maxDiscard = 5 * time.Second
+	maxSilence = time.Second // of a client that has its response already
+)
+
+func typeName(body io.Reader) string { return reflect.TypeOf(body).String() }
+
+func (u *upload) isOfGo126() bool { return typeName(u.body) == "*httputil.noopCloseReader" }
+
+// hasCallersSubstitute reports whether the transport reads a body of the caller's. That need not come from
+// the client's body at all, so it decides itself whether to close that.
+func (u *upload) hasCallersSubstitute() bool {
+	return !isSameBody(u.body, u.clientBody) && !u.isOfGo126()
+}
+
+// mayCloseEarly reports whether the server ends the connection if the client's body is closed before its end.
+func (u *upload) mayCloseEarly() bool {
+	name := typeName(u.clientBody)
+	return !u.isOfGo126() || name == "*http.body" || name == "*http.expectContinueReader"
+}
+
+// closesGently reports whether the server lets a client that is still sending read the response, before it closes
+// the connection. Otherwise the client can get a reset in its place.
+func (u *upload) closesGently() bool {
+	return u.length >= 0 && !u.isLast && (!u.isOfGo126() || typeName(u.clientBody) == "*http.body")
+}
+
+// spoil keeps another backend from getting the rest of a claimed body.
+func (u *upload) spoil(isAtEnd bool) {
+	if !isAtEnd && !u.mayCloseEarly() {
+		u.stop()
+		u.discardRest(maxDiscard)
+		return
+	}
+	u.closeClientBody()
+}
+
+func (u *upload) closeClientBody() {
+	_, canRewind := u.clientBody.(io.Seeker)
+	if !canRewind && !u.hasCallersSubstitute() {
+		u.noteUsedUp()
+		u.clientBody.Close()
+	}
+}
+
+var errUsedUp = errors.New("rewritehttp: another backend has read the request's body")
+
+// usedUp has the chunked bodies that an upload has closed, each with that upload, until its request ends. A wrapper
+// such as http.MaxBytesReader repeats io.EOF even after Close, so a fallback would send an empty body as the whole.
+// That fallback gets the caller's own request, in whose context nothing can be noted.
+var usedUp sync.Map
+
+func (u *upload) noteUsedUp() {
+	body := u.clientBody
+	mayRepeatEOF := u.length < 0 && typeName(body) != "*http.body" && reflect.TypeOf(body).Kind() == reflect.Pointer
+	if !mayRepeatEOF || u.requestCtx.Value(http.ServerContextKey) == nil || u.requestCtx.Done() == nil {
+		return
+	}
+	if _, isKnown := usedUp.LoadOrStore(body, u); !isKnown {
+		context.AfterFunc(u.requestCtx, func() { usedUp.Delete(body) })
+	}
+}
+
+// isUsedUp reports whether the client's body ends before its first byte because another upload has read it.
+func (u *upload) isUsedUp() bool {
+	u.mu.Lock()
+	isFirstRead := u.received == 0
+	u.mu.Unlock()
+	if !isFirstRead || reflect.ValueOf(u.clientBody).Kind() != reflect.Pointer || u.hasCallersSubstitute() {
+		return false
+	}
+	reader, ok := usedUp.Load(u.clientBody)
+	return ok && reader != u
+}
+
+// discardRest reads a stopped upload for a limited time, and reports whether it has reached the end. It gives up
+// sooner if the client sends nothing for the time patience.
+func (u *upload) discardRest(patience time.Duration) bool {
+	limit := u.timeToDiscard()
+	progress, hasEnded := make(chan struct{}, 1), make(chan bool, 1)
+	go func() { hasEnded <- u.discardUntil(time.Now().Add(limit), progress) }() // nothing interrupts a read
+	tooLate, silence := time.After(limit+limit/5), time.NewTimer(patience)
+	for {
+		select {
+		case ok := <-hasEnded:
+			return ok
+		case <-progress:
+			silence.Reset(patience)
+		case <-silence.C:
+			return false
+		case <-tooLate:
+			return false
+		}
+	}
+}
+
+// timeToDiscard leaves half of the request's remaining time for sending the response.
+func (u *upload) timeToDiscard() time.Duration {
+	limit := maxDiscard
+	if deadline, ok := u.requestCtx.Deadline(); ok {
+		limit = min(limit, time.Until(deadline)/2)
+	}
+	if server, ok := u.requestCtx.Value(http.ServerContextKey).(*http.Server); ok && server.WriteTimeout > 0 {
+		limit = min(limit, time.Until(u.began.Add(server.WriteTimeout))/2)
+	}
+	return limit
+}
+
+func (u *upload) discardUntil(deadline time.Time, progress chan<- struct{}) (hasEnded bool) {
+	u.mu.Lock()
+	for u.isReading {
+		u.changed.Wait()
+	}
+	u.mu.Unlock()
+	buf := sharedBuffers{}.Get()
+	defer sharedBuffers{}.Put(buf)
+	var err error
+	for err == nil && time.Now().Before(deadline) {
+		_, err = u.body.Read(buf)
+		select {
+		case progress <- struct{}{}:
+		default:
+		}
+	}
+	if err == io.EOF || u.mayCloseEarly() {
+		u.closeClientBody()
+	}
+	return err == io.EOF
+}
