@@ -74,7 +74,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		return hook.finish(u, s, in, off, nil)
 	}
 	u.Path = s.concat(in.text, rest)
-	return p.result(PathChanged, in.end.source, nil, len(path)-len(rest), len(in.text)), nil
+	return hook.result(PathChanged, in.end.isRebuilt, len(path)-len(rest), len(in.text)), nil
 }
 
 func isRooted(path string) bool { return path != "" && path[0] == '/' }
@@ -111,7 +111,7 @@ func (hook *hookProgram) finish(u *URL, s *Scratch, final *inst, off int, m *mac
 	}
 	var changed Changes
 	rest, cut := "", 0 // the new path is text + rest, and text replaces cut bytes of base
-	if isTouched := off != 0 || text != "" || final.end.source != fromRequest; isTouched {
+	if isTouched := off != 0 || text != "" || final.end.isRebuilt; isTouched {
 		rest = final.restOf(base, off)
 		if final.needsCheck(text, rest) {
 			text, rest, err = final.verify(text, rest, u.Path, m)
@@ -140,7 +140,7 @@ func (hook *hookProgram) finish(u *URL, s *Scratch, final *inst, off int, m *mac
 	if hook.touches&(HostChanged|SchemeChanged) != 0 {
 		changed |= u.setAuthority(to)
 	}
-	return hook.program.result(changed, final.end.source, m, cut, len(text)), nil
+	return hook.result(changed, final.end.isRebuilt, cut, len(text)), nil
 }
 
 // isJoined reports whether path is text + rest, without joining them.

@@ -80,6 +80,7 @@ func (p *preparer) build(rules []Rule) (*Program, error) {
 	for _, h := range Hooks() {
 		hook := &prog.hooks[h.index()]
 		hook.program, hook.allowedHosts, hook.maxLength = prog, p.allowedHosts, prog.MaxLength()
+		hook.alone.hook = hook
 		n := 0
 		for n < len(steps) && rules[steps[n].rule].Hook == h {
 			n++
@@ -87,9 +88,7 @@ func (p *preparer) build(rules []Rule) (*Program, error) {
 		hook.steps, steps = steps[:n:n], steps[n:]
 	}
 	prog.markWrittenNames()
-	if prog.mayMisleadLocations() {
-		prog.spliced = &trail{program: prog}
-	}
+	prog.mayMislead = prog.mayMisleadLocations()
 	for i := range prog.hooks {
 		hook := &prog.hooks[i]
 		offender, err := hook.compile(p)

@@ -80,7 +80,7 @@ func (in *inst) verify(text, rest, original string, m *machine) (string, string,
 	}
 	// If rest is no longer the end of the request's path (fromRequest), a pattern may have built it. A capture
 	// may then have ended inside an escape, as that of ^/(.{2}) does in /%20.
-	if in.end.source != fromRequest && !escape.HasValidEscapes(rest) {
+	if in.end.isRebuilt && !escape.HasValidEscapes(rest) {
 		return "", "", ErrPath
 	}
 	spelled := in.end.spelled // the hidden segments that rules wrote on purpose, which are allowed

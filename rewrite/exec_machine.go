@@ -26,13 +26,7 @@ type machine struct {
 	asterisk  bool // the path is "*"
 	query     queryState
 	stages    int             // the number of query stages that have run
-	trail     *trail          // for Result.via
-	entry     entryPoint      // for Result.entry
 	spelled   escape.DotCount // by the patterns and lists that have matched
-
-	// For retrace: whether rebase was called, and its step.
-	rebased  bool
-	listStep int32
 }
 
 // run runs the hook on u from instruction in on. It does not change u. If in is a list that has
@@ -109,7 +103,7 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 		if in.sub.usesQuery() {
 			m.runStages(in.pattern.stages)
 		}
-		return m.substitute(in, in.sub, 0, &draft{m.authority.host, m.path(in), m.query})
+		return m.substitute(in, in.sub, &draft{m.authority.host, m.path(in), m.query})
 	case codeList:
 		return m.runList(in)
 	case codeLowerPath:
@@ -117,7 +111,7 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 		if !changed {
 			return onMiss, nil
 		}
-		m.rebase(in, lowered, 0)
+		m.rebase(lowered)
 	case codeRefuseHost:
 		return onMiss, ErrHost
 	case codeSetHost:
@@ -149,20 +143,20 @@ func (m *machine) pathLen(in *inst) int {
 }
 
 // substitute matches sub against d, the URL that instruction in finds. If it matches, the
-// expanded template becomes the base. step is as for rebase.
-func (m *machine) substitute(in *inst, sub *substitution, step int32, d *draft) (outcome int, err error) {
+// expanded template becomes the base.
+func (m *machine) substitute(in *inst, sub *substitution, d *draft) (outcome int, err error) {
 	matches, err := sub.findWithin(&m.budget, m.hook, d, m.s)
 	if err != nil || len(matches) == 0 {
 		return onMiss, err
 	}
-	if err := m.replace(in, sub, step, d, matches); err != nil {
+	if err := m.replace(in, sub, d, matches); err != nil {
 		return onMiss, err
 	}
 	return onMatch, nil
 }
 
 // replace is the second half of substitute, for the matches that sub has found in d.
-func (m *machine) replace(in *inst, sub *substitution, step int32, d *draft, matches []int) error {
+func (m *machine) replace(in *inst, sub *substitution, d *draft, matches []int) error {
 	if m.hook.spellsDots {
 		m.spelled = m.spelled.Plus(sub.spelled(d, matches))
 	}
@@ -170,17 +164,12 @@ func (m *machine) replace(in *inst, sub *substitution, step int32, d *draft, mat
 		return err
 	}
 	m.authority.host, m.query = d.host, d.query
-	m.rebase(in, d.path, step)
+	m.rebase(d.path)
 	return nil
 }
 
-// rebase makes path the base. Instruction in has built it, with the given step if that is a list.
-func (m *machine) rebase(in *inst, path string, step int32) {
-	if in.pattern.trail != nil {
-		m.trail, m.entry = in.pattern.trail, entryPoint{splice{int32(m.off), int32(len(in.text))}, step}
-	}
-	m.base, m.off, m.rebased, m.listStep = path, 0, true, step
-}
+// rebase makes path the base.
+func (m *machine) rebase(path string) { m.base, m.off = path, 0 }
 
 // intermediateLimit returns the length limit for a path or query that later
 // rules may still shorten. It exists only to bound memory. Sums of a few such limits

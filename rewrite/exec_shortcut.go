@@ -14,7 +14,6 @@ package rewrite
 // unchanged and starts the machine. The rule above declines /api/...json, which would become "/v2/..".
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -30,7 +29,6 @@ type shortcut struct {
 	sub  *substitution
 	all  bool       // sub replaces each match, as ReplacePathRegex does, and not the whole path
 	lead int        // the length of the lead, or 0
-	via  *trail     // tells the Result how to map a response back
 	pass *queryPass // the query actions, or nil
 
 	// What to write for a match. The values in parentheses are those of the example.
@@ -143,7 +141,7 @@ func wholeHookShortcut(hook *hookProgram) (*shortcut, authority) {
 func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 	sub := in.sub
 	c := &shortcut{
-		sub: sub, all: sub.replacesAll(), lead: len(in.pattern.lead), pass: pass, via: cmp.Or(in.pattern.trail, irreversible),
+		sub: sub, all: sub.replacesAll(), lead: len(in.pattern.lead), pass: pass,
 		maxCopies: 1, maxPath: maxLength, maxQuery: maxLength, maxSearches: 1,
 		endedOnMatch: in.endedBy[onMatch], endedOnMiss: in.endedBy[onMiss],
 	}
@@ -231,7 +229,8 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 	switch {
 	case len(matches) > 0:
 		path, query = c.expand(path, u, matches, s)
-		ok, endedBy, r.via = path != "", c.endedOnMatch, c.via
+		ok, endedBy = path != "", c.endedOnMatch
+		r.hook, r.splice = hook, rebuilt
 	case c.next != nil:
 		return c.next.apply(hook, c.onMiss, u, s)
 	case c.onMiss != nil:

@@ -36,21 +36,12 @@ const (
 	midSegmentRest                 // the rest starts with another byte
 )
 
-// A pathSource says what has produced the path, apart from prefix actions.
-type pathSource uint8
-
-const (
-	fromRequest      pathSource = iota // nothing else has changed it
-	fromTemplate                       // path templates that keep all their parameters, expressions like them, or LowerPath
-	fromIrreversible                   // SetPath, a regular expression or another template
-)
-
 // A pathForm describes the path between two actions as a constant followed by
 // the rest.
 type pathForm struct {
-	text   string // the constant
-	rest   restKind
-	source pathSource
+	text      string // the constant
+	rest      restKind
+	isRebuilt bool // by SetPath, LowerPath or a pattern, so that more than a prefix has changed
 }
 
 // Limits on what one hook may compile to.
@@ -160,9 +151,9 @@ func (f *fuser) compileStep(p position) (pc int32, next position) {
 	case OpReplaceHostSuffix:
 		return f.test(authorityInst(s), p, f.matched(p, p.form)), p
 	case OpSetPath:
-		return noCode, f.matched(p, pathForm{s.args[0], noRest, fromIrreversible})
+		return noCode, f.matched(p, pathForm{s.args[0], noRest, true})
 	case OpAddPathPrefix:
-		return noCode, f.matched(p, pathForm{s.args[0] + p.form.text, p.form.rest, p.form.source})
+		return noCode, f.matched(p, pathForm{s.args[0] + p.form.text, p.form.rest, p.form.isRebuilt})
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		return f.prefix(s, p)
 	case OpStripPathSegments:
@@ -258,7 +249,7 @@ func (f *fuser) strip(s *step, p position) (pc int32, next position) {
 	if text == "" && rest == noRest {
 		text = "/"
 	}
-	return noCode, f.matched(p, pathForm{text, rest, p.form.source})
+	return noCode, f.matched(p, pathForm{text, rest, p.form.isRebuilt})
 }
 
 // stripRest emits an instruction that removes n segments from the rest, because the constant
@@ -266,8 +257,8 @@ func (f *fuser) strip(s *step, p position) (pc int32, next position) {
 func (f *fuser) stripRest(n int, p position) int32 {
 	return f.branch(inst{op: codeStrip, rest: p.form.rest, segments: n}, p.step, [numOutcomes]position{
 		onMiss:       p.missed(),
-		onEmpty:      f.matched(p, pathForm{"/", noRest, p.form.source}),
-		onSlash:      f.matched(p, pathForm{"", slashRest, p.form.source}),
+		onEmpty:      f.matched(p, pathForm{"/", noRest, p.form.isRebuilt}),
+		onSlash:      f.matched(p, pathForm{"", slashRest, p.form.isRebuilt}),
 		onMidSegment: p.missed(),
 	})
 }
@@ -285,14 +276,14 @@ func (f *fuser) hostFromPath(p position) (pc int32, next position) {
 			if !hostAllowed(host, f.hook.allowedHosts) {
 				return f.emit(inst{op: codeRefuseHost}, p.step), p
 			}
-			next = f.matched(p, pathForm{text[1+end:], rest, p.form.source})
+			next = f.matched(p, pathForm{text[1+end:], rest, p.form.isRebuilt})
 			return f.emitThen(inst{op: codeSetHost, text: host}, p, next), p
 		}
 		if rest == noRest {
 			return noCode, p.missed()
 		}
 	}
-	found := f.matched(p, pathForm{"", slashRest, p.form.source})
+	found := f.matched(p, pathForm{"", slashRest, p.form.isRebuilt})
 	in := inst{op: codeHostFromPath, rest: rest}
 	if text != "" {
 		in.text = text[1:]
@@ -305,39 +296,21 @@ func (f *fuser) hostFromPath(p position) (pc int32, next position) {
 func (f *fuser) substitute(s *step, p position) int32 {
 	in := inst{op: codeSubstitute, text: p.form.text, rest: p.form.rest, sub: s.sub}
 	in.pattern = patternOperands{source: s.action.args[0], stages: f.stagesBefore(p.step), longestPath: s.sub.longestPath()}
-	matched := f.matched(p, p.form.rebased(s.sub.to != nil))
-	if matched.form.source == fromIrreversible {
-		in.pattern.lead, matched = f.takeAddedPrefixes(matched)
-	} else {
-		in.pattern.trail = f.trail(p)
-	}
+	var matched position
+	in.pattern.lead, matched = f.takeAddedPrefixes(f.matched(p, rebased))
 	return f.test(in, p, matched)
 }
 
-// rebased returns the form of a path that an action has built anew from one of form f.
-func (f pathForm) rebased(isReversible bool) pathForm {
-	if !isReversible {
-		return pathForm{"", slashRest, fromIrreversible}
-	}
-	return pathForm{"", slashRest, max(f.source, fromTemplate)}
-}
-
-// trail returns the trail that begins with the next instruction, or nil if an earlier one
-// has built a new path.
-func (f *fuser) trail(p position) *trail {
-	if p.form.source != fromRequest {
-		return nil
-	}
-	return &trail{f.hook.program, []trailLeg{{hook: f.hook, pc: int32(len(f.hook.code))}}}
-}
+// rebased is the form of a path that an action has built anew.
+var rebased = pathForm{"", slashRest, true}
 
 // lowerPath compiles LowerPath. The action always matches, but its instruction reports a miss
 // for a path in lower case, which then need not be copied.
 func (f *fuser) lowerPath(p position) int32 {
-	in := inst{op: codeLowerPath, text: p.form.text, rest: p.form.rest, pattern: patternOperands{trail: f.trail(p)}}
+	in := inst{op: codeLowerPath, text: p.form.text, rest: p.form.rest}
 	same := f.matched(p, p.form)
 	to := [numOutcomes]position{same, same, same, same}
-	to[onMatch] = f.matched(p, p.form.rebased(true))
+	to[onMatch] = f.matched(p, rebased)
 	return f.branch(in, p.step, to)
 }
 
@@ -358,11 +331,11 @@ func (f *fuser) takeAddedPrefixes(p position) (prefix string, next position) {
 // end returns the final instruction for a path of the given form, with the
 // cheapest check for new dot-segments that is sufficient.
 func (f *fuser) end(at pathForm) inst {
-	in := inst{op: codeEnd, text: at.text, rest: at.rest, end: endOperands{source: at.source}}
+	in := inst{op: codeEnd, text: at.text, rest: at.rest, end: endOperands{isRebuilt: at.isRebuilt}}
 	switch {
 	case escape.CountDots(at.text).Any():
 		in.end.dotInText, in.end.check = true, checkAll
-	case at.source != fromRequest && at.rest != noRest:
+	case at.isRebuilt && at.rest != noRest:
 		in.end.check = checkAll
 	case at.rest == midSegmentRest && escape.CountDots(at.text, ".").Any(): // the text ends with a separator, as in /a%2F
 		in.end.check = checkJoint

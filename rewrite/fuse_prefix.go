@@ -31,7 +31,7 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 	case !ok, beyond != "" && p.form.rest == noRest:
 		return noCode, other
 	case beyond == "": // the constant begins with the whole prefix, so the match is decided here
-		after := pathForm{text[n:], p.form.rest, p.form.source}
+		after := pathForm{text[n:], p.form.rest, p.form.isRebuilt}
 		if segment && !after.onBoundary(s.slash == needsSlash) {
 			return noCode, other
 		}
@@ -39,7 +39,7 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 	}
 
 	outcome := func(t restKind) position {
-		return f.matched(p, s.afterMatch(pathForm{"", t, p.form.source}))
+		return f.matched(p, s.afterMatch(pathForm{"", t, p.form.isRebuilt}))
 	}
 	in := inst{op: codeTextPrefix, rest: p.form.rest, text: beyond, prefix: prefixOperands{fold: s.fold}}
 	to := [numOutcomes]position{onMiss: other, onEmpty: outcome(noRest), onSlash: outcome(slashRest), onMidSegment: outcome(midSegmentRest)}

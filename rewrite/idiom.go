@@ -23,6 +23,7 @@ import (
 //	^(.*)         /q$1    the same with an empty /p, which puts /q before every path
 //	^/p/?(.*)     /$1     TrimPathText(/p)
 //	^/p(.*)       /$1     TrimPathText(/p), with a slash put before every rest
+//	^/p(.*)       $1      TrimPathText(/p)
 //
 // A $ after (.*) is optional, and (?i) makes the prefix ignore case. ReplacePathRegex
 // keeps what follows the match, so it needs no (.*): ^/p/ and /q/ are a form too.
@@ -97,6 +98,9 @@ func prefixForm(shape regex.Shape, with string, groups []int) (op Op, slash slas
 	case regex.AnyTail:
 		if matchesSlash || shape.Prefix == "" {
 			return OpReplacePathPrefix, needsSlash, onlyRest && writesSlash == matchesSlash
+		}
+		if with == "" {
+			return OpTrimPathText, mergeSlash, onlyRest
 		}
 		return OpTrimPathText, putSlash, onlyRest && with == "/" && shape.Rest > 0
 	}

@@ -1,6 +1,7 @@
 package rewrite
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/readdress/readdress/internal/automata"
@@ -57,17 +58,61 @@ func (inspector) Exchange(v Inverse) inspect.Exchange { return v.exchange }
 // only schemes and hosts, by claiming that the path rewrite is known (v.derived) and has changed nothing.
 // asked is the client's URL, with which v avoids turning a redirect to https into a loop.
 func (inspector) KeepingPaths(v Inverse, asked URL) Inverse {
-	v.client.prefix, v.upstream.prefix, v.templates, v.derived = "", "", nil, true
+	v.client.prefix, v.upstream.prefix, v.history, v.derived = "", "", nil, true
 	v.path, v.query = asked.Path, asked.RawQuery
 	return v
 }
 
-// FillingHost returns an Inverse that only puts host into URLs such as https:///x.
-func (inspector) FillingHost(host string) Inverse {
-	return Inverse{client: endpoint{host: host}, fillsHost: true}
+func (inspector) Editing(edit func(string) string) Inverse { return Inverse{edit: edit} }
+
+// MapURL is Location with the Outcome.
+func (inspector) MapURL(v Inverse, url string) (string, inspect.Outcome) {
+	if hasControl(url) {
+		return "", inspect.Derived
+	}
+	to, ok := v.mapReference(url)
+	mapped := url
+	if ok && !to.equal(url) {
+		mapped = to.join("", "")
+	}
+	isExplicit := false
+	if ok && v.mappings != nil {
+		v.mappings = nil
+		derived, isDerived := v.mapReference(url)
+		isExplicit = !isDerived || !derived.equal(mapped)
+	}
+	return mapped, v.outcome(ok, isExplicit)
 }
 
-// WithFinalHost makes v map the paths of URLs to which FillingHost has given host, and keep that host. For
+// MapCookie is SetCookie with the Outcome for the Path.
+func (inspector) MapCookie(v Inverse, value string) (string, inspect.Outcome) {
+	mapped, _ := v.SetCookie(value)
+	at, _ := cookieAttributes(value)
+	to, ok := v.cookiePath(at.of(value))
+	isExplicit := false
+	if ok && v.mappings != nil {
+		v.mappings = nil
+		derived, isDerived := v.cookiePath(at.of(value))
+		isExplicit = !isDerived || !derived.equal(to[0]+to[1])
+	}
+	return mapped, v.outcome(ok, isExplicit)
+}
+
+func (v *Inverse) outcome(isMapped, isExplicit bool) inspect.Outcome {
+	switch {
+	case isExplicit:
+		return inspect.Explicit
+	case isMapped:
+		return inspect.Derived
+	case !v.derived || v.history.isOpaque():
+		return inspect.Blocked
+	}
+	return inspect.Unmapped
+}
+
+func (inspector) ShowsUpstream(v Inverse, url string) bool { return v.showsUpstream(url) }
+
+// WithFinalHost makes v map the paths of URLs that have been given host, and keep that host. For
 // that, host becomes both an alias of the upstream and the client's host. The schemes are set so that a URL
 // becomes https for an https client, and otherwise keeps its own; see mapScheme.
 func (inspector) WithFinalHost(v Inverse, host string) Inverse {
@@ -79,10 +124,19 @@ func (inspector) WithFinalHost(v Inverse, host string) Inverse {
 	return v
 }
 
-// KnowsPathRewrite reports whether v can undo the rewrite of the path.
-func (inspector) KnowsPathRewrite(v Inverse) bool { return v.derived }
+func (inspector) NewInverse(client, backend URL, legs []leg, aliases []string) Inverse {
+	return newInverseOfLegs(client, backend, legs, aliases)
+}
 
-func (inspector) HasMappings(v Inverse) bool { return v.mappings != nil }
+// ForPrefix drops the page rules of v, unless they are for the whole tree below root. The check for arrival goes
+// too, since a rule for the front page says nothing about the pages below it.
+func (inspector) ForPrefix(v Inverse, root string) Inverse {
+	if v.history.hasPageRules() && !v.history.mapsTree(root) {
+		v.history, v.result = nil, Result{}
+	}
+	v.history, v.program = cmp.Or(v.history, v.historyForOtherPaths()), nil
+	return v
+}
 
 func (inspector) Omits(v Inverse, kind MappingKind) bool { return v.omits(kind) }
 

@@ -62,9 +62,7 @@ const (
 
 	onMatch = onSlash // for instructions that can match in only one way
 
-	// The outcomes of codeList, where onMatch stands for a reversible template.
-	onListedPrefix = onEmpty
-	onIrreversible = onMidSegment
+	onListedPrefix = onEmpty // for codeList, where onMatch stands for a pattern
 )
 
 // An inst is one instruction.
@@ -92,7 +90,6 @@ type patternOperands struct {
 	longestPath int    // that can match, or 0 if there is no such bound
 	source      string // as configured, for Program.String
 	lead        string // the prefix that the following rules add, which saves a second copy
-	trail       *trail // for the Result, if this is the first reversible template to match
 	stages      int    // the number of query stages before it
 }
 
@@ -109,8 +106,8 @@ type prefixOperands struct {
 // the query is rewritten.
 type endOperands struct {
 	check      dotCheck
-	dotInText  bool // text contains a dot-segment, plain or hidden
-	source     pathSource
+	dotInText  bool            // text contains a dot-segment, plain or hidden
+	isRebuilt  bool            // see pathForm
 	skipStages int32           // how many query stages follow the rule that ended the hook
 	spelled    escape.DotCount // by the prefix actions on the way here
 }
@@ -202,7 +199,7 @@ func (in *inst) String() string {
 		} else if in.end.check == checkAll {
 			arg("check-all")
 		}
-		if in.end.source == fromIrreversible {
+		if in.end.isRebuilt {
 			arg("opaque")
 		}
 		if in.end.skipStages > 0 {
@@ -225,8 +222,8 @@ func (in *inst) String() string {
 			arg("lead %q", in.pattern.lead)
 		}
 	case codeList:
-		arg("of %d on %q no:%d prefix:%d template:%d opaque:%d", in.list.size, in.text,
-			in.next[onMiss], in.next[onListedPrefix], in.next[onMatch], in.next[onIrreversible])
+		arg("of %d on %q no:%d prefix:%d pattern:%d", in.list.size, in.text,
+			in.next[onMiss], in.next[onListedPrefix], in.next[onMatch])
 		return b.String()
 	case codeHostSuffix:
 		arg("%q %q", in.text, in.newSuffix)

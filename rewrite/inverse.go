@@ -18,19 +18,20 @@ import (
 // nothing.
 //
 // Its response-header methods return the new value and whether it changed. Only
-// a changed value allocates, once, unless a path template, a host in Unicode, a query
-// of more than 32 pairs or the build tag purego is involved. For a value with a control
+// a changed value allocates, once, unless it involves more than swapping two prefixes, a host in
+// Unicode, a query of more than 32 pairs or the build tag purego. For a value with a control
 // byte, which could split the response or disguise a "//", they return "" and true, and
 // the caller must remove the header.
 type Inverse struct {
-	client    endpoint
-	upstream  endpoint
-	aliases   []string         // other authorities of the upstream
-	derived   bool             // the path rewrite is known, from the prefixes or from templates
-	templates *templateInverse // used instead of the prefixes if it is not nil
-	mappings  *Mappings
-	without   uint8 // a bit for each MappingKind that is not derived
-	fillsHost bool  // it does nothing but put client.host into URLs without a host
+	client   endpoint
+	upstream endpoint
+	aliases  []string // other authorities of the upstream
+	derived  bool     // the path rewrite is known
+	result   Result   // from which the history can be had, if the prefixes turn out not to be enough
+	history  *history // or nil; if it has page rules, it is used instead of the prefixes
+	mappings *Mappings
+	without  uint8               // a bit for each MappingKind that is not derived
+	edit     func(string) string // if it is set, it maps each URL in place of all else
 
 	path, query string // that the client asked for
 	exchange    inspect.Exchange
@@ -59,20 +60,21 @@ type endpoint struct {
 //
 // The inverse restores the prefix or template that the rules have replaced. It also removes a
 // base path that was added after Apply, as by httputil.ProxyRequest.SetURL. It does not undo
-// query actions. NewInverse takes time linear in the URLs. It allocates only if LowerPath has
-// changed the path, or after a template or an expression such as ^/api/(.+), which is undone
-// like a template.
+// query actions. NewInverse allocates only if more than whole segments at the start of the path have changed.
+// It then runs the rules again, one by one, which takes longer than Apply.
 //
-// # What is not mapped
+// # Paths that a rule has not written
 //
-// In these cases, you can rely only on cookie domains being mapped, and not on paths or
-// Locations:
+// A path passes a rule that cannot have written it, if the mapped URL then leads to that path. After
+// TrimPathPrefix("/shop") and a rule from /user/7 to /u/7, the Location /login becomes /shop/login. That holds
+// even for a rule that [Program.Invertible] reports. A path passes a [ReplacePathPrefix] only if something else
+// changes it, because it may otherwise belong to another route.
 //
-//   - A rule has matched that [Program.Invertible] reports.
+// No path is mapped in these cases:
+//
 //   - r cannot be the result of rewriting client into backend.
-//   - The removed prefix is not a clean path without dot-segments.
-//   - Two Programs have run, and a template in the second relied on what the first had written:
-//     it captured an inserted prefix, or matched the new host or query.
+//   - Two Programs have run, and a template in the second relied on a host or query from the first, which
+//     left the path alone.
 //
 // # Templates
 //
@@ -85,10 +87,6 @@ type endpoint struct {
 // they can, or else as much, if only that gives a result. The path that the backend got maps to
 // the one that the client sent, unless the rule has dropped a part of that. After
 // RewriteURL("shop.example/", "/index.html"), which matches every path, it becomes "/".
-//
-// A path that does not fit the second template is unchanged after RewritePathTemplate. After a
-// RewriteURL that sets no host, a URL that matches neither template is mapped as if the rule had
-// not run.
 //
 // This section does not hold for two templates that only replace a prefix, such as /v1/{rest...}
 // and /v2/{rest...}. Those are undone like [ReplacePathPrefix], except that the Location /v2
@@ -107,7 +105,18 @@ type endpoint struct {
 // cookies, and paths that begin with "//" or have dot-segments. It is also skipped if a base
 // path or a second Program has changed the path.
 func NewInverse(client, backend URL, r Result, aliases ...string) Inverse {
-	v := Inverse{
+	v := inverseBetween(client, backend, aliases)
+	v.result, v.program = r, r.programToCheck()
+	v.client.prefix, v.upstream.prefix, v.derived = splicedPrefixes(client.Path, backend.Path, int(r.splice.cut))
+	if !v.derived && r.hook != nil {
+		v.setHistory(retrace([]leg{{Before: client, Result: r}}, backend.Path))
+	}
+	return v
+}
+
+// inverseBetween returns an Inverse that knows nothing of the path's rewrite yet.
+func inverseBetween(client, backend URL, aliases []string) Inverse {
+	return Inverse{
 		client:   endpoint{scheme: client.Scheme, host: client.Host},
 		upstream: endpoint{scheme: backend.Scheme, host: backend.Host},
 		aliases:  aliases,
@@ -115,24 +124,38 @@ func NewInverse(client, backend URL, r Result, aliases ...string) Inverse {
 		query:    client.RawQuery,
 		sentPath: backend.Path,
 	}
-	if r.via != nil {
-		v.program = r.via.program
-	}
-	switch {
-	case r.via.isSplice():
-		v.client.prefix, v.upstream.prefix, v.derived = splicedPrefixes(client.Path, backend.Path, int(r.splice.cut))
-	case r.via == irreversible:
-	default:
-		v.templates = retrace(client, backend.Path, r)
-		v.derived = v.templates != nil
-		if !v.derived {
-			break
-		}
-		if s, ok := v.templates.asSplice(); ok && int(s.cut) <= len(client.Path) && int(s.put) <= len(backend.Path) { // after LowerPath
-			v.client.prefix, v.upstream.prefix, v.templates = client.Path[:s.cut], backend.Path[:s.put], nil
+}
+
+// newInverseOfLegs is NewInverse for several rewrites, between which a proxy may have added a base path.
+func newInverseOfLegs(client, backend URL, legs []leg, aliases []string) Inverse {
+	joined, path, isUnbroken := Result{}, client.Path, true
+	for _, l := range legs {
+		if l.Result.hook != nil {
+			joined, path, isUnbroken = joined.Then(l.Result), l.NewPath, isUnbroken && l.Before.Path == path
 		}
 	}
+	if isUnbroken && joined.splice != rebuilt && joined.earlier != untraced {
+		return NewInverse(client, backend, joined, aliases...)
+	}
+	v := inverseBetween(client, backend, aliases)
+	v.program = joined.programToCheck()
+	v.setHistory(retrace(legs, backend.Path))
 	return v
+}
+
+// setHistory derives the path's rewrite from h, which is nil if that is not known.
+func (v *Inverse) setHistory(h *history) {
+	v.history, v.derived = h, h != nil
+	if h == nil {
+		return
+	}
+	v.client.prefix, v.upstream.prefix = h.prefixes(false)
+	if n := len(v.client.prefix); n <= len(v.path) && equalFoldASCII(v.path[:n], v.client.prefix) { // after LowerPath
+		v.client.prefix = v.path[:n]
+	}
+	if n := len(v.upstream.prefix); n <= len(v.sentPath) && equalFoldASCII(v.sentPath[:n], v.upstream.prefix) {
+		v.upstream.prefix = v.sentPath[:n]
+	}
 }
 
 // splicedPrefixes returns the leading segments in which two paths differ, given
@@ -193,7 +216,7 @@ func (v *Inverse) omits(kind MappingKind) bool { return v.without&(1<<kind) != 0
 // rewrite removed, as the client escaped it, without trailing slashes. It
 // returns "" if there is none, or if links built from it would point to another
 // host, as with a leading "//". It is also "" if it contains a comma, because
-// backends read the header as a list.
+// backends read the header as a list. Templates and expressions that are no prefix actions do not count.
 func (v Inverse) Prefix() string {
 	if looksLikeHost(v.client.prefix, "/") || strings.Contains(v.client.prefix, ",") {
 		return ""
@@ -213,16 +236,16 @@ func (v Inverse) Prefix() string {
 //     give the URL that the client asked for, and so a redirect loop.
 //   - "/path" is mapped to a path. If that would start with "//" or "/\", which
 //     clients read as a host, an absolute URL is returned.
-//   - In both cases the path must be under the prefix that the rewrite
-//     inserted, and must not leave it through dot-segments. That prefix is
-//     replaced with the original one. The fragment is kept, and so is the query
-//     unless [RewriteURL] has moved its values. See [NewInverse] for templates, and
-//     for a mapped URL that the rules would lead elsewhere.
+//   - In both cases, the prefix that the rewrite inserted is replaced with the
+//     original one, unless the path leaves it through dot-segments. The fragment is
+//     kept, and so is the query unless [RewriteURL] has moved its values. See [NewInverse]
+//     for templates, for other paths, and for a mapped URL that the rules would lead elsewhere.
 //   - A byte that no request has raw, such as a space or one of "é", equals its escape.
 //   - The prefix consists of whole segments. After AddPathPrefix("/site"),
 //     "/site;jsessionid=1" is unchanged, because no URL of a client leads there.
-//   - Relative references, "?query", "#fragment", "" and URLs of other schemes
-//     are unchanged.
+//   - A relative reference becomes a path if the client would resolve it to another page than the
+//     backend means. After /app has been trimmed to /, "./login" becomes /app/login. One
+//     that climbs above the backend's root is unchanged, as are "#fragment", "" and other schemes.
 //
 // Do not use it with a backend that prepends X-Forwarded-Prefix itself, or
 // the prefix will appear twice.

@@ -68,6 +68,16 @@ func (p *Program) mayMisleadLocations() bool {
 	return false
 }
 
+// programToCheck returns the first Program of r whose mapped URLs need the check, or nil.
+func (r Result) programToCheck() (first *Program) {
+	for t := (&trail{r.hook, r.earlier}); t != nil && t.hook != nil; t = t.earlier {
+		if t.hook.program.mayMislead {
+			first = t.hook.program
+		}
+	}
+	return first
+}
+
 // trialScratches has the memory for the URLs of prefersUnmapped, none of which outlives it.
 var trialScratches = sync.Pool{New: func() any { return new(Scratch) }}
 

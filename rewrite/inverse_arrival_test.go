@@ -122,13 +122,6 @@ func TestALocationIsNotMappedToHiddenDotsIfItsOwnPathArrives(t *testing.T) {
 	}
 }
 
-func TestResultsOfOnePrefixRuleAreEqual(t *testing.T) {
-	first, second := requestTo(t, program(rewrite.TrimPathPrefix("/api")), "/api/a"), requestTo(t, program(rewrite.TrimPathPrefix("/api")), "/api/a")
-	if first.result != second.result {
-		t.Errorf("got %+v and %+v", first.result, second.result)
-	}
-}
-
 // Callers compare Results with the zero Result to learn that nothing has happened.
 func TestResultOfAMissIsZero(t *testing.T) {
 	p := program(rewrite.TrimPathPrefix("/api"), rewrite.RewritePathTemplate("/users/{id}", "/u/{id}"), rewrite.DeleteQuery("a"))

@@ -18,10 +18,11 @@ import (
 //   - A Path under the prefix that the rewrite inserted gets the original
 //     prefix instead. "/" and other parents of the inserted prefix become the
 //     original prefix without a trailing slash. A value that does not start
-//     with a slash is unchanged. After a path template, a Path is mapped only if
-//     it matches the template, with or without a final slash. After a RewriteURL
-//     that sets no host, one that matches neither template is mapped too if it
-//     is under the inserted prefix.
+//     with a slash is unchanged.
+//   - After a template or an expression, the prefixes that other rules have replaced still come back, so that
+//     all pages give a cookie the same Path. A Path that fits a template, with or without a final slash, is
+//     mapped by it, but "/" only by one with a parameter for the rest of the path. If no prefix was removed,
+//     any other Path passes only a RewriteURL that sets no host.
 //   - A Domain that names the backend or an alias, ignoring the port, case and
 //     a leading dot, becomes the client's host name. Parent domains are
 //     unchanged.
@@ -48,7 +49,7 @@ func (v Inverse) SetCookie(value string) (string, bool) {
 	path, domain := cookieAttributes(value)
 	var edits [2]edit
 	n := 0
-	if to, ok := v.cookiePath(path.of(value)); ok {
+	if to, ok := v.cookiePath(path.of(value)); ok && !to.equal(path.of(value)) {
 		edits[n] = edit{path, to}
 		n++
 	}
@@ -137,30 +138,47 @@ func cookieAttributes(value string) (path, domain extent) {
 
 func isBlank(c byte) bool { return c == ' ' || c == '\t' }
 
-// cookiePath maps a cookie's Path and reports whether it changed. The user's explicit mappings come first. Then
-// it undoes the templates if any have matched, or else replaces the upstream's prefix with the client's.
+// cookiePath maps a cookie's Path, and reports false if it cannot. The user's explicit mappings come first.
 func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 	if path == "" || path[0] != '/' {
 		return to, false
 	}
 	if v.mappings != nil {
 		if to, ok = v.mappings.cookiePath(path); ok {
-			return to, !to.equal(path)
+			return to, true
 		}
 	}
-	if v.omits(MapCookiePath) {
+	if v.omits(MapCookiePath) || !v.derived {
 		return to, false
 	}
-	if v.templates != nil {
-		to[0], ok = v.templates.mapCookiePath(path)
-		return to, ok && !to.equal(path)
+	removed, inserted := v.client.prefix, v.upstream.prefix
+	if h := v.history; h.hasPageRules() {
+		removed, inserted = h.prefixes(true)
+		_, isForAllPages := cutSegments(inserted, strings.TrimSuffix(path, "/"))
+		if !isForAllPages || h.isForTrees() {
+			if to[0], ok = h.undoCookiePath(path); ok {
+				return to, true
+			}
+		}
+		// Without a removed prefix, a page rule is often a short link into an application that another route serves.
+		if removed == "" && !(isForAllPages && h.passesAllOthers()) {
+			return splitText{}, false
+		}
 	}
+	to, ok = moveCookiePath(path, inserted, removed)
+	if !ok && removed != "" { // it may pass a rule that renames a prefix
+		var query string
+		to[0], query, ok = v.historyForOtherPaths().mapTarget(path, "")
+		ok = ok && query == ""
+	}
+	return to, ok && !strings.ContainsAny(removed, ";,")
+}
+
+// moveCookiePath replaces the prefix from of a cookie's Path with prefix.
+func moveCookiePath(path, from, prefix string) (to splitText, ok bool) {
 	// For the request /shop//cart, the removed prefix is /shop/. Drop such extra slashes,
 	// so that the cookie also applies to requests without them.
-	from, prefix := v.upstream.prefix, strings.TrimRight(v.client.prefix, "/")
-	if !v.derived || from == prefix || strings.ContainsAny(prefix, ";,") {
-		return to, false
-	}
+	prefix = strings.TrimRight(prefix, "/")
 	to[0], to[1], ok = movePath(path, from, prefix)
 	if !ok {
 		// A parent of the upstream's prefix, such as /v2 of /v2/app, becomes the client's prefix.
@@ -170,15 +188,18 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 		}
 		to[0], to[1] = prefix, ""
 	}
+	if from == prefix {
+		return splitText{path}, true
+	}
 	if to[0] == "" && to[1] == "" {
 		to[1] = "/"
 	} else if from == "" && to[1] == "/" {
 		to[1] = "" // Path=/ becomes /shop, since /shop/ would not apply to a request for /shop
 	}
-	return to, !to.equal(path)
+	return to, true
 }
 
-// mapCookiePath maps a cookie's Path after templates. Clients keep one cookie for each Path, so the
+// undoCookiePath maps a cookie's Path by the templates. Clients keep one cookie for each Path, so the
 // prefixes have to come back exactly as they do for a request that no template has matched.
 //
 // It tries twice, because RewriteURL lets a path that fits neither of its templates pass unchanged. The first try
@@ -188,20 +209,20 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 //	/docs/en/a   /shop/en/docs/a   first try
 //	/docs/en     /shop/en/docs     first try, as /docs/en/
 //	/            /shop             second try
-func (v *templateInverse) mapCookiePath(path string) (string, bool) {
-	strict := v.forCookies(false)
+func (h *history) undoCookiePath(path string) (string, bool) {
+	strict := h.forCookies(false)
 	mapped, ok := strict.mapChoosingSlash(path)
-	if !ok && slices.ContainsFunc(*v, func(c pathChange) bool { return c.passesOthers }) {
-		passing := v.forCookies(true)
+	if !ok && slices.ContainsFunc(h.changes, func(c pathChange) bool { return c.passesOthers }) {
+		passing := h.forCookies(true)
 		mapped, ok = passing.mapChoosingSlash(path)
 	}
 	return mapped, ok && !strings.ContainsAny(mapped, ";,")
 }
 
-// forCookies returns v without extra slashes after a removed prefix, as in cookiePath. Unless mayPass is set,
+// forCookies returns h without extra slashes after a removed prefix, as in cookiePath. Unless mayPass is set,
 // its changes refuse every path that does not fit their templates.
-func (v *templateInverse) forCookies(mayPass bool) templateInverse {
-	changes := slices.Clone(*v)
+func (h *history) forCookies(mayPass bool) history {
+	changes := slices.Clone(h.changes)
 	for i := range changes {
 		c := &changes[i]
 		c.passesOthers = c.passesOthers && mayPass
@@ -210,7 +231,7 @@ func (v *templateInverse) forCookies(mayPass bool) templateInverse {
 			c.removed, c.before, c.after = strings.TrimRight(c.removed, "/"), "", ""
 		}
 	}
-	return changes
+	return history{changes: changes}
 }
 
 // mapChoosingSlash maps a cookie's Path, and decides whether the result ends in a slash. It should not if that
@@ -219,15 +240,15 @@ func (v *templateInverse) forCookies(mayPass bool) templateInverse {
 //	/docs/en/   /shop/en/docs/   the upstream has written the slash, so it stays
 //	/docs/en    /shop/en/docs    fits the template only as /docs/en/; the added slash is removed again
 //	/           /shop            is mapped to /shop/, and loses the slash
-func (v *templateInverse) mapChoosingSlash(path string) (string, bool) {
-	mapped, ok := v.mapPath(path)
+func (h *history) mapChoosingSlash(path string) (string, bool) {
+	mapped, ok := h.mapPath(path)
 	if path != "/" && strings.HasSuffix(path, "/") { // the upstream wants the slash
 		return mapped, ok
 	}
 	// withSlash is the result for the Path with a final slash. It matters if the Path did not fit, or mapped has one.
 	withSlash, fitsWithSlash := mapped, ok
 	if path != "/" && (!ok || strings.HasSuffix(mapped, "/")) {
-		withSlash, fitsWithSlash = v.mapPath(path + "/")
+		withSlash, fitsWithSlash = h.mapPath(path + "/")
 	}
 	// mapped loses its final slash only if the Path gives the same result with a slash as without one. After a
 	// rule from /a/{id}/{$} to /b/{id}, /b/7 gives /a/7/ and /b/7/ does not fit, so the slash stays.
@@ -238,8 +259,8 @@ func (v *templateInverse) mapChoosingSlash(path string) (string, bool) {
 }
 
 // mapPath is mapTarget for a path that has no query on either side.
-func (v *templateInverse) mapPath(path string) (string, bool) {
-	path, query, ok := v.mapTarget(path, "")
+func (h *history) mapPath(path string) (string, bool) {
+	path, query, ok := h.mapTarget(path, "")
 	return path, ok && query == ""
 }
 

@@ -89,8 +89,15 @@ func TestTheRootOfACookieAfterATemplate(t *testing.T) {
 		{actions(rewrite.RewriteURL("/app/login/{with}", "/app/auth?with={with}"), trim), "/app"},
 		{actions(trim, rewrite.RewritePathTemplate("/{rest...}", "/{rest}?seen=1")), "/app"},
 		{actions(rewrite.RewriteURL("shop.example/app/{rest...}", "/{rest}")), "/app"},
-		{actions(trim, rewrite.RewritePathTemplate("/login/{with}", "/auth/{with}")), "/"},
-		{actions(trim, rewrite.RewriteURL("/login/{with}", "auth.internal/auth/{with}")), "/"},
+		{actions(trim, rewrite.RewritePathTemplate("/login/{with}", "/auth/{with}")), "/app"},
+		{actions(trim, rewrite.RewritePathTemplate("/login/mail", "/")), "/app"},
+		{actions(trim, rewrite.RewritePath(`^/login/(\w+)$`, "/auth/$1")), "/app"},
+		{actions(trim, rewrite.SetPath("/auth")), "/app"},
+		{actions(rewrite.RewritePath(`^/app/(.+)`, "/v2/$1")), "/app"},
+		{actions(rewrite.RewritePath(`^/(app/.+)`, "/v2/$1")), "/"},
+		{actions(rewrite.RewritePathTemplate("/app/login/mail", "/")), "/"},
+		{actions(rewrite.RewritePathTemplate("/app/login/{with}", "/inner/{with}"), rewrite.TrimPathPrefix("/inner")), "/"},
+		{actions(trim, rewrite.RewriteURL("/login/{with}", "auth.internal/auth/{with}")), "/app"},
 	} {
 		_, v := inverseAfter("/app/login/mail", "", c.actions)
 		got, _ := v.SetCookie("a=1; Path=/")

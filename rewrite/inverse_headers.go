@@ -87,8 +87,8 @@ func skip(s string, i int, set string) int {
 // [Inverse.Location]. Parameters, including "anchor", are unchanged, as is
 // everything after a syntax error.
 //
-// Package rewritehttp maps Link only on request, because many backends intend
-// it for caches and tools.
+// By default, package rewritehttp maps only the targets that have the backend's address, because many
+// backends intend Link for caches and tools.
 func (v Inverse) Link(value string) (string, bool) {
 	if hasControl(value) {
 		return "", true
@@ -170,7 +170,7 @@ func (v Inverse) Destination(value string) (string, bool) {
 	if !v.derived || hasControl(value) || hasDisputedParent(ref.path) {
 		return "", false
 	}
-	forward := Inverse{client: v.upstream, upstream: v.client, derived: true, templates: v.templates.reversed()}
+	forward := Inverse{client: v.upstream, upstream: v.client, derived: true, history: v.history.reversed()}
 	forward.client.host = hostname.Punycode(v.upstream.host)
 	to, ok := forward.mapURL(value)
 	switch {

@@ -270,3 +270,16 @@ func leadsOut(path string) bool {
 	}
 	return false
 }
+
+// leadsTo judges what location does not map: a relative reference, or a path that has passed a rule. It reports
+// whether the rules turn the path of mapped into the one that the upstream has meant by written.
+func (k knownRewrite) leadsTo(mapped, written string) bool {
+	pathOf := func(value string) string { return rfc3986.FindStringSubmatch(value)[5] }
+	goal := pathOf(written)
+	if m := rfc3986.FindStringSubmatch(written); m[3] == "" && !strings.HasPrefix(goal, "/") {
+		goal = (&url.URL{Path: k.upstream.Path}).ResolveReference(&url.URL{Path: goal}).Path
+	}
+	next := rewrite.URL{Scheme: k.client.Scheme, Host: k.client.Host, Path: cmp.Or(pathOf(mapped), "/"), RawQuery: rfc3986.FindStringSubmatch(mapped)[7]}
+	sent, err := applyHooks(k.program, next)
+	return err == nil && oneSpelling(sent.upstream.Path) == oneSpelling(cmp.Or(goal, "/"))
+}

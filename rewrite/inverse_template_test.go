@@ -90,7 +90,7 @@ func TestInverseOfAChainOfTemplates(t *testing.T) {
 			_, v := inverseAfter("/app/people/7/posts", "/base", chain[:i], chain[i:j], chain[j:])
 			location, _ := v.Location(inside)
 			destination, _ := v.Destination(outside)
-			if location != outside || destination != inside || v.Prefix() != "" {
+			if location != outside || destination != inside || v.Prefix() != "/app/people" {
 				t.Errorf("divided at %d and %d: Location %s, Destination %s, Prefix %q", i, j, location, destination, v.Prefix())
 			}
 		}

@@ -9,7 +9,7 @@ package rewrite
 //	v.upstream   http     web            /v2
 //
 // The Location http://web/v2/login gets the client's three values, and becomes https://shop.example/shop/login.
-// A URL with a foreign host, or with a path outside /v2, stays as it is.
+// A URL with a foreign host stays as it is. For a path outside /v2, and after templates, see inverse_history.go.
 //
 // This mapping is worked out from the request, and so is called the derived inverse. v.derived says that it is
 // known. The user's explicit mappings, v.mappings, are tried first.
@@ -63,8 +63,20 @@ func splitReference(value string) (ref reference, ok bool) {
 func isHTTP(s string) bool { return equalLower(s, "http") || equalLower(s, "https") }
 
 func (v *Inverse) mapIfDifferent(value string) (to urlPieces, ok bool) {
-	to, ok = v.mapURL(value)
+	to, ok = v.mapReference(value)
 	return to, ok && !to.equal(value)
+}
+
+// mapReference is mapURL for a reference that may be relative.
+func (v *Inverse) mapReference(value string) (to urlPieces, ok bool) {
+	if v.edit != nil {
+		return urlPieces{piecePrefix: v.edit(value)}, true
+	}
+	to, ok = v.mapURL(value)
+	if !ok {
+		return v.mapRelative(value)
+	}
+	return to, true
 }
 
 // mapURL returns the client's form of a URL. It reports false if neither an explicit mapping nor the derived
@@ -77,10 +89,6 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		}
 	}
 	ref, ok := splitReference(value)
-	if ok && v.fillsHost { // a special Inverse that only turns https:///x into https://shop.example/x
-		lacksHost := ref.scheme != "" && ref.authority == ""
-		return urlPieces{ref.scheme, "://", v.client.host, "", ref.path, ref.tail}, lacksHost && hostname.Check(v.client.host)
-	}
 	if !ok || !v.derived || v.omits(MapLocation) {
 		return to, false
 	}
@@ -98,22 +106,9 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		}
 	}
 
-	// Map the path. After a rule with templates, v.templates is used instead of the prefixes, and maps the query too.
-	if v.templates != nil {
-		tail, _, _ := strings.Cut(ref.tail, "#") // so ref.tail[len(tail):] is the fragment
-		query, mapped := strings.TrimPrefix(tail, "?"), ""
-		if to[pieceRest], mapped, ok = v.templates.mapTarget(ref.path, query); !ok {
-			return to, false
-		}
-		if mapped != query { // write "?" only before a query that is not empty
-			to[pieceTail] = "?"[:min(len(mapped), 1)] + mapped + ref.tail[len(tail):]
-		}
-	} else if v.client.prefix != "" || v.upstream.prefix != "" {
-		if to[piecePrefix], to[pieceRest], ok = movePath(ref.path, v.upstream.prefix, v.client.prefix); !ok {
-			return to, false
-		}
+	if !v.mapPath(ref, &to) {
+		return to, false
 	}
-
 	if v.prefersUnmapped(ref, &to) { // another rule would take the mapped path; see inverse_arrival.go
 		to[piecePrefix], to[pieceRest], to[pieceTail] = "", ref.path, ref.tail
 	}
@@ -122,6 +117,38 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		to[pieceScheme], to[pieceHost] = ref.scheme, v.client.hostFor(ref.scheme)
 	}
 	return v.disambiguate(to)
+}
+
+// mapPath puts the client's form of the path and query of ref into to, and reports whether there is one.
+func (v *Inverse) mapPath(ref reference, to *urlPieces) (ok bool) {
+	if !v.history.hasPageRules() {
+		if v.client.prefix == "" && v.upstream.prefix == "" {
+			return true
+		}
+		to[piecePrefix], to[pieceRest], ok = movePath(ref.path, v.upstream.prefix, v.client.prefix)
+		if ok {
+			return true
+		}
+	}
+	tail, _, _ := strings.Cut(ref.tail, "#") // so ref.tail[len(tail):] is the fragment
+	query, mapped := strings.TrimPrefix(tail, "?"), ""
+	to[pieceRest], mapped, ok = v.historyForOtherPaths().mapTarget(ref.path, query)
+	if mapped != query { // write "?" only before a query that is not empty
+		to[pieceTail] = "?"[:min(len(mapped), 1)] + mapped + ref.tail[len(tail):]
+	}
+	return ok
+}
+
+// historyForOtherPaths returns the history for a path that the prefixes cannot map, or nil if it cannot help.
+// Without page rules, that takes a rule that renames a prefix, and one more change.
+func (v *Inverse) historyForOtherPaths() *history {
+	hasBase := len(v.upstream.prefix) > int(v.result.splice.put)
+	hasSeveralChanges := v.program != nil || v.result.earlier != nil || hasBase
+	if v.history != nil || v.client.prefix == "" || v.upstream.prefix == "" || !hasSeveralChanges || v.result.hook == nil {
+		return v.history
+	}
+	client := URL{Scheme: v.client.scheme, Host: v.client.host, Path: v.path, RawQuery: v.query}
+	return retrace([]leg{{Before: client, Result: v.result}}, v.sentPath)
 }
 
 // wasAsked reports whether a URL has the path and query of the client's request.
@@ -220,6 +247,24 @@ func (v *Inverse) isUpstream(ref reference) bool {
 	return false
 }
 
+// showsUpstream reports whether a URL has an address of the upstream that is not meant for clients. An https URL
+// with a dotted name on the usual port is taken for that of a public site.
+func (v *Inverse) showsUpstream(value string) bool {
+	ref, ok := splitReference(value)
+	if !ok || !ref.absolute || !v.isUpstream(ref) {
+		return false
+	}
+	name, port := hostname.Split(ref.authority)
+	for _, host := range [...]string{v.client.host, v.exchange.PublicHost} {
+		publicName, publicPort := hostname.Split(host)
+		if sameServer(name, publicName) && (port == publicPort || port == "" || port == "80" || port == "443") {
+			return false
+		}
+	}
+	isDottedName := strings.Contains(strings.TrimSuffix(name, "."), ".") && !hostname.IsIP(name)
+	return !(equalLower(ref.scheme, "https") && isDottedName && (port == "" || port == "443"))
+}
+
 // pointsTo reports whether ref has the given host[:port] of the upstream. The schemes decide which ports are
 // the defaults. A handler in the same process that has no scheme of its own shares the client's.
 func (v *Inverse) pointsTo(ref reference, host string) bool {
@@ -246,14 +291,17 @@ func (v *Inverse) pointsTo(ref reference, host string) bool {
 
 // hasUpstreamsPort reports whether ref joins a host name of the request to the scheme and port on which the
 // upstream listens, as nginx does by default: http://shop.example:9001/ for the upstream http://web:9001.
+// An upstream that believes X-Forwarded-Proto writes the client's https instead.
 func (v *Inverse) hasUpstreamsPort(ref reference) bool {
-	if v.exchange.UpstreamPort == "" || !equalFoldASCII(ref.scheme, v.upstream.scheme) {
+	hasClientsHTTPS := v.client.scheme == "https" && equalLower(ref.scheme, "https")
+	if v.exchange.UpstreamPort == "" || !equalFoldASCII(ref.scheme, v.upstream.scheme) && !hasClientsHTTPS {
 		return false
 	}
 	name, port := hostname.Split(ref.authority)
 	asked, _ := hostname.Split(v.client.host)
 	sent, _ := hostname.Split(v.upstream.host)
-	return port == v.exchange.UpstreamPort && (sameServer(name, asked) || sameServer(name, sent))
+	public, _ := hostname.Split(v.exchange.PublicHost)
+	return port == v.exchange.UpstreamPort && (sameServer(name, asked) || sameServer(name, sent) || sameServer(name, public))
 }
 
 // movePath replaces the prefix from of path with to, and returns the result in

@@ -9,8 +9,8 @@ import (
 )
 
 // Invertible returns nil if an [Inverse] can undo every rule of p, as it can for a nil or zero
-// Program. Otherwise it returns a [RuleErrors] with the rules after which you cannot rely on
-// the paths of a response being mapped, unless you write an explicit [Mapping]:
+// Program. Otherwise it returns a [RuleErrors] with the rules that are not undone for every request.
+// A path of the response can only pass those, as [NewInverse] describes, unless you write an explicit [Mapping]:
 //
 //   - SetPath.
 //   - TrimPathText and ReplacePathText, which are undone only for the requests in which they

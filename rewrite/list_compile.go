@@ -169,9 +169,6 @@ func newRuleList(steps []step, start, end int) *ruleList {
 		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix, slash: s.slash}
 		if sub := s.sub; sub != nil {
 			e.outcome = onMatch
-			if sub.to == nil { // the rule cannot be mapped back
-				e.outcome = onIrreversible
-			}
 			switch {
 			case s.engine() != nil:
 				l.filtered = append(l.filtered, filteredEntry{listEntry: e, engine: s.engine()})
@@ -388,21 +385,20 @@ func (u *urlPattern) labelNeeds() (needs []sieve.Need) {
 //
 //	onMiss           /other         the steps after the list, with the same path
 //	onMatch          /u/7/edit      the end of the hook, with a newly built ("rebased") path
-//	onIrreversible   /p/7           the same, for a rule whose responses cannot be mapped back
 //	onListedPrefix   /docs/a        the end of the hook, with a replaced prefix
 func (f *fuser) list(l *ruleList, p position) int32 {
 	in := inst{op: codeList, text: p.form.text, rest: p.form.rest, list: l}
-	in.pattern = patternOperands{trail: f.trail(p), stages: f.stagesBefore(p.step)}
-	// f.matched gives the position after a match, and the argument of rebased says whether it can be mapped back.
-	missed, byTemplate := position{step: l.end, form: p.form, spelled: p.spelled}, f.matched(p, p.form.rebased(true))
+	in.pattern = patternOperands{stages: f.stagesBefore(p.step)}
+	// f.matched gives the position after a match.
+	missed, byTemplate := position{step: l.end, form: p.form, spelled: p.spelled}, f.matched(p, rebased)
 	pc := f.branch(in, p.step, [numOutcomes]position{
-		onMiss: missed, onListedPrefix: missed, onMatch: byTemplate, onIrreversible: f.matched(p, p.form.rebased(false)),
+		onMiss: missed, onListedPrefix: missed, onMatch: byTemplate, onMidSegment: missed,
 	})
 	// No position can describe the path after onListedPrefix, since the prefix is not known until run time. So that
 	// outcome got a placeholder above, and now gets its own final instruction, which checks the whole new path for
 	// dot-segments. Like any Last rule, it skips the later query actions (skipStages), and it allows a "..;" that
 	// the earlier rules have written themselves (spelled). Their inserted text may hold dots too (dotInText).
-	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source}
+	end := endOperands{check: checkAll, dotInText: p.form.text != "", isRebuilt: p.form.isRebuilt}
 	end.skipStages, end.spelled = byTemplate.skipStages, p.spelled
 	// f.overflow is negative unless the hook has become too large, in which case pc and at are not valid.
 	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 {

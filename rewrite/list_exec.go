@@ -58,11 +58,11 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 			m.spelled = m.spelled.Plus(m.hook.steps[e.step].spelled())
 		}
 	case q.canUseStoredResult():
-		m.rebase(in, q.storedResult(), e.step) // makes it the machine's path
+		m.rebase(q.storedResult()) // makes it the machine's path
 	case len(q.match) > 0: // the search has kept the offsets of the captures
-		err = m.replace(in, q.sub, e.step, &q.url, q.match)
+		err = m.replace(in, q.sub, &q.url, q.match)
 	default:
-		_, err = m.substitute(in, m.hook.steps[e.step].sub, e.step, &q.url) // matches again, and replaces
+		_, err = m.substitute(in, m.hook.steps[e.step].sub, &q.url) // matches again, and replaces
 	}
 	return int(q.best.outcome), err
 }

@@ -31,7 +31,7 @@ func (hook *hookProgram) applyList(u *URL, s *Scratch) (Result, error) {
 	if in.list.hasOnlyExactPaths && maySkipCheck {
 		b, found := in.list.whole.exact[path] // the zero bucket of a miss is not prechecked
 		if b.certain.isPrechecked && len(b.text) <= hook.maxLength {
-			return hook.writeListed(u, s, b.text, &b.certain, in, off), nil
+			return hook.writeListed(u, s, b.text, &b.certain), nil
 		}
 		needsSearch = found || strings.IndexByte(path, '%') >= 0 // /%6fld still matches the key /old
 	}
@@ -46,12 +46,12 @@ func (hook *hookProgram) applyList(u *URL, s *Scratch) (Result, error) {
 	case q.leavesURL():
 		return Result{}, nil
 	case maySkipCheck && q.shortcut != nil:
-		result, isWritten := q.writeByShortcut(u, in, off)
+		result, isWritten := q.writeByShortcut(u)
 		if isWritten {
 			return result, nil
 		}
 	case maySkipCheck && q.best.isPrechecked && q.canUseStoredResult() && len(q.text) <= hook.maxLength:
-		return hook.writeListed(u, s, q.text, &q.best, in, off), nil
+		return hook.writeListed(u, s, q.text, &q.best), nil
 	}
 	return hook.applyMachine(u, s, in, off, &q)
 }
@@ -68,30 +68,26 @@ func (q *listSearch) leavesURL() bool {
 }
 
 // writeByShortcut lets the shortcut of the expression that has matched rewrite u. It reports false if
-// the machine has to do that. in and off are as for writeListed.
-func (q *listSearch) writeByShortcut(u *URL, in *inst, off int) (result Result, ok bool) {
+// the machine has to do that.
+func (q *listSearch) writeByShortcut(u *URL) (result Result, ok bool) {
 	path, query := q.shortcut.expand(q.url.path, u, q.match, q.s)
 	if path == "" {
 		q.match, q.err = q.sub.find(&q.url, q.s) // expand has overwritten offsets that the machine needs
 		return result, false
 	}
-	result = q.hook.writeListed(u, q.s, path, &q.best, in, off)
+	result = q.hook.writeListed(u, q.s, path, &q.best)
 	if query != u.RawQuery {
 		result.changed, u.RawQuery = result.changed|QueryChanged, query
 	}
 	return result, true
 }
 
-// writeListed gives u the path that the entry e has made. in is the list's instruction, and off is how
-// many bytes the prefix actions before it have removed. The Result records both for mapping responses back.
-func (hook *hookProgram) writeListed(u *URL, s *Scratch, path string, e *listEntry, in *inst, off int) (result Result) {
+// writeListed gives u the path that the entry e has made.
+func (hook *hookProgram) writeListed(u *URL, s *Scratch, path string, e *listEntry) (result Result) {
 	if s.wantsRule { // the caller is ApplyIndex
 		s.endedBy = hook.steps[e.step].asLastRule()
 	}
-	result.via = irreversible
-	if e.outcome == onMatch { // the rule can be reversed
-		result.via, result.entry = in.pattern.trail, entryPoint{splice{cut: int32(off)}, e.step}
-	}
+	result.hook, result.splice = hook, rebuilt
 	if path != u.Path {
 		result.changed, u.Path = PathChanged, path
 	}

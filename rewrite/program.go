@@ -15,10 +15,7 @@ type Program struct {
 	hooks     [numHooks]hookProgram
 	maxLength int // Options.MaxLength in effect
 
-	// spliced goes into each Result that replaces only a prefix. It leads an Inverse back to this
-	// program, so that it can check where a mapped Location would arrive. It is nil if the rules are
-	// so simple that no such check is needed.
-	spliced *trail
+	mayMislead bool // see mayMisleadLocations
 }
 
 // MaxLength returns the maximum length in bytes of a rewritten path or query.
@@ -41,6 +38,7 @@ func (p *Program) Touches(h Hook) Changes {
 // A hookProgram is the compiled form of the rules of one hook.
 type hookProgram struct {
 	program          *Program // the program that it belongs to
+	alone            trail    // for Result.Then
 	touches          Changes
 	needsMachine     bool            // the walk in Apply cannot run it
 	leadingList      bool            // see hasLeadingList

@@ -2,20 +2,11 @@ package rewrite
 
 // Result: what Apply did to a URL, kept so that an Inverse can map the URLs in the response back.
 //
-// Apply must not allocate, so a Result cannot list the changes to the path. It has two cheaper means:
-//   - A replaced prefix is stored as two byte counts, called a splice.
-//   - For path templates, it points to the first one that matched. The Inverse runs the rules again from there
-//     (see inverse_template.go). What it points to is called a trail.
-//
-// For the request /shop/items/7:
-//
-//	rule                                                path afterwards   field of the Result
-//	TrimPathPrefix("/shop")                             /items/7          entry: cut 5, put 0
-//	RewritePathTemplate("/items/{id}", "/p/{id}.html")  /p/7.html         via: the trail to this rule
-//	AddPathPrefix("/v2")                                /v2/p/7.html      splice: cut 0, put 3
+// Apply must not allocate, so a Result cannot list the changes to the path. It points to the hook that has made
+// them, which an Inverse can run again; see inverse_history.go. If only a prefix was replaced, it also has two byte
+// counts, called a splice, which usually make that needless. Trimming /shop from /shop/cart cuts 5 bytes and puts 0.
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -53,69 +44,60 @@ func (c Changes) String() string {
 type Result struct {
 	changed Changes
 
-	// The path went through these three in order. With one more field, a Result would not stay in
-	// registers, which would slow down the cheapest actions.
-	entry  entryPoint // the prefix replacement before the first template; zero if no template matched
-	via    *trail     // the templates that matched, if any; see trail
-	splice splice     // the prefix replacement after the last template, or the only change
-}
-
-// An entryPoint is the prefix replacement that comes before a template, like the removal of /shop.
-type entryPoint struct {
-	splice
-	step int32 // which rule the template is, for when several rules were compiled into one instruction
+	// With one more field, a Result would not stay in registers, which would slow down the cheapest actions.
+	hook    *hookProgram // the last one whose rules have touched the path, or nil
+	earlier *trail       // those before it, after Result.Then
+	splice  splice       // what all of them have done, or rebuilt
 }
 
 // A splice replaces the first cut bytes of a path with put other bytes. Its
 // fields are small so that a Result fits in registers.
 type splice struct{ cut, put int32 }
 
+// rebuilt stands for the splice of a path of which more than a prefix was replaced.
+var rebuilt = splice{cut: -1}
+
 // then returns the splice that has the effect of s followed by next.
 func (s splice) then(next splice) splice {
+	if s == rebuilt || next == rebuilt {
+		return rebuilt
+	}
 	// next removes what s inserted before it removes anything else.
 	overlap := min(s.put, next.cut)
 	return splice{s.cut + next.cut - overlap, s.put + next.put - overlap}
 }
 
-// A trail tells an Inverse which rules to run again. One Apply runs one hook, or phase, of a Program, and
-// gives at most one leg of a trail. Result.Then joins the legs of several hooks. Result.via is one of these:
-//   - a trail with legs, if templates matched.
-//   - nil, or Program.spliced, a trail that only names the program, if at most a prefix was replaced.
-//   - irreversible, if the change is not recorded, as after SetPath.
-//
-// So that Apply need not allocate, Compile makes a trail for each template that can be the first to match.
+// A trail is a list of hooks, with the latest first. Each hook has the trail of itself alone, so that joining
+// the Results of two hooks needs no memory.
 type trail struct {
-	program *Program   // that changed the path, or one of several; for the check in inverse_arrival.go
-	legs    []trailLeg // one for each hook in which a template matched, in order
+	hook    *hookProgram
+	earlier *trail
 }
 
-// isSplice reports whether nothing but a prefix of the path was replaced. t may be nil.
-func (t *trail) isSplice() bool { return t == nil || t != irreversible && t.legs == nil }
+// untraced replaces the trail of three or more hooks that have only replaced prefixes.
+var untraced = new(trail)
 
-// A trailLeg is the part of one hook to run again: from the first template that matched to the hook's end.
-// LowerPath and an expression such as ^/api/(.+) count as templates here.
-type trailLeg struct {
-	hook  *hookProgram
-	pc    int32      // the index of that template's instruction in hook.code
-	entry entryPoint // applied since the previous leg; the first leg uses Result.entry
-}
-
-// irreversible is the trail of a path that cannot be mapped back.
-var irreversible = new(trail)
-
-// result makes the Result at the end of Apply. source says what, apart from prefix rules, has produced the path,
-// and cut and put are the final splice. m, the interpreter that ran the rules, is read only after a template.
-func (p *Program) result(changed Changes, source pathSource, m *machine, cut, put int) Result {
-	r := Result{changed: changed, splice: splice{int32(cut), int32(put)}}
-	switch {
-	case source == fromIrreversible || cut > math.MaxInt32:
-		return Result{changed: changed, via: irreversible}
-	case source == fromTemplate:
-		r.via, r.entry = m.trail, m.entry
-	case cut|put != 0: // only a prefix was replaced
-		r.via = p.spliced
+// hooks returns the hooks of r in the order in which they ran. It reports false if they are not known.
+func (r Result) hooks() (hooks []*hookProgram, ok bool) {
+	for t := (&trail{r.hook, r.earlier}); t != nil && r.hook != nil; t = t.earlier {
+		if t == untraced {
+			return nil, false
+		}
+		hooks = append(hooks, t.hook)
 	}
-	return r
+	slices.Reverse(hooks)
+	return hooks, true
+}
+
+// result makes the Result at the end of Apply. Unless the path is rebuilt, cut and put are its splice.
+func (hook *hookProgram) result(changed Changes, isRebuilt bool, cut, put int) Result {
+	switch {
+	case isRebuilt || cut > math.MaxInt32:
+		return Result{changed: changed, hook: hook, splice: rebuilt}
+	case cut|put == 0:
+		return Result{changed: changed}
+	}
+	return Result{changed: changed, hook: hook, splice: splice{int32(cut), int32(put)}}
 }
 
 // Changed returns the components whose bytes changed.
@@ -131,7 +113,7 @@ func (r Result) Changed() Changes { return r.changed }
 // rewrite, gives 0, 0, false. A slash added to an empty result counts in put: trimming /app from /app
 // gives 4 and 1.
 func (r Result) Splice() (cut, put int, ok bool) {
-	if !r.via.isSplice() {
+	if r.splice == rebuilt {
 		return 0, 0, false
 	}
 	return int(r.splice.cut), int(r.splice.put), true
@@ -139,22 +121,30 @@ func (r Result) Splice() (cut, put int, ok bool) {
 
 // Then combines r with the Result of a later Apply on the same URL. The changed
 // components are the union of both, even if the second undid the first. Then
-// allocates only if both have changed the path with a path template, LowerPath, or an
-// expression such as ^/api/(.+).
+// allocates only if three or more hooks have changed the path, and the result is no splice.
 func (r Result) Then(next Result) Result {
-	r.changed |= next.changed
-	// If r ends by removing /shop, and next removes /en before its first template, between cuts /shop/en.
-	switch between := (entryPoint{r.splice.then(next.entry.splice), next.entry.step}); {
-	case r.via == irreversible || next.via == irreversible:
-		return Result{changed: r.changed, via: irreversible}
-	case next.via.isSplice(): // next has no template
-		r.via, r.splice = cmp.Or(r.via, next.via), r.splice.then(next.splice)
-	case r.via.isSplice(): // only next has templates
-		r.entry, r.via, r.splice = between, next.via, next.splice
-	default: // both have
-		both := slices.Concat(r.via.legs, next.via.legs)
-		both[len(r.via.legs)].entry = between
-		r.via, r.splice = &trail{r.via.program, both}, next.splice
+	both := Result{changed: r.changed | next.changed, hook: next.hook, earlier: next.earlier, splice: r.splice.then(next.splice)}
+	switch {
+	case r.hook == nil:
+	case next.hook == nil:
+		both.hook, both.earlier = r.hook, r.earlier
+	case r.earlier == nil && next.earlier == nil:
+		both.earlier = &r.hook.alone
+	case both.splice != rebuilt:
+		both.earlier = untraced
+	default:
+		both.earlier = next.earlier.after(&trail{r.hook, r.earlier})
 	}
-	return r
+	return both
+}
+
+// after returns the hooks of t behind those of first. t may be nil.
+func (t *trail) after(first *trail) *trail {
+	switch t {
+	case nil:
+		return first
+	case untraced:
+		return t
+	}
+	return &trail{t.hook, t.earlier.after(first)}
 }

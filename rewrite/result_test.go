@@ -106,7 +106,7 @@ func TestResultZero(t *testing.T) {
 	}
 }
 
-func TestResultThenAllocatesOnlyAfterTwoChangesLikeATemplate(t *testing.T) {
+func TestResultThenAllocatesOnlyForThreeHooksWithoutASplice(t *testing.T) {
 	apply := func(a rewrite.Action) rewrite.Result {
 		u := rewrite.URL{Host: "h", Path: "/api/A"}
 		r, err := rewrite.MustCompile([]rewrite.Rule{{Action: a}}, nil).Apply(rewrite.AfterLocation, &u, nil)
@@ -115,14 +115,11 @@ func TestResultThenAllocatesOnlyAfterTwoChangesLikeATemplate(t *testing.T) {
 		}
 		return r
 	}
-	allocates := func(a, b rewrite.Action) bool {
-		first, second := apply(a), apply(b)
-		return testing.AllocsPerRun(10, func() { first.Then(second) }) > 0
-	}
-	prefix := rewrite.TrimPathPrefix("/api")
-	for _, a := range []rewrite.Action{rewrite.RewritePathTemplate("/api/{id}", "/{id}/x"), rewrite.LowerPath(), rewrite.RewritePath("^/api/(.+)", "/$1")} {
-		if !allocates(a, a) || allocates(a, prefix) || allocates(prefix, a) {
-			t.Errorf("%v: twice %t, before a prefix %t, after one %t", a, allocates(a, a), allocates(a, prefix), allocates(prefix, a))
+	prefix := apply(rewrite.TrimPathPrefix("/api"))
+	for _, a := range []rewrite.Action{rewrite.RewritePathTemplate("/api/{id}", "/{id}/x"), rewrite.LowerPath(), rewrite.SetPath("/a")} {
+		other := apply(a)
+		if testing.AllocsPerRun(10, func() { other.Then(other).Then(rewrite.Result{}); prefix.Then(prefix).Then(prefix) }) > 0 {
+			t.Errorf("%v: two hooks, or three splices, allocate", a)
 		}
 	}
 }

@@ -14,3 +14,12 @@ func DefaultPort(scheme string) string {
 	}
 	return ""
 }
+
+// UnusualPort returns the port of an address, or "" for 80 and 443, which the URLs of clients may have too.
+func UnusualPort(address string) string {
+	_, port := Split(address)
+	if port == "80" || port == "443" {
+		return ""
+	}
+	return port
+}

@@ -2,8 +2,8 @@ package httpcopy
 
 // Mounts: the handlers, rewritehttp.Handler and Mount, that map the response back themselves.
 //
-// Each rewrite leaves a Record in the request's context (see record.go). A Record normally includes the
-// rewrites before it, but that of a mount starts afresh, because the mount undoes only its own. So there are
+// Each rewrite leaves a Record in the request's context (see record.go). An Inverse normally undoes the
+// rewrites before its Record too, but a mount undoes only its own. So there are
 // two ways back along the Records: Record.Outer stops at a mount, and Mount.Earlier steps past it.
 //
 //	handler, outermost first   Record   Outer()   Mount()   Mount().Earlier()
@@ -29,11 +29,11 @@ type Mount struct {
 	// its request, even from another goroutine.
 	NewHost, Referer string
 
-	upstream atomic.Pointer[Upstream]
+	hop atomic.Pointer[Hop]
 }
 
-// An Upstream is where a request has been sent.
-type Upstream struct {
+// A Hop is where a request has been sent.
+type Hop struct {
 	Scheme, Address string
 	Host            string // the Host header that was sent
 	Base            string // the path that was put in front of the request's, or "/"
@@ -41,18 +41,18 @@ type Upstream struct {
 }
 
 // HasBase reports whether a path was put in front of the request's.
-func (u *Upstream) HasBase() bool { return u.Base != "/" }
+func (h *Hop) HasBase() bool { return h.Base != "/" }
 
-// SetUpstream records where rewritehttp.SetUpstream sends the request. Every proxy that shares the request's
+// SetHop records where rewritehttp.SetUpstream sends the request. Every proxy that shares the request's
 // context overwrites the value, be it a retry or a mirror.
-func (m *Mount) SetUpstream(u *Upstream) { m.upstream.Store(u) }
+func (m *Mount) SetHop(h *Hop) { m.hop.Store(h) }
 
-// Upstream returns what SetUpstream was last given, or nil. m may be nil.
-func (m *Mount) Upstream() *Upstream {
+// Hop returns what SetHop was last given, or nil. m may be nil.
+func (m *Mount) Hop() *Hop {
 	if m == nil {
 		return nil
 	}
-	return m.upstream.Load()
+	return m.hop.Load()
 }
 
 // Copy is [Record.Copy] for the Record of m.
@@ -88,12 +88,12 @@ func (rec *Record) Mount() *Mount {
 func (rec *Record) IsOfMount() bool { return rec.mount != nil && rec == &rec.mount.Record }
 
 // IsLatestRewrite reports whether rec is the Record of m, or follows it with nothing in between but the
-// Forward rules that a proxy or transport has run.
+// Forward rules that a proxy or transport has run. m may be nil.
 func (m *Mount) IsLatestRewrite(rec *Record) bool {
 	for rec != nil && rec.isForward {
 		rec = rec.Outer()
 	}
-	return rec == &m.Record
+	return m != nil && rec == &m.Record
 }
 
 // SentURL returns the URL in the client's request line, which outer handlers may have rewritten since.
@@ -112,7 +112,7 @@ func SentURL(r *http.Request) rewrite.URL {
 func URLForRedirect(r *http.Request) rewrite.URL {
 	u, first := SentURL(r), RecordOf(r).First()
 	if first != nil && first.request.RequestURI == "" && beforeMounts(r).RequestURI == "" {
-		u.RawQuery, u.ForceQuery = first.Client.RawQuery, first.Client.ForceQuery
+		u.RawQuery, u.ForceQuery = first.Before.RawQuery, first.Before.ForceQuery
 	}
 	return u
 }

@@ -2,11 +2,9 @@ package httpcopy
 
 // Copies of a request that remember their rewrite, so that the response can be mapped back.
 //
-// Each rewriting handler passes on a copy whose context is a Record, so nested handlers form a chain. A Record
-// includes the rewrites of the Records before it, which are called its outer ones. If one Middleware removes
-// /shop from /shop/en/cart and the next removes /en, the second Record has the Client path /shop/en/cart, the
-// NewPath /cart, and one Result for both. Only a mount, which is a handler that maps the response back itself,
-// starts afresh; see mount.go.
+// Each rewriting handler passes on a copy whose context is a Record, so nested handlers form a chain. An Inverse
+// undoes the rewrite of one Record and those of the Records before it, which are called its outer ones. Only a mount,
+// which is a handler that maps the response back itself, has no outer ones; see mount.go.
 
 import (
 	"context"
@@ -39,12 +37,12 @@ type Record struct {
 
 	// Only these change once the copy has been made. They are atomic, because a handler behind
 	// http.TimeoutHandler may still be mapping its header while an outer one reads them.
-	hasSecureBackend atomic.Bool              // see SetSecureBackend
-	notes            atomic.Pointer[noteList] // what has been done to the response; see notes.go
+	hasSecureBackend atomic.Bool               // see SetSecureBackend
+	marks            atomic.Pointer[markTable] // only in the first Record; see marks.go
 
 	mount   *Mount      // the latest one that the request went through, or nil
-	Client  rewrite.URL // before the rewrites of this Record and its outer ones
-	NewPath string      // after the rewrites; kept apart from the URL, which a handler may change
+	Before  rewrite.URL // the input of this rewrite
+	NewPath string      // its output; kept apart from the URL, which a handler may change
 	Result  rewrite.Result
 }
 
@@ -59,12 +57,12 @@ type VaryingRouter interface {
 // as a URL is after rewrite.Input.Clean.
 func (rec *Record) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
 	rec.Context, rec.url, rec.FormWasParsed = r.Context(), *r.URL, HasParsedForm(r)
-	rec.Client, rec.NewPath, rec.Result = c.Before, c.After.Path, c.Result
+	rec.Before, rec.NewPath, rec.Result = c.Before, c.After.Path, c.Result
 	if outer := rec.Outer(); outer != nil {
 		rec.inherit(outer)
 	}
 	// Once a proxy has pointed the URL at an upstream, an https in it says nothing about the client.
-	namesUpstream := rec.isForward || r.URL.Host != "" && r.URL.Host != rec.Client.Host
+	namesUpstream := rec.isForward || r.URL.Host != "" && r.URL.Host != rec.Client().Host
 	if !namesUpstream && hasHTTPSInURL(r) {
 		rec.hadHTTPSInURL = true
 	}
@@ -80,20 +78,9 @@ func (rec *Record) CopyForward(r *http.Request, c *Change) *http.Request {
 	return rec.Copy(r, c, "")
 }
 
-// inherit makes rec, which has only its own rewrite, include those of outer.
-//
-// Usually the two Results are joined. But a Result that only replaces a prefix (a splice) just counts the bytes
-// that it removed from its input and those that it inserted. It can be joined only if that input is outer's output.
-// Suppose that the outer rules leave /cart, a proxy makes /v2/cart, and the new rule adds /x. The new Result is
-// then dropped. An Inverse still finds the inserted /x/v2, by comparing /cart with the path that was sent.
+// inherit gives rec what outer knows about the request.
 func (rec *Record) inherit(outer *Record) {
-	_, _, isSplice := rec.Result.Splice()
-	if !isSplice || rec.Client.Path == EscapedPath(&outer.url, "") { // rec.Client is still this rewrite's input
-		rec.Result = outer.Result.Then(rec.Result)
-	} else {
-		rec.Result = outer.Result
-	}
-	rec.Client, rec.mount, rec.hadHTTPSInURL = outer.Client, outer.mount, outer.hadHTTPSInURL
+	rec.mount, rec.hadHTTPSInURL = outer.mount, outer.hadHTTPSInURL
 	rec.hasSecureBackend.Store(outer.HasSecureBackend())
 	if rec.Router == nil {
 		rec.Router = outer.Router
@@ -102,7 +89,15 @@ func (rec *Record) inherit(outer *Record) {
 
 func (rec *Record) previous() *Record { return recordIn(rec.Context) }
 
-// Outer returns the previous Record if rec includes its rewrite. It returns nil for the Record of a [Mount].
+// Client returns the URL before the rewrites of rec and of its outer Records.
+func (rec *Record) Client() rewrite.URL {
+	if rec.mount != nil {
+		return rec.mount.Record.Before
+	}
+	return rec.First().Before
+}
+
+// Outer returns the previous Record, or nil for the Record of a [Mount].
 func (rec *Record) Outer() *Record {
 	if rec.IsOfMount() {
 		return nil

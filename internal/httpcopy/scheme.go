@@ -37,7 +37,7 @@ func ClaimsHTTPS(r *http.Request) bool {
 // IsBehindTLSBalancer reports whether the client of rec uses https, although its connection is plain. The
 // context is searched here and not when the Record is made, because most requests never need the answer.
 func (rec *Record) IsBehindTLSBalancer() bool {
-	return rec.hadHTTPSInURL || rec.Client.Scheme != "https" && TrustsHTTPS(rec.Context)
+	return rec.hadHTTPSInURL || rec.Client().Scheme != "https" && TrustsHTTPS(rec.Context)
 }
 
 // BeforeBalancer returns a URL of the request of rec as it was in front of a balancer that has ended TLS.

@@ -29,6 +29,8 @@ type Step struct {
 	// A rule with templates rewrites its "source" to its "target". If a URL in a response does not fit the target,
 	// a Lenient step is skipped, and the other steps are still undone.
 	Lenient bool // set for RewriteURL, but not for RewritePathTemplate
+	// MayBePassed says that a path which a prefix action cannot have written may still get the other steps undone.
+	MayBePassed bool // set if it renames a prefix, or can end inside a segment
 
 	// If the step matches, Pass is applied to the query, and then Prepend is put before the query.
 	Pass    QueryPass

@@ -55,7 +55,7 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 	if prefix := unlessList(removedPrefix(rec, out)); prefix != "" {
 		out.Header.Set(forwardedPrefix, prefix)
 	}
-	if host := unlessList(rec.First().Client.Host); host != "" {
+	if host := unlessList(rec.First().Before.Host); host != "" {
 		out.Header.Set(forwardedHost, host)
 	}
 }
@@ -89,7 +89,7 @@ func replaceForwarded(pr *httputil.ProxyRequest) {
 		set(forwardedHost, in.Host)
 		return
 	}
-	set(forwardedHost, unlessList(rec.First().Client.Host))
+	set(forwardedHost, unlessList(rec.First().Before.Host))
 	if httpcopy.PublicKinds(in).Has(rewrite.MapLocation) {
 		set(forwardedPrefix, unlessList(removedPrefix(rec, pr.Out)))
 	}
@@ -131,8 +131,8 @@ func removeForwarded(header http.Header) {
 
 // removedPrefix returns what the rules have removed from the path of out, whose Record is rec.
 func removedPrefix(rec *httpcopy.Record, out *http.Request) string {
-	if rec.Mount().Earlier() != nil { // the Inverse ends at the innermost mount
-		return prefixOf(rec)
+	if prefix := prefixOf(rec); prefix != "" || rec.Mount().Earlier() != nil { // the Inverse ends at the innermost mount
+		return prefix
 	}
 	return Inverse(out).Prefix()
 }

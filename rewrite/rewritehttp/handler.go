@@ -28,7 +28,8 @@ import (
 // Middleware or http.StripPrefix outside it has changed stays changed, so make those Handlers too if
 // clients must not see their paths or hosts.
 //
-// A Location that equals the request's Referer is left alone if it already lies below the [Prefix].
+// A Location that equals the request's Referer is left alone if it already lies below the [Prefix], or begins with
+// the same segment as the client's path.
 // An http or https Location with an empty host, such as https:///login, gets the client's host, because
 // a browser would take its first segment for one.
 //
@@ -93,7 +94,7 @@ func (x *exchange) begin(w http.ResponseWriter, r *http.Request, c *Change, oldP
 	return rewritten
 }
 
-func (x *exchange) inverse() rewrite.Inverse { return inverseOfMount(&x.mount, x.mount.Upstream()) }
+func (x *exchange) inverse() rewrite.Inverse { return inverseOfMount(&x.mount, x.mount.Hop()) }
 
 func (x *exchange) finish(w *ResponseWriter) { w.mapHeader(inMount, x.inverse) }
 

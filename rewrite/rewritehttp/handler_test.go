@@ -101,17 +101,18 @@ func TestRedirectBackToTheReferer(t *testing.T) {
 		handler       http.Handler
 		referer, want string
 	}{
-		"below the prefix":              {mount("/api", back), "/api/cart?a=1", "/api/cart?a=1"},
-		"in another spelling":           {mount("/api", back), "/%61pi/cart", "/%61pi/cart"},
-		"the prefix itself":             {mount("/api", back), "/api", "/api"},
-		"outside the prefix":            {mount("/api", back), "/apis", "/api/apis"},
-		"another Location":              {mount("/api", pointTo(origin+"/api/a")), "/api/cart", "/api/api/a"},
-		"two mounts":                    {mount("/api", mount("/v1", back)), "/api/v1/cart", "/api/v1/cart"},
-		"inside a Middleware":           {mountAt("/api", mount("/v1", back)), "/api/v1/cart", "/api/v1/cart"},
-		"around a Middleware":           {mount("/api", mountAt("/v1", back)), "/api/v1/cart", "/api/v1/cart"},
-		"a proxy":                       {mount("/api", mount("/v1", proxy)), "/api/v1/cart", "/api/v1/cart"},
-		"no prefix was removed":         {rewritehttp.Handler(rules(rewrite.AddPathPrefix("/docs")), nil, back), "/docs/", "/"},
-		"a Middleware has no such rule": {mountAt("/api", back), "/api/cart", "/api/api/cart"},
+		"below the prefix":                  {mount("/api", back), "/api/cart?a=1", "/api/cart?a=1"},
+		"in another spelling":               {mount("/api", back), "/%61pi/cart", "/%61pi/cart"},
+		"the prefix itself":                 {mount("/api", back), "/api", "/api"},
+		"outside the prefix":                {mount("/api", back), "/apis", "/api/apis"},
+		"another Location":                  {mount("/api", pointTo(origin+"/api/a")), "/api/cart", "/api/api/a"},
+		"two mounts":                        {mount("/api", mount("/v1", back)), "/api/v1/cart", "/api/v1/cart"},
+		"inside a Middleware":               {mountAt("/api", mount("/v1", back)), "/api/v1/cart", "/api/v1/cart"},
+		"around a Middleware":               {mount("/api", mountAt("/v1", back)), "/api/v1/cart", "/api/v1/cart"},
+		"a proxy":                           {mount("/api", mount("/v1", proxy)), "/api/v1/cart", "/api/v1/cart"},
+		"no prefix was removed":             {rewritehttp.Handler(rules(rewrite.AddPathPrefix("/docs")), nil, back), "/docs/", "/"},
+		"only a Middleware":                 {mountAt("/api", back), "/api/cart", "/api/cart"},
+		"a sibling below the first segment": {mount("/api/v1", back), "/api/v2/cart", "/api/v2/cart"},
 	} {
 		r := read(t, "POST /api/v1/add")
 		r.Header.Set("Referer", origin+c.referer)

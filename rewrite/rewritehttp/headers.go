@@ -3,17 +3,25 @@ package rewritehttp
 // Mapping back the headers of a response.
 
 import (
+	"cmp"
+	"io"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/vary"
 	"github.com/readdress/readdress/rewrite"
 )
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse
-// that maps back Location, Content-Location, Refresh and Set-Cookie. It
-// removes values that [rewrite.Inverse] rejects, and never returns an error.
+// that maps back Location, Content-Location, Refresh and Set-Cookie, and those URLs in Link that have the
+// backend's address. It removes values that [rewrite.Inverse] rejects, and never returns an error.
+//
+// It also removes a value that has the backend's address but cannot be mapped. A redirect then becomes a 502, which
+// keeps its cookies. That spares the client's own host, an https URL with a dotted name on the usual port, and
+// the result of a [rewrite.Mapping], which may map a URL to itself.
 //
 // inverse is called only for responses with such a header. If it is nil,
 // Inverse(res.Request) is used. Provide one to add aliases or explicit
@@ -23,7 +31,7 @@ import (
 //		return rewritehttp.Inverse(res.Request).With(mappings)
 //	}
 //
-// more names further headers to map: Link, or any header whose value is a URL,
+// more names further headers to map: Link, for all its URLs, or any header whose value is a URL,
 // such as HX-Redirect. If your transport passes early hints on, they bypass
 // ModifyResponse and are not mapped.
 //
@@ -62,13 +70,28 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 		claimBody(res.Request)
 		preventSniffing(res)
 		addVary(res)
+		wasRedirect := httpedit.IsRedirect(res.StatusCode) && len(res.Header["Location"]) > 0
 		headers.apply(res.Header, nil, inProxy, func() rewrite.Inverse { return inverse(res) })
+		if wasRedirect && len(res.Header["Location"]) == 0 {
+			failRedirect(res)
+		}
 		if res.StatusCode == http.StatusSwitchingProtocols && res.Request != nil {
 			mapForOuterMounts(res)
 		}
 		settleUpload(res)
 		return nil
 	}
+}
+
+// failRedirect turns res into a 502. Returning an error would let an ErrorHandler repeat a POST.
+func failRedirect(res *http.Response) {
+	httpedit.DescribeNoPublicURL(res.Header)
+	res.StatusCode, res.Status = http.StatusBadGateway, "502 Bad Gateway"
+	res.ContentLength, res.Trailer = int64(len(httpedit.NoPublicURL)), nil
+	res.Body = struct {
+		io.Reader
+		io.Closer
+	}{strings.NewReader(httpedit.NoPublicURL), cmp.Or[io.ReadCloser](res.Body, http.NoBody)}
 }
 
 // addVary names the headers by which the request's route was chosen.
@@ -92,47 +115,68 @@ func mapForOuterMounts(res *http.Response) {
 	}
 }
 
-// MapHeader maps back a response header in place, as [ModifyResponse] does.
+// MapHeader maps back a response header in place, as [ModifyResponse] does, but keeps a URL that it cannot map.
 // It calls inverse at most once. If h has nothing to map, it does not call
 // inverse, and allocates only to process more.
 func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {
 	mappedHeaders(more).apply(h, nil, inMapHeader, inverse)
 }
 
-// A mappedHeader is a response header and the method that maps its values.
+// A mappedHeader is a response header that has URLs or cookies.
 type mappedHeader struct {
-	name    string              // canonical
-	kind    rewrite.MappingKind // the part of an Inverse that maps its paths
+	name      string              // canonical
+	kind      rewrite.MappingKind // the part of an Inverse that maps its paths
+	isPassive bool                // only its URLs with the upstream's address are mapped
+
+	// mapWith finds the URLs in a value. It is nil if the whole value is one URL or cookie.
 	mapWith func(rewrite.Inverse, string) (string, bool)
+}
+
+// headerNamed returns the header with a canonical name.
+func headerNamed(name string) mappedHeader {
+	h := mappedHeader{name: name, kind: rewrite.MapLocation}
+	switch name {
+	case "Set-Cookie":
+		h.kind = rewrite.MapCookiePath
+	case "Refresh":
+		h.mapWith = rewrite.Inverse.Refresh
+	case "Link":
+		h.mapWith = rewrite.Inverse.Link
+	}
+	return h
 }
 
 type headerList []mappedHeader
 
+// defaultHeaders leaves most of Link alone, because many backends intend it for caches and tools.
 var defaultHeaders = headerList{
-	{"Location", rewrite.MapLocation, rewrite.Inverse.Location},
-	{"Content-Location", rewrite.MapLocation, rewrite.Inverse.Location},
-	{"Refresh", rewrite.MapLocation, rewrite.Inverse.Refresh},
-	{"Set-Cookie", rewrite.MapCookiePath, rewrite.Inverse.SetCookie},
+	{name: "Location", kind: rewrite.MapLocation},
+	{name: "Content-Location", kind: rewrite.MapLocation},
+	{name: "Refresh", kind: rewrite.MapLocation, mapWith: rewrite.Inverse.Refresh},
+	{name: "Set-Cookie", kind: rewrite.MapCookiePath},
+	{name: "Link", kind: rewrite.MapLocation, mapWith: rewrite.Inverse.Link, isPassive: true},
 }
 
 // mappedHeaders returns the default headers and those in more, each once.
 func mappedHeaders(more []string) headerList {
-	headers := slices.Clip(defaultHeaders)
+	headers := defaultHeaders
 	for _, name := range more {
-		h := mappedHeader{http.CanonicalHeaderKey(name), rewrite.MapLocation, rewrite.Inverse.Location}
-		if h.name == "Link" {
-			h.mapWith = rewrite.Inverse.Link
-		}
-		if !slices.ContainsFunc(headers, func(has mappedHeader) bool { return has.name == h.name }) {
-			headers = append(headers, h)
-		}
+		h := headerNamed(http.CanonicalHeaderKey(name))
+		headers = slices.DeleteFunc(slices.Clone(headers), func(has mappedHeader) bool { return has.name == h.name })
+		headers = append(headers, h)
 	}
 	return headers
 }
 
-// anyIn reports whether header has a value for one of the listed headers.
+// anyIn reports whether header has a value that may have to be mapped.
 func (l headerList) anyIn(header http.Header) bool {
-	return slices.ContainsFunc(l, func(h mappedHeader) bool { return len(header[h.name]) > 0 })
+	hasHost := func(value string) bool { return strings.Contains(value, "//") }
+	for i := range l {
+		if values := header[l[i].name]; len(values) > 0 && (!l[i].isPassive || slices.ContainsFunc(values, hasHost)) {
+			return true
+		}
+	}
+	return false
 }
 
 // apply maps the listed headers, except for the values that are also in keep.
@@ -144,19 +188,25 @@ func (l headerList) apply(header, keep http.Header, at place, inverse func() rew
 	for _, h := range l {
 		h.apply(header, keep[h.name], &m)
 	}
+	m.storeMarks()
 }
 
 func (h mappedHeader) apply(header http.Header, keep []string, m *mapper) {
 	values := header[h.name]
 	refused := false
 	for i, value := range values {
-		if slices.Contains(keep, value) {
-			continue
+		to := value
+		switch {
+		case slices.Contains(keep, value):
+		case h.kind == rewrite.MapCookiePath:
+			to = m.mapCookie(value)
+		case h.mapWith == nil:
+			to = m.mapURL(h.name, value)
+		default:
+			to, m.results = m.mapEach(h, value)
 		}
-		to, changed := m.mapValue(h, value)
-		if changed {
-			values[i] = to
-			refused = refused || to == ""
+		if to != value {
+			values[i], refused = to, refused || to == ""
 		}
 	}
 	if !refused {

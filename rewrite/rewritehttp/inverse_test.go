@@ -283,13 +283,13 @@ func TestWithInverseBehindABasePath(t *testing.T) {
 	}
 }
 
-// A path that a rule of the instance decided has no inverse, though its end is
-// that of the client's and a base path could stand before it.
+// A path that a rule of the instance decided is not taken for a base path, though its end is that of the client's.
+// The prefix that another rule has removed still comes back.
 func TestModifyResponseOfAPathWithoutASplice(t *testing.T) {
 	for _, base := range []string{"", "/base"} {
 		for _, instance := range []rewrite.Action{rewrite.SetPath("/static/x"), rewrite.ReplacePathRegex("^.*/", "/static/")} {
 			backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				w.Header().Set("Location", "/static/y")
+				w.Header().Set("Location", "/other/y")
 				w.Header().Set("Set-Cookie", "a=1; Path=/static")
 				fmt.Fprint(w, r.URL)
 			}))
@@ -311,7 +311,7 @@ func TestModifyResponseOfAPathWithoutASplice(t *testing.T) {
 			body, err := io.ReadAll(res.Body)
 			res.Body.Close()
 			got := fmt.Sprint(string(body), res.Header["Location"], res.Header["Set-Cookie"])
-			if want := "/static/x[/static/y] [a=1; Path=/static]"; err != nil || got != want {
+			if want := "/static/x[/other/y] [a=1; Path=/app/static]"; err != nil || got != want {
 				t.Errorf("base %q, %v: got %s, %v, want %s", base, instance, got, err, want)
 			}
 		}

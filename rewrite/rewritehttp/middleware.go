@@ -33,12 +33,6 @@ import (
 //
 // The response is not changed. To map its redirects and cookies back as well, use [Handler] or [Mount].
 //
-// Between a mount and a [NewProxy], a Middleware lets more redirects be mapped than a second Handler does, but
-// neither leaves a safe place for a guard. Suppose that the rule has renamed /v1 to /v2, and the backend redirects
-// to http://127.0.0.1:9001/login, which is outside /v2. With a Handler, the client gets that address unchanged.
-// With a Middleware, that happens only if the redirect names an alias, or a host that a Forward rule has set, so
-// map those yourself.
-//
 // The copy costs one allocation. Any single action adds at most one for its result,
 // and a new path with escapes one more for its decoded form.
 func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http.Handler) http.Handler {

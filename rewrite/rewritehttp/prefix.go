@@ -20,9 +20,8 @@ import (
 // or cookies, since each mount puts its own prefix back into those. It never begins with "//", but a
 // rule such as StripPathSegments lets the client choose it, so escape it for HTML like any other text.
 //
-// A path template or a regular expression can make the result wrong. After a template from /home to /,
-// a request for /app/home has the prefix /app/home, although no other page is below that. Beside such
-// rules, call Prefix inside a [Mount] and before they run, and pass the result on.
+// A path template or a regular expression for some pages does not change the result. Nor does one such as
+// ^/app/(.+), although it removes a prefix, because a link to the front page, /app/, would not match it.
 func Prefix(r *http.Request) string { return prefixOf(httpcopy.RecordOf(r)) }
 
 // prefixOf returns the client's path for the root of the handler behind rec, the Record of its latest rewrite.
@@ -31,7 +30,7 @@ func Prefix(r *http.Request) string { return prefixOf(httpcopy.RecordOf(r)) }
 // instead would be wrong if an outer rule has added the /en that an inner one removes.
 func prefixOf(rec *httpcopy.Record) (prefix string) {
 	for ; rec != nil; rec = rec.Mount().Earlier() {
-		v := latestKnownInverse(rec)
+		v := inrewrite.ForPrefix(inverseOf(rec, rec.Client(), rewrite.URL{Path: rec.NewPath}, nil), prefix+"/")
 		root, isMapped := v.Location(prefix + "/") // if it is not mapped, root is that argument
 		if !isMapped && prefix == "" && rec.Mount() != nil {
 			// After a rule that replaces /app with /v2, no URL of a client leads to "/". The prefix is /app.
@@ -45,15 +44,6 @@ func prefixOf(rec *httpcopy.Record) (prefix string) {
 		prefix = strings.TrimRight(root, "/")
 	}
 	return prefix
-}
-
-// latestKnownInverse returns the inverse for the paths of rec. If that cannot be derived, as after SetPath, it
-// tries the earlier Records up to the innermost mount, and so ignores the rewrites that cannot be undone.
-func latestKnownInverse(rec *httpcopy.Record) (v rewrite.Inverse) {
-	for ; rec != nil && !inrewrite.KnowsPathRewrite(v); rec = rec.Outer() {
-		v = rewrite.NewInverse(rec.Client, rewrite.URL{Path: rec.NewPath}, rec.Result)
-	}
-	return v
 }
 
 // liesBelow reports whether the path of a URL is prefix or lies below it. It is false for an empty prefix.

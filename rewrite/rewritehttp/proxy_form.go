@@ -10,8 +10,8 @@ package rewritehttp
 //   - If dropping would not be enough, checkParsedForm refuses the request.
 //
 // Rules may have changed the query since the check, so earlier queries count too. Each handler that rewrites a copy
-// of the request leaves an httpcopy.Record, in which Client is the URL before the first such rewrite, and NewPath
-// and Query are the result of this one. A rewrite in place leaves no Record.
+// of the request leaves an httpcopy.Record, in which Before is the input of that rewrite, and NewPath
+// and Query are its result. A rewrite in place leaves no Record.
 
 import (
 	"fmt"
@@ -46,7 +46,7 @@ func formMayLackPairs(r *http.Request) bool {
 		ruleHasDiscardedForm := r.Form == nil && r.PostForm != nil
 		return !ruleHasDiscardedForm
 	}
-	return !parses(first.Client.RawQuery)
+	return !parses(first.Before.RawQuery)
 }
 
 // checkParsedForm refuses a request with a parsed form if dropping pairs would not be enough.
@@ -58,7 +58,7 @@ func checkParsedForm(pr *httputil.ProxyRequest) error {
 		return errTooManyPairs
 	}
 	for rec := range httpcopy.RecordOf(pr.In).All {
-		if hasTooManyPairs(pr.In, rec.Client.RawQuery, rec.Query()) {
+		if hasTooManyPairs(pr.In, rec.Before.RawQuery, rec.Query()) {
 			return errTooManyPairs
 		}
 		if rec.FormWasParsed && mayUseUnparsedPair(rec) {
@@ -99,7 +99,7 @@ func mayUseUnparsedPair(rec *httpcopy.Record) bool {
 	for pair := range strings.SplitSeq(rec.Query(), "&") {
 		isKept[pair] = true
 	}
-	for pair := range strings.SplitSeq(rec.Client.RawQuery, "&") {
+	for pair := range strings.SplitSeq(rec.Before.RawQuery, "&") {
 		if !isKept[pair] && !parses(pair) {
 			return true
 		}

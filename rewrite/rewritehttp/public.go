@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -90,18 +91,27 @@ type publicExchange struct {
 	outer  http.Header // the values that were there before the handler ran
 }
 
-// finish notes the values that the handler has written. Each outer writer has its own list of headers,
+// finish marks the values that the handler has written. Each outer writer has its own list of headers,
 // so any value that may have a path counts.
 func (x *publicExchange) finish(w *ResponseWriter) {
 	for name, values := range w.Header() {
-		kind := rewrite.MapLocation
-		if name == "Set-Cookie" {
-			kind = rewrite.MapCookiePath
-		}
+		h := headerNamed(name)
 		for _, value := range values {
-			if x.kinds.Has(kind) && strings.Contains(value, "/") && !slices.Contains(x.outer[name], value) {
-				x.record.AddNoteToAll(httpcopy.Note{Kind: httpcopy.PublicPath, Header: name, Value: value})
+			if !x.kinds.Has(h.kind) || !strings.Contains(value, "/") || slices.Contains(x.outer[name], value) {
+				continue
+			}
+			if h.mapWith == nil {
+				x.markAsFinished(name, value)
+			} else {
+				h.mapWith(inrewrite.Editing(func(url string) string { return x.markAsFinished(name, url) }), value)
 			}
 		}
 	}
+}
+
+// markAsFinished marks the path of a URL or a cookie, and returns that value.
+func (x *publicExchange) markAsFinished(header, value string) string {
+	key := httpcopy.KeyOf(header, value)
+	x.record.SetMark(key, httpcopy.Mark{Path: httpcopy.Finished, Origin: x.record.MarkOf(key).Origin})
+	return value
 }

@@ -1,13 +1,18 @@
 package rewritehttp_test
 
-// The responses that the manual says are not mapped as a user may expect, and their remedies.
+// Responses that swapping two prefixes cannot map, and the manual's remedies for those that stay unmapped.
 
 import (
 	"cmp"
+	"fmt"
+	"io"
+	"maps"
 	"net/http"
+	"net/http/httptest"
 	"net/http/httputil"
-	"net/url"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -93,7 +98,7 @@ func TestPathsOutsideTheBasePathNeedAMapping(t *testing.T) {
 	}
 }
 
-func TestAMountGivesOneCookiePathBesideATemplate(t *testing.T) {
+func TestACookieHasOnePathBesideATemplate(t *testing.T) {
 	proxy := newProxy("http://web", answering("Set-Cookie", "sid=1; Path=/"))
 	cookie := func(h http.Handler, path string) string { return headerOf(h, read(t, "GET "+path), "Set-Cookie") }
 	for _, login := range []rewrite.Action{
@@ -101,7 +106,7 @@ func TestAMountGivesOneCookiePathBesideATemplate(t *testing.T) {
 		rewrite.RewriteURL("/login/{with}", "/auth"),
 	} {
 		oneProgram := rewritehttp.Handler(rules(rewrite.TrimPathPrefix("/app"), login), nil, proxy)
-		assert.Equal(t, "sid=1; Path=/", cookie(oneProgram, "/app/login/mail"), login)
+		assert.Equal(t, "sid=1; Path=/app", cookie(oneProgram, "/app/login/mail"), login)
 		assert.Equal(t, "sid=1; Path=/app", cookie(oneProgram, "/app/logout"), login)
 
 		mounted := rewritehttp.Mount("/app", rewritehttp.Handler(rules(login), nil, proxy))
@@ -124,41 +129,137 @@ func TestABackendThatWritesThePrefixNeedsPublicWithADefaultPort(t *testing.T) {
 // toLogin is a backend that redirects to a page outside any base path.
 var toLogin = answering("Location", "http://web/login")
 
-func TestARedirectKeepsTheBackendsAddress(t *testing.T) {
-	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapLocation, From: "http://web/login", To: "/login"}}, nil)
-	require.NoError(t, err)
+func TestARedirectWithoutAPublicURLFails(t *testing.T) {
 	for name, c := range map[string]struct {
 		base    string
 		actions []rewrite.Action
 	}{
 		"a whole path":         {"", []rewrite.Action{rewrite.SetPath("/users")}},
-		"a regular expression": {"", []rewrite.Action{rewrite.RewritePath(`^/u/(\d+)$`, "/users/$1")}},
-		"a path template":      {"", []rewrite.Action{rewrite.RewritePathTemplate("/u/{id}", "/users/{id}")}},
+		"a regular expression": {"", []rewrite.Action{rewrite.RewritePath(`^/(\w+)`, "/users/$1")}},
 		"the prefix of a rule": {"", []rewrite.Action{rewrite.AddPathPrefix("/store")}},
+		"a rule after a Last":  {"", []rewrite.Action{rewrite.Last(rewrite.RewritePath(`^/u/(\d+)$`, "/users/$1")), rewrite.AddPathPrefix("/store")}},
 		"the target's path":    {"/store", nil},
 	} {
 		program := rules(append([]rewrite.Action{rewrite.TrimPathPrefix("/app")}, c.actions...)...)
-		location := func(proxy http.Handler) string {
-			return headerOf(rewritehttp.Handler(program, nil, proxy), read(t, "GET /app/u/7"), "Location")
+		status := http.StatusFound
+		proxy := newProxy("http://web"+c.base, func(w http.ResponseWriter, _ *http.Request) {
+			maps.Copy(w.Header(), http.Header{
+				"Location": {"http://web/login"}, "Content-Location": {"http://web/login"}, "Refresh": {"0; url=http://web/login"},
+				"Link": {"<http://web/login>; rel=next"}, "Set-Cookie": {"a=1"}, "Content-Encoding": {"gzip"},
+			})
+			w.WriteHeader(status)
+			io.WriteString(w, "see http://web/login")
+		})
+		answer := func(outer string) *httptest.ResponseRecorder {
+			w := httptest.NewRecorder()
+			rewritehttp.Mount(outer, rewritehttp.Handler(program, nil, proxy)).ServeHTTP(w, read(t, "POST "+outer+"/app/u/7"))
+			return w
 		}
-		proxy := newProxy("http://web"+c.base, toLogin)
-		assert.Equal(t, "http://web/login", location(proxy), name)
+		w := answer("")
+		assert.Equal(t, http.StatusBadGateway, w.Code, name)
+		assert.NotContains(t, fmt.Sprint(w.Header(), w.Body), "web", name)
+		assert.Equal(t, "a=1 "+fmt.Sprint(w.Body.Len()), w.Header().Get("Set-Cookie")+w.Header().Get("Content-Encoding")+" "+w.Header().Get("Content-Length"), name)
 
-		target := &url.URL{Scheme: "http", Host: "web", Path: c.base}
-		byHand := &httputil.ReverseProxy{
-			Rewrite:   func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, target) },
-			Transport: proxy.Transport,
+		status = http.StatusCreated
+		w = answer("")
+		assert.Equal(t, http.StatusCreated, w.Code, name)
+		assert.Equal(t, []string{"Content-Encoding", "Set-Cookie"}, slices.Sorted(maps.Keys(w.Header())), name)
+
+		for to, want := range map[string]string{"/login": "/outer/login", "http://web/login": "http://web/login"} {
+			mappings, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapLocation, From: "http://web/login", To: to}}, nil)
+			require.NoError(t, err)
+			adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r).With(mappings) })
+			assert.Equal(t, want, answer("/outer").Header().Get("Location"), name)
 		}
-		assert.Equal(t, "http://web/login", location(byHand), name)
-
-		adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r, "web") })
-		assert.Equal(t, "http://web/login", location(proxy), name)
-
-		adjusted(proxy, func(r *http.Request) rewrite.Inverse { return rewritehttp.Inverse(r).With(mappings) })
-		assert.Equal(t, "/login", location(proxy), name)
-		outer := rewritehttp.Mount("/outer", rewritehttp.Handler(program, nil, proxy))
-		assert.Equal(t, "/outer/login", headerOf(outer, read(t, "GET /outer/app/u/7"), "Location"), name)
 	}
+}
+
+func TestWhichUnmappedURLsReachTheClient(t *testing.T) {
+	for _, c := range []struct {
+		target, location string
+		isKept           bool
+	}{
+		{"http://web:9001", "http://shop.example/auth", true},
+		{"http://web:9001", "http://sso.example:9001/auth", true},
+		{"http://web:9001", "/auth", true},
+		{"https://pages.example", "https://pages.example/auth", true},
+		{"http://pages.example", "http://pages.example/auth", false},
+		{"https://pages.example:8443", "https://pages.example:8443/auth", false},
+		{"https://10.0.0.5", "https://10.0.0.5/auth", false},
+		{"https://web", "//web/auth", false},
+		{"http://web:9001", "http://shop.example:9001/auth", false},
+	} {
+		proxy := newProxy(c.target+"/store", answering("Location", c.location))
+		for _, h := range []http.Handler{proxy, rewritehttp.Handler(rules(rewrite.SetHost("internal")), nil, rewritehttp.Mount("/app", proxy))} {
+			assert.Equal(t, c.isKept, headerOf(h, read(t, "GET /app/a"), "Location") == c.location, c)
+		}
+	}
+}
+
+func TestARenameAloneDoesNotGuessThatOtherPathsTakeItsRoute(t *testing.T) {
+	h := rewritehttp.Handler(rules(rewrite.ReplacePathPrefix("/shop", "/v2")), nil, newProxy("http://web", toLogin))
+	assert.Empty(t, headerOf(h, read(t, "GET /shop/cart"), "Location"))
+}
+
+func TestALinkIsMappedOnlyIfItHasTheBackendsAddress(t *testing.T) {
+	const others = "</a.css>; rel=preload, <http://shop.example/a/b/x>; rel=canonical"
+	proxy := newProxy("http://web:9001", answering("Link", others+", <http://web:9001/items?page=2>; rel=next"))
+	h := rewritehttp.Mount("/a", rewritehttp.Mount("/b", proxy))
+	assert.Equal(t, others+", <http://shop.example/a/b/items?page=2>; rel=next", headerOf(h, read(t, "GET /a/b/items"), "Link"))
+}
+
+func TestARelativeLocationLeadsToThePageThatTheBackendMeans(t *testing.T) {
+	trim := rewrite.TrimPathPrefix("/app")
+	for _, c := range []struct {
+		actions                 []rewrite.Action
+		request, location, want string
+	}{
+		{[]rewrite.Action{trim}, "/app", "./login?a=1#b", "/out/app/login?a=1#b"},
+		{[]rewrite.Action{trim}, "/app/", "./login", "./login"},
+		{[]rewrite.Action{trim}, "/app/a/b", "../login", "../login"},
+		{[]rewrite.Action{trim}, "/app/a", "../sibling", "../sibling"},
+		{[]rewrite.Action{trim}, "/app", "?page=2", "?page=2"},
+		{[]rewrite.Action{trim}, "/app", "mailto:ann", "mailto:ann"},
+		{[]rewrite.Action{rewrite.ReplacePathPrefix("/docs", "/manual")}, "/docs", "manual/", "/out/docs/"},
+		{[]rewrite.Action{trim, rewrite.RewritePathTemplate("/u/{id}/{$}", "/user/{id}")}, "/app/u/7/", "8", "/out/app/u/8/"},
+		{[]rewrite.Action{trim, rewrite.RewritePath(`^/u/(\d+)$`, "/user/$1")}, "/app/u/7", "8", "8"},
+		{[]rewrite.Action{trim, rewrite.RewriteURL("/posts/{id}", "/index.php?p={id}")}, "/app/posts/7", "?p=8", "/out/app/posts/8"},
+	} {
+		h := rewritehttp.Mount("/out", rewritehttp.Handler(rules(c.actions...), nil, newProxy("http://web/base", answering("Location", c.location))))
+		if c.location == "../sibling" { // above the backend's root
+			h = rewritehttp.Mount("/out", rewritehttp.Handler(rules(c.actions...), nil, newProxy("http://web", answering("Location", c.location))))
+		}
+		assert.Equal(t, c.want, headerOf(h, read(t, "GET /out"+c.request), "Location"), c)
+	}
+}
+
+func TestMappingBeginsAgainAfterAFlushThatIsNotSupported(t *testing.T) {
+	h := http.TimeoutHandler(rewritehttp.Mount("/shop", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Set-Cookie", "sid=1; Path=/")
+		assert.Error(t, http.NewResponseController(w).Flush())
+		http.Redirect(w, r, "/login", http.StatusFound)
+	})), time.Minute, "")
+	header := responseHeader(h, read(t, "GET /shop/cart"))
+	assert.Equal(t, "/shop/login sid=1; Path=/shop", header.Get("Location")+" "+header.Get("Set-Cookie"))
+}
+
+func TestThePrefixIsTheSameOnEveryPage(t *testing.T) {
+	links := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, rewritehttp.Prefix(r)) })
+	told := rewritehttp.Public(newProxy("http://web/base", func(w http.ResponseWriter, r *http.Request) {
+		io.WriteString(w, r.Header.Get("X-Forwarded-Prefix"))
+	}))
+	for _, page := range pageRules {
+		program := rules(rewrite.RewritePath(`^/shop/$`, "/shop/index.html"), rewrite.TrimPathPrefix("/shop"), page)
+		for _, path := range []string{"/shop/", "/shop/cart", "/shop/user/7"} {
+			if page.Op() == rewrite.OpReplacePathPrefix {
+				program = rules(rewrite.TrimPathPrefix("/shop"), page)
+			}
+			assert.Equal(t, "/shop", outcome(rewritehttp.Handler(program, nil, links), read(t, "GET "+path)), "%v at %s", page, path)
+			assert.Equal(t, "/shop", outcome(rewritehttp.Middleware(program, rewrite.AfterLocation, nil, links), read(t, "GET "+path)), "%v at %s", page, path)
+			assert.Equal(t, "/shop", outcome(rewritehttp.Handler(program, nil, told), read(t, "GET "+path)), "%v at %s", page, path)
+		}
+	}
+	assert.Empty(t, outcome(rewritehttp.Handler(rules(rewrite.RewritePath(`^/shop/(.+)`, "/$1")), nil, links), read(t, "GET /shop/cart")))
 }
 
 func TestARuleThatCanBeUndoneHidesTheBackendsAddress(t *testing.T) {
@@ -182,22 +283,17 @@ func TestARedirectWithOnlyAPathNeedsAMappingOfItsOwn(t *testing.T) {
 	}
 }
 
-func TestForwardRulesThatAreUndoneBehindABasePath(t *testing.T) {
-	const backend, public = "http://web", "http://shop.example"
-	for _, c := range []struct {
-		action                                rewrite.Action
-		path, behindMiddleware, behindHandler string
-	}{
-		{rewrite.TrimPathPrefix("/base"), "/users/8", public + "/users/8", public + "/users/8"},
-		{rewrite.TrimPathPrefix("/base/users"), "/8", backend + "/8", backend + "/8"},
-		{rewrite.ReplacePathPrefix("/base/users", "/base"), "/base/8", backend + "/base/8", public + "/8"},
-		{rewrite.RewriteURL("/base/users/{id}", "/u/{id}"), "/u/8", backend + "/u/8", backend + "/u/8"},
-		{rewrite.RewriteURL("/base/users/{id}", "/base/u/{id}"), "/base/u/8", backend + "/base/u/8", public + "/u/8"},
+func TestForwardRulesAreUndoneBehindABasePath(t *testing.T) {
+	for path, action := range map[string]rewrite.Action{
+		"/users/8":  rewrite.TrimPathPrefix("/base"),
+		"/8":        rewrite.TrimPathPrefix("/base/users"),
+		"/base/8":   rewrite.ReplacePathPrefix("/base/users", "/base"),
+		"/u/8":      rewrite.RewriteURL("/base/users/{id}", "/u/{id}"),
+		"/base/u/8": rewrite.RewriteURL("/base/users/{id}", "/base/u/{id}"),
 	} {
-		program, proxy := forwardRules(c.action), newProxy(backend+"/base", answering("Location", backend+c.path))
-		location := func(h http.Handler) string { return headerOf(h, read(t, "GET /users/7"), "Location") }
-		assert.NoError(t, program.Invertible())
-		assert.Equal(t, c.behindMiddleware, location(rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy)), c.action)
-		assert.Equal(t, c.behindHandler, location(rewritehttp.Handler(program, nil, proxy)), c.action)
+		program, proxy := forwardRules(action), newProxy("http://web/base", answering("Location", "http://web"+path))
+		for _, h := range []http.Handler{rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy), rewritehttp.Handler(program, nil, proxy)} {
+			assert.Equal(t, "http://shop.example/users/8", headerOf(h, read(t, "GET /users/7"), "Location"), action)
+		}
 	}
 }

@@ -28,22 +28,13 @@ import (
 // or if [Apply] ran query rules on pr.Out. Unlike NewProxy, it restores the query even if a
 // middleware has checked the request's Form, which lacks those parameters.
 //
-// A [Handler] or [Mount] around the proxy learns of target, and maps its URLs back. A redirect can
-// still show the backend's address or base path in these cases:
-//
-//   - The proxy calls neither this nor [ModifyResponse], which is so for httputil.NewSingleHostReverseProxy.
-//   - The backend uses another name for itself, which [Inverse] has to get as an alias.
-//   - A rule has matched that cannot be undone. With a base path, that includes the Forward rules
-//     that Inverse describes.
-//   - The redirect leaves the path that target or a rule adds.
-//
-// The manual has [remedies] for the last two.
+// A [Handler] or [Mount] around the proxy learns of target, and maps its URLs back. If the backend uses another
+// name for itself, [Inverse] has to get that as an alias. Only [ModifyResponse] keeps a redirect that cannot be
+// mapped from showing the backend's address.
 //
 // Forward rules in [Transport] see the joined path, and target's host if
 // Out.Host is empty. To avoid that, use a target without a path and add the
 // prefix with a rule.
-//
-// [remedies]: https://github.com/readdress/readdress/blob/main/docs/mapping-by-hand.md#a-redirect-keeps-the-backends-address
 func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	restoreQuery(pr)
 	sendTo(pr, target)
@@ -85,7 +76,7 @@ func noteUpstream(pr *httputil.ProxyRequest, base string) {
 	rec.SetSecureBackend(out.Scheme == "https" && urlBeforeBalancer(rec).Scheme != "https" && !isForwardedFromHTTPS(pr.In))
 	if m := rec.Mount(); m != nil {
 		path := httpcopy.EscapedPath(out, "")
-		m.SetUpstream(&httpcopy.Upstream{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: path})
+		m.SetHop(&httpcopy.Hop{Scheme: out.Scheme, Address: out.Host, Host: pr.Out.Host, Base: base, Path: path})
 	}
 }
 

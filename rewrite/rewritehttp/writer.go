@@ -2,6 +2,7 @@ package rewritehttp
 
 import (
 	"bufio"
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -105,16 +106,23 @@ func (w *ResponseWriter) ReadFrom(r io.Reader) (int64, error) {
 	if w.finisher == nil {
 		return io.Copy(w.w, r)
 	}
+	f := w.finishForNow()
+	n, err := io.Copy(w.w, r)
+	if n == 0 {
+		w.begin(f)
+	}
+	return n, err
+}
+
+// finishForNow is Finish before a call that may turn out to send nothing. The handler can then still redirect to an
+// error page, so mapping has to begin again with the result.
+func (w *ResponseWriter) finishForNow() finisher {
 	if f, isCallers := w.finisher.(inverseFunc); isCallers { // it has been promised a single call
 		w.finisher = inverseFunc(sync.OnceValue(f))
 	}
 	f := w.finisher
 	w.Finish()
-	n, err := io.Copy(w.w, r)
-	if n == 0 { // the header has not been sent, so the handler can still redirect to an error page
-		w.begin(f)
-	}
-	return n, err
+	return f
 }
 
 // Flush is like FlushError, but discards the error.
@@ -122,8 +130,12 @@ func (w *ResponseWriter) Flush() { _ = w.FlushError() }
 
 // FlushError sends the header and any buffered data to the client.
 func (w *ResponseWriter) FlushError() error {
-	w.Finish()
-	return http.NewResponseController(w.w).Flush()
+	f := w.finishForNow()
+	err := http.NewResponseController(w.w).Flush()
+	if f != nil && errors.Is(err, http.ErrNotSupported) {
+		w.begin(f)
+	}
+	return err
 }
 
 // Hijack lets the caller take over the connection. What the client has sent already comes first from the

@@ -1,9 +1,7 @@
 // Package inrewrite lets other packages of this module reach private state of package rewrite, without
 // adding to its public API. Each function calls a method in rewrite/inspector.go; package inspect says why.
 //
-// The functions from WithExchange to Omits serve package rewritehttp. It calls WithExchange when it makes an
-// Inverse, and Exchange when it is about to map a response header with one. For single values of that header
-// it then derives a variant: KeepingPaths, or FillingHost followed by WithFinalHost.
+// The functions from WithExchange to Omits serve package rewritehttp, which maps a response at several places.
 package inrewrite
 
 import (
@@ -21,10 +19,13 @@ var inspector = inspect.Find[interface {
 	WithExchange(rewrite.Inverse, inspect.Exchange) rewrite.Inverse
 	Exchange(rewrite.Inverse) inspect.Exchange
 	KeepingPaths(rewrite.Inverse, rewrite.URL) rewrite.Inverse
-	FillingHost(string) rewrite.Inverse
+	Editing(func(string) string) rewrite.Inverse
 	WithFinalHost(rewrite.Inverse, string) rewrite.Inverse
-	KnowsPathRewrite(rewrite.Inverse) bool
-	HasMappings(rewrite.Inverse) bool
+	NewInverse(client, backend rewrite.URL, legs []Leg, aliases []string) rewrite.Inverse
+	ForPrefix(rewrite.Inverse, string) rewrite.Inverse
+	MapURL(rewrite.Inverse, string) (string, inspect.Outcome)
+	MapCookie(rewrite.Inverse, string) (string, inspect.Outcome)
+	ShowsUpstream(rewrite.Inverse, string) bool
 	Omits(rewrite.Inverse, rewrite.MappingKind) bool
 	Limits(*rewrite.Options) (inspect.Limits, rewrite.RuleErrors)
 	LintPatterns(inspect.Patterns) rewrite.RuleErrors
@@ -79,22 +80,38 @@ func KeepingPaths(v rewrite.Inverse, asked rewrite.URL) rewrite.Inverse {
 	return inspector.KeepingPaths(v, asked)
 }
 
-// FillingHost returns an Inverse that only puts host into http and https URLs that have none, such as
-// https:///x. It is an Inverse because the methods of that type can find the URLs in each kind of header.
-func FillingHost(host string) rewrite.Inverse { return inspector.FillingHost(host) }
+// Editing returns an Inverse that leaves each URL to edit. It is an Inverse because the methods of that type can
+// find the URLs in Refresh and Link. edit may be called twice for one URL.
+func Editing(edit func(url string) string) rewrite.Inverse { return inspector.Editing(edit) }
 
-// WithFinalHost returns a variant of v for the URLs to which FillingHost has given host. It maps their paths,
+// WithFinalHost returns a variant of v for URLs that had no host and have been given host. It maps their paths,
 // keeps their host, and never turns https into http.
 func WithFinalHost(v rewrite.Inverse, host string) rewrite.Inverse {
 	return inspector.WithFinalHost(v, host)
 }
 
-// KnowsPathRewrite reports whether v can undo the rewrite of the path, which it cannot after a rule such as
-// SetPath. If it can, a URL that it leaves alone needs no mapping.
-func KnowsPathRewrite(v rewrite.Inverse) bool { return inspector.KnowsPathRewrite(v) }
+// A Leg is one of the rewrites that a request has passed.
+type Leg = inspect.Leg[rewrite.URL, rewrite.Result]
 
-// HasMappings reports whether Inverse.With has given v any Mappings.
-func HasMappings(v rewrite.Inverse) bool { return inspector.HasMappings(v) }
+// NewInverse is rewrite.NewInverse for several rewrites whose inputs are known. Joining their Results would lose
+// a base path that a proxy has added between two of them.
+func NewInverse(client, backend rewrite.URL, legs []Leg, aliases ...string) rewrite.Inverse {
+	return inspector.NewInverse(client, backend, legs, aliases)
+}
+
+// ForPrefix returns the variant of v that maps root, the path of an application's root, as it holds for all pages.
+func ForPrefix(v rewrite.Inverse, root string) rewrite.Inverse { return inspector.ForPrefix(v, root) }
+
+// MapURL is v.Location, and says how the result came about.
+func MapURL(v rewrite.Inverse, url string) (string, inspect.Outcome) { return inspector.MapURL(v, url) }
+
+// MapCookie is v.SetCookie, and says how the cookie's Path came about.
+func MapCookie(v rewrite.Inverse, value string) (string, inspect.Outcome) {
+	return inspector.MapCookie(v, value)
+}
+
+// ShowsUpstream reports whether a URL has an address of the upstream of v that is not meant for clients.
+func ShowsUpstream(v rewrite.Inverse, url string) bool { return inspector.ShowsUpstream(v, url) }
 
 // Omits reports whether Inverse.Without was called for a kind.
 func Omits(v rewrite.Inverse, kind rewrite.MappingKind) bool { return inspector.Omits(v, kind) }

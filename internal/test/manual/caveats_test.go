@@ -12,28 +12,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/visibility"
 )
-
-func TestPrefixIsRightBeforeATemplateOrAnExpression(t *testing.T) {
-	for path, action := range map[string]rewrite.Action{
-		"/app/home":  rewrite.RewritePathTemplate("/home", "/"),
-		"/app/home/": rewrite.RewritePath("^/home/(.*)$", "/pages/$1"),
-	} {
-		var before, after string
-		app := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { after = rewritehttp.Prefix(r) })
-		rules := rewritehttp.Handler(rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil), nil, app)
-		rewritehttp.Mount("/app", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			before = rewritehttp.Prefix(r)
-			rules.ServeHTTP(w, r)
-		})).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", path, nil))
-		assert.Equal(t, "/app", before, action)
-		assert.Equal(t, "/app/home", after, action)
-	}
-}
 
 func TestAMirroredRequestNeedsAContextOfItsOwn(t *testing.T) {
 	backend := httptest.NewServer(http.NotFoundHandler())

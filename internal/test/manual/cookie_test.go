@@ -225,7 +225,7 @@ func TestTheBackendsOwnPathIsMappedFirst(t *testing.T) {
 	}
 }
 
-func TestATemplateCanKeepACookieFromGettingThePrefix(t *testing.T) {
+func TestOnlyARenamedPrefixNarrowsACookieBesideAnother(t *testing.T) {
 	isLoggedInAfterLogout := func(template rewrite.Action) bool {
 		program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/app")}, {Action: template}}, nil)
 		h := rewritehttp.Handler(program, nil, proxyToApp(sessions("sid", "/")))
@@ -233,7 +233,7 @@ func TestATemplateCanKeepACookieFromGettingThePrefix(t *testing.T) {
 		b.visit(h, "/app/user/login")
 		return b.visit(h, "/app/logout", "/app/user/cart")
 	}
-	assert.True(t, isLoggedInAfterLogout(rewrite.RewritePathTemplate("/user/{page}", "/account/me/{page}")))
+	assert.False(t, isLoggedInAfterLogout(rewrite.RewritePathTemplate("/user/{page}", "/account/me/{page}")))
 	assert.False(t, isLoggedInAfterLogout(rewrite.RewriteURL("/user/{page}", "/account/me/{page}")))
 	assert.True(t, isLoggedInAfterLogout(rewrite.RewriteURL("/user/{rest...}", "/account/{rest...}")), "this one only replaces a prefix")
 }
@@ -262,11 +262,11 @@ func TestRemedyForAParentDomainOfTheBackend(t *testing.T) {
 	assert.Equal(t, "http://example.com/app/about", follow(h, "/app/"), "an alias captures the redirect")
 }
 
-func TestAWriterAroundTheRemedyHasToBeInsideAHandler(t *testing.T) {
+func TestAWriterAroundTheRemedyChangesNothing(t *testing.T) {
 	proxy := proxyToApp(sessions("sid", "/"))
 	keepCookiesBelowShop(proxy)
 	withWriter := mounttest.Mount(rewrite.TrimPathPrefix("/shop"), proxy)
-	assert.False(t, newBrowser(t).visit(withWriter, "/shop/login", "/shop/cart"))
+	assert.True(t, newBrowser(t).visit(withWriter, "/shop/login", "/shop/cart"))
 	assert.True(t, newBrowser(t).visit(rewritehttp.Handler(nil, nil, withWriter), "/shop/login", "/shop/cart"))
 }
 

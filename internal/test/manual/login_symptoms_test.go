@@ -118,7 +118,7 @@ func TestAFurtherHeaderBehindAMiddlewareNeedsModifyResponse(t *testing.T) {
 	assert.Equal(t, "/en/login", get(trimming, "/en/cart").Header().Get("HX-Redirect"))
 }
 
-func TestKeepingADomainBehindAMiddlewareNeedsThePathKeptToo(t *testing.T) {
+func TestADomainIsKeptBehindAMiddlewareToo(t *testing.T) {
 	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "nas.example:9091"})
 	proxy.Transport = inProcess(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Set-Cookie", "sid=1; Path=/; Domain=nas.example")
@@ -135,6 +135,6 @@ func TestKeepingADomainBehindAMiddlewareNeedsThePathKeptToo(t *testing.T) {
 	}
 	nested := rewritehttp.Handler(nil, nil, rewritehttp.Middleware(nil, rewrite.AfterLocation, nil, proxy))
 	assert.Equal(t, "sid=1; Path=/app; Domain=nas.example", cookie(rewritehttp.Mount("/app", proxy), alone))
-	assert.Equal(t, "sid=1; Path=/; Domain=login.nas.example", cookie(nested, alone))
+	assert.Equal(t, "sid=1; Path=/; Domain=nas.example", cookie(nested, alone))
 	assert.Equal(t, "sid=1; Path=/app; Domain=nas.example", cookie(nested, withPath))
 }

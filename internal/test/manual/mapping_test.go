@@ -32,7 +32,8 @@ func TestWhatTheManualSaysOnTheExpressionsThatAreMappedBack(t *testing.T) {
 		action, want := rewrite.ReplacePathRegex(row[0][0], strings.Join(row[1], "")), row[2][0]
 		got, isInvertible := locationAfter(action, "/api/cart", "/login")
 		assert.Equal(t, want, got, action)
-		assert.Equal(t, want != "/login", isInvertible, action)
+		cutsSegments := row[0][0] == "^/api" || row[0][0] == "^/api(.*)"
+		assert.Equal(t, want != "/login" && !cutsSegments, isInvertible, action)
 	}
 }
 
@@ -60,12 +61,12 @@ func TestWhatTheManualSaysOnTheActionsThatAreMappedBack(t *testing.T) {
 	}
 }
 
-func TestAPathTemplateMapsBackOnlyWhatFitsIt(t *testing.T) {
+func TestAPathThatDoesNotFitATemplatePassesIt(t *testing.T) {
 	program := rewrite.MustCompile([]rewrite.Rule{
 		{Action: rewrite.TrimPathPrefix("/app")}, {Action: rewrite.RewritePathTemplate("/u/{id}", "/users/{id}")},
 	}, nil)
 	require.NoError(t, program.Invertible())
-	for location, want := range map[string]string{"/users/8": "/app/u/8", "/home": "/home"} {
+	for location, want := range map[string]string{"/users/8": "/app/u/8", "/home": "/app/home"} {
 		handler := rewritehttp.Handler(program, nil, http.RedirectHandler(location, http.StatusFound))
 		assert.Equal(t, want, follow(handler, "/app/u/7"))
 	}

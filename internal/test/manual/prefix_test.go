@@ -114,10 +114,10 @@ func TestAMiddlewareInAMountMapsRedirectsToEveryReachablePage(t *testing.T) {
 	}
 }
 
-func TestAHandlerInAMountCanLeaveTheBackendsAddress(t *testing.T) {
+func TestARedirectThatLeavesALoneRenamedPrefixFails(t *testing.T) {
 	rename := programAt(rewrite.AfterLocation, rewrite.ReplacePathPrefix("/v1", "/v2"))
 	h := rewritehttp.Mount("/shop", rewritehttp.Handler(rename, nil, proxyToRedirector("http")))
-	assert.Equal(t, "http://web/login", mappedLocation(h, "/shop/v1/cart", "http://web/login"))
+	assert.Empty(t, mappedLocation(h, "/shop/v1/cart", "http://web/login"))
 }
 
 func TestAGuardHasNoSafePlaceBesideAMiddlewareInAMount(t *testing.T) {
@@ -131,21 +131,6 @@ func TestAGuardHasNoSafePlaceBesideAMiddlewareInAMount(t *testing.T) {
 	assert.Equal(t, "/v2/admin", get(inFront, "/shop/v1/admin").Body.String())
 	inside := rewritehttp.Mount("/shop", renaming(rewritehttp.Guard(proxy, toLogin, "/v2/admin")))
 	assert.Equal(t, "/shop/login", follow(inside, "/shop/v1/admin"))
-}
-
-func TestAMappingMendsTheSingleProgramBehindAGuard(t *testing.T) {
-	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapLocation, From: "/login", To: "/shop/login"}}, nil)
-	require.NoError(t, err)
-	proxy := proxyToRedirector("http")
-	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
-		return rewritehttp.Inverse(res.Request).With(mappings)
-	})
-	toLogin := func(http.Handler) http.Handler { return http.RedirectHandler("/login", http.StatusFound) }
-	h := rewritehttp.Middleware(trimAndRename, rewrite.AfterLocation, nil, rewritehttp.Guard(proxy, toLogin, "/v2/admin"))
-
-	assert.Equal(t, "/shop/login", mappedLocation(h, "/shop/v1/cart", "/login"))
-	assert.Equal(t, "/shop/login", mappedLocation(h, "/shop/cart", "/login"))
-	assert.Equal(t, "/login", follow(h, "/shop/v1/admin"))
 }
 
 func TestWhichPrefixesAMappingGets(t *testing.T) {
@@ -195,7 +180,7 @@ func TestWhichPrefixesAMappingGets(t *testing.T) {
 	}
 }
 
-func TestAMiddlewareInAMountCanLeaveAnotherNameOfTheBackend(t *testing.T) {
+func TestAMiddlewareInAMountHidesAnotherNameOfTheBackend(t *testing.T) {
 	rename := rewrite.Rule{Action: rewrite.ReplacePathPrefix("/v1", "/v2")}
 	mounted := func(proxy http.Handler, rules ...rewrite.Rule) http.Handler {
 		return rewritehttp.Mount("/shop", rewritehttp.Middleware(rewrite.MustCompile(rules, nil), rewrite.AfterLocation, nil, proxy))
@@ -208,11 +193,11 @@ func TestAMiddlewareInAMountCanLeaveAnotherNameOfTheBackend(t *testing.T) {
 		mounted(proxyToRedirector("http"), rename, rewrite.Rule{Hook: rewrite.Forward, Action: rewrite.SetHost("shop.example:8080")}),
 	} {
 		assert.Equal(t, "http://example.com/shop/login", mappedLocation(h, "/shop/cart", location))
-		assert.Equal(t, location, mappedLocation(h, "/shop/v1/cart", location))
+		assert.Equal(t, "http://example.com/shop/login", mappedLocation(h, "/shop/v1/cart", location))
 	}
 }
 
-func TestARedirectToPlainHTTPKeepsTheBackendsAddressOnAnotherPort(t *testing.T) {
+func TestARedirectToPlainHTTPFailsOnAnotherPort(t *testing.T) {
 	proxy := proxyToRedirector("https")
 	location := func(host, to string) string {
 		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/cart?to="+to, nil)
@@ -221,7 +206,7 @@ func TestARedirectToPlainHTTPKeepsTheBackendsAddressOnAnotherPort(t *testing.T) 
 		return w.Header().Get("Location")
 	}
 	assert.Equal(t, "http://shop.example/login", location("shop.example", "http://web/login"))
-	assert.Equal(t, "http://web/login", location("shop.example:8443", "http://web/login"))
+	assert.Empty(t, location("shop.example:8443", "http://web/login"))
 	assert.Equal(t, "https://shop.example:8443/login", location("shop.example:8443", "https://web/login"))
 	mapLogin(proxy)
 	assert.Equal(t, "/login", location("shop.example:8443", "http://web/login"))

@@ -106,7 +106,7 @@ func TestTheRecipeForApplyAddsThePrefixOnce(t *testing.T) {
 	}
 }
 
-func TestWithoutAHandlerARedirectToTheRefererGetsThePrefixTwice(t *testing.T) {
+func TestWithoutAHandlerARedirectToTheRefererIsLeftAlone(t *testing.T) {
 	target := serving(t, func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, r.Referer(), http.StatusFound) })
 	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "http://shop.example/app/add", nil)
 	r.Header.Set("Referer", "http://shop.example/app/cart")
@@ -116,7 +116,7 @@ func TestWithoutAHandlerARedirectToTheRefererGetsThePrefixTwice(t *testing.T) {
 	result, err := programAt(rewrite.AfterLocation, rewrite.TrimPathPrefix("/app")).Apply(rewrite.AfterLocation, &u, nil)
 	assert.NoError(t, err)
 	rewritehttp.NewProxy(target).ServeHTTP(w, rewritehttp.WithInverse(r, client, u, result))
-	assert.Equal(t, "http://shop.example/app/app/cart", w.Header().Get("Location"))
+	assert.Equal(t, "http://shop.example/app/cart", w.Header().Get("Location"))
 }
 
 func TestTheDecodedPathIsEscapedTwice(t *testing.T) {

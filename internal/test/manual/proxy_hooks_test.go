@@ -64,14 +64,14 @@ func TestARedirectBetweenHooksIsNotMapped(t *testing.T) {
 	assert.Equal(t, "/app/login", follow(handler, "/v1/cart"))
 }
 
-func TestMiddlewaresAloneGiveARedirectToTheRefererThePrefixTwice(t *testing.T) {
+func TestMiddlewaresAloneLeaveARedirectToTheRefererAlone(t *testing.T) {
 	const referer = "http://example.com/app/cart"
 	program := programAt(rewrite.AfterLocation, rewrite.TrimPathPrefix("/app"))
 	after := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxyToRedirector("http"))
 	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/app/add?to="+referer, nil)
 	r.Header.Set("Referer", referer)
 	rewritehttp.Middleware(program, rewrite.BeforeLocation, nil, after).ServeHTTP(w, r)
-	assert.Equal(t, "http://example.com/app/app/cart", w.Header().Get("Location"))
+	assert.Equal(t, referer, w.Header().Get("Location"))
 }
 
 func TestCodeBetweenHooksChangesNoRedirect(t *testing.T) {

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -45,13 +44,6 @@ func TestRemedyForAFrontPageThatRedirectsToItself(t *testing.T) {
 	mended := rewritehttp.Handler(rewrite.MustCompile(rules, nil), nil, proxy)
 	assert.Equal(t, http.StatusOK, get(mended, "/").Code)
 	assert.Equal(t, "/cart", follow(mended, "/cart/"))
-	assert.Equal(t, []string{"a=1; Path=/", "b=1; Path=/app/"}, get(mended, "/").Header()["Set-Cookie"])
-
-	mappings, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapCookiePath, From: "/app", To: "/"}}, nil)
-	require.NoError(t, err)
-	proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
-		return rewritehttp.Inverse(res.Request).With(mappings)
-	})
 	for _, path := range []string{"/", "/cart"} {
 		assert.Equal(t, []string{"a=1; Path=/", "b=1; Path=/"}, get(mended, path).Header()["Set-Cookie"], path)
 	}

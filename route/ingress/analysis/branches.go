@@ -66,10 +66,12 @@ type branch struct {
 	pathUnknown bool              // the steps in stoppedAt may change the path
 
 	// Paths in responses are mapped back to the client's form. Branches with equal URLs can differ in that.
-	reverse    inspect.Reverse // the greatest of the steps that have matched
-	applied    []string        // describes each step that has changed the path
-	lenient    string          // the Step.Lenient of each applied substitution, as text: "truefalse"
-	slashDrops []int           // the length of applied wherever the end of a hook has dropped slashes
+	reverse     inspect.Reverse // the greatest of the steps that have matched
+	applied     []string        // describes each step that has changed the path
+	lenient     string          // the Step.Lenient of each applied substitution, as text: "truefalse"
+	undoable    []string        // applied, with an empty text for each step that cannot be undone
+	mayBePassed bool            // see inspect.Step.MayBePassed
+	slashDrops  []int           // the length of applied wherever the end of a hook has dropped slashes
 }
 
 // An endpoint is the scheme and the port of a URL.
@@ -114,7 +116,9 @@ func (r *runner) stop(b branch, steps []inspect.Step, later chain) {
 	b.beforeCountChange()
 	ahead := append(chain{steps}, later...)
 	b.stoppedAt, b.pathUnknown = fmt.Sprint(b.doubled, b.pastHookEnd, ahead), ahead.has(readsPath)
-	mayUseTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate || hasOp(s, opList, opReplaced) }
+	mayUseTemplate := func(s *inspect.Step) bool {
+		return s.Reverse != inspect.ByPrefix || s.MayBePassed || hasOp(s, opList, opReplaced)
+	}
 	if b.reverse != inspect.Irreversible && ahead.has(mayUseTemplate) { // a step ahead may be mapped back by its template
 		b.reverse = inspect.ByTemplate
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/automata/regular"
 	"github.com/readdress/readdress/internal/inspect"
@@ -158,8 +159,13 @@ func (r *runner) compareBranches(d *doubt, x, y *branch, q *question) {
 // reversedAlike reports whether two branches that make the same URLs also map the URLs in responses
 // back alike.
 func reversedAlike(x, y *branch, q *question) bool {
-	if x.reverse != y.reverse || x.reverse != inspect.ByTemplate {
-		return x.reverse == y.reverse
+	if x.reverse != y.reverse {
+		return false
+	}
+	// A path that passes one step still gets the others undone, so it matters how the change is divided among them.
+	if x.reverse != inspect.ByTemplate {
+		cannotPass := x.reverse == inspect.ByPrefix && !x.mayBePassed && !y.mayBePassed
+		return cannotPass || x.isOneChange() && y.isOneChange() || slices.Equal(x.undoable, y.undoable) && x.lenient == y.lenient
 	}
 	// Where a lenient template does not match a response's URL, the other changes are still undone.
 	// So leniency makes no difference if the template is the only change.
@@ -168,6 +174,11 @@ func reversedAlike(x, y *branch, q *question) bool {
 	nothingElse := len(x.applied) == 1 && keepsAuthority && allStepsKnown
 	changeAlike := slices.Equal(x.applied, y.applied) && slices.Equal(x.innerSlashDrops(), y.innerSlashDrops())
 	return changeAlike && (x.lenient == y.lenient || nothingElse)
+}
+
+// isOneChange reports whether b has at most one step, or none that can be undone.
+func (b *branch) isOneChange() bool {
+	return len(b.undoable) <= 1 || strings.Join(b.undoable, "") == ""
 }
 
 // allowedPaths returns example paths that are in both branches, and from which one of the branches

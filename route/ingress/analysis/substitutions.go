@@ -129,7 +129,11 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 	}
 	// Record the step, for comparing how responses are mapped back and which paths are refused.
 	b.reverse, b.applied = max(b.reverse, s.Reverse), append(slices.Clip(b.applied), describeApplied(s, sub))
-	b.lenient += fmt.Sprint(s.Lenient)
+	b.mayBePassed, b.undoable = b.mayBePassed || s.MayBePassed, append(slices.Clip(b.undoable), "")
+	if s.Reverse != inspect.Irreversible {
+		b.undoable[len(b.undoable)-1] = b.applied[len(b.applied)-1]
+		b.lenient += fmt.Sprint(s.Lenient)
+	}
 	b.dots, b.writesDots = max(b.dots, s.Dots), b.writesDots || s.WritesDots
 	if s.Dots > inspect.KeepsDots {
 		b.beforeCountChange()

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -123,7 +125,8 @@ func yieldAll(ops []ingress.HeaderOp, yield func(ingress.HeaderOp) bool) bool {
 // Inverse returns the reverse mapping for Location, Set-Cookie and similar response
 // headers, including the entry's explicit mappings. It knows the backend by the
 // Host header and by its Upstream. aliases are further host[:port] names, such as
-// the dialed address; passing any costs one allocation.
+// the dialed address; passing any costs one allocation. It also knows the request's host name with the port of the
+// last alias, or else of the Upstream, as nginx writes it, unless that port is 80 or 443.
 //
 // Where [rewrite.NewInverse] would keep the backend's own path in a Location, that is done only if
 // the same route forwards it, and the choice does not depend on a header or the method.
@@ -135,6 +138,7 @@ func (f *Forward) Inverse(aliases ...string) rewrite.Inverse {
 	names := append(slices.Clip(r.upstreams[f.index:f.index+1]), aliases...)
 	v := rewrite.NewInverse(f.decision.Client, f.URL, f.Result, names...).With(r.Compiled.Back)
 	v = inrewrite.WithFollower(v, follower{Site: (*followedSite)(f.decision.site), Route: r, Backend: f.index, Port: f.decision.port})
+	v = inrewrite.WithExchange(v, inspect.Exchange{UpstreamPort: hostname.UnusualPort(names[len(names)-1])})
 	verbatim := f.Verbatim()
 	if verbatim.Location {
 		v = v.Without(rewrite.MapLocation)

@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/httpedit"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -15,7 +18,10 @@ import (
 // maxInterim limits the 1xx responses to one request.
 const maxInterim = 100
 
-var errInterim = errors.New("sitehttp: the upstream sent too many 1xx responses")
+var (
+	errInterim     = errors.New("sitehttp: the upstream sent too many 1xx responses")
+	errNoPublicURL = errors.New("sitehttp: the upstream redirected to a page at its own address that has no public URL: give the route a mapping for it")
+)
 
 // respond sends a route's fixed response.
 func (x *exchange) respond(r *ingress.Response) {
@@ -76,7 +82,7 @@ func (x *exchange) varyLikeTheFinalResponse(h http.Header, ofMiddleware []string
 
 // responseHeader adds the backend's headers to h, in the client's terms.
 func (x *exchange) responseHeader(h http.Header, res *http.Response) {
-	rewritehttp.MapHeader(res.Header, x.inverse)
+	rewritehttp.MapHeader(res.Header, func() rewrite.Inverse { return x.inverseFor(res) })
 	copyEndToEnd(h, res.Header)
 	for op := range x.target.ResponseHeaders() {
 		applyOp(h, op)
@@ -84,10 +90,31 @@ func (x *exchange) responseHeader(h http.Header, res *http.Response) {
 	x.setAffinity(h)
 }
 
+// inverseFor returns the inverse that removes what it cannot map, as rewritehttp.ModifyResponse does. A backend
+// that sends the client back to its Referer has written a public URL.
+func (x *exchange) inverseFor(res *http.Response) rewrite.Inverse {
+	v, location := x.inverse(), res.Header.Get("Location")
+	if location != "" && location == x.r.Header.Get("Referer") && httpedit.SharesFirstSegment(location, x.decision.Client.Path) {
+		return v.Without(rewrite.MapLocation)
+	}
+	facts := inrewrite.Exchange(v)
+	facts.HidesUpstream = true
+	return inrewrite.WithExchange(v, facts)
+}
+
 // relay passes on the final response.
 func (x *exchange) relay(res *http.Response, received framing) error {
 	h, sent := x.w.Header(), received.forClient(x.r)
+	wasRedirect := httpedit.IsRedirect(res.StatusCode) && len(res.Header["Location"]) > 0
 	x.responseHeader(h, res)
+	if wasRedirect && len(h["Location"]) == 0 && len(res.Header["Location"]) == 0 {
+		httpedit.DescribeNoPublicURL(h)
+		x.rec.Err = errNoPublicURL
+		x.closeIfUnread()
+		x.w.WriteHeader(http.StatusBadGateway)
+		io.WriteString(x.w, httpedit.NoPublicURL) // it fails only if the client has left
+		return nil
+	}
 	if _, ok := h["Content-Type"]; !ok {
 		h["Content-Type"] = nil // keeps net/http from guessing one
 	}

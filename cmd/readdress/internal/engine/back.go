@@ -7,6 +7,7 @@ import (
 	"net/textproto"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -58,7 +59,7 @@ func (a *Answer) back(i int, f Header) Back {
 
 	name := textproto.CanonicalMIMEHeaderKey(f.Name)
 	if name == "Link" {
-		b.Steps = append(b.Steps, "assuming that the proxy asks rewritehttp.ModifyResponse to map Link, which is off by default")
+		b.Steps = append(b.Steps, "assuming that the proxy asks rewritehttp.ModifyResponse to map Link, which is off by default except for URLs with the upstream's address")
 	}
 	becomes, known := apply(inverse, f)
 	b.Becomes, b.Changed = becomes, becomes != f.Value
@@ -90,6 +91,8 @@ func (a *Answer) back(i int, f Header) Back {
 	b.Steps = append(b.Steps, describeReversal(client, forward), "mapping the upstream's "+names+" to the client's "+client.Scheme+"://"+client.Host)
 	if mapped, _ := apply(inverse.WithRouter(noRoutes{}), f); mapped != becomes {
 		b.Steps = append(b.Steps, "keeping the upstream's own path and query, because a client that follows "+mapped+" would not arrive there")
+	} else if _, outcome := inrewrite.MapURL(inverse, f.Value); !outcome.IsMapped() && inrewrite.ShowsUpstream(inverse, f.Value) {
+		b.Steps = append(b.Steps, "the value has the upstream's address and no public URL, so the gateway removes it, and answers a redirect with 502")
 	} else if !b.Changed {
 		b.Steps = append(b.Steps, "the value does not refer to a rewritten URL and is unchanged")
 	}
@@ -126,7 +129,7 @@ func describeReversal(client rewrite.URL, f *site.Forward) string {
 	}
 	inverse := rewrite.NewInverse(client, f.URL, f.Result)
 	if prefix := inverse.Prefix(); prefix != "" {
-		return "the rewrite removed " + prefix + " and changed the case of the rest"
+		return "the rewrite removed " + prefix + ", which is put back, and also changed the rest of the path"
 	}
 	if _, mapped := inverse.Location(f.URL.Path); mapped {
 		return "a template rewrote the path, so paths that match its target are mapped back"

@@ -1,0 +1,85 @@
+package httpcopy
+
+// How far each value of a response has been mapped back. rewritehttp/mapper.go reads and writes these marks.
+
+import (
+	"math"
+	"strings"
+	"sync"
+)
+
+// A Level is the number of rewrites that a value still reflects. The backend's /login behind two mounts has the
+// level 2, the inner mount's /en/login has 1, and the client's /shop/en/login has 0.
+type Level int
+
+const (
+	Finished Level = 0
+	Unmapped Level = math.MaxInt
+)
+
+// Goal returns the level to which an Inverse that is made from rec leads: that in front of the nearest mount.
+func (rec *Record) Goal() (level Level) {
+	for range rec.Mount().Earlier().All {
+		level++
+	}
+	return level
+}
+
+// A Mark has the levels of one value. Its origin is the scheme and host of a URL, or the Domain of a cookie.
+type Mark struct{ Path, Origin Level }
+
+// A Key is the part of a value by which its Mark is found: a cookie's name and Path, or a URL without its query and
+// fragment. A middleware may change the rest on the way, as by signing the cookie.
+type Key struct{ header, cookie, url string }
+
+// KeyOf returns the Key of a cookie, or of a URL in another header.
+func KeyOf(header, value string) Key {
+	if header != "Set-Cookie" {
+		value, _, _ = strings.Cut(value, "#")
+		value, _, _ = strings.Cut(value, "?")
+		return Key{header: header, url: value}
+	}
+	pair, attributes, _ := strings.Cut(value, ";")
+	key := Key{header: header}
+	key.cookie, _, _ = strings.Cut(pair, "=")
+	for attribute := range strings.SplitSeq(attributes, ";") {
+		name, text, _ := strings.Cut(attribute, "=")
+		if strings.EqualFold(strings.TrimSpace(name), "path") {
+			key.url = strings.TrimSpace(text)
+		}
+	}
+	return key
+}
+
+// A markTable has the marks of one request. It has a lock, because a handler behind http.TimeoutHandler may still
+// be mapping its header while an outer one reads the table.
+type markTable struct {
+	mu    sync.Mutex
+	marks map[Key]Mark
+}
+
+// MarkOf returns what SetMark has stored for the request of rec, which may be nil.
+func (rec *Record) MarkOf(key Key) Mark {
+	if first := rec.First(); first != nil {
+		if table := first.marks.Load(); table != nil {
+			table.mu.Lock()
+			defer table.mu.Unlock()
+			if mark, ok := table.marks[key]; ok {
+				return mark
+			}
+		}
+	}
+	return Mark{Unmapped, Unmapped}
+}
+
+// SetMark stores a mark for all Records of a request.
+func (rec *Record) SetMark(key Key, mark Mark) {
+	first := rec.First()
+	if first.marks.Load() == nil {
+		first.marks.CompareAndSwap(nil, &markTable{marks: map[Key]Mark{}})
+	}
+	table := first.marks.Load()
+	table.mu.Lock()
+	defer table.mu.Unlock()
+	table.marks[key] = mark
+}

@@ -1,0 +1,235 @@
+package rewritehttp
+
+// Undoing each rewrite only once, although nested handlers all map the same response back.
+//
+// Take Mount("/shop", Mount("/en", proxy)), where the backend redirects to /login. Three "places" see that Location.
+// Each has an Inverse that undoes the rewrites from there outwards, up to and including that of the nearest mount (a
+// Handler or Mount). The number of rewrites that are left then is the place's goal. A place maps a value unless its
+// mark says that it has reached that level, and then marks the result:
+//
+//	place                        goal   finds                makes
+//	the proxy's ModifyResponse   1      /login, unmarked     /en/login, level 1
+//	the ResponseWriter of /en    1      /en/login, level 1   no change
+//	the ResponseWriter of /shop  0      /en/login, level 1   /shop/en/login, level 0
+//
+// A value has one level for its path, and one for its origin, which is the scheme and host, or a cookie's Domain.
+// Whoever wants one of them left alone, as Public and Inverse.Without do, gives it the level 0 at once.
+
+import (
+	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/httpedit"
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// A place is where a response is mapped.
+type place uint8
+
+const (
+	inMapHeader place = iota // a handler's call of MapHeader
+	inProxy                  // ModifyResponse, or a proxy's call of MapHeader
+	inWriter                 // a ResponseWriter that the user has made
+	inMount                  // the ResponseWriter of a mount
+)
+
+// A mapper maps the header of one response at one place.
+type mapper struct {
+	inverse  rewrite.Inverse
+	exchange inspect.Exchange
+	record   *httpcopy.Record // from which the Inverse was made, or nil
+	place    place
+	goal     httpcopy.Level
+
+	// The new marks are stored only in the end. Otherwise, after Path=/ has become Path=/en, a second cookie with
+	// the backend's own Path=/en would look mapped.
+	results []markedValue
+}
+
+type markedValue struct {
+	key  httpcopy.Key
+	mark httpcopy.Mark
+}
+
+func newMapper(inverse rewrite.Inverse, at place) mapper {
+	x := inrewrite.Exchange(inverse)
+	record, _ := x.Record.(*httpcopy.Record)
+	x.HidesUpstream = x.HidesUpstream || at == inProxy
+	if at == inMapHeader && record != nil && !x.InProcess {
+		at = inProxy
+	}
+	return mapper{inverse: inverse, exchange: x, record: record, place: at, goal: record.Goal()}
+}
+
+// mapURL returns the client's form of one URL of a header, or "" if that has to be removed.
+func (m *mapper) mapURL(header, url string) string {
+	mark := m.markOf(header, url)
+	if filled := fillHost(url, m.record); filled != url {
+		url, mark.Origin = filled, httpcopy.Finished
+	}
+	isExempt := inrewrite.Omits(m.inverse, rewrite.MapLocation) || m.leadsBack(url)
+	isPublic := m.isPublic(rewrite.MapLocation)
+	switch {
+	case isExempt:
+		mark = httpcopy.Mark{Path: httpcopy.Finished, Origin: httpcopy.Finished}
+	case isPublic:
+		mark.Path = httpcopy.Finished
+	}
+
+	to, outcome := inrewrite.MapURL(m.restOfURL(m.inverse, mark), url)
+	if second, ok := m.secondInverse(mark, outcome); ok {
+		to, outcome = inrewrite.MapURL(m.restOfURL(second, mark), url)
+	}
+	if !outcome.IsMapped() && !isExempt && m.exchange.HidesUpstream && m.wouldShowUpstream(url) {
+		return ""
+	}
+	m.note(header, to, httpcopy.Mark{
+		Path:   m.levelAfter(mark.Path, outcome, isExempt || isPublic),
+		Origin: m.levelAfter(mark.Origin, outcome, isExempt || isPublic),
+	})
+	return to
+}
+
+// restOfURL returns the variant of v that maps what the mark has left. Explicit mappings apply in any case.
+func (m *mapper) restOfURL(v rewrite.Inverse, mark httpcopy.Mark) rewrite.Inverse {
+	switch hasPath, hasOrigin := mark.Path <= m.goal, mark.Origin <= m.goal; {
+	case hasPath && hasOrigin:
+		return v.Without(rewrite.MapLocation)
+	case hasPath:
+		return inrewrite.KeepingPaths(v, m.record.First().Before)
+	case hasOrigin:
+		return inrewrite.WithFinalHost(v, withoutDefaultPort(publicURL(m.record)))
+	}
+	return v
+}
+
+// mapCookie is mapURL for a value of Set-Cookie.
+func (m *mapper) mapCookie(value string) string {
+	const header = "Set-Cookie"
+	mark, v := m.markOf(header, value), m.inverse
+	keepsPath := inrewrite.Omits(v, rewrite.MapCookiePath) || m.isPublic(rewrite.MapCookiePath)
+	if keepsPath {
+		mark.Path = httpcopy.Finished
+	}
+	if inrewrite.Omits(v, rewrite.MapCookieDomain) {
+		mark.Origin = httpcopy.Finished
+	}
+	if mark.Path <= m.goal {
+		v = v.Without(rewrite.MapCookiePath)
+	}
+	if mark.Origin <= m.goal {
+		v = v.Without(rewrite.MapCookieDomain)
+	}
+
+	to, outcome := inrewrite.MapCookie(v, value)
+	if second, ok := m.secondInverse(mark, outcome); ok {
+		to, outcome = inrewrite.MapCookie(second.Without(rewrite.MapCookieDomain), to)
+	}
+	m.note(header, to, httpcopy.Mark{Path: m.levelAfter(mark.Path, outcome, keepsPath), Origin: min(mark.Origin, m.goal)})
+	return to
+}
+
+// secondInverse returns the Inverse to try if the place's own has not mapped a path.
+func (m *mapper) secondInverse(mark httpcopy.Mark, outcome inspect.Outcome) (rewrite.Inverse, bool) {
+	mount := m.record.Mount()
+	if outcome.IsMapped() || mark.Path <= m.goal || mount == nil {
+		return rewrite.Inverse{}, false
+	}
+	hop := mount.Hop()
+	switch {
+	// A Forward rule that cannot be undone may be one for this backend alone, so the mount's prefix is still due.
+	case m.place == inProxy && outcome == inspect.Blocked && m.isBehindMount():
+		return inverseOfMount(mount, hop), true
+	// The value lies outside the target's base path, so it is from this process, as from the proxy's ErrorHandler.
+	case m.place == inMount && hop != nil && hop.HasBase():
+		return inverseOfMount(mount, nil), true
+	}
+	return rewrite.Inverse{}, false
+}
+
+// levelAfter returns the new level of a path or origin. isKept says that this place has been told to leave it alone.
+func (m *mapper) levelAfter(level httpcopy.Level, outcome inspect.Outcome, isKept bool) httpcopy.Level {
+	// The result of a Mapping is the mount's own only directly behind it. Elsewhere it still gets the mount's prefix.
+	isForMount := level > m.goal && m.isBehindMount()
+	switch {
+	case outcome == inspect.Explicit && !isKept && !isForMount:
+		return httpcopy.Unmapped
+	case outcome.IsMapped(), m.place == inProxy && m.isBehindMount(): // the mount knows no more than its proxy
+		return min(level, m.goal)
+	}
+	return level
+}
+
+// isBehindMount reports whether no Middleware has rewritten the request since its mount. If one has, its rule may be
+// for one route alone, so the places outside it get to map what this one cannot.
+func (m *mapper) isBehindMount() bool { return m.record.Mount().IsLatestRewrite(m.record) }
+
+// wouldShowUpstream reports whether a URL that this place cannot map would reach the client with the upstream's address.
+func (m *mapper) wouldShowUpstream(url string) bool {
+	if !inrewrite.ShowsUpstream(m.inverse, url) {
+		return false
+	}
+	mount := m.record.Mount()
+	if mount == nil || m.isBehindMount() {
+		return true
+	}
+	_, outcome := inrewrite.MapURL(inverseOfMount(mount, mount.Hop()), url)
+	return !outcome.IsMapped()
+}
+
+// markOf ignores the marks at a proxy. It is the first place, so they are from an attempt before a retry.
+func (m *mapper) markOf(header, value string) httpcopy.Mark {
+	if m.place == inProxy {
+		return httpcopy.Mark{Path: httpcopy.Unmapped, Origin: httpcopy.Unmapped}
+	}
+	return m.record.MarkOf(httpcopy.KeyOf(header, value))
+}
+
+func (m *mapper) note(header, value string, mark httpcopy.Mark) {
+	isLastPlace := m.place == inMount && m.goal == httpcopy.Finished
+	if m.record != nil && !isLastPlace {
+		m.results = append(m.results, markedValue{httpcopy.KeyOf(header, value), mark})
+	}
+}
+
+func (m *mapper) storeMarks() {
+	for _, result := range m.results {
+		m.record.SetMark(result.key, result.mark)
+	}
+}
+
+func (m *mapper) isPublic(kind rewrite.MappingKind) bool {
+	return httpcopy.Kinds(m.exchange.Public).Has(kind)
+}
+
+// leadsBack reports whether url is the request's Referer and one of the client's own URLs, as when a handler sends
+// the client back to its last page.
+func (m *mapper) leadsBack(url string) bool {
+	if url != m.exchange.Referer || m.record == nil {
+		return false
+	}
+	return liesBelow(url, prefixOf(m.record)) || httpedit.SharesFirstSegment(url, m.record.First().Before.Path)
+}
+
+// mapEach maps the URLs in a value of Refresh or Link. Its receiver is a copy, which the closure moves to the heap,
+// so it returns the results. The value is "" if it has to be removed.
+func (m mapper) mapEach(h mappedHeader, value string) (string, []markedValue) {
+	isRemoved := false
+	to, _ := h.mapWith(inrewrite.Editing(func(url string) string {
+		if h.isPassive && !m.isFromUpstream(h.name, url) {
+			return url
+		}
+		to := m.mapURL(h.name, url)
+		isRemoved = isRemoved || to == "" && url != ""
+		return to
+	}), value)
+	if isRemoved {
+		to = ""
+	}
+	return to, m.results
+}
+
+// isFromUpstream reports whether a URL has the upstream's address, or has had it at an earlier place.
+func (m *mapper) isFromUpstream(header, url string) bool {
+	return inrewrite.ShowsUpstream(m.inverse, url) || m.markOf(header, url).Origin != httpcopy.Unmapped
+}
