@@ -1,7 +1,6 @@
 package rewrite
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/readdress/readdress/internal/automata"
@@ -63,7 +62,15 @@ func (inspector) KeepingPaths(v Inverse, asked URL) Inverse {
 	return v
 }
 
-func (inspector) Editing(edit func(string) string) Inverse { return Inverse{edit: edit} }
+func (inspector) EditURLs(header, value string, edit func(string) string) string {
+	switch header {
+	case "Refresh":
+		return editRefresh(value, edit)
+	case "Link":
+		return editLinks(value, edit)
+	}
+	return edit(value)
+}
 
 // MapURL is Location with the Outcome.
 func (inspector) MapURL(v Inverse, url string) (string, inspect.Outcome) {
@@ -128,13 +135,13 @@ func (inspector) NewInverse(client, backend URL, legs []leg, aliases []string) I
 	return newInverseOfLegs(client, backend, legs, aliases)
 }
 
-// ForPrefix drops the page rules of v, unless they are for the whole tree below root. The check for arrival goes
-// too, since a rule for the front page says nothing about the pages below it.
+// ForPrefix drops the page rules of v, unless they are for the whole tree below root. It also keeps root from passing
+// a renamed prefix, and drops the check for arrival, since a rule for the front page says nothing about other pages.
 func (inspector) ForPrefix(v Inverse, root string) Inverse {
-	if v.history.hasPageRules() && !v.history.mapsTree(root) {
-		v.history, v.result = nil, Result{}
+	if !v.history.hasPageRules() || !v.history.mapsTree(root) {
+		v.history = nil
 	}
-	v.history, v.program = cmp.Or(v.history, v.historyForOtherPaths()), nil
+	v.result, v.program = Result{}, nil
 	return v
 }
 

@@ -30,8 +30,7 @@ type Inverse struct {
 	result   Result   // from which the history can be had, if the prefixes turn out not to be enough
 	history  *history // or nil; if it has page rules, it is used instead of the prefixes
 	mappings *Mappings
-	without  uint8               // a bit for each MappingKind that is not derived
-	edit     func(string) string // if it is set, it maps each URL in place of all else
+	without  uint8 // a bit for each MappingKind that is not derived
 
 	path, query string // that the client asked for
 	exchange    inspect.Exchange
@@ -75,6 +74,7 @@ type endpoint struct {
 //   - r cannot be the result of rewriting client into backend.
 //   - Two Programs have run, and a template in the second relied on a host or query from the first, which
 //     left the path alone.
+//   - Three hooks have each replaced a prefix, and a fourth has then changed more than that.
 //
 // # Templates
 //

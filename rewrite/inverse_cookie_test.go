@@ -94,6 +94,8 @@ func TestTheRootOfACookieAfterATemplate(t *testing.T) {
 		{actions(trim, rewrite.RewritePath(`^/login/(\w+)$`, "/auth/$1")), "/app"},
 		{actions(trim, rewrite.SetPath("/auth")), "/app"},
 		{actions(rewrite.RewritePath(`^/app/(.+)`, "/v2/$1")), "/app"},
+		{actions(rewrite.RewritePath(`^/app/(.+)`, "/v2/app/$1")), "/app"},
+		{actions(rewrite.RewritePath(`^/app/login/(.+)`, "/login/$1")), "/app/login"},
 		{actions(rewrite.RewritePath(`^/(app/.+)`, "/v2/$1")), "/"},
 		{actions(rewrite.RewritePathTemplate("/app/login/mail", "/")), "/"},
 		{actions(rewrite.RewritePathTemplate("/app/login/{with}", "/inner/{with}"), rewrite.TrimPathPrefix("/inner")), "/"},

@@ -27,6 +27,11 @@ func (v Inverse) Refresh(value string) (string, bool) {
 	if !ok {
 		return value, false
 	}
+	return withRefreshURL(value, at, &to)
+}
+
+// withRefreshURL replaces the URL of a Refresh header, unless clients would read a part of the new one as syntax.
+func withRefreshURL(value string, at extent, to *urlPieces) (string, bool) {
 	if quote := value[at.from-1]; quote == '\'' || quote == '"' {
 		for _, piece := range to {
 			if strings.IndexByte(piece, quote) >= 0 {
@@ -115,6 +120,53 @@ func (v Inverse) Link(value string) (string, bool) {
 	}
 	w.write(value[written:])
 	return w.end(), true
+}
+
+// editRefresh is Refresh with a function in place of an Inverse. If that returns "", so does editRefresh.
+func editRefresh(value string, edit func(url string) string) string {
+	if hasControl(value) {
+		return ""
+	}
+	at, ok := refreshURL(value)
+	if !ok || at.of(value) == "" {
+		return value
+	}
+	url := edit(at.of(value))
+	if url == "" {
+		return ""
+	}
+	edited, _ := withRefreshURL(value, at, &urlPieces{url})
+	return edited
+}
+
+// editLinks is like editRefresh for a Link header, from which it removes only the links that edit rejects.
+func editLinks(value string, edit func(url string) string) string {
+	spaced := strings.ReplaceAll(value, "\t", " ")
+	if hasControl(spaced) {
+		return ""
+	}
+	var edited strings.Builder
+	start, isRemoved := 0, false
+	for at, next := nextLink(spaced, 0); at.end > 0; at, next = nextLink(spaced, next) {
+		url := at.of(value)
+		if url != "" {
+			url = edit(url)
+		}
+		switch {
+		case url == "" && at.of(value) != "":
+			isRemoved = true
+		case strings.Contains(url, ">"):
+			edited.WriteString(value[start:next])
+		default:
+			edited.WriteString(value[start:at.from] + url + value[at.end:next])
+		}
+		start = next
+	}
+	edited.WriteString(value[start:])
+	if isRemoved {
+		return strings.Trim(edited.String(), " ,")
+	}
+	return edited.String()
 }
 
 // mapLinkTarget is like mapIfDifferent, but rejects a result with a ">", which

@@ -45,7 +45,9 @@ type stage struct {
 
 // retrace returns the history of one or more legs, or nil if they do not lead to sentPath.
 func retrace(legs []leg, sentPath string) *history {
-	// The earlier hooks of a leg's program may have run in that leg, or in one before it.
+	// If BeforeLocation only adds a query, its Result has no hook. With one Middleware for each hook, that query is
+	// in the input of the second leg already. With a route that runs both hooks as one leg, it has to be added
+	// again. Only a replay tells the two apart, unless the leg is the first.
 	h := retraceOnce(legs, sentPath, false)
 	if h == nil && len(legs) > 1 {
 		h = retraceOnce(legs, sentPath, true)
@@ -155,6 +157,10 @@ func (s *step) change(hook *hookProgram, before, after draft) pathChange {
 		c.url, c.passesOthers = &urlChange{sub: sub, hook: hook, before: before, after: after}, true
 	case sub != nil:
 		c.from, c.to, c.passesOthers, c.movesPrefix = sub.back, sub.to, sub.template.ofURL, sub.regex != nil
+		if c.movesPrefix {
+			literal := c.from.parts[0].Text
+			c.capturedPrefix = literal[max(len(literal)-int(sub.template.capturedLen), 0):]
+		}
 	default:
 		cut := s.cutFrom(c.before, c.after)
 		for cut < len(c.before) && c.before[cut] == '/' && !strings.HasSuffix(c.after, c.before[cut:]) { // a reduced "//"
@@ -214,11 +220,7 @@ func (h *history) prefixes(isForCookies bool) (removed, inserted string) {
 // extend returns what the changes up to c have inserted, given what those before it have.
 func (c pathChange) extend(prefix string, isForCookies bool) string {
 	if c.movesPrefix && isForCookies {
-		c.removed, c.inserted = strings.TrimSuffix(c.from.parts[0].Text, "/"), strings.TrimSuffix(c.to.parts[0].Text, "/")
-		if strings.HasSuffix(c.inserted, c.removed) || strings.HasSuffix(c.removed, c.inserted) && c.inserted != "" { // as in ^/(api/.*)
-			shared := min(len(c.removed), len(c.inserted))
-			c.removed, c.inserted = c.removed[:len(c.removed)-shared], c.inserted[:len(c.inserted)-shared]
-		}
+		c.removed, c.inserted = c.from.prefixBefore(c.capturedPrefix), c.to.prefixBefore(c.capturedPrefix)
 	} else if c.isPageRule() { // the prefix counts only if the rule has left it in place
 		if _, isKept := cutSegments(c.after, prefix); !isKept {
 			return ""
@@ -229,6 +231,15 @@ func (c pathChange) extend(prefix string, isForCookies bool) string {
 		return c.inserted + prefix[n:]
 	}
 	return c.inserted
+}
+
+// prefixBefore returns the segments of a template such as /v2/api/{rest...} in front of a final text, such as api/.
+func (p *pathPattern) prefixBefore(text string) string {
+	prefix := strings.TrimSuffix(p.parts[0].Text, text)
+	if !strings.HasSuffix(prefix, "/") && !strings.HasPrefix(text, "/") { // that would cut a segment
+		prefix = p.parts[0].Text
+	}
+	return strings.TrimSuffix(prefix, "/")
 }
 
 // isForTrees reports whether each page rule is a template for a whole tree of pages.
@@ -297,13 +308,19 @@ func (h *history) undo(written, writtenQuery string) (path, query string, ok boo
 	return path, query, hasPlainSegments(path) // for /{id}.json, the path /...json gives id ".."
 }
 
+// needsPassing reports whether a path has to pass a change, which is what a history without stages cannot do.
+func (h *history) needsPassing(path, query string) bool {
+	_, _, ok := (&history{changes: h.changes}).mapTarget(path, query)
+	return !ok
+}
+
 // arrives reports whether the stages turn a client's path and query into the goal, for the same upstream.
 func (h *history) arrives(path, query, goalPath, goalQuery string) bool {
 	u := URL{Scheme: h.client.Scheme, Host: h.client.Host, Path: asItArrives(path), RawQuery: query}
 	if len(h.stages) == 0 || !escape.HasValidEscapes(u.Path) {
 		return false
 	}
-	keepsHost := true
+	hasHostRules := false
 	for _, s := range h.stages {
 		if s.hook == nil {
 			u.Path = s.base + u.Path
@@ -313,8 +330,9 @@ func (h *history) arrives(path, query, goalPath, goalQuery string) bool {
 		if err != nil {
 			return false
 		}
-		keepsHost = s.hook.touches&HostChanged == 0 && keepsHost || equalFoldASCII(u.Host, h.sentHost)
+		hasHostRules = hasHostRules || s.hook.touches&HostChanged != 0
 	}
+	keepsHost := !hasHostRules || equalFoldASCII(u.Host, h.sentHost)
 	return keepsHost && samePath(u.Path, goalPath) && keepsPairs(u.RawQuery, goalQuery)
 }
 

@@ -27,7 +27,8 @@ func (v *Inverse) mapRelative(value string) (to urlPieces, ok bool) {
 	to, ok = derived.mapURL(meant + tail)
 	resolved, _ := resolve(v.path, relative)
 	query, _, _ := strings.Cut(strings.TrimPrefix(tail, "?"), "#")
-	arrivesAnyway := to.equal(resolved+tail) || v.history.hasPageRules() && v.history.arrives(resolved, query, meant, query)
+	_, keepsPrefix := cutSegments(resolved, v.client.prefix) // outside it, a router may choose other rules
+	arrivesAnyway := to.equal(resolved+tail) || keepsPrefix && v.history.hasPageRules() && v.history.arrives(resolved, query, meant, query)
 	return to, ok && !arrivesAnyway
 }
 

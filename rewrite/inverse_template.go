@@ -50,11 +50,12 @@ type pathChange struct {
 	before, after     string       // the whole paths of this request
 
 	// passesOthers says that a path which neither template matches passes unchanged, without the check that
-	// history.mapTarget makes otherwise. That is so for RewriteURL.
+	// history.undo makes otherwise. That is so for RewriteURL.
 	passesOthers bool
 	// movesPrefix says that the templates stand for an expression such as ^/shop/(.+), which replaces a prefix
 	// in all paths but one.
-	movesPrefix bool
+	movesPrefix    bool
+	capturedPrefix string // the part of that prefix which stays, as api/ does in ^/(api/.+)
 }
 
 func (c *pathChange) isPageRule() bool { return c.url != nil || c.from != nil || c.isOpaque }

@@ -69,9 +69,6 @@ func (v *Inverse) mapIfDifferent(value string) (to urlPieces, ok bool) {
 
 // mapReference is mapURL for a reference that may be relative.
 func (v *Inverse) mapReference(value string) (to urlPieces, ok bool) {
-	if v.edit != nil {
-		return urlPieces{piecePrefix: v.edit(value)}, true
-	}
 	to, ok = v.mapURL(value)
 	if !ok {
 		return v.mapRelative(value)
@@ -132,7 +129,12 @@ func (v *Inverse) mapPath(ref reference, to *urlPieces) (ok bool) {
 	}
 	tail, _, _ := strings.Cut(ref.tail, "#") // so ref.tail[len(tail):] is the fragment
 	query, mapped := strings.TrimPrefix(tail, "?"), ""
-	to[pieceRest], mapped, ok = v.historyForOtherPaths().mapTarget(ref.path, query)
+	h := v.historyForOtherPaths()
+	to[pieceRest], mapped, ok = h.mapTarget(ref.path, query)
+	if ok && v.follower.Site != nil && h.needsPassing(ref.path, query) { // the gateway knows whether its route takes the result
+		goal, viaMapped := URL{Path: cmp.Or(asItArrives(ref.path), "/"), RawQuery: query}, URL{Path: asItArrives(to[pieceRest]), RawQuery: mapped}
+		ok = v.arrivesBySite(viaMapped, goal, to[pieceScheme])
+	}
 	if mapped != query { // write "?" only before a query that is not empty
 		to[pieceTail] = "?"[:min(len(mapped), 1)] + mapped + ref.tail[len(tail):]
 	}
@@ -255,11 +257,9 @@ func (v *Inverse) showsUpstream(value string) bool {
 		return false
 	}
 	name, port := hostname.Split(ref.authority)
-	for _, host := range [...]string{v.client.host, v.exchange.PublicHost} {
-		publicName, publicPort := hostname.Split(host)
-		if sameServer(name, publicName) && (port == publicPort || port == "" || port == "80" || port == "443") {
-			return false
-		}
+	publicName, publicPort := hostname.Split(cmp.Or(v.exchange.PublicHost, v.client.host))
+	if sameServer(name, publicName) && (port == publicPort || port == "" || port == "80" || port == "443") {
+		return false
 	}
 	isDottedName := strings.Contains(strings.TrimSuffix(name, "."), ".") && !hostname.IsIP(name)
 	return !(equalLower(ref.scheme, "https") && isDottedName && (port == "" || port == "443"))

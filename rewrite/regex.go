@@ -70,6 +70,10 @@ func (p *preparer) prepareRegex(s *step) {
 	}
 	s.sub = &substitution{regex: r, template: t}
 	s.sub.back, s.sub.to = prefixPatterns(expr, t)
+	if s.sub.to != nil {
+		_, within, _ := expr.Remainder()
+		s.sub.template.capturedLen = int32(len(canonical(within)))
+	}
 }
 
 func (sub *substitution) engine() *engine {

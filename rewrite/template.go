@@ -15,9 +15,10 @@ import (
 // A template is a parsed replacement for a path, with an optional query part.
 type template struct {
 	path, query templateParts
-	hasQuery    bool // it contains a "?"
-	dropsQuery  bool // it ends in "?", which drops the request's query
-	ofURL       bool // it is the target of RewriteURL
+	hasQuery    bool  // it contains a "?"
+	dropsQuery  bool  // it ends in "?", which drops the request's query
+	ofURL       bool  // it is the target of RewriteURL
+	capturedLen int32 // of pathChange.capturedPrefix; a string would make each rule larger
 }
 
 type templatePart = placeholder.Part

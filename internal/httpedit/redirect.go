@@ -29,7 +29,8 @@ const NoPublicURL = "Bad Gateway: the backend has redirected to a page that has 
 // backend may have logged the client in or out.
 func DescribeNoPublicURL(h http.Header) {
 	for _, name := range [...]string{
-		"Age", "Content-Digest", "Content-Disposition", "Content-Encoding", "Content-Language", "Content-Location", "Content-Range",
+		"Age", "Cdn-Cache-Control", "Repr-Digest", "Surrogate-Control",
+		"Content-Digest", "Content-Disposition", "Content-Encoding", "Content-Language", "Content-Location", "Content-Range",
 		"Etag", "Expires", "Last-Modified", "Refresh", "Trailer",
 	} {
 		delete(h, name)

@@ -131,8 +131,8 @@ func removeForwarded(header http.Header) {
 
 // removedPrefix returns what the rules have removed from the path of out, whose Record is rec.
 func removedPrefix(rec *httpcopy.Record, out *http.Request) string {
-	if prefix := prefixOf(rec); prefix != "" || rec.Mount().Earlier() != nil { // the Inverse ends at the innermost mount
-		return prefix
+	if rec.Mount().Earlier() != nil { // the Inverse ends at the innermost mount
+		return prefixOf(rec)
 	}
 	return Inverse(out).Prefix()
 }

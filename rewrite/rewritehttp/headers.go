@@ -19,7 +19,7 @@ import (
 // that maps back Location, Content-Location, Refresh and Set-Cookie, and those URLs in Link that have the
 // backend's address. It removes values that [rewrite.Inverse] rejects, and never returns an error.
 //
-// It also removes a value that has the backend's address but cannot be mapped. A redirect then becomes a 502, which
+// It also removes a URL that has the backend's address but cannot be mapped. A redirect then becomes a 502, which
 // keeps its cookies. That spares the client's own host, an https URL with a dotted name on the usual port, and
 // the result of a [rewrite.Mapping], which may map a URL to itself.
 //
@@ -127,23 +127,14 @@ type mappedHeader struct {
 	name      string              // canonical
 	kind      rewrite.MappingKind // the part of an Inverse that maps its paths
 	isPassive bool                // only its URLs with the upstream's address are mapped
-
-	// mapWith finds the URLs in a value. It is nil if the whole value is one URL or cookie.
-	mapWith func(rewrite.Inverse, string) (string, bool)
 }
 
 // headerNamed returns the header with a canonical name.
 func headerNamed(name string) mappedHeader {
-	h := mappedHeader{name: name, kind: rewrite.MapLocation}
-	switch name {
-	case "Set-Cookie":
-		h.kind = rewrite.MapCookiePath
-	case "Refresh":
-		h.mapWith = rewrite.Inverse.Refresh
-	case "Link":
-		h.mapWith = rewrite.Inverse.Link
+	if name == "Set-Cookie" {
+		return mappedHeader{name: name, kind: rewrite.MapCookiePath}
 	}
-	return h
+	return mappedHeader{name: name, kind: rewrite.MapLocation}
 }
 
 type headerList []mappedHeader
@@ -152,9 +143,9 @@ type headerList []mappedHeader
 var defaultHeaders = headerList{
 	{name: "Location", kind: rewrite.MapLocation},
 	{name: "Content-Location", kind: rewrite.MapLocation},
-	{name: "Refresh", kind: rewrite.MapLocation, mapWith: rewrite.Inverse.Refresh},
+	{name: "Refresh", kind: rewrite.MapLocation},
 	{name: "Set-Cookie", kind: rewrite.MapCookiePath},
-	{name: "Link", kind: rewrite.MapLocation, mapWith: rewrite.Inverse.Link, isPassive: true},
+	{name: "Link", kind: rewrite.MapLocation, isPassive: true},
 }
 
 // mappedHeaders returns the default headers and those in more, each once.
@@ -200,10 +191,10 @@ func (h mappedHeader) apply(header http.Header, keep []string, m *mapper) {
 		case slices.Contains(keep, value):
 		case h.kind == rewrite.MapCookiePath:
 			to = m.mapCookie(value)
-		case h.mapWith == nil:
-			to = m.mapURL(h.name, value)
-		default:
+		case h.name == "Refresh" || h.name == "Link":
 			to, m.results = m.mapEach(h, value)
+		default:
+			to = m.mapURL(h.name, value)
 		}
 		if to != value {
 			values[i], refused = to, refused || to == ""

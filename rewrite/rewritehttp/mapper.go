@@ -54,8 +54,10 @@ type markedValue struct {
 func newMapper(inverse rewrite.Inverse, at place) mapper {
 	x := inrewrite.Exchange(inverse)
 	record, _ := x.Record.(*httpcopy.Record)
-	x.HidesUpstream = x.HidesUpstream || at == inProxy
-	if at == inMapHeader && record != nil && !x.InProcess {
+	switch {
+	case at == inProxy:
+		x.HidesUpstream = true
+	case at == inMapHeader && record != nil && !x.InProcess: // it removes nothing, since it cannot change the status
 		at = inProxy
 	}
 	return mapper{inverse: inverse, exchange: x, record: record, place: at, goal: record.Goal()}
@@ -80,7 +82,7 @@ func (m *mapper) mapURL(header, url string) string {
 	if second, ok := m.secondInverse(mark, outcome); ok {
 		to, outcome = inrewrite.MapURL(m.restOfURL(second, mark), url)
 	}
-	if !outcome.IsMapped() && !isExempt && m.exchange.HidesUpstream && m.wouldShowUpstream(url) {
+	if m.exchange.HidesUpstream && !isExempt && outcome != inspect.Explicit && m.wouldShowUpstream(to, mark, outcome) {
 		return ""
 	}
 	m.note(header, to, httpcopy.Mark{
@@ -129,7 +131,8 @@ func (m *mapper) mapCookie(value string) string {
 	return to
 }
 
-// secondInverse returns the Inverse to try if the place's own has not mapped a path.
+// secondInverse returns the Inverse to try if the place's own has not mapped a path. Both cases are for a mount, say
+// /shop, and turn /login into /shop/login.
 func (m *mapper) secondInverse(mark httpcopy.Mark, outcome inspect.Outcome) (rewrite.Inverse, bool) {
 	mount := m.record.Mount()
 	if outcome.IsMapped() || mark.Path <= m.goal || mount == nil {
@@ -137,10 +140,10 @@ func (m *mapper) secondInverse(mark httpcopy.Mark, outcome inspect.Outcome) (rew
 	}
 	hop := mount.Hop()
 	switch {
-	// A Forward rule that cannot be undone may be one for this backend alone, so the mount's prefix is still due.
+	// A Forward rule that cannot be undone, such as SetPath, may be one for this backend alone, so the mount's prefix is still due.
 	case m.place == inProxy && outcome == inspect.Blocked && m.isBehindMount():
 		return inverseOfMount(mount, hop), true
-	// The value lies outside the target's base path, so it is from this process, as from the proxy's ErrorHandler.
+	// The value lies outside the target's base path, such as /v2, so it is from this process, as from an ErrorHandler.
 	case m.place == inMount && hop != nil && hop.HasBase():
 		return inverseOfMount(mount, nil), true
 	}
@@ -149,7 +152,8 @@ func (m *mapper) secondInverse(mark httpcopy.Mark, outcome inspect.Outcome) (rew
 
 // levelAfter returns the new level of a path or origin. isKept says that this place has been told to leave it alone.
 func (m *mapper) levelAfter(level httpcopy.Level, outcome inspect.Outcome, isKept bool) httpcopy.Level {
-	// The result of a Mapping is the mount's own only directly behind it. Elsewhere it still gets the mount's prefix.
+	// In Mount("/shop", proxy), a Mapping to /enter gives the client /enter. With a Middleware between the two, or on
+	// a value that had reached this level before, it is written for the inside of the mount, and gives /shop/enter.
 	isForMount := level > m.goal && m.isBehindMount()
 	switch {
 	case outcome == inspect.Explicit && !isKept && !isForMount:
@@ -164,17 +168,23 @@ func (m *mapper) levelAfter(level httpcopy.Level, outcome inspect.Outcome, isKep
 // for one route alone, so the places outside it get to map what this one cannot.
 func (m *mapper) isBehindMount() bool { return m.record.Mount().IsLatestRewrite(m.record) }
 
-// wouldShowUpstream reports whether a URL that this place cannot map would reach the client with the upstream's address.
-func (m *mapper) wouldShowUpstream(url string) bool {
-	if !inrewrite.ShowsUpstream(m.inverse, url) {
-		return false
-	}
+// wouldShowUpstream reports whether a URL would still have the upstream's address when it has passed the mounts around
+// this place. It can have that even after it has been mapped here, if an outer rule has made it the request's Host.
+func (m *mapper) wouldShowUpstream(url string, mark httpcopy.Mark, outcome inspect.Outcome) bool {
 	mount := m.record.Mount()
-	if mount == nil || m.isBehindMount() {
-		return true
+	isDueAtMount := !outcome.IsMapped() && !m.isBehindMount()
+	for ; inrewrite.ShowsUpstream(m.inverse, url); mount, isDueAtMount = mount.Earlier().Mount(), true {
+		if mount == nil {
+			return true
+		}
+		if isDueAtMount {
+			url, _ = inrewrite.MapURL(m.restOfURL(inverseOfMount(mount, mount.Hop()), mark), url)
+		}
+		if earlier := mount.Earlier(); earlier != nil && !earlier.IsOfMount() && earlier.Client().Host != mount.Record.Before.Host {
+			return false // a Middleware has set that Host, and a writer that this place cannot see may undo that
+		}
 	}
-	_, outcome := inrewrite.MapURL(inverseOfMount(mount, mount.Hop()), url)
-	return !outcome.IsMapped()
+	return false
 }
 
 // markOf ignores the marks at a proxy. It is the first place, so they are from an attempt before a retry.
@@ -205,27 +215,24 @@ func (m *mapper) isPublic(kind rewrite.MappingKind) bool {
 // leadsBack reports whether url is the request's Referer and one of the client's own URLs, as when a handler sends
 // the client back to its last page.
 func (m *mapper) leadsBack(url string) bool {
-	if url != m.exchange.Referer || m.record == nil {
+	if url != m.exchange.Referer {
 		return false
+	}
+	if m.record == nil { // the gateway passes only a Referer that counts
+		return true
 	}
 	return liesBelow(url, prefixOf(m.record)) || httpedit.SharesFirstSegment(url, m.record.First().Before.Path)
 }
 
 // mapEach maps the URLs in a value of Refresh or Link. Its receiver is a copy, which the closure moves to the heap,
-// so it returns the results. The value is "" if it has to be removed.
+// so it returns the results.
 func (m mapper) mapEach(h mappedHeader, value string) (string, []markedValue) {
-	isRemoved := false
-	to, _ := h.mapWith(inrewrite.Editing(func(url string) string {
+	to := inrewrite.EditURLs(h.name, value, func(url string) string {
 		if h.isPassive && !m.isFromUpstream(h.name, url) {
 			return url
 		}
-		to := m.mapURL(h.name, url)
-		isRemoved = isRemoved || to == "" && url != ""
-		return to
-	}), value)
-	if isRemoved {
-		to = ""
-	}
+		return m.mapURL(h.name, url)
+	})
 	return to, m.results
 }
 

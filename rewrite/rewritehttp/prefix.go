@@ -20,8 +20,8 @@ import (
 // or cookies, since each mount puts its own prefix back into those. It never begins with "//", but a
 // rule such as StripPathSegments lets the client choose it, so escape it for HTML like any other text.
 //
-// A path template or a regular expression for some pages does not change the result. Nor does one such as
-// ^/app/(.+), although it removes a prefix, because a link to the front page, /app/, would not match it.
+// A path template or a regular expression for some pages does not change the result, so let a prefix action remove
+// the prefix first. An expression such as ^/app/(.+) does not count either, because a link to the front page, /app/, would not match it.
 func Prefix(r *http.Request) string { return prefixOf(httpcopy.RecordOf(r)) }
 
 // prefixOf returns the client's path for the root of the handler behind rec, the Record of its latest rewrite.

@@ -95,15 +95,13 @@ type publicExchange struct {
 // so any value that may have a path counts.
 func (x *publicExchange) finish(w *ResponseWriter) {
 	for name, values := range w.Header() {
-		h := headerNamed(name)
+		if !x.kinds.Has(headerNamed(name).kind) {
+			continue
+		}
+		isKnown := slices.ContainsFunc(defaultHeaders, func(h mappedHeader) bool { return h.name == name })
 		for _, value := range values {
-			if !x.kinds.Has(h.kind) || !strings.Contains(value, "/") || slices.Contains(x.outer[name], value) {
-				continue
-			}
-			if h.mapWith == nil {
-				x.markAsFinished(name, value)
-			} else {
-				h.mapWith(inrewrite.Editing(func(url string) string { return x.markAsFinished(name, url) }), value)
+			if (isKnown || strings.Contains(value, "/")) && !slices.Contains(x.outer[name], value) {
+				inrewrite.EditURLs(name, value, func(part string) string { return x.markAsFinished(name, part) })
 			}
 		}
 	}

@@ -208,6 +208,31 @@ func TestALinkIsMappedOnlyIfItHasTheBackendsAddress(t *testing.T) {
 	assert.Equal(t, others+", <http://shop.example/a/b/items?page=2>; rel=next", headerOf(h, read(t, "GET /a/b/items"), "Link"))
 }
 
+func TestOnlyALinkWithoutAPublicURLIsRemoved(t *testing.T) {
+	const kept = "<https://cdn.example/a.css>;\trel=preload"
+	for sent, want := range map[string]string{
+		kept: kept,
+		"<http://web/x>; rel=up, " + kept + ", <http://web/store/2>; rel=next": kept + ", <http://shop.example/2>; rel=next",
+		kept + `, <http://web/x>; title="a, b"`:                                kept,
+	} {
+		assert.Equal(t, want, headerOf(newProxy("http://web/store", answering("Link", sent)), read(t, "GET /a"), "Link"))
+	}
+}
+
+func TestAnOuterRuleForTheHostDoesNotShowTheBackendsAddress(t *testing.T) {
+	outer := rules(rewrite.SetHost("web"), rewrite.AddPathPrefix("/site"))
+	for location, want := range map[string]string{"http://web/site/login": "http://shop.example/login", "http://web/login": ""} {
+		h := rewritehttp.Handler(outer, nil, rewritehttp.Handler(nil, nil, newProxy("http://web", answering("Location", location))))
+		assert.Equal(t, want, headerOf(h, read(t, "GET /cart"), "Location"))
+	}
+}
+
+func TestPublicKeepsARelativeLocation(t *testing.T) {
+	program := rules(rewrite.TrimPathPrefix("/app"), rewrite.RewritePathTemplate("/user/{id}", "/a/{id}/view"))
+	h := rewritehttp.Handler(program, nil, rewritehttp.Public(pointTo("8")))
+	assert.Equal(t, "8", headerOf(h, read(t, "GET /app/user/7"), "Location"))
+}
+
 func TestARelativeLocationLeadsToThePageThatTheBackendMeans(t *testing.T) {
 	trim := rewrite.TrimPathPrefix("/app")
 	for _, c := range []struct {
@@ -222,6 +247,7 @@ func TestARelativeLocationLeadsToThePageThatTheBackendMeans(t *testing.T) {
 		{[]rewrite.Action{trim}, "/app", "mailto:ann", "mailto:ann"},
 		{[]rewrite.Action{rewrite.ReplacePathPrefix("/docs", "/manual")}, "/docs", "manual/", "/out/docs/"},
 		{[]rewrite.Action{trim, rewrite.RewritePathTemplate("/u/{id}/{$}", "/user/{id}")}, "/app/u/7/", "8", "/out/app/u/8/"},
+		{[]rewrite.Action{trim, rewrite.RewritePathTemplate("/about", "/pages/about")}, "/app/about", "../login", "/out/app/login"},
 		{[]rewrite.Action{trim, rewrite.RewritePath(`^/u/(\d+)$`, "/user/$1")}, "/app/u/7", "8", "8"},
 		{[]rewrite.Action{trim, rewrite.RewriteURL("/posts/{id}", "/index.php?p={id}")}, "/app/posts/7", "?p=8", "/out/app/posts/8"},
 	} {
@@ -248,12 +274,9 @@ func TestThePrefixIsTheSameOnEveryPage(t *testing.T) {
 	told := rewritehttp.Public(newProxy("http://web/base", func(w http.ResponseWriter, r *http.Request) {
 		io.WriteString(w, r.Header.Get("X-Forwarded-Prefix"))
 	}))
-	for _, page := range pageRules {
+	for _, page := range pageRules[:len(pageRules)-1] { // without the renamed prefix, which counts as removed
 		program := rules(rewrite.RewritePath(`^/shop/$`, "/shop/index.html"), rewrite.TrimPathPrefix("/shop"), page)
 		for _, path := range []string{"/shop/", "/shop/cart", "/shop/user/7"} {
-			if page.Op() == rewrite.OpReplacePathPrefix {
-				program = rules(rewrite.TrimPathPrefix("/shop"), page)
-			}
 			assert.Equal(t, "/shop", outcome(rewritehttp.Handler(program, nil, links), read(t, "GET "+path)), "%v at %s", page, path)
 			assert.Equal(t, "/shop", outcome(rewritehttp.Middleware(program, rewrite.AfterLocation, nil, links), read(t, "GET "+path)), "%v at %s", page, path)
 			assert.Equal(t, "/shop", outcome(rewritehttp.Handler(program, nil, told), read(t, "GET "+path)), "%v at %s", page, path)

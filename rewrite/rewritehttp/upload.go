@@ -32,7 +32,8 @@ type upload struct {
 	changed sync.Cond // of mu; is signalled when a read has ended, and by Close
 	attempt
 	isClaimed bool // a read has begun, so no other backend can get all of it
-	isReading bool // the transport is in a read, and a middleware's reader allows no second one beside it
+	wasRead   bool // an earlier attempt has got some bytes
+	isReading bool // the transport or discardUntil is in a read, and a middleware's reader allows no second one beside it
 }
 
 // An attempt is the state of an upload in one round trip. A caller's transport may make several.
@@ -153,6 +154,7 @@ func (u *upload) Close() error {
 func (u *upload) beginAttempt() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+	u.wasRead = u.wasRead || u.received > 0
 	u.attempt = attempt{staysOpen: true, isStopped: u.isReading} // an earlier attempt may still take a piece
 }
 

@@ -79,11 +79,14 @@ func (u *upload) noteUsedUp() {
 	}
 }
 
-// isUsedUp reports whether the client's body ends before its first byte because another upload has read it.
+// isUsedUp reports whether the client's body ends before its first byte because another attempt or upload has read it.
 func (u *upload) isUsedUp() bool {
 	u.mu.Lock()
-	isFirstRead := u.received == 0
+	isFirstRead, wasRead := u.received == 0, u.wasRead
 	u.mu.Unlock()
+	if isFirstRead && wasRead {
+		return true
+	}
 	if !isFirstRead || reflect.ValueOf(u.clientBody).Kind() != reflect.Pointer || u.hasCallersSubstitute() {
 		return false
 	}
@@ -129,7 +132,14 @@ func (u *upload) discardUntil(deadline time.Time, progress chan<- struct{}) (has
 	for u.isReading {
 		u.changed.Wait()
 	}
+	u.isReading = true
 	u.mu.Unlock()
+	defer func() {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		u.isReading = false
+		u.changed.Broadcast()
+	}()
 	buf := sharedBuffers{}.Get()
 	defer sharedBuffers{}.Put(buf)
 	var err error

@@ -278,6 +278,17 @@ func TestATransportCanSendAnUnreadBodyElsewhere(t *testing.T) {
 	}
 }
 
+func TestATransportCannotSendAUsedUpBodyAsAnEmptyOne(t *testing.T) {
+	backend := backendOf(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, sizeOf(r.Body)) })
+	proxy := quietProxy(backend)
+	proxy.Transport = retryingTransport{proxy.Transport, backend.Host}
+	client := beginUpload(t, serve(t, http.MaxBytesHandler(proxy, 100)), -1, "")
+	client.send(5)
+	client.send(0)
+	page, _ := client.page()
+	assert.Equal(t, "502 Bad Gateway\n", page)
+}
+
 func sizeOf(body io.Reader) int64 {
 	n, _ := io.Copy(io.Discard, body)
 	return n

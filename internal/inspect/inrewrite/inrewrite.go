@@ -19,7 +19,7 @@ var inspector = inspect.Find[interface {
 	WithExchange(rewrite.Inverse, inspect.Exchange) rewrite.Inverse
 	Exchange(rewrite.Inverse) inspect.Exchange
 	KeepingPaths(rewrite.Inverse, rewrite.URL) rewrite.Inverse
-	Editing(func(string) string) rewrite.Inverse
+	EditURLs(header, value string, edit func(string) string) string
 	WithFinalHost(rewrite.Inverse, string) rewrite.Inverse
 	NewInverse(client, backend rewrite.URL, legs []Leg, aliases []string) rewrite.Inverse
 	ForPrefix(rewrite.Inverse, string) rewrite.Inverse
@@ -80,9 +80,11 @@ func KeepingPaths(v rewrite.Inverse, asked rewrite.URL) rewrite.Inverse {
 	return inspector.KeepingPaths(v, asked)
 }
 
-// Editing returns an Inverse that leaves each URL to edit. It is an Inverse because the methods of that type can
-// find the URLs in Refresh and Link. edit may be called twice for one URL.
-func Editing(edit func(url string) string) rewrite.Inverse { return inspector.Editing(edit) }
+// EditURLs passes each URL in the value of a header through edit, which returns "" to remove it. Only Refresh and
+// Link are more than one URL. The result is "" if nothing is left.
+func EditURLs(header, value string, edit func(url string) string) string {
+	return inspector.EditURLs(header, value, edit)
+}
 
 // WithFinalHost returns a variant of v for URLs that had no host and have been given host. It maps their paths,
 // keeps their host, and never turns https into http.

@@ -50,3 +50,20 @@ func TestARedirectComesBackRightOrFails(t *testing.T) {
 		assert.Equal(t, w.Code == http.StatusFound, strings.Contains(w.Body.String(), "href"), location)
 	}
 }
+
+// No other path takes the route of the expression, so /login has no public URL.
+func TestARedirectPassesARuleOnlyWithinItsRoute(t *testing.T) {
+	backend := httptest.NewServer(http.RedirectHandler("http://web.shop.svc/login", http.StatusFound))
+	defer backend.Close()
+	for path, want := range map[string]string{"/": "302 http://shop.example/login", "/api": "502 "} {
+		s, _ := site.New([]ingress.Entry{{
+			Pattern:  route.Pattern{Path: path},
+			Rules:    []rewrite.Rule{{Action: rewrite.RewritePath("^/(api|v1)/(.*)", "/$2")}},
+			Backends: []ingress.Backend{{Upstream: "web.shop.svc:80", Weight: 1}},
+		}}, nil)
+		endpoints := func(*ingress.Backend) []string { return []string{backend.Listener.Addr().String()} }
+		w := httptest.NewRecorder()
+		sitehttp.New(s, &sitehttp.Options{Endpoints: endpoints}).ServeHTTP(w, httptest.NewRequest("GET", "http://shop.example/api/a", nil))
+		assert.Equal(t, want, fmt.Sprint(w.Code, " ", w.Header().Get("Location")), path)
+	}
+}

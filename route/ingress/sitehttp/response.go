@@ -82,7 +82,7 @@ func (x *exchange) varyLikeTheFinalResponse(h http.Header, ofMiddleware []string
 
 // responseHeader adds the backend's headers to h, in the client's terms.
 func (x *exchange) responseHeader(h http.Header, res *http.Response) {
-	rewritehttp.MapHeader(res.Header, func() rewrite.Inverse { return x.inverseFor(res) })
+	rewritehttp.MapHeader(res.Header, x.strictInverse)
 	copyEndToEnd(h, res.Header)
 	for op := range x.target.ResponseHeaders() {
 		applyOp(h, op)
@@ -90,15 +90,15 @@ func (x *exchange) responseHeader(h http.Header, res *http.Response) {
 	x.setAffinity(h)
 }
 
-// inverseFor returns the inverse that removes what it cannot map, as rewritehttp.ModifyResponse does. A backend
+// strictInverse returns the inverse that removes what it cannot map, as rewritehttp.ModifyResponse does. A backend
 // that sends the client back to its Referer has written a public URL.
-func (x *exchange) inverseFor(res *http.Response) rewrite.Inverse {
-	v, location := x.inverse(), res.Header.Get("Location")
-	if location != "" && location == x.r.Header.Get("Referer") && httpedit.SharesFirstSegment(location, x.decision.Client.Path) {
-		return v.Without(rewrite.MapLocation)
-	}
+func (x *exchange) strictInverse() rewrite.Inverse {
+	v := x.inverse()
 	facts := inrewrite.Exchange(v)
 	facts.HidesUpstream = true
+	if referer := x.r.Header.Get("Referer"); referer != "" && httpedit.SharesFirstSegment(referer, x.decision.Client.Path) {
+		facts.Referer = referer
+	}
 	return inrewrite.WithExchange(v, facts)
 }
 
