@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20270105122620-056fa58d5560
+	github.com/readdress/readdress v0.0.0-20270105145306-099733abf711
 	github.com/stretchr/testify v1.12.1
 )
 
