@@ -140,7 +140,7 @@ func (m *mapper) secondInverse(mark httpcopy.Mark, outcome inspect.Outcome) (rew
 	}
 	hop := mount.Hop()
 	switch {
-	// A Forward rule that cannot be undone, such as SetPath, may be one for this backend alone, so the mount's prefix is still due.
+	// A Forward rule that cannot be undone, such as SetPath, may be for this backend alone, so the prefix is still due.
 	case m.place == inProxy && outcome == inspect.Blocked && m.isBehindMount():
 		return inverseOfMount(mount, hop), true
 	// The value lies outside the target's base path, such as /v2, so it is from this process, as from an ErrorHandler.

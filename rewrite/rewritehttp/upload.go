@@ -43,8 +43,9 @@ type attempt struct {
 	isStopped  bool  // it gets no more
 	isClosed   bool  // it has called Close
 
-	staysOpen bool         // a response is awaited or is being passed on, so Close is put off
-	answer    *earlyAnswer // the body of a response that has begun before the upload's end
+	staysOpen  bool         // a response is awaited or is being passed on, so Close is put off
+	isCloseDue bool         // that has happened
+	answer     *earlyAnswer // the body of a response that has begun before the upload's end
 }
 
 type uploadKey struct{}
@@ -133,11 +134,11 @@ func (u *upload) endRead(n int, err error) (attempt, error) {
 // open, because its rest may have to be discarded, Close takes effect only at release.
 func (u *upload) Close() error {
 	u.mu.Lock()
-	u.isClosed = true
+	u.isClosed, u.isCloseDue = true, u.staysOpen && !u.isFinished
 	u.changed.Broadcast()
 	state, isClaimed := u.attempt, u.isClaimed
 	u.mu.Unlock()
-	if state.staysOpen && !state.isFinished {
+	if state.isCloseDue {
 		return nil
 	}
 	if isClaimed && !state.isStopped { // whoever has stopped the upload has decided on its rest
@@ -168,7 +169,7 @@ func (u *upload) claim() {
 // release carries out a Close that has been put off.
 func (u *upload) release() {
 	u.mu.Lock()
-	isCloseDue := u.staysOpen && u.isClosed && !u.isFinished
+	isCloseDue := u.isCloseDue
 	u.staysOpen = false
 	u.mu.Unlock()
 	if isCloseDue {
