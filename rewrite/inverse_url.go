@@ -146,7 +146,8 @@ func (v *Inverse) mapPath(ref reference, to *urlPieces) (ok bool) {
 func (v *Inverse) historyForOtherPaths() *history {
 	hasBase := len(v.upstream.prefix) > int(v.result.splice.put)
 	hasSeveralChanges := v.program != nil || v.result.earlier != nil || hasBase
-	if v.history != nil || v.client.prefix == "" || v.upstream.prefix == "" || !hasSeveralChanges || v.result.hook == nil {
+	mayRename := v.result.hook != nil && v.client.prefix != "" && v.upstream.prefix != ""
+	if v.history != nil || !mayRename || !hasSeveralChanges {
 		return v.history
 	}
 	client := URL{Scheme: v.client.scheme, Host: v.client.host, Path: v.path, RawQuery: v.query}
@@ -258,7 +259,8 @@ func (v *Inverse) showsUpstream(value string) bool {
 	}
 	name, port := hostname.Split(ref.authority)
 	publicName, publicPort := hostname.Split(cmp.Or(v.exchange.PublicHost, v.client.host))
-	if sameServer(name, publicName) && (port == publicPort || port == "" || port == "80" || port == "443") {
+	hasPublicPort := port == publicPort || hostname.UnusualPort(ref.authority) == ""
+	if hasPublicPort && sameServer(name, publicName) {
 		return false
 	}
 	isDottedName := strings.Contains(strings.TrimSuffix(name, "."), ".") && !hostname.IsIP(name)

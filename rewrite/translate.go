@@ -74,7 +74,9 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 		replace(fmt.Sprintf("^(?:/[^/]*){%d}(/.*)", s.segments()), "", inspect.AnyRest)
 		replace(fmt.Sprintf("^(?:/[^/]*){%d}/[^/]+()$", s.segments()-1), "", inspect.AnyRest)
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
-		out.MayBePassed = !s.bySegment() || strings.Trim(s.with(), "/") != "" && slices.ContainsFunc(s.match, func(prefix string) bool { return prefix != "" })
+		removes := slices.ContainsFunc(s.match, func(prefix string) bool { return prefix != "" })
+		renames := removes && strings.Trim(s.with(), "/") != ""
+		out.MayBePassed = renames || !s.bySegment()
 		for _, prefix := range s.match {
 			expr, with := s.translatePrefix(prefix)
 			if s.fold { // Outlines are case-sensitive, so the prefix goes into Caseless, the outlines for any case
