@@ -467,10 +467,7 @@ func TestAClosedBodyDoesNotCutTheAnswerAtOnce(t *testing.T) {
 }
 
 // upload_rest.go knows these types by their names.
-func TestTheNamesOfTheBodiesOfGo126(t *testing.T) {
-	if slices.Contains(build.Default.ReleaseTags, "go1.27") {
-		t.Skip("httputil passes the client's body on, so no name matters")
-	}
+func TestTheNamesOfTheBodiesOfNetHTTP(t *testing.T) {
 	address := serve(t, &httputil.ReverseProxy{
 		Rewrite: func(pr *httputil.ProxyRequest) { pr.Out.Host = fmt.Sprintf("%T %T", pr.In.Body, pr.Out.Body) },
 		ErrorHandler: func(w http.ResponseWriter, out *http.Request, _ error) {
@@ -481,7 +478,11 @@ func TestTheNamesOfTheBodiesOfGo126(t *testing.T) {
 		client := beginUpload(t, address, 1, header)
 		client.send(1)
 		page, _ := client.page()
-		assert.Equal(t, "200 "+want+" *httputil.noopCloseReader", page)
+		sent := "*httputil.noopCloseReader"
+		if slices.Contains(build.Default.ReleaseTags, "go1.27") { // it passes the client's body on
+			sent = want
+		}
+		assert.Equal(t, "200 "+want+" "+sent, page)
 	}
 }
 
