@@ -40,9 +40,9 @@ func Percentages(weights []uint32) []int {
 }
 
 // Renormalize returns a copy of backends with the weights of unhealthy ones set
-// to 0. If that would leave no positive weight, it fails open and keeps all
-// weights, so a backend with the weight 0 is no standby. A nil healthy treats every
-// backend as healthy.
+// to 0. If that would leave no valid backend with a positive weight, it fails open
+// and keeps all weights, so a backend with the weight 0 is no standby. A nil healthy
+// treats every backend as healthy.
 //
 // healthy decides for an Invalid backend too. If it returns false, that backend's share goes
 // to the others, and no longer fails with [ErrInvalidBackend].
@@ -54,7 +54,7 @@ func Renormalize(backends []Backend, healthy func(i int) bool) []Backend {
 	anyActive := false
 	for i := range adjusted {
 		if healthy == nil || healthy(i) {
-			anyActive = anyActive || adjusted[i].Weight > 0
+			anyActive = anyActive || adjusted[i].Weight > 0 && !adjusted[i].Invalid
 		} else {
 			adjusted[i].Weight = 0
 		}

@@ -78,7 +78,8 @@ func TestRenormalize(t *testing.T) {
 		want    []uint32
 	}{
 		{"all", []bool{true, true, true}, []uint32{5, 3, 0}},
-		{"one is down", []bool{false, true, true}, []uint32{0, 3, 0}},
+		{"the invalid one is down", []bool{true, false, true}, []uint32{5, 0, 0}},
+		{"only the invalid one is up", []bool{false, true, true}, []uint32{5, 3, 0}},
 		{"all are down", []bool{false, false, false}, []uint32{5, 3, 0}},
 		{"only weight 0 is up", []bool{false, false, true}, []uint32{5, 3, 0}},
 	}
