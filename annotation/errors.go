@@ -136,7 +136,7 @@ func writeOrigin(b *strings.Builder, o rewrite.Origin) {
 // An ErrorList holds the errors found by Parse, sorted by key, offset and code.
 type ErrorList []*Error
 
-// Error returns one line per error.
+// Error returns one line for each of the first hundred errors, and counts the rest.
 func (l ErrorList) Error() string { return errlist.Lines("annotation: ", l) }
 
 // Unwrap returns the individual errors, for errors.Is and errors.As.

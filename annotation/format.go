@@ -13,10 +13,13 @@ import (
 )
 
 // Format converts a plan to the shortest single-line annotations that parse
-// back to the same rules, apart from Origins. It always succeeds for a plan
-// that Parse produced with opts. An empty plan gives an empty map.
+// back to the same rules, apart from Origins. An empty plan gives an empty map.
 //
-// Other plans fail if an action has no annotation, if one key needs two orders
+// Under [DefaultPrefix] the result may be read by BFE's controller, so Format refuses what that
+// would misread: a KeepQuery that needs a list of names, and an AddQuery with a space, "#" or "&",
+// or with a "=" in its name. Apart from that, it succeeds for every plan that Parse produced with opts.
+//
+// Other plans also fail if an action has no annotation, if one key needs two orders
 // at one hook, or if the grammar cannot express their order. The error is a
 // rewrite.RuleErrors, or the [ErrorList] from parsing the closest annotations.
 func Format(plan *Plan, opts *Options) (map[string]string, error) {
@@ -33,7 +36,11 @@ func Format(plan *Plan, opts *Options) (map[string]string, error) {
 			errs = append(errs, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: errors.New("this action cannot be expressed as an annotation")})
 			continue
 		}
-		if err := w.add(row, r); err != nil {
+		err := w.add(row, r)
+		if err == nil && opts.prefix() == DefaultPrefix {
+			err = checkForBFE(r.Action)
+		}
+		if err != nil {
 			errs = append(errs, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: err})
 		}
 	}
@@ -57,6 +64,24 @@ func Format(plan *Plan, opts *Options) (map[string]string, error) {
 		return nil, err
 	}
 	return annotations, nil
+}
+
+// checkForBFE returns an error if BFE's controller would accept the annotation of a, and do something else.
+func checkForBFE(a rewrite.Action) error {
+	switch args := a.Args(); {
+	case a.Op() == rewrite.OpKeepQuery && !fitsString(args):
+		return errors.New("BFE reads a list as one name, and so deletes the whole query: " +
+			"keep a single name, or list the others in DeleteQuery")
+	case a.Op() == rewrite.OpAddQuery && (strings.ContainsAny(args[0], " #&=") || strings.ContainsAny(args[1], " #&")):
+		return errors.New(`BFE adds the text without escapes, so a space, "#", "&" or a "=" in the name would break the query: ` +
+			"write the name and value without them")
+	}
+	return nil
+}
+
+// fitsString reports whether names can be written as a string. One that begins with a bracket is read as a list.
+func fitsString(names []string) bool {
+	return len(names) == 1 && !strings.HasPrefix(strings.TrimLeft(names[0], " "), "[")
 }
 
 // checkRoundTrip returns an error unless annotations parse back to rules, in
@@ -151,8 +176,7 @@ func paramsText(f paramsForm, args []string) (string, error) {
 	if len(args) == 0 {
 		return "", errors.New("no names: write at least one")
 	}
-	// A string that begins with a bracket is read as a list.
-	if f == formNameOrNames && len(args) == 1 && !strings.HasPrefix(strings.TrimLeft(args[0], " "), "[") {
+	if f == formNameOrNames && fitsString(args) {
 		return quoteJSON(args[0]), nil
 	}
 	var b strings.Builder

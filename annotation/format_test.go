@@ -39,9 +39,9 @@ func TestFormatText(t *testing.T) {
 		t.Run(c.value, func(t *testing.T) {
 			plan, err := annotation.Parse(prefixed(map[string]string{c.key: c.value}), anyHost)
 			require.NoError(t, err)
-			got, err := annotation.Format(plan, anyHost)
+			got, err := annotation.Format(plan, withOwnPrefix(anyHost))
 			require.NoError(t, err)
-			assert.Equal(t, prefixed(map[string]string{c.key: c.want}), got)
+			assert.Equal(t, map[string]string{ownPrefix + c.key: c.want}, got)
 		})
 	}
 }
@@ -181,4 +181,52 @@ func randomAnnotations(r *rand.Rand) map[string]string {
 		}
 	}
 	return m
+}
+
+// ownPrefix is one that BFE does not read.
+const ownPrefix = "example.com/"
+
+func withOwnPrefix(opts *annotation.Options) *annotation.Options {
+	own := *opts
+	own.Prefix = ownPrefix
+	return &own
+}
+
+func TestFormatRefusesWhatBFEWouldMisread(t *testing.T) {
+	for _, c := range []struct {
+		action rewrite.Action
+		want   string
+	}{
+		{rewrite.KeepQuery("id", "page"), "deletes the whole query"},
+		{rewrite.KeepQuery("[id]"), "deletes the whole query"},
+		{rewrite.AddQuery("scope", "read write"), "without escapes"},
+		{rewrite.AddQuery("a", "1&admin=1"), "without escapes"},
+		{rewrite.AddQuery("a#", "1"), "without escapes"},
+		{rewrite.AddQuery("a=b", "1"), "without escapes"},
+		{rewrite.KeepQuery("id"), ""},
+		{rewrite.AddQuery("next", "/a?b=c%20d"), ""},
+	} {
+		plan := &annotation.Plan{Rules: []rewrite.Rule{{Action: c.action}}}
+		_, err := annotation.Format(plan, nil)
+		if c.want == "" {
+			assert.NoError(t, err)
+		} else {
+			assert.ErrorContains(t, err, c.want, "%v", c.action)
+		}
+		_, err = annotation.Format(plan, &annotation.Options{Prefix: ownPrefix})
+		assert.NoError(t, err)
+	}
+}
+
+func TestANameBehindAnotherMarkIsAnUnknownKey(t *testing.T) {
+	const stem = "bfe.ingress.kubernetes.io/rewrite-url"
+	for _, key := range []string{stem + "-path", stem + "_path", stem + "/path", stem + "-Path"} {
+		_, err := annotation.Parse(map[string]string{key: `[{"params": "/a"}]`}, nil)
+		assert.ErrorContains(t, err, "unknown key: write "+stem+".path", key)
+	}
+	for _, neighbor := range []string{stem + "-target", stem + "spath", stem, stem + "-"} {
+		plan, err := annotation.Parse(map[string]string{neighbor: "/"}, nil)
+		require.NoError(t, err, neighbor)
+		assert.Empty(t, plan.Rules)
+	}
 }

@@ -97,6 +97,7 @@ func checkPlan(t *testing.T, m map[string]string, plan *annotation.Plan, opts *a
 			t.Fatalf("%q: rule %v comes from %v", m, r.Action, r.Origin)
 		}
 	}
+	opts = withOwnPrefix(opts) // under that of BFE, Format refuses some plans
 	formatted, err := annotation.Format(plan, opts)
 	if err != nil {
 		t.Fatalf("%q parses and has no format: %v", m, err)
@@ -106,8 +107,8 @@ func checkPlan(t *testing.T, m map[string]string, plan *annotation.Plan, opts *a
 		t.Fatalf("%q is formatted as %q, which is %v, %v", m, formatted, again, err)
 	}
 	for key, value := range formatted {
-		if len(value) > len(m[key]) {
-			t.Fatalf("%q is shorter than its format %q", m[key], value)
+		if written := m[annotation.DefaultPrefix+strings.TrimPrefix(key, ownPrefix)]; len(value) > len(written) {
+			t.Fatalf("%q is shorter than its format %q", written, value)
 		}
 	}
 }

@@ -114,7 +114,7 @@ func Parse(annotations map[string]string, opts *Options) (*Plan, error) {
 			} else {
 				p.unknown = append(p.unknown, annotation{key, value})
 			}
-		} else if len(key) > len(p.prefix) && strings.EqualFold(key[:len(p.prefix)], p.prefix) {
+		} else if hasMistypedPrefix(key, p.prefix) {
 			p.unknown = append(p.unknown, annotation{key, value})
 		}
 	}
@@ -218,7 +218,7 @@ func (p *parser) checkUnknownKeys() {
 			return
 		}
 		name := a.key[len(p.prefix):]
-		p.addError(&Error{Key: a.key, Index: -1, Offset: -1, Code: CodeUnknownKey, Detail: adviseKey(p.prefix, name)})
+		p.addError(&Error{Key: a.key, Index: -1, Offset: -1, Code: CodeUnknownKey, Detail: adviseKey(p.prefix, a.key)})
 		if resemblesKeyword(name) {
 			p.readValue(a, &unknownKeyword)
 		}

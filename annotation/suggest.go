@@ -20,17 +20,32 @@ var keywordNames, keywordList = func() ([]string, string) {
 	return names, strings.Join(names[:last], ", ") + " or " + names[last]
 }()
 
-// adviseKey returns the message for a key that has an unknown name after its prefix.
-func adviseKey(prefix, name string) string {
+// marks are the characters other than letters and digits that the key of an annotation can have.
+const marks = "/.-_"
+
+// hasMistypedPrefix reports whether key begins with prefix in another letter case, or is one of the keywords
+// behind another last mark of the prefix, as rewrite-url-path is for rewrite-url.path.
+func hasMistypedPrefix(key, prefix string) bool {
+	last := len(prefix) - 1
+	if len(key) <= len(prefix) || !strings.EqualFold(key[:last], prefix[:last]) {
+		return false
+	}
+	areMarks := strings.IndexByte(marks, key[last]) >= 0 && strings.IndexByte(marks, prefix[last]) >= 0
+	return strings.EqualFold(key[:len(prefix)], prefix) || areMarks && keywordIndex(strings.ToLower(key[len(prefix):])) >= 0
+}
+
+// adviseKey returns the message for a key that has an unknown name after its prefix, or a mistyped prefix.
+func adviseKey(prefix, key string) string {
+	name := key[len(prefix):]
 	lower := strings.ToLower(name)
 	meant := cmp.Or(commonMisnames[lower], names.Mistyped(name, keywordNames))
-	endsInWord := strings.TrimRight(prefix, "/.-_") == prefix
+	endsInWord := strings.TrimRight(prefix, marks) == prefix
 	switch {
 	case endsInWord && strings.HasPrefix(name, "/"):
 		return `unknown key, because Options.Prefix lacks its final slash: in the program, set that to "` + prefix + `/"`
 	case endsInWord && strings.HasPrefix(name, "."):
 		return `unknown key, because Options.Prefix lacks its final dot: in the program, set that to "` + prefix + `."`
-	case meant != "" && meant == lower:
+	case meant != "" && strings.EqualFold(key, prefix+meant):
 		return "keys are case-sensitive: write " + prefix + meant
 	case meant != "":
 		return "unknown key: write " + prefix + meant

@@ -136,10 +136,3 @@ func TestOnlyLintForReportsAnAnnotationOfAHookThatDoesNotRun(t *testing.T) {
 	assert.Empty(t, program.Lint())
 	assert.Len(t, program.LintFor(rewrite.AfterLocation), 1)
 }
-
-func TestFormatCanWriteWhatTheControllerOfBFEMisreads(t *testing.T) {
-	plan := &annotation.Plan{Rules: []rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.KeepQuery("a", "b")}}}
-	written, err := annotation.Format(plan, nil)
-	require.NoError(t, err)
-	assert.JSONEq(t, `[{"params": ["a", "b"], "when": "Forward"}]`, written[annotation.DefaultPrefix+"query-delete-all-except"])
-}
