@@ -3,6 +3,7 @@ package visibility
 // This file defines Config, encodes it as JSON, and reads it from YAML. decode.go has the reader for JSON.
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"maps"
@@ -43,9 +44,9 @@ type MatchRule struct {
 	NamespaceSelector *LabelSelector
 }
 
-// NamespaceOnly returns a Config that makes every entry visible only in its own namespace.
+// NamespaceOnly returns a Config that makes every entry visible only in its own namespace, on every data plane.
 func NamespaceOnly() *Config {
-	return &Config{DefaultVisibility: Namespace}
+	return &Config{DefaultVisibility: Namespace, ApplyToSidecars: true}
 }
 
 // RootNamespace is like [NamespaceOnly], but entries in the named namespace are
@@ -69,9 +70,9 @@ type (
 		ServiceEntryVisibility jsonConfig `json:"serviceEntryVisibility"`
 	}
 	jsonConfig struct {
-		DefaultVisibility Level        `json:"defaultVisibility,omitempty"`
-		ApplyToSidecars   bool         `json:"applyToSidecars,omitempty"`
-		Policies          []jsonPolicy `json:"policies,omitempty"`
+		DefaultVisibility Level        `json:"defaultVisibility"`
+		ApplyToSidecars   bool         `json:"applyToSidecars"`
+		Policies          []jsonPolicy `json:"policies"`
 	}
 	jsonPolicy struct {
 		Visibility    Level      `json:"visibility,omitempty"`
@@ -92,9 +93,10 @@ type (
 )
 
 // MarshalJSON writes c in a form that [ParseConfig] reads: serviceEntryVisibility
-// itself, or a mesh configuration if there is a DefaultExportTo.
+// itself, or a mesh configuration if there is a DefaultExportTo. It writes all three fields
+// of serviceEntryVisibility, so that the result also replaces those of a preset.
 func (c Config) MarshalJSON() ([]byte, error) {
-	message := jsonConfig{DefaultVisibility: c.DefaultVisibility, ApplyToSidecars: c.ApplyToSidecars}
+	message := jsonConfig{DefaultVisibility: c.DefaultVisibility, ApplyToSidecars: c.ApplyToSidecars, Policies: []jsonPolicy{}}
 	for _, p := range c.Policies {
 		policy := jsonPolicy{Visibility: p.Visibility}
 		for _, rule := range p.MatchingRules {
@@ -119,24 +121,41 @@ func (s *LabelSelector) toJSON() *jsonSelector {
 	return w
 }
 
-// UnmarshalJSON reads what [ParseConfig] does. For a mesh without serviceEntryVisibility, it sets
-// only DefaultExportTo, and only if the mesh has a defaultServiceExportTo. It leaves c unchanged
-// for null and on error.
+// UnmarshalJSON reads what [ParseConfig] does. The fields that the document does not name, or that are null,
+// keep their values, so a preset such as [NamespaceOnly] works as a default. It leaves c unchanged on error.
 //
-// Otherwise it replaces c as a whole, so nothing remains of a preset such as [NamespaceOnly]. A document
-// without defaultVisibility makes the entries that match no policy public.
+// If the document has a defaultVisibility but no policies, those of the preset that show more than that
+// default are dropped. So a file with NONE hides everything, also over [RootNamespace].
 func (c *Config) UnmarshalJSON(data []byte) error {
 	d := decoder{}
-	parsed := d.document(data)
-	switch {
-	case len(d.errs) > 0:
-		return d.errs.err()
-	case parsed != nil:
-		*c = *parsed
-	case d.exportTo != nil:
+	read := d.document(data)
+	if err := d.errs.err(); err != nil {
+		return err
+	}
+	if read != nil {
+		c.overlay(read)
+	}
+	if d.exportTo != nil {
 		c.DefaultExportTo = d.exportTo
 	}
 	return nil
+}
+
+// overlay sets the fields of serviceEntryVisibility that m names.
+func (c *Config) overlay(m *message) {
+	if m.namesDefault {
+		c.DefaultVisibility = m.DefaultVisibility
+	}
+	if m.namesSidecars {
+		c.ApplyToSidecars = m.ApplyToSidecars
+	}
+	switch {
+	case m.namesPolicies:
+		c.Policies = m.Policies
+	case m.namesDefault:
+		showsMore := func(p Policy) bool { return cmp.Or(p.Visibility, Public) > cmp.Or(m.DefaultVisibility, Public) }
+		c.Policies = slices.DeleteFunc(slices.Clone(c.Policies), showsMore) // the preset may share its slice
+	}
 }
 
 // configForm tells package yamlread, which converts YAML to JSON, where the booleans are. Every other scalar
@@ -166,24 +185,20 @@ var configOutline = func() *yamlread.Outline {
 	pilot := &yamlread.Outline{Only: spec.Only, MayBeBlank: true} // like spec, but a blank "pilot:" is no mistake
 	// messageNames are keys such as defaultVisibility, for a document that is serviceEntryVisibility itself.
 	return mesh.With(nil, messageNames...).
-		With(nil, "defaultvisibility", "applytosidecars", "defaultexportto"). // as a YAML library writes them
-		With(mesh, withProtoNames(fieldMesh)...).                             // meshConfig and mesh_config
+		With(nil, encodedNames...).
+		With(mesh, withProtoNames(fieldMesh)...). // meshConfig and mesh_config
 		With(spec, "spec").
 		With(pilot, fieldPilot).
 		With(pilot.With(pilot, fieldPilot), fieldIstiod)
 }()
 
 // UnmarshalYAML reads what [ParseConfig] does, with a library such as go.yaml.in/yaml/v3.
-// Labels keep their text, so 1.10 and true need no quotes. It treats errors, and a mesh without
-// serviceEntryVisibility, as [Config.UnmarshalJSON] does.
+// Labels keep their text, so 1.10 and true need no quotes. It treats errors and presets as
+// [Config.UnmarshalJSON] does.
 //
 // It also reads what such a library writes for a Config, in which every key is the name of a Go field in lower
-// case. Any document whose keys are all such names is read that way, even "policies: [{visibility: PUBLIC}]",
-// and differs in two points:
-//
-//   - The fields that it does not name keep their values in c.
-//   - An empty defaultexportto means unset, because the library writes nil as an empty list. To store a Config
-//     that exports to nobody, give it the item "~".
+// case. There an empty defaultexportto means unset, because the library writes nil as an empty list. To store
+// a Config that exports to nobody, give it the item "~".
 //
 // Read the [advice on YAML] before you embed a Config in a struct.
 //
@@ -193,9 +208,7 @@ func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	if err != nil {
 		return err
 	}
-	decoded, ok := decodeGoNames(*c, n, unmarshal)
-	if ok {
-		*c = decoded
+	if c.decodeGoNames(n, unmarshal) {
 		return nil
 	}
 	err = n.Decode(reflect.TypeFor[configForm](), nil, c.UnmarshalJSON)
@@ -207,17 +220,33 @@ func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	return err
 }
 
-// decodeGoNames reads what a YAML library writes for a Config: it lets the library decode n over c. ok is false if
-// that fails, if n has no keys, or if a key is not the name of a Go field in lower case.
-func decodeGoNames(c Config, n *yamlread.Node, unmarshal func(any) error) (_ Config, ok bool) {
+// namedFields is a Config in which a field is nil unless the document names it.
+type namedFields struct {
+	DefaultVisibility *Level
+	ApplyToSidecars   *bool
+	Policies          []Policy
+	DefaultExportTo   []string
+}
+
+// decodeGoNames reads what a YAML library writes for a Config, by letting the library decode n. It reports false
+// and leaves c alone if that fails, if n has no keys, or if a key is not the name of a Go field in lower case.
+func (c *Config) decodeGoNames(n *yamlread.Node, unmarshal func(any) error) (ok bool) {
+	var read namedFields
 	type fields Config // without the method UnmarshalYAML
-	if len(n.Members) == 0 || !n.Fits(reflect.TypeFor[fields](), yamlread.GoNames) {
-		return c, false
+	if len(n.Members) == 0 || !n.Fits(reflect.TypeFor[fields](), yamlread.GoNames) || unmarshal(&read) != nil {
+		return false
 	}
-	err := unmarshal((*fields)(&c))
-	setsExportTo := slices.ContainsFunc(n.Members, func(m yamlread.Member) bool { return m.Name == "defaultexportto" })
-	if setsExportTo && len(c.DefaultExportTo) == 0 { // the library writes nil as []
+	m := message{namesDefault: read.DefaultVisibility != nil, namesSidecars: read.ApplyToSidecars != nil, namesPolicies: read.Policies != nil}
+	if m.namesDefault {
+		m.DefaultVisibility = *read.DefaultVisibility
+	}
+	m.ApplyToSidecars, m.Policies = m.namesSidecars && *read.ApplyToSidecars, read.Policies
+	c.overlay(&m)
+	switch {
+	case len(read.DefaultExportTo) > 0:
+		c.DefaultExportTo = read.DefaultExportTo
+	case read.DefaultExportTo != nil: // the library writes nil as []
 		c.DefaultExportTo = nil
 	}
-	return c, err == nil
+	return true
 }

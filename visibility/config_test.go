@@ -346,7 +346,10 @@ func TestConfigRoundTrip(t *testing.T) {
 	assert.Equal(t, visibility.Config{DefaultVisibility: visibility.None}, kept)
 	_, err := json.Marshal(&visibility.Config{DefaultVisibility: 7})
 	assert.ErrorContains(t, err, "unknown level 7")
-	for want, c := range map[string]any{`null`: (*visibility.Config)(nil), `{"defaultVisibility":"NAMESPACE"}`: *visibility.NamespaceOnly()} {
+	for want, c := range map[string]any{
+		`null`: (*visibility.Config)(nil),
+		`{"defaultVisibility":"NAMESPACE","applyToSidecars":true,"policies":[]}`: *visibility.NamespaceOnly(),
+	} {
 		data, err := json.Marshal(c)
 		require.NoError(t, err)
 		assert.Equal(t, want, string(data))

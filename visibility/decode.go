@@ -37,11 +37,9 @@ import (
 //   - serviceEntryVisibility or defaultServiceExportTo is in its place, but a letter is wrong.
 //   - One of the two stands beside the meshConfig that is read, or in spec.values.meshConfig.
 //   - A field of serviceEntryVisibility stands directly in the mesh configuration.
-//
-// Other mistakes can pass, and leave services public. A setting is ignored if it is indented below
-// a neighbor, such as defaultConfig. So is a mesh's defaultExportTo, which is only the name of the
-// Go field. A dotted key, such as "serviceEntryVisibility.defaultVisibility", is ignored too: errors
-// name a place in that way, but a file has to nest the objects. [ParseConfigLenient] warns of these three.
+//   - A setting that hides services is missing in its place, but stands below a neighbor such as
+//     defaultConfig, has a dotted key such as "serviceEntryVisibility.defaultVisibility", or is called
+//     defaultExportTo, which is only the name of the Go field.
 //
 // A defaultServiceExportTo or matchingRules that is null, as with YAML's unquoted ~, restricts
 // nothing. So test with your own file that one hidden service is really hidden.
@@ -58,7 +56,7 @@ func ParseConfig(data []byte) (*Config, error) {
 	if err := d.errs.err(); err != nil {
 		return nil, err
 	}
-	return c, nil
+	return c.config(), nil
 }
 
 // ParseDefaultExportTo returns defaultServiceExportTo, for [Off]. It accepts
@@ -83,21 +81,20 @@ func ParseDefaultExportTo(data []byte) ([]string, error) {
 //   - A null list item or label value is read as empty.
 //   - A level may be a number, and an unknown number means Public.
 //   - A setting is ignored if it is indented below a neighbor, has a dotted key, or is
-//     called defaultExportTo. This warning, [LostRestriction], is the only one for which
-//     [ParseConfig] returns no error.
+//     called defaultExportTo. This warning, [LostRestriction], is also given if the setting
+//     hides nothing, or stands in its right place too, although [ParseConfig] accepts that.
 //
 // Wrong types, unknown level names and fractional numbers are still errors, as
 // in istiod, which also validates fields that are not read here. Visibility
 // settings in spec.values are an error, although Istio accepts them. An empty
 // defaultServiceExportTo is not read as istiod does either; see [EmptyExportDefault].
 func ParseConfigLenient(data []byte) (*Config, []Warning, error) {
-	d := decoder{lenient: true, visited: map[int]bool{}}
+	d := decoder{lenient: true}
 	c := d.document(data)
 	if err := d.errs.err(); err != nil {
 		return nil, nil, err
 	}
-	d.warnOfUnread("", d.root, maxUnreadDepth)
-	return c, d.warnings, nil
+	return c.config(), d.warnings, nil
 }
 
 // A decoder reads one Config and collects its errors and warnings. The path
@@ -108,8 +105,21 @@ type decoder struct {
 	warnings []Warning
 	exportTo []string // defaultServiceExportTo
 
-	root    jsonread.Value
-	visited map[int]bool // by offset, the settings that have been read or reported; nil unless lenient
+	visited map[int]bool // by offset, the settings that have been read or reported
+}
+
+// A message is a serviceEntryVisibility as it was read. A field that is null counts as not named.
+type message struct {
+	Config
+	namesDefault, namesSidecars, namesPolicies bool
+}
+
+// config returns nil for a nil m.
+func (m *message) config() *Config {
+	if m == nil {
+		return nil
+	}
+	return &m.Config
 }
 
 // Fields of the objects that enclose the message.
@@ -143,7 +153,7 @@ func withProtoNames(names ...string) []string {
 
 // document reads any of the formats that ParseConfig accepts. It returns nil if
 // visibility is not configured.
-func (d *decoder) document(data []byte) *Config {
+func (d *decoder) document(data []byte) *message {
 	text := jsonread.FileText(data)
 	v, err := jsonread.Parse(text)
 	if err != nil {
@@ -157,7 +167,16 @@ func (d *decoder) document(data []byte) *Config {
 	if isNull(v) {
 		return nil
 	}
-	d.root = v
+	d.visited = map[int]bool{}
+	m := d.topLevel(v)
+	if len(d.errs) == 0 {
+		d.reportUnread("", v, m, maxUnreadDepth)
+	}
+	return m
+}
+
+// topLevel finds out which format a document has, and reads it.
+func (d *decoder) topLevel(v jsonread.Value) *message {
 	top := d.members("", v)
 	if len(d.errs) > 0 {
 		return nil
@@ -170,7 +189,7 @@ func (d *decoder) document(data []byte) *Config {
 	if spec, ok := d.find("", top, "spec"); ok {
 		return d.istioOperator(top, d.members("spec", spec))
 	}
-	var c *Config
+	var c *message
 	switch {
 	case !hasKind && isValues(top):
 		c = d.values(top)
@@ -196,7 +215,7 @@ func looksLikeYAML(text string) bool {
 }
 
 // istioOperator reads an IstioOperator.
-func (d *decoder) istioOperator(top, spec []member) *Config {
+func (d *decoder) istioOperator(top, spec []member) *message {
 	const path = "spec." + fieldMesh
 	d.checkMisplaced("", top, "spec", fieldMesh)
 	d.checkMisplaced("", top, path, fieldVisibility, fieldExportTo)
@@ -222,7 +241,7 @@ func isMessage(fields []member) bool {
 }
 
 // mesh reads a mesh configuration.
-func (d *decoder) mesh(path string, fields []member) *Config {
+func (d *decoder) mesh(path string, fields []member) *message {
 	d.checkMisplaced(path, fields, joinPath(path, fieldVisibility), "defaultVisibility", "applyToSidecars", "policies")
 	d.checkMisspelled(path, fields, meshNames)
 	for _, m := range fields {
@@ -287,13 +306,15 @@ func (d *decoder) exportToList(path string, v jsonread.Value) []string {
 }
 
 // message reads serviceEntryVisibility itself.
-func (d *decoder) message(path string, v jsonread.Value) *Config {
-	c := new(Config)
+func (d *decoder) message(path string, v jsonread.Value) *message {
+	c := new(message)
 	d.visit(v)
 	d.object(path, v, fields{
-		{"defaultVisibility", func(at string, v jsonread.Value) { c.DefaultVisibility = d.level(at, v) }},
-		{"applyToSidecars", func(at string, v jsonread.Value) { c.ApplyToSidecars = d.bool(at, v) }},
-		{"policies", func(at string, v jsonread.Value) { c.Policies = readList(d, at, v, wantPolicy, d.policy) }},
+		{"defaultVisibility", func(at string, v jsonread.Value) { c.DefaultVisibility, c.namesDefault = d.level(at, v), true }},
+		{"applyToSidecars", func(at string, v jsonread.Value) { c.ApplyToSidecars, c.namesSidecars = d.bool(at, v), true }},
+		{"policies", func(at string, v jsonread.Value) {
+			c.Policies, c.namesPolicies = readList(d, at, v, wantPolicy, d.policy), true
+		}},
 	})
 	return c
 }

@@ -40,14 +40,17 @@ func TestASettingThatIsNotReadIsNamed(t *testing.T) {
 			"write defaultServiceExportTo", `{"serviceEntryVisibility": {"defaultVisibility": "PUBLIC"}, "defaultServiceExportTo": ["."]}`,
 		},
 	} {
-		isPublic, warnings := readMesh(t, c.wrong)
-		assert.True(t, isPublic, c.wrong)
+		_, err := visibility.ParseConfig([]byte(c.wrong))
+		assert.ErrorContains(t, err, c.place+": ")
+		assert.ErrorContains(t, err, c.advice)
+		_, warnings, err := visibility.ParseConfigLenient([]byte(c.wrong))
+		require.NoError(t, err)
 		require.Len(t, warnings, 1, c.wrong)
 		assert.Equal(t, visibility.LostRestriction, warnings[0].Code)
 		assert.Equal(t, c.place, warnings[0].Path)
 		assert.Contains(t, warnings[0].Detail, c.advice)
 
-		isPublic, warnings = readMesh(t, c.mended)
+		isPublic, warnings := readMesh(t, c.mended)
 		assert.False(t, isPublic, c.mended)
 		assert.Empty(t, warnings, c.mended)
 	}
@@ -103,5 +106,25 @@ func TestWhichConfigsHaveLostARestriction(t *testing.T) {
 		r, complaints := loadYAML(text)
 		require.NotNil(t, r, complaints)
 		assert.Equal(t, isLost, strings.Contains(complaints, "(lost-restriction)"), "%s: %s", text, complaints)
+	}
+}
+
+func TestAnUnreadSettingIsAnErrorOnlyIfARestrictionIsLost(t *testing.T) {
+	const setting = `"serviceEntryVisibility": ` + hidingMessage
+	for text, isLost := range map[string]bool{
+		`{"forge": {"defaultVisibility": "internal"}, "meshConfig": {}}`:                 false,
+		`{"x-base": {` + setting + `}, "meshConfig": {` + setting + `}}`:                 false,
+		`{"defaultConfig": {"serviceEntryVisibility": {"defaultVisibility": "PUBLIC"}}}`: false,
+		`{"defaultExportTo": ["*"]}`:                                                     false,
+		`{"defaultExportTo": ["."], "defaultServiceExportTo": ["a"]}`:                    false,
+
+		`{"defaultConfig": {"defaultServiceExportTo": "."}}`:                                                        true,
+		`{"serviceEntryVisibility.policies": [{"visibility": "NONE"}], ` + setting + `}`:                            true,
+		`{"serviceEntryVisibility.applyToSidecars": true, ` + setting + `}`:                                         true,
+		`{"serviceEntryVisibility.defaultVisibility": "NONE", "serviceEntryVisibility": {"applyToSidecars": true}}`: true,
+		`{"config": {"defaultvisibility": "NAMESPACE"}, "listen": ":80"}`:                                           true,
+	} {
+		_, err := visibility.ParseConfig([]byte(text))
+		assert.Equal(t, isLost, err != nil, "%s: %v", text, err)
 	}
 }

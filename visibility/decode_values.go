@@ -10,8 +10,8 @@ package visibility
 //	  pilot: {meshConfig: {...}}  merged over the line above
 //
 // Two settings of a meshConfig (fieldMesh) matter, and either may be absent. d.mesh, which reads one meshConfig,
-// returns serviceEntryVisibility (fieldVisibility) as a Config or nil. As a side effect, it stores
-// defaultServiceExportTo (fieldExportTo) in d.exportTo. The methods here that return a Config do the same.
+// returns serviceEntryVisibility (fieldVisibility) as a message or nil. As a side effect, it stores
+// defaultServiceExportTo (fieldExportTo) in d.exportTo. The methods here that return a message do the same.
 //
 // A member is one key of a JSON object with its value. A path, such as "istiod.pilot", only serves error messages.
 
@@ -52,7 +52,7 @@ func hasMesh(section jsonread.Value, depth int) bool {
 
 // values reads the values of Istio's chart, or of an umbrella chart. The file does not say which chart gets it,
 // so settings both at the top and inside istiod have to be equal.
-func (d *decoder) values(top []member) *Config {
+func (d *decoder) values(top []member) *message {
 	atTop := d.chart("", top)
 	exportToAtTop := d.exportTo // the next call of chart would overwrite it
 	d.exportTo = nil
@@ -62,14 +62,14 @@ func (d *decoder) values(top []member) *Config {
 		d.exportTo = exportToAtTop
 		return atTop
 	case atTop == nil && exportToAtTop == nil: // only istiod has settings
-	case !reflect.DeepEqual(atTop, inIstiod) || !reflect.DeepEqual(exportToAtTop, d.exportTo): // both, and they differ
+	case !reflect.DeepEqual(atTop.config(), inIstiod.config()) || !reflect.DeepEqual(exportToAtTop, d.exportTo): // both, and they differ
 		d.errs.addf(joinPath(fieldIstiod, fieldMesh), "an umbrella chart reads these settings, but Istio's own chart reads the different ones outside %s: remove those that your chart ignores", fieldIstiod)
 	}
 	return inIstiod
 }
 
 // chart reads the values that Istio's chart gets: meshConfig, with pilot.meshConfig merged over it.
-func (d *decoder) chart(path string, values []member) *Config {
+func (d *decoder) chart(path string, values []member) *message {
 	base := d.mesh(joinPath(path, fieldMesh), d.meshConfigFields(path, values))
 	pilot := joinPath(path, fieldPilot)
 	return d.mergeMeshOver(base, joinPath(pilot, fieldMesh), d.meshConfigFields(pilot, d.nestedMembers(path, values, fieldPilot)))
@@ -90,7 +90,7 @@ func (d *decoder) meshConfigFields(path string, section []member) []member {
 
 // mergeMeshOver reads a mesh configuration that Helm merges over base. Objects are merged
 // field by field, while a list, a scalar or null replaces the value in base.
-func (d *decoder) mergeMeshOver(base *Config, path string, fields []member) *Config {
+func (d *decoder) mergeMeshOver(base *message, path string, fields []member) *message {
 	if hasField(fields, fieldExportTo) { // even null replaces the list of base
 		d.exportTo = nil
 	}
@@ -100,13 +100,13 @@ func (d *decoder) mergeMeshOver(base *Config, path string, fields []member) *Con
 	} else if c != nil && base != nil { // both have a serviceEntryVisibility, so base fills in what c leaves out
 		overriding := d.nestedMembers(path, fields, fieldVisibility)
 		if !hasField(overriding, "defaultVisibility") {
-			c.DefaultVisibility = base.DefaultVisibility
+			c.DefaultVisibility, c.namesDefault = base.DefaultVisibility, base.namesDefault
 		}
 		if !hasField(overriding, "applyToSidecars") {
-			c.ApplyToSidecars = base.ApplyToSidecars
+			c.ApplyToSidecars, c.namesSidecars = base.ApplyToSidecars, base.namesSidecars
 		}
 		if !hasField(overriding, "policies") {
-			c.Policies = base.Policies
+			c.Policies, c.namesPolicies = base.Policies, base.namesPolicies
 		}
 	}
 	if c != nil {

@@ -46,7 +46,7 @@ func (e *Error) isForeignKey() bool {
 // Errors lists all errors in input order, with map keys sorted.
 type Errors []*Error
 
-// Error returns one line per error.
+// Error returns one line for each of the first hundred errors, and counts the rest.
 func (l Errors) Error() string { return errlist.Lines("", l) }
 
 // Unwrap returns the individual errors, for errors.Is and errors.As.

@@ -54,17 +54,18 @@ type IndexOptions struct {
 // immutable and safe for concurrent use; [Index.With] returns an updated copy
 // that shares most of its memory. A nil or zero Index is empty.
 type Index struct {
-	resolver      *Resolver
-	plane         DataPlane
-	unknown       Unknown
-	serviceSuffix string // ".svc." followed by the cluster domain, in lower case
-	seed          maphash.Seed
-	namespaces    *table[namespace]
-	entries       *table[record]
-	hosts         *table[hostSlot]
-	wildcards     keyLengths // lengths of the wildcard keys, in bytes
-	addresses     *table[addressSlot]
-	prefixes      [2]keyLengths // lengths of the IPv4 and IPv6 prefixes, except single addresses
+	resolver       *Resolver
+	plane          DataPlane
+	isPlaneAssumed bool // the caller has passed no options, and so has not asked for exportTo to be ignored
+	unknown        Unknown
+	serviceSuffix  string // ".svc." followed by the cluster domain, in lower case
+	seed           maphash.Seed
+	namespaces     *table[namespace]
+	entries        *table[record]
+	hosts          *table[hostSlot]
+	wildcards      keyLengths // lengths of the wildcard keys, in bytes
+	addresses      *table[addressSlot]
+	prefixes       [2]keyLengths // lengths of the IPv4 and IPv6 prefixes, except single addresses
 }
 
 // A namespace holds the visibility and the entries of a Kubernetes namespace. It
@@ -77,9 +78,11 @@ type namespace struct {
 	records  *table[record]
 }
 
-// NewIndex indexes entries, which may be in any order. It retains only r, and
-// opts may be nil. Do not pass entries from namespaces that
-// discoverySelectors exclude.
+// NewIndex indexes entries, which may be in any order. It retains only r. Do not pass
+// entries from namespaces that discoverySelectors exclude.
+//
+// With nil opts the index follows [Ambient]. That ignores exportTo, so an entry which its exportTo or
+// the mesh's default restricts is then invalid: choose a data plane for it.
 //
 // namespaces maps each namespace to its labels. As in Kubernetes, every namespace
 // also has its name in the label kubernetes.io/metadata.name, unless you give that
@@ -93,7 +96,8 @@ type namespace struct {
 // With a nil or zero Resolver everything is hidden, including Services. Apart
 // from sorting, the cost is linear in the hosts, addresses and exportTo items.
 func NewIndex(r *Resolver, namespaces map[string]map[string]string, entries []Entry, opts *IndexOptions) (*Index, error) {
-	if opts == nil {
+	isPlaneAssumed := opts == nil
+	if isPlaneAssumed {
 		opts = new(IndexOptions)
 	}
 	var errs Errors
@@ -114,17 +118,18 @@ func NewIndex(r *Resolver, namespaces map[string]map[string]string, entries []En
 		return nil, errs
 	}
 	x := &Index{
-		resolver:      r,
-		plane:         opts.DataPlane,
-		unknown:       opts.Unknown,
-		serviceSuffix: ".svc." + cluster,
-		seed:          maphash.MakeSeed(),
-		namespaces:    newTable[namespace](),
-		entries:       newTable[record](),
-		hosts:         newTable[hostSlot](),
-		wildcards:     newKeyLengths(maxName + 1),
-		addresses:     newTable[addressSlot](),
-		prefixes:      [2]keyLengths{newKeyLengths(32), newKeyLengths(128)},
+		resolver:       r,
+		plane:          opts.DataPlane,
+		isPlaneAssumed: isPlaneAssumed,
+		unknown:        opts.Unknown,
+		serviceSuffix:  ".svc." + cluster,
+		seed:           maphash.MakeSeed(),
+		namespaces:     newTable[namespace](),
+		entries:        newTable[record](),
+		hosts:          newTable[hostSlot](),
+		wildcards:      newKeyLengths(maxName + 1),
+		addresses:      newTable[addressSlot](),
+		prefixes:       [2]keyLengths{newKeyLengths(32), newKeyLengths(128)},
 	}
 	return x.With(Changes{Namespaces: namespaces, Set: entries})
 }

@@ -52,7 +52,7 @@ func TestFollowingARemedyRevealsNothing(t *testing.T) {
 			"matchingRules: [{namespaceSelector: {matchLabels: {team: b}}}]", true,
 		},
 		{"%s", `serviceEntryVisibility: {defaultServiceExportTo: ["."]}`, "move it beside serviceEntryVisibility", `{serviceEntryVisibility: {}, defaultServiceExportTo: ["."]}`, false},
-		{"%s", "defaultConfig: {" + hiding + "}", "check the names and the indentation", "{defaultConfig: {}, " + hiding + "}", false},
+		{"%s", "defaultConfig: {" + hiding + "}", "check its indentation", "{defaultConfig: {}, " + hiding + "}", false},
 		{"{defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, %s}]}", "matchingRules: ~", "give it matchingRules with a label", "matchingRules: [" + teamA + "]", true},
 		{"serviceEntryVisibility: {applyToSidecars: true, defaultVisibility: %s}", "", "no default and no policy is set", "NAMESPACE", false},
 		{rules, "null", "write a rule with a namespaceSelector", teamA, true},

@@ -91,6 +91,11 @@ func (r *Resolver) Scope(l Level, owner string, exportTo []string) Scope {
 	return Scope{}
 }
 
+// restrictsExport reports whether exportTo, or the default in its place, leaves out some client.
+func (r *Resolver) restrictsExport(exportTo []string) bool {
+	return r != nil && r.valid && !r.Scope(Public, "", exportTo).Everyone()
+}
+
 // declaredScope returns the scope that exportTo asks for, regardless of
 // visibility.
 func declaredScope(owner string, exportTo []string) Scope {

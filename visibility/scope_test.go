@@ -114,8 +114,48 @@ func TestIndexReportsExportTo(t *testing.T) {
 	for client, want := range map[string]bool{"b": true, "c": false, "d": true} {
 		assert.Equal(t, want, x.Explain("db.example", client).Found, client)
 	}
-	_, err = visibility.NewIndex(visibility.Off(), nil, entries, nil)
+	_, err = visibility.NewIndex(visibility.Off(), nil, entries, &visibility.IndexOptions{DataPlane: visibility.Ambient})
 	assert.NoError(t, err, "ambient ignores exportTo")
+}
+
+func TestWithoutADataPlaneARestrictedEntryIsRefused(t *testing.T) {
+	for _, c := range []struct {
+		byDefault, own []string
+		isRefused      bool
+	}{
+		{nil, nil, false},
+		{nil, []string{"*"}, false},
+		{[]string{"."}, []string{"*"}, false},
+		{nil, []string{"."}, true},
+		{nil, []string{"b"}, true},
+		{[]string{"~"}, nil, true},
+	} {
+		entries := []visibility.Entry{{Ref: visibility.Ref{Namespace: "a", Name: "db"}, Hosts: []string{"db.example"}, ExportTo: c.own}}
+		empty, err := visibility.NewIndex(visibility.Off(c.byDefault...), nil, nil, nil)
+		require.NoError(t, err)
+		x, err := empty.With(visibility.Changes{Set: entries})
+		_, found := x.LookupHost("db.example", "stranger")
+		assert.Equal(t, !c.isRefused, found, "%v", c)
+		if c.isRefused {
+			assert.ErrorContains(t, err, "set IndexOptions.DataPlane to Envoy")
+		} else {
+			assert.NoError(t, err)
+		}
+	}
+}
+
+func TestThePresetsHideOnEveryDataPlane(t *testing.T) {
+	entries := []visibility.Entry{{Ref: visibility.Ref{Namespace: "a", Name: "db"}, Hosts: []string{"db.example"}}}
+	for _, preset := range []*visibility.Config{visibility.NamespaceOnly(), visibility.RootNamespace("root")} {
+		r, err := visibility.Compile(preset)
+		require.NoError(t, err)
+		for _, plane := range []visibility.DataPlane{visibility.Ambient, visibility.Envoy, visibility.Gateway} {
+			x, err := visibility.NewIndex(r, nil, entries, &visibility.IndexOptions{DataPlane: plane})
+			require.NoError(t, err)
+			assert.Len(t, x.VisibleFrom("a"), 1, plane)
+			assert.Empty(t, x.VisibleFrom("b"), plane)
+		}
+	}
 }
 
 // An owner without a name has no namespace to show an entry to.

@@ -286,7 +286,7 @@ func TestChangesCanBeUndone(t *testing.T) {
 	properties.Property("removing what was added leaves what was there", prop.ForAll(func(base, more []byte) bool {
 		s := stream(base)
 		c := s.changes()
-		x, err := visibility.NewIndex(byLabel(t), c.Namespaces, c.Set, nil)
+		x, err := visibility.NewIndex(byLabel(t), c.Namespaces, c.Set, &visibility.IndexOptions{DataPlane: visibility.Ambient})
 		require.NoError(t, err)
 		s = stream(more)
 		added := s.changes()

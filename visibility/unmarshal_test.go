@@ -51,7 +51,7 @@ func TestJSONAndYAMLReadEveryFormAlike(t *testing.T) {
 		`{"applyToSidecars":true}`:                             {ApplyToSidecars: true},
 		`{"applyToSidecars":false,"defaultVisibility":"NONE"}`: {DefaultVisibility: visibility.None},
 		`{"applyToSidecars":null}`:                             {},
-		`{"defaultVisibility":"NAMESPACE","policies":[{"visibility":"PUBLIC",
+		`{"defaultVisibility":"NAMESPACE","applyToSidecars":true,"policies":[{"visibility":"PUBLIC",
 			"matchingRules":[{"namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"true"}}}]}]}`: *visibility.RootNamespace("true"),
 	} {
 		assertDecodes(t, message, visibility.Config{}, want)
@@ -77,6 +77,37 @@ func TestMeshWithoutVisibilitySetsOnlyItsExportDefault(t *testing.T) {
 			assertDecodes(t, fmt.Sprintf(place, mesh), before, want)
 		}
 	}
+}
+
+func TestAPresetKeepsWhatTheFileDoesNotName(t *testing.T) {
+	preset := *visibility.RootNamespace("root")
+	preset.DefaultExportTo = []string{"."}
+	hidden := visibility.Policy{Visibility: visibility.None}
+	preset.Policies = append(preset.Policies, hidden)
+	for message, change := range map[string]func(c *visibility.Config){
+		`{}`: func(*visibility.Config) {},
+		`{"defaultVisibility":null,"policies":null}`: func(*visibility.Config) {},
+		`{"applyToSidecars":false}`:                  func(c *visibility.Config) { c.ApplyToSidecars = false },
+		`{"policies":[{"visibility":"NONE"}]}`:       func(c *visibility.Config) { c.Policies = []visibility.Policy{hidden} },
+		`{"defaultVisibility":"PUBLIC"}`:             func(c *visibility.Config) { c.DefaultVisibility = visibility.Public },
+		`{"defaultVisibility":"NAMESPACE"}`:          func(c *visibility.Config) { c.Policies = []visibility.Policy{hidden} },
+	} {
+		want := preset
+		change(&want)
+		assertDecodes(t, message, preset, want)
+		for _, place := range placesOfAMesh {
+			assertDecodes(t, fmt.Sprintf(place, `{"serviceEntryVisibility":`+message+`}`), preset, want)
+		}
+		withGoNames := preset
+		require.NoError(t, yaml.Unmarshal([]byte(strings.NewReplacer("tV", "tv", "ToS", "tos").Replace(message)), &withGoNames))
+		assert.Equal(t, want, withGoNames, message)
+	}
+	const removed = `{"meshConfig":{"serviceEntryVisibility":{"defaultVisibility":"PUBLIC"}},"pilot":{"meshConfig":{"serviceEntryVisibility":null}}}`
+	assertDecodes(t, removed, preset, preset)
+
+	stored, err := json.Marshal(visibility.Config{})
+	require.NoError(t, err)
+	assertDecodes(t, string(stored), *visibility.RootNamespace("root"), visibility.Config{})
 }
 
 func TestExportDefaultSurvivesAYAMLLibrary(t *testing.T) {
@@ -113,16 +144,15 @@ func TestLargestLevelNumber(t *testing.T) {
 func TestParseConfigFindsTheMistakesThatItsCommentLists(t *testing.T) {
 	const setting = `"serviceEntryVisibility": {"defaultVisibility": "NONE"}`
 	for _, place := range placesOfAMesh {
-		for mesh, isFound := range map[string]bool{
-			`{"serviceEntryVisibilty": {}}`:                     true,
-			`{"defaultServicesExportTo": ["."]}`:                true,
-			`{"trustDomain": "a", "defaultVisibility": "NONE"}`: true,
-			`{"defaultConfig": {` + setting + `}}`:              false,
-			`{"defaultExportTo": ["."]}`:                        false,
+		for _, mesh := range []string{
+			`{"serviceEntryVisibilty": {}}`,
+			`{"defaultServicesExportTo": ["."]}`,
+			`{"trustDomain": "a", "defaultVisibility": "NONE"}`,
+			`{"defaultConfig": {` + setting + `}}`,
+			`{"defaultExportTo": ["."]}`,
 		} {
-			config, err := visibility.ParseConfig(fmt.Appendf(nil, place, mesh))
-			assert.Nil(t, config)
-			assert.Equal(t, isFound, err != nil, "%s in %s", mesh, place)
+			_, err := visibility.ParseConfig(fmt.Appendf(nil, place, mesh))
+			assert.Error(t, err, "%s in %s", mesh, place)
 		}
 	}
 	for _, place := range []string{`{"meshConfig": {}, %s}`, `{"spec": {"meshConfig": {}, %s}}`, `{"spec": {"values": {"meshConfig": {%s}}}}`} {

@@ -88,7 +88,11 @@ func (e *edit) parse(entries []Entry) []*record {
 			continue
 		}
 		seen[entries[i].Ref] = i
-		if r, ok := parseEntry(&entries[i], path, &e.errs); ok {
+		r, isValid := parseEntry(&entries[i], path, &e.errs)
+		if e.isPlaneAssumed && e.resolver.restrictsExport(r.ExportTo) {
+			e.errs.addf(path+".exportTo", "%v is restricted by exportTo or its default, which only some proxies obey: "+
+				"set IndexOptions.DataPlane to Envoy for sidecars, to Gateway for gateways, or to Ambient for ztunnel, which ignores it", r.Ref)
+		} else if isValid {
 			list = append(list, r)
 		}
 		if e.plane != Ambient {

@@ -3,7 +3,7 @@
 
 namespace: shop # The proxy runs here, and sees the services that a client in this namespace sees.
 
-meshConfig: # It is read as in Istio's ambient mode, which ignores exportTo.
+meshConfig: # It is read as in Istio's ambient mode, which has no use for exportTo.
   serviceEntryVisibility:
     defaultVisibility: NAMESPACE # With PUBLIC, every namespace sees every service.
 

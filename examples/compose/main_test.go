@@ -39,7 +39,6 @@ func TestDemonstrationFollowsTheConfiguration(t *testing.T) {
 		{"weight: 90", "weight: 30", "25 times: 200 canary.internal"},
 		{`"/v2", "order": 2`, `"/v2", "order": 0`, "got /v2/api/cart?page=2"},
 		{"Visibility: NAMESPACE", "Visibility: PUBLIC", "namespace shop\n    200 ledger.internal"},
-		{"  serviceEntryVisibility:", "  defaultServiceExportTo: ['~']\n  serviceEntryVisibility:", "90 times: 200"},
 		{", weight: 10", "", "100 times: 200 stable.internal"},
 		{"name: canary.internal", "name: ledger.internal", "10 times: 500"},
 		{"path: /api", "path: /other", "100 times: 404"},
@@ -53,6 +52,7 @@ func TestMistakesInTheConfiguration(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
 		{"meshConfig:", "mesh:", `the key "mesh" is unknown`},
 		{"defaultVisibility:", "default:", "serviceEntryVisibility.default"},
+		{"  serviceEntryVisibility:", "  defaultServiceExportTo: ['~']\n  serviceEntryVisibility:", "is restricted by exportTo or its default"},
 		{"\nroutes:", "\n---\nroutes:", "a second document begins"},
 		{stable, stable + "\n  url: localhost:9001", "service stable.internal: give it a url"},
 		{stable, stable + "\n  url: http://user:password@localhost", "service stable.internal: give it a url"},

@@ -80,7 +80,7 @@ func isHidden(t *testing.T, config settings) bool {
 	resolver, err := visibility.Compile(&config.Mesh)
 	require.NoError(t, err)
 	db := visibility.Entry{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}}
-	index, err := visibility.NewIndex(resolver, nil, []visibility.Entry{db}, nil)
+	index, err := visibility.NewIndex(resolver, nil, []visibility.Entry{db}, &visibility.IndexOptions{DataPlane: visibility.Ambient})
 	require.NoError(t, err)
 	_, found := index.LookupHost("db.example", "team-b")
 	return !found

@@ -21,7 +21,7 @@ var otherForms = map[string]string{
 	"backends: [weight: &w '5']\nextra: *w":                                  "backends: [weight: 5]\nextra: '5'",
 
 	"routes: [when: {scheme: HTTPS}, when: {scheme: Http}, when: {scheme: FTP}]": "routes: [when: {scheme: https}, when: {scheme: http}, when: {scheme: FTP}]",
-	"routes: [when: {methods: GET, scheme: null}]":                               "routes: [when: {methods: [GET]}]",
+	"routes: [when: {methods: GET, headers: null}]":                              "routes: [when: {methods: [GET]}]",
 	"routes:\n- when: {methods: QUERY}\n- when:\n    methods: GET, QUERY":        "routes: [when: {methods: [QUERY]}, when: {methods: [GET, QUERY]}]",
 	"sites:\n- when:\n    methods: GET, HEAD,PUT":                                "sites: [when: {methods: [GET, HEAD, PUT]}]",
 	"options:\n  allowedHosts: a.example:8080, *.example, localhost":             "options: {allowedhosts: ['a.example:8080', '*.example', localhost]}",

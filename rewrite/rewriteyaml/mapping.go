@@ -157,6 +157,7 @@ func (c *checker) keyWithoutName(m member) {
 func (c *checker) memberValue(m member, t reflect.Type, at place) *yaml.Node {
 	if at.isOurs || isOurStruct(t) {
 		c.checkBlank(m)
+		c.checkNullText(m, t)
 	}
 	at.key, at.part, at.mayBeCut = m.name(), "", m.mayBeCut
 	return c.value(m.value, t, at)
@@ -184,7 +185,11 @@ func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 		return key.Value
 	}
 	content := make([]*yaml.Node, 0, len(n.Content))
-	for _, m := range c.members(n, identify) {
+	members := c.members(n, identify)
+	if f := l.find("weight", true); f != nil && f.isOurs {
+		c.checkJoinedWeight(members)
+	}
+	for _, m := range members {
 		key, value, inner := m.key, m.value, at
 		switch f := l.find(m.name(), at.inMethod); {
 		case !c.checkKey(m, stringType, at):

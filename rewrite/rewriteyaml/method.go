@@ -32,6 +32,8 @@ type trial struct {
 	attempts int       // how many have checked the node
 	failures []failure // since the last success
 
+	hasOtherReader bool // the method has also decoded into a type of the caller's
+
 	// These two serve only the special cases in attempt. "Our" methods and types are those of this module.
 	hasRunOurMethod bool // the method is ours, or has called one of ours
 	isHandWritten   bool // by the outline of our method, the node cannot be the output of yaml.Marshal
@@ -62,6 +64,9 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	switch cause := tr.faultsBehind(err); {
 	case err == nil: // as for {url: a}
 		tr.forgetFailures()
+		if tr.hasRunOurMethod && !tr.hasOtherReader {
+			c.checkEmbedderKeys(n, t)
+		}
 	case len(cause) > 0: // as for {ulr: a}
 		c.faults = append(c.faults, cause...)
 	case isOurs(t), isOurError: // our methods need no defaults, so the error is final
@@ -144,6 +149,7 @@ func (tr *trial) check(target any) *yaml.Node {
 		return checked
 	}
 	at.inMethod = true
+	tr.hasOtherReader = tr.hasOtherReader || !isOurStruct(reflect.TypeOf(target))
 	return tr.c.value(tr.node, reflect.TypeOf(target), at)
 }
 

@@ -88,6 +88,7 @@ func (c *checker) outlinedMember(m member, outline *yamlread.Outline, at place) 
 	if !isField { // the method reports an unknown key, but the value is still checked for blanks and tags
 		t = reflect.TypeFor[struct{}]()
 	}
+	c.checkNullText(m, t)
 	if has(elementOf(t), funcMethodType) { // the field has a method, and so an outline, of its own
 		return c.value(m.value, t, at)
 	}

@@ -28,9 +28,7 @@ import (
 // another letter case. And a key that names a field of this module's structs, whatever its letter case, goes to
 // that field and not to an inline map.
 //
-// The keys of a visibility.Config keep their exact case, as do the kinds of the policies of an ingress.Entry. The
-// defaults that v has for a Config survive only in a file with the lower-case keys that yaml.Marshal writes, so
-// write its defaultVisibility in the file.
+// The keys of a visibility.Config keep their exact case, as do the kinds of the policies of an ingress.Entry.
 //
 // Most programs can stop reading after "Your own types". The last two sections are for rare kinds of UnmarshalYAML.
 //
@@ -61,7 +59,9 @@ import (
 //   - A list item or a key is null, or a value has a tag such as !beta, and yaml.v3 would drop that.
 //   - An integer is given a fraction.
 //   - In one of this module's types, a leading zero changes a number, or a key's value is blank or ~.
-//     The word null is accepted there, because encoders write it.
+//     The word null is refused for a text, and accepted for a list or an object, because encoders write it.
+//   - A backend has no key weight, but a text without quotes has that word and a number, as after a forgotten colon.
+//   - A key belongs to a struct of yours that embeds one of this module's types, whose UnmarshalYAML would skip it.
 //   - A key of your own is blank or ~, and its type is one of this module's structs, as with "mesh:".
 //
 // Your own "mode: 0644" and your other blank keys are sound, also in the Value of a route. In a visibility.Config,

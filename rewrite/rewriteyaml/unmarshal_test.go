@@ -71,7 +71,7 @@ var soundFiles = []string{
 	"{mode: 0644, retries: 1e3, ratio: 0.5, read_timeout: 90s, labels: {Team: core, team: }, pair: [1, 2]}",
 	"title:\nrules:\nlabels: ~\nlimits: [1, ~]\nmodes: [{value: 0644}, {value: }]\nroutes: [value: ]",
 	"backends:\n- &b {name: a, weight: 5}\n- {<<: *b, name: b}\n- {<<: [{weight: 007}, *b]}\n- {weight: 0x10, name: !!str 1}",
-	"routes: [{pattern: {host: null, path: '', type: Exact}, when: null}]\ninput: null\nservices: [exportto: ['~']]",
+	"routes: [{pattern: {host: '', path: '', type: Exact}, when: null}]\ninput: null\nservices: [exportto: ['~']]",
 	"routes: [pattern: {<<: {host: , path: /a}, host: shop.example}]",
 	"labels:\n  !!str 1: a\ntitle: &t\n  '! a'",
 	"extra: {Weight: 0.5, list: [a, ~, !beta b], <<: {80: a}, ~: b}",

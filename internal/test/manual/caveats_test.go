@@ -13,8 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite/rewritehttp"
-	"github.com/readdress/readdress/rewrite/rewriteyaml"
-	"github.com/readdress/readdress/visibility"
 )
 
 func TestAMirroredRequestNeedsAContextOfItsOwn(t *testing.T) {
@@ -34,20 +32,4 @@ func TestAMirroredRequestNeedsAContextOfItsOwn(t *testing.T) {
 	}
 	assert.Equal(t, "/app/login", location(context.WithoutCancel))
 	assert.Equal(t, "/app/v2/login", location(func(context.Context) context.Context { return context.Background() }))
-}
-
-func TestAFileReplacesAPresetVisibilityConfig(t *testing.T) {
-	const policies = "policies: [{visibility: PUBLIC, matchingRules: [{namespaceSelector: {matchLabels: {team: shop}}}]}]"
-	for settings, want := range map[string]visibility.Level{
-		policies: visibility.Unspecified, // which is public
-		policies + ", defaultVisibility: NAMESPACE": visibility.Namespace,
-	} {
-		config := struct{ Mesh *visibility.Config }{visibility.NamespaceOnly()}
-		require.NoError(t, rewriteyaml.Unmarshal([]byte("mesh: {serviceEntryVisibility: {"+settings+"}}"), &config))
-		assert.Equal(t, want, config.Mesh.DefaultVisibility, settings)
-	}
-
-	config := struct{ Mesh *visibility.Config }{visibility.NamespaceOnly()}
-	require.NoError(t, rewriteyaml.Unmarshal([]byte("mesh: {policies: [{visibility: PUBLIC}]}"), &config))
-	assert.Equal(t, visibility.Namespace, config.Mesh.DefaultVisibility, "with only Go's field names")
 }

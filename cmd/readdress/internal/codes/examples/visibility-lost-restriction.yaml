@@ -1,4 +1,3 @@
 # readdress lint -visibility mesh.yaml
-defaultConfig:
-  serviceEntryVisibility:
-    defaultVisibility: NAMESPACE
+serviceEntryVisibility:
+  applyToSidecars: true
