@@ -15,8 +15,12 @@ var tableOptions = &route.Options{TryNextHost: true} // a row without a host is 
 
 // build takes the results of newRoutes. Its error has those faults and its own.
 func build(routes []route.Route[redirect], faults []error) (*route.Table[redirect], error) {
+	isReported := make(map[string]bool)
 	report := func(index int, format string, args ...any) {
-		faults = append(faults, fmt.Errorf("line %d: %s", routes[index].Value.line, fmt.Sprintf(format, args...)))
+		fault := fmt.Sprintf("line %d: %s", routes[index].Value.line, fmt.Sprintf(format, args...))
+		if !isReported[fault] { // a row can have two routes
+			isReported[fault], faults = true, append(faults, errors.New(fault))
+		}
 	}
 	table, err := route.NewTable(routes, tableOptions)
 	invalid, _ := errors.AsType[route.RouteErrors](err)
@@ -26,6 +30,7 @@ func build(routes []route.Route[redirect], faults []error) (*route.Table[redirec
 	for _, e := range table.Lint() {
 		switch r := routes[e.Index]; {
 		case e.Field != "Pattern.Path": // the query of an address is what clients send, however odd it looks
+		case r.Value.isAlias:
 		case !hasFinding(r.Pattern, hideSeparators):
 			log.Printf("line %d: %v", r.Value.line, e.Err)
 		case !hasFinding(r.Pattern, hideSeparators, hidePunctuation):

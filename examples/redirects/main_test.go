@@ -120,7 +120,7 @@ func TestANewHostIsSentInPunycode(t *testing.T) {
 }
 
 func TestAddressesWithPunctuation(t *testing.T) {
-	for _, address := range []string{"/c++", "/a[1]", "/users/[0-9]+", "/api/v[12]", "/old.html$", "/css/:hover", "/css/*", "/js/function*", "/*/a", "/a/*.*", "/get([scope])"} {
+	for _, address := range []string{"/c++", "/a[1]", "/users/[0-9]+", "/api/v[12]", "/old.html$", "/css/:hover", "/js/function*", "/*/a", "/a/*.*", "/get([scope])"} {
 		table, err := build(read([]byte(address + ",/new")))
 		require.NoError(t, err)
 		w := httptest.NewRecorder()
@@ -132,4 +132,35 @@ func TestAddressesWithPunctuation(t *testing.T) {
 func TestAFaultyFirstRowIsNoHeading(t *testing.T) {
 	_, err := build(read([]byte("old.html,new.html")))
 	assert.ErrorContains(t, err, "line 1")
+}
+
+func TestMethodsCampaignsAndStars(t *testing.T) {
+	const file = "from,to,status\n/a,/b#top,\n/form,/thanks,301\n/signed,https://files.example/m?sig=1,\n/c?utm_content=x,/d,\n" +
+		"/signs/%2A,/times,\n/fixed/%2A,/fixed/*,\n/t/%7Bid%7D,/braces,\n"
+	table, err := build(read([]byte(file)))
+	require.NoError(t, err)
+	for request, want := range map[string]string{
+		"HEAD /a":    "301 /b#top",
+		"POST /a":    "308 /b#top",
+		"POST /form": "301 /thanks",
+		"GET /a?token=1&utm_source=a%20b&gclid=2;token=1": "301 /b?utm_source=a%20b&gclid=2%3Btoken=1#top",
+		"GET /a?utm_%63ontent=y&fbclid=1":                 "301 /b?fbclid=1#top",
+		"GET /signed?utm_source=mail":                     "301 https://files.example/m?sig=1",
+		"GET /signs/*":                                    "301 /times",
+		"GET /signs/%2a":                                  "301 /times",
+		"GET /fixed/*":                                    "404 ",
+		"GET /t/%7Bid%7D":                                 "301 /braces",
+	} {
+		method, target, _ := strings.Cut(request, " ")
+		w := httptest.NewRecorder()
+		handler(table)(w, httptest.NewRequest(method, target, nil))
+		assert.Equal(t, want, fmt.Sprint(w.Code, " ", w.Header().Get("Location")), request)
+	}
+}
+
+func TestARowThatIsPlainlyAPatternIsRefused(t *testing.T) {
+	for _, address := range []string{"/docs/*", "https://a.example/*", "/blog/{slug}", "/u/{id}/posts?a=1", "/f/{rest...}"} {
+		_, err := build(read([]byte("/x,/y\n" + address + ",/new")))
+		assert.ErrorContains(t, err, "line 2: the old address looks like a pattern", address)
+	}
 }

@@ -24,6 +24,17 @@ type redirect struct {
 	status   int
 	from, to *url.URL // to is nil for a page that is gone
 	location string   // to, as it is sent
+
+	isDefault bool // the row has no status
+	isAlias   bool // the route is the second spelling of a final /%2A
+}
+
+// statusFor returns the status for a request. After a 301, a client would repeat a POST as a GET without its body.
+func (r redirect) statusFor(method string) int {
+	if r.isDefault && method != http.MethodGet && method != http.MethodHead {
+		return http.StatusPermanentRedirect
+	}
+	return r.status
 }
 
 // newRoutes takes the results of sheet.Read. It adds the faults of the rows to those.
@@ -32,17 +43,29 @@ func newRoutes(list sheet.List, faults []error) ([]route.Route[redirect], []erro
 	for _, r := range list.Rows {
 		logInvisible(r)
 		logAccent(r)
-		logParameter(r)
 		if next, err := newRoute(r); err != nil {
 			faults = append(faults, fmt.Errorf("line %d: %w", r.Line, err))
 		} else {
-			routes = append(routes, next)
+			logParameter(r)
+			routes = appendSpellings(routes, next)
 		}
 	}
 	if len(routes) == 0 && len(faults) == 0 {
 		log.Print("warning: the file has no rows with addresses, so every request gets 404")
 	}
 	return routes, faults
+}
+
+// appendSpellings appends r, and if its path ends in /%2A, also a route for the /* that browsers send.
+func appendSpellings(routes []route.Route[redirect], r route.Route[redirect]) []route.Route[redirect] {
+	routes = append(routes, r)
+	folder, ok := strings.CutSuffix(r.Pattern.Canonical().Path, "/%2A")
+	correctsSpelling := r.Value.to != nil && r.Value.to.Path == r.Value.from.Path
+	if !ok || correctsSpelling && strings.HasSuffix(r.Value.to.EscapedPath(), "/*") {
+		return routes
+	}
+	r.Pattern.Path, r.Value.isAlias = folder+"/*", true
+	return append(routes, r)
 }
 
 // invisible matches a character without width, except for the joiners that some scripts need.
@@ -108,7 +131,7 @@ func newRedirect(r sheet.Row) (redirect, error) {
 	if err != nil {
 		return redirect{}, err
 	}
-	return redirect{r.Line, code, from, to, to.String()}, nil
+	return redirect{line: r.Line, status: code, from: from, to: to, location: to.String(), isDefault: r.Status == ""}, nil
 }
 
 func parseStatus(cell string) (int, error) {
@@ -130,11 +153,14 @@ func newRoute(source sheet.Row) (r route.Route[redirect], err error) {
 	if from.Fragment != "" {
 		return r, errors.New("browsers do not send what follows a #: remove that from the old address")
 	}
+	if err := checkLiteral(source.From); err != nil {
+		return r, err
+	}
 	if path := from.EscapedPath(); strings.Contains(path, "//") {
 		return r, fmt.Errorf("%q has an empty segment: write one slash, which matches any number of them", path)
 	}
 	r.Pattern = route.Pattern{Host: from.Hostname(), Path: from.EscapedPath(), Type: route.Exact}
-	query, err := url.ParseQuery(strings.ReplaceAll(from.RawQuery, ";", "%3B")) // to a table, ";" is data
+	query, err := queryOf(from)
 	for name, values := range query {
 		if len(values) > 1 {
 			return r, fmt.Errorf("only the first value of %q can be matched: remove the others", name)
@@ -142,6 +168,26 @@ func newRoute(source sheet.Row) (r route.Route[redirect], err error) {
 		r.When.Query = append(r.When.Query, route.Condition{Name: name, Value: values[0]})
 	}
 	return r, err
+}
+
+// queryOf returns the parameters of an address as a table sees them, to which ";" is data.
+func queryOf(u *url.URL) (url.Values, error) {
+	return url.ParseQuery(strings.ReplaceAll(u.RawQuery, ";", "%3B"))
+}
+
+// checkLiteral refuses an old address that plainly stands for many pages, all of which would get 404.
+func checkLiteral(address string) error {
+	const remedy = "the old address looks like a pattern: list each address that it stands for, use package redirect, or write %s if it is meant as text"
+	path, _, _ := strings.Cut(address, "?")
+	if strings.HasSuffix(path, "/*") {
+		return fmt.Errorf(remedy, "%2A for the *")
+	}
+	for segment := range strings.SplitSeq(path, "/") {
+		if segment != "" && parameter.FindString(segment) == segment {
+			return fmt.Errorf(remedy, "%7B and %7D for the braces")
+		}
+	}
+	return nil
 }
 
 // unescaped matches what cannot stand in a URL. If package url met any of it, it would escape

@@ -279,14 +279,14 @@ func TestLaterHeaderDecidesTheOrder(t *testing.T) {
 
 func TestWarnings(t *testing.T) {
 	for file, want := range map[string]struct{ answer, logged string }{
-		"":                          {"404", "no rows"},
-		"\uFEFF\n,\n":               {"404", "no rows"},
-		"from,to\nold,new":          {"404", `line 2: this is taken for the header: if "old" is an address`},
-		"Redirects\nfrom;to\n":      {"404", "no rows"},
-		"from,to,hits\n/a,/b,410":   {"301 /b", `line 1: the column "hits" is not read`},
-		"from,to,status\n/a,/b,410": {"410", "line 2: the status is 410, so the new address is not used"},
-		"/blog/*,/b\n/u/:id,/b":     {"404", "line 2: the old address looks like a pattern, but is matched as it is written"},
-		"/x,/y\n/blog/{slug},/b":    {"404", "line 2: the old address looks like a pattern, but is matched as it is written"},
+		"":                            {"404", "no rows"},
+		"\uFEFF\n,\n":                 {"404", "no rows"},
+		"from,to\nold,new":            {"404", `line 2: this is taken for the header: if "old" is an address`},
+		"Redirects\nfrom;to\n":        {"404", "no rows"},
+		"from,to,hits\n/a,/b,410":     {"301 /b", `line 1: the column "hits" is not read`},
+		"from,to,status\n/a,/b,410":   {"410", "line 2: the status is 410, so the new address is not used"},
+		"/b/*.png,/b\n/u/:id,/b":      {"404", "line 2: the old address looks like a pattern, but is matched as it is written"},
+		"/x,/y\n/blog/{slug}.html,/b": {"404", "line 2: the old address looks like a pattern, but is matched as it is written"},
 
 		"from,to,note\n/x,/y,\"5 inch\n/a,/b,6\"": {"404", "line 2: a quoted cell goes on"},
 		"1;/x;/y;\"\n2;/a;/b;\"":                  {"404", "line 1: a quoted cell goes on"},
