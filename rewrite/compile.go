@@ -60,6 +60,10 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 }
 
 func (p *preparer) build(rules []Rule) (*Program, error) {
+	if i := firstOfFarTooMany(rules); i >= 0 {
+		s := p.prepare(i, &rules[i])
+		return nil, append(p.errs, s.ruleError(errListsTooLong))
+	}
 	steps := make([]step, 0, len(rules))
 	for i := range rules {
 		steps = append(steps, p.prepare(i, &rules[i]))
@@ -100,6 +104,29 @@ func (p *preparer) build(rules []Rule) (*Program, error) {
 		return nil, err
 	}
 	return prog, nil
+}
+
+// firstOfFarTooMany counts the Last rules that change the path, which saves parsing them if a hook has more than
+// its lists and its instructions could hold. It then returns the index of the first beyond maxListed, or else -1.
+func firstOfFarTooMany(rules []Rule) int {
+	var count, firstBeyond [numHooks]int
+	for i := range rules {
+		r := &rules[i]
+		op := r.Action.Inner().op
+		changesPath := op < numOps && opInfo[op].touches&PathChanged != 0
+		if r.Action.op != OpLast || !changesPath || !r.Hook.Valid() {
+			continue
+		}
+		h := r.Hook.index()
+		count[h]++
+		if count[h] == maxListed+1 {
+			firstBeyond[h] = i
+		}
+		if count[h] > maxListed+maxCode {
+			return firstBeyond[h]
+		}
+	}
+	return -1
 }
 
 // countEngine adds a Last expression to the size of its hook's lists, and returns that size. It lets

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -421,4 +423,12 @@ func TestTouches(t *testing.T) {
 			t.Errorf("%v touches %v, want %v", h, got, want)
 		}
 	}
+}
+
+func TestFarTooManyLastRulesAreRefusedWithoutParsingThem(t *testing.T) {
+	rules := slices.Repeat([]rewrite.Rule{{Action: rewrite.Last(rewrite.RewritePath("^/old$", "/new"))}}, 300_000)
+	var err error
+	allocations := testing.AllocsPerRun(1, func() { _, err = rewrite.Compile(rules, nil) })
+	assert.ErrorContains(t, err, "rule 250000: ")
+	assert.Less(t, allocations, 1000.0)
 }

@@ -142,10 +142,20 @@ func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePat
 func RewriteURL(from, to string) Action { return newAction(OpRewriteURL, from, to) }
 
 // RewritePath replaces the whole path with template if regex matches anywhere
-// in it. The expression has the syntax of package regexp and sees the escaped
-// path with only unreserved characters decoded. As in a prefix, a literal escape
-// such as %2F matches in either case, but a class must list both. A leading slash is added to
-// the result if needed.
+// in it. A leading slash is added to the result if needed.
+//
+// The expression has the syntax of package regexp, and sees the escaped path with only unreserved
+// characters decoded. A character that a path has only as an escape, such as é or a space, stands for
+// that escape, also in a class such as [a-zäöü] or \s, and under (?i). A literal escape such as %2F
+// matches in either case, but a class of its digits must list both.
+//
+// A dot, or a class that matches "%" as [^/] does, takes one character of an escape at a time, so
+// [^é] does not keep é out. A class with more than 128 characters that paths have as escapes, such as \pL,
+// matches none of them. [Program.Lint] reports these two.
+//
+// A request is refused with [ErrPath] if the result would separate the characters of an escape, as
+// ^/.*?(\d+)$ would by capturing 2012 in /chair%2012. Captures may be put together again, as in $1$2.
+// That check is left out if the expression has a "%" outside a class that begins no whole escape, as %(..) has.
 //
 // template is a replacement as in [regexp.Regexp.Expand], and not a path template. $1 to $9 and
 // ${n} insert a capture as the client wrote it, $0 the whole match, and $name or ${name} the
@@ -166,11 +176,9 @@ func RewritePath(regex, template string) Action { return newAction(OpRewritePath
 // order and before the request's own pairs. So `/tag-([a-z]+)` and "?tag=$1" turn
 // /tag-a/posts/tag-b?p=1 into /posts?tag=a&tag=b&p=1.
 //
-// To an expression, the hexadecimal digits of an escape are ordinary text, in the case that the
-// client chose. Replacing "a" with "b" therefore changes %c3%a9 but not %C3%A9. Set
-// Input.Normalize if all spellings of a path must give the same result. Likewise, replacing
-// "2024" with "2025" turns room%2024 into room%2025, which [Program.Lint] reports. To avoid
-// that, begin the expression with the text before the match, such as a slash.
+// An expression can also match the digits of an escape. Replacing "2024" with "2025" would turn
+// room%2024 into room%2025, so that request is refused, and [Program.Lint] reports the rule. To serve
+// it, begin the expression with the text before the match, such as a slash.
 func ReplacePathRegex(regex, template string) Action {
 	return newAction(OpReplacePathRegex, regex, template)
 }

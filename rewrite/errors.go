@@ -25,7 +25,7 @@ var (
 	// describes, such as "..;" and "..%2F".
 	ErrDotSegment = refuse("path has a dot-segment")
 	// ErrPath: the path is empty or relative, or contains an invalid byte or
-	// escape.
+	// escape, or a replacement would separate the characters of an escape.
 	ErrPath = refuse("path is malformed")
 	// ErrHost: the host is invalid or not allowed, before or after the rewrite.
 	ErrHost = refuse("host is malformed or not allowed")
@@ -89,7 +89,7 @@ func (e *RuleError) Unwrap() error { return e.Err }
 // [Compile], [Program.Lint] and [Program.Invertible] return it.
 type RuleErrors []*RuleError
 
-// Error returns one line per error.
+// Error returns one line for each of the first hundred errors, and counts the rest.
 func (l RuleErrors) Error() string { return errlist.Lines("rewrite: ", l) }
 
 // Unwrap returns the individual errors, for errors.Is and errors.As.

@@ -276,7 +276,7 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 			query = ""
 		}
 		added := 3*int(t.query.size(matches)) + len("&") // every byte may become an escape such as %26
-		if added > maxShortcutOutput || added+len(query) > c.maxQuery {
+		if added > maxShortcutOutput || added+len(query) > c.maxQuery || c.sub.regex != nil && escape.AnyInside(path, matches) {
 			return "", ""
 		}
 		size += added + len(query)
@@ -295,7 +295,7 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 					return "", ""
 				}
 			case from < to:
-				if !hasSafeEdges(path[from:to]) {
+				if !hasSafeEdges(path[from:to]) || followsPercent(path, from) {
 					return "", ""
 				}
 				buf = append(buf, path[from:to]...)
@@ -304,7 +304,7 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 		}
 	}
 	if c.all && end < len(path) { // the text after the last match
-		if path[end] == '.' {
+		if path[end] == '.' || followsPercent(path, end) {
 			return "", ""
 		}
 		buf = append(buf, path[end:]...)
@@ -340,6 +340,9 @@ func hasSafeEdges(s string) bool {
 	last := len(s) - 1
 	return s[0] != '.' && s[last] != '.' && s[last] != '%' && (last == 0 || s[last-1] != '%')
 }
+
+// followsPercent reports whether offset i of a path with valid escapes is inside one of them.
+func followsPercent(path string, i int) bool { return i > 1 && (path[i-1] == '%' || path[i-2] == '%') }
 
 // appendPlainLabel appends a label in lower case. It returns nil if that is too long or needs escapes.
 func appendPlainLabel(dst []byte, label string) []byte {

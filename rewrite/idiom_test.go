@@ -143,15 +143,13 @@ func TestIdiomsNearMisses(t *testing.T) {
 		"final slash":               {`^/a/(/|$)(.*)`, "/$2"},
 		"two slashes":               {`^//a(.*)$`, "/$1"},
 		"dot-segment":               {`^/\./a(.*)$`, "/$1"},
-		"any byte":                  {`^/.(.*)$`, "/$1"},
+		"any letter":                {`^/\w(.*)$`, "/$1"},
 		"alternation":               {`^/(?:a|b;)/(.*)$`, "/$1"},
 		"alternation of everything": {`^/a/(.*)$|^/b(.*)$`, "/$1"},
 		"repeat":                    {`^/a{2}(.*)$`, "/$1"},
 		"class":                     {`^/[ab](/|$)(.*)`, "/$2"},
 		"some letters fold":         {`^/a(?i:b)(.*)$`, "/$1"},
 		"some letters fold, class":  {`^/a[bB](.*)$`, "/$1"},
-		"not ASCII":                 {`^/ä(.*)$`, "/$1"},
-		"lower case is ASCII":       {`(?i)^/\x{130}/(.*)$`, "/$1"},
 		"word boundary":             {`^/a\b(.*)$`, "/$1"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -22,7 +22,8 @@ import (
 //
 // It finds these kinds of mistake:
 //
-//   - Patterns that match no clean path, such as ^/café/, since paths are escaped.
+//   - Patterns that match no clean path, such as ^api/, or none that can be meant, such as ^/a\?b=1.
+//   - Classes that do not treat characters such as é as they seem to; see [RewritePath].
 //   - Syntax of other routers and servers that is literal text here, such as the prefix /api/*,
 //     the template /users/:id, \1 in a replacement, or $request_uri in SetPath.
 //   - Rules that an earlier one keeps from matching, such as /api/v1 after a [Last] rule for
@@ -149,10 +150,12 @@ func (l *linter) checkPatterns(s *step) {
 
 // checkRegex checks the expression of RewritePath or ReplacePathRegex.
 func (l *linter) checkRegex(s *step) {
-	if reason, offset := l.expression(s).NeverMatches(); reason != "" {
-		l.report(s, 0, offset, "can never match, because "+reason)
+	if problem, offset := l.expression(s).NeverMatches(); problem != "" {
+		l.report(s, 0, offset, problem)
 	} else if offset := slip.ParameterInRegex(s.action.args[0]); offset >= 0 {
 		l.report(s, 0, offset, "can never match as a pattern, because a colon is literal text: "+slip.ForColon+l.adviseAnchors(s))
+	} else if problem, offset := l.expression(s).MissedEscapes(); problem != "" {
+		l.report(s, 0, offset, problem)
 	}
 }
 

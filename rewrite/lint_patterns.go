@@ -168,9 +168,9 @@ func (l *linter) checkPattern(s *step, pattern inspect.Pattern, shared *sharedPa
 // paths that follow it. In an Unless that is the opposite of what the author meant, so the advice differs.
 func (p *sharedPattern) checkException(l *linter, s *step) {
 	if e := l.expression(s); e.LooksNegated() {
-		reason, offset := e.NeverMatches()
-		if reason != "" {
-			l.report(s, 0, offset, `can never match, because a "!" negates nothing: narrow Path to these paths if the rule is only for them, `+
+		problem, offset := e.NeverMatches()
+		if problem != "" {
+			l.report(s, 0, offset, e.Never()+`a "!" negates nothing: narrow Path to these paths if the rule is only for them, `+
 				`or just drop the "!" to exempt them`)
 			return
 		}
@@ -182,7 +182,7 @@ func (p *sharedPattern) checkException(l *linter, s *step) {
 func (l *linter) checkQuestionMark(s *step, remedy string) {
 	text := s.action.args[0]
 	if strings.Contains(text, "?") && l.expression(s).NeedsQuestionMark() {
-		l.report(s, 0, strings.Index(text, `\?`), `can never match, because it sees the path without the query: `+remedy)
+		l.report(s, 0, strings.Index(text, `\?`), l.expression(s).Never()+`it sees the path without the query: `+remedy)
 	} else if offset := regex.PastedQuery(text); offset >= 0 {
 		l.report(s, 0, offset, `sees the path without the query, and its "?" only makes one character optional: `+remedy)
 	}

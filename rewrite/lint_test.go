@@ -10,13 +10,13 @@ import (
 
 func ExampleProgram_Lint() {
 	program := rewrite.MustCompile([]rewrite.Rule{
-		{Action: rewrite.RewritePath(`^/café/(.*)`, "/coffee/$1")},
+		{Action: rewrite.RewritePath(`^tea/(.*)`, "/coffee/$1")},
 	}, nil)
 	for _, warning := range program.Lint() {
 		fmt.Println(warning)
 	}
 	// Output:
-	// rule 0: RewritePath: regex: "^/café/(.*)" can never match, because it sees the escaped path: write %C3%A9 for 'é'
+	// rule 0: RewritePath: regex: "^tea/(.*)" can never match, because it sees only the path, which starts with a slash: write "^/" in place of the "^"
 }
 
 // To fail on a finding, test the length of the list. Returning it directly would always give an error.
@@ -55,11 +55,13 @@ func TestLintArguments(t *testing.T) {
 		offset int
 		advice string
 	}{
-		{expr(`(?i)^/café/`), 9, "write %C3%A9"},
-		{expr(`^/ü?/(a|ö)/é`), 13, "write %C3%A9"},
+		{expr(`^/tag/(\pL+)$`), 7, "matches no character that a path has as an escape"},
+		{expr(`^/\p{Han}+$`), -1, "a class with over 128 such characters"},
+		{expr(`^/([^ /]+) (.*)`), 3, "does not keep ' ' out"},
+		{expr(`^/[^é]+$`), 2, "does not keep 'é' out"},
 		{expr(`^/old\?id=`), 5, "without the query"},
 		{expr(`^/page#top`), 6, "fragment"},
-		{expr(`^/a\|b`), 3, "write %7C"},
+		{expr(`^/a\\.html`), 3, "write %5C"},
 		{expr(`^/users/{id}`), -1, "(?P<name>"},
 		{expr(`^api/`), -1, `write "^/"`},
 		{expr(`^https?://a\.example/`), -1, "only the path"},
@@ -67,7 +69,6 @@ func TestLintArguments(t *testing.T) {
 		{expr(`^/%7Ebob`), 2, "write ~"},
 		{expr(`^/odata/$metadata`), -1, `write \$`},
 		{expr(`^/100%/`), -1, "%25"},
-		{rewrite.ReplacePathRegex(`\s+`, "-"), -1, "the group (?:%20)"},
 		{rewrite.RewritePath(`^/users/(?P<id>\d+)`, "/u/{id}"), 3, "write ${id}"},
 		{rewrite.RewritePath(`^/(?P<b>.)(?P<a>.)`, "/${a}/{c}?q={a}"), 12, "write ${a}"},
 		{rewrite.ReplacePathRegex(`(?P<id>\d+)`, "{id}"), 0, "write ${id}"},
@@ -115,6 +116,7 @@ func TestLintArguments(t *testing.T) {
 		}
 	}
 	for _, p := range []*rewrite.Program{nil, {}, program(
+		expr(`(?i)^/café/`), expr(`^/a\|b [^%/]\S`), rewrite.ReplacePathRegex(`\s+`, "-"),
 		expr(`^/caf%C3%A9/`), expr(`^/(café|tea)`), expr(`^/a(\?.*)?$`), expr(`\.php$`), expr(``), expr(`^/a%2fb`),
 		rewrite.RewritePath(`^/(?P<id>.)(.)`, "id}/${id}/%7Bid}/{}/{id"),
 		rewrite.TrimPathPrefix("/café", "/%7Bid%7D"), rewrite.ReplacePathPrefix("/a", "/*"),

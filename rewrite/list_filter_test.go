@@ -24,7 +24,7 @@ func randomExpression(r *rand.Rand) string {
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	expr := pick("^/", "^/", "^/", "(?i)^/", "(?i)^/", "(?i)^/", "^/?", "/", "^/b$|^/", "", "(?:^|/)")
 	for range 1 + r.IntN(3) {
-		expr += pick("a", "a", "B", "k", "s", "/", `\x{212A}`, `\x{17F}`, `\x{130}`, "é", "%2[Ff]", "%3[Bb]", "(?:a|ks)", "[ak]", "b?", "(?i:k)",
+		expr += pick("a", "a", "B", "k", "s", "/", `%[Ee]2%84%[Aa]{2}`, "x", "y", "z", "%2[Ff]", "%3[Bb]", "(?:a|ks)", "[ak]", "b?", "(?i:k)",
 			"[^/]+/", ".", ".*", `\d`, "(?:a|b|k|s|i|1|/){2}", "(?:a/)*")
 	}
 	return expr + pick(`(/?)$`, `(/?)$`, `/(.*)`, `/(.*?)$`, `/(.+)$`, `(/.*)?$`, `([a-z]+)$`, `(\d*)`, `(.*)`)
@@ -53,7 +53,7 @@ func TestHeavyListsOfExpressionsAgainstRegexp(t *testing.T) {
 		for i := range 8 + r.IntN(40) + run%10/8*200 {
 			expr := randomExpression(r)
 			if !clean {
-				expr += "#*" // prefixes and fixed addresses are compared as ASCII, which is all that a clean path has
+				expr += "~*" // prefixes and fixed addresses are compared as ASCII, which is all that a clean path has
 			}
 			loop = append(loop, regexp.MustCompile(expr))
 			list = append(list, rewrite.Last(rewrite.RewritePath(expr, fmt.Sprint("/rule", i, "/$1"))))
@@ -71,8 +71,12 @@ func TestHeavyListsOfExpressionsAgainstRegexp(t *testing.T) {
 			} else {
 				missed++
 			}
-			got := applied(t, p, withPath(in))
-			if normal(got.Path) != want {
+			got := withPath(in)
+			_, err := p.Apply(rewrite.AfterLocation, &got, nil)
+			if errors.Is(err, rewrite.ErrPath) && strings.Contains(in, "%") { // TestEscapesStayWhole judges these
+				continue
+			}
+			if err != nil || normal(got.Path) != want {
 				t.Fatalf("%s became %s, want %s\n%v", in, got.Path, want, list)
 			}
 		}

@@ -38,7 +38,7 @@ func (e *MappingError) Unwrap() error { return e.Err }
 // MappingErrors lists all errors found by [CompileMappings], in input order.
 type MappingErrors []*MappingError
 
-// Error returns one line per error.
+// Error returns one line for each of the first hundred errors, and counts the rest.
 func (l MappingErrors) Error() string { return errlist.Lines("rewrite: ", l) }
 
 // Unwrap returns the individual errors, for errors.Is and errors.As.

@@ -15,9 +15,10 @@ import (
 type pathRegex struct {
 	*engine                  // nil if literals takes its place
 	literals []regex.Literal // the few paths that it matches, which a list can index
-	source   string          // the expression, changed to match escapes in either case
+	source   string          // the expression, changed to match escaped paths
 	all      bool            // find every match, for ReplacePathRegex
 	nested   bool            // a group contains another, so captures can overlap
+	mayCut   bool            // a replacement may separate the characters of an escape; see guardsEscapes
 
 	// What Lint asks when it compares rules. The fields fit into the padding.
 	matchesAll, ignoresCase bool
@@ -26,7 +27,7 @@ type pathRegex struct {
 // newPathRegex returns a pathRegex that lacks only its engine, and the expression for that. The latter
 // is nil if literals take the place of the engine.
 func newPathRegex(expr *regex.Expr, all bool) (_ *pathRegex, forEngine *regex.Expr) {
-	either, _ := expr.EitherCase() // an escape that never matches is for Lint to report
+	either, _ := expr.ForPaths() // an escape that never matches is for Lint to report
 	r := &pathRegex{source: either.String(), all: all, nested: expr.HasNestedGroups()}
 	isReduced := r.reduceToLiterals(either)
 	if isReduced {
@@ -46,8 +47,8 @@ type engine = automata.Priced
 // prepareRegex prepares RewritePath and ReplacePathRegex.
 func (p *preparer) prepareRegex(s *step) {
 	all := s.op == OpReplacePathRegex
-	expr, price := p.regexArg(false)
-	written := expr // a template with $0 adds a group
+	written, expr, price := p.pathRegexArg()
+	escaped := expr // a template with $0 adds a group
 	var t template
 	ok := p.parseArg(1, func(text string) (err error) {
 		t, expr, err = parseRegexTemplate(text, expr, all)
@@ -64,7 +65,8 @@ func (p *preparer) prepareRegex(s *step) {
 		return
 	}
 	r, forEngine := newPathRegex(expr, all)
-	r.noteForLint(written)
+	r.noteForLint(escaped)
+	r.mayCut = forEngine == nil || written.NamesPartOfEscape()
 	if forEngine != nil {
 		r.engine = &engine{Openings: forEngine.Openings(false), Price: price}
 	}
@@ -150,6 +152,24 @@ func (p *preparer) regexArg(fold bool) (expr *regex.Expr, price regex.Price) {
 		return nil, price
 	}
 	return expr, price
+}
+
+// pathRegexArg is regexArg for an expression that is matched against paths. It returns that as it was written,
+// and with the escapes that it matches.
+func (p *preparer) pathRegexArg() (written, escaped *regex.Expr, price regex.Price) {
+	text, ok := p.arg(0)
+	if !ok {
+		return nil, nil, price
+	}
+	written, err := p.pricer.Parse(text, false)
+	if err == nil {
+		escaped, price, err = p.pricer.PriceEscaped(written)
+	}
+	if err != nil {
+		p.fail("regex", err)
+		return nil, nil, price
+	}
+	return written, escaped, price
 }
 
 // appendMatches appends the offsets in path of the first match and its groups, or of all matches

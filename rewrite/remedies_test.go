@@ -118,8 +118,8 @@ func TestAnErrorFromJSONNamesTheActionButNoArgument(t *testing.T) {
 	assert.NotContains(t, json.Unmarshal([]byte(`{"from": "http://u:4711@b/"}`), new(rewrite.Mapping)).Error(), "4711")
 }
 
-func TestTheRemedyForANegationKeepsTheOffsetOfTheCause(t *testing.T) {
+func TestTheRemedyForANegationPointsToIt(t *testing.T) {
 	findings := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewritePath("!/a b", "/x")}}, nil).Lint()
 	require.ErrorContains(t, findings, "negates nothing")
-	assert.Equal(t, 3, findings[0].Offset)
+	assert.Equal(t, 0, findings[0].Offset)
 }

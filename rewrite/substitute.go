@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/regex"
 )
 
@@ -65,6 +66,12 @@ func (sub *substitution) usesQuery() bool {
 
 // replace rewrites d with the matches that find has returned, and puts lead before the new path.
 func (sub *substitution) replace(d *draft, matches []int, lead string, hook *hookProgram, s *Scratch) (err error) {
+	if sub.guardsEscapes() && escape.AnyInside(d.path, matches) {
+		if !sub.keepsEscapes(d.path, matches) {
+			return ErrPath
+		}
+		escape.MoveOutside(d.path, matches)
+	}
 	switch limit := intermediateLimit(hook.maxLength); {
 	case sub.replacesAll() && sub.template.hasQuery:
 		err = sub.replaceAllWithQuery(d, matches, lead, limit, s)
@@ -76,6 +83,38 @@ func (sub *substitution) replace(d *draft, matches []int, lead string, hook *hoo
 		d.path, err = sub.replaceWhole(d.path, matches, lead, limit, s)
 	}
 	return err
+}
+
+// guardsEscapes reports whether sub has to refuse a match that separates the characters of an escape. The
+// parameters of a path template never do that.
+func (sub *substitution) guardsEscapes() bool { return sub.regex != nil && !sub.regex.mayCut }
+
+// keepsEscapes reports whether the new path and query would have only whole escapes of path.
+func (sub *substitution) keepsEscapes(path string, matches []int) bool {
+	newPath, newQuery, end := escape.Splice{Path: path}, escape.Splice{Path: path}, 0
+	for m := matches; len(m) > 0; m = m[sub.regex.Offsets():] {
+		if sub.replacesAll() {
+			newPath.Copy(end, m[0])
+		}
+		sub.template.path.splice(&newPath, m)
+		sub.template.query.splice(&newQuery, m)
+		newQuery.Insert()
+		end = m[1]
+	}
+	if sub.replacesAll() {
+		newPath.Copy(end, len(path))
+	}
+	return newPath.KeepsEscapes() && newQuery.KeepsEscapes()
+}
+
+func (parts templateParts) splice(s *escape.Splice, match []int) {
+	for _, p := range parts {
+		if p.Group > 0 {
+			s.Copy(match[2*p.Group], match[2*p.Group+1])
+		} else {
+			s.Insert()
+		}
+	}
 }
 
 // find returns the matches in d, which are valid until s is used for the next search.

@@ -103,7 +103,7 @@ func (s *step) translate(h *hookProgram) inspect.Step {
 func (s *step) translateSubstitution(out *inspect.Step, h *hookProgram) {
 	sub, t := s.sub, &s.sub.template
 	out.Paths = []inspect.Substitution{{
-		Expr: sub.expression(), Template: t.path.translate(), All: sub.replacesAll(),
+		Expr: sub.expression(), Template: t.path.translate(), All: sub.replacesAll(), GuardsEscapes: sub.guardsEscapes(),
 		Outlines: s.outlines(), OnlyTestsSlashes: sub.from != nil && !sub.from.isMixed() && (sub.url == nil || !sub.url.choosesHost()),
 	}}
 	if e := s.engine(); e != nil {
@@ -189,7 +189,7 @@ func (s *step) outlines() (outlines []string) {
 		return outlines
 	}
 	beginning := ""
-	if expr := s.expression(); expr.Anchored() {
+	if expr, _ := s.expression().Escaped(); expr.Anchored() {
 		beginning, _, _ = strings.Cut(expr.Prefix(), "%") // an expression may end within an escape
 	}
 	return []string{beginning + inspect.AnyRest}

@@ -31,7 +31,7 @@ func (e *RouteError) Unwrap() error { return e.Err }
 // RouteErrors lists all errors found by [NewTable], or the findings of [Table.Lint], ordered by route.
 type RouteErrors []*RouteError
 
-// Error returns one line per error.
+// Error returns one line for each of the first hundred errors, and counts the rest.
 func (l RouteErrors) Error() string { return errlist.Lines("", l) }
 
 // Unwrap returns the individual errors, for errors.Is and errors.As.

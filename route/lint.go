@@ -15,8 +15,8 @@ import (
 // Lint reports routes that are valid but can never match what they seem meant for, in the
 // order of declaration, each with a cause and a remedy. Treat them as warnings. It finds:
 //
-//   - regular expressions that match no clean path, such as /café/ (paths are escaped) and
-//     /search\?q= (the query is not part of the path);
+//   - regular expressions that match no clean path, or none that can be meant, such as /search\?q=
+//     (the query is not part of the path), and classes such as \pL, which matches no escape;
 //   - literal paths written as patterns, such as the Prefixes /assets/*, /users/{id} and
 //     /users/[0-9]+, which match only that very text;
 //   - templates and expressions in the syntax of other routers, such as /users/:id and /admin*;
@@ -62,13 +62,15 @@ func lintExpression(text string) error {
 	if err != nil {
 		return nil
 	}
-	reason, _ := parsed.NeverMatches()
-	if reason != "" {
-		return fmt.Errorf("%s can never match, because %s", quote(text), reason)
+	if problem, _ := parsed.NeverMatches(); problem != "" {
+		return fmt.Errorf("%s %s", quote(text), problem)
 	}
 	note, _ := slip.Regex.Leftover(text, quote)
 	if note != nil {
 		return note
+	}
+	if problem, _ := parsed.MissedEscapes(); problem != "" {
+		return fmt.Errorf("%s %s", quote(text), problem)
 	}
 	return nil
 }

@@ -12,14 +12,14 @@ import (
 func ExampleTable_Lint() {
 	table, _ := route.NewTable([]route.Route[string]{
 		{Pattern: route.Pattern{Path: "/assets/*"}, Value: "assets"},
-		{Pattern: route.Pattern{Path: "/café/[0-9]+", Type: route.Regex}, Value: "menu"},
+		{Pattern: route.Pattern{Path: `/menu\?page=[0-9]+`, Type: route.Regex}, Value: "menu"},
 	}, nil)
 	for _, warning := range table.Lint() {
 		fmt.Println(warning)
 	}
 	// Output:
 	// route 0: Pattern.Path: "/assets/*" can never match as a pattern, because this type of path is literal text: remove the wildcard, because a prefix already matches what is below it
-	// route 1: Pattern.Path: "/café/[0-9]+" can never match, because it sees the escaped path: write %C3%A9 for 'é'
+	// route 1: Pattern.Path: "/menu\\?page=[0-9]+" can never match what it seems to be for, because it sees the path without the query: use a query action, or a query condition of the route
 }
 
 func TestLint(t *testing.T) {
@@ -50,7 +50,8 @@ func TestLint(t *testing.T) {
 		{`/users/\d+`, route.Prefix, "regular expressions"},
 		{`/old\.html$`, route.Exact, "regular expressions"},
 		{"/img/*.png", route.Prefix, "write .* in place of *"},
-		{"/a b", route.Regex, "%20"},
+		{"/a\tb", route.Regex, "%09"},
+		{`/[\pL-]+$`, route.Regex, "over 128"},
 		{"/a$/b", route.Regex, `\$`},
 
 		{"/users/%7Bid%7D", route.Prefix, ""},

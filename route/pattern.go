@@ -33,7 +33,8 @@ type Pattern struct {
 	// A regular expression is anchored at the start. It sees unreserved characters
 	// decoded, so an escape such as %61 in the expression is an error. Other
 	// escapes, such as %2F, match in either case, but character classes must list
-	// both: [0-9A-Fa-f]. If the first slash is inside a group, begin with /{0},
+	// both: [0-9A-Fa-f]. A character such as é or a space matches its escape, as in
+	// rewrite.RewritePath. If the first slash is inside a group, begin with /{0},
 	// which matches the empty text, as in /{0}(/app)?/api.
 	Path string
 	// Type says how Path is compared.

@@ -31,7 +31,7 @@ func (e *budgetError) Unwrap() error { return rewrite.ErrBudget }
 // An expression is a compiled regular expression.
 type expression struct {
 	text       string // as configured
-	source     string // the expression, changed to match escapes in either case; empty if matchesAll is set
+	source     string // the expression, changed to match escaped paths; empty if matchesAll is set
 	matchesAll bool   // it matches every path, and has no Regexp
 
 	// Priced has the compiled Regexp and its Price. For a path it also has Openings, the literal texts that a
@@ -68,7 +68,7 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		err = noSlashExpr(text, parsed, err)
 	}
 	if err == nil {
-		parsed, err = parsed.EitherCase() // so that %2F also matches %2f
+		parsed, err = parsed.ForPaths() // so that é matches %C3%A9, and %2F also %2f
 	}
 	if err == nil {
 		e.Price, err = c.pricer.Price(parsed, 1) // with one anchor, ^

@@ -151,7 +151,7 @@ func TestOpenQuotation(t *testing.T) {
 			t.Error(err)
 			continue
 		}
-		if _, ok := table.Lookup("", text+"x"); !ok {
+		if _, ok := table.Lookup("", strings.ReplaceAll(text, `\`, "%5C")+"x"); !ok {
 			t.Errorf("%s does not match %s", expr, text)
 		}
 		if _, ok := table.Lookup("", "/axb%2f"); ok {

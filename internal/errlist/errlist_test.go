@@ -4,7 +4,10 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/readdress/readdress/internal/errlist"
 )
@@ -21,4 +24,10 @@ func TestList(t *testing.T) {
 	if got := errlist.Unwrap(both); !slices.Equal(got, both) {
 		t.Errorf("%v, want %v", got, both)
 	}
+}
+
+func TestALongListCountsTheRest(t *testing.T) {
+	lines := strings.Split(errlist.Lines("x: ", slices.Repeat([]error{io.EOF}, 15_000)), "\n")
+	assert.Len(t, lines, 101)
+	assert.Equal(t, "x: and 14900 more", lines[100])
 }

@@ -58,6 +58,8 @@ type Substitution struct {
 	// are. Expr can then be run on a path in which some segments are unknown. The field is set for the template
 	// /u/{id}, but not for the expression ^/u/(\d+)$.
 	OnlyTestsSlashes bool
+	// GuardsEscapes says that a path is refused if the replacement would separate the characters of an escape.
+	GuardsEscapes bool
 }
 
 // The marks in an outline. No path has these bytes.

@@ -8,7 +8,7 @@ import "regexp/syntax"
 // milliseconds for 4 KB, as with many groups inside each other, so the number of parses decides what a
 // hostile list costs. Trees are large, so nothing that outlives the call may refer to a Cache or its Exprs.
 //
-// It also gets what EitherCase and Captured derive from its expressions, so neither it nor they are
+// It also gets what ForPaths and Captured derive from its expressions, so neither it nor they are
 // safe for concurrent use. The zero Cache keeps all expressions, and the nil Cache none.
 type Cache struct {
 	shortest int // text that is kept

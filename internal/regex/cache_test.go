@@ -20,7 +20,7 @@ func TestWhatACacheKeeps(t *testing.T) {
 
 	captured, err := ofLong.Valid(long).Captured()
 	require.NoError(t, err)
-	either, err := captured.EitherCase()
+	either, err := captured.ForPaths()
 	require.NoError(t, err)
 	assert.Same(t, captured, ofLong.Valid(captured.String()))
 	assert.Same(t, either, ofLong.Valid(either.String()))

@@ -40,7 +40,7 @@ func TestWhatContinuesAnExpressionMatchesNoOtherPath(t *testing.T) {
 		if err != nil {
 			return nil
 		}
-		either, _ := e.EitherCase()
+		either, _ := e.ForPaths()
 		return regexp.MustCompile(either.String())
 	}
 	found := 0

@@ -15,14 +15,30 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// EitherCase returns e with its literal escapes matching both cases of their
-// hexadecimal digits. Classes stay as they are. The error is about the first escape
-// that no normal form has; the expression is usable nevertheless.
-func (e *Expr) EitherCase() (either *Expr, fault error) {
-	expr := e.text
-	if strings.IndexByte(expr, '%') < 0 {
-		return e, nil
+// ForPaths returns e as it is matched against paths: Escaped, and with its literal escapes matching both cases
+// of their hexadecimal digits. The error is that of Escaped, or about the first escape that no normal form
+// has. The expression is usable nevertheless.
+func (e *Expr) ForPaths() (*Expr, error) {
+	escaped, err := e.Escaped()
+	if err != nil || !strings.Contains(escaped.text, "%") {
+		return escaped, err
 	}
+	text, fault := eitherCase(escaped.text)
+	if fault != nil && escaped != e { // the error has to give an offset in what was written
+		_, fault = eitherCase(e.text)
+	}
+	either, err := e.cache.parse(text, syntax.Perl)
+	switch {
+	case err != nil:
+		return escaped, err
+	case escaped.written != "":
+		return either.writtenAs(escaped), fault
+	}
+	return either, fault
+}
+
+// eitherCase turns the %2F of an expression into %2[Ff]. Classes stay as they are.
+func eitherCase(expr string) (either string, fault error) {
 	var b strings.Builder
 	quoted := false // between \Q and \E
 	for i := 0; i < len(expr); {
@@ -62,11 +78,7 @@ func (e *Expr) EitherCase() (either *Expr, fault error) {
 		}
 		i += 3
 	}
-	either, err := e.cache.parse(b.String(), syntax.Perl)
-	if err != nil {
-		return e, err
-	}
-	return either, fault
+	return b.String(), fault
 }
 
 // bothCases returns a class of a letter in both cases.
@@ -80,8 +92,8 @@ func mayBeNone(rest string) bool {
 	return rest != "" && strings.IndexByte("*?{", rest[0]) >= 0
 }
 
-// Unescaped returns the first character that e requires and that a path only has
-// as an escape, such as a space, so that this part of e never matches.
+// Unescaped returns the first character that e requires and that a path only has as an escape, such as a
+// space. Servers differ in what such an expression matches.
 func (e *Expr) Unescaped() (r rune, found bool) {
 	re := find(e.tree, func(re *syntax.Regexp) bool {
 		if re.Op == syntax.OpCharClass && len(re.Rune) > 0 {
@@ -109,4 +121,20 @@ func QuotePath(path string) string {
 		pieces[i+1] = "(?i:" + piece[:2] + ")" + piece[2:]
 	}
 	return strings.Join(pieces, "%")
+}
+
+// NamesPartOfEscape reports whether e has a "%" that begins no whole escape, as %(..) has. Its author knows
+// that escapes are text, and means to take them apart. A "%" among the members of a class does not count.
+func (e *Expr) NamesPartOfEscape() bool {
+	for at, token := range tokens(e.text) {
+		if token[0] == '[' && token != "[%]" {
+			continue
+		}
+		for i := range len(token) {
+			if _, isWhole := escape.Octet(e.text, at+i); token[i] == '%' && !isWhole {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -142,15 +142,19 @@ const countedExcess = 4096
 func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	const tooLarge = "%s compiles to %d instructions%s: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}"
 	l := p.OrDefaults() // p.Instructions stays 0 if the user has not set it
-	p.bytes += len(e.text)
+	text, counting := e.text, ""
+	if e.written != "" {
+		text, counting = e.written, ", with three for each byte that a path has as an escape"
+	}
+	p.bytes += len(text)
 	// Counting exactly expands the repeats, which takes memory, so a lower bound refuses huge ones first.
 	if least := leastInstructions(e.tree); least-l.Instructions > countedExcess {
-		return Price{}, raisable("Instructions", tooLarge, quote(e.text), least, " or more", l.Instructions)
+		return Price{}, raisable("Instructions", tooLarge, quote(text), least, " or more"+counting, l.Instructions)
 	}
 	own := e.Instructions() // without the anchors
 	n := own + anchors
 	if n > l.Instructions {
-		return Price{}, raisable("Instructions", tooLarge, quote(e.text), n, "", l.Instructions)
+		return Price{}, raisable("Instructions", tooLarge, quote(text), n, counting, l.Instructions)
 	}
 	if n <= small.Instructions || p.Instructions > 0 { // it is small, or large ones are wanted
 		return Price{Instructions: own, Budget: l.Budget, PerByte: own, CoveredBytes: l.Budget / n}, nil
@@ -160,12 +164,21 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	most := min(freeGrowth+growthPerByte*min(p.bytes, maxGrowth), maxGrowth) // the inner min prevents an overflow
 	if grown > most {
 		err := cause.Unsupportedf("%s has counted repeats, which with those before it add over %d instructions: write + in place of {1,n}",
-			quote(e.text), most)
+			quote(text), most)
 		return Price{}, &cause.InGo{Err: err, Remedy: "set Options.Regexp.Instructions, which lifts this limit"}
 	}
 	p.grown = grown
 	perByte := n * n / small.Instructions // at five times the small size, each instruction counts five times
 	return Price{Instructions: own, Budget: l.Budget, PerByte: perByte, CoveredBytes: l.Budget / perByte}, nil
+}
+
+// PriceEscaped is Price for an expression that is matched against paths. It also returns [Expr.Escaped].
+func (p *Pricer) PriceEscaped(e *Expr) (escaped *Expr, price Price, err error) {
+	escaped, err = e.Escaped()
+	if err == nil {
+		price, err = p.Price(escaped, 0)
+	}
+	return escaped, price, err
 }
 
 // raisable returns the error for a limit that an option raises.

@@ -21,7 +21,7 @@ type Literal struct {
 
 // Literals returns the paths that e matches, as /old and /old/ for ^/old/?$, if it is anchored at
 // both ends and there are at most limit ways through it. Otherwise it returns nil. Texts that do
-// not begin with a slash are left out. e must be the result of EitherCase. For a given limit, the
+// not begin with a slash are left out. e must be the result of ForPaths. For a given limit, the
 // time is linear in the instructions of e.
 func (e *Expr) Literals(limit int) []Literal {
 	tree := e.tree.Simplify()

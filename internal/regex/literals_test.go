@@ -35,7 +35,7 @@ func TestLiteralsAgreeWithPackageRegexp(t *testing.T) {
 		if fault != nil {
 			continue
 		}
-		e, _ = e.EitherCase()
+		e, _ = e.ForPaths()
 		literals := e.Literals(16)
 		if literals == nil {
 			continue
@@ -64,7 +64,7 @@ func TestLiteralsAgreeWithPackageRegexp(t *testing.T) {
 
 func TestAnEscapeIsOneLiteralInAnyCase(t *testing.T) {
 	e, _ := Parse(`(?i)^/%c3%a9$`)
-	e, _ = e.EitherCase()
+	e, _ = e.ForPaths()
 	require.Equal(t, []Literal{{Path: "/%C3%A9", Captures: []int{}}}, e.Literals(16))
 }
 
@@ -73,7 +73,7 @@ func TestWorkOfLiteralsIsLinear(t *testing.T) {
 	for name, piece := range map[string]string{"groups": "(x)", "escapes": "%2f", "folded text": "(?i:1)2"} {
 		c.Linear(name, 300, func(n int) func() {
 			e, _ := Parse("^/[a-p]" + strings.Repeat(piece, n) + "$")
-			e, _ = e.EitherCase()
+			e, _ = e.ForPaths()
 			return func() { require.Len(t, e.Literals(16), 16) }
 		})
 	}

@@ -14,32 +14,56 @@ import (
 	"github.com/readdress/readdress/internal/slip"
 )
 
-// NeverMatches returns the cause and a remedy if e matches nowhere in any path,
-// and "" otherwise. Paths are escaped, except for unreserved characters. offset
-// is the position of the cause in the expression, or -1.
-func (e *Expr) NeverMatches() (reason string, offset int) {
-	if e.plainlyMatches() {
+// NeverMatches returns a problem, which reads as a sentence after the expression, if e, as it was written, matches
+// nowhere in any path that its author can have meant. Otherwise it returns "". offset is the position of the
+// cause in the expression, or -1.
+//
+// Escaped makes a space match %20, but that does not help a pasted line such as "^/a$ /b 301". So an expression
+// that depends on Escaped is reported too if it has a sign of such a mistake.
+func (e *Expr) NeverMatches() (problem string, offset int) {
+	if e.canMatch() {
 		return "", -1
 	}
-	prog, err := syntax.Compile(e.tree.Simplify())
-	if err != nil || matchesSomePath(prog) {
+	reason, offset := e.explainAsWritten()
+	if reason == "" {
 		return "", -1
 	}
-	reason, offset = e.explainMiss()
+	return e.Never() + reason, offset
+}
+
+// Never returns the words with which NeverMatches begins a problem.
+func (e *Expr) Never() string {
+	if escaped, _ := e.Escaped(); escaped.canMatch() {
+		return "can never match what it seems to be for, because "
+	}
+	return "can never match, because "
+}
+
+// explainAsWritten returns the cause and a remedy for an expression that matches no path without Escaped.
+func (e *Expr) explainAsWritten() (reason string, offset int) {
 	leftover, leftoverAt := e.explainLeftover(slip.DeadRegex)
 	switch { // escaping another syntax would only end the warning
 	case leftover != "":
-		reason, offset = leftover, leftoverAt
+		return leftover, leftoverAt
 	case e.LooksNegated():
-		reason = `a "!" negates nothing: exempt these paths with an earlier rule or their own route, and then match all others`
+		return `a "!" negates nothing: exempt these paths with an earlier rule or their own route, and then match all others`, strings.IndexByte(e.text, '!')
 	case slip.HasPreamble(e.text):
-		reason = "it sees only the path, which starts with a slash: write just that, and match a scheme, host or method separately; " +
-			"nginx's = becomes ^ and $, and its ~* becomes (?i)"
+		return "it sees only the path, which starts with a slash: write just that, and match a scheme, host or method separately; " +
+			"nginx's = becomes ^ and $, and its ~* becomes (?i)", -1
 	}
-	return reason, offset
+	return e.explainMiss()
 }
 
-// explainMiss is NeverMatches for an expression that is known to match no path.
+// canMatch reports whether e matches somewhere in some path, or is too complex to tell.
+func (e *Expr) canMatch() bool {
+	if e.plainlyMatches() {
+		return true
+	}
+	prog, err := syntax.Compile(e.tree.Simplify())
+	return err != nil || matchesSomePath(prog)
+}
+
+// explainMiss is explainAsWritten for an expression without the syntax of a file or of another server.
 func (e *Expr) explainMiss() (reason string, offset int) {
 	if e.Anchored() && !e.First().Slash {
 		remedy := `write "^/" in place of the "^"`
@@ -48,8 +72,16 @@ func (e *Expr) explainMiss() (reason string, offset int) {
 		}
 		return "it sees only the path, which starts with a slash: " + remedy, -1
 	}
-	if r, found := requiredEscape(e.tree); found {
+	if r, found := required(e.tree, isLikelySlip); found {
 		return e.explainEscape(r)
+	}
+	escaped, _ := e.Escaped()
+	if escaped.canMatch() {
+		return "", -1
+	}
+	if r, found := required(escaped.tree, isEscaped); found { // a class that Escaped leaves alone
+		return fmt.Sprintf("a path has %q only as an escape, and a class with over %d such characters matches none of them: "+
+			"list those that you need, or write %%[0-9A-Fa-f]{2} for any escape", r, maxEscapedMembers), -1
 	}
 	for i := range len(e.text) {
 		if c, ok := escape.Octet(e.text, i); ok && escape.IsUnreserved(c) {
@@ -58,6 +90,12 @@ func (e *Expr) explainMiss() (reason string, offset int) {
 	}
 	return `no path has this form: put nothing before the anchor ^ or after $; ` +
 		`if the character itself is meant, write \$ for a dollar sign, %5E for a caret and %25 for a percent sign`, -1
+}
+
+// isLikelySlip reports whether r is more often a sign of another syntax than a part of a page's name: a query,
+// a fragment, a parameter such as {id} or <id>, or the quotes and backslashes of a file.
+func isLikelySlip(r rune) bool {
+	return r < ' ' || strings.ContainsRune(`?#{<"\`, r) || isSeparateAccent(r)
 }
 
 // explainLeftover is explainMiss for the syntax of a file, such as its quotes. reason is "" if e has none.
@@ -74,7 +112,7 @@ func (e *Expr) LooksNegated() bool { return strings.HasPrefix(strings.TrimPrefix
 
 // NeedsQuestionMark reports whether the cause that NeverMatches finds is a "?", which begins the query.
 func (e *Expr) NeedsQuestionMark() bool {
-	r, found := requiredEscape(e.tree)
+	r, found := required(e.tree, isLikelySlip)
 	return found && r == '?'
 }
 
@@ -153,19 +191,23 @@ func (e *Expr) explainEscape(r rune) (reason string, offset int) {
 		return "clients do not send the fragment: handle that with a script in the page, or, if the # is part of the path, " +
 			e.EscapeRemedy(r, "%23"), strings.IndexByte(e.text, '#')
 	case '{':
-		return "braces are escaped in a path: write (?P<name>[^/]+) for a parameter; if the brace itself is meant, " + e.EscapeRemedy(r, "%7B"), -1
+		return "braces are literal text: write (?P<name>[^/]+) for a parameter; if the brace itself is meant, " + e.EscapeRemedy(r, "%7B"), -1
 	}
 	r, offset = e.asWritten(r)
 	if strings.ContainsRune(operators, r) {
 		offset = strings.Index(e.text, `\`+string(r))
 	}
-	return "it sees the escaped path: " + e.EscapeRemedy(r, string(escape.AppendPath(nil, string(r)))), offset
+	remedy := e.EscapeRemedy(r, string(escape.AppendPath(nil, string(r))))
+	if isSeparateAccent(r) {
+		return remedy, offset
+	}
+	return fmt.Sprintf("it takes %q for a character of the path: remove that, or if it is meant, %s", r, remedy), offset
 }
 
 // EscapeRemedy says how to write spelling for r in e. It also names a separate accent anywhere in e,
 // because escaping that would end the warning, and e would still miss most links.
 func (e *Expr) EscapeRemedy(r rune, spelling string) string {
-	const joinAccent = "an accent is saved apart from its letter, while most links have the two as one character, so type that letter again and escape it"
+	const joinAccent = "an accent is saved apart from its letter, while most links have the two as one character, so type that letter again"
 	switch {
 	case isSeparateAccent(r):
 		return joinAccent + "; if it is meant to be apart, " + e.respell(r, spelling)
@@ -212,12 +254,12 @@ func isSeparateAccent(r rune) bool {
 	return '\u0300' <= r && r <= '\u036F' || r == '\u3099' || r == '\u309A'
 }
 
-// requiredEscape returns a character that paths have only as an escape, if every
-// match of re needs such a character.
-func requiredEscape(re *syntax.Regexp) (r rune, found bool) {
+// required returns a character for which is holds, if every match of re needs such a character. is must hold
+// only for characters that paths have as escapes.
+func required(re *syntax.Regexp, is func(rune) bool) (r rune, found bool) {
 	switch {
 	case re.Op == syntax.OpLiteral:
-		if i := slices.IndexFunc(re.Rune, isEscaped); i >= 0 {
+		if i := slices.IndexFunc(re.Rune, is); i >= 0 {
 			return re.Rune[i], true
 		}
 	case re.Op == syntax.OpCharClass && len(re.Rune) > 0:
@@ -225,12 +267,12 @@ func requiredEscape(re *syntax.Regexp) (r rune, found bool) {
 		if r < ' ' && inClass(re.Rune, ' ') {
 			r = ' ' // what people mean by \s
 		}
-		return r, isEscaped(r)
+		return r, is(r)
 	case mayFailOnEmpty(re):
 		// One child decides a concatenation if it needs one, and an alternation if
 		// it does not.
 		for _, sub := range re.Sub {
-			r, found = requiredEscape(sub)
+			r, found = required(sub, is)
 			if found != (re.Op == syntax.OpAlternate) {
 				break
 			}

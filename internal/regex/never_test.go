@@ -14,18 +14,19 @@ import (
 // that are long enough for it.
 func TestNeverMatchesIsExact(t *testing.T) {
 	paths := []string{"/"}
-	for i := 0; i < 1+5+25; i++ {
-		for _, unit := range []string{"/", "a", "61", "%aa", "%a61"} {
+	for i := 0; i < 1+6+36; i++ {
+		for _, unit := range []string{"/", "a", "61", "%aa", "%a61", "%20"} {
 			paths = append(paths, paths[i]+unit)
 		}
 	}
-	tokens := []string{"", "^", "$", "/", "a", "%", "61", ".", `\b`, `\B`, "é", "é?", "(é|a)"}
+	tokens := []string{"", "^", "$", "/", "a", "%", "61", ".", `\b`, `\B`, `\ `, `\ ?`, `(\ |a)`}
 	for _, a := range tokens {
 		for _, b := range tokens {
 			for _, c := range tokens {
 				text := a + b + c
 				reason, _ := parse(t, text).NeverMatches()
-				if matches := slices.ContainsFunc(paths, regexp.MustCompile(text).MatchString); matches != (reason == "") {
+				isDead := strings.HasPrefix(reason, "can never match, because")
+				if matches := slices.ContainsFunc(paths, regexp.MustCompile(strings.ReplaceAll(text, `\ `, "(?:%20)")).MatchString); matches == isDead {
 					t.Errorf("%s: matches a path: %v, but the reason is %q", text, matches, reason)
 				}
 			}
@@ -37,10 +38,8 @@ var respelling = regexp.MustCompile(`write (\S+) for '(.)'`)
 
 func TestFollowingTheRemedyForAnEscapeMatchesWhatWasMeant(t *testing.T) {
 	for _, c := range []struct{ text, hit, miss string }{
-		{"^/a b$", "/a%20b", "/ab"},
-		{"^/a +b$", "/a%20%20b", "/a%200b"},
-		{"^/ä{2}$", "/%C3%A4%C3%A4", "/%C3%A44"},
-		{"^/ä/ä?$", "/%C3%A4/", "/%C3%A4/%C3%A"},
+		{"^/a<b$", "/a%3Cb", "/ab"},
+		{"^/a<+b$", "/a%3C%3Cb", "/a%3CCb"},
 		{"^/c#+$", "/c%23%23", "/c%233"},
 		{"^q=ä-ä*$", "q=%C3%A4-", "q=%C3%A4-%C3%A"},
 		{"^q=a b *$", "q=a+b%20+", "q=a%20b%2"},
@@ -59,7 +58,7 @@ func TestFollowingTheRemedyForAnEscapeMatchesWhatWasMeant(t *testing.T) {
 }
 
 func TestNoEscapeIsAdvisedInsideAClass(t *testing.T) {
-	for _, text := range []string{"^/[äö]$", "^/[ä]$", "(?i)^/[à-ü]", `^/a\s+b`, `^/\p{Han}`, `^/\xe4+`, "^/a b[^ ]", "[{}]", "[#]"} {
+	for _, text := range []string{`^/\x3c+`, "^/a<b[^<]", "[{}]", "[#]"} {
 		reason, _ := parse(t, text).NeverMatches()
 		assert.NotRegexp(t, `write %|or %`, reason, text)
 		_, example, found := strings.Cut(reason, "[äö] becomes ")
@@ -94,10 +93,8 @@ func TestACurlyQuoteAroundAnExpressionIsNamed(t *testing.T) {
 			t.Errorf("%s for a query: got %q at %d", text, reason, at)
 		}
 	}
-	for text, want := range map[string]string{"/l’été": "write %E2%80%99 for", "/kids’": "write %E2%80%99 for", "^/café$": "write %C3%A9 for"} {
+	for _, text := range []string{"/l’été", "/kids’", "^/café$"} {
 		reason, _ := parse(t, text).NeverMatches()
-		if !strings.Contains(reason, want) || strings.Contains(reason, "quote") {
-			t.Errorf("%s: got %q", text, reason)
-		}
+		assert.Empty(t, reason, text)
 	}
 }

@@ -67,7 +67,7 @@ func (s *Openings) Find(path string) *Opening {
 }
 
 // Openings returns the texts that the paths matched by e begin with. With anchored, e counts as
-// beginning with ^. e must be the result of EitherCase, so that its escapes match in both cases, as %2F and %2f.
+// beginning with ^. e must be the result of ForPaths, so that its escapes match in both cases, as %2F and %2f.
 func (e *Expr) Openings(anchored bool) *Openings {
 	var openings Openings
 	trails := followTrails(e.tree, []trail{{Opening: Opening{AlwaysMatches: true}, anchored: anchored}})

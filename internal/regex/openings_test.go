@@ -15,7 +15,7 @@ func openingsOf(t *testing.T, text string) (*Openings, *regexp.Regexp) {
 	if err != nil {
 		t.Fatalf("%s: %v", text, err)
 	}
-	either, _ := parsed.EitherCase()
+	either, _ := parsed.ForPaths()
 	return either.Openings(false), regexp.MustCompile(either.String())
 }
 
@@ -56,7 +56,7 @@ func TestOpenings(t *testing.T) {
 		`^/a%2Fb`:                   "/a%2fb!",
 		`^/a%2[F]b`:                 "/a%2fb",
 		`^/A(?i)b`:                  "fold /ab",
-		`(?i)^/\x{212A}\x{17F}$`:    "fold /ks$!",
+		`(?i)^/\x{17F}$`:            "fold /s$! /%c5%bf$!",
 		`(?i)^/(k|x)/`:              "fold /k/! /x/!",
 		`^/[ab][ab][ab][ab][ab]/.*`: "/aaaa /baaa /abaa /bbaa /aaba /baba /abba /bbba /aaab /baab /abab /bbab /aabb /babb /abbb /bbbb",
 	} {
@@ -68,7 +68,7 @@ func TestOpenings(t *testing.T) {
 }
 
 func TestOpeningsOfLongText(t *testing.T) {
-	path := "/" + strings.Repeat("é", MaxOpeningBytes)
+	path := "/" + strings.Repeat("%C3%A9", MaxOpeningBytes)
 	openings, _ := openingsOf(t, "^"+path+"$")
 	if opening := openings.List[0]; len(opening.Text) > MaxOpeningBytes || opening.EndsPath || opening.AlwaysMatches {
 		t.Errorf("the opening is %+v", opening)

@@ -27,7 +27,7 @@ func (e *Expr) Samples() []string {
 // Example returns a path that text, which need not be valid, probably matches, or
 // at least one that begins as its matches do.
 func Example(text string) string {
-	if e, err := Parse(text); err == nil {
+	if e, err := ParsePath(text); err == nil {
 		return e.Example()
 	}
 	return likeBeginning(text)

@@ -26,7 +26,7 @@ func NewWalker(text string) *Walker {
 	if invalid != nil {
 		return nil
 	}
-	parsed, _ = parsed.EitherCase() // it is usable despite a fault
+	parsed, _ = parsed.ForPaths() // it is usable despite a fault
 	prog, err := syntax.Compile(parsed.tree.Simplify())
 	if err != nil {
 		return nil

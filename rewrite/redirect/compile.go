@@ -3,7 +3,6 @@ package redirect
 // Validating rules, and building a List.
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"regexp/syntax"
@@ -45,7 +44,7 @@ type List struct {
 	maxPassedOver int // lower for the requests that Lint makes up
 }
 
-// A rule is a valid Rule, with the Status that it answers. Its Query and headers are in conditions.
+// A rule is a valid Rule. Its Query and headers are in conditions.
 type rule struct {
 	Rule
 	host   hostPattern
@@ -157,7 +156,6 @@ func (c *compiler) parse(from Rule) rule {
 	}
 	if r.To != "" {
 		r.target = c.parseTarget(r.To, r.DropQuery, names)
-		r.Status = cmp.Or(r.Status, 301)
 	}
 	if err := checkStatus(r.Status, r.To != ""); err != nil {
 		c.fail("status", -1, err)
@@ -217,12 +215,11 @@ func (c *compiler) parseExpression(field, text string, of *subject) (*expression
 	key := expressionKey{text, of.isVerbatim}
 	e := c.known[key]
 	if e == nil {
-		price, err := c.pricer.Price(parsed, 0)
+		e, err = newExpression(parsed, &c.pricer, of)
 		if err != nil {
 			c.fail(field, -1, err)
 			return nil, nil
 		}
-		e = newExpression(parsed, price, of)
 		c.known[key] = e
 	}
 	e.uses++
@@ -252,10 +249,11 @@ func explainSyntax(text string, err error, of *subject) (offset int, _ error) {
 
 func checkStatus(status int, hasTarget bool) error {
 	switch {
+	case status == 0:
 	case hasTarget && !slices.Contains([]int{301, 302, 303, 307, 308}, status):
 		return fmt.Errorf("%d does not redirect: write 301, 302, 303, 307 or 308, or remove To for a bare status; "+
 			"to serve another path, remove both To and Status, and use package rewrite", status)
-	case hasTarget, status == 0:
+	case hasTarget:
 	case status < 200 || status > 599:
 		return fmt.Errorf("%d is no final status: write one such as 404 or 410, or none to end the search", status)
 	case status/100 == 3:

@@ -12,8 +12,9 @@ import (
 // An expression is a compiled regular expression, which all rules with the same text share.
 type expression struct {
 	automata.Priced
-	source string // for a path, changed to match escapes in either case
-	uses   int    // by the rules of the list
+	source string // for a path, changed to match escapes
+	uses   int32  // by the rules of the list
+	mayCut bool   // a target may separate the characters of an escape in the path
 }
 
 // A subject is the part of a request that an expression is matched against.
@@ -57,15 +58,21 @@ var (
 // anyOpening rules nothing out. The openings of an expression would be compared with decoded text.
 var anyOpening = &regex.Openings{List: []regex.Opening{{}}}
 
-func newExpression(parsed *regex.Expr, price regex.Price, of *subject) *expression {
+func newExpression(parsed *regex.Expr, pricer *regex.Pricer, of *subject) (*expression, error) {
 	if of.isVerbatim {
-		return &expression{Priced: automata.Priced{Openings: anyOpening, Price: price}, source: parsed.String()}
+		price, err := pricer.Price(parsed, 0)
+		return &expression{Priced: automata.Priced{Openings: anyOpening, Price: price}, source: parsed.String()}, err
 	}
-	either, _ := parsed.EitherCase() // an escape that never matches is for Lint to report
+	escaped, price, err := pricer.PriceEscaped(parsed)
+	if err != nil {
+		return nil, err
+	}
+	matched, _ := escaped.ForPaths() // an escape that never matches is for Lint to report
 	return &expression{
-		Priced: automata.Priced{Openings: either.Openings(false), Price: price},
-		source: either.String(),
-	}
+		Priced: automata.Priced{Openings: matched.Openings(false), Price: price},
+		source: matched.String(),
+		mayCut: parsed.NamesPartOfEscape(),
+	}, nil
 }
 
 // compile builds e, unless a filter or another rule has done so.

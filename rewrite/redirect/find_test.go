@@ -1,6 +1,7 @@
 package redirect_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"sync"
@@ -56,7 +57,7 @@ func TestLocations(t *testing.T) {
 
 		// Each component has its own escapes.
 		{`^/a/(.*)`, "/$1?q=$1#$1", "/a/b&c=+/%23[", "/b&c=+/%23[?q=b%26c%3D%2B%2F%23%5B#b&c=+/%23%5B"},
-		{`^/a/(..)`, "/b?$1#$1", "/a/%20", "/b?%252#%252"},
+		{`^/a/(%.)`, "/b?$1#$1", "/a/%20", "/b?%252#%252"},
 
 		// No capture reaches the host.
 		{`^/wiki(.*)`, "https://new.example$1", "/wiki.other.example/", "https://new.example/.other.example/"},
@@ -201,4 +202,56 @@ func TestConcurrentCallersKeepTheirLocations(t *testing.T) {
 		})
 	}
 	callers.Wait()
+}
+
+// withMethod is a redirect.Request that tells its method.
+type withMethod struct {
+	headers
+	method string
+}
+
+func (r withMethod) Method() string { return r.method }
+
+func TestTheDefaultStatusKeepsTheMethod(t *testing.T) {
+	list := compile(t, rules{{Path: "^/a$", To: "/new"}, {Path: "^/b$", To: "/new", Status: 301}}, nil)
+	for method, want := range map[string]int{"GET": 301, "HEAD": 301, "": 301, "POST": 308, "DELETE": 308, "OPTIONS": 308} {
+		answer, err := list.FindRequest(request(t, "/a"), withMethod{method: method})
+		require.NoError(t, err)
+		assert.Equal(t, want, answer.Status, method)
+		answer, _ = list.FindRequest(request(t, "/b"), withMethod{method: method})
+		assert.Equal(t, 301, answer.Status, "a status that is written")
+	}
+	answer, _ := list.FindRequest(request(t, "/a"), headers{})
+	assert.Equal(t, 301, answer.Status, "a Request without the method")
+}
+
+func TestARuleAddsItsPairsOnlyOnce(t *testing.T) {
+	for _, c := range []struct{ to, target, want string }{
+		{"/join?kind=a,b", "/join", "/join?kind=a,b"},
+		{"/join?kind=a,b", "/join?x=1", "/join?kind=a,b&x=1"},
+		{"/join?kind=a,b", "/join?kind=a,b", ""},
+		{"/join?kind=a,b", "/join?k%69nd=a,b&x=1", ""},
+		{"/join?kind=a,b", "/join?kind=a,bc", "/join?kind=a,b&kind=a,bc"},
+		{"/join?kind=a,b?", "/join?kind=a,b&x=1", "/join?kind=a,b"},
+		{"/join?", "/join?x=1", "/join"},
+		{"https://new.example/join?a=1", "/join?a=1", "https://new.example/join?a=1&a=1"},
+	} {
+		answer, err := compile(t, rules{{Path: "^/join$", To: c.to}}, nil).Find(request(t, c.target))
+		require.NoError(t, err)
+		assert.Equal(t, c.want, answer.Location, "%v", c)
+	}
+}
+
+func TestAFragmentGetsOnlyWholeEscapes(t *testing.T) {
+	_, err := compile(t, rules{{Path: `^/.*?(\d+)$`, To: "/items#$1"}}, nil).Find(request(t, "/chair%2012"))
+	assert.ErrorIs(t, err, rewrite.ErrPath)
+	answer, err := compile(t, rules{{Path: `^/(.*)(.)$`, To: "/items#$1$2"}}, nil).Find(request(t, "/caf%C3%A9"))
+	require.NoError(t, err)
+	assert.Equal(t, "/items#caf%C3%A9", answer.Location)
+}
+
+func TestARepeatedKeyIsRefused(t *testing.T) {
+	for _, text := range []string{`{"unless": ["^/a"], "unless": ["^/b"]}`, `{"to": "/a", "To": "/b"}`, `{"headers": {"A": "1", "A": "2"}}`} {
+		assert.ErrorContains(t, json.Unmarshal([]byte(text), new(redirect.Rule)), "twice", text)
+	}
 }

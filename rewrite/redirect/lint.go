@@ -20,8 +20,8 @@ import (
 // and a remedy. A finding does not prove a mistake, and later versions may find more, so log the
 // findings, and do not refuse a list because of them. It finds:
 //
-//   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^/café,
-//     which matches no escaped path, or :splat and \1 in To, which are literal text;
+//   - what [rewrite.Program.Lint] finds in expressions and their replacements, such as ^old/,
+//     which matches no path, or :splat and \1 in To, which are literal text;
 //   - a backslash in To, as in Apache's /new\.html, which is no escape and stays in the address;
 //   - Firebase's /:1 in To, if Path has such a group;
 //   - a Path such as /news/*, whose star was meant as a wildcard, or one with a query, such as /a?id=7;
@@ -42,7 +42,8 @@ import (
 //
 // It takes time about linear in the size of the rules. To that end, the searches for loops and for hidden
 // rules each stop at a limit on their work for the whole list. Real lists stay far below it, but one whose
-// expressions are very costly to match can reach it, and Lint then misses the rest of those findings.
+// expressions are very costly to match can reach it. Lint then misses the rest of those findings, and says
+// so once if that may have hidden a loop.
 //
 // Test the length of the result, because an error that holds an empty RuleErrors is not nil.
 func (l *List) Lint() rewrite.RuleErrors {

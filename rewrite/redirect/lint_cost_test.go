@@ -74,11 +74,26 @@ func TestCompileAndLintEachParseAnExpressionOnce(t *testing.T) {
 }
 
 func TestEqualExpressionsEachGetTheirFinding(t *testing.T) {
-	found := compile(t, slices.Repeat(rules{{Path: "^/a", Unless: []string{"^/a/é"}}}, 3), nil).Lint()
+	found := compile(t, slices.Repeat(rules{{Path: "^/a", Unless: []string{"^/a/e\u0301"}}}, 3), nil).Lint()
 	require.Len(t, found, 3)
 	for i, e := range found {
 		assert.Equal(t, i, e.Index)
 		assert.Equal(t, "unless[0]", e.Param)
-		assert.ErrorContains(t, e, "%C3%A9")
+		assert.ErrorContains(t, e, "accent")
 	}
+}
+
+func TestLintSaysOnceThatItHasStoppedLookingForLoops(t *testing.T) {
+	var list rules
+	for i := range 5 {
+		list = append(list, redirect.Rule{Path: fmt.Sprint(strings.Repeat(".*", 40), `\b\B|/[a-o]$|\b\B`, i)})
+	}
+	for i := range 300 {
+		list = append(list, redirect.Rule{Path: fmt.Sprint("^/a{60}", i), To: "/a$0"})
+	}
+	said := 0
+	for _, e := range compile(t, list, nil).Lint() {
+		said += strings.Count(e.Error(), "may have missed a loop")
+	}
+	assert.Equal(t, 1, said)
 }

@@ -26,7 +26,7 @@ func TestLint(t *testing.T) {
 		rules rules
 		want  string // an expression for all findings, or empty for none
 	}{
-		"escapes":        {rules{{Unless: []string{"^/café"}}}, `rule 0: unless\[0\]: .*write %C3%A9.*`},
+		"escapes":        {rules{{Unless: []string{`^/\pL+$`}}}, `rule 0: unless\[0\]: .*over 128.*`},
 		"query":          {rules{{Path: `^/a\?b`}}, `rule 0: path: .*without the query: .* in Query, .*`},
 		"splat":          {rules{{Path: `^/a/(.*)`, To: "https://new.example/:splat#b"}}, `rule 0: to: .*:splat as literal text.*`},
 		"in a fragment":  {rules{{Path: `^/a/(.*)`, To: "/b#:splat"}}, `rule 0: to: .*:splat as literal text.*`},
@@ -35,7 +35,7 @@ func TestLint(t *testing.T) {
 
 		"a note":                   {rules{{Path: `^/a/(.*)`, To: "/b/$1 302"}}, `rule 0: to: .*status.*`},
 		"no note beside a finding": {rules{{Path: `^/a/(.*)`, To: "/b/:splat/c 302"}}, `rule 0: to: .*:splat as literal text.*`},
-		"a note for another field": {rules{{Path: `^/café/(.*)`, To: "/b/$1 302"}}, `rule 0: path: .*%C3%A9.*\n.*rule 0: to: .*status.*`},
+		"a note for another field": {rules{{Path: `^cafe/(.*)`, To: "/b/$1 302"}}, `rule 0: path: .*a slash.*\n.*rule 0: to: .*status.*`},
 
 		"numbered colon":         {rules{{Path: `^/(a(/.*)?)`, To: "https://new.example/:1"}}, `rule 0: to: .*:1 as literal text: write \$\{1\}.*`},
 		"before an extension":    {rules{{Path: `^/(a)/(.*)`, To: "/:9/$1/:2.html"}}, `rule 0: to: .*write \$\{2\}.*`},
@@ -89,7 +89,7 @@ func TestLint(t *testing.T) {
 		"loop of queries":      {rules{{Query: p1, To: "/?p=2?"}, {Query: p2, To: "/?p=1?"}}, `rule 0: .*"/\?p=1" \(rule 0\), "/\?p=2" \(rule 1\).*`},
 		"ended by a query":     {rules{{Path: `^/a$`, Query: []string{`^$`}, To: "/b"}, {Path: `^/b$`, To: "/a?done"}}, ""},
 		"exempted by a query":  {rules{{Path: `^/a$`, Query: []string{`b=1`}}, {Path: `^/a$`, To: "/a?b=1"}}, ""},
-		"query that is kept":   {rules{{Path: `^/$`, Query: []string{`p=1`}, To: "/?id=1"}}, `rule 0: .*set DropQuery.*`},
+		"query that is kept":   {rules{{Path: `^/$`, Query: []string{`p=1`}, To: "/?id=1"}}, ``},
 		"growth by two rules":  {rules{{Path: `^/a$`, To: "/b?c"}, {Path: `^/b$`, To: "/a"}, {Query: p1}}, `rule 0: .*set DropQuery.*`},
 		"loop for one client":  {rules{{Path: `^/(.*)`, Headers: mobile, To: "/m/$1"}}, `rule 0: .*for a client that sends "User-Agent: Mobile".*`},
 		"host for one client":  {rules{{Host: "{host...}", Headers: mobile, To: "https://m.${host}/"}}, `rule 0: .*the host grows.*`},
@@ -132,14 +132,14 @@ func TestLint(t *testing.T) {
 			rules{{Host: site, To: "https://b.example/"}, {Host: "b.example", To: "http://old.example:80/"}},
 			`rule 0: .*"https://b.example/" \(rule 1\).*`,
 		},
-		"loop on one host":  {rules{{Path: `^/a$`, To: "/b"}, {Host: site, Path: `^/b$`, To: "/a"}}, `rule 0: .*old.example/a.*`},
-		"growing query":     {rules{{Path: `^/a$`, To: "/a?b=1"}}, `rule 0: .*set DropQuery.*`},
-		"growing path":      {rules{{Path: `^/docs/(.*)`, To: "/docs/en/$1"}}, `rule 0: .*"/docs/" .*with Unless`},
-		"long loop":         {ring(100), `rule 0: .*96 more.*`},
-		"replaced query":    {rules{{Path: `^/a$`, To: "/a?b=1", DropQuery: true}}, ""},
-		"final slash":       {rules{{Path: `^/a/?$`, To: "/a/"}}, ""},
-		"upgrade":           {rules{{Host: site, Path: `.*`, To: "https://old.example$0"}}, ""},
-		"to a foreign host": {rules{{Path: `^/a$`, To: "https://new.example/b"}, {Path: `^/b$`, To: "/a"}}, ""},
+		"loop on one host":           {rules{{Path: `^/a$`, To: "/b"}, {Host: site, Path: `^/b$`, To: "/a"}}, `rule 0: .*old.example/a.*`},
+		"a query that is added once": {rules{{Path: `^/a$`, To: "/a?b=1"}}, ``},
+		"growing path":               {rules{{Path: `^/docs/(.*)`, To: "/docs/en/$1"}}, `rule 0: .*"/docs/" .*with Unless`},
+		"long loop":                  {ring(100), `rule 0: .*96 more.*`},
+		"replaced query":             {rules{{Path: `^/a$`, To: "/a?b=1", DropQuery: true}}, ""},
+		"final slash":                {rules{{Path: `^/a/?$`, To: "/a/"}}, ""},
+		"upgrade":                    {rules{{Host: site, Path: `.*`, To: "https://old.example$0"}}, ""},
+		"to a foreign host":          {rules{{Path: `^/a$`, To: "https://new.example/b"}, {Path: `^/b$`, To: "/a"}}, ""},
 	} {
 		findings := compile(t, c.rules, nil).Lint()
 		if c.want == "" {

@@ -27,8 +27,7 @@ func (s *search) location(t *target) (string, error) {
 	pathStart := len(text)
 	text = s.appendPath(text, t)
 	queryStart := len(text)
-	text = s.appendQuery(text, t)
-	queryEnd := len(text)
+	text, ownEnd := s.appendQuery(text, t)
 	if t.hasFragment {
 		text = s.appendParts(append(text, '#'), t.fragment, &s.match, &intoFragment)
 	}
@@ -38,10 +37,10 @@ func (s *search) location(t *target) (string, error) {
 	}
 
 	view := s.scratch.String(text) // only a Location that is sent may allocate
-	host, path, query := view[hostStart:pathStart], view[pathStart:queryStart], strings.TrimPrefix(view[queryStart:queryEnd], "?")
+	host, path, query := view[hostStart:pathStart], view[pathStart:queryStart], strings.TrimPrefix(view[queryStart:ownEnd], "?")
 	err := s.check(t, host, path)
 	switch {
-	case err != nil, s.isOwnOrigin(t, host) && s.isOwnTarget(path, query):
+	case err != nil, s.isOwnOrigin(t, host) && s.isOwnTarget(t, path, query):
 		return "", err
 	case t.scheme == "" && strings.HasPrefix(path, "//"): // see URL.Location
 		return "/." + view, nil
@@ -80,8 +79,9 @@ func (s *search) appendPath(dst []byte, t *target) []byte {
 	return dst
 }
 
-// appendQuery appends the query of t and then that of the request, with a "?" if there is any.
-func (s *search) appendQuery(dst []byte, t *target) []byte {
+// appendQuery appends the query of t and then that of the request, with a "?" if there is any. ownEnd is
+// where the former ends.
+func (s *search) appendQuery(dst []byte, t *target) (_ []byte, ownEnd int) {
 	separator := byte('?')
 	if len(t.query) > 0 {
 		own := s.appendParts(append(dst, '?'), t.query, &s.match, &intoQuery)
@@ -90,9 +90,9 @@ func (s *search) appendQuery(dst []byte, t *target) []byte {
 		}
 	}
 	if t.dropsQuery || s.request.RawQuery == "" {
-		return dst
+		return dst, len(dst)
 	}
-	return escape.AppendQueryText(append(dst, separator), s.request.RawQuery)
+	return escape.AppendQueryText(append(dst, separator), s.request.RawQuery), len(dst)
 }
 
 // An escaper writes the captures of the path and of the query into one component of a Location.
@@ -126,6 +126,25 @@ func (s *search) appendParts(dst []byte, parts []placeholder.Part, m *match, int
 		}
 	}
 	return dst
+}
+
+// keepsEscapes reports whether each component of t would get only whole escapes of the request's path.
+func (s *search) keepsEscapes(t *target) bool {
+	splice, offsets := escape.Splice{Path: s.request.Path}, s.match.path
+	for _, component := range [...][]placeholder.Part{t.path, t.query, t.fragment} {
+		for _, part := range component {
+			switch {
+			case part.Group == placeholder.WholeMatch:
+				splice.Copy(offsets[0], offsets[1])
+			case part.Group > 0 && part.Group < firstLabel:
+				splice.Copy(offsets[2*part.Group], offsets[2*part.Group+1])
+			default:
+				splice.Insert()
+			}
+		}
+		splice.Insert()
+	}
+	return splice.KeepsEscapes()
 }
 
 // check refuses what Program.Apply would refuse in the result of a rewrite.
@@ -189,9 +208,16 @@ func (s *search) isOwnOrigin(t *target, host string) bool {
 	return name == s.name && t.scheme == s.request.Scheme && portOf(t.scheme, host) == portOf(t.scheme, s.request.Host)
 }
 
-// isOwnTarget reports whether a path and a query are those of the request.
-func (s *search) isOwnTarget(path, query string) bool {
-	return isSameText(path, s.request.Path, escape.IsUnreserved) && isSameText(query, s.request.RawQuery, isQueryData)
+// isOwnTarget reports whether the request already has the path and the query that t has written. If t keeps
+// the request's query, that may go on with other pairs, as it does after an earlier redirect by t.
+func (s *search) isOwnTarget(t *target, path, query string) bool {
+	rest, ok := cutSameText(s.request.Path, path, escape.IsUnreserved)
+	if !ok || rest != "" {
+		return false
+	}
+	rest, ok = cutSameText(s.request.RawQuery, query, isQueryData)
+	endsWithPair := query == "" || strings.HasPrefix(rest, "&")
+	return ok && (rest == "" || endsWithPair && !t.dropsQuery)
 }
 
 // isQueryData reports whether c means the same in a query whether or not it is escaped. That
@@ -200,17 +226,17 @@ func isQueryData(c byte) bool {
 	return escape.IsUnreserved(c) || c >= 0x7F || strings.IndexByte(`"'<>`, c) >= 0
 }
 
-// isSameText compares two escaped texts. The bytes for which isData is true may be escaped in only one.
-func isSameText(a, b string, isData func(byte) bool) bool {
-	for a != "" && b != "" {
-		x, xWidth := escape.OctetAt(a, 0)
-		y, yWidth := escape.OctetAt(b, 0)
+// cutSameText is strings.CutPrefix for escaped texts. The bytes for which isData is true may be escaped in only one.
+func cutSameText(text, prefix string, isData func(byte) bool) (rest string, ok bool) {
+	for text != "" && prefix != "" {
+		x, xWidth := escape.OctetAt(text, 0)
+		y, yWidth := escape.OctetAt(prefix, 0)
 		if x != y || xWidth != yWidth && !isData(x) {
-			return false
+			return "", false
 		}
-		a, b = a[xWidth:], b[yWidth:]
+		text, prefix = text[xWidth:], prefix[yWidth:]
 	}
-	return a == b
+	return text, prefix == ""
 }
 
 func portOf(scheme, host string) string {

@@ -55,6 +55,7 @@ type walker struct {
 	followed map[visit]bool
 	reported map[int]bool
 	found    rewrite.RuleErrors
+	ranOut   bool // the work or the budget of a hop has not sufficed for some walk
 
 	hasOpenHosts bool // some Host ends in a {name...}
 }
@@ -68,11 +69,15 @@ func (l *List) findLoops(exprs *regex.Cache) rewrite.RuleErrors {
 	w.hasOpenHosts = slices.ContainsFunc(l.rules, func(r rule) bool { return r.host.isOpen() })
 	allowed := l.sampleAllowedHosts()
 	for i := range l.rules {
+		hadRunOut := w.ranOut
 		w.client = l.rules[i].sampleClient(exprs)
 		for _, u := range l.rules[i].samples(allowed, exprs) {
 			if !w.reported[i] {
 				w.walk(u)
 			}
+		}
+		if w.ranOut && !hadRunOut {
+			w.found = append(w.found, &rewrite.RuleError{Index: i, Offset: -1, Err: errRanOut})
 		}
 	}
 	return w.found
@@ -84,6 +89,7 @@ func (w *walker) walk(u rewrite.URL) {
 	uses := map[int]int{} // by rule
 	for !w.followed[visit{u, w.client}] {
 		if w.work <= 0 {
+			w.ranOut = true
 			return
 		}
 		h, next, ok := w.follow(u)

@@ -2,7 +2,11 @@ package redirect
 
 // The total of work that the search for loops has, and what it pays for a hop.
 
-import "github.com/readdress/readdress/rewrite"
+import (
+	"errors"
+
+	"github.com/readdress/readdress/rewrite"
+)
 
 // These are in the unit of rewrite.RegexpLimits.Budget.
 const (
@@ -13,6 +17,9 @@ const (
 	workOfByte = 8  // of a URL, which is checked and kept, or of a To
 	workOfName = 64 // of a header, which is looked up and sorted for Vary
 )
+
+var errRanOut = errors.New("the search for loops has reached its limit at this rule, so it may have missed a loop here or in later rules: " +
+	"simplify the expressions that are costly to match, such as those with several .*, or try these redirects yourself")
 
 // totalWork returns what the search for loops may spend. Each rule starts walks, each hop of which can
 // try all rules, so a limit for one hop would leave the time quadratic.
@@ -37,7 +44,8 @@ func (w *walker) find(u rewrite.URL) (_ Answer, vary []string) {
 	defer s.release()
 	s.text = s.text[:0] // what an earlier search has written is not to be paid for
 	s.findFrom(0)
-	answer, _ := s.answer()
+	answer, err := s.answer()
+	w.ranOut = w.ranOut || errors.Is(err, rewrite.ErrBudget)
 	w.work -= workOfByte * int64(len(s.text))
 	if s.best < len(w.list.rules) {
 		w.work -= workOfByte * int64(len(w.list.rules[s.best].To))

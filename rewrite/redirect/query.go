@@ -3,6 +3,7 @@ package redirect
 // Matching the query, and finding the few rules whose Query may match it.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/readdress/readdress/internal/automata"
@@ -40,7 +41,7 @@ func findFamilies(rules []rule) families {
 			all[key] = new(family)
 		}
 		// Of action=view and id=7, the rarer one tells the rule from the others.
-		rarest := slices.MinFunc(r.conditions.query, func(a, b *expression) int { return a.uses - b.uses })
+		rarest := slices.MinFunc(r.conditions.query, func(a, b *expression) int { return cmp.Compare(a.uses, b.uses) })
 		f := all[key]
 		f.rules, f.queries.list = append(f.rules, i), append(f.queries.list, rarest)
 	}

@@ -29,7 +29,7 @@ type Rule struct {
 	// For subdomains of any depth, test the Host header in Headers instead.
 	Host string `json:"host,omitempty" yaml:"host,omitempty"`
 
-	// Path is a regular expression as in [rewrite.RewritePath]. It sees the escaped path without the
+	// Path is a regular expression as in [rewrite.RewritePath]. It sees the path without the
 	// query, and matches anywhere in it, so write ^/old$ for a single page.
 	Path string `json:"path,omitempty" yaml:"path,omitempty"`
 
@@ -60,9 +60,11 @@ type Rule struct {
 	// with a parameter of either kind has to be in it.
 	To string `json:"to,omitempty" yaml:"to,omitempty"`
 
-	// Status is 301 (the default), 302, 303, 307 or 308 if there is a To. Without To, it is a status
-	// that needs no Location, such as 410, or else 0, which ends the search and so exempts the
-	// request from all later rules.
+	// Status is 301, 302, 303, 307 or 308 if there is a To. The default is 301 for GET and HEAD, and
+	// 308 for other methods, with which a client keeps its method and body; see [Request].
+	//
+	// Without To, it is a status that needs no Location, such as 410, or else 0, which ends the search
+	// and so exempts the request from all later rules.
 	Status int `json:"status,omitempty" yaml:"status,omitempty"`
 
 	// DropQuery leaves out the request's query, which otherwise follows that of To. As in
@@ -92,8 +94,8 @@ type fields Rule
 
 var ruleOutline = &yamlread.Outline{Form: reflect.TypeFor[fields]()}
 
-// UnmarshalJSON refuses unknown keys, because a misspelt condition would widen the rule, and null,
-// because an empty rule ends every search. An error leaves r unchanged.
+// UnmarshalJSON refuses unknown and repeated keys, because a lost condition would widen the rule, and
+// null, because an empty rule ends every search. An error leaves r unchanged.
 //
 // Keys and the scheme may have any letter case, and status and dropQuery may be in quotes. In place of a list,
 // unless and query take one expression if it begins with ^, /, ( or \, and has no comma, semicolon or space.
@@ -125,12 +127,8 @@ func (r *Rule) read(data []byte) error {
 	if string(data) == "null" {
 		return errors.New("write an object with the keys of a rule, or remove it")
 	}
-	// Stored rules in the usual form may repeat a key, so only the others are refused for that.
 	var read fields
-	err := jsonread.UnmarshalStrict(data, &read)
-	if isMismatch(err) || token.LowerScheme(read.Scheme) != read.Scheme {
-		err = jsonread.UnmarshalLenient(data, &read, isOneExpression)
-	}
+	err := jsonread.UnmarshalLenient(data, &read, isOneExpression)
 	if err != nil {
 		return err
 	}

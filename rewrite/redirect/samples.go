@@ -22,7 +22,7 @@ func (r *rule) samples(allowed []string, exprs *regex.Cache) (urls []rewrite.URL
 	if r.host.isOpen() {
 		hosts = append(hosts, allowed...)
 	}
-	u, paths := rewrite.URL{RawQuery: r.sampleQuery(exprs)}, exprs.Valid(r.Path).Samples()
+	u, paths := rewrite.URL{RawQuery: r.sampleQuery(exprs)}, exprs.Valid(r.path.source).Samples()
 	for _, u.Host = range hosts {
 		for _, path := range paths {
 			u.Path = "/" + strings.TrimPrefix(path, "/")

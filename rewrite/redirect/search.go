@@ -91,6 +91,12 @@ func (s *search) answer() (Answer, error) {
 	if r.target == nil {
 		return Answer{Rule: s.best, Status: r.Status}, nil
 	}
+	if !r.path.mayCut && escape.AnyInside(s.request.Path, s.match.path) {
+		if !s.keepsEscapes(r.target) {
+			return noAnswer, rewrite.ErrPath
+		}
+		escape.MoveOutside(s.request.Path, s.match.path)
+	}
 	location, err := s.location(r.target)
 	switch {
 	case err != nil:
@@ -98,7 +104,21 @@ func (s *search) answer() (Answer, error) {
 	case location == "": // it would be the request's own URL
 		return Answer{Rule: s.best}, nil
 	}
+	if r.Status == 0 {
+		return Answer{Rule: s.best, Status: s.defaultStatus(), Location: location}, nil
+	}
 	return Answer{Rule: s.best, Status: r.Status, Location: location}, nil
+}
+
+// defaultStatus returns the status of a redirect whose rule names none. After a 301, clients would repeat a
+// POST, PUT or DELETE as a GET without its body.
+func (s *search) defaultStatus() int {
+	if r, ok := s.headers.request.(interface{ Method() string }); ok {
+		if method := r.Method(); method != "GET" && method != "HEAD" && method != "" {
+			return 308
+		}
+	}
+	return 301
 }
 
 // findFrom sets s.best to the earliest rule that applies, from first on.

@@ -91,7 +91,7 @@ func (g *candidate) cannotMatch(r *candidate) bool {
 	if !isExpression || !overlap.IsLiteral(&r.Pattern) {
 		return false
 	}
-	expr, err := regex.Parse(g.Pattern.Path)
+	expr, err := regex.ParsePath(g.Pattern.Path)
 	if err != nil {
 		return false
 	}

@@ -34,11 +34,20 @@ func (re *Regexp) Replace(template []Part, all bool, b *Budget) (pieces []Machin
 			return nil
 		}
 		if p.Group <= passed {
-			pieces, begin = append(pieces, (&replacer{re, template[begin:i], all, b}).machine()), i
+			pieces, begin = append(pieces, (&replacer{re: re, template: template[begin:i], all: all, budget: b}).machine()), i
 		}
 		passed = group.MaxCap()
 	}
-	return append(pieces, (&replacer{re, template[begin:], all, b}).machine())
+	return append(pieces, (&replacer{re: re, template: template[begin:], all: all, budget: b}).machine())
+}
+
+// Edge is what MarkEdges writes.
+const Edge = "\x7f"
+
+// MarkEdges returns a Machine that accepts the texts that re matches, and copies them with an Edge wherever one
+// of the groups begins or ends. With all, it does so for every match, and marks the ends of each match too.
+func (re *Regexp) MarkEdges(groups []int, all bool, b *Budget) Machine {
+	return (&replacer{re: re, all: all, budget: b, marks: true, marked: groups}).machine()
 }
 
 // findGroup returns group n, unless it is in a loop.
@@ -66,6 +75,9 @@ type replacer struct {
 	template []Part
 	all      bool
 	budget   *Budget
+
+	marks  bool  // it works for MarkEdges, and has no template
+	marked []int // the groups of MarkEdges
 }
 
 // A guess is a state of that Machine.
@@ -94,7 +106,7 @@ func (r *replacer) machine() Machine {
 				if m.pc != 0 {
 					chars, to.pc = chars.and(r.re.chars[m.pc]), r.re.inst[m.pc].Out
 				}
-				if m.copying || m.pc == 0 && r.all {
+				if m.copying || r.marks || m.pc == 0 && r.all {
 					m.out += echo
 				}
 				for alike, rivals := range g.advance(m.settled, chars, r.budget) {
@@ -137,6 +149,9 @@ func (r *replacer) appendMoves(moves []move, m move, here syntax.EmptyOp, adjace
 	r.re.follow(pc, here, nil, func(pc uint32, slots []uint32) {
 		c := m
 		c.pc = pc
+		if r.marksEdge(slots, searching || r.re.inst[pc].Op == syntax.InstMatch) {
+			c.out += Edge
+		}
 		for _, slot := range slots {
 			if i := slices.IndexFunc(r.template, func(p Part) bool { return p.Group == int(slot/2) }); i >= 0 {
 				r.write(&c, i+1)
@@ -165,6 +180,12 @@ func (r *replacer) appendMoves(moves []move, m move, here syntax.EmptyOp, adjace
 		moves = append(moves, m)
 	}
 	return moves
+}
+
+// marksEdge reports whether a thread that passes the given capture slots has to write an Edge.
+func (r *replacer) marksEdge(slots []uint32, isEndOfMatch bool) bool {
+	isMarked := func(slot uint32) bool { return slices.Contains(r.marked, int(slot/2)) }
+	return r.marks && (r.all && isEndOfMatch || slices.ContainsFunc(slots, isMarked))
 }
 
 // write writes the literal text among the first n parts of the template.

@@ -53,12 +53,13 @@ type branch struct {
 	doubled bool
 
 	// Apply counts hidden dot-segments, and refuses a path that has gained one during a hook. These fields
-	// only record what refusals.go needs in order to compare that, and have no influence on the run.
+	// only record what refusals.go and cuts.go need in order to compare refusals, and have no influence on the run.
 	dots       inspect.DotEffect // the greatest effect of the steps that have matched
 	writesDots bool              // one of those steps has such a segment in its own text
 	between    []regular.Machine // paths between hooks, whose count a later step may have changed
 	pending    []regular.Machine // such a path, while no step has followed that may change its count
 	hookEnds   []int             // the length of applied at the end of each hook that has added to it
+	cutters    []cutter          // the steps that refuse to separate the characters of an escape
 
 	chosenHosts string            // describes the hosts built from parts of the request, with their allow lists
 	allowed     []regular.Machine // accept client paths from which such a host is on its allow list

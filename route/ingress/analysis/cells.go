@@ -142,12 +142,9 @@ func expression(p route.Pattern) string {
 		}
 		return "^" + expr + "$"
 	}
-	if strings.Contains(p.Path, "%") {
-		parsed, _ := regex.Parse(p.Path)
-		parsed, _ = parsed.EitherCase()
-		p.Path = parsed.String()
-	}
-	return "^" + regex.Enclose(p.Path)
+	parsed, _ := regex.Parse(p.Path)
+	parsed, _ = parsed.ForPaths()
+	return "^" + regex.Enclose(parsed.String())
 }
 
 // hosts returns the hosts to explore: each exact name, two unused names for each wildcard, and one

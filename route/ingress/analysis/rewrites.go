@@ -131,9 +131,15 @@ func (r *runner) compareBranches(d *doubt, x, y *branch, q *question) {
 		_, more, _ := regular.Compare(m[i], n[i], &r.budget)
 		paths = append(paths, more...)
 	}
+	areUnlike := paths != nil || ours != theirs || len(x.path) != len(y.path) || len(m) != len(n)
+	if !areUnlike {
+		paths = append(r.pathsCutOnlyBy(x, y), r.pathsCutOnlyBy(y, x)...)
+	}
 	switch {
-	case paths != nil, ours != theirs, len(x.path) != len(y.path), len(m) != len(n):
+	case areUnlike:
 		d.reason = "the rewrites are written too differently"
+	case paths != nil:
+		d.reason = "the rewrites are equal, but may differ in which paths they refuse because a match begins or ends inside an escape"
 	case !r.refusedAlike(x, y):
 		d.reason = `the rewrites are equal, but may differ in which paths with a hidden dot-segment such as "..;" they refuse`
 		paths = r.pathsWithHiddenDots(x, y)

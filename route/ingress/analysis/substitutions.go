@@ -138,6 +138,7 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 	if s.Dots > inspect.KeepsDots {
 		b.beforeCountChange()
 	}
+	b.recordCutter(s, sub)
 
 	// Rewrite the path, with placeholders for what was captured from the host or the query.
 	filled := sub

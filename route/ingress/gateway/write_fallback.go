@@ -57,7 +57,7 @@ func directory(p route.Pattern) string {
 	if p.Type == route.Template {
 		text, _, _ = strings.Cut(text, "{")
 	}
-	if re, err := regex.Parse(text); err == nil && (p.Type == route.Regex || p.Type == route.RegexFirst) {
+	if re, err := regex.ParsePath(text); err == nil && (p.Type == route.Regex || p.Type == route.RegexFirst) {
 		text = re.FoldedPrefix()
 		if text != re.Prefix() {
 			text = strings.ToLower(text)

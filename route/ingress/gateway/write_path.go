@@ -40,7 +40,7 @@ func parsePrefixForm(expression string) (f prefixForm, ok bool) {
 	if head, found := strings.CutSuffix(strings.Replace(expression, "(?i)", "", 1), "/()(.*)"); found && (head == "" || head == "^") {
 		expression = head + "(/)(.*)"
 	}
-	re, err := regex.Parse(expression)
+	re, err := regex.ParsePath(expression)
 	if err != nil {
 		return f, false
 	}

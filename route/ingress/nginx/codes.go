@@ -59,9 +59,10 @@ const (
 	// control. In a snippet, it makes the paths answer 500. Fix: avoid the construct
 	// named in the message.
 	CodeRegex ingress.Code = "nginx-regex" // traits: PCRE
-	// CodeEscapes: a regular expression contains a character that is always escaped in
-	// a path, such as a space. Unlike nginx, readdress matches the escaped path, so it
-	// never matches. Fix: use the escape, such as %20.
+	// CodeEscapes: a regular expression contains a character that is always escaped in a path.
+	// Either the path has a guard, and is closed because nginx decodes it and may guard more, or
+	// the character is a sign of a mistake, as the ? of a query is. Fix: use a plain prefix, or the
+	// escape, such as %20.
 	CodeEscapes ingress.Code = "nginx-escapes" // traits: Unsupported, Misdirects
 	// CodeNoCapture: a rewrite-target has no captures, so every request under the path
 	// gets the same URL. Fix: use a path like /p(/|$)(.*) and $2 in the target.

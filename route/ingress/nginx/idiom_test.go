@@ -272,8 +272,9 @@ func TestExclusions(t *testing.T) {
 
 func TestAnEscapeBeforeARepeatIsAdvisedAsAGroup(t *testing.T) {
 	useRegex := values{"use-regex": "true"}
-	got := nginx.New(nil).Rewrite([]*ingress.Ingress{made(useRegex, "/a ?b$")}, nil)
-	assert.Contains(t, find(t, got.Problems, nginx.CodeEscapes).Detail, "write (?:%20) for ' '")
+	got := nginx.New(nil).Rewrite([]*ingress.Ingress{made(values{"use-regex": "true", "whitelist-source-range": "10.0.0.0/8"}, "/a ?b$")}, nil)
+	assert.True(t, slices.ContainsFunc(got.Problems, func(p ingress.Problem) bool { return strings.Contains(p.Detail, "write (?:%20) for ' '") }))
+	assert.NotEmpty(t, got.Entries[0].Closed)
 	mended := made(useRegex, "/a(?:%20)?b$")
 	expect(t, "web http://h/ab", "http://h/ab", mended)
 	expect(t, "web http://h/a%20b", "http://h/a%20b", mended)

@@ -231,13 +231,7 @@ func (l *location) lintRegex(meant bool) {
 	if regex.HasAlternatives(l.text) {
 		l.Warn(CodeAlternation, atPath, "nginx anchors only the first alternative of %.64s, but here all are anchored: write one path for each", l.text)
 	}
-	if r, found := l.expr.Unescaped(); found {
-		at := dialect.Advance(atPath, max(0, strings.IndexRune(l.text, r)))
-		l.Warn(CodeEscapes, at, "paths are matched in escaped form and without the query, so %q never matches: %s", r, l.expr.EscapeRemedy(r, normalize(string(r))))
-		if l.protects() {
-			l.closeBelow(CodeEscapes, regex.Beginning(l.text)) // nginx would match, and guard, such paths
-		}
-	}
+	l.checkEscapes()
 	if bounded := l.shape != nil && l.shape.Tail == regex.SegmentTail; meant && !bounded {
 		_, toEnd := l.expr.Rest()
 		switch {
@@ -249,6 +243,23 @@ func (l *location) lintRegex(meant bool) {
 	}
 	if l.shape != nil && l.shape.Tail == regex.OptionalSlashTail {
 		l.Warn(CodeOptionalSlash, atPath, "path %.64s also matches %selse: write %[2]s(/|$)(.*) and $2", l.text, l.shape.Prefix)
+	}
+}
+
+// checkEscapes looks at an expression with a character that a path has only as an escape. A route matches that
+// escape, but nginx matches the decoded bytes, which can differ. That is too uncertain for a guard.
+func (l *location) checkEscapes() {
+	r, found := l.expr.Unescaped()
+	if !found {
+		return
+	}
+	at := dialect.Advance(atPath, max(0, strings.IndexRune(l.text, r)))
+	if l.protects() {
+		l.Warn(CodeEscapes, at, "nginx decodes a path before it looks for %q, so this expression may guard fewer paths here: "+
+			"use a plain prefix, or %s", r, l.expr.EscapeRemedy(r, normalize(string(r))))
+		l.closeBelow(CodeEscapes, regex.Beginning(l.text))
+	} else if problem, _ := l.expr.NeverMatches(); problem != "" {
+		l.Warn(CodeEscapes, at, "the expression %s", problem)
 	}
 }
 

@@ -26,9 +26,10 @@ func (s step) parse(expression string) *regex.Expr {
 // checkMatches warns about an expression that matches no path. atStart says
 // that only a match at the beginning counts.
 func checkMatches(r *dialect.Report, at rewrite.Origin, x *regex.Expr, atStart bool) {
-	if c, ok := x.Unescaped(); ok {
-		r.Warn(CodeNeverMatches, at, "%q never matches, because expressions see the escaped path: %s",
-			string(c), x.EscapeRemedy(c, percentEncode([]byte(string(c))...)))
+	if _, hasEscaped := x.Unescaped(); hasEscaped {
+		if problem, _ := x.NeverMatches(); problem != "" {
+			r.Warn(CodeNeverMatches, at, "%.64q %s", x, problem)
+		}
 	}
 	if text := x.Prefix(); atStart && text != "" && text[0] != '/' {
 		r.Warn(CodeNeverMatches, at, "no path begins with %.64q: add the leading slash", x)

@@ -234,10 +234,10 @@ func TestExpressionsThatDoNothing(t *testing.T) {
 	}
 }
 
-func TestAnEscapeBeforeARepeatIsAdvisedAsAGroup(t *testing.T) {
+func TestOnlyAnEscapeThatIsASlipIsReported(t *testing.T) {
 	asExpression := map[string]string{pathmatcher: "PathRegexp"}
-	got := translate(web("^/a ?b$", "", asExpression), nil)
+	got := translate(web(`^/a\?b=1$`, "", asExpression), nil)
 	require.Len(t, got.Problems, 1)
-	assert.Contains(t, got.Problems[0].Detail, "write (?:%20) for ' '")
-	assert.Empty(t, translate(web("^/a(?:%20)?b$", "", asExpression), nil).Problems)
+	assert.Contains(t, got.Problems[0].Detail, "without the query")
+	assert.Empty(t, translate(web("^/a ?b$", "", asExpression), nil).Problems)
 }

@@ -184,7 +184,7 @@ func isPlain(e *ingress.Entry) bool {
 // covers reports whether broad may be written as a prefix of the path of narrow.
 func covers(broad, narrow *ingress.Entry) bool {
 	beginning := func(p route.Pattern) string {
-		if x, err := regex.Parse(p.Path); err == nil && (p.Type == route.Regex || p.Type == route.RegexFirst) {
+		if x, err := regex.ParsePath(p.Path); err == nil && (p.Type == route.Regex || p.Type == route.RegexFirst) {
 			p.Path = x.FoldedPrefix()
 		}
 		return strings.ToLower(strings.TrimSuffix(p.Path, "/")) + "/"

@@ -57,7 +57,7 @@ func regexMayEnter(expr, folder string) bool {
 	if invalid != nil {
 		return true
 	}
-	parsed, err := parsed.EitherCase()
+	parsed, err := parsed.ForPaths()
 	if err != nil {
 		return true
 	}

@@ -56,7 +56,7 @@ func (p *Path) Beginning() string {
 			text, _, _ = strings.Cut(text, "{")
 		} else if !IsLiteral(p.Of) {
 			p.samples[0], text = regex.Example(text), "/"
-			if e, err := regex.Parse(p.Of.Path); err == nil {
+			if e, err := regex.ParsePath(p.Of.Path); err == nil {
 				text = cmp.Or(e.FoldedPrefix(), "/")
 			}
 			p.folds = strings.Contains(p.Of.Path, "(?i")
@@ -119,7 +119,7 @@ func (p *Path) Alternatives() []Alternative {
 		if IsLiteral(p.Of) || p.Of.Type == route.Template {
 			return
 		}
-		e, err := regex.Parse(p.Of.Path)
+		e, err := regex.ParsePath(p.Of.Path)
 		if err != nil {
 			return
 		}

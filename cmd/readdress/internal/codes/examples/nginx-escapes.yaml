@@ -11,6 +11,6 @@ spec:
   - host: shop.example
     http:
       paths:
-      - path: /a b/(.*)
+      - path: /search\?q=(.*)
         pathType: ImplementationSpecific
         backend: {service: {name: web, port: {number: 80}}}

@@ -1,0 +1,95 @@
+package regex
+
+import (
+	"regexp"
+	"regexp/syntax"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Finding the pieces of an expression that match one character, together with the flags in force there.
+
+// An atom is a piece of an expression that matches one character.
+type atom struct {
+	offset, width int    // in the expression
+	text          string // the atom as an expression of its own
+	folds         bool   // (?i) is in force
+	isQuoted      bool   // it stands between \Q and \E
+}
+
+var (
+	groupOpening = regexp.MustCompile(`^\((?:\?(?:P?<\w+>|([imsU]*)(?:-([imsU]*))?([:)])))?`)
+	longEscape   = regexp.MustCompile(`^\\(?:x[[:xdigit:]]{2}|[0-7]{2,3}|[pP][A-Za-z])`)
+)
+
+// forEachAtom calls visit for those atoms of a valid expression that may match a character which a path has
+// only as an escape.
+func forEachAtom(text string, visit func(atom)) {
+	var room [8]bool
+	folds := append(room[:0], false) // for the expression and each open group
+	for at, width := 0, 0; at < len(text); at += width {
+		rest, innermost := text[at:], &folds[len(folds)-1]
+		width = atomLen(rest)
+		switch token := rest[:width]; {
+		case strings.HasPrefix(rest, "(?"):
+			m := groupOpening.FindStringSubmatch(rest)
+			inside := (*innermost || strings.Contains(m[1], "i")) && !strings.Contains(m[2], "i")
+			if width = len(m[0]); m[3] == ")" { // only flags, which hold up to the end of the enclosing group
+				*innermost = inside
+			} else {
+				folds = append(folds, inside)
+			}
+		case token == "(":
+			folds = append(folds, *innermost)
+		case token == ")":
+			folds = folds[:len(folds)-1]
+		case strings.HasPrefix(token, `\Q`):
+			for i, r := range strings.TrimSuffix(token[len(`\Q`):], `\E`) {
+				if isEscaped(r) {
+					visit(atom{at + len(`\Q`) + i, utf8.RuneLen(r), regexp.QuoteMeta(string(r)), *innermost, true})
+				}
+			}
+		case mayBeEscaped(token):
+			visit(atom{at, width, token, *innermost, false})
+		}
+	}
+}
+
+// atomLen is tokenLen, but keeps the bytes of one character together, also in \x20 and \pL.
+func atomLen(s string) int {
+	if s[0] >= utf8.RuneSelf {
+		_, width := utf8.DecodeRuneInString(s)
+		return width
+	}
+	if len(s) > 2 && s[0] == '\\' && strings.Contains("xpP01234567", s[1:2]) {
+		return max(tokenLen(s), len(longEscape.FindString(s)))
+	}
+	return tokenLen(s)
+}
+
+// mayBeEscaped saves the tokens of ordinary expressions from being parsed once more.
+func mayBeEscaped(token string) bool {
+	switch token {
+	case "^", "?", "|", `\.`, `\/`, `\-`, `\d`, `\w`, "[^/]", "[0-9]", "[a-z]":
+		return false
+	}
+	return !isQuantifier(token) && (len(token) > 1 || isEscaped(rune(token[0])))
+}
+
+// class returns the ranges of the characters that a matches without (?i), or nil for an assertion. With that
+// flag, [a-z] would also have the Kelvin sign, which nobody means.
+func (a atom) class() []rune {
+	re, err := syntax.Parse(a.text, syntax.Perl)
+	switch {
+	case err != nil:
+	case re.Op == syntax.OpCharClass:
+		return re.Rune
+	case re.Op == syntax.OpLiteral && folds(re): // the parser's form of [Ää]
+		other := unicode.SimpleFold(re.Rune[0])
+		return []rune{re.Rune[0], re.Rune[0], other, other}
+	case re.Op == syntax.OpLiteral:
+		return []rune{re.Rune[0], re.Rune[0]}
+	}
+	return nil
+}
