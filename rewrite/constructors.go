@@ -151,7 +151,7 @@ func RewriteURL(from, to string) Action { return newAction(OpRewriteURL, from, t
 //
 // A dot, or a class that matches "%" as [^/] does, takes one character of an escape at a time, so
 // [^é] does not keep é out. A class with more than 128 characters that paths have as escapes, such as \pL,
-// matches none of them. [Program.Lint] reports these two.
+// matches none of them, and \b does not work beside one. [Program.Lint] reports those that are plainly mistakes.
 //
 // A request is refused with [ErrPath] if the result would separate the characters of an escape, as
 // ^/.*?(\d+)$ would by capturing 2012 in /chair%2012. Captures may be put together again, as in $1$2.

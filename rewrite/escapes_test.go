@@ -106,8 +106,10 @@ func TestCapturesThatRejoinInTheQueryKeepTheirText(t *testing.T) {
 func TestAnExpressionThatNamesAPartOfAnEscapeMayTakeItApart(t *testing.T) {
 	assert.Equal(t, "/code/20", applied(t, program(rewrite.RewritePath(`^/a%(2[0B])$`, "/code/$1")), withPath("/a%20")).Path)
 
-	_, _, err := judge(t, program(rewrite.RewritePath(`^/[\w%]*?(\d+)$`, "/$1")), rewrite.AfterLocation, withPath("/a%2012"))
-	assert.ErrorIs(t, err, rewrite.ErrPath, "a class that merely admits escapes")
+	for _, whole := range []string{`[\w%]*?`, `(?:%2[Ff])?.*?`, `(?:%[0-9A-Fa-f]{2})?.*?`, `(?:%..)?.*?`} {
+		_, _, err := judge(t, program(rewrite.RewritePath(`^/`+whole+`(\d+)$`, "/$1")), rewrite.AfterLocation, withPath("/a%2012"))
+		assert.ErrorIs(t, err, rewrite.ErrPath, whole)
+	}
 }
 
 func TestAnExpressionWithAnAccentBecomesAPrefix(t *testing.T) {
@@ -120,4 +122,23 @@ func TestTheEscapesOfAnExpressionCountForItsSize(t *testing.T) {
 	_, err := rewrite.Compile(rulesOf(rewrite.RewritePath(`^/[a-zä]{1,999}$`, "/")), nil)
 	assert.ErrorContains(t, err, `"^/[a-zä]{1,999}$" compiles to`)
 	assert.ErrorContains(t, err, "three for each byte that a path has as an escape")
+}
+
+func TestTheRemedyForARuleThatReplacesOddCharacters(t *testing.T) {
+	assert.ErrorContains(t, program(rewrite.ReplacePathRegex(`[^\w/.-]+`, "-")).Lint(), "match whole escapes")
+	for _, expr := range []string{`(?:%..|[^\w/.-])+`, " +"} {
+		p := program(rewrite.ReplacePathRegex(expr, "-"))
+		assert.Equal(t, "/a-b", applied(t, p, withPath("/a%20%20b")).Path)
+		assert.Empty(t, p.Lint())
+	}
+}
+
+func TestLintReportsWhatDoesNotMatchAsItsEscape(t *testing.T) {
+	for expr, want := range map[string]string{
+		`^/u/[a-zäöü%]+$`: "digit by digit", `^/[%ä]+$`: "digit by digit", `^/[\pL%]+`: "digit by digit", `^/(?:a|[^[:ascii:]])+`: "over 128",
+		`\büber\b`: "no boundary of a word", "^/a\u200b/b$": "%E2%80%8B", "^/a/b\u00a0$": "%C2%A0",
+	} {
+		assert.ErrorContains(t, program(rewrite.RewritePath(expr, "/x")).Lint(), want, expr)
+	}
+	assert.Empty(t, program(rewrite.RewritePath(`^/[\wäöü%]+\b`, "/x")).Lint())
 }

@@ -150,6 +150,9 @@ func (l *linter) checkPatterns(s *step) {
 
 // checkRegex checks the expression of RewritePath or ReplacePathRegex.
 func (l *linter) checkRegex(s *step) {
+	if replacesSpaces(s) {
+		return
+	}
 	if problem, offset := l.expression(s).NeverMatches(); problem != "" {
 		l.report(s, 0, offset, problem)
 	} else if offset := slip.ParameterInRegex(s.action.args[0]); offset >= 0 {
@@ -157,6 +160,11 @@ func (l *linter) checkRegex(s *step) {
 	} else if problem, offset := l.expression(s).MissedEscapes(); problem != "" {
 		l.report(s, 0, offset, problem)
 	}
+}
+
+// replacesSpaces reports whether s is a rule such as from " +" to "-", whose spaces are not left over from a file.
+func replacesSpaces(s *step) bool {
+	return s.action.op == OpReplacePathRegex && strings.Contains(s.action.args[0], " ") && strings.Trim(s.action.args[0], " +*/$") == ""
 }
 
 // adviseAnchors returns what to add to the remedy for a pattern of another router. That matches a whole
@@ -290,6 +298,7 @@ func (l *linter) checkEscapes(s *step) {
 	}
 	example := l.matchInsideSpace(s)
 	if example == "" {
+		l.checkEndInsideSpace(s)
 		return
 	}
 	const inWords = "begin the expression and its replacement with the text before the match, which must not match a % or a digit"
@@ -304,6 +313,16 @@ func (l *linter) checkEscapes(s *step) {
 	}
 	problem := fmt.Sprintf("%s can match inside an escape, as it does at the %%20 of %s", quote(s.action.args[0]), quote(example))
 	l.add(s, 0, -1, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: inWords, IsOnlyNote: true})
+}
+
+// checkEndInsideSpace reports a ReplacePathRegex such as that from \W to "-", which takes only the "%" of %20.
+func (l *linter) checkEndInsideSpace(s *step) {
+	const path, remedy = "/a%20b", "let it match whole escapes first, as (?:%..|\\W) does"
+	matches, isPaid := l.budget.AppendMatches(nil, s.engine(), &automata.Query{Path: path, All: true})
+	if isPaid && s.sub.guardsEscapes() && !s.sub.keepsEscapes(path, matches) {
+		problem := fmt.Sprintf("%s can end inside an escape, so a path such as %s is refused", quote(s.action.args[0]), quote(path))
+		l.add(s, 0, -1, &slip.Finding{Problem: problem, Remedy: remedy, InManifest: remedy, IsOnlyNote: true})
+	}
 }
 
 // matchInsideSpace returns a path in which s finds a match that begins at a digit of %20. It returns ""

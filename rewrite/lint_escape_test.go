@@ -20,7 +20,7 @@ func ExampleProgram_Lint_insideAnEscape() {
 func TestLintIsSilentUnlessAMatchCanBeginInsideASpace(t *testing.T) {
 	for _, expr := range []string{
 		"old", "dev", "a", "_", "[a-z]+", "(?i)index", `\.html$`, "v2024", "21", "2x", "1999", "[1-9]{4}", "%20", `(?:%20)+`, "-[0-9]+",
-		"^/2024|^/old", "^/[0-9]+", "/2024", "/[0-9]+", "(^|/)2024", `([/_-])2024`, `\b024`, "$", "x*", "/?$", "/+",
+		"^/2024|^/old", "^/[0-9]+", "/2024", "/[0-9]+", "(^|/)2024", `([/_-])2024`, `\b024`, "$", "/?$", "/+",
 		"[^/]+", "[^/]+$", `(.*)\.html`, ".+", `[^.]*2024`,
 	} {
 		if findings := program(rewrite.ReplacePathRegex(expr, "x")).Lint(); len(findings) > 0 {

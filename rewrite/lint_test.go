@@ -56,7 +56,7 @@ func TestLintArguments(t *testing.T) {
 		advice string
 	}{
 		{expr(`^/tag/(\pL+)$`), 7, "matches no character that a path has as an escape"},
-		{expr(`^/\p{Han}+$`), -1, "a class with over 128 such characters"},
+		{expr(`^/\p{Han}+$`), 2, "over 128"},
 		{expr(`^/([^ /]+) (.*)`), 3, "does not keep ' ' out"},
 		{expr(`^/[^é]+$`), 2, "does not keep 'é' out"},
 		{expr(`^/old\?id=`), 5, "without the query"},

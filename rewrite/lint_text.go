@@ -152,7 +152,7 @@ func longCapture(template string) (offset int, digits string) {
 func (l *linter) checkLeftovers(s *step) {
 	for i, arg := range s.action.args {
 		note, offset := s.action.textAt(i).Leftover(arg, quote)
-		if note != nil {
+		if note != nil && (i > 0 || !replacesSpaces(s)) {
 			l.add(s, i, offset, note)
 		}
 	}

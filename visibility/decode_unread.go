@@ -80,13 +80,13 @@ func (d *decoder) losesRestriction(key string, v jsonread.Value, read *message, 
 	return false
 }
 
-// restrictsExport reports whether a list in the syntax of exportTo, or a single item of one, leaves out some client.
+// restrictsExport reports whether a list in the syntax of exportTo, or a "." or "~" in its place, leaves out some client.
 func restrictsExport(v jsonread.Value) bool {
 	var items []string
 	for _, item := range v.Items() {
 		items = append(items, item.Text())
 	}
-	if v.Text() != "" {
+	if v.Text() == exportOwn || v.Text() == exportNobody { // any other word may be the setting of another chart
 		items = []string{v.Text()}
 	}
 	return len(items) > 0 && !slices.Contains(items, exportPublic)

@@ -5,9 +5,9 @@ package regex
 // People write ^/café and [a-z ]+, but an expression is matched against /caf%C3%A9 and a%20b. So each such
 // character is replaced by its escapes before the expression is used for paths:
 //
-//	^/café     ^/caf(?:%C3%A9)
+//	^/café     ^/caf%C3%A9
 //	[a-z ]+    (?:[a-z]|%20)+
-//	(?i)ä      (?i)(?:%C3%84|%C3%A4)
+//	(?i)ä      (?i)%C3%[8Aa][4]
 //
 // A class that matches "%", as [^/] does, stays, because it already takes escapes piece by piece. So does one
 // with too many such characters, as \pL has. MissedEscapes reports where that surprises.
@@ -37,6 +37,14 @@ func ParsePath(text string) (*Expr, *Error) {
 	return e, nil
 }
 
+// EscapedText is Escaped for the text of an expression. An invalid one stays as it is.
+func EscapedText(text string) string {
+	if e, fault := ParsePath(text); fault == nil {
+		return e.text
+	}
+	return text
+}
+
 // Escaped returns e with escapes in place of the characters that a path has only as escapes. The groups stay
 // the same. If the result is too large to be parsed, Escaped returns e and an error.
 func (e *Expr) Escaped() (*Expr, error) {
@@ -54,7 +62,7 @@ func (e *Expr) Escaped() (*Expr, error) {
 // writtenAs returns a copy of e whose errors quote the expression from which it was derived.
 func (e *Expr) writtenAs(original *Expr) *Expr {
 	derived := *e
-	derived.written = cmp.Or(original.written, original.text)
+	derived.written = cmp.Or(original.written, original)
 	return &derived
 }
 
@@ -63,10 +71,19 @@ func escapedText(text string) string {
 	var b strings.Builder
 	written := 0
 	forEachAtom(text, func(a atom) {
-		if with := a.escapes(); with != "" {
-			b.WriteString(text[written:a.offset] + with)
-			written = a.offset + a.width
+		with, end := a.alternatives(), a.offset+a.width
+		if with == nil {
+			return
 		}
+		group := strings.Join(with, "|")
+		if len(with) > 1 || mayBeginWithQuantifier(text[end:]) {
+			group = "(?:" + group + ")"
+		}
+		if a.isQuoted {
+			group = `\E` + group + `\Q`
+		}
+		b.WriteString(text[written:a.offset] + group)
+		written = end
 	})
 	if written == 0 {
 		return text
@@ -96,27 +113,57 @@ func (a atom) members() (plain, escaped []rune, ok bool) {
 	return plain, escaped, true
 }
 
-// escapes returns what replaces a, or "" if it stays.
-func (a atom) escapes() string {
+// alternatives returns the expressions that together replace a, or nil if it stays.
+func (a atom) alternatives() (list []string) {
 	plain, escaped, _ := a.members()
 	if len(escaped) == 0 {
-		return ""
+		return nil
 	}
 	if a.folds {
 		plain, escaped = withOtherCases(plain, escaped)
 	}
-	var alternatives []string
 	if len(plain) > 0 {
-		alternatives = append(alternatives, classOf(plain))
+		list = append(list, classOf(plain))
 	}
-	for _, r := range escaped {
-		alternatives = append(alternatives, string(escape.AppendPath(nil, string(r))))
+	return append(list, escapesOf(escaped)...)
+}
+
+// escapesOf returns few expressions for the escapes of some characters, which are sorted. It puts the digits of
+// their last escapes into classes where it can, so that à to ÿ become %C3%[ABab][0-9A-Fa-f].
+func escapesOf(characters []rune) (list []string) {
+	type block struct{ before, high, low string } // high and low are the choices for the last two digits
+	var rows, blocks []block
+	for _, r := range characters {
+		text := string(escape.AppendPath(nil, string(r)))
+		next := block{text[:len(text)-2], text[len(text)-2 : len(text)-1], text[len(text)-1:]}
+		if last := len(rows) - 1; last >= 0 && rows[last].before == next.before && rows[last].high == next.high {
+			rows[last].low += next.low
+		} else {
+			rows = append(rows, next)
+		}
 	}
-	group := "(?:" + strings.Join(alternatives, "|") + ")"
-	if a.isQuoted {
-		return `\E` + group + `\Q`
+	for _, next := range rows {
+		if last := len(blocks) - 1; last >= 0 && blocks[last].before == next.before && blocks[last].low == next.low {
+			blocks[last].high += next.high
+		} else {
+			blocks = append(blocks, next)
+		}
 	}
-	return group
+	for _, b := range blocks {
+		if len(b.high)+len(b.low) == 2 { // a whole escape, which a prefix can have too
+			list = append(list, b.before+b.high+b.low)
+		} else {
+			list = append(list, b.before+classOfDigits(b.high)+classOfDigits(b.low))
+		}
+	}
+	return list
+}
+
+// classOfDigits returns a class of hexadecimal digits in both cases.
+func classOfDigits(digits string) string {
+	members := []rune(digits + strings.ToLower(digits))
+	slices.Sort(members)
+	return classOf(slices.Compact(members))
 }
 
 // withOtherCases adds the other cases of the escaped characters. (?i) still takes care of the plain ones.

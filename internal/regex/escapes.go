@@ -31,7 +31,7 @@ func (e *Expr) ForPaths() (*Expr, error) {
 	switch {
 	case err != nil:
 		return escaped, err
-	case escaped.written != "":
+	case escaped.written != nil:
 		return either.writtenAs(escaped), fault
 	}
 	return either, fault
@@ -123,15 +123,18 @@ func QuotePath(path string) string {
 	return strings.Join(pieces, "%")
 }
 
+// wholeEscape matches the ways to write the two digits of an escape: 2F, 2[Ff], .., [0-9A-F]{2} and the like.
+var wholeEscape = regexp.MustCompile(`^(?:(?:[[:xdigit:].]|\\[dw]|\[(?:\[:\w+:\]|[^\]])+\]){2}|(?:\.|\\[dw]|\[(?:\[:\w+:\]|[^\]])+\])(?:\{2\}|\+))`)
+
 // NamesPartOfEscape reports whether e has a "%" that begins no whole escape, as %(..) has. Its author knows
 // that escapes are text, and means to take them apart. A "%" among the members of a class does not count.
 func (e *Expr) NamesPartOfEscape() bool {
 	for at, token := range tokens(e.text) {
-		if token[0] == '[' && token != "[%]" {
-			continue
+		if token == "[%]" && !wholeEscape.MatchString(e.text[at+len(token):]) {
+			return true
 		}
-		for i := range len(token) {
-			if _, isWhole := escape.Octet(e.text, at+i); token[i] == '%' && !isWhole {
+		for i := 0; i < len(token) && token[0] != '['; i++ {
+			if token[i] == '%' && !wholeEscape.MatchString(e.text[at+i+1:]) {
 				return true
 			}
 		}

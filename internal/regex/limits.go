@@ -143,8 +143,11 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	const tooLarge = "%s compiles to %d instructions%s: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}"
 	l := p.OrDefaults() // p.Instructions stays 0 if the user has not set it
 	text, counting := e.text, ""
-	if e.written != "" {
-		text, counting = e.written, ", with three for each byte that a path has as an escape"
+	if e.written != nil {
+		text, counting = e.written.text, ", with three for each byte that a path has as an escape"
+		if l.Instructions == small.Instructions && e.written.fits(small.Instructions-anchors) {
+			l.Instructions *= roomForEscapes
+		}
 	}
 	p.bytes += len(text)
 	// Counting exactly expands the repeats, which takes memory, so a lower bound refuses huge ones first.
@@ -170,6 +173,15 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	p.grown = grown
 	perByte := n * n / small.Instructions // at five times the small size, each instruction counts five times
 	return Price{Instructions: own, Budget: l.Budget, PerByte: perByte, CoveredBytes: l.Budget / perByte}, nil
+}
+
+// roomForEscapes is how many times the size of a small expression may grow by [Expr.Escaped]. Without that room,
+// an everyday path such as /([\w\s]{1,64}), or a few words in Japanese, would be too large for a manifest.
+const roomForEscapes = 4
+
+// fits reports whether e has at most the given number of instructions.
+func (e *Expr) fits(most int) bool {
+	return leastInstructions(e.tree) <= most && e.Instructions() <= most
 }
 
 // PriceEscaped is Price for an expression that is matched against paths. It also returns [Expr.Escaped].

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/slip"
@@ -76,12 +77,8 @@ func (e *Expr) explainMiss() (reason string, offset int) {
 		return e.explainEscape(r)
 	}
 	escaped, _ := e.Escaped()
-	if escaped.canMatch() {
-		return "", -1
-	}
-	if r, found := required(escaped.tree, isEscaped); found { // a class that Escaped leaves alone
-		return fmt.Sprintf("a path has %q only as an escape, and a class with over %d such characters matches none of them: "+
-			"list those that you need, or write %%[0-9A-Fa-f]{2} for any escape", r, maxEscapedMembers), -1
+	if missed, _ := e.MissedEscapes(); missed != "" || escaped.canMatch() {
+		return "", -1 // MissedEscapes knows the cause better
 	}
 	for i := range len(e.text) {
 		if c, ok := escape.Octet(e.text, i); ok && escape.IsUnreserved(c) {
@@ -93,9 +90,12 @@ func (e *Expr) explainMiss() (reason string, offset int) {
 }
 
 // isLikelySlip reports whether r is more often a sign of another syntax than a part of a page's name: a query,
-// a fragment, a parameter such as {id} or <id>, or the quotes and backslashes of a file.
+// a fragment, a parameter such as {id} or <id>, the quotes and backslashes of a file, or a pasted
+// character that cannot be seen.
 func isLikelySlip(r rune) bool {
-	return r < ' ' || strings.ContainsRune(`?#{<"\`, r) || isSeparateAccent(r)
+	const joiners = "\u200C\u200D" // which some scripts need
+	isInvisible := r != ' ' && unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zs) && !strings.ContainsRune(joiners, r)
+	return isInvisible || strings.ContainsRune(`?#{<"\`, r) || isSeparateAccent(r)
 }
 
 // explainLeftover is explainMiss for the syntax of a file, such as its quotes. reason is "" if e has none.

@@ -26,6 +26,9 @@ func TestNeverMatchesIsExact(t *testing.T) {
 				text := a + b + c
 				reason, _ := parse(t, text).NeverMatches()
 				isDead := strings.HasPrefix(reason, "can never match, because")
+				if missed, _ := parse(t, text).MissedEscapes(); missed != "" && !isDead {
+					continue // Lint reports that instead
+				}
 				if matches := slices.ContainsFunc(paths, regexp.MustCompile(strings.ReplaceAll(text, `\ `, "(?:%20)")).MatchString); matches == isDead {
 					t.Errorf("%s: matches a path: %v, but the reason is %q", text, matches, reason)
 				}

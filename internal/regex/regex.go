@@ -22,7 +22,7 @@ type Expr struct {
 	names []string         // of the groups; a target may look up thousands of references
 	cache *Cache           // that has it, or nil
 
-	written string // what the user has written, if text has escapes in place of some of its characters
+	written *Expr // what the user has written, if text has escapes in place of some of its characters
 }
 
 // Parse parses an expression in the syntax of package regexp. If it fails on a

@@ -14,7 +14,7 @@ type expression struct {
 	automata.Priced
 	source string // for a path, changed to match escapes
 	uses   int32  // by the rules of the list
-	mayCut bool   // a target may separate the characters of an escape in the path
+	mayCut bool   // a target may separate the characters of an escape that it captures
 }
 
 // A subject is the part of a request that an expression is matched against.
@@ -61,7 +61,7 @@ var anyOpening = &regex.Openings{List: []regex.Opening{{}}}
 func newExpression(parsed *regex.Expr, pricer *regex.Pricer, of *subject) (*expression, error) {
 	if of.isVerbatim {
 		price, err := pricer.Price(parsed, 0)
-		return &expression{Priced: automata.Priced{Openings: anyOpening, Price: price}, source: parsed.String()}, err
+		return &expression{Priced: automata.Priced{Openings: anyOpening, Price: price}, source: parsed.String(), mayCut: parsed.NamesPartOfEscape()}, err
 	}
 	escaped, price, err := pricer.PriceEscaped(parsed)
 	if err != nil {

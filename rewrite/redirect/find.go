@@ -38,7 +38,7 @@ type Request interface {
 // from /join to /join?kind=a redirects only once. The path "*" matches no rule.
 //
 // An error matches [rewrite.ErrRefused], and the caller should respond with 400. It also matches ErrBudget or
-// ErrTooLong beyond the limits of the package, ErrDotSegment or ErrPath if captures of the path would make a
+// ErrTooLong beyond the limits of the package, ErrDotSegment or ErrPath if captures would make a
 // dot-segment or separate the characters of an escape, and ErrHost if the host of the Location would be empty, too long or not
 // allowed. The Answer is then that for no rule.
 //

@@ -255,3 +255,12 @@ func TestARepeatedKeyIsRefused(t *testing.T) {
 		assert.ErrorContains(t, json.Unmarshal([]byte(text), new(redirect.Rule)), "twice", text)
 	}
 }
+
+func TestCapturesOfTheQueryKeepEscapesWhole(t *testing.T) {
+	list := compile(t, rules{{Path: "^/s$", Query: []string{`q=.*?(?P<id>\d+)$`}, To: "/item/${id}?"}}, nil)
+	_, err := list.Find(request(t, "/s?q=chair%2012"))
+	assert.ErrorIs(t, err, rewrite.ErrPath)
+	answer, err := list.Find(request(t, "/s?q=a%20chair-12"))
+	require.NoError(t, err)
+	assert.Equal(t, "/item/12", answer.Location)
+}

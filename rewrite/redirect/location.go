@@ -128,22 +128,39 @@ func (s *search) appendParts(dst []byte, parts []placeholder.Part, m *match, int
 	return dst
 }
 
-// keepsEscapes reports whether each component of t would get only whole escapes of the request's path.
-func (s *search) keepsEscapes(t *target) bool {
-	splice, offsets := escape.Splice{Path: s.request.Path}, s.match.path
+// keepsEscapes reports whether each component of the target of r would get only whole escapes of the request.
+// It then moves the offsets of s.match out of the escapes.
+func (s *search) keepsEscapes(r *rule) bool {
+	ofPath := func(p placeholder.Part) (group int, ok bool) {
+		return max(p.Group, 0), p.Group != 0 && p.Group < firstLabel // the whole match is negative
+	}
+	if !r.path.mayCut && !r.target.joinCaptures(s.request.Path, s.match.path, ofPath) {
+		return false
+	}
+	if !r.hasQuery() || slices.ContainsFunc(r.conditions.query, func(e *expression) bool { return e.mayCut }) {
+		return true
+	}
+	ofQuery := func(p placeholder.Part) (group int, ok bool) { return p.Group - firstOfQuery, isOfQuery(p) }
+	return r.target.joinCaptures(s.request.RawQuery, s.match.query, ofQuery)
+}
+
+// joinCaptures is keepsEscapes for the captures of one text. groupOf says which of them a part inserts, if any.
+func (t *target) joinCaptures(text string, offsets []int, groupOf func(placeholder.Part) (int, bool)) bool {
+	if !escape.AnyInside(text, offsets) {
+		return true
+	}
+	splice := escape.Splice{Path: text}
 	for _, component := range [...][]placeholder.Part{t.path, t.query, t.fragment} {
 		for _, part := range component {
-			switch {
-			case part.Group == placeholder.WholeMatch:
-				splice.Copy(offsets[0], offsets[1])
-			case part.Group > 0 && part.Group < firstLabel:
-				splice.Copy(offsets[2*part.Group], offsets[2*part.Group+1])
-			default:
+			if group, ok := groupOf(part); ok {
+				splice.Copy(offsets[2*group], offsets[2*group+1])
+			} else {
 				splice.Insert()
 			}
 		}
 		splice.Insert()
 	}
+	escape.MoveOutside(text, offsets)
 	return splice.KeepsEscapes()
 }
 

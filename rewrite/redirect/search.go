@@ -91,11 +91,8 @@ func (s *search) answer() (Answer, error) {
 	if r.target == nil {
 		return Answer{Rule: s.best, Status: r.Status}, nil
 	}
-	if !r.path.mayCut && escape.AnyInside(s.request.Path, s.match.path) {
-		if !s.keepsEscapes(r.target) {
-			return noAnswer, rewrite.ErrPath
-		}
-		escape.MoveOutside(s.request.Path, s.match.path)
+	if !s.keepsEscapes(r) {
+		return noAnswer, rewrite.ErrPath
 	}
 	location, err := s.location(r.target)
 	switch {

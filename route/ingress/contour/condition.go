@@ -174,6 +174,7 @@ func (m *match) joinPath(f field, k kind, value string) *fault {
 		m.path += x.Prefix()
 		return f.fault(noSlash, value)
 	}
+	f.WarnUnlessForEnvoy(CodeUnsupported, f.at, value)
 	m.path, m.kind = value, k
 	return nil
 }

@@ -86,13 +86,14 @@ func (s *settings) write(p *ingress.PathRule, c *ingress.Cluster, hasTLS bool) {
 	case p.Type == "Prefix", p.Path == "/":
 	case strings.ContainsAny(p.Path, "^+*[]%"): // which Contour takes for an expression
 		e.Pattern.Type = route.Regex
+		report := s.For(p.Source)
 		if _, err := regex.Parse(p.Path); err != nil {
-			report := s.For(p.Source)
 			if report.Unroutable(&e.Pattern, CodePath, rewrite.Origin{Key: "path", Offset: err.Offset}, err) {
 				s.Out.Entries = append(s.Out.Entries, report.ClosedEntry(p, e.Pattern))
 			}
 			return
 		}
+		report.WarnUnlessForEnvoy(CodeUnsupported, rewrite.Origin{Key: "path"}, p.Path)
 		e.Pattern.Path = regex.FromWholeMatch(p.Path)
 	default:
 		e.Pattern.Type = route.TextPrefix

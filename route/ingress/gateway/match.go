@@ -54,6 +54,7 @@ func readPath(at field, m PathMatch, host string, c *ingress.Cluster) route.Patt
 	case !parses(at, p.Path):
 		at.cause(&ingress.LeftOutError{Pattern: p})
 	default:
+		at.WarnUnlessForEnvoy(CodeUnsupported, at.origin(), p.Path)
 		p.Path = regex.FromWholeMatch(unanchored(p.Path))
 		validate(at, p, route.Conditions{}, c)
 	}

@@ -180,7 +180,7 @@ func (d *draft) prefixMatch(prefix, note string) PathMatch {
 }
 
 func (d *draft) regexMatch(expression string) PathMatch {
-	expression = anchored(expression)
+	expression = anchored(dialect.ForEnvoy(expression))
 	d.check(checkLength(expression, maxPath))
 	d.matched.opaque = true
 	if !d.Ranked {

@@ -197,6 +197,9 @@ func (l *location) setRegex(meant bool) {
 	}
 	l.expr, l.groups, l.shape = expr, expr.Groups(), prefixShape(expr)
 	text := l.text
+	if l.o.foldsCase { // nginx ignores the case of ASCII letters only
+		text = regex.EscapedText(text)
+	}
 	if l.shape != nil && l.shape.Tail == regex.SubpathTail && !l.shape.End {
 		text += "$"
 		l.Warn(CodeOptionalSlash, atPath, "path %.64s also matches %selse in nginx, but not here: end it with $", l.text, l.shape.Prefix)

@@ -220,7 +220,8 @@ func (r *snippetReader) parseArea(text string, fold bool) (area, bool) {
 	if err != nil {
 		return beginningOf(text, fold), false
 	}
-	a := searchArea(e, fold)
+	escaped, _ := e.Escaped() // an area is compared with escaped paths
+	a := searchArea(escaped, fold)
 	if _, never := e.Unescaped(); never || !r.isValid(a) {
 		return beginningOf(text, fold), false
 	}

@@ -104,7 +104,7 @@ func (l *location) matchRegex() bool {
 		p.Path = regex.FromPrefixMatch(".*" + regex.Enclose(l.expr)) // the controller anchors only the first
 	}
 	if l.o.pathRegex == "case_insensitive" && strings.HasPrefix(p.Path, "/") {
-		p.Path, l.expr = regex.Fold(p.Path), "(?i)"+l.expr
+		p.Path, l.expr = regex.Fold(regex.EscapedText(p.Path)), "(?i)"+regex.EscapedText(l.expr) // nginx folds only ASCII
 	}
 	kept := l.Routable(p, l.o.cluster, CodePath)
 	p.Type = route.RegexFirst
